@@ -195,7 +195,13 @@ export const stationEvidenceSchema = z.object({
   vote: z.object({ order: z.int(), at: timestampSchema, peak: z.number(), unit: z.string().nullable() }).nullable(),
   /** Why the station was not counted; null if it was. */
   no_vote: z
-    .object({ reason: noTriggerReasonSchema, since: timestampSchema.nullable(), behind_ms: z.number().nullable() })
+    .object({
+      reason: noTriggerReasonSchema,
+      since: timestampSchema.nullable(),
+      behind_ms: z.number().nullable(),
+      /** Set with the reason `disabled` if the station was in maintenance. */
+      maintenance: z.boolean().optional(),
+    })
     .nullable(),
 });
 export type StationEvidence = z.infer<typeof stationEvidenceSchema>;

@@ -58,6 +58,8 @@ export const devicesQuerySchema = pageQuerySchema.extend({
   /** Only devices not seen since this time. */
   silent_since: timestampSchema.optional(),
   retired: z.stringbool().optional(),
+  /** Only devices that are, or are not, in maintenance. */
+  maintenance: z.stringbool().optional(),
 });
 
 export const deviceListItemSchema = z.object({
@@ -71,6 +73,8 @@ export const deviceListItemSchema = z.object({
   behind_ms: z.number().nullable(),
   /** Error code of the latest rejection, if no message was accepted since. Explains why a sending device is offline. */
   refused: z.string().nullable(),
+  /** What was wrong with that message; omitted if `refused` is null. */
+  refused_detail: z.string().optional(),
   /** For a late device, the age of its readings on arrival. */
   late_by_s: z.number().nullable(),
   /** Sensor faults, and rules that keep skipping the device's readings. Omitted if there are none. */
@@ -79,7 +83,7 @@ export const deviceListItemSchema = z.object({
 export type DeviceListItem = z.infer<typeof deviceListItemSchema>;
 
 const deviceOverviewSchema = deviceListItemSchema.extend({
-  /** The newest stored reading of the device's first numeric metric, if any. */
+  /** The newest stored reading of the device's first numeric metric, or of another if it has stopped sending that one. */
   latest: z
     .object({ metric: z.string(), value: z.number(), unit: z.string().nullable(), at: timestampSchema })
     .optional(),
@@ -93,6 +97,8 @@ export type DeviceOverview = z.infer<typeof deviceOverviewSchema>;
 /** `counts` has the number of devices per state, applying every filter except `state`. */
 export const deviceListResponseSchema = pageSchemaOf(deviceOverviewSchema).extend({
   counts: z.object({ online: z.int(), late: z.int(), silent: z.int(), disabled: z.int() }),
+  /** How many of the counted devices are in maintenance; omitted if none is. */
+  in_maintenance: z.int().optional(),
 });
 export type DeviceListResponse = z.infer<typeof deviceListResponseSchema>;
 
@@ -129,6 +135,8 @@ export const deviceSchema = deviceListItemSchema.extend({
   owner: z.string().nullable(),
   created_at: timestampSchema,
   retired_at: timestampSchema.nullable(),
+  /** When the hardware was last replaced; omitted if it never was. */
+  replaced_at: timestampSchema.optional(),
   keys: z.array(z.object({ id: z.string(), thumbprint: z.string(), ...validity })),
   api_keys: z.array(z.object({ id: z.string(), ...validity })),
   metrics: z.array(
@@ -219,16 +227,17 @@ const described = {
   name: singleLineSchema(100).nullable().optional(),
   status: capStatusSchema.optional(),
   tags: z.array(tagSchema).max(50).optional(),
+  position: geoJsonPointSchema.nullable().optional(),
+  site: singleLineSchema(100).nullable().optional(),
+  owner: singleLineSchema(100).nullable().optional(),
 };
 
 /** Body of `POST /v1/devices`. Supports `Idempotency-Key`. */
 export const addDeviceSchema = z.strictObject({
-  id: deviceIdSchema,
+  /** If omitted, a free id is derived from `name`. */
+  id: deviceIdSchema.optional(),
   ...described,
   class: z.enum(['fixed', 'mobile']).default('fixed'),
-  position: geoJsonPointSchema.nullable().optional(),
-  site: singleLineSchema(100).nullable().optional(),
-  owner: singleLineSchema(100).nullable().optional(),
   /** PEM or a base64url point. If omitted, the response contains an enrolment token. */
   public_key: z.string().max(1000).optional(),
   key_id: z
@@ -245,7 +254,7 @@ export const addDeviceResponseSchema = z.object({
   enrolment_expires_at: timestampSchema.nullable(),
 });
 
-/** Body of `PATCH /v1/devices/{id}`, with `If-Match`. Omitted fields stay unchanged. */
+/** Body of `PATCH /v1/devices/{id}`, with `If-Match`. Omitted fields stay unchanged; null clears a field. */
 export const updateDeviceSchema = z.strictObject({
   ...described,
   report_interval_s: reportIntervalSchema.optional(),
@@ -254,3 +263,16 @@ export const updateDeviceSchema = z.strictObject({
   retired: z.literal(false).optional(),
 });
 export type UpdateDeviceRequest = z.input<typeof updateDeviceSchema>;
+
+/** Response of `POST /v1/device-actions`. Devices that were already in the requested state are not listed. */
+export const deviceActionResultSchema = z.object({ changed: z.array(z.string()) });
+
+/** Body of `POST /v1/devices/{id}/replacements`. Supports `Idempotency-Key`. */
+export const replaceHardwareSchema = z.strictObject({
+  /** Lifetime of the enrolment token in seconds, at most 30 days; a week by default. */
+  ttl_s: z
+    .number()
+    .positive()
+    .max(30 * 86_400)
+    .optional(),
+});

@@ -38,6 +38,13 @@ const INTERVAL = 'must be whole seconds, from 1 to 2592000 (30 days)';
 export const reportIntervalSchema = z.int(INTERVAL).min(1, INTERVAL).max(2_592_000, INTERVAL).nullable();
 
 export const deviceUpdateSchema = z
-  .strictObject({ ...description, report_interval_s: reportIntervalSchema.optional() })
+  .strictObject({
+    ...description,
+    /** Null for both removes the position. */
+    lat: positionFields.lat.nullable(),
+    lon: positionFields.lon.nullable(),
+    report_interval_s: reportIntervalSchema.optional(),
+  })
+  .refine(({ lat, lon }) => (lat === null) === (lon === null), INCOMPLETE_POSITION_ERROR)
   .refine(hasCompletePosition, INCOMPLETE_POSITION_ERROR);
 export type DeviceUpdate = z.output<typeof deviceUpdateSchema>;

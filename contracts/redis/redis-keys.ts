@@ -79,6 +79,8 @@ export const redisKeys = {
   rules: 'tt:{registry}:rules',
   /** Hash: rule id to the fields that release 38b2dba would reject. See contracts/redis/rule-extensions.ts. */
   ruleExtensions: 'tt:{registry}:rule-extensions',
+  /** Hash: device id to its latest maintenance period, for at least a week after its end. */
+  maintenance: 'tt:{registry}:maintenance',
   /** Hash: zone id to its name and GeoJSON area. */
   zones: 'tt:{registry}:zones',
   /** Hash: id of a named place to its record. */

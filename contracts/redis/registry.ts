@@ -49,6 +49,10 @@ const deviceSchema = z.object({
   numbers: z.array(z.string()).optional(),
   /** Permanently out of service, which implies `disabled`. Omitted for other devices. */
   retired: z.boolean().optional(),
+  /** When the device's current hardware got its key. Omitted unless it has replaced other hardware. */
+  hardware_since_ms: z.int().optional(),
+  /** End of the latest maintenance period, for messages that say why an alert ended. Omitted if there was none. */
+  maintenance_until_ms: z.int().optional(),
 });
 export type DeviceRecord = z.output<typeof deviceSchema>;
 /** The JSON form of a device record, before its objects become Maps. */
@@ -74,6 +78,9 @@ const ipBlockSchema = z.object({
   expires_at_ms: z.int().nullable(),
 });
 export type IpBlockRecord = z.infer<typeof ipBlockSchema>;
+
+const maintenanceSchema = z.object({ from_ms: z.int(), until_ms: z.int() });
+export type MaintenanceRecord = z.infer<typeof maintenanceSchema>;
 
 const zoneSchema = z.object({
   id: z.string(),
@@ -105,5 +112,6 @@ export const parseDeviceRecord = (json: string): DeviceRecord => parseWith(devic
 export const parseApiKeyRecord = (json: string): ApiKeyRecord => parseWith(apiKeySchema, json);
 export const parseEnrolmentTokenRecord = (json: string): EnrolmentTokenRecord => parseWith(enrolmentTokenSchema, json);
 export const parseIpBlockRecord = (json: string): IpBlockRecord => parseWith(ipBlockSchema, json);
+export const parseMaintenanceRecord = (json: string): MaintenanceRecord => parseWith(maintenanceSchema, json);
 export const parsePlaceRecord = (json: string): PlaceRecord => parseWith(placeSchema, json);
 export const parseRuleRecord = (json: string): Rule => parseWith(ruleSchema, json);

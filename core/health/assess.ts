@@ -36,7 +36,10 @@ export function assessRuleHealth(rule: Rule, context: RuleHealthContext): RuleHe
   const isStopped = stopped.has('rules') || (rule.kind === 'quorum' && stopped.has('quorums'));
   const isBlocked = detection.some(
     ({ level, code, isTotal }) =>
-      (level === 'problem' && isTotal !== false) || level === 'setup' || code === 'rule-muted',
+      (level === 'problem' && isTotal !== false) ||
+      level === 'setup' ||
+      code === 'rule-muted' ||
+      (code === 'devices-in-maintenance' && isTotal === true),
   );
   const isUncertain = isUnprobed || states === undefined || detection.some(({ level }) => level === 'unknown');
   const places = model.placesOf(rule);
@@ -98,7 +101,11 @@ export function countOnlineStations({ model, states }: Pick<RuleHealthContext, '
   if (states === undefined || rules.length === 0) return null;
   const actual = rules.filter(({ status }) => status === 'Actual');
   const stations = (actual.length > 0 ? actual : rules).flatMap((rule) => model.networkOf(rule).stations);
-  return new Set(stations.map(({ device }) => device).filter((device) => states.connection(device) === 'online')).size;
+  return new Set(
+    stations
+      .map(({ device }) => device)
+      .filter((device) => states.connection(device) === 'online' && !states.isInMaintenance(device)),
+  ).size;
 }
 
 /** The most severe level among the findings; `ok` if there are none. */

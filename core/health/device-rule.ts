@@ -48,10 +48,17 @@ export function checkDeviceRuleHealth(rule: DeviceRule, input: DeviceRuleHealthI
     ];
   }
   const configured = [...unitFindings, ...checkUnmonitoredDevices(rule, input.leftOut)];
+  if (states === undefined) return configured;
+  const paused = eligible.filter(({ id }) => states.isInMaintenance(id));
+  const watched = paused.length === 0 ? eligible : eligible.filter(({ id }) => !states.isInMaintenance(id));
+  if (paused.length > 0) {
+    const facts = truncateDeviceList(paused);
+    configured.push({ code: 'devices-in-maintenance', level: 'warning', isTotal: watched.length === 0, facts });
+  }
   // Absence rules exist to detect offline devices, so those are not a fault.
-  if (states === undefined || rule.kind === 'absence') return configured;
+  if (rule.kind === 'absence' || watched.length === 0) return configured;
   return [
-    ...[checkReadings, checkOverdueMetrics, checkBooleanThreshold].flatMap((check) => check(rule, eligible, states)),
+    ...[checkReadings, checkOverdueMetrics, checkBooleanThreshold].flatMap((check) => check(rule, watched, states)),
     ...configured,
   ];
 }

@@ -11,6 +11,7 @@ export interface DeviceStates {
   clockOffsetMs(device: string): number | undefined;
   /** Whether the device's sensor cannot measure ground motion, for example because it is stuck. */
   isFaulty(device: string): boolean;
+  isInMaintenance(device: string): boolean;
   isQuarantined(rule: QuorumRule, device: string): boolean;
   /** By device: metrics that it has stopped sending while it still sends others. */
   readonly overdue: ReadonlyMap<string, readonly { readonly metric: string; readonly isPeriodic: boolean }[]>;

@@ -66,12 +66,14 @@ export interface DetectionFindingParams {
   'metric-missing': TruncatedDeviceList & { readonly metrics: readonly string[] };
   'metric-overdue': TruncatedDeviceList & { readonly metrics: readonly string[] };
   'test-devices': TruncatedDeviceList;
+  'devices-in-maintenance': TruncatedDeviceList;
   'devices-disabled': TruncatedDeviceList;
   'limit-unreachable': TruncatedDeviceList & { readonly limit: number };
   'trigger-missing': { readonly triggers: readonly string[] };
   'too-few-sensors': QuorumVoteCount & { readonly unplaced: number };
   'shared-votes': QuorumVoteCount & { readonly devices: number; readonly shared: 'owner' | 'site' | 'both' };
   'too-far-apart': QuorumVoteCount & { readonly withinKm: number };
+  'voters-in-maintenance': QuorumVoteCount & TruncatedDeviceList;
   'voters-offline': QuorumVoteCount & TruncatedDeviceList;
   'voters-faulty': QuorumVoteCount & TruncatedDeviceList;
   'voters-quarantined': QuorumVoteCount & TruncatedDeviceList;

@@ -32,7 +32,7 @@ export function findZonesWithOfflineDevices({
 }: OfflineZonesInput): readonly Finding[] {
   const groups = new Map<string | null, { total: number; offline: FleetDevice[] }>();
   for (const device of devices) {
-    const isOffline = states.connection(device.id) === 'offline';
+    const isOffline = states.connection(device.id) === 'offline' && !states.isInMaintenance(device.id);
     for (const zone of device.zones.length === 0 ? [null] : device.zones) {
       const group = groups.get(zone) ?? { total: 0, offline: [] };
       groups.set(zone, group);
@@ -87,7 +87,7 @@ function detectionTimes(
 ): { readonly withAllS: number; readonly nowS: number } {
   let [withAllS, nowS] = [Infinity, Infinity];
   for (const { rule, stations } of quorums) {
-    const all = nearestFirst(stations, place, rule.within_m);
+    const all = nearestFirst(stations, place, rule.within_m).filter(({ device }) => !states.isInMaintenance(device));
     const timeOf = (some: readonly QuorumStation[]): number =>
       detectionTimeS(rule, place, some.slice(0, NEAREST_PER_VOTE * rule.k)) ??
       detectionTimeS(rule, place, some) ??

@@ -114,6 +114,7 @@ export function checkStationAvailability(
 ): readonly Finding[] {
   const skipped = new Set(rule.triggers.flatMap((id) => states.skipped.get(id) ?? []).map(({ device }) => device));
   const stages = [
+    ['voters-in-maintenance', ({ device }: QuorumStation) => states.isInMaintenance(device)],
     ['voters-offline', ({ device }: QuorumStation) => states.connection(device) !== 'online'],
     ['voters-faulty', ({ device }: QuorumStation) => states.isFaulty(device) || skipped.has(device)],
     ['voters-quarantined', ({ device }: QuorumStation) => states.isQuarantined(rule, device)],

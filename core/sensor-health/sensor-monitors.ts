@@ -19,6 +19,10 @@ export class SensorHealthMonitors {
     return this.#monitors.get(device);
   }
 
+  reset(device: string): void {
+    this.#monitors.delete(device);
+  }
+
   assess(device: string, role: SensorUsage): void {
     this.of(device).assess(role);
     this.#changed.add(device);

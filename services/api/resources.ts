@@ -8,6 +8,7 @@ import { ZoneMembershipCache } from '../../control/fleet/zones/zone-membership.t
 import type { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { addInvitationRoutes } from './identity/accounts/invitation-routes.ts';
 import { addCredentialRoutes } from './fleet/credential-routes.ts';
+import { addDeviceActionRoutes } from './fleet/device-actions.ts';
 import { addDeviceChangeRoutes } from './fleet/device-changes.ts';
 import { addDeviceImportExportRoutes } from './fleet/device-files.ts';
 import { addDeviceRoutes } from './fleet/device-routes.ts';
@@ -51,6 +52,7 @@ export function addResourceRoutes(
   const coverage = new CoverageService(stores);
   const idempotency = new IdempotencyStore(redis, keyRing);
   addDeviceChangeRoutes(operations, { ...stores, idempotency });
+  addDeviceActionRoutes(operations, { ...stores, idempotency });
   addCredentialRoutes(operations, { ...stores, idempotency });
   addGatewayRoutes(operations, stores);
   addZoneRoutes(operations, stores);

@@ -18,6 +18,7 @@ export const PROJECTED_HASHES = [
   redisKeys.ipBlocks,
   redisKeys.places,
   redisKeys.ruleExtensions,
+  redisKeys.maintenance,
 ];
 
 export function createProjector(stores: WorkerStores): RegistryProjector {

@@ -3,6 +3,7 @@ import { addCommand, addCommandGroup } from '../../command.ts';
 import type { addDevice } from './add-device.ts';
 import type { runUpdateDevice } from './run-update-device.ts';
 import type { listDevices } from './list-devices.ts';
+import type { MaintenanceOptions, replaceDevice } from './maintain-devices.ts';
 import type { printClockOffsets } from './print-clock-offsets.ts';
 import type { DeviceStateOptions } from './set-device-state.ts';
 import type { OutputOptions } from '../../output/print.ts';
@@ -90,16 +91,41 @@ export function addDeviceCommands(program: Command): void {
     .action(async (ids: string[], options: DeviceStateOptions) =>
       (await import('./set-device-state.ts')).retireDevices(ids, options),
     );
+  addBulkCommand(devices, {
+    usage: 'maintenance [device...]',
+    description: 'put devices in maintenance: their readings are stored, but raise no alerts until it ends',
+    examples: ['devices maintenance dev-101 --for 2h --note Defrosting', 'devices maintenance dev-101 --end'],
+  })
+    .option('--for <duration>', 'how long from now, such as 30m, 2h or 7d; at most 30d')
+    .option('--note <text>', 'the reason')
+    .option('--end', 'end the maintenance now')
+    .action(async (ids: string[], options: MaintenanceOptions) =>
+      (await import('./maintain-devices.ts')).setMaintenance(ids, options),
+    );
+  addCommand(devices, {
+    usage: 'replace <device>',
+    description: 'revoke all keys and API keys of a device, and print an enrolment token for its new hardware',
+    examples: ['devices replace dev-101'],
+  })
+    .option('--ttl <duration>', 'how long the token is valid; at most 30d', '7d')
+    .action(async (device: string, options: Parameters<typeof replaceDevice>[1]) =>
+      (await import('./maintain-devices.ts')).replaceDevice(device, options),
+    );
   addCommand(devices, {
     usage: 'describe <device>',
     aliases: ['edit'],
-    description: 'change the name, status, tags or reporting interval of a device',
+    description: 'change the name, position, site, owner, status, tags or reporting interval of a device',
     examples: [
       'devices describe dev-101 --status Test --tag roof north',
       'devices describe dev-101 --name "Tűztorony, 3. emelet"',
     ],
   })
     .option('--name <name>', 'display name; "" removes it')
+    .option('--lat <degrees>', 'latitude')
+    .option('--lon <degrees>', 'longitude')
+    .option('--no-position', 'remove the position')
+    .option('--site <site>', 'site of the device; "" removes it')
+    .option('--owner <owner>', 'owner of the device; "" removes it')
     .option('--status <status>', 'highest status of alerts for this device: Actual, Exercise or Test')
     .option('--tag <tag...>', 'tags that rules can select; replaces all tags')
     .option('--no-tags', 'remove all tags')

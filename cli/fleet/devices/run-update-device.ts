@@ -8,8 +8,13 @@ import { printConfirmation, type OutputOptions } from '../../output/print.ts';
 import { applyRegistryChange } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
 import { DEVICE_OPTION_NAMES } from './add-device.ts';
+import { parsePosition, type PositionOptions } from './position-option.ts';
 
-interface DescribeOptions extends OutputOptions {
+interface DescribeOptions extends OutputOptions, PositionOptions {
+  /** False if `--no-position` was given. */
+  readonly position?: boolean;
+  readonly site?: string;
+  readonly owner?: string;
   readonly name?: string;
   readonly status?: string;
   readonly tag?: readonly string[];
@@ -18,12 +23,19 @@ interface DescribeOptions extends OutputOptions {
   readonly reportInterval?: string;
 }
 
-/** Implements `devices describe`: updates a device's name, status, tags or reporting interval. */
+/** Implements `devices describe`. The device's keys stay as they are. */
 export async function runUpdateDevice(deviceId: string, options: DescribeOptions): Promise<void> {
   if (options.tags === false && options.tag !== undefined) {
     throw new UsageFailure('--tag and --no-tags cannot be used together');
   }
+  const position = parsePosition(options);
+  if (options.position === false && position.lat !== undefined) {
+    throw new UsageFailure('--lat and --no-position cannot be used together');
+  }
   const input = {
+    ...(options.position === false ? { lat: null, lon: null } : position),
+    site: options.site === '' ? null : options.site,
+    owner: options.owner === '' ? null : options.owner,
     name: options.name,
     status: options.status,
     tags: options.tags === false ? [] : options.tag,
@@ -34,7 +46,9 @@ export async function runUpdateDevice(deviceId: string, options: DescribeOptions
     report_interval_s: '--report-interval',
   });
   if (Object.values(change).every((value) => value === undefined)) {
-    throw new UsageFailure('nothing to change: give --name, --status, --tag, --no-tags or --report-interval');
+    throw new UsageFailure(
+      'nothing to change: give --name, --lat and --lon, --no-position, --site, --owner, --status, --tag, --no-tags or --report-interval',
+    );
   }
   const {
     name,

@@ -13,7 +13,7 @@ import { unwrapOutcome } from '../../unwrap-outcome.ts';
 
 const PAGE_SIZE = 10_000;
 
-interface DeviceSelector {
+export interface DeviceSelector {
   readonly tag?: string;
   readonly prefix?: string;
 }
@@ -22,13 +22,13 @@ function hasSelector({ tag, prefix }: DeviceSelector): boolean {
   return tag !== undefined || prefix !== undefined;
 }
 
-function validateSelection(ids: readonly string[], selector: DeviceSelector): void {
+export function validateSelection(ids: readonly string[], selector: DeviceSelector): void {
   if (ids.length > 0 === hasSelector(selector)) throw new UsageFailure('give either device ids, or --tag or --prefix');
   if (selector.prefix === '') throw new UsageFailure('--prefix must not be empty');
 }
 
 /** Returns the devices with these ids or matching the selector, including retired ones. Throws if an id is unknown. */
-async function selectDevices(
+export async function selectDevices(
   stores: DatabaseStore,
   ids: readonly string[],
   { tag, prefix }: DeviceSelector,

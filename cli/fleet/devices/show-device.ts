@@ -100,6 +100,9 @@ function format(device: DeviceRecord, learnedUs: number | undefined): readonly s
           : device.status
         : `retired ${device.retired_at}`,
     ],
+    ...(device.maintenance
+      ? [['maintenance', `until ${device.maintenance.ends_at} ${device.maintenance.note ?? ''}`.trim()]]
+      : []),
     ['position', lat === null || lon === null ? '-' : `${lat}, ${lon}`],
     ['site', device.site ?? '-'],
     ['owner', device.owner ?? '-'],

@@ -8,7 +8,7 @@ export function addEnrolmentCommands(program: Command): void {
     description: 'create a single-use enrolment token for a device; it is not shown again',
     examples: ['enrol-token --ttl 1d', 'enrol-token --device dev-101 --lat 19.43 --lon -99.13'],
   })
-    .option('--device <id>', 'accept only a device with this id')
+    .option('--device <id>', 'accept only this id: a new device, or a registered one without a valid key')
     .option('--class <class>', 'fixed or mobile', 'fixed')
     .option('--site <site>', 'site of the device')
     .option('--owner <owner>', 'owner of the device')

@@ -2,10 +2,12 @@ import type { DeviceState } from '../../../contracts/api/devices.ts';
 import type { EligibleStation } from '../../../core/detection/quorum/detection-time.ts';
 import { coarsenDevicePosition } from '../../../core/geo/coarsen.ts';
 import { deviceVisibleSql } from '../../actor.ts';
+import { IN_MAINTENANCE_SQL } from '../devices/maintenance-periods.ts';
 import type { DeviceStores } from '../devices/presence.ts';
 
 export interface CoverageStation extends EligibleStation {
   readonly name: string | null;
+  /** A station in maintenance cannot vote, and counts as `disabled`. */
   readonly state: DeviceState;
   readonly isVisible: boolean;
 }
@@ -33,7 +35,8 @@ export async function loadCoverageStations(
 ): Promise<readonly CoverageStation[]> {
   const fleet = await contacts.read();
   const { rows } = await database.query<StationRow>(
-    `SELECT d.id, d.name, d.site, d.owner, d.disabled, ST_Y(d.position::geometry) AS lat, ST_X(d.position::geometry) AS lon,
+    `SELECT d.id, d.name, d.site, d.owner, d.disabled OR ${IN_MAINTENANCE_SQL} AS disabled,
+            ST_Y(d.position::geometry) AS lat, ST_X(d.position::geometry) AS lon,
             ${deviceVisibleSql('$2')} AS is_seen
      FROM devices d WHERE d.retired_at IS NULL AND d.position IS NOT NULL
        AND EXISTS (SELECT 1 FROM metrics m WHERE m.device_id = d.id AND m.name = ANY($1))`,

@@ -3,7 +3,7 @@ import { MAX_ACTIVE_KEYS } from '../../../core/identity/key-validity.ts';
 import { errorOutcome, type OperationError } from '../../outcome.ts';
 
 /** SQL equivalent of the check in core/identity/key-validity.ts: a key is still valid at exactly `not_after`. */
-const IS_NOT_EXPIRED = `(revoked_at IS NULL OR revoked_at > now()) AND (not_after IS NULL OR not_after >= now())`;
+export const IS_NOT_EXPIRED = `(revoked_at IS NULL OR revoked_at > now()) AND (not_after IS NULL OR not_after >= now())`;
 
 /** Call after writing the keys. A device may have two active keys: the current one and its successor. */
 export async function checkActiveKeyLimit(client: PoolClient, device: string): Promise<OperationError | undefined> {

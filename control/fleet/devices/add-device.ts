@@ -1,14 +1,12 @@
-import { createHash, randomBytes } from 'node:crypto';
 import type { NewDevice } from '../../../contracts/operations/device.ts';
-import { createEnrolmentToken } from '../../../core/identity/enrolment-token.ts';
 import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import type { Outcome } from '../../outcome.ts';
-import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { generateApiKey } from '../credentials/write-api-keys.ts';
 import { parsePublicKeyText, type DeviceKeyRegistration } from '../credentials/write-keys.ts';
+import { DEVICE_TOKEN_TTL_S, insertDeviceToken, type DeviceEnrolmentToken } from '../enrolment/replace-hardware.ts';
 import { writeDeviceRegistrations, type DeviceRegistration, type ExpectedExistence } from './register-devices.ts';
 
 interface AddedDevice {
@@ -70,41 +68,18 @@ function describe(device: NewDevice): Omit<DeviceRegistration, 'keys' | 'apiKeys
   return { id, ...description, position: lat === undefined || lon === undefined ? null : { lat, lon, altM } };
 }
 
-interface PendingDevice {
-  readonly device: string;
-  /** Plaintext enrolment token; never stored. */
-  readonly token: string;
-  readonly expires_at: string;
-}
-
-const TOKEN_TTL_S = 7 * 86_400;
-
 /** Registers a device without keys and returns an enrolment token that only this device can use. */
 export async function addPendingDevice(
   stores: DatabaseStore,
   actor: Actor,
   { device: id, keys: _none, lat, lon, alt_m: altM, ...description }: NewDevice,
-): Promise<Outcome<RegistryWriteResult<PendingDevice>>> {
-  const token = createEnrolmentToken(randomBytes);
+): Promise<Outcome<RegistryWriteResult<DeviceEnrolmentToken>>> {
   const position = lat === undefined || lon === undefined ? null : { lat, lon, altM };
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
     const registration = { id, ...description, position, keys: [], apiKeys: [] };
     const registered = await writeDeviceRegistrations(client, actor, [registration], registryVersion, 'new');
     if (!registered.ok) return registered;
-    const { rows } = await client.query<{ expires_at: Date }>(
-      `INSERT INTO enrolment_tokens (hash, device_id, class, site, owner, position, expires_at, registry_version)
-       SELECT $1, id, class, site, owner, position, now() + $3 * interval '1 second', $4 FROM devices WHERE id = $2
-       RETURNING expires_at`,
-      [createHash('sha256').update(token).digest(), id, TOKEN_TTL_S, registryVersion],
-    );
-    const expiresAt = rows[0]?.expires_at.toISOString() ?? '';
-    const after = { device: id, expires_at: expiresAt };
-    return successResult({
-      result: { device: id, token, expires_at: expiresAt },
-      audit: [
-        ...registered.value.audit,
-        { action: 'enrolment-token.add', subject: deviceAuditSubject(id), before: null, after } as const,
-      ],
-    });
+    const { result, audit } = await insertDeviceToken(client, id, DEVICE_TOKEN_TTL_S, registryVersion);
+    return successResult({ result, audit: [...registered.value.audit, ...audit] });
   });
 }

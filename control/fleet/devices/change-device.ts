@@ -46,7 +46,7 @@ export async function updateDevice(
       return errorOutcome('schema-invalid', detail, [{ pointer: '/lat', detail: `cannot be given: ${detail}` }]);
     }
     const known = { ...pickDeviceAttributes(before.value), report_interval_s: before.value.report_interval_s };
-    const after = { ...known, ...withoutUndefined(change) };
+    const after = { ...known, ...withoutUndefined(change), ...(change.lat === null && { alt_m: null }) };
     const compared = diffFields(known, after);
     const result = { device: id, ...after, version: before.value.version + (compared === undefined ? 0 : 1) };
     if (compared === undefined) return successResult({ result, audit: [] });

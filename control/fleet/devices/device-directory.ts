@@ -1,9 +1,11 @@
+import type { Maintenance } from '../../../contracts/api/maintenance.ts';
 import { successResult } from '../../../core/result.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { listSeries, readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
 import { formatTimestamptz } from '../../../platform/postgres/readings/series-query.ts';
+import { CURRENT_MAINTENANCE_SQL, isoTimeSql as iso } from './maintenance-periods.ts';
 import { deviceNotFound } from './stored-device.ts';
 
 /** A device as the CLI prints it, so the field names are public. Times are ISO 8601. */
@@ -40,6 +42,8 @@ interface KeyValidity {
 export interface DeviceRecord extends DeviceListEntry {
   /** Expected reporting interval; null if it is learned from the device's messages. */
   readonly report_interval_s: number | null;
+  /** Omitted unless the device is in maintenance. */
+  readonly maintenance?: Maintenance;
   readonly keys: readonly (KeyValidity & { readonly thumbprint: string })[];
   readonly api_keys: readonly KeyValidity[];
   readonly metrics: readonly {
@@ -65,8 +69,6 @@ export interface DeviceFilter {
   readonly after?: string | undefined;
   readonly limit: number;
 }
-
-const iso = (column: string): string => `to_char(${column} AT TIME ZONE 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')`;
 
 /** Device columns. $1 is the actor's zones; other zones are omitted. */
 const DEVICE = `
@@ -109,13 +111,15 @@ export async function findDeviceRecord(
   actor: Actor,
   id: string,
 ): Promise<Outcome<DeviceRecord>> {
-  const devices = await database.query<Omit<DeviceRecord, 'keys' | 'api_keys' | 'metrics'>>(
-    `SELECT ${DEVICE}, d.report_interval_s
+  const devices = await database.query<
+    Omit<DeviceRecord, 'keys' | 'api_keys' | 'metrics' | 'maintenance'> & { readonly maintenance: Maintenance | null }
+  >(
+    `SELECT ${DEVICE}, d.report_interval_s, ${CURRENT_MAINTENANCE_SQL} AS maintenance
      FROM devices d LEFT JOIN device_clocks c ON c.device_id = d.id WHERE d.id = $2 AND ${deviceVisibleSql('$1')}`,
     [actor.zones, id],
   );
-  const [device] = devices.rows;
-  if (device === undefined) return deviceNotFound(id);
+  if (devices.rows[0] === undefined) return deviceNotFound(id);
+  const { maintenance, ...device } = devices.rows[0];
   const keys = await database.query<DeviceRecord['keys'][number]>(
     `SELECT key_id AS id, thumbprint, ${VALIDITY} FROM device_keys WHERE device_id = $1 ORDER BY created_at, key_id`,
     [id],
@@ -131,7 +135,13 @@ export async function findDeviceRecord(
     if (reading === undefined) return { metric, unit, time: null, value: null };
     return { metric, unit, time: formatTimestamptz(reading.timeUs), value: reading.value ?? reading.sum };
   });
-  return successResult({ ...device, keys: keys.rows, api_keys: apiKeys.rows, metrics });
+  return successResult({
+    ...device,
+    ...(maintenance && { maintenance }),
+    keys: keys.rows,
+    api_keys: apiKeys.rows,
+    metrics,
+  });
 }
 
 const VALIDITY = ['not_before', 'not_after', 'revoked_at', 'created_at']

@@ -85,6 +85,7 @@ export async function toDeviceListItems(
       tags: [...row.tags],
       behind_ms: row.offset_ms,
       refused: isRejected ? newest.code : null,
+      ...(isRejected && { refused_detail: newest.detail }),
       late_by_s: isLate ? (contact.atUs - contact.newestUs) / 1e6 : null,
       ...(problems.has(row.id) && { problems: toApiSensorProblems(problems.get(row.id) ?? []) }),
     };

@@ -21,6 +21,7 @@ export interface VersionedDevice {
 
 interface DetailRow extends DeviceListRow {
   readonly created_at: Date;
+  readonly replaced_at: Date | null;
   /** Uptime over the last 30 days, from 0 to 1. */
   readonly availability: number | null;
   readonly all_zones: readonly string[];
@@ -45,7 +46,7 @@ export async function loadDeviceDetails(
   const known = await findDeviceRecord(stores, actor, id);
   if (!known.ok) return known;
   const { rows } = await database.query<DetailRow>(
-    `SELECT ${DEVICE_LIST_COLUMNS}, d.created_at, ${RATES} AS per_s,
+    `SELECT ${DEVICE_LIST_COLUMNS}, d.created_at, d.replaced_at, ${RATES} AS per_s,
        ARRAY(SELECT z.id FROM zones z WHERE ST_Covers(z.area, d.position::geometry)) AS all_zones,
        (SELECT sum(heard)::float8 / nullif(sum(samples), 0) FROM device_hours
         WHERE device_id = d.id AND time > now() - interval '30 days') AS availability
@@ -80,6 +81,7 @@ export async function loadDeviceDetails(
       owner,
       created_at: details.created_at.toISOString(),
       retired_at: retiredAt,
+      ...(details.replaced_at && { replaced_at: details.replaced_at.toISOString() }),
       keys: keys.map((key) => ({ ...key })),
       api_keys: apiKeys.map((key) => ({ ...key })),
       metrics: metrics.map(({ metric: name, unit, time: at, value }) => {

@@ -17,6 +17,8 @@ const PERIOD_JSON = `jsonb_build_object('starts_at', ${isoTimeSql('p.starts_at')
 export const CURRENT_MAINTENANCE_SQL = `(SELECT ${PERIOD_JSON} FROM device_maintenance p
   WHERE p.device_id = d.id AND p.ends_at > now() ORDER BY p.starts_at DESC LIMIT 1)`;
 
+export const IN_MAINTENANCE_SQL = 'd.id IN (SELECT device_id FROM device_maintenance WHERE ends_at > now())';
+
 export interface MaintenancePeriodsQuery extends PageQuery {
   readonly device?: readonly string[] | undefined;
   /** RFC 3339. */

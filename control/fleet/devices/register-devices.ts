@@ -1,6 +1,7 @@
 import type { PoolClient } from 'pg';
 import type { CapStatus } from '../../../core/alerts/alert.ts';
 import type { Position } from '../../../core/geo/position.ts';
+import { deriveDeviceId, RESERVED_DEVICE_IDS } from '../../../core/identity/derive-device-id.ts';
 import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import type { ApiKeyRegistration } from '../credentials/write-api-keys.ts';
@@ -141,8 +142,15 @@ function checkRegistration(
   if (known !== undefined && (expected === 'new' || !known.is_seen)) {
     return errorOutcome('device-exists', `the device ${id} already exists`).error;
   }
+  if (known === undefined) return checkNewDeviceId(id);
   // Reject the id of a retired device, so that a new device does not inherit its history by accident.
-  return known?.is_retired === true ? rejectRetiredDevice(id).error : known && checkOwnerChange(known, owner);
+  return known.is_retired ? rejectRetiredDevice(id).error : checkOwnerChange(known, owner);
+}
+
+export function checkNewDeviceId(id: string): OperationError | undefined {
+  if (!RESERVED_DEVICE_IDS.has(id)) return undefined;
+  const detail = `the id ${id} is reserved for a page or an API route: choose another, such as ${deriveDeviceId(id)}`;
+  return errorOutcome('schema-invalid', detail).error;
 }
 
 function mergeAttributes(registration: DeviceRegistration, before: StoredDevice | undefined): DeviceAttributes {

@@ -23,6 +23,7 @@ import {
   type DeviceListRow,
   type DeviceSummaryRow,
 } from './device-summary.ts';
+import { IN_MAINTENANCE_SQL } from './maintenance-periods.ts';
 import { DEVICE_STATES_BY_RANK, deviceStateRankSql, type DeviceStores } from './presence.ts';
 
 type AlertRow = NonNullable<DeviceOverview['alert']> & { readonly device: string };
@@ -30,6 +31,30 @@ type AlertRow = NonNullable<DeviceOverview['alert']> & { readonly device: string
 const FIRST_NUMERIC_METRICS = `
   SELECT DISTINCT ON (device_id) device_id AS device, metric_id AS "metricId", name, unit FROM metrics
   WHERE device_id = ANY($1) AND is_number IS NOT false ORDER BY device_id, metric_id`;
+
+const NUMERIC_METRICS = `
+  SELECT device_id AS device, metric_id AS "metricId", name, unit FROM metrics
+  WHERE device_id = ANY($1) AND is_number IS NOT false ORDER BY device_id, metric_id`;
+
+/** A metric whose last reading is this much older than the device's last message may no longer be sent. */
+const STALE_AFTER_MS = 30_000;
+
+type LatestReading = NonNullable<DeviceOverview['latest']>;
+
+/** The newest reading of each device among the metrics that the query selects; on a tie, that of the first metric. */
+async function loadLatest(database: Pool, query: string, ids: readonly string[]): Promise<Map<string, LatestReading>> {
+  const latest = new Map<string, LatestReading>();
+  if (ids.length === 0) return latest;
+  const { rows: series } = await database.query<NamedSeries>(query, [ids]);
+  const newest = await readLatestReadings(database, series);
+  for (const [index, { device, name: metric, unit }] of series.entries()) {
+    const { value, timeUs = 0 } = newest[index] ?? {};
+    const at = new Date(Math.floor(timeUs / 1000)).toISOString();
+    if (typeof value === 'number' && at > (latest.get(device)?.at ?? ''))
+      latest.set(device, { metric, unit, value, at });
+  }
+  return latest;
+}
 
 const ACTIVE_ALERTS = `
   SELECT DISTINCT ON (a.subject) a.subject AS device, a.id, a.headline, a.severity, a.status FROM alerts a
@@ -43,16 +68,12 @@ async function loadDeviceOverviews(
   devices: readonly DeviceListItem[],
 ): Promise<DeviceOverview[]> {
   const ids = devices.map(({ id }) => id);
-  const { rows: series } = await database.query<NamedSeries>(FIRST_NUMERIC_METRICS, [ids]);
-  const newest = await readLatestReadings(database, series);
-  const alerts = await database.query<AlertRow>(ACTIVE_ALERTS, [ids, zones, severitySchema.options]);
-  const latestByDevice = new Map(
-    series.flatMap(({ device, name: metric, unit }, index) => {
-      const { value, timeUs = 0 } = newest[index] ?? {};
-      const at = new Date(Math.floor(timeUs / 1000)).toISOString();
-      return typeof value === 'number' ? [[device, { metric, unit, value, at }] as const] : [];
-    }),
+  const first = await loadLatest(database, FIRST_NUMERIC_METRICS, ids);
+  const stale = devices.flatMap(({ id, heard_at: seenAt }) =>
+    Date.parse(seenAt ?? '') - Date.parse(first.get(id)?.at ?? '') > STALE_AFTER_MS ? [id] : [],
   );
+  const latestByDevice = new Map([...first, ...(await loadLatest(database, NUMERIC_METRICS, stale))]);
+  const alerts = await database.query<AlertRow>(ACTIVE_ALERTS, [ids, zones, severitySchema.options]);
   const alertByDevice = new Map(alerts.rows.map(({ device, ...alert }) => [device, alert]));
   return devices.map((device) => ({
     ...device,
@@ -70,6 +91,7 @@ export interface DeviceSearchQuery {
   readonly state?: DeviceState | undefined;
   readonly silent_since?: string | undefined;
   readonly retired?: boolean | undefined;
+  readonly maintenance?: boolean | undefined;
 }
 
 interface FoundRow extends DeviceListRow {
@@ -77,7 +99,10 @@ interface FoundRow extends DeviceListRow {
   readonly sorted: string;
 }
 
-type CountedRow = (FoundRow | { readonly id: null }) & { readonly counts: Readonly<Record<string, number>> | null };
+type CountedRow = (FoundRow | { readonly id: null }) & {
+  readonly counts: Readonly<Record<string, number>> | null;
+  readonly in_maintenance: number;
+};
 
 const cursorSchema = z.tuple([z.number(), z.string(), z.string()]);
 
@@ -85,7 +110,7 @@ const cursorSchema = z.tuple([z.number(), z.string(), z.string()]);
 export async function searchDevices(
   { database, redis, contacts }: DeviceStores,
   actor: Actor,
-  { limit, after, zone, tag, text, state, silent_since: silentSince, retired = false }: DeviceSearchQuery,
+  { limit, after, zone, tag, text, state, silent_since: silentSince, retired = false, maintenance }: DeviceSearchQuery,
 ): Promise<Outcome<DeviceListResponse>> {
   const cursor = decodePageCursor(cursorSchema, after);
   if (!cursor.ok) return cursor;
@@ -93,7 +118,8 @@ export async function searchDevices(
   const [rank, sorted, id] = cursor.value ?? [null, null, null];
   const { rows } = await database.query<CountedRow>(
     `WITH chosen AS MATERIALIZED (
-       SELECT d.id, ${deviceStateRankSql('$2', '$3')} AS rank, lower(coalesce(d.name, d.id)) COLLATE "C" AS sorted, d.id COLLATE "C" AS key
+       SELECT d.id, ${deviceStateRankSql('$2', '$3')} AS rank, lower(coalesce(d.name, d.id)) COLLATE "C" AS sorted, d.id COLLATE "C" AS key,
+              ${IN_MAINTENANCE_SQL} AS in_maintenance
        FROM devices d
        WHERE ${deviceVisibleSql('$1')} AND (d.retired_at IS NOT NULL) = $4
          AND ($5::text IS NULL OR EXISTS (
@@ -105,8 +131,9 @@ export async function searchDevices(
      page AS (
        SELECT * FROM chosen
        WHERE ($9::integer IS NULL OR rank = $9) AND ($10::integer IS NULL OR (rank, sorted, key) > ($10, $11::text, $12::text))
+         AND ($14::boolean IS NULL OR in_maintenance = $14)
        ORDER BY rank, sorted, key LIMIT $13)
-     SELECT counts, found.*
+     SELECT counts, (SELECT count(*)::int FROM chosen WHERE in_maintenance) AS in_maintenance, found.*
      FROM (SELECT jsonb_object_agg(rank, devices) AS counts FROM (SELECT rank, count(*) AS devices FROM chosen GROUP BY rank) c) counted
      LEFT JOIN (
        SELECT ${DEVICE_LIST_COLUMNS}, page.rank, page.sorted, page.key
@@ -116,17 +143,19 @@ export async function searchDevices(
       ...[actor.zones, fleet.online, fleet.late, retired, zone ?? null, tag ?? null, text?.toLowerCase() ?? null],
       silentSince === undefined ? null : fleet.seenSince(Date.parse(silentSince)),
       state === undefined ? null : DEVICE_STATES_BY_RANK.indexOf(state),
-      ...[rank, sorted, id, limit + 1],
+      ...[rank, sorted, id, limit + 1, maintenance ?? null],
     ],
   );
   const found = rows.filter((row): row is FoundRow & CountedRow => row.id !== null);
   const page = pageOfRows(found, limit, { map: (row) => row, sortKey: (row) => [row.rank, row.sorted, row.id] });
   const counts = rows[0]?.counts ?? {};
+  const inMaintenance = rows[0]?.in_maintenance ?? 0;
   const count = (counted: DeviceState): number => counts[DEVICE_STATES_BY_RANK.indexOf(counted)] ?? 0;
   return successResult({
     items: await loadDeviceOverviews(database, actor, await toDeviceListItems(redis, fleet, page.items)),
     next: page.next,
     counts: { online: count('online'), late: count('late'), silent: count('silent'), disabled: count('disabled') },
+    ...(inMaintenance > 0 && { in_maintenance: inMaintenance }),
   });
 }
 

@@ -7,6 +7,8 @@ import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
+import { checkNewDeviceId } from '../devices/register-devices.ts';
+import { reissueEnrolmentToken } from './replace-hardware.ts';
 
 export interface IssuedEnrolmentToken {
   /** Plaintext enrolment token; never stored. */
@@ -15,18 +17,22 @@ export interface IssuedEnrolmentToken {
   readonly expires_at: string;
 }
 
+/** Issues a token for a new device, or for a registered one without a valid key, whose attributes then stay as they are. */
 export async function issueEnrolmentToken(
   stores: DatabaseStore,
   actor: Actor,
   { device: only, lat, lon, ttl_s: ttlS, ...described }: NewEnrolmentToken,
 ): Promise<Outcome<RegistryWriteResult<IssuedEnrolmentToken>>> {
   const device = only ?? null;
+  if (device !== null) {
+    // Devices are never deleted, and one that is added meanwhile is checked again when it enrols.
+    const known = await stores.database.query('SELECT FROM devices WHERE id = $1', [device]);
+    if (known.rowCount !== 0) return await reissueEnrolmentToken(stores, actor, device, ttlS);
+    const reserved = checkNewDeviceId(device);
+    if (reserved !== undefined) return { ok: false, error: reserved };
+  }
   const token = createEnrolmentToken(randomBytes);
   return await changeRegistry(stores, actor, { needs: 'operator' }, async (client, registryVersion) => {
-    const known = await client.query('SELECT FROM devices WHERE id = $1', [device]);
-    if (device !== null && known.rowCount !== 0) {
-      return errorOutcome('device-exists', `the device ${device} already exists: a token cannot enrol it again`);
-    }
     const { class: deviceClass, site, owner } = described;
     const { rows } = await client.query<{ expires_at: Date; is_seen: boolean }>(
       `WITH made AS (

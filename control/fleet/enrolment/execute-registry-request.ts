@@ -14,7 +14,7 @@ import { writeApiKeys } from '../credentials/write-api-keys.ts';
 import { appendAudit } from '../../security/audit/append-audit.ts';
 import { deviceAuditSubject, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import { insertDevices, touchDevices } from '../devices/write-devices.ts';
-import { checkActiveKeyLimit } from '../credentials/active-keys.ts';
+import { checkActiveKeyLimit, IS_NOT_EXPIRED } from '../credentials/active-keys.ts';
 import {
   type DeviceKeyRegistration,
   findKeyRegistrationStatuses,
@@ -84,15 +84,18 @@ async function enrol(client: PoolClient, request: QueuedEnrolment): Promise<Chan
   const [described] = rows;
   if (described === undefined) return 'enrolment-token-invalid';
   const { rows: known } = await client.query<{ is_awaited: boolean }>(
-    // A pending device (added without a key) can enrol only with a token issued for its id. A token older than the
+    // A device without a valid key can enrol only with a token issued for its id after its last key. A token older than the
     // device must come from the device's zones, or an operator could claim ids that another zone is about to use.
-    `SELECT NOT disabled AND NOT EXISTS (SELECT FROM device_keys WHERE device_id = d.id)
-       AND EXISTS (SELECT FROM enrolment_tokens t WHERE hash = $2 AND device_id = d.id AND (t.created_at >= d.created_at OR NOT EXISTS (
+    `SELECT NOT disabled AND NOT EXISTS (SELECT FROM device_keys WHERE device_id = d.id AND ${IS_NOT_EXPIRED})
+       AND EXISTS (SELECT FROM enrolment_tokens t WHERE hash = $2 AND device_id = d.id
+         AND NOT EXISTS (SELECT FROM device_keys k WHERE k.device_id = d.id AND k.created_at > t.created_at)
+         AND (t.created_at >= d.created_at OR NOT EXISTS (
          SELECT FROM zones z WHERE ST_Covers(z.area, t.position::geometry) AND ST_Covers(z.area, d.position::geometry) IS NOT TRUE))
        ) AS is_awaited FROM devices d WHERE id = $1`,
     [request.device, token],
   );
   if (known[0]?.is_awaited === false) return 'device-exists';
+  if (known.length > 0) await clearPreviousHardware(client, request);
   const key = keyOf(request);
   if ((await findKeyRegistrationStatuses(client, [key]))[0] !== 'new') return 'key-exists';
 
@@ -119,6 +122,15 @@ async function enrol(client: PoolClient, request: QueuedEnrolment): Promise<Chan
     version,
     event: { action: 'device.enrol', subject: deviceAuditSubject(request.device), before: null, after },
   };
+}
+
+/** Firmware usually has a fixed key id, so the revoked key that has it is renamed. The clock offset is measured afresh. */
+async function clearPreviousHardware(client: PoolClient, { device, key }: QueuedEnrolment): Promise<void> {
+  await client.query(
+    `UPDATE device_keys SET key_id = left(key_id, 19) || '-old-' || left(thumbprint, 8) WHERE device_id = $1 AND key_id = $2`,
+    [device, key.id],
+  );
+  await client.query('DELETE FROM device_clocks WHERE device_id = $1', [device]);
 }
 
 async function addKey(client: PoolClient, request: QueuedKeyRotation): Promise<Change | RegistryRejectionCode> {

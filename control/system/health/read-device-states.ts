@@ -8,6 +8,7 @@ import type { SensorProblem } from '../../../core/sensor-health/sensor-problems.
 import type { ReadingSkipReason } from '../../../core/sensor-health/skipped-readings.ts';
 import { CLOCK_SKEW_WARNING_MS } from '../../../core/telemetry/clock-offset.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { readMaintenance } from '../../../platform/redis/read-maintenance.ts';
 import { PresenceReader } from '../../fleet/devices/presence.ts';
 import { readSensorProblems, readBooleanMetricNames } from '../../fleet/devices/sensor-health.ts';
 
@@ -24,11 +25,12 @@ export async function readDeviceStates(
   storedOffsetsMs: ReadonlyMap<string, number>,
   possibleSwitches: readonly string[],
 ): Promise<DeviceStates> {
-  const [fleet, problems, associate, switches] = await Promise.all([
+  const [fleet, problems, associate, switches, maintenance] = await Promise.all([
     new PresenceReader(redis).read(),
     readSensorProblems(redis),
     redis.hgetall(redisKeys.associate),
     readBooleanMetricNames(redis, possibleSwitches),
+    readMaintenance(redis),
   ]);
   const { states: quorums } = parseQuorumCheckpoint(associate);
   const [online, late] = [new Set(fleet.online), new Set(fleet.late)];
@@ -58,6 +60,7 @@ export async function readDeviceStates(
       return clock?.kind === 'clock' ? clock.value * 1000 : storedOffsetsMs.get(device);
     },
     isFaulty: (device) => problems.get(device)?.some(({ kind }) => DISABLING_FAULTS.has(kind)) ?? false,
+    isInMaintenance: (device) => nowUs < (maintenance.get(device)?.untilUs ?? 0),
     isQuarantined: (rule, device) =>
       isQuarantined(rule.quarantine, quorums.get(rule.id)?.falseTriggers ?? {}, device, nowUs),
     skipped,
@@ -74,7 +77,7 @@ export async function findClockSkewProblems(
   states: DeviceStates,
 ): Promise<readonly Finding[]> {
   const wrong = devices
-    .filter(({ id }) => Math.abs(offsetsMs.get(id) ?? 0) > CLOCK_SKEW_WARNING_MS)
+    .filter(({ id }) => Math.abs(offsetsMs.get(id) ?? 0) > CLOCK_SKEW_WARNING_MS && !states.isInMaintenance(id))
     .map(({ id, name = id }) => ({ id, name, behindMs: offsetsMs.get(id) ?? 0 }))
     .sort((a, b) => Math.abs(b.behindMs) - Math.abs(a.behindMs));
   if (wrong.length === 0) return [];

@@ -74,9 +74,13 @@ export class Detector {
 
   receive(target: RuleTargetDevice, rules: RuleIndex, pack: IncomingPack): DetectionResult {
     const { arrivedUs, createdUs, seenUs, readings } = pack;
-    const cancelled = this.states.cancelOutOfScope(target, rules, arrivedUs);
+    const outOfScope = this.states.cancelOutOfScope(target, rules, arrivedUs);
+    const suspended = this.states.suspendForMaintenance(target.device, rules, arrivedUs);
+    const cancelled = suspended.length === 0 ? outOfScope : [...outOfScope, ...suspended];
+    const isNewHardware = this.#resetForNewHardware(target, rules, pack);
     const { newestUs, wasSetBack } = this.#trackClock(target.device, pack);
-    const reset = wasSetBack ? this.states.resetAfterClockStep(target.device, rules, createdUs, arrivedUs) : [];
+    const reset =
+      wasSetBack || isNewHardware ? this.states.resetAfterClockStep(target.device, rules, createdUs, arrivedUs) : [];
     const sensor = this.sensors.of(target.device);
     const reachedUs = Math.min(createdUs, newestUs) + MAX_AHEAD_US;
     const evaluated = this.states.evaluate(target, rules, readings, arrivedUs, {
@@ -117,6 +121,19 @@ export class Detector {
     }
     this.#changedClocks.clear();
     return changed;
+  }
+
+  /** Discards what was learned about the sensor if this is the first message of its replacement. Returns whether it is. */
+  #resetForNewHardware(
+    { device, hardwareSinceUs: sinceUs }: RuleTargetDevice,
+    rules: RuleIndex,
+    pack: IncomingPack,
+  ): boolean {
+    if (sinceUs === undefined || pack.receivedUs < sinceUs || this.sensors.of(device).atUs >= sinceUs) return false;
+    this.sensors.reset(device);
+    this.motion.reset(device, rules);
+    this.states.forgetBaselines(device, rules);
+    return true;
   }
 
   #monitorHealth(sensor: SensorHealthMonitor, target: RuleTargetDevice, rules: RuleIndex, pack: IncomingPack): void {

@@ -2,6 +2,7 @@ import { leastSeriousStatus, type CapStatus } from '../../alerts/alert.ts';
 import { IngestDowntime } from '../../telemetry/downtime.ts';
 import { TimerWheel } from '../../time/timer-wheel.ts';
 import { isAlertingConditionRule, withActivePeriodClosed } from '../late/late-reading-evaluator.ts';
+import type { MaintenanceWindow } from '../rules/maintenance.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import { withoutRetainedReadings } from './clock-correction.ts';
 import { evaluateMessage, type TransitionWithReadingIndex, type MessageEvaluationContext } from './evaluate-message.ts';
@@ -101,7 +102,7 @@ export class DeviceRuleEngine {
       if (state !== before || record.axes !== axes || record.late !== late) this.#save(record, rule, state);
       if (transitions === undefined) continue;
       recordStatus(record, rule, target, transitions);
-      caused = [...caused, ...transitions];
+      caused = [...caused, ...this.#withholdEarlierRaise(record, rule, rules, arrivedUs, transitions)];
     }
     if (caused.length < 2) return caused;
     // Transitions of the same reading follow the order of the metric's rules.
@@ -184,7 +185,7 @@ export class DeviceRuleEngine {
       // Due times must not decrease, and transitions with the same due time need distinct ordinals.
       const dueUs = Math.max(evaluation.dueUs, fired.at(-1)?.dueUs ?? -Infinity);
       const first = fired.filter((each) => each.dueUs === dueUs).length;
-      for (const { transition, place } of transitions) {
+      for (const { transition, place } of this.#withholdEarlierRaise(record, rule, rules, nowUs, transitions)) {
         fired.push({ rule, device, transition, place: first + place, dueUs });
       }
     }
@@ -222,6 +223,35 @@ export class DeviceRuleEngine {
     });
   }
 
+  /** Cancels the alerts of a device in maintenance. Their conditions are retained, and raised at its end if they hold. */
+  suspendForMaintenance(device: string, rules: RuleIndex, nowUs: number): readonly TimerCausedTransition[] {
+    const raised = this.#raised.get(device);
+    const window = raised && rules.maintenanceOf(device, nowUs);
+    if (raised === undefined || window === undefined) return [];
+    return [...raised].flatMap((record) => {
+      const rule = rules.find(record.rule);
+      if (rule === undefined || record.state?.held === true || record.late?.catchUp?.excursion !== undefined) return [];
+      if (record.state === undefined) return this.#cancelAndReset(rule, device, nowUs);
+      this.#hold(record, rule, record.state, window);
+      return [cancellation(rule, device, nowUs)];
+    });
+  }
+
+  /** Discards the signal statistics that rules have learned from a device's previous hardware. Alerts are retained. */
+  forgetBaselines(device: string, rules: RuleIndex): void {
+    for (const rule of rules.deviceRules) {
+      const record = this.#store.find(rule.id, device);
+      if (record?.state?.kind !== 'deviation') continue;
+      this.#save(record, rule, {
+        ...record.state,
+        inputs: {},
+        gathered: undefined,
+        baseline: undefined,
+        burst: undefined,
+      });
+    }
+  }
+
   /** Devices that have a raised alert. */
   get raisedDevices(): readonly string[] {
     return [...this.#raised.keys()];
@@ -247,6 +277,31 @@ export class DeviceRuleEngine {
     const due = recordTimerDueUs(record, rule, state);
     if (due === undefined || state.kind !== 'absence' || state.raised || state.heardUs === undefined) return due;
     return this.downtime.extend(state.heardUs, due, nowUs);
+  }
+
+  /** Rules compare maintenance with reading times, so a backlog or a slow clock could raise an alert dated before it. */
+  #withholdEarlierRaise<T extends { readonly transition: RuleTransition }>(
+    record: RuleStateRecord,
+    rule: DeviceRule,
+    rules: RuleIndex,
+    nowUs: number,
+    transitions: readonly T[],
+  ): readonly T[] {
+    const window = rules.maintenanceOf(record.device, nowUs);
+    if (window === undefined) return transitions;
+    const first = transitions.findIndex(({ transition: { kind, atUs } }) => kind === 'raised' && atUs < window.fromUs);
+    if (first === -1) return transitions;
+    if (record.state?.raised === true) this.#hold(record, rule, record.state, window);
+    return transitions.slice(0, first);
+  }
+
+  #hold(record: RuleStateRecord, rule: DeviceRule, state: RuleState, { fromUs }: MaintenanceWindow): void {
+    const held: RuleState =
+      state.kind === 'absence'
+        ? { ...state, held: true, toldUs: fromUs }
+        : { ...state, held: true, untoldUs: fromUs, toldUs: undefined, toldSeverity: undefined };
+    record.late = record.late && withActivePeriodClosed(record.late, held);
+    this.#save(record, rule, held);
   }
 
   #save(record: RuleStateRecord, rule: DeviceRule, state: RuleState): void {

@@ -1,6 +1,7 @@
 import type { CapStatus } from '../../alerts/alert.ts';
 import { zoneAreaSchema, type ZoneArea } from '../../geo/zone-area.ts';
 import { POSITION_METRIC } from './reading-evaluation.ts';
+import { NO_MAINTENANCE, type MaintenanceByDevice, type MaintenanceWindow } from '../rules/maintenance.ts';
 import type { DeviceRule, QuorumRule, Rule } from '../rules/rule.ts';
 
 export interface RuleTargetDevice {
@@ -9,6 +10,8 @@ export interface RuleTargetDevice {
   readonly tags: readonly string[];
   /** Defaults to `Actual`. */
   readonly status?: CapStatus | undefined;
+  /** When the device's current hardware got its key, if it has replaced other hardware. Unix microseconds. */
+  readonly hardwareSinceUs?: number | undefined;
 }
 
 /** The rules of one metric, indexed by the most selective part of their scope. */
@@ -38,13 +41,21 @@ export class RuleIndex {
   readonly #triggerRules: ReadonlySet<string>;
   readonly #byMetric = new Map<string, RulesByScope>();
   readonly #areas: ReadonlyMap<string, ZoneArea>;
+  readonly #maintenance: MaintenanceByDevice;
   readonly #cache = new Map<string, CachedLookup>();
 
-  /** @param areas zone geometries for geofence rules, by zone id */
-  constructor(rules: readonly Rule[], areas: ReadonlyMap<string, ZoneArea> = new Map()) {
+  /**
+   * @param areas zone geometries for geofence rules, by zone id
+   * @param maintenance attached to each per-device rule, which treats it like a mute: the condition is still evaluated,
+   * and raised at the end if it holds then
+   */
+  constructor(rules: readonly Rule[], areas: ReadonlyMap<string, ZoneArea> = new Map(), maintenance = NO_MAINTENANCE) {
+    this.#maintenance = maintenance;
     this.#areas = areas;
     this.quorums = rules.filter((rule): rule is QuorumRule => rule.kind === 'quorum');
-    const deviceRules = rules.filter((rule): rule is DeviceRule => rule.kind !== 'quorum');
+    const deviceRules = rules
+      .filter((rule): rule is DeviceRule => rule.kind !== 'quorum')
+      .map((rule) => (maintenance.size === 0 ? rule : { ...rule, maintenance }));
     this.deviceRules = deviceRules;
     this.#byId = new Map(deviceRules.map((rule) => [rule.id, rule]));
     this.#triggerRules = new Set(deviceRules.filter(({ emits }) => emits === 'trigger').map(({ id }) => id));
@@ -58,6 +69,12 @@ export class RuleIndex {
   /** Finds a per-device rule by id, including disabled ones. */
   find(id: string): DeviceRule | undefined {
     return this.#byId.get(id);
+  }
+
+  /** The device's maintenance period, unless it has ended by this time of the server's clock. */
+  maintenanceOf(device: string, nowUs: number): MaintenanceWindow | undefined {
+    const window = this.#maintenance.get(device);
+    return window !== undefined && nowUs < window.untilUs ? window : undefined;
   }
 
   areaOf(zone: string): ZoneArea | undefined {

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { maintenanceAt, type MaintenanceByDevice } from './maintenance.ts';
 
 const DAYS = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'] as const;
 const WEEKDAYS: Readonly<Record<string, (typeof DAYS)[number]>> = Object.fromEntries(
@@ -43,19 +44,22 @@ export type MuteWindow = z.infer<typeof muteWindowSchema>;
 export interface ScheduleAndMutes {
   readonly schedule?: WeeklySchedule | undefined;
   readonly mutes: readonly MuteWindow[];
+  /** Set by `RuleIndex`. */
+  readonly maintenance?: MaintenanceByDevice | undefined;
 }
 
 /**
- * Whether a rule may publish alerts at a time: it is within its schedule and not muted.
+ * Whether a rule may publish alerts at a time: it is within its schedule and not muted, and the device is not in maintenance.
  *
  * @param device undefined for an alert that is not about one device
  * @param timeUs event time, Unix microseconds
  */
 export function isRuleScheduledAndUnmuted(
-  { schedule, mutes }: ScheduleAndMutes,
+  { schedule, mutes, maintenance }: ScheduleAndMutes,
   device: string | undefined,
   timeUs: number,
 ): boolean {
+  if (maintenanceAt(maintenance, device, timeUs) !== undefined) return false;
   const timeMs = timeUs / 1000;
   return mutesAt(mutes, device, timeMs).length === 0 && (schedule === undefined || isScheduleOpen(schedule, timeMs));
 }

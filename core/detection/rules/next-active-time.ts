@@ -6,6 +6,7 @@ import {
   type WeeklySchedule,
   type ScheduleAndMutes,
 } from './active-hours.ts';
+import { maintenanceAt } from './maintenance.ts';
 
 const MINUTE_MS = 60_000;
 /** Search limit: every window opens once a week, and a daylight-saving change may skip it once. */
@@ -13,15 +14,17 @@ const MAX_SEARCH_MS = 15 * 24 * 60 * MINUTE_MS;
 
 /**
  * The first time from `fromUs` on at which `isRuleScheduledAndUnmuted` is true: `fromUs` itself, the start of a window, or the end
- * of a mute. Event time, Unix microseconds. Undefined if there is none.
+ * of a mute or of maintenance. Event time, Unix microseconds. Undefined if there is none.
  */
 export function nextRuleActiveTimeUs(
-  { schedule, mutes }: ScheduleAndMutes,
+  { schedule, mutes, maintenance }: ScheduleAndMutes,
   device: string,
   fromUs: number,
 ): number | undefined {
   let timeMs = fromUs / 1000;
   for (;;) {
+    const window = maintenanceAt(maintenance, device, timeMs * 1000);
+    if (window !== undefined) timeMs = window.untilUs / 1000;
     const muting = mutesAt(mutes, device, timeMs);
     if (muting.length > 0) {
       timeMs = Math.max(...muting.map(({ until }) => Date.parse(until)));

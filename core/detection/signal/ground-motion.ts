@@ -81,6 +81,10 @@ export class GroundMotionMonitors {
     return { caused, reports };
   }
 
+  reset(device: string, rules: RuleIndex): void {
+    for (const { id } of rules.deviceRules) this.#monitors.delete(`${id}|${device}`);
+  }
+
   /** Monitors that have changed since the last call. They are live objects: serialise them at once. */
   takeChanged(): ReadonlyMap<string, MotionMonitorState> {
     const changed = new Map(

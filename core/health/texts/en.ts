@@ -193,6 +193,11 @@ export const englishFindingTexts: FindingTranslations = {
     `it raises no real alert for ${names(facts)}, whose status is Test`,
     'run "telltale devices describe <device> --status Actual" when the test is over',
   ],
+  'devices-in-maintenance': (facts, context) => [
+    fires(context),
+    `it does not watch ${names(facts)}, which ${facts.total === 1 ? 'is' : 'are'} in maintenance`,
+    'maintenance ends at its end time; end it earlier on the device page',
+  ],
   'devices-disabled': (facts, context) => [
     fires(context),
     `it does not watch ${names(facts)}, which ${facts.total === 1 ? 'is' : 'are'} disabled`,
@@ -222,6 +227,11 @@ export const englishFindingTexts: FindingTranslations = {
     agrees(context),
     `its sensors are too far apart: ${stationCount(facts)} within ${facts.withinKm} km`,
     'raise within_m, as in the template for sparse networks, or add sensors between them',
+  ],
+  'voters-in-maintenance': (facts, context) => [
+    agrees(context),
+    `${stationCount(facts)}; in maintenance: ${names(facts)}`,
+    'end the maintenance of enough stations on the Devices page',
   ],
   'voters-offline': (facts, context) => [
     agrees(context),

@@ -199,6 +199,11 @@ export const spanishFindingTexts: FindingTranslations = {
     `no emite alertas reales para ${names(facts)}, cuyo estado es Test`,
     'ejecute "telltale devices describe <device> --status Actual" cuando termine la prueba',
   ],
+  'devices-in-maintenance': (facts, context) => [
+    fires(context),
+    `no vigila ${names(facts)}, que ${facts.total === 1 ? 'está' : 'están'} en mantenimiento`,
+    'el mantenimiento termina a la hora prevista; puede terminarlo antes en la página del dispositivo',
+  ],
   'devices-disabled': (facts, context) => [
     fires(context),
     `no vigila ${names(facts)}, que ${facts.total === 1 ? 'está desactivado' : 'están desactivados'}`,
@@ -228,6 +233,11 @@ export const spanishFindingTexts: FindingTranslations = {
     agrees(context),
     `sus sensores están demasiado separados: ${stationCount(facts)} en ${facts.withinKm} km`,
     'aumente within_m, como en la plantilla para redes dispersas, o añada sensores intermedios',
+  ],
+  'voters-in-maintenance': (facts, context) => [
+    agrees(context),
+    `${stationCount(facts)}; en mantenimiento: ${names(facts)}`,
+    'termine el mantenimiento de suficientes estaciones en la página Dispositivos',
   ],
   'voters-offline': (facts, context) => [
     agrees(context),

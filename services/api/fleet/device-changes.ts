@@ -10,7 +10,8 @@ import type { RegistryWriteResult } from '../../../control/change-registry.ts';
 import { addPendingDevice, addDevice } from '../../../control/fleet/devices/add-device.ts';
 import { updateDevice, disableDevice, enableDevice } from '../../../control/fleet/devices/change-device.ts';
 import { loadDeviceDetails, type DeviceDetailStores } from '../../../control/fleet/devices/load-device-details.ts';
-import { parseInput, type Outcome } from '../../../control/outcome.ts';
+import { findFreeDeviceId } from '../../../control/fleet/devices/find-free-id.ts';
+import { fieldErrorOutcome, parseInput, type Outcome } from '../../../control/outcome.ts';
 import { waitForProjection } from '../../../control/projection.ts';
 import type { OperationRouter } from '../http/operation.ts';
 import { readIfMatchVersion } from '../http/versions.ts';
@@ -44,7 +45,9 @@ export function addDeviceChangeRoutes(operations: OperationRouter, stores: Devic
     status: 201,
     handle: async ({ actor }, { body, request, reply }) =>
       await stores.idempotency.once(request, reply, actor, async () => {
-        const { position, public_key: publicKey, key_id: keyId, id, ...description } = body;
+        const { position, public_key: publicKey, key_id: keyId, id: given, ...description } = body;
+        const id = given ?? (description.name ? await findFreeDeviceId(stores, description.name) : undefined);
+        if (id === undefined) return fieldErrorOutcome('id', 'is required for a device without a name');
         const input = parseInput(newDeviceSchema, {
           device: id,
           ...description,
@@ -78,8 +81,12 @@ export function addDeviceChangeRoutes(operations: OperationRouter, stores: Devic
     params: deviceIdParamsSchema,
     body: updateDeviceSchema,
     reply: deviceSchema,
-    handle: async ({ actor }, { params: { id }, body: { disabled, retired, ...description }, request, reply }) => {
-      const change = parseInput(deviceUpdateSchema, description);
+    handle: async (
+      { actor },
+      { params: { id }, body: { disabled, retired, position, ...description }, request, reply },
+    ) => {
+      const [lon, lat] = position?.coordinates ?? [null, null];
+      const change = parseInput(deviceUpdateSchema, { ...description, ...(position !== undefined && { lat, lon }) });
       if (!change.ok) return change;
       // Runs even if no field changes, to check `If-Match`.
       const changed = await updateDevice(stores, actor, id, change.value, readIfMatchVersion(request));

@@ -36,7 +36,13 @@ import type { OperationRouter } from '../http/operation.ts';
 import { setVersionEtag } from '../http/versions.ts';
 
 const TAG = 'Devices';
-export const deviceIdParamsSchema = z.object({ id: deviceIdSchema });
+/** A leading `~` addresses a device whose id is also the name of a route, such as `map`. */
+export const deviceIdParamsSchema = z.object({
+  id: z
+    .string()
+    .overwrite((segment) => segment.replace(/^~/, ''))
+    .check(...(deviceIdSchema.def.checks ?? [])),
+});
 
 export function addDeviceRoutes(operations: OperationRouter, stores: DeviceDetailStores): void {
   const common = { method: 'GET', tag: TAG, needs: 'viewer', scope: 'zone' } as const;

@@ -9,6 +9,7 @@ import {
 } from '../../../contracts/redis/registry.ts';
 import { createApiKey } from '../../../core/identity/api-key.ts';
 import { parseEnrolmentToken } from '../../../core/identity/enrolment-token.ts';
+import { isKeyActiveOrPending } from '../../../core/identity/key-validity.ts';
 import type { SignatureVerifier } from '../../../platform/crypto/signature-verifier.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { hashForMosquitto } from '../../../platform/crypto/mosquitto-password.ts';
@@ -98,12 +99,14 @@ export class EnrolmentHandler {
     return isValid ? record : undefined;
   }
 
-  /** Whether the device id is in use. A keyless pending device that this token was issued for does not count. */
-  async #isTaken(deviceId: string, token: TokenScope): Promise<boolean> {
+  /** Whether the device id is in use. The token's own device does not count while it has no valid key. */
+  async #isTaken(deviceId: string, token: TokenScope, nowMs: number): Promise<boolean> {
     const json = await this.#parts.redis.hget(redisKeys.devices, deviceId);
     if (json === null) return false;
     const { disabled, keys } = parseDeviceRecord(json);
-    return disabled || keys.size > 0 || token.deviceId !== deviceId;
+    return (
+      disabled || [...keys.values()].some((key) => isKeyActiveOrPending(key, nowMs)) || token.deviceId !== deviceId
+    );
   }
 
   async #enrol(request: EnrolmentRequest, token: TokenScope, receivedMs: number): Promise<HttpOutcome> {
@@ -118,7 +121,7 @@ export class EnrolmentHandler {
         detail: 'the signature does not prove that the device has the private key',
       });
     }
-    if (await this.#isTaken(deviceId, token)) return rejectedOutcome('device-exists');
+    if (await this.#isTaken(deviceId, token, receivedMs)) return rejectedOutcome('device-exists');
     const apiKey = createApiKey(randomBytes);
     return await requests.submit(
       {

@@ -27,6 +27,7 @@ const en = {
     // Deleting a rule disables it first.
     'rule-disabled': 'the rule was disabled or deleted',
     'device-disabled': 'the device was disabled',
+    maintenance: 'the device was put in maintenance',
     changed: 'the configuration changed',
   },
   lost: 'Telltale lost track of this alert and does not know whether it is resolved. Check the situation.',
@@ -82,6 +83,7 @@ const es: typeof en = {
     'rule-deleted': 'se eliminó la regla',
     'rule-disabled': 'se desactivó o eliminó la regla',
     'device-disabled': 'se desactivó el dispositivo',
+    maintenance: 'se puso el dispositivo en mantenimiento',
     changed: 'cambió la configuración',
   },
   lost: 'Telltale perdió el seguimiento de esta alerta y no sabe si ha terminado. Compruebe la situación.',

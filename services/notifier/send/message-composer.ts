@@ -235,7 +235,7 @@ function findNotificationFacts(
       cause,
       isByOperator: snapshot.actor !== 'detection',
       note: snapshot.note,
-      change: isPublic ? 'changed' : findChange(alert, sources),
+      change: isPublic ? 'changed' : findChange(alert, snapshot.decidedMs, sources),
       isPast: alert.isPast,
       peakSeverity: alert.peak.severity,
     },
@@ -245,10 +245,16 @@ function findNotificationFacts(
 }
 
 /** The transition does not say why monitoring ended, so this reads it from the current registry. */
-function findChange({ subject }: TrackedAlert, { rule, parsedRule, devices }: Sources): AlertEndDetails['change'] {
+function findChange(
+  { subject }: TrackedAlert,
+  endedMs: number,
+  { rule, parsedRule, devices }: Sources,
+): AlertEndDetails['change'] {
   if (rule === undefined) return 'rule-deleted';
   if (parsedRule?.enabled === false) return 'rule-disabled';
-  return devices.get(subject)?.disabled === true ? 'device-disabled' : 'changed';
+  const device = devices.get(subject);
+  if (device?.disabled === true) return 'device-disabled';
+  return endedMs < (device?.maintenance_until_ms ?? 0) ? 'maintenance' : 'changed';
 }
 
 function findMeasurement(

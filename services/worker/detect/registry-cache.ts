@@ -12,6 +12,7 @@ import type { Logger } from '../../../platform/log/logger.ts';
 import { RedisCallBatcher } from '../../../platform/redis/call-batcher.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { RegistryRecordCache } from '../../../platform/redis/registry-record-cache.ts';
+import { readMaintenance } from '../../../platform/redis/read-maintenance.ts';
 import { readRuleRecords } from '../../../platform/redis/read-projection.ts';
 
 const MAX_DEVICES = 100_000;
@@ -70,14 +71,16 @@ export class DetectionRegistryCache {
 
   async #readRules(): Promise<RuleIndex> {
     const changes = this.#changes;
-    const records = [...(await readRuleRecords(this.#redis))];
+    const [byId, maintenance] = await Promise.all([readRuleRecords(this.#redis), readMaintenance(this.#redis)]);
+    const records = [...byId];
     const read = records.flatMap(([id, json]) => this.#readRule(id, json) ?? []);
     const fenced = [...new Set(read.flatMap((rule) => (rule.kind === 'geofence' ? [rule.zone] : [])))];
     const areas = fenced.length === 0 ? [] : await this.#redis.hmget(redisKeys.zones, ...fenced);
-    const text = JSON.stringify([records, fenced, areas]);
+    const text = JSON.stringify([records, fenced, areas, [...maintenance]]);
     // Reuse the index if the rules are unchanged: devices change far more often, and a new index makes detection scan
     // all states.
-    const rules = this.#newest?.text === text ? this.#newest.rules : new RuleIndex(read, readZones(fenced, areas));
+    const rules =
+      this.#newest?.text === text ? this.#newest.rules : new RuleIndex(read, readZones(fenced, areas), maintenance);
     this.#newest = { text, rules };
     if (changes === this.#changes) this.#rules = rules;
     return rules;

@@ -189,16 +189,17 @@ export class ShardDetector {
     return this.#output(withCauses, undefined);
   }
 
-  /** Cancels the alerts of devices that have been disabled or deleted. Call after a registry change. */
+  /** Cancels the alerts of devices that are disabled, deleted or in maintenance. Call after a registry change. */
   async cancelForDisabledDevices(logUs: number, rules: RuleIndex, deviceOf: DeviceLookup): Promise<DetectionOutput> {
     const { states } = this.#detector;
     const found = await Promise.all(
       states.raisedDevices.map(async (id) => ({ id, device: (await deviceOf(id)) ?? unknownDevice(id) })),
     );
     const withCauses = found.flatMap(({ id, device }) =>
-      isEnabledDevice(device)
-        ? []
-        : states.removeDevice(id, rules, logUs).map((each) => ({ ...each, device, cause: this.#timerCause(each) })),
+      (isEnabledDevice(device)
+        ? states.suspendForMaintenance(id, rules, logUs)
+        : states.removeDevice(id, rules, logUs)
+      ).map((each) => ({ ...each, device, cause: this.#timerCause(each) })),
     );
     return this.#output(withCauses, undefined);
   }
@@ -246,8 +247,8 @@ export class ShardDetector {
   }
 
   #recordPresence(device: DeviceRecord, pack: IncomingPack, rules: RuleIndex): void {
-    // A stuck sensor would count as an online station that did not trigger.
-    if (this.sensors.of(device.id).isStuck) return;
+    // A sensor that is stuck or in maintenance would count as an online station that did not trigger.
+    if (this.sensors.of(device.id).isStuck || rules.maintenanceOf(device.id, pack.arrivedUs) !== undefined) return;
     const activity = triggerActivityOf(targetOf(device), rules, pack);
     const before = (rule: string): DevicePresence | undefined => this.#presence.get(presenceHashField(rule, device.id));
     for (const [rule, presence] of updatedPresence(locatedDeviceOf(device), activity, pack.seenUs, before)) {
@@ -296,8 +297,8 @@ function clockOf({ key, nonce, created_us: createdUs }: AdmittedPack): SenderClo
   return { key: key.slice(0, 8), nonce, createdUs };
 }
 
-function targetOf({ id, zones, tags, status }: DeviceRecord): RuleTargetDevice {
-  return { device: id, zones, tags, status };
+function targetOf({ id, zones, tags, status, hardware_since_ms: sinceMs }: DeviceRecord): RuleTargetDevice {
+  return { device: id, zones, tags, status, hardwareSinceUs: sinceMs === undefined ? undefined : sinceMs * 1000 };
 }
 
 interface TransitionWithCause extends Pick<TransitionWithReadingIndex, 'rule' | 'transition'> {

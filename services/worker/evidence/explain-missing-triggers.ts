@@ -59,7 +59,7 @@ export async function explainMissingTriggers(
     const bystander = {
       ...{ device: device.device, site: device.site, owner: device.owner, position: device, ...presence },
       distanceM: device.distance_m,
-      isDisabled: device.disabled,
+      isDisabled: device.disabled || device.in_maintenance,
       heardUs: lastMs === undefined ? undefined : lastMs * 1000,
       behindMs: wasSeenSince ? (device.behind_ms ?? undefined) : undefined,
     };
@@ -69,7 +69,12 @@ export async function explainMissingTriggers(
     ([device, { reason }]) => reason === 'silent' && device.distance_m <= event.rule.within_m,
   );
   return {
-    noVotes: new Map([...reasons].map(([{ device }, reason]) => [device, describe(reason)])),
+    noVotes: new Map(
+      [...reasons].map(([{ device, in_maintenance: maintenance }, reason]) => [
+        device,
+        { ...describe(reason), ...(maintenance && { maintenance }) },
+      ]),
+    ),
     delay: offlineDelayOf(
       event,
       voters.map((voter) => ({ ...voter, position: voter, onsetUs: (onsets.get(voter.device) ?? 0) * 1000 })),

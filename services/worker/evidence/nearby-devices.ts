@@ -10,6 +10,7 @@ export interface NearbyDevice {
   readonly lon: number;
   readonly distance_m: number;
   readonly disabled: boolean;
+  readonly in_maintenance: boolean;
   readonly behind_ms: number | null;
   readonly heard_ms: number | null;
 }
@@ -23,12 +24,15 @@ export async function loadNearbyDevices(
   { lat, lon }: Position,
   radiusM: number,
   named: readonly string[],
+  atMs: number,
 ): Promise<readonly NearbyDevice[]> {
   const { rows } = await database.query<NearbyDevice>(
     `WITH place AS (SELECT ST_SetSRID(ST_MakePoint($2, $1), 4326)::geography AS point)
      SELECT d.id AS device, d.site, d.owner, ST_Y(d.position::geometry) AS lat, ST_X(d.position::geometry) AS lon,
        ST_Distance(d.position, place.point) AS distance_m, d.disabled, c.offset_ms AS behind_ms,
-       extract(epoch FROM c.updated_at)::float8 * 1000 AS heard_ms
+       extract(epoch FROM c.updated_at)::float8 * 1000 AS heard_ms,
+       EXISTS (SELECT FROM device_maintenance p WHERE p.device_id = d.id
+               AND tstzrange(p.starts_at, p.ends_at) @> to_timestamp($5::float8 / 1000)) AS in_maintenance
      FROM place CROSS JOIN devices d LEFT JOIN device_clocks c ON c.device_id = d.id
      WHERE d.position IS NOT NULL AND d.id IN (
        SELECT unnest($4::text[]) UNION
@@ -36,7 +40,7 @@ export async function loadNearbyDevices(
         WHERE near.retired_at IS NULL AND ST_DWithin(near.position, place.point, $3)
         ORDER BY ST_Distance(near.position, place.point) LIMIT ${MAX_NEARBY_DEVICES}))
      ORDER BY distance_m, d.id`,
-    [lat, lon, radiusM, named],
+    [lat, lon, radiusM, named, atMs],
   );
   return rows;
 }

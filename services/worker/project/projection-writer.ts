@@ -10,6 +10,7 @@ export const PROJECTION_HASH_KEYS = [
   redisKeys.ipBlocks,
   redisKeys.places,
   redisKeys.ruleExtensions,
+  redisKeys.maintenance,
 ] as const;
 
 /** Larger batches would block Redis for more than a few milliseconds. */

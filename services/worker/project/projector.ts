@@ -93,10 +93,10 @@ export class RegistryProjector {
 
   /** Detects deleted rows, which leave no trace in the database, by comparing record counts. */
   async #hasStaleRecords(): Promise<boolean> {
-    const { devices, apiKeys, rules, zones, enrolmentTokens, ipBlocks, places, ruleExtensions } =
+    const { devices, apiKeys, rules, zones, enrolmentTokens, ipBlocks, places, ruleExtensions, maintenance } =
       await loadRegistryRecordCounts(this.#database);
     const held = await Promise.all(PROJECTION_HASH_KEYS.map((hash) => this.#redis.hlen(hash)));
-    return [devices, apiKeys, rules, zones, enrolmentTokens, ipBlocks, places, ruleExtensions].some(
+    return [devices, apiKeys, rules, zones, enrolmentTokens, ipBlocks, places, ruleExtensions, maintenance].some(
       (size, index) => (held[index] ?? 0) > size,
     );
   }
@@ -141,5 +141,6 @@ function mapsOf(rows: RegistryRows): readonly ReadonlyMap<string, unknown>[] {
     rows.ipBlocks,
     rows.places,
     rows.ruleExtensions,
+    rows.maintenance,
   ];
 }

@@ -5,6 +5,7 @@ import type {
   DeviceRecordJson,
   EnrolmentTokenRecord,
   IpBlockRecord,
+  MaintenanceRecord,
   PlaceRecord,
   ZoneRecord,
 } from '../../../contracts/redis/registry.ts';
@@ -25,6 +26,7 @@ export interface RegistryRows {
   readonly ipBlocks: ReadonlyMap<string, IpBlockRecord | null>;
   /** Always loaded in full: places are few, and any zone change can affect them. */
   readonly places: ReadonlyMap<string, PlaceRecord>;
+  readonly maintenance: ReadonlyMap<string, MaintenanceRecord>;
 }
 
 export interface RegistryVersions {
@@ -51,6 +53,9 @@ export async function loadReportIntervalsJson(database: Pool): Promise<string> {
   return JSON.stringify(rows);
 }
 
+/** An ended period still applies to late readings, which may be a week old. */
+const IS_RECENT = `ends_at > now() - interval '7 days'`;
+
 /** Number of records in each part of the registry. */
 export type RegistryRecordCounts = Readonly<Record<keyof RegistryRows, number>>;
 
@@ -62,6 +67,7 @@ export async function loadRegistryRecordCounts(database: Pool): Promise<Registry
              WHERE extensions <> '{}') AS "ruleExtensions",
             (SELECT count(*)::int FROM enrolment_tokens WHERE used_at IS NULL) AS "enrolmentTokens",
             (SELECT count(*)::int FROM ip_blocks WHERE ended_at IS NULL) AS "ipBlocks",
+            (SELECT count(DISTINCT device_id)::int FROM device_maintenance WHERE ${IS_RECENT}) AS maintenance,
             (SELECT count(*)::int FROM places) AS places
      FROM (SELECT count(*)::int AS provers FROM prover) p`,
   );
@@ -95,7 +101,9 @@ export async function loadRegistryRows(database: Pool, afterVersion: string): Pr
   ]);
   const ipBlocks = await database.query<{ network: string; record: IpBlockRecord | null }>(IP_BLOCKS, [afterVersion]);
   const places = await database.query<PlaceRecord>(SELECT_NAMED_PLACES_SQL);
+  const maintenance = await database.query<{ id: string; record: MaintenanceRecord }>(MAINTENANCE, [afterVersion]);
   return {
+    maintenance: new Map(maintenance.rows.map(({ id, record }) => [id, record])),
     places: new Map(places.rows.map((record) => [record.id, record])),
     ipBlocks: new Map(ipBlocks.rows.map(({ network, record }) => [network, record])),
     enrolmentTokens: new Map(tokens.rows.map(({ hash, record }) => [hash, record])),
@@ -121,6 +129,8 @@ const base64url = (bytes: string): string => `translate(encode(${bytes}, 'base64
 /** Optional device fields, omitted when null. */
 const OPTIONAL_FIELDS = `jsonb_strip_nulls(jsonb_build_object(
   'name', d.name,
+  'hardware_since_ms', (SELECT ${MS('min(k.created_at)')} FROM device_keys k WHERE k.device_id = d.id AND k.created_at > d.replaced_at),
+  'maintenance_until_ms', (SELECT ${MS('max(p.ends_at)')} FROM device_maintenance p WHERE p.device_id = d.id),
   'retired', CASE WHEN d.retired_at IS NOT NULL THEN true END,
   'numbers', (SELECT jsonb_agg(m.name ORDER BY m.metric_id) FROM metrics m WHERE m.device_id = d.id AND m.unit IS NULL AND m.is_number)))`;
 
@@ -137,6 +147,11 @@ const DEVICES = `
     'metrics', coalesce((SELECT json_object_agg(m.name, m.unit) FROM metrics m WHERE m.device_id = d.id), '{}')
   ) || ${OPTIONAL_FIELDS} AS record
   FROM devices d WHERE d.registry_version > $1`;
+
+const MAINTENANCE = `
+  SELECT DISTINCT ON (d.id) d.id, json_build_object('from_ms', ${MS('starts_at')}, 'until_ms', ${MS('ends_at')}) AS record
+  FROM device_maintenance p JOIN devices d ON d.id = p.device_id
+  WHERE d.registry_version > $1 AND ${IS_RECENT} ORDER BY d.id, starts_at DESC`;
 
 const API_KEYS = `
   SELECT k.id, json_build_object('device', k.device_id, 'hash', ${base64url('k.secret_hash')}, ${VALIDITY}) AS record

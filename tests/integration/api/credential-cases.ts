@@ -63,7 +63,25 @@ export const CREDENTIAL_CASES: Readonly<Record<string, RouteCases>> = {
     { unit: 'Celsius' },
     '/unit',
   ),
+  'POST /v1/device-actions': {
+    needs: 'operator',
+    right: {
+      path: '/v1/device-actions',
+      body: { action: 'update', devices: ['north-1'], add_tags: ['checked'] },
+    },
+    elsewhere: {
+      theirs: { path: '/v1/device-actions', body: { action: 'disable', devices: ['south-1'] } },
+      missing: { path: '/v1/device-actions', body: { action: 'disable', devices: ['no-such'] } },
+    },
+    bad: { path: '/v1/device-actions', body: { action: 'disable', devices: [] }, pointer: '/devices' },
+  },
   // What ends it comes last.
+  'POST /v1/devices/{id}/replacements': ofDevice(
+    '/replacements',
+    { body: {}, status: 201, check: ({ token }: { token: string }) => assert.match(token, /^te_/) },
+    { ttl_s: 0 },
+    '/ttl_s',
+  ),
   'DELETE /v1/devices/{id}': {
     needs: 'operator',
     right: {

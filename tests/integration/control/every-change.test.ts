@@ -72,6 +72,8 @@ import {
   enableDevice,
   retireDevice,
 } from '../../../control/fleet/devices/change-device.ts';
+import { changeDevices } from '../../../control/fleet/devices/change-devices.ts';
+import { reissueEnrolmentToken, replaceHardware } from '../../../control/fleet/enrolment/replace-hardware.ts';
 import { correctMetricUnit } from '../../../control/fleet/devices/correct-unit.ts';
 import { registerDevices } from '../../../control/fleet/devices/register-devices.ts';
 import { executeRegistryRequest } from '../../../control/fleet/enrolment/execute-registry-request.ts';
@@ -286,6 +288,10 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
     valueOf(await dropPartition(stores, ADMIN, old));
   },
   setChunksEnabled: async () => valueOf(await setChunksEnabled(stores, ADMIN, false)),
+  changeDevices: async () =>
+    resultOf(await changeDevices(stores, ADMIN, ['dev-1'], { action: 'update', site: 'annex' })),
+  replaceHardware: async () => resultOf(await replaceHardware(stores, ADMIN, 'dev-1')),
+  reissueEnrolmentToken: async () => resultOf(await reissueEnrolmentToken(stores, ADMIN, 'dev-1', 60)),
   retireDevice: async () => resultOf(await retireDevice(stores, ADMIN, 'dev-1')),
   addAccount: async () =>
     valueOf(await addAccount(people, ADMIN, valueOf(parseInput(newAccountSchema, { handle: 'maria', zones: null })))),

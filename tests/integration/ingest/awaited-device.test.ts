@@ -3,7 +3,11 @@ import { after, before, test } from 'node:test';
 import { newDeviceSchema } from '../../../contracts/operations/device.ts';
 import { createLocalOperator } from '../../../control/actor.ts';
 import { addPendingDevice } from '../../../control/fleet/devices/add-device.ts';
+import { newEnrolmentTokenSchema } from '../../../contracts/operations/enrolment.ts';
+import { issueEnrolmentToken } from '../../../control/fleet/enrolment/create-enrolment-token.ts';
+import { replaceHardware } from '../../../control/fleet/enrolment/replace-hardware.ts';
 import { apiKeyOf, enrolment, giveToken, parseAnswer } from '../../support/enrolling.ts';
+import { eventually } from '../../support/eventually.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
 import { createProjector, projectNow, readDevice } from '../../support/projecting.ts';
@@ -50,4 +54,46 @@ test('no other token lets it in, and its own one does so once', async () => {
   assert.equal(parseAnswer(await send(platform.port, enrolment(device, token)), 201).state, 'done');
   const thief = new SignedDevice('awaited-2');
   assertProblem(await send(platform.port, enrolment(thief, token)), 401, 'enrolment-token-invalid');
+});
+
+const OPERATOR = createLocalOperator('test', 'here');
+const project = () => projectNow(platform.stores, createProjector(platform.stores));
+const enrol = async (device: SignedDevice, token: string) =>
+  apiKeyOf(parseAnswer(await send(platform.port, enrolment(device, token)), 201)).text;
+
+test('new hardware enrols under the same device and key id, and the old hardware is rejected at once', async () => {
+  const [old, replacement] = [new SignedDevice('awaited-3'), new SignedDevice('awaited-3')];
+  const oldApiKey = await enrol(old, await expectDevice(old));
+  for (let count = 0; count < 3; count += 1)
+    assertAccepted(await send(platform.port, old.request({ apiKey: oldApiKey })), 1);
+
+  const replaced = await replaceHardware(platform.stores, OPERATOR, old.id);
+  assert.ok(replaced.ok);
+  await project();
+  await eventually(async () =>
+    assertProblem(await send(platform.port, old.request({ apiKey: oldApiKey })), 401, 'unauthorized'),
+  );
+
+  // Its nonces start again below those of the old hardware.
+  const apiKey = await enrol(replacement, replaced.value.result.token);
+  assertAccepted(await send(platform.port, replacement.request({ apiKey })), 1);
+  assertProblem(await send(platform.port, old.request({ apiKey })), 401, 'signature-invalid');
+  const record = await readDevice(platform.stores, old.id);
+  assert.equal(record?.name, 'Town hall');
+  assert.ok(record.hardware_since_ms !== undefined);
+});
+
+test('a lost token is reissued and stops working, unless the device has a valid key', async () => {
+  const device = new SignedDevice('awaited-4');
+  const lost = await expectDevice(device);
+  const reissue = () =>
+    issueEnrolmentToken(platform.stores, OPERATOR, newEnrolmentTokenSchema.parse({ device: device.id }));
+  const reissued = await reissue();
+  assert.ok(reissued.ok);
+  await project();
+  assertProblem(await send(platform.port, enrolment(device, lost)), 401, 'enrolment-token-invalid');
+  await enrol(device, reissued.value.result.token);
+  assert.equal((await readDevice(platform.stores, device.id))?.hardware_since_ms, undefined);
+  const refused = await reissue();
+  assert.match(refused.ok ? '' : refused.error.detail, /has a valid key.*telltale devices replace awaited-4/);
 });

@@ -81,6 +81,7 @@ test('what is stored is found under the same names by every release', () => {
     devices: 'tt:{registry}:devices',
     apiKeys: 'tt:{registry}:api-keys',
     rules: 'tt:{registry}:rules',
+    maintenance: 'tt:{registry}:maintenance',
     ruleExtensions: 'tt:{registry}:rule-extensions',
     zones: 'tt:{registry}:zones',
     enrolmentTokens: 'tt:{registry}:enrolment-tokens',

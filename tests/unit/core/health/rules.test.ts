@@ -55,7 +55,7 @@ function townWith(rules: readonly Rule[]): RuleCoverageAnalyser {
 
 const STATES: DeviceStates = {
   ...{ connection: () => 'online', lastSeenMs: () => 0, clockOffsetMs: () => 100 },
-  ...{ isFaulty: () => false, isQuarantined: () => false, skipped: new Map() },
+  ...{ isFaulty: () => false, isInMaintenance: () => false, isQuarantined: () => false, skipped: new Map() },
   ...{ overdue: new Map(), switches: new Map() },
 };
 
@@ -93,6 +93,7 @@ test('clocks are judged by their differences, and unmeasured ones are unknown', 
 });
 
 test('quarantined and late sensors have no vote', () => {
+  assert.deepEqual(codesOf({ isInMaintenance: (device) => Number(device) > 1 }), ['voters-in-maintenance problem']);
   assert.deepEqual(codesOf({ isQuarantined: (_, device) => Number(device) > 1 }), ['voters-quarantined problem']);
   assert.deepEqual(codesOf({ connection: (device) => (Number(device) > 1 ? 'late' : 'online') }), [
     'voters-offline problem',

@@ -36,7 +36,14 @@ function assess(
   });
   const states: DeviceStates = {
     ...{ connection: () => 'online', lastSeenMs: () => 0, clockOffsetMs: () => 0, isFaulty: () => false },
-    ...{ isQuarantined: () => false, skipped: new Map(), overdue: new Map(), switches: new Map(), ...changes },
+    ...{
+      isQuarantined: () => false,
+      isInMaintenance: () => false,
+      skipped: new Map(),
+      overdue: new Map(),
+      switches: new Map(),
+      ...changes,
+    },
   };
   const context = {
     model,
