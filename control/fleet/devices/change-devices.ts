@@ -8,6 +8,7 @@ import { deviceAuditSubject, diffFields, type AuditEvent } from '../../security/
 import type { DatabaseStore } from '../../stores.ts';
 import { endMaintenance, startMaintenance } from './change-maintenance.ts';
 import {
+  checkOwnerChange,
   deviceNotFound,
   loadStoredDevices,
   pickDeviceAttributes,
@@ -80,6 +81,8 @@ async function update(
   { site, owner, add_tags: added = [], remove_tags: removed = [] }: Extract<DeviceAction, { action: 'update' }>,
   version: string,
 ): Promise<Outcome<readonly AuditEvent[]>> {
+  const locked = devices.map((device) => checkOwnerChange(device, owner)).find(Boolean);
+  if (locked !== undefined) return { ok: false, error: locked };
   const changes = devices.flatMap((stored) => {
     const before = pickDeviceAttributes(stored);
     const tags = [...new Set([...before.tags.filter((tag) => !removed.includes(tag)), ...added])].sort();

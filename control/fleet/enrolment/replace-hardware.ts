@@ -63,6 +63,13 @@ async function writeReplacement(
   const known = await findDeviceAndCheckVersion(client, actor, id);
   if (!known.ok) return known;
   if (known.value.is_retired) return rejectRetiredDevice(id);
+  const { rows: gateways } = await client.query(
+    `SELECT FROM gateway_devices a JOIN gateways g ON g.id = a.gateway_id WHERE a.device_id = $1 AND g.revoked_at IS NULL`,
+    [id],
+  );
+  if (gateways.length > 0) {
+    return errorOutcome('device-exists', `a gateway signs for ${id}, so it does not enrol with a token`);
+  }
   const unrevoked = 'device_id = $1 AND (revoked_at IS NULL OR revoked_at > now())';
   const keys = await client.query<{ id: string }>(
     `UPDATE device_keys SET revoked_at = now() WHERE ${unrevoked} RETURNING key_id AS id`,

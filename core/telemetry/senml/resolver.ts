@@ -205,7 +205,7 @@ export class SenmlResolver implements SenmlRecordSink {
       const subject = field === 'dt_' ? 'the last sample' : 'the time';
       this.#fail(field, `${subject} is more than ${maxAheadUs / 1e6} s after the envelope's created`);
     } else if (createdUs - timeUs > maxAgeUs) {
-      this.#fail(field, `the time is more than ${maxAgeUs / 1e6} s before the envelope's created`);
+      this.#fail(field, `the reading is older than ${formatAge(maxAgeUs / 1e6)}, counted from the envelope's created`);
     }
   }
 
@@ -293,4 +293,9 @@ export class SenmlResolver implements SenmlRecordSink {
       this.#fail('', `an earlier record has ${part} at this time`);
     }
   }
+}
+
+function formatAge(seconds: number): string {
+  const days = seconds / 86_400;
+  return Number.isInteger(days) && days > 1 ? `${days} days` : `${seconds} s`;
 }

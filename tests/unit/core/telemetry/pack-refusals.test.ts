@@ -67,7 +67,7 @@ test('each rule of a pack has a refusal of its own', () => {
       '/1/u: an earlier record gives a in m',
     ],
     [[{ n: 'a', v: 1, t: 31 }], "/0/t: the time is more than 30 s after the envelope's created"],
-    [[{ n: 'a', v: 1, bt: -604_801 }], "/0: the time is more than 604800 s before the envelope's created"],
+    [[{ n: 'a', v: 1, bt: -604_801 }], "/0: the reading is older than 7 days, counted from the envelope's created"],
     [[{ n: 'a', v: 1, t: 1e300 }], '/0/t: not a time'],
     [[{ n: 'a', vd: 'AA' }], '/0/vd: data values are not accepted'],
     [[{ n: 'a', v: 1, vb: true }], '/0: a record has one of v, vs and vb'],
