@@ -2,7 +2,7 @@
  * Converts between a metric's stored unit and a display unit. Values survive the round trip: 1000 ppm is stored as
  * 0.001, and does not exceed a threshold of 1000 ppm.
  */
-import { SENML_UNITS, senmlConversionOf, type UnitConversion } from './units.ts';
+import { findUnitIgnoringCase, isCaseVariantOf, SENML_UNITS, senmlConversionOf, type UnitConversion } from './units.ts';
 
 /** Display units that SenML does not define, so devices cannot send them. */
 const DISPLAY_UNITS: ReadonlyMap<string, UnitConversion> = new Map<string, UnitConversion>([
@@ -34,9 +34,6 @@ const SAME_QUANTITY: ReadonlyMap<string, UnitConversion> = new Map<string, UnitC
 
 /** Every unit that a rule can use. */
 const KNOWN_UNITS: readonly string[] = [...SENML_UNITS, ...DISPLAY_UNITS.keys()];
-const BY_LOWER_CASE: ReadonlyMap<string, string> = new Map(
-  KNOWN_UNITS.toReversed().map((unit) => [unit.toLowerCase(), unit]),
-);
 
 const SPELLINGS: ReadonlyMap<string, string> = new Map(
   Object.entries({
@@ -72,16 +69,18 @@ export function isKnownUnit(unit: string): boolean {
   return conversionOf(unit) !== undefined;
 }
 
-/** Suggests the intended unit for a spelling such as `°C`, `kmh` or `HPA`. */
+/** Suggests the intended unit for a spelling such as `°C`, `kmh` or `HPA`, but never another quantity or prefix. */
 export function suggestUnit(text: string): string | undefined {
   const plain = text
-    .trim()
     .replaceAll('º', '°')
     .normalize('NFKC')
-    .replace(/[°\s]/gu, '')
-    .replace(/[µμ]/gu, 'u')
-    .toLowerCase();
-  return SPELLINGS.get(plain) ?? BY_LOWER_CASE.get(plain);
+    .replace(/\s/gu, '')
+    .replace(/°(?=[cfk])|(?<=^[cfk])°/giu, '')
+    .replace(/[µμ]/gu, 'u');
+  const lowerCase = plain.toLowerCase();
+  // People write C and F for degrees, and hardly ever for coulomb and farad.
+  const isSpelling = /^[cf]$/.test(lowerCase) || isCaseVariantOf(plain, lowerCase);
+  return (isSpelling ? SPELLINGS.get(lowerCase) : undefined) ?? findUnitIgnoringCase(plain, KNOWN_UNITS);
 }
 
 /** Units that `unit` can be converted to, starting with itself. */

@@ -86,10 +86,25 @@ export function primaryUnitOf(unit: string): PrimaryUnit | undefined {
   return { unit: conversion.unit, toPrimary: (value) => scale(value) + add, scaleToPrimary: scale };
 }
 
-/** The only SenML unit that matches case-insensitively; undefined if there are none or several. */
-export function findUnitIgnoringCase(name: string): string | undefined {
-  const matches = [...PRIMARY_UNITS, ...SECONDARY_UNITS.keys()].filter(
-    (unit) => unit.toLowerCase() === name.toLowerCase(),
-  );
+/** Unit symbols in their correct case, with an optional prefix. Includes gauss, molar, hour, tonne and bit. */
+const CASED_SYMBOL = /^[fpnumcdhkMG]?(?:Hz|Pa|[mgsAKNJWCVFSTHGMhtb])$/;
+const MILLI_OR_MEGA = /^[mM](?:[smVA]|Hz|bar|g|bit|B)(?:\/|$)/;
+const BYTES = /^(?:Ki|[MG])?B(?:\/|$)/;
+
+/**
+ * Whether `text` is `unit` in the wrong case, as opposed to another unit: `HPA` is `hPa`, but `mS` is not `ms`, `mHz` is
+ * not `MHz`, and `Mb/s` is not `MB/s`.
+ */
+export function isCaseVariantOf(text: string, unit: string): boolean {
+  if (text.toLowerCase() !== unit.toLowerCase()) return false;
+  const [symbol = ''] = text.split('/');
+  if (unit.startsWith(symbol)) return true;
+  if (CASED_SYMBOL.test(symbol) || (BYTES.test(unit) && symbol.endsWith('b'))) return false;
+  return !MILLI_OR_MEGA.test(unit) || text[0] === unit[0];
+}
+
+/** The only one of `units` of which `text` is a case variant; undefined if there are none or several. */
+export function findUnitIgnoringCase(text: string, units = SENML_UNITS): string | undefined {
+  const matches = units.filter((unit) => isCaseVariantOf(text, unit));
   return matches.length === 1 ? matches[0] : undefined;
 }

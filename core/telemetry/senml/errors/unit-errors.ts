@@ -1,5 +1,5 @@
 import { fahrenheitToCelsius } from '../../number-text.ts';
-import { findUnitIgnoringCase } from '../../units.ts';
+import { findUnitIgnoringCase, isCaseVariantOf } from '../../units.ts';
 
 /** Common unit spellings, in lower case, and their SenML names. */
 const SPELLINGS: ReadonlyMap<string, string> = new Map([
@@ -50,7 +50,9 @@ export function metricNeedsUnit(metric: string): boolean {
 
 /** Error message for a unit that SenML does not define, with a suggestion if there is one. */
 export function explainUnknownUnit(unit: string): string {
-  const meant = SPELLINGS.get(unit.trim().toLowerCase()) ?? findUnitIgnoringCase(unit.trim());
+  const text = unit.trim();
+  const lowerCase = text.toLowerCase();
+  const meant = (isCaseVariantOf(text, lowerCase) ? SPELLINGS.get(lowerCase) : undefined) ?? findUnitIgnoringCase(text);
   const quoted = unit.length <= MAX_QUOTED_LENGTH ? `"${unit}" is` : 'this is';
   return `${quoted} not a SenML unit${meant === undefined ? ': see RFC 8428 and RFC 8798' : `: write ${meant}`}`;
 }

@@ -66,6 +66,15 @@ test('what people write for a unit is understood', () => {
   assert.equal(isKnownUnit('°C'), false);
 });
 
+test('a suggestion never changes the quantity or the prefix', () => {
+  for (const text of 'mS mHz mhz MV MA Mm Ms Mbar mbit/s Mb/s Gb b kN kT pA G t °N °S'.split(' ')) {
+    assert.equal(suggestUnit(text), undefined, text);
+    assert.doesNotMatch(explainUnknownUnit(text), /write/, text);
+  }
+  const harmless = ['S', 's', 'H', 'h', 'MHZ', 'mv', 'KWH', 'dbm', 'MIN', '°K'];
+  assert.deepEqual(harmless.map(suggestUnit), ['S', 's', 'H', 'h', 'MHz', 'mV', 'kWh', 'dBm', 'min', 'K']);
+});
+
 test('the units that fit a metric begin with its own', () => {
   assert.deepEqual(compatibleUnits('Cel'), ['Cel', 'K', 'degF']);
 });
