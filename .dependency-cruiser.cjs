@@ -62,7 +62,8 @@ module.exports = {
       from: { path: '^cli/' },
       to: {
         path: '^(services|firmware-sim|console|generate|measure|runtime|scripts|tests)/',
-        pathNot: '^services/(configurations|[^/]+/config)\\.ts$',
+        // The gateway runs inside the CLI's process.
+        pathNot: ['^services/(configurations|[^/]+/config)\\.ts$', '^services/gateway/'],
       },
     },
     {

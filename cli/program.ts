@@ -13,6 +13,7 @@ import { addDeviceCommands } from './fleet/devices/commands.ts';
 import { addDoctorCommands } from './system/doctor/commands.ts';
 import { addEnrolmentCommands } from './fleet/enrolment/commands.ts';
 import { addFleetCommands } from './fleet/manifests/commands.ts';
+import { addGatewayCommands } from './gateway/commands.ts';
 import { addKeyCommands } from './fleet/keys/commands.ts';
 import { addInvitationCommands } from './identity/invitations/commands.ts';
 import { addApiTokenCommands } from './identity/api-tokens/commands.ts';
@@ -55,6 +56,7 @@ export function createProgram(): Command {
   addApiKeyCommands(program);
   addEnrolmentCommands(program);
   addFleetCommands(program);
+  addGatewayCommands(program);
   addZoneCommands(program);
   addPlaceCommands(program);
   addRuleCommands(program);

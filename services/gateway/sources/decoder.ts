@@ -23,7 +23,7 @@ export type SourceName = (typeof SOURCE_NAMES)[number];
 
 /** Has either `topic` or `path`. */
 export interface SourceMessage {
-  /** Arrival time in Unix seconds. */
+  /** Arrival time in Unix seconds. Give each message its own: a metric's second value at one time is dropped. */
   readonly at: number;
   /** MQTT topic. */
   readonly topic?: string | undefined;
@@ -84,7 +84,7 @@ export interface DecoderSettings {
   readonly discoveryPrefix?: string | undefined;
 }
 
-/** Ingest accepts its device id, metric name, unit and value. A device has at most 64 metrics. */
+/** Its device id, metric name and unit are valid. A device has at most 64 metrics, whose units may change. */
 export interface DecodedReading {
   readonly device: string;
   readonly metric: string;
@@ -115,7 +115,6 @@ export type DropCode =
   | 'probe_error'
   | 'too_old'
   | 'in_future'
-  | 'unit_changed'
   | 'limit';
 
 export interface DropReason {

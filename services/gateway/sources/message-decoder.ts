@@ -1,19 +1,214 @@
-import type { DecoderSettings, MessageDecoder } from './decoder.ts';
+/** Routes each message to the source that knows its format, and applies the common rules to what it returns. */
+import { CHIRPSTACK_TOPICS, decodeChirpStack } from './chirpstack.ts';
+import {
+  MAX_DISCOVERED_DEVICES,
+  MAX_MESSAGE_BYTES,
+  type DecodedReading,
+  type DecodeResult,
+  type DecoderSettings,
+  type DecoderSnapshot,
+  type DiscoveredDevice,
+  type DropCode,
+  type DropReason,
+  type MessageDecoder,
+  type SourceMessage,
+} from './decoder.ts';
+import { DeviceTable, type DeviceState } from './device-table.ts';
+import { decodeMappedJson } from './field-mapping.ts';
+import { DEFAULT_DISCOVERY_PREFIX, HomeAssistantSource } from './home-assistant.ts';
+import { fieldAt, listOf, parseJson } from './json-fields.ts';
+import { normalizeValues, normalizeWaveform } from './normalize.ts';
+import { decodeRaspberryShake, offeredShakeId } from './raspberry-shake.ts';
+import { decodeRtl433, RTL_433_TOPICS } from './rtl-433.ts';
+import { decodeShelly, SHELLY_TOPICS } from './shelly.ts';
+import { dropMessage, truncate, type SourceContext, type SourceResult, type TextMessage } from './source.ts';
+import { TASMOTA_TOPICS, TasmotaSource } from './tasmota.ts';
+import { decodeThingsStack, THINGS_STACK_TOPICS } from './things-stack.ts';
+import { hasWildcard, isTopicFilter, matchTopic } from './topic-filter.ts';
 
-/** @param _snapshot a stored `DecoderSnapshot`; parts that cannot be read are ignored */
-export function createMessageDecoder(_settings: DecoderSettings = {}, _snapshot?: unknown): MessageDecoder {
-  return {
-    decode: () => ({
-      source: undefined,
-      readings: [],
-      dropped: [{ code: 'unrecognized', message: 'No source recognizes this message.' }],
-      devices: [],
-    }),
-    configure: () => undefined,
-    device: () => undefined,
-    devices: () => [],
-    subscriptions: () => [],
-    revision: 0,
-    snapshot: () => ({ version: 1 }),
-  };
+const SNAPSHOT_VERSION = 1;
+const MAX_ADDRESS_LENGTH = 1024;
+const MAX_VALUES_PER_DEVICE = 1000;
+const MAX_DROP_REASONS = 64;
+const MAX_REASON_LENGTH = 300;
+const STATUS_TOPIC = /\/(?:availability|status|online|debug|set|get|LWT|STATE|RESULT|INFO\d)(?:\/|$)/;
+const UTF8 = new TextDecoder('utf-8', { fatal: true });
+
+/** @param snapshot a stored `DecoderSnapshot`; parts that cannot be read are ignored */
+export function createMessageDecoder(settings: DecoderSettings = {}, snapshot?: unknown): MessageDecoder {
+  return new SourceRouter(settings, snapshot);
+}
+
+class SourceRouter implements MessageDecoder {
+  readonly #table: DeviceTable;
+  readonly #homeAssistant: HomeAssistantSource;
+  readonly #tasmota: TasmotaSource;
+  #context: SourceContext;
+  #configurations = 0;
+
+  constructor(settings: DecoderSettings, snapshot: unknown) {
+    this.#homeAssistant = new HomeAssistantSource(listOf(fieldAt(snapshot, 'homeAssistant')));
+    this.#tasmota = new TasmotaSource(listOf(fieldAt(snapshot, 'tasmota')));
+    this.#table = new DeviceTable(listOf(fieldAt(snapshot, 'devices')), (id) => this.#removeAnnouncements(id));
+    this.#context = { settings, idOf: (hardwareId) => this.#table.idOf(hardwareId) };
+    this.configure(settings);
+  }
+
+  get revision(): number {
+    return this.#configurations + this.#table.revision + this.#homeAssistant.revision + this.#tasmota.revision;
+  }
+
+  configure(settings: DecoderSettings): void {
+    this.#context = { ...this.#context, settings };
+    const shakes = Object.entries(settings.shakes ?? {});
+    this.#table.adopted = new Set([...(settings.adopted ?? []), ...shakes.map(([, { device }]) => device)]);
+    for (const [address] of shakes) {
+      const offered = this.#table.idOf(offeredShakeId(address));
+      if (!this.#table.adopted.has(offered)) this.#table.remove(offered);
+    }
+    this.#configurations += 1;
+  }
+
+  decode(message: SourceMessage): DecodeResult {
+    const { at, topic = '', path = '', from, payload } = message;
+    if (Buffer.byteLength(payload) > MAX_MESSAGE_BYTES)
+      return unrouted('too_large', `The message is larger than ${MAX_MESSAGE_BYTES / 1024} KiB.`);
+    if (topic.length + path.length > MAX_ADDRESS_LENGTH)
+      return unrouted('too_large', `The topic or path is longer than ${MAX_ADDRESS_LENGTH} characters.`);
+    const text = decodePayload(payload);
+    if (text === undefined) return unrouted('malformed', 'The payload is not UTF-8 text.');
+    let parsed: { readonly value: unknown } | undefined;
+    const json = (): unknown => (parsed ??= { value: parseJson(text) }).value;
+    try {
+      const result = this.#route({ at, topic, path, from, text, json });
+      if (result !== undefined) return this.#normalize(message, result);
+    } catch (error) {
+      // A decoder's fault must not stop the other sensors.
+      return unrouted('malformed', truncate(`The decoder failed: ${String(error)}`, MAX_REASON_LENGTH));
+    }
+    if (topic.startsWith('shellies/'))
+      return unrouted('unrecognized', 'Shelly Gen1 has no built-in decoder. Add a field mapping for this topic.');
+    return STATUS_TOPIC.test(topic)
+      ? unrouted('not_a_reading', 'The topic carries a status, a log or a command.')
+      : unrouted('unrecognized', 'No announcement, built-in format or field mapping covers this message.');
+  }
+
+  device(id: string): DiscoveredDevice | undefined {
+    const device = this.#table.find(id);
+    return device && this.#describe(device);
+  }
+
+  devices(): DiscoveredDevice[] {
+    return this.#table.all().map((device) => this.#describe(device));
+  }
+
+  subscriptions(): string[] {
+    const { discoveryPrefix = DEFAULT_DISCOVERY_PREFIX, mappings = [] } = this.#context.settings;
+    const fixed = [
+      ...[`${discoveryPrefix}/+/+/config`, `${discoveryPrefix}/+/+/+/config`, 'zigbee2mqtt/#'],
+      ...[TASMOTA_TOPICS, SHELLY_TOPICS, THINGS_STACK_TOPICS, CHIRPSTACK_TOPICS, RTL_433_TOPICS].flat(),
+    ];
+    const learned = [
+      ...mappings.map(({ topic }) => topic).filter((topic) => !topic.startsWith('/')),
+      ...this.#homeAssistant.stateTopics(),
+      ...this.#tasmota.stateTopics(),
+    ].filter((topic) => hasWildcard(topic) || !fixed.some((filter) => matchTopic(filter, topic)));
+    return [...new Set([...fixed, ...learned])].filter(isTopicFilter);
+  }
+
+  snapshot(): DecoderSnapshot {
+    return {
+      version: SNAPSHOT_VERSION,
+      devices: this.#table.snapshot(),
+      homeAssistant: this.#homeAssistant.snapshot(),
+      tasmota: this.#tasmota.snapshot(),
+    };
+  }
+
+  #route(message: TextMessage): SourceResult | undefined {
+    const context = this.#context;
+    const explicit =
+      decodeRaspberryShake(message, context) ??
+      this.#homeAssistant.decodeAnnouncement(message, context) ??
+      decodeMappedJson(message, context);
+    if (explicit !== undefined) return explicit;
+    // An announcement wins over a built-in format, so that one sensor does not become two devices.
+    const announced = this.#homeAssistant.decodeState(message);
+    if (announced !== undefined && announced.reports.length > 0) return announced;
+    return (
+      this.#tasmota.decode(message) ??
+      decodeShelly(message, context) ??
+      decodeThingsStack(message, context) ??
+      decodeChirpStack(message, context) ??
+      decodeRtl433(message, context) ??
+      announced ??
+      this.#explainZigbee2Mqtt(message.topic)
+    );
+  }
+
+  #explainZigbee2Mqtt(topic: string): SourceResult | undefined {
+    if (!topic.startsWith('zigbee2mqtt/')) return undefined;
+    if (this.#homeAssistant.hasZigbee2Mqtt)
+      return dropMessage('home-assistant', 'not_a_reading', 'No announced sensor uses this topic.');
+    const advice = 'Set "homeassistant: enabled: true" in its configuration.yaml; discovery is off by default.';
+    return dropMessage('home-assistant', 'discovery_off', `Zigbee2MQTT has announced no sensors. ${advice}`);
+  }
+
+  #normalize(message: SourceMessage, { source, reports, dropped: early }: SourceResult): DecodeResult {
+    const table = this.#table;
+    const readings: DecodedReading[] = [];
+    const dropped: DropReason[] = [...early];
+    const devices: string[] = [];
+    for (const report of reports) {
+      const device = table.record(source, report, message.at);
+      if (device === undefined) {
+        this.#removeAnnouncements(table.idOf(report.hardwareId));
+        dropped.push({ code: 'limit', message: `The gateway already has ${MAX_DISCOVERED_DEVICES} adopted devices.` });
+        continue;
+      }
+      devices.push(device.id);
+      const context = { message, table, device, readings, dropped };
+      const { waveform, values = [] } = report;
+      if (waveform !== undefined) normalizeWaveform(waveform, context);
+      if (values.length > MAX_VALUES_PER_DEVICE)
+        dropped.push({ code: 'limit', message: `Only the first ${MAX_VALUES_PER_DEVICE} values are read.` });
+      if (values.length > 0) normalizeValues(values.slice(0, MAX_VALUES_PER_DEVICE), context);
+    }
+    const reasons = dropped.slice(0, MAX_DROP_REASONS).map((reason) => ({
+      ...reason,
+      message: truncate(reason.message, MAX_REASON_LENGTH),
+      device: reason.device ?? (devices.length === 1 ? devices[0] : undefined),
+    }));
+    return { source, readings, dropped: reasons, devices };
+  }
+
+  #removeAnnouncements(id: string): void {
+    this.#homeAssistant.removeDevice(id);
+    this.#tasmota.removeDevice(id);
+  }
+
+  #describe(device: DeviceState): DiscoveredDevice {
+    const { id, source, name, model, address, needs, successorOf, unmapped, lastSeen } = device;
+    const metrics = [...device.metrics.values()].map((metric) => ({
+      name: metric.name,
+      unit: metric.unit,
+      kind: metric.kind,
+      ...(metric.rateHz !== undefined && { rateHz: metric.rateHz }),
+    }));
+    const notUnderstood = this.#homeAssistant.notUnderstood(id);
+    return { id, source, name, model, address, needs, successorOf, metrics, unmapped, notUnderstood, lastSeen };
+  }
+}
+
+function decodePayload(payload: Uint8Array | string): string | undefined {
+  try {
+    // Some firmware publishes a C string with its terminator.
+    return (typeof payload === 'string' ? payload : UTF8.decode(payload)).replace(/^\uFEFF|\0$/g, '');
+  } catch {
+    return undefined;
+  }
+}
+
+function unrouted(code: DropCode, message: string): DecodeResult {
+  return { source: undefined, readings: [], dropped: [{ code, message }], devices: [] };
 }

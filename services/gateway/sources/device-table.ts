@@ -1,0 +1,170 @@
+/** The bounded table of discovered devices, with their fixed metric names. */
+import { z } from 'zod';
+import { parseDeviceId } from '../../../core/identity/ids.ts';
+import { MAX_METRICS_PER_DEVICE, parseMetricName } from '../../../core/telemetry/reading.ts';
+import { MAX_DISCOVERED_DEVICES, SOURCE_NAMES, type DiscoveredDevice, type SourceName } from './decoder.ts';
+import { fingerprint, toDeviceId, toMetricName } from './names.ts';
+import { truncate, type DeviceReport, type SourceValue } from './source.ts';
+
+const MAX_LABEL_LENGTH = 100;
+const MAX_KEY_LENGTH = 80;
+const MAX_UNMAPPED_FIELDS = 32;
+
+const storedMetricSchema = z.object({
+  key: z.string(),
+  name: z.string().refine((name) => parseMetricName(name) !== undefined),
+  unit: z.string().nullable(),
+  kind: z.enum(['number', 'boolean']),
+  rateHz: z.number().optional(),
+});
+
+const storedDeviceSchema = z.object({
+  id: z.string().refine((id) => parseDeviceId(id) !== undefined),
+  /** Fingerprint of the source's identifier, if that differs from the id. */
+  origin: z.string().optional(),
+  source: z.enum(SOURCE_NAMES),
+  name: z.string().optional(),
+  model: z.string().optional(),
+  address: z.string().optional(),
+  needs: z.enum(['model', 'fields']).optional(),
+  family: z.string().optional(),
+  successorOf: z.string().optional(),
+  lastSeen: z.number(),
+  metrics: z.array(storedMetricSchema).max(MAX_METRICS_PER_DEVICE),
+});
+type StoredDevice = z.infer<typeof storedDeviceSchema>;
+
+export interface MetricState extends z.infer<typeof storedMetricSchema> {
+  /** Time spans of the latest readings, to recognize a second delivery. */
+  readonly recent: (readonly [from: number, to: number])[];
+  /** The latest temperature that was no probe error, or a power-on value that awaits confirmation. */
+  lastCelsius?: number | undefined;
+}
+
+export interface DeviceState extends Omit<StoredDevice, 'metrics'> {
+  /** By key. */
+  readonly metrics: Map<string, MetricState>;
+  unmapped: DiscoveredDevice['unmapped'];
+  /** The latest message that had values and was no repeat. */
+  previous?: { readonly values: string; readonly time: number } | undefined;
+}
+
+export class DeviceTable {
+  /** Increases with every change that a snapshot must retain. */
+  revision = 0;
+  adopted: ReadonlySet<string> = new Set();
+  /** Least recently seen first. */
+  readonly #devices = new Map<string, DeviceState>();
+  readonly #onRemoved: (id: string) => void;
+
+  constructor(stored: readonly unknown[], onRemoved: (id: string) => void) {
+    this.#onRemoved = onRemoved;
+    for (const entry of stored) {
+      const device = storedDeviceSchema.safeParse(entry).data;
+      if (device === undefined) continue;
+      const metrics = new Map(device.metrics.map((metric) => [metric.key, { ...metric, recent: [] }]));
+      this.#devices.set(device.id, { ...device, metrics, unmapped: [] });
+    }
+  }
+
+  find(id: string): DeviceState | undefined {
+    return this.#devices.get(id);
+  }
+
+  all(): DeviceState[] {
+    return [...this.#devices.values()];
+  }
+
+  /** Two identifiers that differ only in forbidden characters get different ids. */
+  idOf(hardwareId: string): string {
+    const id = toDeviceId(hardwareId);
+    const known = this.#devices.get(id);
+    if (known !== undefined && known.origin === originOf(id, hardwareId)) return id;
+    const distinct = toDeviceId(hardwareId, true);
+    return known !== undefined || this.#devices.has(distinct) ? distinct : id;
+  }
+
+  /** Adds or updates a device. Returns undefined if the table is full of adopted devices. */
+  record(source: SourceName, report: DeviceReport, at: number): DeviceState | undefined {
+    const id = this.idOf(report.hardwareId);
+    const device = this.#devices.get(id) ?? this.#create(id, source, report);
+    if (device === undefined) return undefined;
+    this.#devices.delete(id);
+    this.#devices.set(id, device);
+    device.lastSeen = at;
+    for (const label of ['name', 'model', 'address'] as const) {
+      const given = report[label];
+      if (given === undefined || given === device[label]) continue;
+      const text = truncate(given, MAX_LABEL_LENGTH);
+      if (text !== device[label]) this.revision += 1;
+      device[label] = text;
+    }
+    if (report.needs !== undefined || report.waveform !== undefined || (report.values?.length ?? 0) > 0)
+      device.needs = report.needs;
+    if (report.unmapped !== undefined) device.unmapped = report.unmapped.slice(0, MAX_UNMAPPED_FIELDS);
+    return device;
+  }
+
+  remove(id: string): void {
+    if (!this.#devices.delete(id)) return;
+    this.revision += 1;
+    this.#onRemoved(id);
+  }
+
+  /** Finds a value's metric, or fixes a name for it. Returns undefined if the device has no room for another. */
+  metricOf(
+    device: DeviceState,
+    value: Pick<SourceValue, 'key' | 'metric' | 'fallbackMetric'>,
+    type: Pick<MetricState, 'unit' | 'kind' | 'rateHz'>,
+  ): MetricState | undefined {
+    const key = value.key.length > MAX_KEY_LENGTH ? fingerprint(value.key) : value.key;
+    let metric = device.metrics.get(key);
+    if (metric === undefined) {
+      if (device.metrics.size >= MAX_METRICS_PER_DEVICE) return undefined;
+      device.metrics.set(key, (metric = { key, name: freeName(device, value), ...type, recent: [] }));
+      this.revision += 1;
+    } else if (metric.unit !== type.unit || metric.kind !== type.kind || metric.rateHz !== type.rateHz) {
+      Object.assign(metric, type);
+      this.revision += 1;
+    }
+    return metric;
+  }
+
+  snapshot(): StoredDevice[] {
+    return this.all().map(({ metrics, unmapped: _unmapped, previous: _previous, ...device }) => ({
+      ...device,
+      metrics: [...metrics.values()].map(({ recent: _recent, lastCelsius: _lastCelsius, ...metric }) => metric),
+    }));
+  }
+
+  #create(id: string, source: SourceName, report: DeviceReport): DeviceState | undefined {
+    if (this.#devices.size >= MAX_DISCOVERED_DEVICES && !this.#evictOne() && !this.adopted.has(id)) return undefined;
+    const family = report.family === undefined ? undefined : fingerprint(report.family);
+    const relatives = family === undefined ? [] : this.all().filter((other) => other.family === family);
+    const predecessor = relatives.findLast((other) => this.adopted.has(other.id)) ?? relatives.at(-1);
+    this.revision += 1;
+    const origin = originOf(id, report.hardwareId);
+    return { id, origin, source, family, successorOf: predecessor?.id, lastSeen: 0, metrics: new Map(), unmapped: [] };
+  }
+
+  #evictOne(): boolean {
+    for (const id of this.#devices.keys()) {
+      if (this.adopted.has(id)) continue;
+      this.remove(id);
+      return true;
+    }
+    return false;
+  }
+}
+
+function originOf(id: string, hardwareId: string): string | undefined {
+  return id === hardwareId ? undefined : fingerprint(hardwareId);
+}
+
+function freeName(device: DeviceState, { metric, fallbackMetric = metric }: Omit<SourceValue, 'value'>): string {
+  const taken = new Set([...device.metrics.values()].map(({ name }) => name));
+  let name = toMetricName(metric);
+  for (let attempt = 1; taken.has(name); attempt += 1)
+    name = toMetricName(attempt === 1 ? fallbackMetric : `${fallbackMetric}_${attempt}`);
+  return name;
+}

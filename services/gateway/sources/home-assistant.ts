@@ -1,0 +1,278 @@
+/** Home Assistant MQTT discovery, which Zigbee2MQTT and ESPHome use: announcements, and the states they describe. */
+import { z } from 'zod';
+import type { DiscoveredDevice, DropReason } from './decoder.ts';
+import {
+  entitySchema,
+  isSensorComponent,
+  MAX_TOPIC_LENGTH,
+  parseDiscoveryConfig,
+  skippedEntitySchema,
+  type Entity,
+} from './home-assistant-config.ts';
+import { fieldAt, isObject, parseTime } from './json-fields.ts';
+import { fingerprint } from './names.ts';
+import { parseScalar } from './scalar.ts';
+import {
+  dropMessage,
+  dropNonObject,
+  quote,
+  type SourceContext,
+  type SourceResult,
+  type SourceValue,
+  type TextMessage,
+} from './source.ts';
+import { hasWildcard, matchTopic } from './topic-filter.ts';
+import { matchesPayload, parseValueTemplate, selectValue, type ValueTemplate } from './value-template.ts';
+
+const SOURCE = 'home-assistant';
+export const DEFAULT_DISCOVERY_PREFIX = 'homeassistant';
+export const MAX_ENTITIES_PER_DEVICE = 256;
+/** Adopted devices may exceed it, so that a flood of announcements cannot silence them. */
+export const MAX_ENTITIES = 12_000;
+/** Each is matched against every message. */
+const MAX_WILDCARD_TOPICS = 500;
+/** Rule templates watch metrics with these names. */
+const NAMED_CLASSES: ReadonlySet<string> = new Set(['temperature', 'humidity', 'smoke', 'door']);
+const ALARM_CLASSES: ReadonlySet<string> = new Set(['smoke', 'moisture', 'gas', 'carbon_monoxide']);
+const CHIP_TEMPERATURE = /(?:^|[_-])(?:device|chip|cpu|mcu|relay)[_-]?temp/i;
+
+const announcementSchema = z.object({
+  topic: z.string(),
+  device: z.string(),
+  hardwareId: z.string(),
+  isZigbee2Mqtt: z.boolean(),
+  entities: z.array(entitySchema),
+  skipped: z.array(skippedEntitySchema),
+});
+type Announcement = z.infer<typeof announcementSchema>;
+
+interface Subscriber {
+  readonly announcement: Announcement;
+  readonly entity: Entity;
+  readonly template: ValueTemplate;
+}
+
+export class HomeAssistantSource {
+  revision = 0;
+  /** By discovery topic. */
+  readonly #announcements = new Map<string, Announcement>();
+  readonly #byDevice = new Map<string, readonly Announcement[]>();
+  readonly #byTopic = new Map<string, readonly Subscriber[]>();
+  readonly #byWildcard = new Map<string, readonly Subscriber[]>();
+  #entityCount = 0;
+  #zigbee2MqttCount = 0;
+
+  constructor(stored: readonly unknown[]) {
+    for (const entry of stored) {
+      const announcement = announcementSchema.safeParse(entry).data;
+      if (announcement !== undefined && !this.#announcements.has(announcement.topic)) this.#add(announcement);
+    }
+  }
+
+  get hasZigbee2Mqtt(): boolean {
+    return this.#zigbee2MqttCount > 0;
+  }
+
+  stateTopics(): string[] {
+    return [...this.#byTopic.keys(), ...this.#byWildcard.keys()];
+  }
+
+  notUnderstood(device: string): DiscoveredDevice['notUnderstood'] {
+    return (this.#byDevice.get(device) ?? [])
+      .flatMap(({ skipped }) => skipped)
+      .map(({ objectId, reason }) => ({ entity: objectId, reason }));
+  }
+
+  removeDevice(device: string): void {
+    for (const { topic } of this.#byDevice.get(device) ?? []) this.#withdraw(topic);
+  }
+
+  snapshot(): Announcement[] {
+    return [...this.#announcements.values()];
+  }
+
+  decodeAnnouncement(message: TextMessage, context: SourceContext): SourceResult | undefined {
+    const { topic } = message;
+    const prefix = `${context.settings.discoveryPrefix ?? DEFAULT_DISCOVERY_PREFIX}/`;
+    if (!topic.startsWith(prefix) || !topic.endsWith('/config')) return undefined;
+    const address = topic.slice(prefix.length).split('/').slice(0, -1);
+    if (address.length < 2 || address.length > 3) return undefined;
+    const [component = ''] = address;
+    if (component !== 'device' && !isSensorComponent(component))
+      return dropMessage(SOURCE, 'not_a_reading', `The announcement is of a ${quote(component)}, not of a sensor.`);
+    const json = message.json();
+    if (message.text.trim() === '' || (fieldAt(json, 'migrate_discovery') ?? fieldAt(json, 'migr_discvry')) === true) {
+      this.#withdraw(topic);
+      return { source: SOURCE, reports: [], dropped: [] };
+    }
+    if (!isObject(json)) return dropNonObject(SOURCE);
+    const { hardwareId, name, model, isZigbee2Mqtt, ...config } = parseDiscoveryConfig(address, json);
+    if (hardwareId === undefined || Math.max(hardwareId.length, topic.length) > MAX_TOPIC_LENGTH) {
+      this.#withdraw(topic);
+      const fault = hardwareId === undefined ? 'names no device identifier or connection' : 'has too long a name';
+      return dropMessage(SOURCE, 'not_understood', `The announcement ${fault}, so its sensor has no id.`);
+    }
+    const device = context.idOf(hardwareId);
+    const dropped: DropReason[] = config.skipped.map(({ objectId, code, reason }) => ({
+      code,
+      message: `The entity ${quote(objectId)} is left out. ${reason}`,
+      device,
+    }));
+    const skipped = config.skipped.filter(({ code }) => code === 'not_understood');
+    const announced = { topic, device, hardwareId, isZigbee2Mqtt, entities: config.entities, skipped };
+    const announcement = this.#withStableKeys(this.#withinLimits(announced, context));
+    if (sizeOf(announcement) < sizeOf(announced)) {
+      const limits = `${MAX_ENTITIES_PER_DEVICE} per device, ${MAX_ENTITIES} in all, ${MAX_WILDCARD_TOPICS} with wildcards`;
+      dropped.unshift({ code: 'limit', message: `Entities are left out. The limits are ${limits}.`, device });
+    }
+    if (JSON.stringify(announcement) !== JSON.stringify(this.#announcements.get(topic))) {
+      this.#withdraw(topic);
+      if (sizeOf(announcement) > 0) this.#add(announcement);
+    }
+    return { source: SOURCE, reports: sizeOf(announcement) > 0 ? [{ hardwareId, name, model }] : [], dropped };
+  }
+
+  decodeState(message: TextMessage): SourceResult | undefined {
+    if (message.topic === '') return undefined;
+    const subscribers = [...(this.#byTopic.get(message.topic) ?? [])];
+    for (const [filter, each] of this.#byWildcard) if (matchTopic(filter, message.topic)) subscribers.push(...each);
+    if (subscribers.length === 0) return undefined;
+    // Diagnostics last: they are the first to go if the device has too many metrics.
+    subscribers.sort((a, b) => Number(a.entity.isDiagnostic) - Number(b.entity.isDiagnostic));
+    const byDevice = new Map<string, SourceValue[]>();
+    const dropped: DropReason[] = [];
+    for (const subscriber of subscribers) {
+      const value = this.#valueOf(subscriber, message, dropped);
+      if (value === undefined) continue;
+      const { hardwareId } = subscriber.announcement;
+      byDevice.set(hardwareId, [...(byDevice.get(hardwareId) ?? []), value]);
+    }
+    if (byDevice.size === 0 && dropped.length === 0) {
+      return message.text.trim() !== '' && message.json() === undefined
+        ? dropMessage(SOURCE, 'malformed', 'The payload is not JSON, which its announcement says it is.')
+        : dropMessage(SOURCE, 'no_value', 'The message has none of the announced fields.');
+    }
+    return { source: SOURCE, reports: [...byDevice].map(([hardwareId, values]) => ({ hardwareId, values })), dropped };
+  }
+
+  #valueOf(subscriber: Subscriber, message: TextMessage, dropped: DropReason[]): SourceValue | undefined {
+    const { announcement, entity, template } = subscriber;
+    const { key, objectId, payloads, deviceClass = '' } = entity;
+    let value = selectValue(template, message);
+    if (value === undefined) return undefined;
+    if (payloads !== undefined) {
+      if (matchesPayload(template, value, payloads.on)) value = true;
+      else if (matchesPayload(template, value, payloads.off)) value = false;
+      else if (parseScalar(value) !== 'no_value') {
+        const reason = `${quote(objectId)} is neither ${quote(payloads.on)} nor ${quote(payloads.off)}.`;
+        dropped.push({ code: 'text', message: reason, device: announcement.device });
+        return undefined;
+      }
+    }
+    const isHumidity = deviceClass === '' ? /humidity$/i.test(objectId) : deviceClass === 'humidity';
+    return {
+      key,
+      metric: this.#proposeName(announcement.device, entity),
+      fallbackMetric: objectId,
+      value,
+      unit: isHumidity && entity.unit === '%' ? '%RH' : entity.unit,
+      // Zigbee2MQTT repeats cached values without the retained flag.
+      time: announcement.isZigbee2Mqtt ? parseTime(fieldAt(message.json(), 'last_seen')) : undefined,
+      isAlarm: payloads !== undefined && ALARM_CLASSES.has(deviceClass),
+    };
+  }
+
+  #proposeName(device: string, entity: Entity): string {
+    const { objectId, deviceClass = '', isDiagnostic } = entity;
+    if (isDiagnostic && objectId === 'temperature') return 'device_temperature';
+    if (!NAMED_CLASSES.has(deviceClass) || !isPrimary(entity)) return objectId;
+    const hasRival = (this.#byDevice.get(device) ?? []).some(({ entities }) =>
+      entities.some((other) => other.key !== entity.key && other.deviceClass === deviceClass && isPrimary(other)),
+    );
+    return hasRival ? objectId : deviceClass;
+  }
+
+  #withinLimits(announcement: Announcement, { settings }: SourceContext): Announcement {
+    const { topic, device } = announcement;
+    const replaced = this.#announcements.get(topic);
+    const others = (this.#byDevice.get(device) ?? []).filter((each) => each !== replaced);
+    const isAdopted = settings.adopted?.includes(device) === true;
+    const room = Math.min(
+      MAX_ENTITIES_PER_DEVICE - others.reduce((sum, each) => sum + sizeOf(each), 0),
+      isAdopted ? Infinity : MAX_ENTITIES - this.#entityCount + (replaced === undefined ? 0 : sizeOf(replaced)),
+    );
+    let wildcardRoom = isAdopted ? Infinity : MAX_WILDCARD_TOPICS - this.#byWildcard.size;
+    const entities = announcement.entities
+      .filter(({ stateTopic }) => !hasWildcard(stateTopic) || this.#byWildcard.has(stateTopic) || wildcardRoom-- > 0)
+      .slice(0, Math.max(0, room));
+    return { ...announcement, entities, skipped: announcement.skipped.slice(0, Math.max(0, room - entities.length)) };
+  }
+
+  /** An entity keeps its key when only its unique id changes, and two entities never share one. */
+  #withStableKeys(announcement: Announcement): Announcement {
+    const { topic, device } = announcement;
+    const known = this.#byDevice.get(device) ?? [];
+    const before = known.find((each) => each.topic === topic)?.entities ?? [];
+    const others = known.flatMap((each) => (each.topic === topic ? [] : each.entities));
+    const taken = new Map(others.map((entity) => [entity.key, entity]));
+    const entities = announcement.entities.map((entity) => {
+      let key = before.find(({ objectId }) => objectId === entity.objectId)?.key ?? entity.key;
+      const holder = taken.get(key);
+      // The same source under two discovery topics is one entity, as during a migration.
+      if (holder !== undefined && (holder.stateTopic !== entity.stateTopic || holder.template !== entity.template))
+        key = fingerprint(`${topic}/${entity.objectId}`);
+      taken.set(key, entity);
+      return { ...entity, key };
+    });
+    return { ...announcement, entities };
+  }
+
+  #add(announcement: Announcement): void {
+    this.#announcements.set(announcement.topic, announcement);
+    append(this.#byDevice, announcement.device, announcement);
+    for (const entity of announcement.entities) {
+      const template = parseValueTemplate(entity.template);
+      if (template !== undefined) append(this.#indexOf(entity), entity.stateTopic, { announcement, entity, template });
+    }
+    this.#count(announcement, 1);
+  }
+
+  /** The device and its metric names stay: a rename withdraws the announcements and sends them again. */
+  #withdraw(topic: string): void {
+    const announcement = this.#announcements.get(topic);
+    if (announcement === undefined) return;
+    this.#announcements.delete(topic);
+    removeWhere(this.#byDevice, announcement.device, (each) => each === announcement);
+    for (const entity of announcement.entities)
+      removeWhere(this.#indexOf(entity), entity.stateTopic, (each) => each.entity === entity);
+    this.#count(announcement, -1);
+  }
+
+  #count(announcement: Announcement, sign: 1 | -1): void {
+    this.#entityCount += sign * sizeOf(announcement);
+    if (announcement.isZigbee2Mqtt) this.#zigbee2MqttCount += sign;
+    this.revision += 1;
+  }
+
+  #indexOf({ stateTopic }: Entity): Map<string, readonly Subscriber[]> {
+    return hasWildcard(stateTopic) ? this.#byWildcard : this.#byTopic;
+  }
+}
+
+function isPrimary({ isDiagnostic, objectId }: Entity): boolean {
+  return !isDiagnostic && !CHIP_TEMPERATURE.test(objectId);
+}
+
+function sizeOf({ entities, skipped }: Announcement): number {
+  return entities.length + skipped.length;
+}
+
+function append<T>(lists: Map<string, readonly T[]>, key: string, item: T): void {
+  lists.set(key, [...(lists.get(key) ?? []), item]);
+}
+
+function removeWhere<T>(lists: Map<string, readonly T[]>, key: string, isRemoved: (item: T) => boolean): void {
+  const rest = (lists.get(key) ?? []).filter((item) => !isRemoved(item));
+  if (rest.length === 0) lists.delete(key);
+  else lists.set(key, rest);
+}

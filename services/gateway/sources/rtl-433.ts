@@ -1,0 +1,67 @@
+/** The JSON events of rtl_433. `time` is ignored: it is local by default. */
+import { configuredFields, mapFields } from './field-mapping.ts';
+import { fieldAt, isObject, textAt } from './json-fields.ts';
+import { dropMessage, dropNonObject, type Source, type SourceValue } from './source.ts';
+
+const SOURCE = 'rtl_433';
+export const RTL_433_TOPICS = ['rtl_433/events', 'rtl_433/+/events'];
+const EVENTS_TOPIC = /(?:^|\/)rtl_433\/(?:[^/]+\/)?events$/;
+/** Identity, integrity and radio details. */
+const METADATA =
+  /^(?:time|model|id|channel|type|subtype|mic|protocol|message_type|sequence_num|mod|freq\d?|rssi|snr|noise)$/;
+
+const WHOLE_NAMES = new Map<string, readonly [metric: string, unit?: string]>([
+  ['humidity', ['humidity', '%RH']],
+  ['moisture', ['moisture', '%']],
+  ['battery_ok', ['battery_ok']],
+  ['battery_mV', ['battery_voltage', 'mV']],
+  ['battery_V', ['battery_voltage', 'V']],
+]);
+
+const SUFFIXES = Object.entries({
+  _C: 'Cel',
+  _F: 'degF',
+  _km_h: 'km/h',
+  _m_s: 'm/s',
+  _mi_h: 'mph',
+  _mm_h: 'mm/h',
+  _in_h: 'in/h',
+  _mm: 'mm',
+  _in: 'in',
+  _hPa: 'hPa',
+  _kPa: 'kPa',
+  _inHg: 'inHg',
+  _psi: 'psi',
+  _PSI: 'psi',
+  _deg: 'deg',
+});
+
+export const decodeRtl433: Source = (message, context) => {
+  const isEvent =
+    message.topic === '' ? typeof fieldAt(message.json(), 'model') === 'string' : EVENTS_TOPIC.test(message.topic);
+  if (!isEvent) {
+    if (!message.topic.startsWith('rtl_433/')) return undefined;
+    return dropMessage(SOURCE, 'not_a_reading', 'Only the "events" topic of rtl_433 is read. It has the same values.');
+  }
+  const json = message.json();
+  if (!isObject(json)) return dropNonObject(SOURCE);
+  const [model, channel, id] = ['model', 'channel', 'id'].map((field) => textAt(json, field));
+  if (model === undefined) return dropMessage(SOURCE, 'not_a_reading', 'The event names no model.');
+  if (json['type'] === 'TPMS')
+    return dropMessage(SOURCE, 'not_a_reading', 'Tyre pressure sensors are ignored: most belong to passing cars.');
+  const family = channel === undefined ? model : `${model}-${channel}`;
+  const hardwareId = id === undefined ? family : `${family}-${id}`;
+  const fields = configuredFields(hardwareId, context) ?? {};
+  const preset = Object.entries(json).flatMap(([field, value]): SourceValue[] => {
+    const [metric, unit] = (Object.hasOwn(fields, field) ? undefined : presetOf(field)) ?? [];
+    return metric === undefined ? [] : [{ key: metric, metric, value, unit }];
+  });
+  const isKnown = (field: string): boolean => METADATA.test(field) || presetOf(field) !== undefined;
+  const device = { hardwareId, model, family };
+  return { source: SOURCE, ...mapFields({ device, payload: json, fields, preset, isKnown }) };
+};
+
+function presetOf(field: string): readonly [metric: string, unit?: string] | undefined {
+  const [suffix, unit] = SUFFIXES.find(([ending]) => field.length > ending.length && field.endsWith(ending)) ?? [];
+  return suffix === undefined || unit === undefined ? WHOLE_NAMES.get(field) : [field.slice(0, -suffix.length), unit];
+}

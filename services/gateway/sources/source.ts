@@ -1,0 +1,86 @@
+/** What the decoder of one format receives and returns. Rules common to all formats are in normalize.ts. */
+import type { DecoderSettings, DiscoveredDevice, DropCode, DropReason, SourceName } from './decoder.ts';
+
+export interface TextMessage {
+  readonly at: number;
+  /** Empty for HTTP and UDP. */
+  readonly topic: string;
+  /** Empty for MQTT. */
+  readonly path: string;
+  readonly from: string | undefined;
+  readonly text: string;
+  /** The payload, parsed on first use; undefined if it is not JSON. */
+  json(): unknown;
+}
+
+/** One value as the source sent it. */
+export interface SourceValue {
+  /** Identifies the value within its device. The metric name is fixed per key. */
+  readonly key: string;
+  /** Proposed metric name. */
+  readonly metric: string;
+  /** Proposed if another key already has `metric`. */
+  readonly fallbackMetric?: string | undefined;
+  readonly value: unknown;
+  /** In the source's spelling. */
+  readonly unit?: string | null | undefined;
+  /** Unix seconds; undefined means the arrival time. */
+  readonly time?: number | undefined;
+  /** An alarm is reported even from a retained message, if it is on. */
+  readonly isAlarm?: boolean | undefined;
+}
+
+/** Evenly spaced samples in a primary SenML unit. NaN marks a missing sample. */
+export interface SourceWaveform {
+  readonly metric: string;
+  readonly unit: string;
+  /** Time of the first sample, in Unix seconds. */
+  readonly time: number;
+  readonly rateHz: number;
+  readonly samples: readonly number[];
+}
+
+/** What one message says about one device. */
+export interface DeviceReport extends Partial<
+  Pick<DiscoveredDevice, 'name' | 'model' | 'address' | 'needs' | 'unmapped'>
+> {
+  /** The source's identifier, which may contain characters that a device id cannot. */
+  readonly hardwareId: string;
+  /** Devices of one family may be the same sensor under a new identifier. */
+  readonly family?: string | undefined;
+  readonly values?: readonly SourceValue[] | undefined;
+  readonly waveform?: SourceWaveform | undefined;
+}
+
+export interface SourceResult {
+  readonly source: SourceName;
+  readonly reports: readonly DeviceReport[];
+  readonly dropped: readonly DropReason[];
+}
+
+export interface SourceContext {
+  readonly settings: DecoderSettings;
+  /** The device id that a source's identifier has or would get. */
+  idOf(hardwareId: string): string;
+}
+
+/** Returns undefined for a message of another format. */
+export type Source = (message: TextMessage, context: SourceContext) => SourceResult | undefined;
+
+export function dropMessage(source: SourceName, code: DropCode, message: string): SourceResult {
+  return { source, reports: [], dropped: [{ code, message }] };
+}
+
+export function dropNonObject(source: SourceName): SourceResult {
+  return dropMessage(source, 'malformed', 'The payload is not a JSON object. Check that the sender uses JSON.');
+}
+
+/** Shortens untrusted text. The result is well-formed and does not retain the message it was cut from. */
+export function truncate(text: string, maxLength: number): string {
+  const short = text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
+  return Buffer.from(short.replace(/\p{Cc}/gu, ' ')).toString();
+}
+
+export function quote(text: string): string {
+  return `"${truncate(text, 60)}"`;
+}

@@ -1,0 +1,193 @@
+/** Tasmota's `SENSOR` telemetry and its own discovery. `Time` is ignored: it is local, or 1970 until NTP answers. */
+import { z } from 'zod';
+import { fieldAt, isObject, leavesOf, listOf, textAt, type FieldPath, type JsonObject } from './json-fields.ts';
+import {
+  dropMessage,
+  dropNonObject,
+  truncate,
+  type DeviceReport,
+  type SourceResult,
+  type SourceValue,
+  type TextMessage,
+} from './source.ts';
+import { hasWildcard, isTopicFilter } from './topic-filter.ts';
+
+const SOURCE = 'tasmota';
+export const TASMOTA_TOPICS = ['tasmota/discovery/+/config', 'tele/+/SENSOR', 'tele/+/+/SENSOR', '+/tele/SENSOR'];
+const DISCOVERY_TOPIC = /^tasmota\/discovery\/([^/]+)\/(config|sensors)$/;
+const SENSOR_TOPIC = /^(?:tele\/(.+)|(.+)\/tele)\/SENSOR$/;
+const MAX_TOPIC_LENGTH = 256;
+/** Identifiers and settings, which may look like numbers. */
+const METADATA = /^(?:Time|Epoch|Id|UID|mac|TotalStartTime|\w+Unit)$/;
+/** Bridges that relay other devices' messages under addresses that change. */
+const BRIDGES = /^(?:Zb|Ir|Rf|Serial|SSerial|Tuya|Lw)(?:Received|Info)$/;
+
+const UNITS: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    '%RH': 'humidity',
+    '%': 'battery moisture',
+    V: 'voltage',
+    A: 'current currentneutral',
+    W: 'power activepower',
+    VA: 'apparentpower',
+    var: 'reactivepower',
+    Wh: 'period',
+    kWh: 'total today yesterday energy totaltariff exportactive importactive exporttariff todaysumimport todaysumexport',
+    kvarh: 'exportreactive importreactive',
+    Hz: 'frequency',
+    deg: 'phaseangle',
+    lx: 'illuminance ambient',
+    cm: 'distance',
+    kg: 'weight',
+    ppm: 'carbondioxide co2 eco2',
+    ppb: 'tvoc',
+    'ug/m3': 'pm1 pm2.5 pm4 pm10 cf1 cf2.5 cf10',
+    'g/m3': 'ahum',
+    dBm: 'rssi',
+    pH: 'ph',
+  }).flatMap(([unit, quantities]) => quantities.split(' ').map((quantity) => [quantity, unit] as const)),
+);
+
+const routeSchema = z.object({
+  sensorTopic: z.string().refine(isTopicFilter),
+  hardwareId: z.string(),
+  /** The texts for off and on, which a person can change. */
+  states: z.array(z.string()),
+});
+type Route = z.infer<typeof routeSchema>;
+
+export class TasmotaSource {
+  revision = 0;
+  /** By device id. */
+  readonly #routes = new Map<string, Route>();
+  readonly #byTopic = new Map<string, Route>();
+
+  constructor(stored: readonly unknown[]) {
+    for (const entry of stored) {
+      const route = routeSchema.safeParse(entry).data;
+      if (route !== undefined) this.#add(route);
+    }
+  }
+
+  stateTopics(): string[] {
+    return [...this.#byTopic.keys()];
+  }
+
+  removeDevice(device: string): void {
+    const route = this.#routes.get(device);
+    if (route === undefined) return;
+    this.#routes.delete(device);
+    if (this.#byTopic.get(route.sensorTopic) === route) this.#byTopic.delete(route.sensorTopic);
+    this.revision += 1;
+  }
+
+  snapshot(): Route[] {
+    return [...this.#routes.values()];
+  }
+
+  decode(message: TextMessage): SourceResult | undefined {
+    const discovery = DISCOVERY_TOPIC.exec(message.topic);
+    if (discovery?.[2] === 'sensors')
+      return dropMessage(SOURCE, 'not_a_reading', 'This lists the sensors with old values. Readings come on SENSOR.');
+    if (discovery !== null) return this.#announce(discovery[1] ?? '', message);
+    const route = this.#byTopic.get(message.topic);
+    const named = SENSOR_TOPIC.exec(message.topic);
+    if (route === undefined && named === null) return undefined;
+    const json = message.json();
+    if (!isObject(json)) return dropNonObject(SOURCE);
+    const reports = readSensors(route?.hardwareId ?? `tasmota-${named?.[1] ?? named?.[2]}`, json, route?.states ?? []);
+    if (reports.length > 0) return { source: SOURCE, reports, dropped: [] };
+    return Object.keys(json).some((key) => BRIDGES.test(key))
+      ? dropMessage(SOURCE, 'not_understood', 'Messages that Tasmota relays for other devices need a field mapping.')
+      : dropMessage(SOURCE, 'no_value', 'The message has no sensor values.');
+  }
+
+  #announce(topicMac: string, message: TextMessage): SourceResult {
+    const config = message.json();
+    const mac = (textAt(config, 'mac') ?? topicMac).replaceAll(':', '');
+    const hardwareId = `tasmota-${mac.toLowerCase()}`;
+    if (message.text.trim() === '') {
+      this.removeDevice(hardwareId);
+      return { source: SOURCE, reports: [], dropped: [] };
+    }
+    if (!isObject(config)) return dropNonObject(SOURCE);
+    const sensorTopic = sensorTopicOf(config, mac);
+    if (sensorTopic === undefined || !/^[0-9a-f]{12}$/i.test(mac))
+      return dropMessage(SOURCE, 'not_understood', 'The announcement has no valid MAC address and topic.');
+    const states = listOf(config['state'])
+      .slice(0, 2)
+      .map((state) => truncate(textAt(state) ?? '', 32));
+    const route = { sensorTopic, hardwareId, states };
+    if (JSON.stringify(route) !== JSON.stringify(this.#byTopic.get(sensorTopic))) {
+      this.removeDevice(hardwareId);
+      this.#add(route);
+    }
+    const [name, topic] = [textAt(config, 'dn'), textAt(config, 't')];
+    const report = { hardwareId, name: name === 'Tasmota' ? topic : name, model: textAt(config, 'md') };
+    return { source: SOURCE, reports: [report], dropped: [] };
+  }
+
+  #add(route: Route): void {
+    this.#routes.set(route.hardwareId, route);
+    this.#byTopic.set(route.sensorTopic, route);
+    this.revision += 1;
+  }
+}
+
+function sensorTopicOf(config: JsonObject, mac: string): string | undefined {
+  const pattern = textAt(config, 'ft') ?? '%prefix%/%topic%/';
+  const parts = new Map([
+    ['%prefix%', textAt(config, 'tp', 2) ?? 'tele'],
+    ['%topic%', textAt(config, 't')],
+    ['%hostname%', textAt(config, 'hn')],
+    ['%id%', mac.slice(-6).toUpperCase()],
+  ]);
+  if (pattern.length > MAX_TOPIC_LENGTH) return undefined;
+  // A missing part becomes a wildcard, which makes the topic invalid.
+  const base = pattern.replace(/%(?:prefix|topic|hostname|id)%/g, (token) => parts.get(token) ?? '#');
+  const topic = `${base.replace(/\/$/, '')}/SENSOR`;
+  return topic.length <= MAX_TOPIC_LENGTH && isTopicFilter(topic) && !hasWildcard(topic) ? topic : undefined;
+}
+
+function readSensors(hardwareId: string, json: JsonObject, states: readonly string[]): DeviceReport[] {
+  const own: SourceValue[] = [];
+  const probes = new Map<string, DeviceReport>();
+  for (const { path, value: given } of leavesOf(json)) {
+    const sensor = String(path[0]);
+    if (BRIDGES.test(sensor) || path.some((step) => METADATA.test(String(step)))) continue;
+    const isSwitch = /^Switch\d+$/.test(sensor);
+    const state = isSwitch && typeof given === 'string' ? states.indexOf(given) : -1;
+    const value = state < 0 ? given : state === 1;
+    const quantity = isSwitch || typeof path[1] !== 'string' ? path.slice(0, isSwitch ? 1 : undefined) : path.slice(1);
+    const metric = nameOf(quantity);
+    const unit = unitOf(String(quantity[0]).toLowerCase(), json);
+    const probeId = fieldAt(json, sensor, 'Temperature') === undefined ? undefined : textAt(json, sensor, 'Id');
+    if (probeId !== undefined) {
+      // Tasmota numbers the probes that answer, so their names swap when one fails.
+      const id = `ds18b20-${probeId.toLowerCase()}`;
+      const values = [...(probes.get(id)?.values ?? []), { key: metric, metric, value, unit }];
+      probes.set(id, { hardwareId: id, model: sensor.replace(/[-_]\d+$/, ''), values });
+    } else {
+      const isChip = /^ESP32/.test(sensor) && metric === 'temperature';
+      const key = nameOf(path);
+      own.push({ key, metric: isChip ? 'device_temperature' : metric, fallbackMetric: key, value, unit });
+    }
+  }
+  const values = own.map((value) =>
+    own.some((other) => other !== value && other.metric === value.metric) ? { ...value, metric: value.key } : value,
+  );
+  return [...(values.length === 0 ? [] : [{ hardwareId, values }]), ...probes.values()];
+}
+
+/** Array elements count from 1, like Tasmota's phases. */
+function nameOf(path: FieldPath): string {
+  return path.map((step) => (typeof step === 'number' ? step + 1 : step.toLowerCase())).join('_');
+}
+
+function unitOf(quantity: string, json: JsonObject): string | undefined {
+  if (/^(?:dewpoint|heatindex|objtmp|ambtmp|\w{0,20}temperature)\d*$/.test(quantity))
+    return textAt(json, 'TempUnit') ?? 'C';
+  if (/^(?:sea)?pressure\d*$/.test(quantity)) return textAt(json, 'PressureUnit') ?? 'hPa';
+  if (quantity === 'speed') return textAt(json, 'SpeedUnit');
+  return UNITS.get(quantity) ?? UNITS.get(quantity.replace(/\d$/, ''));
+}

@@ -1,0 +1,71 @@
+/** Uplinks of The Things Stack v3, by MQTT or webhook. */
+import { fieldAt, isObject, leavesOf, listOf, parseTime, textAt } from './json-fields.ts';
+import { idOfEui, mapDecodedUplink } from './lorawan.ts';
+import { dropMessage, dropNonObject, type Source, type SourceValue } from './source.ts';
+
+const SOURCE = 'things-stack';
+export const THINGS_STACK_TOPICS = ['v3/+/devices/+/up'];
+const TOPIC = /(?:^|\/)v3\/[^/]+\/devices\/[^/]+\/(.+)$/;
+const MAX_MEASUREMENTS = 64;
+
+/** The fixed units of the normalized payload, by metric. */
+const UNITS: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    humidity: '%RH',
+    pressure: 'hPa',
+    co2: 'ppm',
+    lightIntensity: 'lx',
+    battery: 'V',
+    soil_depth: 'cm',
+    soil_moisture: '%',
+    soil_ec: 'dS/m',
+    soil_pH: 'pH',
+    soil_n: 'ppm',
+    soil_p: 'ppm',
+    soil_k: 'ppm',
+    wind_speed: 'm/s',
+    wind_direction: 'deg',
+    rain_intensity: 'mm/h',
+    rain_cumulative: 'mm',
+    metering_water_total: 'l',
+    position_latitude: 'deg',
+    position_longitude: 'deg',
+  }),
+);
+
+export const decodeThingsStack: Source = (message, context) => {
+  const event = TOPIC.exec(message.topic)?.[1];
+  if (event === undefined && (message.topic !== '' || fieldAt(message.json(), 'end_device_ids') === undefined))
+    return undefined;
+  const json = message.json();
+  if (!isObject(json)) return dropNonObject(SOURCE);
+  const uplink = fieldAt(json, 'uplink_message') ?? fieldAt(json, 'uplink_normalized');
+  if ((event ?? 'up') !== 'up' || !isObject(uplink))
+    return dropMessage(SOURCE, 'not_a_reading', 'The event is not an uplink.');
+  if (json['simulated'] === true) return dropMessage(SOURCE, 'not_a_reading', 'The uplink is simulated.');
+  const ids = json['end_device_ids'];
+  const [application, name] = [textAt(ids, 'application_ids', 'application_id'), textAt(ids, 'device_id')];
+  const hardwareId = idOfEui(textAt(ids, 'dev_eui')) ?? (application && name && `${application}.${name}`);
+  if (hardwareId === undefined) return dropMessage(SOURCE, 'malformed', 'The uplink names no device.');
+  const device = { hardwareId, name, model: textAt(uplink, 'version_ids', 'model_id') };
+  // The times in `rx_metadata` come from the radio gateways' clocks.
+  const time = parseTime(json['received_at']);
+  const normalized = uplink['normalized_payload'];
+  const values = (isObject(normalized) ? [normalized] : listOf(normalized))
+    .slice(0, MAX_MEASUREMENTS)
+    .flatMap((measurement) => readMeasurement(measurement, time));
+  if (values.length > 0) return { source: SOURCE, reports: [{ ...device, values }], dropped: [] };
+  return { source: SOURCE, ...mapDecodedUplink(device, uplink['decoded_payload'], time, context) };
+};
+
+function readMeasurement(measurement: unknown, receivedAt: number | undefined): SourceValue[] {
+  if (!isObject(measurement)) return [];
+  const time = parseTime(measurement['time']) ?? receivedAt;
+  return leavesOf(measurement).flatMap(({ path, value }) => {
+    if (path[0] === 'time') return [];
+    const name = (path[0] === 'air' && path.length > 1 ? path.slice(1) : path).join('_');
+    const metric = name === 'relativeHumidity' ? 'humidity' : name;
+    const unit = path.includes('temperature') ? 'Cel' : UNITS.get(metric);
+    return [{ key: metric, metric, value, unit, time, isAlarm: metric === 'water_leak' }];
+  });
+}
