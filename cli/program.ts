@@ -29,6 +29,7 @@ import { addSendCommands } from './fleet/send/commands.ts';
 import { currentCommandIo } from './terminal.ts';
 import { addStartCommand } from './system/start/commands.ts';
 import { addAlertTokenCommands } from './identity/tokens/commands.ts';
+import { addGatewayAdminCommands } from './fleet/gateways/commands.ts';
 import { addPlaceCommands } from './alerting/places/commands.ts';
 import { addZoneCommands } from './fleet/zones/commands.ts';
 
@@ -59,6 +60,7 @@ export function createProgram(): Command {
   addGatewayCommands(program);
   addZoneCommands(program);
   addPlaceCommands(program);
+  addGatewayAdminCommands(program);
   addRuleCommands(program);
   addAlertCommands(program);
   addNotificationCommands(program);

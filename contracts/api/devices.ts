@@ -133,6 +133,8 @@ export const deviceSchema = deviceListItemSchema.extend({
   altitude_m: z.number().nullable(),
   site: z.string().nullable(),
   owner: z.string().nullable(),
+  /** The gateway that signs for the device; absent if the device signs for itself. */
+  gateway: z.string().optional(),
   created_at: timestampSchema,
   retired_at: timestampSchema.nullable(),
   /** When the hardware was last replaced; omitted if it never was. */

@@ -16,7 +16,7 @@ export const healthFindingSchema = z.object({
   code: z.string(),
   level: levelSchema,
   /** Null if the finding concerns the entire installation. */
-  subject: z.object({ type: z.enum(['rule', 'route', 'channel', 'zone']), id: z.string() }).nullable(),
+  subject: z.object({ type: z.enum(['rule', 'route', 'channel', 'zone', 'gateway']), id: z.string() }).nullable(),
   title: z.string(),
   cause: z.string(),
   fix: z.string(),

@@ -72,6 +72,7 @@ export interface DetectionFindingParams {
   'trigger-missing': { readonly triggers: readonly string[] };
   'too-few-sensors': QuorumVoteCount & { readonly unplaced: number };
   'shared-votes': QuorumVoteCount & { readonly devices: number; readonly shared: 'owner' | 'site' | 'both' };
+  'gateway-votes': QuorumVoteCount & { readonly devices: number; readonly gateways: readonly string[] };
   'too-far-apart': QuorumVoteCount & { readonly withinKm: number };
   'voters-in-maintenance': QuorumVoteCount & TruncatedDeviceList;
   'voters-offline': QuorumVoteCount & TruncatedDeviceList;
@@ -113,11 +114,23 @@ export interface DeliveryFindingParams {
   'channel-failing': { readonly name: string; readonly failure: string; readonly isDisabled: boolean };
 }
 
-export type FindingParamsByCode = SystemFindingParams & DetectionFindingParams & DeliveryFindingParams;
+export interface GatewayFindingParams {
+  /** `rules`: those that cannot fire as a result. */
+  'gateway-offline': { readonly sensors: number; readonly rules?: readonly string[] };
+  'gateway-not-delivering': { readonly sensors: number; readonly error: string };
+  'gateway-input-down': { readonly address: string; readonly error: string | null };
+  'gateway-queue-full': { readonly percent: number };
+  'gateway-dropping': { readonly readings: number };
+}
+
+export type FindingParamsByCode = SystemFindingParams &
+  GatewayFindingParams &
+  DetectionFindingParams &
+  DeliveryFindingParams;
 export type FindingCode = keyof FindingParamsByCode;
 
 export interface FindingSubject {
-  readonly type: 'rule' | 'route' | 'channel' | 'zone';
+  readonly type: 'rule' | 'route' | 'channel' | 'zone' | 'gateway';
   readonly id: string;
 }
 

@@ -6,6 +6,7 @@ import { ruleUnitOf } from '../detection/rules/rule-unit.ts';
 import type { DeviceRule, QuorumRule } from '../detection/rules/rule.ts';
 import type { Position } from '../geo/position.ts';
 import { SpatialIndex } from '../geo/spatial-index.ts';
+import { gatewayOfOwner } from '../identity/gateway-owner.ts';
 import type { RuleDeviceCoverage } from './coverage.ts';
 import { canDeviceRaiseStatus } from './device-rule.ts';
 import type { DeviceStates } from './device-states.ts';
@@ -92,6 +93,19 @@ function explainLayout(rule: QuorumRule, stations: readonly QuorumStation[]): Fi
   const needed = rule.k;
   const independent = independentVoters(stations).length;
   if (independent < needed) {
+    const behindGateways = stations.flatMap(({ owner }) => gatewayOfOwner(owner) ?? []);
+    const ifTrusted = stations.map((each) =>
+      gatewayOfOwner(each.owner) === undefined ? each : { ...each, owner: null },
+    );
+    if (behindGateways.length > 0 && independentVoters(ifTrusted).length >= needed) {
+      const facts = {
+        votes: independent,
+        needed,
+        devices: behindGateways.length,
+        gateways: [...new Set(behindGateways)],
+      };
+      return { code: 'gateway-votes', level: 'problem', facts };
+    }
     const isEnoughWithout = (field: 'owner' | 'site'): boolean =>
       independentVoters(stations.map((station) => ({ ...station, [field]: null }))).length >= needed;
     const shared = isEnoughWithout('owner') ? 'owner' : isEnoughWithout('site') ? 'site' : 'both';

@@ -106,6 +106,7 @@ function format(device: DeviceRecord, learnedUs: number | undefined): readonly s
     ['position', lat === null || lon === null ? '-' : `${lat}, ${lon}`],
     ['site', device.site ?? '-'],
     ['owner', device.owner ?? '-'],
+    ...(device.gateway === null ? [] : [['gateway', device.gateway] as const]),
     ['zones', device.zones.join(' ') || '-'],
     ['tags', device.tags.join(' ') || '-'],
     ['last seen', device.heard_at ?? 'never'],

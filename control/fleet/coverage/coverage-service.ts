@@ -5,6 +5,7 @@ import { CoverageMap, type CoverageGridCell } from '../../../core/detection/quor
 import type { EligibleStation } from '../../../core/detection/quorum/detection-time.ts';
 import type { QuorumRule } from '../../../core/detection/rules/rule.ts';
 import type { Position } from '../../../core/geo/position.ts';
+import { gatewayOfOwner } from '../../../core/identity/gateway-owner.ts';
 import type { Place } from '../../../core/places/place.ts';
 import { warningTimesByDistance } from '../../../core/places/warning-times.ts';
 import type { Actor } from '../../actor.ts';
@@ -172,6 +173,7 @@ async function computeCoverage(
   return {
     rule: { id: rule.id, headline: rule.headline, k: rule.k, within_m: rule.within_m },
     online: healthy.length,
+    shared_gateways: findSharedGateways(healthy),
     soon_s: TIMELY_DETECTION_S,
     in_zones: grid.inZones === true,
     area_km2: map.areas,
@@ -181,6 +183,15 @@ async function computeCoverage(
     repairs: await findRepairs(map, voters),
     new_device: await suggestDeviceLocation(map, grid.cells, rule),
   };
+}
+
+function findSharedGateways(stations: readonly CoverageStation[]): CoverageReport['shared_gateways'] {
+  const counts = new Map<string, number>();
+  for (const { owner, isVisible } of stations) {
+    const gateway = gatewayOfOwner(owner);
+    if (gateway !== undefined && isVisible) counts.set(gateway, (counts.get(gateway) ?? 0) + 1);
+  }
+  return [...counts].flatMap(([id, devices]) => (devices > 1 ? [{ id, devices }] : []));
 }
 
 function describeCells({ size }: CellGrid, map: CoverageMap): Pick<CoverageReport, 'cell' | 'cells'> {
@@ -206,6 +217,7 @@ const EMPTY_COVERAGE: CoverageReport = {
   ...{
     rule: null,
     online: 0,
+    shared_gateways: [],
     soon_s: TIMELY_DETECTION_S,
     area_km2: { soon: 0, late: 0, never: 0 },
     cell: [0, 0],

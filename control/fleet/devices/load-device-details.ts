@@ -79,6 +79,7 @@ export async function loadDeviceDetails(
       altitude_m: altitude,
       site,
       owner,
+      ...(known.value.gateway !== null && { gateway: known.value.gateway }),
       created_at: details.created_at.toISOString(),
       retired_at: retiredAt,
       ...(details.replaced_at && { replaced_at: details.replaced_at.toISOString() }),

@@ -1,13 +1,11 @@
 import type { AdoptedSensor, Gateway, GatewayDetails } from '../../../contracts/api/gateways.ts';
+import { GATEWAY_OFFLINE_AFTER_MS } from '../../../core/health/gateways.ts';
 import { successResult } from '../../../core/result.ts';
 import { checkAllZonesAccess, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 import { readGatewayReports, watchGatewayInventory } from './gateway-reports.ts';
 import { gatewayNotFound } from './stored-gateway.ts';
-
-/** A gateway syncs every 2 s; this allows for a restart of the gateway or the API. */
-export const GATEWAY_OFFLINE_AFTER_MS = 30_000;
 
 interface GatewayRow {
   readonly id: string;

@@ -1,5 +1,6 @@
 import type { Pool } from 'pg';
 import type { PipelineStage } from '../../../contracts/api/probe.ts';
+import { loadActiveGateways, type ActiveGateway } from './read-gateways.ts';
 import { loadRoutingRows, type RoutingRows } from './read-routing.ts';
 
 /** A delivery that is overdue by this long is stuck; a notifier normally picks it up within a second. */
@@ -19,6 +20,7 @@ export interface DatabaseHealthInputs {
   /** Probe results in PostgreSQL, the only place where notifiers of release 38b2dba write them. */
   readonly probeLinks: readonly StoredProbeStage[];
   readonly stuckDeliveries: number;
+  readonly gateways: readonly ActiveGateway[];
 }
 
 export async function loadDatabaseHealthInputs(database: Pool, withClocks: boolean): Promise<DatabaseHealthInputs> {
@@ -40,5 +42,6 @@ export async function loadDatabaseHealthInputs(database: Pool, withClocks: boole
     clockOffsetsMs: withClocks ? new Map(clocks) : undefined,
     probeLinks: links,
     stuckDeliveries: stuck,
+    gateways: await loadActiveGateways(database),
   };
 }

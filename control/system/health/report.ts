@@ -5,11 +5,13 @@ import {
   type RuleHealth,
 } from '../../../core/health/assess.ts';
 import type { Finding, FindingLevel } from '../../../core/health/finding.ts';
+import { withDevicesOnline } from '../../../core/health/gateways.ts';
 import { findZonesWithOfflineDevices } from '../../../core/health/offline-zones.ts';
 import { hasRole, type Actor } from '../../actor.ts';
 import { channelVisibleSql } from '../../notifications/channels/channel-scope.ts';
 import { zonesOfRoute } from '../../notifications/routes/route-scope.ts';
 import { coversZones, type ZoneScope } from '../../zone-scope.ts';
+import { assessGateways } from './assess-gateways.ts';
 import { findClockSkewProblems } from './read-device-states.ts';
 import type { HealthStores, HealthSnapshot } from './snapshot.ts';
 import { assessRuleHealthInZones, coverageAnalyserForZones } from './zone-view.ts';
@@ -39,6 +41,7 @@ export async function buildHealthReport(
   const model = coverageAnalyserForZones(snapshot.model, zones);
   const rules = assessRuleHealthInZones(snapshot, zones);
   const isRegistryKnown = snapshot.pipeline !== undefined && zones?.length !== 0;
+  const gateways = assessGateways(snapshot, zones, rules);
   const withSymptoms = sortFindingsBySeverity([
     ...snapshot.platform,
     ...(snapshot.routing === undefined ? [{ code: 'routing-unknown', level: 'unknown', facts: {} } as const] : []),
@@ -49,12 +52,13 @@ export async function buildHealthReport(
       subject: { type: 'rule', id },
       facts: {},
     })),
-    ...rules.flatMap((rule) => rule.findings),
+    ...gateways.findings,
+    ...rules.flatMap((rule) => rule.findings).filter((finding) => !gateways.symptoms.has(finding)),
     ...(hasRole(viewer, 'operator')
       ? [...(await checkChannels(stores, snapshot, zones)), ...checkRoutes(snapshot, zones)]
       : []),
     ...(zones === null && hasRole(viewer, 'admin') ? checkAddresses(snapshot) : []),
-    ...(await checkDevices(stores, snapshot, zones)),
+    ...(await checkDevices(stores, snapshot, zones, gateways.cutOff)),
   ]);
   const findings = withSymptoms.filter((finding) => !isSymptom(finding, snapshot));
   return { status: overallHealthStatus(findings), findings, withSymptoms, rules, snapshot };
@@ -120,12 +124,13 @@ async function checkDevices(
   { redis }: HealthStores,
   snapshot: HealthSnapshot,
   zones: ZoneScope,
+  cutOff: ReadonlySet<string>,
 ): Promise<readonly Finding[]> {
   const { model, lastStates: states, clockOffsetsMs } = snapshot;
   if (states === undefined) return [];
   const { devices } = coverageAnalyserForZones(model, zones).registry;
   const offline = findZonesWithOfflineDevices({
-    ...{ devices, zones, states },
+    ...{ devices, zones, states: withDevicesOnline(states, cutOff) },
     hasZones: model.registry.zones.size > 0,
     nameOfZone: (zone) => model.registry.zones.get(zone)?.name ?? zone,
     // Stations of all zones count towards detection, but none is named in the finding.

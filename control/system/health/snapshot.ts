@@ -1,6 +1,7 @@
 import type { RuleHealthContext } from '../../../core/health/assess.ts';
 import { DeliverabilityChecker, findOffScheduleRoutes } from '../../../core/health/delivery.ts';
 import type { DeviceStates } from '../../../core/health/device-states.ts';
+import type { GatewayHealth } from '../../../core/health/gateways.ts';
 import {
   checkSystemHealth,
   capabilityStoppedBy,
@@ -14,6 +15,7 @@ import { createBacklogReader, type BacklogReader } from '../../../platform/redis
 import type { DatabaseStore } from '../../stores.ts';
 import { loadDatabaseHealthInputs, type DatabaseHealthInputs } from './read-database.ts';
 import { readDeviceStates } from './read-device-states.ts';
+import { readGatewayHealth } from './read-gateways.ts';
 import { readPipelineState, readProbeResult } from './read-pipeline-state.ts';
 import { RegistryReader } from './read-registry.ts';
 import {
@@ -44,6 +46,8 @@ export interface HealthSnapshot extends RuleHealthContext {
   /** Like `states`, but also set during a platform outage, when every device looks offline. */
   readonly lastStates: DeviceStates | undefined;
   readonly clockOffsetsMs: ReadonlyMap<string, number>;
+  /** Empty while PostgreSQL is down, because gateways cannot report then. */
+  readonly gateways: readonly GatewayHealth[];
 }
 
 /** Reads health snapshots. Unchanged parts keep their object identity, so that results cached for them stay valid. */
@@ -87,6 +91,7 @@ export class HealthSnapshotReader {
       // While readings do not reach the rules, every device looks offline.
       states: platform.some((finding) => capabilityStoppedBy(finding) === 'rules') ? undefined : states,
       delivery: routing && this.#deliveryOf(routing, nowMs),
+      gateways: live?.gateways ?? [],
       hasChannels: (rows?.channels.length ?? 0) > 0,
       isStreamOnly: probe?.isStreamOnly ?? false,
     };
@@ -111,12 +116,20 @@ export class HealthSnapshotReader {
       readProbeResult(redis, stored?.probeLinks ?? []),
     ]);
     const model = await this.#registry.read();
-    const [states, rows] = await Promise.all([
+    const [states, rows, gateways] = await Promise.all([
       readDeviceStates(redis, this.#clockOffsetsMs, model.possibleSwitches),
       stored?.routing ?? readProjectedRoutingRows(redis),
+      readGatewayHealth(redis, stored?.gateways ?? []),
     ]);
     const isStale = stored === undefined || probe?.writeFailure !== undefined;
-    return { pipeline, probe, model, states, rows: rows && (await mergeLiveChannelFailures(redis, rows, isStale)) };
+    return {
+      pipeline,
+      probe,
+      model,
+      states,
+      gateways,
+      rows: rows && (await mergeLiveChannelFailures(redis, rows, isStale)),
+    };
   }
 
   #routingOf(rows: RoutingRows): NotificationRoutingState {

@@ -223,6 +223,36 @@ export const englishFindingTexts: FindingTranslations = {
     `${facts.devices} devices share ${facts.shared === 'both' ? 'owners and sites' : facts.votes === 1 ? `one ${facts.shared}` : `${facts.votes} ${facts.shared}s`}: ${stationCount(facts)}`,
     'each owner and each site counts as one station: leave the field empty for sensors that you trust to be independent',
   ],
+  'gateway-votes': ({ devices, gateways, votes, needed }, context) => [
+    agrees(context),
+    `${devices} devices share ${gateways.length === 1 ? 'one untrusted gateway' : `${gateways.length} untrusted gateways`} (${list(gateways)}): ${count(votes, 'vote')} of the ${needed} needed`,
+    'add sensors that sign for themselves or use other gateways; or, if its network is secure, have an admin trust the gateway',
+  ],
+  'gateway-offline': ({ sensors, rules = [] }, { subject }) => [
+    `gateway ${subject} is offline`,
+    `nothing comes from its ${count(sensors, 'sensor')}${rules.length > 0 ? `; rules that cannot fire: ${list(rules)}` : ''}`,
+    'check its power, network and log; if only its uplink is down, it queues readings and sends them later',
+  ],
+  'gateway-not-delivering': ({ sensors, error }, { subject }) => [
+    `gateway ${subject} cannot deliver readings`,
+    `it queues the readings of its ${count(sensors, 'sensor')}, and reports: ${error}`,
+    'make ingest reachable from the gateway, or correct TELLTALE_API_INGEST_PUBLIC_URL',
+  ],
+  'gateway-input-down': ({ address, error }, { subject }) => [
+    `gateway ${subject} does not hear its sensors`,
+    `it is disconnected from ${address}${error === null ? '' : `: ${error}`}`,
+    "start the broker, or correct the address and login in the gateway's command",
+  ],
+  'gateway-queue-full': ({ percent }, { subject }) => [
+    `the queue of gateway ${subject} is nearly full`,
+    `${percent}% of it is used; readings are discarded once it is full`,
+    'check its connection to ingest, or raise its queue limit',
+  ],
+  'gateway-dropping': ({ readings }, { subject }) => [
+    `gateway ${subject} is losing readings`,
+    `its queue overflowed in the last hour; ${count(readings, 'reading')} discarded so far`,
+    'check its connection to ingest, or raise its queue limit',
+  ],
   'too-far-apart': (facts, context) => [
     agrees(context),
     `its sensors are too far apart: ${stationCount(facts)} within ${facts.withinKm} km`,

@@ -229,6 +229,36 @@ export const spanishFindingTexts: FindingTranslations = {
     `${facts.devices} dispositivos comparten ${facts.shared === 'both' ? 'propietarios y sitios' : count(facts.votes, SHARED[facts.shared])}: ${stationCount(facts)}`,
     'cada propietario y cada sitio cuenta como una estación: deje el campo vacío en los sensores que considere independientes',
   ],
+  'gateway-votes': ({ devices, gateways, votes, needed }, context) => [
+    agrees(context),
+    `${devices} dispositivos comparten ${gateways.length === 1 ? 'una pasarela que no es' : `${gateways.length} pasarelas que no son`} de confianza (${list(gateways)}): ${count(votes, 'voto')} de los ${needed} necesarios`,
+    'añada sensores que firmen por sí mismos o que usen otras pasarelas; o, si su red es segura, pida a un administrador que marque la pasarela como de confianza',
+  ],
+  'gateway-offline': ({ sensors, rules = [] }, { subject }) => [
+    `la pasarela ${subject} está sin conexión`,
+    `no llega nada de ${sensors === 1 ? 'su sensor' : `sus ${sensors} sensores`}${rules.length > 0 ? `; reglas que no pueden activarse: ${list(rules)}` : ''}`,
+    'revise su alimentación, su red y su registro; si solo ha perdido el enlace, guarda las lecturas y las envía después',
+  ],
+  'gateway-not-delivering': ({ sensors, error }, { subject }) => [
+    `la pasarela ${subject} no puede entregar lecturas`,
+    `guarda en cola las lecturas de ${count(sensors, 'sensor', 'sensores')} e informa: ${error}`,
+    'compruebe que la pasarela alcanza ingest, o corrija TELLTALE_API_INGEST_PUBLIC_URL',
+  ],
+  'gateway-input-down': ({ address, error }, { subject }) => [
+    `la pasarela ${subject} no recibe a sus sensores`,
+    `está desconectada de ${address}${error === null ? '' : `: ${error}`}`,
+    'inicie el bróker, o corrija la dirección y las credenciales en el comando de la pasarela',
+  ],
+  'gateway-queue-full': ({ percent }, { subject }) => [
+    `la cola de la pasarela ${subject} está casi llena`,
+    `está ocupada al ${percent} %; cuando se llene se descartarán lecturas`,
+    'revise su conexión con ingest, o aumente el límite de su cola',
+  ],
+  'gateway-dropping': ({ readings }, { subject }) => [
+    `la pasarela ${subject} está perdiendo lecturas`,
+    `su cola se desbordó en la última hora; ${count(readings, 'lectura descartada', 'lecturas descartadas')} hasta ahora`,
+    'revise su conexión con ingest, o aumente el límite de su cola',
+  ],
   'too-far-apart': (facts, context) => [
     agrees(context),
     `sus sensores están demasiado separados: ${stationCount(facts)} en ${facts.withinKm} km`,

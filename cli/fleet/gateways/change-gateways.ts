@@ -1,0 +1,75 @@
+import { adoptSensorSchema, GATEWAY_TRUST_WARNING, newGatewaySchema } from '../../../contracts/operations/gateways.ts';
+import { adoptSensor } from '../../../control/fleet/gateways/adopt-sensor.ts';
+import { addGateway, revokeGateway, setGatewayTrust } from '../../../control/fleet/gateways/change-gateways.ts';
+import { parseInput } from '../../../control/outcome.ts';
+import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
+import { localOperator } from '../../operator.ts';
+import { confirmOrThrow } from '../../options/confirm.ts';
+import { printConfirmation, printNotice, printResult, printWarnings, type OutputOptions } from '../../output/print.ts';
+import { applyRegistryChange, withCommandStores } from '../../stores/with-stores.ts';
+import { unwrapOutcome } from '../../unwrap-outcome.ts';
+import { parsePosition, type PositionOptions } from '../devices/position-option.ts';
+import { withGatewayStores } from './with-gateway-stores.ts';
+
+export interface ConfirmedOptions extends OutputOptions {
+  readonly yes?: boolean;
+}
+
+export interface AdoptOptions extends PositionOptions, OutputOptions {
+  readonly device?: string;
+  readonly name?: string;
+  readonly model?: string;
+  readonly field?: readonly string[];
+  readonly resume?: boolean;
+}
+
+export async function runAddGateway(id: string, options: OutputOptions): Promise<void> {
+  const input = unwrapOutcome(parseInput(newGatewaySchema, { id }), { id: 'the name' });
+  const added = unwrapOutcome(await withCommandStores((stores) => addGateway(stores, localOperator(), input)));
+  printResult(options, added, [added.token]);
+  if (options.json === true) return;
+  printNotice(
+    `added the gateway ${id}; the token works once, until ${added.token_expires_at}. On the sensors' network, run:`,
+  );
+  printNotice('  telltale gateway --url <console URL> --token <token> --mqtt mqtt://<broker>');
+}
+
+export async function runAdoptSensor(gateway: string, sensor: string, options: AdoptOptions): Promise<void> {
+  const { device, name, model, resume, field } = options;
+  const { lat, lon } = parsePosition(options);
+  const fields = field && Object.fromEntries(field.map(parseFieldOption));
+  const names = { sensor: 'the sensor', fields: '--field' };
+  const input = unwrapOutcome(
+    parseInput(adoptSensorSchema, { sensor, device, name, lat, lon, model, fields, resume }),
+    names,
+  );
+  const written = await withGatewayStores((stores) => adoptSensor(stores, localOperator(), gateway, input));
+  const { result } = unwrapOutcome(written, names);
+  printConfirmation(options, { gateway, sensor, ...result }, `adopted ${sensor} as the device ${result.device}`);
+}
+
+function parseFieldOption(text: string): readonly [string, readonly [string, string | null]] {
+  const [, field, metric, unit = null] = /^([^=]+)=([^:]+)(?::(.+))?$/.exec(text) ?? [];
+  if (field === undefined || metric === undefined)
+    throw new UsageFailure(`--field ${text} must be field=metric or field=metric:unit, such as TempC=temperature:Cel`);
+  return [field, [metric, unit]];
+}
+
+export async function runTrustGateway(id: string, options: ConfirmedOptions): Promise<void> {
+  printWarnings([GATEWAY_TRUST_WARNING]);
+  if (options.yes !== true) await confirmOrThrow(`Trust the gateway ${id}?`, 'nothing was changed');
+  await applyRegistryChange((stores) => setGatewayTrust(stores, localOperator(), id, true));
+  printConfirmation(options, { gateway: id, trusted: true }, `the devices of ${id} vote separately`);
+}
+
+export async function runUntrustGateway(id: string, options: OutputOptions): Promise<void> {
+  await applyRegistryChange((stores) => setGatewayTrust(stores, localOperator(), id, false));
+  printConfirmation(options, { gateway: id, trusted: false }, `the devices of ${id} count as one vote`);
+}
+
+export async function runRevokeGateway(id: string, options: ConfirmedOptions): Promise<void> {
+  if (options.yes !== true)
+    await confirmOrThrow(`Permanently revoke the gateway ${id} and stop all its devices?`, 'nothing was revoked');
+  const { devices } = await applyRegistryChange((stores) => revokeGateway(stores, localOperator(), id));
+  printConfirmation(options, { gateway: id, revoked: true, devices }, `revoked ${id}; devices disabled: ${devices}`);
+}

@@ -1,0 +1,61 @@
+import type { Command } from 'commander';
+import { addCommand, addCommandGroup, collectRepeatedOption } from '../../command.ts';
+import type { OutputOptions } from '../../output/print.ts';
+import type { AdoptOptions, ConfirmedOptions } from './change-gateways.ts';
+
+export function addGatewayAdminCommands(program: Command): void {
+  const gateways = addCommandGroup(program, 'gateways', 'gateways, which sign for off-the-shelf sensors');
+  const changes = () => import('./change-gateways.ts');
+  addCommand(gateways, { usage: 'list', description: 'list gateways', examples: ['gateways list'] }).action(
+    async (options: OutputOptions) => (await import('./show-gateways.ts')).runListGateways(options),
+  );
+  addCommand(gateways, {
+    usage: 'show <gateway>',
+    description: 'show the sensors that a gateway hears, and the last message of each topic',
+    examples: ['gateways show town-hall'],
+  }).action(async (id: string, options: OutputOptions) =>
+    (await import('./show-gateways.ts')).runShowGateway(id, options),
+  );
+  addCommand(gateways, {
+    usage: 'add <gateway>',
+    description: 'add a gateway and print its one-time token',
+    examples: ['gateways add town-hall'],
+  }).action(async (id: string, options: OutputOptions) => (await changes()).runAddGateway(id, options));
+  addCommand(gateways, {
+    usage: 'adopt <gateway> <sensor>',
+    description: 'register a sensor that the gateway hears as a device, or change its model or field mapping',
+    examples: [
+      'gateways adopt town-hall ds18b20-0316a2791cff --name "Vaccine fridge"',
+      'gateways adopt town-hall eui-a84041000181c061 --field TempC_SHT=temperature:Cel',
+    ],
+  })
+    .option('--device <id>', "device id; the sensor's id by default")
+    .option('--name <name>', 'display name')
+    .option('--lat <degrees>', 'latitude')
+    .option('--lon <degrees>', 'longitude')
+    .option('--model <model>', 'model of a Raspberry Shake, such as RS4D')
+    .option('--field <field=metric[:unit]>', 'map a decoded field; repeat it for every field', collectRepeatedOption)
+    .option('--resume', 'continue the device and history that a revoked gateway had for this sensor')
+    .action(async (id: string, sensor: string, options: AdoptOptions) =>
+      (await changes()).runAdoptSensor(id, sensor, options),
+    );
+  addCommand(gateways, {
+    usage: 'trust <gateway>',
+    description: "let a gateway's devices vote separately, although its inputs are unauthenticated",
+    examples: ['gateways trust town-hall'],
+  })
+    .option('--yes', 'do not ask for confirmation')
+    .action(async (id: string, options: ConfirmedOptions) => (await changes()).runTrustGateway(id, options));
+  addCommand(gateways, {
+    usage: 'untrust <gateway>',
+    description: "count all of a gateway's devices as one vote again",
+    examples: ['gateways untrust town-hall'],
+  }).action(async (id: string, options: OutputOptions) => (await changes()).runUntrustGateway(id, options));
+  addCommand(gateways, {
+    usage: 'revoke <gateway>',
+    description: 'permanently revoke a gateway and the keys of all its devices',
+    examples: ['gateways revoke town-hall'],
+  })
+    .option('--yes', 'do not ask for confirmation')
+    .action(async (id: string, options: ConfirmedOptions) => (await changes()).runRevokeGateway(id, options));
+}

@@ -1,0 +1,48 @@
+import type { Gateway } from '../../../contracts/api/gateways.ts';
+import type { HeardSensor } from '../../../contracts/protocol/gateway.ts';
+import { listGateways, loadGatewayDetails } from '../../../control/fleet/gateways/list-gateways.ts';
+import { localOperator } from '../../operator.ts';
+import { printResult, type OutputOptions } from '../../output/print.ts';
+import { formatTable } from '../../output/table.ts';
+import { unwrapOutcome } from '../../unwrap-outcome.ts';
+import { withGatewayStores } from './with-gateway-stores.ts';
+
+export async function runListGateways(options: OutputOptions): Promise<void> {
+  const gateways = unwrapOutcome(await withGatewayStores((stores) => listGateways(stores, localOperator())));
+  printResult(options, { gateways }, gateways.length === 0 ? ['no gateways'] : formatGateways(gateways));
+}
+
+export async function runShowGateway(id: string, options: OutputOptions): Promise<void> {
+  const gateway = unwrapOutcome(await withGatewayStores((stores) => loadGatewayDetails(stores, localOperator(), id)));
+  const devices = new Map(gateway.adopted.map(({ sensor, device }) => [sensor, device]));
+  const sensors = gateway.sensors.map(({ sensor, source, values, fields = [] }) => [
+    ...[sensor, source, devices.get(sensor) ?? '-'],
+    [...formatValues(values), ...fields.map(({ field, value }) => `${field}=${value} (unmapped)`)].join(', '),
+  ]);
+  const topics = gateway.topics.map(({ topic, readings, dropped }) => [
+    topic,
+    [...formatValues(readings), ...dropped].join(', '),
+  ]);
+  printResult(options, gateway, [
+    ...formatGateways([gateway]),
+    ...(gateway.status?.notes ?? []),
+    '',
+    ...(sensors.length === 0
+      ? ['no sensors heard']
+      : formatTable(['sensor', 'source', 'adopted as', 'values'], sensors)),
+    ...(topics.length === 0 ? [] : ['', ...formatTable(['topic', 'last message became'], topics)]),
+  ]);
+}
+
+const formatValues = (values: HeardSensor['values']): string[] =>
+  values.map(({ metric, value, unit }) => `${metric}=${value}${unit === null ? '' : ` ${unit}`}`);
+
+function formatGateways(gateways: readonly Gateway[]): readonly string[] {
+  const rows = gateways.map(({ id, state, trusted, devices, status, last_seen_at: lastSeenAt }) => {
+    const { backlog_hours: used, capacity_hours: capacity = null } = status?.queue ?? {};
+    const queue =
+      used === undefined ? '-' : `${used.toFixed(1)}${capacity === null ? '' : ` of ${capacity.toFixed(0)}`} h`;
+    return [id, state, trusted ? 'trusted' : 'one vote', String(devices), queue, lastSeenAt ?? '-'];
+  });
+  return formatTable(['gateway', 'state', 'trust', 'devices', 'queue', 'last seen'], rows);
+}

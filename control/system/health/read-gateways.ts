@@ -1,0 +1,39 @@
+import type { Pool } from 'pg';
+import type { GatewayHealth } from '../../../core/health/gateways.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { readGatewayReports } from '../../fleet/gateways/gateway-reports.ts';
+
+export interface ActiveGateway {
+  readonly id: string;
+  readonly enrolled_at: Date;
+  readonly devices: readonly string[];
+}
+
+export async function loadActiveGateways(database: Pool): Promise<readonly ActiveGateway[]> {
+  const { rows } = await database.query<ActiveGateway>(
+    `SELECT g.id, g.enrolled_at, ARRAY(SELECT d.id FROM gateway_devices a JOIN devices d ON d.id = a.device_id
+                                       WHERE a.gateway_id = g.id AND NOT d.disabled) AS devices
+     FROM gateways g WHERE g.enrolled_at IS NOT NULL AND g.revoked_at IS NULL ORDER BY g.id`,
+  );
+  return rows;
+}
+
+export async function readGatewayHealth(
+  redis: Redis,
+  gateways: readonly ActiveGateway[],
+): Promise<readonly GatewayHealth[]> {
+  if (gateways.length === 0) return [];
+  const reports = await readGatewayReports(redis);
+  return gateways.map(({ id, enrolled_at: enrolledAt, devices }) => {
+    const { at_ms: lastSeenMs = enrolledAt.getTime(), status } = reports.get(id) ?? {};
+    const { bytes = 0, max_bytes: maxBytes = 0, dropped = 0, last_dropped_at: droppedS = null } = status?.queue ?? {};
+    const input = status?.inputs.find(({ connected }) => !connected);
+    return {
+      ...{ id, devices, lastSeenMs },
+      brokenInput: input && { address: input.address, error: input.error },
+      ingestError: status?.ingest_error ?? null,
+      queueShare: maxBytes === 0 ? 0 : bytes / maxBytes,
+      dropped: droppedS === null ? undefined : { readings: dropped, lastMs: droppedS * 1000 },
+    };
+  });
+}

@@ -1,0 +1,82 @@
+import type { DeviceStates } from './device-states.ts';
+import type { Finding } from './finding.ts';
+
+/** A gateway syncs every 2 s; this allows for a restart of the gateway or the API. */
+export const GATEWAY_OFFLINE_AFTER_MS = 30_000;
+const QUEUE_WARNING_SHARE = 0.8;
+/** How long a discarded reading stays a finding. */
+const DROPPING_FOR_MS = 3_600_000;
+
+/** An enrolled gateway that is not revoked. */
+export interface GatewayHealth {
+  readonly id: string;
+  /** Its enabled devices. */
+  readonly devices: readonly string[];
+  /** Time of its last sync or, without one, of its enrolment. Unix milliseconds. */
+  readonly lastSeenMs: number;
+  readonly brokenInput: { readonly address: string; readonly error: string | null } | undefined;
+  readonly ingestError: string | null;
+  /** From 0 to 1. */
+  readonly queueShare: number;
+  readonly dropped: { readonly readings: number; readonly lastMs: number } | undefined;
+}
+
+export interface GatewayCheck {
+  readonly findings: readonly Finding[];
+  /** Devices whose silence one of the findings explains. */
+  readonly cutOff: ReadonlySet<string>;
+}
+
+interface GatewayCheckContext {
+  readonly states: DeviceStates;
+  readonly nowMs: number;
+  /** The devices of a zone-limited viewer, who learns only that a gateway of theirs is offline. */
+  readonly visible: ReadonlySet<string> | undefined;
+}
+
+export function checkGateways(gateways: readonly GatewayHealth[], context: GatewayCheckContext): GatewayCheck {
+  const { visible } = context;
+  const findings: Finding[] = [];
+  const cutOff = new Set<string>();
+  for (const gateway of gateways) {
+    const devices = gateway.devices.filter((device) => visible?.has(device) ?? true);
+    const outage = findOutage({ ...gateway, devices }, context);
+    if (visible !== undefined && (devices.length === 0 || outage?.code !== 'gateway-offline')) continue;
+    if (outage !== undefined) for (const device of devices) cutOff.add(device);
+    const queue = outage?.code === 'gateway-offline' ? undefined : checkQueue(gateway, context.nowMs);
+    for (const finding of [outage, queue]) {
+      if (finding !== undefined) findings.push({ ...finding, subject: { type: 'gateway', id: gateway.id } });
+    }
+  }
+  return { findings, cutOff };
+}
+
+function findOutage(gateway: GatewayHealth, { states, nowMs }: GatewayCheckContext): Finding | undefined {
+  const { devices, lastSeenMs, brokenInput, ingestError } = gateway;
+  const level = devices.length === 0 ? 'warning' : 'problem';
+  const sensors = devices.length;
+  const staleBeforeMs = nowMs - GATEWAY_OFFLINE_AFTER_MS;
+  if (lastSeenMs < staleBeforeMs) {
+    // Readings bypass the API, so they still arrive while only the API is unreachable.
+    const isSending = devices.some((device) => (states.lastSeenMs(device) ?? 0) >= staleBeforeMs);
+    return isSending ? undefined : { code: 'gateway-offline', level, sinceMs: lastSeenMs, facts: { sensors } };
+  }
+  if (ingestError !== null) return { code: 'gateway-not-delivering', level, facts: { sensors, error: ingestError } };
+  return brokenInput && { code: 'gateway-input-down', level, facts: brokenInput };
+}
+
+function checkQueue({ dropped, queueShare }: GatewayHealth, nowMs: number): Finding | undefined {
+  if (dropped !== undefined && nowMs - dropped.lastMs < DROPPING_FOR_MS)
+    return { code: 'gateway-dropping', level: 'problem', facts: { readings: dropped.readings } };
+  if (queueShare < QUEUE_WARNING_SHARE) return undefined;
+  return {
+    code: 'gateway-queue-full',
+    level: 'warning',
+    facts: { percent: Math.min(100, Math.round(queueShare * 100)) },
+  };
+}
+
+/** The device states as they would be without the gateways' outages, to tell their symptoms from other faults. */
+export function withDevicesOnline(states: DeviceStates, devices: ReadonlySet<string>): DeviceStates {
+  return { ...states, connection: (device) => (devices.has(device) ? 'online' : states.connection(device)) };
+}

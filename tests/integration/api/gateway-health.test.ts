@@ -1,0 +1,98 @@
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import type { GatewayStatus } from '../../../contracts/protocol/gateway.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { adoptSensor } from '../../../control/fleet/gateways/adopt-sensor.ts';
+import { setGatewayTrust } from '../../../control/fleet/gateways/change-gateways.ts';
+import { toHealthResponse } from '../../../control/system/health/present.ts';
+import { buildHealthReport } from '../../../control/system/health/report.ts';
+import { HealthSnapshotReader } from '../../../control/system/health/snapshot.ts';
+import { RULE_TEMPLATES } from '../../../core/detection/rules/rule-templates.ts';
+import { ruleSchema } from '../../../core/detection/rules/rule.ts';
+import { ADMIN, valueOf } from '../../support/control.ts';
+import { GatewayClient, HEALTHY_STATUS, heardSensor } from '../../support/gateway-client.ts';
+import { ObservedRegion, PLACES } from '../../support/observed-region.ts';
+import { openApi, type RunningApi } from '../../support/running-api.ts';
+import { SHARD_COUNT } from '../../support/worker-stores.ts';
+import { numberReading } from '../../support/admitted-packs.ts';
+
+let api: RunningApi;
+let region: ObservedRegion;
+let gateway: GatewayClient;
+
+before(async () => {
+  api = await openApi();
+  await api.stores.redis.set(redisKeys.shardCount, SHARD_COUNT);
+  const { rules = [] } = RULE_TEMPLATES.find(({ id }) => id === 'earthquake-dense') ?? {};
+  region = await ObservedRegion.open(
+    api.stores,
+    rules.map((rule) => ruleSchema.parse({ version: 1, ...rule })),
+  );
+  const readings = [numberReading('x', Date.now() * 1000, 1)];
+  await region.send(...['north-1', 'south-1', 'nowhere-1'].map((device) => ({ device, readings })));
+  gateway = await GatewayClient.enrol(api, 'school');
+  const sensors = Array.from({ length: 10 }, (_, index) => heardSensor(`shake-${index}`));
+  await gateway.announce(...sensors);
+  for (const [index, { sensor }] of sensors.entries()) {
+    const { lat, lon } = index < 8 ? PLACES.north : PLACES.south;
+    valueOf(await adoptSensor(api.stores, ADMIN, 'school', { sensor, lat: lat + index / 100, lon }));
+  }
+});
+after(async () => await api[Symbol.asyncDispose]());
+
+/** Findings about sensors. No worker runs here, so the platform's own findings are left out. */
+async function findings(zones: readonly string[] | null = null): Promise<readonly string[]> {
+  await region.project();
+  const read = await new HealthSnapshotReader(api.stores).read();
+  const snapshot = { ...read, platform: [], states: read.lastStates };
+  const report = await buildHealthReport(api.stores, snapshot, { role: 'admin', zones });
+  return toHealthResponse(report, 'en')
+    .findings.filter(({ code }) => code !== 'no-channel')
+    .map(({ level, title, cause }) => `${level}: ${title}: ${cause}`);
+}
+
+async function lastSyncedLongAgo(): Promise<void> {
+  const report = JSON.stringify({ at_ms: Date.now() - 60_000, status: HEALTHY_STATUS });
+  await api.stores.redis.hset(redisKeys.gatewayReports, 'school', report);
+}
+
+test('the health status explains that an untrusted gateway is one vote', async () => {
+  assert.match(
+    (await findings()).join('\n'),
+    /10 devices share one untrusted gateway \(school\): 1 vote of the 4 needed/,
+  );
+});
+
+test('an offline gateway is one problem, which names its sensors and the rules that depend on them', async () => {
+  valueOf(await setGatewayTrust(api.stores, ADMIN, 'school', true));
+  await gateway.sync();
+  assert.equal((await findings()).filter((text) => text.includes('offline')).length, 3, 'two zones and the quorum');
+  await lastSyncedLongAgo();
+  assert.deepEqual(await findings(), [
+    'problem: gateway school is offline: nothing comes from its 10 sensors; rules that cannot fire: earthquake',
+  ]);
+});
+
+test("a zone-limited user learns only of the gateway's sensors in their zones", async () => {
+  await lastSyncedLongAgo();
+  assert.match((await findings(['south'])).join('\n'), /gateway school is offline: nothing comes from its 2 sensors/);
+  assert.doesNotMatch((await findings(['elsewhere'])).join('\n'), /school/);
+});
+
+test('a lost broker, an unreachable ingest and a filling queue are reported', async () => {
+  const { queue } = HEALTHY_STATUS;
+  const cases: readonly (readonly [Partial<GatewayStatus>, RegExp])[] = [
+    [
+      { inputs: [{ kind: 'mqtt', address: 'mqtt://hub', connected: false, error: null }] },
+      /disconnected from mqtt:..hub/,
+    ],
+    [{ ingest_error: 'ECONNREFUSED' }, /cannot deliver readings: .* 10 sensors, and reports: ECONNREFUSED/],
+    [{ queue: { ...queue, bytes: 0.9 * queue.max_bytes } }, /warning: .* nearly full: 90%/],
+    [{ queue: { ...queue, dropped: 7, last_dropped_at: Date.now() / 1000 } }, /problem: .* 7 readings discarded/],
+  ];
+  for (const [status, expected] of cases) {
+    await gateway.sync({ status: { ...HEALTHY_STATUS, ...status } });
+    assert.match((await findings()).join('\n'), expected);
+    assert.doesNotMatch((await findings(['south'])).join('\n'), /gateway/);
+  }
+});

@@ -1,0 +1,144 @@
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import { gatewayDetailsSchema } from '../../../contracts/api/gateways.ts';
+import { gatewaySyncReplySchema } from '../../../contracts/protocol/gateway.ts';
+import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { parseApiKeyRecord, parseDeviceRecord } from '../../../contracts/redis/registry.ts';
+import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
+import { independentVoters } from '../../../core/detection/quorum/trigger.ts';
+import { GatewayClient, heardSensor } from '../../support/gateway-client.ts';
+import { startRegistryWorker } from '../../support/registry-worker.ts';
+import { openApi, operator, type RunningApi } from '../../support/running-api.ts';
+import { SignedDevice } from '../../support/signed-device.ts';
+
+let api: RunningApi;
+let worker: AsyncDisposable;
+let token: string;
+
+before(async () => {
+  api = await openApi({ TELLTALE_API_INGEST_URL: 'http://ingest:9090' });
+  await api.stores.redis.xgroup('CREATE', redisKeys.requests, consumerGroups.executeRequests, '0', 'MKSTREAM');
+  worker = startRegistryWorker(api.stores);
+  token = await api.signInAs({ handle: 'admin', role: 'admin' });
+});
+after(async () => {
+  await worker[Symbol.asyncDispose]();
+  await api[Symbol.asyncDispose]();
+});
+
+const ask = async (method: string, path: string, body?: object) => await api.ask(method, path, { token, body });
+const adopt = async (gateway: string, body: object) => await ask('POST', `/v1/gateways/${gateway}/adoptions`, body);
+const adoptionsOf = async (gateway: GatewayClient) => gatewaySyncReplySchema.parse((await gateway.sync()).body).adopted;
+const projected = async (id: string) => parseDeviceRecord((await api.stores.redis.hget(redisKeys.devices, id)) ?? '');
+
+/** A gateway with adopted sensors whose keys are registered. */
+async function setUp(id: string, ...sensors: string[]) {
+  const gateway = await GatewayClient.enrol(api, id);
+  await gateway.announce(...sensors.map((sensor) => heardSensor(sensor)));
+  for (const sensor of sensors) assert.equal((await adopt(id, { sensor })).status, 200);
+  const devices = sensors.map((sensor) => new SignedDevice(sensor));
+  assert.deepEqual((await gateway.registerKeys(...devices)).body, { rejected: [] });
+  return { gateway, devices };
+}
+
+test('a token enrols one gateway, which can repeat the request after a lost reply', async () => {
+  const add = async () => await ask('POST', '/v1/gateways', { id: 'school' });
+  const [replaced, code] = [String((await add()).body['token']), String((await add()).body['token'])];
+  const [gateway, other] = [new GatewayClient(api), new GatewayClient(api)];
+  assert.equal((await gateway.enrol(replaced)).status, 401);
+  for (const _attempt of [1, 2])
+    assert.deepEqual((await gateway.enrol(code)).body, { gateway: 'school', ingest_url: 'http://127.0.0.1:9090' });
+  assert.deepEqual([(await other.enrol(code)).status, (await other.sync()).status], [401, 401]);
+  assert.equal((await add()).body['code'], 'gateway-exists');
+
+  const late = String((await ask('POST', '/v1/gateways', { id: 'late' })).body['token']);
+  await api.stores.database.query(`UPDATE gateways SET token_expires_at = now() WHERE id = 'late'`);
+  assert.equal((await other.enrol(late)).status, 401);
+});
+
+test('a heard sensor becomes a device only by adoption, with the settings that it needs', async () => {
+  const gateway = await GatewayClient.enrol(api, 'farm');
+  await gateway.announce(
+    heardSensor('shake', { values: [], models: ['RS1D', 'RS4D'] }),
+    heardSensor('eui-1', { name: 'Silo', values: [], fields: [{ field: 'TempC', value: 21 }] }),
+  );
+  assert.deepEqual(await adoptionsOf(gateway), []);
+  assert.match(String((await adopt('farm', { sensor: 'shake' })).body['detail']), /model must be one of RS1D, RS4D/);
+  assert.match(String((await adopt('farm', { sensor: 'eui-1' })).body['detail']), /fields must map .*TempC/);
+  const fields = { TempC: ['temperature', 'Cel'] };
+  await adopt('farm', { sensor: 'shake', device: 'barn', model: 'RS1D' });
+  await adopt('farm', { sensor: 'eui-1', fields });
+  const { revision } = gatewaySyncReplySchema.parse((await gateway.sync()).body);
+  assert.equal((await gateway.sync({ revision })).body['adopted'], undefined);
+
+  await adopt('farm', { sensor: 'shake', model: 'RS4D' });
+  assert.deepEqual((await gateway.sync({ revision })).body['adopted'], [
+    { sensor: 'shake', device: 'barn', model: 'RS4D', fields: null, key_id: null },
+    { sensor: 'eui-1', device: 'eui-1', model: null, fields, key_id: null },
+  ]);
+  const { body: device } = await ask('GET', '/v1/devices/eui-1');
+  assert.deepEqual([device['name'], device['gateway']], ['Silo', 'farm']);
+});
+
+test('a gateway cannot take over a device that exists, or one of another gateway', async () => {
+  await ask('POST', '/v1/devices', { id: 'own-key' });
+  await setUp('first', 'taken');
+  const { gateway, devices } = await setUp('second', 'mine');
+  await gateway.announce(heardSensor('own-key'), heardSensor('taken'));
+  for (const sensor of ['own-key', 'taken'])
+    assert.equal((await adopt('second', { sensor, resume: true })).body['code'], 'device-exists');
+  const others = ['own-key', 'taken', 'missing'].map((id) => new SignedDevice(id, ['2']));
+  const { rejected } = (await gateway.registerKeys(...others, ...devices)).body as { rejected: { code: string }[] };
+  assert.deepEqual(
+    rejected.map(({ code }) => code),
+    ['not-found', 'not-found', 'not-found'],
+  );
+  assert.deepEqual([...(await projected('taken')).keys.keys()], ['1']);
+  assert.equal((await projected('mine')).keys.get('1')?.revoked_at_ms, null, 'a repeated key stays valid');
+});
+
+test('the devices of a gateway are one vote until an admin trusts it, whoever edits their owner', async () => {
+  const ids = ['v1', 'v2', 'v3'];
+  await setUp('votes', ...ids);
+  const votes = async () =>
+    independentVoters((await Promise.all(ids.map(projected))).map((each) => ({ ...each, device: each.id }))).length;
+  assert.equal(await votes(), 1);
+  const refused = await updateDevice(api.stores, operator, 'v1', { owner: 'ana' });
+  assert.match(refused.ok ? '' : refused.error.detail, /untrusted gateway votes/);
+  // What a release without gateways does when an operator edits a device.
+  const { rows } = await api.stores.database.query(`UPDATE devices SET owner = id WHERE id = 'v1' RETURNING owner`);
+  assert.deepEqual(rows, [{ owner: 'gateway:votes' }]);
+
+  const trust = async () => await ask('PUT', '/v1/gateways/votes/trust', { accept_unauthenticated_inputs: true });
+  await trust();
+  assert.deepEqual([await votes(), (await projected('v1')).owner, (await projected('v1')).site], [3, null, null]);
+  assert.ok((await updateDevice(api.stores, operator, 'v1', { owner: 'ana' })).ok);
+  await ask('DELETE', '/v1/gateways/votes/trust');
+  assert.equal(await votes(), 1);
+  await trust();
+  assert.equal((await projected('v1')).owner, 'ana');
+});
+
+test('revoking a gateway stops all its devices, and a replacement resumes them with new keys', async () => {
+  const { gateway, devices } = await setUp('old', 'r1', 'r2');
+  assert.deepEqual((await ask('DELETE', '/v1/gateways/old')).body, { id: 'old', devices: 2 });
+  for (const { id, apiKey } of devices) {
+    const { disabled, keys } = await projected(id);
+    const record = parseApiKeyRecord((await api.stores.redis.hget(redisKeys.apiKeys, apiKey.id)) ?? '');
+    assert.deepEqual(
+      [disabled, typeof keys.get('1')?.revoked_at_ms, typeof record.revoked_at_ms],
+      [true, 'number', 'number'],
+    );
+  }
+  assert.deepEqual([(await gateway.sync()).status, (await gateway.registerKeys(...devices)).status], [401, 401]);
+
+  const replacement = await GatewayClient.enrol(api, 'new');
+  await replacement.announce(heardSensor('r1'));
+  assert.equal(gatewayDetailsSchema.parse((await ask('GET', '/v1/gateways/new')).body).sensors[0]?.resumes, 'r1');
+  assert.equal((await adopt('new', { sensor: 'r1' })).body['code'], 'device-exists');
+  assert.deepEqual((await adopt('new', { sensor: 'r1', resume: true })).body, { device: 'r1' });
+  assert.deepEqual((await replacement.registerKeys(new SignedDevice('r1', ['2']))).body, { rejected: [] });
+  const { disabled, owner, keys } = await projected('r1');
+  const valid = [...keys].flatMap(([id, key]) => (key.revoked_at_ms === null ? [id] : []));
+  assert.deepEqual({ disabled, owner, valid }, { disabled: false, owner: 'gateway:new', valid: ['2'] });
+});
