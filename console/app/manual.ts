@@ -4,6 +4,7 @@ const PAGES = {
   '/devices': 'devices.html',
   '/devices/blind-spots': 'places.html#coverage',
   '/drills': 'notifications.html#drills',
+  '/gateways': 'gateways.html',
   '/rules': 'rules.html',
   '/security': 'security.html',
   '/security/audit': 'people.html#audit-log',

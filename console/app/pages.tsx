@@ -1,4 +1,5 @@
 import { hasGlobalRole, hasRole } from '../api/permissions.ts';
+import { gatewayTexts } from '../i18n/gateways/texts.ts';
 import type { Texts } from '../i18n/texts.ts';
 import { lazy, type LazyComponent } from './lazy.tsx';
 
@@ -53,6 +54,19 @@ export const PAGES: readonly ConsolePage[] = [
     section: 'devices',
     name: (texts) => texts.coverage.title,
     Page: lazy(async () => (await import('../pages/coverage/coverage-page.tsx')).CoveragePage),
+  },
+  {
+    path: '/gateways',
+    section: 'devices',
+    isAllowed: () => hasGlobalRole('viewer'),
+    name: () => gatewayTexts.value.title,
+    Page: lazy(async () => (await import('../pages/gateways/gateways-page.tsx')).GatewaysPage),
+  },
+  {
+    path: '/gateways/:id',
+    section: 'devices',
+    isAllowed: () => hasGlobalRole('operator'),
+    Page: lazy(async () => (await import('../pages/gateways/gateway-page.tsx')).GatewayPage),
   },
   {
     path: '/devices/:id',

@@ -10,6 +10,7 @@ import { LoadingPage } from '../../components/async-content.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { useDocumentTitle } from '../../components/layout.tsx';
 import { formatKm, formatNumber, formatPosition, NBSP } from '../../format/measures.ts';
+import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
 import { toScenePlaces } from '../../map/alert-scene.ts';
 import { PolygonLayer } from '../../map/area-layer.ts';
@@ -103,6 +104,11 @@ function Summary({
         <p class="small">
           {t.quorumRequirement(rule.k, formatKm(rule.within_m, locale), online)} {places !== null && t.strongMotion}
         </p>
+        {report.shared_gateways.map(({ id, devices }) => (
+          <p key={id} class="small">
+            {gatewayTexts.value.sharedVote(id, devices)}
+          </p>
+        ))}
       </header>
       {places !== null && <WarningTimes places={places} />}
       <h2 class="group">

@@ -4,6 +4,7 @@ import type { Drill } from '../../../contracts/api/drills.ts';
 import type { HealthFinding } from '../../../contracts/api/health.ts';
 import type { SystemStatus } from '../../../contracts/api/platform.ts';
 import { now, serverNowMs } from '../../api/clock.ts';
+import { hasGlobalRole } from '../../api/permissions.ts';
 import { currentUser } from '../../api/session.ts';
 import { needsAcknowledgement, describeAlertState } from '../../components/alert-banner.tsx';
 import { summariseAlertEvidence, formatAlertTitle } from '../../components/alert-text.ts';
@@ -14,6 +15,7 @@ import { summariseEarthquake } from '../../components/earthquake.ts';
 import { Icon, severityIcon } from '../../components/icon.tsx';
 import { useCurrentAndNextDrill } from '../../components/use-drills.ts';
 import { formatDateTime, roundDuration } from '../../format/times.ts';
+import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { healthTexts } from '../../i18n/health.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import { health, capitalise } from '../../live/health.ts';
@@ -64,6 +66,10 @@ function linkOf({ code, subject }: HealthFinding): { readonly to: string; readon
   const t = healthTexts.value.links;
   if (ROUTING_CODES.has(code) || subject?.type === 'route' || subject?.type === 'channel') {
     return currentUser.value?.role === 'viewer' ? undefined : { to: '/settings/channels', text: t.channels };
+  }
+  if (code.startsWith('gateway-')) {
+    const to = subject?.type === 'gateway' ? `/gateways/${subject.id}` : '/gateways';
+    return hasGlobalRole('operator') ? { to, text: gatewayTexts.value.title } : undefined;
   }
   if (code === 'zone-offline') {
     return {

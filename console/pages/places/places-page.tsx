@@ -7,7 +7,7 @@ import { showToast } from '../../app/toast.tsx';
 import { TextField } from '../../components/form.tsx';
 import { PageLayout, Table } from '../../components/layout.tsx';
 import { formatPosition } from '../../format/measures.ts';
-import { getFormText } from '../../format/form-data.ts';
+import { degreesOf, getFormText } from '../../format/form-data.ts';
 import { Dialog } from '../../components/dialog.tsx';
 import { EmptyState, AsyncList } from '../../components/async-content.tsx';
 import { userLocale, texts } from '../../i18n/texts.ts';
@@ -74,12 +74,6 @@ interface PlaceDialogProps {
   readonly place: Place | undefined;
   readonly changed: () => void;
   readonly onClose: () => void;
-}
-
-/** Accepts a decimal comma. Non-numeric text is sent as typed, so that the API's error quotes it. */
-function degreesOf(text: string): number | string {
-  const degrees = Number(text.replace(',', '.').replace('\u2212', '-'));
-  return text.trim() === '' || Number.isNaN(degrees) ? text : degrees;
 }
 
 function PlaceDialog({ place, changed, onClose }: PlaceDialogProps) {

@@ -22,6 +22,7 @@ interface Tile {
 const SECTIONS = [
   'alerts',
   'devices',
+  'gateways',
   'drills',
   'leave',
   'public',

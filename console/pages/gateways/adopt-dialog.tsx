@@ -1,0 +1,144 @@
+import { Fragment } from 'preact';
+import type { AdoptedSensor, DiscoveredSensor } from '../../../contracts/api/gateways.ts';
+import { Dialog } from '../../components/dialog.tsx';
+import { SelectField, TextField } from '../../components/form.tsx';
+import { degreesOf, getFormText } from '../../format/form-data.ts';
+import { gatewayTexts } from '../../i18n/gateways/texts.ts';
+import { formatValue } from './gateway-status.tsx';
+
+export interface SensorRow {
+  readonly sensor: string;
+  readonly name: string;
+  /** Undefined for an adopted sensor that the gateway does not list at the moment. */
+  readonly heard: DiscoveredSensor | undefined;
+  readonly adoption: AdoptedSensor | undefined;
+}
+
+interface AdoptDialogProps {
+  readonly row: SensorRow;
+  readonly onSubmit: (settings: object) => Promise<void>;
+  readonly onClose: () => void;
+}
+
+const COMMON_METRICS = [
+  'temperature',
+  'humidity',
+  'pressure',
+  'battery',
+  'battery_voltage',
+  'door',
+  'smoke',
+  'water_leak',
+];
+const COMMON_UNITS = ['Cel', '%RH', '%', 'V', 'mV', 'Pa', 'hPa', 'm', 'mm', 'lx', 'ppm', 'W'];
+
+export function AdoptDialog({ row: { sensor, name, heard, adoption }, onSubmit, onClose }: AdoptDialogProps) {
+  const t = gatewayTexts.value;
+  const resumes = adoption === undefined ? (heard?.resumes ?? undefined) : undefined;
+  const isNew = adoption === undefined && resumes === undefined;
+  const mapped = new Map(Object.entries(adoption?.fields ?? {}));
+  const samples = new Map(heard?.fields?.map(({ field, value }) => [field, formatValue(value)]));
+  // A resumed device keeps its model and mapping.
+  const fields = resumes === undefined ? [...new Set([...mapped.keys(), ...samples.keys()])] : [];
+  const submit = async (form: FormData): Promise<void> => {
+    const text = (field: string): string => getFormText(form, field).trim();
+    const mapping = fields.flatMap((field, index) =>
+      text(`metric-${index}`) === ''
+        ? []
+        : [[field, [text(`metric-${index}`), text(`unit-${index}`) || null]] as const],
+    );
+    await onSubmit({
+      ...(resumes === undefined ? { name: text('name') } : { device: resumes, resume: true }),
+      ...(isNew && { device: text('device') }),
+      ...(text('model') !== '' && { model: text('model') }),
+      ...(text('lat') + text('lon') !== '' && { lat: degreesOf(text('lat')), lon: degreesOf(text('lon')) }),
+      ...(fields.length > 0 && { fields: Object.fromEntries(mapping) }),
+    });
+  };
+  if (resumes !== undefined)
+    return (
+      <Dialog
+        title={t.adoptTitle(name)}
+        hint={t.resumeHint(resumes)}
+        submitLabel={t.resume}
+        onSubmit={submit}
+        onClose={onClose}
+      />
+    );
+  return (
+    <Dialog
+      title={isNew ? t.adoptTitle(name) : t.editTitle(name)}
+      submitLabel={isNew ? t.adopt : t.save}
+      onSubmit={submit}
+      onClose={onClose}
+    >
+      <TextField
+        label={t.deviceName}
+        name="name"
+        maxLength={100}
+        defaultValue={(isNew ? heard?.name : adoption?.name) ?? ''}
+      />
+      {isNew && <TextField label={t.deviceId} name="device" required maxLength={128} defaultValue={sensor} />}
+      {heard?.models !== undefined && (
+        <SelectField
+          label={t.model}
+          name="model"
+          required
+          defaultValue={adoption?.model ?? ''}
+          options={[['', t.chooseModel], ...heard.models.map((model) => [model, model] as const)]}
+        />
+      )}
+      {fields.length > 0 && (
+        <>
+          <p class="small">{t.mappingHint}</p>
+          <div class="mapping">
+            {fields.map((field, index) => (
+              <Fragment key={field}>
+                <span>
+                  {field} <span class="soft">{samples.get(field)}</span>
+                </span>
+                <input
+                  class="input"
+                  name={`metric-${index}`}
+                  list="gateway-metrics"
+                  aria-label={t.metricOf(field)}
+                  placeholder={t.metric}
+                  defaultValue={mapped.get(field)?.[0] ?? ''}
+                />
+                <input
+                  class="input"
+                  name={`unit-${index}`}
+                  list="gateway-units"
+                  aria-label={t.unitOf(field)}
+                  placeholder={t.unit}
+                  defaultValue={mapped.get(field)?.[1] ?? ''}
+                />
+              </Fragment>
+            ))}
+          </div>
+          <Suggestions id="gateway-metrics" values={COMMON_METRICS} />
+          <Suggestions id="gateway-units" values={COMMON_UNITS} />
+        </>
+      )}
+      {isNew && (
+        <>
+          <div class="position">
+            <TextField label={t.latitude} name="lat" />
+            <TextField label={t.longitude} name="lon" />
+          </div>
+          <p class="small">{t.positionHint}</p>
+        </>
+      )}
+    </Dialog>
+  );
+}
+
+function Suggestions({ id, values }: { readonly id: string; readonly values: readonly string[] }) {
+  return (
+    <datalist id={id}>
+      {values.map((value) => (
+        <option key={value} value={value} />
+      ))}
+    </datalist>
+  );
+}

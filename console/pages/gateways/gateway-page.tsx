@@ -1,0 +1,163 @@
+import { Fragment } from 'preact';
+import { useState } from 'preact/hooks';
+import { z } from 'zod';
+import { gatewayDetailsSchema, type AddedGateway, type Gateway } from '../../../contracts/api/gateways.ts';
+import { GATEWAY_SYNC_INTERVAL_S } from '../../../contracts/protocol/gateway.ts';
+import { callApi } from '../../api/api.ts';
+import { hasGlobalRole } from '../../api/permissions.ts';
+import { useApi } from '../../api/use-api.ts';
+import { withErrorToast } from '../../app/toast.tsx';
+import { EmptyState, LoadingPage } from '../../components/async-content.tsx';
+import { ConfirmButton } from '../../components/dialog.tsx';
+import { PageLayout, Panel } from '../../components/layout.tsx';
+import { formatNumber } from '../../format/measures.ts';
+import { gatewayTexts } from '../../i18n/gateways/texts.ts';
+import { userLocale } from '../../i18n/texts.ts';
+import { formatQueue, GatewayStateBadge, TimeAgo } from './gateway-status.tsx';
+import { SensorsPanel } from './sensors-panel.tsx';
+import { requestGatewayToken, SetupDialog } from './setup-dialog.tsx';
+import { TopicsPanel } from './topics-panel.tsx';
+import './gateways.css';
+
+export function GatewayPage({ id }: { readonly id: string }) {
+  const t = gatewayTexts.value;
+  const path = `/v1/gateways/${encodeURIComponent(id)}`;
+  const { data, error, reload } = useApi(gatewayDetailsSchema, path, GATEWAY_SYNC_INTERVAL_S * 1000);
+  const [filter, setFilter] = useState('');
+  const [added, setAdded] = useState<AddedGateway>();
+  const gateway = data.value;
+  if (gateway?.id !== id) return <LoadingPage error={error.value} reload={reload} />;
+  const { state } = gateway;
+  const matches = (...words: readonly (string | null | undefined)[]): boolean =>
+    words.some((word) => word?.toLowerCase().includes(filter.trim().toLowerCase()));
+  const header = (
+    <>
+      <GatewayStateBadge state={state} />
+      {state !== 'revoked' && <Actions gateway={gateway} path={path} changed={reload} />}
+    </>
+  );
+  return (
+    <PageLayout title={id} class="gateways" header={header}>
+      {state === 'pending' && (
+        <section class="panel" aria-label={t.waiting}>
+          <EmptyState title={t.waiting} hint={t.waitingHint}>
+            <button
+              class="btn"
+              onClick={() => void withErrorToast(async () => setAdded(await requestGatewayToken(id)))()}
+            >
+              {t.newToken}
+            </button>
+          </EmptyState>
+        </section>
+      )}
+      {state === 'revoked' && <p class="soft">{t.revokedHint}</p>}
+      {state === 'offline' && <p class="soft">{t.stale}</p>}
+      {(state === 'online' || state === 'offline') && (
+        <>
+          <StatusPanel gateway={gateway} />
+          <input
+            class="input filter"
+            type="search"
+            aria-label={t.filter}
+            placeholder={t.filter}
+            value={filter}
+            onInput={(event) => setFilter(event.currentTarget.value)}
+          />
+        </>
+      )}
+      {state !== 'pending' && <SensorsPanel gateway={gateway} matches={matches} changed={reload} />}
+      {(state === 'online' || state === 'offline') && (
+        <TopicsPanel topics={gateway.topics.filter(({ topic, readings }) => matches(topic, readings[0]?.sensor))} />
+      )}
+      {added !== undefined && <SetupDialog added={added} onClose={() => setAdded(undefined)} />}
+    </PageLayout>
+  );
+}
+
+interface ActionsProps {
+  readonly gateway: Gateway;
+  readonly path: string;
+  readonly changed: () => void;
+}
+
+function Actions({ gateway: { id, trusted, devices }, path, changed }: ActionsProps) {
+  const t = gatewayTexts.value;
+  const send = (method: 'PUT' | 'DELETE', suffix: string, body?: object) => async (): Promise<void> => {
+    await callApi(z.unknown(), `${path}${suffix}`, { method, ...(body && { body }) });
+    changed();
+  };
+  return (
+    <div class="end">
+      {hasGlobalRole('admin') &&
+        (trusted ? (
+          <ConfirmButton
+            key="untrust"
+            label={t.untrust}
+            title={t.untrust}
+            hint={t.untrustHint}
+            submitLabel={t.untrust}
+            onSubmit={send('DELETE', '/trust')}
+          />
+        ) : (
+          <ConfirmButton
+            key="trust"
+            label={t.trust}
+            title={t.trustTitle(id)}
+            hint={t.trustWarning}
+            submitLabel={t.trust}
+            onSubmit={send('PUT', '/trust', { accept_unauthenticated_inputs: true })}
+          >
+            <label>
+              <input type="checkbox" required /> {t.trustConfirm}
+            </label>
+          </ConfirmButton>
+        ))}
+      <ConfirmButton
+        label={t.revoke}
+        title={t.revokeTitle(id)}
+        hint={t.revokeHint(devices)}
+        submitLabel={t.revoke}
+        onSubmit={send('DELETE', '')}
+      />
+    </div>
+  );
+}
+
+function StatusPanel({ gateway }: { readonly gateway: Gateway }) {
+  const t = gatewayTexts.value;
+  const { status, trusted, last_seen_at: lastSeenAt } = gateway;
+  const dropped = status?.queue.dropped ?? 0;
+  const facts = [
+    [t.lastSeen, lastSeenAt !== null && <TimeAgo key="seen" ms={Date.parse(lastSeenAt)} />],
+    ...(status?.inputs ?? []).map(({ address, kind, connected, error }) => {
+      const state = connected ? t.connected : [t.disconnected, ...(error === null ? [] : [error])].join(': ');
+      return [kind.toUpperCase(), `${address} · ${state}`] as const;
+    }),
+    [t.deliveryError, status?.ingest_error],
+    [t.queue, formatQueue(gateway)],
+    [t.discarded, dropped > 0 && formatNumber(dropped, userLocale.value.locale)],
+    [t.votes, trusted ? `${t.trusted}. ${t.trustedHint}` : t.votesHint],
+    [t.version, status?.version],
+  ] as const;
+  return (
+    <Panel title={t.status}>
+      <div class="body">
+        <dl class="facts">
+          {facts
+            .filter(([, value]) => Boolean(value))
+            .map(([name, value], index) => (
+              <Fragment key={index}>
+                <dt>{name}</dt>
+                <dd>{value}</dd>
+              </Fragment>
+            ))}
+        </dl>
+        {status?.notes.map((note) => (
+          <p key={note} class="note" lang="en">
+            {note}
+          </p>
+        ))}
+      </div>
+    </Panel>
+  );
+}

@@ -1,0 +1,52 @@
+import type { Gateway } from '../../../contracts/api/gateways.ts';
+import type { HeardSensor } from '../../../contracts/protocol/gateway.ts';
+import { now } from '../../api/clock.ts';
+import { Icon } from '../../components/icon.tsx';
+import { formatNumber, formatSignificant, withUnit } from '../../format/measures.ts';
+import { roundDuration } from '../../format/times.ts';
+import { gatewayTexts } from '../../i18n/gateways/texts.ts';
+import { texts, userLocale } from '../../i18n/texts.ts';
+
+const DEVICE_STATES = { pending: 'late', online: 'online', offline: 'silent', revoked: 'disabled' } as const;
+
+export function GatewayStateBadge({ state }: Pick<Gateway, 'state'>) {
+  return (
+    <span class={`state state-${DEVICE_STATES[state]}`}>
+      <Icon name={DEVICE_STATES[state]} />
+      {gatewayTexts.value.states[state]}
+    </span>
+  );
+}
+
+/** A component, so that the ticking clock does not render the whole table again. */
+export function TimeAgo({ ms }: { readonly ms: number }) {
+  return <>{texts.value.ago(roundDuration(Math.max(0, now.value - ms) / 1000))}</>;
+}
+
+export function formatQueue({ status, state }: Gateway): string {
+  if (status === null || state === 'revoked') return '';
+  const t = gatewayTexts.value;
+  const { readings, backlog_hours: used, capacity_hours: capacity } = status.queue;
+  const hours = (value: number): string => formatNumber(value, userLocale.value.locale, value < 10 ? 1 : 0);
+  return [
+    readings === 0 ? t.queueEmpty : t.queued(hours(used)),
+    ...(capacity === null ? [] : [t.capacity(hours(capacity))]),
+  ].join(', ');
+}
+
+export function formatValue(value: HeardSensor['values'][number]['value'], unit: string | null = null): string {
+  if (typeof value === 'number') return withUnit(formatSignificant(value, userLocale.value.locale), unit);
+  return typeof value === 'string' ? value : gatewayTexts.value[value ? 'on' : 'off'];
+}
+
+export function ValueList({ values }: Pick<HeardSensor, 'values'>) {
+  return (
+    <>
+      {values.map(({ metric, value, unit }, index) => (
+        <span key={index} class="value">
+          <span class="soft">{metric}</span> {formatValue(value, unit)}
+        </span>
+      ))}
+    </>
+  );
+}

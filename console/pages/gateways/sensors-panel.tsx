@@ -1,0 +1,140 @@
+import { useState } from 'preact/hooks';
+import { z } from 'zod';
+import type { GatewayDetails } from '../../../contracts/api/gateways.ts';
+import { callApi } from '../../api/api.ts';
+import { showToast, withErrorToast } from '../../app/toast.tsx';
+import { EmptyState } from '../../components/async-content.tsx';
+import { Panel, Table } from '../../components/layout.tsx';
+import { gatewayTexts } from '../../i18n/gateways/texts.ts';
+import { AdoptDialog, type SensorRow } from './adopt-dialog.tsx';
+import { formatValue, TimeAgo, ValueList } from './gateway-status.tsx';
+
+const MAX_ROWS = 100;
+
+interface SensorsPanelProps {
+  readonly gateway: GatewayDetails;
+  readonly matches: (...words: readonly (string | null | undefined)[]) => boolean;
+  readonly changed: () => void;
+}
+
+/** Sorted by id alone, so that rows do not move under the pointer when one is adopted or reports. */
+function toRows({ sensors, adopted }: GatewayDetails): readonly SensorRow[] {
+  const heardById = new Map(sensors.map((each) => [each.sensor, each]));
+  const adoptedById = new Map(adopted.map((each) => [each.sensor, each]));
+  return [...new Set([...heardById.keys(), ...adoptedById.keys()])].sort().map((sensor) => {
+    const [heard, adoption] = [heardById.get(sensor), adoptedById.get(sensor)];
+    return { sensor, heard, adoption, name: adoption?.name ?? heard?.name ?? adoption?.device ?? sensor };
+  });
+}
+
+export function SensorsPanel({ gateway, matches, changed }: SensorsPanelProps) {
+  const t = gatewayTexts.value;
+  const [editing, setEditing] = useState<SensorRow>();
+  const rows = toRows(gateway).filter(({ sensor, name, heard }) =>
+    matches(sensor, name, heard?.source, heard?.product),
+  );
+  const adopt = async ({ sensor, adoption }: SensorRow, settings: object = {}): Promise<void> => {
+    const options = { method: 'POST', body: { sensor, ...settings } } as const;
+    const { device } = await callApi(z.object({ device: z.string() }), `/v1/gateways/${gateway.id}/adoptions`, options);
+    showToast(adoption === undefined ? t.adopted(device) : t.saved(device));
+    changed();
+  };
+  return (
+    <Panel title={t.sensors} aside={t.deviceCount(gateway.devices)}>
+      {rows.length === 0 ? (
+        <EmptyState title={t.noSensors} hint={gateway.state === 'revoked' ? undefined : t.noSensorsHint} />
+      ) : (
+        <Table class="cards sensors" columns={[t.sensor, t.values, [t.lastSeen, 'num'], null]}>
+          {rows.slice(0, MAX_ROWS).map((row) => (
+            <tr key={row.sensor}>
+              <SensorCells {...row} />
+              <td class="buttons">
+                {gateway.state !== 'revoked' && (
+                  <SensorButtons
+                    row={row}
+                    onAdopt={() => void withErrorToast(adopt)(row)}
+                    onEdit={() => setEditing(row)}
+                  />
+                )}
+              </td>
+            </tr>
+          ))}
+        </Table>
+      )}
+      {rows.length > MAX_ROWS && <p class="body soft">{t.more(rows.length - MAX_ROWS)}</p>}
+      {editing !== undefined && (
+        <AdoptDialog
+          row={editing}
+          onSubmit={(settings) => adopt(editing, settings)}
+          onClose={() => setEditing(undefined)}
+        />
+      )}
+    </Panel>
+  );
+}
+
+function SensorCells({ sensor, name, heard, adoption }: SensorRow) {
+  const t = gatewayTexts.value;
+  const { values = [], fields = [], last_seen: lastSeen = null } = heard ?? {};
+  const details = [
+    name !== sensor && sensor,
+    adoption?.model ?? heard?.product,
+    heard?.source,
+    adoption?.disabled === true && t.disabled,
+  ];
+  return (
+    <>
+      <td>
+        {adoption === undefined ? (
+          <b>{name}</b>
+        ) : (
+          <a href={`/devices/${encodeURIComponent(adoption.device)}`}>{name}</a>
+        )}
+        <p class="small soft">{details.filter(Boolean).join(' · ')}</p>
+      </td>
+      <td>
+        <ValueList values={values} />
+        {fields.map(({ field, value }) => (
+          <span key={field} class="value soft">
+            {field} {formatValue(value)} ({t.unmapped})
+          </span>
+        ))}
+        {heard !== undefined && values.length + fields.length === 0 && (
+          <span class="soft">{heard.models !== undefined && adoption === undefined ? t.needsModel : t.noValues}</span>
+        )}
+      </td>
+      <td class="num nowrap soft">{lastSeen !== null && <TimeAgo ms={lastSeen * 1000} />}</td>
+    </>
+  );
+}
+
+interface SensorButtonsProps {
+  readonly row: SensorRow;
+  readonly onAdopt: () => void;
+  readonly onEdit: () => void;
+}
+
+function SensorButtons({ row: { name, heard, adoption }, onAdopt, onEdit }: SensorButtonsProps) {
+  const t = gatewayTexts.value;
+  if (adoption !== undefined || heard === undefined) {
+    return (
+      <button class="btn" aria-label={t.editTitle(name)} onClick={onEdit}>
+        {t.edit}
+      </button>
+    );
+  }
+  const needsInput = heard.resumes !== null || heard.models !== undefined || (heard.fields ?? []).length > 0;
+  const label = heard.resumes === null ? t.adopt : t.resume;
+  return (
+    <>
+      {!needsInput && (
+        <button class="btn bare" aria-label={t.optionsFor(name)} onClick={onEdit}>
+          {t.options}
+        </button>
+      )}
+      <button class="btn main" aria-label={`${label} ${name}`} onClick={needsInput ? onEdit : onAdopt}>
+        {needsInput ? `${label}…` : label}
+      </button>
+    </>
+  );
+}

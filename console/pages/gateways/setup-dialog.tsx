@@ -1,0 +1,39 @@
+import { useState } from 'preact/hooks';
+import { addedGatewaySchema, type AddedGateway } from '../../../contracts/api/gateways.ts';
+import { callApi } from '../../api/api.ts';
+import { now } from '../../api/clock.ts';
+import { CopyableCode } from '../../components/copyable-code.tsx';
+import { Dialog } from '../../components/dialog.tsx';
+import { Checkbox, TextField } from '../../components/form.tsx';
+import { formatDateTime } from '../../format/times.ts';
+import { gatewayTexts } from '../../i18n/gateways/texts.ts';
+import { userLocale } from '../../i18n/texts.ts';
+import { gatewayCommand } from './gateway-command.ts';
+
+/** Adds a gateway, or replaces the token of a pending one. */
+export const requestGatewayToken = async (id: string): Promise<AddedGateway> =>
+  await callApi(addedGatewaySchema, '/v1/gateways', { method: 'POST', body: { id } });
+
+/** Shows the set-up command. The broker's address, which may have a password, never leaves the browser. */
+export function SetupDialog({ added, onClose }: { readonly added: AddedGateway; readonly onClose: () => void }) {
+  const t = gatewayTexts.value;
+  const [broker, setBroker] = useState('mqtt://localhost:1883');
+  const [hasShake, setShake] = useState(false);
+  return (
+    <Dialog
+      title={t.setUp(added.id)}
+      submitLabel={t.done}
+      cancelLabel={null}
+      onSubmit={() => undefined}
+      onClose={onClose}
+    >
+      <TextField label={t.broker} value={broker} spellcheck={false} onValueChange={setBroker} />
+      <Checkbox label={t.hasShake} checked={hasShake} onToggle={setShake} />
+      <p>{t.runCommand(formatDateTime(Date.parse(added.token_expires_at), userLocale.value, now.value))}</p>
+      <div class="gateway-command">
+        <CopyableCode text={gatewayCommand({ url: location.origin, token: added.token, broker, hasShake })} />
+      </div>
+      {['localhost', '127.0.0.1', '[::1]'].includes(location.hostname) && <p class="small">{t.localOnly}</p>}
+    </Dialog>
+  );
+}
