@@ -8,6 +8,7 @@ import { notifications } from './notifications/en.ts';
 import { profile, signIn } from './account/en.ts';
 import { coverage, earthquake, places } from './earthquake/en.ts';
 import { people } from './people/en.ts';
+import { lifeCycle } from './device-life-cycle/en.ts';
 import { sensorHealth } from './sensor-health/en.ts';
 import { security } from './security/en.ts';
 import { plural } from './plural.ts';
@@ -24,6 +25,7 @@ export const en = {
   coverage,
   people,
   sensorHealth,
+  lifeCycle,
   profile,
   signIn,
   security,
@@ -272,7 +274,6 @@ export const en = {
     clock: 'Clock',
     statusDuration: (time: string) => `for ${time}`,
     neverSeen: 'never seen',
-    rejected: (reason: string) => `rejected: ${reason}`,
     lateBy: (time: string) => `${time} behind`,
     noMatches: 'No matching devices',
     noMatchesHint: 'Search covers names, IDs and tags.',
@@ -283,10 +284,6 @@ export const en = {
     more: 'Show more',
     close: 'Close',
     setupMethod: 'Setup method',
-    qrCode: 'QR code',
-    createToken: 'Create enrolment token',
-    createTokenHint: 'Adds the device. It enrols with the single-use token and generates its own key pair.',
-    tokenOnce: 'This single-use token is valid for a week and is not shown again. Print it now or run the command.',
     commandLine: 'Command line',
     curlTab: 'curl',
     name: 'Device ID',

@@ -9,6 +9,7 @@ import { notifications } from './notifications/es.ts';
 import { profile, signIn } from './account/es.ts';
 import { coverage, earthquake, places } from './earthquake/es.ts';
 import { people } from './people/es.ts';
+import { lifeCycle } from './device-life-cycle/es.ts';
 import { sensorHealth } from './sensor-health/es.ts';
 import { security } from './security/es.ts';
 import { plural } from './plural.ts';
@@ -26,6 +27,7 @@ export const es: Texts = {
   coverage,
   people,
   sensorHealth,
+  lifeCycle,
   profile,
   signIn,
   security,
@@ -277,7 +279,6 @@ export const es: Texts = {
     clock: 'Reloj',
     statusDuration: (time) => `desde hace ${time}`,
     neverSeen: 'nunca conectado',
-    rejected: (reason) => `rechazado: ${reason}`,
     lateBy: (time) => `${time} de retraso`,
     noMatches: 'Ningún dispositivo coincide',
     noMatchesHint: 'La búsqueda incluye nombres, ID y etiquetas.',
@@ -288,12 +289,6 @@ export const es: Texts = {
     more: 'Mostrar más',
     close: 'Cerrar',
     setupMethod: 'Método de alta',
-    qrCode: 'Código QR',
-    createToken: 'Crear token de alta',
-    createTokenHint:
-      'Añade el dispositivo, que se da de alta con el token de un solo uso y genera su propio par de claves.',
-    tokenOnce:
-      'Este token de un solo uso es válido una semana y no se volverá a mostrar. Imprímalo ahora o ejecute el comando.',
     commandLine: 'Línea de comandos',
     curlTab: 'curl',
     name: 'ID del dispositivo',

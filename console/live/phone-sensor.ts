@@ -71,12 +71,10 @@ const NONCES_PER_S = 2 ** 20;
 let stop: (() => void) | undefined;
 
 /** Starts sending readings, first registering this browser as a device if it is not yet one. */
-export async function startPhoneSensor(
-  device: string,
-  at: { readonly lat: number; readonly lon: number },
-): Promise<void> {
+export async function startPhoneSensor(description: { readonly id: string }): Promise<void> {
+  const device = description.id;
   await waitForMotion();
-  const phone = (await findPhoneCredentials(device)) ?? (await register(device, at));
+  const phone = (await findPhoneCredentials(device)) ?? (await register(description));
   stopPhoneSensor();
   stop = startSending(phone);
   phoneSensorStatus.value = { device, refused: null };
@@ -88,12 +86,12 @@ export function stopPhoneSensor(): void {
   phoneSensorStatus.value = undefined;
 }
 
-async function register(device: string, { lat, lon }: { lat: number; lon: number }): Promise<PhoneCredentials> {
+/** @param description fields of `POST /v1/devices` */
+async function register(description: { readonly id: string }): Promise<PhoneCredentials> {
   const { signer, publicKey } = await generatePhoneKeyPair();
-  const position = { type: 'Point', coordinates: [lon, lat] };
-  const body = { id: device, position, public_key: publicKey, key_id: PHONE_KEY_ID };
+  const body = { ...description, public_key: publicKey, key_id: PHONE_KEY_ID };
   const { api_key: apiKey } = await callApi(addDeviceResponseSchema, '/v1/devices', { method: 'POST', body });
-  const phone = { device, signer, apiKey: apiKey ?? '' };
+  const phone = { device: description.id, signer, apiKey: apiKey ?? '' };
   await savePhoneCredentials(phone);
   return phone;
 }

@@ -72,10 +72,12 @@ async function choose(page: Page, name: string, content: string): Promise<void> 
 test('a newcomer adds a device, and sees its first reading', async () => {
   await browser.go(ana, '/devices#add');
   await type(ana, 'Device ID', OWN);
-  await press(ana, 'QR code');
-  await press(ana, 'Create enrolment token');
+  await ana.select('.add select', 'motion');
+  await type(ana, 'Latitude', '19.43');
+  await type(ana, 'Longitude', '-99.13');
+  await press(ana, 'Add device');
   await ana.waitForSelector('.labels svg.qr');
-  const commands = await textOf(ana, '.add .command code');
+  const commands = await textOf(ana, '.add .shell code');
   assert.ok(commands.includes(await textOf(ana, '.labels code')), 'the command has the token of the QR code');
   apiKeys.set(OWN, (await runInShell(`${commands}\necho "$API_KEY"`)).split('\n').at(-1) ?? '');
   await says(ana, 'First reading received');

@@ -126,6 +126,7 @@ function ticksOf(endS: number, isSmall: boolean): readonly number[] {
 function reasonOf({ vote, no_vote: noVote }: StationEvidence, raisedMs: number, t: Texts): string {
   if (vote !== null) return t.alertPage.triggerOrder(vote.order);
   if (noVote === null) return '';
+  if (noVote.maintenance === true) return t.lifeCycle.maintenance;
   const { reason, since, behind_ms: behindMs } = noVote;
   if (reason === 'clock' && behindMs !== null) {
     return t.alertPage.notCountedReason(

@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
 import { deviceSchema, type Device } from '../../../contracts/api/devices.ts';
-import { capStatusSchema } from '../../../core/alerts/alert.ts';
+import { devicePathSegment } from '../../../core/identity/derive-device-id.ts';
 import { callApi, callApiWithEtag } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { currentUser } from '../../api/session.ts';
@@ -9,76 +9,37 @@ import { useResource, type AsyncResource } from '../../api/use-resource.ts';
 import { showToast } from '../../app/toast.tsx';
 import { pointToPosition } from '../../components/arrivals.ts';
 import { LoadingPage } from '../../components/async-content.tsx';
-import { DeviceStateBadge } from '../../components/badges.tsx';
 import { Dialog } from '../../components/dialog.tsx';
-import { TextField, SelectField } from '../../components/form.tsx';
 import { useDocumentTitle, Panel } from '../../components/layout.tsx';
-import { getFormText } from '../../format/form-data.ts';
 import { formatMetricNames, formatNumber, formatPosition, formatPercent } from '../../format/measures.ts';
 import { formatShortDate, roundDuration } from '../../format/times.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
+import { DeviceStatus } from '../devices/device-status.tsx';
+import { MaintenanceDialog } from '../devices/maintenance-dialog.tsx';
 import { ApiKeysPanel } from './api-keys-panel.tsx';
 import { ClockPanel } from './clock-panel.tsx';
+import { DeviceNotices } from './device-notices.tsx';
+import { EditDeviceDialog } from './edit-device-dialog.tsx';
 import { SensorHealthPanel } from './health-panel.tsx';
 import { ReadingsPanel } from './readings-panel.tsx';
 import { RejectionsPanel } from './rejections-panel.tsx';
+import { hasValidKey, ReplaceDialog } from './replace-dialog.tsx';
+import { ServiceHistoryPanel } from './service-history-panel.tsx';
 import { SigningKeysPanel } from './signing-keys-panel.tsx';
 import { updateDevice, type DeviceResponse } from './update-device.ts';
 import './device.css';
 
-const MAX_NAME_LENGTH = 100;
-const MAX_INTERVAL_S = 2_592_000;
-/** Input pattern for space-separated tags. */
-const TAGS = '\\s*([A-Za-z0-9][A-Za-z0-9_.\\-]*\\s*)*';
-
-interface EditDialogProps {
-  readonly current: DeviceResponse;
-  readonly loaded: AsyncResource<DeviceResponse>;
-  readonly onClose: () => void;
-}
-
-function EditDeviceDialog({ current, loaded, onClose }: EditDialogProps) {
-  const t = texts.value.device;
-  const { id, name, tags, status, report_interval_s: intervalS } = current.data;
-  const save = (form: FormData): void => {
-    const change = {
-      name: getFormText(form, 'name').trim() || null,
-      tags: getFormText(form, 'tags').trim().split(/\s+/).filter(Boolean),
-      status: capStatusSchema.parse(form.get('status')),
-      report_interval_s: Number(getFormText(form, 'interval')) || null,
-    };
-    void updateDevice(current, change, loaded);
-  };
-  return (
-    <Dialog title={name ?? id} submitLabel={t.save} onSubmit={save} onClose={onClose}>
-      <TextField label={t.name} name="name" maxLength={MAX_NAME_LENGTH} defaultValue={name ?? ''} autofocus />
-      <TextField label={t.tags} hint={t.tagsHint} name="tags" pattern={TAGS} defaultValue={tags.join(' ')} />
-      <TextField
-        label={texts.value.sensorHealth.intervalField}
-        hint={texts.value.sensorHealth.intervalHint}
-        name="interval"
-        type="number"
-        min={1}
-        max={MAX_INTERVAL_S}
-        defaultValue={intervalS ?? ''}
-      />
-      <SelectField
-        label={t.alertMode}
-        name="status"
-        defaultValue={status}
-        options={capStatusSchema.options.map((option) => [option, texts.value.status[option]])}
-      />
-    </Dialog>
-  );
-}
-
 const REFRESH_INTERVAL_MS = 5000;
 
-export function DevicePage({ id }: { readonly id: string }) {
+type DialogName = 'edit' | 'maintenance' | 'replace' | 'disable' | 'retire';
+
+export function DevicePage({ id: segment }: { readonly id: string }) {
   const t = texts.value.device;
+  const id = segment.replace(/^~/, '');
+  const [dialog, open] = useState<DialogName>();
   const loaded = useResource(
     id,
-    (signal) => callApiWithEtag(deviceSchema, `/v1/devices/${encodeURIComponent(id)}`, { signal }),
+    (signal) => callApiWithEtag(deviceSchema, `/v1/devices/${devicePathSegment(id)}`, { signal }),
     REFRESH_INTERVAL_MS,
   );
   const current = loaded.data.value;
@@ -94,7 +55,7 @@ export function DevicePage({ id }: { readonly id: string }) {
         <h1>
           {name} {device.name !== null && <span class="mono">{id}</span>}
         </h1>
-        <DeviceStateBadge state={device.state} />
+        <DeviceStatus device={device} />
         <span class="soft">
           {device.retired_at !== null
             ? t.retired(formatShortDate(Date.parse(device.retired_at), userLocale.value, now.value))
@@ -102,13 +63,17 @@ export function DevicePage({ id }: { readonly id: string }) {
               ? t.neverSeen
               : t.lastSeen(texts.value.ago(roundDuration((now.value - lastSeenMs) / 1000)))}
         </span>
-        {currentUser.value?.role !== 'viewer' && <Actions current={current} loaded={loaded} />}
+        {currentUser.value?.role !== 'viewer' && (
+          <Actions current={current} loaded={loaded} dialog={dialog} open={open} />
+        )}
       </header>
+      <DeviceNotices device={device} mayChange={mayChange} open={open} reload={loaded.reload} />
       <ReadingsPanel device={device} />
       <div class="cols">
         <div class="stack">
           <SensorHealthPanel device={device} />
           <RejectionsPanel id={id} />
+          <ServiceHistoryPanel device={device} />
         </div>
         <div class="stack">
           <ClockPanel id={id} />
@@ -122,18 +87,19 @@ export function DevicePage({ id }: { readonly id: string }) {
 }
 
 interface ActionsProps {
+  readonly dialog: DialogName | undefined;
+  readonly open: (dialog: DialogName | undefined) => void;
   readonly current: DeviceResponse;
   readonly loaded: AsyncResource<DeviceResponse>;
 }
 
-function Actions({ current, loaded }: ActionsProps) {
+function Actions({ current, loaded, dialog, open }: ActionsProps) {
   const t = texts.value.device;
-  const [dialog, open] = useState<'edit' | 'disable' | 'retire'>();
   const close = (): void => open(undefined);
-  const { id, name: given, state, retired_at: retiredAt } = current.data;
+  const { id, name: given, state, retired_at: retiredAt, maintenance } = current.data;
   const name = given ?? id;
   const retire = async (): Promise<void> => {
-    await callApi(deviceSchema, `/v1/devices/${encodeURIComponent(id)}`, { method: 'DELETE' });
+    await callApi(deviceSchema, `/v1/devices/${devicePathSegment(id)}`, { method: 'DELETE' });
     showToast(t.isRetired(name));
     loaded.reload();
   };
@@ -151,6 +117,16 @@ function Actions({ current, loaded }: ActionsProps) {
       <button class="btn" onClick={() => open('edit')}>
         {t.edit}
       </button>
+      {maintenance === undefined && (
+        <button class="btn" onClick={() => open('maintenance')}>
+          {texts.value.lifeCycle.startMaintenance}
+        </button>
+      )}
+      {hasValidKey(current.data) && (
+        <button class="btn" onClick={() => open('replace')}>
+          {texts.value.lifeCycle.replace}
+        </button>
+      )}
       {state === 'disabled' ? (
         <button class="btn" onClick={() => void updateDevice(current, { disabled: false }, loaded)}>
           {t.enable}
@@ -164,6 +140,16 @@ function Actions({ current, loaded }: ActionsProps) {
         {t.retire}
       </button>
       {dialog === 'edit' && <EditDeviceDialog current={current} loaded={loaded} onClose={close} />}
+      {dialog === 'maintenance' && (
+        <MaintenanceDialog
+          devices={[id]}
+          subject={name}
+          current={maintenance}
+          onChanged={loaded.reload}
+          onClose={close}
+        />
+      )}
+      {dialog === 'replace' && <ReplaceDialog device={current.data} onChanged={loaded.reload} onClose={close} />}
       {dialog === 'disable' && (
         <Dialog
           title={t.disableTitle(name)}

@@ -52,7 +52,8 @@ function RejectionRow({
     <li class="row">
       <Icon name={ICONS[code] ?? 'cross'} />
       <div>
-        <h3 title={detail}>{what}</h3>
+        <h3>{what}</h3>
+        {detail !== '' && <p>{detail}</p>}
         {fix !== '' && <p class="fix">{fix}</p>}
         <span class="mono">{code}</span>
       </div>

@@ -1,4 +1,5 @@
 import { deviceSchema, type UpdateDeviceRequest, type Device } from '../../../contracts/api/devices.ts';
+import { devicePathSegment } from '../../../core/identity/derive-device-id.ts';
 import { callApiWithEtag } from '../../api/api.ts';
 import { ApiError } from '../../api/api-error.ts';
 import type { ApiResponse } from '../../api/request.ts';
@@ -20,7 +21,7 @@ export async function updateDevice(
   const state = disabled === undefined ? data.state : disabled ? 'disabled' : 'silent';
   loaded.mutate((shown) => ({ ...shown, data: { ...shown.data, ...described, state } as Device }));
   try {
-    const path = `/v1/devices/${encodeURIComponent(data.id)}`;
+    const path = `/v1/devices/${devicePathSegment(data.id)}`;
     const headers = etag === null ? {} : { 'if-match': etag };
     const changed = await callApiWithEtag(deviceSchema, path, { method: 'PATCH', body: change, headers });
     loaded.mutate(() => changed);

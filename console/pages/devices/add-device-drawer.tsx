@@ -5,49 +5,100 @@ import {
   type DeviceListItem,
   addDeviceResponseSchema,
 } from '../../../contracts/api/devices.ts';
+import { deriveDeviceId, devicePathSegment, RESERVED_DEVICE_IDS } from '../../../core/identity/derive-device-id.ts';
 import { callApi, withQuery } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { navigate } from '../../app/router.ts';
-import { withErrorToast, describeError } from '../../app/toast.tsx';
 import { CopyableCode } from '../../components/copyable-code.tsx';
-import { EnrolmentLabels } from '../../components/enrolment-labels.tsx';
-import { Form, TextField } from '../../components/form.tsx';
+import type { EnrolmentLabel } from '../../components/enrolment-labels.tsx';
+import { Form, SelectField, TextField } from '../../components/form.tsx';
 import { Icon } from '../../components/icon.tsx';
-import { QrCode } from '../../components/qr-code.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
+import { useAction } from '../../components/use-action.ts';
 import { texts } from '../../i18n/texts.ts';
 import {
-  startPhoneSensor,
-  phoneSensorStatus,
-  MotionUnavailableError,
-  stopPhoneSensor,
-} from '../../live/phone-sensor.ts';
-import {
   deviceSetupCommands,
+  EXAMPLE_READINGS,
   firmwareSnippet,
   type DeviceSetupMethod,
-  enrolmentCommands,
   type NewDevice,
+  type Quantity,
 } from './commands.ts';
+import { MAX_TEXT_LENGTH, nextNameInSeries, NO_POSITION, parseTags, TAGS_PATTERN, toPoint } from './device-form.ts';
+import { EnrolmentToken } from './enrolment-token.tsx';
+import { PhoneSensorSetup } from './phone-sensor-setup.tsx';
+import { PositionField } from './position-field.tsx';
 
 const REFRESH_INTERVAL_MS = 2000;
 /** Page size when looking up a device: the search matches every id that contains the text. */
-const SEARCH_LIMIT = 1000;
+const SEARCH_LIMIT = 200;
+const LOOKUP_DELAY_MS = 250;
+const QUANTITIES = Object.keys(EXAMPLE_READINGS) as Quantity[];
 
-/** Drawer that adds a device by enrolment token, command line or this phone, and confirms its first reading. */
-export function AddDeviceDrawer() {
-  const t = texts.value.devices;
-  const [kind, setKind] = useState<DeviceSetupMethod | 'phone'>(isPhone() ? 'phone' : 'cli');
-  const [name, setName] = useState('my-sensor');
-  const [lat, setLat] = useState('19.43');
-  const [lon, setLon] = useState('-99.13');
-  const title = useRef<HTMLHeadingElement>(null);
-  useEffect(() => title.current?.focus(), []);
-  const device = { id: name, lat: Number(lat), lon: Number(lon) };
-  const isValidName = deviceIdSchema.safeParse(name).success;
+/** An empty `id` is derived from the name. */
+const EMPTY_DRAFT = { name: '', id: '', site: '', owner: '', tags: '', position: NO_POSITION };
+
+/** Drawer that adds devices by enrolment token, command line or this phone, and confirms their first reading. */
+export function AddDeviceDrawer({ onAdded }: { readonly onAdded: () => void }) {
+  const { devices: t, device: labels, lifeCycle } = texts.value;
+  const [method, setMethod] = useState<DeviceSetupMethod | 'phone'>('here');
+  const [quantity, setQuantity] = useState<Quantity>('temperature');
+  const [draft, setDraft] = useState(EMPTY_DRAFT);
+  const [isIdEdited, setIdEdited] = useState(false);
+  const [tokens, setTokens] = useState<readonly EnrolmentLabel[]>([]);
+  const [added, setAdded] = useState<DeviceListItem>();
+  const { run, isBusy, error } = useAction();
+  const drawer = useRef<HTMLElement>(null);
+  useEffect(() => {
+    drawer.current?.querySelector<HTMLElement>(added ? '.add-another' : '[name=name]')?.focus();
+  }, [added]);
+  const edit = (change: Partial<typeof draft>): void => setDraft((before) => ({ ...before, ...change }));
+  const name = draft.name.trim();
+  const similar = useSimilarDevices(isIdEdited ? draft.id : name && deriveDeviceId(name));
+  const isTaken = (candidate: string): boolean => similar.some((each) => each.id === candidate);
+  // A phone resumes under its id, with the key that it has stored.
+  const isPhone = method === 'phone';
+  const id = isIdEdited ? draft.id : name && deriveDeviceId(name, isPhone ? undefined : isTaken);
+  const idError =
+    id === ''
+      ? undefined
+      : !deviceIdSchema.safeParse(id).success
+        ? t.nameInvalid
+        : RESERVED_DEVICE_IDS.has(id)
+          ? lifeCycle.idReserved(id)
+          : isTaken(id) && !isPhone
+            ? lifeCycle.idExists(id)
+            : undefined;
+  const isUsable = id !== '' && idError === undefined;
+  const isMotion = isPhone || quantity === 'motion';
+  const example = EXAMPLE_READINGS[quantity];
+  const device: NewDevice = {
+    id,
+    name: name || null,
+    site: draft.site.trim() || null,
+    owner: draft.owner.trim() || null,
+    tags: parseTags(draft.tags),
+    position: toPoint(draft.position),
+  };
+
+  const add = async (): Promise<void> => {
+    // The server also knows the ids of retired devices and of other zones.
+    const body = { ...device, id: isIdEdited && id !== '' ? id : undefined };
+    const reply = await callApi(addDeviceResponseSchema, '/v1/devices', { method: 'POST', body });
+    setTokens([{ device: reply.device.id, token: reply.enrolment_token ?? '' }, ...tokens]);
+    setAdded(reply.device);
+    onAdded();
+  };
+  const addAnother = (): void => {
+    // Seismic sensors that share a site or owner would have one vote between them.
+    edit({ name: nextNameInSeries(name), id: '', position: NO_POSITION, ...(isMotion && { site: '', owner: '' }) });
+    setIdEdited(false);
+    setAdded(undefined);
+  };
   const close = (): void => navigate(`${location.pathname}${location.search}`, 'replace');
   return (
     <aside
+      ref={drawer}
       class="drawer add"
       aria-labelledby="add-title"
       onKeyDown={(event) => {
@@ -55,186 +106,157 @@ export function AddDeviceDrawer() {
       }}
     >
       <header>
-        <h2 id="add-title" ref={title} tabIndex={-1}>
-          {t.add}
-        </h2>
+        <h2 id="add-title">{added ? lifeCycle.added(added.name ?? added.id) : t.add}</h2>
         <button class="btn bare square" aria-label={t.close} onClick={close}>
           <Icon name="cross" />
         </button>
       </header>
-      <Form class="steps">
-        <SegmentedControl
-          label={t.setupMethod}
-          value={kind}
-          choices={[
-            { value: 'cli', text: t.commandLine },
-            { value: 'shell', text: t.curlTab },
-            { value: 'esp32', text: 'ESP32' },
-            { value: 'here', text: t.qrCode },
-            { value: 'phone', text: texts.value.phone.tab },
-          ]}
-          onChange={setKind}
-        />
-        <TextField
-          label={t.name}
-          hint={isValidName ? t.nameHint : t.nameInvalid}
-          value={name}
-          spellcheck={false}
-          autocomplete="off"
-          aria-invalid={!isValidName}
-          onValueChange={(value) => setName(value.trim())}
-        />
-        <div class="pair">
-          <Degrees name={t.latitude} value={lat} max={90} set={setLat} />
-          <Degrees name={t.longitude} value={lon} max={180} set={setLon} />
+      {added && (
+        <div class="steps">
+          <button class="btn main add-another" onClick={addAnother}>
+            <Icon name="plus" /> {lifeCycle.addAnother}
+          </button>
+          <FirstReading id={added.id} />
+          <EnrolmentToken labels={tokens} example={example} />
         </div>
-        {isValidName && (
-          <>
-            {kind === 'here' ? (
-              <AddWithEnrolmentToken key={name} device={device} />
-            ) : kind === 'phone' ? (
-              <PhoneSensorSetup {...device} />
-            ) : (
-              <div class="field">
-                {t.commandHint}
-                <CopyableCode text={deviceSetupCommands(kind, device)} />
-              </div>
-            )}
-            {kind === 'esp32' && (
-              <div class="field">
-                {t.firmwareSnippet}
-                <CopyableCode text={firmwareSnippet({ id: name })} />
-              </div>
-            )}
-            <FirstReading id={name} />
-          </>
-        )}
-      </Form>
+      )}
+      {/* Stays mounted, so that the map keeps its view for the next device. */}
+      <div hidden={added !== undefined}>
+        <Form class="steps" onSubmit={() => void (method === 'here' && idError === undefined && !isBusy && run(add))}>
+          <TextField
+            label={labels.name}
+            hint={similar.some((each) => each.name === name) ? lifeCycle.nameExists(name) : undefined}
+            name="name"
+            required={id === ''}
+            maxLength={MAX_TEXT_LENGTH}
+            placeholder={lifeCycle.nameExample}
+            autocomplete="off"
+            value={draft.name}
+            onValueChange={(value) => edit({ name: value })}
+          />
+          <TextField
+            label={t.name}
+            hint={idError ?? t.nameHint}
+            value={id}
+            spellcheck={false}
+            autocomplete="off"
+            aria-invalid={idError !== undefined}
+            onValueChange={(value) => {
+              edit({ id: value.trim() });
+              setIdEdited(true);
+            }}
+            onBlur={() => setIdEdited(isIdEdited && draft.id !== '')}
+          />
+          {!isPhone && (
+            <SelectField
+              label={lifeCycle.measures}
+              hint={isMotion ? lifeCycle.oneVote : lifeCycle.measuresHint}
+              value={quantity}
+              options={QUANTITIES.map((each) => [each, lifeCycle.quantities[each]])}
+              onValueChange={(value) => setQuantity(value as Quantity)}
+            />
+          )}
+          <div class="field-pair">
+            <TextField
+              label={labels.site}
+              maxLength={MAX_TEXT_LENGTH}
+              value={draft.site}
+              onValueChange={(site) => edit({ site })}
+            />
+            <TextField
+              label={labels.owner}
+              maxLength={MAX_TEXT_LENGTH}
+              value={draft.owner}
+              onValueChange={(owner) => edit({ owner })}
+            />
+          </div>
+          <TextField
+            label={labels.tags}
+            hint={labels.tagsHint}
+            pattern={TAGS_PATTERN}
+            value={draft.tags}
+            onValueChange={(tags) => edit({ tags })}
+          />
+          <PositionField
+            device={`#${tokens.length}`}
+            hint={isMotion ? lifeCycle.needsPosition : undefined}
+            value={draft.position}
+            onChange={(position) => edit({ position })}
+          />
+          <SegmentedControl
+            label={t.setupMethod}
+            value={method}
+            choices={[
+              { value: 'here', text: lifeCycle.tokenMethod },
+              { value: 'cli', text: t.commandLine },
+              { value: 'shell', text: t.curlTab },
+              { value: 'esp32', text: 'ESP32' },
+              { value: 'phone', text: texts.value.phone.tab },
+            ]}
+            onChange={(chosen) => {
+              setMethod(chosen);
+              if (chosen === 'phone' && id === '') edit({ name: 'my-sensor' });
+            }}
+          />
+          {method === 'here' ? (
+            <>
+              {error !== undefined && <p role="alert">{error}</p>}
+              <button class="btn main" disabled={isBusy || idError !== undefined}>
+                {lifeCycle.addDevice}
+              </button>
+            </>
+          ) : (
+            isUsable && (
+              <>
+                {method === 'phone' ? (
+                  <PhoneSensorSetup device={device} />
+                ) : (
+                  <div class="field">
+                    {t.commandHint}
+                    <CopyableCode text={deviceSetupCommands(method, { ...device, example })} />
+                  </div>
+                )}
+                {method === 'esp32' && (
+                  <div class="field">
+                    {t.firmwareSnippet}
+                    <CopyableCode text={firmwareSnippet(device)} />
+                  </div>
+                )}
+                <FirstReading id={id} />
+              </>
+            )
+          )}
+        </Form>
+      </div>
     </aside>
   );
 }
 
-const isPhone = (): boolean => matchMedia('(pointer: coarse)').matches;
-
-interface DegreesProps {
-  readonly name: string;
-  readonly value: string;
-  readonly max: number;
-  readonly set: (value: string) => void;
+/** Devices whose id contains the text. Not polled, so that a device that the shown command adds is not a conflict. */
+function useSimilarDevices(text: string): readonly DeviceListItem[] {
+  const [settled, setSettled] = useState('');
+  useEffect(() => {
+    const timer = setTimeout(() => setSettled(text), LOOKUP_DELAY_MS);
+    return () => clearTimeout(timer);
+  }, [text]);
+  return useResource(settled || undefined, (signal) => searchDevices(settled, signal)).data.value ?? [];
 }
 
-function Degrees({ name, value, max, set }: DegreesProps) {
-  return <TextField label={name} type="number" step="any" min={-max} max={max} value={value} onValueChange={set} />;
+async function searchDevices(text: string, signal: AbortSignal): Promise<readonly DeviceListItem[]> {
+  const path = withQuery('/v1/devices', { text: text.slice(0, MAX_TEXT_LENGTH), limit: SEARCH_LIMIT });
+  return (await callApi(deviceListResponseSchema, path, { signal })).items;
 }
 
 function FirstReading({ id }: { readonly id: string }) {
   const t = texts.value.devices;
-  const device = useResource(id, (signal) => findDevice(id, signal), REFRESH_INTERVAL_MS);
-  const found = device.data.value;
-  const hasReported = found?.id === id && found.heard_at !== null;
+  const similar = useResource(id, (signal) => searchDevices(id, signal), REFRESH_INTERVAL_MS);
+  const found = similar.data.value?.find((device) => device.id === id);
+  const hasReported = found !== undefined && found.heard_at !== null;
   return (
     <div class={`wait${hasReported ? ' reported' : ''}`} role="status">
       <Icon name={hasReported ? 'online' : 'silent'} />
       <b>{hasReported ? t.firstReadingReceived : t.waiting}</b>
-      <p>{hasReported ? <a href={`/devices/${encodeURIComponent(id)}`}>{t.view}</a> : t.waitingHint}</p>
-    </div>
-  );
-}
-
-/** Undefined until the device has been registered. */
-async function findDevice(id: string, signal: AbortSignal): Promise<DeviceListItem | undefined> {
-  const path = withQuery('/v1/devices', { text: id, limit: SEARCH_LIMIT });
-  return (await callApi(deviceListResponseSchema, path, { signal })).items.find((device) => device.id === id);
-}
-
-/**
- * Registers a device that generates its own key, and shows its enrolment token as a printable QR code and as a command.
- */
-function AddWithEnrolmentToken({ device }: { readonly device: NewDevice }) {
-  const t = texts.value.devices;
-  const [token, setToken] = useState<string | undefined>(undefined);
-  const add = withErrorToast(async () => {
-    const { id, lat, lon } = device;
-    const body = { id, position: { type: 'Point', coordinates: [lon, lat] } };
-    const added = await callApi(addDeviceResponseSchema, '/v1/devices', { method: 'POST', body });
-    setToken(added.enrolment_token ?? undefined);
-  });
-  if (token === undefined) {
-    return (
-      <div class="field">
-        <button type="button" class="btn main" onClick={() => void add()}>
-          {t.createToken}
-        </button>
-        <small>{t.createTokenHint}</small>
-      </div>
-    );
-  }
-  return (
-    <>
-      <p>{t.tokenOnce}</p>
-      <EnrolmentLabels labels={[{ device: device.id, token }]} />
-      <div class="field">
-        {t.commandHint}
-        <CopyableCode text={enrolmentCommands(device, token)} />
-      </div>
-    </>
-  );
-}
-
-interface Props {
-  readonly id: string;
-  readonly lat: number;
-  readonly lon: number;
-}
-
-/** Registers the current browser as a device, with a locally generated key, and starts its accelerometer. */
-function PhoneSensorSetup({ id, lat, lon }: Props) {
-  const t = texts.value.phone;
-  const [state, setState] = useState<'idle' | 'starting' | 'still'>('idle');
-  const [failure, setFailure] = useState<unknown>(undefined);
-  const current = phoneSensorStatus.value;
-  const start = async (): Promise<void> => {
-    setState('starting');
-    setFailure(undefined);
-    try {
-      await startPhoneSensor(id, { lat, lon });
-      setState('idle');
-    } catch (error) {
-      setState(error instanceof MotionUnavailableError ? 'still' : 'idle');
-      if (!(error instanceof MotionUnavailableError)) setFailure(error);
-    }
-  };
-  if (current !== undefined) {
-    return (
-      <div class="field" role="status">
-        <p>{current.refused === null ? t.sending(current.device) : t.rejected(current.refused)}</p>
-        <button type="button" class="btn" onClick={stopPhoneSensor}>
-          {t.stop}
-        </button>
-      </div>
-    );
-  }
-  return (
-    <div class="field">
-      <p class="soft">{t.hint}</p>
-      <button type="button" class="btn main" disabled={state === 'starting'} onClick={() => void start()}>
-        {t.start}
-      </button>
-      {failure !== undefined && <p role="alert">{describeError(failure)}</p>}
-      {state === 'still' && <NoMotionSensor />}
-    </div>
-  );
-}
-
-/** Shown if the browser has no motion sensor: explains how to open the console on a phone. */
-function NoMotionSensor() {
-  const t = texts.value.phone;
-  const isReachable = location.protocol === 'https:' && !/^(localhost|127\.|\[::1\])/.test(location.hostname);
-  const address = `${location.origin}/devices#add`;
-  return (
-    <div role="alert">
-      <p>{isReachable ? t.openOnPhone : t.needsAddress}</p>
-      {isReachable && <QrCode text={address} label={address} />}
+      <p>{hasReported ? <a href={`/devices/${devicePathSegment(id)}`}>{t.view}</a> : t.waitingHint}</p>
     </div>
   );
 }

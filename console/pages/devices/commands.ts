@@ -1,39 +1,76 @@
+import type { GeoJsonPoint } from '../../../contracts/api/common.ts';
+
 /**
  * How a device is added: with an enrolment token (`here`), with the CLI, with bash, curl and openssl (`shell`), or with
  * the firmware in examples/esp32.
  */
 export type DeviceSetupMethod = 'here' | 'cli' | 'shell' | 'esp32';
 
-export interface NewDevice {
-  readonly id: string;
-  readonly lat: number;
-  readonly lon: number;
+export type ExampleReading = readonly [metric: string, unit: string, value: number];
+
+/** The reading that the suggested commands send, by what the device measures. */
+export const EXAMPLE_READINGS = {
+  temperature: ['temperature', 'Cel', 4.5],
+  humidity: ['humidity', '%RH', 55],
+  level: ['level', 'm', 1.2],
+  motion: ['acc_z', 'm/s2', 0.02],
+  other: ['value', 'count', 1],
+} as const satisfies Record<string, ExampleReading>;
+export type Quantity = keyof typeof EXAMPLE_READINGS;
+
+/** Repeats the last numeric reading of a known device. */
+export function exampleReadingFor(
+  metrics: readonly { readonly name: string; readonly unit: string | null; readonly value: unknown }[],
+): ExampleReading {
+  for (const { name, unit, value } of metrics)
+    if (unit !== null && typeof value === 'number') return [name, unit, value];
+  return EXAMPLE_READINGS.temperature;
 }
 
-export function deviceSetupCommands(kind: Exclude<DeviceSetupMethod, 'here'>, { id, lat, lon }: NewDevice): string {
-  const place = `--lat ${lat} --lon ${lon}`;
+export interface NewDevice {
+  readonly id: string;
+  readonly name: string | null;
+  readonly site: string | null;
+  readonly owner: string | null;
+  readonly tags: readonly string[];
+  readonly position: GeoJsonPoint | null;
+}
+
+type WithExample<T> = T & { readonly example: ExampleReading };
+
+/** Quotes a word for a POSIX shell. */
+const quote = (text: string): string => (/^[\w%+./:=-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`);
+
+export function deviceSetupCommands(kind: Exclude<DeviceSetupMethod, 'here'>, device: WithExample<NewDevice>): string {
+  const { id, name, site, owner, tags, position, example } = device;
+  const [lon, lat] = position?.coordinates ?? [];
+  const options = [...Object.entries({ name, site, owner, lat, lon }), ...tags.map((tag) => ['tag', tag] as const)]
+    .flatMap(([option, value]) => (value === null || value === undefined ? [] : ` --${option} ${quote(String(value))}`))
+    .join('');
+  const [metric, unit, value] = example;
   switch (kind) {
     case 'cli':
       return [
-        `export API_KEY=$(npx --no-install telltale devices add ${id} --new-key ${id}.pem ${place})`,
-        `npx --no-install telltale send ${id} acc_z 0.02 m/s2 --key ${id}.pem`,
+        `export API_KEY=$(npx --no-install telltale devices add ${id} --new-key ${id}.pem${options})`,
+        `npx --no-install telltale send ${id} ${metric} ${value} ${unit} --key ${id}.pem`,
       ].join('\n');
     case 'shell':
       return [
         `examples/device.sh key ${id}`,
-        `export API_KEY=$(npx --no-install telltale devices add ${id} --public-key ${id}/public.pem ${place})`,
-        `examples/device.sh post ${id} acc_z m/s2 0.02`,
+        `export API_KEY=$(npx --no-install telltale devices add ${id} --public-key ${id}/public.pem${options})`,
+        postCommand(device),
       ].join('\n');
     case 'esp32':
-      return `npx --no-install telltale devices add ${id} --new-key ${id}.pem ${place}`;
+      return `npx --no-install telltale devices add ${id} --new-key ${id}.pem${options}`;
   }
 }
 
-export function enrolmentCommands({ id }: Pick<NewDevice, 'id'>, token: string): string {
-  return [
-    `export API_KEY=$(examples/device.sh enrol ${id} ${token})`,
-    `examples/device.sh post ${id} acc_z m/s2 0.02`,
-  ].join('\n');
+function postCommand({ id, example }: WithExample<Pick<NewDevice, 'id'>>): string {
+  return `examples/device.sh post ${id} ${example.map((word) => quote(String(word))).join(' ')}`;
+}
+
+export function enrolmentCommands(device: WithExample<Pick<NewDevice, 'id'>>, token: string): string {
+  return [`export API_KEY=$(examples/device.sh enrol ${device.id} ${token})`, postCommand(device)].join('\n');
 }
 
 /** C snippet for ESP-IDF. The key file must be embedded with `EMBED_TXTFILES` in the project's CMakeLists.txt. */

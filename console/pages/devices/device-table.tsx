@@ -1,20 +1,28 @@
 import { deviceActivitySchema, type DeviceActivity, type DeviceOverview } from '../../../contracts/api/devices.ts';
+import { devicePathSegment } from '../../../core/identity/derive-device-id.ts';
 import { withQuery } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { useApi } from '../../api/use-api.ts';
 import { Table } from '../../components/layout.tsx';
 import { formatNumber, formatQuantity, formatReading } from '../../format/measures.ts';
-import { roundDuration } from '../../format/times.ts';
+import { formatDateTime, roundDuration } from '../../format/times.ts';
 import { Sparkline } from '../../components/sparkline.tsx';
-import { DeviceStateBadge, SeverityBadge } from '../../components/badges.tsx';
+import { SeverityBadge } from '../../components/badges.tsx';
 import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
 import { peakAmplitude } from '../../components/trace.ts';
+import { DeviceStatus, rejectionCodeOf } from './device-status.tsx';
 
 const REFRESH_INTERVAL_MS = 5000;
 /** The activity endpoint accepts at most this many devices per request. */
 const MAX_PLOTTED = 100;
 
-export function DeviceTable({ devices }: { readonly devices: readonly DeviceOverview[] }) {
+interface DeviceTableProps {
+  readonly devices: readonly DeviceOverview[];
+  readonly selected: ReadonlySet<string>;
+  readonly onSelect: (id: string, isSelected: boolean) => void;
+}
+
+export function DeviceTable({ devices, selected, onSelect }: DeviceTableProps) {
   const t = texts.value.devices;
   const ids = devices
     .filter(({ state }) => state === 'online')
@@ -42,25 +50,40 @@ export function DeviceTable({ devices }: { readonly devices: readonly DeviceOver
       ]}
     >
       {devices.map((device) => (
-        <DeviceRow key={device.id} device={device} activity={byDevice.get(device.id)} />
+        <DeviceRow
+          key={device.id}
+          device={device}
+          activity={byDevice.get(device.id)}
+          isSelected={selected.has(device.id)}
+          onSelect={onSelect}
+        />
       ))}
     </Table>
   );
 }
 
-interface DeviceRowProps {
+interface DeviceRowProps extends Pick<DeviceTableProps, 'onSelect'> {
+  readonly isSelected: boolean;
   readonly device: DeviceOverview;
   readonly activity: DeviceActivity | undefined;
 }
 
-function DeviceRow({ device, activity }: DeviceRowProps) {
+function DeviceRow({ device, activity, isSelected, onSelect }: DeviceRowProps) {
   const t = texts.value;
   const stateDetail = describeState(device, now.value, t);
   return (
     <tr>
-      <td>
+      <td class="selectable">
+        <label class="select-row">
+          <input
+            type="checkbox"
+            aria-label={t.lifeCycle.select(device.name ?? device.id)}
+            checked={isSelected}
+            onChange={(event) => onSelect(device.id, event.currentTarget.checked)}
+          />
+        </label>
         <span class="who">
-          <a class="name" href={`/devices/${encodeURIComponent(device.id)}`}>
+          <a class="name" href={`/devices/${devicePathSegment(device.id)}`}>
             {device.name ?? device.id}
           </a>
           {device.name !== null && <span class="mono">{device.id}</span>}
@@ -68,8 +91,12 @@ function DeviceRow({ device, activity }: DeviceRowProps) {
         </span>
       </td>
       <td>
-        <DeviceStateBadge state={device.state} />
-        {stateDetail !== undefined && <span class="why">{stateDetail}</span>}
+        <DeviceStatus device={device} />
+        {stateDetail !== undefined && (
+          <span class="why" title={device.refused_detail}>
+            {stateDetail}
+          </span>
+        )}
         {device.problems !== undefined && <span class="why bad">{labelsOf(device.problems, t)}</span>}
       </td>
       <td class="zone soft">{device.zones.map(({ name }) => name).join(', ')}</td>
@@ -104,10 +131,13 @@ export function ClockOffset({ behindMs }: { readonly behindMs: number | null }) 
 }
 
 function describeState(device: DeviceOverview, nowMs: number, t: Texts): string | undefined {
-  const { state, refused, heard_at: lastSeenAt, late_by_s: lateByS } = device;
+  const { state, maintenance, heard_at: lastSeenAt, late_by_s: lateByS } = device;
+  if (maintenance !== undefined && state !== 'disabled')
+    return t.lifeCycle.until(formatDateTime(Date.parse(maintenance.ends_at), userLocale.value, nowMs));
+  const code = rejectionCodeOf(device);
+  if (code !== undefined) return t.rejections[code]?.[0] ?? code;
   if (state === 'late' && lateByS !== null) return t.devices.lateBy(t.span(roundDuration(lateByS)));
   if (state !== 'silent') return undefined;
-  if (refused !== null) return t.devices.rejected((t.rejections[refused]?.[0] ?? refused).toLowerCase());
   return lastSeenAt === null
     ? t.devices.neverSeen
     : t.devices.statusDuration(t.span(roundDuration((nowMs - Date.parse(lastSeenAt)) / 1000)));

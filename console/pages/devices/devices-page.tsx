@@ -1,3 +1,4 @@
+import { useEffect, useState } from 'preact/hooks';
 import {
   deviceListResponseSchema,
   deviceStateSchema,
@@ -5,6 +6,7 @@ import {
   type DeviceListResponse,
 } from '../../../contracts/api/devices.ts';
 import { jobSchema } from '../../../contracts/api/jobs.ts';
+import { MAX_DEVICES_PER_ACTION } from '../../../contracts/operations/device-action.ts';
 import { callApi, withQuery, fetchApiText } from '../../api/api.ts';
 import { currentUser } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
@@ -13,6 +15,7 @@ import { showErrorToast } from '../../app/toast.tsx';
 import { EmptyState, AsyncList } from '../../components/async-content.tsx';
 import { FileButton } from '../../components/file-button.tsx';
 import { readFileAsBase64, downloadFile } from '../../components/files.ts';
+import { Checkbox } from '../../components/form.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { useDocumentTitle } from '../../components/layout.tsx';
 import { SearchFilter } from '../../components/search.tsx';
@@ -20,11 +23,13 @@ import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { ZoneFilter } from '../../components/zone-filter.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { AddDeviceDrawer } from './add-device-drawer.tsx';
+import { BulkActions } from './bulk-actions.tsx';
 import { DeviceTable } from './device-table.tsx';
 import './devices.css';
 
 const REFRESH_INTERVAL_MS = 5000;
 const PAGE_SIZE = 100;
+const SELECTION_PAGE_SIZE = 2000;
 
 export function DevicesPage() {
   const t = texts.value.devices;
@@ -33,12 +38,36 @@ export function DevicesPage() {
   const zone = query.get('zone') ?? undefined;
   const state = deviceStateSchema.safeParse(query.get('state')).data;
   const pages = Number(query.get('pages') ?? 1);
-  const key = JSON.stringify([text, zone, state, pages]);
-  const devices = useResource(key, (signal) => loadPages({ text, zone, state }, pages, signal), REFRESH_INTERVAL_MS);
+  const maintenance = query.get('maintenance') === 'true' ? 'true' : undefined;
+  const filter = { text, zone, state, maintenance };
+  const filterKey = JSON.stringify(filter);
+  const devices = useResource(
+    `${filterKey}${pages}`,
+    (signal) => loadPages(filter, pages, PAGE_SIZE, signal),
+    REFRESH_INTERVAL_MS,
+  );
+  const [selected, setSelected] = useState<ReadonlySet<string>>(new Set());
+  const clearSelection = (): void => setSelected(new Set());
+  // An action must not apply to devices that a new filter hides.
+  useEffect(clearSelection, [filterKey]);
+  const select = (id: string, isSelected: boolean): void =>
+    setSelected((before) => new Set(isSelected ? [...before, id] : [...before].filter((each) => each !== id)));
+  const selectItems = ({ items }: DeviceListResponse): void => setSelected(new Set(items.map(({ id }) => id)));
+  const selectMatching = async (): Promise<void> =>
+    selectItems(
+      await loadPages(
+        filter,
+        MAX_DEVICES_PER_ACTION / SELECTION_PAGE_SIZE,
+        SELECTION_PAGE_SIZE,
+        new AbortController().signal,
+      ),
+    );
   useDocumentTitle(t.title);
   const mayAdd = currentUser.value?.role !== 'viewer';
   const isAdding = mayAdd && hash === '#add';
   const found = devices.data.value;
+  const matching =
+    found === undefined ? 0 : maintenance ? (found.in_maintenance ?? 0) : state ? found.counts[state] : totalOf(found);
   return (
     <main id="main" class={`devices${isAdding ? ' adding' : ''}`} tabIndex={-1}>
       <div class="page">
@@ -53,16 +82,24 @@ export function DevicesPage() {
         </header>
         <div class="toolbar">
           <SearchFilter text={text ?? ''} label={t.search} hint={t.searchHint} />
-          {found !== undefined && <StateFilter state={state} devices={found} />}
+          {found !== undefined && <StateFilter state={maintenance ? 'maintenance' : state} devices={found} />}
           <ZoneFilter zone={zone} />
           <DeviceImportExport />
         </div>
         <section class="panel" aria-label={t.title}>
+          {found !== undefined && found.items.length > 0 && (
+            <Checkbox
+              class="select-all"
+              label={texts.value.lifeCycle.selectAll}
+              checked={found.items.every(({ id }) => selected.has(id))}
+              onToggle={(isChecked) => (isChecked ? selectItems(found) : clearSelection())}
+            />
+          )}
           <AsyncList
             from={devices}
             empty={found && <NoDevices devices={found} isSearch={text !== undefined || zone !== undefined} />}
           >
-            {(items) => <DeviceTable devices={items} />}
+            {(items) => <DeviceTable devices={items} selected={selected} onSelect={select} />}
           </AsyncList>
         </section>
         {typeof found?.next === 'string' && (
@@ -70,17 +107,34 @@ export function DevicesPage() {
             {t.more}
           </button>
         )}
+        {selected.size > 0 && (
+          <BulkActions
+            devices={[...selected]}
+            matching={
+              selected.size < matching && matching <= MAX_DEVICES_PER_ACTION
+                ? { count: matching, select: selectMatching }
+                : undefined
+            }
+            onChanged={devices.reload}
+            onClear={clearSelection}
+          />
+        )}
       </div>
-      {isAdding && <AddDeviceDrawer />}
+      {isAdding && <AddDeviceDrawer onAdded={devices.reload} />}
     </main>
   );
 }
 
-type Filter = Readonly<Record<'text' | 'zone' | 'state', string | undefined>>;
+type Filter = Readonly<Record<'text' | 'zone' | 'state' | 'maintenance', string | undefined>>;
 
-async function loadPages(filter: Filter, pages: number, signal: AbortSignal): Promise<DeviceListResponse> {
+async function loadPages(
+  filter: Filter,
+  pages: number,
+  limit: number,
+  signal: AbortSignal,
+): Promise<DeviceListResponse> {
   const load = (after: string | undefined): Promise<DeviceListResponse> =>
-    callApi(deviceListResponseSchema, withQuery('/v1/devices', { ...filter, limit: PAGE_SIZE, after }), { signal });
+    callApi(deviceListResponseSchema, withQuery('/v1/devices', { ...filter, limit, after }), { signal });
   let found = await load(undefined);
   for (let page = 1; page < pages && found.next !== null; page++) {
     const next = await load(found.next);
@@ -99,7 +153,7 @@ function StateFilter({
   state,
   devices,
 }: {
-  readonly state: DeviceState | undefined;
+  readonly state: DeviceState | 'maintenance' | undefined;
   readonly devices: DeviceListResponse;
 }) {
   const t = texts.value;
@@ -111,8 +165,17 @@ function StateFilter({
       choices={[
         { value: 'all' as const, text: t.devices.all, count: totalOf(devices) },
         ...ORDER.map((value) => ({ value, text: t.state[value], count: devices.counts[value] })),
+        ...(devices.in_maintenance !== undefined || state === 'maintenance'
+          ? [{ value: 'maintenance' as const, text: t.lifeCycle.maintenance, count: devices.in_maintenance ?? 0 }]
+          : []),
       ]}
-      onChange={(value) => updateQueryParams({ state: value === 'all' ? undefined : value, pages: undefined })}
+      onChange={(value) =>
+        updateQueryParams({
+          state: deviceStateSchema.safeParse(value).data,
+          maintenance: value === 'maintenance' ? 'true' : undefined,
+          pages: undefined,
+        })
+      }
     />
   );
 }

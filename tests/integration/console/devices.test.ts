@@ -9,14 +9,17 @@ import {
   assertForEverybody,
   openConsoleBrowser,
   PHONE,
+  press,
   says,
   textOf,
+  type,
   untilLoaded,
   type ConsoleBrowser,
 } from '../../support/console-browser.ts';
 import { thresholdRule } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';
+import { startRegistryWorker } from '../../support/registry-worker.ts';
 import { expectOk, openApi, operator, type RunningApi } from '../../support/running-api.ts';
 import { startStoringAlerts } from '../../support/storing-alerts.ts';
 import { SHARD_COUNT } from '../../support/worker-stores.ts';
@@ -79,6 +82,91 @@ test('a device page in the browser cache shows a key that was added since', asyn
   expectOk(await addKey(api.stores, operator, 'north-1', key));
   await browser.load(page, '/devices/north-1');
   assert.match(await textOf(page, '[aria-labelledby=keys]'), /second-key/);
+});
+
+const query = async (sql: string): Promise<unknown[]> => (await api.stores.database.query<object>(sql)).rows;
+const submitDialog = async (): Promise<void> => {
+  await (await page.waitForSelector('dialog[open] .btn.main'))?.click();
+};
+
+test('devices are added by name in a row, with a position only if one is picked', async () => {
+  await using _worker = startRegistryWorker(api.stores);
+  await browser.go(page, '/devices#add');
+  await type(page, 'Device ID', 'north-1');
+  await says(page, 'A device with the ID north-1 already exists.');
+  await page.click('.add [aria-invalid=true]', { count: 3 });
+  await page.keyboard.press('Backspace');
+  await type(page, 'Name', 'Cámara 1');
+  await type(page, 'Site', 'Cellar');
+  await type(page, 'Tags', 'cold');
+  await press(page, 'Add device');
+  await says(page, 'Cámara 1 added');
+  assert.match(await textOf(page, '.add .shell code'), /enrol camara-1 te_.*post camara-1 temperature Cel/s);
+  await press(page, 'Add another');
+  await press(page, 'Pick on map');
+  await (await page.waitForSelector('.position-field .map[aria-busy=false] .canvas'))?.click();
+  await says(page, 'Clear position');
+  await assertForEverybody(page);
+  await press(page, 'Add device');
+  await says(page, 'Enrolment tokens of all 2 devices');
+  await assertForEverybody(page);
+  assert.deepEqual(
+    await query(
+      `SELECT id, name, site, tags, position IS NOT NULL AS placed FROM devices WHERE id LIKE 'camara%' ORDER BY id`,
+    ),
+    [
+      { id: 'camara-1', name: 'Cámara 1', site: 'Cellar', tags: ['cold'], placed: false },
+      { id: 'camara-2', name: 'Cámara 2', site: 'Cellar', tags: ['cold'], placed: true },
+    ],
+  );
+});
+
+test('selected devices go into maintenance, which the device page shows and ends', async () => {
+  await using _worker = startRegistryWorker(api.stores);
+  await browser.load(page, '/devices');
+  for (const name of ['Cámara 1', 'Cámara 2'])
+    await (await page.waitForSelector(`[aria-label="Select ${name}"]`))?.click();
+  await press(page, 'Maintenance…');
+  await type(page, 'Note', 'Defrosting');
+  await submitDialog();
+  await eventually(async () =>
+    assert.match(await textOf(page, 'tr:has([href="/devices/camara-2"])'), /Maintenanceuntil /),
+  );
+  await assertForEverybody(page);
+  await browser.go(page, '/devices/camara-2');
+  await says(page, 'In maintenance until');
+  await says(page, 'Service history');
+  await assertForEverybody(page);
+  await press(page, 'End maintenance');
+  await says(page, 'Maintenance ended for Cámara 2');
+  assert.deepEqual(await query('SELECT device_id, note FROM device_maintenance WHERE ends_at > now()'), [
+    { device_id: 'camara-1', note: 'Defrosting' },
+  ]);
+});
+
+test('the device page says why messages are rejected, clears a position, and replaces the hardware', async () => {
+  await using _worker = startRegistryWorker(api.stores);
+  const detail = '/0/t the reading is older than 7 days';
+  const rejection = { code: 'schema-invalid', detail, at_ms: Date.now(), since_ms: Date.now(), count: 1 };
+  await api.stores.redis.hset(redisKeys.rejections, 'north-1', JSON.stringify([rejection]));
+  await browser.load(page, '/devices/north-1');
+  assert.equal(await textOf(page, '.page-head .state'), 'Rejected');
+  assert.match(await textOf(page, '.device-notice'), /older than 7 days/);
+  await press(page, 'Edit');
+  await type(page, 'Owner', 'Ana');
+  await press(page, 'Clear position');
+  await submitDialog();
+  await says(page, 'Saved');
+  assert.deepEqual(await query(`SELECT owner, position FROM devices WHERE id = 'north-1'`), [
+    { owner: 'Ana', position: null },
+  ]);
+  await press(page, 'Replace hardware');
+  await submitDialog();
+  await page.waitForSelector('dialog[open] .labels svg.qr');
+  await assertForEverybody(page);
+  await submitDialog();
+  await says(page, 'Hardware replaced');
+  await says(page, 'Waiting for enrolment');
 });
 
 test('the console credits GeoNames', async () => {

@@ -1,0 +1,67 @@
+import { useState } from 'preact/hooks';
+import { capStatusSchema } from '../../../core/alerts/alert.ts';
+import type { AsyncResource } from '../../api/use-resource.ts';
+import { Dialog } from '../../components/dialog.tsx';
+import { SelectField, TextField } from '../../components/form.tsx';
+import { getFormText } from '../../format/form-data.ts';
+import { texts } from '../../i18n/texts.ts';
+import { MAX_TEXT_LENGTH, parseTags, TAGS_PATTERN, toPoint, toPositionText } from '../devices/device-form.ts';
+import { PositionField } from '../devices/position-field.tsx';
+import { updateDevice, type DeviceResponse } from './update-device.ts';
+
+const MAX_INTERVAL_S = 2_592_000;
+
+interface EditDialogProps {
+  readonly current: DeviceResponse;
+  readonly loaded: AsyncResource<DeviceResponse>;
+  readonly onClose: () => void;
+}
+
+export function EditDeviceDialog({ current, loaded, onClose }: EditDialogProps) {
+  const t = texts.value.device;
+  // The version at opening, so that an edit by someone else meanwhile is a conflict and not overwritten.
+  const [opened] = useState(current);
+  const { id, name, site, owner, tags, status, report_interval_s: intervalS } = opened.data;
+  const [initialPosition] = useState(toPositionText(opened.data.position));
+  const [position, setPosition] = useState(initialPosition);
+  const save = (form: FormData): void => {
+    const text = (field: string): string | null => getFormText(form, field).trim() || null;
+    const change = {
+      name: text('name'),
+      site: text('site'),
+      owner: text('owner'),
+      // Only if edited: a mobile device reports its own position.
+      ...(position !== initialPosition && { position: toPoint(position) }),
+      tags: parseTags(getFormText(form, 'tags')),
+      status: capStatusSchema.parse(form.get('status')),
+      report_interval_s: Number(getFormText(form, 'interval')) || null,
+    };
+    void updateDevice(opened, change, loaded);
+  };
+  return (
+    <Dialog title={name ?? id} submitLabel={t.save} onSubmit={save} onClose={onClose}>
+      <TextField label={t.name} name="name" maxLength={MAX_TEXT_LENGTH} defaultValue={name ?? ''} autofocus />
+      <div class="field-pair">
+        <TextField label={t.site} name="site" maxLength={MAX_TEXT_LENGTH} defaultValue={site ?? ''} />
+        <TextField label={t.owner} name="owner" maxLength={MAX_TEXT_LENGTH} defaultValue={owner ?? ''} />
+      </div>
+      <TextField label={t.tags} hint={t.tagsHint} name="tags" pattern={TAGS_PATTERN} defaultValue={tags.join(' ')} />
+      <PositionField device={id} value={position} onChange={setPosition} />
+      <TextField
+        label={texts.value.sensorHealth.intervalField}
+        hint={texts.value.sensorHealth.intervalHint}
+        name="interval"
+        type="number"
+        min={1}
+        max={MAX_INTERVAL_S}
+        defaultValue={intervalS ?? ''}
+      />
+      <SelectField
+        label={t.alertMode}
+        name="status"
+        defaultValue={status}
+        options={capStatusSchema.options.map((option) => [option, texts.value.status[option]])}
+      />
+    </Dialog>
+  );
+}

@@ -1,0 +1,58 @@
+import { useRef, useState } from 'preact/hooks';
+import { issuedEnrolmentTokenSchema } from '../../../contracts/api/credentials.ts';
+import type { Device } from '../../../contracts/api/devices.ts';
+import { callApi } from '../../api/api.ts';
+import { serverNowMs } from '../../api/clock.ts';
+import { Dialog } from '../../components/dialog.tsx';
+import { texts } from '../../i18n/texts.ts';
+import { exampleReadingFor } from '../devices/commands.ts';
+import { EnrolmentToken } from '../devices/enrolment-token.tsx';
+
+/** A revocation takes effect at once, so its time is not compared with the browser's estimate of the server's clock. */
+export const hasValidKey = ({ keys }: Device): boolean =>
+  keys.some((key) => key.revoked_at === null && (key.not_after === null || Date.parse(key.not_after) > serverNowMs()));
+
+interface ReplaceDialogProps {
+  readonly device: Device;
+  readonly onChanged: () => void;
+  readonly onClose: () => void;
+}
+
+/** Confirms a hardware replacement, or a new token for a device without a valid key, and then shows the token. */
+export function ReplaceDialog({ device, onChanged, onClose }: ReplaceDialogProps) {
+  const t = texts.value.lifeCycle;
+  const [isReplacement] = useState(hasValidKey(device));
+  const issued = useRef<string>();
+  const [token, setToken] = useState<string>();
+  const name = device.name ?? device.id;
+  const issue = async (): Promise<void> => {
+    const path = `/v1/devices/${encodeURIComponent(device.id)}/replacements`;
+    issued.current = (await callApi(issuedEnrolmentTokenSchema, path, { method: 'POST', body: {} })).token;
+    onChanged();
+  };
+  if (token !== undefined) {
+    return (
+      <Dialog
+        key="token"
+        title={t.tokenTitle(name)}
+        submitLabel={t.done}
+        cancelLabel={null}
+        onSubmit={() => undefined}
+        onClose={onClose}
+      >
+        {device.state === 'disabled' && <p>{t.enableFirst}</p>}
+        <EnrolmentToken labels={[{ device: device.id, token }]} example={exampleReadingFor(device.metrics)} />
+      </Dialog>
+    );
+  }
+  return (
+    <Dialog
+      key="confirm"
+      title={isReplacement ? t.replaceTitle(name) : t.newTokenTitle(name)}
+      hint={isReplacement ? t.replaceHint : t.newTokenHint}
+      submitLabel={isReplacement ? t.replaceConfirm : t.newTokenConfirm}
+      onSubmit={issue}
+      onClose={() => (issued.current === undefined ? onClose() : setToken(issued.current))}
+    />
+  );
+}
