@@ -1139,6 +1139,16 @@ CREATE TABLE public.storage_samples (
 );
 
 --
+-- Name: street_map; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.street_map (
+    singleton boolean DEFAULT true NOT NULL,
+    definition jsonb NOT NULL,
+    CONSTRAINT street_map_singleton_check CHECK (singleton)
+);
+
+--
 -- Name: subscribers; Type: TABLE; Schema: public; Owner: -
 --
 
@@ -1640,6 +1650,13 @@ ALTER TABLE ONLY public.stopped_mails
 
 ALTER TABLE ONLY public.storage_samples
     ADD CONSTRAINT storage_samples_pkey PRIMARY KEY ("time");
+
+--
+-- Name: street_map street_map_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.street_map
+    ADD CONSTRAINT street_map_pkey PRIMARY KEY (singleton);
 
 --
 -- Name: subscribers subscribers_pkey; Type: CONSTRAINT; Schema: public; Owner: -

@@ -10,6 +10,7 @@ import { healthTexts } from '../i18n/health.ts';
 import { language, languages, userLocale, setLanguage, texts } from '../i18n/texts.ts';
 import { capitalise, health, loadHealth } from '../live/health.ts';
 import { alertStreamStatus } from '../live/live-alerts.ts';
+import { fleetViews } from '../live/overview.ts';
 import { isPushSupported, enablePush, needsHomeScreenInstall } from '../live/push.ts';
 import { Logo } from './logo.tsx';
 import { findManualUrl } from './manual.ts';
@@ -194,7 +195,7 @@ function Preferences() {
 }
 
 /** Sections with their own tab on phones; the others are in the "More" menu. */
-const TABS: readonly NavSection[] = ['now', 'devices'];
+const TABS: readonly NavSection[] = ['now', 'alerts', 'devices'];
 
 /** Bottom tab bar that replaces the top navigation on phones. */
 function MobileTabs({ section }: { readonly section: NavSection | undefined }) {
@@ -207,10 +208,16 @@ function MobileTabs({ section }: { readonly section: NavSection | undefined }) {
         <Icon name="list" />
         {t.now}
       </a>
-      <a href="/#map" aria-current={current(isMap)}>
-        <Icon name="map" />
-        {t.map}
+      <a href="/alerts" aria-current={current(section === 'alerts')}>
+        <Icon name="bell" />
+        {t.alerts}
       </a>
+      {fleetViews.value?.includes('map') === true && (
+        <a href="/#map" aria-current={current(isMap)}>
+          <Icon name="map" />
+          {t.map}
+        </a>
+      )}
       <a href="/devices" aria-current={current(section === 'devices')}>
         <Icon name="device" />
         {t.devices}

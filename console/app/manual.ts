@@ -1,6 +1,7 @@
 /** Manual pages by console path prefix; the longest matching prefix wins. */
 const PAGES = {
-  '/': 'alerts.html',
+  '/': 'console.html',
+  '/alerts': 'alerts.html',
   '/devices': 'devices.html',
   '/devices/blind-spots': 'places.html#coverage',
   '/drills': 'notifications.html#drills',
@@ -9,6 +10,7 @@ const PAGES = {
   '/security': 'security.html',
   '/security/audit': 'people.html#audit-log',
   '/settings/channels': 'notifications.html',
+  '/settings/map': 'console.html#street-map',
   '/settings/people': 'people.html',
   '/settings/places': 'places.html',
   '/settings/profile': 'sign-in.html',

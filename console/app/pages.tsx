@@ -118,6 +118,13 @@ export const PAGES: readonly ConsolePage[] = [
     Page: lazy(async () => (await import('../pages/places/places-page.tsx')).PlacesPage),
   },
   {
+    path: '/settings/map',
+    section: 'settings',
+    isAllowed: () => hasGlobalRole('admin'),
+    name: (texts) => texts.frame.map,
+    Page: lazy(async () => (await import('../pages/map-settings/map-settings-page.tsx')).MapSettingsPage),
+  },
+  {
     path: '/settings/jobs',
     section: 'settings',
     name: (texts) => texts.jobs.title,

@@ -102,6 +102,16 @@ export function IconSprite() {
           <circle cx="8" cy="8" r="5.8" fill="none" stroke="currentColor" stroke-width="1.4" />
           <path d="M8 2.2a5.8 5.8 0 0 1 0 11.6z" fill="currentColor" />
         </symbol>
+        <symbol id="i-bell" viewBox="0 0 16 16">
+          <path
+            d="M2.5 11.5h11L12 9.5v-3a4 4 0 0 0-8 0v3zM6.5 14h3"
+            fill="none"
+            stroke="currentColor"
+            stroke-width="1.5"
+            stroke-linecap="round"
+            stroke-linejoin="round"
+          />
+        </symbol>
         <symbol id="i-mail" viewBox="0 0 16 16">
           <rect x="1.7" y="3.5" width="12.6" height="9" rx="1.5" fill="none" stroke="currentColor" stroke-width="1.4" />
           <path d="m2.2 4.5 5.8 4.3 5.8-4.3" fill="none" stroke="currentColor" stroke-width="1.4" />

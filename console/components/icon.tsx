@@ -12,6 +12,7 @@ export type IconName =
   | 'plus'
   | 'minus'
   | 'theme'
+  | 'bell'
   | 'mail'
   | 'push'
   | 'hook'

@@ -8,6 +8,9 @@ import { destinationPoint } from './ring.ts';
 type Bounds = readonly [west: number, south: number, east: number, north: number];
 
 const MARGIN = 0.15;
+const SINGLE_POINT_MARGIN_DEGREES = 0.05;
+/** About 200 m, so that the sensors of one street are shown apart. */
+const MIN_MARGIN_DEGREES = 0.002;
 const MIN_RADIUS_M = 50_000;
 /** The view grows in steps of this factor, so that it does not move with every revision of the magnitude. */
 const RADIUS_STEP = 1.3;
@@ -44,6 +47,7 @@ export function boundingBox(points: readonly GeoJsonPoint[]): Bounds | undefined
   });
   const south = Math.min(...lats);
   const north = Math.max(...lats);
-  const margin = Math.max(0.05, Math.max(east - west, north - south) * MARGIN);
+  const span = Math.max(east - west, north - south);
+  const margin = span === 0 ? SINGLE_POINT_MARGIN_DEGREES : Math.max(MIN_MARGIN_DEGREES, span * MARGIN);
   return [west - margin, Math.max(-85, south - margin), east + margin, Math.min(85, north + margin)];
 }

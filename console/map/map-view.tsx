@@ -11,6 +11,7 @@ import { baseLayers, applyBaseMapColours, worldSource } from './base-map.ts';
 import { ClusterLayer } from './cluster-layer.ts';
 import { MIN_DEVICES_TO_CLUSTER } from './clustering.ts';
 import { INTENSITY_CLASS_OPACITY, type IntensityArea } from './intensity-rings.ts';
+import { MapNotes } from './map-notes.tsx';
 import { MapOverlay } from './overlay.ts';
 import type { MapScene } from './scene.ts';
 import 'maplibre-gl/dist/maplibre-gl.css';
@@ -52,6 +53,7 @@ export function MapView(props: MapViewProps) {
   const latest = useRef<LatestProps>({ devices, scene, view, padding, isWaiting });
   latest.current = { devices, scene, view, padding, isWaiting };
   const [state, setState] = useState<'drawing' | 'drawn' | 'failed'>('drawing');
+  const [styledMap, setStyledMap] = useState<MapLibre>();
 
   useEffect(() => {
     if (host.current === null) return undefined;
@@ -64,6 +66,7 @@ export function MapView(props: MapViewProps) {
       return undefined;
     }
     created.untilDrawn(() => setState('drawn'));
+    created.map.once('style.load', () => setStyledMap(created.map));
     renderer.current = created;
     onReady?.(created.map);
     return () => {
@@ -80,6 +83,7 @@ export function MapView(props: MapViewProps) {
     <section class={scene.isExercise ? 'map is-exercise' : 'map'} aria-label={label} aria-busy={state === 'drawing'}>
       <div ref={host} class="canvas" />
       {state === 'failed' && <p class="no-map">{texts.value.now.noMap}</p>}
+      {styledMap !== undefined && <MapNotes map={styledMap} />}
       {state !== 'failed' && <IntensityLegend areas={scene.intensity ?? []} />}
       {children}
     </section>
@@ -114,7 +118,8 @@ function createRenderer(host: HTMLElement, isStill: boolean, latest: () => Lates
     touchPitch: false,
     renderWorldCopies: true,
     fadeDuration: 0,
-    maxZoom: 14,
+    // About 0.3 m per pixel, for placing a sensor on a building.
+    maxZoom: 18,
     style: {
       version: 8,
       sources: { world: worldSource() },

@@ -17,6 +17,7 @@ import type { OperationRouter } from './http/operation.ts';
 import { IdempotencyStore } from './http/idempotency.ts';
 import { addAuditRoutes } from './security/audit-routes.ts';
 import { addCoverageRoutes } from './fleet/coverage-routes.ts';
+import { addOverviewRoutes } from './fleet/overview-routes.ts';
 import { addJobRoutes } from './system/jobs/job-routes.ts';
 import { addPlaceRoutes } from './alerting/place-routes.ts';
 import type { BroadcasterAuthModeDetector } from './system/alert-access.ts';
@@ -59,6 +60,7 @@ export function addResourceRoutes(
   addZoneChangeRoutes(operations, stores);
   addAuditRoutes(operations, stores);
   addCoverageRoutes(operations, coverage);
+  addOverviewRoutes(operations, stores);
   addPlaceRoutes(operations, stores);
   addRuleRoutes(operations, stores);
   addInvitationRoutes(operations, stores, idempotency);

@@ -40,6 +40,8 @@ import { ALERTS_WEBSOCKET_PATH, AlertWebSocketProxy } from './alerting/alert-soc
 import type { ApiConfig } from './config.ts';
 import { serveConsole } from './console/console-files.ts';
 import { addGatewayProtocolRoutes } from './fleet/gateway-protocol-routes.ts';
+import { StreetMapPolicy } from './console/street-map-policy.ts';
+import { addStreetMapRoutes } from './console/street-map-routes.ts';
 import { addIngestProxyRoutes } from './fleet/pack-routes.ts';
 import { acceptConnectionsFirst } from './http/accept-first.ts';
 import { serveOpenApi } from './http/api-document.ts';
@@ -204,7 +206,9 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
   addQueueDashboardCookieRoute(operations, tokens, queuesCookie);
   const mayOpenQueues = traffic.guard.limited(createQueueDashboardAuthenticator(access, queuesCookie));
   await serveQueueDashboard(server, [jobs.queue, notifications.queue], mayOpenQueues);
-  if (!(await serveConsole(server, CONSOLE_FOLDER, config.TELLTALE_API_PUBLIC_PAGE)))
+  const streetMap = new StreetMapPolicy(stores);
+  addStreetMapRoutes(operations, stores, streetMap);
+  if (!(await serveConsole(server, CONSOLE_FOLDER, config.TELLTALE_API_PUBLIC_PAGE, streetMap)))
     log.warn({ folder: CONSOLE_FOLDER }, 'the console is not built');
 
   const relay = new AlertWebSocketProxy({

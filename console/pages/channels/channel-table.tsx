@@ -1,12 +1,12 @@
 import { useState } from 'preact/hooks';
-import { deliverySchema, channelTestResponseSchema, type Channel } from '../../../contracts/api/notifications.ts';
-import { callApi } from '../../api/api.ts';
+import type { Channel } from '../../../contracts/api/notifications.ts';
 import { now } from '../../api/clock.ts';
 import { showToast, showErrorToast } from '../../app/toast.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { formatDateTime } from '../../format/times.ts';
 import { channelIcon } from '../../components/channel-icon.ts';
 import { Icon } from '../../components/icon.tsx';
+import { sendChannelTest } from '../../components/send-channel-test.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
 
 interface TableProps {
@@ -128,19 +128,14 @@ function RecentDeliveries({ recent }: { readonly recent: readonly boolean[] }) {
   );
 }
 
-const POLL_INTERVAL_MS = 500;
-const MAX_POLLS = 60;
-
 function SendTestButton({ channel, reload }: { readonly channel: Channel; readonly reload: () => void }) {
   const t = texts.value.channels;
   const [isBusy, setBusy] = useState(false);
   const send = async (): Promise<void> => {
     setBusy(true);
     try {
-      const path = `/v1/channels/${encodeURIComponent(channel.id)}/test`;
-      const { delivery } = await callApi(channelTestResponseSchema, path, { method: 'POST' });
       showToast(t.sendingTest);
-      showToast(await waitForOutcome(delivery, channel));
+      showToast(await sendChannelTest(channel));
     } catch (error) {
       showErrorToast(error);
     } finally {
@@ -153,15 +148,4 @@ function SendTestButton({ channel, reload }: { readonly channel: Channel; readon
       {t.sendTest}
     </button>
   );
-}
-
-async function waitForOutcome(id: string, { name, unconfirmed }: Channel): Promise<string> {
-  const t = texts.value.channels;
-  for (let poll = 0; poll < MAX_POLLS; poll += 1) {
-    const { state, reason } = await callApi(deliverySchema, `/v1/deliveries/${id}`);
-    if (state === 'delivered') return unconfirmed ? t.accepted(name) : t.testDelivered(name);
-    if (reason !== null) return t.testFailed(reason);
-    await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
-  }
-  return t.sendingTest;
 }

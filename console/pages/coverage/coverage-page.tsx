@@ -1,8 +1,9 @@
-import { useEffect, useMemo, useRef } from 'preact/hooks';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { coverageReportSchema, type CoverageReport } from '../../../contracts/api/coverage.ts';
 import { mapDevicesSchema, type MapDevice } from '../../../contracts/api/devices.ts';
 import { ASSUMED_LATENCY_S, type WarningTimeBand } from '../../../core/places/warning-times.ts';
 import { callApi } from '../../api/api.ts';
+import { hasGlobalRole } from '../../api/permissions.ts';
 import { useApi } from '../../api/use-api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { theme } from '../../app/theme.ts';
@@ -17,6 +18,7 @@ import { PolygonLayer } from '../../map/area-layer.ts';
 import { boundingBox } from '../../map/bounds.ts';
 import { MapView } from '../../map/map-view.tsx';
 import type { MapScene } from '../../map/scene.ts';
+import { PlaceDialog } from '../places/places-page.tsx';
 import { isCellCovered, coverageFeatures } from './coverage-shapes.ts';
 import './coverage.css';
 
@@ -49,7 +51,11 @@ export function CoveragePage() {
   }
   return (
     <main id="main" class="coverage" tabIndex={-1}>
-      <Summary spots={found} rule={found.rule} />
+      <Summary
+        spots={found}
+        rule={found.rule}
+        addPlace={<AddPlace devices={devices.data.value} onAdded={report.reload} />}
+      />
       <CoverageMap spots={found} devices={devices.data.value} />
     </main>
   );
@@ -61,7 +67,9 @@ const roundArea = (km2: number): number => Number(km2.toPrecision(2));
 function Summary({
   spots: report,
   rule,
+  addPlace,
 }: {
+  readonly addPlace: preact.ComponentChildren;
   readonly spots: CoverageReport;
   readonly rule: NonNullable<CoverageReport['rule']>;
 }) {
@@ -111,6 +119,7 @@ function Summary({
         ))}
       </header>
       {places !== null && <WarningTimes places={places} />}
+      {places?.length === 0 && addPlace}
       <h2 class="group">
         {t.repairs} <span>{gainLabel}</span>
       </h2>
@@ -185,6 +194,31 @@ function cornersOf({ cells, cell: [width, height], coverage, places }: CoverageR
     }),
   );
   return [...corners, ...(places ?? []).map(({ position }) => position)];
+}
+
+/** Suggests the middle of the network, which for a town's network is the town. */
+function AddPlace({ devices, onAdded }: { readonly devices: readonly MapDevice[]; readonly onAdded: () => void }) {
+  const [isOpen, setOpen] = useState(false);
+  if (!hasGlobalRole('operator')) return null;
+  const median = (axis: 0 | 1): number => {
+    const values = devices.flatMap(({ position }) => position?.coordinates[axis] ?? []).sort((a, b) => a - b);
+    return Number((values[Math.floor(values.length / 2)] ?? 0).toFixed(3));
+  };
+  return (
+    <div class="nothing">
+      <button class="btn main" onClick={() => setOpen(true)}>
+        {texts.value.places.add}
+      </button>
+      {isOpen && (
+        <PlaceDialog
+          place={undefined}
+          suggested={[median(0), median(1)]}
+          changed={onAdded}
+          onClose={() => setOpen(false)}
+        />
+      )}
+    </div>
+  );
 }
 
 function WarningTimes({ places }: { readonly places: NonNullable<CoverageReport['places']> }) {

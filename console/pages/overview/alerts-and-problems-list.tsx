@@ -25,6 +25,7 @@ import { DemoRow } from './demo.tsx';
 import { MapDeviceList } from './map-device-list.tsx';
 import { NoActiveAlerts } from './no-active-alerts.tsx';
 import { RemoveDemoRow } from './remove-demo.tsx';
+import { isChecklistShown, SetupChecklist } from './setup-checklist.tsx';
 
 const ICONS = { problem: 'cross', unknown: 'silent', setup: 'plus', warning: 'minor' } as const;
 const ROUTING_CODES = new Set([
@@ -91,6 +92,7 @@ interface Props {
   readonly isStale: boolean;
   readonly reload: () => void;
   readonly onAlertChange: (alert: Alert) => void;
+  readonly onSetupChange: () => void;
 }
 
 /** Maximum number of full alert cards; further alerts are compact rows, so that they stay visible. */
@@ -99,7 +101,8 @@ const MAX_CARDS = 3;
 const MAX_ROWS = 50;
 
 /** The overview's list in order of urgency: unacknowledged alerts, problems, then everything else. */
-export function AlertsAndProblemsList({ alerts, platform, devices, error, isStale, reload, onAlertChange }: Props) {
+export function AlertsAndProblemsList(props: Props) {
+  const { alerts, platform, devices, error, isStale, reload, onAlertChange, onSetupChange } = props;
   const t = texts.value.now;
   const active = alerts ?? [];
   const unacknowledged = active.filter(needsAcknowledgement).sort(byUrgency);
@@ -133,6 +136,7 @@ export function AlertsAndProblemsList({ alerts, platform, devices, error, isStal
           <AlertRows alerts={first.slice(MAX_CARDS)} />
         </Group>
         <Findings level="problem" />
+        <SetupChecklist onChange={onSetupChange} />
         {hasNoAlerts && <NoActiveAlerts platform={platform} nextDrill={next} />}
         <Findings level="unknown" />
         <Findings level="warning" />
@@ -149,14 +153,16 @@ export function AlertsAndProblemsList({ alerts, platform, devices, error, isStal
         {platform?.demo && <DemoRow demo={platform.demo} />}
         {platform?.demo_state && platform.demo_state !== 'removed' && <RemoveDemoRow state={platform.demo_state} />}
       </div>
-      {!isStale && <MapDeviceList devices={devices} platform={platform} />}
+      {!isStale && devices !== undefined && <MapDeviceList devices={devices} platform={platform} />}
     </>
   );
 }
 
 function Findings({ level }: { readonly level: HealthFinding['level'] }) {
   const { findings = [], finding_count: count = 0 } = health.value ?? {};
-  const shown = findings.filter((finding) => finding.level === level);
+  const isInChecklist = ({ code }: HealthFinding): boolean =>
+    level === 'setup' && isChecklistShown.value && (code === 'no-rule' || code === 'no-channel');
+  const shown = findings.filter((finding) => finding.level === level && !isInChecklist(finding));
   const unlisted = findings.at(-1)?.level === level ? count - findings.length : 0;
   return (
     <Group name={healthTexts.value.groups[level]} count={shown.length}>

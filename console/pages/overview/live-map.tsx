@@ -198,7 +198,7 @@ function focusOf(alerts: readonly Alert[]): Alert | undefined {
 /** Map padding; on a phone, the bottom sheet covers part of the map. */
 function paddingOf(sheet: string): { top: number; right: number; bottom: number; left: number } {
   if (!NARROW.matches) return { top: 40, right: 40, bottom: 40, left: 40 };
-  const around = { top: 12, right: 0, bottom: 12, left: 0 };
+  const around = { top: 28, right: 0, bottom: 12, left: 0 };
   if (sheet === 'no') return around;
   return { ...around, bottom: Math.round((innerHeight - 100) * 0.62) + 16 };
 }

@@ -21,28 +21,17 @@ interface Props {
 export function NoActiveAlerts({ platform, nextDrill }: Props) {
   const t = texts.value.now;
   const counts = platform?.devices;
-  if (counts?.total === 0) {
-    return (
-      <div class="empty">
-        <h2>{t.noDevice}</h2>
-        <p>{t.noDeviceHint}</p>
-        <a class="btn main" href="/devices#add">
-          {texts.value.devices.add}
-        </a>
-      </div>
-    );
-  }
   return (
     <>
       <div class="no-alerts">
         <h2>{t.noActiveAlerts}</h2>
-        {counts !== undefined && (
+        {counts !== undefined && counts.total > 0 && (
           <p>
             {counts.online === counts.total ? t.allOnline(counts.total) : t.someOnline(counts.online, counts.total)}
           </p>
         )}
       </div>
-      <ul>
+      <ul class="facts">
         <Verified />
         <LastAlert />
         {nextDrill !== null && <NextDrill drill={nextDrill} />}
@@ -73,7 +62,7 @@ function LastAlert() {
   if (past === undefined) return null;
   const [last] = past.items;
   return (
-    <Fact icon="wave" title={t.now.lastAlert} at={last?.raised_at}>
+    <Fact icon="list" title={t.now.lastAlert} at={last?.raised_at}>
       {last === undefined ? t.now.noAlertYet : <a href={`/alerts/${last.id}`}>{formatAlertTitle(last, t)}</a>}
     </Fact>
   );

@@ -11,17 +11,21 @@ import { useResource, type AsyncResource } from '../../api/use-resource.ts';
 import { lazy } from '../../app/lazy.tsx';
 import { currentUrl } from '../../app/router.ts';
 import { needsAcknowledgement } from '../../components/alert-banner.tsx';
+import { LoadFailure } from '../../components/async-content.tsx';
 import { useDocumentTitle } from '../../components/layout.tsx';
 import { loadLandmarks } from '../../components/load-landmarks.ts';
 import { roundDuration } from '../../format/times.ts';
 import { texts, type Texts } from '../../i18n/texts.ts';
 import { health } from '../../live/health.ts';
 import { alertChangeCount, latestAlertMessages } from '../../live/live-alerts.ts';
+import { fleetViews, loadOverview, overview } from '../../live/overview.ts';
 import { applyAlertMessages } from '../../live/streamed-alerts.ts';
 import { MIN_DEVICES_TO_CLUSTER } from '../../map/clustering.ts';
 import { areMapDevicesEqual, loadMapDevices } from '../../map/load-devices.ts';
 import { AlertsAndProblemsList } from './alerts-and-problems-list.tsx';
+import { useOverviewView, ViewTabs } from './view-tabs.tsx';
 import './overview.css';
+import './views.css';
 
 const RELOAD_INTERVAL_MS = 30_000;
 /** If the alert list takes longer than this to reload after a change, it is treated as stale. */
@@ -88,7 +92,11 @@ const LiveMap = lazy(
   async () => (await import('./live-map.tsx')).LiveMap,
   () => <section class="map" aria-label={texts.value.now.map} aria-busy="true" />,
 );
-LiveMap.preload();
+if (fleetViews.peek()?.includes('map') === true) LiveMap.preload();
+
+const loadingPane = () => <div class="pane" aria-busy="true" />;
+const LiveTraces = lazy(async () => (await import('./live-traces.tsx')).LiveTraces, loadingPane);
+const SensorTiles = lazy(async () => (await import('./sensor-tiles.tsx')).SensorTiles, loadingPane);
 
 /** Poll a large fleet less often: the response is several megabytes. */
 const devicePollIntervalMs = (devices: readonly MapDevice[] | undefined): number =>
@@ -97,10 +105,13 @@ const devicePollIntervalMs = (devices: readonly MapDevice[] | undefined): number
 export function OverviewPage() {
   const t = texts.value.now;
   const platform = useResource('platform', loadSystemStatus, 5000);
-  const places = useResource('places', loadLandmarks);
+  const fleet = useResource('overview', loadOverview, 5000);
+  const [hasLocatedAlert, setHasLocatedAlert] = useState(false);
+  const hasMap = hasLocatedAlert || fleetViews.value?.includes('map') === true;
+  const places = useResource(hasMap ? 'places' : undefined, loadLandmarks);
   const [first, setFirst] = useState<readonly MapDevice[] | undefined>(undefined);
   const devices: AsyncResource<readonly MapDevice[]> = useResource(
-    'devices',
+    hasMap ? 'devices' : undefined,
     async (signal) => {
       const loaded = await loadMapDevices(signal, begin);
       const before = devices.data.peek();
@@ -112,6 +123,9 @@ export function OverviewPage() {
   const begin = devices.data.peek() === undefined ? setFirst : undefined;
   const mapDevices = devices.data.value ?? first;
   const { alerts, isStale, error, reload, onAlertChange } = useActiveAlerts(mapDevices, places.data.value);
+  const located = alerts?.filter(({ wave, shaking }) => wave !== null || shaking !== undefined) ?? [];
+  useEffect(() => setHasLocatedAlert(located.length > 0), [located.length]);
+  const { views, view } = useOverviewView(located);
   const { hash } = currentUrl.value;
   useEffect(() => {
     sheet.value = hash === '#map' ? 'no' : 'half';
@@ -129,7 +143,7 @@ export function OverviewPage() {
     [mapDevices, findings, all, nowInMinutes.value],
   );
   return (
-    <main id="main" class="now" tabIndex={-1}>
+    <main id="main" class="now" data-view={view} tabIndex={-1}>
       <section class="attention" aria-labelledby="needs" data-open={sheet.value}>
         <button class="handle" aria-label={t.toggleList} onClick={() => (sheet.value = NEXT_SHEET[sheet.value])} />
         <h1 id="needs" class="sr">
@@ -143,16 +157,30 @@ export function OverviewPage() {
           isStale={isStale}
           reload={reload}
           onAlertChange={onAlertChange}
+          onSetupChange={fleet.reload}
         />
       </section>
-      <LiveMap
-        alerts={alerts}
-        devices={mapDevices}
-        places={places.data.value ?? (places.error.value === undefined ? undefined : [])}
-        notes={notes}
-        demo={platform.data.value?.demo ?? null}
-        sheet={sheet.value}
-      />
+      <div class="stage">
+        <ViewTabs views={views} view={view} hasWarningTime={overview.value?.detects_earthquakes === true} />
+        {view === undefined &&
+          (fleet.error.value === undefined ? (
+            loadingPane()
+          ) : (
+            <LoadFailure error={fleet.error.value} reload={fleet.reload} />
+          ))}
+        {view === 'sensors' && <SensorTiles />}
+        {view === 'traces' && <LiveTraces />}
+        {view === 'map' && (
+          <LiveMap
+            alerts={alerts}
+            devices={mapDevices}
+            places={places.data.value ?? (places.error.value === undefined ? undefined : [])}
+            notes={notes}
+            demo={platform.data.value?.demo ?? null}
+            sheet={sheet.value}
+          />
+        )}
+      </div>
     </main>
   );
 }

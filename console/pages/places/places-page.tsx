@@ -72,11 +72,13 @@ export function PlacesPage() {
 interface PlaceDialogProps {
   /** The place to edit; undefined to add one. */
   readonly place: Place | undefined;
+  /** Initial longitude and latitude of a new place. */
+  readonly suggested?: readonly [number, number] | undefined;
   readonly changed: () => void;
   readonly onClose: () => void;
 }
 
-function PlaceDialog({ place, changed, onClose }: PlaceDialogProps) {
+export function PlaceDialog({ place, suggested, changed, onClose }: PlaceDialogProps) {
   const t = texts.value.places;
   const path = place === undefined ? PATH : `${PATH}/${place.id}`;
   const save = async (form: FormData): Promise<void> => {
@@ -89,7 +91,7 @@ function PlaceDialog({ place, changed, onClose }: PlaceDialogProps) {
     showToast(t.deleted((await callApi(placeSchema, path, { method: 'DELETE' })).name));
     changed();
   };
-  const [lon, lat] = place?.position.coordinates ?? [];
+  const [lon, lat] = place?.position.coordinates ?? suggested ?? [];
   return (
     <Dialog
       title={place === undefined ? t.add : t.editTitle(place.name)}

@@ -37,12 +37,18 @@ function ZoneStatisticsPanel({ statistics: { zones } }: { readonly statistics: S
                 </a>
               )}
             </td>
-            <td class="num">{number(devices)}</td>
-            <td class="num" data-word={t.uptime.toLowerCase()}>
+            <td class="num" data-label={t.deviceCount}>
+              {number(devices)}
+            </td>
+            <td class="num" data-label={t.uptime}>
               {availability === null ? '–' : formatPercent(availability, locale)}
             </td>
-            <td class="num">{number(alerts)}</td>
-            <td class="num">{number(refused)}</td>
+            <td class="num" data-label={t.alertsLane}>
+              {number(alerts)}
+            </td>
+            <td class="num" data-label={t.rejected}>
+              {number(refused)}
+            </td>
           </tr>
         ))}
       </Table>

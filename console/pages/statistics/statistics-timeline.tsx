@@ -68,7 +68,13 @@ export function StatisticsTimeline({ statistics }: { readonly statistics: Statis
                     {name}
                   </text>
                   {draw({ x, floor: top + FLOOR, isSmall })}
-                  {!isSmall && (
+                  {isSmall ? (
+                    <text x={width} y={top + 10} text-anchor="end">
+                      <tspan class="strong">{value}</tspan>
+                      {value !== '' && more !== '' && ' · '}
+                      {more}
+                    </text>
+                  ) : (
                     <>
                       <text class="now" x={width} y={top + 32} text-anchor="end">
                         {value}

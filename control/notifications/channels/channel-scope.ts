@@ -12,7 +12,7 @@ import { channelNotFound, type StoredChannel } from './stored-channel.ts';
 export const IS_SHARED_EMAIL_CHANNEL_SQL = `kind = 'email' AND NOT disabled AND zones IS NULL
   AND coalesce((settings->>'recipients')::int, 0) = 0`;
 
-const IS_USED_BY_ROUTE = `(r.definition->'channels' ? c.id
+export const IS_USED_BY_ROUTE = `(r.definition->'channels' ? c.id
   OR EXISTS (SELECT FROM jsonb_array_elements(r.definition->'escalation') step WHERE step->'channels' ? c.id))`;
 
 /**

@@ -29,6 +29,7 @@ export const AUDIT_ACTIONS = [
   'zone.add',
   'zone.change',
   'zone.delete',
+  'map.change',
   'place.add',
   'place.change',
   'place.delete',

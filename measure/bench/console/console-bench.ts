@@ -19,6 +19,7 @@ import type { Bench, BenchContext, BenchReport } from '../bench.ts';
 import { createBenchDatabase, openBenchPostgres } from '../private-database.ts';
 import { openTemporaryRedis } from '../private-redis.ts';
 import { startBenchService } from '../bench-service-process.ts';
+import { measureTraceAge } from './trace-age.ts';
 
 const FENCE = { lease: 'operator', token: 0 } as const;
 /** Reporting period longer than the bench, so that devices stay online without sending. */
@@ -44,7 +45,10 @@ async function registerConsoleFleet(database: Pool, redis: Redis, count: number)
      FROM unnest($1::text[], $2::float8[], $3::float8[]) AS device (id, lon, lat)`,
     [devices.map(({ id }) => id), devices.map(({ lon }) => lon), devices.map(({ lat }) => lat)],
   );
-  await database.query('ANALYZE devices');
+  await database.query(
+    `INSERT INTO metrics (device_id, metric_id, name, unit, is_number) SELECT id, 1, 'acc_z', 'm/s2', true FROM devices`,
+  );
+  await database.query('ANALYZE devices, metrics');
   const atUs = Date.now() * 1000;
   const contact = serialiseLastSeen({ atUs, newestUs: atUs, periodUs: PERIOD_US, packs: 10, readings: 300 });
   const online = devices.filter((_, device) => device % OFFLINE_EVERY !== 0).flatMap(({ id }) => [id, contact]);
@@ -102,6 +106,7 @@ const STORM_S = 15;
 const PAINT_TARGET_MS = 2000;
 /** Longer frames are perceived as a freeze. */
 const FRAME_TARGET_MS = 200;
+const TRACE_TARGET_MS = 2000;
 const TIMES = 3;
 
 async function runConsole({ guard, folder, progress, stop, durable }: BenchContext): Promise<BenchReport> {
@@ -157,6 +162,10 @@ async function runConsole({ guard, folder, progress, stop, durable }: BenchConte
   const frames = ((await page.evaluate('window.frames_ms')) as number[]).sort((a, b) => a - b);
   const longestMs = Math.round(frames.at(-1) ?? Infinity);
   const medianMs = Math.round(frames[Math.floor(frames.length / 2)] ?? Infinity);
+  // A hundred stations send, of which the page shows the first.
+  await page.goto(`${origin}/?text=${idOf(0).slice(0, -2)}#traces`);
+  const stations = Array.from({ length: 100 }, (_, device) => idOf(device));
+  const traceAgeMs = await measureTraceAge(page, redis.client, stations, stop);
   return {
     fields: {
       devices: DEVICES,
@@ -165,15 +174,18 @@ async function runConsole({ guard, folder, progress, stop, durable }: BenchConte
       alerts_per_s: ALERTS_PER_S,
       longest_frame_ms: longestMs,
       median_frame_ms: medianMs,
+      trace_age_ms: traceAgeMs,
       faults: browser.faults,
     },
     lines: [
       `${DEVICES} devices: first useful paint after ${paintMs} ms (target ${PAINT_TARGET_MS})`,
       `${ALERTS_PER_S} alerts a second: longest frame ${longestMs} ms (target ${FRAME_TARGET_MS}), median ${medianMs} ms`,
+      `live traces: newest sample on screen ${traceAgeMs.median} ms old, at most ${traceAgeMs.max} ms (target ${TRACE_TARGET_MS})`,
     ],
     problems: [
       ...(paintMs <= PAINT_TARGET_MS ? [] : [`the first useful paint came after ${paintMs} ms`]),
       ...(longestMs <= FRAME_TARGET_MS ? [] : [`a frame took ${longestMs} ms`]),
+      ...(traceAgeMs.max <= TRACE_TARGET_MS ? [] : [`a trace was ${traceAgeMs.max} ms behind`]),
       ...browser.faults,
     ],
   };

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import fastifyStatic from '@fastify/static';
 import type { FastifyInstance } from 'fastify';
 import { registerWithAccessPolicy } from '../http/route-access-policy.ts';
+import type { StreetMapPolicy } from './street-map-policy.ts';
 
 /** Built assets have content hashes in their names. */
 const IMMUTABLE_CACHE = 'public, max-age=31536000, immutable';
@@ -40,12 +41,17 @@ const IMPLICIT_ICONS = ['/favicon.ico', '/apple-touch-icon.png', '/apple-touch-i
  * Serves the console, a single-page application. Returns false if it is not built.
  * @param mayBeEmbedded whether other sites may show `/embed` in a frame
  */
-export async function serveConsole(server: FastifyInstance, folder: string, mayBeEmbedded: boolean): Promise<boolean> {
+export async function serveConsole(
+  server: FastifyInstance,
+  folder: string,
+  mayBeEmbedded: boolean,
+  streetMap?: StreetMapPolicy,
+): Promise<boolean> {
   if (!existsSync(join(folder, 'index.html'))) return false;
   await registerWithAccessPolicy(
     server,
     'public',
-    async (scope) => await addConsoleRoutes(scope, folder, mayBeEmbedded),
+    async (scope) => await addConsoleRoutes(scope, folder, mayBeEmbedded, streetMap),
   );
   serveNotFoundPage(server, folder);
   return true;
@@ -64,7 +70,12 @@ function serveNotFoundPage(server: FastifyInstance, folder: string): void {
   });
 }
 
-async function addConsoleRoutes(server: FastifyInstance, folder: string, mayBeEmbedded: boolean): Promise<void> {
+async function addConsoleRoutes(
+  server: FastifyInstance,
+  folder: string,
+  mayBeEmbedded: boolean,
+  streetMap: StreetMapPolicy | undefined,
+): Promise<void> {
   await server.register(fastifyStatic, {
     root: folder,
     preCompressed: true,
@@ -89,11 +100,11 @@ async function addConsoleRoutes(server: FastifyInstance, folder: string, mayBeEm
   for (const path of IMPLICIT_ICONS) server.get(path, page, async (_request, reply) => await reply.status(204).send());
   const paths = SECTIONS.flatMap((section) => [`/${section}`, `/${section}/*`]);
   for (const path of ['/', ...paths]) {
-    server.get(
-      path,
-      page,
-      async (_request, reply) => await reply.header('cache-control', 'no-cache').sendFile('index.html'),
-    );
+    server.get(path, page, async (_request, reply) => {
+      // The public page keeps the offline map, so that its visitors contact no third party.
+      if (!path.startsWith('/public')) await streetMap?.apply(reply);
+      return await reply.header('cache-control', 'no-cache').sendFile('index.html');
+    });
   }
   server.get('/embed', page, async (_request, reply) => {
     if (!mayBeEmbedded) return await reply.header('cache-control', 'no-cache').sendFile('index.html');

@@ -3,6 +3,7 @@ import { ALERT_CASES } from './alert-cases.ts';
 import { CREDENTIAL_CASES } from './credential-cases.ts';
 import { GATEWAY_CASES } from './gateway-cases.ts';
 import { NOTIFICATION_CASES } from './notification-cases.ts';
+import { OVERVIEW_CASES } from './overview-cases.ts';
 import { PLACE_CASES } from './place-cases.ts';
 import { ROUTE_CASES } from './route-cases.ts';
 import { TOKEN_CASES } from './token-cases.ts';
@@ -13,6 +14,7 @@ export const CASES = {
   ...ROUTE_CASES,
   ...PLACE_CASES,
   ...GATEWAY_CASES,
+  ...OVERVIEW_CASES,
   ...ALERT_CASES,
   ...TOKEN_CASES,
   ...CREDENTIAL_CASES,

@@ -82,7 +82,8 @@ after(async () => {
 
 const LOWER: Readonly<Record<Role, Role | undefined>> = { viewer: undefined, operator: 'viewer', admin: 'operator' };
 
-const fill = (text: string): string => text.replaceAll(/\{([a-z-]+)\}/g, (_, name: string) => made.get(name) ?? name);
+const fill = (text: string): string =>
+  text.replaceAll(/\{([a-z-]{2,})\}/g, (_, name: string) => made.get(name) ?? name);
 
 /** What a refusal says, without the name of what was asked for. */
 function refusalOf({ status, body }: ApiReply, path: string, other: string): unknown {

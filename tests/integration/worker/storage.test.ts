@@ -14,7 +14,7 @@ const BOUNDED =
   `account_countries account_identities accounts api_keys audit_head channels chunk_ranges chunk_storage demo demo_devices demo_rules device_clocks
   device_keys device_maintenance devices enrolment_tokens invitations ip_blocks log_epochs machine_tokens metrics newest_positions places proofs prover
   push_subscriptions recovery_codes registry_state routes rules schema_migrations sessions sign_in_links spatial_ref_sys stopped_mails
-  subscribers zones`.split(/\s+/);
+  street_map subscribers zones`.split(/\s+/);
 
 test('every table has a retention policy or is bounded', async () => {
   await using stores = await openWorkerStores();

@@ -1,0 +1,20 @@
+import { channelTestResponseSchema, deliverySchema, type Channel } from '../../contracts/api/notifications.ts';
+import { callApi } from '../api/api.ts';
+import { texts } from '../i18n/texts.ts';
+
+const POLL_INTERVAL_MS = 500;
+const MAX_POLLS = 60;
+
+/** Sends a test message through a channel, and returns a sentence about the outcome. */
+export async function sendChannelTest({ id, name, unconfirmed }: Channel): Promise<string> {
+  const t = texts.value.channels;
+  const path = `/v1/channels/${encodeURIComponent(id)}/test`;
+  const { delivery } = await callApi(channelTestResponseSchema, path, { method: 'POST' });
+  for (let poll = 0; poll < MAX_POLLS; poll += 1) {
+    const { state, reason } = await callApi(deliverySchema, `/v1/deliveries/${delivery}`);
+    if (state === 'delivered') return unconfirmed ? t.accepted(name) : t.testDelivered(name);
+    if (reason !== null) return t.testFailed(reason);
+    await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
+  }
+  return t.sendingTest;
+}

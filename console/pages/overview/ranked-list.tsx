@@ -1,0 +1,85 @@
+/** Parts shared by the sensor tiles and the live traces. */
+import { useEffect, useState } from 'preact/hooks';
+import type { SensorTile } from '../../../contracts/api/overview.ts';
+import { nowInMinutes } from '../../api/clock.ts';
+import { currentUrl } from '../../app/router.ts';
+import { DeviceStateBadge } from '../../components/badges.tsx';
+import { Icon } from '../../components/icon.tsx';
+import { SearchFilter } from '../../components/search.tsx';
+import { formatNumber } from '../../format/measures.ts';
+import { formatDateTime } from '../../format/times.ts';
+import { overviewTexts } from '../../i18n/overview.ts';
+import { texts, userLocale } from '../../i18n/texts.ts';
+
+interface Paging {
+  readonly text: string;
+  readonly limit: number;
+  readonly offset: number;
+  readonly setOffset: (offset: number) => void;
+}
+
+export function usePaging(limit: number): Paging {
+  const text = (currentUrl.value.searchParams.get('text') ?? '').slice(0, 100);
+  const [offset, setOffset] = useState(0);
+  useEffect(() => setOffset(0), [text]);
+  return { text, limit, offset, setOffset };
+}
+
+/** Search and page buttons; hidden while everything fits on one page. */
+export function PagingControls({ paging, total }: { readonly paging: Paging; readonly total: number | undefined }) {
+  const t = overviewTexts.value;
+  const { text, limit, offset, setOffset } = paging;
+  const [hasSearch, setHasSearch] = useState(text !== '');
+  const isPaged = total !== undefined && total > limit;
+  useEffect(() => {
+    if (isPaged) setHasSearch(true);
+    if (total !== undefined && offset >= total) setOffset(0);
+  }, [total, offset]);
+  const number = (value: number): string => formatNumber(value, userLocale.value.locale);
+  return (
+    <>
+      {hasSearch && <SearchFilter text={text} label={t.search} hint={t.searchHint} />}
+      {isPaged && (
+        <span class="pager end">
+          {t.range(number(offset + 1), number(Math.min(total, offset + limit)), number(total))}
+          <button class="btn" disabled={offset === 0} onClick={() => setOffset(Math.max(0, offset - limit))}>
+            {t.previous}
+          </button>
+          <button class="btn" disabled={offset + limit >= total} onClick={() => setOffset(offset + limit)}>
+            {t.next}
+          </button>
+        </span>
+      )}
+    </>
+  );
+}
+
+/** Everything unusual about a device, each with an icon and a label. */
+export function DeviceFlags({ device }: { readonly device: Pick<SensorTile, 'state' | 'maintenance' | 'problems'> }) {
+  const t = texts.value.sensorHealth;
+  const { state, maintenance, problems } = device;
+  const labels = new Set(problems.map(({ kind }) => (kind === 'skipped' ? t.skipping : t.problems[kind].label)));
+  const until =
+    maintenance && formatDateTime(Date.parse(maintenance.ends_at), userLocale.value, nowInMinutes.value * 60_000);
+  return (
+    <>
+      {until !== null && (
+        <span class="flag">
+          <Icon name="clock" /> {overviewTexts.value.maintenanceUntil(until)}
+        </span>
+      )}
+      {state !== 'online' && <DeviceStateBadge state={state} />}
+      {[...labels].map((label) => (
+        <WarningFlag key={label} label={label} />
+      ))}
+    </>
+  );
+}
+
+export function WarningFlag({ label }: { readonly label: string }) {
+  return (
+    <span class="flag warning">
+      <Icon name="moderate" /> {label}
+    </span>
+  );
+}

@@ -1,0 +1,105 @@
+import type { SensorTile, TileMetric } from '../../../contracts/api/overview.ts';
+import { sideOfBand } from '../../../core/detection/rules/allowed-band.ts';
+import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
+import { now } from '../../api/clock.ts';
+import { Icon, severityIcon } from '../../components/icon.tsx';
+import { displayUnitOf } from '../../format/display-units.ts';
+import { formatInUnit } from '../../format/measures.ts';
+import { roundDuration } from '../../format/times.ts';
+import { overviewTexts } from '../../i18n/overview.ts';
+import { texts, userLocale } from '../../i18n/texts.ts';
+import { BandSparkline } from './band-sparkline.tsx';
+import { DeviceFlags, WarningFlag } from './ranked-list.tsx';
+
+export function SensorTileCard({ tile }: { readonly tile: SensorTile }) {
+  const t = overviewTexts.value.tiles;
+  const { id, name, state, alert, metrics, metric_count: metricCount } = tile;
+  const href = `/devices/${encodeURIComponent(id)}`;
+  const severity = alert?.status === 'Actual' ? alert.severity.toLowerCase() : undefined;
+  return (
+    <li class="tile" data-device={id} data-state={state} data-severity={severity}>
+      <h3>
+        <a href={href}>{name ?? id}</a>
+      </h3>
+      {metrics.length === 0 && <p class="soft">{t.noReadings}</p>}
+      {metrics.map((metric, index) => (
+        <Metric key={metric.name} metric={metric} isMain={index === 0} />
+      ))}
+      {metricCount > metrics.length && (
+        <a class="small" href={href}>
+          {t.moreMetrics(metricCount - metrics.length)}
+        </a>
+      )}
+      <div class="flags">
+        {alert !== null && <TileAlert alert={alert} />}
+        {(metrics.length > 0 || state !== 'silent' || tile.maintenance !== null) && <DeviceFlags device={tile} />}
+      </div>
+    </li>
+  );
+}
+
+function TileAlert({ alert }: { readonly alert: NonNullable<SensorTile['alert']> }) {
+  const t = texts.value;
+  const { id, headline, severity, status, acknowledged } = alert;
+  const isActual = status === 'Actual';
+  return (
+    <a class={`flag tile-alert ${isActual ? `sev-${severity.toLowerCase()}` : ''}`} href={`/alerts/${id}`}>
+      <Icon name={severityIcon(severity, status)} />
+      {isActual ? t.severity[severity] : t.status[status]}: {headline}
+      {acknowledged && ` · ${t.now.acknowledged}`}
+    </a>
+  );
+}
+
+/** Formats all values of a metric in one unit: that of its rules if they name one, made familiar. */
+function formatterOf({ name, unit, rule_unit: ruleUnit, value, band }: TileMetric): (value: number) => string {
+  const toRuleUnit = unit === null || ruleUnit === null ? undefined : converterBetween(unit, ruleUnit);
+  const convert = toRuleUnit?.convert ?? ((each: number) => each);
+  const typical = band?.max ?? (typeof value === 'number' ? value : 0);
+  const display = displayUnitOf(toRuleUnit === undefined ? (unit ?? ruleUnit) : ruleUnit, convert(typical), name);
+  return (each) => formatInUnit(convert(each), display, userLocale.value.locale);
+}
+
+function Metric({ metric, isMain }: { readonly metric: TileMetric; readonly isMain: boolean }) {
+  const t = overviewTexts.value.tiles;
+  const { name, value, at, band, history } = metric;
+  const format = formatterOf(metric);
+  const side = sideOfBand(value, band);
+  const text = typeof value === 'boolean' ? t[value ? 'on' : 'off'] : typeof value === 'number' ? format(value) : value;
+  return (
+    <div class={isMain ? 'metric main' : 'metric'}>
+      <p class="reading">
+        <b class="value">{text ?? '–'}</b>
+        <span>
+          {name}
+          {at !== null && <Age at={at} />}
+        </span>
+      </p>
+      {history !== null && (
+        <>
+          <BandSparkline
+            metric={metric}
+            history={history}
+            describe={(min, max) => t.history(format(min), format(max))}
+          />
+          <p class="caption">
+            <span>{describeBand(band, format)}</span> <span>{t.day}</span>
+          </p>
+        </>
+      )}
+      {side !== undefined && <WarningFlag label={t[side]} />}
+    </div>
+  );
+}
+
+/** A component of its own, so that the clock does not redraw the sparklines. */
+function Age({ at }: { readonly at: string }) {
+  return <time dateTime={at}>{texts.value.ago(roundDuration(Math.max(0, now.value - Date.parse(at)) / 1000))}</time>;
+}
+
+function describeBand(band: TileMetric['band'], format: (value: number) => string): string {
+  const t = overviewTexts.value.tiles;
+  const { min = null, max = null } = band ?? {};
+  if (min === null) return max === null ? '' : t.atMost(format(max));
+  return max === null ? t.atLeast(format(min)) : t.between(format(min), format(max));
+}

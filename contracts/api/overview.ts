@@ -1,0 +1,136 @@
+import { z } from 'zod';
+import { capStatusSchema, severitySchema } from '../../core/alerts/alert.ts';
+import { namedRefSchema, timestampSchema } from './common.ts';
+import { deviceStateSchema } from './devices.ts';
+import { maintenanceSchema } from './maintenance.ts';
+import { sensorProblemSchema } from './sensor-health.ts';
+
+/** `pending`: begun, but without effect yet. */
+const setupStepSchema = z.enum(['todo', 'pending', 'done']);
+
+const setupSchema = z.object({
+  /** `pending` until a device has sent a reading. Demo devices and rules do not count. */
+  device: setupStepSchema,
+  /** `pending` while no rule that raises alerts is enabled. */
+  rule: setupStepSchema,
+  /** `pending` while no enabled route uses an enabled channel. */
+  channel: setupStepSchema,
+  /** `done` once a test, drill or alert was delivered through one of `channels`. */
+  test_alert: setupStepSchema,
+  /** Enabled channels that an enabled route uses. */
+  channels: z.array(namedRefSchema),
+});
+export type SetupProgress = z.infer<typeof setupSchema>;
+
+/** `GET /v1/overview` */
+export const overviewSchema = z.object({
+  /** Devices that stream ground motion. */
+  stations: z.int(),
+  /** Devices that send anything else. */
+  sensors: z.int(),
+  /** Devices that have not sent a reading. */
+  unreported: z.int(),
+  /** Mobile devices, which are also counted above. */
+  mobile: z.int(),
+  detects_earthquakes: z.boolean(),
+  /** Null unless the caller is a global admin. */
+  setup: setupSchema.nullable(),
+});
+export type Overview = z.infer<typeof overviewSchema>;
+
+/** These lists are sorted by live state, so they are paged by position instead of by cursor. */
+const rankedQuery = (defaultLimit: number, maxLimit: number) =>
+  z.object({
+    limit: z.coerce.number().int().min(1).max(maxLimit).default(defaultLimit),
+    offset: z.coerce.number().int().min(0).max(1_000_000).default(0),
+    /** Substring of the device's name, id, site or a tag. */
+    text: z.string().max(100).optional(),
+  });
+
+const deviceFields = {
+  id: z.string(),
+  name: z.string().nullable(),
+  state: deviceStateSchema,
+  maintenance: maintenanceSchema.nullable(),
+  problems: z.array(sensorProblemSchema),
+};
+
+export const sensorTilesQuerySchema = rankedQuery(48, 100).extend({
+  /** Sort key among devices in the same condition. */
+  group_by: z.enum(['site', 'tag']).default('site'),
+});
+export type SensorTilesQuery = z.infer<typeof sensorTilesQuerySchema>;
+
+const bucketsSchema = z.array(z.number().nullable());
+
+const tileMetricSchema = z.object({
+  name: z.string(),
+  /** Unit of `value`, `band` and `history`. */
+  unit: z.string().nullable(),
+  /** The unit in which the metric's rules are written, if they name one. */
+  rule_unit: z.string().nullable(),
+  value: z.union([z.number(), z.string(), z.boolean()]).nullable(),
+  at: timestampSchema.nullable(),
+  /** The values that no enabled threshold rule alerts on; null if there is no such rule. */
+  band: z.object({ min: z.number().nullable(), max: z.number().nullable() }).nullable(),
+  /** The last 24 hours, for up to two numeric metrics per device. A bucket without readings is null. */
+  history: z.object({ from: timestampSchema, step_s: z.number(), min: bucketsSchema, max: bucketsSchema }).nullable(),
+});
+export type TileMetric = z.infer<typeof tileMetricSchema>;
+
+const sensorTileSchema = z.object({
+  ...deviceFields,
+  site: z.string().nullable(),
+  tags: z.array(z.string()),
+  /** The most severe active alert. Actual alerts take precedence over exercises and tests. */
+  alert: z
+    .object({
+      id: z.string(),
+      headline: z.string(),
+      severity: severitySchema,
+      status: capStatusSchema,
+      acknowledged: z.boolean(),
+    })
+    .nullable(),
+  /** Up to four: first those outside their band, then those that have a band. */
+  metrics: z.array(tileMetricSchema),
+  metric_count: z.int(),
+});
+export type SensorTile = z.infer<typeof sensorTileSchema>;
+
+/** `GET /v1/overview/sensors`: devices other than stations, worst first. */
+export const sensorTilesSchema = z.object({ items: z.array(sensorTileSchema), total: z.int() });
+export type SensorTiles = z.infer<typeof sensorTilesSchema>;
+
+export const TRACE_STEP_MS = 200;
+export const TRACE_WINDOW_MS = 60_000;
+
+export const stationTracesQuerySchema = rankedQuery(24, 50).extend({
+  /** `as_of` of the previous response. Omits the buckets that have not changed since. */
+  since: timestampSchema.optional(),
+});
+export type StationTracesQuery = z.infer<typeof stationTracesQuerySchema>;
+
+const stationTraceSchema = z.object({
+  ...deviceFields,
+  /** The vertical component, if the station has one. */
+  metric: z.string(),
+  unit: z.string().nullable(),
+  /** Time of the newest sample, by the station's clock; null if there is no recent one. */
+  newest_at: timestampSchema.nullable(),
+  /** Start of the first bucket, in Unix milliseconds. */
+  from_ms: z.number(),
+  min: bucketsSchema,
+  max: bucketsSchema,
+});
+export type StationTrace = z.infer<typeof stationTraceSchema>;
+
+/** `GET /v1/overview/traces`: the last minute of ground motion, faulty and offline stations first. */
+export const stationTracesSchema = z.object({
+  /** The traces contain what was admitted before this time. */
+  as_of: timestampSchema,
+  step_ms: z.number(),
+  items: z.array(stationTraceSchema),
+  total: z.int(),
+});
+export type StationTraces = z.infer<typeof stationTracesSchema>;

@@ -1,0 +1,51 @@
+import type { Pool } from 'pg';
+import type { Overview, SetupProgress } from '../../../contracts/api/overview.ts';
+import { isEarthquakeRule } from '../../../core/alerts/earthquake.ts';
+import type { Actor } from '../../actor.ts';
+import { IS_USED_BY_ROUTE } from '../../notifications/channels/channel-scope.ts';
+import type { DeviceDetailStores } from '../devices/load-device-details.ts';
+import type { FleetRoster, RosterDevice } from './fleet-roster.ts';
+
+export interface OverviewStores extends DeviceDetailStores {
+  readonly roster: FleetRoster;
+}
+
+/** What kind of fleet the actor has, and how far the installation is set up. */
+export async function loadOverview({ database, roster, rules }: OverviewStores, actor: Actor): Promise<Overview> {
+  const devices = await roster.read(actor.zones);
+  const count = (wanted: RosterDevice['kind']): number => devices.filter(({ kind }) => kind === wanted).length;
+  const [stations, sensors, unreported] = [count('station'), count('sensor'), count('unreported')];
+  const hasEarthquakeRule = (await rules.quorums()).some(({ quorum }) => isEarthquakeRule(quorum));
+  return {
+    ...{ stations, sensors, unreported },
+    mobile: devices.filter(({ is_mobile: isMobile }) => isMobile).length,
+    // A zone without stations must not learn that another zone detects earthquakes.
+    detects_earthquakes: hasEarthquakeRule && (actor.zones === null || stations > 0),
+    setup: actor.role === 'admin' && actor.zones === null ? await loadSetupProgress(database) : null,
+  };
+}
+
+const step = (isDone: string, isBegun: string): string =>
+  `CASE WHEN EXISTS (${isDone}) THEN 'done' WHEN EXISTS (${isBegun}) THEN 'pending' ELSE 'todo' END`;
+
+const SELECT_SETUP = `
+  WITH own_devices AS NOT MATERIALIZED (
+      SELECT id FROM devices d WHERE retired_at IS NULL AND NOT EXISTS (SELECT FROM demo_devices WHERE device_id = d.id)),
+    own_rules AS (
+      SELECT DISTINCT ON (id) enabled, definition FROM rules r
+      WHERE NOT EXISTS (SELECT FROM demo_rules WHERE rule_id = r.id) ORDER BY id, version DESC),
+    routed AS (
+      SELECT id, name FROM channels c
+      WHERE NOT disabled AND EXISTS (SELECT FROM routes r WHERE NOT r.disabled AND ${IS_USED_BY_ROUTE}))
+  SELECT
+    ${step('SELECT FROM own_devices d JOIN metrics m ON m.device_id = d.id', 'SELECT FROM own_devices')} AS device,
+    ${step(`SELECT FROM own_rules WHERE enabled AND definition->>'emits' IS DISTINCT FROM 'trigger'`, 'SELECT FROM own_rules')} AS rule,
+    ${step('SELECT FROM routed', 'SELECT FROM channels')} AS channel,
+    CASE WHEN EXISTS (
+      SELECT FROM deliveries WHERE state = 'delivered' AND purpose IN ('test', 'drill', 'alert')
+        AND channel_id IN (SELECT id FROM routed)) THEN 'done' ELSE 'todo' END AS test_alert,
+    (SELECT coalesce(json_agg(routed ORDER BY name), '[]') FROM routed) AS channels`;
+
+async function loadSetupProgress(database: Pool): Promise<SetupProgress | null> {
+  return (await database.query<SetupProgress>(SELECT_SETUP)).rows[0] ?? null;
+}

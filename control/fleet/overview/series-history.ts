@@ -1,0 +1,34 @@
+import type { Pool } from 'pg';
+import type { TileMetric } from '../../../contracts/api/overview.ts';
+import type { SeriesKey } from '../../../platform/postgres/readings/series-query.ts';
+
+export type SeriesHistory = NonNullable<TileMetric['history']>;
+
+const DAY_S = 86_400;
+/** A day has 1,440 minute rollups per series. More series than this use the hour rollups, which bounds the scan. */
+const MAX_FINE_SERIES = 16;
+const FINE = { table: 'readings_minute', stepS: 900 };
+const COARSE = { table: 'readings_hour', stepS: 3600 };
+
+/** Loads the minimum and maximum per bucket over the last 24 hours, in the order of `series`, with one statement. */
+export async function loadDayHistories(database: Pool, series: readonly SeriesKey[]): Promise<SeriesHistory[]> {
+  if (series.length === 0) return [];
+  const { table, stepS } = series.length <= MAX_FINE_SERIES ? FINE : COARSE;
+  const length = DAY_S / stepS + 1;
+  const fromS = Math.floor(Date.now() / 1000 / stepS) * stepS - DAY_S;
+  const [from, to] = [fromS, fromS + length * stepS].map((s) => new Date(s * 1000).toISOString());
+  const { rows } = await database.query<{ buckets: readonly (readonly [number, number, number])[] }>(
+    `SELECT (SELECT coalesce(json_agg(json_build_array(index, low, high)), '[]') FROM (
+       SELECT floor(date_part('epoch', time - $3::timestamptz) / $5) AS index, min(min) AS low, max(max) AS high
+       FROM ${table} WHERE device_id = s.device_id AND metric_id = s.metric_id AND numbers > 0
+         AND time >= $3::timestamptz AND time < $4::timestamptz GROUP BY 1) b) AS buckets
+     FROM unnest($1::text[], $2::smallint[]) WITH ORDINALITY AS s (device_id, metric_id, ordinal) ORDER BY ordinal`,
+    [series.map(({ device }) => device), series.map(({ metricId }) => metricId), from, to, stepS],
+  );
+  return rows.map(({ buckets }) => {
+    const min = Array.from({ length }, (): number | null => null);
+    const max = [...min];
+    for (const [index, low, high] of buckets) [min[index], max[index]] = [low, high];
+    return { from: from ?? '', step_s: stepS, min, max };
+  });
+}

@@ -1,0 +1,36 @@
+import { convertRuleLimits, ruleLimits } from './rule-limits.ts';
+import type { Rule, ThresholdRule } from './rule.ts';
+
+/** A null bound is open. */
+export interface AllowedBand {
+  readonly min: number | null;
+  readonly max: number | null;
+}
+
+/** The threshold rules that define a band. Exercise and test rules count only if there is no actual one. */
+export function selectBandRules(rules: readonly Rule[]): readonly ThresholdRule[] {
+  const thresholds = rules.filter(
+    (rule): rule is ThresholdRule => rule.kind === 'threshold' && rule.enabled && rule.emits === 'alert',
+  );
+  const actual = thresholds.filter(({ status }) => status === 'Actual');
+  return actual.length > 0 ? actual : thresholds;
+}
+
+/** The values, in the metric's unit, on which none of the rules alerts. Null if no rule can read the unit. */
+export function allowedBand(rules: readonly ThresholdRule[], unit: string | null): AllowedBand | null {
+  let [min, max] = [-Infinity, Infinity];
+  for (const rule of rules) {
+    const own = ruleLimits(rule);
+    const limits = own && convertRuleLimits(own, unit);
+    min = Math.max(min, limits?.lower?.limit ?? min);
+    max = Math.min(max, limits?.upper?.limit ?? max);
+  }
+  if (min === -Infinity && max === Infinity) return null;
+  return { min: min === -Infinity ? null : min, max: max === Infinity ? null : max };
+}
+
+export function sideOfBand(value: unknown, band: AllowedBand | null): 'below' | 'above' | undefined {
+  if (typeof value !== 'number' || band === null) return undefined;
+  if (value < (band.min ?? -Infinity)) return 'below';
+  return value > (band.max ?? Infinity) ? 'above' : undefined;
+}

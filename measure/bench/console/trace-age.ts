@@ -1,0 +1,42 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { Redis } from 'ioredis';
+import type { Page } from 'puppeteer-core';
+import { ADMITTED_PACK_FIELD } from '../../../contracts/redis/admitted-pack.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { DEFAULT_SHARD_COUNT, shardOf } from '../../../contracts/redis/shard.ts';
+import { encodePack, numberReading } from '../../../tests/support/admitted-packs.ts';
+
+const RATE_HZ = 25;
+const WARM_UP_S = 4;
+const MEASURED_S = 10;
+
+/** Records the age of the newest sample in each row of the page, ten times a second. */
+const RECORD_AGES = `{
+  window.ages_ms = [];
+  setInterval(() => {
+    for (const row of document.querySelectorAll('.trace-row[data-newest]')) ages_ms.push(Date.now() - Date.parse(row.dataset.newest));
+  }, 100);
+}`;
+
+/**
+ * Appends one message a second per station to the log, and measures how old the newest sample on screen is. The age
+ * includes the up to one second for which a station collects samples.
+ */
+export async function measureTraceAge(page: Page, redis: Redis, stations: readonly string[], stop: AbortSignal) {
+  await page.waitForSelector('.trace-row');
+  const startMs = Date.now();
+  for (let sent = 0; sent < (WARM_UP_S + MEASURED_S) * stations.length; sent += 1) {
+    stop.throwIfAborted();
+    const waitMs = startMs + (sent * 1000) / stations.length - Date.now();
+    if (waitMs > 0) await delay(waitMs);
+    if (sent === WARM_UP_S * stations.length) await page.evaluate(RECORD_AGES);
+    const [device = '', nowUs] = [stations[sent % stations.length], Date.now() * 1000];
+    const readings = Array.from({ length: RATE_HZ }, (_, index) =>
+      numberReading('acc_z', nowUs - ((RATE_HZ - 1 - index) * 1e6) / RATE_HZ, 9.81 + 0.004 * Math.random()),
+    );
+    const stream = redisKeys.readings(shardOf(device, DEFAULT_SHARD_COUNT));
+    await redis.xadd(stream, '*', ADMITTED_PACK_FIELD, encodePack({ device, readings }));
+  }
+  const ages = ((await page.evaluate('ages_ms')) as number[]).sort((a, b) => a - b);
+  return { median: ages[Math.floor(ages.length / 2)] ?? Infinity, max: ages.at(-1) ?? Infinity };
+}

@@ -1,0 +1,30 @@
+import assert from 'node:assert/strict';
+import type { RouteCases } from './route-cases.ts';
+
+const RASTER = { kind: 'raster', url: 'https://tiles.example.org/{z}/{x}/{y}.png', attribution: '© Example' };
+
+export const OVERVIEW_CASES: Readonly<Record<string, RouteCases>> = {
+  'GET /v1/overview': { needs: 'viewer', right: { path: '/v1/overview' } },
+  'GET /v1/overview/sensors': {
+    needs: 'viewer',
+    right: { path: '/v1/overview/sensors?group_by=tag' },
+    bad: { path: '/v1/overview/sensors?limit=101', pointer: '/limit' },
+  },
+  'GET /v1/overview/traces': {
+    needs: 'viewer',
+    right: { path: '/v1/overview/traces' },
+    bad: { path: '/v1/overview/traces?since=yesterday', pointer: '/since' },
+  },
+  'PUT /v1/street-map': {
+    needs: 'admin',
+    isGlobal: true,
+    right: { path: '/v1/street-map', body: RASTER },
+    bad: { path: '/v1/street-map', body: { ...RASTER, url: 'https://tiles.example.org/' }, pointer: '/url' },
+  },
+  'GET /v1/street-map': { needs: 'viewer', right: { path: '/v1/street-map' } },
+  'DELETE /v1/street-map': {
+    needs: 'admin',
+    isGlobal: true,
+    right: { path: '/v1/street-map', check: (body) => assert.deepEqual(body, { street_map: null }) },
+  },
+};

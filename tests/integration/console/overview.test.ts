@@ -1,0 +1,276 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { after, before, test } from 'node:test';
+import type { Page } from 'puppeteer-core';
+import { overviewSchema, sensorTilesSchema, stationTracesSchema } from '../../../contracts/api/overview.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { appendPack, metricName, numberReading } from '../../support/admitted-packs.ts';
+import {
+  assertForEverybody,
+  countColoursOfMap,
+  openConsoleBrowser,
+  PHONE,
+  press,
+  says,
+  textOf,
+  type,
+  untilLoaded,
+  type ConsoleBrowser,
+} from '../../support/console-browser.ts';
+import { thresholdRule } from '../../support/detecting.ts';
+import { eventually } from '../../support/eventually.ts';
+import { ObservedRegion, PLACES } from '../../support/observed-region.ts';
+import { deviceRegistration } from '../../support/registrations.ts';
+import { Registry } from '../../support/registry.ts';
+import { openApi, type RunningApi } from '../../support/running-api.ts';
+import { startStoringAlerts } from '../../support/storing-alerts.ts';
+import { SHARD_COUNT } from '../../support/worker-stores.ts';
+
+// The tests run in order: an empty installation becomes a cold store, and then a mixed fleet.
+let api: RunningApi;
+let browser: ConsoleBrowser;
+let page: Page;
+let region: ObservedRegion;
+let token: string;
+let northToken: string;
+
+before(async () => {
+  api = await openApi();
+  await api.stores.redis.set(redisKeys.shardCount, SHARD_COUNT);
+  token = await api.signInAs({ handle: 'ana', role: 'admin' });
+  browser = await openConsoleBrowser(api.url);
+  page = await browser.open(`/#welcome=${await api.createLink('ana')}`);
+  await untilLoaded(page);
+});
+after(async () => {
+  await browser[Symbol.asyncDispose]();
+  await api[Symbol.asyncDispose]();
+});
+
+const get = async (path: string, as = token) => (await api.ask('GET', path, { token: as })).body;
+const attributes = (selector: string, name: string) =>
+  page.evaluate(`[...document.querySelectorAll('${selector}')].map((node) => node.getAttribute('${name}'))`);
+const temperature = (value: number, ageS: number) =>
+  numberReading('temperature', (Date.now() - ageS * 1000) * 1000, value, 'Cel');
+
+test('a new installation shows the checklist, and no map', async () => {
+  await says(page, '0 of 4 done');
+  assert.deepEqual(await attributes('.setup a', 'href'), ['/devices#add', '/rules#add', '/settings/channels']);
+  assert.equal(await page.$('.map'), null);
+  await assertForEverybody(page);
+});
+
+test('a cold store gets tiles with values, bands and alerts, worst first', async () => {
+  const common = { scope: { metrics: ['temperature'] }, status: 'Actual' };
+  const range = { when: 'above', limit: 8, clear_limit: 7.5, or_below: { limit: 2, clear_limit: 2.5 } };
+  region = await ObservedRegion.open(api.stores, [
+    thresholdRule({ ...common, ...range, id: 'range', headline: 'Out of range' }),
+    thresholdRule({ ...common, id: 'off', when: 'above', limit: 3, clear_limit: 3, enabled: false }),
+    thresholdRule({
+      ...{ ...common, id: 'stricter', when: 'above', limit: 44.6, clear_limit: 44, unit: 'degF' },
+      scope: { metrics: ['temperature'], zones: ['north'] },
+    }),
+  ]);
+  northToken = await api.signInAs({ handle: 'nora', zones: ['north'] });
+  await api.stores.database.query(`UPDATE devices SET site = 'Kitchen', tags = '{dairy}' WHERE id <> 'nowhere-1'`);
+  await using _storing = await startStoringAlerts(api.stores);
+  const door = { metric: metricName('door'), timeUs: Date.now() * 1000, value: true };
+  await region.send(
+    { device: 'north-1', readings: [door, temperature(6.5, 7200), temperature(5, 3)] },
+    { device: 'south-1', readings: [temperature(-5.1, 3)] },
+  );
+  await eventually(async () => {
+    const { items } = sensorTilesSchema.parse(await get('/v1/overview/sensors'));
+    assert.deepEqual(
+      items.map(({ id, alert, metrics }) => [id, alert?.headline, metrics[0]?.band]),
+      [
+        ['south-1', 'Out of range', { min: 2, max: 8 }],
+        ['nowhere-1', undefined, undefined],
+        ['north-1', undefined, { min: 2, max: 7 }],
+      ],
+    );
+    assert.deepEqual(items[2]?.metrics[0]?.history?.max.filter(Boolean), [6.5, 5]);
+  });
+  const own = sensorTilesSchema.parse(await get('/v1/overview/sensors', northToken));
+  assert.deepEqual([own.total, own.items.map(({ id }) => id)], [1, ['north-1']]);
+
+  await browser.load(page, '/');
+  await says(page, 'Kitchen');
+  assert.match(
+    await textOf(page, '[data-device=south-1]'),
+    /−5\.1\s°Ctemperature\d+\s\w+ agoAllowed 2\s°C to 8\s°C.*Below the limit.*Severe: Out of range/,
+  );
+  assert.match(await textOf(page, '[data-device=north-1]'), /41\s°F.*35\.6\s°F to 44\.6\s°F.*Ondoor/);
+  assert.match(await textOf(page, '[data-device=nowhere-1]'), /No readings yet/);
+  assert.equal(await page.$('.map'), null);
+  assert.doesNotMatch(await textOf(page, 'main'), /earthquake|station|warning time/i);
+  await press(page, 'By tag');
+  await says(page, 'dairy');
+  await assertForEverybody(page);
+});
+
+test('the checklist follows the real state, and stays dismissed', async () => {
+  const setup = async () => overviewSchema.parse(await get('/v1/overview')).setup;
+  const channel = { id: 'hook', name: 'Hook', kind: 'webhook', url: 'https://hook.example.org/' };
+  assert.equal((await api.ask('POST', '/v1/channels', { token, body: channel })).status, 201);
+  await api.stores.database.query('DELETE FROM routes');
+  assert.deepEqual(await setup(), {
+    device: 'done',
+    rule: 'done',
+    channel: 'pending',
+    test_alert: 'todo',
+    channels: [],
+  });
+  const route = await api.ask('POST', '/v1/routes', { token, body: { id: 'all', name: 'All', channels: ['hook'] } });
+  assert.equal(route.status, 201, JSON.stringify(route.body));
+  assert.equal(overviewSchema.parse(await get('/v1/overview', northToken)).setup, null);
+
+  await browser.load(page, '/');
+  await press(page, 'Send a test alert');
+  // No notifier runs here, so the test records the outcome in its place.
+  const finish = (state: string, reason: string | null) =>
+    eventually(async () => {
+      const sql = `UPDATE deliveries SET state = $1, reason = $2 WHERE purpose = 'test' AND state = 'waiting'`;
+      assert.equal((await api.stores.database.query(sql, [state, reason])).rowCount, 1);
+    });
+  await finish('failed', 'connection refused');
+  await says(page, 'connection refused');
+  assert.equal((await setup())?.test_alert, 'todo');
+  await press(page, 'Dismiss');
+  await browser.load(page, '/');
+  assert.equal(await page.$('.setup'), null);
+
+  await page.evaluate(`localStorage.removeItem('telltale-setup-dismissed')`);
+  await browser.load(page, '/');
+  await press(page, 'Send a test alert');
+  await finish('delivered', null);
+  await page.waitForSelector('.setup', { hidden: true });
+});
+
+test('a mixed fleet also gets the map, and live traces that label a stuck and a noisy station', async () => {
+  const noise = { a: 0.002, b: 0.003, c: 0.002, noisy: 0.15, stuck: 0, velocity: 1e-6 };
+  await new Registry(api.stores.database).registerDevices(
+    Object.keys(noise).map((id, index) => {
+      const { lat, lon } = id === 'a' ? PLACES.north : PLACES.south;
+      return deviceRegistration(id, { position: { lat: lat + index / 1000, lon } });
+    }),
+  );
+  await region.project();
+  const pack = (device: string, amplitude: number, samples: number) => {
+    const [metric, unit, rest] = device === 'velocity' ? ['vel_z', 'm/s', 0] : ['acc_z', 'm/s2', 9.81];
+    const sample = (age: number) =>
+      numberReading(metric, (Date.now() - age * 40) * 1000, rest + (age % 2 === 0 ? amplitude : -amplitude), unit);
+    return { device, readings: Array.from({ length: samples }, (_, index) => sample(samples - index)) };
+  };
+  await region.send(...Object.entries(noise).map(([device, amplitude]) => pack(device, amplitude, 200)));
+  await eventually(async () => assert.equal((await get('/v1/overview'))['stations'], 6));
+  await browser.load(page, '/#traces');
+  await says(page, 'Noisier than the others');
+  assert.deepEqual(await attributes('.views a', 'href'), ['/#map', '/#traces', '/#sensors']);
+  assert.match(await textOf(page, '[data-device=stuck]'), /Flat signal|Stuck sensor/);
+  assert.match(await textOf(page, '[data-device=velocity]'), /vel_z, peak 0\.000001\sm\/s(?!²)/);
+  assert.equal(((await attributes('[data-faulty=true]', 'data-device')) as string[]).sort().join(), 'noisy,stuck');
+
+  // Only the log has this pack: the trace does not wait for storage.
+  await appendPack(api.stores.redis, pack('a', 1.5, 2));
+  await eventually(async () => assert.match(await textOf(page, '[data-device=a]'), /peak 1\.5\sm\/s²/));
+  await assertForEverybody(page);
+  await eventually(async () => {
+    const own = stationTracesSchema.parse(await get('/v1/overview/traces', northToken));
+    assert.deepEqual([own.total, own.items.map(({ id }) => id)], [1, ['a']]);
+  });
+  const { as_of: asOf } = stationTracesSchema.parse(await get('/v1/overview/traces'));
+  const later = new Date(Date.parse(asOf) + 60_000).toISOString();
+  const unchanged = stationTracesSchema.parse(await get(`/v1/overview/traces?limit=2&offset=1&since=${later}`));
+  assert.deepEqual([unchanged.total, unchanged.items.map(({ min }) => min)], [6, [[], []]]);
+  // No broadcaster runs here.
+  assert.deepEqual(
+    browser.faults.filter((fault) => !fault.includes('/ws/alerts')),
+    [],
+  );
+
+  await page.setOfflineMode(true);
+  await says(page, 'Not live');
+  await page.setOfflineMode(false);
+});
+
+test('on a phone, Alerts has its own tab, and Statistics keeps its figures', async () => {
+  await page.setViewport(PHONE);
+  await browser.load(page, '/statistics');
+  assert.deepEqual(await attributes('.tabs > a', 'href'), ['/', '/alerts', '/#map', '/devices']);
+  const hidden = `[...document.querySelectorAll('.zones td')].filter((cell) => !cell.checkVisibility()).length`;
+  assert.equal(await page.evaluate(hidden), 0);
+  await eventually(async () => assert.match(await textOf(page, '.lanes'), /\d+ of 9/));
+});
+
+/** One green pixel. */
+const TILE = Buffer.from(
+  'iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAIAAACQd1PeAAAADElEQVR4nGM48WwLAATcAmPsomTKAAAAAElFTkSuQmCC',
+  'base64',
+);
+
+test('a street map loads from the one allowed origin, and falls back to the offline map', async (context) => {
+  const requests: string[] = [];
+  let isBroken = false;
+  const server = createServer(({ url = '' }, response) => {
+    requests.push(url);
+    const style = {
+      version: 8,
+      sources: { roads: { type: 'vector', tiles: ['/vector/{z}/{x}/{y}.pbf'] } },
+      layers: [{ id: 'roads', type: 'line', source: 'roads', 'source-layer': 'roads' }],
+    };
+    response.writeHead(isBroken ? 500 : 200, { 'access-control-allow-origin': '*', 'cache-control': 'no-store' });
+    response.end(url.endsWith('.png') ? TILE : url.endsWith('.json') ? JSON.stringify(style) : '');
+  }).listen(0, '127.0.0.1');
+  context.after(() => server.close().closeAllConnections());
+  await once(server, 'listening');
+  const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const connectSources = async (path: string) =>
+    /connect-src ([^;]*)/.exec((await api.ask('GET', path)).headers.get('content-security-policy') ?? '')?.[1];
+  const put = (body: object) => api.ask('PUT', '/v1/street-map', { token, body: { attribution: 'Example', ...body } });
+
+  for (const url of ['http://*/{z}/{x}/{y}', 'http://a;script-src/{z}/{x}/{y}', 'ftp://a/{z}/{x}/{y}', `${origin}/`])
+    assert.equal((await put({ kind: 'raster', url })).body['code'], 'schema-invalid', url);
+  const link = { kind: 'style', url: `${origin}/style.json`, attribution_url: 'javascript:alert(1)' };
+  assert.equal((await put(link)).body['code'], 'schema-invalid');
+  assert.equal(await connectSources('/'), undefined);
+
+  await browser.load(page, '/settings/map');
+  await eventually(async () => assert.match(await textOf(page, '.scale-bar'), /^[\d,]+\skm$/));
+  await page.waitForSelector('.map[aria-busy=false]');
+  const offlineColours = await countColoursOfMap(page);
+  await page.select('main select', 'raster');
+  await type(page, 'Tile URL template', `${origin}/{z}/{x}/{y}.png`);
+  await type(page, 'Attribution', '<b>Town</b> maps');
+  await Promise.all([page.waitForNavigation(), press(page, 'Save')]);
+  await eventually(async () => assert.equal(await textOf(page, '.attribution'), '<b>Town</b> maps'));
+  await eventually(() => assert.match(requests[0] ?? '', /^\/\d+\/\d+\/\d+\.png$/));
+  // The tiles cover the coasts. The map's border and corners add a few colours.
+  await eventually(async () =>
+    assert.ok((await countColoursOfMap(page)) < offlineColours / 2, 'the tiles are not drawn'),
+  );
+  assert.deepEqual([await connectSources('/'), await connectSources('/public')], [`'self' ${origin}`, undefined]);
+  await assertForEverybody(page);
+
+  requests.length = 0;
+  assert.equal((await put({ kind: 'style', url: `${origin}/style.json` })).status, 200);
+  assert.ok(!requests.includes('/style.json'), 'the server fetches nothing');
+  await browser.load(page, '/settings/map');
+  await eventually(() =>
+    assert.ok(
+      requests.some((url) => url.startsWith('/vector/')),
+      'no vector tile was requested',
+    ),
+  );
+  assert.equal(await textOf(page, '.attribution'), 'Example');
+
+  isBroken = true;
+  await put({ kind: 'raster', url: `${origin}/{z}/{x}/{y}.png` });
+  await browser.load(page, '/settings/map');
+  await says(page, 'Street map unavailable. Showing the offline map.');
+  assert.equal(await page.$('.attribution'), null);
+  await api.ask('DELETE', '/v1/street-map', { token });
+  assert.equal(await connectSources('/'), undefined);
+});
