@@ -154,6 +154,8 @@ export const redisKeys = {
 
   /** Cached API response to a create request, keyed by caller and `Idempotency-Key`. */
   idempotentResponse: (row: string) => `tt:{api}:created:${row}`,
+  /** Sealed request of a browser download, keyed by the hash of its single-use ticket. */
+  downloadTicket: (hash: string) => `tt:{api}:download:${hash}`,
   /** Replay guard: exists while a signed service-to-service request with this nonce would still be valid. */
   serviceNonce: (nonce: string) => `tt:{api}:service-nonce:${nonce}`,
   /** JSON: result of the last verification of the audit log's hash chain. */

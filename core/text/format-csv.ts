@@ -5,6 +5,9 @@ const FORMULA = '[=+\\-@\\t\\r\\uff1d\\uff0b\\uff0d\\uff20]';
 const BEGINS_FORMULA = new RegExp(`^'*${FORMULA}`);
 const MARKED_FORMULA = new RegExp(`^'+${FORMULA}`);
 
+/** Excel reads a CSV file as UTF-8 only if it starts with this. */
+export const BYTE_ORDER_MARK = '\ufeff';
+
 type Cell = string | number | boolean | null;
 
 /** Formats CSV lines (RFC 4180). Text that a spreadsheet would run as a formula is prefixed with an apostrophe. */

@@ -16,6 +16,7 @@ export const PARTITIONED_TABLES = Object.keys(PARTITION_PERIODS) as PartitionedT
 
 /** Dropping a partition locks the parent table, and all other queries queue behind the waiting lock. */
 const LOCK_TIMEOUT_MS = 2000;
+const DAY_MS = 86_400_000;
 
 export interface Partition {
   readonly name: string;
@@ -44,6 +45,20 @@ export async function listPartitions(
   });
 }
 
+/** The time range that the daily partitions of some tables span, in Unix milliseconds; undefined if there are none. */
+export async function findPartitionSpan(
+  database: Pool,
+  tables: readonly ('readings' | 'chunks' | 'readings_minute')[],
+): Promise<{ readonly fromMs: number; readonly toMs: number } | undefined> {
+  const { rows } = await database.query<{ name: string }>(
+    `SELECT c.relname AS name FROM pg_inherits i JOIN pg_class c ON c.oid = i.inhrelid
+     WHERE i.inhparent = ANY($1::text[]::regclass[])`,
+    [tables],
+  );
+  const ends = rows.flatMap(({ name }) => tables.flatMap((table) => endOfPartition(table, name) ?? []));
+  return ends.length === 0 ? undefined : { fromMs: Math.min(...ends) - DAY_MS, toMs: Math.max(...ends) };
+}
+
 /** Drops a partition. Rejects if the table lock cannot be acquired in time. */
 export async function dropPartition(database: Pool, { name }: Partition): Promise<void> {
   await inTransaction(database, async (client) => {
@@ -53,7 +68,7 @@ export async function dropPartition(database: Pool, { name }: Partition): Promis
 }
 
 /** Derives a partition's end (Unix milliseconds) from its name; undefined if the name does not follow the scheme. */
-function endOfPartition(table: string, name: string): number | undefined {
+export function endOfPartition(table: string, name: string): number | undefined {
   const [, year, month, day] = /_p([0-9]{4})([0-9]{2})([0-9]{2})?$/.exec(name) ?? [];
   if (year === undefined || month === undefined || !name.startsWith(`${table}_p`)) return undefined;
   return day === undefined

@@ -44,6 +44,7 @@ import { StreetMapPolicy } from './console/street-map-policy.ts';
 import { addStreetMapRoutes } from './console/street-map-routes.ts';
 import { addIngestProxyRoutes } from './fleet/pack-routes.ts';
 import { acceptConnectionsFirst } from './http/accept-first.ts';
+import { addRecordRoutes } from './fleet/records/record-routes.ts';
 import { serveOpenApi } from './http/api-document.ts';
 import { createServer } from './http/create-server.ts';
 import { serveHealthChecks } from './http/health-checks.ts';
@@ -193,6 +194,7 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
     { ...stores, jobs: jobService },
     new BroadcasterAuthModeDetector(broadcaster, certificate),
   );
+  addRecordRoutes(operations, stores, { log, resources });
   const ingestUrl = config.TELLTALE_API_INGEST_URL;
   addIngestProxyRoutes(operations, {
     ingest: ingestUrl === undefined ? undefined : new URL(ingestUrl),

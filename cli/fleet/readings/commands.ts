@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { addCommand } from '../../command.ts';
+import type { exportReadings } from './export-readings.ts';
 import type { printReadings } from './print-readings.ts';
 
 export function addReadingCommands(program: Command): void {
@@ -21,5 +22,21 @@ export function addReadingCommands(program: Command): void {
     .option('--csv', 'print CSV that is safe to open in a spreadsheet')
     .action(async (device: string, options: Parameters<typeof printReadings>[1]) =>
       (await import('./print-readings.ts')).printReadings(device, options),
+    );
+  addCommand(program, {
+    usage: 'export [device...]',
+    description: 'print the readings of some or all devices in a period as CSV for a spreadsheet',
+    examples: [
+      'export fridge-1 fridge-2 --from 2026-11-01 --to 2026-11-30 --time-zone Europe/Madrid > november.csv',
+      'export --metric temperature --from 7d > week.csv',
+    ],
+  })
+    .requiredOption('--from <time>', 'first day, a time with its offset, or how long ago, such as 12h or 7d')
+    .option('--to <time>', 'last day, or the time before which the export ends (default: now)')
+    .option('--metric <metric...>', 'only these metrics')
+    .option('--time-zone <name>', 'time zone of the days and of the column local_time', 'UTC')
+    .option('--separator <name>', 'comma, or semicolon with decimal commas', 'comma')
+    .action(async (devices: string[], options: Parameters<typeof exportReadings>[1]) =>
+      (await import('./export-readings.ts')).exportReadings(devices, options),
     );
 }

@@ -4,7 +4,7 @@ import { diffFields } from '../rule/definition.ts';
 /** Describes audit log entries for display. This module must not use the DOM. */
 
 /** Audit actions that change no configuration, such as sign-ins and reads. */
-const NO_CHANGE = /^(session|audit|request|device)\.(begin|open|end|read|export)$|^account\.(link|mail)$/;
+const NO_CHANGE = /^(session|audit|request|device|reading)\.(begin|open|end|read|export)$|^account\.(link|mail)$/;
 
 export const isConfigurationChange = ({ action }: Pick<AuditEntry, 'action'>): boolean => !NO_CHANGE.test(action);
 

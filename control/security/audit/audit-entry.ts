@@ -26,6 +26,7 @@ export const AUDIT_ACTIONS = [
   'api-key.revoke',
   'enrolment-token.add',
   'metric.correct-unit',
+  'reading.export',
   'zone.add',
   'zone.change',
   'zone.delete',

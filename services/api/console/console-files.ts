@@ -27,6 +27,7 @@ const SECTIONS = [
   'drills',
   'leave',
   'public',
+  'records',
   'rules',
   'security',
   'settings',

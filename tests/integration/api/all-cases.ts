@@ -5,6 +5,7 @@ import { GATEWAY_CASES } from './gateway-cases.ts';
 import { NOTIFICATION_CASES } from './notification-cases.ts';
 import { OVERVIEW_CASES } from './overview-cases.ts';
 import { PLACE_CASES } from './place-cases.ts';
+import { RECORD_CASES } from './record-cases.ts';
 import { ROUTE_CASES } from './route-cases.ts';
 import { TOKEN_CASES } from './token-cases.ts';
 import { VISITOR_CASES } from './visitor-cases.ts';
@@ -12,6 +13,7 @@ import { VISITOR_CASES } from './visitor-cases.ts';
 /** Those of accounts come last: some end the session that asks. */
 export const CASES = {
   ...ROUTE_CASES,
+  ...RECORD_CASES,
   ...PLACE_CASES,
   ...GATEWAY_CASES,
   ...OVERVIEW_CASES,

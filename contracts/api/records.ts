@@ -1,0 +1,153 @@
+import { z } from 'zod';
+import { capStatusSchema, severitySchema } from '../../core/alerts/alert.ts';
+import { createZonedCalendar } from '../../core/time/zoned-calendar.ts';
+import { alertStateSchema } from './alerts.ts';
+import { repeatableQueryParam, timestampSchema } from './common.ts';
+import { deviceIdSchema } from './devices.ts';
+import { maintenanceSchema } from './maintenance.ts';
+
+/** Records: `/v1/readings/export` and `/v1/readings/report`. */
+
+export const MAX_EXPORT_DEVICES = 2000;
+export const MAX_REPORT_DEVICES = 100;
+export const MAX_REPORT_DAYS = 366;
+const MAX_METRICS = 64;
+
+const timeZoneSchema = z
+  .string()
+  .max(64)
+  .refine((name) => createZonedCalendar(name) !== undefined, 'is not the name of a time zone, such as Europe/Budapest')
+  .default('UTC');
+
+const dateSchema = z.iso.date().refine((date) => date >= '1972', 'must be in 1972 or later');
+const boundSchema = z.union([dateSchema, timestampSchema], {
+  error: ({ input }) =>
+    input === undefined ? 'is missing' : 'must be a date such as 2026-11-22, or a time such as 2026-11-22T10:00:00Z',
+});
+const metricsSchema = repeatableQueryParam(z.string().max(64), MAX_METRICS).optional();
+
+export const readingsExportSchema = z.strictObject({
+  /** Defaults to all devices, including retired ones. */
+  device: repeatableQueryParam(deviceIdSchema, MAX_EXPORT_DEVICES).optional(),
+  /** Defaults to all metrics. */
+  metric: metricsSchema,
+  /** A time, or the first day in `time_zone`. */
+  from: boundSchema,
+  /** A time (exclusive), or the last day in `time_zone` (inclusive). Defaults to now. */
+  to: boundSchema.optional(),
+  time_zone: timeZoneSchema,
+  /** `semicolon` also writes decimal commas, for spreadsheets in regions that use them. */
+  separator: z.enum(['comma', 'semicolon']).default('comma'),
+});
+export type ReadingsExportQuery = z.output<typeof readingsExportSchema>;
+
+export const downloadLinkSchema = z.object({
+  /** Path that downloads the export once, without an `Authorization` header. */
+  url: z.string(),
+  expires_at: timestampSchema,
+  /** Set if the period starts before this time: older readings are past their retention period. */
+  retained_from: timestampSchema.nullable(),
+});
+export const downloadQuerySchema = z.object({ ticket: z.string().max(100) });
+
+export const reportQuerySchema = z.strictObject({
+  device: repeatableQueryParam(deviceIdSchema, MAX_REPORT_DEVICES),
+  /** Defaults to all numeric metrics. */
+  metric: metricsSchema,
+  /** First and last day in `time_zone`, both inclusive. */
+  from: dateSchema,
+  to: dateSchema,
+  time_zone: timeZoneSchema,
+  /** A longer time between readings is a gap. Defaults to three reporting intervals. */
+  gap_minutes: z.coerce.number().int().min(2).max(43_200).optional(),
+});
+export type ReportQuery = z.output<typeof reportQuerySchema>;
+
+const summary = {
+  readings: z.int(),
+  min: z.number().nullable(),
+  max: z.number().nullable(),
+  /** Arithmetic mean of the readings. */
+  mean: z.number().nullable(),
+};
+
+const reportDaySchema = z.object({
+  date: z.iso.date(),
+  /** `partial`: the day has a gap, is partly past retention, or has not ended. `expired`: it is past retention. */
+  coverage: z.enum(['complete', 'partial', 'none', 'expired']),
+  ...summary,
+  /** Only hourly statistics remain, and the day does not start on a whole UTC hour: its bounds are up to 45 min off. */
+  approximate: z.boolean(),
+});
+export type ReportDay = z.infer<typeof reportDaySchema>;
+
+const reportMetricSchema = z.object({
+  metric: z.string(),
+  unit: z.string().nullable(),
+  ...summary,
+  days: z.array(reportDaySchema),
+  gap_minutes: z.number(),
+  /** Whole minutes without a reading. */
+  gaps: z.array(z.object({ from: timestampSchema, to: timestampSchema })),
+});
+export type ReportMetric = z.infer<typeof reportMetricSchema>;
+
+const reportActionSchema = z.object({
+  kind: z.enum(['acknowledged', 'released', 'cancelled', 'comment', 'cause']),
+  at: timestampSchema,
+  /** Username, or `token:<id>`. */
+  by: z.string(),
+  /** Current name of the account or token. */
+  name: z.string().nullable(),
+  text: z.string().nullable(),
+});
+export type ReportAction = z.infer<typeof reportActionSchema>;
+
+const reportExcursionSchema = z.object({
+  alert: z.string(),
+  headline: z.string(),
+  severity: severitySchema,
+  status: capStatusSchema,
+  state: alertStateSchema,
+  metric: z.string().nullable(),
+  started_at: timestampSchema,
+  /** Null while the alert is active. */
+  ended_at: timestampSchema.nullable(),
+  peak: z.number().nullable(),
+  limit: z.number().nullable(),
+  unit: z.string().nullable(),
+  /** What people did about it, oldest first. */
+  actions: z.array(reportActionSchema),
+});
+export type ReportExcursion = z.infer<typeof reportExcursionSchema>;
+
+const reportDeviceSchema = z.object({
+  id: z.string(),
+  name: z.string().nullable(),
+  site: z.string().nullable(),
+  created_at: timestampSchema,
+  retired_at: timestampSchema.nullable(),
+  metrics: z.array(reportMetricSchema),
+  /** Every alert of the device that overlaps the period, oldest first. */
+  excursions: z.array(reportExcursionSchema),
+  /** Periods in which the device raised no alerts, oldest first. */
+  maintenance: z.array(maintenanceSchema),
+});
+export type ReportDevice = z.infer<typeof reportDeviceSchema>;
+
+export const reportSchema = z.object({
+  from: timestampSchema,
+  /** End of the last day, or the time of the report if that is earlier. */
+  to: timestampSchema,
+  time_zone: z.string(),
+  generated_at: timestampSchema,
+  /** Each is set if the period starts before it: older records of that kind are past their retention period. */
+  retained_from: z.object({
+    /** Before this time, statistics and gaps come from hourly values. */
+    minutes: timestampSchema.nullable(),
+    statistics: timestampSchema.nullable(),
+    alerts: timestampSchema.nullable(),
+  }),
+  devices: z.array(reportDeviceSchema),
+});
+export type Report = z.infer<typeof reportSchema>;

@@ -1,0 +1,106 @@
+import type { Maintenance } from '../../../contracts/api/maintenance.ts';
+import {
+  MAX_REPORT_DAYS,
+  type Report,
+  type ReportDevice,
+  type ReportMetric,
+  type ReportQuery,
+} from '../../../contracts/api/records.ts';
+import { listLocalDays } from '../../../core/records/period.ts';
+import { successResult } from '../../../core/result.ts';
+import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
+import type { Actor } from '../../actor.ts';
+import { waitUntilAlertsPersisted } from '../../alerting/alerts/wait-for-stored-alerts.ts';
+import { fieldErrorOutcome, type Outcome } from '../../outcome.ts';
+import type { Stores } from '../../stores.ts';
+import { listMaintenancePeriods } from '../devices/maintenance-periods.ts';
+import { summariseSeries } from './daily-statistics.ts';
+import { listExcursions } from './list-excursions.ts';
+import { limitAfter, loadRetentionLimits } from './retention-limits.ts';
+import { checkSelection, pageSelectedDevices } from './select-series.ts';
+
+const DAY_MS = 86_400_000;
+/** Bounds the duration of a request and the size of its response. */
+const MAX_SERIES_DAYS = 5000;
+
+/** Builds the report of some devices. A report that would be too large is refused, never truncated. */
+export async function buildReport(
+  stores: Stores,
+  actor: Actor,
+  query: ReportQuery,
+  signal?: AbortSignal,
+): Promise<Outcome<Report>> {
+  const { database } = stores;
+  const { from, to, time_zone: timeZone } = query;
+  if (to < from) return fieldErrorOutcome('to', 'must not be earlier than from');
+  if (Date.parse(to) - Date.parse(from) >= MAX_REPORT_DAYS * DAY_MS) {
+    return fieldErrorOutcome('to', `makes the period longer than ${MAX_REPORT_DAYS} days: split it`);
+  }
+  const nowMs = Date.now();
+  const days = listLocalDays(from, to, timeZone, nowMs);
+  const [first, last] = [days[0], days.at(-1)];
+  if (first === undefined || last === undefined) return fieldErrorOutcome('from', 'is in the future');
+  const checked = await checkSelection(database, actor, query);
+  if (!checked.ok) return checked;
+  const { rows: series } = await database.query<NamedSeries>(
+    `SELECT device_id AS device, metric_id AS "metricId", name, unit FROM metrics
+     WHERE device_id = ANY($1) AND ($2::text[] IS NULL OR name = ANY($2)) AND is_number IS NOT false ORDER BY metric_id`,
+    [query.device, query.metric ?? null],
+  );
+  if (series.length * days.length > MAX_SERIES_DAYS) {
+    const size = `${series.length} metrics over ${days.length} days, more than ${MAX_SERIES_DAYS} daily rows`;
+    return fieldErrorOutcome('device', `selects ${size}: choose fewer devices, metrics or days`);
+  }
+  await waitUntilAlertsPersisted(stores);
+  const limits = await loadRetentionLimits(stores, query.device);
+  const period = { days, fromMs: first.fromMs, toMs: Math.min(last.toMs, nowMs), limits };
+  const range = { from: new Date(period.fromMs).toISOString(), to: new Date(period.toMs).toISOString() };
+  const devices: ReportDevice[] = [];
+  for await (const page of pageSelectedDevices(database, actor, query.device)) {
+    for (const { id, name, site, ...device } of page) {
+      const gapRule = { minutes: query.gap_minutes, reportIntervalS: device.report_interval_s };
+      const metrics: ReportMetric[] = [];
+      for (const each of series.filter((one) => one.device === id)) {
+        if (signal?.aborted === true) return fieldErrorOutcome('device', 'was not read: the request was cancelled');
+        metrics.push(await summariseSeries(database, each, period, gapRule));
+      }
+      const excursions = await listExcursions(database, actor, id, period);
+      if (!excursions.ok) return excursions;
+      const maintenance = await listAllMaintenance(stores, actor, id, range);
+      if (!maintenance.ok) return maintenance;
+      devices.push({
+        ...{ id, name, site, metrics, excursions: excursions.value, maintenance: maintenance.value },
+        created_at: device.created_at.toISOString(),
+        retired_at: device.retired_at?.toISOString() ?? null,
+      });
+    }
+  }
+  return successResult({
+    ...range,
+    time_zone: timeZone,
+    generated_at: new Date(nowMs).toISOString(),
+    retained_from: {
+      minutes: limitAfter(limits.minutes, period.fromMs),
+      statistics: limitAfter(Math.min(limits.minutes, limits.hours), period.fromMs),
+      alerts: limitAfter(limits.alerts, period.fromMs),
+    },
+    devices,
+  });
+}
+
+async function listAllMaintenance(
+  stores: Stores,
+  actor: Actor,
+  device: string,
+  range: { readonly from: string; readonly to: string },
+): Promise<Outcome<Maintenance[]>> {
+  const periods: Maintenance[] = [];
+  let after: string | undefined;
+  do {
+    const page = await listMaintenancePeriods(stores, actor, { ...range, device: [device], limit: 500, after });
+    if (!page.ok) return page;
+    periods.push(...page.value.items);
+    after = page.value.next ?? undefined;
+  } while (after !== undefined);
+  return successResult(periods.reverse());
+}

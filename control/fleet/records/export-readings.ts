@@ -1,0 +1,101 @@
+import type { Pool } from 'pg';
+import type { ReadingsExportQuery } from '../../../contracts/api/records.ts';
+import { periodEndMs, periodStartMs } from '../../../core/records/period.ts';
+import { ReadingsCsvFormatter } from '../../../core/records/readings-csv.ts';
+import { successResult } from '../../../core/result.ts';
+import { findPartitionSpan } from '../../../platform/postgres/partitioned-tables.ts';
+import { listSeries } from '../../../platform/postgres/readings/read-series.ts';
+import { streamReadings } from '../../../platform/postgres/readings/stream-readings.ts';
+import type { Actor } from '../../actor.ts';
+import { runThrottled } from '../../alerting/backtest/database-budget.ts';
+import { changeWithAudit } from '../../change-with-audit.ts';
+import { fieldErrorOutcome, type Outcome } from '../../outcome.ts';
+import { limitAfter, loadRetentionLimits, type RecordStores } from './retention-limits.ts';
+import { budgetOf, checkSelection, pageSelectedDevices } from './select-series.ts';
+
+/** A statement reads half of the buffer. On a shared session it blocks all other clients, so it is shorter there. */
+const BUFFER_READINGS = { shared: 4000, own: 8000 };
+/** Planning time grows with the daily partitions that a statement covers. */
+const WINDOW_MS = 14 * 86_400_000;
+
+/** Last line of an export that failed midway, for clients that ignore the broken transfer. */
+export const INCOMPLETE_EXPORT_LINE = 'INCOMPLETE: the export failed before its end. Do not rely on this file.\r\n';
+
+export interface ReadingsExport {
+  readonly query: ReadingsExportQuery;
+  readonly fromMs: number;
+  readonly toMs: number;
+  /** Set if readings at the start of the period are past their retention period. */
+  readonly retainedFrom: string | null;
+}
+
+/** Validates an export without reading or recording anything. */
+export async function planReadingsExport(
+  stores: RecordStores,
+  actor: Actor,
+  query: ReadingsExportQuery,
+): Promise<Outcome<ReadingsExport>> {
+  const fromMs = periodStartMs(query.from, query.time_zone);
+  const toMs = query.to === undefined ? Date.now() : periodEndMs(query.to, query.time_zone);
+  if (fromMs >= toMs) {
+    return query.to === undefined
+      ? fieldErrorOutcome('from', 'is in the future')
+      : fieldErrorOutcome('to', 'must be later than from');
+  }
+  const checked = await checkSelection(stores.database, actor, query);
+  if (!checked.ok) return checked;
+  const { value: sample = [] } = await pageSelectedDevices(stores.database, actor, query.device).next();
+  const { readings } = await loadRetentionLimits(
+    stores,
+    sample.map(({ id }) => id),
+  );
+  return successResult({ query, fromMs, toMs, retainedFrom: limitAfter(readings, fromMs) });
+}
+
+/** Audits the export and returns its text. Nothing is read until the caller asks for the next part. */
+export async function startReadingsExport(
+  { database }: RecordStores,
+  actor: Actor,
+  plan: ReadingsExport,
+  signal?: AbortSignal,
+): Promise<Outcome<AsyncGenerator<string>>> {
+  const { device: devices = null, metric: metrics = null, from, to = null, time_zone: timeZone } = plan.query;
+  const after = { devices, metrics, from, to, time_zone: timeZone };
+  const event = { action: 'reading.export', subject: 'reading:*', before: null, after } as const;
+  return await changeWithAudit(database, actor, 'viewer', () =>
+    Promise.resolve(successResult({ result: generateCsv(database, actor, plan, signal), audit: [event] })),
+  );
+}
+
+/** Ordered by device, then time: memory use depends on neither the period nor the number of devices. */
+async function* generateCsv(
+  database: Pool,
+  actor: Actor,
+  { query, ...period }: ReadingsExport,
+  signal: AbortSignal | undefined,
+): AsyncGenerator<string> {
+  const csv = new ReadingsCsvFormatter(query.time_zone, query.separator);
+  const budget = budgetOf(database);
+  const bufferReadings = BUFFER_READINGS[budget.isShared ? 'shared' : 'own'];
+  const stored = await findPartitionSpan(database, ['readings', 'chunks']);
+  yield csv.header;
+  if (stored === undefined) return;
+  const [startMs, endMs] = [Math.max(period.fromMs, stored.fromMs), Math.min(period.toMs, stored.toMs)];
+  for await (const devices of pageSelectedDevices(database, actor, query.device)) {
+    const ids = devices.map(({ id }) => id);
+    const all = await listSeries(database, ids, query.metric);
+    for (const { id, name: deviceName } of devices) {
+      const series = all.filter(({ device }) => device === id).map((each) => ({ ...each, deviceName }));
+      for (let fromMs = startMs; fromMs < endMs && series.length > 0; fromMs += WINDOW_MS) {
+        const window = { fromUs: fromMs * 1000, toUs: Math.min(endMs, fromMs + WINDOW_MS) * 1000 };
+        const batches = streamReadings(database, series, { ...window, bufferReadings });
+        for (;;) {
+          signal?.throwIfAborted();
+          const batch = await runThrottled(budget, () => batches.next());
+          if (batch.done === true) break;
+          yield csv.format(batch.value);
+        }
+      }
+    }
+  }
+}

@@ -1,0 +1,155 @@
+import { Readable } from 'node:stream';
+import { setTimeout as delay } from 'node:timers/promises';
+import type { FastifyReply } from 'fastify';
+import { z } from 'zod';
+import {
+  downloadLinkSchema,
+  downloadQuerySchema,
+  readingsExportSchema,
+  reportQuerySchema,
+  reportSchema,
+} from '../../../../contracts/api/records.ts';
+import type { Actor } from '../../../../control/actor.ts';
+import { buildReport } from '../../../../control/fleet/records/build-report.ts';
+import {
+  INCOMPLETE_EXPORT_LINE,
+  planReadingsExport,
+  startReadingsExport,
+  type ReadingsExport,
+} from '../../../../control/fleet/records/export-readings.ts';
+import { errorOutcome, type Outcome } from '../../../../control/outcome.ts';
+import type { Stores } from '../../../../control/stores.ts';
+import { successResult } from '../../../../core/result.ts';
+import type { KeyRing } from '../../../../platform/crypto/key-ring.ts';
+import type { ServiceContext } from '../../../../platform/lifecycle/run-service.ts';
+import type { Logger } from '../../../../platform/log/logger.ts';
+import type { OperationRouter } from '../../http/operation.ts';
+import { DownloadTickets, TICKET_TTL_S } from './download-tickets.ts';
+import { breakTransfer, RunningExports } from './running-exports.ts';
+
+const DOWNLOAD_PATH = '/v1/readings/download';
+/** A client that reads nothing for this long loses its slot. */
+const STALLED_CLIENT_MS = 120_000;
+/** Time for the last line of a failed export to reach the client before the connection is reset. */
+const FLUSH_MS = 200;
+
+export function addRecordRoutes(
+  operations: OperationRouter,
+  stores: Stores & { readonly keyRing: KeyRing },
+  { log, resources }: Pick<ServiceContext<unknown>, 'log' | 'resources'>,
+): void {
+  const running = new RunningExports();
+  resources.defer('exports', () => running.abortAll());
+  const tickets = new DownloadTickets(stores.redis, stores.keyRing);
+  const common = { tag: 'Records', needs: 'viewer', scope: 'zone' } as const;
+  const csv = { method: 'GET', type: 'text/csv', reply: z.string() } as const;
+
+  const sendExport = async (actor: Actor, plan: ReadingsExport, reply: FastifyReply): Promise<Outcome<string>> => {
+    // Fastify would read the whole stream to answer a HEAD request.
+    if (reply.request.method === 'HEAD') return successResult('');
+    const signal = running.admit(actor, reply);
+    if (!signal.ok) return signal;
+    const parts = await startReadingsExport(stores, actor, plan, signal.value);
+    if (!parts.ok) return parts;
+    void reply.headers({
+      'content-disposition': `attachment; filename="${fileNameOf(plan)}"`,
+      'cache-control': 'no-store',
+      // Keeps nginx from buffering the file, which would defeat back-pressure.
+      'x-accel-buffering': 'no',
+      ...(plan.retainedFrom !== null && { 'telltale-retained-from': plan.retainedFrom }),
+    });
+    const body = Readable.from(guardTransfer(parts.value, reply, signal.value, log), { objectMode: false });
+    // The body is streamed; the response schema describes it as a string.
+    return successResult(body as unknown as string);
+  };
+
+  operations.add({
+    ...{ ...common, ...csv },
+    path: '/v1/readings/export',
+    summary: 'Export the readings of any devices and period as CSV',
+    query: readingsExportSchema,
+    handle: async ({ actor }, { query, reply }) => {
+      const plan = await planReadingsExport(stores, actor, query);
+      return plan.ok ? await sendExport(actor, plan.value, reply) : plan;
+    },
+  });
+
+  operations.add({
+    ...common,
+    method: 'POST',
+    path: '/v1/readings/export',
+    summary: `Get a link that downloads an export once, within ${TICKET_TTL_S} seconds`,
+    body: readingsExportSchema,
+    reply: downloadLinkSchema,
+    handle: async ({ actor }, { body }) => {
+      const plan = await planReadingsExport(stores, actor, body);
+      if (!plan.ok) return plan;
+      const free = running.check(actor);
+      if (!free.ok) return free;
+      return successResult({
+        url: `${DOWNLOAD_PATH}?ticket=${await tickets.issue({ actor, plan: plan.value })}`,
+        expires_at: new Date(Date.now() + TICKET_TTL_S * 1000).toISOString(),
+        retained_from: plan.value.retainedFrom,
+      });
+    },
+  });
+
+  operations.addOpen({
+    ...csv,
+    path: DOWNLOAD_PATH,
+    summary: 'Download an export by its single-use link',
+    tag: common.tag,
+    query: downloadQuerySchema,
+    handle: async ({ query: { ticket }, request, reply }) => {
+      // Download managers probe a link before they fetch it.
+      if (request.method === 'HEAD') return successResult('');
+      const download = await tickets.redeem(ticket);
+      return download === undefined
+        ? errorOutcome('not-found', 'this download link was used or has expired: start the export again')
+        : await sendExport(download.actor, download.plan, reply);
+    },
+  });
+
+  operations.add({
+    ...common,
+    method: 'GET',
+    path: '/v1/readings/report',
+    summary: 'Get daily statistics, data gaps and excursions of devices for a period',
+    query: reportQuerySchema,
+    reply: reportSchema,
+    handle: async ({ actor }, { query, reply }) => {
+      const signal = running.admit(actor, reply);
+      return signal.ok ? await buildReport(stores, actor, query, signal.value) : signal;
+    },
+  });
+}
+
+/** Ends a transfer that stalls or fails in a way that no client can take for a complete file. */
+async function* guardTransfer(
+  parts: AsyncIterable<string>,
+  reply: FastifyReply,
+  ended: AbortSignal,
+  log: Logger,
+): AsyncGenerator<string> {
+  const stalled = setTimeout(() => breakTransfer(reply), STALLED_CLIENT_MS).unref();
+  try {
+    for await (const part of parts) {
+      stalled.refresh();
+      yield part;
+    }
+  } catch (error) {
+    if (ended.aborted) return;
+    log.error({ err: error }, 'an export of readings failed');
+    yield INCOMPLETE_EXPORT_LINE;
+    await delay(FLUSH_MS);
+    breakTransfer(reply);
+    throw error;
+  } finally {
+    clearTimeout(stalled);
+  }
+}
+
+function fileNameOf({ query, toMs }: ReadingsExport): string {
+  const last = query.to ?? new Date(toMs).toISOString();
+  return `readings-${query.from.slice(0, 10)}-to-${last.slice(0, 10)}.csv`;
+}

@@ -1,0 +1,52 @@
+import assert from 'node:assert/strict';
+import type { Report } from '../../../contracts/api/records.ts';
+import type { RouteCases } from './route-cases.ts';
+
+const dateIn = (days: number): string => new Date(Date.now() + days * 86_400_000).toISOString().slice(0, 10);
+const DAYS = { from: dateIn(-1), to: dateIn(1) };
+const query = (device: string): string => `?device=${device}&from=${DAYS.from}&to=${DAYS.to}`;
+
+export const RECORD_CASES: Readonly<Record<string, RouteCases>> = {
+  'GET /v1/readings/export': {
+    needs: 'viewer',
+    right: {
+      path: `/v1/readings/export?from=${DAYS.from}&to=${DAYS.to}`,
+      check: (csv: string) => assert.deepEqual([csv.includes(',north-1,'), csv.includes('south')], [true, false]),
+    },
+    elsewhere: {
+      theirs: { path: `/v1/readings/export${query('south-1')}` },
+      missing: { path: `/v1/readings/export${query('no-such')}` },
+    },
+    bad: { path: '/v1/readings/export?from=yesterday', pointer: '/from' },
+  },
+  'POST /v1/readings/export': {
+    needs: 'viewer',
+    right: {
+      path: '/v1/readings/export',
+      body: { device: ['north-1'], ...DAYS },
+      check: ({ url }: { url: string }) => assert.match(url, /^\/v1\/readings\/download\?ticket=/),
+    },
+    elsewhere: {
+      theirs: { path: '/v1/readings/export', body: { device: ['south-1'], ...DAYS } },
+      missing: { path: '/v1/readings/export', body: { device: ['no-such'], ...DAYS } },
+    },
+    bad: { path: '/v1/readings/export', body: { ...DAYS, time_zone: 'Mars' }, pointer: '/time_zone' },
+  },
+  'GET /v1/readings/download': {
+    needs: 'nobody',
+    right: { path: '/v1/readings/download?ticket=unknown', status: 404 },
+    bad: { path: '/v1/readings/download', pointer: '/ticket' },
+  },
+  'GET /v1/readings/report': {
+    needs: 'viewer',
+    right: {
+      path: `/v1/readings/report${query('north-1')}`,
+      check: ({ devices }: Report) => assert.equal(devices[0]?.id, 'north-1'),
+    },
+    elsewhere: {
+      theirs: { path: `/v1/readings/report${query('south-1')}` },
+      missing: { path: `/v1/readings/report${query('no-such')}` },
+    },
+    bad: { path: '/v1/readings/report?device=north-1&from=2026-02-02&to=2026-02-01', pointer: '/to' },
+  },
+};
