@@ -20,6 +20,33 @@ export function decodeText(bytes: Uint8Array): Result<string, string> {
     : successResult(text);
 }
 
+/** Windows-1252 differs from Latin-1 in the bytes 0x80 to 0x9f. Some Node.js versions decode it as Latin-1. */
+const WINDOWS_1252 = '€\ufffd‚ƒ„…†‡ˆ‰Š‹Œ\ufffdŽ\ufffd\ufffd‘’“”•–—˜™š›œ\ufffdžŸ';
+/** Signatures of ZIP archives (xlsx, ods, numbers) and of compound files (xls). */
+const WORKBOOK_SIGNATURES = ['80,75,3,4', '208,207,17,224'];
+
+export interface SpreadsheetText {
+  readonly text: string;
+  /** The file is not Unicode and was read as Windows-1252, which is a guess. */
+  readonly isGuessed: boolean;
+}
+
+/** Like `decodeText`, but also reads Windows-1252, which Excel's plain "CSV" has in western regions. */
+export function decodeSpreadsheetText(bytes: Uint8Array): Result<SpreadsheetText, string> {
+  if (WORKBOOK_SIGNATURES.includes(bytes.subarray(0, 4).join())) {
+    return failureResult('a workbook: open it in the spreadsheet and save as CSV UTF-8');
+  }
+  const unicode = decodeText(bytes);
+  if (unicode.ok) return successResult({ text: unicode.value, isGuessed: false });
+  // Valid multi-byte characters indicate damaged UTF-8, which Windows-1252 would garble.
+  const isUnicode = encodingOf(bytes) !== 'utf-8' || /[^\p{ASCII}\ufffd]/u.test(new TextDecoder().decode(bytes));
+  if (isUnicode || bytes.includes(0)) return unicode;
+  const text = new TextDecoder('latin1')
+    .decode(bytes)
+    .replace(/[\u0080-\u009f]/g, (character) => WINDOWS_1252.charAt(character.charCodeAt(0) - 0x80));
+  return successResult({ text, isGuessed: true });
+}
+
 /**
  * Creates a decoder for streamed text.
  * @param start the first bytes; at least two, if available

@@ -6,15 +6,16 @@ export interface CsvRow {
 
 /** Excel's `sep=` directive on the first line. */
 const SEPARATOR_DIRECTIVE = /^"?sep=(.)"?(?:\r\n|\n|\r|$)/i;
+export const SEPARATORS = [',', ';', '\t'] as const;
 const LINE_END = /\r\n|\n|\r/;
 
 /**
- * Parses CSV (RFC 4180), skipping blank rows. The separator is whichever of comma, semicolon and tab the first line has
- * most.
+ * Parses CSV (RFC 4180), skipping blank rows. The separator is that of a `sep=` line, else the given one, else
+ * whichever of comma, semicolon and tab the first line has most.
  */
-export function parseCsv(text: string): readonly CsvRow[] {
+export function parseCsv(text: string, assumedSeparator?: string): readonly CsvRow[] {
   const [directive = '', given] = SEPARATOR_DIRECTIVE.exec(text) ?? [];
-  const separator = given ?? detectSeparator(text.split(LINE_END).find((line) => line.trim() !== '') ?? '');
+  const separator = given ?? assumedSeparator ?? detectSeparator(text.split(LINE_END).find((line) => line.trim() !== '') ?? '');
   const pattern = cellPattern(separator);
   const rows: CsvRow[] = [];
   let line = directive === '' ? 1 : 2;
@@ -36,7 +37,7 @@ export function parseCsv(text: string): readonly CsvRow[] {
 
 function detectSeparator(line: string): string {
   const count = (separator: string): number => line.split(separator).length;
-  return [',', ';', '\t'].reduce((best, each) => (count(each) > count(best) ? each : best));
+  return SEPARATORS.reduce((best, each) => (count(each) > count(best) ? each : best));
 }
 
 /**

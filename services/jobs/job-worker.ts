@@ -36,8 +36,11 @@ type JobHandler = (
   context: JobRunContext,
 ) => Promise<Outcome<JobResult> | undefined>;
 
-const importSchema = z.object({ content: z.string() });
-const planSchema = z.object({ tokens: z.record(z.string(), z.string()), expires_at: z.string() });
+const importSchema = z.union([
+  z.object({ content: z.string() }).transform(({ content }) => ({ content, isDryRun: false })),
+  z.object({ preview: z.string() }).transform(({ preview }) => ({ content: preview, isDryRun: true })),
+]);
+const planSchema = z.object({ tokens: z.record(z.string(), z.string()), expires_at: z.string(), ids: z.record(z.string(), z.string()).optional() });
 
 const backtestSchema = z
   .object({
@@ -54,12 +57,14 @@ const JOB_HANDLERS: Readonly<Record<JobKind, JobHandler>> = {
   'rule-backtest': async ({ stores }, actor, { input }, context) =>
     await backtestRule(stores, actor, backtestSchema.parse(input), context),
   'device-import': async ({ stores, payloads }, actor, { id, input }, context) => {
-    const imported = await importDevices(stores, actor, Buffer.from(importSchema.parse(input).content, 'base64'), {
+    const { content, isDryRun } = importSchema.parse(input);
+    const imported = await importDevices(stores, actor, Buffer.from(content, 'base64'), {
       ...context,
+      isDryRun,
       savedPlan: planSchema.optional().parse(await payloads.read('plan', id)),
       savePlan: async (plan) => await payloads.write('plan', id, plan),
     });
-    if (imported?.ok !== true || imported.value.mistake_count > 0) return imported;
+    if (imported?.ok !== true || imported.value.mistake_count > 0 || isDryRun) return imported;
     const warnings = await findFleetWarnings(stores, actor).catch(() => []);
     return warnings.length === 0 ? imported : { ok: true, value: { ...imported.value, warnings } };
   },

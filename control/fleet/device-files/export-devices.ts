@@ -1,6 +1,6 @@
 import { DEVICE_CSV_COLUMNS, type DeviceExportFormat } from '../../../contracts/api/device-files.ts';
 import { successResult } from '../../../core/result.ts';
-import { formatCsvLine } from '../../../core/text/format-csv.ts';
+import { BYTE_ORDER_MARK, formatCsvLine } from '../../../core/text/format-csv.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import type { Outcome } from '../../outcome.ts';
@@ -37,8 +37,9 @@ export async function* exportDevices(
   { database }: DatabaseStore,
   { zones }: Actor,
   format: DeviceExportFormat,
+  hasBom = false,
 ): AsyncGenerator<string> {
-  if (format === 'csv') yield `${formatCsvLine(DEVICE_CSV_COLUMNS)}\r\n`;
+  if (format === 'csv') yield `${hasBom ? BYTE_ORDER_MARK : ''}${formatCsvLine(DEVICE_CSV_COLUMNS)}\r\n`;
   let after = '';
   for (;;) {
     const { rows } = await database.query<ExportedDevice>(

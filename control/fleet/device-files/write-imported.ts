@@ -46,7 +46,7 @@ export async function writeImportBatch(
   });
 }
 
-function registrationOf({
+export function registrationOf({
   device: id,
   keys: _none,
   lat,

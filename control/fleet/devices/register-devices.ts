@@ -129,7 +129,7 @@ function changedEvent(device: string, compared: Pick<AuditEvent, 'before' | 'aft
   return { action: 'device.change', subject: deviceAuditSubject(device), ...compared };
 }
 
-function checkRegistration(
+export function checkRegistration(
   { id, position, owner }: DeviceRegistration,
   known: StoredDevice | undefined,
   expected: ExpectedExistence,
@@ -153,7 +153,7 @@ export function checkNewDeviceId(id: string): OperationError | undefined {
   return errorOutcome('schema-invalid', detail).error;
 }
 
-function mergeAttributes(registration: DeviceRegistration, before: StoredDevice | undefined): DeviceAttributes {
+export function mergeAttributes(registration: DeviceRegistration, before: StoredDevice | undefined): DeviceAttributes {
   const position = keepsReportedPosition(registration, before) ? null : registration.position;
   return {
     class: registration.class ?? before?.class ?? 'fixed',

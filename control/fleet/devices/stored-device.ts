@@ -31,7 +31,7 @@ export interface StoredDevice extends DeviceAttributes {
 
 /** Loads the devices that exist among `ids`, keyed by id. */
 export async function loadStoredDevices(
-  client: PoolClient,
+  client: Pick<PoolClient, 'query'>,
   actor: Actor,
   ids: readonly string[],
 ): Promise<ReadonlyMap<string, StoredDevice>> {

@@ -79,7 +79,9 @@ export class JobService {
   async find(actor: Actor, id: string): Promise<Outcome<JobDetails>> {
     const job = await this.#find(actor, id);
     if (!job.ok) return job;
-    const described = describe(job.value, stateOf(await job.value.getState()));
+    const state = stateOf(await job.value.getState());
+    // The job may have ended since it was read: read it again for its end time and failure reason.
+    const described = describe((await this.#queue.getJob(id)) ?? job.value, state);
     const result = described.state === 'done' ? await this.#payloads.read('result', id) : undefined;
     return successResult(jobDetailsSchema.parse({ ...described, result: result ?? null }));
   }

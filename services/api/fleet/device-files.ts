@@ -18,7 +18,7 @@ export function addDeviceImportExportRoutes(
   operations.add({
     method: 'POST',
     path: '/v1/devices/imports',
-    summary: 'Import devices from a CSV file; existing devices are updated, and any invalid row aborts the import',
+    summary: 'Import or update devices from a CSV file, or preview that with dry_run; any invalid row aborts it',
     tag: TAG,
     needs: 'operator',
     scope: 'zone',
@@ -26,8 +26,11 @@ export function addDeviceImportExportRoutes(
     body: startImportSchema,
     reply: jobSchema,
     status: 202,
-    handle: async ({ actor }, { body: { name, content } }) =>
-      await jobs.start(actor, { kind: 'device-import', about: name, input: { content } }),
+    handle: async ({ actor }, { body: { name, content, dry_run: isDryRun } }) => {
+      // A dry run has no `content`, so that the jobs service of an earlier release fails instead of importing it.
+      const job = isDryRun ? { about: `${name} (dry run)`, input: { preview: content } } : { about: name, input: { content } };
+      return await jobs.start(actor, { kind: 'device-import', ...job });
+    },
   });
 
   operations.add({
@@ -40,12 +43,12 @@ export function addDeviceImportExportRoutes(
     query: exportQuerySchema,
     type: TYPES.csv,
     reply: z.string(),
-    handle: async ({ actor }, { query: { format }, reply }) => {
+    handle: async ({ actor }, { query: { format, bom }, reply }) => {
       const audited = await auditDeviceExport(stores, actor, format);
       if (!audited.ok) return audited;
       void reply.type(`${TYPES[format]}; charset=utf-8`);
       void reply.header('content-disposition', `attachment; filename="devices.${format}"`);
-      const stream = Readable.from(exportDevices(stores, actor, format));
+      const stream = Readable.from(exportDevices(stores, actor, format, bom));
       // The body is streamed; the response schema describes it as a string.
       return { ok: true, value: stream as unknown as string };
     },

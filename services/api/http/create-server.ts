@@ -1,5 +1,5 @@
 import helmet from '@fastify/helmet';
-import Fastify, { type FastifyError, type FastifyInstance, type FastifySchemaCompiler } from 'fastify';
+import Fastify, { type FastifyError, type FastifyInstance, type FastifyRequest, type FastifySchemaCompiler } from 'fastify';
 import type { z } from 'zod';
 import { parseInput, errorOutcome, type OperationError } from '../../../control/outcome.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
@@ -125,7 +125,7 @@ export async function createServer(log: Logger): Promise<FastifyInstance> {
     if (status < 500) {
       return await sendProblem(
         reply,
-        problemOf(status, CODES[status] ?? 'malformed-request', { detail: error.message }),
+        problemOf(status, CODES[status] ?? 'malformed-request', { detail: explainClientError(error, request) }),
       );
     }
     if (isStoreUnavailable(error)) {
@@ -140,6 +140,10 @@ export async function createServer(log: Logger): Promise<FastifyInstance> {
     );
   });
   return server;
+}
+
+function explainClientError({ statusCode, message }: FastifyError, { routeOptions }: FastifyRequest): string {
+  return statusCode === 413 ? `the request body is larger than the limit of ${routeOptions.bodyLimit} bytes` : message;
 }
 
 /** Codes of transient errors: broken connections, and a database that is starting, read-only or out of connections. */

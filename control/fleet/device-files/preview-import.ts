@@ -1,0 +1,87 @@
+import type { Pool } from 'pg';
+import type { ImportChange, ImportRowError, ImportWarning } from '../../../contracts/api/device-files.ts';
+import type { Position } from '../../../core/geo/position.ts';
+import { createPositionCheck } from '../../../core/geo/suspect-positions.ts';
+import { deviceVisibleSql, type Actor } from '../../actor.ts';
+import { runThrottled, type DatabaseBudget } from '../../alerting/backtest/database-budget.ts';
+import { diffFields } from '../../security/audit/audit-entry.ts';
+import { checkRegistration, mergeAttributes } from '../devices/register-devices.ts';
+import { loadStoredDevices, pickDeviceAttributes } from '../devices/stored-device.ts';
+import type { DeviceImportRow } from './device-table.ts';
+import { registrationOf } from './write-imported.ts';
+
+export interface ImportPreview {
+  /** The rows that add or change a device. */
+  readonly changes: readonly ImportChange[];
+  readonly errors: readonly ImportRowError[];
+  readonly warnings: readonly ImportWarning[];
+}
+
+const BATCH_SIZE = 1000;
+
+/** Compares the rows with the registry, by the rules that the import itself applies. Writes nothing. */
+export async function previewImport(
+  database: Pool,
+  actor: Actor,
+  rows: readonly DeviceImportRow[],
+  pace: DatabaseBudget,
+): Promise<ImportPreview> {
+  const changes: ImportChange[] = [];
+  const errors: ImportRowError[] = [];
+  const warnings: ImportWarning[] = [];
+  const checkPosition = createPositionCheck(
+    rows.flatMap(({ device }) => registrationOf(device).position ?? []),
+    await sampleRegisteredPositions(database, actor),
+  );
+  for (let from = 0; from < rows.length; from += BATCH_SIZE) {
+    const batch = rows.slice(from, from + BATCH_SIZE);
+    const ids = batch.map(({ device }) => device.device);
+    const known = await runThrottled(pace, () => loadStoredDevices(database, actor, ids));
+    const inside = await runThrottled(pace, () => findRowsInZones(database, actor, batch));
+    for (const { line, device } of batch) {
+      const registration = registrationOf(device);
+      const { id, position } = registration;
+      const stored = known.get(id);
+      const isInside = inside === undefined || inside.has(id) || (position === null && stored !== undefined);
+      const refusal =
+        checkRegistration(registration, stored, undefined)?.detail ??
+        (isInside ? undefined : `${id} would be outside the zones of ${actor.name}`);
+      if (refusal !== undefined) {
+        errors.push({ line, column: null, detail: refusal });
+        continue;
+      }
+      const after = pickDeviceAttributes(mergeAttributes(registration, stored));
+      const diff = stored === undefined ? { before: null, after } : diffFields(pickDeviceAttributes(stored), after);
+      if (diff === undefined) continue;
+      changes.push({ line, device: id, before: diff.before, after: { ...diff.after } });
+      const isMoved = 'lat' in diff.after || 'lon' in diff.after;
+      const doubt = position !== null && isMoved ? checkPosition(position) : undefined;
+      if (doubt !== undefined) warnings.push({ line, detail: `${id} ${doubt}` });
+    }
+  }
+  return { changes, errors, warnings };
+}
+
+/** Ids of the rows whose position is in the actor's zones; undefined if the actor has all zones. */
+async function findRowsInZones(
+  database: Pool,
+  { zones }: Actor,
+  batch: readonly DeviceImportRow[],
+): Promise<ReadonlySet<string> | undefined> {
+  if (zones === null) return undefined;
+  const { rows } = await database.query<{ id: string }>(
+    `SELECT given.id FROM json_to_recordset($1) AS given (id text, lat float8, lon float8) WHERE EXISTS (
+       SELECT FROM zones z WHERE z.id = ANY($2) AND ST_Covers(z.area, ST_SetSRID(ST_MakePoint(given.lon, given.lat), 4326)))`,
+    [JSON.stringify(batch.map(({ device: { device: id, lat, lon } }) => ({ id, lat, lon }))), zones],
+  );
+  return new Set(rows.map(({ id }) => id));
+}
+
+async function sampleRegisteredPositions(database: Pool, { zones }: Actor): Promise<readonly Position[]> {
+  const { rows } = await database.query<Position>(
+    `SELECT ST_Y(d.position::geometry) AS lat, ST_X(d.position::geometry) AS lon FROM devices d
+     WHERE d.position IS NOT NULL AND d.retired_at IS NULL AND ${deviceVisibleSql('$1')} LIMIT ${BATCH_SIZE}`,
+    [zones],
+  );
+  return rows;
+}
