@@ -6,6 +6,7 @@ const PAGES = {
   '/devices/blind-spots': 'places.html#coverage',
   '/drills': 'notifications.html#drills',
   '/gateways': 'gateways.html',
+  '/records': 'records.html',
   '/rules': 'rules.html',
   '/security': 'security.html',
   '/security/audit': 'people.html#audit-log',

@@ -1,5 +1,6 @@
 import { hasGlobalRole, hasRole } from '../api/permissions.ts';
 import { gatewayTexts } from '../i18n/gateways/texts.ts';
+import { recordTexts } from '../i18n/records.ts';
 import type { Texts } from '../i18n/texts.ts';
 import { lazy, type LazyComponent } from './lazy.tsx';
 
@@ -67,6 +68,12 @@ export const PAGES: readonly ConsolePage[] = [
     section: 'devices',
     isAllowed: () => hasGlobalRole('operator'),
     Page: lazy(async () => (await import('../pages/gateways/gateway-page.tsx')).GatewayPage),
+  },
+  {
+    path: '/records',
+    section: 'devices',
+    name: () => recordTexts.value.title,
+    Page: lazy(async () => (await import('../pages/records/records-page.tsx')).RecordsPage),
   },
   {
     path: '/devices/:id',

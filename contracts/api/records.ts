@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { capStatusSchema, severitySchema } from '../../core/alerts/alert.ts';
 import { createZonedCalendar } from '../../core/time/zoned-calendar.ts';
-import { alertStateSchema } from './alerts.ts';
+import { alertStateSchema, excursionSchema } from './alerts.ts';
 import { repeatableQueryParam, timestampSchema } from './common.ts';
 import { deviceIdSchema } from './devices.ts';
 import { maintenanceSchema } from './maintenance.ts';
@@ -52,7 +52,7 @@ export const downloadQuerySchema = z.object({ ticket: z.string().max(100) });
 
 export const reportQuerySchema = z.strictObject({
   device: repeatableQueryParam(deviceIdSchema, MAX_REPORT_DEVICES),
-  /** Defaults to all numeric metrics. */
+  /** Defaults to all numeric metrics. A device that has none of them is listed without metrics. */
   metric: metricsSchema,
   /** First and last day in `time_zone`, both inclusive. */
   from: dateSchema,
@@ -103,19 +103,12 @@ const reportActionSchema = z.object({
 });
 export type ReportAction = z.infer<typeof reportActionSchema>;
 
-const reportExcursionSchema = z.object({
+const reportExcursionSchema = excursionSchema.extend({
   alert: z.string(),
   headline: z.string(),
   severity: severitySchema,
   status: capStatusSchema,
   state: alertStateSchema,
-  metric: z.string().nullable(),
-  started_at: timestampSchema,
-  /** Null while the alert is active. */
-  ended_at: timestampSchema.nullable(),
-  peak: z.number().nullable(),
-  limit: z.number().nullable(),
-  unit: z.string().nullable(),
   /** What people did about it, oldest first. */
   actions: z.array(reportActionSchema),
 });

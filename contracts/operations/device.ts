@@ -11,13 +11,15 @@ import {
   tagsSchema,
 } from './fields.ts';
 
+const MAX_LABEL_LENGTH = 100;
+
 /** Editable device fields. Omitted fields stay unchanged. */
 const description = {
   class: deviceClassSchema.optional(),
   /** Display name; an empty string removes it. */
   name: deviceNameSchema.nullable().optional(),
-  site: z.string().nullable().optional(),
-  owner: z.string().nullable().optional(),
+  site: z.string().max(MAX_LABEL_LENGTH).nullable().optional(),
+  owner: z.string().max(MAX_LABEL_LENGTH).nullable().optional(),
   /** Highest CAP status of alerts about this device. */
   status: capStatusInputSchema.optional(),
   tags: tagsSchema.optional(),

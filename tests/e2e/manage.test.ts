@@ -151,11 +151,13 @@ test('a zone is drawn on the map, and another one comes from a file', async () =
 test('a table of devices says which line is wrong, and once it is mended each device has a code to print', async () => {
   await browser.go(ana, '/devices');
   await choose(ana, 'devices.csv', `id;lat;lon\n${OTHER};51;east\nnorth-2;51;11,5\n`);
-  await says(ana, 'Nothing was imported: 1 error');
-  assert.deepEqual((await textsOf(ana, 'tbody td')).slice(0, 2), ['2', 'lon']);
+  await says(ana, '1 error in the file');
+  assert.deepEqual((await textsOf(ana, 'dialog tbody td')).slice(0, 2), ['2', 'lon']);
   await assertForEverybody(ana);
   await browser.go(ana, '/devices');
   await choose(ana, 'devices.csv', `id;lat;lon\n${OTHER};51;11\nnorth-2;51;11,5\n`);
+  await says(ana, '2 new, 0 changed, 0 unchanged');
+  await press(ana, 'Import 2 devices');
   await says(ana, '2 devices: 2 new, 0 changed');
   await press(ana, 'QR codes');
   await ana.waitForSelector('.labels li:nth-child(2) svg.qr');

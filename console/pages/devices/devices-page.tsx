@@ -5,16 +5,14 @@ import {
   type DeviceState,
   type DeviceListResponse,
 } from '../../../contracts/api/devices.ts';
-import { jobSchema } from '../../../contracts/api/jobs.ts';
 import { MAX_DEVICES_PER_ACTION } from '../../../contracts/operations/device-action.ts';
 import { callApi, withQuery, fetchApiText } from '../../api/api.ts';
 import { currentUser } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { currentUrl, updateQueryParams, navigate } from '../../app/router.ts';
+import { currentUrl, updateQueryParams } from '../../app/router.ts';
 import { showErrorToast } from '../../app/toast.tsx';
 import { EmptyState, AsyncList } from '../../components/async-content.tsx';
-import { FileButton } from '../../components/file-button.tsx';
-import { readFileAsBase64, downloadFile } from '../../components/files.ts';
+import { downloadFile } from '../../components/files.ts';
 import { Checkbox } from '../../components/form.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { useDocumentTitle } from '../../components/layout.tsx';
@@ -24,6 +22,7 @@ import { ZoneFilter } from '../../components/zone-filter.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { AddDeviceDrawer } from './add-device-drawer.tsx';
 import { BulkActions } from './bulk-actions.tsx';
+import { DeviceImportButton } from './device-import.tsx';
 import { DeviceTable } from './device-table.tsx';
 import './devices.css';
 
@@ -205,22 +204,11 @@ function NoDevices({ devices, isSearch }: { readonly devices: DeviceListResponse
 
 function DeviceImportExport() {
   const t = texts.value.jobs;
-  const load = async (file: File): Promise<void> => {
-    const body = { name: file.name, content: await readFileAsBase64(file) };
-    const job = await callApi(jobSchema, '/v1/devices/imports', { method: 'POST', body });
-    navigate(`/settings/jobs/${job.id}`);
-  };
   const save = async (): Promise<void> =>
     downloadFile('devices.csv', 'text/csv', await fetchApiText('/v1/devices/export'));
   return (
     <span class="end">
-      {currentUser.value?.role !== 'viewer' && (
-        <FileButton
-          text={t.import}
-          accept=".csv,.tsv,.txt"
-          onSelect={(file) => void load(file).catch(showErrorToast)}
-        />
-      )}{' '}
+      {currentUser.value?.role !== 'viewer' && <DeviceImportButton />}{' '}
       <button class="btn" onClick={() => void save().catch(showErrorToast)}>
         {t.export}
       </button>

@@ -3,11 +3,13 @@ import type { DeviceImportResult } from '../../../contracts/api/device-files.ts'
 import { jobDetailsSchema } from '../../../contracts/api/jobs.ts';
 import { formatCsv } from '../../../core/text/format-csv.ts';
 import { useApi } from '../../api/use-api.ts';
-import { useDocumentTitle, Panel, Table } from '../../components/layout.tsx';
+import { useDocumentTitle, Panel } from '../../components/layout.tsx';
 import { capitalise } from '../../live/health.ts';
 import { EnrolmentLabels } from '../../components/enrolment-labels.tsx';
 import { downloadFile } from '../../components/files.ts';
 import { LoadingPage } from '../../components/async-content.tsx';
+import { ImportFindings } from '../../components/import-findings.tsx';
+import { importTexts } from '../../i18n/imports.ts';
 import { texts } from '../../i18n/texts.ts';
 
 const REFRESH_INTERVAL_MS = 1000;
@@ -44,7 +46,8 @@ export function JobPage({ id }: { readonly id: string }) {
 
 function ImportReport({ result }: { readonly result: DeviceImportResult }) {
   const t = texts.value.jobs;
-  const { devices, mistakes, mistake_count: errorCount, added, changed, tokens, ignored_columns: ignored } = result;
+  const { devices, mistake_count: errorCount, added, changed, unchanged = 0, tokens } = result;
+  const outcome = result.dry_run === true ? `${importTexts.value.preview}: ${importTexts.value.counts(added, changed, unchanged)}` : t.imported(devices, added, changed);
   const [isPrinting, setPrinting] = useState(false);
   const saveTokens = (): void => {
     const rows = tokens.map(({ device, token }) => [device, token]);
@@ -53,7 +56,7 @@ function ImportReport({ result }: { readonly result: DeviceImportResult }) {
   return (
     <Panel
       id="report"
-      title={errorCount > 0 ? t.importErrors(errorCount) : t.imported(devices, added, changed)}
+      title={errorCount > 0 ? t.importErrors(errorCount) : outcome}
       aside={
         tokens.length > 0 && (
           <>
@@ -67,12 +70,7 @@ function ImportReport({ result }: { readonly result: DeviceImportResult }) {
         )
       }
     >
-      {(tokens.length > 0 || ignored.length > 0) && (
-        <div class="body soft">
-          {tokens.length > 0 && <p>{t.tokensHint}</p>}
-          {ignored.length > 0 && <p>{t.ignored(ignored.join(', '))}</p>}
-        </div>
-      )}
+      {tokens.length > 0 && <p class="body soft">{t.tokensHint}</p>}
       {result.warnings?.map((warning) => (
         <p key={warning} class="body" role="alert">
           {capitalise(warning)}.
@@ -83,17 +81,7 @@ function ImportReport({ result }: { readonly result: DeviceImportResult }) {
           <EnrolmentLabels labels={tokens} />
         </div>
       )}
-      {mistakes.length > 0 && (
-        <Table columns={[[t.line, 'num'], t.column, t.error]}>
-          {mistakes.map(({ line, column, detail }) => (
-            <tr key={`${line} ${column ?? ''} ${detail}`}>
-              <td class="num">{line}</td>
-              <td>{column}</td>
-              <td>{detail}</td>
-            </tr>
-          ))}
-        </Table>
-      )}
+      <ImportFindings result={result} />
     </Panel>
   );
 }

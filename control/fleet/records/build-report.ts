@@ -40,7 +40,7 @@ export async function buildReport(
   const days = listLocalDays(from, to, timeZone, nowMs);
   const [first, last] = [days[0], days.at(-1)];
   if (first === undefined || last === undefined) return fieldErrorOutcome('from', 'is in the future');
-  const checked = await checkSelection(database, actor, query);
+  const checked = await checkSelection(database, actor, { device: query.device });
   if (!checked.ok) return checked;
   const { rows: series } = await database.query<NamedSeries>(
     `SELECT device_id AS device, metric_id AS "metricId", name, unit FROM metrics

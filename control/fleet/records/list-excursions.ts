@@ -44,18 +44,10 @@ export async function listExcursions(
 async function loadExcursions(database: Pool, actor: Actor, ids: readonly string[]): Promise<ReportExcursion[]> {
   const { rows } = await database.query<StoredAlert>(`${SELECT_ALERT_SQL} WHERE a.id = ANY($2)`, [actor.zones, ids]);
   const actions = await loadActions(database, ids);
-  return (await toApiAlerts(database, actor, rows)).map((alert, index) => {
-    const { id, headline, severity, status, state } = alert;
-    const evidence = rows[index]?.evidence;
-    const peak = alert.peak ?? alert.strongest;
+  return (await toApiAlerts(database, actor, rows)).flatMap(({ id, headline, severity, status, state, excursion }) => {
+    if (excursion === undefined) return [];
     return {
-      ...{ alert: id, headline, severity, status, state },
-      metric: evidence?.readings[0]?.metric ?? null,
-      started_at: alert.began_at,
-      ended_at: alert.ended_at,
-      peak: peak?.value ?? null,
-      limit: evidence?.limit ?? null,
-      unit: peak?.unit ?? null,
+      ...{ alert: id, headline, severity, status, state, ...excursion },
       actions: actions
         .filter((action) => action.alert_id === id)
         .map(({ kind, at, by, name, text }) => ({ kind, at: at.toISOString(), by, name, text })),

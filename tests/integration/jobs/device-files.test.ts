@@ -56,7 +56,7 @@ test('10,000 devices: each of 50 mistakes is named and nothing registered; mende
   const mistakes: readonly (readonly [cells: string, column: string])[] = [
     ['dev-x/,Roof,19.4,-99.1', 'id'],
     ['dev-x,Roof,91,-99.1', 'lat'],
-    ['dev-x,Roof,"19,4N",-99.1', 'lat'],
+    ['dev-x,Roof,"19,4X",-99.1', 'lat'],
     ['dev-x,Roof,19.4,', 'lat'],
     ['dev-x,Roof,19.4,west', 'lon'],
   ];

@@ -38,12 +38,12 @@ test('each mistake is named by its line and column, with what to write', () => {
   assert.deepEqual(mistakes('id,lattitude\na,1'), ['1 lattitude: is not a device column: did you mean latitude?']);
   assert.deepEqual(mistakes('id,lat,Latitude\na,1,1')[0], '1 Latitude: duplicates the column lat: keep one');
   assert.deepEqual(mistakes('id,Class\na,flying'), ['2 Class: must be fixed or mobile']);
-  assert.deepEqual(mistakes('id,lat,lon\na,19.43N,1'), ['2 lat: 19.43N is not a number: write 19.43']);
+  assert.deepEqual(mistakes('id,lat,lon\na,19.43W,1'), ['2 lat: 19.43W is a longitude: are lat and lon swapped?']);
   assert.deepEqual(mistakes('id,lat\n,1\nTotal,1'), [
-    '2 id: is empty: every device needs an id',
+    '2 id: is empty: every device needs an id or a name',
     '3 id: Total is not a device: remove this line',
   ]);
   assert.deepEqual(mistakes('id\na\nb\na'), ['4 id: a is already on line 2: keep one']);
-  assert.match(mistakes('name,lat\nRoof,1')[0] ?? '', /^1 -: there is no header row with column names/);
+  assert.match(mistakes('site,lat\nRoof,1')[0] ?? '', /^1 -: there is no header row with column names/);
   assert.deepEqual(parseDeviceCsv('id,notes\na,x').ignored, ['notes']);
 });

@@ -1,0 +1,191 @@
+import type { ComponentChildren } from 'preact';
+import type { Report, ReportDay, ReportDevice, ReportExcursion, ReportMetric } from '../../../contracts/api/records.ts';
+import { formatNumber } from '../../format/measures.ts';
+import { recordTexts } from '../../i18n/records.ts';
+import { texts, userLocale } from '../../i18n/texts.ts';
+import { createMetricFormat, formatExactDuration, formatExcursionValue, type ReportClock } from './report-format.ts';
+
+interface DeviceRecordProps {
+  readonly device: ReportDevice;
+  readonly report: Report;
+  readonly clock: ReportClock;
+}
+
+/** Lets a wide table scroll sideways on a phone, also by keyboard. */
+export function ScrollingTable({ label, children }: { readonly label: string; readonly children: ComponentChildren }) {
+  return (
+    <div class="scrolling" role="group" aria-label={label} tabIndex={0}>
+      {children}
+    </div>
+  );
+}
+
+export function DeviceRecord({ device, report, clock }: DeviceRecordProps) {
+  const t = recordTexts.value;
+  const { id, name, site, created_at: createdAt, retired_at: retiredAt, metrics, excursions, maintenance } = device;
+  const facts = [
+    name !== null && id,
+    site !== null && t.site(site),
+    createdAt > report.from && t.added(clock.time(createdAt)),
+    retiredAt !== null && t.retired(clock.time(retiredAt)),
+  ];
+  return (
+    <section class="panel device-record">
+      <header>
+        <h2>{name ?? id}</h2>
+        <span class="soft small">{facts.filter(Boolean).join(' · ')}</span>
+      </header>
+      <div class="body">
+        <h3>{t.excursions}</h3>
+        {excursions.length === 0 && <p>{t.noExcursions}</p>}
+        {excursions.map((excursion) => (
+          <ExcursionRecord key={excursion.alert} excursion={excursion} clock={clock} />
+        ))}
+        {maintenance.length > 0 && (
+          <>
+            <h3>{t.maintenance}</h3>
+            <ul>
+              {maintenance.map(({ starts_at: from, ends_at: to, started_by: by, note }) => (
+                <li key={from}>
+                  {t.range(clock.time(from), clock.time(to))}, {t.startedBy(by.replace(/^operator:/, ''))}
+                  {note !== null && `: ${note}`}
+                </li>
+              ))}
+            </ul>
+            <p class="soft small">{t.maintenanceHint}</p>
+          </>
+        )}
+        {metrics.length === 0 && <p class="flagged">{t.noReadings}</p>}
+        {metrics.map((metric) => (
+          <MetricRecord key={metric.metric} {...{ metric, device, report, clock }} />
+        ))}
+      </div>
+    </section>
+  );
+}
+
+function ExcursionRecord({ excursion, clock }: { readonly excursion: ReportExcursion; readonly clock: ReportClock }) {
+  const t = recordTexts.value;
+  const { locale } = userLocale.value;
+  const { status, state, measure, peak, threshold, condition, actions, duration_s: durationS } = excursion;
+  const noEnd = { active: t.ongoing, cancelled: t.cancelled, cleared: t.unknown }[state];
+  const side = condition === null ? '' : t.conditions[condition];
+  const facts = [
+    [t.start, clock.time(excursion.started_at)],
+    [t.end, excursion.ended_at === null ? noEnd : clock.time(excursion.ended_at)],
+    [t.duration, durationS === null ? '–' : formatExactDuration(durationS)],
+    [t.peak, peak === null ? (measure === 'value' ? t.unknown : '–') : formatExcursionValue(peak.value, excursion, locale)],
+    [t.limit, threshold === null || measure === 'boolean' ? '–' : `${side} ${formatExcursionValue(threshold, excursion, locale)}`],
+  ];
+  const labels = [
+    texts.value.severity[excursion.severity],
+    status !== 'Actual' && texts.value.status[status],
+    excursion.metric,
+  ];
+  return (
+    <div class="excursion">
+      <h4>
+        <a href={`/alerts/${excursion.alert}`}>{excursion.headline}</a>{' '}
+        <span class="soft">{labels.filter(Boolean).join(' · ')}</span>
+      </h4>
+      <dl>
+        {facts.map(([label, value]) => (
+          <div key={label}>
+            <dt>{label}</dt>
+            <dd>{value}</dd>
+          </div>
+        ))}
+      </dl>
+      <ul>
+        {!actions.some(({ kind }) => kind === 'acknowledged') && <li class="flagged">{t.unacknowledged}</li>}
+        {actions.map(({ kind, at, by, name, text }, index) => (
+          <li key={index}>
+            <span class="soft">{clock.time(at)}</span>{' '}
+            {t.actions[kind](name === null || name === by ? by : `${name} (${by})`)}
+            {text !== null && `: ${text}`}
+          </li>
+        ))}
+      </ul>
+    </div>
+  );
+}
+
+function MetricRecord({ metric, device, report, clock }: DeviceRecordProps & { readonly metric: ReportMetric }) {
+  const t = recordTexts.value;
+  const { locale } = userLocale.value;
+  const format = createMetricFormat(metric, locale);
+  const title = `${device.name ?? device.id}: ${format.label}`;
+  const gapLimit = formatExactDuration(metric.gap_minutes * 60);
+  const datesOf = (from: string, to: string | null) =>
+    [from, to ?? report.to].map((iso) => clock.date(Date.parse(iso))) as [string, string];
+  const marks = [
+    ...device.excursions
+      .filter((each) => each.metric === metric.metric)
+      .map((each) => {
+        const cancelledAt = each.actions.find(({ kind }) => kind === 'cancelled')?.at;
+        const end = each.ended_at ?? (each.state === 'active' ? null : (cancelledAt ?? each.started_at));
+        return [t.excursion, ...datesOf(each.started_at, end)] as const;
+      }),
+    ...device.maintenance.map((each) => [t.maintenance, ...datesOf(each.starts_at, each.ends_at)] as const),
+  ];
+  const remarksOf = ({ date, coverage, approximate }: ReportDay): string => {
+    const marked = marks.filter(([, from, to]) => from <= date && date <= to).map(([label]) => label);
+    return [t.coverage[coverage], ...new Set(marked), approximate && t.approximate].filter(Boolean).join(', ');
+  };
+  const cells = ({ min, max, mean, readings }: ReportDay | ReportMetric) =>
+    [...[min, max, mean].map(format.value), formatNumber(readings, locale)].map((text, index) => (
+      <td key={index} class="num">
+        {text}
+      </td>
+    ));
+  return (
+    <>
+      <ScrollingTable label={title}>
+        <table class="table days">
+          <thead>
+            {/* Part of the table head, so that it is repeated on each printed page. */}
+            <tr>
+              <th colSpan={6} class="title">
+                {title}
+              </th>
+            </tr>
+            <tr>
+              <th>{t.date}</th>
+              {[t.min, t.max, t.mean, t.readings].map((name) => (
+                <th key={name} class="num">
+                  {name}
+                </th>
+              ))}
+              <th>{t.remarks}</th>
+            </tr>
+          </thead>
+          <tbody>
+            {metric.days.map((day) => (
+              <tr key={day.date}>
+                <td class="nowrap">{day.date}</td>
+                {cells(day)}
+                <td class="flagged">{remarksOf(day)}</td>
+              </tr>
+            ))}
+            <tr class="total">
+              <td>{t.wholePeriod}</td>
+              {cells(metric)}
+              <td />
+            </tr>
+          </tbody>
+        </table>
+      </ScrollingTable>
+      {metric.gaps.length === 0 ? <p>{t.noGaps(gapLimit)}</p> : <h4>{t.gapsOver(gapLimit)}</h4>}
+      {metric.gaps.length > 0 && (
+        <ul>
+          {metric.gaps.map(({ from, to }) => (
+            <li key={from}>
+              {t.range(clock.time(from), clock.time(to))} (
+              {formatExactDuration((Date.parse(to) - Date.parse(from)) / 1000)})
+            </li>
+          ))}
+        </ul>
+      )}
+    </>
+  );
+}

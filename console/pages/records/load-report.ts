@@ -1,0 +1,54 @@
+import { mapDevicesSchema } from '../../../contracts/api/devices.ts';
+import { MAX_REPORT_DEVICES, reportSchema, type Report } from '../../../contracts/api/records.ts';
+import { ApiError } from '../../api/api-error.ts';
+import { callApi, withQuery } from '../../api/api.ts';
+import type { RecordSelection } from './selection.ts';
+
+/** Returns more than `MAX_REPORT_DEVICES` ids if the fleet is too large for a report. */
+export async function listAllDeviceIds(signal: AbortSignal): Promise<readonly string[]> {
+  const path = withQuery('/v1/devices/map', { limit: MAX_REPORT_DEVICES + 1 });
+  return (await callApi(mapDevicesSchema, path, { signal })).items.map(({ id }) => id);
+}
+
+/**
+ * Loads one device at a time, which keeps each request short. Fails as a whole, so that no device is ever left out.
+ * @param selection with at least one device
+ */
+export async function loadReport(
+  { devices, metrics, from, to, timeZone }: RecordSelection,
+  signal: AbortSignal,
+  onProgress: (done: number) => void,
+): Promise<Report> {
+  const parts: Report[] = [];
+  for (const device of devices) {
+    onProgress(parts.length);
+    const path = withQuery('/v1/readings/report', { device, metric: metrics, from, to, time_zone: timeZone });
+    parts.push(await callWhenAdmitted(path, signal));
+  }
+  const [first] = parts;
+  if (first === undefined) throw new Error('a report needs a device');
+  const latest = (kind: keyof Report['retained_from']): string | null =>
+    parts.flatMap((part) => part.retained_from[kind] ?? []).sort().at(-1) ?? null;
+  const nameOf = ({ name, id }: Report['devices'][number]): string => name ?? id;
+  return {
+    ...first,
+    retained_from: { minutes: latest('minutes'), statistics: latest('statistics'), alerts: latest('alerts') },
+    devices: parts
+      .flatMap((part) => part.devices)
+      .sort((a, b) => nameOf(a).localeCompare(nameOf(b), undefined, { numeric: true })),
+  };
+}
+
+const MAX_ATTEMPTS = 3;
+
+async function callWhenAdmitted(path: string, signal: AbortSignal): Promise<Report> {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await callApi(reportSchema, path, { signal });
+    } catch (error) {
+      const retryAfterS = error instanceof ApiError ? error.problem?.retry_after_s : undefined;
+      if (retryAfterS === undefined || attempt === MAX_ATTEMPTS) throw error;
+      await new Promise((resolve) => setTimeout(resolve, retryAfterS * 1000));
+    }
+  }
+}

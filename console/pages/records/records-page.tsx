@@ -1,0 +1,175 @@
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
+import {
+  downloadLinkSchema,
+  MAX_REPORT_DAYS,
+  MAX_REPORT_DEVICES,
+  type Report,
+} from '../../../contracts/api/records.ts';
+import { callApi } from '../../api/api.ts';
+import { currentUrl, updateQueryParams } from '../../app/router.ts';
+import { describeError } from '../../app/toast.tsx';
+import { DevicePicker, MetricPicker } from '../../components/fleet-pickers.tsx';
+import { downloadUrl } from '../../components/files.ts';
+import { Form, SelectField, TextField } from '../../components/form.tsx';
+import { PageLayout, Panel } from '../../components/layout.tsx';
+import { useAction } from '../../components/use-action.ts';
+import { DAY_MS, toLocalDate } from '../../format/days.ts';
+import { formatNumber } from '../../format/measures.ts';
+import { recordTexts } from '../../i18n/records.ts';
+import { userLocale } from '../../i18n/texts.ts';
+import { listAllDeviceIds, loadReport } from './load-report.ts';
+import { ReportDocument } from './report-document.tsx';
+import { createReportClock } from './report-format.ts';
+import { PERIOD_PRESETS, presetPeriod, readSelection, type RecordSelection } from './selection.ts';
+import './records.css';
+
+/** A problem with the selection; its message is shown as it is. */
+class SelectionError extends Error {}
+
+export function RecordsPage() {
+  const t = recordTexts.value;
+  const { locale, timeZone: ownZone } = userLocale.value;
+  const selection = readSelection(currentUrl.value.searchParams, ownZone, Date.now());
+  const key = JSON.stringify(selection);
+  const [separator, setSeparator] = useState(formatNumber(1.5, locale, 1).includes(',') ? 'semicolon' : 'comma');
+  const [report, setReport] = useState<Report>();
+  const [status, setStatus] = useState('');
+  const loading = useRef(new AbortController());
+  const { run, isBusy, error } = useAction((each) =>
+    each instanceof SelectionError ? each.message : describeError(each),
+  );
+  // A report must never be printed under a selection that it does not match.
+  useEffect(() => {
+    setReport(undefined);
+    setStatus('');
+    return () => loading.current.abort();
+  }, [key]);
+
+  const download = async (): Promise<void> => {
+    checkPeriod(selection);
+    const { devices, metrics, from, to, timeZone } = selection;
+    const body = {
+      ...{ from, to, time_zone: timeZone, separator },
+      ...(devices.length > 0 && { device: devices }),
+      ...(metrics.length > 0 && { metric: metrics }),
+    };
+    const link = await callApi(downloadLinkSchema, '/v1/readings/export', { method: 'POST', body });
+    downloadUrl(link.url);
+    const expired = link.retained_from && t.readingsExpired(createReportClock(timeZone).time(link.retained_from));
+    setStatus(`${t.downloadStarted} ${expired ?? ''}`);
+  };
+  const showReport = async (): Promise<void> => {
+    checkPeriod(selection);
+    if (Date.parse(selection.to) - Date.parse(selection.from) >= MAX_REPORT_DAYS * DAY_MS) {
+      throw new SelectionError(t.tooLong(MAX_REPORT_DAYS));
+    }
+    const { signal } = (loading.current = new AbortController());
+    setReport(undefined);
+    try {
+      const devices = selection.devices.length > 0 ? selection.devices : await listAllDeviceIds(signal);
+      if (devices.length === 0) throw new SelectionError(t.noDevices);
+      if (devices.length > MAX_REPORT_DEVICES) throw new SelectionError(t.tooMany(MAX_REPORT_DEVICES));
+      const onProgress = (done: number): void => setStatus(t.progress(done, devices.length));
+      setReport(await loadReport({ ...selection, devices }, signal, onProgress));
+    } catch (failure) {
+      if (!signal.aborted) throw failure;
+    } finally {
+      setStatus('');
+    }
+  };
+  return (
+    <PageLayout title={t.title} class="records" header={<span class="soft">{t.hint}</span>}>
+      <Panel title={t.selection} class="selection">
+        <Form class="body" onSubmit={async () => void (await run(showReport))}>
+          <SelectionFields selection={selection} />
+          <SelectField
+            label={t.separator}
+            options={Object.entries(t.separators)}
+            value={separator}
+            onValueChange={setSeparator}
+          />
+          <div class="toolbar">
+            <button class={report === undefined ? 'btn main' : 'btn'} disabled={isBusy}>
+              {t.show}
+            </button>
+            {report !== undefined && (
+              <button type="button" class="btn main" onClick={() => print()}>
+                {t.print}
+              </button>
+            )}
+            <button type="button" class="btn" disabled={isBusy} onClick={() => void run(download)}>
+              {t.download}
+            </button>
+            <span class="soft" role="status">
+              {status}
+            </span>
+          </div>
+          {error !== undefined && <p role="alert">{error}</p>}
+        </Form>
+      </Panel>
+      {report !== undefined && <ReportDocument report={report} metrics={selection.metrics} />}
+    </PageLayout>
+  );
+}
+
+function checkPeriod({ from, to, timeZone }: RecordSelection): void {
+  if (to < from) throw new SelectionError(recordTexts.value.wrongOrder);
+  if (from > toLocalDate(Date.now(), timeZone)) throw new SelectionError(recordTexts.value.future);
+}
+
+function SelectionFields({ selection }: { readonly selection: RecordSelection }) {
+  const t = recordTexts.value;
+  const { devices, metrics, timeZone } = selection;
+  const zones = useMemo(() => [...new Set([timeZone, 'UTC', ...Intl.supportedValuesOf('timeZone')])].sort(), [timeZone]);
+  const dateField = (name: 'from' | 'to') => (
+    <TextField
+      label={t[name]}
+      type="date"
+      required
+      value={selection[name]}
+      // The value is empty while a date is half typed.
+      onValueChange={(date) => date !== '' && updateQueryParams({ [name]: date })}
+    />
+  );
+  return (
+    <>
+      <div class="wide">
+        <DevicePicker
+          label={t.devices}
+          placeholder={devices.length === 0 ? t.allDevices : undefined}
+          values={devices}
+          onChange={(ids) => updateQueryParams({ devices: ids.join(',') })}
+        />
+      </div>
+      <div class="wide">
+        <MetricPicker
+          label={t.metrics}
+          placeholder={metrics.length === 0 ? t.allMetrics : undefined}
+          scope={devices.length === 0 ? {} : { devices }}
+          values={metrics}
+          onChange={(names) => updateQueryParams({ metrics: names.join(',') })}
+        />
+      </div>
+      <div class="toolbar">
+        {PERIOD_PRESETS.map((preset) => (
+          <button
+            key={preset}
+            type="button"
+            class="btn"
+            onClick={() => updateQueryParams(presetPeriod(preset, toLocalDate(Date.now(), timeZone)))}
+          >
+            {t.presets[preset]}
+          </button>
+        ))}
+      </div>
+      {dateField('from')}
+      {dateField('to')}
+      <SelectField
+        label={t.timeZone}
+        options={zones.map((zone) => [zone, zone.replaceAll('_', ' ')])}
+        value={timeZone}
+        onValueChange={(zone) => updateQueryParams({ time_zone: zone })}
+      />
+    </>
+  );
+}

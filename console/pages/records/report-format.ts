@@ -1,0 +1,60 @@
+import type { ReportExcursion, ReportMetric } from '../../../contracts/api/records.ts';
+import { createUtcOffsetLookup, formatUtcOffset } from '../../../core/time/utc-offset.ts';
+import { displayUnitOf } from '../../format/display-units.ts';
+import { formatInUnit, formatNumber, formatSignificant, NBSP, unitSymbol, withUnit } from '../../format/measures.ts';
+
+const HOUR_MS = 3_600_000;
+
+export type ReportClock = ReturnType<typeof createReportClock>;
+
+/** Formats times in ISO order, which is unambiguous in every country. */
+export function createReportClock(timeZone: string) {
+  const offsetAt = createUtcOffsetLookup(timeZone);
+  const local = (ms: number): string => new Date(ms + offsetAt(ms)).toISOString();
+  return {
+    date: (ms: number): string => local(ms).slice(0, 10),
+    offset: (iso: string): string => formatUtcOffset(offsetAt(Date.parse(iso))),
+    /** Around a clock change, when a local time may occur twice, the offset is appended. */
+    time(iso: string): string {
+      const ms = Date.parse(iso);
+      const text = local(ms).slice(0, 16).replace('T', NBSP);
+      const isNearChange = offsetAt(ms - 2 * HOUR_MS) !== offsetAt(ms + 2 * HOUR_MS);
+      return isNearChange ? `${text} (${formatUtcOffset(offsetAt(ms))})` : text;
+    },
+  };
+}
+
+/** `45 s`, `12 min` or `26 h 5 min`: a record needs more precision than the console's rounded durations. */
+export function formatExactDuration(seconds: number): string {
+  if (Math.round(seconds) < 60) return `${Math.round(seconds)}${NBSP}s`;
+  const minutes = Math.round(seconds / 60);
+  const parts = [minutes >= 60 && `${Math.floor(minutes / 60)}${NBSP}h`, minutes % 60 > 0 && `${minutes % 60}${NBSP}min`];
+  return parts.filter(Boolean).join(' ');
+}
+
+/** Formats all values of a metric in one unit, with the decimals that its extremes need, up to four significant digits. */
+export function createMetricFormat({ metric, unit, min, max, days }: ReportMetric, locale: string) {
+  const display = displayUnitOf(unit, Math.max(Math.abs(min ?? 0), Math.abs(max ?? 0)), metric);
+  const extremes = days.flatMap((day) => [day.min ?? [], day.max ?? []].flat()).map((value) => display.convert(value));
+  const largest = Math.max(0, ...extremes.map(Math.abs));
+  const maxDigits = largest === 0 ? 1 : Math.min(10, Math.max(1, 4 - Math.ceil(Math.log10(largest))));
+  let digits = 1;
+  while (digits < maxDigits && extremes.some((value) => Math.abs(value - Number(value.toFixed(digits))) > largest * 1e-9)) {
+    digits += 1;
+  }
+  const symbol = unitSymbol(display.unit);
+  return {
+    label: symbol === '' ? metric : `${metric} (${symbol})`,
+    value: (value: number | null): string =>
+      value === null ? '–' : formatNumber(display.convert(value), locale, digits),
+  };
+}
+
+/** Formats the peak or the threshold of an excursion. */
+export function formatExcursionValue(value: number, excursion: ReportExcursion, locale: string): string {
+  const { measure, unit, metric, threshold } = excursion;
+  if (measure === 'silence') return formatExactDuration(value);
+  if (measure === 'rate') return `${withUnit(formatSignificant(value, locale), unit)}/s`;
+  if (measure !== 'value') return formatSignificant(value, locale);
+  return formatInUnit(value, displayUnitOf(unit, threshold ?? value, metric ?? ''), locale);
+}
