@@ -13,7 +13,8 @@ const en = {
     `${added} new, ${changed} changed, ${unchanged} unchanged`,
   nothingStored: 'Nothing has been stored yet.',
   noRows: 'The file has no devices.',
-  errors: (count: number) => `${count} ${plural(count, 'error', 'errors')} in the file. Correct it and choose it again.`,
+  errors: (count: number) =>
+    `${count} ${plural(count, 'error', 'errors')} in the file. Correct it and choose it again.`,
   warnings: (count: number) => `${count} ${plural(count, 'warning', 'warnings')}`,
   onLine: (line: number, detail: string) => `Line ${line}: ${detail}`,
   more: (count: number) => `${count} more not shown.`,

@@ -9,7 +9,8 @@ export const muteRequestSchema = z.strictObject({
     .number({
       error: ({ input }) => (input === undefined ? 'is required: the duration of the mute in seconds' : durationError),
     })
-    .positive(durationError),
+    .positive(durationError)
+    .max(3.2e9, 'must be at most 100 years'),
   /** Mutes only these devices; omit for all. */
   devices: z
     .array(

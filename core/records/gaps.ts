@@ -20,7 +20,11 @@ export function chooseGapMinutes(covered: readonly MinuteRange[], reportInterval
 }
 
 /** Returns the stretches of at least `gapMinutes` whole minutes without readings, also at the ends of the period. */
-export function findGaps(covered: readonly MinuteRange[], [start, end]: MinuteRange, gapMinutes: number): MinuteRange[] {
+export function findGaps(
+  covered: readonly MinuteRange[],
+  [start, end]: MinuteRange,
+  gapMinutes: number,
+): MinuteRange[] {
   const gaps: MinuteRange[] = [];
   let coveredTo = start;
   for (const [from, to] of [...covered, [end, end] as const]) {

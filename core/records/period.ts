@@ -27,7 +27,7 @@ export function periodEndMs(bound: string, timeZone: string): number {
 /** The days from `first` to `last` that have begun by `nowMs`. */
 export function listLocalDays(first: string, last: string, timeZone: string, nowMs: number): readonly LocalDay[] {
   const days: LocalDay[] = [];
-  for (let date = first, fromMs = periodStartMs(first, timeZone); date <= last && fromMs < nowMs; ) {
+  for (let date = first, fromMs = periodStartMs(first, timeZone); date <= last && fromMs < nowMs;) {
     const toMs = periodEndMs(date, timeZone);
     days.push({ date, fromMs, toMs });
     [date, fromMs] = [nextDate(date), toMs];

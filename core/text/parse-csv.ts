@@ -15,7 +15,8 @@ const LINE_END = /\r\n|\n|\r/;
  */
 export function parseCsv(text: string, assumedSeparator?: string): readonly CsvRow[] {
   const [directive = '', given] = SEPARATOR_DIRECTIVE.exec(text) ?? [];
-  const separator = given ?? assumedSeparator ?? detectSeparator(text.split(LINE_END).find((line) => line.trim() !== '') ?? '');
+  const separator =
+    given ?? assumedSeparator ?? detectSeparator(text.split(LINE_END).find((line) => line.trim() !== '') ?? '');
   const pattern = cellPattern(separator);
   const rows: CsvRow[] = [];
   let line = directive === '' ? 1 : 2;

@@ -66,7 +66,9 @@ export function parseBenchOptions(argv: readonly string[], benches: readonly Ben
       ),
     )
     .addOption(
-      new Option('--rows <count>', 'maximum stored readings for the growth bench (default: 10 million)').choices(ROWS),
+      new Option('--rows <count>', 'stored readings for the growth and export benches (default: 10 million)').choices(
+        ROWS,
+      ),
     )
     .addOption(
       new Option('--seconds <count>', 'how long the waveforms bench sustains each load (default: 60)').argParser(

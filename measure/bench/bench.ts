@@ -18,7 +18,7 @@ export interface BenchContext {
   readonly places?: readonly NamedPlace[] | undefined;
   /** Runs only the cases whose name contains this text, for the benches api, detection-degraded and false-alerts. */
   readonly only?: string | undefined;
-  /** Maximum number of stored readings, for the growth bench. */
+  /** Maximum number of stored readings, for the growth and export benches. */
   readonly rows?: number | undefined;
   /** How long a load must be sustained, for the waveforms bench. */
   readonly seconds?: number | undefined;

@@ -7,6 +7,7 @@ import { detectionBench } from './detection/detection-bench.ts';
 import { detectionDegradedBench } from './detection/detection-degraded-bench.ts';
 import { detectionLiveBench } from './detection/detection-live-bench.ts';
 import { detectionRealBench } from './detection/detection-real-bench.ts';
+import { exportBench } from './export/export-bench.ts';
 import { falseAlertsBench } from './false-alerts/false-alerts-bench.ts';
 import { fanOutBench } from './fan-out/fan-out-bench.ts';
 import { groundMotionBench } from './ground-motion/ground-motion-bench.ts';
@@ -43,6 +44,7 @@ export const BENCHES: readonly Bench[] = [
   consoleBench,
   apiBench,
   requestsBench,
+  exportBench,
   healthBench,
 ];
 

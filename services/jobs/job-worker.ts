@@ -40,7 +40,11 @@ const importSchema = z.union([
   z.object({ content: z.string() }).transform(({ content }) => ({ content, isDryRun: false })),
   z.object({ preview: z.string() }).transform(({ preview }) => ({ content: preview, isDryRun: true })),
 ]);
-const planSchema = z.object({ tokens: z.record(z.string(), z.string()), expires_at: z.string(), ids: z.record(z.string(), z.string()).optional() });
+const planSchema = z.object({
+  tokens: z.record(z.string(), z.string()),
+  expires_at: z.string(),
+  ids: z.record(z.string(), z.string()).optional(),
+});
 
 const backtestSchema = z
   .object({

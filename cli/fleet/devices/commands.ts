@@ -50,14 +50,18 @@ export function addDeviceCommands(program: Command): void {
     usage: 'import <file>',
     description: 'register the devices in a CSV file (all or nothing) and print their enrolment tokens',
     examples: ['devices import devices.csv --dry-run', 'devices import devices.csv > tokens.csv'],
-  }).option('--dry-run', 'show what would be added and changed, and store nothing').action(async (file: string, options: OutputOptions) =>
-    (await import('./device-files.ts')).importDeviceFile(file, options),
-  );
+  })
+    .option('--dry-run', 'show what would be added and changed, and store nothing')
+    .action(async (file: string, options: OutputOptions) =>
+      (await import('./device-files.ts')).importDeviceFile(file, options),
+    );
   addCommand(devices, {
     usage: 'export',
     description: 'print all devices as CSV that can be imported again; with --json, one object per line',
     examples: ['devices export > devices.csv'],
-  }).option('--bom', 'start with a byte order mark, which Excel needs for accented letters').action(async (options: OutputOptions) => (await import('./device-files.ts')).exportDeviceFile(options));
+  })
+    .option('--bom', 'start with a byte order mark, which Excel needs for accented letters')
+    .action(async (options: OutputOptions) => (await import('./device-files.ts')).exportDeviceFile(options));
   addCommand(devices, {
     usage: 'show <device>',
     description:

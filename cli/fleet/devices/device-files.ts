@@ -15,7 +15,10 @@ import { printFleetWarnings } from './warn-about-fleet.ts';
 const NEVER_ABORTED = new AbortController().signal;
 
 /** Imports a device CSV. Enrolment tokens for new devices go to stdout and the summary to stderr. */
-export async function importDeviceFile(file: string, options: OutputOptions & { readonly dryRun?: boolean }): Promise<void> {
+export async function importDeviceFile(
+  file: string,
+  options: OutputOptions & { readonly dryRun?: boolean },
+): Promise<void> {
   const content = readFileBytes(file);
   const result = await withCommandStores(async (stores) =>
     importDevices(stores, localOperator(), content, {

@@ -47,7 +47,10 @@ export function JobPage({ id }: { readonly id: string }) {
 function ImportReport({ result }: { readonly result: DeviceImportResult }) {
   const t = texts.value.jobs;
   const { devices, mistake_count: errorCount, added, changed, unchanged = 0, tokens } = result;
-  const outcome = result.dry_run === true ? `${importTexts.value.preview}: ${importTexts.value.counts(added, changed, unchanged)}` : t.imported(devices, added, changed);
+  const outcome =
+    result.dry_run === true
+      ? `${importTexts.value.preview}: ${importTexts.value.counts(added, changed, unchanged)}`
+      : t.imported(devices, added, changed);
   const [isPrinting, setPrinting] = useState(false);
   const saveTokens = (): void => {
     const rows = tokens.map(({ device, token }) => [device, token]);

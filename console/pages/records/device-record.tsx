@@ -74,8 +74,16 @@ function ExcursionRecord({ excursion, clock }: { readonly excursion: ReportExcur
     [t.start, clock.time(excursion.started_at)],
     [t.end, excursion.ended_at === null ? noEnd : clock.time(excursion.ended_at)],
     [t.duration, durationS === null ? '–' : formatExactDuration(durationS)],
-    [t.peak, peak === null ? (measure === 'value' ? t.unknown : '–') : formatExcursionValue(peak.value, excursion, locale)],
-    [t.limit, threshold === null || measure === 'boolean' ? '–' : `${side} ${formatExcursionValue(threshold, excursion, locale)}`],
+    [
+      t.peak,
+      peak === null ? (measure === 'value' ? t.unknown : '–') : formatExcursionValue(peak.value, excursion, locale),
+    ],
+    [
+      t.limit,
+      threshold === null || measure === 'boolean'
+        ? '–'
+        : `${side} ${formatExcursionValue(threshold, excursion, locale)}`,
+    ],
   ];
   const labels = [
     texts.value.severity[excursion.severity],

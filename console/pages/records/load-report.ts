@@ -28,7 +28,10 @@ export async function loadReport(
   const [first] = parts;
   if (first === undefined) throw new Error('a report needs a device');
   const latest = (kind: keyof Report['retained_from']): string | null =>
-    parts.flatMap((part) => part.retained_from[kind] ?? []).sort().at(-1) ?? null;
+    parts
+      .flatMap((part) => part.retained_from[kind] ?? [])
+      .sort()
+      .at(-1) ?? null;
   const nameOf = ({ name, id }: Report['devices'][number]): string => name ?? id;
   return {
     ...first,

@@ -80,7 +80,7 @@ export function RecordsPage() {
   return (
     <PageLayout title={t.title} class="records" header={<span class="soft">{t.hint}</span>}>
       <Panel title={t.selection} class="selection">
-        <Form class="body" onSubmit={async () => void (await run(showReport))}>
+        <Form class="body" onSubmit={() => void run(showReport)}>
           <SelectionFields selection={selection} />
           <SelectField
             label={t.separator}
@@ -120,7 +120,10 @@ function checkPeriod({ from, to, timeZone }: RecordSelection): void {
 function SelectionFields({ selection }: { readonly selection: RecordSelection }) {
   const t = recordTexts.value;
   const { devices, metrics, timeZone } = selection;
-  const zones = useMemo(() => [...new Set([timeZone, 'UTC', ...Intl.supportedValuesOf('timeZone')])].sort(), [timeZone]);
+  const zones = useMemo(
+    () => [...new Set([timeZone, 'UTC', ...Intl.supportedValuesOf('timeZone')])].sort(),
+    [timeZone],
+  );
   const dateField = (name: 'from' | 'to') => (
     <TextField
       label={t[name]}

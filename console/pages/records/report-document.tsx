@@ -51,7 +51,9 @@ export function ReportDocument({ report, metrics }: ReportDocumentProps) {
             <Table
               columns={[
                 ...[t.device, t.metric],
-                ...[t.min, t.max, t.mean, t.daysWithoutData, t.gaps, t.excursions].map((name) => [name, 'num'] as const),
+                ...[t.min, t.max, t.mean, t.daysWithoutData, t.gaps, t.excursions].map(
+                  (name) => [name, 'num'] as const,
+                ),
               ]}
             >
               {report.devices.map((device) => (
@@ -101,7 +103,13 @@ function SummaryRows({ device: { id, name, metrics, excursions } }: { readonly d
             {count(metric.gaps.length)}
             {count(
               // An excursion of no listed metric, such as an absence, counts in the device's first row.
-              excursions.filter((each) => Math.max(0, metrics.findIndex((one) => one.metric === each.metric)) === index).length,
+              excursions.filter(
+                (each) =>
+                  Math.max(
+                    0,
+                    metrics.findIndex((one) => one.metric === each.metric),
+                  ) === index,
+              ).length,
             )}
           </tr>
         );

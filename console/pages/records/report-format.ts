@@ -28,7 +28,10 @@ export function createReportClock(timeZone: string) {
 export function formatExactDuration(seconds: number): string {
   if (Math.round(seconds) < 60) return `${Math.round(seconds)}${NBSP}s`;
   const minutes = Math.round(seconds / 60);
-  const parts = [minutes >= 60 && `${Math.floor(minutes / 60)}${NBSP}h`, minutes % 60 > 0 && `${minutes % 60}${NBSP}min`];
+  const parts = [
+    minutes >= 60 && `${Math.floor(minutes / 60)}${NBSP}h`,
+    minutes % 60 > 0 && `${minutes % 60}${NBSP}min`,
+  ];
   return parts.filter(Boolean).join(' ');
 }
 
@@ -39,7 +42,10 @@ export function createMetricFormat({ metric, unit, min, max, days }: ReportMetri
   const largest = Math.max(0, ...extremes.map(Math.abs));
   const maxDigits = largest === 0 ? 1 : Math.min(10, Math.max(1, 4 - Math.ceil(Math.log10(largest))));
   let digits = 1;
-  while (digits < maxDigits && extremes.some((value) => Math.abs(value - Number(value.toFixed(digits))) > largest * 1e-9)) {
+  while (
+    digits < maxDigits &&
+    extremes.some((value) => Math.abs(value - Number(value.toFixed(digits))) > largest * 1e-9)
+  ) {
     digits += 1;
   }
   const symbol = unitSymbol(display.unit);

@@ -103,7 +103,13 @@ function readRow(row: CsvRow, format: TableFormat) {
   if (TOTAL.test(key)) return reject(keyColumn, `${key} is not a device: remove this line`);
   if (isByName) given['device'] = deriveDeviceId(key);
   const { lat, lon, ...unplaced } = given;
-  if (typeof lat === 'number' && typeof lon === 'number' && Math.abs(lat) > 90 && Math.abs(lat) <= 180 && Math.abs(lon) <= 90) {
+  if (
+    typeof lat === 'number' &&
+    typeof lon === 'number' &&
+    Math.abs(lat) > 90 &&
+    Math.abs(lat) <= 180 &&
+    Math.abs(lon) <= 90
+  ) {
     addError('lat', `${lat} is not a latitude (-90 to 90): are lat and lon swapped?`);
   }
   // An invalid coordinate was already reported. Drop the position to avoid a second error about the missing half.

@@ -67,7 +67,12 @@ export async function importDevices(
   const warnings = [...warnAboutEncoding(decoded.value), ...preview.warnings];
   const report: DeviceImportResult = {
     ...{ kind: 'device-import', dry_run: isDryRun, devices: rows.length, ignored_columns: [...table.ignored] },
-    ...{ mistake_count: 0, mistakes: [], line_warning_count: warnings.length, line_warnings: warnings.slice(0, MAX_LISTED) },
+    ...{
+      mistake_count: 0,
+      mistakes: [],
+      line_warning_count: warnings.length,
+      line_warnings: warnings.slice(0, MAX_LISTED),
+    },
     ...{ added: 0, changed: 0, unchanged: 0, tokens: [], tokens_expire_at: null },
   };
   let plan = savedPlan;

@@ -48,7 +48,10 @@ export async function resolveIdsFromNames(
   return { ids, errors };
 }
 
-export function applyResolvedIds(rows: readonly DeviceImportRow[], ids: ResolvedIds['ids']): readonly DeviceImportRow[] {
+export function applyResolvedIds(
+  rows: readonly DeviceImportRow[],
+  ids: ResolvedIds['ids'],
+): readonly DeviceImportRow[] {
   return rows.map((row) => {
     const id = ids[row.line] as DeviceImportRow['device']['device'] | undefined;
     return id === undefined ? row : { ...row, device: { ...row.device, device: id } };

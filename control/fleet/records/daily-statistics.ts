@@ -62,7 +62,10 @@ export async function summariseSeries(
   const retainedFromMs = Math.min(limits.minutes, limits.hours);
   const gapMinutes = gapRule.minutes ?? chooseGapMinutes(covered, gapRule.reportIntervalS);
   // An hour that straddles the start of the period was not read, so nothing is known about it.
-  const knownFromMs = Math.max(retainedFromMs, fromMs < limits.minutes ? Math.ceil(fromMs / HOUR_MS) * HOUR_MS : fromMs);
+  const knownFromMs = Math.max(
+    retainedFromMs,
+    fromMs < limits.minutes ? Math.ceil(fromMs / HOUR_MS) * HOUR_MS : fromMs,
+  );
   const gaps = findGaps(covered, [knownFromMs / MINUTE_MS, Math.floor(toMs / MINUTE_MS)], gapMinutes).map(
     ([from, to]) => [from * MINUTE_MS, to * MINUTE_MS] as const,
   );

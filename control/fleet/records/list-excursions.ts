@@ -1,4 +1,5 @@
 import type { Pool } from 'pg';
+import type { Alert, Excursion } from '../../../contracts/api/alerts.ts';
 import type { ReportAction, ReportExcursion } from '../../../contracts/api/records.ts';
 import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
@@ -10,7 +11,8 @@ import { fieldErrorOutcome, type Outcome } from '../../outcome.ts';
 import { budgetOf } from './select-series.ts';
 
 const MAX_EXCURSIONS = 2000;
-const ALERTS_PER_STATEMENT = 50;
+/** `toApiAlerts` measures at most this many excursions that the worker has not saved. */
+const ALERTS_PER_STATEMENT = 10;
 
 /** Lists a device's alerts that overlap the period, with the values of the alerts API and what people did about them. */
 export async function listExcursions(
@@ -44,8 +46,8 @@ export async function listExcursions(
 async function loadExcursions(database: Pool, actor: Actor, ids: readonly string[]): Promise<ReportExcursion[]> {
   const { rows } = await database.query<StoredAlert>(`${SELECT_ALERT_SQL} WHERE a.id = ANY($2)`, [actor.zones, ids]);
   const actions = await loadActions(database, ids);
-  return (await toApiAlerts(database, actor, rows)).flatMap(({ id, headline, severity, status, state, excursion }) => {
-    if (excursion === undefined) return [];
+  return (await toApiAlerts(database, actor, rows)).map((alert) => {
+    const { id, headline, severity, status, state, excursion = outlineUnknownKind(alert) } = alert;
     return {
       ...{ alert: id, headline, severity, status, state, ...excursion },
       actions: actions
@@ -53,6 +55,15 @@ async function loadExcursions(database: Pool, actor: Actor, ids: readonly string
         .map(({ kind, at, by, name, text }) => ({ kind, at: at.toISOString(), by, name, text })),
     };
   });
+}
+
+/** An alert of an earlier release whose rule was deleted has no known kind, but still belongs in the report. */
+function outlineUnknownKind({ began_at: startedAt, ended_at: endedAt }: Alert): Excursion {
+  return {
+    ...{ measure: 'value', metric: null, unit: null, condition: null, threshold: null, value: null, peak: null },
+    ...{ started_at: startedAt, ended_at: endedAt },
+    duration_s: endedAt === null ? null : (Date.parse(endedAt) - Date.parse(startedAt)) / 1000,
+  };
 }
 
 interface ActionRow extends Omit<ReportAction, 'at'> {

@@ -55,7 +55,7 @@ export async function* pageSelectedDevices(
   { zones }: Actor,
   ids: RecordSelection['device'],
 ): AsyncGenerator<readonly RecordDevice[], undefined> {
-  for (let after: string | undefined = ''; after !== undefined; ) {
+  for (let after: string | undefined = ''; after !== undefined;) {
     const { rows }: { rows: RecordDevice[] } = await database.query<RecordDevice>(
       `SELECT id, name, site, created_at, retired_at, report_interval_s FROM devices d
        WHERE ${SELECTED} AND d.id > $3 ORDER BY d.id LIMIT ${DEVICES_PER_PAGE}`,

@@ -81,7 +81,8 @@ export class JobService {
     if (!job.ok) return job;
     const state = stateOf(await job.value.getState());
     // The job may have ended since it was read: read it again for its end time and failure reason.
-    const described = describe((await this.#queue.getJob(id)) ?? job.value, state);
+    const ended = state === 'done' || state === 'failed' ? await this.#queue.getJob(id) : undefined;
+    const described = describe(ended ?? job.value, state);
     const result = described.state === 'done' ? await this.#payloads.read('result', id) : undefined;
     return successResult(jobDetailsSchema.parse({ ...described, result: result ?? null }));
   }

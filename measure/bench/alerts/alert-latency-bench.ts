@@ -51,7 +51,7 @@ async function runAlertLatency({ guard, folder, stop, progress, durable }: Bench
   const subscriber = new Redis(redis.url);
   try {
     const databaseUrl = await createBenchDatabase(cluster, 'alerts');
-    const version = await register(databaseUrl, fleet);
+    const version = await registerAlertFleet(databaseUrl, fleet);
     await using worker = await startBenchService({
       name: 'worker',
       stores: { redisUrl: redis.url, databaseUrl },
@@ -63,12 +63,12 @@ async function runAlertLatency({ guard, folder, stop, progress, durable }: Bench
     await using ingest = await startBenchIngest(redis.url, own, guard);
     await subscriber.subscribe(redisChannels.alerts);
     progress(`warming up for ${WARM_UP_S} s`);
-    await measure(ingest.port, fleet, WARM_UP_S, subscriber, stop);
+    await measureAlertLatency(ingest.port, fleet, WARM_UP_S, subscriber, stop);
     progress(`${DEVICES * READINGS_PER_PACK} readings a second for ${SECONDS} s, with PostgreSQL`);
-    const withPostgres = await measure(ingest.port, fleet, SECONDS, subscriber, stop);
+    const withPostgres = await measureAlertLatency(ingest.port, fleet, SECONDS, subscriber, stop);
     await endCluster();
     progress(`the same for ${SECONDS} s, without PostgreSQL`);
-    const withoutPostgres = await measure(ingest.port, fleet, SECONDS, subscriber, stop);
+    const withoutPostgres = await measureAlertLatency(ingest.port, fleet, SECONDS, subscriber, stop);
     return report(withPostgres, withoutPostgres, await redis.longestFsyncMs());
   } finally {
     subscriber.disconnect();
@@ -77,7 +77,7 @@ async function runAlertLatency({ guard, folder, stop, progress, durable }: Bench
 }
 
 /** Registers the fleet and the rule; returns the registry version. */
-async function register(databaseUrl: string, fleet: readonly FleetDevice[]): Promise<string> {
+export async function registerAlertFleet(databaseUrl: string, fleet: readonly FleetDevice[]): Promise<string> {
   const log = createLogger('bench', 'silent');
   const database = openPostgresPool({ url: databaseUrl, name: 'bench', maxConnections: 1 }, log);
   try {
@@ -100,7 +100,7 @@ async function register(databaseUrl: string, fleet: readonly FleetDevice[]): Pro
   }
 }
 
-async function measure(
+export async function measureAlertLatency(
   port: number,
   devices: readonly FleetDevice[],
   seconds: number,

@@ -28,7 +28,9 @@ export function addDeviceImportExportRoutes(
     status: 202,
     handle: async ({ actor }, { body: { name, content, dry_run: isDryRun } }) => {
       // A dry run has no `content`, so that the jobs service of an earlier release fails instead of importing it.
-      const job = isDryRun ? { about: `${name} (dry run)`, input: { preview: content } } : { about: name, input: { content } };
+      const job = isDryRun
+        ? { about: `${name} (dry run)`, input: { preview: content } }
+        : { about: name, input: { content } };
       return await jobs.start(actor, { kind: 'device-import', ...job });
     },
   });

@@ -1,5 +1,10 @@
 import helmet from '@fastify/helmet';
-import Fastify, { type FastifyError, type FastifyInstance, type FastifyRequest, type FastifySchemaCompiler } from 'fastify';
+import Fastify, {
+  type FastifyError,
+  type FastifyInstance,
+  type FastifyRequest,
+  type FastifySchemaCompiler,
+} from 'fastify';
 import type { z } from 'zod';
 import { parseInput, errorOutcome, type OperationError } from '../../../control/outcome.ts';
 import type { Logger } from '../../../platform/log/logger.ts';

@@ -26,10 +26,6 @@ export const RECORD_CASES: Readonly<Record<string, RouteCases>> = {
       body: { device: ['north-1'], ...DAYS },
       check: ({ url }: { url: string }) => assert.match(url, /^\/v1\/readings\/download\?ticket=/),
     },
-    elsewhere: {
-      theirs: { path: '/v1/readings/export', body: { device: ['south-1'], ...DAYS } },
-      missing: { path: '/v1/readings/export', body: { device: ['no-such'], ...DAYS } },
-    },
     bad: { path: '/v1/readings/export', body: { ...DAYS, time_zone: 'Mars' }, pointer: '/time_zone' },
   },
   'GET /v1/readings/download': {

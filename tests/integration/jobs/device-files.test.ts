@@ -23,8 +23,8 @@ after(async () => {
   await api[Symbol.asyncDispose]();
 });
 
-async function importText(text: string, token = admin): Promise<DeviceImportResult> {
-  const body = { name: 'devices.csv', content: Buffer.from(text).toString('base64') };
+async function runImport(text: string | Buffer, token = admin, isDryRun = false): Promise<JobDetails> {
+  const body = { name: 'devices.csv', content: Buffer.from(text).toString('base64'), dry_run: isDryRun };
   const started = await api.ask('POST', '/v1/devices/imports', { token, body });
   assert.equal(started.status, 202, JSON.stringify(started.body));
   const path = `/v1/jobs/${String(started.body['id'])}`;
@@ -35,7 +35,11 @@ async function importText(text: string, token = admin): Promise<DeviceImportResu
     return answer;
   }, MOST_MS);
   assert.equal(ended.status, 200, JSON.stringify(ended.body));
-  const { state, problem, result } = ended.body as unknown as JobDetails;
+  return ended.body as unknown as JobDetails;
+}
+
+async function importText(...args: Parameters<typeof runImport>): Promise<DeviceImportResult> {
+  const { state, problem, result } = await runImport(...args);
   assert.deepEqual([state, problem], ['done', null]);
   assert.ok(result?.kind === 'device-import');
   return result;
@@ -123,4 +127,48 @@ test('whoever has some zones imports into them alone, and exports those alone', 
   const done = await importText('id,lat,lon\nnorth-1,51,11\n', north);
   assert.equal(done.added, 1);
   assert.equal((await exportText(north)).trim().split('\r\n').length, 2);
+});
+
+test('a dry run says what would change, warns of doubtful positions, and stores nothing', async () => {
+  await importText('id,name,lat,lon\nplan-1,Old,19.4,-99.1\nplan-2,Same,19.5,-99.2');
+  const stored = await exportText();
+  const table = 'id,name,lat,lon,notes\nplan-1,New,19.4,-99.1,\nplan-2,Same,,,\nplan-3,,19.4,99.1,\nplan-4,,0,0,';
+  const preview = await importText(table, admin, true);
+  assert.deepEqual([preview.added, preview.changed, preview.unchanged, preview.tokens], [2, 1, 1, []]);
+  assert.deepEqual(preview.changes?.[0], {
+    line: 2,
+    device: 'plan-1',
+    before: { name: 'Old' },
+    after: { name: 'New' },
+  });
+  assert.deepEqual(preview.ignored_columns, ['notes']);
+  assert.match(JSON.stringify(preview.line_warnings), /"line":4,[^}]*sign of lon wrong.*"line":5,[^}]*is at 0, 0/);
+  assert.equal(await exportText(), stored);
+  const done = await importText(table);
+  assert.deepEqual([done.added, done.changed, done.unchanged], [2, 1, 1]);
+});
+
+test('a Windows-1252 file of names adds its devices once, under free ids', async () => {
+  await importText('id,name\nestacion-1,Another');
+  const file = Buffer.from('nombre;sitio\r\nEstaci\xf3n 1;\x93Sur\x94\r\nEstacion 1;\r\n', 'latin1');
+  const first = await importText(file);
+  assert.deepEqual(
+    first.tokens.map(({ device }) => device),
+    ['estacion-1-2', 'estacion-1-3'],
+  );
+  assert.match(first.line_warnings?.[0]?.detail ?? '', /Windows-1252: if "Estación" is wrong/);
+  assert.match(await exportText(), /estacion-1-2,Estación 1,fixed,Actual,“Sur”,/);
+  const again = await importText(file);
+  assert.deepEqual([again.added, again.changed, again.unchanged], [0, 0, 2]);
+});
+
+test('a workbook and an oversized file are refused with the remedy', async () => {
+  const { state, problem } = await runImport(Buffer.from('PK\x03\x04\0\0', 'latin1'));
+  assert.deepEqual(
+    [state, problem],
+    ['failed', 'the file is a workbook: open it in the spreadsheet and save as CSV UTF-8'],
+  );
+  const body = { name: 'large.csv', content: 'A'.repeat(12 * 1024 * 1024) };
+  const refused = await api.ask('POST', '/v1/devices/imports', { token: admin, body }).catch(() => undefined);
+  assert.match(String(refused?.body['detail']), /larger than the limit of \d+ bytes/);
 });

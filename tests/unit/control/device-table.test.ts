@@ -47,3 +47,46 @@ test('each mistake is named by its line and column, with what to write', () => {
   assert.match(mistakes('site,lat\nRoof,1')[0] ?? '', /^1 -: there is no header row with column names/);
   assert.deepEqual(parseDeviceCsv('id,notes\na,x').ignored, ['notes']);
 });
+
+const positions = (text: string) => {
+  assert.deepEqual(mistakes(text), []);
+  return parseDeviceCsv(text).rows.map(({ device: { lat, lon } }) => [lat, lon]);
+};
+
+test('cells that are shifted by unquoted commas are refused', () => {
+  assert.match(
+    mistakes('id,name,lat,lon\na,Quay,19,43,-99,13').join(),
+    /^2 -: has 6 cells, but the header has 4: write/,
+  );
+  assert.match(mistakes('id,lat,lon,site,owner\na,47,49,19,04,,').join(), /has 7 cells, but the header has 5/);
+  assert.match(mistakes('id,lat,lon,,\na,47,49,19,04').join(), /has 5 cells, but the header has 3/);
+  assert.match(mistakes('id,name\na,Roof, south').join(), /has 3 cells.*double quotes/);
+  assert.deepEqual(positions('id,lat,lon\na,47,19,,'), [[47, 19]]);
+});
+
+test('headers with units or in Spanish, and degrees with minutes', () => {
+  for (const text of [
+    'id,Latitude (deg),Longitude [°]\na,19.43,-99.13',
+    'Estaciones, 2026\nid;nombre;latitud;longitud\na;Torre;19,43;-99,13',
+    'id;lat;lon\na;19,430;-99,130',
+    `id;lat;lon\na;19°25'48"N;99°07'48"W`,
+    `id;lat;lon\na;N 19º 25,8′;-99° 7.8'`,
+    'id;Latitud;Longitud\na;19.43 N;99.13 O',
+  ]) {
+    assert.deepEqual(positions(text), [[19.43, -99.13]], text);
+  }
+  assert.deepEqual(parseDeviceCsv('id,name,nombre,Altitude (ft)\na,b,c,1').ignored, ['nombre', 'Altitude (ft)']);
+});
+
+test('a doubtful coordinate is refused, not guessed', () => {
+  assert.match(mistakes('id,lat,lon\na,-99.13,19.43').join(), /^2 lat: .*are lat and lon swapped\?$/);
+  assert.match(mistakes('id,lat,lon\na,48 N,11 O').join(), /O means west or east/);
+  assert.match(mistakes(`id,lat,lon\na,19°75',1`).join(), /60 or more minutes/);
+  assert.match(mistakes('id,lat,lon\na,-19 N,1').join(), /either a sign or one letter/);
+});
+
+test('names stand in for ids, and a site has the limit of the API', () => {
+  assert.deepEqual(ids('Nombre\nCámara 1'), [[2, 'camara-1']]);
+  assert.deepEqual(mistakes('name\nRoof\nRoof'), ['3 name: Roof is already on line 2: rename one, or give them ids']);
+  assert.match(mistakes(`id,site\na,${'x'.repeat(101)}`).join(), /^2 site: .*100/);
+});

@@ -1,0 +1,72 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, readFile, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import type { Page } from 'puppeteer-core';
+import { seedColdStore } from '../../support/cold-store-history.ts';
+import {
+  assertForEverybody,
+  openConsoleBrowser,
+  press,
+  says,
+  untilLoaded,
+  type ConsoleBrowser,
+} from '../../support/console-browser.ts';
+import { eventually } from '../../support/eventually.ts';
+import { openApi, type RunningApi } from '../../support/running-api.ts';
+
+let api: RunningApi;
+let browser: ConsoleBrowser;
+let page: Page;
+
+before(async () => {
+  api = await openApi();
+  await seedColdStore(api, await api.signInAs({ handle: 'ana', name: 'Ana Ruiz', role: 'admin' }));
+  browser = await openConsoleBrowser(api.url);
+  const query = 'devices=fridge-1,fridge-2&from=2025-10-25&to=2025-10-28&time_zone=Europe/Madrid';
+  page = await browser.open(`/records?${query}#welcome=${await api.createLink('ana')}`);
+  await untilLoaded(page);
+});
+after(async () => {
+  await browser[Symbol.asyncDispose]();
+  await api[Symbol.asyncDispose]();
+});
+
+const visibleText = async (): Promise<string> =>
+  String(await page.evaluate('document.body.innerText')).replaceAll(/\s+/g, ' ');
+
+test('the printed report has the daily values, gaps and excursions, and nothing of the console', async () => {
+  await press(page, 'Show report');
+  await says(page, 'End of report: 2 devices');
+  await assertForEverybody(page);
+  await page.emulateMediaType('print');
+  const text = await visibleText();
+  await page.emulateMediaType();
+  for (const expected of [
+    'Europe/Madrid (UTC+02:00, UTC+01:00)',
+    '2025-10-26 −1.50 11.25 4.08 150 Excursion',
+    '2025-10-27 4.00 4.00 4.00 133 Incomplete',
+    '2025-10-28 – – – 0 No data',
+    '2025-10-27 07:01 to 2025-10-27 09:00 (1 h 59 min)',
+    'Start 2025-10-26 11:00 End 2025-10-26 11:30 Duration 30 min Peak 11.25 °C Limit above 8 °C',
+    'Acknowledged by Ana Ruiz (ana): Door was ajar',
+    'Moved the <b>fish</b> to fridge 2',
+    'No numeric readings',
+  ]) {
+    assert.ok(text.includes(expected), `${expected} is not in: ${text}`);
+  }
+  assert.doesNotMatch(text, /Show report|Overview/);
+});
+
+test('the browser downloads the export from the server', async (t) => {
+  const downloadPath = await mkdtemp(join(tmpdir(), 'telltale-download-'));
+  t.after(async () => await rm(downloadPath, { recursive: true }));
+  const session = await page.browser().target().createCDPSession();
+  const browserContextId = page.browserContext().id ?? '';
+  await session.send('Browser.setDownloadBehavior', { behavior: 'allow', downloadPath, browserContextId });
+  await press(page, 'Export CSV');
+  const csv = await eventually(() => readFile(join(downloadPath, 'readings-2025-10-25-to-2025-10-28.csv'), 'utf8'));
+  assert.equal(csv.split('\r\n').length, 144 + 150 + 133 + 2);
+  assert.match(csv, /^\ufefflocal_time,.*\r\n2025-10-25 00:00:00,UTC\+02:00,fridge-1,Cámara 1,temperature,4,Cel,/);
+});
