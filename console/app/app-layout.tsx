@@ -6,8 +6,9 @@ import { Field } from '../components/form.tsx';
 import { Icon } from '../components/icon.tsx';
 import { PlaceAttribution } from '../components/place-credit.tsx';
 import { formatTimeOfDay, formatUtc, formatTimeZone, roundDuration } from '../format/times.ts';
+import { chartTexts } from '../i18n/charts.ts';
 import { healthTexts } from '../i18n/health.ts';
-import { language, languages, userLocale, setLanguage, texts } from '../i18n/texts.ts';
+import { language, languages, userLocale, setLanguage, setTemperatureUnit, texts } from '../i18n/texts.ts';
 import { capitalise, health, loadHealth } from '../live/health.ts';
 import { alertStreamStatus } from '../live/live-alerts.ts';
 import { fleetViews } from '../live/overview.ts';
@@ -184,6 +185,17 @@ function Preferences() {
               {name}
             </option>
           ))}
+        </select>
+      </Field>
+      <Field label={chartTexts.value.temperature}>
+        <select
+          class="select"
+          value={userLocale.value.temperatureUnit ?? ''}
+          onChange={(event) => setTemperatureUnit(event.currentTarget.value)}
+        >
+          <option value="">{chartTexts.value.asConfigured}</option>
+          <option value="Cel">°C</option>
+          <option value="degF">°F</option>
         </select>
       </Field>
       <button class="btn" onClick={() => void signOut()}>

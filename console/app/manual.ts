@@ -2,6 +2,7 @@
 const PAGES = {
   '/': 'console.html',
   '/alerts': 'alerts.html',
+  '/compare': 'devices.html#charts',
   '/devices': 'devices.html',
   '/devices/blind-spots': 'places.html#coverage',
   '/drills': 'notifications.html#drills',

@@ -81,6 +81,12 @@ export const PAGES: readonly ConsolePage[] = [
     Page: lazy(async () => (await import('../pages/device/device-page.tsx')).DevicePage),
   },
   {
+    path: '/compare',
+    section: 'devices',
+    name: (texts) => texts.frame.compare,
+    Page: lazy(async () => (await import('../pages/compare/compare-page.tsx')).ComparePage),
+  },
+  {
     path: '/statistics',
     section: 'statistics',
     Page: lazy(async () => (await import('../pages/statistics/statistics-page.tsx')).StatisticsPage),

@@ -27,7 +27,7 @@ export function needsAcknowledgement({ state, acknowledged }: Alert): boolean {
   return state === 'active' && acknowledged === null;
 }
 
-/** An alert's severity banner: solid while unacknowledged, muted afterwards. */
+/** An alert's severity banner: solid while unacknowledged, muted afterwards, and grey once the alert has ended. */
 export function AlertBanner({
   alert,
   alwaysShowState = false,
@@ -40,7 +40,8 @@ export function AlertBanner({
   const raisedAt = alert.past === true ? alert.began_at : alert.raised_at;
   const raisedMs = Date.parse(raisedAt);
   const isUnacknowledged = needsAcknowledgement(alert);
-  const variant = alert.status === 'Actual' ? alert.severity.toLowerCase() : alert.status.toLowerCase();
+  const actualVariant = alert.state === 'active' ? alert.severity.toLowerCase() : 'ended';
+  const variant = alert.status === 'Actual' ? actualVariant : alert.status.toLowerCase();
   const timeLabel = isRaiseTimeUnknown(alert)
     ? t.alert.updatedAt
     : t.earthquake[alert.past === true ? 'beganAt' : 'raisedAt'];

@@ -2,10 +2,11 @@ import type { Alert, StationEvidence } from '../../contracts/api/alerts.ts';
 import { NBSP, formatKm, formatQuantity, formatNumber, formatReading } from '../format/measures.ts';
 import type { Texts } from '../i18n/en.ts';
 import { describeMagnitude, type EarthquakeAlert } from './earthquake.ts';
+import { describeExcursion } from './excursion-text.ts';
 
 type AlertSummary = Pick<
   Alert,
-  'headline' | 'near' | 'device' | 'agreement' | 'strongest' | 'excursion' | 'past' | 'status'
+  'headline' | 'near' | 'device' | 'agreement' | 'strongest' | 'excursion' | 'state' | 'past' | 'status'
 >;
 
 /** The alert's title, such as `Earthquake near Pinotepa Nacional`, prefixed with its status unless that is Actual. */
@@ -27,7 +28,11 @@ const NOT_ONLINE_NEARBY: ReadonlySet<string> = new Set(['silent', 'disabled', 't
  * that count)
  */
 export function describeQuorum(
-  { agreement, witnesses = [] }: Pick<Alert, 'agreement'> & { readonly witnesses?: readonly StationEvidence[] },
+  {
+    agreement,
+    wave = null,
+    witnesses = [],
+  }: Pick<Alert, 'agreement'> & Partial<Pick<Alert, 'wave'>> & { readonly witnesses?: readonly StationEvidence[] },
   t: Texts,
   locale: string,
 ): string | undefined {
@@ -41,23 +46,23 @@ export function describeQuorum(
   const count = isCountable
     ? t.earthquake.stationsOf(votes, votes + others.length, formatKm(withinM, locale))
     : t.earthquake.stations(votes);
+  if (agreement.strong_motion === true) return `${count}. ${t.earthquake.byStrongMotion(needed)}`;
   if (tookS === null) return `${count}.`;
   // The API rounds to whole seconds if a triggered station is hidden: "3.0 s" would overstate the precision.
   const took = `${formatNumber(tookS, locale, Number.isInteger(tookS) ? 0 : 1)}${NBSP}s`;
-  return `${count}. ${t.earthquake.quorumReachedAfter(needed, took)}`;
+  return `${count}. ${t.earthquake[wave === null ? 'quorumReachedAfter' : 'quorumReachedAfterOrigin'](needed, took)}`;
 }
 
 export function describePeakReading(
-  { strongest, excursion, device }: AlertSummary,
+  { strongest, excursion, device, state }: AlertSummary,
   t: Texts,
   locale: string,
 ): string | undefined {
+  if (excursion !== undefined) return describeExcursion(excursion, state === 'active', t, locale);
   if (strongest === null) return undefined;
   const { value, unit } = strongest;
   if (device === null) return t.alert.peakAt(strongest.device.name, formatQuantity(value, unit, locale));
-  const last = formatReading(value, unit, locale);
-  const peak = excursion?.measure === 'value' ? excursion.peak : null;
-  return peak === null ? t.alert.measured(last) : t.alert.peaked(formatReading(peak.value, unit, locale), last);
+  return t.alert[state === 'cleared' ? 'whenResolved' : 'measured'](formatReading(value, unit, locale));
 }
 
 /** A one-line summary of the alert's magnitude and evidence. */

@@ -12,7 +12,8 @@ interface PlotProps {
 
 const MIN_WIDTH = 160;
 
-export function ResponsiveSvg({ label, height, role = 'img', children }: PlotProps) {
+/** Tracks the width of the element that gets the returned ref; zero until it is measured. */
+export function useElementWidth() {
   const host = useRef<HTMLDivElement>(null);
   const [width, setWidth] = useState(0);
   useLayoutEffect(() => {
@@ -24,6 +25,11 @@ export function ResponsiveSvg({ label, height, role = 'img', children }: PlotPro
     observer.observe(node);
     return () => observer.disconnect();
   }, []);
+  return [host, width] as const;
+}
+
+export function ResponsiveSvg({ label, height, role = 'img', children }: PlotProps) {
+  const [host, width] = useElementWidth();
   const h = typeof height === 'function' ? height(width) : height;
   return (
     <div ref={host}>

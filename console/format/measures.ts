@@ -1,4 +1,4 @@
-import { displayUnitOf, type DisplayUnit } from './display-units.ts';
+import { displayUnitOf } from './display-units.ts';
 
 /** No-break space: keeps a number and its unit on one line. */
 export const NBSP = '\u00a0';
@@ -70,17 +70,15 @@ export function formatSignificant(value: number, locale: string, digits = 6): st
  * @param metric the metric's name, which tells whether a ratio is a concentration
  */
 export function formatReading(value: number, unit: string | null, locale: string, metric = ''): string {
-  return formatInUnit(value, displayUnitOf(unit, value, metric), locale);
+  const display = displayUnitOf(unit, value, metric);
+  return formatDisplayValue(display.convert(value), display.unit, locale);
 }
 
-/** Formats a stored value in a given display unit, so that related values share one. */
-export function formatInUnit(value: number, display: DisplayUnit, locale: string): string {
-  const converted = display.convert(value);
-  // A conversion to °F adds digits that the sensor did not measure.
-  return withUnit(
-    formatSignificant(display.unit === 'degF' ? Number(converted.toFixed(2)) : converted, locale),
-    display.unit,
-  );
+/** Formats a value that is already in its display unit. */
+export function formatDisplayValue(value: number, unit: string | null, locale: string): string {
+  // A conversion between °C and °F adds digits that the sensor did not measure.
+  const isTemperature = unit === 'degF' || unit === 'Cel';
+  return withUnit(formatSignificant(isTemperature ? Number(value.toFixed(2)) : value, locale), unit);
 }
 
 /** The number of decimal places that tells values apart which are `step` apart. */

@@ -1,4 +1,5 @@
 /** Formats times in the user's locale and time zone. */
+import { formatDuration } from '../../core/time/format-duration.ts';
 
 export interface LocaleSettings {
   /** BCP 47 language tag. */
@@ -91,3 +92,13 @@ export function roundDurationUp(seconds: number): RoundedDuration {
   const { unit } = roundDuration(seconds);
   return { count: Math.ceil(Math.max(0, seconds) / { s: 1, min: 60, h: 3600, days: 86_400 }[unit]), unit };
 }
+
+/** Like `formatDateTime`, with seconds: `17:39:05` or `16 Feb, 17:39:05`. */
+export function formatDateTimeWithSeconds(ms: number, userLocale: LocaleSettings, now: number): string {
+  const day = getFormatter(userLocale, { dateStyle: 'short' });
+  const clock = formatTimeOfDay(ms, userLocale);
+  return day.format(ms) === day.format(now) ? clock : `${formatShortDate(ms, userLocale, now)}, ${clock}`;
+}
+
+/** `25 min 12 s`, as notifications write it. */
+export const formatExactDuration = (seconds: number): string => formatDuration(Math.max(0, seconds) * 1000);

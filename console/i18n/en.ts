@@ -9,6 +9,7 @@ import { profile, signIn } from './account/en.ts';
 import { coverage, earthquake, places } from './earthquake/en.ts';
 import { people } from './people/en.ts';
 import { lifeCycle } from './device-life-cycle/en.ts';
+import { excursion } from './excursion/en.ts';
 import { sensorHealth } from './sensor-health/en.ts';
 import { security } from './security/en.ts';
 import { plural } from './plural.ts';
@@ -26,6 +27,7 @@ export const en = {
   people,
   sensorHealth,
   lifeCycle,
+  excursion,
   profile,
   signIn,
   security,
@@ -58,6 +60,7 @@ export const en = {
     now: 'Overview',
     alerts: 'Alerts',
     devices: 'Devices',
+    compare: 'Compare',
     rules: 'Rules',
     statistics: 'Statistics',
     settings: 'Settings',
@@ -112,7 +115,7 @@ export const en = {
     resolved: 'Resolved',
     cancelled: 'Cancelled',
     peakAt: (device: string, value: string) => `Peak at ${device}: ${value}.`,
-    peaked: (peak: string, last: string) => `Value at peak severity: ${peak}. When resolved: ${last}.`,
+    whenResolved: (value: string) => `Value when resolved: ${value}.`,
     measured: (value: string) => `Value: ${value}.`,
     secondsShort: (seconds: number) => `${seconds}${NBSP}s`,
     inSeconds: (seconds: number) => `in ${seconds} s`,
@@ -333,7 +336,7 @@ export const en = {
     alertMode: 'Alert mode',
     readings: 'Readings',
     timeRange: 'Time range',
-    timeRanges: { minutes: '10 min', hour: '1 h', day: '1 day', month: '30 days' },
+    timeRanges: { minutes: '10 min', hour: '1 h', day: '1 day', week: '7 days', month: '30 days' },
     noReadings: 'No readings in this time range',
     lastReading: (time: string) => `Last reading: ${time}.`,
     resetZoom: 'Reset zoom',
@@ -346,10 +349,9 @@ export const en = {
     noRejectionsHint: 'Rejected messages appear here with the reason and a fix.',
     rejectionCountAndTime: (count: string, time: string) => `${count} ×, ${time}`,
     clock: 'Clock offset',
-    acceleration: 'acceleration',
     lastMessages: (count: number) => plural(count, 'last message', `last ${count} messages`),
     clockOffsetSentence: (off: string) => `${off}.`,
-    clockInSync: 'In sync.',
+    clockInSync: 'Within 1 s of the server.',
     quorumTolerance: (time: string) => `Quorum tolerance: ${time}.`,
     clockUnknown: 'Unknown until the first messages arrive.',
     clockLabel: (low: string, high: string) => `Clock offset between ${low} and ${high}`,
@@ -381,6 +383,7 @@ export const en = {
     rules: 'Rules',
     availability: 'Uptime',
     uptime30Days: (share: string) => `${share} over 30 days`,
+    uptimeSinceAdded: (share: string) => `${share} since it was added`,
     retired: (day: string) => `Retired on ${day}`,
     retire: 'Retire…',
     retireTitle: (name: string) => `Retire ${name}?`,

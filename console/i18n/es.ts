@@ -10,6 +10,7 @@ import { profile, signIn } from './account/es.ts';
 import { coverage, earthquake, places } from './earthquake/es.ts';
 import { people } from './people/es.ts';
 import { lifeCycle } from './device-life-cycle/es.ts';
+import { excursion } from './excursion/es.ts';
 import { sensorHealth } from './sensor-health/es.ts';
 import { security } from './security/es.ts';
 import { plural } from './plural.ts';
@@ -28,6 +29,7 @@ export const es: Texts = {
   people,
   sensorHealth,
   lifeCycle,
+  excursion,
   profile,
   signIn,
   security,
@@ -57,6 +59,7 @@ export const es: Texts = {
   } satisfies Record<DeviceState, string>,
 
   frame: {
+    compare: 'Comparar',
     skipToContent: 'Ir al contenido',
     pages: 'Navegación principal',
     now: 'Resumen',
@@ -115,7 +118,7 @@ export const es: Texts = {
     resolved: 'Resuelta',
     cancelled: 'Cancelada',
     peakAt: (device, value) => `Pico en ${device}: ${value}.`,
-    peaked: (peak, last) => `Valor en la gravedad máxima: ${peak}. Al resolverse: ${last}.`,
+    whenResolved: (value) => `Valor al resolverse: ${value}.`,
     measured: (value) => `Valor: ${value}.`,
     secondsShort: (seconds) => `${seconds}${NBSP}s`,
     inSeconds: (seconds) => `en ${seconds} s`,
@@ -338,7 +341,7 @@ export const es: Texts = {
     alertMode: 'Modo de alerta',
     readings: 'Lecturas',
     timeRange: 'Periodo',
-    timeRanges: { minutes: '10 min', hour: '1 h', day: '1 día', month: '30 días' },
+    timeRanges: { minutes: '10 min', hour: '1 h', day: '1 día', week: '7 días', month: '30 días' },
     noReadings: 'No hay lecturas en este periodo',
     lastReading: (time) => `Última lectura: ${time}.`,
     resetZoom: 'Restablecer zoom',
@@ -350,10 +353,9 @@ export const es: Texts = {
     noRejectionsHint: 'Los mensajes rechazados aparecen aquí con su motivo y su solución.',
     rejectionCountAndTime: (count, time) => `${count} ×, ${time}`,
     clock: 'Desfase del reloj',
-    acceleration: 'aceleración',
     lastMessages: (count) => plural(count, 'último mensaje', `últimos ${count} mensajes`),
     clockOffsetSentence: (off) => `Va ${off}.`,
-    clockInSync: 'Sincronizado.',
+    clockInSync: 'A menos de 1 s del servidor.',
     quorumTolerance: (time) => `Tolerancia del quórum: ${time}.`,
     clockUnknown: 'Desconocido hasta que lleguen los primeros mensajes.',
     clockLabel: (low, high) => `Desfase del reloj entre ${low} y ${high}`,
@@ -385,6 +387,7 @@ export const es: Texts = {
     rules: 'Reglas',
     availability: 'Disponibilidad',
     uptime30Days: (share) => `${share} en 30 días`,
+    uptimeSinceAdded: (share) => `${share} desde que se añadió`,
     retired: (day) => `Retirado el ${day}`,
     retire: 'Retirar…',
     retireTitle: (name) => `¿Retirar ${name}?`,

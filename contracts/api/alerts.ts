@@ -47,6 +47,8 @@ export type DailyAlertCounts = z.infer<typeof dailyAlertCountsSchema>;
 export const quorumSummarySchema = z.object({
   votes: z.int(),
   needed: z.int(),
+  /** Sustained strong motion raised the alert, which needs fewer sites than the rule's quorum. */
+  strong_motion: z.literal(true).optional(),
   /** Number of online stations in range, including those that triggered. */
   listening: z.int().nullable(),
   /** Maximum distance of a contributing station, in metres. */
@@ -85,7 +87,9 @@ export const excursionSchema = z.object({
   condition: z.enum(['above', 'below', 'beyond', 'inside', 'outside']).nullable(),
   /** The threshold that was crossed, as it was when the alert was raised. */
   threshold: z.number().nullable(),
-  /** The value that raised the alert. */
+  /** For a rate, the seconds over which it is measured. Absent for a counter, whose resets are excluded. */
+  window_s: z.number().optional(),
+  /** The value that raised the alert; for a past alert, the most extreme one. */
   value: z.number().nullable(),
   /** When the threshold was crossed, or the device was last seen. `began_at` is later by the rule's hold time. */
   started_at: timestampSchema,
@@ -192,7 +196,16 @@ export const stationEvidenceSchema = z.object({
   /** Distance from the epicentre, or else from the alert's position. */
   distance_m: z.number().nullable(),
   /** The station's trigger; null if the station was not counted. */
-  vote: z.object({ order: z.int(), at: timestampSchema, peak: z.number(), unit: z.string().nullable() }).nullable(),
+  vote: z
+    .object({
+      order: z.int(),
+      at: timestampSchema,
+      peak: z.number(),
+      unit: z.string().nullable(),
+      /** The onset precedes the origin time, so it belongs to a local disturbance. Such triggers are numbered last. */
+      before_origin: z.literal(true).optional(),
+    })
+    .nullable(),
   /** Why the station was not counted; null if it was. */
   no_vote: z
     .object({

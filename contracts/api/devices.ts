@@ -170,8 +170,10 @@ export type Device = z.infer<typeof deviceSchema>;
 export const readingsQuerySchema = z.object({
   from: timestampSchema,
   to: timestampSchema,
-  /** Metric names; defaults to all numeric metrics. */
+  /** Metric names; defaults to all numeric and boolean metrics. */
   metric: repeatableQueryParam(z.string().max(64), 16).optional(),
+  /** Returns raw readings for a range of any length, in several pages, if no metric has more than about 3,000. */
+  prefer_raw: z.stringbool().optional(),
   after: z.string().max(500).optional(),
 });
 export const readingsResponseSchema = z.object({
@@ -190,6 +192,12 @@ export const readingsResponseSchema = z.object({
       min: z.array(z.number().nullable()),
       max: z.array(z.number().nullable()),
       mean: z.array(z.number().nullable()),
+      boolean: z
+        .object({ initial: z.number().nullable().describe('The last value before `from`; null if there is none.') })
+        .optional()
+        .describe(
+          'Marks a boolean metric. Its points are readings of 0 or 1; unless `resolution` is `raw`, only the changes.',
+        ),
     }),
   ),
   next: z.string().nullable(),

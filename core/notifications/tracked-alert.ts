@@ -63,6 +63,8 @@ export interface TrackedAlert {
   readonly latest: TrackedAlertVersion;
   /** Recent earlier versions, oldest first, for machines that get every transition. */
   readonly recent: readonly TrackedAlertVersion[];
+  /** Evidence of the transition that raised a single-device alert, if it was seen. */
+  readonly raiseEvidence?: Evidence | undefined;
   /** The first version with the highest severity. */
   readonly peak: TrackedAlertVersion;
   /** The version since which severity and status have not changed. */
@@ -118,8 +120,8 @@ export function backfillEarlierChanges(known: TrackedAlert, changes: readonly Al
   const seen = [known.peak, ...known.recent, known.latest].sort((a, b) => a.version - b.version);
   const all = [...earlier, ...seen.map((snapshot) => toAlertChange(known, snapshot))];
   const complete = all.reduce<TrackedAlert | undefined>(applyAlertChange, undefined) ?? known;
-  const { beganMs, raisedMs, peak, levelVersion, unacknowledged } = complete;
-  return { ...known, beganMs, raisedMs, peak, levelVersion, unacknowledged };
+  const { beganMs, raisedMs, peak, levelVersion, unacknowledged, raiseEvidence } = complete;
+  return { ...known, beganMs, raisedMs, peak, levelVersion, unacknowledged, ...(raiseEvidence && { raiseEvidence }) };
 }
 
 export function toAlertChange(alert: TrackedAlert, snapshot: TrackedAlertVersion): AlertChange {
@@ -185,6 +187,7 @@ function startTracking(change: AlertChange): TrackedAlert {
     unacknowledged: unacknowledgedOf(latest),
     end: endCauseOf(change),
     ...(change.past === true && { isPast: true }),
+    ...(change.kind === 'raised' && change.rule_kind !== 'quorum' && { raiseEvidence: change.evidence }),
   };
 }
 

@@ -45,6 +45,12 @@ export function learnedIntervalUs({ gapsUs }: ReportCadence, hasSwitch: boolean)
   return gapsUs.length === 0 ? FIRST_INTERVAL_US : gapsUs.length < 3 ? longest : second;
 }
 
+/** Whether an interval is one of the placeholders for a device whose own is unknown. */
+export function isAssumedInterval(intervalUs: number, cadence: ReportCadence | undefined): boolean {
+  const isPlaceholder = intervalUs === FIRST_INTERVAL_US || intervalUs === ON_CHANGE_INTERVAL_US;
+  return isPlaceholder && cadence?.gapsUs.includes(intervalUs) !== true;
+}
+
 export function hasRegularInterval(gapsUs: readonly number[]): boolean {
   const matches = (periodUs: number): number =>
     gapsUs.filter((gapUs) => Math.abs(gapUs - periodUs) <= HEARTBEAT.tolerance * periodUs).length;

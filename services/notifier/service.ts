@@ -24,6 +24,7 @@ import { HeartbeatPinger } from './health/heartbeat.ts';
 import { createAlertMapCache } from './map/create-map-cache.ts';
 import { createNotifierMetrics, registerHealthGauges, registerNotifierGauges } from './metrics.ts';
 import { HealthProbe } from './probe/health-probe.ts';
+import { ExcursionLookup } from './send/excursion-lookup.ts';
 import { SendJobRunner } from './send/job-runner.ts';
 import { SendQueue } from './send/send-queue.ts';
 import { NotifierStore } from './store/notifier-store.ts';
@@ -78,7 +79,8 @@ export async function startNotifier({
     registry: new NotifierRegistryCache(redis, log),
   };
   const maps = createAlertMapCache({ ...shared, config, resources });
-  const runner = new SendJobRunner({ ...shared, stores, sender, keyRing, publicUrl, maps });
+  const excursions = new ExcursionLookup(database);
+  const runner = new SendJobRunner({ ...shared, stores, sender, keyRing, publicUrl, maps, excursions });
   const queue = new SendQueue(
     { url: config.TELLTALE_JOBS_REDIS_URL ?? config.REDIS_URL, name: 'notifier jobs' },
     runner,

@@ -83,7 +83,7 @@ test('a backlog reaches people as one message and no machine, and a late leak re
     assert.match(subjects().join('\n'), /Leak: cellar/);
     const summary = mail.mails.find((each) => headerOf(each, 'subject').startsWith('Past alert: Too cold: fridge'));
     assert.ok(summary, subjects().join('\n'));
-    assert.equal(partOf(summary, 'text/plain').match(/fridge measured 0\.2.°C, below 2/g)?.length, DIPS);
+    assert.equal(partOf(summary, 'text/plain').match(/Lowest: 0\.2.°C, below 2/g)?.length, DIPS);
 
     await post(cellar, [{ n: 'leak', t: nowS - 80, vb: false }]);
     await eventually(() =>

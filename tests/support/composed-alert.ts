@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import type { MeasuredExcursion } from '../../control/alerting/excursions/excursion.ts';
 import type { StoredChannel } from '../../control/notifications/channels/stored-channel.ts';
 import { ruleSchema } from '../../core/detection/rules/rule.ts';
 import { ZoneOutline } from '../../core/geo/zone-outline.ts';
@@ -48,6 +49,8 @@ export interface Setting {
   readonly named?: readonly NamedPlace[];
   readonly hasOtherEarthquake?: boolean;
   readonly zoneName?: string;
+  /** What the stored readings say; left out while the database is down. */
+  readonly excursion?: MeasuredExcursion;
   /** How long the email waits before it is written. */
   readonly mailDelayS?: number;
 }
@@ -67,6 +70,7 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
   const channel = { zones: null, configuration: { kind: 'email' } } as StoredChannel;
   const context = {
     keyRing,
+    excursions: { find: () => setting.excursion },
     publicUrl: 'https://alerts.example.org',
     directory: {
       ...{ accounts: new Map([['ana', { language, zones }]]), routes: new Map(), causes: new Map() },

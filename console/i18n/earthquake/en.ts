@@ -58,6 +58,11 @@ export const earthquake = {
     `${count} of ${online} online stations within ${within} triggered`,
   quorumReachedAfter: (needed: number, time: string) =>
     `The quorum of ${needed} was reached ${time} after the first trigger.`,
+  quorumReachedAfterOrigin: (needed: number, time: string) =>
+    `The quorum of ${needed} was reached ${time} after the origin time.`,
+  byStrongMotion: (sites: number) => `Raised by sustained strong motion at ${sites} sites.`,
+  beforeOrigin: 'Earlier disturbance',
+  triggeredBeforeOrigin: (device: string) => `${device} triggered on a disturbance before the earthquake`,
   alsoActive: 'Also active',
 };
 

@@ -56,6 +56,10 @@ export const earthquake: typeof en.earthquake = {
   stationsOf: (count, online, within) =>
     `Se activaron ${count} de ${online} estaciones en línea en un radio de ${within}`,
   quorumReachedAfter: (needed, time) => `El quórum de ${needed} se alcanzó ${time} después de la primera activación.`,
+  quorumReachedAfterOrigin: (needed, time) => `El quórum de ${needed} se alcanzó ${time} después de la hora de origen.`,
+  byStrongMotion: (sites) => `Activada por movimiento fuerte sostenido en ${sites} emplazamientos.`,
+  beforeOrigin: 'Perturbación previa',
+  triggeredBeforeOrigin: (device) => `${device} se activó por una perturbación anterior al terremoto`,
   alsoActive: 'También en curso',
 };
 

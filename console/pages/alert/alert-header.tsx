@@ -45,17 +45,21 @@ function CancelAlertDialog({ alert, onAlertChange, onClose }: CancelDialogProps)
 
 interface AlertHeaderProps {
   readonly alert: AlertDetails;
+  /** The stations that did not trigger are final. */
+  readonly hasAllStations: boolean;
   readonly onAlertChange: (alert: Alert) => void;
 }
 
 const HOUR_MS = 3_600_000;
 
-export function AlertHeader({ alert, onAlertChange }: AlertHeaderProps) {
+export function AlertHeader({ alert, hasAllStations, onAlertChange }: AlertHeaderProps) {
   const t = texts.value;
   const { locale } = userLocale.value;
   const length = useRef<HTMLSelectElement>(null);
   const [isCancelling, setCancelling] = useState(false);
-  const evidence = describeQuorum(alert, t, locale) ?? describePeakReading(alert, t, locale);
+  // The preliminary stations are those around an early epicentre, so a total from them would change after the end.
+  const witnesses = alert.state === 'active' || hasAllStations ? alert.witnesses : [];
+  const evidence = describeQuorum({ ...alert, witnesses }, t, locale) ?? describePeakReading(alert, t, locale);
   const summary =
     alert.state === 'active' ? summariseEarthquake(alert, now.value, t, locale) : describeMagnitude(alert, t, locale);
   const [first, ...rest] = [summary, evidence, describeWarningTime(alert, t)].filter(Boolean);

@@ -3,7 +3,8 @@ import { alertDetailsSchema, waveformsSchema, type Alert, type AlertDetails } fr
 import type { Delivery } from '../../../contracts/api/notifications.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { distanceM } from '../../../core/geo/position.ts';
-import { fetchApiText } from '../../api/api.ts';
+import { callApi, fetchApiText } from '../../api/api.ts';
+import { serverNowMs } from '../../api/clock.ts';
 import { useApi } from '../../api/use-api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { showErrorToast } from '../../app/toast.tsx';
@@ -29,6 +30,7 @@ import { AlertHeader } from './alert-header.tsx';
 import { CausePanel } from './cause-panel.tsx';
 import { CommentsPanel } from './comments-panel.tsx';
 import { DeliveriesPanel } from './deliveries-panel.tsx';
+import { ExcursionPanel } from './excursion-panel.tsx';
 import { RecordSection } from './record-section.tsx';
 import { buildTimeline } from './timeline-events.ts';
 import { TriggeredStationsPanel } from './triggered-stations-panel.tsx';
@@ -100,7 +102,7 @@ function AlertTimeline({ alert, deliveries }: TimelineProps) {
     <Panel id="line" title={t.alertPage.timeline} aside={formatTimeZone(Date.parse(alert.began_at), localeSettings)}>
       <ol class="line">
         {events.map(({ atMs, text, more, isKey }) => {
-          const clock = formatTimeOfDay(atMs, localeSettings, 'tenth');
+          const clock = formatTimeOfDay(atMs, localeSettings, alert.excursion === undefined ? 'tenth' : 'second');
           return (
             <li key={`${atMs} ${text}`} class={isKey ? 'key' : undefined}>
               <time dateTime={new Date(atMs).toISOString()}>{clock}</time>
@@ -119,11 +121,22 @@ function AlertTimeline({ alert, deliveries }: TimelineProps) {
 /** Waveforms are polled because readings are still being stored while an alert is active. */
 const WAVEFORMS_INTERVAL_MS = 10_000;
 
+/** The peak of an excursion grows without a new version of the alert, and its last readings are stored after the end. */
+function detailsIntervalMs(alert: AlertDetails | undefined): number {
+  if (alert?.excursion === undefined) return 30_000;
+  return alert.state === 'active' || serverNowMs() - Date.parse(alert.updated_at) < 15_000 ? 5000 : 30_000;
+}
+
 export function AlertPage({ id }: { readonly id: string }) {
   const t = texts.value;
   const path = `/v1/alerts/${encodeURIComponent(id)}`;
-  const details = useApi(alertDetailsSchema, path, 30_000);
-  const waveforms = useApi(waveformsSchema, `${path}/waveforms`, WAVEFORMS_INTERVAL_MS);
+  const details = useResource(path, (signal) => callApi(alertDetailsSchema, path, { signal }), detailsIntervalMs);
+  const waveformsPath = details.data.value?.excursion === undefined ? `${path}/waveforms` : undefined;
+  const waveforms = useApi(waveformsSchema, waveformsPath, WAVEFORMS_INTERVAL_MS);
+  const isComplete = waveforms.data.value?.complete === true;
+  useEffect(() => {
+    if (isComplete) details.refresh();
+  }, [isComplete]);
   const places = useResource('places', loadLandmarks);
   const deliveries = useAlertDeliveries(id);
   const changes = alertChangeCount.value;
@@ -142,12 +155,16 @@ export function AlertPage({ id }: { readonly id: string }) {
     <main id="main" class={`alert${alert.status === 'Actual' ? '' : ' is-exercise'}`} tabIndex={-1}>
       <AlertBanner alert={alert} alwaysShowState />
       <div class="page">
-        <AlertHeader alert={alert} onAlertChange={onAlertChange} />
+        <AlertHeader alert={alert} hasAllStations={traces?.complete === true} onAlertChange={onAlertChange} />
         <div class="cols">
           <div>
             <ExpectedShaking alert={alert} />
             <TriggeredStationsPanel alert={alert} waveforms={traces} />
-            <RecordSection alert={alert} waveforms={traces} />
+            {alert.excursion === undefined ? (
+              <RecordSection alert={alert} waveforms={traces} />
+            ) : (
+              <ExcursionPanel alert={alert} excursion={alert.excursion} />
+            )}
             <AlertSourceLinks alert={alert} />
           </div>
           <div>

@@ -124,6 +124,7 @@ function ticksOf(endS: number, isSmall: boolean): readonly number[] {
 
 /** Describes a station's trigger order, or why it did not count towards the quorum. */
 function reasonOf({ vote, no_vote: noVote }: StationEvidence, raisedMs: number, t: Texts): string {
+  if (vote?.before_origin === true) return t.earthquake.beforeOrigin;
   if (vote !== null) return t.alertPage.triggerOrder(vote.order);
   if (noVote === null) return '';
   if (noVote.maintenance === true) return t.lifeCycle.maintenance;

@@ -1,6 +1,7 @@
 import type { AlertDetails, AlertTransition } from '../../../contracts/api/alerts.ts';
 import { formatQuantity } from '../../format/measures.ts';
 import { formatMagnitude } from '../../components/earthquake.ts';
+import { formatExcursionValue, peakLabelOf } from '../../components/excursion-text.ts';
 import type { Texts } from '../../i18n/en.ts';
 
 export interface TimelineEvent {
@@ -34,23 +35,38 @@ export function buildTimeline(
     events.push({ atMs: typeof at === 'string' ? Date.parse(at) : at, text, isKey, more });
   };
   if (wave !== null) addEvent(wave.at, t.alertPage.originTime);
+  events.push(...excursionEventsOf(alert, t, locale));
   const votes = witnesses.flatMap(({ name, id, vote }) =>
     vote === null || id === null ? [] : { ...vote, device: name ?? id },
   );
   // Stations in zones hidden from the user have no trigger time, so the first transition shows their count.
   const foreignVotes = witnesses.filter(({ id, vote }) => id === null && vote !== null).length;
   const needed = agreement?.needed ?? 0;
-  const more = votes.filter(({ order }) => order > needed);
+  const isByVotes = agreement?.strong_motion !== true && votes.every((vote) => vote.before_origin !== true);
+  const more = votes.filter((vote) => vote.order > needed && vote.before_origin !== true);
   // In a dense network, a line per station would bury the other events.
   const isSummarised = more.length > MAX_EXTRA_STATIONS;
-  for (const { at, order, device } of isSummarised ? votes.filter((vote) => !more.includes(vote)) : votes) {
-    addEvent(at, order === needed ? t.alertPage.quorumReached(device, order) : t.alertPage.triggered(device));
+  for (const { at, order, device, before_origin: isEarly } of isSummarised
+    ? votes.filter((vote) => !more.includes(vote))
+    : votes) {
+    if (isEarly) addEvent(at, t.earthquake.triggeredBeforeOrigin(device));
+    else
+      addEvent(
+        at,
+        isByVotes && order === needed ? t.alertPage.quorumReached(device, order) : t.alertPage.triggered(device),
+      );
   }
   if (isSummarised) addEvent(Math.max(...more.map(({ at }) => Date.parse(at))), t.alertPage.moreTriggered(more.length));
   transitions.forEach((transition, index) => {
     const { text, isKey } = describeTransition(transition, transitions[index - 1], t);
     const { measure, readings, unit } = transition.evidence;
-    const isWorse = index > 0 && transition.kind === 'updated' && isKey && measure !== undefined && readings.length > 0;
+    const isWorse =
+      alert.excursion === undefined &&
+      index > 0 &&
+      transition.kind === 'updated' &&
+      isKey &&
+      measure !== undefined &&
+      readings.length > 0;
     const strongest = Math.max(...readings.map(({ value }) => value));
     const more = isWorse
       ? t.alertPage.peakUpTo(formatQuantity(strongest, unit ?? alert.strongest?.unit ?? null, locale))
@@ -70,6 +86,23 @@ export function buildTimeline(
     if (at !== null) addEvent(at, t.earthquake.sWaveReaches(name));
   }
   return events.sort((a, b) => a.atMs - b.atMs);
+}
+
+/** The start, peak and end of an excursion. The end is left out if the alert was resolved at the same time. */
+function excursionEventsOf(
+  { excursion, ended_at: resolvedAt }: AlertDetails,
+  t: Texts,
+  locale: string,
+): TimelineEvent[] {
+  if (excursion === undefined) return [];
+  const { measure, peak, started_at: startedAt, ended_at: endedAt } = excursion;
+  const event = (at: string, text: string): TimelineEvent => ({ atMs: Date.parse(at), text, isKey: false });
+  const peakText = peak && `${peakLabelOf(excursion, t)}: ${formatExcursionValue(excursion, peak.value, t, locale)}`;
+  return [
+    event(startedAt, measure === 'silence' ? t.excursion.lastSeenEvent : t.excursion.startedEvent),
+    ...(peak === null || peakText === null ? [] : [event(peak.at, peakText)]),
+    ...(endedAt === null || endedAt === resolvedAt ? [] : [event(endedAt, t.excursion.endedEvent)]),
+  ];
 }
 
 /** Timeline lines for the epicentre's first location and for significant magnitude revisions. */

@@ -1,15 +1,23 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
+import { severitySchema } from '../../../core/alerts/alert.ts';
 import { now } from '../../api/clock.ts';
 import { SeverityBadge } from '../../components/badges.tsx';
 import { formatTimeOfDay, formatShortDate, formatTimeZone, roundDuration } from '../../format/times.ts';
 import { summariseAlertEvidence, formatAlertTitle } from '../../components/alert-text.ts';
 import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
 
+/** Actual alerts before exercises, then by severity. Equal ones keep their order. */
+export function worstFirst(alerts: readonly Alert[]): Alert[] {
+  const rank = ({ status, severity }: Alert): number =>
+    severitySchema.options.indexOf(severity) + (status === 'Actual' ? 0 : severitySchema.options.length);
+  return alerts.toSorted((a, b) => rank(a) - rank(b));
+}
+
 /** Lists alerts in two groups: active, then ended. */
 export function AlertTable({ alerts }: { readonly alerts: readonly Alert[] }) {
   const t = texts.value.alerts;
   const groups = [
-    { name: t.active, alerts: alerts.filter(({ state }) => state === 'active') },
+    { name: t.active, alerts: worstFirst(alerts.filter(({ state }) => state === 'active')) },
     { name: t.ended, alerts: alerts.filter(({ state }) => state !== 'active') },
   ].filter((group) => group.alerts.length > 0);
   return (
@@ -43,12 +51,12 @@ export function AlertTable({ alerts }: { readonly alerts: readonly Alert[] }) {
 function AlertTableRow({ alert }: { readonly alert: Alert }) {
   const t = texts.value;
   const localeSettings = userLocale.value;
-  const raisedMs = Date.parse(alert.past === true ? alert.began_at : alert.raised_at);
+  const startedMs = Date.parse(alert.excursion?.started_at ?? (alert.past === true ? alert.began_at : alert.raised_at));
   const isActual = alert.status === 'Actual';
   return (
     <tr>
       <td>
-        {formatShortDate(raisedMs, localeSettings, now.value)}, {formatTimeOfDay(raisedMs, localeSettings, 'minute')}
+        {formatShortDate(startedMs, localeSettings, now.value)}, {formatTimeOfDay(startedMs, localeSettings, 'minute')}
       </td>
       <td>
         {isActual ? (

@@ -11,26 +11,25 @@ import { serverNowMs } from '../../api/clock.ts';
 import { useApi } from '../../api/use-api.ts';
 import { useResource, type AsyncResource } from '../../api/use-resource.ts';
 import { currentUrl, updateQueryParams } from '../../app/router.ts';
+import { withErrorToast } from '../../app/toast.tsx';
 import { acknowledgeAlert } from '../../components/acknowledge-alert.ts';
 import { needsAcknowledgement, AlertBanner } from '../../components/alert-banner.tsx';
 import { summariseAlertEvidence, formatAlertTitle } from '../../components/alert-text.ts';
 import { EmptyState, AsyncList } from '../../components/async-content.tsx';
 import { DisconnectedNotice } from '../../components/disconnected-notice.tsx';
-import { downloadFile } from '../../components/files.ts';
 import { Select } from '../../components/form.tsx';
 import { PageLayout, Panel } from '../../components/layout.tsx';
 import { RuleFilter } from '../../components/rule-filter.tsx';
 import { SearchFilter } from '../../components/search.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { ZoneFilter } from '../../components/zone-filter.tsx';
-import { formatCsv } from '../../format/csv.ts';
 import { DAY_MS, toLocalDate, datesEndingAt, localMidnightMs } from '../../format/days.ts';
 import { formatLongDate } from '../../format/times.ts';
-import type { Texts } from '../../i18n/en.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
 import { alertChangeCount, alertStreamStatus } from '../../live/live-alerts.ts';
 import { AlertCalendar } from './alert-calendar.tsx';
-import { AlertTable } from './alert-table.tsx';
+import { AlertTable, worstFirst } from './alert-table.tsx';
+import { exportAlerts } from './export-alerts.ts';
 import './alerts.css';
 
 const PAGE_SIZE = 50;
@@ -58,10 +57,8 @@ export function AlertsPage() {
     status: isPractice ? ['Exercise', 'Test'] : ['Actual'],
   };
 
-  const path = withQuery('/v1/alerts', {
-    ...{ ...choice, severity, limit: PAGE_SIZE * pages },
-    ...{ from: startOf(day ?? days[0] ?? last), to: endOfDay(day ?? last) },
-  });
+  const filter = { ...choice, severity, from: startOf(day ?? days[0] ?? last), to: endOfDay(day ?? last) };
+  const path = withQuery('/v1/alerts', { ...filter, limit: PAGE_SIZE * pages });
   const past = useApi(alertsSchema, path, REFRESH_INTERVAL_MS);
   const daysPath = withQuery('/v1/alerts/days', {
     ...{ ...choice, time_zone: timeZone, from: startOf(days[0] ?? last), to: endOfDay(last) },
@@ -79,7 +76,7 @@ export function AlertsPage() {
     for (const each of [past, counted, active]) each.refresh();
   }, [changes]);
   const activeAlerts = active.data.value;
-  const open = activeAlerts?.filter(needsAcknowledgement) ?? [];
+  const open = worstFirst(activeAlerts?.filter(needsAcknowledgement) ?? []);
   const isDisconnected = alertStreamStatus.value.state === 'disconnected';
   const found = past.data.value;
   const counts = countsOf(counted.data.value, day);
@@ -98,7 +95,7 @@ export function AlertsPage() {
             <button
               class="btn"
               disabled={found === undefined || found.items.length === 0}
-              onClick={() => found && exportAlerts(found.items, texts.value, locale)}
+              onClick={() => void withErrorToast(exportAlerts)(filter)}
             >
               {t.export}
             </button>
@@ -217,24 +214,6 @@ function NoAlerts({ isFiltered }: { readonly isFiltered: boolean }) {
       </a>
     </EmptyState>
   );
-}
-
-const COLUMNS = ['raised_at', 'ended_at', 'severity', 'status', 'alert', 'proof', 'zones', 'taken_on_by', 'was', 'id'];
-
-function exportAlerts(alerts: readonly Alert[], t: Texts, locale: string): void {
-  const lines = alerts.map((alert) => [
-    alert.raised_at,
-    alert.ended_at ?? '',
-    alert.severity,
-    alert.status,
-    formatAlertTitle({ ...alert, status: 'Actual' }, t),
-    summariseAlertEvidence(alert, t, locale),
-    alert.zones.map(({ name }) => name).join(', '),
-    alert.acknowledged?.by ?? '',
-    alert.cause?.text ?? '',
-    alert.id,
-  ]);
-  downloadFile('telltale-alerts.csv', 'text/csv', formatCsv([COLUMNS, ...lines]));
 }
 
 function UnacknowledgedAlert({

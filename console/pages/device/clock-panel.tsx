@@ -35,7 +35,8 @@ export function ClockPanel({ id }: { readonly id: string }) {
 }
 
 function describeOffset(behindMs: number, t: Texts, locale: string): string {
-  if (Math.abs(behindMs) < 1) return t.device.clockInSync;
+  // Signing times are whole seconds, so an exact clock appears up to a second behind.
+  if (behindMs > -1 && behindMs < 1000) return t.device.clockInSync;
   return t.device.clockOffsetSentence(t.clockOffset(formatDuration(Math.abs(behindMs), t, locale), behindMs > 0));
 }
 

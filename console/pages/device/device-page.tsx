@@ -178,6 +178,7 @@ function DeviceDetailsPanel({ device }: { readonly device: Device }) {
   const { locale } = userLocale.value;
   const { position, metrics, rules, zones, tags, availability } = device;
   const perS = metrics.reduce((sum, { per_s: each }) => sum + (each ?? 0), 0);
+  const isNew = now.value - Date.parse(device.created_at) < 30 * 86_400_000;
   const names = formatMetricNames(metrics.map(({ name }) => name));
   const facts: readonly (readonly [string, ComponentChildren])[] = [
     [t.zone, zones.map(({ name }) => name).join(', ')],
@@ -185,7 +186,7 @@ function DeviceDetailsPanel({ device }: { readonly device: Device }) {
     [t.site, device.site],
     [t.owner, device.owner],
     [t.alertMode, texts.value.status[device.status]],
-    [t.metrics, perS > 0 ? t.perSecond(formatNumber(perS, locale, perS < 10 ? 1 : 0), names) : names],
+    [t.metrics, perS >= 1 ? t.perSecond(formatNumber(perS, locale, perS < 10 ? 1 : 0), names) : names],
     [texts.value.sensorHealth.interval, intervalOf(device)],
     [t.tags, tags.join(', ')],
     [
@@ -199,7 +200,10 @@ function DeviceDetailsPanel({ device }: { readonly device: Device }) {
           </span>
         )),
     ],
-    [t.availability, availability === null ? '' : t.uptime30Days(formatPercent(availability, locale))],
+    [
+      t.availability,
+      availability === null ? '' : t[isNew ? 'uptimeSinceAdded' : 'uptime30Days'](formatPercent(availability, locale)),
+    ],
   ];
   return (
     <Panel id="facts" class="facts-panel" title={t.details}>

@@ -1,228 +1,110 @@
-import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { alertsSchema, type Alert } from '../../../contracts/api/alerts.ts';
-import { readingsResponseSchema, type Device, type ReadingsResponse } from '../../../contracts/api/devices.ts';
-import { callApi, withQuery } from '../../api/api.ts';
+import { useMemo } from 'preact/hooks';
+import type { Alert } from '../../../contracts/api/alerts.ts';
+import type { Device, ReadingsResponse } from '../../../contracts/api/devices.ts';
+import { withQuery } from '../../api/api.ts';
 import { serverNowMs } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { theme } from '../../app/theme.ts';
-import { Panel } from '../../components/layout.tsx';
-import { formatQuantity, formatRoundedNumber, unitSymbol } from '../../format/measures.ts';
-import { formatTimeOfDay, formatDateTime } from '../../format/times.ts';
-import { formatAlertTitle } from '../../components/alert-text.ts';
-import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { EmptyState, AsyncContent } from '../../components/async-content.tsx';
+import {
+  ChartAlertLinks,
+  rangeCovering,
+  useChartRange,
+  type RangeName,
+} from '../../components/chart/chart-controls.tsx';
+import { hasChartData, toChartLane, withSharedAxisSpans, type TimeRange } from '../../components/chart/chart-model.ts';
+import {
+  loadAlerts,
+  loadReadings,
+  spanOfAlert,
+  useThresholds,
+  type MetricThreshold,
+} from '../../components/chart/load-chart-data.ts';
+import { TimeChart } from '../../components/chart/time-chart.tsx';
+import { Panel } from '../../components/layout.tsx';
+import { formatDateTime } from '../../format/times.ts';
+import { chartTexts } from '../../i18n/charts.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
-import { toReadingsPlotData } from './lanes.ts';
-import { plotReadings } from './readings-plot.ts';
 
-const RANGE_MS = { minutes: 600_000, hour: 3_600_000, day: 86_400_000, month: 30 * 86_400_000 } as const;
-type RangeName = keyof typeof RANGE_MS;
-type Range = readonly [from: number, to: number];
+const newestReadingMs = ({ metrics }: Device): number =>
+  Math.max(...metrics.map(({ at }) => (at === null ? -Infinity : Date.parse(at))));
 
-/** Refresh interval per time range while not zoomed in; longer ranges change less visibly. */
-const REFRESH_INTERVAL_MS: Readonly<Record<RangeName, number>> = {
-  minutes: 5000,
-  hour: 30_000,
-  day: 60_000,
-  month: 600_000,
-};
-const MAX_PAGES = 30;
+/** A slow sensor starts with a range that shows several readings, and an offline one with its last. */
+function initialRangeOf(device: Device): RangeName {
+  const newestMs = newestReadingMs(device);
+  if (!Number.isFinite(newestMs)) return 'minutes';
+  const intervalMs = (device.report_interval_s ?? device.learned_interval_s ?? 0) * 1000;
+  const historyMs = serverNowMs() - Date.parse(device.created_at);
+  return rangeCovering(Math.max(serverNowMs() - newestMs, Math.min(historyMs, intervalMs * 30)));
+}
 
-/** Plots the device's readings; dragging zooms in. */
+/** Plots the device's readings with the thresholds of its rules and its alerts; dragging zooms in. */
 export function ReadingsPanel({ device }: { readonly device: Device }) {
   const t = texts.value;
-  const [length, setLength] = useState<RangeName>('minutes');
-  const [zoom, setZoom] = useState<Range | undefined>(undefined);
-  const [pointed, point] = useState<number | undefined>(undefined);
+  const period = useChartRange(useMemo(() => initialRangeOf(device), [device.id]));
+  const thresholds = useThresholds([device]);
   const loaded = useResource(
-    `${device.id} ${length} ${zoom?.join() ?? ''}`,
+    `${device.id} ${period.key}`,
     async (signal) => {
-      const to = serverNowMs();
-      const range: Range = zoom ?? [to - RANGE_MS[length], to];
+      const range = period.resolve();
       const [readings, alerts] = await Promise.all([
-        loadReadings(device.id, range, signal),
+        loadReadings(device.id, range, undefined, signal),
         loadAlerts(device.id, range, signal),
       ]);
       return { range, readings, alerts };
     },
-    zoom === undefined ? REFRESH_INTERVAL_MS[length] : undefined,
+    period.refreshMs,
   );
-  const shown = loaded.data.value;
+  const metric = device.metrics.find(({ value }) => typeof value !== 'string')?.name;
   return (
     <Panel
       id="readings"
+      class="has-chart"
       title={t.device.readings}
       header={
-        <span class="soft small">
-          {shown !== undefined && pointed !== undefined
-            ? readOut(shown.readings, pointed)
-            : shown && measuredIn(shown.readings)}
-        </span>
+        metric !== undefined && (
+          <a class="small" href={withQuery('/compare', { devices: device.id, metric })}>
+            {chartTexts.value.compareWith}
+          </a>
+        )
       }
-      aside={
-        <>
-          {zoom !== undefined && (
-            <button class="btn" onClick={() => setZoom(undefined)}>
-              {t.device.resetZoom}
-            </button>
-          )}
-          <SegmentedControl
-            label={t.device.timeRange}
-            value={length}
-            choices={(Object.keys(RANGE_MS) as RangeName[]).map((value) => ({
-              value,
-              text: t.device.timeRanges[value],
-            }))}
-            onChange={(value) => {
-              setZoom(undefined);
-              setLength(value);
-            }}
-          />
-        </>
-      }
+      aside={period.controls}
     >
       <AsyncContent from={loaded}>
-        {(found) =>
-          found.readings.series.every(({ at_ms: at }) => at.length === 0) ? (
-            <NoReadings device={device} />
-          ) : (
-            <ReadingsPlot {...found} zoom={(from, to) => setZoom([from, to])} point={point} />
-          )
-        }
+        {(found) => <ReadingsChart {...found} {...{ device, thresholds }} onZoom={period.setZoom} />}
       </AsyncContent>
     </Panel>
   );
 }
 
-function NoReadings({ device }: { readonly device: Device }) {
-  const t = texts.value.device;
-  const newest = Math.max(...device.metrics.map(({ at }) => (at === null ? -Infinity : Date.parse(at))));
-  const last = Number.isFinite(newest)
-    ? t.lastReading(formatDateTime(newest, userLocale.value, serverNowMs()))
-    : undefined;
-  return <EmptyState title={t.noReadings} hint={last} />;
-}
-
-interface ReadingsPlotProps {
-  readonly range: Range;
+interface ReadingsChartProps {
+  readonly device: Device;
+  readonly range: TimeRange;
   readonly readings: ReadingsResponse;
   readonly alerts: readonly Alert[];
-  readonly zoom: (from: number, to: number) => void;
-  readonly point: (atMs: number | undefined) => void;
+  readonly thresholds: readonly MetricThreshold[] | undefined;
+  readonly onZoom: (range: TimeRange) => void;
 }
 
-function ReadingsPlot({ range, readings, alerts, zoom, point }: ReadingsPlotProps) {
-  const t = texts.value;
-  const localeSettings = userLocale.value;
-  const host = useRef<HTMLDivElement>(null);
-  const [width, setWidth] = useState(0);
-  useLayoutEffect(() => {
-    const node = host.current;
-    if (node === null) return undefined;
-    const measure = (): void => {
-      const { paddingLeft, paddingRight } = getComputedStyle(node);
-      setWidth(Math.floor(node.clientWidth - parseFloat(paddingLeft) - parseFloat(paddingRight)));
-    };
-    // Measure synchronously, or the plot would be missing for one frame.
-    measure();
-    const observer = new ResizeObserver(measure);
-    observer.observe(node);
-    return () => observer.disconnect();
-  }, []);
-  const colours = theme.value;
-  useLayoutEffect(() => {
-    if (host.current === null || width === 0) return undefined;
-    const marks = alerts.map((alert) => ({
-      atMs: Date.parse(alert.raised_at),
-      text: `${t.severity[alert.severity]}: ${formatAlertTitle(alert, t)}`,
-      shortText: t.severity[alert.severity],
-      colour: alert.status === 'Actual' ? alert.severity.toLowerCase() : 'exercise',
-    }));
-    const plot = plotReadings(host.current, {
-      width,
-      data: toReadingsPlotData(readings),
-      range,
-      marks,
-      userLocale: localeSettings,
-      zoom,
-      point,
+function ReadingsChart({ device, range, readings, alerts, thresholds, onZoom }: ReadingsChartProps) {
+  const t = texts.value.device;
+  const locale = userLocale.value;
+  const spans = useMemo(() => alerts.map(spanOfAlert), [alerts]);
+  const lanes = useMemo(() => {
+    const all = readings.series.map((series) => {
+      const limits = thresholds?.filter(({ metric }) => metric === series.metric);
+      return toChartLane([{ label: series.metric, readings, series }], limits);
     });
-    return () => plot.destroy();
-  }, [width, readings, colours, t]);
-  const summaries = readings.series.map(({ metric, unit, min, max }) => {
-    const ends = [
-      Math.min(...min.map((value) => value ?? Infinity)),
-      Math.max(...max.map((value) => value ?? -Infinity)),
-    ];
-    const [low = '', high = ''] = ends.map((value) => formatQuantity(value, unit, localeSettings.locale));
-    return t.device.chartMetricRange(metric, low, high);
-  });
-  const [from, to] = range.map((ms) => formatDateTime(ms, localeSettings, range[1]));
+    return withSharedAxisSpans(all.filter(hasChartData));
+  }, [readings, thresholds, locale]);
+  if (lanes.length === 0) {
+    const newestMs = newestReadingMs(device);
+    const last = Number.isFinite(newestMs) ? t.lastReading(formatDateTime(newestMs, locale, serverNowMs())) : undefined;
+    return <EmptyState title={t.noReadings} hint={last} />;
+  }
   return (
-    <div
-      ref={host}
-      class="readings"
-      role="img"
-      aria-label={t.device.plotLabel(from ?? '', to ?? '', summaries.join(', '))}
-    />
+    <div class="chart-frame readings">
+      <TimeChart {...{ lanes, spans, range, onZoom }} />
+      <ChartAlertLinks alerts={alerts} />
+    </div>
   );
-}
-
-/** The plot's subtitle: `acceleration, m/s²`, or just the units for other metrics. */
-function measuredIn({ series }: ReadingsResponse): string {
-  const units = [...new Set(series.map(({ unit }) => unitSymbol(unit)))].filter(Boolean).join(', ');
-  const isMotion = series.length > 0 && series.every(({ metric }) => metric.startsWith('acc_'));
-  return isMotion ? `${texts.value.device.acceleration}, ${units}` : units;
-}
-
-/** The time and values under the pointer. */
-function readOut({ from, series }: ReadingsResponse, atMs: number): string {
-  const { locale } = userLocale.value;
-  const after = atMs - Date.parse(from);
-  const values = series.map(({ metric, at_ms: at, min, max }) => {
-    const next = at.findIndex((ms) => ms >= after);
-    const [low, high] = [min[next], max[next]];
-    if (typeof low !== 'number' || typeof high !== 'number') return `${metric} –`;
-    return `${metric} ${formatRoundedNumber(Math.abs(low) > Math.abs(high) ? low : high, locale)}`;
-  });
-  return [formatTimeOfDay(atMs, userLocale.value), ...values].join('   ');
-}
-
-async function loadReadings(id: string, [from, to]: Range, signal: AbortSignal): Promise<ReadingsResponse> {
-  const query = { from: new Date(from).toISOString(), to: new Date(to).toISOString() };
-  const path = `/v1/devices/${encodeURIComponent(id)}/readings`;
-  let all = await callApi(readingsResponseSchema, withQuery(path, query), { signal });
-  for (let page = 1; page < MAX_PAGES && all.next !== null; page++) {
-    all = mergePages(
-      all,
-      await callApi(readingsResponseSchema, withQuery(path, { ...query, after: all.next }), { signal }),
-    );
-  }
-  return all;
-}
-
-/** Merges two pages of readings; a page continues the previous one in time or with further metrics. */
-function mergePages(first: ReadingsResponse, second: ReadingsResponse): ReadingsResponse {
-  const series = new Map(first.series.map((each) => [each.metric, each]));
-  for (const more of second.series) {
-    const known = series.get(more.metric);
-    series.set(
-      more.metric,
-      known === undefined
-        ? more
-        : {
-            ...known,
-            at_ms: [...known.at_ms, ...more.at_ms],
-            min: [...known.min, ...more.min],
-            max: [...known.max, ...more.max],
-            mean: [...known.mean, ...more.mean],
-          },
-    );
-  }
-  return { ...second, series: [...series.values()] };
-}
-
-async function loadAlerts(device: string, [from, to]: Range, signal: AbortSignal): Promise<readonly Alert[]> {
-  const query = { device, from: new Date(from).toISOString(), to: new Date(to).toISOString(), limit: 20 };
-  return (await callApi(alertsSchema, withQuery('/v1/alerts', query), { signal })).items;
 }

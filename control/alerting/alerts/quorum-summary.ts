@@ -1,12 +1,25 @@
 import { z } from 'zod';
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { Evidence } from '../../../core/alerts/alert.ts';
+import { MIN_STRONG_MOTION_SITES } from '../../../core/seismology/strong-motion.ts';
 import { toIsoTimestamp, toPoint } from './wire.ts';
 
 const quorumSchema = z.looseObject({
   within_m: z.number(),
+  k: z.number().optional(),
+  strong_motion: z.unknown().optional(),
   wave: z.looseObject({ fast_m_s: z.number(), slow_m_s: z.number() }).optional(),
 });
+
+/** Allows for the errors of the origin time and of station clocks. */
+const ORIGIN_TOLERANCE_US = 5e6;
+
+/**
+ * Whether an onset is too early for this earthquake. A station that was already disturbed when strong motion began
+ * keeps the onset of the disturbance.
+ */
+export const precedesOrigin = ({ origin }: Evidence, onsetUs: number): boolean =>
+  origin !== undefined && onsetUs < origin.time_us - ORIGIN_TOLERANCE_US;
 
 /**
  * Summarises a quorum. Returns null for a single-device alert, or if the rule is no longer known.
@@ -23,10 +36,14 @@ export function toApiQuorumSummary(
   if (!quorum.success || needed === undefined || votes === undefined) return null;
   const onsets = readings.map(({ time_us: timeUs }) => timeUs).sort((a, b) => a - b);
   const [beganUs, enoughUs] = [origin?.time_us ?? onsets[0], onsets[needed - 1]];
-  const tookS = beganUs === undefined || enoughUs === undefined ? null : (enoughUs - beganUs) / 1e6;
+  const hasEarly = onsets.some((onsetUs) => precedesOrigin(evidence, onsetUs));
+  const { k = 0, strong_motion: strongMotion } = quorum.data;
+  const isByStrongMotion = strongMotion !== undefined && needed === MIN_STRONG_MOTION_SITES && needed < k;
+  const tookS = beganUs === undefined || enoughUs === undefined || hasEarly ? null : (enoughUs - beganUs) / 1e6;
   return {
     votes,
     needed,
+    ...(isByStrongMotion && { strong_motion: true as const }),
     listening: fraction === undefined || fraction === 0 ? null : Math.round(votes / fraction),
     within_m: quorum.data.within_m,
     took_s: tookS === null || readings.every(({ device }) => isVisible(device)) ? tookS : Math.round(tookS),

@@ -4,6 +4,7 @@ import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
+import { precedesOrigin } from './quorum-summary.ts';
 import { loadVisibleDevices } from './visible-devices.ts';
 import { findStoredAlert, alertNotFound, type StoredAlert } from './stored-alert.ts';
 import { waitUntilAlertsPersisted } from './wait-for-stored-alerts.ts';
@@ -17,6 +18,10 @@ interface StationRow {
   readonly no_vote: StationEvidence['no_vote'];
 }
 
+/** Earlier releases saved every nearby device, such as a fridge, as an offline station. $4 is the triggers' metrics. */
+const IS_OTHER_KIND_OF_DEVICE = `(no_vote->>'reason' = 'silent' AND (
+  SELECT bool_or(m.name = ANY($4) OR m.unit IS NOT DISTINCT FROM 'm/s2') FROM metrics m WHERE m.device_id = w.device_id) IS false) IS true`;
+
 /**
  * Loads the stations around a quorum alert: triggered ones immediately, the others once the worker has stored them.
  * Visible stations come first, nearest first, then the redacted ones.
@@ -28,19 +33,20 @@ export async function loadStationEvidence(
 ): Promise<StationEvidence[]> {
   if (alert.rule_kind !== 'quorum') return [];
   const { readings, unit } = alert.evidence;
-  const votes = new Map(
-    [...readings].sort((a, b) => a.time_us - b.time_us).map((vote, index) => [vote.device, { vote, index }]),
-  );
+  const isEarly = (vote: (typeof readings)[number]): boolean => precedesOrigin(alert.evidence, vote.time_us);
+  const ordered = readings.toSorted((a, b) => Number(isEarly(a)) - Number(isEarly(b)) || a.time_us - b.time_us);
+  const votes = new Map(ordered.map((vote, index) => [vote.device, { vote, index }]));
   const { rows: stations } = await database.query<StationRow>(
     `SELECT device, ST_Y(position::geometry) AS lat, ST_X(position::geometry) AS lon, distance_m, no_vote
      FROM (
-       SELECT device_id AS device, position, distance_m, no_vote FROM alert_witnesses WHERE alert_id = $1
+       SELECT device_id AS device, position, distance_m, no_vote FROM alert_witnesses w
+       WHERE alert_id = $1 AND (device_id = ANY($2) OR NOT (${IS_OTHER_KIND_OF_DEVICE}))
        UNION ALL
        SELECT d.id, d.position, ST_Distance(d.position, a.position), NULL
        FROM devices d JOIN alerts a ON a.id = $1
        WHERE d.id = ANY($2) AND NOT EXISTS (SELECT FROM alert_witnesses WHERE alert_id = $1 AND device_id = d.id)
      ) there ORDER BY CASE WHEN NOT $3 THEN distance_m END, device`,
-    [alert.id, [...votes.keys()], alert.is_coarse],
+    [alert.id, [...votes.keys()], alert.is_coarse, readings.map(({ metric }) => metric)],
   );
   const visible = await loadVisibleDevices(
     database,
@@ -64,6 +70,7 @@ export async function loadStationEvidence(
               at: toIsoTimestamp(voted.vote.time_us / 1000),
               peak: voted.vote.value,
               unit: unit ?? device?.units[voted.vote.metric] ?? null,
+              ...(isEarly(voted.vote) && { before_origin: true as const }),
             },
       no_vote: voted === undefined ? no_vote : null,
     };

@@ -19,6 +19,7 @@ export type ExcursionSource = Pick<
   StoredAlert,
   | 'version'
   | 'state'
+  | 'past'
   | 'rule_id'
   | 'rule_kind'
   | 'rule'
@@ -34,6 +35,8 @@ export type ExcursionSource = Pick<
 const ruleSchema = z.looseObject({
   when: z.string().optional(),
   limit: z.number().optional(),
+  clear_limit: z.number().optional(),
+  or_below: z.looseObject({ limit: z.number(), clear_limit: z.number() }).optional(),
   duration_s: z.number().default(0),
   clear_after_s: z.number().default(0),
   levels: z.array(z.looseObject({ limit: z.number() })).default([]),
@@ -41,6 +44,8 @@ const ruleSchema = z.looseObject({
   schedule: z.unknown().optional(),
   mutes: z.array(z.unknown()).default([]),
   flapping: z.unknown().optional(),
+  over_s: z.number().optional(),
+  counter: z.boolean().optional(),
 });
 
 /** An excursion as far as it is known without readings. Times are Unix milliseconds. */
@@ -55,6 +60,8 @@ export interface ExcursionOutline extends Pick<Excursion, 'measure' | 'condition
   /** Whether a hold time, a mute or a schedule can have delayed the alert. */
   readonly isRaiseDelayed: boolean;
   readonly isClearDelayed: boolean;
+  readonly recoveryThreshold: number | undefined;
+  readonly windowS: number | undefined;
 }
 
 const MEASURES: Readonly<Record<string, Excursion['measure']>> = {
@@ -75,7 +82,8 @@ export function outlineExcursion(alert: ExcursionSource): ExcursionOutline | und
   const reading = measure === 'position' ? undefined : raise.readings.at(-1);
   const value = measure === 'silence' ? undefined : measure === 'value' ? reading?.value : raise.measure;
   const { limit } = raise;
-  const condition = conditionOf(measure, rule.when, value, limit);
+  const lower = rule.when === 'above' && rule.or_below?.limit === limit ? rule.or_below : undefined;
+  const condition = conditionOf(measure, lower === undefined ? rule.when : 'below', value, limit);
   // An alert that starts at a higher severity level has that level's limit in its evidence.
   const isLevel = rule.when === condition && rule.levels.some((level) => level.limit === limit);
   const startedMs = beganMs - (measure === 'silence' ? (raise.measure ?? 0) : rule.duration_s) * 1000;
@@ -89,11 +97,13 @@ export function outlineExcursion(alert: ExcursionSource): ExcursionOutline | und
     value: value ?? null,
     endedMs: clearedMs === null ? null : Math.max(startedMs, clearedMs - clearDelayMs),
     isRaiseDelayed: parsed === undefined || rule.duration_s > 0 || rule.schedule !== undefined || rule.mutes.length > 0,
+    recoveryThreshold: (lower ?? rule).clear_limit,
+    windowS: rule.counter === true ? undefined : rule.over_s,
     isClearDelayed: rule.clear_after_s > 0 || rule.flapping !== undefined,
   };
 }
 
-/** The side of a limit comes from the evidence, so that it is also right for a range rule and for a deleted one. */
+/** If the rule is unknown, the side of the limit comes from the value that raised the alert. */
 function conditionOf(
   measure: Excursion['measure'],
   when: string | undefined,
@@ -104,9 +114,14 @@ function conditionOf(
   if (measure === 'silence') return 'above';
   if (when === 'beyond') return when;
   if (value === undefined || limit === undefined) return null;
-  // A suppressed alert can be raised later by a value between the threshold and the recovery threshold.
   if (when === 'above' || when === 'below') return when;
   return value < limit ? 'below' : 'above';
+}
+
+/** Detection makes the most extreme reading the evidence of a past threshold alert. */
+function pastPeakOf({ past }: ExcursionSource, { measure, raise }: ExcursionOutline): MeasuredExcursion['peak'] {
+  const reading = past === true && measure === 'value' ? raise.readings.at(-1) : undefined;
+  return reading === undefined ? null : { metric: reading.metric, value: reading.value, at_ms: reading.time_us / 1000 };
 }
 
 /** @param units the device's unit of each metric */
@@ -122,12 +137,13 @@ export function toApiExcursion(
   const startedMs = measured?.started_ms ?? outline.startedMs;
   const endedMs = isCurrent ? measured.ended_ms : outline.endedMs;
   // A peak from before the alert ended may have been exceeded since.
-  const peak = isCurrent || alert.state === 'active' ? measured?.peak : undefined;
+  const peak = isCurrent || alert.state === 'active' ? measured?.peak : pastPeakOf(alert, outline);
   const hasUnit = metric !== null && (measure === 'value' || measure === 'rate');
   return {
     measure: measured?.is_boolean === true ? 'boolean' : measure,
     ...{ metric, condition, threshold, value },
     unit: hasUnit ? (raise.unit ?? (Object.hasOwn(units, metric) ? units[metric] : null) ?? null) : null,
+    ...(outline.windowS !== undefined && { window_s: outline.windowS }),
     started_at: toIsoTimestamp(startedMs),
     ended_at: toIsoTimestampOrNull(endedMs),
     duration_s: endedMs === null ? null : Math.max(0, Math.round(endedMs - startedMs)) / 1000,

@@ -63,7 +63,7 @@ export async function measureExcursion(
     startedMs = await findRunStartMs(database, series, fromMs, startedMs, (value) => isPast(value, outline.threshold));
   }
   let { endedMs } = outline;
-  const { limit: recovery } = alert.evidence;
+  const { recoveryThreshold: recovery } = outline;
   if (endedMs !== null && isValue && outline.isClearDelayed && recovery !== undefined) {
     endedMs = await findRunStartMs(database, evidenceSeries, startedMs, endedMs, (value) => !isPast(value, recovery));
   }

@@ -1,6 +1,7 @@
 import type { Device } from '../../../contracts/api/devices.ts';
 import { POSITION_METRIC } from '../../../core/detection/engine/reading-evaluation.ts';
 import { successResult } from '../../../core/result.ts';
+import { isAssumedInterval } from '../../../core/sensor-health/report-interval.ts';
 import type { Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { ActiveRuleCache, ApplicableRules } from '../../alerting/rules/active-rules.ts';
@@ -29,13 +30,13 @@ interface DetailRow extends DeviceListRow {
   readonly per_s: Readonly<Record<string, number>> | null;
 }
 
-/** Readings per second over the last ten complete minutes, or fewer if the device started sending later. */
+/** Readings per second over the last ten complete minutes. The first minute with readings may be partial, so it is left out. */
 const RATES = `(SELECT jsonb_object_agg(name, readings / minutes / 60) FROM (
-    SELECT m.name, sum(r.readings)::float8 AS readings,
-           greatest(1, extract(epoch FROM date_trunc('minute', now()) - min(r.time)) / 60)::float8 AS minutes
+    SELECT m.name, sum(r.readings)::float8 - (array_agg(r.readings ORDER BY r.time))[1] AS readings,
+           (extract(epoch FROM date_trunc('minute', now()) - min(r.time)) / 60 - 1)::float8 AS minutes
     FROM metrics m JOIN readings_minute r ON r.device_id = m.device_id AND r.metric_id = m.metric_id
-      AND r.time >= date_trunc('minute', now()) - interval '10 minutes' AND r.time < date_trunc('minute', now())
-    WHERE m.device_id = d.id GROUP BY m.name) rates)`;
+      AND r.time >= date_trunc('minute', now()) - interval '11 minutes' AND r.time < date_trunc('minute', now())
+    WHERE m.device_id = d.id GROUP BY m.name) rates WHERE readings > 0)`;
 
 export async function loadDeviceDetails(
   stores: DeviceDetailStores,
@@ -55,7 +56,8 @@ export async function loadDeviceDetails(
   );
   const [fleet, sensor] = await Promise.all([contacts.read(), readSensorState(redis, id)]);
   const [listed] = await toDeviceListItems(redis, fleet, rows);
-  const learnedUs = fleet.find(id)?.periodUs;
+  const periodUs = fleet.find(id)?.periodUs;
+  const learnedUs = periodUs !== undefined && isAssumedInterval(periodUs, sensor?.cadence) ? undefined : periodUs;
   const [details] = rows;
   if (listed === undefined || details === undefined) throw new Error('a device is never deleted');
   const {

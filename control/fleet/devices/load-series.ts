@@ -3,7 +3,8 @@ import { z } from 'zod';
 import type { ReadingsResponse } from '../../../contracts/api/devices.ts';
 import { successResult } from '../../../core/result.ts';
 import { readSeriesBuckets } from '../../../platform/postgres/readings/aggregate-series.ts';
-import { readSeries } from '../../../platform/postgres/readings/read-series.ts';
+import { readBooleanChanges } from '../../../platform/postgres/readings/boolean-changes.ts';
+import { readLatestReadings, readSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { encodePageCursor, decodePageCursor } from '../../cursor.ts';
 import { type Outcome, fieldErrorOutcome } from '../../outcome.ts';
@@ -15,6 +16,8 @@ type SeriesResolution = 'raw' | 'minute' | 'hour' | `step-${number}`;
 
 /** Maximum points per page, across all metrics. */
 const MAX_SERIES_POINTS = 5000;
+/** Maximum raw readings per metric with `prefer_raw`. */
+const MAX_PREFERRED_RAW = 3000;
 /** Maximum readings scanned per metric. More would block the embedded database for too long. */
 const MAX_SCANNED_READINGS = 30_000;
 
@@ -54,8 +57,9 @@ function parseResolution(text: string): SeriesResolution {
 export interface SeriesQuery {
   readonly from: string;
   readonly to: string;
-  /** Metric names; defaults to all numeric metrics. */
+  /** Metric names; defaults to all numeric and boolean metrics. */
   readonly metric?: readonly string[] | undefined;
+  readonly prefer_raw?: boolean | undefined;
   readonly after?: string | undefined;
 }
 
@@ -63,6 +67,8 @@ interface SelectedMetric {
   readonly id: number;
   readonly name: string;
   readonly unit: string | null;
+  readonly isNumber: boolean;
+  readonly boolean?: { readonly initial: number | null };
 }
 
 interface Span {
@@ -88,31 +94,42 @@ export async function loadSeries(
   { database }: DatabaseStore,
   actor: Actor,
   device: string,
-  { from, to, metric: names, after }: SeriesQuery,
+  { from, to, metric: names, after, prefer_raw: prefersRaw = false }: SeriesQuery,
 ): Promise<Outcome<ReadingsResponse>> {
   const span = { device, fromMs: Date.parse(from), toMs: Date.parse(to) };
   if (!(span.fromMs < span.toMs)) return fieldErrorOutcome('to', 'must be later than from');
   if (span.toMs - span.fromMs > MAX_RANGE_MS) return fieldErrorOutcome('from', 'is more than ten years before to');
   const cursor = decodePageCursor(cursorSchema, after);
   if (!cursor.ok) return cursor;
-  const metrics = await findMetrics(database, actor, device, names);
+  const metrics = await findMetrics(database, actor, span, names);
   if (metrics === undefined) return deviceNotFound(device);
 
   const resumeAt = cursor.value;
-  const resolution = resumeAt?.[0] ?? (await selectResolution(database, span, metrics));
+  const resolution = resumeAt?.[0] ?? (await selectResolution(database, span, metrics, prefersRaw));
   const pointsPerMetric = Math.max(1, Math.floor(MAX_SERIES_POINTS / Math.max(1, metrics.length)));
   const rest = { ...span, fromMs: resumeAt?.[1] ?? span.fromMs };
   const found: Point[][] = [];
-  for (const { id } of metrics)
-    found.push([...(await loadPoints(database, rest, id, resolution, pointsPerMetric + 1))]);
-  // All metrics share one cursor: the earliest time at which any of them overflows the page.
-  const nextMs = Math.min(...found.map((points) => points[pointsPerMetric]?.at_ms ?? Infinity));
+  let nextMs = Infinity;
+  for (const metric of metrics) {
+    const { points, truncatedAtMs = Infinity } =
+      metric.boolean === undefined || resolution === 'raw'
+        ? {
+            points: await loadPoints(database, rest, metric, resolution, pointsPerMetric + 2),
+            truncatedAtMs: undefined,
+          }
+        : await loadBooleanChanges(database, rest, metric.id);
+    // A boolean can end a page within a bucket, which that page then has already returned.
+    const fresh = resumeAt === undefined ? points : points.filter((point) => point.at_ms >= rest.fromMs - 0.001);
+    found.push([...fresh]);
+    // All metrics share one cursor: the earliest time at which any of them overflows the page.
+    nextMs = Math.min(nextMs, truncatedAtMs, fresh[pointsPerMetric]?.at_ms ?? Infinity);
+  }
   return successResult({
     from,
     to,
     resolution: resolution === 'raw' || resolution === 'minute' || resolution === 'hour' ? resolution : 'step',
     step_s: stepSeconds(resolution),
-    series: metrics.map(({ name, unit }, index) => {
+    series: metrics.map(({ name, unit, boolean }, index) => {
       const points = (found[index] ?? []).filter((point) => point.at_ms < nextMs);
       return {
         metric: name,
@@ -121,51 +138,94 @@ export async function loadSeries(
         min: points.map(({ min }) => min),
         max: points.map(({ max }) => max),
         mean: points.map(({ mean }) => mean),
+        ...(boolean && { boolean }),
       };
     }),
     next: Number.isFinite(nextMs) ? encodePageCursor([resolution, nextMs]) : null,
   });
 }
 
-/** Returns undefined if the device is missing or hidden. Non-numeric metrics are included only if requested by name. */
+/** Returns undefined if the device is missing or hidden. String metrics are included only if requested by name. */
 async function findMetrics(
   database: Pool,
   actor: Actor,
-  device: string,
+  { device, fromMs }: Span,
   names: readonly string[] | undefined,
 ): Promise<readonly SelectedMetric[] | undefined> {
   const { rows } = await database.query<{ metrics: readonly SelectedMetric[] }>(
-    `SELECT (SELECT coalesce(jsonb_agg(jsonb_build_object('id', m.metric_id, 'name', m.name, 'unit', m.unit) ORDER BY m.metric_id), '[]')
-             FROM metrics m WHERE m.device_id = d.id AND (m.name = ANY($3) OR ($3::text[] IS NULL AND m.is_number IS NOT false))) AS metrics
+    `SELECT (SELECT coalesce(jsonb_agg(jsonb_build_object(
+                'id', m.metric_id, 'name', m.name, 'unit', m.unit, 'isNumber', m.is_number IS NOT false) ORDER BY m.metric_id), '[]')
+             FROM metrics m WHERE m.device_id = d.id AND (m.name = ANY($3) OR $3::text[] IS NULL)) AS metrics
      FROM devices d WHERE d.id = $1 AND ${deviceVisibleSql('$2')}`,
     [device, actor.zones, names ?? null],
   );
-  return rows[0]?.metrics;
+  const metrics = rows[0]?.metrics;
+  if (metrics === undefined) return undefined;
+  const others = metrics.filter(({ isNumber }) => !isNumber);
+  const keys = others.map(({ id }) => ({ device, metricId: id }));
+  const newest = await readLatestReadings(database, keys);
+  const earlier = await readLatestReadings(database, keys, { toUs: Math.round(fromMs * 1000) });
+  return metrics.flatMap((metric) => {
+    const index = others.indexOf(metric);
+    if (typeof newest[index]?.value !== 'boolean') return metric.isNumber || names !== undefined ? metric : [];
+    const initial = earlier[index]?.value;
+    return { ...metric, boolean: { initial: typeof initial === 'boolean' ? Number(initial) : null } };
+  });
 }
 
 async function selectResolution(
   database: Pool,
-  span: Span,
+  { device, fromMs, toMs }: Span,
   metrics: readonly SelectedMetric[],
+  prefersRaw: boolean,
 ): Promise<SeriesResolution> {
-  const { device, fromMs, toMs } = span;
   const lengthMs = toMs - fromMs;
   const size = { lengthMs, metrics: metrics.length, counts: [] };
-  if (lengthMs > MAX_RAW_RANGE_MS) return chooseResolution(size);
-  const { rows } = await database.query<{ count: number }>(
-    `SELECT coalesce(sum(r.readings), 0)::float8 AS count
-     FROM unnest($2::smallint[]) AS m (id) LEFT JOIN readings_minute r ON r.device_id = $1 AND r.metric_id = m.id
-       AND r.time >= date_trunc('minute', to_timestamp($3::float8)) AND r.time < to_timestamp($4::float8)
+  const isLong = lengthMs > MAX_RAW_RANGE_MS;
+  if (isLong && !prefersRaw) return chooseResolution(size);
+  const [rollup, widthS] = isLong ? ['hour', 3600] : ['minute', 60];
+  // A bucket at either end counts by its share of the range, or a few seconds of a waveform would never be raw.
+  const { rows } = await database.query<{ id: number; count: number; first_ms: number | null }>(
+    `SELECT m.id, coalesce(sum(r.readings * (least($4::float8, r.start_s + ${widthS}) - greatest($3::float8, r.start_s)) / ${widthS}), 0)::float8 AS count,
+       min(r.start_s) * 1000 AS first_ms
+     FROM unnest($2::smallint[]) AS m (id) LEFT JOIN LATERAL (
+       SELECT readings, extract(epoch FROM time)::float8 AS start_s FROM readings_${rollup}
+       WHERE device_id = $1 AND metric_id = m.id
+         AND time >= date_trunc('${rollup}', to_timestamp($3::float8), 'UTC') AND time < to_timestamp($4::float8)) r ON true
      GROUP BY m.id`,
     [device, metrics.map(({ id }) => id), fromMs / 1000, toMs / 1000],
   );
-  return chooseResolution({ ...size, counts: rows.map(({ count }) => count) });
+  const counts = rows.map(({ count }) => count);
+  if (!prefersRaw) return chooseResolution({ ...size, counts });
+  // Rollups are retained longer than readings.
+  const firstBuckets = rows.flatMap(({ id, first_ms: firstMs }) =>
+    firstMs === null ? [] : { device, metricId: id, fromUs: firstMs * 1000, toUs: firstMs * 1000 + widthS * 1e6 },
+  );
+  if ((await readLatestReadings(database, firstBuckets)).includes(undefined))
+    return lengthMs > MAX_MINUTE_RANGE_MS ? 'hour' : 'minute';
+  return Math.max(...counts) <= MAX_PREFERRED_RAW ? 'raw' : chooseResolution({ ...size, counts });
+}
+
+const toPoint = (timeUs: number, value: number): Point => ({
+  at_ms: timeUs / 1000,
+  min: value,
+  max: value,
+  mean: value,
+});
+
+async function loadBooleanChanges(database: Pool, { device, fromMs, toMs }: Span, metricId: number) {
+  const series = { device, metricId, fromUs: Math.round(fromMs * 1000), toUs: Math.round(toMs * 1000) };
+  const { changes, truncatedAtUs } = await readBooleanChanges(database, series, MAX_SCANNED_READINGS);
+  return {
+    points: changes.map(({ timeUs, value }) => toPoint(timeUs, Number(value))),
+    truncatedAtMs: truncatedAtUs === undefined ? undefined : truncatedAtUs / 1000,
+  };
 }
 
 async function loadPoints(
   database: Pool,
   { device, fromMs, toMs }: Span,
-  metricId: number,
+  { id: metricId, boolean }: SelectedMetric,
   resolution: SeriesResolution,
   limit: number,
 ): Promise<readonly Point[]> {
@@ -182,10 +242,8 @@ async function loadPoints(
   const series = [{ device, metricId, fromUs: Math.round(fromMs * 1000), toUs: Math.round(toMs * 1000) }];
   const stepMs = stepMsOf(resolution);
   if (stepMs === undefined) {
-    const [readings = []] = await readSeries(database, series, { limit, numbersOnly: true });
-    return readings.map(({ timeUs, value }) => {
-      return { at_ms: timeUs / 1000, min: Number(value), max: Number(value), mean: Number(value) };
-    });
+    const [readings = []] = await readSeries(database, series, { limit, numbersOnly: boolean === undefined });
+    return readings.map(({ timeUs, value }) => toPoint(timeUs, Number(value) || 0));
   }
   const query = { originUs: 0, widthUs: stepMs * 1000, limit: MAX_SCANNED_READINGS };
   const [buckets = []] = await readSeriesBuckets(database, series, query);

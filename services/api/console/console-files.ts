@@ -22,6 +22,7 @@ interface Tile {
 /** First path segments of the console's pages. */
 const SECTIONS = [
   'alerts',
+  'compare',
   'devices',
   'gateways',
   'drills',

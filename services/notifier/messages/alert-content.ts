@@ -26,7 +26,7 @@ import {
   unitSymbol,
 } from './format.ts';
 import { exerciseDisclaimer } from './notice.ts';
-import { isFullAlert, type RecipientAlert } from './recipient-alert.ts';
+import { excursionOf, isFullAlert, type RecipientAlert } from './recipient-alert.ts';
 import { NOTIFICATION_TEXTS, type Language } from './texts.ts';
 import { urgencyOf, type Urgency } from './urgency.ts';
 
@@ -80,6 +80,20 @@ function describeRecovery(alert: RecipientAlert, language: Language): string | u
   if (!isFullAlert(alert) || alert.rule.kind !== 'threshold' || alert.strongest === null) return undefined;
   const { value, unit } = alert.strongest;
   return ALERT_TEXTS[language].recovered(formatValue(value, unit, language, READING_DIGITS));
+}
+
+/** `Peak: 11.5 °C, above 8 °C.` Undefined if the readings were not available. */
+function describePeak(alert: RecipientAlert, language: Language): string | undefined {
+  const { peak, threshold, condition, measure, unit = null } = excursionOf(alert) ?? {};
+  if (!peak || typeof threshold !== 'number') return undefined;
+  const texts = ALERT_TEXTS[language];
+  const format = (value: number, digits: number): string =>
+    formatValue(value, measure === 'rate' ? `${unitSymbol(unit ?? '')}/s` : unit, language, digits);
+  const limit = format(threshold, READING_DIGITS);
+  const rounded = format(peak.value, measure === 'rate' ? COMPUTED_DIGITS : READING_DIGITS);
+  const side = condition === 'above' || condition === 'below' || condition === 'beyond' ? condition : 'unknown';
+  const shown = rounded === limit ? format(peak.value, ALL_DIGITS) : rounded;
+  return `${texts.extreme(shown, side === 'below')}${texts.comparisons[side](limit)}`;
 }
 
 /** The stations that confirmed a quorum. `listening` counts only those that the wave had reached, not all that are online. */
@@ -165,7 +179,7 @@ export function buildAlertContent(
   const isStale = end === undefined && earthquake !== undefined && nowMs > warningEndsMs(earthquake);
   const isWarning = end === undefined && earthquake !== undefined && !isStale;
   const outcome = end && alertEndOutcomeOf(end, reason);
-  const began = formatTimestamp(Date.parse(alert.began_at), context, nowMs);
+  const began = formatTimestamp(Date.parse(excursionOf(alert)?.started_at ?? alert.began_at), context, nowMs);
   const otherActive = earthquake && context.hasOtherEarthquake === true ? earthquakeTexts.otherActive : undefined;
   const remarks = [
     lateByMs > 0 ? texts.late(formatDuration(lateByMs)) : undefined,
@@ -214,13 +228,21 @@ function describeEvidence(
 ): string | undefined {
   if (end?.cause === 'false-alarm') return undefined;
   const { language, nowMs } = context;
+  const excursion = excursionOf(alert);
+  if (measurement && excursion?.measure === 'boolean') {
+    const state = end === undefined ? 'active' : end.cause === 'resolved' ? 'resolved' : 'ended';
+    const sentence = ALERT_TEXTS[language].booleans[state];
+    return stripControlCharacters(sentence(measurement.device, excursion.metric ?? '', excursion.value === 1));
+  }
   const evidence = measurement
     ? describeMeasurement(measurement, context, nowMs)
     : describeQuorum(alert, earthquake !== undefined, language);
   const isPeakValue = end !== undefined && VALUE_RULE_KINDS.has(measurement?.ruleKind ?? '');
   const sentences = [
     end?.cause === 'resolved' ? describeRecovery(alert, language) : undefined,
-    isPeakValue && evidence !== undefined ? ALERT_TEXTS[language].atPeak(evidence) : evidence,
+    isPeakValue && evidence !== undefined
+      ? (describePeak(alert, language) ?? ALERT_TEXTS[language].atPeak(evidence))
+      : evidence,
   ];
   return stripControlCharacters(joinNonEmpty(sentences, ' ')) || undefined;
 }

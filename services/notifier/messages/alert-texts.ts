@@ -48,6 +48,14 @@ const en = {
     unknown: (limit: string) => ` (threshold: ${limit}).`,
   },
   recovered: (value: string) => `The value recovered to ${value}.`,
+  extreme: (value: string, isLowest: boolean) => `${isLowest ? 'Lowest' : 'Peak'}: ${value}`,
+  /** @param value the value that raised the alert */
+  booleans: {
+    active: (device: string, metric: string, value: boolean) => `${device} reports ${metric}: ${value ? 'yes' : 'no'}.`,
+    ended: (device: string, metric: string, value: boolean) => `${device} reported ${metric}: ${value ? 'yes' : 'no'}.`,
+    resolved: (device: string, metric: string, value: boolean) =>
+      `At ${device}, ${metric} changed from ${value ? 'yes back to no' : 'no back to yes'}.`,
+  },
   atPeak: (measurement: string) => `At peak severity: ${measurement}`,
   silent: (device: string, time: string, limit: string) =>
     `${device} sent no readings for more than ${limit} after ${time}.`,
@@ -104,6 +112,12 @@ const es: typeof en = {
     unknown: (limit) => ` (umbral: ${limit}).`,
   },
   recovered: (value) => `El valor volvió a ${value}.`,
+  extreme: (value, isLowest) => `${isLowest ? 'Mínimo' : 'Pico'}: ${value}`,
+  booleans: {
+    active: (device, metric, value) => `${device} indica ${metric}: ${value ? 'sí' : 'no'}.`,
+    ended: (device, metric, value) => `${device} indicó ${metric}: ${value ? 'sí' : 'no'}.`,
+    resolved: (device, metric, value) => `En ${device}, ${metric} volvió de ${value ? 'sí a no' : 'no a sí'}.`,
+  },
   atPeak: (measurement) => `En la gravedad máxima: ${measurement}`,
   silent: (device, time, limit) => `${device} no envió lecturas durante más de ${limit} desde las ${time}.`,
   geofence: (device, when, zone) =>

@@ -5,7 +5,7 @@ import { ALERT_TEXTS } from './alert-texts.ts';
 import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
 import { formatDuration, joinNonEmpty, stripControlCharacters } from './format.ts';
 import { exerciseOrTestLabel } from './notice.ts';
-import { isFullAlert, type RecipientAlert } from './recipient-alert.ts';
+import { excursionOf, isFullAlert, type RecipientAlert } from './recipient-alert.ts';
 import { NOTIFICATION_TEXTS, type Language } from './texts.ts';
 
 export type AlertEndOutcome = AlertEndCause | 'missed' | 'past';
@@ -65,9 +65,11 @@ export function formatEndedAlertTimeline(
   if (end.cause === 'false-alarm') return texts.began(began);
   // A quorum starts and ends at the event times of its triggers, which says nothing about how long it was active.
   const isQuorum = !isFullAlert(alert) || alert.rule.kind === 'quorum';
+  const durationS = excursionOf(alert)?.duration_s;
+  const activeMs = Date.parse(alert.ended_at ?? '') - Date.parse(alert.began_at);
   const start =
     end.cause === 'resolved' && !isQuorum && alert.ended_at !== null
-      ? texts.lasted(formatDuration(Math.max(0, Date.parse(alert.ended_at) - Date.parse(alert.began_at))), began)
+      ? texts.lasted(formatDuration(typeof durationS === 'number' ? durationS * 1000 : Math.max(0, activeMs)), began)
       : texts.began(began);
   return `${start} ${texts.peak(NOTIFICATION_TEXTS[language].severities[end.peakSeverity])}`;
 }

@@ -30,10 +30,12 @@ import type { LanguageAndTimeZone } from '../messages/format.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import type { SendJobDelivery, SendJobAlertItem, SendJob } from '../send-job.ts';
 import { selectRecipientZones, buildEarthquakeDetails } from './earthquake-details.ts';
+import type { ExcursionLookup } from './excursion-lookup.ts';
 import {
   deviceIdsOfAlert,
   findTriggeredStations,
   publicViewOf,
+  toExcursionSource,
   toPublicSubscriberAlert,
   toRedactedAlert,
   toZoneRestrictedAlert,
@@ -44,6 +46,7 @@ export interface MessageComposerContext {
   readonly directory: RoutingDirectory;
   readonly registry: NotifierRegistryCache;
   readonly maps: AlertMapCache;
+  readonly excursions: Pick<ExcursionLookup, 'find'>;
   readonly keyRing: KeyRing;
   readonly publicUrl: string;
 }
@@ -69,7 +72,10 @@ interface Rendered {
 /** Beyond this delay, a message states that it is late. */
 const LATE_AFTER_MS = 60_000;
 
-type Registry = Pick<AlertViewContext, 'devices' | 'zoneNames'> & { readonly shapes: ReadonlyMap<string, ZoneShape> };
+type Registry = Pick<AlertViewContext, 'devices' | 'zoneNames'> & {
+  readonly shapes: ReadonlyMap<string, ZoneShape>;
+  readonly excursions: ReadonlyMap<string, AlertViewContext['excursion']>;
+};
 
 /** Turns the messages of one job into what their recipients may see. Recipients who see the same share one rendering. */
 export class MessageComposer {
@@ -98,7 +104,15 @@ export class MessageComposer {
       context.registry.readZoneShapes(ownZones),
       context.registry.refresh(),
     ]);
-    return new MessageComposer(context, alerts, { devices, zoneNames, shapes });
+    // An earthquake warning that shares the job must not wait for readings.
+    const measured = all.some(({ ruleKind }) => ruleKind === 'quorum') ? [] : all;
+    const excursions = await Promise.all(
+      measured.map(async (alert) => {
+        const source = toExcursionSource(alert, context.registry.rules.get(alert.rule)?.definition);
+        return [alert.id, await context.excursions.find(source)] as const;
+      }),
+    );
+    return new MessageComposer(context, alerts, { devices, zoneNames, shapes, excursions: new Map(excursions) });
   }
 
   compose(message: SendJobDelivery, channel: StoredChannel): OutgoingMessage {
@@ -155,7 +169,8 @@ export class MessageComposer {
     const { rights, ownZones, isSubscriber, language, timeZone, home } = viewer;
     const { definition: rule, rule: parsedRule } = registry.rules.get(alert.rule) ?? {};
     const named = filterPlacesByZones(registry.places, isSubscriber ? null : rights);
-    const around = { ...this.#registry, rule, parsedRule, named, cause: directory.causes.get(alert.id) ?? null };
+    const [cause, excursion] = [directory.causes.get(alert.id) ?? null, this.#registry.excursions.get(alert.id)];
+    const around = { ...this.#registry, rule, parsedRule, named, cause, excursion };
     const isOnlyWarned = snapshot.evidence.shaking !== undefined && !overlapsZones(rights, snapshot.zones);
     const zones = isSubscriber || isOnlyWarned ? 'public' : rights;
     const view = isSubscriber

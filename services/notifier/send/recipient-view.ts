@@ -3,6 +3,7 @@ import type { PublicAlert } from '../../../contracts/api/public.ts';
 import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
 import { toApiAlert } from '../../../control/alerting/alerts/to-alert-response.ts';
 import type { VisibleDevices } from '../../../control/alerting/alerts/visible-devices.ts';
+import type { ExcursionSource, MeasuredExcursion } from '../../../control/alerting/excursions/excursion.ts';
 import { toPublicAlert } from '../../../control/notifications/subscribers/public-alert.ts';
 import type { ZoneScope } from '../../../control/zone-scope.ts';
 import { toPublicEarthquakeView, type PublicEarthquakeView } from '../../../core/alerts/public-view.ts';
@@ -23,6 +24,17 @@ export interface AlertViewContext {
   readonly cause: Alert['cause'];
   /** The named places that the recipient may see. */
   readonly named: readonly Place[];
+  readonly excursion?: MeasuredExcursion | undefined;
+}
+
+/** The latest version of an alert, in the form in which its excursion is measured. */
+export function toExcursionSource(alert: TrackedAlert, rule: unknown): ExcursionSource {
+  const { version, kind, evidence, atMs } = alert.latest;
+  const state = kind === 'cleared' || kind === 'cancelled' ? kind : 'active';
+  return {
+    ...{ version, state, evidence, rule, rule_id: alert.rule, rule_kind: alert.ruleKind, subject: alert.subject },
+    ...{ began_ms: alert.beganMs, ended_ms: state === 'active' ? null : atMs, raise_evidence: alert.raiseEvidence },
+  };
 }
 
 export const deviceIdsOfAlert = ({ subject, latest, recent, peak }: TrackedAlert): readonly string[] => [
@@ -92,6 +104,8 @@ export function toZoneRestrictedAlert(
       copied: null,
       delay: null,
       evidence,
+      raise_evidence: alert.raiseEvidence,
+      excursion: around.excursion,
     },
     seen,
     around.named,

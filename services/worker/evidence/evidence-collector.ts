@@ -47,14 +47,16 @@ export class EvidenceCollector {
   /** @param isFinal whether all readings of the event are stored */
   async collectForQuorum(alert: StoredAlert, event: QuorumAlertEvent, isFinal: boolean): Promise<void> {
     const voters = new Map(event.votes.map(({ device, ms }) => [device, ms]));
+    const metrics = await this.#findMetrics(event, alert);
+    const radiusM = event.rule.within_m * RADIUS_FACTOR;
     const devices = await loadNearbyDevices(
       this.#database,
       event.centre,
-      event.rule.within_m * RADIUS_FACTOR,
+      radiusM,
       [...voters.keys()],
       alert.raised_ms,
+      metrics,
     );
-    const metrics = await this.#findMetrics(event, alert);
     const { noVotes, delay } = await explainMissingTriggers(this.#reader, event, {
       ...{ devices, metrics, raisedMs: alert.raised_ms },
       falseTriggers: await this.#readFalseTriggers(event.rule.id),

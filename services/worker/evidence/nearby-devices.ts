@@ -18,13 +18,17 @@ export interface NearbyDevice {
 /** More distant devices would add little to the evidence. */
 const MAX_NEARBY_DEVICES = 150;
 
-/** Loads the devices within a radius of a position, plus the `named` ones, nearest first. */
+/**
+ * Loads the stations within a radius of a position, plus the `named` ones, nearest first.
+ * @param metrics a device that sends only other metrics, such as a fridge, is no station
+ */
 export async function loadNearbyDevices(
   database: Pool,
   { lat, lon }: Position,
   radiusM: number,
   named: readonly string[],
   atMs: number,
+  metrics: readonly string[],
 ): Promise<readonly NearbyDevice[]> {
   const { rows } = await database.query<NearbyDevice>(
     `WITH place AS (SELECT ST_SetSRID(ST_MakePoint($2, $1), 4326)::geography AS point)
@@ -38,9 +42,10 @@ export async function loadNearbyDevices(
        SELECT unnest($4::text[]) UNION
        (SELECT near.id FROM devices near CROSS JOIN place
         WHERE near.retired_at IS NULL AND ST_DWithin(near.position, place.point, $3)
+          AND (SELECT bool_or(m.name = ANY($6)) FROM metrics m WHERE m.device_id = near.id) IS NOT false
         ORDER BY ST_Distance(near.position, place.point) LIMIT ${MAX_NEARBY_DEVICES}))
      ORDER BY distance_m, d.id`,
-    [lat, lon, radiusM, named, atMs],
+    [lat, lon, radiusM, named, atMs, metrics],
   );
   return rows;
 }

@@ -96,7 +96,7 @@ test('the acknowledge link asks first; messages that are not due are not missing
   await platform.tell('cleared', reading(-20));
   await eventually(async () => assert.deepEqual(await query('SELECT state FROM alerts'), [{ state: 'cleared' }]));
   await browser.go(page, '/alerts');
-  await page.waitForFunction(`/peak severity: 12.25.°C. When resolved: .20.°C/.test(document.body.innerText)`);
+  await page.waitForFunction(`/Value when raised: 12.25.°C\\. Lasted /.test(document.body.innerText)`);
 });
 
 test('the push permission is requested within the click, before any request', async () => {

@@ -13,6 +13,7 @@ const said = (text: string | undefined): string | undefined => text?.replaceAll(
 const QUAKE = {
   headline: 'Earthquake',
   status: 'Actual',
+  state: 'active',
   near: { name: 'Pinotepa Nacional', distance_m: 15_000 },
   device: null,
   cause: null,
@@ -31,6 +32,11 @@ test('a quorum is a sentence', () => {
     ...{ id: null, name: null, position: null, distance_m: null, vote: null },
     no_vote: { reason, since: null, behind_ms: null },
   });
+  const { agreement } = QUAKE;
+  assert.equal(
+    describeQuorum({ agreement: { ...agreement, needed: 2, strong_motion: true } }, en, 'en-GB'),
+    '3 stations triggered. Raised by sustained strong motion at 2 sites.',
+  );
   const town = {
     agreement: { votes: 9, needed: 4, listening: 9, within_m: 40_000, took_s: 3.1 },
     witnesses: [witness('not-felt'), witness('silent'), witness('too-far')],

@@ -91,6 +91,32 @@ test('an all-clear gives the duration and the peak, and asks for nothing', async
   assert.doesNotMatch(mail.text + mail.html, /#take|generator/);
 });
 
+test('messages count from the crossing and name the measured peak, also after a hold time', async () => {
+  const alert = track(...RECOVERED);
+  const held = { rule: { ...rule, duration_s: 600 }, reason: 'resolved' } as const;
+  assert.match((await compose(alert, held)).mail.text, /lasted 15 min 12 s/);
+  const excursion = {
+    ...{ version: 3, started_ms: alert.beganMs - 630_000, ended_ms: alert.latest.atMs, is_boolean: false },
+    peak: { metric: 'v', value: 141.5, at_ms: alert.beganMs },
+  };
+  await assertSays(
+    alert,
+    { ...held, excursion },
+    /lasted 15 min 42 s.+\nThe value recovered to 230 V\. Lowest: 141\.5 V, below 207 V\./,
+    /duró 15 min 42 s.+Mínimo: 141,5 V, por debajo de 207 V\./s,
+  );
+});
+
+test('a boolean is yes or no, not a number above a threshold', async () => {
+  const door = { ...rule, when: 'above', limit: 0.5, clear_limit: 0.5 };
+  const measured = { started_ms: Date.now(), ended_ms: null, is_boolean: true, peak: null };
+  const raised = await compose(track(reading(1, 0.5)), { rule: door, excursion: { ...measured, version: 1 } });
+  assert.equal(raised.content.evidenceText, 'Mains meter reports v: yes.');
+  const over = track(reading(1, 0.5), { ...reading(0, 0.5), kind: 'cleared' });
+  const cleared = await compose(over, { rule: door, reason: 'resolved', excursion: { ...measured, version: 2 } });
+  assert.equal(cleared.content.evidenceText, 'At Mains meter, v changed from yes back to no.');
+});
+
 test('a missed alert says that it came and went', async () => {
   await assertSays(
     track(...RECOVERED),

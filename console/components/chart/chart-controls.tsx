@@ -1,0 +1,86 @@
+import { useState } from 'preact/hooks';
+import type { Alert } from '../../../contracts/api/alerts.ts';
+import { serverNowMs } from '../../api/clock.ts';
+import { currentUrl, updateQueryParams } from '../../app/router.ts';
+import { formatDateTime } from '../../format/times.ts';
+import { chartTexts } from '../../i18n/charts.ts';
+import { texts, userLocale } from '../../i18n/texts.ts';
+import { formatAlertTitle } from '../alert-text.ts';
+import { SegmentedControl } from '../segmented-control.tsx';
+import type { TimeRange } from './chart-model.ts';
+import { spanOfAlert } from './load-chart-data.ts';
+
+/** Longer ranges change less visibly, so they are refreshed less often. */
+const RANGES = {
+  minutes: { lengthMs: 600_000, refreshMs: 5000 },
+  hour: { lengthMs: 3_600_000, refreshMs: 15_000 },
+  day: { lengthMs: 86_400_000, refreshMs: 30_000 },
+  week: { lengthMs: 7 * 86_400_000, refreshMs: 300_000 },
+  month: { lengthMs: 30 * 86_400_000, refreshMs: 600_000 },
+} as const;
+export type RangeName = keyof typeof RANGES;
+const RANGE_NAMES = Object.keys(RANGES) as RangeName[];
+
+/** The shortest range that reaches back to a time. */
+export const rangeCovering = (ageMs: number): RangeName =>
+  RANGE_NAMES.find((name) => RANGES[name].lengthMs > ageMs) ?? 'month';
+
+/** A chart's time range: a preset, which is in the URL and follows the clock, or a fixed period after zooming. */
+export function useChartRange(initial: RangeName) {
+  const t = texts.value.device;
+  const [zoom, setZoom] = useState<TimeRange>();
+  const name = RANGE_NAMES.find((each) => each === currentUrl.value.searchParams.get('range')) ?? initial;
+  const controls = (
+    <>
+      {zoom !== undefined && (
+        <button class="btn" onClick={() => setZoom(undefined)}>
+          {t.resetZoom}
+        </button>
+      )}
+      <SegmentedControl
+        label={t.timeRange}
+        value={name}
+        choices={RANGE_NAMES.map((value) => ({ value, text: t.timeRanges[value] }))}
+        onChange={(range) => {
+          setZoom(undefined);
+          updateQueryParams({ range });
+        }}
+      />
+    </>
+  );
+  return {
+    ...{ controls, setZoom },
+    key: zoom?.join() ?? name,
+    refreshMs: zoom === undefined ? RANGES[name].refreshMs : undefined,
+    resolve: (): TimeRange => {
+      const nowMs = Math.ceil(serverNowMs());
+      return zoom ?? [nowMs - RANGES[name].lengthMs, nowMs];
+    },
+  };
+}
+
+const MAX_ALERT_LINKS = 5;
+
+/** Names the shaded periods of a chart, newest first. */
+export function ChartAlertLinks({ alerts }: { readonly alerts: readonly Alert[] }) {
+  const t = texts.value;
+  if (alerts.length === 0) return null;
+  const newest = alerts.toSorted((a, b) => b.began_at.localeCompare(a.began_at));
+  return (
+    <ul class="chart-legend" aria-label={t.frame.alerts}>
+      {newest.slice(0, MAX_ALERT_LINKS).map((alert) => {
+        const { colour, fromMs } = spanOfAlert(alert);
+        return (
+          <li key={alert.id}>
+            <i class="swatch is-span" style={{ background: `var(--${colour})` }} />
+            <a href={`/alerts/${alert.id}`}>
+              {t.severity[alert.severity]}: {formatAlertTitle(alert, t)},{' '}
+              {formatDateTime(fromMs, userLocale.value, serverNowMs())}
+            </a>
+          </li>
+        );
+      })}
+      {alerts.length > MAX_ALERT_LINKS && <li class="soft">{chartTexts.value.earlierAlerts}</li>}
+    </ul>
+  );
+}

@@ -1,0 +1,215 @@
+/** The lanes, lines and scales of a time chart. No DOM, so that unit tests can import it. */
+import type { ReadingsResponse } from '../../../contracts/api/devices.ts';
+import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
+import { displayUnitOf } from '../../format/display-units.ts';
+import { decimalsForStep } from '../../format/measures.ts';
+
+/** Unix milliseconds. */
+export type TimeRange = readonly [fromMs: number, toMs: number];
+
+/** A reading, or the aggregate of a bucket that starts at `atMs`. */
+export interface ChartPoint {
+  readonly atMs: number;
+  readonly min: number;
+  readonly max: number;
+  readonly mean: number;
+}
+
+export interface ChartLine {
+  readonly label: string;
+  readonly points: readonly ChartPoint[];
+  /** Width of a bucket; zero for readings. */
+  readonly bucketMs: number;
+  /** A boolean's state at the start of the range. */
+  readonly initial?: number | undefined;
+  /** Index into the palette, for a lane that compares devices. */
+  readonly colour?: number | undefined;
+}
+
+export interface ChartLane {
+  readonly metric: string;
+  /** Unit of all values in the lane. */
+  readonly unit: string | null;
+  readonly isBoolean: boolean;
+  readonly lines: readonly ChartLine[];
+  readonly thresholds: readonly number[];
+  /** Lower bound of the axis span, so that the axes of one sensor share a scale. */
+  readonly minSpan?: number | undefined;
+}
+
+export interface LaneSource {
+  readonly label: string;
+  readonly colour?: number | undefined;
+  readonly readings: Pick<ReadingsResponse, 'from' | 'step_s'>;
+  readonly series: ReadingsResponse['series'][number];
+}
+
+export interface ChartThreshold {
+  readonly value: number;
+  /** Undefined if the value is in the metric's own unit. */
+  readonly unit: string | undefined;
+}
+
+/** Converts between two units; undefined if they are incompatible. A missing unit matches any. */
+function convertBetween(from: string | null, to: string | null): ((value: number) => number) | undefined {
+  return from === null || to === null ? (value) => value : converterBetween(from, to)?.convert;
+}
+
+/**
+ * Builds a lane from series with the same unit.
+ * @param unit the unit to show; defaults to the familiar one for the values
+ */
+export function toChartLane(
+  sources: readonly [LaneSource, ...LaneSource[]],
+  thresholds: readonly ChartThreshold[] = [],
+  unit?: string | null,
+): ChartLane {
+  const { metric, unit: stored, boolean } = sources[0].series;
+  let typical = 0;
+  for (const { series } of sources) for (const value of series.max) typical = Math.max(typical, Math.abs(value ?? 0));
+  // A rule's unit is the one that its author thinks in.
+  const ruleUnit = thresholds.find((each) => each.unit !== undefined && convertBetween(stored, each.unit))?.unit;
+  const base = ruleUnit ?? stored;
+  const shown = unit ?? displayUnitOf(base, convertBetween(stored, base)?.(typical) ?? typical, metric).unit;
+  const convert = convertBetween(stored ?? base, shown) ?? ((value: number): number => value);
+  const lines = sources.map(({ label, colour, readings, series }): ChartLine => {
+    const fromMs = Date.parse(readings.from);
+    const points = series.at_ms.flatMap((offsetMs, index) => {
+      const [min, max, mean] = [series.min[index], series.max[index], series.mean[index]];
+      if (typeof min !== 'number' || typeof max !== 'number') return [];
+      const low = convert(min);
+      if (min === max) return { atMs: fromMs + offsetMs, min: low, max: low, mean: low };
+      return { atMs: fromMs + offsetMs, min: low, max: convert(max), mean: convert(mean ?? (min + max) / 2) };
+    });
+    const bucketMs = series.boolean === undefined ? (readings.step_s ?? 0) * 1000 : 0;
+    return { label, colour, points, bucketMs, initial: series.boolean?.initial ?? undefined };
+  });
+  const limits = thresholds.flatMap((each) => convertBetween(each.unit ?? stored, shown)?.(each.value) ?? []);
+  const isBoolean = boolean !== undefined;
+  return { metric, unit: shown, isBoolean, lines, thresholds: isBoolean ? [] : [...new Set(limits)] };
+}
+
+export const hasChartData = ({ lines }: ChartLane): boolean =>
+  lines.some(({ points, initial }) => points.length > 0 || initial !== undefined);
+
+export function extentOf(lines: readonly ChartLine[]): readonly [low: number, high: number] {
+  let [low, high] = [Infinity, -Infinity];
+  for (const { points } of lines) {
+    for (const { min, max } of points) [low, high] = [Math.min(low, min), Math.max(high, max)];
+  }
+  return [low, high];
+}
+
+const AXIS_SUFFIX = /_[xyz]$/;
+
+/** Gives the axes of a sensor the same span, each around its own level, so that their amplitudes can be compared. */
+export function withSharedAxisSpans(lanes: readonly ChartLane[]): ChartLane[] {
+  const sensorOf = ({ metric }: ChartLane): string => metric.replace(AXIS_SUFFIX, '_');
+  const spans = new Map<string, number>();
+  for (const lane of lanes) {
+    const [low, high] = extentOf(lane.lines);
+    spans.set(sensorOf(lane), Math.max(spans.get(sensorOf(lane)) ?? 0, high - low));
+  }
+  return lanes.map((lane) => (AXIS_SUFFIX.test(lane.metric) ? { ...lane, minSpan: spans.get(sensorOf(lane)) } : lane));
+}
+
+export interface ValueScale {
+  readonly low: number;
+  readonly high: number;
+  readonly ticks: readonly number[];
+  /** Decimal places that tell the ticks apart. */
+  readonly decimals: number;
+}
+
+/** Covers the values and the thresholds with about `count` round ticks. */
+export function valueScaleOf({ isBoolean, lines, thresholds, minSpan = 0 }: ChartLane, count: number): ValueScale {
+  if (isBoolean) return { low: -0.2, high: 1.2, ticks: [0, 1], decimals: 0 };
+  const extent = extentOf(lines);
+  const [min, max] = [Math.min(extent[0], ...thresholds), Math.max(extent[1], ...thresholds)];
+  const middle = Number.isFinite(min) ? min / 2 + max / 2 : 0;
+  const spread = Math.max(max - min, minSpan);
+  // A constant value, or one that differs only by rounding errors, gets a span in proportion to its size.
+  const span = (spread > Math.abs(middle) * 1e-9 ? spread : Math.abs(middle) / 10 || 1) * 1.16;
+  const [low, high] = [middle - span / 2, middle + span / 2];
+  const magnitude = 10 ** Math.floor(Math.log10(span / count));
+  const ticksFor = (step: number): number[] => {
+    const first = Math.ceil(low / step);
+    // Adding zero turns a negative zero into a positive one.
+    return Array.from({ length: Math.floor(high / step) - first + 1 }, (_, index) => (first + index) * step + 0);
+  };
+  const steps = [1, 2, 5, 10].map((factor) => factor * magnitude);
+  // A single tick gives no scale, so too many are better.
+  const fitting = steps.findIndex((each) => ticksFor(each).length <= count + 1);
+  const step = steps.slice(0, fitting + 1).findLast((each) => ticksFor(each).length >= 2) ?? magnitude;
+  return { low, high, ticks: ticksFor(step), decimals: decimalsForStep(step) };
+}
+
+/** An interval longer than this many median intervals is a gap. */
+const GAP_INTERVALS = 3.5;
+
+/** Splits a line at its gaps. */
+export function segmentsOf({ points, bucketMs }: ChartLine): ChartPoint[][] {
+  const intervals = points.slice(1).map(({ atMs }, index) => atMs - (points[index]?.atMs ?? 0));
+  intervals.sort((a, b) => a - b);
+  const maxMs = Math.max(bucketMs, intervals[Math.floor((intervals.length - 1) / 2)] ?? 0) * GAP_INTERVALS;
+  const segments: ChartPoint[][] = [];
+  let previousMs = -Infinity;
+  for (const point of points) {
+    if (point.atMs - previousMs > maxMs) segments.push([]);
+    segments.at(-1)?.push(point);
+    previousMs = point.atMs;
+  }
+  return segments;
+}
+
+/** The point nearest to a time, unless the time is in a gap and further than `toleranceMs` from any point. */
+export function findPointAt(
+  segments: readonly (readonly ChartPoint[])[],
+  atMs: number,
+  toleranceMs: number,
+): ChartPoint | undefined {
+  let nearest: ChartPoint | undefined;
+  for (const segment of segments) {
+    if (atMs < (segment[0]?.atMs ?? 0) - toleranceMs || atMs > (segment.at(-1)?.atMs ?? 0) + toleranceMs) continue;
+    for (const point of segment) {
+      if (nearest === undefined || Math.abs(point.atMs - atMs) < Math.abs(nearest.atMs - atMs)) nearest = point;
+    }
+  }
+  return nearest;
+}
+
+/**
+ * The change of a line per `perS` seconds, measured as a rate rule does: from the newest point that is between one and
+ * two windows older.
+ */
+export function toRateLine(line: ChartLine, windowS: number, perS: number): ChartLine {
+  let reference = 0;
+  const points = line.points.flatMap(({ atMs, mean }) => {
+    while (atMs - (line.points[reference + 1]?.atMs ?? Infinity) >= windowS * 1000) reference += 1;
+    const from = line.points[reference];
+    const ageS = (atMs - (from?.atMs ?? atMs)) / 1000;
+    if (from === undefined || ageS < windowS || ageS > 2 * windowS) return [];
+    const rate = ((mean - from.mean) / ageS) * perS;
+    return { atMs, min: rate, max: rate, mean: rate };
+  });
+  return { ...line, points };
+}
+
+const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];
+const TIME_STEPS_MS = [
+  ...[100, 200, 500, 1000, 2000, 5000, 10_000, 15_000, 30_000],
+  ...[1, 2, 5, 10, 15, 30].map((count) => count * MINUTE),
+  ...[1, 2, 3, 6, 12].map((count) => count * HOUR),
+  ...[1, 2, 5, 10, 30, 90, 365].map((count) => count * DAY),
+];
+
+/**
+ * At most about `count` ticks at round local times.
+ * @param offsetMs the time zone's offset from UTC
+ */
+export function timeTicksOf([fromMs, toMs]: TimeRange, count: number, offsetMs: number) {
+  const stepMs = TIME_STEPS_MS.find((each) => (toMs - fromMs) / each <= count) ?? 3650 * DAY;
+  const ticks: number[] = [];
+  for (let ms = Math.ceil((fromMs + offsetMs) / stepMs) * stepMs - offsetMs; ms <= toMs; ms += stepMs) ticks.push(ms);
+  return { stepMs, ticks };
+}

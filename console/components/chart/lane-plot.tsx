@@ -1,0 +1,151 @@
+import { formatNumber, formatSignificant, withUnit } from '../../format/measures.ts';
+import { chartTexts } from '../../i18n/charts.ts';
+import { userLocale } from '../../i18n/texts.ts';
+import {
+  segmentsOf,
+  type ChartLane,
+  type ChartLine,
+  type ChartPoint,
+  type TimeRange,
+  type ValueScale,
+} from './chart-model.ts';
+
+/** A shaded period, such as an alert's excursion. */
+export interface ChartSpan {
+  readonly fromMs: number;
+  /** Infinity while it lasts. */
+  readonly toMs: number;
+  /** Name of a colour token. */
+  readonly colour: string;
+  /** Limits the span to the lane of this metric. */
+  readonly metric?: string | undefined;
+}
+
+export interface LaneGeometry {
+  readonly left: number;
+  readonly right: number;
+  readonly height: number;
+  readonly x: (ms: number) => number;
+  readonly y: (value: number) => number;
+}
+
+interface LanePlotProps {
+  readonly lane: ChartLane;
+  readonly scale: ValueScale;
+  readonly geometry: LaneGeometry;
+  readonly range: TimeRange;
+  readonly timeTicks: readonly number[];
+  readonly spans: readonly ChartSpan[];
+}
+
+/** Readings at least this far apart on average are each marked with a dot. */
+const DOT_SPACING_PX = 14;
+/** A sensor that reports only changes is offline after a day of silence, so its state is drawn no further. */
+const MAX_HOLD_MS = 86_400_000;
+const LABEL_PX = 13;
+
+export const lineColour = ({ colour }: Pick<ChartLine, 'colour'>): string =>
+  colour === undefined ? 'var(--trace)' : `var(--series-${colour + 1})`;
+
+export function formatValueTick({ isBoolean }: ChartLane, { decimals }: ValueScale, value: number): string {
+  return isBoolean ? chartTexts.value.boolean(value === 1) : formatNumber(value, userLocale.value.locale, decimals);
+}
+
+/** The SVG content of one lane: its value axis, spans, lines and thresholds. */
+export function LanePlot({ lane, scale, geometry, range, timeTicks, spans }: LanePlotProps) {
+  const { left, right, height, x, y } = geometry;
+  const clamp = (ms: number): number => x(Math.min(range[1], Math.max(range[0], ms)));
+  let labelledY = Infinity;
+  return (
+    <>
+      {spans
+        .filter(
+          ({ metric = lane.metric, fromMs, toMs }) => metric === lane.metric && toMs >= range[0] && fromMs <= range[1],
+        )
+        .map(({ fromMs, toMs, colour }, index) => (
+          <rect
+            key={index}
+            class="span"
+            x={clamp(fromMs)}
+            width={Math.max(2, clamp(toMs) - clamp(fromMs))}
+            height={height}
+            fill={`var(--${colour})`}
+          />
+        ))}
+      <path class="grid" d={timeTicks.map((ms) => `M${x(ms)} 0V${height}`).join('')} />
+      {scale.ticks.map((value) => (
+        <g key={value}>
+          <path class="grid" d={`M${left} ${y(value)}H${right}`} />
+          <text class="tick" x={left - 6} y={Math.min(height - 1, Math.max(9, y(value) + 4))} text-anchor="end">
+            {formatValueTick(lane, scale, value)}
+          </text>
+        </g>
+      ))}
+      {lane.lines.map((line, index) => (
+        <g key={index} style={{ color: lineColour(line) }}>
+          {lane.isBoolean ? stepsOf(line, geometry, range) : curveOf(line, geometry, range)}
+        </g>
+      ))}
+      {lane.thresholds
+        .toSorted((a, b) => a - b)
+        .map((value) => {
+          const hasRoom = labelledY - y(value) >= LABEL_PX;
+          if (hasRoom) labelledY = y(value);
+          const label = withUnit(formatSignificant(value, userLocale.value.locale), lane.unit);
+          return (
+            <g key={value} class="threshold">
+              <path d={`M${left} ${y(value)}H${right}`} />
+              {hasRoom && (
+                <text class="halo" x={left + 4} y={y(value) < LABEL_PX ? y(value) + LABEL_PX : y(value) - 4}>
+                  {chartTexts.value.thresholdOf(label)}
+                </text>
+              )}
+            </g>
+          );
+        })}
+    </>
+  );
+}
+
+const at = (x: number, y: number): string => `${x.toFixed(1)} ${y.toFixed(1)}`;
+
+/** The mean as a line, and for buckets a band from minimum to maximum. A point without neighbours is a dot. */
+function curveOf(line: ChartLine, { x, y }: LaneGeometry, [fromMs]: TimeRange) {
+  const segments = segmentsOf(line);
+  const xOf = ({ atMs }: ChartPoint): number => x(Math.max(fromMs, atMs));
+  const trace = (points: readonly ChartPoint[], field: 'min' | 'max' | 'mean'): string =>
+    points.map((point) => at(xOf(point), y(point[field]))).join('L');
+  const dots = segments.flatMap((points) => {
+    const widthPx = x(points.at(-1)?.atMs ?? 0) - x(points[0]?.atMs ?? 0);
+    if (widthPx >= (points.length - 1) * DOT_SPACING_PX) return points;
+    return widthPx < 3 ? points.slice(0, 1) : [];
+  });
+  return (
+    <>
+      {line.bucketMs > 0 && (
+        <path
+          class="range"
+          d={segments.map((points) => `M${trace(points, 'max')}L${trace(points.toReversed(), 'min')}Z`).join('')}
+        />
+      )}
+      <path class="curve" d={segments.map((points) => `M${trace(points, 'mean')}`).join('')} />
+      <path class="dots" d={dots.map((point) => `M${at(xOf(point), y(point.mean))}h0`).join('')} />
+    </>
+  );
+}
+
+/** Each state lasts until the next reading. */
+function stepsOf({ points, initial }: ChartLine, { x, y }: LaneGeometry, [fromMs, toMs]: TimeRange) {
+  const states = initial === undefined ? points : [{ atMs: fromMs, mean: initial }, ...points];
+  const steps = states.map(({ atMs, mean }, index) => {
+    const untilMs = states[index + 1]?.atMs ?? Math.min(toMs, atMs + MAX_HOLD_MS);
+    return `${index === 0 ? 'M' : 'L'}${at(x(atMs), y(mean))}H${x(untilMs).toFixed(1)}`;
+  });
+  const dots = points.length * DOT_SPACING_PX <= x(toMs) - x(fromMs) ? points : [];
+  return (
+    <>
+      <path class="curve" d={steps.join('')} />
+      <path class="dots" d={dots.map(({ atMs, mean }) => `M${at(x(atMs), y(mean))}h0`).join('')} />
+    </>
+  );
+}

@@ -1,0 +1,78 @@
+import { alertsSchema, type Alert } from '../../../contracts/api/alerts.ts';
+import { readingsResponseSchema, type Device, type ReadingsResponse } from '../../../contracts/api/devices.ts';
+import { ruleResourceSchema } from '../../../contracts/api/zones-and-rules.ts';
+import { ruleLimits } from '../../../core/detection/rules/rule-limits.ts';
+import { callApi, withQuery } from '../../api/api.ts';
+import { useResource } from '../../api/use-resource.ts';
+import type { ChartThreshold, TimeRange } from './chart-model.ts';
+import type { ChartSpan } from './lane-plot.tsx';
+
+const MAX_PAGES = 30;
+const MAX_ALERTS = 50;
+const MAX_RULES = 20;
+/** An excursion that starts within the range can raise its alert this much later. */
+const MAX_HOLD_MS = 3_600_000;
+
+/** Loads the readings of one metric, or of all. */
+export async function loadReadings(
+  device: string,
+  [fromMs, toMs]: TimeRange,
+  metric: string | undefined,
+  signal: AbortSignal,
+): Promise<ReadingsResponse> {
+  const query = { from: new Date(fromMs).toISOString(), to: new Date(toMs).toISOString(), metric, prefer_raw: 'true' };
+  const path = `/v1/devices/${encodeURIComponent(device)}/readings`;
+  const all = await callApi(readingsResponseSchema, withQuery(path, query), { signal });
+  for (let page = 1, after = all.next; page < MAX_PAGES && after !== null; page++) {
+    const more = await callApi(readingsResponseSchema, withQuery(path, { ...query, after }), { signal });
+    for (const series of more.series) {
+      const known = all.series.find((each) => each.metric === series.metric);
+      known?.at_ms.push(...series.at_ms);
+      for (const field of ['min', 'max', 'mean'] as const) known?.[field].push(...series[field]);
+    }
+    after = more.next;
+  }
+  return all;
+}
+
+/** The period of an alert, from the crossing of the threshold to the recovery. */
+export function spanOfAlert({ excursion, began_at: beganAt, ended_at: endedAt, severity, status }: Alert): ChartSpan {
+  const end = excursion?.ended_at ?? endedAt;
+  return {
+    fromMs: Date.parse(excursion?.started_at ?? beganAt),
+    toMs: end === null ? Infinity : Date.parse(end),
+    colour: status === 'Actual' ? severity.toLowerCase() : 'exercise',
+    metric: excursion?.measure === 'silence' ? undefined : (excursion?.metric ?? undefined),
+  };
+}
+
+/** Loads the device's newest alerts that overlap a range. */
+export async function loadAlerts(device: string, [fromMs, toMs]: TimeRange, signal: AbortSignal): Promise<Alert[]> {
+  const query = { device, to: new Date(toMs + MAX_HOLD_MS).toISOString(), limit: MAX_ALERTS };
+  const { items } = await callApi(alertsSchema, withQuery('/v1/alerts', query), { signal });
+  return items.filter((alert) => {
+    const span = spanOfAlert(alert);
+    return span.fromMs <= toMs && span.toMs >= fromMs;
+  });
+}
+
+export type MetricThreshold = ChartThreshold & { readonly metric: string };
+
+/** The thresholds of the alerting rules that apply to some devices; undefined until they are loaded. */
+export function useThresholds(devices: readonly Pick<Device, 'rules'>[]): readonly MetricThreshold[] | undefined {
+  const ids = [...new Set(devices.flatMap(({ rules }) => rules.map(({ id }) => id)))].slice(0, MAX_RULES);
+  return useResource(`rules ${ids.join()}`, async (signal) => {
+    const thresholds: MetricThreshold[] = [];
+    for (const id of ids) {
+      // The chart is useful without the limits of a rule that was just deleted, or that the user may not read.
+      const rule = await callApi(ruleResourceSchema, `/v1/rules/${id}`, { signal }).catch(() => undefined);
+      const limits = rule?.enabled && rule.definition['emits'] !== 'trigger' ? ruleLimits(rule.definition) : undefined;
+      for (const metric of limits?.metrics ?? []) {
+        for (const bound of [limits?.lower, limits?.upper]) {
+          if (bound !== undefined) thresholds.push({ metric, value: bound.limit, unit: limits?.unit });
+        }
+      }
+    }
+    return thresholds;
+  }).data.value;
+}

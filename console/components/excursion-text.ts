@@ -1,0 +1,68 @@
+import type { Excursion } from '../../contracts/api/alerts.ts';
+import { displayUnitOf } from '../format/display-units.ts';
+import { formatDisplayValue, formatSignificant, unitSymbol, withUnit } from '../format/measures.ts';
+import { formatExactDuration } from '../format/times.ts';
+import type { Texts } from '../i18n/en.ts';
+
+/** Significant digits of rates and scores, as in notifications. */
+const COMPUTED_DIGITS = 3;
+
+/** How the threshold, value and peak of an excursion are shown: all in one unit. */
+export function excursionDisplayOf({ measure, unit, metric, threshold, value, window_s: windowS = 1 }: Excursion) {
+  const isRate = measure === 'rate';
+  const typical = Math.max(Math.abs(threshold ?? 0), Math.abs(value ?? 0));
+  const display = displayUnitOf(unit, typical, metric ?? '');
+  const [perS, per] = windowS >= 1800 ? [3600, 'h'] : windowS >= 30 ? [60, 'min'] : [1, 's'];
+  return {
+    /** The unit of the readings. */
+    readingUnit: display.unit,
+    unit: isRate ? `${unitSymbol(display.unit)}/${per}` : display.unit,
+    /** For a rate, the seconds that `unit` refers to. */
+    perS,
+    convert: isRate ? (rate: number): number => display.scale(rate) * perS : display.convert,
+  };
+}
+
+export function formatExcursionValue(excursion: Excursion, value: number, t: Texts, locale: string): string {
+  const { measure } = excursion;
+  if (measure === 'boolean') return t.excursion.boolean(value === 1);
+  if (measure === 'silence') return formatExactDuration(value);
+  const { unit, convert } = excursionDisplayOf(excursion);
+  if (measure === 'value') return formatDisplayValue(convert(value), unit, locale);
+  return withUnit(formatSignificant(convert(value), locale, COMPUTED_DIGITS), unit);
+}
+
+/** `above 8 °C`; undefined if the rule has no numeric threshold. */
+export function describeThreshold(excursion: Excursion, t: Texts, locale: string): string | undefined {
+  const { threshold, condition, measure } = excursion;
+  if (threshold === null || measure === 'boolean') return undefined;
+  const limit = formatExcursionValue(excursion, threshold, t, locale);
+  if (measure === 'silence' || condition === null || condition === 'inside' || condition === 'outside') return limit;
+  return t.excursion.conditions[condition](limit);
+}
+
+/** The label of the most extreme value: a peak, or the lowest value of an excursion below its threshold. */
+export function peakLabelOf({ measure, condition }: Excursion, t: Texts): string {
+  return measure === 'rate' ? t.excursion.peakRate : condition === 'below' ? t.excursion.lowest : t.excursion.peak;
+}
+
+/** `Peak: 11.5 °C (threshold: above 8 °C). Lasted 25 min.` */
+export function describeExcursion(excursion: Excursion, isActive: boolean, t: Texts, locale: string): string {
+  const { duration_s: durationS } = excursion;
+  const lasted = durationS === null ? undefined : t.excursion.lasted(formatExactDuration(durationS));
+  return [describeCondition(excursion, isActive, t, locale), lasted].filter(Boolean).join(' ');
+}
+
+function describeCondition(excursion: Excursion, isActive: boolean, t: Texts, locale: string): string | undefined {
+  const { measure, metric, condition, peak, value } = excursion;
+  const words = t.excursion;
+  const threshold = describeThreshold(excursion, t, locale);
+  if (measure === 'position') return condition === 'inside' || condition === 'outside' ? words[condition] : undefined;
+  if (measure === 'silence') return threshold && words.silent(threshold);
+  const shown = peak?.value ?? value;
+  if (shown === null) return undefined;
+  const text = formatExcursionValue(excursion, shown, t, locale);
+  if (measure === 'boolean') return words.reported(metric ?? '', text);
+  const peakLabel = isActive ? words.soFar(peakLabelOf(excursion, t)) : peakLabelOf(excursion, t);
+  return words.measured(peak === null ? words.whenRaised[measure] : peakLabel, text, threshold);
+}

@@ -1,0 +1,46 @@
+import { computed } from '@preact/signals';
+import { language, texts, type Language } from './texts.ts';
+
+const en = {
+  between: (low: string, high: string) => `${low} to ${high}`,
+  thresholdOf: (value: string) => `Threshold ${value}`,
+  rateOf: (metric: string) => `Rate of change of ${metric}`,
+  earlierAlerts: 'and earlier alerts',
+  compare: 'Compare devices',
+  compareWith: 'Compare with other devices',
+  device: 'Device',
+  metric: 'Metric',
+  minimum: 'Minimum',
+  maximum: 'Maximum',
+  maxDevices: (max: number) => `Up to ${max} devices`,
+  firstDevices: (max: number, count: number) => `Showing the first ${max} of ${count} devices`,
+  chooseDevices: 'Choose the devices to compare',
+  chooseDevicesHint: 'Their readings of one metric appear in one chart.',
+  unknownDevices: (ids: string) => `Not found, or outside your zones: ${ids}`,
+  temperature: 'Temperature unit',
+  asConfigured: 'As in the rule or device',
+};
+
+const es: typeof en = {
+  between: (low, high) => `de ${low} a ${high}`,
+  thresholdOf: (value) => `Umbral ${value}`,
+  rateOf: (metric) => `Tasa de cambio de ${metric}`,
+  earlierAlerts: 'y alertas anteriores',
+  compare: 'Comparar dispositivos',
+  compareWith: 'Comparar con otros dispositivos',
+  device: 'Dispositivo',
+  metric: 'Métrica',
+  minimum: 'Mínimo',
+  maximum: 'Máximo',
+  maxDevices: (max) => `Hasta ${max} dispositivos`,
+  firstDevices: (max, count) => `Se muestran los primeros ${max} de ${count} dispositivos`,
+  chooseDevices: 'Elija los dispositivos que desea comparar',
+  chooseDevicesHint: 'Sus lecturas de una métrica aparecen en un mismo gráfico.',
+  unknownDevices: (ids) => `No encontrados o fuera de sus zonas: ${ids}`,
+  temperature: 'Unidad de temperatura',
+  asConfigured: 'Según la regla o el dispositivo',
+};
+
+const LANGUAGES: Readonly<Record<Language, typeof en>> = { en, es };
+
+export const chartTexts = computed(() => ({ ...LANGUAGES[language.value], boolean: texts.value.excursion.boolean }));

@@ -1,0 +1,41 @@
+import type { excursion as en } from './en.ts';
+
+export const excursion: typeof en = {
+  title: 'Desviación',
+  device: 'Dispositivo',
+  metric: 'Métrica',
+  zone: 'Zona',
+  threshold: 'Umbral',
+  peak: 'Pico',
+  peakRate: 'Tasa máxima',
+  lowest: 'Mínimo',
+  soFar: (label) => `${label} hasta ahora`,
+  whenRaised: {
+    value: 'Valor al activarse',
+    boolean: 'Valor al activarse',
+    rate: 'Tasa al activarse',
+    score: 'Índice de desviación al activarse',
+  },
+  started: 'Inicio',
+  lastSeen: 'Sin lecturas desde',
+  ended: 'Fin',
+  duration: 'Duración',
+  ongoing: 'en curso',
+  boolean: (value) => (value ? 'sí' : 'no'),
+  conditions: {
+    above: (limit) => `por encima de ${limit}`,
+    below: (limit) => `por debajo de ${limit}`,
+    beyond: (limit) => `fuera de ±${limit}`,
+  },
+  measured: (label, value, threshold) =>
+    `${label}: ${value}${threshold === undefined ? '' : ` (umbral: ${threshold})`}.`,
+  reported: (metric, value) => `Indicó ${metric}: ${value}.`,
+  silent: (limit) => `Sin lecturas durante más de ${limit}.`,
+  inside: 'Indicó una posición dentro de la zona.',
+  outside: 'Indicó una posición fuera de la zona.',
+  lasted: (duration) => `Duró ${duration}.`,
+  noReadings: 'No hay lecturas guardadas de este periodo',
+  startedEvent: 'Inicio de la desviación',
+  lastSeenEvent: 'Última lectura recibida',
+  endedEvent: 'Fin de la desviación',
+};

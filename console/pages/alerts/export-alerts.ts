@@ -1,0 +1,69 @@
+import { alertsSchema, type Alert, type Excursion } from '../../../contracts/api/alerts.ts';
+import { callApi, withQuery } from '../../api/api.ts';
+import { formatAlertTitle, summariseAlertEvidence } from '../../components/alert-text.ts';
+import { excursionDisplayOf } from '../../components/excursion-text.ts';
+import { downloadFile } from '../../components/files.ts';
+import { formatCsv } from '../../format/csv.ts';
+import { unitSymbol } from '../../format/measures.ts';
+import { texts, userLocale } from '../../i18n/texts.ts';
+
+const PAGE_SIZE = 200;
+const COLUMNS = [
+  ...['raised_at', 'ended_at', 'severity', 'status', 'alert', 'proof', 'zones', 'taken_on_by', 'was', 'id'],
+  ...[
+    'device',
+    'metric',
+    'started_at',
+    'recovered_at',
+    'duration_s',
+    'condition',
+    'threshold',
+    'peak',
+    'peak_at',
+    'unit',
+  ],
+];
+
+/** Downloads all alerts that match a filter, also those that the page has not loaded. */
+export async function exportAlerts(filter: Parameters<typeof withQuery>[1]): Promise<void> {
+  const rows: (readonly (string | number)[])[] = [COLUMNS];
+  let after: string | undefined;
+  do {
+    const page = await callApi(alertsSchema, withQuery('/v1/alerts', { ...filter, limit: PAGE_SIZE, after }));
+    rows.push(...page.items.map(toRow));
+    after = page.next ?? undefined;
+  } while (after !== undefined);
+  downloadFile('telltale-alerts.csv', 'text/csv', formatCsv(rows));
+}
+
+function toRow(alert: Alert): (string | number)[] {
+  const t = texts.value;
+  const cells = [
+    ...[alert.raised_at, alert.ended_at, alert.severity, alert.status],
+    formatAlertTitle({ ...alert, status: 'Actual' }, t),
+    summariseAlertEvidence(alert, t, userLocale.value.locale),
+    alert.zones.map(({ name }) => name).join(', '),
+    ...[alert.acknowledged?.by, alert.cause?.text, alert.id, alert.device?.id],
+    ...(alert.excursion === undefined ? [] : excursionCells(alert.excursion)),
+  ];
+  return COLUMNS.map((_, index) => cells[index] ?? '');
+}
+
+/** Numbers are in the unit that the alert's page shows. */
+function excursionCells(excursion: Excursion) {
+  const {
+    metric,
+    started_at: startedAt,
+    ended_at: endedAt,
+    duration_s: durationS,
+    condition,
+    threshold,
+    peak,
+  } = excursion;
+  const { unit, convert } = excursionDisplayOf(excursion);
+  const number = (value: number | null = null) => (value === null ? null : Number(convert(value).toPrecision(9)));
+  return [
+    ...[metric, startedAt, endedAt, durationS, condition, number(threshold), number(peak?.value), peak?.at],
+    excursion.measure === 'silence' ? 's' : unitSymbol(unit),
+  ];
+}

@@ -1,0 +1,35 @@
+import { querySeries, unixMicrosecondsSql, type Queryable, type SeriesKey } from './series-query.ts';
+
+interface ChangeRow {
+  readonly time_us: number;
+  readonly value_bool: boolean | null;
+  readonly scanned: number;
+}
+
+const SELECT_CHANGES = `
+  SELECT ${unixMicrosecondsSql('time')} AS time_us, value_bool, scanned FROM (
+    SELECT time, value_bool, lag(value_bool) OVER (ORDER BY time) AS previous, lead(time) OVER (ORDER BY time) AS next,
+      count(*) OVER ()::integer AS scanned FROM scanned) neighbours
+  WHERE value_bool IS DISTINCT FROM previous OR next IS NULL`;
+
+export interface BooleanChanges {
+  /** The first reading, each one that differs from its predecessor, and the last one, in time order. */
+  readonly changes: readonly { readonly timeUs: number; readonly value: boolean }[];
+  /** Time of the last scanned reading, if `limit` was reached. */
+  readonly truncatedAtUs: number | undefined;
+}
+
+/** Booleans have no rollups, so a long range is reduced to its changes. */
+export async function readBooleanChanges(
+  database: Queryable,
+  series: SeriesKey,
+  limit: number,
+): Promise<BooleanChanges> {
+  const [part] = await querySeries<ChangeRow>(database, [series], { limit }, SELECT_CHANGES);
+  const rows = (part?.rows ?? []).sort((a, b) => a.time_us - b.time_us);
+  const last = rows.at(-1);
+  return {
+    changes: rows.flatMap(({ time_us: timeUs, value_bool: value }) => (value === null ? [] : { timeUs, value })),
+    truncatedAtUs: last?.scanned === limit ? last.time_us : undefined,
+  };
+}

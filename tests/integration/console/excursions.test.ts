@@ -1,0 +1,180 @@
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import type { Page } from 'puppeteer-core';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import type { Reading } from '../../../core/telemetry/reading.ts';
+import { ExcursionLoop } from '../../../services/worker/evidence/excursion-loop.ts';
+import { metricName, numberReading } from '../../support/admitted-packs.ts';
+import {
+  assertForEverybody,
+  openConsoleBrowser,
+  press,
+  says,
+  textOf,
+  untilLoaded,
+  type ConsoleBrowser,
+} from '../../support/console-browser.ts';
+import { rateRule, thresholdRule } from '../../support/detecting.ts';
+import { eventually } from '../../support/eventually.ts';
+import { ObservedRegion } from '../../support/observed-region.ts';
+import { openApi, type RunningApi } from '../../support/running-api.ts';
+import { startStoringAlerts } from '../../support/storing-alerts.ts';
+import { SHARD_COUNT } from '../../support/worker-stores.ts';
+
+const NOW_MS = Math.floor(Date.now() / 1000) * 1000;
+const minutesAgoUs = (minutes: number): number => (NOW_MS - minutes * 60_000) * 1000;
+
+/** One reading a minute. The hold time is 5 min, and the alert is resolved by the 5.1 after the 7.5. */
+const WARM = [5, 5.2, 7.9, 8.4, 9, 10, 10.5, 11, 11.2, 11.5, 12.25, 11, 9, 7.5, 5.1, 5, 5, 4.9, 5, 5.1];
+const COLD = [4, 4, 4.2, 4, 4, 4.1, 4, 4, 3.5, 3, 2.5, 1.5, 1, 0.5, 0.75, 1, 1, 1.2, 1.1, 1];
+const LEVEL = [1, 1, 1, 1, 1, 1, 1.1, 1.5, 2, 2.2, 2.2, 2.2, 2.2, 2.2, 2.2, 2.2, 2.2, 2.2, 2.2, 2.2];
+
+let api: RunningApi;
+let browser: ConsoleBrowser;
+let page: Page;
+
+before(async () => {
+  api = await openApi();
+  await api.stores.redis.set(redisKeys.shardCount, SHARD_COUNT);
+  const region = await ObservedRegion.open(api.stores, [
+    thresholdRule({
+      ...{ id: 'range', headline: 'Out of range', status: 'Actual', scope: { metrics: ['temperature'] }, unit: 'Cel' },
+      ...{ limit: 8, clear_limit: 7, or_below: { limit: 2, clear_limit: 3 }, duration_s: 300 },
+    }),
+    thresholdRule({
+      ...{ id: 'door', headline: 'Door open', status: 'Actual', severity: 'Minor', scope: { metrics: ['open'] } },
+      ...{ limit: 0.5, clear_limit: 0.5 },
+    }),
+    rateRule({
+      ...{ id: 'rise', headline: 'Water rises', status: 'Actual', scope: { metrics: ['level'] } },
+      ...{ limit: 0.005, clear_limit: 0.001, over_s: 60 },
+    }),
+  ]);
+  await using _storing = await startStoringAlerts(api.stores);
+  const packs = WARM.flatMap((warm, minute) => {
+    const timeUs = minutesAgoUs(WARM.length - 1 - minute);
+    const door: Reading = { metric: metricName('open'), timeUs, unit: undefined, value: minute >= 17 };
+    const north = [
+      numberReading('temperature', timeUs, warm, 'Cel'),
+      numberReading('co2', timeUs, (820 + minute) / 1e6, '/'),
+      ...(minute === 2 ? [numberReading('pressure_at_the_door', timeUs, 101_540, 'Pa')] : []),
+      ...(minute === 1 || minute === 17 ? [door] : []),
+    ];
+    return [
+      { device: 'north-1', readings: north },
+      { device: 'south-1', readings: [numberReading('temperature', timeUs, COLD[minute] ?? 0, 'Cel')] },
+      { device: 'nowhere-1', readings: [numberReading('level', timeUs, LEVEL[minute] ?? 0, 'm')] },
+    ].map((pack) => ({ ...pack, receivedUs: timeUs }));
+  });
+  await region.send(...packs);
+  await eventually(async () => {
+    const states = await query('SELECT state FROM alerts ORDER BY 1');
+    assert.deepEqual(states, ['active', 'active', 'cleared', 'cleared']);
+  });
+  await api.signInAs({ handle: 'ana', role: 'admin' });
+  browser = await openConsoleBrowser(api.url);
+  page = await browser.open(`/alerts#welcome=${await api.createLink('ana')}`);
+  await untilLoaded(page);
+});
+after(async () => {
+  await browser[Symbol.asyncDispose]();
+  await api[Symbol.asyncDispose]();
+});
+
+async function query(sql: string): Promise<unknown[]> {
+  return (await api.stores.database.query<unknown[]>({ text: sql, rowMode: 'array' })).rows.flat();
+}
+
+const plain = (text: string): string => text.replaceAll(/\s+/g, ' ').trim();
+const textsOf = async (selector: string): Promise<string[]> =>
+  (await page.$$eval(selector, (nodes) => nodes.map((node) => String(node.textContent)))).map(plain);
+const clockOf = async (minutes: number): Promise<string> =>
+  String(await page.evaluate(`new Date(${minutesAgoUs(minutes) / 1000}).toTimeString().slice(0, 8)`));
+
+async function openAlert(rule: string, device: string): Promise<string> {
+  const [id] = await query(`SELECT id FROM alerts WHERE rule_id = '${rule}' AND subject = '${device}'`);
+  await browser.go(page, `/alerts/${String(id)}`);
+  await page.waitForSelector('.chart .curve');
+  return plain(await textOf(page, '.lead .why'));
+}
+
+const WARM_SUMMARY = 'Peak: 12.25 °C (threshold: above 8 °C). Lasted 11 min.';
+
+test('the list and its export give each excursion, worst first', async () => {
+  await says(page, 'Lasted 11 min');
+  assert.deepEqual(await textsOf('.what small'), [
+    'Lowest so far: 0.5 °C (threshold: below 2 °C).',
+    'Reported open: yes.',
+    WARM_SUMMARY,
+    'Peak rate: 0.5 m/min (threshold: above 0.3 m/min). Lasted 3 min.',
+  ]);
+  await page.evaluate('URL.createObjectURL = (blob) => ((window.exported = blob), "data:,")');
+  await press(page, 'Export');
+  await page.waitForFunction('window.exported');
+  const [start, peak, end] = [16, 9, 5].map((minutes) => new Date(minutesAgoUs(minutes) / 1000).toISOString());
+  const csv = String(await page.evaluate('exported.text()'));
+  assert.ok(csv.includes(`,north-1,temperature,${start},${end},660,above,8,12.25,${peak},°C\r\n`), csv);
+});
+
+test('an alert page has the crossing, the peak and the threshold in its chart', async () => {
+  assert.equal(await openAlert('range', 'north-1'), WARM_SUMMARY);
+  const facts = (await textsOf('.excursion-facts div')).join('|');
+  assert.match(facts, new RegExp(`Started[^|]*${await clockOf(16)}\\|Ended[^|]*${await clockOf(5)}\\|Duration11 min`));
+  assert.deepEqual(await textsOf('.chart .threshold'), ['Threshold 8 °C']);
+  assert.ok(await page.$('.band-ended'));
+  assert.ok(await page.$('.excursion a[href="/devices/north-1"]'));
+  await assertForEverybody(page);
+  await openAlert('range', 'south-1');
+  assert.deepEqual(await textsOf('.chart .threshold'), ['Threshold 2 °C']);
+  await openAlert('rise', 'nowhere-1');
+  assert.deepEqual(await textsOf('.chart .threshold'), ['Threshold 0.3 m/min']);
+});
+
+test('a device has a lane for each metric, and the pointer finds only real readings', async () => {
+  await browser.go(page, '/devices/north-1?range=hour');
+  await says(page, 'Threshold 2');
+  assert.deepEqual((await textsOf('.chart-lane > p')).sort(), [
+    'co2 ppm',
+    'open',
+    'pressure_at_the_door hPa',
+    'temperature °C',
+  ]);
+  const box = await (await page.$('.chart'))?.boundingBox();
+  assert.ok(box);
+  await page.mouse.move(box.x + box.width - 5, box.y + 40);
+  await page.waitForSelector('.chart-tooltip');
+  assert.match((await textsOf('.chart-tooltip p')).join('|'), new RegExp(`temperature 5\\.1 °C ${await clockOf(0)}`));
+  await page.mouse.move(box.x + box.width / 3, box.y + 40);
+  await page.waitForSelector('.chart-tooltip', { hidden: true });
+  await assertForEverybody(page);
+});
+
+test('devices are compared in one chart, in the temperature unit that the user prefers', async () => {
+  await page.evaluate(`localStorage.setItem('telltale-temperature-unit', 'degF')`);
+  await browser.load(page, '/compare?devices=north-1,south-1,nobody&metric=temperature');
+  await says(page, 'Threshold 46.4');
+  await says(page, 'Not found, or outside your zones: nobody');
+  assert.deepEqual(await textsOf('.compare tbody td'), [
+    'north-1',
+    '40.82 °F',
+    '54.05 °F',
+    'south-1',
+    '32.9 °F',
+    '39.56 °F',
+  ]);
+  await assertForEverybody(page);
+  await page.evaluate(`localStorage.removeItem('telltale-temperature-unit')`);
+});
+
+test('a saved peak outlives the readings, and without either no peak is claimed', async () => {
+  const { redis, database } = api.stores;
+  await new ExcursionLoop({ redis, read: database, write: database }, [0]).pass();
+  await database.query('DELETE FROM readings');
+  await browser.load(page, '/alerts');
+  assert.ok((await textsOf('.what small')).includes(WARM_SUMMARY));
+  await database.query('UPDATE alerts SET excursion = NULL');
+  await browser.load(page, '/alerts');
+  assert.ok(
+    (await textsOf('.what small')).includes('Value when raised: 11.2 °C (threshold: above 8 °C). Lasted 11 min.'),
+  );
+});

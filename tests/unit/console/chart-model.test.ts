@@ -1,0 +1,48 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import {
+  findPointAt,
+  segmentsOf,
+  toChartLane,
+  valueScaleOf,
+  withSharedAxisSpans,
+  type ChartLane,
+} from '../../../console/components/chart/chart-model.ts';
+
+const readings = { from: new Date(0).toISOString(), step_s: null };
+function laneOf(metric: string, unit: string | null, values: number[], at = values.map((_, index) => index * 1000)) {
+  const series = { metric, unit, at_ms: at, min: values, max: values, mean: values };
+  return toChartLane([{ label: metric, readings, series }]);
+}
+
+test('an axis has distinct round ticks in a familiar unit, whatever the spread', () => {
+  const axisOf = (lane: ChartLane) => {
+    const { ticks, decimals } = valueScaleOf(lane, 3);
+    return [lane.unit, ...ticks.map((tick) => tick.toFixed(decimals))].join(' ');
+  };
+  assert.equal(axisOf(laneOf('temp', 'Cel', [-18.4, -17.6])), 'Cel -18.4 -18.2 -18.0 -17.8 -17.6');
+  assert.equal(axisOf(laneOf('co2', '/', [0.00082, 0.000844])), 'ppm 820 830 840');
+  assert.equal(axisOf(laneOf('pressure', 'Pa', [101_300, 101_540])), 'hPa 1013 1014 1015');
+  assert.equal(axisOf(laneOf('battery', '/', [0.87])), '/100 85 90');
+});
+
+test('the axes of one sensor have the same span, each around its own level', () => {
+  const lanes = [laneOf('acc_x', 'm/s2', [0, 2]), laneOf('acc_z', 'm/s2', [9.8, 9.9]), laneOf('t', 'Cel', [20, 20.1])];
+  const spans = withSharedAxisSpans(lanes).map((lane) => valueScaleOf(lane, 3));
+  assert.deepEqual(
+    spans.map(({ low, high }) => [low.toFixed(2), high.toFixed(2)].join()),
+    ['-0.16,2.16', '8.69,11.01', '19.99,20.11'],
+  );
+});
+
+test('a line breaks at a gap, where the pointer finds nothing', () => {
+  const [line] = laneOf('level', 'm', [2, 2, 2, 9, 2, 2], [0, 10_000, 20_000, 110_000, 200_000, 210_000]).lines;
+  assert.ok(line);
+  const segments = segmentsOf(line);
+  assert.deepEqual(
+    segments.map(({ length }) => length),
+    [3, 1, 2],
+  );
+  const found = [14_000, 60_000, 111_000, 300_000].map((ms) => findPointAt(segments, ms, 2000)?.atMs);
+  assert.deepEqual(found, [10_000, undefined, 110_000, undefined]);
+});
