@@ -97,8 +97,9 @@ export type DeviceOverview = z.infer<typeof deviceOverviewSchema>;
 /** `counts` has the number of devices per state, applying every filter except `state`. */
 export const deviceListResponseSchema = pageSchemaOf(deviceOverviewSchema).extend({
   counts: z.object({ online: z.int(), late: z.int(), silent: z.int(), disabled: z.int() }),
-  /** How many of the counted devices are in maintenance; omitted if none is. */
+  /** How many of the counted devices, and of the offline ones, are in maintenance; omitted if none is. */
   in_maintenance: z.int().optional(),
+  silent_in_maintenance: z.int().optional(),
 });
 export type DeviceListResponse = z.infer<typeof deviceListResponseSchema>;
 

@@ -35,6 +35,7 @@ export const lifeCycle = {
   tokenOnce: 'The device enrols with this token. It works once, is valid for a week and is not shown again.',
   tryInShell: 'Try it from a shell',
   rejected: 'Rejected',
+  record: (ordinal: number) => `Record ${ordinal}`,
   rejectedTitle: (reason: string) => `Its messages are rejected: ${reason}`,
 
   maintenance: 'Maintenance',

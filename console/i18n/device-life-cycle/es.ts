@@ -37,6 +37,7 @@ export const lifeCycle: typeof en = {
     'El dispositivo se da de alta con este token. Es de un solo uso, vale una semana y no se volverá a mostrar.',
   tryInShell: 'Probar desde una terminal',
   rejected: 'Rechazado',
+  record: (ordinal) => `Registro ${ordinal}`,
   rejectedTitle: (reason) => `Sus mensajes se rechazan: ${reason}`,
 
   maintenance: 'Mantenimiento',

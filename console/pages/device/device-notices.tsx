@@ -1,3 +1,4 @@
+import type { ComponentChildren } from 'preact';
 import type { Device } from '../../../contracts/api/devices.ts';
 import { now } from '../../api/clock.ts';
 import { showToast, withErrorToast } from '../../app/toast.tsx';
@@ -5,9 +6,8 @@ import { Icon, type IconName } from '../../components/icon.tsx';
 import { formatDateTime } from '../../format/times.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import { applyDeviceAction } from '../devices/device-actions.ts';
-import { rejectionCodeOf } from '../devices/device-status.tsx';
+import { formatRejectionDetail, rejectionCodeOf } from '../devices/device-status.tsx';
 import { hasValidKey } from './replace-dialog.tsx';
-import type { ComponentChildren } from 'preact';
 
 interface DeviceNoticesProps {
   readonly device: Device;
@@ -61,7 +61,7 @@ export function DeviceNotices({ device, mayChange, open, reload }: DeviceNotices
           <Notice
             icon="cross"
             title={t.rejectedTitle(reason)}
-            lines={[device.refused_detail, code === 'schema-invalid' ? null : fix]}
+            lines={[formatRejectionDetail(device.refused_detail ?? ''), code === 'schema-invalid' ? null : fix]}
           />
         )
       )}

@@ -7,6 +7,7 @@ import { formatDateTime } from '../../format/times.ts';
 import { Icon, type IconName } from '../../components/icon.tsx';
 import { EmptyState, AsyncList } from '../../components/async-content.tsx';
 import { userLocale, texts } from '../../i18n/texts.ts';
+import { formatRejectionDetail } from '../devices/device-status.tsx';
 
 const REFRESH_INTERVAL_MS = 15_000;
 const ICONS: Readonly<Record<string, IconName>> = { 'timestamp-skew': 'clock', 'replay-detected': 'copy' };
@@ -53,7 +54,7 @@ function RejectionRow({
       <Icon name={ICONS[code] ?? 'cross'} />
       <div>
         <h3>{what}</h3>
-        {detail !== '' && <p>{detail}</p>}
+        {detail !== '' && <p>{formatRejectionDetail(detail)}</p>}
         {fix !== '' && <p class="fix">{fix}</p>}
         <span class="mono">{code}</span>
       </div>

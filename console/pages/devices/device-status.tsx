@@ -3,14 +3,26 @@ import { DeviceStateBadge } from '../../components/badges.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { texts } from '../../i18n/texts.ts';
 
-/** Rejections after which the device's readings are, or will be, stored anyway. */
-const HARMLESS_REJECTIONS: ReadonlySet<string> = new Set(['replay-detected', 'temporary-reduced-capacity']);
+/** Codes that say nothing about a device that is online: retries, and requests by others, such as replaced hardware. */
+const HARMLESS_REJECTIONS: ReadonlySet<string> = new Set([
+  'replay-detected',
+  'temporary-reduced-capacity',
+  'unauthorized',
+]);
 
 /** The error code if the device is sending, but its latest message was rejected. */
 export function rejectionCodeOf({ state, refused }: Pick<DeviceListItem, 'state' | 'refused'>): string | undefined {
   if (refused === null || state === 'disabled') return undefined;
   return state !== 'silent' && HARMLESS_REJECTIONS.has(refused) ? undefined : refused;
 }
+
+/** Replaces the JSON pointer that starts the detail of an invalid record: `/0/t …` becomes `Record 1, t: …`. */
+export const formatRejectionDetail = (detail: string): string =>
+  detail.replace(
+    /^\/(\d+)(?:\/(\w+))? /,
+    (_, index: string, field?: string) =>
+      `${texts.value.lifeCycle.record(Number(index) + 1)}${field === undefined ? '' : `, ${field}`}: `,
+  );
 
 /** A device's state, unless maintenance or a rejection says more. */
 export function DeviceStatus({ device }: { readonly device: DeviceListItem }) {

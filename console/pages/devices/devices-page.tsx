@@ -38,7 +38,7 @@ export function DevicesPage() {
   const state = deviceStateSchema.safeParse(query.get('state')).data;
   const pages = Number(query.get('pages') ?? 1);
   const maintenance = query.get('maintenance') === 'true' ? 'true' : undefined;
-  const filter = { text, zone, state, maintenance };
+  const filter = { text, zone, state, maintenance: maintenance ?? (state === 'silent' ? 'false' : undefined) };
   const filterKey = JSON.stringify(filter);
   const devices = useResource(
     `${filterKey}${pages}`,
@@ -66,7 +66,13 @@ export function DevicesPage() {
   const isAdding = mayAdd && hash === '#add';
   const found = devices.data.value;
   const matching =
-    found === undefined ? 0 : maintenance ? (found.in_maintenance ?? 0) : state ? found.counts[state] : totalOf(found);
+    found === undefined
+      ? 0
+      : maintenance
+        ? (found.in_maintenance ?? 0)
+        : state
+          ? countOf(found, state)
+          : totalOf(found);
   return (
     <main id="main" class={`devices${isAdding ? ' adding' : ''}`} tabIndex={-1}>
       <div class="page">
@@ -146,6 +152,11 @@ function totalOf({ counts }: DeviceListResponse): number {
   return counts.online + counts.late + counts.silent + counts.disabled;
 }
 
+/** A device that is switched off for maintenance is not listed as offline. */
+function countOf({ counts, silent_in_maintenance: expected = 0 }: DeviceListResponse, state: DeviceState): number {
+  return counts[state] - (state === 'silent' ? expected : 0);
+}
+
 const ORDER: readonly DeviceState[] = ['silent', 'late', 'online', 'disabled'];
 
 function StateFilter({
@@ -163,7 +174,7 @@ function StateFilter({
       value={state ?? 'all'}
       choices={[
         { value: 'all' as const, text: t.devices.all, count: totalOf(devices) },
-        ...ORDER.map((value) => ({ value, text: t.state[value], count: devices.counts[value] })),
+        ...ORDER.map((value) => ({ value, text: t.state[value], count: countOf(devices, value) })),
         ...(devices.in_maintenance !== undefined || state === 'maintenance'
           ? [{ value: 'maintenance' as const, text: t.lifeCycle.maintenance, count: devices.in_maintenance ?? 0 }]
           : []),

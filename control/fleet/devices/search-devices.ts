@@ -102,6 +102,7 @@ interface FoundRow extends DeviceListRow {
 type CountedRow = (FoundRow | { readonly id: null }) & {
   readonly counts: Readonly<Record<string, number>> | null;
   readonly in_maintenance: number;
+  readonly silent_in_maintenance: number;
 };
 
 const cursorSchema = z.tuple([z.number(), z.string(), z.string()]);
@@ -133,7 +134,8 @@ export async function searchDevices(
        WHERE ($9::integer IS NULL OR rank = $9) AND ($10::integer IS NULL OR (rank, sorted, key) > ($10, $11::text, $12::text))
          AND ($14::boolean IS NULL OR in_maintenance = $14)
        ORDER BY rank, sorted, key LIMIT $13)
-     SELECT counts, (SELECT count(*)::int FROM chosen WHERE in_maintenance) AS in_maintenance, found.*
+     SELECT counts, (SELECT count(*)::int FROM chosen WHERE in_maintenance) AS in_maintenance,
+       (SELECT count(*)::int FROM chosen WHERE in_maintenance AND rank = 0) AS silent_in_maintenance, found.*
      FROM (SELECT jsonb_object_agg(rank, devices) AS counts FROM (SELECT rank, count(*) AS devices FROM chosen GROUP BY rank) c) counted
      LEFT JOIN (
        SELECT ${DEVICE_LIST_COLUMNS}, page.rank, page.sorted, page.key
@@ -155,7 +157,7 @@ export async function searchDevices(
     items: await loadDeviceOverviews(database, actor, await toDeviceListItems(redis, fleet, page.items)),
     next: page.next,
     counts: { online: count('online'), late: count('late'), silent: count('silent'), disabled: count('disabled') },
-    ...(inMaintenance > 0 && { in_maintenance: inMaintenance }),
+    ...(inMaintenance > 0 && { in_maintenance: inMaintenance, silent_in_maintenance: rows[0]?.silent_in_maintenance }),
   });
 }
 

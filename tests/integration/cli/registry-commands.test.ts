@@ -109,6 +109,18 @@ test('a device is added with a key pair that is made for it, shown, listed, desc
   const describe = (...args: readonly string[]) => json('devices', 'describe', 'dev-1', ...args);
   assert.deepEqual(await describe('--status', 'Test'), { device: 'dev-1', status: 'Test', tags: ['roof'] });
   assert.deepEqual(await describe('--tag', 'b', 'a'), { device: 'dev-1', status: 'Test', tags: ['a', 'b'] });
+  const placeOf = async () =>
+    (await stores.database.query(`SELECT site, ST_AsText(position) AS at FROM devices WHERE id = 'dev-1'`)).rows;
+  await describe('--site', 'Cellar', '--lat', '42.8', '--lon', '13.1');
+  assert.deepEqual(await placeOf(), [{ site: 'Cellar', at: 'POINT(13.1 42.8)' }]);
+  await describe('--site', '', '--no-position');
+  assert.deepEqual(await placeOf(), [{ site: null, at: null }]);
+  await json('devices', 'maintenance', 'dev-1', '--for', '2h', '--note', 'Defrosting');
+  assert.match(JSON.stringify(await json('devices', 'show', 'dev-1')), /"note":"Defrosting"/);
+  await assertRefused(2, /at most 30d/, 'devices', 'maintenance', 'dev-1', '--for', '31d');
+  await json('devices', 'maintenance', 'dev-1', '--end');
+  assert.doesNotMatch(JSON.stringify(await json('devices', 'show', 'dev-1')), /maintenance/);
+  assert.match(JSON.stringify(await json('devices', 'replace', 'dev-1')), /"token":"te_/);
   const both = ['devices', 'describe', 'dev-1', '--tag', 'c', '--no-tags'];
   await assertRefused(2, /--tag and --no-tags cannot be used together/, ...both);
   assert.deepEqual(await describe('--no-tags'), { device: 'dev-1', status: 'Test', tags: [] });

@@ -133,6 +133,7 @@ test('selected devices go into maintenance, which the device page shows and ends
     assert.match(await textOf(page, 'tr:has([href="/devices/camara-2"])'), /Maintenanceuntil /),
   );
   await assertForEverybody(page);
+  assert.match(await textOf(page, '.states'), /Offline\s*0.*Maintenance\s*2/);
   await browser.go(page, '/devices/camara-2');
   await says(page, 'In maintenance until');
   await says(page, 'Service history');
@@ -151,7 +152,7 @@ test('the device page says why messages are rejected, clears a position, and rep
   await api.stores.redis.hset(redisKeys.rejections, 'north-1', JSON.stringify([rejection]));
   await browser.load(page, '/devices/north-1');
   assert.equal(await textOf(page, '.page-head .state'), 'Rejected');
-  assert.match(await textOf(page, '.device-notice'), /older than 7 days/);
+  assert.match(await textOf(page, '.device-notice'), /Record 1, t: the reading is older than 7 days/);
   await press(page, 'Edit');
   await type(page, 'Owner', 'Ana');
   await press(page, 'Clear position');
