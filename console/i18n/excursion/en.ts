@@ -32,6 +32,7 @@ export const excursion = {
   inside: 'Reported a position inside the zone.',
   outside: 'Reported a position outside the zone.',
   lasted: (duration: string) => `Lasted ${duration}.`,
+  causes: ['Door left open', 'Power failure', 'Equipment fault', 'Sensor fault', 'Maintenance'],
   noReadings: 'No readings are stored for this period',
   startedEvent: 'Excursion started',
   lastSeenEvent: 'Last reading received',

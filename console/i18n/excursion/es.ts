@@ -34,6 +34,7 @@ export const excursion: typeof en = {
   inside: 'Indicó una posición dentro de la zona.',
   outside: 'Indicó una posición fuera de la zona.',
   lasted: (duration) => `Duró ${duration}.`,
+  causes: ['Puerta abierta', 'Corte de luz', 'Avería del equipo', 'Fallo del sensor', 'Mantenimiento'],
   noReadings: 'No hay lecturas guardadas de este periodo',
   startedEvent: 'Inicio de la desviación',
   lastSeenEvent: 'Última lectura recibida',

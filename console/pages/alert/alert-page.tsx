@@ -13,6 +13,7 @@ import { formatAlertTitle } from '../../components/alert-text.ts';
 import { pointToPosition } from '../../components/arrivals.ts';
 import { LoadingPage } from '../../components/async-content.tsx';
 import { downloadFile } from '../../components/files.ts';
+import { severityIcon } from '../../components/icon.tsx';
 import { useDocumentTitle, Panel } from '../../components/layout.tsx';
 import { loadLandmarks } from '../../components/load-landmarks.ts';
 import { useAlertDeliveries, medianNotifiedAt } from '../../components/use-deliveries.ts';
@@ -51,7 +52,7 @@ function LocationPanel({ alert, places }: { readonly alert: AlertDetails; readon
       intensity: intensityAreas(real?.shaking),
       isExercise: status !== 'Actual',
       votes: toStationMarkers(alert, locale),
-      alerts: [],
+      alerts: toDeviceMarkers(alert),
       places: toScenePlaces(real, places),
       devices: [],
       isSmall: true,
@@ -83,6 +84,15 @@ function LocationPanel({ alert, places }: { readonly alert: AlertDetails; readon
       </div>
     </Panel>
   );
+}
+
+/** Marks the device of a single-device alert. */
+function toDeviceMarkers({ id, device, position, severity, status }: AlertDetails): MapScene['alerts'] {
+  if (device === null || position === null) return [];
+  const className = status === 'Actual' ? `sev-${severity.toLowerCase()}` : 'is-exercise sev-severe';
+  return [
+    { id, className, title: device.name, position: pointToPosition(position), icon: severityIcon(severity, status) },
+  ];
 }
 
 function pointOf({ lat, lon }: { readonly lat: number; readonly lon: number }) {

@@ -44,7 +44,7 @@ export function CausePanel({ alert, onAlertChange }: CauseProps) {
               onInput={(event) => setText(event.currentTarget.value)}
             />
             <datalist id="causes">
-              {t.causes.map((each) => (
+              {(alert.device === null ? t.causes : texts.value.excursion.causes).map((each) => (
                 <option key={each} value={each} />
               ))}
             </datalist>

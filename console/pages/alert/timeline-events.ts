@@ -88,12 +88,8 @@ export function buildTimeline(
   return events.sort((a, b) => a.atMs - b.atMs);
 }
 
-/** The start, peak and end of an excursion. The end is left out if the alert was resolved at the same time. */
-function excursionEventsOf(
-  { excursion, ended_at: resolvedAt }: AlertDetails,
-  t: Texts,
-  locale: string,
-): TimelineEvent[] {
+/** The start, peak and end of an excursion. */
+function excursionEventsOf({ excursion }: AlertDetails, t: Texts, locale: string): TimelineEvent[] {
   if (excursion === undefined) return [];
   const { measure, peak, started_at: startedAt, ended_at: endedAt } = excursion;
   const event = (at: string, text: string): TimelineEvent => ({ atMs: Date.parse(at), text, isKey: false });
@@ -101,7 +97,7 @@ function excursionEventsOf(
   return [
     event(startedAt, measure === 'silence' ? t.excursion.lastSeenEvent : t.excursion.startedEvent),
     ...(peak === null || peakText === null ? [] : [event(peak.at, peakText)]),
-    ...(endedAt === null || endedAt === resolvedAt ? [] : [event(endedAt, t.excursion.endedEvent)]),
+    ...(endedAt === null ? [] : [event(endedAt, t.excursion.endedEvent)]),
   ];
 }
 

@@ -13,12 +13,16 @@ export function worstFirst(alerts: readonly Alert[]): Alert[] {
   return alerts.toSorted((a, b) => rank(a) - rank(b));
 }
 
+const startedMsOf = (alert: Alert): number =>
+  Date.parse(alert.excursion?.started_at ?? (alert.past === true ? alert.began_at : alert.raised_at));
+
 /** Lists alerts in two groups: active, then ended. */
 export function AlertTable({ alerts }: { readonly alerts: readonly Alert[] }) {
   const t = texts.value.alerts;
+  const newest = alerts.toSorted((a, b) => startedMsOf(b) - startedMsOf(a));
   const groups = [
-    { name: t.active, alerts: worstFirst(alerts.filter(({ state }) => state === 'active')) },
-    { name: t.ended, alerts: alerts.filter(({ state }) => state !== 'active') },
+    { name: t.active, alerts: worstFirst(newest.filter(({ state }) => state === 'active')) },
+    { name: t.ended, alerts: newest.filter(({ state }) => state !== 'active') },
   ].filter((group) => group.alerts.length > 0);
   return (
     <table class="table cards past">
@@ -51,7 +55,7 @@ export function AlertTable({ alerts }: { readonly alerts: readonly Alert[] }) {
 function AlertTableRow({ alert }: { readonly alert: Alert }) {
   const t = texts.value;
   const localeSettings = userLocale.value;
-  const startedMs = Date.parse(alert.excursion?.started_at ?? (alert.past === true ? alert.began_at : alert.raised_at));
+  const startedMs = startedMsOf(alert);
   const isActual = alert.status === 'Actual';
   return (
     <tr>

@@ -51,7 +51,7 @@ function OffsetPlot({ clock: { samples, tolerance_ms: toleranceMs } }: { readonl
   const t = texts.value;
   const { locale } = userLocale.value;
   const ahead = samples.map(({ behind_ms: ms }) => -ms);
-  const fullScale = Math.max(peakAmplitude(ahead), toleranceMs ?? 0) * 1.2 || 1;
+  const fullScale = Math.max(peakAmplitude(ahead), toleranceMs ?? 1000) * 1.2 || 1;
   const y = (ms: number): number => MIDDLE - (ms / fullScale) * HALF;
   const line = toleranceMs ?? fullScale / 1.2;
   const ends = [samples[0]?.at, samples.at(-1)?.at].map((at) =>

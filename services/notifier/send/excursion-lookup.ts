@@ -1,10 +1,12 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import {
   outlineExcursion,
+  type ExcursionOutline,
   type ExcursionSource,
   type MeasuredExcursion,
 } from '../../../control/alerting/excursions/excursion.ts';
 import { isMeasurable, measureExcursion } from '../../../control/alerting/excursions/measure-excursion.ts';
+import { listSeries, readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
 import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
 
 /** The longest that a message waits for readings. Without them it says only what the alert itself contains. */
@@ -25,20 +27,25 @@ export class ExcursionLookup {
   }
 
   async find(alert: ExcursionSource): Promise<MeasuredExcursion | undefined> {
-    if (!needsReadings(alert) || this.#pending >= MAX_PENDING) return undefined;
+    const outline = outlineExcursion(alert);
+    if (outline === undefined || !needsReadings(alert, outline) || this.#pending >= MAX_PENDING) return undefined;
     const waitMs = alert.state === 'active' ? ACTIVE_WAIT_MS : ENDED_WAIT_MS;
     return await Promise.race([
-      this.#measure(alert, performance.now() + waitMs),
+      this.#measure(alert, outline, performance.now() + waitMs),
       delay(waitMs, undefined, { ref: false }),
     ]);
   }
 
-  async #measure(alert: ExcursionSource, untilMs: number): Promise<MeasuredExcursion | undefined> {
+  async #measure(
+    alert: ExcursionSource,
+    outline: ExcursionOutline,
+    untilMs: number,
+  ): Promise<MeasuredExcursion | undefined> {
     this.#pending += 1;
     try {
       for (;;) {
-        const measured = await measureExcursion(this.#database, alert);
-        if (measured !== undefined || performance.now() + RETRY_MS >= untilMs) return measured;
+        const { measured, isPending } = await this.#attempt(alert, outline);
+        if (!isPending || performance.now() + RETRY_MS >= untilMs) return measured;
         await delay(RETRY_MS);
       }
     } catch {
@@ -47,13 +54,34 @@ export class ExcursionLookup {
       this.#pending -= 1;
     }
   }
+
+  /** `isPending`: a reading that the message needs is probably about to be stored. */
+  async #attempt(
+    alert: ExcursionSource,
+    outline: ExcursionOutline,
+  ): Promise<{ readonly measured?: MeasuredExcursion; readonly isPending: boolean }> {
+    const measured = await measureExcursion(this.#database, alert);
+    if (measured !== undefined) return { measured, isPending: false };
+    const series = await listSeries(this.#database, [alert.subject], [outline.metric ?? '']);
+    const [newest] = await readLatestReadings(this.#database, series);
+    if (newest === undefined) return { isPending: mayBeBoolean(outline) };
+    if (typeof newest.value !== 'boolean') return { isPending: alert.state !== 'active' };
+    // A boolean has no peak, so any earlier reading tells all that is missing.
+    const { startedMs, endedMs } = outline;
+    return {
+      measured: { version: alert.version, started_ms: startedMs, ended_ms: endedMs, is_boolean: true, peak: null },
+      isPending: false,
+    };
+  }
+}
+
+function mayBeBoolean({ measure, value, threshold, raise }: ExcursionOutline): boolean {
+  const isBetween = threshold !== null && threshold >= 0 && threshold <= 1;
+  return measure === 'value' && raise.unit === undefined && (value === 0 || value === 1) && isBetween;
 }
 
 /** An alert that was raised without delay starts at its own reading, so its first message need not wait. */
-function needsReadings(alert: ExcursionSource): boolean {
-  const outline = outlineExcursion(alert);
+function needsReadings({ state }: ExcursionSource, outline: ExcursionOutline): boolean {
   if (!isMeasurable(outline)) return false;
-  const { measure, value, threshold, isRaiseDelayed, raise } = outline;
-  const mayBeBoolean = raise.unit === undefined && (value === 0 || value === 1) && threshold >= 0 && threshold <= 1;
-  return alert.state !== 'active' || (measure === 'value' && (isRaiseDelayed || mayBeBoolean));
+  return state !== 'active' || (outline.measure === 'value' && outline.isRaiseDelayed) || mayBeBoolean(outline);
 }

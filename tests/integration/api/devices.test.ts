@@ -4,7 +4,7 @@ import { after, before, test } from 'node:test';
 import type { Device, DeviceListResponse, ReadingsResponse } from '../../../contracts/api/devices.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { Registry } from '../../support/registry.ts';
-import { numberReading } from '../../support/admitted-packs.ts';
+import { metricName, numberReading } from '../../support/admitted-packs.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';
 import { deviceRegistration } from '../../support/registrations.ts';
 import { openApi, type ApiRequest, type AskedApi } from '../../support/asked-api.ts';
@@ -179,6 +179,29 @@ test('readings come as fine as fits: each, by steps, by minutes, by hours', asyn
   assert.deepEqual([steps.resolution, steps.step_s], ['step', 0.5]);
   assert.ok((steps.series[0]?.at_ms.length ?? 0) <= 5000);
   assert.equal(Math.max(...(steps.series[0]?.max ?? []).map(Number)), 6);
+});
+
+test('a few seconds of three axes are raw, and a boolean is its changes at any resolution', async () => {
+  const startMs = Math.floor(nowMs / 60_000 - 600) * 60_000;
+  for (let second = 0; second < 60; second += 5) {
+    const times = Array.from({ length: 200 }, (_, index) => (startMs + second * 1000 + index * 25) * 1000);
+    const readings = ['a_x', 'a_y', 'a_z'].flatMap((axis) => times.map((timeUs) => numberReading(axis, timeUs, 1)));
+    const door = { metric: metricName('open'), timeUs: times[0] ?? 0, unit: undefined, value: second >= 20 };
+    await region.send({ device: 'north-1', readings: [...readings, door] });
+  }
+  const read = async (fromMs: number, toMs: number, more: string): Promise<ReadingsResponse> => {
+    const range = `from=${new Date(fromMs).toISOString()}&to=${new Date(toMs).toISOString()}`;
+    return (await ask({ path: `/v1/devices/north-1/readings?${range}${more}` })).body as ReadingsResponse;
+  };
+  const zoomed = await read(startMs + 31_000, startMs + 33_000, '&metric=a_x&metric=a_y&metric=a_z&metric=open');
+  assert.deepEqual([zoomed.resolution, zoomed.series.map(({ at_ms: at }) => at.length)], ['raw', [80, 80, 80, 0]]);
+  assert.deepEqual(zoomed.series[3]?.boolean, { initial: 1 });
+  const day = await read(startMs, startMs + 86_400_000, '&metric=open');
+  assert.deepEqual(
+    [day.resolution, day.series[0]?.at_ms, day.series[0]?.max],
+    ['minute', [0, 20_000, 55_000], [0, 1, 1]],
+  );
+  assert.equal((await read(startMs, startMs + 86_400_000, '&metric=open&prefer_raw=true')).series[0]?.at_ms.length, 12);
 });
 
 test('a long range comes in pages that follow each other', async () => {

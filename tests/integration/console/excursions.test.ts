@@ -105,8 +105,8 @@ test('the list and its export give each excursion, worst first', async () => {
   assert.deepEqual(await textsOf('.what small'), [
     'Lowest so far: 0.5 °C (threshold: below 2 °C).',
     'Reported open: yes.',
-    WARM_SUMMARY,
     'Peak rate: 0.5 m/min (threshold: above 0.3 m/min). Lasted 3 min.',
+    WARM_SUMMARY,
   ]);
   await page.evaluate('URL.createObjectURL = (blob) => ((window.exported = blob), "data:,")');
   await press(page, 'Export');

@@ -135,6 +135,33 @@ async function dropReadings({ database }: WorkerStores): Promise<void> {
   assert.equal(rows[0]?.count, 0);
 }
 
+test('a fridge is no station, and an onset before the origin time is not the first trigger', async () => {
+  await using shaken = await shake();
+  const { stores, id, log, quake: raised } = shaken;
+  await new Registry(stores.database).registerDevices([deviceRegistration('fridge', { position: northOf(1) })]);
+  const readings = [numberReading('temperature', Date.now() * 1000, 5, 'Cel')];
+  await createReadingsStore(stores.database).store([packOf({ device: 'fridge', readings })]);
+  assert.ok(raised.evidence);
+  const early = { device: 'still', metric: 'x', time_us: (raised.at_us ?? 0) - 18e6, value: 12 };
+  const evidence = { ...raised.evidence, readings: [early, ...raised.evidence.readings] };
+  await log.append(transitionRequest('cleared', 2, { ...raised, evidence }), FENCE);
+  await detailsOf(stores, id);
+  await createLoop(stores).pass();
+  const save = `INSERT INTO alert_witnesses (alert_id, device_id, no_vote) VALUES ($1, 'fridge', '{"reason":"silent"}')`;
+  // As an earlier release saved it. This fails if the worker has saved the fridge too.
+  await stores.database.query(save, [id]);
+
+  const { witnesses, agreement } = await detailsOf(stores, id);
+  assert.equal(witnesses.length, NAMES.length);
+  assert.deepEqual(
+    witnesses.flatMap(({ id: device, vote }) =>
+      vote === null ? [] : `${device} ${vote.order} ${vote.before_origin ?? false}`,
+    ),
+    ['vote-1 1 false', 'vote-2 2 false', 'still 4 true', 'vote-3 3 false'],
+  );
+  assert.equal(agreement?.took_s, null);
+});
+
 test('an alert keeps what was measured around it and why others did not vote, when the readings are long gone', async () => {
   await using shaken = await shake();
   const { stores, id, log } = shaken;

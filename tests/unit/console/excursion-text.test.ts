@@ -1,0 +1,43 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { describeExcursion } from '../../../console/components/excursion-text.ts';
+import { en } from '../../../console/i18n/en.ts';
+import { toApiExcursion } from '../../../control/alerting/excursions/excursion.ts';
+
+/** An alert that was raised at 10 min and resolved at 15 min, without stored readings. */
+function describe(kind: string, rule: object | null, value: number, fields: object): string {
+  const evidence = { rule_version: 1, readings: [{ device: 'd', metric: 'm', time_us: 0, value }], ...fields };
+  const alert = { version: 2, state: 'cleared', rule_id: 'r', rule_kind: kind, rule, subject: 'd', evidence } as const;
+  const excursion = toApiExcursion(
+    { ...alert, began_ms: 600_000, ended_ms: 900_000, raise_evidence: evidence },
+    { m: 'Pa' },
+  );
+  assert.ok(excursion);
+  return describeExcursion(excursion, false, en, 'en-GB').replaceAll('\u00a0', ' ');
+}
+
+test('every kind of rule has a threshold and a duration that counts from the crossing', () => {
+  assert.equal(
+    describe('absence', {}, 5, { limit: 180, measure: 180 }),
+    'No readings for more than 3 min. Lasted 8 min.',
+  );
+  assert.equal(
+    describe('geofence', { when: 'outside', duration_s: 120, clear_after_s: 60 }, 5, { zone: 'yard' }),
+    'Reported a position outside the zone. Lasted 6 min.',
+  );
+  assert.equal(
+    describe('deviation', { when: 'above' }, 5, { limit: 4, measure: 6.1234 }),
+    'Deviation score when raised: 6.12 (threshold: above 4). Lasted 5 min.',
+  );
+  assert.equal(
+    describe('threshold', { when: 'above', limit: 10, levels: [{ limit: 50 }] }, 60, { limit: 50 }),
+    'Value when raised: 60 Pa (threshold: above 10 Pa). Lasted 5 min.',
+  );
+});
+
+test('an alert whose rule is no longer known takes its side from the value', () => {
+  assert.equal(
+    describe('threshold', null, 95_050, { limit: 96_000 }),
+    'Value when raised: 950.5 hPa (threshold: below 960 hPa). Lasted 5 min.',
+  );
+});
