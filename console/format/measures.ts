@@ -1,4 +1,4 @@
-import { displayUnitOf } from './display-units.ts';
+import { displayUnitOf, type DisplayUnit } from './display-units.ts';
 
 /** No-break space: keeps a number and its unit on one line. */
 export const NBSP = '\u00a0';
@@ -70,7 +70,11 @@ export function formatSignificant(value: number, locale: string, digits = 6): st
  * @param metric the metric's name, which tells whether a ratio is a concentration
  */
 export function formatReading(value: number, unit: string | null, locale: string, metric = ''): string {
-  const display = displayUnitOf(unit, value, metric);
+  return formatInUnit(value, displayUnitOf(unit, value, metric), locale);
+}
+
+/** Formats a stored value in a given display unit, so that related values share one. */
+export function formatInUnit(value: number, display: DisplayUnit, locale: string): string {
   return formatDisplayValue(display.convert(value), display.unit, locale);
 }
 
