@@ -318,6 +318,7 @@ services:
       TELLTALE_API_TOKENS_DIR: /secrets/api/tokens
       TELLTALE_API_ALERTS_URL: http://broadcaster:8081
       TELLTALE_API_INGEST_URL: http://ingest:8080
+      TELLTALE_API_INGEST_PUBLIC_URL: ${INGEST_PUBLIC_URL:-}
       TELLTALE_API_SERVICE_KEYS_DIR: /secrets/api/service-keys
       REDIS_URL_FILE: /secrets/api/${REDIS_MODE:-redis}-url
       DATABASE_URL_FILE: /secrets/api/database-url

@@ -13,6 +13,8 @@ import { Dialog } from '../../components/dialog.tsx';
 import { useDocumentTitle, Panel } from '../../components/layout.tsx';
 import { formatMetricNames, formatNumber, formatPosition, formatPercent } from '../../format/measures.ts';
 import { formatShortDate, roundDuration } from '../../format/times.ts';
+import { GatewayLink } from '../../components/gateway-link.tsx';
+import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
 import { DeviceStatus } from '../devices/device-status.tsx';
 import { MaintenanceDialog } from '../devices/maintenance-dialog.tsx';
@@ -185,6 +187,7 @@ function DeviceDetailsPanel({ device }: { readonly device: Device }) {
     [t.location, position === null ? '' : placeOf(position, locale)],
     [t.site, device.site],
     [t.owner, device.owner],
+    [gatewayTexts.value.signedBy, device.gateway !== undefined && <GatewayLink id={device.gateway} />],
     [t.alertMode, texts.value.status[device.status]],
     [t.metrics, perS >= 1 ? t.perSecond(formatNumber(perS, locale, perS < 10 ? 1 : 0), names) : names],
     [texts.value.sensorHealth.interval, intervalOf(device)],

@@ -1,5 +1,6 @@
 import type { FastifyInstance, FastifyRequest, FastifyReply } from 'fastify';
 import type { Registry } from 'prom-client';
+import { GATEWAY_SYNC_PATH } from '../../../../contracts/protocol/gateway.ts';
 import { redisKeys } from '../../../../contracts/redis/redis-keys.ts';
 import { refreshAuditIntegrity } from '../../../../control/security/audit/verify-audit.ts';
 import { blockAbusiveClients } from '../../../../control/security/traffic/block-abusive-clients.ts';
@@ -34,14 +35,15 @@ const STATIC_ASSET = /\.[a-z0-9]+$/i;
 /** Statuses caused by the client's identity or request, as opposed to the state of a resource. */
 const REJECTION_STATUSES: ReadonlySet<number> = new Set([400, 401, 403, 405, 413, 415, 429, 431]);
 
-/** Logs every request except page assets, health checks and views of the public page. */
+/** Logs every request except page assets, health checks, views of the public page and successful gateway syncs. */
 function logRequests(server: FastifyInstance, { log, places, sourceOf }: LogOptions): void {
   server.addHook('onResponse', (request, reply, done) => {
     const route = request.is404 ? null : (request.routeOptions.url ?? null);
     const isAsset = route !== null && reply.statusCode < 400 && STATIC_ASSET.test(route);
     const probe = matchAttackPattern(request.url, route !== null) ?? null;
     const isView = isPublicPageView(request) && probe === null && !isRejected(reply, route);
-    if (!isAsset && !isView && !isHealthCheck(request)) {
+    const isSync = route === GATEWAY_SYNC_PATH && reply.statusCode === 200 && probe === null;
+    if (!isAsset && !isView && !isSync && !isHealthCheck(request)) {
       const address = sourceOf(request);
       const { who = null, tried = null } = getRequestMetadata(request);
       log.note({
