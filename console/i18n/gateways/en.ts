@@ -25,6 +25,7 @@ export const en = {
   version: 'Version',
   devices: 'Devices',
   deviceCount: (count: number) => `${count} ${plural(count, 'device', 'devices')}`,
+  adoptedCount: (count: number) => `${count} adopted`,
   votes: 'Votes',
   oneVote: 'One for all devices',
   trusted: 'Trusted: one per device',

@@ -26,6 +26,7 @@ export const es: typeof en = {
   version: 'Versión',
   devices: 'Dispositivos',
   deviceCount: (count) => `${count} ${plural(count, 'dispositivo', 'dispositivos')}`,
+  adoptedCount: (count) => `${count} ${plural(count, 'adoptado', 'adoptados')}`,
   votes: 'Votos',
   oneVote: 'Uno para todos los dispositivos',
   trusted: 'De confianza: uno por dispositivo',

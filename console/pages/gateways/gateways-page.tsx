@@ -50,15 +50,7 @@ export function GatewaysPage() {
             <Table class="cards" columns={[t.name, t.status, t.devices, t.votes, t.queue]}>
               {found.map((gateway) => (
                 <tr key={gateway.id}>
-                  <td>
-                    {mayChange ? (
-                      <a class="name" href={`/gateways/${gateway.id}`}>
-                        {gateway.id}
-                      </a>
-                    ) : (
-                      gateway.id
-                    )}
-                  </td>
+                  <td>{mayChange ? <a href={`/gateways/${gateway.id}`}>{gateway.id}</a> : gateway.id}</td>
                   <td>
                     <GatewayStateBadge state={gateway.state} />
                   </td>

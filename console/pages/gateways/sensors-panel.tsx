@@ -40,7 +40,7 @@ export function SensorsPanel({ gateway, matches, changed }: SensorsPanelProps) {
     changed();
   };
   return (
-    <Panel title={t.sensors} aside={t.deviceCount(gateway.devices)}>
+    <Panel title={t.sensors} aside={t.adoptedCount(gateway.devices)}>
       {rows.length === 0 ? (
         <EmptyState title={t.noSensors} hint={gateway.state === 'revoked' ? undefined : t.noSensorsHint} />
       ) : (
@@ -123,7 +123,8 @@ function SensorButtons({ row: { name, heard, adoption }, onAdopt, onEdit }: Sens
       </button>
     );
   }
-  const needsInput = heard.resumes !== null || heard.models !== undefined || (heard.fields ?? []).length > 0;
+  const needsMapping = heard.values.length === 0 && (heard.fields ?? []).length > 0;
+  const needsInput = heard.resumes !== null || heard.models !== undefined || needsMapping;
   const label = heard.resumes === null ? t.adopt : t.resume;
   return (
     <>
