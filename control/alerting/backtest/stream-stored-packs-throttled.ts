@@ -1,20 +1,19 @@
 import type { ReplayPack } from '../../../core/detection/engine/detection-replay.ts';
 import { DELAYED_ENVELOPE_THRESHOLD_US, LATE_READING_THRESHOLD_US } from '../../../core/telemetry/reading.ts';
+import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
+import { streamReadings } from '../../../platform/postgres/readings/stream-readings.ts';
 import type { Actor } from '../../actor.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { groupReadingsIntoPacks, loadHistoricalReadings, type HistoricalReading } from './history-packs.ts';
+import { groupReadingsIntoPacks, type HistoricalReading } from './history-packs.ts';
 import { runThrottled, type DatabaseBudget } from './database-budget.ts';
 import { listHistorySeries, MAX_FUTURE_SKEW_US, type ReadingHistoryFilter } from './stream-stored-packs.ts';
 
-/** Target number of readings per statement, small enough not to block other clients for long. */
-const TARGET_ROWS = 2000;
-const FIRST_WINDOW_US = 2_000_000;
-const MIN_WINDOW_US = 100_000;
-const MAX_WINDOW_US = 3_600_000_000;
+/** Bounds the readings of one statement to half of this, so that it does not block other clients for long. */
+const BUFFER_READINGS = 6000;
 
 /**
- * Like `streamStoredPacks`, but in small statements with pauses, for the embedded database's shared session. Windows are by
- * reading time rather than arrival time, so that each row is scanned once.
+ * Like `streamStoredPacks`, but in small statements with pauses, for the embedded database's shared session. Statements are
+ * limited by rows: a time window that has grown during a gap could take in millions of readings at once.
  */
 export async function* streamStoredPacksThrottled(
   stores: DatabaseStore,
@@ -24,28 +23,31 @@ export async function* streamStoredPacksThrottled(
   budget: DatabaseBudget,
 ): AsyncGenerator<ReplayPack> {
   const series = await listHistorySeries(stores, actor, filter);
-  const endUs = arrival.toUs + MAX_FUTURE_SKEW_US;
-  let fromUs =
-    arrival.fromUs - DELAYED_ENVELOPE_THRESHOLD_US - LATE_READING_THRESHOLD_US - Math.ceil(filter.oldestS * 1e6);
-  let widthUs = FIRST_WINDOW_US;
-  /** Rows held back because a later window may still contain rows that arrived earlier. */
+  const batches = streamReadings(throttleQueries(stores.database, budget), series, {
+    fromUs:
+      arrival.fromUs - DELAYED_ENVELOPE_THRESHOLD_US - LATE_READING_THRESHOLD_US - Math.ceil(filter.oldestS * 1e6),
+    toUs: arrival.toUs + MAX_FUTURE_SKEW_US,
+    arrival,
+    excludeLate: filter.oldestS === 0,
+    bufferReadings: BUFFER_READINGS,
+  });
+  /** Rows held back because a later batch may still contain rows that arrived earlier. */
   let buffered: HistoricalReading[] = [];
-  let flushAtLength = 4 * TARGET_ROWS;
-  while (fromUs < endUs) {
-    const toUs = Math.min(endUs, Math.round(fromUs + widthUs));
-    const window = { fromUs, toUs, arrival, excludeLate: filter.oldestS === 0 };
-    const rows = await runThrottled(budget, () => loadHistoricalReadings(stores.database, series, window));
-    for (const row of rows) buffered.push(row);
-    fromUs = toUs;
-    widthUs = Math.min(MAX_WINDOW_US, Math.max(MIN_WINDOW_US, widthUs * growthOf(rows.length)));
-    if (buffered.length > flushAtLength || fromUs >= endUs) {
-      const dueUs = fromUs >= endUs ? Infinity : fromUs - MAX_FUTURE_SKEW_US;
-      yield* groupReadingsIntoPacks(buffered.filter(({ reading }) => reading.receivedUs < dueUs));
-      buffered = buffered.filter(({ reading }) => reading.receivedUs >= dueUs);
-      // Scanning the buffer after every window would take quadratic time.
-      flushAtLength = 1.25 * buffered.length + 4 * TARGET_ROWS;
-    }
+  let flushAtLength = BUFFER_READINGS;
+  for await (const batch of batches) {
+    for (const reading of batch) buffered.push({ series: reading.series, reading });
+    if (buffered.length <= flushAtLength) continue;
+    const dueUs = (batch.at(-1)?.timeUs ?? -Infinity) - MAX_FUTURE_SKEW_US;
+    yield* groupReadingsIntoPacks(buffered.filter(({ reading }) => reading.receivedUs < dueUs));
+    buffered = buffered.filter(({ reading }) => reading.receivedUs >= dueUs);
+    // Scanning the buffer after every batch would take quadratic time.
+    flushAtLength = 1.25 * buffered.length + BUFFER_READINGS;
   }
+  yield* groupReadingsIntoPacks(buffered);
 }
 
-const growthOf = (rows: number): number => Math.min(4, Math.max(0.1, TARGET_ROWS / Math.max(1, rows)));
+function throttleQueries(database: Queryable, budget: DatabaseBudget): Queryable {
+  const query = async (text: string, values: unknown[]) =>
+    await runThrottled(budget, () => database.query(text, values));
+  return { query: query as Queryable['query'] };
+}
