@@ -130,6 +130,8 @@ export const security = {
   } as Readonly<Record<string, string | undefined>>,
   auditVerified: (entries: string, at: string) =>
     `Audit log verified at ${at}: no missing or altered entries (${entries} checked).`,
+  auditNewer: 'Later entries are not checked yet.',
+  concealed: '(value not logged)',
   auditAltered: (entry: number, at: string) =>
     `Entry ${entry} was altered, or an earlier entry is missing. Detected at ${at}. Run “telltale audit verify” for details.`,
   blocks: 'Manual blocks',

@@ -127,6 +127,8 @@ export const security: typeof english = {
   },
   auditVerified: (entries, at) =>
     `Registro de auditoría verificado (${at}): ninguna entrada falta ni está alterada (${entries} ${entries === '1' ? 'comprobada' : 'comprobadas'}).`,
+  auditNewer: 'Las entradas posteriores aún no se han comprobado.',
+  concealed: '(valor no registrado)',
   auditAltered: (entry, at) =>
     `La entrada ${entry} se alteró, o falta una anterior. Detectado: ${at}. Ejecute «telltale audit verify» para ver los detalles.`,
   blocks: 'Bloqueos manuales',

@@ -59,7 +59,11 @@ function Entry({ entry }: { readonly entry: AuditEntry }) {
   const { at, actor, via, from, action, subject } = entry;
   const t = texts.value;
   const page = pageOf(subject);
-  const changes = listAuditChanges(entry, t.people.allZones, formatValue);
+  const changes = listAuditChanges(
+    entry,
+    { allZones: t.people.allZones, concealed: t.security.concealed },
+    formatValue,
+  );
   return (
     <li class="entry">
       <DateTime at={at} />

@@ -36,15 +36,19 @@ export interface AuditChange {
 
 /**
  * The entry's changed fields for display: `duration_s` becomes "duration", with values such as "900 s".
- * @param allZones the label for `zones: null`
+ * The labels stand for `zones: null`, and for a value that the log does not record.
  */
 export function listAuditChanges(
   { action, before, after }: Pick<AuditEntry, 'action' | 'before' | 'after'>,
-  allZones: string,
+  { allZones, concealed }: { readonly allZones: string; readonly concealed: string },
   format: (value: unknown) => string = formatAuditValue,
 ): readonly AuditChange[] {
   if (action === 'audit.read') return [];
-  return diffFields(before ?? {}, after ?? {})
+  const labelled = (fields: AuditEntry['after'], label: string | undefined) => {
+    const { concealed: names, ...open } = fields ?? {};
+    return { ...open, ...Object.fromEntries((Array.isArray(names) ? names : []).map((name) => [String(name), label])) };
+  };
+  return diffFields(labelled(before, after === null ? concealed : undefined), labelled(after, concealed))
     .filter(({ path }) => !INTERNAL_FIELDS.test(path) && !(path === 'version' && action.startsWith('alert.')))
     .map(({ path, before: was, after: is }) => {
       const unit = UNIT_SUFFIX.exec(path)?.[1];
@@ -80,7 +84,8 @@ const MAX_VALUE_LENGTH = 60;
 
 /** Formats a field value briefly; the audit page shows it in full. */
 export function formatAuditValue(value: unknown): string {
-  const text = typeof value === 'string' ? value : JSON.stringify(value);
+  const isNames = Array.isArray(value) && value.every((each) => typeof each === 'string');
+  const text = typeof value === 'string' ? value : isNames ? value.join(', ') : JSON.stringify(value);
   const time = /^(\d{4}-\d\d-\d\d)T(\d\d:\d\d):[\d.]+Z$/.exec(text);
   if (time !== null) return `${time[1] ?? ''} ${time[2] ?? ''} UTC`;
   return text.length > MAX_VALUE_LENGTH ? `${text.slice(0, MAX_VALUE_LENGTH)}…` : text;

@@ -52,7 +52,7 @@ function RecentChangesPanel({ proof }: { readonly proof: AuditIntegrity | null }
             <Change key={entry.seq} entry={entry} />
           ))}
       </ol>
-      {proof !== null && <ChainVerification proof={proof} />}
+      {proof !== null && <ChainVerification proof={proof} newestAt={entries?.items[0]?.at} />}
     </Panel>
   );
 }
@@ -68,7 +68,12 @@ function Change({ entry }: { readonly entry: AuditEntry }) {
       <div>
         {formatAuditSubject(subject, t.resourceTypes)}: {formatAuditAction(action, t.actions)}
         <span class="diff">
-          <ChangedFields changes={listAuditChanges(entry, texts.value.people.allZones).slice(0, MAX_FIELDS)} />
+          <ChangedFields
+            changes={listAuditChanges(entry, { allZones: texts.value.people.allZones, concealed: t.concealed }).slice(
+              0,
+              MAX_FIELDS,
+            )}
+          />
         </span>
       </div>
       {page !== undefined && <a href={page}>{t.open}</a>}
@@ -77,14 +82,25 @@ function Change({ entry }: { readonly entry: AuditEntry }) {
 }
 
 /** The result of verifying the audit log's hash chain, which detects altered, removed and inserted entries. */
-function ChainVerification({ proof: { entries, proved_at: verifiedAt, broken } }: { readonly proof: AuditIntegrity }) {
+function ChainVerification({
+  proof,
+  newestAt,
+}: {
+  readonly proof: AuditIntegrity;
+  readonly newestAt: string | undefined;
+}) {
+  const { entries, proved_at: verifiedAt, broken } = proof;
+  const hasNewer = newestAt !== undefined && Date.parse(newestAt) > Date.parse(verifiedAt);
   const t = texts.value.security;
   const at = formatDateTime(Date.parse(verifiedAt), userLocale.value, now.value);
   const count = formatNumber(entries, userLocale.value.locale);
   return (
     <p class={broken === null ? 'chain' : 'chain broken'}>
       <Icon name={broken === null ? 'check' : 'cross'} />
-      <span>{broken === null ? t.auditVerified(count, at) : t.auditAltered(broken.seq, at)}</span>
+      <span>
+        {broken === null ? t.auditVerified(count, at) : t.auditAltered(broken.seq, at)}{' '}
+        {broken === null && hasNewer && t.auditNewer}
+      </span>
     </p>
   );
 }

@@ -12,6 +12,8 @@ import {
 } from '../../../console/pages/security/describe-change.ts';
 import { AUDIT_ACTIONS } from '../../../control/security/audit/audit-entry.ts';
 
+const LABELS = { allZones: 'All zones', concealed: '(value not logged)' };
+
 test('a change says what was changed, and where it is changed again', () => {
   assert.equal(formatAuditSubject('rule:strong-motion', en.security.resourceTypes), 'Rule strong-motion');
   assert.equal(formatAuditSubject('rule:strong-motion', es.security.resourceTypes), 'Regla strong-motion');
@@ -44,8 +46,17 @@ test('every audit action has a phrase in both languages', () => {
 
 test('changes show units, and omit empty and internal fields', () => {
   const after = { duration_s: 0, note: null, cursor: '1-0', zones: null };
-  assert.deepEqual(listAuditChanges({ action: 'account.change', before: { duration_s: 900 }, after }, 'All zones'), [
+  assert.deepEqual(listAuditChanges({ action: 'account.change', before: { duration_s: 900 }, after }, LABELS), [
     { name: 'duration', before: '900 s', after: '0 s' },
     { name: 'zones', before: undefined, after: 'All zones' },
   ]);
+});
+
+test('a concealed field is named in plain words, also when it is changed', () => {
+  const concealed = { concealed: ['email'] };
+  for (const before of [null, concealed]) {
+    assert.deepEqual(listAuditChanges({ action: 'account.change', before, after: concealed }, LABELS), [
+      { name: 'email', before: undefined, after: '(value not logged)' },
+    ]);
+  }
 });
