@@ -1019,6 +1019,8 @@ CREATE TABLE public.routes (
     created_at timestamp with time zone DEFAULT now() NOT NULL,
     all_clear boolean DEFAULT false NOT NULL,
     min_intensity double precision,
+    tag_filter jsonb,
+    acknowledge_by_link boolean DEFAULT false NOT NULL,
     CONSTRAINT routes_id_check CHECK ((id ~ '^[a-z0-9][a-z0-9-]{0,63}$'::text)),
     CONSTRAINT routes_min_intensity_check CHECK (((min_intensity >= (3)::double precision) AND (min_intensity <= (10)::double precision)))
 );

@@ -18,6 +18,7 @@ const PublicPage = lazy(async () => (await import('../pages/public/public-page.t
 const EmbedPage = lazy(async () => (await import('../pages/public/embed-page.tsx')).EmbedPage);
 const Confirm = lazy(async () => (await import('../pages/public/subscription-pages.tsx')).ConfirmSubscriptionPage);
 const Unsubscribe = lazy(async () => (await import('../pages/public/subscription-pages.tsx')).UnsubscribePage);
+const Acknowledge = lazy(async () => (await import('../pages/public/acknowledge-page.tsx')).AcknowledgePage);
 const DrillResponse = lazy(async () => (await import('../pages/public/drill-response-page.tsx')).DrillResponsePage);
 
 /** Returns the page for the current URL if it needs no sign-in, otherwise undefined. */
@@ -25,6 +26,8 @@ function findPublicPage(): JSX.Element | undefined {
   const { pathname, hash } = currentUrl.value;
   const [, section = '', token = ''] = pathname.split('/');
   if (section === 'drills' && hash.startsWith('#got=')) return <DrillResponse />;
+  if (section === 'alerts' && hash.startsWith('#acknowledge='))
+    return <Acknowledge key={hash} token={hash.slice('#acknowledge='.length)} />;
   if (section === 'leave') return <Unsubscribe token={token} />;
   if (section === 'embed') return <EmbedPage />;
   if (section !== 'public') return undefined;

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { capStatusSchema, severitySchema } from '../../core/alerts/alert.ts';
 import { minIntensitySchema } from '../../core/alerts/warned-area.ts';
 import { weeklyScheduleSchema } from '../../core/detection/rules/active-hours.ts';
+import { TAG_PATTERN } from '../../core/detection/rules/rule-parts.ts';
 import { usernameSchema } from './account.ts';
 import { slugSchema } from './channels.ts';
 
@@ -37,6 +38,8 @@ export const notificationRouteSchema = z.strictObject({
   zones: z.array(z.string().max(64)).min(1).max(100).optional(),
   /** Rule ids to match; omit to match all. */
   rules: z.array(z.string().max(64)).min(1).max(100).optional(),
+  /** Matches alerts about a device with any of these tags; omit to match all. Quorum alerts have no such device. */
+  tags: z.array(z.string().regex(TAG_PATTERN, 'letters, digits and _ . -, at most 64')).min(1).max(100).optional(),
   /** Rule kinds to match, such as `quorum` for earthquakes; omit to match all. */
   kinds: z
     .array(z.enum(['threshold', 'rate', 'deviation', 'absence', 'geofence', 'quorum']))
@@ -59,6 +62,8 @@ export const notificationRouteSchema = z.strictObject({
    * replacement.
    */
   all_clear: z.boolean().optional(),
+  /** Whether recipients can acknowledge an alert with the link in their email, without signing in and with any role. */
+  acknowledge_by_link: z.boolean().optional(),
   /** Time of day for a daily digest, which replaces immediate notifications. */
   summary_at: z
     .string()

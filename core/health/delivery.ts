@@ -1,7 +1,7 @@
 import type { ZonedAlert } from '../alerts/warned-area.ts';
 import { isScheduleOpen } from '../detection/rules/active-hours.ts';
 import type { Rule } from '../detection/rules/rule.ts';
-import { isSeverityAtLeast, passesRouteFilters } from '../notifications/route-match.ts';
+import { isSeverityAtLeast, passesRouteFilters, type RoutedAlert } from '../notifications/route-match.ts';
 import {
   accountIdOfRecipient,
   findFallbackChains,
@@ -31,8 +31,8 @@ type Outcome = (typeof OUTCOMES)[number];
 
 type Reach = 'delivered' | 'channels-failing' | 'no-recipient';
 
-/** A location (zones and shaking) that a rule's alerts can have. */
-export type AlertLocation = ZonedAlert;
+/** A location (zones, shaking and device tags) that a rule's alerts can have. */
+export type AlertLocation = ZonedAlert & Pick<RoutedAlert, 'tags'>;
 
 /**
  * Dry-runs hypothetical alerts through the notifier's route matching and recipient resolution. Caches results, so it is
@@ -71,8 +71,12 @@ export class DeliverabilityChecker {
     const affected = places.filter((_, index) => outcomes[index] === code);
     const zones = affected.length === places.length ? null : [...new Set(affected.flatMap((place) => place.zones))];
     if (code !== 'no-route') return { code, level: 'problem', facts: { zones } };
+    // Places in the same zones can differ in their outcome only through routes that select tags.
+    const unrouted = new Set(affected.map((place) => place.zones.join()));
+    const isByTags = places.some((place, index) => outcomes[index] !== code && unrouted.has(place.zones.join()));
+    const facts = isByTags ? { severity, zones: null, untagged: true } : { severity, zones };
     // Only a warning for minor alerts, which are often left unrouted on purpose.
-    return { code, level: isSeverityAtLeast(severity, 'Moderate') ? 'problem' : 'warning', facts: { severity, zones } };
+    return { code, level: isSeverityAtLeast(severity, 'Moderate') ? 'problem' : 'warning', facts };
   }
 
   /**

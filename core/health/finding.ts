@@ -100,7 +100,7 @@ export interface DetectionFindingParams {
 
 export interface DeliveryFindingParams {
   'no-channel': NoFacts;
-  'no-route': { readonly severity: string; readonly zones: readonly string[] | null };
+  'no-route': { readonly severity: string; readonly zones: readonly string[] | null; readonly untagged?: boolean };
   'no-recipient': { readonly zones: readonly string[] | null };
   'channels-failing': { readonly zones: readonly string[] | null };
   'routes-closed': NoFacts;

@@ -173,15 +173,19 @@ export class RuleCoverageAnalyser {
         inTest: rule.status === 'Actual' ? devices.usable.filter(({ status }) => status === 'Test') : [],
         disabled: devices.disabled.filter(isReal),
       };
-      input = { eligible, leftOut, places: [...new Set(eligible.map(({ zones }) => this.#placeOf(zones)))] };
+      input = {
+        eligible,
+        leftOut,
+        places: [...new Set(eligible.map(({ zones, tags }) => this.#placeOf(zones, tags)))],
+      };
       this.#inputs.set(devices, input);
     }
     return input;
   }
 
-  #placeOf(zones: readonly string[]): AlertLocation {
-    const key = zones.join();
-    const place = this.#places.get(key) ?? { zones };
+  #placeOf(zones: readonly string[], tags: readonly string[] = []): AlertLocation {
+    const key = `${zones.join()}|${tags.join()}`;
+    const place = this.#places.get(key) ?? { zones, tags };
     this.#places.set(key, place);
     return place;
   }

@@ -62,16 +62,25 @@ export function planRouteDeliveries(
       ? before
       : { ...before, reach: route.reach }
     : match(context, alert, route, evaluated);
-  if (progress === undefined || !passes(route, alert, { ...alert.latest, severity: alert.peak.severity })) {
+  if (
+    progress === undefined ||
+    !passes(context.routing, route, alert, { ...alert.latest, severity: alert.peak.severity })
+  ) {
     return progress;
   }
   return new RoutePlanner(context, alert, route, progress).run();
 }
 
-const passes = ({ route, reach }: RouteEntry, alert: TrackedAlert, snapshot: TrackedAlertVersion): boolean =>
+const passes = (
+  routing: RoutingConfig,
+  { route, reach }: RouteEntry,
+  alert: TrackedAlert,
+  snapshot: TrackedAlertVersion,
+): boolean =>
   passesRouteFilters(route, reach, {
     rule: alert.rule,
     rule_kind: alert.ruleKind,
+    tags: routing.deviceTags?.get(alert.subject),
     severity: snapshot.severity,
     status: snapshot.status,
     ...toZonedAlert(snapshot),
@@ -85,15 +94,17 @@ function match(
   evaluated: number,
 ): RouteNotificationState | undefined {
   const { latest, recent, peak } = alert;
-  const isCurrent = alert.end === null && passes(route, alert, latest);
+  const isCurrent = alert.end === null && passes(routing, route, alert, latest);
   const isUnseen =
-    peak.version > evaluated && passes(route, alert, { ...peak, zones: latest.zones, evidence: latest.evidence });
+    peak.version > evaluated &&
+    passes(routing, route, alert, { ...peak, zones: latest.zones, evidence: latest.evidence });
   const isOpenAt = (atMs: number): boolean => quietUntilMs(routing, route.route, alert, atMs) === atMs;
   if (!(isCurrent && isOpenAt(nowMs)) && !(isUnseen && isOpenAt(peak.decidedMs))) {
     if (isCurrent) plan.wakeAt(quietUntilMs(routing, route.route, alert, nowMs));
     return undefined;
   }
-  const first = recent.find((snapshot) => snapshot.version > evaluated && passes(route, alert, snapshot)) ?? latest;
+  const first =
+    recent.find((snapshot) => snapshot.version > evaluated && passes(routing, route, alert, snapshot)) ?? latest;
   return { version: first.version, sinceMs: nowMs, reach: route.reach };
 }
 

@@ -7,6 +7,7 @@ export interface RouteFilters {
   readonly min_intensity?: number | undefined;
   readonly zones?: readonly string[] | undefined;
   readonly rules?: readonly string[] | undefined;
+  readonly tags?: readonly string[] | undefined;
   readonly kinds?: readonly string[] | undefined;
   readonly status: readonly CapStatus[];
   readonly schedule?: WeeklySchedule | undefined;
@@ -15,6 +16,8 @@ export interface RouteFilters {
 export interface RoutedAlert extends ZonedAlert {
   readonly rule: string;
   readonly rule_kind: string;
+  /** Tags of the alert's device. */
+  readonly tags?: readonly string[] | undefined;
   readonly severity: Severity;
   readonly status: CapStatus;
 }
@@ -47,11 +50,12 @@ export function alertAffectsZones(zones: readonly string[] | null, alert: ZonedA
  * @param reach zones of the route's author; null for all
  */
 export function passesRouteFilters(route: RouteFilters, reach: readonly string[] | null, alert: RoutedAlert): boolean {
-  const { min_severity: minimum, min_intensity: minIntensity, zones, rules, kinds, status } = route;
+  const { min_severity: minimum, min_intensity: minIntensity, zones, rules, tags, kinds, status } = route;
   return (
     status.includes(alert.status) &&
     (minimum === undefined || isSeverityAtLeast(alert.severity, minimum)) &&
     (rules === undefined || rules.includes(alert.rule)) &&
+    (tags === undefined || (alert.rule_kind !== 'quorum' && tags.some((tag) => alert.tags?.includes(tag)))) &&
     (kinds === undefined || kinds.includes(alert.rule_kind)) &&
     alertAffectsZones(zones ?? null, alert, minIntensity) &&
     alertAffectsZones(reach, alert, minIntensity)

@@ -76,6 +76,8 @@ export interface RoutingConfig {
   readonly disabledChannels: ReadonlyMap<string, RoutingChannel>;
   /** `<route>|<account>` of each account that has unsubscribed from a route's emails. */
   readonly stoppedMails: ReadonlySet<string>;
+  /** Tags of the devices that have a tag which some route selects, by device id. */
+  readonly deviceTags?: ReadonlyMap<string, readonly string[]>;
   /** Mutes by rule id. */
   readonly mutes: ReadonlyMap<string, readonly MuteWindow[]>;
   readonly subscribers: readonly PublicSubscriber[];
@@ -164,18 +166,22 @@ function hopTo(
     : [{ channel, recipient: `account:${person.id}` }];
 }
 
+/** A role in the audience includes the more privileged roles. */
+export const isInAudience = (
+  { people, roles }: RouteAudience,
+  { handle, role }: Pick<RoutingAccount, 'handle' | 'role'>,
+): boolean => roles.some((lowest) => ROLES.indexOf(role) >= ROLES.indexOf(lowest)) || people.includes(handle);
+
 /** Resolves an audience to accounts. A zone admin's route reaches only global accounts and those zones' own. */
 function findPeople(
   routing: RoutingConfig,
   { reach, route }: RouteEntry,
-  { people, roles }: RouteAudience,
+  audience: RouteAudience,
   alert: ZonedAlert,
 ): readonly RoutingAccount[] {
-  const lowestRole = Math.min(...roles.map((role) => ROLES.indexOf(role)));
-  const handles = new Set(people);
   return [...routing.people.values()].filter(
     (person) =>
-      (handles.has(person.handle) || ROLES.indexOf(person.role) >= lowestRole) &&
+      isInAudience(audience, person) &&
       alertAffectsZones(person.zones, alert, route.min_intensity) &&
       (person.zones === null || overlapsZones(reach, person.zones)),
   );

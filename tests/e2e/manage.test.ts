@@ -88,14 +88,14 @@ test('a rule made by dragging a limit shows what it would have told, is switched
   await measure(OWN, 4, 5, 6, 5, 4);
   await browser.go(ana, '/rules#add');
   await press(ana, 'Cold chain');
-  await says(ana, 'Disabled: raises no alerts');
-  await browser.go(ana, '/rules/too-warm');
+  await says(ana, 'Not saved yet');
+  await type(ana, 'Alert title', 'Too warm');
   await type(ana, 'For', '0');
   await says(ana, 'No alerts in 24');
   await dragLimitBelow(6);
   await says(ana, '1 alert in 24');
-  await press(ana, 'Enable');
-  await says(ana, 'Version 2 is active');
+  await press(ana, 'Save and enable');
+  await says(ana, 'Version 1 is active');
 
   await browser.go(ana, '/');
   await eventually(async () => {
@@ -188,7 +188,14 @@ test('whoever is invited for one zone sees that zone alone, in every page, searc
 
   for (const path of [
     ...['/alerts', '/devices', `/devices?text=${OWN}`, `/devices/${OTHER}`, '/devices/blind-spots', '/statistics'],
-    ...['/rules', '/rules/too-warm', '/settings/people', '/settings/zones', '/settings/jobs', '/settings/channels'],
+    ...[
+      '/rules',
+      '/rules/temperature-range',
+      '/settings/people',
+      '/settings/zones',
+      '/settings/jobs',
+      '/settings/channels',
+    ],
   ]) {
     await browser.load(viewer, path);
   }
@@ -225,9 +232,9 @@ async function listenTo(page: Page): Promise<readonly string[]> {
 test('the audit says who changed what, from what to what', async () => {
   await browser.go(ana, '/security/audit');
   const subject = await ana.waitForSelector('input[aria-label^="Resource"]');
-  await subject?.type('rule:too-warm\n');
+  await subject?.type('rule:temperature-range\n');
   await eventually(async () =>
-    assert.match(await textOf(ana, '.entry'), /admin.*rule:too-warm: changed.*rule\.change.*limit/s),
+    assert.match(await textOf(ana, '.entry'), /admin.*rule:temperature-range: added.*rule\.add.*limit/s),
   );
   assert.ok(!(await textOf(ana, 'ol')).includes('zone.add'));
   await assertForEverybody(ana);
@@ -236,9 +243,9 @@ test('the audit says who changed what, from what to what', async () => {
 test('blind spots are where the devices that are online cannot agree', async () => {
   await browser.go(ana, '/rules#add');
   await press(ana, 'Earthquake');
-  await says(ana, 'Disabled: raises no alerts');
-  await press(ana, 'Enable');
-  await says(ana, 'Version 2 is active');
+  await says(ana, 'The network cannot reach the quorum yet.');
+  await press(ana, 'Enable earthquake detection');
+  await says(ana, 'Version 1 is active');
   await browser.go(ana, '/devices/blind-spots');
   await says(ana, 'Earthquake: no coverage');
   await says(ana, 'The quorum requires 3 independent stations within 300');

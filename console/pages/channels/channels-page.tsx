@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import { channelsSchema, routesSchema, type Channel } from '../../../contracts/api/notifications.ts';
 import { accountsSchema } from '../../../contracts/api/sessions.ts';
-import { zonesSchema } from '../../../contracts/api/zones-and-rules.ts';
+import { rulesSchema, zonesSchema } from '../../../contracts/api/zones-and-rules.ts';
 import { currentUser } from '../../api/session.ts';
 import { useApi } from '../../api/use-api.ts';
 import { CopyableCode } from '../../components/copyable-code.tsx';
@@ -33,6 +33,7 @@ export function ChannelsPage() {
   const channels = useApi(channelsSchema, '/v1/channels?limit=2000', REFRESH_INTERVAL_MS);
   const routes = useApi(routesSchema, '/v1/routes?limit=2000');
   const zones = useApi(zonesSchema, '/v1/zones?limit=2000');
+  const rules = useApi(rulesSchema, '/v1/rules?limit=1000');
   const people = useApi(accountsSchema, isAdmin ? '/v1/accounts?limit=2000' : undefined);
   /** The channel being edited: null for a new one, undefined while the dialog is closed. */
   const [edited, edit] = useState<Channel | null>();
@@ -69,9 +70,13 @@ export function ChannelsPage() {
             choices={{
               channels: allChannels,
               zones: zones.data.value?.items ?? [],
+              rules: rules.data.value?.items ?? [],
               people: people.data.value?.items ?? [],
             }}
-            reload={routes.reload}
+            reload={() => {
+              routes.reload();
+              if (isAdmin) people.reload();
+            }}
           />
         )}
       </div>

@@ -25,16 +25,19 @@ export class RouteFormatter {
   }
 
   filter(): string {
-    const { min_severity: severity, kinds, rules } = this.#route;
+    const { min_severity: severity, kinds } = this.#route;
     const { routes: t, rule } = this.#t;
     const types = kinds?.map((kind) => (kind === 'quorum' ? t.earthquakeType : (rule.kinds[kind] ?? kind)));
-    return [
-      severity === undefined ? t.every : t.above(this.#t.severity[severity]),
-      types && t.ofType(t.or(types)),
-      rules && t.fromRule(t.or(rules)),
-    ]
+    return [severity === undefined ? t.every : t.above(this.#t.severity[severity]), types && t.ofType(t.or(types))]
       .filter(Boolean)
       .join(' ');
+  }
+
+  /** The selected rules; empty for all. */
+  rules(): string {
+    const t = this.#t.routes;
+    const names = this.#route.rules?.map((id) => this.#choices.rules.find((rule) => rule.id === id)?.headline ?? id);
+    return names === undefined ? '' : t.fromRule(t.or(names));
   }
 
   zones(): string {

@@ -23,16 +23,12 @@ export const ESCALATION_DELAYS_MIN = [1, 5, 15] as const;
 type Audience = NotificationRoute['to'];
 
 export function toRouteFormValues(route: NotificationRoute): RouteFormValues {
-  const { min_severity: minSeverity, kinds, rules, zones, schedule, to, channels, escalation } = route;
+  const { min_severity: minSeverity, kinds, zones, schedule, to, channels, escalation } = route;
   const [step, ...others] = escalation;
   const isQuakes = kinds?.length === 1 && kinds[0] === 'quorum' && minSeverity === undefined;
   return {
     severity:
-      rules !== undefined || (kinds !== undefined && !isQuakes)
-        ? CUSTOM_VALUE_OPTION
-        : isQuakes
-          ? EARTHQUAKES_ONLY_OPTION
-          : (minSeverity ?? ''),
+      kinds !== undefined && !isQuakes ? CUSTOM_VALUE_OPTION : isQuakes ? EARTHQUAKES_ONLY_OPTION : (minSeverity ?? ''),
     zone: zones === undefined ? '' : zones.length === 1 ? (zones[0] ?? '') : CUSTOM_VALUE_OPTION,
     hours: readHours(schedule),
     who: readAudience(to),
@@ -75,7 +71,7 @@ export function withRouteField(
   if (value === CUSTOM_VALUE_OPTION) return route;
   switch (part) {
     case 'severity': {
-      const { min_severity: _minSeverity, kinds: _kinds, rules: _rules, ...rest } = route;
+      const { min_severity: _minSeverity, kinds: _kinds, ...rest } = route;
       if (value === EARTHQUAKES_ONLY_OPTION) return { ...rest, kinds: ['quorum'] };
       return value === '' ? rest : { ...rest, min_severity: value as Severity };
     }

@@ -1,4 +1,5 @@
 import type { NotificationRoute } from '../../../contracts/operations/routes.ts';
+import { routeFormTexts } from '../../i18n/route-form.ts';
 import { texts, type Texts } from '../../i18n/texts.ts';
 import type { RouteEditorChoices } from './route-editor-choices.ts';
 import { RouteFormatter } from './describe-route.ts';
@@ -36,7 +37,8 @@ export function RouteSentenceEditor({ route, saved, choices, disabled, change }:
   );
   return (
     <>
-      {slot('severity')} {t.routes.zonesPrefix} {slot('zone')}, {slot('hours')}
+      {slot('severity')} {description.rules()} {route.tags && routeFormTexts.value.withTags(t.routes.or(route.tags))}{' '}
+      {t.routes.zonesPrefix} {slot('zone')}, {slot('hours')}
       {route.schedule !== undefined && ` (${route.schedule.time_zone})`},{' '}
       {description.usesAudience() && (
         <>

@@ -6,6 +6,7 @@ import {
   type NotificationRouteListItem,
 } from '../../../contracts/api/notifications.ts';
 import { notificationRouteSchema, type NotificationRoute } from '../../../contracts/operations/routes.ts';
+import { slugifyName } from '../../../core/text/slugify-name.ts';
 import { callApi } from '../../api/api.ts';
 import { currentUser } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
@@ -17,8 +18,13 @@ import { capitalise, health } from '../../live/health.ts';
 import { Icon } from '../../components/icon.tsx';
 import { EmptyState } from '../../components/async-content.tsx';
 import { language, userLocale, texts } from '../../i18n/texts.ts';
+import { routeFormTexts } from '../../i18n/route-form.ts';
+import { hasFixedRecipients } from './channel-traits.ts';
 import type { RouteEditorChoices } from './route-editor-choices.ts';
-import { withRouteField, toRouteFormValues } from './route-form-values.ts';
+import { defaultRouteName, RouteFields } from './route-fields.tsx';
+import { withRouteField } from './route-form-values.ts';
+import { isEmailAddress, unusedName, withAccountsForAddresses, withPeople } from './route-recipients.ts';
+import { isJsonEqual } from '../rule/definition.ts';
 import { RouteSentenceEditor } from './route-sentence-editor.tsx';
 import { MinIntensitySelect } from '../../components/min-intensity.tsx';
 
@@ -44,7 +50,14 @@ export function RoutesPanel({ routes, choices, reload }: RoutesProps) {
         )
       }
     >
-      {isAdding && <DraftRow choices={choices} reload={reload} close={() => setAdding(false)} />}
+      {isAdding && (
+        <DraftRow
+          takenIds={routes.map(({ id }) => id)}
+          choices={choices}
+          reload={reload}
+          close={() => setAdding(false)}
+        />
+      )}
       {routes.length === 0 && !isAdding && <EmptyState title={t.none} hint={t.noneHint} />}
       {routes.map((route) => (
         <RouteRow key={`${route.id} ${route.version}`} route={route} choices={choices} reload={reload} />
@@ -54,13 +67,15 @@ export function RoutesPanel({ routes, choices, reload }: RoutesProps) {
 }
 
 interface DraftProps {
+  readonly takenIds: readonly string[];
   readonly choices: RouteEditorChoices;
   readonly reload: () => void;
   readonly close: () => void;
 }
 
 function defaultRoute({ channels }: RouteEditorChoices): NotificationRoute {
-  const channel = channels.find(({ zones }) => zones === null) ?? channels[0];
+  const shared = channels.filter(({ zones }) => zones === null);
+  const channel = shared.find((each) => each.kind === 'email' && !hasFixedRecipients(each)) ?? shared[0] ?? channels[0];
   return notificationRouteSchema.parse({
     time_zone: userLocale.value.timeZone,
     min_severity: 'Moderate',
@@ -72,16 +87,23 @@ function defaultRoute({ channels }: RouteEditorChoices): NotificationRoute {
 }
 
 /** A new route stays local until it is saved, because a stored route applies to active alerts at once. */
-function DraftRow({ choices, reload, close }: DraftProps) {
+function DraftRow({ takenIds, choices, reload, close }: DraftProps) {
   const t = texts.value.routes;
-  const [id] = useState(() => `route-${Date.now().toString(36)}`);
   const [initial] = useState(() => defaultRoute(choices));
   const [route, setRoute] = useState(initial);
   const { run, isBusy: isSaving } = useAction();
   const save = withErrorToast(async () => {
-    await callApi(routeListItemSchema, '/v1/routes', { method: 'POST', body: { id, ...route } });
-    reload();
-    close();
+    const name = route.name.trim() || defaultRouteName(route, choices);
+    // Route ids are global, and those of other zones are hidden from a zone admin.
+    const zone = currentUser.value?.zones?.[0]?.id.slice(0, 16) ?? '';
+    const id = unusedName(slugifyName(`${slugifyName(name).slice(0, 40)} ${zone}`), takenIds);
+    try {
+      const body = { id, ...(await withAccountsForAddresses(route, choices.people)), name };
+      await callApi(routeListItemSchema, '/v1/routes', { method: 'POST', body });
+      close();
+    } finally {
+      reload();
+    }
   });
   return (
     <div class="route changed">
@@ -97,8 +119,8 @@ function DraftRow({ choices, reload, close }: DraftProps) {
           change={(part, value) => setRoute(withRouteField(route, part, value, userLocale.value.timeZone))}
         />
       </p>
-      <RouteIntensity route={route} disabled={false} change={setRoute} />
-      <AllClearCheckbox route={route} disabled={false} change={setRoute} />
+      <RouteFields route={route} choices={choices} change={setRoute} />
+      <RouteOptions route={route} choices={choices} disabled={false} change={setRoute} />
       <div class="save" role="status">
         <Preview route={route} />
         <button class="btn" disabled={isSaving} onClick={close}>
@@ -131,16 +153,15 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
   } = listed;
   const mayChange = currentUser.value?.role === 'admin' && !isShared;
   const [route, setRoute] = useState<NotificationRoute>(saved);
-  const isChanged =
-    JSON.stringify(toRouteFormValues(route)) !== JSON.stringify(toRouteFormValues(saved)) ||
-    route.all_clear !== saved.all_clear;
+  const [isEditing, setEditing] = useState(false);
+  const isChanged = !isJsonEqual(route, saved);
   const path = `/v1/routes/${encodeURIComponent(id)}`;
   const save = async (): Promise<void> => {
     try {
       const headers = { 'if-match': `"${version}"` };
       await callApi(routeListItemSchema, path, {
         method: 'PATCH',
-        body: { route: notificationRouteSchema.parse(route) },
+        body: { route: notificationRouteSchema.parse(await withAccountsForAddresses(route, choices.people)) },
         headers,
       });
     } catch (error) {
@@ -148,6 +169,10 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
     }
     reload();
   };
+  const toggle = withErrorToast(async () => {
+    await callApi(routeListItemSchema, path, { method: 'PATCH', body: { disabled: !isDisabled } });
+    reload();
+  });
   const remove = async (): Promise<void> => {
     try {
       await callApi(z.unknown(), path, { method: 'DELETE' });
@@ -165,11 +190,22 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
   };
   return (
     <div class={`route${isChanged ? ' changed' : ''}`}>
-      {(saved.name !== '' || isDisabled) && (
+      <div class="route-head">
         <p class="title">
-          {saved.name !== '' && <b>{saved.name}</b>} {isDisabled && <strong class="disabled">{t.disabled}</strong>}
+          <b>{saved.name || defaultRouteName(saved, choices)}</b>{' '}
+          {isDisabled && <strong class="disabled">{t.disabled}</strong>}
         </p>
-      )}
+        {mayChange && (
+          <>
+            <button class="btn" aria-expanded={isEditing} onClick={() => setEditing(!isEditing)}>
+              {routeFormTexts.value.edit}
+            </button>
+            <button class="btn" disabled={isChanged} onClick={() => void toggle()}>
+              {isDisabled ? routeFormTexts.value.enable : routeFormTexts.value.disable}
+            </button>
+          </>
+        )}
+      </div>
       <p class="sentence">
         <RouteSentenceEditor
           route={route}
@@ -187,8 +223,8 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
           </button>
         )}
       </p>
-      <RouteIntensity route={route} disabled={!mayChange} change={setRoute} />
-      <AllClearCheckbox route={route} disabled={!mayChange} change={setRoute} />
+      {isEditing && <RouteFields route={route} choices={choices} change={setRoute} />}
+      <RouteOptions route={route} choices={choices} disabled={!mayChange} change={setRoute} />
       {!isChanged &&
         health.value?.findings
           .filter(({ subject }) => subject?.type === 'route' && subject.id === id)
@@ -216,19 +252,23 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
 
 function Preview({ route, before }: { readonly route: NotificationRoute; readonly before?: number }) {
   const t = texts.value.routes;
-  const preview = useResource(JSON.stringify(route), (signal) =>
+  const people = route.to.people.filter((person) => !isEmailAddress(person));
+  const body = { ...withPeople(route, people), name: '' };
+  const preview = useResource(JSON.stringify(body), (signal) =>
     callApi(routePreviewSchema, `/v1/routes/preview?language=${language.value}`, {
       method: 'POST',
-      body: route,
+      body,
       signal,
     }),
   );
   const alerts = preview.data.value?.alerts;
+  // The warnings are about recipients, and cannot take those into account who have no account yet.
+  const warnings = people.length < route.to.people.length ? [] : preview.data.value?.warnings;
   if (alerts === undefined) return <span />;
   return (
     <span>
       {before === undefined ? t.wouldMatch(alerts) : `${t.wouldMatch(alerts)}, ${t.matchCountChange(alerts - before)}`}.
-      {preview.data.value?.warnings?.map((warning) => (
+      {warnings?.map((warning) => (
         <strong key={warning} class="route-warning">
           {capitalise(warning)}.
         </strong>
@@ -241,6 +281,30 @@ interface Props {
   readonly route: NotificationRoute;
   readonly disabled: boolean;
   readonly change: (route: NotificationRoute) => void;
+}
+
+function RouteOptions({ choices, ...props }: Props & { readonly choices: RouteEditorChoices }) {
+  const { route, disabled, change } = props;
+  const used = [route, ...route.escalation].flatMap(({ channels = [] }) => channels);
+  const sendsPersonalEmail = choices.channels.some(
+    (each) => used.includes(each.id) && each.kind === 'email' && !hasFixedRecipients(each),
+  );
+  return (
+    <>
+      <RouteIntensity {...props} />
+      <AllClearCheckbox {...props} />
+      {sendsPersonalEmail && (
+        <Checkbox
+          class="all-clear"
+          label={routeFormTexts.value.byLink}
+          name="acknowledge_by_link"
+          checked={route.acknowledge_by_link === true}
+          disabled={disabled}
+          onToggle={(isChecked) => change({ ...route, acknowledge_by_link: isChecked || undefined })}
+        />
+      )}
+    </>
+  );
 }
 
 function AllClearCheckbox({ route, disabled, change }: Props) {
@@ -258,7 +322,7 @@ function AllClearCheckbox({ route, disabled, change }: Props) {
 
 /** A route's minimum intensity; shown only if the route can match earthquakes. */
 function RouteIntensity({ route, disabled, change }: Props) {
-  if (route.kinds?.includes('quorum') === false) return null;
+  if (route.kinds?.includes('quorum') === false || route.tags !== undefined) return null;
   const { min_intensity: value, ...rest } = route;
   return (
     <label class="min-intensity">

@@ -6,6 +6,7 @@ import { formatQuantity } from '../../format/measures.ts';
 import { formatDateTime, roundDuration } from '../../format/times.ts';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { userLocale, texts } from '../../i18n/texts.ts';
+import { withLimit } from './condition.ts';
 import { getAtPath, withValueAtPath, type RuleDraft } from './definition.ts';
 import { BacktestPlot, type DraggableThreshold } from './backtest-plot.tsx';
 import type { BacktestState } from './use-backtest.ts';
@@ -56,7 +57,11 @@ export function BacktestPanel({
         <>
           <BacktestSummary result={result} />
           <div class="month">
-            <BacktestPlot result={result} limit={limitOf(definition, stored, change)} />
+            <BacktestPlot
+              result={result}
+              limit={limitOf(definition, stored, change)}
+              lower={lowerLimitOf(definition, stored, change)}
+            />
           </div>
           <ChangedAlerts result={result} />
         </>
@@ -81,6 +86,22 @@ function limitOf(
     unit: kind === 'threshold' && typeof unit === 'string' ? unit : null,
     activeValue: typeof activeValue === 'number' ? activeValue : undefined,
     set: (limit) => change(withClear(withValueAtPath(definition, 'limit', limit), limit)),
+  };
+}
+
+function lowerLimitOf(
+  definition: RuleDraft,
+  stored: RuleDraft,
+  change: BacktestPanelProps['change'],
+): DraggableThreshold | undefined {
+  const path = 'or_below/limit';
+  const [value, activeValue, unit] = [getAtPath(definition, path), getAtPath(stored, path), definition['unit']];
+  if (typeof value !== 'number') return undefined;
+  return {
+    value,
+    unit: typeof unit === 'string' ? unit : null,
+    activeValue: typeof activeValue === 'number' ? activeValue : undefined,
+    set: (limit) => change(withLimit(definition, path, limit, stored)),
   };
 }
 

@@ -16,6 +16,8 @@ interface BacktestPlotProps {
   readonly result: BacktestResult;
   /** Undefined for rule kinds without a threshold. */
   readonly limit: DraggableThreshold | undefined;
+  /** The lower limit of a range. */
+  readonly lower: DraggableThreshold | undefined;
 }
 
 const TOP = 16;
@@ -30,7 +32,7 @@ const TWO_DAYS_MS = 2 * 86_400_000;
  * Plots measured peaks against a draggable threshold, and when the active version and the draft would have raised
  * alerts.
  */
-export function BacktestPlot({ result, limit }: BacktestPlotProps) {
+export function BacktestPlot({ result, limit, lower }: BacktestPlotProps) {
   const t = texts.value.rule;
   const localeSettings = userLocale.value;
   const [fromMs, toMs] = [Date.parse(result.from), Date.parse(result.to)];
@@ -49,7 +51,9 @@ export function BacktestPlot({ result, limit }: BacktestPlotProps) {
         const scale = createThresholdScale(
           [
             ...result.peaks.map(({ value }) => value),
-            ...(limit === undefined ? [] : [limit.value, limit.activeValue ?? limit.value]),
+            ...[limit, lower].flatMap((each) =>
+              each === undefined ? [] : [each.value, each.activeValue ?? each.value],
+            ),
           ],
           values,
         );
@@ -89,7 +93,7 @@ export function BacktestPlot({ result, limit }: BacktestPlotProps) {
                 </text>
               ))}
             {result.version_in_force !== null && lane(0, t.versionShort(result.version_in_force), activeAlerts)}
-            {lane(1, t.yourChange, result.told)}
+            {lane(1, result.version_in_force === null ? t.alerts : t.yourChange, result.told)}
             {hasValues && (
               <g transform={`translate(0 ${TOP})`}>
                 {scale.ticks.map((tick) => (
@@ -103,7 +107,22 @@ export function BacktestPlot({ result, limit }: BacktestPlotProps) {
                 {result.peaks.map(({ at, value }) => (
                   <path key={at} class="trace" d={`M${x(Date.parse(at))} ${values}V${scale.yOf(value).toFixed(1)}`} />
                 ))}
-                <LimitLine limit={limit} scale={scale} left={left} right={width - RIGHT} />
+                <LimitLine
+                  label={lower ? t.fields.upperLimit : t.fields.limit}
+                  limit={limit}
+                  scale={scale}
+                  left={left}
+                  right={width - RIGHT}
+                />
+                {lower && (
+                  <LimitLine
+                    label={t.fields.lowerLimit}
+                    limit={lower}
+                    scale={scale}
+                    left={left}
+                    right={width - RIGHT}
+                  />
+                )}
               </g>
             )}
           </>
@@ -114,6 +133,7 @@ export function BacktestPlot({ result, limit }: BacktestPlotProps) {
 }
 
 interface LimitLineProps {
+  readonly label: string;
   readonly limit: DraggableThreshold;
   readonly scale: ThresholdScale;
   readonly left: number;
@@ -122,8 +142,7 @@ interface LimitLineProps {
 
 const KEYS: Readonly<Record<string, number>> = { ArrowUp: -1, ArrowDown: 1, PageUp: -10, PageDown: 10 };
 
-function LimitLine({ limit, scale, left, right }: LimitLineProps) {
-  const t = texts.value.rule;
+function LimitLine({ label, limit, scale, left, right }: LimitLineProps) {
   const { locale } = userLocale.value;
   const y = scale.yOf(limit.value);
   const text = formatQuantity(limit.value, limit.unit, locale);
@@ -146,7 +165,7 @@ function LimitLine({ limit, scale, left, right }: LimitLineProps) {
         transform={`translate(${right} ${y})`}
         tabIndex={0}
         role="slider"
-        aria-label={t.fields.limit}
+        aria-label={label}
         aria-orientation="vertical"
         aria-valuenow={limit.value}
         aria-valuetext={text}

@@ -1,82 +1,86 @@
-import type { Texts } from '../../i18n/texts.ts';
+import { formatDurationText, isAmbiguousNumber, parseDurationText } from '../../format/duration-text.ts';
+import type { Texts } from '../../i18n/en.ts';
 import { withValueAtPath, type RuleDraft, type FieldPath } from './definition.ts';
+
+export type FieldInput = 'number' | 'duration' | 'text';
 
 /** Describes one field of the rule form. Other rule settings are editable only as JSON. */
 export interface RuleFormField {
   readonly path: FieldPath;
   readonly label: keyof Texts['rule']['fields'];
-  /** `words` is a space-separated list. */
-  readonly input: 'number' | 'words' | 'text' | 'choice';
-  readonly after?: 'unit' | 's' | 'm' | 'Hz';
+  readonly input: FieldInput;
+  readonly after?: 'unit' | 'unit/s' | 'm' | 'Hz';
+  /** Makes the field a select. */
   readonly choices?: readonly string[];
   readonly isHalf?: boolean;
 }
 
-const METRICS: RuleFormField = { path: 'scope/metrics', label: 'metrics', input: 'words' };
-const SCOPE: readonly RuleFormField[] = [
-  { path: 'scope/zones', label: 'zones', input: 'words' },
-  { path: 'scope/devices', label: 'devices', input: 'words' },
-  { path: 'scope/tags', label: 'tags', input: 'words' },
-];
-const LIMITS: readonly RuleFormField[] = [
-  { path: 'when', label: 'when', input: 'choice', choices: ['above', 'below', 'beyond'], isHalf: true },
-  { path: 'limit', label: 'limit', input: 'number', after: 'unit', isHalf: true },
-  { path: 'clear_limit', label: 'clearLimit', input: 'number', after: 'unit', isHalf: true },
-  { path: 'duration_s', label: 'duration', input: 'number', after: 's', isHalf: true },
-];
-const UNIT: RuleFormField = { path: 'unit', label: 'unit', input: 'text' };
+const half = (path: FieldPath, label: RuleFormField['label'], after?: RuleFormField['after']): RuleFormField => ({
+  ...{ path, label, isHalf: true, ...(after && { after }) },
+  input: path.endsWith('_s') ? 'duration' : 'number',
+});
 
+export const DURATION_FIELD: RuleFormField = { path: 'duration_s', label: 'duration', input: 'duration' };
+export const LIMIT_FIELDS = [half('limit', 'limit', 'unit'), half('clear_limit', 'clearLimit', 'unit')];
+export const RANGE_FIELDS = [
+  half('or_below/limit', 'lowerLimit', 'unit'),
+  half('limit', 'upperLimit', 'unit'),
+  DURATION_FIELD,
+  half('or_below/clear_limit', 'lowerClearLimit', 'unit'),
+  half('clear_limit', 'upperClearLimit', 'unit'),
+];
+
+/** A threshold rule's fields depend on its operator: see threshold-fields.tsx. */
 export const RULE_FIELDS_BY_KIND: Readonly<Record<string, readonly RuleFormField[]>> = {
-  threshold: [METRICS, ...LIMITS, UNIT],
-  rate: [METRICS, { path: 'over_s', label: 'over', input: 'number', after: 's' }, ...LIMITS, UNIT],
-  deviation: [
-    METRICS,
-    { path: 'measure', label: 'measure', input: 'choice', choices: ['sta_lta', 'z_score'] },
-    { path: 'short_s', label: 'short', input: 'number', after: 's', isHalf: true },
-    { path: 'long_s', label: 'long', input: 'number', after: 's', isHalf: true },
-    { path: 'limit', label: 'limit', input: 'number', isHalf: true },
-    { path: 'clear_limit', label: 'clearLimit', input: 'number', isHalf: true },
-    { path: 'noise_floor', label: 'noiseFloor', input: 'number', isHalf: true },
-    { path: 'highpass_hz', label: 'highpass', input: 'number', after: 'Hz', isHalf: true },
+  rate: [
+    { path: 'when', label: 'when', input: 'text', choices: ['above', 'below', 'beyond'], isHalf: true },
+    half('over_s', 'over'),
+    half('limit', 'limit', 'unit/s'),
+    half('clear_limit', 'clearLimit', 'unit/s'),
+    DURATION_FIELD,
   ],
-  absence: [METRICS, { path: 'absent_s', label: 'absent', input: 'number', after: 's' }],
+  deviation: [
+    { path: 'measure', label: 'measure', input: 'text', choices: ['sta_lta', 'z_score'] },
+    half('short_s', 'short'),
+    half('long_s', 'long'),
+    half('limit', 'limit'),
+    half('clear_limit', 'clearLimit'),
+    half('noise_floor', 'noiseFloor', 'unit'),
+    half('highpass_hz', 'highpass', 'Hz'),
+  ],
+  absence: [{ path: 'absent_s', label: 'absent', input: 'duration' }],
   geofence: [
     { path: 'zone', label: 'zone', input: 'text', isHalf: true },
-    { path: 'when', label: 'when', input: 'choice', choices: ['inside', 'outside'], isHalf: true },
-    { path: 'duration_s', label: 'duration', input: 'number', after: 's' },
+    { path: 'when', label: 'when', input: 'text', choices: ['inside', 'outside'], isHalf: true },
+    DURATION_FIELD,
   ],
   quorum: [
-    { path: 'triggers', label: 'triggers', input: 'words' },
-    { path: 'k', label: 'k', input: 'number', isHalf: true },
-    { path: 'fraction', label: 'fraction', input: 'number', isHalf: true },
-    { path: 'within_m', label: 'within', input: 'number', after: 'm', isHalf: true },
-    { path: 'window_s', label: 'window', input: 'number', after: 's', isHalf: true },
-    { path: 'clear_after_s', label: 'clearAfter', input: 'number', after: 's' },
+    half('k', 'k'),
+    half('fraction', 'fraction'),
+    half('within_m', 'within', 'm'),
+    half('window_s', 'window'),
+    { path: 'clear_after_s', label: 'clearAfter', input: 'duration' },
   ],
 };
 
-/** The fields that select a rule's devices. A quorum has none: it uses the devices of its trigger rules. */
-export const scopeFieldsOf = (kind: string): readonly RuleFormField[] => (kind === 'quorum' ? [] : SCOPE);
-
-/** Parses a field's input text; undefined if it is empty. */
-export function parseFieldText({ input }: RuleFormField, text: string): unknown {
+/** Parses a field's input text; undefined if it is empty. Invalid text is returned as typed, for validation to reject. */
+export function parseFieldText(input: FieldInput, text: string): unknown {
   const typed = text.trim();
-  if (input === 'words') {
-    const words = typed.split(/[\s,;]+/).filter((word) => word !== '');
-    return words.length === 0 ? undefined : words;
-  }
   if (typed === '') return undefined;
-  if (input !== 'number') return typed;
-  // Non-numeric text is sent as typed, so that the API's validation error explains it.
+  if (input === 'duration') return parseDurationText(typed) ?? typed;
+  if (input === 'text' || isAmbiguousNumber(typed)) return typed;
   const number = Number(typed.replace(',', '.').replace('\u2212', '-'));
-  return Number.isNaN(number) ? typed : number;
+  return Number.isFinite(number) ? number : typed;
 }
 
-export function formatFieldText(value: unknown): string {
+export function formatFieldText(input: FieldInput, value: unknown): string {
   if (value === undefined || value === null) return '';
-  if (Array.isArray(value)) return value.join(' ');
+  if (input === 'duration' && typeof value === 'number') return formatDurationText(value);
   return typeof value === 'string' ? value : JSON.stringify(value);
 }
+
+/** The names in a list field. The JSON editor can put anything into the draft. */
+export const namesOf = (value: unknown): readonly string[] => (Array.isArray(value) ? value.map(String) : []);
 
 interface IntensityLevel {
   readonly severity?: unknown;
@@ -95,11 +99,10 @@ export function intensityThresholdOf(draft: RuleDraft, severity: string): unknow
 }
 
 /**
- * Sets a severity's intensity level. Empty text removes the level, and removing the last one removes the field, because
+ * Sets a severity's intensity level. Undefined removes the level, and removing the last one removes the field, because
  * an empty list is invalid.
  */
-export function withIntensityThreshold(draft: RuleDraft, severity: string, text: string): RuleDraft {
-  const intensity = parseFieldText({ path: '', label: 'limit', input: 'number' }, text);
+export function withIntensityThreshold(draft: RuleDraft, severity: string, intensity: unknown): RuleDraft {
   const levels = intensityLevelsOf(draft);
   const all = levels.some((level) => level.severity === severity) ? levels : [...levels, { severity }];
   const next = all.flatMap((level) => {

@@ -1,47 +1,23 @@
-import { useState, useEffect } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import type { BacktestPeriod } from '../../../contracts/api/jobs.ts';
-import {
-  deletedRuleSchema,
-  ruleValidationResultSchema,
-  type RuleValidationResult,
-} from '../../../contracts/api/zones-and-rules.ts';
+import { deletedRuleSchema, ruleResourceSchema, rulesSchema } from '../../../contracts/api/zones-and-rules.ts';
 import { callApi } from '../../api/api.ts';
 import { currentUser } from '../../api/session.ts';
+import { useApi } from '../../api/use-api.ts';
 import { navigate } from '../../app/router.ts';
-import { showToast } from '../../app/toast.tsx';
+import { showToast, withErrorToast } from '../../app/toast.tsx';
 import { ConfirmButton } from '../../components/dialog.tsx';
 import { Field } from '../../components/form.tsx';
-import { capitalise } from '../../live/health.ts';
+import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
 import { texts } from '../../i18n/texts.ts';
 import { BacktestPanel } from './backtest-panel.tsx';
 import type { RuleDraft, FieldDifference } from './definition.ts';
+import { namesOf } from './fields.ts';
+import { MuteButtons, MuteStatus } from './mute-control.tsx';
+import { QuorumStatus, RuleWarnings, useRuleChecks } from './rule-checks.tsx';
 import { RuleForm } from './rule-form.tsx';
 import { useBacktest } from './use-backtest.ts';
 import { useRuleDraft, type RuleResponse } from './use-rule-draft.ts';
-
-const DEBOUNCE_MS = 250;
-
-/** Validates a draft rule on the server, debounced. Undefined until the result for the current draft has arrived. */
-function useRuleValidation(rule: RuleDraft): RuleValidationResult | undefined {
-  const [checked, setChecked] = useState<{ readonly key: string; readonly check: RuleValidationResult } | undefined>(
-    undefined,
-  );
-  const key = JSON.stringify(rule);
-  useEffect(() => {
-    const abort = new AbortController();
-    const check = async (): Promise<void> => {
-      const options = { method: 'POST', body: rule, signal: abort.signal } as const;
-      const result = await callApi(ruleValidationResultSchema, '/v1/rules/checks', options);
-      setChecked({ key, check: result });
-    };
-    const timer = setTimeout(() => void check().catch(() => undefined), DEBOUNCE_MS);
-    return () => {
-      clearTimeout(timer);
-      abort.abort();
-    };
-  }, [key]);
-  return checked?.key === key ? checked.check : undefined;
-}
 
 /** Shows each changed field with its old value struck out, followed by the new value. */
 function FieldDifferences({ differences }: { readonly differences: readonly FieldDifference[] }) {
@@ -73,7 +49,24 @@ export function RuleEditor({ current: loaded }: { readonly current: RuleResponse
   const { current, definition, isChanged, isSaving, conflict } = draft;
   const [period, setPeriod] = useState<BacktestPeriod>('day');
   const mayChange = currentUser.value?.role !== 'viewer';
-  const check = useRuleValidation(definition);
+  const allRules = useApi(rulesSchema, current.kind === 'quorum' ? '/v1/rules?limit=1000' : undefined);
+  // A disabled quorum is checked as it would be once it is enabled together with its trigger rules.
+  const disabledTriggers = (allRules.data.value?.items ?? []).filter(
+    ({ id, enabled }) => !current.enabled && !enabled && namesOf(definition['triggers']).includes(id),
+  );
+  const check = useRuleChecks(
+    mayChange ? [definition, ...disabledTriggers.map((trigger) => trigger.definition)] : [],
+  )?.[0];
+  const enable = withErrorToast(async () => {
+    for (const { id } of disabledTriggers) {
+      await callApi(ruleResourceSchema, `/v1/rules/${encodeURIComponent(id)}`, {
+        method: 'PATCH',
+        body: { enabled: true },
+      });
+    }
+    await draft.save(true);
+    allRules.reload();
+  });
   const errors = check?.errors ?? [];
   const isValid = check !== undefined && errors.length === 0;
   const backtest = useBacktest(isValid && mayChange ? definition : undefined, period);
@@ -88,7 +81,10 @@ export function RuleEditor({ current: loaded }: { readonly current: RuleResponse
         <h1>
           {current.headline} <span class="mono">{current.id}</span>
         </h1>
-        <span class="soft">{current.enabled ? t.activeVersion(current.version) : t.disabled}</span>
+        <span class={current.enabled ? 'soft' : 'is-disabled'}>
+          {current.enabled ? t.activeVersion(current.version) : t.disabled}
+        </span>
+        <MuteStatus rule={current} />
         {current.read_only && <span class="soft">{texts.value.channels.shared}</span>}
         {mayChange && !current.read_only && (
           <div class="end">
@@ -106,6 +102,7 @@ export function RuleEditor({ current: loaded }: { readonly current: RuleResponse
                 onSubmit={remove}
               />
             )}
+            {current.enabled && <MuteButtons rule={current} onChanged={draft.reload} />}
             {current.enabled && (
               <button class="btn" disabled={isSaving} onClick={() => void draft.save(false)}>
                 {t.disable}
@@ -126,7 +123,7 @@ export function RuleEditor({ current: loaded }: { readonly current: RuleResponse
                     {t.saveDisabled}
                   </button>
                 )}
-                <button class="btn main" disabled={!isValid || isSaving} onClick={() => void draft.save(true)}>
+                <button class="btn main" disabled={!isValid || isSaving} onClick={() => void enable()}>
                   {t.enable}
                 </button>
               </>
@@ -145,22 +142,30 @@ export function RuleEditor({ current: loaded }: { readonly current: RuleResponse
       <div class="cols">
         <div class="stack">
           <RuleForm draft={definition} stored={current.definition} errors={errors} change={draft.change} />
-          {check !== undefined && check.warnings.length > 0 && (
-            <ul class="panel warnings" role="status">
-              {check.warnings.map((warning) => (
-                <li key={warning}>{capitalise(warning)}.</li>
-              ))}
-            </ul>
-          )}
           <JsonEditor definition={definition} change={draft.change} />
         </div>
         {mayChange && (
-          <BacktestPanel
-            {...{ backtest, period, setPeriod, definition }}
-            stored={current.definition}
-            change={draft.change}
-            isInvalid={errors.length > 0}
-          />
+          <div class="stack">
+            {current.kind === 'quorum' && !current.read_only && (
+              <div class="panel summary">
+                <QuorumStatus check={check} />
+                {disabledTriggers.length > 0 && (
+                  <p class="notice">
+                    {ruleFormTexts.value.enablesTriggers(
+                      texts.value.and(disabledTriggers.map(({ headline }) => headline)),
+                    )}
+                  </p>
+                )}
+              </div>
+            )}
+            <RuleWarnings checks={check && [check]} />
+            <BacktestPanel
+              {...{ backtest, period, setPeriod, definition }}
+              stored={current.definition}
+              change={draft.change}
+              isInvalid={errors.length > 0}
+            />
+          </div>
         )}
       </div>
     </main>

@@ -1,30 +1,59 @@
+import { useId } from 'preact/hooks';
 import { isJsonEqual } from './definition.ts';
-import { parseFieldText, formatFieldText, type RuleFormField } from './fields.ts';
+import { parseFieldText, formatFieldText, type FieldInput } from './fields.ts';
 
 interface Props {
-  /** Accessible name, for an input without a surrounding `<label>`. */
-  readonly label?: string;
+  readonly label: string;
+  readonly input: FieldInput;
   readonly value: unknown;
-  readonly field: RuleFormField;
-  readonly isInvalid: boolean;
-  readonly set: (text: string) => void;
+  /** Unit symbol after the value. */
+  readonly sign?: string | undefined;
+  readonly hint?: string | undefined;
+  readonly error?: string | undefined;
+  readonly class?: string;
+  readonly set: (value: unknown) => void;
 }
 
-/** A text input that keeps the typed text as long as it parses to the rule's current value. */
-export function RuleFieldInput({ label, value, field, isInvalid, set }: Props) {
+/** A labelled text input that keeps the typed text as long as it parses to the rule's current value. */
+export function RuleFieldInput({ label, input, value, sign = '', hint, error, class: className = '', set }: Props) {
+  const id = useId();
+  const note = error ?? hint;
   return (
-    <input
-      class="input"
-      inputMode={field.input === 'number' ? 'decimal' : 'text'}
-      spellcheck={false}
-      autocomplete="off"
-      aria-label={label}
-      aria-invalid={isInvalid}
-      ref={(input) => {
-        if (input !== null && !isJsonEqual(parseFieldText(field, input.value), value))
-          input.value = formatFieldText(value);
-      }}
-      onInput={(event) => set(event.currentTarget.value)}
-    />
+    <div class={`field ${className}`}>
+      <label class="field">
+        {label}{' '}
+        <span class="with-unit">
+          <input
+            class="input"
+            spellcheck={false}
+            autocomplete="off"
+            aria-invalid={error !== undefined}
+            aria-describedby={note === undefined ? undefined : id}
+            ref={(element) => {
+              if (element !== null && !isJsonEqual(parseFieldText(input, element.value), value))
+                element.value = formatFieldText(input, value);
+            }}
+            onInput={({ currentTarget }) => {
+              const typed = parseFieldText(input, currentTarget.value);
+              if (!isJsonEqual(typed, value)) set(typed);
+            }}
+            // Shows how a duration was understood: "10" becomes "10 s".
+            onBlur={({ currentTarget }) => {
+              if (input === 'duration') currentTarget.value = formatFieldText(input, value);
+            }}
+          />
+          {sign !== '' && <span>{sign}</span>}
+        </span>
+      </label>
+      {note !== undefined && (
+        <small
+          id={id}
+          class={error === undefined ? undefined : 'field-error'}
+          role={error === undefined ? undefined : 'status'}
+        >
+          {note}
+        </small>
+      )}
+    </div>
   );
 }

@@ -1,233 +1,124 @@
-import { capStatusSchema, severitySchema, type Severity } from '../../../core/alerts/alert.ts';
-import { SeverityBadge } from '../../components/badges.tsx';
-import { Form, Select, SelectField, Checkbox } from '../../components/form.tsx';
+import { useState } from 'preact/hooks';
+import { capStatusSchema, severitySchema } from '../../../core/alerts/alert.ts';
+import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
+import { MetricPicker, useDeviceScope } from '../../components/fleet-pickers.tsx';
+import { Form } from '../../components/form.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
-import { unitSymbol } from '../../format/measures.ts';
-import { capitalise } from '../../live/health.ts';
+import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
 import { texts } from '../../i18n/texts.ts';
-import { isJsonEqual, getAtPath, withValueAtPath, type RuleDraft } from './definition.ts';
-import {
-  RULE_FIELDS_BY_KIND,
-  parseFieldText,
-  scopeFieldsOf,
-  formatFieldText,
-  type RuleFormField,
-  intensityThresholdOf,
-  withIntensityThreshold,
-} from './fields.ts';
-import { RuleFieldInput } from './rule-field-input.tsx';
+import { isBooleanOperator, operatorOf, withOperator, type Operator } from './condition.ts';
+import { getAtPath, withValueAtPath, type RuleDraft } from './definition.ts';
+import { explainFieldError, isErrorAt, type RuleValidationError } from './field-errors.ts';
+import { DURATION_FIELD, LIMIT_FIELDS, RANGE_FIELDS, RULE_FIELDS_BY_KIND } from './fields.ts';
+import { FormRow, type RuleFormState } from './form-row.tsx';
+import { ScopeFields, scopeOf, TriggerPicker } from './scope-fields.tsx';
+import { EarthquakeFields, SeverityFields } from './severity-fields.tsx';
+import { ThresholdFields, UnitSelect } from './threshold-fields.tsx';
 
-interface EarthquakeFieldsProps {
-  readonly draft: RuleDraft;
-  readonly errorAt: (path: string) => string | undefined;
-  readonly row: (field: RuleFormField) => preact.JSX.Element;
-  readonly change: (draft: RuleDraft) => void;
-}
-
-const INTENSITY: RuleFormField = { path: 'strong_motion/intensity', label: 'strongMotionIntensity', input: 'number' };
-const SEVERITIES: readonly Severity[] = severitySchema.options.filter((each) => each !== 'Unknown').toReversed();
-
-function EarthquakeFields({ draft, errorAt, row, change }: EarthquakeFieldsProps) {
-  const t = texts.value.rule;
-  const hasStrongMotion = getAtPath(draft, 'strong_motion') !== undefined;
-  const error = errorAt('intensity_levels');
-  return (
-    <>
-      <Checkbox
-        class="option"
-        label={t.adaptive}
-        checked={draft['adaptive'] === true}
-        onToggle={(isChecked) => change(withValueAtPath(draft, 'adaptive', isChecked || undefined))}
-      />
-      <Checkbox
-        class="option"
-        label={t.strongMotion}
-        checked={hasStrongMotion}
-        onToggle={(isChecked) =>
-          change(withValueAtPath(draft, 'strong_motion', isChecked ? { intensity: 3 } : undefined))
-        }
-      />
-      {hasStrongMotion && row(INTENSITY)}
-      <div class="field">
-        {t.intensityLevels}
-        <ul class="levels">
-          {SEVERITIES.map((severity) => (
-            <li key={severity}>
-              <SeverityBadge severity={severity} />
-              <RuleFieldInput
-                label={t.fromIntensity(texts.value.severity[severity])}
-                value={intensityThresholdOf(draft, severity)}
-                field={INTENSITY}
-                isInvalid={false}
-                set={(text) => change(withIntensityThreshold(draft, severity, text))}
-              />
-            </li>
-          ))}
-        </ul>
-        {error !== undefined && (
-          <small class="field-error" role="status">
-            {error}
-          </small>
-        )}
-      </div>
-    </>
-  );
-}
-
-export interface RuleValidationError {
-  readonly pointer: string;
-  readonly detail: string;
-}
-
-interface RuleFormProps {
-  readonly draft: RuleDraft;
-  /** The saved definition, for highlighting changed fields. */
-  readonly stored: RuleDraft;
+interface RuleFormProps extends Pick<RuleFormState, 'draft' | 'stored' | 'change'> {
+  readonly title?: string;
   readonly errors: readonly RuleValidationError[];
-  readonly change: (draft: RuleDraft) => void;
 }
 
-interface Level {
-  readonly severity: Severity;
-  readonly limit?: number;
-  readonly clear_limit?: number;
-}
+const MAX_METRICS = 16;
 
-/** Rule kinds that support a separate threshold per severity. */
-const WITH_LEVELS = new Set(['threshold', 'rate', 'deviation']);
-
-export function RuleForm({ draft, stored, errors, change }: RuleFormProps) {
+export function RuleForm({ title, draft, stored, errors, change }: RuleFormProps) {
   const t = texts.value.rule;
   const kind = String(draft['kind']);
-  const fields = RULE_FIELDS_BY_KIND[kind] ?? [];
-  const errorAt = (path: string) => {
-    const detail = errors.find(({ pointer }) => `${pointer}/`.startsWith(`/${path}/`))?.detail;
-    // The message appears under its field, so the JSON name and a numeric value are redundant.
-    return detail?.replace(/^\S+ is -?[\d.]+: (.*)/s, (_, advice: string) => capitalise(advice));
+  const scope = scopeOf(draft);
+  const { summary } = useDeviceScope(scope);
+  const findMetric = (name: string | undefined) => summary?.metrics.find((each) => each.name === name);
+  const metric = findMetric(scope.metrics?.[0]);
+  // A typed limit of 0.5 must not turn the condition into "is true".
+  const [isBooleanChosen, setBooleanChosen] = useState<boolean>();
+  const isStoredBoolean = isBooleanOperator(operatorOf(stored, true)) && metric?.numeric !== true;
+  const operator = operatorOf(draft, isBooleanChosen ?? isStoredBoolean);
+  const isBoolean = kind === 'threshold' && isBooleanOperator(operator);
+  const explain = (error: RuleValidationError): string => explainFieldError(draft, error, ruleFormTexts.value.errors);
+  const errorAt = (path: string): string | undefined => {
+    const error = errors.find((each) => isErrorAt(each, path));
+    return error && explain(error);
   };
-  const row = (field: RuleFormField) => (
-    <LabelledField
-      key={field.path}
-      field={field}
-      draft={draft}
-      isChanged={!isJsonEqual(getAtPath(draft, field.path), getAtPath(stored, field.path))}
-      error={errorAt(field.path)}
-      change={change}
-    />
-  );
-  const status = capStatusSchema.catch('Actual').parse(draft['status']);
+  const form: RuleFormState = { draft, stored, metricUnit: metric?.unit ?? undefined, errorAt, change };
+
+  const setOperator = (next: Operator, rule = draft): void => {
+    setBooleanChosen(isBooleanOperator(next));
+    change(withOperator(rule, operator, next));
+  };
+  /** Adapts the operator and the unit to a newly chosen first metric. */
+  const setMetrics = (names: readonly string[]): void => {
+    let next = withValueAtPath(draft, 'scope/metrics', names);
+    const chosen = names[0] === metric?.name ? undefined : findMetric(names[0]);
+    const unit = next['unit'];
+    if (chosen?.unit && typeof unit === 'string' && converterBetween(chosen.unit, unit) === undefined) {
+      next = { ...next, unit: chosen.unit };
+    }
+    if (kind === 'threshold' && chosen?.numeric === false && !isBoolean) setOperator('isTrue', next);
+    else change(next);
+  };
+
+  const fields = RULE_FIELDS_BY_KIND[kind] ?? [];
+  const hasLevels = ['threshold', 'rate', 'deviation'].includes(kind) && !isBoolean;
+  const shownPaths = [
+    ...['headline', 'scope', 'triggers', 'intensity_levels', 'strong_motion/intensity'],
+    ...(kind === 'threshold' ? [...LIMIT_FIELDS, ...RANGE_FIELDS, DURATION_FIELD] : fields).map(({ path }) => path),
+    ...(kind === 'threshold' || kind === 'rate' ? ['unit'] : []),
+  ];
+  const otherErrors = errors.filter((error) => !shownPaths.some((path) => isErrorAt(error, path)));
   return (
     <Form class="panel">
       <header>
-        <h2>{t.condition}</h2>
+        <h2>{title ?? t.condition}</h2>
       </header>
       <div class="form">
-        {row({ path: 'headline', label: 'headline', input: 'text' })}
-        <div class="halves">{fields.map(row)}</div>
-        {scopeFieldsOf(kind).length > 0 && (
-          <details>
-            <summary>{t.scope}</summary>
-            <div class="form">{scopeFieldsOf(kind).map(row)}</div>
-          </details>
+        <FormRow field={{ path: 'headline', label: 'headline', input: 'text' }} form={form} />
+        {kind === 'quorum' && <TriggerPicker form={form} />}
+        {kind !== 'quorum' && kind !== 'geofence' && (
+          <MetricPicker
+            label={t.fields.metrics}
+            values={scope.metrics ?? []}
+            error={errorAt('scope/metrics')}
+            max={MAX_METRICS}
+            scope={scope}
+            allowsNew
+            onChange={setMetrics}
+          />
         )}
-        <Severities draft={draft} change={change} />
-        {kind === 'quorum' && draft['wave'] !== undefined && <EarthquakeFields {...{ draft, errorAt, row, change }} />}
+        <div class="halves">
+          {kind === 'threshold' && <ThresholdFields {...{ form, operator, setOperator }} />}
+          {kind === 'rate' && <UnitSelect form={form} />}
+          {fields.map((field) => (
+            <FormRow key={field.path} field={field} form={form} />
+          ))}
+        </div>
+        {kind !== 'quorum' && <ScopeFields form={form} summary={summary} />}
+        {draft['emits'] !== 'trigger' && <SeverityFields form={form} hasLevels={hasLevels} />}
+        {kind === 'quorum' && draft['wave'] !== undefined && <EarthquakeFields form={form} />}
         <div class="field">
           {t.alertMode}
           <SegmentedControl
             label={t.alertMode}
-            value={status}
+            value={capStatusSchema.catch('Actual').parse(draft['status'])}
             choices={capStatusSchema.options.map((value) => ({ value, text: texts.value.status[value] }))}
             onChange={(value) => change(withValueAtPath(draft, 'status', value))}
           />
         </div>
+        {otherErrors
+          .filter((error) => !isErrorAt(error, 'levels') || !hasLevelField(draft, error))
+          .map((error) => (
+            <small key={error.pointer} class="field-error" role="status">
+              {error.pointer === '/or_below' ? explain(error) : error.detail}
+            </small>
+          ))}
       </div>
     </Form>
   );
 }
 
-interface LabelledFieldProps {
-  readonly field: RuleFormField;
-  readonly draft: RuleDraft;
-  readonly isChanged: boolean;
-  readonly error: string | undefined;
-  readonly change: (draft: RuleDraft) => void;
-}
-
-function LabelledField({ field, draft, isChanged, error, change }: LabelledFieldProps) {
-  const t = texts.value.rule;
-  const { path, label, input, after, choices, isHalf = false } = field;
-  const value = getAtPath(draft, path);
-  const sign = after === 'unit' ? unitSymbol(formatFieldText(draft['unit']) || null) : after;
-  const className = `field${isHalf ? ' half' : ''}${isChanged ? ' changed' : ''}`;
-  const set = (text: string): void => {
-    const typed = parseFieldText(field, text);
-    // Ignore input that parses to the same value, so that partial text such as "0." is not overwritten.
-    if (!isJsonEqual(typed, value)) change(withValueAtPath(draft, path, typed));
-  };
-  return (
-    <label class={className}>
-      {t.fields[label]}{' '}
-      {input === 'choice' ? (
-        <Select
-          value={formatFieldText(value)}
-          options={(choices ?? []).map((choice) => [choice, t.choices[choice] ?? choice])}
-          onValueChange={set}
-        />
-      ) : (
-        <span class="with-unit">
-          <RuleFieldInput value={value} field={field} isInvalid={error !== undefined} set={set} />
-          {sign !== undefined && sign !== '' && <span>{sign}</span>}
-        </span>
-      )}
-      {error !== undefined && (
-        <small class="field-error" role="status">
-          {error}
-        </small>
-      )}
-    </label>
-  );
-}
-
-/** The rule's base severity, and optional thresholds for higher severities. */
-function Severities({ draft, change }: Pick<RuleFormProps, 'draft' | 'change'>) {
-  const t = texts.value.rule;
-  const severities: readonly Severity[] = severitySchema.options.filter((each) => each !== 'Unknown');
-  const own = severitySchema.catch('Unknown').parse(draft['severity']);
-  const levels = (Array.isArray(draft['levels']) ? draft['levels'] : []) as readonly Level[];
-  const worse = WITH_LEVELS.has(String(draft['kind'])) ? severities.slice(0, Math.max(0, severities.indexOf(own))) : [];
-  const setLevel = (severity: Severity, text: string): void => {
-    const limit = parseFieldText({ path: '', label: 'limit', input: 'number' }, text);
-    const others = levels.filter((level) => level.severity !== severity);
-    const known = levels.find((level) => level.severity === severity);
-    const clear = known?.clear_limit ?? draft['clear_limit'];
-    const next = limit === undefined ? others : [...others, { severity, limit, clear_limit: clear }];
-    change(withValueAtPath(draft, 'levels', next));
-  };
-  return (
-    <div class="field">
-      <SelectField
-        label={t.severity}
-        value={own}
-        options={severitySchema.options.map((severity) => [severity, texts.value.severity[severity]])}
-        onValueChange={(value) => change(withValueAtPath(draft, 'severity', value))}
-      />
-      {worse.length > 0 && (
-        <ul class="levels">
-          {worse.toReversed().map((severity) => (
-            <li key={severity}>
-              <SeverityBadge severity={severity} />
-              <RuleFieldInput
-                label={t.severityThreshold(texts.value.severity[severity])}
-                value={levels.find((level) => level.severity === severity)?.limit}
-                field={{ path: '', label: 'limit', input: 'number' }}
-                isInvalid={false}
-                set={(text) => setLevel(severity, text)}
-              />
-            </li>
-          ))}
-        </ul>
-      )}
-    </div>
-  );
+/** Only levels above the rule's own severity have a field. */
+function hasLevelField(draft: RuleDraft, { pointer }: RuleValidationError): boolean {
+  const rank = (severity: unknown): number => severitySchema.options.findIndex((each) => each === severity);
+  const level = rank(getAtPath(draft, `levels/${pointer.split('/')[2]}/severity`));
+  const hasFields = draft['kind'] !== 'quorum' && draft['emits'] !== 'trigger' && draft['severity'] !== 'Unknown';
+  return hasFields && level >= 0 && level < rank(draft['severity']);
 }

@@ -23,6 +23,8 @@ export interface RuleDraftState {
   readonly conflict: EditConflict | undefined;
   readonly change: (definition: RuleDraft) => void;
   readonly discard: () => void;
+  /** Loads the latest version, such as after a mute, and keeps the unsaved edits on top of it. */
+  readonly reload: () => Promise<void>;
   readonly save: (enabled: boolean) => Promise<void>;
 }
 
@@ -37,8 +39,15 @@ export function useRuleDraft(loaded: RuleResponse): RuleDraftState {
   const [isSaving, setSaving] = useState(false);
   const path = `/v1/rules/${encodeURIComponent(loaded.data.id)}`;
 
+  const loadLatestVersion = async (): Promise<RuleResponse> => {
+    const latest = await callApiWithEtag(ruleResourceSchema, path);
+    setDefinition((mine) => mergeRuleDrafts(current.data.definition, mine, latest.data.definition));
+    setCurrent(latest);
+    return latest;
+  };
+
   const mergeLatestVersion = async (): Promise<void> => {
-    const theirs = await callApiWithEtag(ruleResourceSchema, path);
+    const theirs = await loadLatestVersion();
     const before = current.data.definition;
     setConflict({
       version: theirs.data.version,
@@ -47,8 +56,6 @@ export function useRuleDraft(loaded: RuleResponse): RuleDraftState {
         { ...theirs.data.definition, enabled: theirs.data.enabled },
       ),
     });
-    setDefinition(mergeRuleDrafts(before, definition, theirs.data.definition));
-    setCurrent(theirs);
   };
 
   const save = async (enabled: boolean): Promise<void> => {
@@ -76,6 +83,9 @@ export function useRuleDraft(loaded: RuleResponse): RuleDraftState {
     ...{ current: current.data, definition, conflict, isSaving, save },
     isChanged: diffFields(current.data.definition, definition).length > 0,
     change: setDefinition,
+    reload: async () => {
+      await loadLatestVersion();
+    },
     discard: () => setDefinition(current.data.definition),
   };
 }

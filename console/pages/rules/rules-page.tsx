@@ -1,74 +1,43 @@
-import { useState } from 'preact/hooks';
+import type { ComponentChildren } from 'preact';
 import {
   rulesSchema,
   type RuleResource,
   ruleTemplatesSchema,
-  savedRuleSchema,
   type RuleTemplate,
 } from '../../../contracts/api/zones-and-rules.ts';
-import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { currentUser } from '../../api/session.ts';
 import { useApi } from '../../api/use-api.ts';
 import { currentUrl, navigate } from '../../app/router.ts';
-import { showToast, showErrorToast } from '../../app/toast.tsx';
-import { AsyncList, AsyncContent } from '../../components/async-content.tsx';
+import { AsyncList, AsyncContent, LoadingPage } from '../../components/async-content.tsx';
 import { SeverityBadge } from '../../components/badges.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { PageLayout, Table } from '../../components/layout.tsx';
 import { formatShortDate } from '../../format/times.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
-import { withUniqueRuleIds } from './unique-ids.ts';
+import { MuteButtons, MuteStatus } from '../rule/mute-control.tsx';
+import { NewRulePage } from './new-rule-page.tsx';
 import './rules.css';
 
-/** A trigger rule raises no alerts itself; quorum rules count its triggers. */
-const isTriggerRule = ({ emits }: Readonly<Record<string, unknown>>): boolean => emits === 'trigger';
+const NEW_RULE_HASH = '#new=';
 
-/** Creates rules from a template. Rules that raise alerts start disabled, so that they can be backtested first. */
-function RuleTemplatePicker({ existingRules }: { readonly existingRules: readonly RuleResource[] }) {
+function RuleTemplatePicker({ templates }: { readonly templates: readonly RuleTemplate[] }) {
   const t = texts.value.rules;
-  const templates = useApi(ruleTemplatesSchema, '/v1/rule-templates');
-  const [chosen, setChosen] = useState<string | undefined>(undefined);
-  const add = async ({ id, rules }: RuleTemplate): Promise<void> => {
-    setChosen(id);
-    try {
-      const added = withUniqueRuleIds(rules, new Set(existingRules.map((rule) => rule.id)));
-      for (const rule of added) {
-        await callApi(savedRuleSchema, '/v1/rules', {
-          method: 'POST',
-          body: { ...rule, enabled: isTriggerRule(rule) },
-        });
-      }
-      navigate(`/rules/${String(added.at(-1)?.['id'])}`);
-      const others = added.slice(0, -1).filter((rule) => !isTriggerRule(rule));
-      if (others.length > 0) showToast(t.alsoAdded(texts.value.and(others.map(({ headline }) => String(headline)))));
-    } catch (error) {
-      setChosen(undefined);
-      showErrorToast(error);
-    }
-  };
   return (
     <section class="panel" aria-label={t.add}>
       <header>
         <h2>{t.chooseTemplate}</h2>
       </header>
-      <AsyncContent from={templates}>
-        {({ items }) => (
-          <ul class="templates">
-            {restrictTemplatesToZones(
-              items.filter(({ superseded_by: successor }) => successor === undefined),
-              currentUser.value?.zones?.map(({ id }) => id),
-            ).map((template) => (
-              <li key={template.id}>
-                <button class="template" disabled={chosen !== undefined} onClick={() => void add(template)}>
-                  <b>{t.templates[template.id]?.[0] ?? template.name}</b>
-                  <span>{t.templates[template.id]?.[1] ?? template.about}</span>
-                </button>
-              </li>
-            ))}
-          </ul>
-        )}
-      </AsyncContent>
+      <ul class="templates">
+        {templates.map(({ id, name, about }) => (
+          <li key={id}>
+            <button class="template" onClick={() => navigate(`/rules${NEW_RULE_HASH}${id}`)}>
+              <b>{t.templates[id]?.[0] ?? name}</b>
+              <span>{t.templates[id]?.[1] ?? about}</span>
+            </button>
+          </li>
+        ))}
+      </ul>
     </section>
   );
 }
@@ -96,11 +65,35 @@ function restrictTemplatesToZones(
 
 const REFRESH_INTERVAL_MS = 30_000;
 
+/** `/rules#new=<template>` opens a template's form. It has no path of its own, because any path could be a rule's id. */
 export function RulesPage() {
+  const { hash } = currentUrl.value;
+  const mayChange = currentUser.value?.role !== 'viewer';
+  const loaded = useApi(ruleTemplatesSchema, mayChange ? '/v1/rule-templates' : undefined);
+  const offered = (items: readonly RuleTemplate[]) =>
+    restrictTemplatesToZones(
+      items.filter(({ superseded_by: successor }) => successor === undefined),
+      currentUser.value?.zones?.map(({ id }) => id),
+    );
+  const template = offered(loaded.data.value?.items ?? []).find(({ id }) => hash === NEW_RULE_HASH + id);
+  if (template !== undefined) return <TemplateForm key={template.id} template={template} />;
+  const picker = (
+    <AsyncContent from={loaded}>{({ items }) => <RuleTemplatePicker templates={offered(items)} />}</AsyncContent>
+  );
+  return <RuleList mayChange={mayChange} picker={picker} />;
+}
+
+function TemplateForm({ template }: { readonly template: RuleTemplate }) {
+  const rules = useApi(rulesSchema, '/v1/rules?limit=1000');
+  const existing = rules.data.value?.items;
+  if (existing === undefined) return <LoadingPage error={rules.error.value} reload={rules.reload} />;
+  return <NewRulePage template={template} existingRules={existing} />;
+}
+
+function RuleList({ mayChange, picker }: { readonly mayChange: boolean; readonly picker: ComponentChildren }) {
   const t = texts.value.rules;
   const rules = useApi(rulesSchema, '/v1/rules?limit=1000', REFRESH_INTERVAL_MS);
   const found = rules.data.value?.items;
-  const mayChange = currentUser.value?.role !== 'viewer';
   const isAdding = mayChange && (currentUrl.value.hash === '#add' || found?.length === 0);
   return (
     <PageLayout
@@ -117,37 +110,48 @@ export function RulesPage() {
         </>
       }
     >
-      {isAdding && <RuleTemplatePicker existingRules={found ?? []} />}
+      {isAdding && picker}
       <AsyncList from={rules} empty={null}>
-        {(all) => <RuleTable rules={all} />}
+        {(all) => <RuleTable rules={all} mayChange={mayChange} reload={rules.reload} />}
       </AsyncList>
     </PageLayout>
   );
 }
 
-function RuleTable({ rules }: { readonly rules: readonly RuleResource[] }) {
+interface RuleTableProps {
+  readonly rules: readonly RuleResource[];
+  readonly mayChange: boolean;
+  readonly reload: () => void;
+}
+
+function RuleTable({ rules, mayChange, reload }: RuleTableProps) {
   const t = texts.value.rules;
   return (
     <section class="panel" aria-label={t.title}>
-      <Table class="cards" columns={[t.rule, t.kind, t.severity, t.changed]}>
-        {rules.map(({ id, headline, kind, severity, status, enabled, version, changed_at: changedAt }) => (
-          <tr key={id}>
+      <Table class="cards" columns={[t.rule, t.kind, t.severity, t.changed, null]}>
+        {rules.map((rule) => (
+          <tr key={rule.id}>
             <td>
-              <a class="name" href={`/rules/${encodeURIComponent(id)}`}>
-                {headline}
+              <a class="name" href={`/rules/${encodeURIComponent(rule.id)}`}>
+                {rule.headline}
               </a>{' '}
-              <span class="mono quiet">{id}</span>
+              <span class="mono quiet">{rule.id}</span> <MuteStatus rule={rule} />
             </td>
-            <td>{texts.value.rule.kinds[kind] ?? kind}</td>
+            <td>{texts.value.rule.kinds[rule.kind] ?? rule.kind}</td>
             <td>
-              {enabled ? (
-                <SeverityBadge severity={severity} status={status} />
-              ) : (
+              {!rule.enabled ? (
                 <span class="quiet">{t.disabled}</span>
+              ) : rule.definition['emits'] === 'trigger' ? (
+                <span class="soft">{t.trigger}</span>
+              ) : (
+                <SeverityBadge severity={rule.severity} status={rule.status} />
               )}
             </td>
             <td class="soft">
-              {t.versionOf(version, formatShortDate(Date.parse(changedAt), userLocale.value, now.value))}
+              {t.versionOf(rule.version, formatShortDate(Date.parse(rule.changed_at), userLocale.value, now.value))}
+            </td>
+            <td class="row-actions">
+              {mayChange && rule.enabled && !rule.read_only && <MuteButtons rule={rule} onChanged={reload} />}
             </td>
           </tr>
         ))}

@@ -1,5 +1,5 @@
 import type { BacktestResult } from '../../../contracts/api/jobs.ts';
-import type { Rule } from '../../../core/detection/rules/rule.ts';
+import type { Rule, ThresholdRule } from '../../../core/detection/rules/rule.ts';
 import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { runThrottled, type DatabaseBudget } from './database-budget.ts';
@@ -55,13 +55,17 @@ export async function loadPeakReadings(
       const [min, max] = [row.min, row.max].map((value) => convert?.(value) ?? value);
       if (min === undefined || max === undefined) continue;
       const known = peaks.get(atMs);
-      peaks.set(atMs, extremeOf(rule.when, [min, max, ...(known === undefined ? [] : [known])]));
+      peaks.set(atMs, extremeOf(rule, [min, max, ...(known === undefined ? [] : [known])]));
     }
   }
   return [...peaks].sort(([a], [b]) => a - b).map(([atMs, value]) => ({ at: new Date(atMs).toISOString(), value }));
 }
 
-function extremeOf(when: 'above' | 'below' | 'beyond', values: readonly number[]): number {
+function extremeOf({ when, limit, or_below: lower }: ThresholdRule, values: readonly number[]): number {
+  if (when === 'above' && lower !== undefined) {
+    const [min, max] = [Math.min(...values), Math.max(...values)];
+    return lower.limit - min > max - limit ? min : max;
+  }
   if (when === 'below') return Math.min(...values);
   return when === 'above' ? Math.max(...values) : Math.max(...values.map(Math.abs));
 }

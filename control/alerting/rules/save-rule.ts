@@ -1,16 +1,18 @@
 import type { PoolClient } from 'pg';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
+import type { HealthLanguage } from '../../../core/health/describe-finding.ts';
 import { successResult } from '../../../core/result.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Actor } from '../../actor.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
-import type { Outcome } from '../../outcome.ts';
+import { fieldErrorOutcome, type Outcome } from '../../outcome.ts';
 import type { AuditEvent } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
+import { countOutdatedWorkers } from '../../system/chunks/older-processes.ts';
 import { findRuleWarnings } from '../../system/health/save-warnings.ts';
 import { applyRules } from './apply-rules.ts';
 import { checkRuleScope, SCOPE_DEVICES_JSON_POINTER } from './check-scope.ts';
-import { lintRules } from './lint-rules.ts';
+import { lintRules, RANGE_NEEDS_CURRENT_WORKERS } from './lint-rules.ts';
 import { findEditableRule } from './stored-rule.ts';
 import { ruleAuditEvent } from './write-rules.ts';
 
@@ -45,21 +47,30 @@ interface RuleCheck {
   readonly warnings: readonly string[];
 }
 
-/** Returns the errors and warnings that `saveRule` would, without saving. */
-export async function checkRule(stores: RuleStores, actor: Actor, rule: Rule): Promise<RuleCheck> {
-  const { errors: misfits = [], warnings: doubts = [] } =
-    (await lintRules([rule], stores, actor.zones)).get(rule.id) ?? {};
-  const scopeErrors = (await checkRuleScope(stores.database, actor, rule))?.errors ?? [];
-  const health = (await findRuleWarnings(stores, actor, [rule])).get(rule.id) ?? [];
-  return {
-    errors: [...scopeErrors, ...misfits.map((detail) => toFieldError(rule, detail))],
-    warnings: [...doubts, ...health],
-  };
+/** Returns the errors and warnings that saving the rules together would, by rule id. */
+export async function checkRules(
+  stores: RuleStores,
+  actor: Actor,
+  rules: readonly Rule[],
+  language?: HealthLanguage,
+): Promise<ReadonlyMap<string, RuleCheck>> {
+  const linted = await lintRules(rules, stores, actor.zones);
+  const health = await findRuleWarnings(stores, actor, rules, language);
+  const checks = new Map<string, RuleCheck>();
+  for (const rule of rules) {
+    const { errors = [], warnings = [] } = linted.get(rule.id) ?? {};
+    const scopeErrors = (await checkRuleScope(stores.database, actor, rule))?.errors ?? [];
+    checks.set(rule.id, {
+      errors: [...scopeErrors, ...errors.map((detail) => toFieldError(rule, detail))],
+      warnings: [...warnings, ...(health.get(rule.id) ?? [])],
+    });
+  }
+  return checks;
 }
 
 /** A mismatch with existing metrics is attributed to a quorum's `triggers`, or otherwise to `unit`. */
 const toFieldError = ({ kind }: Rule, detail: string) => ({
-  pointer: kind === 'quorum' ? '/triggers' : '/unit',
+  pointer: detail === RANGE_NEEDS_CURRENT_WORKERS ? '/or_below' : kind === 'quorum' ? '/triggers' : '/unit',
   detail,
 });
 
@@ -71,7 +82,7 @@ interface RuleEnabledChange {
 
 /** Enables or disables a rule as a new version, without validating its definition. */
 export async function setRuleEnabled(
-  stores: DatabaseStore,
+  stores: DatabaseStore & { readonly redis?: Redis },
   actor: Actor,
   id: string,
   { enabled, expectedVersion }: RuleEnabledChange,
@@ -80,6 +91,14 @@ export async function setRuleEnabled(
     const rule = await findEditableRule(client, actor, id, expectedVersion);
     if (!rule.ok) return rule;
     if (rule.value.enabled === enabled) return successResult({ result: {}, audit: [] });
+    if (
+      enabled &&
+      'or_below' in rule.value.definition &&
+      stores.redis &&
+      (await countOutdatedWorkers(stores.redis)) > 0
+    ) {
+      return fieldErrorOutcome('enabled', RANGE_NEEDS_CURRENT_WORKERS);
+    }
     const next = { ...rule.value, version: rule.value.version + 1, enabled };
     await writeNext(client, next, registryVersion);
     const audit: readonly AuditEvent[] = [ruleAuditEvent(rule.value, next)];

@@ -8,7 +8,8 @@ import { changeWithAudit } from '../../change-with-audit.ts';
 import { errorOutcome, type FieldError, type Outcome, fieldErrorOutcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import {
-  serialiseRouteDefinition,
+  ROUTE_VALUE_COLUMNS,
+  serialiseRoute,
   loadRoutes,
   routeNotFound,
   routeAuditSubject,
@@ -31,8 +32,8 @@ export async function addRoute(
     const validated = await validateReferences(client, actor, route);
     if (!validated.ok) return validated;
     const { rowCount } = await client.query(
-      'INSERT INTO routes (id, definition, reach, all_clear, min_intensity) VALUES ($1, $2, $3, $4, $5) ON CONFLICT DO NOTHING',
-      [id, serialiseRouteDefinition(route), actor.zones, route.all_clear, route.min_intensity ?? null],
+      `INSERT INTO routes (id, reach, ${ROUTE_VALUE_COLUMNS}) VALUES ($1, $2, $3, $4, $5, $6, $7) ON CONFLICT DO NOTHING`,
+      [id, actor.zones, ...serialiseRoute(route)],
     );
     if (rowCount === 0) return errorOutcome('route-exists', `the route ${id} already exists: choose another id`);
     return successResult({
@@ -75,8 +76,8 @@ export async function changeRoute(
     const compared = diffFields<AuditedFields>(was, { ...withRemovedAsNull(was, route), disabled });
     if (compared === undefined) return successResult({ result: before, audit: [] });
     await client.query(
-      'UPDATE routes SET definition = $2, reach = $3, disabled = $4, all_clear = $5, min_intensity = $6, version = version + 1 WHERE id = $1',
-      [id, serialiseRouteDefinition(route), reach, disabled, route.all_clear, route.min_intensity ?? null],
+      `UPDATE routes SET (reach, disabled, ${ROUTE_VALUE_COLUMNS}) = ($2, $3, $4, $5, $6, $7, $8), version = version + 1 WHERE id = $1`,
+      [id, reach, disabled, ...serialiseRoute(route)],
     );
     return successResult({
       result: { id, route, reach, disabled, version: before.version + 1 },
@@ -122,6 +123,9 @@ async function validateReferences(
 ): Promise<Outcome<undefined>> {
   if (route.min_intensity !== undefined && route.kinds?.includes('quorum') === false) {
     return fieldErrorOutcome('min_intensity', 'applies only to earthquakes: add quorum to kinds, or remove it');
+  }
+  if (route.tags !== undefined && route.kinds?.every((kind) => kind === 'quorum') === true) {
+    return fieldErrorOutcome('tags', 'match no earthquake or other quorum alert: remove the tags, or use zones');
   }
   const people = [...route.to.people, ...route.escalation.flatMap(({ to }) => to.people)];
   const { rows } = await client.query<{ kind: string; id: string }>(

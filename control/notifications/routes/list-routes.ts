@@ -4,7 +4,7 @@ import { restrictEvidenceToZones } from '../../../core/alerts/warned-area.ts';
 import { matchesRouteAt, type RoutedAlert } from '../../../core/notifications/route-match.ts';
 import { successResult } from '../../../core/result.ts';
 import type { ShakingEstimate } from '../../../core/seismology/shaking.ts';
-import { checkRole, type Actor } from '../../actor.ts';
+import { checkRole, deviceVisibleSql, type Actor } from '../../actor.ts';
 import { unixMsSql } from '../../alerting/alerts/stored-alert.ts';
 import { OUTSIDE_ALERT_AFFECTS_ZONES_SQL } from '../../alerting/alerts/warned-alert.ts';
 import { idCursorSchema, pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
@@ -86,7 +86,8 @@ const countRouted = (route: NotificationRoute, reach: readonly string[] | null, 
 async function loadPastAlerts(database: DatabaseStore['database'], { zones }: Actor): Promise<readonly PastAlert[]> {
   const { rows } = await database.query<Omit<PastAlert, 'shaking'> & { shaking: ShakingEstimate | null }>(
     `SELECT rule_id AS rule, coalesce(rule_kind, '') AS rule_kind, severity, status, coalesce(zones, '{}') AS zones,
-       ${unixMsSql('raised_at')} AS at_ms, shaking
+       ${unixMsSql('raised_at')} AS at_ms, shaking,
+       ARRAY(SELECT unnest(d.tags) FROM devices d WHERE d.id = a.subject AND ${deviceVisibleSql('$1')}) AS tags
      FROM alerts a LEFT JOIN LATERAL (
        SELECT evidence -> 'shaking' AS shaking FROM alert_transitions
        WHERE a.rule_kind = 'quorum' AND alert_id = a.id AND evidence ? 'shaking' ORDER BY version DESC LIMIT 1) t ON true

@@ -16,25 +16,66 @@ export type RouteRow = Omit<StoredRoute, 'route'> & {
   readonly definition: unknown;
   readonly all_clear: boolean;
   readonly min_intensity: number | null;
+  /** Both are absent in a directory that a notifier of release 38b2dba wrote. */
+  readonly tag_filter?: Pick<NotificationRoute, 'tags' | 'rules'> | null;
+  readonly acknowledge_by_link?: boolean;
 };
 
-export const ROUTE_COLUMNS = 'id, definition, all_clear, min_intensity, reach, disabled, version';
+export const ROUTE_COLUMNS =
+  'id, definition, all_clear, min_intensity, tag_filter, acknowledge_by_link, reach, disabled, version';
 
-export const parseRouteRow = ({ definition, all_clear, min_intensity, ...row }: RouteRow): StoredRoute => ({
-  ...row,
-  route: {
-    ...notificationRouteSchema.parse(definition),
-    all_clear,
-    ...(typeof min_intensity === 'number' && { min_intensity }),
-  },
-});
+/**
+ * Stored as the `rules` of a route with tags. It is not a valid rule id, so release 38b2dba, which does not know tags,
+ * notifies nobody instead of notifying the recipients of every device. If it is replaced there, the tags no longer apply.
+ */
+const TAG_FILTER_PLACEHOLDER = '(device tags need a newer release)';
+
+export function parseRouteRow({
+  definition,
+  all_clear,
+  min_intensity,
+  tag_filter,
+  acknowledge_by_link,
+  ...row
+}: RouteRow): StoredRoute {
+  const stored = notificationRouteSchema.parse(definition);
+  const { rules, ...withoutRules } = stored;
+  return {
+    ...row,
+    route: {
+      ...(tag_filter && rules?.join() === TAG_FILTER_PLACEHOLDER ? { ...withoutRules, ...tag_filter } : stored),
+      all_clear,
+      ...(typeof min_intensity === 'number' && { min_intensity }),
+      ...(acknowledge_by_link === true && { acknowledge_by_link }),
+    },
+  };
+}
+
+export const ROUTE_VALUE_COLUMNS = 'definition, all_clear, min_intensity, tag_filter, acknowledge_by_link';
 
 /** Release 38b2dba rejects a definition with an unknown field, so later fields have columns of their own. */
-export const serialiseRouteDefinition = ({
-  all_clear: _allClear,
-  min_intensity: _minIntensity,
-  ...definition
-}: NotificationRoute): string => JSON.stringify(definition);
+export function serialiseRouteDefinition(route: NotificationRoute): string {
+  const {
+    all_clear: _allClear,
+    min_intensity: _minIntensity,
+    acknowledge_by_link: _byLink,
+    tags,
+    ...definition
+  } = route;
+  return JSON.stringify(tags === undefined ? definition : { ...definition, rules: [TAG_FILTER_PLACEHOLDER] });
+}
+
+/** The values of `ROUTE_VALUE_COLUMNS`. */
+export function serialiseRoute(route: StoredRoute['route']): readonly unknown[] {
+  const { all_clear, min_intensity = null, tags, rules, acknowledge_by_link = false } = route;
+  return [
+    serialiseRouteDefinition(route),
+    all_clear,
+    min_intensity,
+    tags === undefined ? null : JSON.stringify({ tags, rules }),
+    acknowledge_by_link,
+  ];
+}
 
 /**
  * Loads routes, ordered by id.

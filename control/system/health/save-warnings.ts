@@ -1,8 +1,10 @@
 /** Health findings shown as warnings to the user who saves a change. They never block the change. */
+import type { QuorumReadiness } from '../../../contracts/api/rule-sets.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { DeliverabilityChecker } from '../../../core/health/delivery.ts';
 import { describeFinding, type HealthLanguage } from '../../../core/health/describe-finding.ts';
 import type { Finding, FindingCode } from '../../../core/health/finding.ts';
+import { checkStationAvailability } from '../../../core/health/quorum-rule.ts';
 import { RuleCoverageAnalyser } from '../../../core/health/rule-coverage-analyser.ts';
 import type { RouteEntry } from '../../../core/notifications/routing.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -22,9 +24,11 @@ const PROJECTION_TIMEOUT_MS = 3000;
 /** `lintRules` already reports these, with a suggestion for the intended name. */
 const NAME_CODES: ReadonlySet<FindingCode> = new Set(['no-devices', 'zone-missing', 'unit-mismatch']);
 
+const fixLabel = (language?: HealthLanguage): string => (language === 'es' ? 'Solución' : 'Fix');
+
 function toWarning(finding: Finding, language?: HealthLanguage): string {
   const { title, cause, fix } = describeFinding(finding, language);
-  return `${title}: ${cause}. ${language === 'es' ? 'Solución' : 'Fix'}: ${fix}`;
+  return `${title}: ${cause}. ${fixLabel(language)}: ${fix}`;
 }
 
 /** Returns the warnings of each rule, by id, as if it were saved. A trigger rule gets the warnings of its quorums. */
@@ -32,16 +36,13 @@ export async function findRuleWarnings(
   { database, redis }: WarningStores,
   { zones }: Actor,
   saved: readonly Rule[],
+  language?: HealthLanguage,
 ): Promise<ReadonlyMap<string, readonly string[]>> {
   if (redis === undefined) return new Map();
   const snapshot = await getHealthMonitor({ database, redis }).snapshot();
   if (snapshot.pipeline === undefined) return new Map();
   const ids = new Set(saved.map(({ id }) => id));
-  // Read from PostgreSQL: a trigger rule that was just saved may not be projected yet.
-  const others = (await loadActiveRules(database)).filter(
-    (rule) => !ids.has(rule.id) && (rule.kind === 'quorum' || rule.emits === 'trigger'),
-  );
-  const model = new RuleCoverageAnalyser({ ...snapshot.model.registry, rules: [...others, ...saved] });
+  const model = await analyseAsIfSaved({ database }, snapshot.model, saved);
   const switches = await readBooleanMetricNames(redis, model.possibleSwitches).catch(() => new Map<string, string[]>());
   const states = snapshot.states && { ...snapshot.states, switches };
   const warnings = new Map<string, readonly string[]>();
@@ -56,9 +57,48 @@ export async function findRuleWarnings(
         (level === 'problem' || level === 'warning') && code !== 'rule-muted' && !NAME_CODES.has(code),
     );
     if (cause !== undefined)
-      warnings.set(cause, [...(warnings.get(cause) ?? []), ...shown.map((finding) => toWarning(finding))]);
+      warnings.set(cause, [...(warnings.get(cause) ?? []), ...shown.map((finding) => toWarning(finding, language))]);
   }
   return warnings;
+}
+
+/** Whether the fleet can reach each quorum among the rules, by id, as if they were saved. Needs access to all zones. */
+export async function findQuorumReadiness(
+  { database, redis }: WarningStores,
+  { zones }: Actor,
+  saved: readonly Rule[],
+  language: HealthLanguage,
+): Promise<ReadonlyMap<string, QuorumReadiness>> {
+  const quorums = saved.filter((rule) => rule.kind === 'quorum');
+  if (redis === undefined || zones !== null || quorums.length === 0) return new Map();
+  const { pipeline, model: stored, states } = await getHealthMonitor({ database, redis }).snapshot();
+  if (pipeline === undefined) return new Map();
+  const model = await analyseAsIfSaved({ database }, stored, saved);
+  const readiness = new Map<string, QuorumReadiness>();
+  for (const rule of quorums) {
+    const { stations, canReachQuorum, findings } = model.networkOf(rule);
+    if (canReachQuorum && states === undefined) continue;
+    const finding =
+      canReachQuorum && states
+        ? checkStationAvailability(rule, stations, states).find(({ level }) => level === 'problem')
+        : findings[0];
+    const described = finding && describeFinding({ ...finding, subject: { type: 'rule', id: rule.id } }, language);
+    const obstacle = described ? `${described.cause}. ${fixLabel(language)}: ${described.fix}` : null;
+    readiness.set(rule.id, { reachable: obstacle === null, stations: stations.length, required: rule.k, obstacle });
+  }
+  return readiness;
+}
+
+async function analyseAsIfSaved(
+  { database }: DatabaseStore,
+  { registry }: RuleCoverageAnalyser,
+  saved: readonly Rule[],
+): Promise<RuleCoverageAnalyser> {
+  // Read from PostgreSQL: a trigger rule that was just saved may not be projected yet.
+  const others = (await loadActiveRules(database)).filter(
+    (rule) => !saved.some(({ id }) => id === rule.id) && (rule.kind === 'quorum' || rule.emits === 'trigger'),
+  );
+  return new RuleCoverageAnalyser({ ...registry, rules: [...others, ...saved] });
 }
 
 export async function findRouteWarnings(

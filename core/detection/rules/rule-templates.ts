@@ -125,17 +125,24 @@ export const RULE_TEMPLATES: readonly RuleTemplate[] = [
   {
     id: 'cold-chain',
     name: 'Cold chain',
-    about: 'Refrigerators for medicine or food: above 8 °C or below 2 °C for a quarter of an hour.',
+    about: 'Refrigerators for medicine or food: outside 2 to 8 °C for ten minutes.',
     rules: [
       {
-        ...{ kind: 'threshold', id: 'too-warm', headline: 'Too warm', scope: { metrics: ['temperature'] } },
-        ...{ unit: 'Cel', severity: 'Severe', when: 'above', limit: 8, clear_limit: 7, duration_s: 900 },
+        ...{ kind: 'threshold', id: 'temperature-range', headline: 'Temperature out of range' },
+        ...{ scope: { metrics: ['temperature'] }, unit: 'Cel', severity: 'Severe', duration_s: 600 },
+        ...{ when: 'above', limit: 8, clear_limit: 7.5, or_below: { limit: 2, clear_limit: 2.5 } },
         repeat_every_s: 3600,
       },
+    ],
+  },
+  {
+    id: 'door',
+    name: 'Door left open',
+    about: 'Contacts that send true or false: a door has been open for five minutes.',
+    rules: [
       {
-        ...{ kind: 'threshold', id: 'too-cold', headline: 'Too cold', scope: { metrics: ['temperature'] } },
-        ...{ unit: 'Cel', severity: 'Severe', when: 'below', limit: 2, clear_limit: 3, duration_s: 900 },
-        repeat_every_s: 3600,
+        ...{ kind: 'threshold', id: 'door-open', headline: 'Door left open', scope: { metrics: ['door'] } },
+        ...{ severity: 'Moderate', when: 'above', limit: 0.5, clear_limit: 0.5, duration_s: 300 },
       },
     ],
   },

@@ -318,10 +318,12 @@ export const englishFindingTexts: FindingTranslations = {
     'nobody would be notified of an alert',
     'add a channel and a route under Settings, or set TELLTALE_NOTIFIER_STREAM_ONLY=true if only apps and programs read the alert stream',
   ],
-  'no-route': ({ severity, zones }, context) => [
+  'no-route': ({ severity, zones, untagged }, context) => [
     notifies(context),
-    `no enabled route matches its ${severity} alerts${where(zones)}`,
-    'add a route, or widen the severity, zones, rules or status of one',
+    `no enabled route matches its ${severity} alerts${where(zones)}${untagged === true ? ' about devices that lack the tags of the routes' : ''}`,
+    untagged === true
+      ? 'tag those devices, or add a route for them'
+      : 'add a route, or widen the severity, zones, rules or status of one',
   ],
   'no-recipient': ({ zones }, context) => [
     notifies(context),

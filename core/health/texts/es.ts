@@ -324,10 +324,12 @@ export const spanishFindingTexts: FindingTranslations = {
     'no se notificaría a nadie de una alerta',
     'añada un canal y una ruta en Ajustes, o defina TELLTALE_NOTIFIER_STREAM_ONLY=true si solo apps y programas leen el flujo de alertas',
   ],
-  'no-route': ({ severity, zones }, context) => [
+  'no-route': ({ severity, zones, untagged }, context) => [
     notifies(context),
-    `ninguna ruta activa coincide con sus alertas de gravedad ${severity}${where(zones)}`,
-    'añada una ruta, o amplíe la gravedad, las zonas, las reglas o el estado de una',
+    `ninguna ruta activa coincide con sus alertas de gravedad ${severity}${where(zones)}${untagged === true ? ' sobre los dispositivos sin las etiquetas de las rutas' : ''}`,
+    untagged === true
+      ? 'etiquete esos dispositivos o añada una ruta para ellos'
+      : 'añada una ruta, o amplíe la gravedad, las zonas, las reglas o el estado de una',
   ],
   'no-recipient': ({ zones }, context) => [
     notifies(context),

@@ -15,7 +15,7 @@ import { type Outcome, fieldErrorOutcome } from '../../../control/outcome.ts';
 import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
 import { muteRule, unmuteRule } from '../../../control/alerting/rules/mute-rule.ts';
 import { parseRuleInput } from '../../../control/alerting/rules/parse-rules.ts';
-import { checkRule, saveRule, setRuleEnabled } from '../../../control/alerting/rules/save-rule.ts';
+import { checkRules, saveRule, setRuleEnabled } from '../../../control/alerting/rules/save-rule.ts';
 import { findVisibleRule } from '../../../control/alerting/rules/visible-rules.ts';
 import type { Stores } from '../../../control/stores.ts';
 import { successResult } from '../../../core/result.ts';
@@ -23,6 +23,7 @@ import type { OperationRouter } from '../http/operation.ts';
 import type { IdempotencyStore } from '../http/idempotency.ts';
 import { readIfMatchVersion, setVersionEtag } from '../http/versions.ts';
 import { slugIdParamsSchema } from '../fleet/zone-routes.ts';
+import { addRuleSetRoutes } from './rule-set-routes.ts';
 
 const TAG = 'Rules';
 
@@ -126,12 +127,13 @@ export function addRuleChangeRoutes(operations: OperationRouter, stores: RuleCha
     handle: async ({ actor }, { body }) => {
       const rule = parseRuleInput(body);
       if (!rule.ok) return successResult({ errors: [...(rule.error.errors ?? [])], warnings: [] });
-      const { errors, warnings } = await checkRule(stores, actor, rule.value);
+      const { errors = [], warnings = [] } = (await checkRules(stores, actor, [rule.value])).get(rule.value.id) ?? {};
       return successResult({ errors: [...errors], warnings: [...warnings] });
     },
   });
 
   addMuteRoutes(operations, stores);
+  addRuleSetRoutes(operations, stores);
 }
 
 function addMuteRoutes(operations: OperationRouter, stores: Stores): void {

@@ -1,9 +1,11 @@
 import type { FastifyRequest } from 'fastify';
 import { z } from 'zod';
+import { acknowledgeByLinkSchema, acknowledgedByLinkSchema } from '../../../contracts/api/acknowledge-link.ts';
 import { accountRecoveryRequestSchema, channelTestResponseSchema } from '../../../contracts/api/notifications.ts';
 import { sendInvitationEmail, sendPasswordResetEmail } from '../../../control/identity/accounts/account-email.ts';
 import type { AccountStores } from '../../../control/identity/accounts/stored-account.ts';
 import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
+import { acknowledgeByLink } from '../../../control/notifications/routes/acknowledge-by-link.ts';
 import type { Stores } from '../../../control/stores.ts';
 import { IdempotencyStore } from '../http/idempotency.ts';
 import type { OperationRouter } from '../http/operation.ts';
@@ -55,4 +57,13 @@ export function addNotificationRoutes(
   addDeliveryRoutes(operations, stores);
   addDrillRoutes(operations, stores, { idempotency, addressOf });
   addAccountEmailRoutes(operations, stores);
+  operations.addOpen({
+    method: 'POST',
+    path: '/v1/acknowledgements',
+    summary: 'Acknowledge an alert with the token from an email, on a route with `acknowledge_by_link`',
+    tag: 'Alerts',
+    body: acknowledgeByLinkSchema,
+    reply: acknowledgedByLinkSchema,
+    handle: async ({ body, request }) => await acknowledgeByLink(stores, body, addressOf(request)),
+  });
 }

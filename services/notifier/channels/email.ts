@@ -82,6 +82,7 @@ class EmailSender implements ChannelTypeSender<'email'> {
     const frame: EmailContext = {
       ...{ language, timeZone, sentMs: Date.now(), unsubscribeUrl: message.unsubscribeUrl },
       reason: routeName ? NOTIFICATION_TEXTS[language].routeReason(routeName) : '',
+      acknowledgeUrl: message.acknowledgeUrl,
       map,
     };
     if (notice !== undefined) return renderNoticeEmail(notice, frame);

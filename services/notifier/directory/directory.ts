@@ -25,6 +25,8 @@ export class RoutingDirectory {
   /** Enabled accounts by id. */
   accounts: ReadonlyMap<string, DirectoryAccount> = new Map();
   stoppedMails: ReadonlySet<string> = new Set();
+  /** Tags by device id, only for devices that some route selects. */
+  deviceTags: ReadonlyMap<string, readonly string[]> = new Map();
   /** Recorded causes of active alerts, by alert id. */
   causes: ReadonlyMap<string, Alert['cause']> = new Map();
   /** Subscribers by directory part. */
@@ -67,7 +69,7 @@ export class RoutingDirectory {
   #apply(part: string, rows: unknown): void {
     if (part.startsWith(SUBSCRIBER_PARTITION_PREFIX))
       this.subscribers.set(part, rows as readonly DirectorySubscriber[]);
-    const { routes, channels, accounts, stoppedMails, causes } = { [part]: rows } as Partial<DirectoryRows>;
+    const { routes, channels, accounts, stoppedMails, deviceTags, causes } = { [part]: rows } as Partial<DirectoryRows>;
     if (routes) this.routes = this.#openEach(routes, parseRouteRow);
     if (channels) {
       this.channels = this.#openEach(channels, ({ failing_since: since, ...row }) =>
@@ -77,6 +79,7 @@ export class RoutingDirectory {
     }
     if (accounts) this.accounts = new Map(accounts.map((account) => [account.id, account]));
     if (stoppedMails) this.stoppedMails = new Set(stoppedMails.map(({ route, account }) => `${route}|${account}`));
+    if (deviceTags) this.deviceTags = new Map(deviceTags.map(({ device, tags }) => [device, tags]));
     if (causes) this.causes = new Map(causes.map(({ alert, cause }) => [alert, cause]));
   }
 

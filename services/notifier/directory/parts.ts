@@ -24,6 +24,7 @@ export interface DirectoryRows {
   readonly channels: readonly (Omit<ChannelRow, 'failing_since'> & { readonly failing_since: string | null })[];
   readonly accounts: readonly DirectoryAccount[];
   readonly stoppedMails: readonly { readonly route: string; readonly account: string }[];
+  readonly deviceTags: readonly { readonly device: string; readonly tags: readonly string[] }[];
   readonly causes: readonly { readonly alert: string; readonly cause: Alert['cause'] }[];
 }
 
@@ -36,6 +37,10 @@ export const DIRECTORY_QUERIES: Readonly<Record<keyof DirectoryRows, string>> = 
         SELECT id, sealed FROM push_subscriptions WHERE account_id = a.id ORDER BY created_at DESC LIMIT ${MAX_PUSH_SUBSCRIPTIONS}) p) AS push
     FROM accounts a WHERE NOT a.disabled ORDER BY a.id`,
   stoppedMails: 'SELECT route_id AS route, account_id AS account FROM stopped_mails ORDER BY 1, 2',
+  deviceTags: `
+    SELECT id AS device, tags FROM devices
+    WHERE EXISTS (SELECT FROM routes WHERE tag_filter IS NOT NULL)
+      AND tags && ARRAY(SELECT jsonb_array_elements_text(tag_filter->'tags') FROM routes) ORDER BY id`,
   causes: `
     SELECT id AS alert, json_build_object('text', cause, 'by', cause_by, 'at', cause_at) AS cause
     FROM alerts WHERE state = 'active' AND cause IS NOT NULL ORDER BY id`,

@@ -131,6 +131,7 @@ export class RoutingConfigProvider {
       channels: new Map(channels.map((channel) => [channel.id, channel])),
       disabledChannels,
       stoppedMails: directory.stoppedMails,
+      deviceTags: directory.deviceTags,
       mutes: registry.mutes,
       subscribers: [],
       subscriberChannels: (plain.length > 0 ? plain : servers).map(({ id }) => id),

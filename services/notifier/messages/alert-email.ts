@@ -45,6 +45,8 @@ export interface EmailContext {
   /** Footer text that explains why the recipient gets the email. */
   readonly reason: string;
   readonly unsubscribeUrl: string | undefined;
+  /** Personal link that acknowledges the alert without a sign-in, if the route allows it. */
+  readonly acknowledgeUrl?: string | undefined;
   readonly map?: AttachedMap | undefined;
 }
 
@@ -75,14 +77,14 @@ function writeSubject(content: AlertMessageContent, language: Language): string 
 
 function writeText(
   content: AlertMessageContent,
-  { language, timeZone, sentMs, reason, unsubscribeUrl }: EmailContext,
+  { language, timeZone, sentMs, reason, unsubscribeUrl, acknowledgeUrl }: EmailContext,
 ): string {
   const texts = NOTIFICATION_TEXTS[language];
   const { title, text, url, canAcknowledge } = content;
   const blocks = [
     title,
     text,
-    canAcknowledge ? `${texts.acknowledge}:\n${url}#take` : undefined,
+    canAcknowledge ? `${texts.acknowledge}:\n${acknowledgeUrl ?? `${url}#take`}` : undefined,
     `${texts.details}:\n${url}`,
     [
       '-- ',
@@ -118,7 +120,7 @@ function writeHtml(content: AlertMessageContent, frame: EmailContext): string {
         <td style="padding:20px 20px 0">${emailHeading(title)}${body}</td>
       </tr>`,
       emailButtonRow([
-        ...(canAcknowledge ? [emailButton(texts.acknowledge, `${url}#take`, true)] : []),
+        ...(canAcknowledge ? [emailButton(texts.acknowledge, frame.acknowledgeUrl ?? `${url}#take`, true)] : []),
         emailButton(texts.details, url, !canAcknowledge),
       ]),
       ...(map === undefined

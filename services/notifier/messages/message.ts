@@ -29,6 +29,8 @@ export interface OutgoingMessage {
   /** Content that is not about an alert: a test, a drill or an account email. */
   readonly notice?: SystemNotice | undefined;
   readonly unsubscribeUrl?: string | undefined;
+  /** Personal link that acknowledges the alert without a sign-in, if the route allows it. */
+  readonly acknowledgeUrl?: string | undefined;
   /** Addresses that earlier attempts completed or that were permanently rejected. */
   readonly addresses?: SendResultsByAddress | undefined;
   /** Resolves to undefined if the map is not ready in time. Never rejects. */

@@ -2,6 +2,7 @@ import { comparisonOf } from '../../../core/detection/rules/rule-limits.ts';
 import { emailSealContext as placeOfAccountEmail } from '../../../control/identity/accounts/stored-account.ts';
 import { decryptPushSubscription } from '../../../control/notifications/channels/push-subscriptions.ts';
 import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
+import { createAcknowledgeToken } from '../../../control/notifications/routes/acknowledge-by-link.ts';
 import { createOptOutToken } from '../../../control/notifications/routes/email-opt-out.ts';
 import {
   subscriberSealContext as placeOfSubscriberEmail,
@@ -131,6 +132,11 @@ export class MessageComposer {
     const unsubscribeToken = subscriber
       ? createSubscriberToken(keyRing, subscriber.id)
       : account && route && createOptOutToken(keyRing, route.id, account.id);
+    const alertId = message.items[0]?.alert;
+    const acknowledgeUrl =
+      route?.route.acknowledge_by_link === true && account !== undefined && alertId !== undefined
+        ? `${publicUrl}/alerts/${alertId}#acknowledge=${createAcknowledgeToken(keyRing, alertId, route.id, account.id)}`
+        : undefined;
     return {
       id,
       // A resent escalation or reminder reports the end instead, if the alert has ended.
@@ -151,6 +157,7 @@ export class MessageComposer {
           : [],
       contents: rendered.map(({ content }) => content),
       unsubscribeUrl: unsubscribeToken && `${publicUrl}/leave/${unsubscribeToken}`,
+      acknowledgeUrl,
       drawMap: purpose === 'summary' ? undefined : rendered[0]?.drawMap,
     };
   }

@@ -156,6 +156,12 @@ export const NOTIFICATION_CASES: Readonly<Record<string, RouteCases>> = {
     right: { path: '/leave/{mail-token}', status: 204 },
     bad: { path: `/leave/${'x'.repeat(201)}`, pointer: '/token' },
   },
+  // A valid link is tested in console/cold-store-setup.test.ts.
+  'POST /v1/acknowledgements': {
+    needs: 'nobody',
+    right: { path: '/v1/acknowledgements', body: { token: '{mail-token}' }, status: 404 },
+    bad: { path: '/v1/acknowledgements', body: { token: 1 }, pointer: '/token' },
+  },
   'POST /v1/drills/answers': {
     needs: 'nobody',
     right: {

@@ -248,6 +248,28 @@ export const ROUTE_CASES: Readonly<Record<string, RouteCases>> = {
       check: (body) => assert.ok(ids(body).includes('cold-chain')),
     },
   },
+  'POST /v1/rule-sets': {
+    needs: 'operator',
+    right: {
+      path: '/v1/rule-sets',
+      body: {
+        rules: ['set-a', 'set-b'].map((id) => ({ ...SHAKING, id, scope: { metrics: ['x'], zones: ['north'] } })),
+      },
+      status: 201,
+      check: ({ applied }: { applied: string[] }) => assert.deepEqual(applied, ['set-a', 'set-b']),
+    },
+    bad: { path: '/v1/rule-sets', body: { rules: [{ ...SHAKING, limit: 'much' }] }, pointer: '/rules/0/limit' },
+  },
+  'POST /v1/rule-sets/checks': {
+    needs: 'operator',
+    right: {
+      path: '/v1/rule-sets/checks',
+      body: { rules: [{ ...SHAKING, limit: 'much' }] },
+      check: ({ items }: { items: { errors: { pointer: string }[] }[] }) =>
+        assert.equal(items[0]?.errors[0]?.pointer, '/limit'),
+    },
+    bad: { path: '/v1/rule-sets/checks', body: { rules: [] }, pointer: '/rules' },
+  },
   'POST /v1/rules/checks': {
     needs: 'operator',
     right: {

@@ -84,7 +84,7 @@ test('the rule form edits the earthquake options and keeps the others', async ()
   await browser.go(page, '/rules/earthquake');
   await page.click('::-p-text(Adapt to the spacing)');
   await page.click('::-p-text(Also detect sustained strong motion)');
-  await page.type('[aria-label="Severe from intensity"]', '6');
+  await type(page, 'Severe from intensity', '6');
   await press(page, 'Save as version 2');
   await says(page, 'Save as version 3');
   await browser.load(page, '/rules/earthquake');

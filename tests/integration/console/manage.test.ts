@@ -89,9 +89,10 @@ test('the second of two people who change one rule is told what changed, and los
   assert.deepEqual([headline, limit], ['The tower shakes', typed]);
 });
 
-test('a rule from a template is off until somebody switches it on', async () => {
+test('a rule from a template can be saved disabled, says so, and is enabled later', async () => {
   await browser.go(ana, '/rules#add');
   await press(ana, 'Cold chain');
+  await press(ana, 'Save without enabling');
   await says(ana, 'Disabled: raises no alerts');
   await press(ana, 'Enable');
   await says(ana, 'Version 2 is active');

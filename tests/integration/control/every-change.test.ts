@@ -495,7 +495,7 @@ const ONLY_READ = [
     'listOwnPushSubscriptions',
     'loadComments',
   ],
-  ...['canSendAccountEmail', 'checkRegistration', 'checkRule', 'findDelivery', 'previewInvitation'],
+  ...['canSendAccountEmail', 'checkRegistration', 'checkRules', 'findDelivery', 'previewInvitation'],
   'loadStreetMap',
   ...['listAudit', 'listClientBlocks', 'listDeliveries', 'listInvitations', 'listOpenSessions', 'listRequests'],
   ...['listSessions', 'loadClientBlocks'],

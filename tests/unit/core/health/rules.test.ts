@@ -37,7 +37,9 @@ const square = (lon: number) => ({
 
 /** Ten sensors 2 km apart, a zone without sensors 100 km away, and one on another continent. */
 function townWith(rules: readonly Rule[]): RuleCoverageAnalyser {
-  const metrics = new Map(['acc_x', 'acc_y', 'acc_z', 'temperature', 'level', 'smoke'].map((name) => [name, null]));
+  const metrics = new Map(
+    ['acc_x', 'acc_y', 'acc_z', 'temperature', 'level', 'smoke', 'door'].map((name) => [name, null]),
+  );
   const devices = Array.from({ length: 10 }, (_, index): FleetDevice => ({
     ...{ id: String(index), site: null, owner: null, zones: [], tags: [], status: 'Actual', metrics },
     position: { lat: 0, lon: 0.018 * index },
@@ -147,4 +149,24 @@ test('lost coverage is a problem only if an actual station is offline, not becau
     }).map(({ level }) => level);
   };
   assert.deepEqual([levelsWith('Actual'), levelsWith('Exercise')], [['problem'], ['warning']]);
+});
+
+test('devices that lack the tags of every route are reported', () => {
+  const route = notificationRouteSchema.parse({ channels: ['hook'], tags: ['fridge'] });
+  const hook = { id: 'hook', kind: 'webhook', name: '', version: 1, disabled: false, zones: null, settings: {} };
+  const row = { id: 'route', all_clear: true, min_intensity: null, reach: null, disabled: false, version: 1 };
+  const routing = toNotificationRoutingState({
+    routes: [{ ...row, definition: JSON.parse(serialiseRouteDefinition(route)), tag_filter: { tags: ['fridge'] } }],
+    ...{ channels: [{ ...hook, failing_since: null, failure: null }], accounts: [], stoppedMails: [] },
+  });
+  const { registry } = townWith(rulesOf('cold-chain'));
+  const causesWith = (tagged: number): string[] => {
+    const devices = registry.devices.map((device, index) => ({ ...device, tags: index < tagged ? ['fridge'] : [] }));
+    const model = new RuleCoverageAnalyser({ ...registry, devices });
+    return model.alerting
+      .flatMap((rule) => new DeliverabilityChecker(routing, []).checkRule(rule, model.placesOf(rule)) ?? [])
+      .map((finding) => describeFinding(finding).cause);
+  };
+  assert.deepEqual(causesWith(10), []);
+  assert.match(causesWith(9).join(), /about devices that lack the tags of the routes/);
 });

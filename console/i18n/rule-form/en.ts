@@ -1,0 +1,83 @@
+import { plural } from '../plural.ts';
+
+export const en = {
+  operators: {
+    range: 'outside a range',
+    above: 'above',
+    below: 'below',
+    beyond: 'absolute value above',
+    isTrue: 'is true',
+    isFalse: 'is false',
+  },
+  allDevices: 'All devices',
+  allZones: 'All zones',
+  anyTag: 'Any tag',
+  metricUnit: (symbol: string) => (symbol === '' ? 'As stored' : `As stored (${symbol})`),
+  ratio: 'ratio (0 to 1)',
+  durationHint: 'Such as 90 s, 10 min or 1 h',
+  matches: (count: number) => `Watches ${count} ${plural(count, 'device', 'devices')}.`,
+  matchesNone: 'No device matches this rule, so it raises no alerts yet.',
+  noneSending: (count: number) =>
+    `${count} ${plural(count, 'device matches', 'devices match')}, but none has sent this metric yet.`,
+  levels: 'Raise the severity (optional)',
+  levelFrom: (severity: string, isBelow: boolean) => `${severity} ${isBelow ? 'below' : 'above'}`,
+  errors: {
+    required: 'Fill in this field.',
+    number: 'Enter a number such as 8 or 2.5, without a thousands separator.',
+    wholeNumber: 'Enter a whole number.',
+    duration: 'Enter a duration such as 90 s, 10 min or 1 h.',
+    atLeast: (bound: string) => `Must be at least ${bound}.`,
+    moreThan: (bound: string) => `Must be more than ${bound}.`,
+    atMost: (bound: string) => `Must be at most ${bound}.`,
+    tooLong: (length: string) => `Use at most ${length} characters.`,
+    lowerLimit: 'Must be less than the upper limit.',
+    lowerRecovery: 'Must lie between the lower limit and the upper recovery threshold.',
+    recoveryAtMost: 'Must not be above the threshold.',
+    recoveryAtLeast: 'Must not be below the threshold.',
+    levelAtLeast: 'Must not be below the rule’s threshold.',
+    levelAtMost: 'Must not be above the rule’s threshold.',
+    unit: 'This unit does not fit the metric. Choose another one.',
+    longWindow: 'Must be longer than the short window.',
+    outdatedWorkers:
+      'A worker of an older release is running and would ignore the lower limit. Upgrade all workers first.',
+  },
+
+  notSaved: 'Not saved yet',
+  saveAndEnable: 'Save and enable',
+  saveDisabled: 'Save without enabling',
+  enableEarthquakes: 'Enable earthquake detection',
+  enabledRules: (count: number) => (count === 1 ? 'The rule is enabled' : `${count} rules are enabled`),
+  savedDisabled: 'Saved, but disabled: no alerts are raised',
+  include: (headline: string) => `Create “${headline}”`,
+  advanced: 'Advanced settings',
+  createsRules: (count: number) => `Creates ${count} rules that work together. The default settings need no changes.`,
+  exists: 'You already have such a rule. A second one would raise each alert twice:',
+  checkFailed: 'The rule could not be checked. It is checked again when you save.',
+  quorum: {
+    checking: 'Checking the stations…',
+    unknown: 'The state of the stations is not known at the moment.',
+    reachable: (stations: number, required: number) =>
+      `The network can reach the quorum: ${stations} stations, ${required} required.`,
+    unreachable: 'The network cannot reach the quorum yet.',
+  },
+  enablesTriggers: (names: string) => `Enabling this rule also enables its trigger rules: ${names}.`,
+
+  mute: {
+    button: 'Mute…',
+    named: (headline: string) => `Mute ${headline}`,
+    title: (headline: string) => `Mute “${headline}”?`,
+    hint: 'The rule raises no alerts and notifies nobody until then. A condition that still holds is reported afterwards.',
+    confirm: 'Mute',
+    length: 'Mute for',
+    custom: 'Until a date and time',
+    until: 'End time',
+    past: 'Choose an end time in the future.',
+    mutedUntil: (time: string) => `Muted until ${time}`,
+    devicesMutedUntil: (count: number, time: string) =>
+      `Muted for ${count} ${plural(count, 'device', 'devices')} until ${time}`,
+    unmute: 'Unmute',
+    unmuteNamed: (headline: string) => `Unmute ${headline}`,
+  },
+};
+
+export type RuleFormTexts = typeof en;

@@ -1,0 +1,94 @@
+import { plural } from '../plural.ts';
+import type { RuleFormTexts } from './en.ts';
+
+export const es: RuleFormTexts = {
+  operators: {
+    range: 'fuera de un rango',
+    above: 'por encima',
+    below: 'por debajo',
+    beyond: 'valor absoluto por encima',
+    isTrue: 'es verdadero',
+    isFalse: 'es falso',
+  },
+  allDevices: 'Todos los dispositivos',
+  allZones: 'Todas las zonas',
+  anyTag: 'Cualquier etiqueta',
+  metricUnit: (symbol) => (symbol === '' ? 'La guardada' : `La guardada (${symbol})`),
+  ratio: 'proporción (0 a 1)',
+  durationHint: 'Por ejemplo, 90 s, 10 min o 1 h',
+  matches: (count) => `Vigila ${count} ${plural(count, 'dispositivo', 'dispositivos')}.`,
+  matchesNone: 'Ningún dispositivo coincide con esta regla, así que aún no emite alertas.',
+  noneSending: (count) =>
+    `${plural(count, 'Coincide', 'Coinciden')} ${count} ${plural(count, 'dispositivo', 'dispositivos')}, pero ninguno ha enviado aún esta métrica.`,
+  levels: 'Aumentar la gravedad (opcional)',
+  levelFrom: (severity, isBelow) => `${severity} por ${isBelow ? 'debajo' : 'encima'} de`,
+  errors: {
+    required: 'Rellene este campo.',
+    number: 'Escriba un número como 8 o 2,5, sin separador de miles.',
+    wholeNumber: 'Escriba un número entero.',
+    duration: 'Escriba una duración como 90 s, 10 min o 1 h.',
+    atLeast: (bound) => `Debe ser como mínimo ${bound}.`,
+    moreThan: (bound) => `Debe ser mayor que ${bound}.`,
+    atMost: (bound) => `Debe ser como máximo ${bound}.`,
+    tooLong: (length) => `Use como máximo ${length} caracteres.`,
+    lowerLimit: 'Debe ser menor que el límite superior.',
+    lowerRecovery: 'Debe estar entre el límite inferior y el umbral de recuperación superior.',
+    recoveryAtMost: 'No puede ser mayor que el umbral.',
+    recoveryAtLeast: 'No puede ser menor que el umbral.',
+    levelAtLeast: 'No puede ser menor que el umbral de la regla.',
+    levelAtMost: 'No puede ser mayor que el umbral de la regla.',
+    unit: 'Esta unidad no corresponde a la métrica. Elija otra.',
+    longWindow: 'Debe ser más larga que la ventana corta.',
+    outdatedWorkers:
+      'Hay un worker de una versión anterior que ignoraría el límite inferior. Actualice primero todos los workers.',
+  },
+
+  notSaved: 'Aún sin guardar',
+  saveAndEnable: 'Guardar y activar',
+  saveDisabled: 'Guardar sin activar',
+  enableEarthquakes: 'Activar la detección de terremotos',
+  enabledRules: (count) => (count === 1 ? 'La regla está activada' : `${count} reglas activadas`),
+  savedDisabled: 'Guardada, pero desactivada: no emite alertas',
+  include: (headline) => `Crear «${headline}»`,
+  advanced: 'Ajustes avanzados',
+  createsRules: (count) =>
+    `Crea ${count} reglas que funcionan juntas. No hace falta cambiar los ajustes predeterminados.`,
+  exists: 'Ya tiene una regla de este tipo. Una segunda emitiría cada alerta dos veces:',
+  checkFailed: 'No se pudo comprobar la regla. Se comprobará de nuevo al guardar.',
+  quorum: {
+    checking: 'Comprobando las estaciones…',
+    unknown: 'Por ahora se desconoce el estado de las estaciones.',
+    reachable: (stations, required) =>
+      `La red puede alcanzar el quórum: ${stations} estaciones, ${required} necesarias.`,
+    unreachable: 'La red aún no puede alcanzar el quórum.',
+  },
+  enablesTriggers: (names) => `Al activar esta regla se activan también sus reglas de activación: ${names}.`,
+
+  mute: {
+    button: 'Silenciar…',
+    named: (headline) => `Silenciar ${headline}`,
+    title: (headline) => `¿Silenciar «${headline}»?`,
+    hint: 'Hasta entonces, la regla no emite alertas ni notifica a nadie. Si la condición persiste, se notifica después.',
+    confirm: 'Silenciar',
+    length: 'Silenciar durante',
+    custom: 'Hasta una fecha y hora',
+    until: 'Hora de finalización',
+    past: 'Elija una hora de finalización futura.',
+    mutedUntil: (time) => `Silenciada hasta: ${time}`,
+    devicesMutedUntil: (count, time) =>
+      `Silenciada para ${count} ${plural(count, 'dispositivo', 'dispositivos')} hasta: ${time}`,
+    unmute: 'Quitar silencio',
+    unmuteNamed: (headline) => `Quitar silencio de ${headline}`,
+  },
+};
+
+/** Alert titles of the templates' rules, by rule id. */
+export const TEMPLATE_HEADLINES_ES: Readonly<Record<string, string | undefined>> = {
+  'temperature-range': 'Temperatura fuera de rango',
+  'door-open': 'Puerta abierta',
+  'water-high': 'El nivel del agua es alto',
+  'water-rises': 'El agua sube rápido',
+  smoke: 'Humo',
+  'warms-fast': 'La temperatura sube rápido',
+  silent: 'Un dispositivo no envía datos',
+};

@@ -1,0 +1,101 @@
+import type { NotificationRoute } from '../../../contracts/operations/routes.ts';
+import { ROLES } from '../../../core/roles.ts';
+import { TagPicker } from '../../components/fleet-pickers.tsx';
+import { TextField } from '../../components/form.tsx';
+import { Picker } from '../../components/picker.tsx';
+import { routeFormTexts } from '../../i18n/route-form.ts';
+import { texts } from '../../i18n/texts.ts';
+import { RouteFormatter } from './describe-route.ts';
+import type { RouteEditorChoices } from './route-editor-choices.ts';
+import { findAccountByEmail, isEmailAddress, withPeople } from './route-recipients.ts';
+
+interface Props {
+  readonly route: NotificationRoute;
+  readonly choices: RouteEditorChoices;
+  readonly change: (route: NotificationRoute) => void;
+}
+
+/** The name of a route that has none: who or what it notifies. */
+export function defaultRouteName(route: NotificationRoute, choices: RouteEditorChoices): string {
+  const t = routeFormTexts.value;
+  // Only the local part: operators can read a route's name, but not the addresses of accounts.
+  const to = withPeople(
+    route,
+    route.to.people.map((person) => person.split('@')[0] ?? ''),
+  ).to;
+  const description = new RouteFormatter(route, choices, texts.value);
+  const hasAudience = description.usesAudience() && to.people.length + to.roles.length > 0;
+  return (hasAudience ? t.defaultName(description.audience(to)) : t.defaultChannelName(description.channels())).slice(
+    0,
+    100,
+  );
+}
+
+/** A username cannot contain a colon. */
+const roleValue = (role: string): string => `role:${role}`;
+
+/** The parts of a route that take several values, and its name. */
+export function RouteFields({ route, choices, change }: Props) {
+  const t = routeFormTexts.value;
+  const addresses = route.to.people.filter(isEmailAddress);
+  const setRecipients = (values: readonly string[]): void => {
+    const roles = ROLES.filter((role) => values.includes(roleValue(role)));
+    const people = values
+      .filter((value) => !roles.some((role) => roleValue(role) === value))
+      .map((value) => findAccountByEmail(choices.people, value)?.handle ?? value);
+    // A new colleague has neither a password nor the operator role, so could not acknowledge otherwise.
+    const isFirstAddress = addresses.length === 0 && people.some(isEmailAddress);
+    change(
+      withPeople({ ...route, to: { people, roles }, ...(isFirstAddress && { acknowledge_by_link: true }) }, people),
+    );
+  };
+  const setList = (name: 'rules' | 'tags') => (values: readonly string[]) =>
+    change({ ...route, [name]: values.length === 0 ? undefined : [...values] });
+  return (
+    <div class="route-fields">
+      {new RouteFormatter(route, choices, texts.value).usesAudience() && (
+        <Picker
+          label={t.recipients}
+          placeholder={t.recipientsPlaceholder}
+          hint={addresses.length === 0 ? t.recipientsHint : t.newAccounts(addresses.join(', '))}
+          values={[...route.to.roles.map(roleValue), ...route.to.people]}
+          options={[
+            ...ROLES.map((role) => ({ value: roleValue(role), label: texts.value.routes.roles[role] })),
+            ...choices.people.map(({ handle, name, email }) => ({
+              value: handle,
+              label: name || handle,
+              detail: email ?? undefined,
+            })),
+          ]}
+          acceptsText={isEmailAddress}
+          onChange={setRecipients}
+        />
+      )}
+      <TextField
+        label={t.name}
+        name="name"
+        maxLength={100}
+        autocomplete="off"
+        placeholder={defaultRouteName(route, choices)}
+        value={route.name}
+        onValueChange={(name) => change({ ...route, name })}
+      />
+      <Picker
+        label={t.rules}
+        placeholder={t.allRules}
+        values={route.rules ?? []}
+        options={choices.rules
+          .filter(({ definition }) => definition['emits'] !== 'trigger')
+          .map(({ id, headline }) => ({ value: id, label: headline, detail: id }))}
+        onChange={setList('rules')}
+      />
+      <TagPicker
+        label={t.tags}
+        placeholder={t.allDevices}
+        hint={route.tags && t.tagsHint}
+        values={route.tags ?? []}
+        onChange={setList('tags')}
+      />
+    </div>
+  );
+}

@@ -1,0 +1,65 @@
+import { compatibleUnits } from '../../../core/telemetry/unit-conversion.ts';
+import { SelectField, type SelectOption } from '../../components/form.tsx';
+import { unitSymbol } from '../../format/measures.ts';
+import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
+import { texts } from '../../i18n/texts.ts';
+import { isBooleanOperator, OPERATORS, withUnit, type Operator } from './condition.ts';
+import { DURATION_FIELD, LIMIT_FIELDS, RANGE_FIELDS } from './fields.ts';
+import { FormRow, type RuleFormState } from './form-row.tsx';
+
+interface Props {
+  readonly form: RuleFormState;
+  readonly operator: Operator;
+  readonly setOperator: (operator: Operator) => void;
+}
+
+export function ThresholdFields({ form, operator, setOperator }: Props) {
+  const isBoolean = isBooleanOperator(operator);
+  const fields = operator === 'range' ? RANGE_FIELDS : [...(isBoolean ? [] : LIMIT_FIELDS), DURATION_FIELD];
+  return (
+    <>
+      <SelectField
+        label={texts.value.rule.fields.when}
+        value={operator}
+        options={OPERATORS.map((each) => [each, ruleFormTexts.value.operators[each]])}
+        onValueChange={(value) => setOperator(value as Operator)}
+      />
+      {!isBoolean && <UnitSelect form={form} />}
+      {fields.map((field) => (
+        <FormRow key={field.path} field={field} form={form} />
+      ))}
+    </>
+  );
+}
+
+/** Offered while the metric's unit is unknown. */
+const COMMON_UNITS = ['Cel', 'degF', '%RH', '/100', 'ppm', 'hPa', 'bar', 'm', 'cm', 'V', 'A', 'W', 'km/h', 'm/s2'];
+
+export function UnitSelect({ form }: { readonly form: RuleFormState }) {
+  const t = ruleFormTexts.value;
+  const { draft, metricUnit, errorAt, change } = form;
+  const unit = typeof draft['unit'] === 'string' ? draft['unit'] : '';
+  const units = new Set([unit, ...(metricUnit === undefined ? COMMON_UNITS : compatibleUnits(metricUnit))]);
+  const labelOf = (each: string): string => (each === '/' ? t.ratio : unitSymbol(each) || each);
+  // Some units share a symbol. The rule's own unit comes first, and so is the one that is kept.
+  const options = [...units]
+    .filter((each, index, all) => each !== '' && all.findIndex((other) => labelOf(other) === labelOf(each)) === index)
+    .map((each): SelectOption => [each, labelOf(each)]);
+  const error = errorAt('unit');
+  return (
+    <div class="field">
+      <SelectField
+        label={texts.value.rule.fields.unit}
+        value={unit}
+        aria-invalid={error !== undefined}
+        options={[...options, ['', t.metricUnit(unitSymbol(metricUnit ?? null))]]}
+        onValueChange={(value) => change(withUnit(draft, value === '' ? undefined : value, metricUnit))}
+      />
+      {error !== undefined && (
+        <small class="field-error" role="status">
+          {error}
+        </small>
+      )}
+    </div>
+  );
+}

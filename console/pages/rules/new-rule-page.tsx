@@ -1,0 +1,160 @@
+import { useState } from 'preact/hooks';
+import type { BacktestPeriod } from '../../../contracts/api/jobs.ts';
+import { addedRuleSetSchema } from '../../../contracts/api/rule-sets.ts';
+import type { RuleResource, RuleTemplate } from '../../../contracts/api/zones-and-rules.ts';
+import { callApi } from '../../api/api.ts';
+import { navigate } from '../../app/router.ts';
+import { showToast, withErrorToast } from '../../app/toast.tsx';
+import { Checkbox } from '../../components/form.tsx';
+import { Icon } from '../../components/icon.tsx';
+import { PageLayout } from '../../components/layout.tsx';
+import { useAction } from '../../components/use-action.ts';
+import { TEMPLATE_HEADLINES_ES } from '../../i18n/rule-form/es.ts';
+import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
+import { language, texts } from '../../i18n/texts.ts';
+import { BacktestPanel } from '../rule/backtest-panel.tsx';
+import type { RuleDraft } from '../rule/definition.ts';
+import { QuorumStatus, RuleWarnings, useRuleChecks } from '../rule/rule-checks.tsx';
+import { RuleForm } from '../rule/rule-form.tsx';
+import { useBacktest } from '../rule/use-backtest.ts';
+import { withUniqueRuleIds } from './unique-ids.ts';
+import '../rule/rule.css';
+
+interface Props {
+  readonly template: RuleTemplate;
+  readonly existingRules: readonly RuleResource[];
+}
+
+function initialDrafts({ template, existingRules }: Props): readonly RuleDraft[] {
+  const translated = template.rules.map((rule) => {
+    const headline = language.value === 'es' ? TEMPLATE_HEADLINES_ES[String(rule['id'])] : undefined;
+    return headline === undefined ? rule : { ...rule, headline };
+  });
+  return withUniqueRuleIds(translated, new Set(existingRules.map(({ id }) => id)));
+}
+
+/** Edits the rules of a template. Nothing is stored until the user saves, and then all of them at once. */
+export function NewRulePage(props: Props) {
+  const t = ruleFormTexts.value;
+  const { template, existingRules } = props;
+  const [name, about] = texts.value.rules.templates[template.id] ?? [template.name, template.about];
+  const [initial] = useState(() => initialDrafts(props));
+  const [drafts, setDrafts] = useState(initial);
+  const [omitted, setOmitted] = useState<readonly number[]>([]);
+  const [period, setPeriod] = useState<BacktestPeriod>('day');
+  const included = drafts.filter((_, index) => !omitted.includes(index));
+  const checks = useRuleChecks(included);
+  const checkOf = (draft: RuleDraft) => checks?.[included.indexOf(draft)];
+  const hasErrors = checks?.some(({ errors }) => errors.length > 0) === true;
+  const quorum = drafts.find(({ kind }) => kind === 'quorum');
+  const only = drafts.length === 1 ? drafts[0] : undefined;
+  const backtest = useBacktest(checks === undefined || hasErrors ? undefined : only, period);
+  const duplicate =
+    quorum?.['wave'] === undefined
+      ? undefined
+      : existingRules.find(({ definition, status }) => 'wave' in definition && status === 'Actual');
+  const { run, isBusy } = useAction();
+  const canSave = checks !== undefined && !hasErrors && !isBusy;
+
+  const save = withErrorToast(async (enabled: boolean) => {
+    const rules = included.map((rule) => ({ ...rule, enabled }));
+    const { applied } = await callApi(addedRuleSetSchema, '/v1/rule-sets', { method: 'POST', body: { rules } });
+    const shown = quorum?.['id'] ?? (applied.length === 1 ? applied[0] : undefined);
+    navigate(typeof shown === 'string' ? `/rules/${shown}` : '/rules');
+    showToast(enabled ? t.enabledRules(applied.length) : t.savedDisabled);
+  });
+  const changeAt = (index: number) => (draft: RuleDraft) => setDrafts((all) => all.with(index, draft));
+  const forms = drafts.map((draft, index) => (
+    <div key={String(draft['id'])} class="stack">
+      {quorum === undefined && only === undefined && (
+        <Checkbox
+          label={t.include(String(initial[index]?.['headline']))}
+          checked={!omitted.includes(index)}
+          onToggle={(isChecked) =>
+            setOmitted(isChecked ? omitted.filter((each) => each !== index) : [...omitted, index])
+          }
+        />
+      )}
+      {!omitted.includes(index) && (
+        <RuleForm
+          {...(only === undefined && { title: String(initial[index]?.['headline']) })}
+          draft={draft}
+          stored={initial[index] ?? {}}
+          errors={checkOf(draft)?.errors ?? []}
+          change={changeAt(index)}
+        />
+      )}
+    </div>
+  ));
+
+  return (
+    <PageLayout
+      class="rule"
+      title={name}
+      header={
+        <>
+          <span class="soft">{t.notSaved}</span>
+          <div class="end">
+            <a class="btn" href="/rules">
+              {texts.value.frame.cancel}
+            </a>
+            <button class="btn" disabled={!canSave} onClick={() => void run(() => save(false))}>
+              {t.saveDisabled}
+            </button>
+            <button class="btn main" disabled={!canSave} onClick={() => void run(() => save(true))}>
+              {quorum?.['wave'] === undefined ? t.saveAndEnable : t.enableEarthquakes}
+            </button>
+          </div>
+        </>
+      }
+    >
+      {only !== undefined ? (
+        <div class="cols">
+          {forms}
+          <div class="stack">
+            <RuleWarnings checks={checks} />
+            <BacktestPanel
+              {...{ backtest, period, setPeriod }}
+              definition={only}
+              stored={{}}
+              change={changeAt(0)}
+              isInvalid={hasErrors}
+            />
+          </div>
+        </div>
+      ) : (
+        <div class="stack">
+          {quorum !== undefined && (
+            <section class="panel summary" aria-label={name}>
+              <p>
+                {about} {t.createsRules(drafts.length)}
+              </p>
+              <QuorumStatus check={checkOf(quorum)} />
+              {duplicate !== undefined && (
+                <p class="notice warning">
+                  <Icon name="moderate" />
+                  <span>
+                    {t.exists} <a href={`/rules/${duplicate.id}`}>{duplicate.headline}</a>
+                  </span>
+                </p>
+              )}
+            </section>
+          )}
+          <RuleWarnings checks={checks} />
+          {quorum === undefined ? (
+            <div class="side-by-side">{forms}</div>
+          ) : (
+            <details
+              ref={(details) => {
+                if (hasErrors) details?.setAttribute('open', '');
+              }}
+            >
+              <summary>{t.advanced}</summary>
+              <div class="side-by-side">{forms}</div>
+            </details>
+          )}
+        </div>
+      )}
+    </PageLayout>
+  );
+}

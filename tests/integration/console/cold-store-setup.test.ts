@@ -1,0 +1,189 @@
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import type { Page } from 'puppeteer-core';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
+import { findVisibleRule } from '../../../control/alerting/rules/visible-rules.ts';
+import { loadRoutes } from '../../../control/notifications/routes/stored-route.ts';
+import {
+  assertForEverybody,
+  openConsoleBrowser,
+  press,
+  says,
+  type,
+  type ConsoleBrowser,
+} from '../../support/console-browser.ts';
+import { ADMIN, valueOf } from '../../support/control.ts';
+import { eventually } from '../../support/eventually.ts';
+import { headerOf, MailServer, partOf } from '../../support/mail-server.ts';
+import { openNotifying, type Notifying } from '../../support/notifying.ts';
+
+let platform: Notifying;
+let server: MailServer;
+let browser: ConsoleBrowser;
+let page: Page;
+let origin: string;
+before(async () => {
+  platform = await openNotifying();
+  server = await new MailServer().start();
+  await platform.addPerson('admin', { role: 'admin', email: null });
+  await query(`INSERT INTO devices (id, registry_version, name, tags)
+    VALUES ('f1', 1, 'Fridge 1', '{fridge}'), ('f2', 1, 'Fridge 2', '{fridge}'), ('oven', 1, 'Oven', '{kitchen}')`);
+  await query(`INSERT INTO metrics (device_id, metric_id, name, unit, is_number)
+    SELECT id, 1, 'temperature', 'Cel', true FROM devices UNION ALL SELECT 'f1', 2, 'door', NULL, false`);
+  await platform.startNotifier();
+  origin = await platform.startApi();
+  browser = await openConsoleBrowser(origin);
+  const { code } = valueOf(await createSignInLink(platform.accounts, ADMIN, 'admin'));
+  page = await browser.open(`/rules#welcome=${code}`);
+});
+after(async () => {
+  await browser[Symbol.asyncDispose]();
+  await platform[Symbol.asyncDispose]();
+  await server[Symbol.asyncDispose]();
+});
+
+const query = async (sql: string): Promise<unknown[]> => (await platform.stores.database.query<object>(sql)).rows;
+const definitionOf = async (id: string) => valueOf(await findVisibleRule(platform.stores, ADMIN, id)).definition;
+
+/** Chooses the first match in a picker, by keyboard. */
+async function pick(label: string, text: string): Promise<void> {
+  const input = await page.waitForSelector(`::-p-aria([name="${label}"][role="combobox"])`);
+  await input?.type(text);
+  await page.waitForSelector('[role=option][aria-selected=true]');
+  await page.keyboard.press('Enter');
+}
+
+test('a range rule is one form, is stored only on saving, and needs current workers', async () => {
+  await press(page, 'Cold chain');
+  await says(page, 'Watches 3 devices.');
+  await pick('Only these tags', 'fri');
+  await says(page, 'Watches 2 devices.');
+  await pick('Only these devices', 'Oven');
+  await says(page, 'No device matches this rule');
+  await page.keyboard.press('Backspace');
+  await type(page, 'For', 'soon');
+  await says(page, 'Enter a duration such as 90 s, 10 min or 1 h.');
+  await type(page, 'For', '1,5 h');
+  await type(page, 'Lower limit', '9');
+  await says(page, 'Must be less than the upper limit.');
+  await assertForEverybody(page);
+  await platform.stores.redis.zadd(redisKeys.workers, Date.now(), 'worker-of-38b2dba');
+  await type(page, 'Lower limit', '-1');
+  await says(page, 'would ignore the lower limit');
+  await platform.stores.redis.del(redisKeys.workers);
+  await type(page, 'Lower limit', '3');
+  assert.deepEqual(await query('SELECT id FROM rules'), []);
+  await press(page, 'Save and enable');
+  await says(page, 'Version 1 is active');
+  const { or_below: lower, limit, duration_s: durationS, scope } = await definitionOf('temperature-range');
+  assert.deepEqual(
+    [lower, limit, durationS, scope],
+    [{ limit: 3, clear_limit: 3.5 }, 8, 5400, { metrics: ['temperature'], tags: ['fridge'] }],
+  );
+});
+
+test('a rule is muted on its page and unmuted in the list', async () => {
+  await press(page, 'Mute…');
+  await page.locator('dialog .btn.main').click();
+  await says(page, 'Muted until');
+  await says(page, 'Version 2 is active');
+  await browser.go(page, '/rules');
+  await says(page, 'Muted until');
+  await assertForEverybody(page);
+  await press(page, 'Unmute');
+  await page.waitForSelector('.muted-until', { hidden: true });
+  assert.deepEqual((await definitionOf('temperature-range'))['mutes'], []);
+});
+
+test('choosing a boolean metric turns the condition into "is true"', async () => {
+  await browser.go(page, '/rules#new=cold-chain');
+  await page.locator('[aria-label="Remove temperature"]').click();
+  await pick('Metrics', 'door');
+  await says(page, 'Watches 1 device.');
+  await type(page, 'For', '5 min');
+  await press(page, 'Save and enable');
+  await says(page, 'Version 1 is active');
+  const rule = await definitionOf('temperature-range-2');
+  assert.deepEqual(
+    ['when', 'limit', 'clear_limit', 'duration_s', 'unit', 'or_below'].map((name) => rule[name]),
+    ['above', 0.5, 0.5, 300, undefined, undefined],
+  );
+});
+
+test('one button enables earthquake detection, and the page says whether the quorum can be reached', async () => {
+  await browser.go(page, '/rules#new=earthquake');
+  await says(page, 'The network cannot reach the quorum yet.');
+  await assertForEverybody(page);
+  await press(page, 'Enable earthquake detection');
+  await says(page, 'Version 1 is active');
+  assert.deepEqual(await query(`SELECT id, enabled FROM rules WHERE id IN ('earthquake', 'shaking') ORDER BY id`), [
+    { id: 'earthquake', enabled: true },
+    { id: 'shaking', enabled: true },
+  ]);
+});
+
+test('two colleagues are emailed about the fridges, acknowledge from the email, and get the all-clear', async () => {
+  await platform.addMailChannel(server.port);
+  await browser.go(page, '/settings/channels');
+  await press(page, 'Add a route');
+  await page.locator('[aria-label="Remove operators and admins"]').click();
+  for (const address of ['ana@example.org', 'ben@example.org']) await pick('People to notify', address);
+  await pick('Only these rules', 'Temperature');
+  await pick('Only devices with these tags', 'fridge');
+  await assertForEverybody(page);
+  await press(page, 'Save');
+  await page.waitForSelector('.route:not(.changed)');
+  await says(page, 'Alerts to ana and ben');
+  const [route] = await loadRoutes(platform.stores.database);
+  assert.deepEqual(
+    [route?.id, route?.route.rules, route?.route.tags],
+    ['alerts-to-ana-and-ben', ['temperature-range'], ['fridge']],
+  );
+  // Release 38b2dba reads only the definition, which must parse there and match no alert.
+  assert.deepEqual(
+    await query(`SELECT definition->'rules' AS rules, definition ?| '{tags,acknowledge_by_link}' AS newer FROM routes`),
+    [{ rules: ['(device tags need a newer release)'], newer: false }],
+  );
+
+  const alert = { rule: 'temperature-range', headline: 'Temperature out of range', severity: 'Severe' } as const;
+  await platform.tell('raised', { ...alert, subject: 'oven' });
+  const { alert_id: alertId } = await platform.tell('raised', { ...alert, subject: 'f1' });
+  await eventually(() => assert.equal(server.mails.length, 2));
+  const [ana = '', ben = ''] = server.mails
+    .toSorted((a, b) => headerOf(a, 'To').localeCompare(headerOf(b, 'To')))
+    .map((mail) => new RegExp(`/alerts/${alertId}#acknowledge=\\S+`).exec(partOf(mail, 'text/plain'))?.[0]);
+  const acknowledge = (link: string) =>
+    fetch(`${origin}/v1/acknowledgements`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify({ token: link.split('=')[1] }),
+    });
+
+  await press(page, 'Disable');
+  await says(page, 'Disabled: this route sends no new alerts');
+  assert.equal((await acknowledge(ana)).status, 404);
+  await press(page, 'Enable');
+  await page.waitForSelector('.route .disabled', { hidden: true });
+  assert.equal((await acknowledge(ana.replace(`=${alertId}`, '=other'))).status, 404);
+
+  const phone = await browser.open(ana);
+  await type(phone, 'Note', 'Closed the door');
+  await assertForEverybody(phone);
+  await press(phone, 'Acknowledge');
+  await says(phone, 'Recorded as ana.');
+  assert.deepEqual(await (await acknowledge(ben)).json(), {
+    headline: alert.headline,
+    acknowledged_by: 'ana',
+    already: true,
+  });
+
+  await platform.tell('cleared', { ...alert, subject: 'f1' });
+  await eventually(() =>
+    assert.deepEqual(
+      server.mails.map((mail) => headerOf(mail, 'Subject').startsWith('Resolved')),
+      [false, false, true, true],
+    ),
+  );
+  assert.equal((await acknowledge(ben)).status, 409);
+});
