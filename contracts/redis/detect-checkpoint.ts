@@ -3,6 +3,7 @@ import { severitySchema, capStatusSchema, evidenceSchema, transitionKindSchema }
 import type { RuleState } from '../../core/detection/engine/state.ts';
 import type { SavedRuleState } from '../../core/detection/engine/rule-state-store.ts';
 import type { SenderClock } from '../../core/detection/engine/sender-clock.ts';
+import type { GeophoneState } from '../../core/detection/signal/geophone.ts';
 import type { MotionMonitorState } from '../../core/seismology/motion-monitor.ts';
 import { parseJsonWithSchema } from '../../core/text/parse-json-with.ts';
 import { motionMonitorStateSchema } from './motion.ts';
@@ -55,8 +56,8 @@ function ruleStateExtensionsSchema(thresholdState: z.ZodType<RuleState>) {
 
 /**
  * Fields of a shard's checkpoint hash: `position` is the last evaluated entry, `state:<rule>|<device>` a rule's state,
- * `motion:<rule>|<device>` its ground-motion monitor, and `clock:<device>` the key, nonce and creation time of the
- * device's newest envelope.
+ * `motion:<rule>|<device>` its ground-motion monitor, `geophone:<device>` the last velocity samples, and
+ * `clock:<device>` the key, nonce and creation time of the device's newest envelope.
  *
  * Workers of different versions share these fields, so new JSON fields must be optional and omitted when unused.
  */
@@ -64,6 +65,7 @@ export const CHECKPOINT_CURSOR_FIELD = 'position';
 const STATE_PREFIX = 'state:';
 const CLOCK_PREFIX = 'clock:';
 const MOTION_PREFIX = 'motion:';
+const GEOPHONE_PREFIX = 'geophone:';
 
 const positionSchema = z.object({ lat: z.number(), lon: z.number() });
 const lastingSchema = z.object({
@@ -162,10 +164,17 @@ export interface DetectionCheckpoint {
   readonly clocks?: ReadonlyMap<string, SenderClock> | undefined;
   /** Keyed by `<rule>|<device>`. */
   readonly monitors?: ReadonlyMap<string, MotionMonitorState> | undefined;
+  /** Keyed by device id. */
+  readonly geophones?: ReadonlyMap<string, GeophoneState> | undefined;
   /** Keys of corrupt states, which are skipped. */
   readonly unreadable?: readonly string[];
 }
 
+const geophoneSchema = z.object({
+  sinceUs: z.number(),
+  accelerometerUs: z.number().optional(),
+  last: z.array(z.tuple([z.number(), z.number()]).nullable()),
+});
 const clockSchema = z.tuple([z.string(), z.int(), z.int()]);
 
 /** Skips states of rule kinds from later versions. The alert log still records which alerts are active. */
@@ -173,6 +182,7 @@ export function parseDetectionCheckpoint(hash: Readonly<Record<string, string>>)
   const states = new Map<string, SavedRuleState>();
   const clocks = new Map<string, SenderClock>();
   const monitors = new Map<string, MotionMonitorState>();
+  const geophones = new Map<string, GeophoneState>();
   const unreadable: string[] = [];
   for (const [field, json] of Object.entries(hash)) {
     if (field.startsWith(CLOCK_PREFIX)) {
@@ -182,6 +192,10 @@ export function parseDetectionCheckpoint(hash: Readonly<Record<string, string>>)
     if (field.startsWith(MOTION_PREFIX)) {
       const monitor = parseJsonWithSchema(motionMonitorStateSchema, json);
       if (monitor !== undefined) monitors.set(field.slice(MOTION_PREFIX.length), monitor);
+    }
+    if (field.startsWith(GEOPHONE_PREFIX)) {
+      const geophone = parseJsonWithSchema(geophoneSchema, json);
+      if (geophone !== undefined) geophones.set(field.slice(GEOPHONE_PREFIX.length), geophone);
     }
     if (!field.startsWith(STATE_PREFIX)) continue;
     const key = field.slice(STATE_PREFIX.length);
@@ -198,6 +212,7 @@ export function parseDetectionCheckpoint(hash: Readonly<Record<string, string>>)
     clocks,
     unreadable,
     ...(monitors.size > 0 && { monitors }),
+    ...(geophones.size > 0 && { geophones }),
   };
 }
 
@@ -228,6 +243,7 @@ export function serialiseDetectionCheckpoint({
   states,
   clocks = new Map(),
   monitors = new Map(),
+  geophones = new Map(),
 }: DetectionCheckpoint): Record<string, string> {
   const fields: Record<string, string> = { [CHECKPOINT_CURSOR_FIELD]: position };
   for (const [key, state] of states) fields[`${STATE_PREFIX}${key}`] = JSON.stringify(state);
@@ -235,5 +251,6 @@ export function serialiseDetectionCheckpoint({
     fields[`${CLOCK_PREFIX}${device}`] = JSON.stringify([key, nonce, createdUs]);
   }
   for (const [key, monitor] of monitors) fields[`${MOTION_PREFIX}${key}`] = JSON.stringify(monitor);
+  for (const [device, state] of geophones) fields[`${GEOPHONE_PREFIX}${device}`] = JSON.stringify(state);
   return fields;
 }

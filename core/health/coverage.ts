@@ -2,6 +2,8 @@ import { POSITION_METRIC } from '../detection/engine/reading-evaluation.ts';
 import { isDeviceInRuleScope, RuleIndex } from '../detection/engine/rule-index.ts';
 import { convertToRuleUnit, ruleUnitOf } from '../detection/rules/rule-unit.ts';
 import type { DeviceRule, Rule } from '../detection/rules/rule.ts';
+import { readsGeophones, VELOCITY_UNIT, VERTICAL_VELOCITY } from '../detection/signal/geophone.ts';
+import { ACCELERATION_UNIT } from '../detection/signal/ground-motion.ts';
 import { coordinateKindOf } from '../telemetry/position-record.ts';
 import type { FleetDevice } from './finding.ts';
 
@@ -21,7 +23,8 @@ const noDevices = (): Collected => ({ usable: [], wrongUnit: [], disabled: [], l
 const NO_DEVICES: RuleDevicesByEligibility = noDevices();
 
 /** Rules with the same key see the same readings. */
-const inputKeyOf = (rule: DeviceRule): string => JSON.stringify([rule.scope, ruleUnitOf(rule), rule.status]);
+const inputKeyOf = (rule: DeviceRule): string =>
+  JSON.stringify([rule.scope, ruleUnitOf(rule), rule.status, readsGeophones(rule)]);
 
 /** Which devices each enabled rule evaluates, by the worker's own index and unit conversion. Valid for one registry version. */
 export class RuleDeviceCoverage {
@@ -104,6 +107,11 @@ function matchRules(index: RuleIndex, device: FleetDevice): ReadonlyMap<DeviceRu
     }
     if (coordinateKindOf(name, unit) !== 'lat') continue;
     for (const rule of index.rulesFor(POSITION_METRIC, target)) matched.set(rule, true);
+  }
+  if (device.metrics.get(VERTICAL_VELOCITY) !== VELOCITY_UNIT) return matched;
+  const derived = { device: device.id, metric: 'acc_z', timeUs: 0, value: 0, unit: ACCELERATION_UNIT };
+  for (const rule of index.geophoneRulesFor(target)) {
+    if (!matched.has(rule)) matched.set(rule, convertToRuleUnit(rule, derived) !== undefined);
   }
   return matched;
 }

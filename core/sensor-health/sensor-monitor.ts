@@ -1,4 +1,5 @@
 import type { ReadingColumns } from '../detection/engine/reading-columns.ts';
+import type { DerivedAcceleration } from '../detection/signal/geophone.ts';
 import { estimateClockOffset, sampleClockOffset } from '../telemetry/clock-offset.ts';
 import {
   isDelayedEnvelope,
@@ -15,6 +16,8 @@ import { SkippedReadingCounter, type SkippedReadings } from './skipped-readings.
 
 export interface ObservedPack extends EnvelopeTimes {
   readonly readings: ReadingColumns;
+  /** Stands in for the accelerometer axes of a station that has only a geophone. */
+  readonly derived?: DerivedAcceleration | undefined;
   /** The metrics that have a boolean value. */
   readonly switches?: readonly string[] | undefined;
 }
@@ -146,7 +149,9 @@ export class SensorHealthMonitor {
     if (Math.abs(receivedUs - this.#windowFromUs) >= WINDOW_US) this.#closeWindow(receivedUs);
     const wasStuck = this.isStuck;
     this.#stuckUs = this.#findStuckUs();
-    if (this.skips.commit(readings, receivedUs) || wasStuck !== this.isStuck) this.#isDue = true;
+    const evaluated =
+      pack.derived === undefined ? readings : { presentMetrics: () => [...readings.presentMetrics(), ...AXES] };
+    if (this.skips.commit(evaluated, receivedUs) || wasStuck !== this.isStuck) this.#isDue = true;
     return this.#isDue;
   }
 
@@ -167,7 +172,7 @@ export class SensorHealthMonitor {
 
   #addSamples(pack: ObservedPack): void {
     if (isDelayedEnvelope(pack)) return;
-    const { length, metrics, metricIds, timesUs, values } = pack.readings;
+    const { length, metrics, metricIds, timesUs, values } = pack.derived?.measured ?? pack.readings;
     const lateBeforeUs = pack.createdUs - LATE_READING_THRESHOLD_US;
     for (const [axis, metric] of AXES.entries()) {
       const id = metrics.indexOf(metric);

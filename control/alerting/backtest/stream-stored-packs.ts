@@ -3,6 +3,7 @@ import type { ReplayDevice, ReplayPack } from '../../../core/detection/engine/de
 import { MAX_REORDER_DELAY_S } from '../../../core/detection/engine/timers.ts';
 import { parseZoneAreas } from '../../../core/detection/engine/rule-index.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
+import { inputMetricsOf } from '../../../core/detection/signal/geophone.ts';
 import type { ZoneArea } from '../../../core/geo/zone-area.ts';
 import { DELAYED_ENVELOPE_THRESHOLD_US, LATE_READING_THRESHOLD_US } from '../../../core/telemetry/reading.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
@@ -71,7 +72,7 @@ export interface ReadingHistoryFilter {
 }
 
 export function historyFilterForRules(rules: readonly Rule[]): ReadingHistoryFilter {
-  const metrics = rules.flatMap((rule) => ('scope' in rule && 'metrics' in rule.scope ? rule.scope.metrics : []));
+  const metrics = rules.flatMap(inputMetricsOf);
   const ages = rules.map((rule) => {
     if (rule.kind === 'absence') return Math.min(rule.absent_s, MAX_ABSENCE_LOOKBACK_S);
     return 'lateness_s' in rule && rule.lateness_s > MAX_REORDER_DELAY_S ? rule.lateness_s : 0;

@@ -1,5 +1,6 @@
 import type { Pool } from 'pg';
 import { ruleSchema, type QuorumRule, type Rule } from '../../../core/detection/rules/rule.ts';
+import { inputMetricsOf, VERTICAL_VELOCITY } from '../../../core/detection/signal/geophone.ts';
 import { RuleIndex, type RuleTargetDevice } from '../../../core/detection/engine/rule-index.ts';
 import { TtlCache } from '../../ttl-cache.ts';
 import { RULES_WITH_EXTENSIONS_SQL } from './rule-extensions.ts';
@@ -31,7 +32,7 @@ export class ActiveRuleCache {
     return index.quorums.map((quorum) => {
       const metrics = quorum.triggers.flatMap((id) => {
         const rule = index.find(id);
-        return rule === undefined || rule.kind === 'geofence' ? [] : rule.scope.metrics;
+        return rule === undefined ? [] : inputMetricsOf(rule);
       });
       return { quorum, metrics: [...new Set(metrics)] };
     });
@@ -39,7 +40,8 @@ export class ActiveRuleCache {
 
   async applicableTo(target: RuleTargetDevice, metrics: readonly string[]): Promise<ApplicableRules> {
     const index = await this.#read();
-    const rules = [...new Set(metrics.flatMap((metric) => index.rulesFor(metric, target)))];
+    const derived = metrics.includes(VERTICAL_VELOCITY) ? index.geophoneRulesFor(target) : [];
+    const rules = [...new Set([...metrics.flatMap((metric) => index.rulesFor(metric, target)), ...derived])];
     const triggers = new Set(rules.flatMap(({ id, emits }) => (emits === 'trigger' ? [id] : [])));
     const quorums = index.quorums.filter((quorum) => quorum.triggers.some((id) => triggers.has(id)));
     return { rules: [...rules, ...quorums], quorums };

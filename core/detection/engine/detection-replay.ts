@@ -90,8 +90,8 @@ export class DetectionReplay {
     if (device === undefined) return passed;
     const times = { arrivedUs, receivedUs: arrivedUs, seenUs: arrivedUs, createdUs };
     const pack = { ...times, clock, isMobile: device.isMobile, readings: this.#readings.load(readings) };
-    const { timed, caused, reports } = this.#detector.receive(device, this.#rules, pack);
-    this.#recordPresence(device, pack);
+    const { timed, caused, reports, usedGeophone } = this.#detector.receive(device, this.#rules, pack);
+    this.#recordPresence(device, pack, usedGeophone);
     return [
       ...passed,
       ...[...timed, ...caused].flatMap(({ rule, transition }) =>
@@ -134,9 +134,9 @@ export class DetectionReplay {
     return [...timed, ...this.#advanceQuorums(nowUs)];
   }
 
-  #recordPresence(device: ReplayDevice, pack: IncomingPack): void {
+  #recordPresence(device: ReplayDevice, pack: IncomingPack, usedGeophone: boolean): void {
     if (this.#detector.sensors.of(device.device).isStuck) return;
-    const activity = triggerActivityOf(device, this.#rules, pack);
+    const activity = triggerActivityOf(device, this.#rules, pack, usedGeophone);
     const before = (rule: string): DevicePresence | undefined => this.#presence.get(rule)?.get(device.device);
     for (const [rule, presence] of updatedPresence(locatedDeviceOf(device), activity, pack.seenUs, before)) {
       const byDevice = this.#presence.get(rule) ?? new Map<string, DevicePresence>();

@@ -1,9 +1,10 @@
 import type { MotionMonitorState } from '../../seismology/motion-monitor.ts';
-import type { SensorHealthMonitor } from '../../sensor-health/sensor-monitor.ts';
+import type { ObservedPack, SensorHealthMonitor } from '../../sensor-health/sensor-monitor.ts';
 import { SensorHealthMonitors } from '../../sensor-health/sensor-monitors.ts';
 import { LATE_READING_THRESHOLD_US } from '../../telemetry/reading.ts';
 import { updatePresence, type LocatedDevice, type DevicePresence } from '../quorum/presence.ts';
 import type { DeviceRule } from '../rules/rule.ts';
+import { GeophoneDifferentiator, type GeophoneState } from '../signal/geophone.ts';
 import { GroundMotionMonitors, type RuleMotionReport } from '../signal/ground-motion.ts';
 import { clockToleranceS } from './clock-tolerance.ts';
 import type { TransitionWithReadingIndex } from './evaluate-message.ts';
@@ -39,6 +40,8 @@ interface DetectionResult {
   /** Transitions caused by the readings. */
   readonly caused: readonly TransitionWithReadingIndex[];
   readonly reports: readonly RuleMotionReport[];
+  /** Whether rules read acceleration that was derived from the message's velocity. */
+  readonly usedGeophone: boolean;
 }
 
 /** The trigger rules that received live readings in a message. */
@@ -55,6 +58,7 @@ const MAX_AHEAD_US = 1_000_000;
 export class Detector {
   readonly states: DeviceRuleEngine;
   readonly motion: GroundMotionMonitors;
+  readonly geophones: GeophoneDifferentiator;
   readonly sensors: SensorHealthMonitors;
   readonly #clocks: Map<string, SenderClock>;
   readonly #changedClocks = new Set<string>();
@@ -65,7 +69,9 @@ export class Detector {
     clocks: Iterable<readonly [string, SenderClock]> = [],
     sensors = new SensorHealthMonitors(),
     motion: Iterable<readonly [string, MotionMonitorState]> = [],
+    geophones: Iterable<readonly [string, GeophoneState]> = [],
   ) {
+    this.geophones = new GeophoneDifferentiator(geophones);
     this.motion = new GroundMotionMonitors(motion);
     this.states = states;
     this.sensors = sensors;
@@ -83,15 +89,16 @@ export class Detector {
       wasSetBack || isNewHardware ? this.states.resetAfterClockStep(target.device, rules, createdUs, arrivedUs) : [];
     const sensor = this.sensors.of(target.device);
     const reachedUs = Math.min(createdUs, newestUs) + MAX_AHEAD_US;
-    const evaluated = this.states.evaluate(target, rules, readings, arrivedUs, {
-      reachedUs,
-      ageOf: (timeUs) => readingStalenessOf(timeUs, pack, seenUs),
-      skips: sensor.skips,
-    });
-    const live = { readings, fromUs: freshReadingCutoffUs(pack, seenUs), untilUs: reachedUs };
+    const fromUs = freshReadingCutoffUs(pack, seenUs);
+    const derived = this.geophones.derive(target.device, readings, fromUs, reachedUs);
+    const ageOf = (timeUs: number) => readingStalenessOf(timeUs, pack, seenUs);
+    const context = { reachedUs, ageOf, skips: sensor.skips };
+    const evaluated = this.states.evaluate(target, rules, readings, arrivedUs, context, derived?.complete);
+    const live = { readings, derived: derived?.measured, fromUs, untilUs: reachedUs };
     const { caused, reports } = this.motion.observe(target, rules, live, evaluated);
-    this.#monitorHealth(sensor, target, rules, pack);
-    return { timed: reset.length === 0 ? cancelled : [...cancelled, ...reset], caused, reports };
+    this.#monitorHealth(sensor, target, rules, derived === undefined ? pack : { ...pack, derived });
+    const timed = reset.length === 0 ? cancelled : [...cancelled, ...reset];
+    return { timed, caused, reports, usedGeophone: derived !== undefined };
   }
 
   /**
@@ -136,7 +143,12 @@ export class Detector {
     return true;
   }
 
-  #monitorHealth(sensor: SensorHealthMonitor, target: RuleTargetDevice, rules: RuleIndex, pack: IncomingPack): void {
+  #monitorHealth(
+    sensor: SensorHealthMonitor,
+    target: RuleTargetDevice,
+    rules: RuleIndex,
+    pack: IncomingPack & ObservedPack,
+  ): void {
     for (const metric of pack.nonNumeric ?? []) {
       for (const { id } of rules.rulesFor(metric, target)) sensor.skips.skip(id, 'not_a_number', metric);
     }
@@ -185,9 +197,11 @@ export function triggerActivityOf(
   target: RuleTargetDevice,
   rules: RuleIndex,
   pack: IncomingPack,
+  usedGeophone = false,
 ): TriggerActivity | undefined {
   if (!rules.hasTriggerRules) return undefined;
   const { readings, seenUs } = pack;
-  const active = rules.triggerRulesFor(readings.presentMetrics(seenUs - LATE_READING_THRESHOLD_US), target);
+  const direct = rules.triggerRulesFor(readings.presentMetrics(seenUs - LATE_READING_THRESHOLD_US), target);
+  const active = usedGeophone ? [...new Set([...direct, ...rules.geophoneRulesFor(target)])] : direct;
   return active.length === 0 ? undefined : { rules: active, untilUs: readings.newestUs };
 }

@@ -74,6 +74,7 @@ export class DeviceRuleEngine {
    * Evaluates the readings of one message.
    *
    * @param arrivedUs arrival time, Unix microseconds by the server's clock
+   * @param derived acceleration derived from the message's velocity, which only the geophone rules read
    */
   evaluate(
     target: RuleTargetDevice,
@@ -85,6 +86,7 @@ export class DeviceRuleEngine {
       ageOf = noAge,
       skips,
     }: Partial<Pick<MessageEvaluationContext, 'reachedUs' | 'ageOf' | 'skips'>> = {},
+    derived?: ReadingColumns,
   ): readonly TransitionWithReadingIndex[] {
     const context = {
       arrivedUs,
@@ -95,10 +97,17 @@ export class DeviceRuleEngine {
       areaOf: (zone: string) => rules.areaOf(zone),
     };
     let caused: readonly TransitionWithReadingIndex[] = NOTHING;
-    for (const { rule, record } of this.#store.applicableRules(target, rules, readings.presentMetrics())) {
+    const direct = this.#store.applicableRules(target, rules, readings.presentMetrics());
+    const fromGeophone = (derived && rules.geophoneRulesFor(target))?.map((rule) => ({
+      rule,
+      record: this.#store.getOrCreate(rule.id, target.device),
+    }));
+    for (const entry of fromGeophone === undefined ? direct : [...direct, ...fromGeophone]) {
+      const { rule, record } = entry;
+      const input = derived !== undefined && fromGeophone?.includes(entry) === true ? derived : readings;
       const { axes, late } = record;
       const before = record.state ?? initialRuleState(rule, record.isRaisedWithoutState);
-      const { state, transitions } = evaluateMessage(rule, record, before, readings, context);
+      const { state, transitions } = evaluateMessage(rule, record, before, input, context);
       if (state !== before || record.axes !== axes || record.late !== late) this.#save(record, rule, state);
       if (transitions === undefined) continue;
       recordStatus(record, rule, target, transitions);

@@ -3,6 +3,7 @@ import { zoneAreaSchema, type ZoneArea } from '../../geo/zone-area.ts';
 import { POSITION_METRIC } from './reading-evaluation.ts';
 import { NO_MAINTENANCE, type MaintenanceByDevice, type MaintenanceWindow } from '../rules/maintenance.ts';
 import type { DeviceRule, QuorumRule, Rule } from '../rules/rule.ts';
+import { readsGeophones } from '../signal/geophone.ts';
 
 export interface RuleTargetDevice {
   readonly device: string;
@@ -37,6 +38,7 @@ export class RuleIndex {
   readonly quorums: readonly QuorumRule[];
   /** All per-device rules, including disabled ones. */
   readonly deviceRules: readonly DeviceRule[];
+  readonly #geophoneRules: readonly DeviceRule[];
   readonly #byId: ReadonlyMap<string, DeviceRule>;
   readonly #triggerRules: ReadonlySet<string>;
   readonly #byMetric = new Map<string, RulesByScope>();
@@ -57,6 +59,7 @@ export class RuleIndex {
       .filter((rule): rule is DeviceRule => rule.kind !== 'quorum')
       .map((rule) => (maintenance.size === 0 ? rule : { ...rule, maintenance }));
     this.deviceRules = deviceRules;
+    this.#geophoneRules = deviceRules.filter((rule) => rule.enabled && readsGeophones(rule));
     this.#byId = new Map(deviceRules.map((rule) => [rule.id, rule]));
     this.#triggerRules = new Set(deviceRules.filter(({ emits }) => emits === 'trigger').map(({ id }) => id));
     for (const rule of deviceRules) {
@@ -100,6 +103,11 @@ export class RuleIndex {
       }
     }
     return found;
+  }
+
+  /** The enabled trigger rules that read the acceleration derived from the device's geophone, if it has one. */
+  geophoneRulesFor(target: RuleTargetDevice): readonly DeviceRule[] {
+    return this.#geophoneRules.filter((rule) => isDeviceInRuleScope(rule, target));
   }
 
   rulesFor(metric: string, target: RuleTargetDevice): readonly DeviceRule[] {

@@ -1,4 +1,5 @@
 /** Checks a rule against the registry: names that do not exist yet, and units that do not match the metrics. */
+import { readsGeophones, VERTICAL_VELOCITY } from '../signal/geophone.ts';
 import { closestWord } from '../../text/closest-word.ts';
 import { converterBetween, compatibleUnits } from '../../telemetry/unit-conversion.ts';
 import type { Rule } from './rule.ts';
@@ -48,6 +49,8 @@ export function checkRuleAgainstRegistry(
   // Before any device has sent a reading, unknown metric names are not suspicious.
   for (const metric of known.metrics.size === 0 ? [] : metricsOf(rule)) {
     const found = inScope.filter((each) => each.metric === metric);
+    // Geophones supply the acceleration without sending it.
+    if (found.length === 0 && readsGeophones(rule) && known.metrics.has(VERTICAL_VELOCITY)) continue;
     if (!known.metrics.has(metric)) warnings.push(...unknownNameWarnings('metric', [metric], known.metrics));
     else if (found.length === 0 && warnings.length === 0)
       warnings.push(`no device in its scope has sent ${metric} yet`);

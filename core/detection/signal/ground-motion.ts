@@ -14,6 +14,7 @@ import { ReadingColumns } from '../engine/reading-columns.ts';
 import { isDeviceInRuleScope, type RuleIndex, type RuleTargetDevice } from '../engine/rule-index.ts';
 import { isRuleScheduledAndUnmuted } from '../rules/active-hours.ts';
 import type { DeviceRule } from '../rules/rule.ts';
+import { readsGeophones } from './geophone.ts';
 
 /** A motion report that is not attached to a transition of the same message. */
 export interface RuleMotionReport {
@@ -24,6 +25,8 @@ export interface RuleMotionReport {
 /** A message's readings, of which only those from `fromUs` to `untilUs` are neither late nor dated in the future. */
 interface LiveReadings {
   readonly readings: ReadingColumns;
+  /** Acceleration derived from the readings' velocity. */
+  readonly derived?: ReadingColumns | undefined;
   readonly fromUs: number;
   readonly untilUs: number;
 }
@@ -146,7 +149,8 @@ const buffers: ReadingColumns[] = [];
 
 /** The live readings of each of the rule's metrics, in m/s². Valid until the next call. */
 function accelerationOf({ rule, unitlessScale }: MonitoredRule, live: LiveReadings): readonly AxisSamples[] {
-  const { readings, fromUs, untilUs } = live;
+  const { derived, fromUs, untilUs } = live;
+  const readings = derived !== undefined && readsGeophones(rule) ? derived : live.readings;
   const { length, metricIds, timesUs, values } = readings;
   const axes: AxisSamples[] = [];
   for (const metric of metricsOf(rule)) {

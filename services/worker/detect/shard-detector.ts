@@ -98,7 +98,8 @@ export class ShardDetector {
       ]),
     );
     this.#unconfirmedAlerts = new Set(active);
-    this.#detector = new Detector(states, checkpoint.clocks, new SensorHealthMonitors(sensors), checkpoint.monitors);
+    const { clocks, monitors, geophones } = checkpoint;
+    this.#detector = new Detector(states, clocks, new SensorHealthMonitors(sensors), monitors, geophones);
   }
 
   get states(): DeviceRuleEngine {
@@ -138,8 +139,8 @@ export class ShardDetector {
       switches: booleanMetricsOf(pack),
       isMobile: device.class === 'mobile',
     };
-    const { timed, caused, reports } = this.#detector.receive(target, rules, arrived);
-    this.#recordPresence(device, arrived, rules);
+    const { timed, caused, reports, usedGeophone } = this.#detector.receive(target, rules, arrived);
+    this.#recordPresence(device, arrived, rules, usedGeophone);
     if (timed.length + caused.length + reports.length === 0) return EMPTY_DETECTION_OUTPUT;
     const withCauses = caused.map(({ rule, transition, index, place }) => ({
       rule,
@@ -232,6 +233,7 @@ export class ShardDetector {
       states: this.#detector.states.takeChanged(),
       clocks: this.#detector.takeChangedClocks(),
       monitors: this.#detector.motion.takeChanged(),
+      geophones: this.#detector.geophones.takeChanged(),
     });
   }
 
@@ -246,10 +248,10 @@ export class ShardDetector {
     return fields;
   }
 
-  #recordPresence(device: DeviceRecord, pack: IncomingPack, rules: RuleIndex): void {
+  #recordPresence(device: DeviceRecord, pack: IncomingPack, rules: RuleIndex, usedGeophone: boolean): void {
     // A sensor that is stuck or in maintenance would count as an online station that did not trigger.
     if (this.sensors.of(device.id).isStuck || rules.maintenanceOf(device.id, pack.arrivedUs) !== undefined) return;
-    const activity = triggerActivityOf(targetOf(device), rules, pack);
+    const activity = triggerActivityOf(targetOf(device), rules, pack, usedGeophone);
     const before = (rule: string): DevicePresence | undefined => this.#presence.get(presenceHashField(rule, device.id));
     for (const [rule, presence] of updatedPresence(locatedDeviceOf(device), activity, pack.seenUs, before)) {
       const field = presenceHashField(rule, device.id);

@@ -6,6 +6,7 @@ import type { FalseTriggerTimesByDevice } from '../../../core/detection/quorum/q
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { loadNearbyDevices } from './nearby-devices.ts';
 import { buildWaveform, type PlottedMetrics } from './build-waveform.ts';
+import { VELOCITY_AXES } from '../../../core/detection/signal/geophone.ts';
 import { ruleMetricNamesOf, type QuorumAlertEvent } from './quorum-event.ts';
 import { explainMissingTriggers } from './explain-missing-triggers.ts';
 import { EvidenceReader } from './evidence-reader.ts';
@@ -111,14 +112,17 @@ export class EvidenceCollector {
       [rule.triggers],
     );
     const reported = evidence.readings.map(({ metric }) => metric);
-    return [...new Set([...rows.flatMap(({ definition }) => ruleMetricNamesOf(definition)), ...reported])];
+    const metrics = [...rows.flatMap(({ definition }) => ruleMetricNamesOf(definition)), ...reported];
+    // A station without an accelerometer is plotted in the unit that it measured.
+    return [...new Set([...metrics, ...(metrics.includes('acc_z') ? VELOCITY_AXES : [])])];
   }
 
   /** Selects the metrics that share the first metric's unit, since a plot has only one. */
   async #selectPlottedMetrics(device: string, names: readonly string[]): Promise<PlottedMetrics> {
     const { rows } = await this.#database.query<{ readonly name: string; readonly unit: string | null }>(
-      'SELECT name, unit FROM metrics WHERE device_id = $1 AND name = ANY($2) AND is_number IS NOT false ORDER BY metric_id',
-      [device, names],
+      `SELECT name, unit FROM metrics WHERE device_id = $1 AND name = ANY($2) AND is_number IS NOT false
+       ORDER BY name = ANY($3), metric_id`,
+      [device, names, VELOCITY_AXES],
     );
     const unit = rows[0]?.unit ?? null;
     return { device, unit, metrics: rows.filter((row) => row.unit === unit).map(({ name }) => name) };
