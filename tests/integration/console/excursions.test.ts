@@ -87,7 +87,7 @@ async function query(sql: string): Promise<unknown[]> {
 
 const plain = (text: string): string => text.replaceAll(/\s+/g, ' ').trim();
 const textsOf = async (selector: string): Promise<string[]> =>
-  (await page.$$eval(selector, (nodes) => nodes.map((node) => String(node.textContent)))).map(plain);
+  (await page.$$eval(selector, (nodes) => nodes.map((node) => node.textContent))).map(plain);
 const clockOf = async (minutes: number): Promise<string> =>
   String(await page.evaluate(`new Date(${minutesAgoUs(minutes) / 1000}).toTimeString().slice(0, 8)`));
 
