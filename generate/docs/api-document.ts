@@ -5,6 +5,7 @@ import { addProfileRoutes } from '../../services/api/identity/accounts/profile-r
 import { addTwoFactorRoutes } from '../../services/api/identity/accounts/second-factor-routes.ts';
 import { addSsoRoutes } from '../../services/api/identity/accounts/sso-routes.ts';
 import { addAlertRoutes } from '../../services/api/alerting/alert-routes.ts';
+import { addStreetMapRoutes } from '../../services/api/console/street-map-routes.ts';
 import { addIngestProxyRoutes } from '../../services/api/fleet/pack-routes.ts';
 import { serveOpenApi } from '../../services/api/http/api-document.ts';
 import { createServer } from '../../services/api/http/create-server.ts';
@@ -50,6 +51,7 @@ export async function createOpenApiDocument(): Promise<OpenApiDocument> {
   addUnsubscribeRoutes(server, operations, stores, stores);
   addPublicPageRoutes(operations, stores, stores);
   addResourceRoutes(operations, stores, stores);
+  addStreetMapRoutes(operations, stores, stores);
   addQueueDashboardCookieRoute(operations, stores, stores);
   addIngestProxyRoutes(operations, { ingest: undefined, addressOf: stores });
   await server.ready();

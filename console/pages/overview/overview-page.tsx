@@ -109,9 +109,11 @@ export function OverviewPage() {
   const [hasLocatedAlert, setHasLocatedAlert] = useState(false);
   const hasMap = hasLocatedAlert || fleetViews.value?.includes('map') === true;
   const places = useResource(hasMap ? 'places' : undefined, loadLandmarks);
+  // Without a map, the list is still needed to name devices in streamed alerts, but is not worth megabytes.
+  const isSmallFleet = (platform.data.value?.devices.total ?? Infinity) < MIN_DEVICES_TO_CLUSTER;
   const [first, setFirst] = useState<readonly MapDevice[] | undefined>(undefined);
   const devices: AsyncResource<readonly MapDevice[]> = useResource(
-    hasMap ? 'devices' : undefined,
+    hasMap || isSmallFleet ? 'devices' : undefined,
     async (signal) => {
       const loaded = await loadMapDevices(signal, begin);
       const before = devices.data.peek();
