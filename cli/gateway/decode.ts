@@ -8,6 +8,7 @@ import { currentCommandIo } from '../terminal.ts';
 export function decodeCapture(file: string, options: OutputOptions): void {
   const lines = readTextFile(file).split(/\r\n|\n|\r/);
   while (lines.at(-1)?.trim() === '') lines.pop();
+  if (lines.length === 0) printNotice(`warning: ${file} is empty`);
   const replay = new CaptureReplay();
   for (const [index, line] of lines.entries()) {
     const label = `line ${index + 1}:`;
