@@ -458,6 +458,28 @@ services:
       retries: 3
       start_period: 60s
 
+  # Signs for off-the-shelf sensors; see docs/sensors.md. It is a client of the published ports, so it can run alone on another
+  # machine. The host's network preserves the sender addresses that identify Raspberry Shakes.
+  gateway:
+    <<: *telltale
+    profiles: [gateway]
+    user: '10008:10008'
+    restart: unless-stopped
+    network_mode: host
+    command: [node, dist/services/gateway/main.js, --json, --metrics-port=9108]
+    environment:
+      TELLTALE_GATEWAY_DATA: /var/lib/telltale-gateway
+    volumes: ['gateway:/var/lib/telltale-gateway']
+    deploy:
+      resources:
+        limits: { cpus: '1', memory: 256m, pids: 100 }
+    healthcheck:
+      test: ['CMD', 'node', '-e', "fetch('http://127.0.0.1:9108/readyz').then((r) => process.exit(r.ok ? 0 : 1))"]
+      interval: 30s
+      timeout: 5s
+      retries: 3
+      start_period: 20s
+
   # The operator CLI, for example: docker compose run --rm admin node dist/cli/main.js devices clocks
   admin:
     <<: *telltale
@@ -620,3 +642,4 @@ volumes:
   prometheus:
   grafana:
   fleet:
+  gateway:

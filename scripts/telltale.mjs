@@ -14,6 +14,9 @@ const root = fileURLToPath(new URL('..', import.meta.url));
 const dist = join(root, 'dist');
 const isClone = existsSync(join(root, 'package-lock.json'));
 const [command, ...args] = process.argv.slice(2);
+/** The gateway has its own entry point, because the command line's modules would not fit its memory budget. */
+const runsGateway =
+  command === 'gateway' && /^(run$|-|$)/.test(args[0] ?? '') && !args.includes('--help') && !args.includes('-h');
 
 /** Installs dependencies and builds if needed; silent if everything is up to date. */
 async function prepareClone() {
@@ -50,6 +53,7 @@ try {
   if (command === '--version') console.log(JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).version);
   else if (command === 'start') await startPlatform();
   else if (command === 'move') await moveInstallation();
+  else if (runsGateway) await import(pathToFileURL(programIn(dist, 'services/gateway/main.js')).href);
   else {
     if (isClone) process.setSourceMapsEnabled(true);
     await import(pathToFileURL(programIn(dist, 'cli/main.js')).href);

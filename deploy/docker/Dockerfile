@@ -13,11 +13,12 @@ RUN npm run build
 RUN node scripts/image/build-tree.mjs /app
 
 FROM node:24-trixie-slim
-# Remove the package managers: the container's file system is read-only.
+# Remove the package managers: the container's file system is read-only. The gateway's volume takes its owner from its mount point.
 RUN apt-get update \
   && apt-get install -y --no-install-recommends tini \
   && rm -rf /var/lib/apt/lists/* /usr/local/lib/node_modules /opt/yarn-* \
-  && find /usr/local/bin -xtype l -delete
+  && find /usr/local/bin -xtype l -delete \
+  && install -d -o 10008 -g 10008 -m 700 /var/lib/telltale-gateway
 COPY --from=build /app /app
 WORKDIR /app
 ENV NODE_ENV=production

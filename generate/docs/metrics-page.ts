@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { SERVICE_NAMES } from '../../contracts/services.ts';
 import { BrokerLoginMetrics } from '../../cli/fleet/broker-logins/logins-metrics.ts';
 import { RedisMetrics } from '../../platform/redis/redis-metrics.ts';
+import { GatewayMetrics } from '../../services/gateway/metrics.ts';
 
 interface Section {
   readonly title: string;
@@ -26,6 +27,7 @@ const SERVICE_SECTIONS: readonly Section[] = await Promise.all(
 const SECTIONS: readonly Section[] = [
   ...SERVICE_SECTIONS,
   { title: 'Broker logins', register: (registry) => new BrokerLoginMetrics(registry) },
+  { title: 'Gateway', register: (registry) => new GatewayMetrics(registry) },
   { title: 'Every service', register: (registry) => new RedisMetrics(registry) },
   { title: 'Node.js', register: (registry) => collectDefaultMetrics({ register: registry }) },
 ];

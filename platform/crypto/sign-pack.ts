@@ -14,10 +14,16 @@ export interface PackSignature {
   readonly headers: Readonly<Record<string, string>>;
 }
 
-/** Signs a SenML JSON pack and returns the request headers. The nonce is derived from `nowUs` (Unix microseconds). */
-export function signPack(content: string, { name, key }: PackSigningKey, nowUs: number): PackSignature {
+export const nonceAt = (nowUs: number): number => firstNonceAfterBoot(nowUs / 1e6) + (nowUs % 1e6);
+
+/** Signs a SenML JSON pack and returns the request headers. `nowUs` is in Unix microseconds. */
+export function signPack(
+  content: string,
+  { name, key }: PackSigningKey,
+  nowUs: number,
+  nonce = nonceAt(nowUs),
+): PackSignature {
   const createdS = Math.floor(nowUs / 1e6);
-  const nonce = firstNonceAfterBoot(createdS) + (nowUs % 1e6);
   const contentDigest = `sha-256=:${createHash('sha256').update(content).digest('base64')}:`;
   const signatureParams = formatSignatureParams({ createdS, keyId: name, nonce });
   const base = Buffer.from(signatureBase(SENML_JSON, contentDigest, signatureParams));

@@ -14,6 +14,7 @@ const PROGRAMS = [
   'scripts/migrate.js',
   'scripts/sim.js',
   'scripts/start.js',
+  'services/gateway/main.js',
 ];
 /** Worker thread entry points, keyed by the module that resolves them relative to itself. */
 const THREADS = {

@@ -15,10 +15,12 @@ export const COMMANDS = {
     script: 'measure/bench/run-bench.js',
     packages: [
       redis,
-      ...(process.argv.includes('mqtt') ? [mosquitto] : []),
+      ...(process.argv.includes('mqtt') || process.argv.includes('gateway') ? [mosquitto] : []),
       ...(process.argv.includes('console') ? [chromium] : []),
       ...(process.argv.some((bench) =>
-        ['persist', 'alert-latency', 'detection-live', 'unit-cost', 'path', 'console', 'growth'].includes(bench),
+        ['persist', 'alert-latency', 'detection-live', 'unit-cost', 'path', 'console', 'growth', 'gateway'].includes(
+          bench,
+        ),
       )
         ? [postgis]
         : []),
@@ -34,6 +36,7 @@ export const COMMANDS = {
     script: 'scripts/test.js',
     packages: [
       ...[redis, postgis, mosquitto, mosquittoClients, compiler, mbedtls, chromium, prometheus, nginx],
+      systemPackages.rtl433,
       // Only one test uses PgBouncer and it can do without, so do not require it of non-root users.
       ...(process.getuid?.() === 0 ? [pgbouncer] : []),
     ],

@@ -56,6 +56,7 @@ export const systemPackages = {
     debian: 'chromium',
     isPresent: () => ['chromium', 'chromium-browser', 'google-chrome'].some(hasProgram),
   },
+  rtl433: { title: 'rtl_433', debian: 'rtl-433', isPresent: () => hasProgram('rtl_433') },
   nginx: { title: 'nginx', debian: 'nginx', isPresent: () => hasProgram('nginx') },
   pgbouncer: { title: 'PgBouncer', debian: 'pgbouncer', isPresent: () => hasProgram('pgbouncer') },
   prometheus: { title: 'Prometheus', debian: 'prometheus', isPresent: () => hasProgram('promtool') },

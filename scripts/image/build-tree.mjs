@@ -16,6 +16,7 @@ const TOOLS = [
   'scripts/init.js',
   'scripts/migrate.js',
   'scripts/token.js',
+  'services/gateway/main.js',
 ];
 /** The console's static files, which the API serves. */
 const SITE = 'dist/site';

@@ -57,3 +57,12 @@ test('installed in an empty folder, it runs at once: help, a device, a rule, an 
   await assertHelpsSoon(app);
   await app.raiseAlert();
 });
+
+test('the installed package has the gateway and its systemd unit', async () => {
+  assert.ok((await app.listFiles()).includes('deploy/systemd/telltale-gateway.service'), 'the unit is missing');
+  const args = ['node_modules/telltale/scripts/telltale.mjs', 'gateway', '--data', join(folder, 'gateway')];
+  await assert.rejects(run(process.execPath, args, { cwd: app.folder, env: outsideEnvironment() }), {
+    code: 2,
+    stderr: /no gateway is set up in .*: add a gateway in the console/,
+  });
+});

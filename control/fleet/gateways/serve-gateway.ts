@@ -12,6 +12,7 @@ import { appendAudit } from '../../security/audit/append-audit.ts';
 import type { DatabaseStore, Stores } from '../../stores.ts';
 import { saveGatewayReport } from './gateway-reports.ts';
 import { gatewayAuditSubject, hashGatewaySecret } from './stored-gateway.ts';
+import { listVotingMetrics } from './voting-metrics.ts';
 
 /** Audit identity of a gateway. It has no zones, so no other operation would show it anything. */
 export function gatewayActor(gateway: string, from: string | null): Actor {
@@ -79,7 +80,12 @@ export async function syncGateway(
     `SELECT coalesce(max(d.registry_version), 0)::float8 AS revision FROM ${OWN_DEVICES}`,
     [gateway],
   );
-  const reply = { gateway, revision: versions.rows[0]?.revision ?? 0, send_inventory: sendInventory };
+  const reply = {
+    gateway,
+    revision: versions.rows[0]?.revision ?? 0,
+    send_inventory: sendInventory,
+    voting_metrics: await listVotingMetrics(database),
+  };
   if (reply.revision === request.revision) return reply;
   const { rows: adopted } = await database.query<Adoption>(
     `SELECT a.sensor, a.device_id AS device, a.model, a.fields, a.key_id FROM ${OWN_DEVICES} AND NOT d.disabled ORDER BY d.id`,

@@ -13,6 +13,8 @@ import { loadComposeFile, readComposeFile, type ComposeService } from '../../sup
 
 const compose = loadComposeFile();
 const services = Object.entries(compose.services);
+/** The gateway is an outside client, on the host's network. */
+const platformServices = services.filter(([name]) => name !== 'gateway');
 /** Run to their end. */
 const ONE_SHOTS = ['admin', 'demo-register', 'init', 'migrate', 'redis-cluster'];
 const lasting = services.filter(([name]) => !ONE_SHOTS.includes(name));
@@ -54,6 +56,7 @@ test('every part of the architecture is there, in its profile', () => {
   const others = ['broker-logins', 'grafana', 'init', 'migrate', 'mosquitto', 'postgres', 'prometheus', 'redis'];
   assert.deepEqual(names(), [...SERVICE_NAMES, ...others].sort());
   assert.deepEqual(names('demo'), ['demo', 'demo-register']);
+  assert.deepEqual(names('gateway'), ['gateway']);
   assert.deepEqual(names('tools'), ['admin']);
   const nodes = ['redis-1', 'redis-2', 'redis-3', 'redis-4', 'redis-5', 'redis-6'];
   assert.deepEqual(names('cluster'), [...nodes, 'redis-cluster']);
@@ -80,7 +83,12 @@ test('who faces devices and subscribers does not reach the database, and what ke
     [...faced.filter((name) => SERVICES[name].plane === 'people'), 'grafana'],
   );
   assert.deepEqual(on('outward'), ['notifier'], 'it tells people, and nobody reaches it');
-  assertEach(services, ({ networks, network_mode: mode }) => networks.length > 0 || mode === 'none');
+  assertEach(platformServices, ({ networks, network_mode: mode }) => networks.length > 0 || mode === 'none');
+});
+
+test('the gateway has none of the secrets or private networks of the platform, and starts without it', () => {
+  const { network_mode: mode, networks, volumes, depends_on: needed } = compose.services['gateway'] ?? {};
+  assert.deepEqual([mode, networks, volumes, needed], ['host', [], ['gateway:/var/lib/telltale-gateway'], {}]);
 });
 
 test('no container can do more than it must', () => {
@@ -94,7 +102,7 @@ test('no container can do more than it must', () => {
 
 test('no container ends with another one: none lives in the namespaces of another', () => {
   assertEach(services, ({ pid, ipc }) => pid === undefined && ipc === undefined);
-  assertEach(services, ({ network_mode: mode }) => mode === undefined || mode === 'none');
+  assertEach(platformServices, ({ network_mode: mode }) => mode === undefined || mode === 'none');
 });
 
 test('every container has limits, and logs that end', () => {
@@ -246,7 +254,9 @@ test('Prometheus scrapes the admin port of everything of ours that lasts', () =>
     ...named.flatMap(({ names, port }) => names.map((name) => `${name}:${port}`)),
     ...fixed.flatMap((each) => each.targets),
   ]);
-  const ours = lasting.filter(([name, { image }]) => image.startsWith('telltale:') && name !== 'demo');
+  const ours = lasting.filter(
+    ([name, { image }]) => image.startsWith('telltale:') && !['demo', 'gateway'].includes(name),
+  );
   const ports = ours.map(([name, { healthcheck }]) => {
     const [, port = ''] = /127\.0\.0\.1:(\d+)\/readyz/.exec(healthcheck?.test.join(' ') ?? '') ?? [];
     return `${name}:${port}`;

@@ -56,7 +56,9 @@ test('the manual names no command and no option of telltale that does not exist'
   assert.ok(commands.length > 200);
   const faults = commands.flatMap(({ page, words }) => {
     const [group = '', name = ''] = words;
-    const node = nodes.get(`${group} ${name}`) ?? nodes.get(group);
+    // `run` is the default subcommand of `gateway`.
+    const subcommand = group === 'gateway' && name.startsWith('--') ? 'run' : name;
+    const node = nodes.get(`${group} ${subcommand}`) ?? nodes.get(group);
     if (node === undefined) return [`${page}: there is no telltale ${group}`];
     const options = new Set(node.options.map((option) => option.name));
     const unknown = words.filter((word) => /^--[a-z]/.test(word) && !options.has(word.replace(/[\]).,;].*/, '')));

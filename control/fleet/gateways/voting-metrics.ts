@@ -1,0 +1,16 @@
+import type { DatabaseStore } from '../../stores.ts';
+
+/**
+ * The metrics that rules with `emits: trigger` read. Includes disabled rules, which may be enabled while a gateway is
+ * offline. A geofence has no metrics in its scope: it reads positions.
+ */
+export async function listVotingMetrics(database: DatabaseStore['database']): Promise<string[]> {
+  const { rows } = await database.query<{ metric: string }>(
+    `SELECT DISTINCT metric
+     FROM (SELECT DISTINCT ON (id) kind, definition FROM rules ORDER BY id, version DESC) r,
+       jsonb_array_elements_text(
+         CASE kind WHEN 'geofence' THEN '["lat","lon"]' ELSE definition #> '{scope,metrics}' END) metric
+     WHERE definition ->> 'emits' = 'trigger' ORDER BY metric`,
+  );
+  return rows.map(({ metric }) => metric);
+}

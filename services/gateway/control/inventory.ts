@@ -1,0 +1,118 @@
+import {
+  GATEWAY_LIMITS,
+  type GatewayInventory,
+  type HeardSensor,
+  type HeardTopic,
+} from '../../../contracts/protocol/gateway.ts';
+import type { InputMessage } from '../inputs/input.ts';
+import {
+  MAX_DISCOVERED_DEVICES,
+  SHAKE_MODELS,
+  type DecodedReading,
+  type DecodeResult,
+  type DiscoveredDevice,
+  type MessageDecoder,
+} from '../sources/decoder.ts';
+
+/** Shares of a sync request. The rest is for the status. */
+const SENSORS_BYTES = GATEWAY_LIMITS.syncBytes * 0.55;
+const TOPICS_BYTES = GATEWAY_LIMITS.syncBytes * 0.4;
+
+/** Shortens untrusted text, and replaces what a database cannot store. Copies it, so that no large message is retained. */
+export const clip = (text: string, length: number): string =>
+  Buffer.from(text.slice(0, length)).toString().replaceAll('\0', '\uFFFD');
+
+const clipName = (text: string): string => clip(text, GATEWAY_LIMITS.nameChars);
+export const clipMessage = (text: string): string => clip(text, GATEWAY_LIMITS.messageChars);
+
+function takeWithin<Item>(items: Iterable<Item>, count: number, bytes: number): Item[] {
+  const taken: Item[] = [];
+  let room = bytes;
+  for (const item of items) {
+    room -= Buffer.byteLength(JSON.stringify(item)) + 1;
+    if (room < 0 || taken.length === count) break;
+    taken.push(item);
+  }
+  return taken;
+}
+
+/** What the gateway hears: the latest values of each sensor, and the last message of each topic with its outcome. */
+export class Inventory {
+  /** Advice from the latest message that showed discovery to be off. */
+  discoveryNote: { readonly text: string; readonly atS: number } | undefined;
+  readonly #decoder: MessageDecoder;
+  readonly #values = new Map<string, Map<string, DecodedReading>>();
+  /** Least recently heard first. */
+  readonly #topics = new Map<string, HeardTopic>();
+
+  constructor(decoder: MessageDecoder) {
+    this.#decoder = decoder;
+  }
+
+  record(message: InputMessage, atS: number, { readings, dropped }: DecodeResult): void {
+    const latest = new Map<string, DecodedReading>();
+    for (const reading of readings) latest.set(`${reading.device} ${reading.metric}`, reading);
+    for (const reading of latest.values()) {
+      const values = this.#values.get(reading.device) ?? new Map<string, DecodedReading>();
+      this.#values.set(reading.device, values.set(reading.metric, reading));
+    }
+    if (this.#values.size > 2 * MAX_DISCOVERED_DEVICES + GATEWAY_LIMITS.adoptedSensors) this.#forgetEvicted();
+    const off = dropped.find(({ code }) => code === 'discovery_off');
+    if (off !== undefined) this.discoveryNote = { text: off.message, atS };
+    // Announcements that were understood appear as sensors, and would push the state topics out of the list.
+    const name = message.topic ?? [message.path, message.from].filter(Boolean).join(' ');
+    const topic = clip(name, GATEWAY_LIMITS.topicChars);
+    this.#topics.delete(topic);
+    if (readings.length === 0 && dropped.length === 0) return;
+    this.#topics.set(topic, {
+      topic,
+      at: atS,
+      payload: clip(message.payload.toString('utf8', 0, 4 * GATEWAY_LIMITS.payloadChars), GATEWAY_LIMITS.payloadChars),
+      readings: [...latest.values()]
+        .slice(0, GATEWAY_LIMITS.values)
+        .map(({ device, metric, value, unit }) => ({ sensor: device, metric, value, unit })),
+      dropped: dropped.slice(0, GATEWAY_LIMITS.messages).map(({ message: reason }) => clipMessage(reason)),
+    });
+    for (const oldest of this.#topics.keys()) {
+      if (this.#topics.size <= GATEWAY_LIMITS.topics) break;
+      this.#topics.delete(oldest);
+    }
+  }
+
+  latestValues(sensor: string): DecodedReading[] {
+    return [...(this.#values.get(sensor)?.values() ?? [])];
+  }
+
+  /** The most recently heard sensors and topics that fit into a sync request. */
+  report(): GatewayInventory {
+    const devices = this.#decoder.devices().sort((one, other) => other.lastSeen - one.lastSeen);
+    const sensors = devices.slice(0, GATEWAY_LIMITS.heardSensors).map((device) => this.#describe(device));
+    return {
+      sensors: takeWithin(sensors, GATEWAY_LIMITS.heardSensors, SENSORS_BYTES),
+      topics: takeWithin([...this.#topics.values()].reverse(), GATEWAY_LIMITS.topics, TOPICS_BYTES),
+    };
+  }
+
+  #describe(device: DiscoveredDevice): HeardSensor {
+    const values = this.latestValues(device.id).slice(0, GATEWAY_LIMITS.values);
+    const fields = device.unmapped.filter(({ field }) => field.length <= GATEWAY_LIMITS.nameChars);
+    const hasSent = values.length > 0 || fields.length > 0 || device.needs !== undefined;
+    return {
+      sensor: device.id,
+      source: device.source,
+      name: device.name === undefined ? null : clipName(device.name),
+      product: device.model === undefined ? null : clipName(device.model),
+      last_seen: hasSent ? Math.max(0, device.lastSeen) : null,
+      values: values.map(({ metric, value, unit }) => ({ metric, value, unit })),
+      ...(device.source === 'raspberry-shake' && { models: [...SHAKE_MODELS] }),
+      ...(fields.length > 0 && {
+        fields: fields.slice(0, GATEWAY_LIMITS.values).map(({ field, value }) => ({ field: clipName(field), value })),
+      }),
+    };
+  }
+
+  #forgetEvicted(): void {
+    for (const sensor of this.#values.keys())
+      if (this.#decoder.device(sensor) === undefined) this.#values.delete(sensor);
+  }
+}

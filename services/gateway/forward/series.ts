@@ -1,0 +1,63 @@
+import { MAX_READINGS_PER_PACK } from '../../../core/telemetry/reading.ts';
+import { seriesLength, type Series, type WaveformSeries } from '../queue/entry.ts';
+import type { DecodedReading } from '../sources/decoder.ts';
+
+/** By unit: enough decimals to resolve a tenth of a Raspberry Shake's count. More would only cost storage. */
+const WAVEFORM_DECIMALS = new Map([
+  ['m/s2', 7],
+  ['m/s', 10],
+  ['Pa', 6],
+]);
+/** Leaves room for all channels of a station in one pack. */
+const MAX_WAVEFORM_SAMPLES = 250;
+
+const timeUsOf = ({ time }: DecodedReading): number => Math.round(time * 1e6);
+
+export const toScalarSeries = (readings: readonly DecodedReading[]): Series[] =>
+  readings.map((reading) => ({ n: reading.metric, u: reading.unit, t: timeUsOf(reading), v: reading.value }));
+
+/** Converts the samples of one channel. Samples that do not fit the compact form become single readings. */
+export function toWaveformSeries(samples: readonly DecodedReading[]): Series[] {
+  const [first, second] = samples;
+  const decimals = WAVEFORM_DECIMALS.get(first?.unit ?? '');
+  if (first === undefined || second === undefined || decimals === undefined) return toScalarSeries(samples);
+  const t = timeUsOf(first);
+  const dt = timeUsOf(second) - t;
+  const scale = 10 ** decimals;
+  const vi = samples.map(({ value }) => Math.round(Number(value) * scale) + 0);
+  const fits =
+    samples.length <= MAX_WAVEFORM_SAMPLES &&
+    vi.every((sample) => (sample | 0) === sample) &&
+    samples.every((each, index) => each.metric === first.metric && Math.abs(timeUsOf(each) - t - index * dt) <= 1);
+  const waveform: WaveformSeries = { n: first.metric, u: first.unit, t, dt, e: -decimals, vi };
+  return fits && dt > 0 ? [waveform] : toScalarSeries(samples);
+}
+
+/** Splits items, in order, into groups that fit into one pack. */
+export function splitIntoPacks<Item>(items: readonly Item[], readingsOf: (item: Item) => number): Item[][] {
+  const packs: Item[][] = [];
+  let room = 0;
+  for (const item of items) {
+    const readings = readingsOf(item);
+    if (readings > room) {
+      packs.push([]);
+      room = MAX_READINGS_PER_PACK;
+    }
+    packs.at(-1)?.push(item);
+    room -= readings;
+  }
+  return packs;
+}
+
+export const splitSeries = (series: readonly Series[]): Series[][] => splitIntoPacks(series, seriesLength);
+
+/** SenML JSON with one record per series, so that the pointer of an error is an index into `series`. */
+export function encodePack(series: readonly Series[]): string {
+  return JSON.stringify(
+    series.map((each) => {
+      const record = { n: each.n, u: each.u ?? undefined, t: each.t / 1e6 };
+      if ('vi' in each) return { ...record, dt_: each.dt / 1e6, e_: each.e, vi_: each.vi };
+      return typeof each.v === 'boolean' ? { ...record, vb: each.v } : { ...record, v: each.v };
+    }),
+  );
+}

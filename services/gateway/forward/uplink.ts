@@ -1,0 +1,143 @@
+import { z } from 'zod';
+import { TELEMETRY_PATH } from '../../../contracts/protocol/http-signature.ts';
+import { parseJsonWithSchema } from '../../../core/text/parse-json-with.ts';
+import type { Logger } from '../../../platform/log/logger.ts';
+import type { GatewayClock } from '../clock.ts';
+import { explainHttpError, HttpClient, joinUrl, type HttpReply } from '../http-client.ts';
+
+const PROBE_INTERVAL_MS = 500;
+const PROBE_TIMEOUT_MS = 5000;
+const REQUEST_TIMEOUT_MS = 15_000;
+/** A small request that takes longer than this may be on a dead connection. */
+const STALL_MS = 1500;
+const SMALL_BODY_LENGTH = 16_384;
+const CLOCK_SYNC_INTERVAL_MS = 60_000;
+
+const timeSchema = z.object({ server_time: z.number() });
+
+export interface UplinkOptions {
+  readonly ingestUrl: () => string;
+  readonly clock: GatewayClock;
+  readonly saveClock: () => Promise<void>;
+  readonly log: Logger;
+}
+
+/**
+ * Tracks whether ingest is reachable, and synchronises the clock with it. During an outage only time requests are sent.
+ * They overlap, so that one that hangs does not delay the recovery.
+ */
+export class Uplink {
+  /** Why ingest is unreachable; undefined while it is reachable. */
+  error: string | undefined = 'not connected yet';
+  onUp: () => void = () => undefined;
+  readonly #options: UplinkOptions;
+  readonly #http = new HttpClient();
+  readonly #probes = new HttpClient();
+  /** Increases with each reconnection, so that the failure of an earlier request is not taken for a new outage. */
+  #connection = 0;
+  /** Start times of the small requests in flight, oldest first. */
+  readonly #pending = new Set<{ readonly sinceMs: number }>();
+  /** Only one reconnection without a reply in between: ingest may just be slow. */
+  #mayReconnect = true;
+  #probedMs = -Infinity;
+  #repliedMs = 0;
+  #clockSaved: Promise<void> = Promise.resolve();
+  #isClosed = false;
+
+  constructor(options: UplinkOptions) {
+    this.#options = options;
+  }
+
+  get isUp(): boolean {
+    return this.error === undefined;
+  }
+
+  get url(): string {
+    return this.#options.ingestUrl();
+  }
+
+  /** Call several times a second. */
+  tick(): void {
+    const intervalMs = this.isUp && !this.#isStalled ? CLOCK_SYNC_INTERVAL_MS : PROBE_INTERVAL_MS;
+    if (performance.now() - this.#probedMs >= intervalMs) void this.probe();
+  }
+
+  /** Resolves to undefined if no reply came. */
+  async post(headers: Readonly<Record<string, string>>, body: string): Promise<HttpReply | undefined> {
+    const connection = this.#connection;
+    const request = { sinceMs: performance.now() };
+    if (body.length <= SMALL_BODY_LENGTH) this.#pending.add(request);
+    try {
+      const url = joinUrl(this.url, TELEMETRY_PATH);
+      const reply = await this.#http.request({ url, headers, body, timeoutMs: REQUEST_TIMEOUT_MS });
+      this.#mayReconnect = true;
+      this.#repliedMs = performance.now();
+      return reply;
+    } catch (error) {
+      if (connection === this.#connection) this.markDown(explainHttpError(this.url, error));
+      return undefined;
+    } finally {
+      this.#pending.delete(request);
+    }
+  }
+
+  get #isStalled(): boolean {
+    const [oldest] = this.#pending;
+    return this.#mayReconnect && performance.now() - Math.max(oldest?.sinceMs ?? Infinity, this.#repliedMs) > STALL_MS;
+  }
+
+  markDown(error: string): void {
+    if (this.#isClosed) return;
+    if (error !== this.error) this.#options.log.warn(`${error}. Readings are queued.`);
+    this.error = error;
+  }
+
+  async probe(): Promise<void> {
+    const startedMs = performance.now();
+    this.#probedMs = startedMs;
+    let reply: HttpReply;
+    try {
+      reply = await this.#probes.request({ url: joinUrl(this.url, '/v1/time'), timeoutMs: PROBE_TIMEOUT_MS });
+    } catch (error) {
+      if (!this.isUp) this.markDown(explainHttpError(this.url, error));
+      return;
+    }
+    const timeS = parseJsonWithSchema(timeSchema, reply.text)?.server_time;
+    if (timeS === undefined) {
+      if (!this.isUp) this.markDown(explainForeignReply(this.url, reply.status));
+      return;
+    }
+    await this.synchronise(timeS, performance.now() - startedMs);
+    if (this.#isClosed || (this.isUp && !this.#isStalled)) return;
+    if (this.isUp) this.#mayReconnect = false;
+    else this.#options.log.info(`connected to ingest at ${this.url}`);
+    this.error = undefined;
+    // Requests from before the outage may hang until their timeout, each blocking its device.
+    this.#connection += 1;
+    this.#http.closeConnections();
+    this.onUp();
+  }
+
+  async synchronise(serverTimeS: number, roundTripMs: number): Promise<void> {
+    const { clock, saveClock, log } = this.#options;
+    if (clock.synchronise(serverTimeS * 1e6 + roundTripMs * 500, roundTripMs / 2)) {
+      log.warn(`the system clock is off by ${(-clock.offsetS).toFixed(1)} s; using the platform's time. Enable NTP.`);
+      this.#clockSaved = saveClock().catch((error: unknown) =>
+        log.error({ err: error }, 'cannot save the clock offset'),
+      );
+    }
+    await this.#clockSaved;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.error = 'stopping';
+    this.#http.closeConnections();
+    this.#probes.closeConnections();
+  }
+}
+
+export const explainForeignReply = (url: string, status: number): string =>
+  status >= 500
+    ? `${url} responds with status ${status}: check that ingest is running`
+    : `${url} is not Telltale's ingest (status ${status}): set its address with --ingest-url`;

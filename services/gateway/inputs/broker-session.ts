@@ -1,0 +1,179 @@
+import type { Socket } from 'node:net';
+import { MAX_MESSAGE_BYTES } from '../sources/decoder.ts';
+import type { MessageHandler } from './input.ts';
+import {
+  DISCONNECT,
+  encodeConnect,
+  encodePuback,
+  encodeSubscribe,
+  PacketReader,
+  PINGREQ,
+  type BrokerPacket,
+  type ConnectFields,
+  type PublishPacket,
+} from './mqtt-packets.ts';
+import { receiptOf, type Receipts } from './receipts.ts';
+
+const KEEP_ALIVE_S = 30;
+const PING_INTERVAL_MS = 1000;
+/** Pings keep the connection busy, so a longer silence means that messages may have been held up. */
+const STALL_MS = 3000;
+const CONNECT_TIMEOUT_MS = 5000;
+const DEAD_AFTER_MS = 15_000;
+/** Some brokers start to deliver a session's queue only after they have answered a ping. */
+const MIN_CATCH_UP_MS = 500;
+
+const REFUSALS = new Map([
+  [1, 'it does not support MQTT 3.1.1'],
+  [2, 'it rejects the client id'],
+  [3, 'it is not available'],
+  [4, 'wrong user or password: check --mqtt-user and --mqtt-password'],
+  [5, 'not authorised: check --mqtt-user and --mqtt-password'],
+]);
+
+export class BrokerRefusal extends Error {}
+
+export interface BrokerSessionOptions {
+  readonly login: Omit<ConnectFields, 'keepAliveS'>;
+  readonly receipts: Receipts;
+  readonly onMessage: MessageHandler;
+  readonly onRedelivery: () => void;
+  readonly onConnect: () => void;
+}
+
+/** One connection to the broker. Failures destroy the socket with an error. */
+export class BrokerSession {
+  isConnected = false;
+  readonly refusedFilters = new Set<string>();
+  readonly #socket: Socket;
+  readonly #options: BrokerSessionOptions;
+  readonly #reader = new PacketReader(MAX_MESSAGE_BYTES);
+  readonly #filters = new Set<string>();
+  readonly #pendingFilters = new Map<number, string>();
+  #packetId = 0;
+  #lastDataMs = performance.now();
+  /** Arrival times of the messages that are not acknowledged yet. */
+  readonly #unacknowledged: number[] = [];
+  #acknowledging: Promise<unknown> = Promise.resolve();
+  /** Set while the broker may be delivering queued messages. */
+  #catchUpSinceMs: number | undefined;
+  #pingedMs = 0;
+  /** `quiet`: nothing was unacknowledged when the ping was sent, and nothing that needs an acknowledgement came since. */
+  #ping: 'none' | 'quiet' | 'busy' = 'none';
+  #isClosing = false;
+
+  constructor(socket: Socket, options: BrokerSessionOptions) {
+    this.#socket = socket;
+    this.#options = options;
+    socket.setNoDelay(true);
+    socket.on('data', (chunk: Buffer) => this.#receive(chunk));
+    socket.write(encodeConnect({ ...options.login, keepAliveS: KEEP_ALIVE_S }));
+  }
+
+  get isCatchingUp(): boolean {
+    return this.#catchUpSinceMs !== undefined;
+  }
+
+  /** Subscribes to the filters that are new on this connection. */
+  subscribe(filters: readonly string[]): void {
+    for (const filter of filters) {
+      if (!this.isConnected || this.#filters.has(filter)) continue;
+      this.#filters.add(filter);
+      this.#packetId = (this.#packetId % 65_535) + 1;
+      this.#pendingFilters.set(this.#packetId, filter);
+      // Announcements are retained, and thousands of them would overflow the broker's queue for QoS 1.
+      this.#socket.write(encodeSubscribe(this.#packetId, filter, filter.endsWith('/config') ? 0 : 1));
+    }
+  }
+
+  /** Call several times a second. */
+  tick(): void {
+    const nowMs = performance.now();
+    if (nowMs - this.#lastDataMs > (this.isConnected ? DEAD_AFTER_MS : CONNECT_TIMEOUT_MS)) {
+      this.#socket.destroy(Object.assign(new Error('timeout'), { code: 'ETIMEDOUT' }));
+    } else if (this.isCatchingUp || nowMs - this.#pingedMs >= PING_INTERVAL_MS) this.#sendPing();
+  }
+
+  /** Acknowledges what it can within the time. The broker keeps the session. */
+  async close(timeout: Promise<unknown>): Promise<void> {
+    this.#isClosing = true;
+    await Promise.race([this.#acknowledging, timeout]);
+    if (this.isConnected && this.#socket.writable) {
+      await Promise.race([new Promise((resolve) => this.#socket.end(DISCONNECT).once('close', resolve)), timeout]);
+    }
+    this.#socket.destroy();
+  }
+
+  #receive(chunk: Buffer): void {
+    if (this.#isClosing) return;
+    const nowMs = performance.now();
+    if (this.isConnected && nowMs - Math.min(this.#lastDataMs, this.#unacknowledged[0] ?? nowMs) > STALL_MS) {
+      this.#startCatchUp();
+    }
+    this.#lastDataMs = nowMs;
+    try {
+      for (const packet of this.#reader.read(chunk)) this.#handle(packet);
+    } catch (error) {
+      if (error instanceof BrokerRefusal) this.#socket.destroy(error);
+      else if (!(error instanceof RangeError)) throw error;
+      else this.#socket.destroy(new BrokerRefusal('its reply is not MQTT: check the port, and mqtt:// or mqtts://'));
+    }
+  }
+
+  #handle(packet: BrokerPacket): void {
+    switch (packet.kind) {
+      case 'connack':
+        if (packet.code !== 0) throw new BrokerRefusal(REFUSALS.get(packet.code) ?? `code ${packet.code}`);
+        this.isConnected = true;
+        if (packet.hasSession) this.#startCatchUp();
+        else this.#options.receipts.clear();
+        return this.#options.onConnect();
+      case 'suback':
+        if (packet.isRefused) this.refusedFilters.add(this.#pendingFilters.get(packet.id) ?? '');
+        this.#pendingFilters.delete(packet.id);
+        return;
+      case 'pingresp':
+        // The broker had room to send more and sent nothing: its queue is empty.
+        if (this.#ping === 'quiet' && this.#pingedMs - (this.#catchUpSinceMs ?? 0) >= MIN_CATCH_UP_MS) {
+          this.#catchUpSinceMs = undefined;
+        }
+        this.#ping = 'none';
+        return;
+      case 'publish':
+        return this.#handlePublish(packet);
+    }
+  }
+
+  #handlePublish({ id, topic, payload, retained, isDuplicate, isTruncated }: PublishPacket): void {
+    const { receipts, onMessage, onRedelivery } = this.#options;
+    const message = { topic, payload, retained, isTruncated, isBacklog: this.isCatchingUp };
+    if (id === undefined) {
+      onMessage(message);
+      return;
+    }
+    const receipt = receiptOf(id, topic, payload);
+    // A broker that restarts from its saved state may repeat a message without marking it.
+    const isRepeated = (isDuplicate || this.isCatchingUp) && receipts.has(receipt);
+    if (isRepeated) onRedelivery();
+    const safe = isRepeated ? undefined : onMessage({ ...message, receipt })();
+    if (this.#ping === 'quiet') this.#ping = 'busy';
+    this.#unacknowledged.push(performance.now());
+    // MQTT requires acknowledgements in the order of arrival.
+    this.#acknowledging = Promise.all([this.#acknowledging, safe]).then(() => {
+      if (performance.now() - (this.#unacknowledged.shift() ?? 0) > STALL_MS) this.#startCatchUp();
+      if (this.#socket.writable) this.#socket.write(encodePuback(id));
+      if (this.isCatchingUp && this.#unacknowledged.length === 0) this.#sendPing();
+    });
+  }
+
+  #startCatchUp(): void {
+    this.#catchUpSinceMs = performance.now();
+  }
+
+  #sendPing(): void {
+    if (!this.isConnected || this.#ping !== 'none' || !this.#socket.writable) return;
+    this.#ping = this.#unacknowledged.length === 0 ? 'quiet' : 'busy';
+    this.#pingedMs = performance.now();
+    this.#socket.write(PINGREQ);
+  }
+}

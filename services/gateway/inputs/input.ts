@@ -1,0 +1,22 @@
+import type { GatewayStatus } from '../../../contracts/protocol/gateway.ts';
+import type { SourceMessage } from '../sources/decoder.ts';
+
+export interface InputMessage extends Omit<SourceMessage, 'at' | 'payload'> {
+  readonly payload: Buffer;
+  /** The message may have waited in a broker, so its arrival says nothing about its age. */
+  readonly isBacklog?: boolean;
+  /** The payload is only the start of a message that exceeds the size limit. */
+  readonly isTruncated?: boolean;
+  /** Identifies an MQTT delivery with QoS 1. */
+  readonly receipt?: string | undefined;
+}
+
+/** Returns a function that resolves when the message's readings are safe. It costs an fsync: call it only to acknowledge. */
+export type MessageHandler = (message: InputMessage) => () => Promise<unknown>;
+
+export type InputStatus = GatewayStatus['inputs'][number];
+
+export interface Input {
+  status(): InputStatus;
+  close(): Promise<void>;
+}

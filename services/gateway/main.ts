@@ -1,0 +1,67 @@
+import { homedir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { Command, CommanderError } from 'commander';
+import { escapeControlCharsPerLine } from '../../core/text/printable.ts';
+import { CommandFailure, UsageFailure } from '../../platform/lifecycle/command-failure.ts';
+import { createShutdownSignal } from '../../platform/lifecycle/shutdown-signal.ts';
+import { StartupError } from '../../platform/lifecycle/startup-error.ts';
+import { createLogger } from '../../platform/log/logger.ts';
+import { addGatewayOptions, type GatewayOptions } from './config.ts';
+import { CredentialRefused } from './control/api-client.ts';
+import { lockDataDirectory } from './data-directory.ts';
+import { runGateway } from './gateway.ts';
+import { checkOptions, loadSetup } from './setup.ts';
+
+/** deploy/systemd does not restart the gateway after the last two. */
+const EXIT_FAILURE = 1;
+const EXIT_USAGE = 2;
+const EXIT_REFUSED = 3;
+
+/** Prints log records as text: time, level, message, and any further fields. */
+const textLog = {
+  write(line: string): void {
+    const { level, time, msg, service: _, ...fields } = JSON.parse(line) as Record<string, string>;
+    const details = Object.keys(fields).length === 0 ? '' : ` ${JSON.stringify(fields)}`;
+    const text = `${time} ${Number(level) >= 40 ? 'warning: ' : ''}${msg}${details}`.replaceAll('\n', ' ');
+    process.stdout.write(`${escapeControlCharsPerLine(text)}\n`);
+  },
+};
+
+async function run(options: GatewayOptions): Promise<void> {
+  const { env } = process;
+  const directory = resolve(options.data || env['TELLTALE_GATEWAY_DATA'] || join(homedir(), '.telltale-gateway'));
+  const log = createLogger('gateway', 'info', options.json === true ? process.stdout : textLog);
+  // A log file on a full disk must not stop the alarms.
+  process.stdout.on('error', () => undefined);
+  checkOptions(directory, options, env);
+  await using _lock = await lockDataDirectory(directory);
+  const setup = await loadSetup(directory, options, env);
+  if (options.setupOnly === true) return log.info(`the gateway ${setup.gateway} is set up in ${directory}`);
+  try {
+    await runGateway(setup, log, createShutdownSignal());
+  } catch (error) {
+    if (!(error instanceof CredentialRefused)) throw error;
+    throw new CredentialRefused(
+      `the gateway ${setup.gateway} was revoked, or ${setup.settings.url} does not know it, so it has stopped. ` +
+        'To connect it again, add a gateway in the console and run this command with the new --token.',
+    );
+  }
+  log.info('stopped');
+}
+
+const command = addGatewayOptions(new Command('telltale gateway').option('--json'))
+  .exitOverride()
+  .configureOutput({ outputError: (text, write) => write(`telltale: ${text.replace(/^error: /, '')}`) })
+  .action(run);
+const args = process.argv.slice(2);
+for (const word of ['gateway', 'run']) if (args[0] === word) args.shift();
+try {
+  await command.parseAsync(args, { from: 'user' });
+} catch (error) {
+  if (error instanceof CommanderError) process.exitCode = error.exitCode === 0 ? 0 : EXIT_USAGE;
+  else if (error instanceof CommandFailure || error instanceof StartupError) {
+    process.stderr.write(`telltale: ${escapeControlCharsPerLine(error.message)}\n`);
+    if (error instanceof CredentialRefused) process.exitCode = EXIT_REFUSED;
+    else process.exitCode = error instanceof UsageFailure ? EXIT_USAGE : EXIT_FAILURE;
+  } else throw error;
+}

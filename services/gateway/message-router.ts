@@ -1,0 +1,102 @@
+import type { GatewayClock } from './clock.ts';
+import type { AdoptedDevice, Adoptions } from './control/adoptions.ts';
+import type { Inventory } from './control/inventory.ts';
+import { ChannelJoiner } from './forward/channel-joiner.ts';
+import type { Forwarder } from './forward/forwarder.ts';
+import { splitSeries, toScalarSeries, toWaveformSeries } from './forward/series.ts';
+import type { InputMessage, MessageHandler } from './inputs/input.ts';
+import type { Receipts } from './inputs/receipts.ts';
+import type { GatewayMetrics } from './metrics.ts';
+import type { DiskQueue, QueueRecord } from './queue/disk-queue.ts';
+import type { QueueEntry } from './queue/entry.ts';
+import { MAX_MESSAGE_BYTES, type DecodedReading, type DecodeResult, type MessageDecoder } from './sources/decoder.ts';
+
+const TOO_LARGE: DecodeResult = {
+  source: undefined,
+  readings: [],
+  devices: [],
+  dropped: [{ code: 'too_large', message: `The message is larger than ${MAX_MESSAGE_BYTES / 1024} KiB.` }],
+};
+
+export interface MessageRouterOptions {
+  readonly decoder: MessageDecoder;
+  readonly clock: GatewayClock;
+  readonly adoptions: Adoptions;
+  readonly inventory: Inventory;
+  readonly forwarder: Forwarder;
+  readonly queue: DiskQueue;
+  readonly receipts: Receipts;
+  readonly metrics: GatewayMetrics;
+}
+
+type EntryFlags = Omit<QueueEntry, 'series'>;
+
+/** Decodes each message, records it for the console, and queues the readings of adopted sensors. */
+export class MessageRouter {
+  readonly #options: MessageRouterOptions;
+  readonly #joiner: ChannelJoiner;
+
+  constructor(options: MessageRouterOptions) {
+    this.#options = options;
+    this.#joiner = new ChannelJoiner((device, joined) => {
+      for (const series of splitSeries(joined)) options.forwarder.submit({ device, series });
+    });
+  }
+
+  readonly handle: MessageHandler = (message) => {
+    const { decoder, clock, inventory, metrics, queue, adoptions } = this.#options;
+    const at = clock.stampUs() / 1e6;
+    const result = message.isTruncated === true ? TOO_LARGE : decoder.decode({ ...message, at });
+    inventory.record(message, at, result);
+    metrics.messages.labels(result.source ?? 'unknown').inc();
+    for (const { code } of result.dropped) metrics.decodeDrops.labels(code).inc();
+    const readings = result.readings.filter(({ device }) => adoptions.deviceOf(device) !== undefined);
+    if (readings.length > 0) metrics.queued.inc(readings.length);
+    const records = result.source === 'raspberry-shake' ? this.#queueChannel(readings) : this.#queue(message, readings);
+    return () => Promise.all(records.map((record) => queue.whenSafe(record)));
+  };
+
+  /** A sensor that sends only changes may already be in alarm when it is adopted. */
+  queueActiveAlarms({ sensor }: AdoptedDevice): void {
+    const active = this.#options.inventory.latestValues(sensor).filter(({ value }) => value === true);
+    this.#queue({ isBacklog: true }, active);
+  }
+
+  flush(): void {
+    this.#joiner.flushAll();
+  }
+
+  #queueChannel(samples: readonly DecodedReading[]): QueueRecord[] {
+    const { adoptions, decoder } = this.#options;
+    const sensor = samples[0]?.device ?? '';
+    const device = adoptions.deviceOf(sensor);
+    if (device !== undefined)
+      this.#joiner.add(device, toWaveformSeries(samples), decoder.device(sensor)?.metrics.length ?? 1);
+    return [];
+  }
+
+  #queue(message: Omit<InputMessage, 'payload'>, readings: readonly DecodedReading[]): QueueRecord[] {
+    const { adoptions, clock, forwarder, receipts } = this.#options;
+    const isOfUnknownAge = message.isBacklog === true || message.retained === true;
+    const groups = new Map<string, { readonly flags: EntryFlags; readonly readings: DecodedReading[] }>();
+    for (const reading of readings) {
+      const isStamped = reading.timeSource === 'arrival';
+      const flags: EntryFlags = {
+        device: adoptions.deviceOf(reading.device) ?? reading.device,
+        ...(isStamped && isOfUnknownAge && adoptions.canVote(reading.metric) && { held: true }),
+        ...(isStamped && !clock.isSynchronised && { run: clock.run }),
+      };
+      const key = JSON.stringify(flags);
+      if (groups.get(key)?.readings.push(reading) === undefined) groups.set(key, { flags, readings: [reading] });
+    }
+    const entries = [...groups.values()].flatMap((group) =>
+      splitSeries(toScalarSeries(group.readings)).map((series) => ({ ...group.flags, series })),
+    );
+    const { receipt } = message;
+    if (receipt !== undefined && entries.length > 0) receipts.add(receipt);
+    // The receipt is written last: after a crash in between, the message must be processed again.
+    return entries.map((entry, index) =>
+      forwarder.submit(receipt !== undefined && index === entries.length - 1 ? { ...entry, receipt } : entry),
+    );
+  }
+}

@@ -1,0 +1,175 @@
+import { X509Certificate } from 'node:crypto';
+import { isIP } from 'node:net';
+import { z } from 'zod';
+import { readTextFile } from '../../platform/files/read-text-file.ts';
+import { readJsonFile } from '../../platform/files/read-json-file.ts';
+import { UsageFailure } from '../../platform/lifecycle/command-failure.ts';
+import { flagOf, UNSET, type GatewayOptions } from './config.ts';
+import { isValidFilter } from './inputs/topic-filters.ts';
+
+const MIN_SECRET_LENGTH = 16;
+const MAX_LOGIN_LENGTH = 8192;
+
+const mappingSchema = z.strictObject({
+  topic: z.string().refine(isValidFilter, 'not a topic filter or path: + and # must be whole levels, and # the last'),
+  device: z.string().optional(),
+  deviceField: z.string().optional(),
+  timeField: z.string().optional(),
+  fields: z.record(z.string(), z.tuple([z.string(), z.string().nullable().optional()])).optional(),
+});
+
+export const settingsSchema = z.object({
+  url: z.string(),
+  ingestUrl: z.string().optional(),
+  /** Without a login. */
+  broker: z.string().optional(),
+  brokerUser: z.string().optional(),
+  brokerPassword: z.string().optional(),
+  /** PEM. */
+  brokerCa: z.string().optional(),
+  topics: z.array(z.string()).default([]),
+  discoveryPrefix: z.string().optional(),
+  mappings: z.array(mappingSchema).optional(),
+  shakePort: z.number().optional(),
+  webhookPort: z.number().optional(),
+  webhookSecret: z.string().optional(),
+  listen: z.string().default('0.0.0.0'),
+  queueMb: z.number().default(1000),
+  metricsPort: z.number().optional(),
+  metricsHost: z.string().default('127.0.0.1'),
+});
+export type GatewaySettings = z.output<typeof settingsSchema>;
+
+function fail(message: string): never {
+  throw new UsageFailure(message);
+}
+
+/** Errors do not repeat the text, which may contain a password. */
+function parseUrl(text: string, flag: string, protocols: readonly string[], example: string): URL {
+  const url = URL.canParse(text) ? new URL(text) : undefined;
+  if (url !== undefined && protocols.includes(url.protocol) && url.hostname !== '') return url;
+  return fail(`${flag} must start with ${protocols.join('// or ')}// and name a host, such as ${example}`);
+}
+
+function parseHttpUrl(text: string, flag: string): string {
+  const url = parseUrl(text, flag, ['https:', 'http:'], 'https://telltale.example.org');
+  return url.origin + url.pathname.replace(/\/+$/, '');
+}
+
+const parseInteger = (max: number) => (text: string, flag: string) =>
+  /^\d+$/.test(text) && Number(text) >= 1 && Number(text) <= max
+    ? Number(text)
+    : fail(`${flag} must be a whole number from 1 to ${max}, not "${text}"`);
+
+const parseAddress = (text: string, flag: string): string =>
+  isIP(text) === 0 ? fail(`${flag} must be an IP address of this machine, such as 127.0.0.1, not "${text}"`) : text;
+
+const parseFilters = (text: string, flag: string): string[] =>
+  text
+    .split(',')
+    .map((each) => each.trim())
+    .map((filter) =>
+      isValidFilter(filter) ? filter : fail(`${flag}: "${filter}" is not an MQTT topic filter, such as sensors/#`),
+    );
+
+const parsePrefix = (text: string, flag: string): string =>
+  isValidFilter(`${text}/x`) && !/\+|\/$/.test(text) ? text : fail(`${flag} must be a topic without +, # or a final /`);
+
+const readSecret = (path: string): string => readTextFile(path).replace(/[\r\n]+$/, '') || fail(`${path} is empty`);
+
+function readCa(path: string, flag: string): string {
+  const pem = readTextFile(path);
+  try {
+    new X509Certificate(pem);
+  } catch {
+    fail(`${flag}: ${path} is not a PEM certificate, which starts with -----BEGIN CERTIFICATE-----`);
+  }
+  return pem;
+}
+
+function readMappings(path: string): GatewaySettings['mappings'] {
+  const parsed = z.array(mappingSchema).safeParse(readJsonFile(path));
+  if (parsed.success) return parsed.data;
+  const [issue] = parsed.error.issues;
+  return fail(`${path} is not a list of mappings: /${issue?.path.join('/')}: ${issue?.message}. See docs/sensors.md`);
+}
+
+function parseBroker(text: string, saved: Partial<GatewaySettings>): Record<string, string | undefined> {
+  const url = parseUrl(text, '--mqtt', ['mqtt:', 'mqtts:'], 'mqtt://192.168.1.10');
+  const broker = `${url.protocol}//${url.host}`;
+  const decode = (part: string) => {
+    try {
+      return decodeURIComponent(part) || undefined;
+    } catch {
+      return fail('the login in --mqtt has an unescaped %: use --mqtt-user and --mqtt-password');
+    }
+  };
+  return {
+    broker,
+    // A saved password must not be sent to another broker.
+    ...(broker !== saved.broker && { brokerUser: undefined, brokerPassword: undefined, brokerCa: undefined }),
+    ...(url.username !== '' && { brokerUser: decode(url.username), brokerPassword: decode(url.password) }),
+  };
+}
+
+/** Applies options and environment variables to the saved settings. Empty values count as not given. */
+export function mergeSettings(
+  saved: Partial<GatewaySettings>,
+  options: GatewayOptions,
+  environment: NodeJS.ProcessEnv,
+): GatewaySettings {
+  const merged: Record<string, unknown> = { ...saved };
+  const set = (
+    setting: keyof GatewaySettings,
+    option: Parameters<typeof flagOf>[0],
+    parse: (text: string, flag: string) => unknown = (text) => text,
+  ): void => {
+    const text = options[option] ?? '';
+    if (text !== '') merged[setting] = text === UNSET ? undefined : parse(text, flagOf(option));
+  };
+  const port = parseInteger(65_535);
+  if (options.mqttPassword !== undefined && options.mqttPasswordFile !== undefined) {
+    fail('--mqtt-password and --mqtt-password-file cannot be used together');
+  }
+  if (options.mqtt === UNSET) merged['broker'] = undefined;
+  else if (options.mqtt) Object.assign(merged, parseBroker(options.mqtt, saved));
+  merged['brokerPassword'] = environment['TELLTALE_GATEWAY_MQTT_PASSWORD'] || merged['brokerPassword'];
+  merged['webhookSecret'] = environment['TELLTALE_GATEWAY_WEBHOOK_SECRET'] || merged['webhookSecret'];
+  set('url', 'url', parseHttpUrl);
+  set('ingestUrl', 'ingestUrl', parseHttpUrl);
+  set('brokerUser', 'mqttUser');
+  if (options.mqttUser === UNSET) merged['brokerPassword'] = undefined;
+  set('brokerPassword', 'mqttPassword');
+  set('brokerPassword', 'mqttPasswordFile', readSecret);
+  set('brokerCa', 'mqttCa', readCa);
+  set('topics', 'topics', parseFilters);
+  set('discoveryPrefix', 'discoveryPrefix', parsePrefix);
+  set('mappings', 'mappings', readMappings);
+  set('shakePort', 'shakePort', port);
+  set('webhookPort', 'webhookPort', port);
+  set('webhookSecret', 'webhookSecretFile', readSecret);
+  set('listen', 'listen', parseAddress);
+  set('queueMb', 'queueMb', parseInteger(1_000_000));
+  set('metricsPort', 'metricsPort', port);
+  set('metricsHost', 'metricsHost', parseAddress);
+  if (merged['url'] === undefined) fail("--url is missing: give the console's address");
+  return validate(settingsSchema.parse(merged));
+}
+
+function validate(settings: GatewaySettings): GatewaySettings {
+  const { broker, brokerUser, brokerPassword, brokerCa, webhookPort, webhookSecret = '' } = settings;
+  if (brokerPassword !== undefined && brokerUser === undefined) fail("the broker's password needs --mqtt-user");
+  if (`${brokerUser}${brokerPassword}`.length > MAX_LOGIN_LENGTH) {
+    fail(`the broker's login is longer than ${MAX_LOGIN_LENGTH} characters: check --mqtt-password-file`);
+  }
+  if (brokerCa !== undefined && broker?.startsWith('mqtt:') === true) {
+    fail('--mqtt-ca has no effect without TLS: start --mqtt with mqtts://');
+  }
+  if (webhookPort !== undefined && (webhookSecret.length < MIN_SECRET_LENGTH || /[^!-~]/.test(webhookSecret))) {
+    fail(
+      `--webhook-port needs a secret of at least ${MIN_SECRET_LENGTH} ASCII characters without spaces, such as the output ` +
+        'of "openssl rand -hex 16": give --webhook-secret-file or set TELLTALE_GATEWAY_WEBHOOK_SECRET',
+    );
+  }
+  return settings;
+}

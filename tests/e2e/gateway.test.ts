@@ -1,0 +1,279 @@
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { appendFile, readdir, stat, writeFile } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { promisify } from 'node:util';
+import { Redis } from 'ioredis';
+import { readRules } from '../../cli/rules-file.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
+import { revokeGateway, setGatewayTrust } from '../../control/fleet/gateways/change-gateways.ts';
+import { createLogger } from '../../platform/log/logger.ts';
+import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
+import { ADMIN, valueOf } from '../support/control.ts';
+import { standBefore } from '../support/cut-off-server.ts';
+import { endWithTests } from '../support/end-with-tests.ts';
+import { eventually } from '../support/eventually.ts';
+import { GatewaySite, publish, watchAlerts, type GatewayPlatform } from '../support/gateway-site.ts';
+import { startMosquitto } from '../support/mosquitto.ts';
+import { startPlatform, type TestPlatform } from '../support/platform.ts';
+import {
+  EXCERPT_FRAMES,
+  findFreeUdpPort,
+  frameOf,
+  FRAMES_PER_S,
+  readRecordedStations,
+  SAMPLES_PER_FRAME,
+  SHAKE_RECORDINGS,
+  ShakeSender,
+} from '../support/shake-stations.ts';
+
+const threshold = (id: string, metric: string, limit: number) => ({
+  ...{ kind: 'threshold', id, headline: id, scope: { metrics: [metric] } },
+  ...{ severity: 'Severe', when: 'above', limit, clear_limit: limit },
+});
+const RULES = [
+  threshold('warm', 'temperature', 20),
+  threshold('smoke', 'smoke', 0.5),
+  { ...threshold('tilted', 'tilt', 5), emits: 'trigger' },
+  {
+    kind: 'quorum',
+    id: 'landslide',
+    headline: 'Landslide',
+    severity: 'Severe',
+    triggers: ['tilted'],
+    k: 3,
+    within_m: 5000,
+    window_s: 5,
+  },
+];
+const MAPPINGS = [
+  {
+    topic: 'site/+',
+    timeField: 'time',
+    fields: { level: ['level', 'm'], depth: ['depth', 'm'], tilt: ['tilt', 'rad'], smoke: ['smoke', null] },
+  },
+];
+
+let platform: TestPlatform;
+let context: GatewayPlatform;
+let alerts: Awaited<ReturnType<typeof watchAlerts>>;
+let redis: Redis;
+let mappingsPath: string;
+
+before(async () => {
+  platform = await startPlatform();
+  await platform.start('api');
+  const { redisUrl, databaseUrl } = platform.stores;
+  const rulesPath = join(platform.folder, 'rules.json');
+  mappingsPath = join(platform.folder, 'mappings.json');
+  await Promise.all([writeFile(rulesPath, JSON.stringify(RULES)), writeFile(mappingsPath, JSON.stringify(MAPPINGS))]);
+  await platform.register((registry) =>
+    registry.applyRules([...readRules('deploy/rules/earthquake.json'), ...readRules(rulesPath)]),
+  );
+  redis = new Redis(redisUrl);
+  const database = openPostgresPool(
+    { url: databaseUrl, name: 'test', maxConnections: 4 },
+    createLogger('test', 'silent'),
+  );
+  const { consoleUrl, folder } = platform;
+  context = { stores: { database, redis }, redisUrl, consoleUrl, folder, onStart: endWithTests };
+  alerts = await watchAlerts(redisUrl);
+});
+
+after(async () => {
+  alerts[Symbol.dispose]();
+  redis.disconnect();
+  await closePostgresPool(context.stores.database);
+  await platform[Symbol.asyncDispose]();
+});
+
+const alertsOf = (rule: string, devicePrefix: string) =>
+  alerts.raised.filter((alert) => alert.rule === rule && alert.devices.some((id) => id.startsWith(devicePrefix)));
+
+const raises = (rule: string, devicePrefix: string) =>
+  eventually(() => assert.equal(alertsOf(rule, devicePrefix).length, 1));
+
+async function storedValues(device: string, metric: string): Promise<(number | boolean)[]> {
+  const { rows } = await context.stores.database.query<{ value: number | null; value_bool: boolean }>(
+    `SELECT r.value, r.value_bool FROM all_readings r JOIN metrics m USING (device_id, metric_id)
+     WHERE device_id = $1 AND m.name = $2 ORDER BY r.time`,
+    [device, metric],
+  );
+  return rows.map((row) => row.value ?? row.value_bool);
+}
+
+async function triggeredDevices(prefix: string): Promise<Set<string>> {
+  const text = JSON.stringify(await redis.xrange(redisKeys.triggers, '-', '+'));
+  return new Set(text.match(new RegExp(`${prefix}\\d+`, 'g')));
+}
+
+const trust = async ({ id }: GatewaySite) => valueOf(await setGatewayTrust(context.stores, ADMIN, id, true));
+const range = (from: number, to: number) => Array.from({ length: to - from }, (_, index) => from + index);
+
+/** Replays the earthquake faster than real time, so that it ends now. Each network gets its own longitude. */
+async function replayThroughGateway(id: string, isTrusted: boolean, lonShift: number): Promise<void> {
+  const stations = readRecordedStations().slice(0, 6);
+  const port = await findFreeUdpPort();
+  await using site = await GatewaySite.open(context, id, ['--shake-port', `${port}`]);
+  if (isTrusted) await trust(site);
+  const shakes = await Promise.all(
+    stations.map(async (station, index) => ({ ...station, sender: await ShakeSender.open(index, port) })),
+  );
+  const send = (frame: number, timeS: number) => {
+    for (const { sender, counts } of shakes) sender.send(timeS, frameOf(counts, frame));
+  };
+  await site.adopt(
+    shakes.map(({ sender: { sensor }, lat, lon }, index) => {
+      return { sensor, device: `${id}-${index}`, model: 'RS4D', lat, lon: lon + lonShift };
+    }),
+    () => Promise.resolve(send(0, Date.now() / 1000)),
+  );
+  const startS = Math.floor(Date.now() / 1000) - EXCERPT_FRAMES / FRAMES_PER_S;
+  const readingsPerFrame = stations.length * 3 * SAMPLES_PER_FRAME;
+  for (let frame = 0; frame < EXCERPT_FRAMES; frame += 1) {
+    send(frame, startS + frame / FRAMES_PER_S);
+    if ((frame + 1) % FRAMES_PER_S === 0)
+      await site.reaches('gateway_readings_sent_total', (frame + 1) * readingsPerFrame);
+  }
+  for (const { sender } of shakes) sender[Symbol.dispose]();
+}
+
+describe('gateways on one platform', { concurrency: true }, () => {
+  test('a sensor that rtl_433 hears is discovered, adopted and alerts, until its gateway is revoked', async () => {
+    const signal = '{36}b58fdef58{36}b58fdef58{36}b58fdef58';
+    const { stdout } = await promisify(execFile)('rtl_433', ['-c', '0', '-R', '19', '-F', 'json', '-y', signal]);
+    const event = stdout.split('\n').find((line) => line.includes('temperature_C')) ?? assert.fail(stdout);
+    const { model, channel, id, temperature_C: celsius } = JSON.parse(event) as Record<string, number>;
+    const sensor = `${model}-${channel}-${id}`;
+    await using broker = await startMosquitto();
+    await using site = await GatewaySite.open(context, 'garden', ['--mqtt', broker.url]);
+    await site.adopt([{ sensor, device: 'greenhouse' }], () => publish(broker.url, [['rtl_433/pi/events', event]]));
+    const [heard] = (await site.details()).sensors;
+    assert.equal(heard?.values.find(({ metric }) => metric === 'temperature')?.value, celsius);
+
+    await publish(broker.url, [
+      ['rtl_433/big/events', 'x'.repeat(270_000)],
+      ['rtl_433/cut/events', '{"model":'],
+      ['rtl_433/pi/events', event.replace(/("temperature_C" *: *)[-\d.]+/, '$131.5')],
+    ]);
+    await raises('warm', 'greenhouse');
+    await eventually(async () => {
+      const { topics, status } = await site.details();
+      const outcome = (name: string) => topics.find(({ topic }) => topic === `rtl_433/${name}/events`);
+      assert.match(outcome('big')?.dropped.join() ?? '', /larger than 256 KiB/);
+      assert.match(outcome('cut')?.dropped.join() ?? '', /JSON/);
+      assert.ok(
+        outcome('pi')?.readings.some(({ value }) => value === 31.5),
+        'the reading is not shown',
+      );
+      assert.deepEqual(status?.inputs, [{ kind: 'mqtt', address: broker.url, connected: true, error: null }]);
+    });
+    for (const file of ['gateway.json', 'devices.json']) {
+      assert.equal((await stat(join(site.directory, file))).mode & 0o777, 0o600);
+    }
+
+    const second = await site.spawn(site.setupArgs);
+    assert.equal((await second.exited).code, 1);
+    assert.match(second.lastLines().join(), /another gateway is running in .*garden: stop it/);
+    valueOf(await revokeGateway(context.stores, ADMIN, site.id));
+    assert.equal((await site.running.exited).code, 3);
+    assert.match(site.running.lastLines().join(), /garden was revoked.*new --token/);
+  });
+
+  test(
+    'a recorded earthquake raises the warning through a trusted gateway, and nothing through an untrusted one',
+    { skip: !existsSync(SHAKE_RECORDINGS) && 'the recordings are not beside this folder' },
+    async () => {
+      await replayThroughGateway('untrusted', false, 60);
+      await eventually(async () => assert.ok((await triggeredDevices('untrusted-')).size >= 4, 'too few triggers'));
+      await replayThroughGateway('vouched', true, 0);
+      await raises('earthquake', 'vouched-');
+      assert.deepEqual(alertsOf('earthquake', 'untrusted-'), []);
+    },
+  );
+
+  test('kill -9 and a broker restart during an outage lose no reading and store none twice', async () => {
+    await using broker = await startMosquitto();
+    const ingest = await standBefore(platform.ingestUrl);
+    const api = await standBefore(platform.consoleUrl);
+    const link = await standBefore(broker.url);
+    await using _ingest = ingest.server;
+    await using _api = api.server;
+    await using _link = link.server;
+    const args = ['--mqtt', link.url, '--mappings', mappingsPath, '--ingest-url', ingest.url, '--url', api.url];
+    await using site = await GatewaySite.open(context, 'cellar', args);
+    await site.adopt([{ sensor: 'well' }], () => publish(broker.url, [['site/well', { level: -1 }]]));
+    const send = (payloads: readonly object[]) =>
+      publish(
+        broker.url,
+        payloads.map((payload) => ['site/well', payload]),
+      );
+    const nowS = Math.floor(Date.now() / 1000);
+
+    const messagesBefore = await site.metric('gateway_messages_total');
+    ingest.server.cutOff = true;
+    api.server.cutOff = true;
+    await send(range(0, 300).map((depth) => ({ depth, time: nowS - 3 * 86_400 + depth * 800 })));
+    await send([{ smoke: true, time: nowS - 3600 }, ...range(0, 50).map((level) => ({ level }))]);
+    // Mosquitto has 20 messages in flight: once 20 more have arrived, all before them are acknowledged.
+    await send(range(0, 20).map(() => ({})));
+    await site.reaches('gateway_messages_total', messagesBefore + 371);
+    // The gateway's acknowledgements no longer reach the broker, which will deliver these messages again.
+    for (const socket of link.server.open) socket.pause();
+    await send(range(50, 55).map((level) => ({ level })));
+    await site.reaches('gateway_readings_received_total', 356);
+    await site.kill9();
+    link.server.drop();
+    const queue = join(site.directory, 'queue');
+    await appendFile(join(queue, (await readdir(queue)).sort().at(-1) ?? ''), '0badc0de {"device":"well","ser');
+    await send(range(55, 100).map((level) => ({ level })));
+    await broker.stop();
+    await broker.restart();
+
+    await site.start();
+    await site.reaches('gateway_readings_received_total', 45);
+    assert.ok((await site.metric('gateway_redeliveries_total')) >= 5, 'the broker repeated nothing');
+    assert.equal(await site.metric('gateway_queue_damaged_entries_total'), 1);
+    // The API stays unreachable: the saved keys are enough.
+    ingest.server.cutOff = false;
+    await raises('smoke', 'well');
+    await broker.stop();
+    await broker.restart();
+    await send([{ level: 100 }]);
+    await eventually(async () => {
+      assert.deepEqual(await storedValues('well', 'level'), range(0, 101));
+      assert.deepEqual(await storedValues('well', 'depth'), range(0, 300));
+      assert.deepEqual(await storedValues('well', 'smoke'), [true, true]);
+    });
+    await site.reaches('gateway_queue_readings', 0);
+  });
+
+  test('messages that waited in the broker raise alarms but no quorum; the same messages live do', async () => {
+    await using broker = await startMosquitto();
+    await using site = await GatewaySite.open(context, 'slope', ['--mqtt', broker.url, '--mappings', mappingsPath]);
+    await trust(site);
+    const sensors = range(0, 3).map((index) => ({ sensor: `pole-${index}`, lat: 46 + index / 1000, lon: 8 }));
+    const send = (payload: object) =>
+      publish(
+        broker.url,
+        sensors.map(({ sensor }) => [`site/${sensor}`, payload]),
+      );
+    await site.adopt(sensors, () => send({ tilt: 0 }));
+    await send({ tilt: 1 });
+    await site.reaches('gateway_readings_sent_total', 3);
+    await site.running.stop(10_000);
+
+    await send({ tilt: 9, smoke: true });
+    await site.start(site.setupArgs);
+    for (const { sensor } of sensors) await raises('smoke', sensor);
+    assert.equal(await site.metric('gateway_queue_readings'), 3);
+    assert.deepEqual(await triggeredDevices('pole-'), new Set());
+    assert.deepEqual(alertsOf('landslide', 'pole-'), []);
+
+    await site.reaches('gateway_broker_catching_up', 0);
+    await send({ tilt: 10 });
+    await raises('landslide', 'pole-');
+  });
+});

@@ -1,0 +1,125 @@
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { readFile, writeFile } from 'node:fs/promises';
+import { test } from 'node:test';
+import { promisify } from 'node:util';
+import { connectAsync } from 'mqtt';
+import { createLogger } from '../../../platform/log/logger.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
+import { startProcess } from '../../../runtime/process/running-process.ts';
+import { findMosquitto } from '../../../runtime/servers/start-mosquitto.ts';
+import { BrokerInput, type BrokerInputOptions } from '../../../services/gateway/inputs/broker-input.ts';
+import type { InputMessage, MessageHandler } from '../../../services/gateway/inputs/input.ts';
+import { Receipts } from '../../../services/gateway/inputs/receipts.ts';
+import { openWebhookInput } from '../../../services/gateway/inputs/webhook-input.ts';
+import { openCertificates } from '../../support/certificates.ts';
+import { endWithTests } from '../../support/end-with-tests.ts';
+import { eventually } from '../../support/eventually.ts';
+import { publish } from '../../support/gateway-site.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
+import { startMosquitto } from '../../support/mosquitto.ts';
+
+function openBrokerInput(url: string, options: Partial<BrokerInputOptions> = {}) {
+  const messages: InputMessage[] = [];
+  const onMessage: MessageHandler = (message) => {
+    messages.push(message);
+    return () => Promise.resolve();
+  };
+  const input = new BrokerInput({
+    ...{ url, ca: undefined, login: { clientId: 'gateway' }, receipts: new Receipts(), onMessage },
+    ...{ onRedelivery: () => undefined, log: createLogger('test', 'silent') },
+    ...options,
+  });
+  input.setFilters(['sensors/#']);
+  const until = (assertion: () => unknown) =>
+    eventually(() => {
+      input.tick();
+      return assertion();
+    });
+  return { input, messages, until, [Symbol.asyncDispose]: () => input.close() };
+}
+
+test('a broker with TLS and a login works, and each mistake is named with its fix', async () => {
+  await using files = await openCertificates();
+  await files.issue('broker');
+  await promisify(execFile)('mosquitto_passwd', ['-b', '-c', files.path('passwords'), 'ana', 'right']);
+  const port = await findFreePort();
+  const paths = { certfile: 'broker.pem', keyfile: 'broker.key', password_file: 'passwords' };
+  const lines = Object.entries(paths).map(([setting, name]) => `${setting} ${files.path(name)}`);
+  await writeFile(files.path('conf'), [`listener ${port} 127.0.0.1`, ...lines, 'user root', ''].join('\n'));
+  const command = findMosquitto() ?? 'mosquitto';
+  const broker = await startProcess({ name: 'mosquitto', command, args: ['-c', files.path('conf')], env: {} });
+  endWithTests(broker);
+  await using _broker = { [Symbol.asyncDispose]: () => broker.stop(5000).then(() => undefined) };
+  const [url, ca] = [`mqtts://127.0.0.1:${port}`, await readFile(files.path('ca.pem'), 'utf8')];
+  const login = { clientId: 'gateway', user: 'ana', password: 'right' };
+  const sensor = await eventually(() =>
+    connectAsync(url, { ca, username: 'ana', password: 'right', reconnectPeriod: 0 }),
+  );
+  await sensor.publishAsync('sensors/a', '21', { qos: 1, retain: true });
+  await sensor.endAsync();
+
+  for (const [address, options, advice] of [
+    [url, { login }, /certificate not trusted.*--mqtt-ca/],
+    [url, { ca, login: { ...login, password: 'wrong' } }, /--mqtt-user and --mqtt-password/],
+    [url.replace('mqtts', 'mqtt'), { login }, /mqtt:\/\/ or mqtts:\/\//],
+  ] as const) {
+    await using wrong = openBrokerInput(address, options);
+    await wrong.until(() => assert.match(wrong.input.status().error ?? '', advice));
+  }
+  await using right = openBrokerInput(url, { ca, login });
+  await right.until(() =>
+    assert.deepEqual(
+      right.messages.map(({ payload, retained }) => [payload.toString(), retained]),
+      [['21', true]],
+    ),
+  );
+});
+
+test('messages that follow a silent spell count as backlog, because they may have been held up', async () => {
+  await using broker = await startMosquitto();
+  await using gateway = openBrokerInput(broker.url);
+  await gateway.until(async () => {
+    await publish(broker.url, [['sensors/a', 'live']]);
+    assert.equal(gateway.messages.at(-1)?.isBacklog, false);
+  });
+  using clock = new ManualClock('performance.now');
+  clock.advance(4000);
+  await publish(broker.url, [['sensors/b', 'held up']]);
+  await eventually(() => assert.equal(gateway.messages.find(({ topic }) => topic === 'sensors/b')?.isBacklog, true));
+});
+
+test('a message that is not safe yet is not acknowledged, so the broker delivers it again', async () => {
+  await using broker = await startMosquitto();
+  let received = 0;
+  const never: MessageHandler = () => {
+    received += 1;
+    return () => new Promise(() => undefined);
+  };
+  const first = openBrokerInput(broker.url, { onMessage: never });
+  await first.until(async () => {
+    if (received === 0) await publish(broker.url, [['sensors/a', 'unsafe']]);
+    assert.ok(received > 0, 'nothing arrived');
+  });
+  await first.input.close();
+  await using second = openBrokerInput(broker.url);
+  await second.until(() => assert.equal(second.messages[0]?.payload.toString(), 'unsafe'));
+});
+
+test('a webhook needs the secret, is limited in size, and gets 202 after its readings are safe', async () => {
+  const [port, secret, events] = [await findFreePort(), 'a-secret-of-20-chars', [] as string[]];
+  const onMessage: MessageHandler = ({ path, payload, isTruncated }) => {
+    events.push(isTruncated === true ? 'too large' : `${path} ${payload.toString()}`);
+    return () => Promise.resolve(events.push('safe'));
+  };
+  const input = await openWebhookInput({ host: '127.0.0.1', port, secret, onMessage });
+  await using _input = { [Symbol.asyncDispose]: () => input.close() };
+  const post = async (token: string, body: string) => {
+    const request = { method: 'POST', headers: { authorization: `Bearer ${token}` }, body };
+    return (await fetch(`http://127.0.0.1:${port}/up?event=up`, request)).status;
+  };
+  assert.equal(await post('wrong', '{}'), 401);
+  assert.equal(await post(secret, '{}'), 202);
+  assert.equal(await post(secret, 'x'.repeat(256 * 1024 + 1)), 413);
+  assert.deepEqual(events, ['/up?event=up {}', 'safe', 'too large']);
+});

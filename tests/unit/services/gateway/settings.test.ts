@@ -1,0 +1,31 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { GatewayOptions } from '../../../../services/gateway/config.ts';
+import { mergeSettings } from '../../../../services/gateway/settings.ts';
+
+const url = 'https://telltale.example.org';
+
+test('saved settings stay until an option changes or removes them; a login stays with its broker', () => {
+  const saved = mergeSettings({}, { url, mqtt: 'mqtts://ana:p%40ss@one.example', shakePort: '8888' }, {});
+  assert.deepEqual([saved.broker, saved.brokerUser, saved.brokerPassword], ['mqtts://one.example', 'ana', 'p@ss']);
+  assert.equal(JSON.stringify(mergeSettings(saved, {}, {})), JSON.stringify(saved));
+  assert.equal(mergeSettings(saved, { shakePort: 'none' }, {}).shakePort, undefined);
+  assert.equal(mergeSettings(saved, {}, { TELLTALE_GATEWAY_MQTT_PASSWORD: 'new' }).brokerPassword, 'new');
+  assert.equal(mergeSettings(saved, { mqtt: 'mqtts://one.example' }, {}).brokerPassword, 'p@ss');
+  assert.equal(mergeSettings(saved, { mqtt: 'mqtt://two.example' }, {}).brokerPassword, undefined);
+});
+
+test('a wrong option is named with its fix, and without a password', () => {
+  const cases: [GatewayOptions, RegExp][] = [
+    [{}, /--url is missing/],
+    [{ url: 'telltale.example.org' }, /--url must start with https:\/\/ or http:\/\//],
+    [{ url, mqtt: 'ana:hunter2@broker' }, /^(?!.*hunter2).*--mqtt must start with mqtt:\/\/ or mqtts:\/\//],
+    [{ url, mqttPassword: 'x' }, /needs --mqtt-user/],
+    [{ url, shakePort: '88888' }, /--shake-port must be a whole number from 1 to 65535/],
+    [{ url, webhookPort: '8090' }, /--webhook-port needs a secret/],
+    [{ url, topics: 'a/#/b' }, /not an MQTT topic filter/],
+    [{ url, mqttCa: 'package.json' }, /not a PEM certificate/],
+    [{ url, mappings: 'package.json' }, /not a list of mappings/],
+  ];
+  for (const [options, message] of cases) assert.throws(() => mergeSettings({}, options, {}), message);
+});
