@@ -62,7 +62,7 @@ export function parseBenchOptions(argv: readonly string[], benches: readonly Ben
     .addOption(
       new Option(
         '--only <text>',
-        'run only the cases of api, detection-degraded or false-alerts whose name contains this',
+        'run only the cases of api, detection-degraded, false-alerts or gateway whose name contains this',
       ),
     )
     .addOption(

@@ -16,7 +16,7 @@ export interface BenchContext {
   readonly baseline?: string | undefined;
   /** Places whose warning time is reported, for the benches over recordings. */
   readonly places?: readonly NamedPlace[] | undefined;
-  /** Runs only the cases whose name contains this text, for the benches api, detection-degraded and false-alerts. */
+  /** Runs only the cases whose name contains this text, for the benches api, detection-degraded, false-alerts and gateway. */
   readonly only?: string | undefined;
   /** Maximum number of stored readings, for the growth and export benches. */
   readonly rows?: number | undefined;

@@ -10,6 +10,7 @@ import { detectionRealBench } from './detection/detection-real-bench.ts';
 import { exportBench } from './export/export-bench.ts';
 import { falseAlertsBench } from './false-alerts/false-alerts-bench.ts';
 import { fanOutBench } from './fan-out/fan-out-bench.ts';
+import { gatewayBench } from './gateway/gateway-bench.ts';
 import { groundMotionBench } from './ground-motion/ground-motion-bench.ts';
 import { growthBench } from './growth/growth-bench.ts';
 import { healthBench } from './health/health-bench.ts';
@@ -46,6 +47,7 @@ export const BENCHES: readonly Bench[] = [
   requestsBench,
   exportBench,
   healthBench,
+  gatewayBench,
 ];
 
 export function findBench(name: string | undefined): Bench {

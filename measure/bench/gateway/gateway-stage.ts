@@ -1,0 +1,60 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { startMosquitto } from '../../../runtime/servers/start-mosquitto.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
+import type { OrphanProcessGuard } from '../../../runtime/process/guard.ts';
+import type { GatewayPlatform, RaisedAlert } from '../../../tests/support/gateway-site.ts';
+import { FRAMES_PER_S } from '../../../tests/support/shake-stations.ts';
+import type { BenchReport } from '../bench.ts';
+
+export const MAX_MEMORY_MB = 150;
+
+/** The platform that the scenarios share. */
+export interface GatewayStage extends GatewayPlatform {
+  readonly guard: OrphanProcessGuard;
+  readonly stop: AbortSignal;
+  readonly ingestUrl: string;
+  readonly alerts: readonly RaisedAlert[];
+}
+
+export type GatewayScenario = (stage: GatewayStage) => Promise<BenchReport>;
+
+/** Peak resident memory since the process started. */
+export const readPeakMemoryMb = (pid: number): number =>
+  Math.round((Number(/^VmHWM:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) * 1024) / 1e6);
+
+export async function openBroker({ folder, guard }: GatewayStage, name: string) {
+  const options = { port: await findFreePort(), folder: join(folder, name) };
+  let broker = await startMosquitto(options, guard);
+  const stop = async () => {
+    await broker.process.stop(10_000);
+  };
+  const restart = async () => {
+    await stop();
+    broker = await startMosquitto(options, guard);
+  };
+  return { url: broker.url, restart, [Symbol.asyncDispose]: stop };
+}
+
+/** Calls `send` in real time, when each frame's last sample has been measured. */
+export async function playFrames(
+  frames: number,
+  stop: AbortSignal,
+  send: (frame: number, timeS: number) => void,
+): Promise<void> {
+  const startMs = Date.now();
+  for (let frame = 0; frame < frames; frame += 1) {
+    await delay(Math.max(0, startMs + ((frame + 1) * 1000) / FRAMES_PER_S - Date.now()), undefined, { signal: stop });
+    send(frame, startMs / 1000 + frame / FRAMES_PER_S);
+  }
+}
+
+export async function countStored({ stores }: GatewayStage, devicePrefix: string, metrics = '%') {
+  const { rows } = await stores.database.query<{ readings: number; distinct: number }>(
+    `SELECT count(*)::int AS readings, count(DISTINCT (device_id, metric_id, r.value))::int AS "distinct"
+     FROM all_readings r JOIN metrics m USING (device_id, metric_id) WHERE device_id LIKE $1 AND m.name LIKE $2`,
+    [`${devicePrefix}%`, metrics],
+  );
+  return rows[0] ?? { readings: 0, distinct: 0 };
+}
