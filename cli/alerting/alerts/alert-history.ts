@@ -18,8 +18,8 @@ export async function printAlertHistory(options: HistoryOptions): Promise<void> 
   const query = { device: options.device, rule: options.rule, limit };
   const { items } = await withDatabaseAndRedis((stores) => listAlerts(stores, localOperator(), query));
   const rows = items.map((alert) => [
-    alert.began_at,
-    alert.ended_at ?? '',
+    alert.excursion?.started_at ?? alert.began_at,
+    alert.excursion?.ended_at ?? alert.ended_at ?? '',
     alert.past === true ? 'past' : alert.state,
     alert.status === 'Actual' ? alert.severity : `${alert.severity} (${alert.status})`,
     alert.headline,

@@ -6,7 +6,7 @@ import { StorageWatermark } from '../persist/storage-watermark.ts';
 import type { EvidenceStores } from './evidence-collector.ts';
 
 const BATCH_SIZE = 50;
-/** An excursion is measured again after a hundredth of its alert's age, within these bounds. */
+/** An active excursion is measured again after a hundredth of its alert's age, within these bounds. */
 const MIN_INTERVAL_MS = 5000;
 const MAX_INTERVAL_MS = 60_000;
 /** Readings that arrive this long after an alert has ended still count. */
@@ -47,7 +47,8 @@ export class ExcursionLoop {
     const measured = await measureExcursion(this.#stores.read, alert);
     const isFinal =
       !isMeasurable(outlineExcursion(alert)) || (alert.state !== 'active' && storedMs >= alert.updated_ms + SETTLE_MS);
-    const intervalMs = Math.min(MAX_INTERVAL_MS, Math.max(MIN_INTERVAL_MS, (storedMs - alert.raised_ms) / 100));
+    const activeIntervalMs = Math.min(MAX_INTERVAL_MS, Math.max(MIN_INTERVAL_MS, (storedMs - alert.raised_ms) / 100));
+    const intervalMs = alert.state === 'active' ? activeIntervalMs : SETTLE_MS;
     await this.#stores.write.query(
       `UPDATE alerts SET excursion = coalesce($2, excursion), excursion_due_at = now() + $3::float8 * interval '1 ms'
        WHERE id = $1`,

@@ -162,6 +162,8 @@ test('a batch leaves what its transitions leave when they come one by one, where
     return { cursor, transition: { ...transition, ...(by !== undefined && { acknowledged_by: by }) } };
   });
   const read = async () => {
+    // The time at which an excursion is next measured is the time of storing.
+    await stores.database.query('UPDATE alerts SET excursion_due_at = NULL');
     const { rows } = await stores.database.query('SELECT * FROM alerts ORDER BY raised_at');
     const kept = await readStoredTransitions(stores);
     await stores.database.query('TRUNCATE alerts CASCADE');
