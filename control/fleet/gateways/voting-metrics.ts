@@ -1,3 +1,4 @@
+import { VELOCITY_AXES } from '../../../core/detection/signal/geophone.ts';
 import type { DatabaseStore } from '../../stores.ts';
 
 /**
@@ -12,5 +13,7 @@ export async function listVotingMetrics(database: DatabaseStore['database']): Pr
          CASE kind WHEN 'geofence' THEN '["lat","lon"]' ELSE definition #> '{scope,metrics}' END) metric
      WHERE definition ->> 'emits' = 'trigger' ORDER BY metric`,
   );
-  return rows.map(({ metric }) => metric);
+  const metrics = rows.map(({ metric }) => metric);
+  // Acceleration is also derived from a geophone's velocity.
+  return metrics.includes('acc_z') ? [...new Set([...metrics, ...VELOCITY_AXES])] : metrics;
 }
