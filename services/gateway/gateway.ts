@@ -127,10 +127,11 @@ class Gateway {
       inventory: () => inventory.report(),
       addressOf: (sensor) => decoder.device(sensor)?.address,
       onIngestUrl: (url) => setup.saveIngestUrl(url),
-      onAdoptions: (added) => {
+      nowS: () => clock.stampUs() / 1e6,
+      onAdoptions: (added, sinceS) => {
         decoder.configure(this.#decoderSettings());
         forwarder.refreshDevices();
-        for (const device of added) this.#router.queueActiveAlarms(device);
+        for (const device of added) this.#router.queueLatestValues(device, sinceS);
       },
     });
   }

@@ -56,10 +56,16 @@ export class MessageRouter {
     return () => Promise.all(records.map((record) => queue.whenSafe(record)));
   };
 
-  /** A sensor that sends only changes may already be in alarm when it is adopted. */
-  queueActiveAlarms({ sensor }: AdoptedDevice): void {
-    const active = this.#options.inventory.latestValues(sensor).filter(({ value }) => value === true);
-    this.#queue({ isBacklog: true }, active);
+  /**
+   * For a newly adopted sensor: queues what it sent before the gateway learned of the adoption, and alarms that are on,
+   * since it may send only changes.
+   */
+  queueLatestValues({ sensor }: AdoptedDevice, sinceS: number): void {
+    const latest = this.#options.inventory.latestValues(sensor);
+    this.#queue(
+      { isBacklog: true },
+      latest.filter(({ value, time }) => value === true || time > sinceS),
+    );
   }
 
   flush(): void {

@@ -24,7 +24,9 @@ export interface PlatformSyncOptions {
   readonly status: () => GatewayStatus;
   readonly inventory: () => GatewayInventory;
   readonly addressOf: (sensor: string) => string | undefined;
-  readonly onAdoptions: (added: readonly AdoptedDevice[]) => void;
+  /** @param sinceS start of the previous successful round, after which the devices were adopted */
+  readonly onAdoptions: (added: readonly AdoptedDevice[], sinceS: number) => void;
+  readonly nowS: () => number;
   readonly onIngestUrl: (url: string) => Promise<void>;
   readonly log: Logger;
 }
@@ -38,6 +40,7 @@ export class PlatformSync {
   readonly #options: PlatformSyncOptions;
   #revision: number | null = null;
   #sendsInventory = true;
+  #syncedAtS = Infinity;
   #isUnsaved = false;
   #keysRetryAtMs = 0;
 
@@ -66,6 +69,7 @@ export class PlatformSync {
 
   async #sync(): Promise<void> {
     const { api, adoptions, status, inventory, addressOf, onAdoptions, onIngestUrl } = this.#options;
+    const startedAtS = this.#options.nowS();
     const request: GatewaySyncRequest = {
       revision: this.#revision,
       status: status(),
@@ -78,10 +82,11 @@ export class PlatformSync {
     this.#revision = reply.revision;
     if (adoptions.setVotingMetrics(reply.voting_metrics)) this.#isUnsaved = true;
     if (reply.adopted !== undefined || adoptions.learnAddresses(addressOf)) {
-      onAdoptions(reply.adopted === undefined ? [] : adoptions.replace(reply.adopted, addressOf));
+      onAdoptions(reply.adopted === undefined ? [] : adoptions.replace(reply.adopted, addressOf), this.#syncedAtS);
       this.#isUnsaved = true;
       this.#keysRetryAtMs = 0;
     }
+    this.#syncedAtS = startedAtS;
     await onIngestUrl(reply.ingest_url);
     // A key is saved before it is registered, so that a crash cannot lose one that the platform has.
     if (this.#isUnsaved) await adoptions.save();
