@@ -28,6 +28,8 @@ export function DeviceRecord({ device, report, clock }: DeviceRecordProps) {
     site !== null && t.site(site),
     createdAt > report.from && t.added(clock.time(createdAt)),
     retiredAt !== null && t.retired(clock.time(retiredAt)),
+    // A printed page may be handed over on its own.
+    `${t.timeZone}: ${report.time_zone}`,
   ];
   return (
     <section class="panel device-record">

@@ -1,13 +1,24 @@
-import { mapDevicesSchema } from '../../../contracts/api/devices.ts';
+import { deviceListResponseSchema } from '../../../contracts/api/devices.ts';
 import { MAX_REPORT_DEVICES, reportSchema, type Report } from '../../../contracts/api/records.ts';
 import { ApiError } from '../../api/api-error.ts';
 import { callApi, withQuery } from '../../api/api.ts';
 import type { RecordSelection } from './selection.ts';
 
-/** Returns more than `MAX_REPORT_DEVICES` ids if the fleet is too large for a report. */
+/**
+ * Includes retired devices, which may have been in service during the period. Returns more than `MAX_REPORT_DEVICES`
+ * ids if the fleet is too large for a report.
+ */
 export async function listAllDeviceIds(signal: AbortSignal): Promise<readonly string[]> {
-  const path = withQuery('/v1/devices/map', { limit: MAX_REPORT_DEVICES + 1 });
-  return (await callApi(mapDevicesSchema, path, { signal })).items.map(({ id }) => id);
+  const ids = new Set<string>();
+  for (const retired of [false, true]) {
+    const path = withQuery('/v1/devices', { retired, limit: MAX_REPORT_DEVICES + 1 });
+    for (const { id } of (await callApi(deviceListResponseSchema, path, { signal })).items) ids.add(id);
+  }
+  return [...ids];
+}
+
+export function withoutDevicesRetiredEarlier(report: Report): Report {
+  return { ...report, devices: report.devices.filter(({ retired_at: at }) => at === null || at > report.from) };
 }
 
 /**

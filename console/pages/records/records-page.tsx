@@ -17,7 +17,7 @@ import { DAY_MS, toLocalDate } from '../../format/days.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { recordTexts } from '../../i18n/records.ts';
 import { userLocale } from '../../i18n/texts.ts';
-import { listAllDeviceIds, loadReport } from './load-report.ts';
+import { listAllDeviceIds, loadReport, withoutDevicesRetiredEarlier } from './load-report.ts';
 import { ReportDocument } from './report-document.tsx';
 import { createReportClock } from './report-format.ts';
 import { PERIOD_PRESETS, presetPeriod, readSelection, type RecordSelection } from './selection.ts';
@@ -70,7 +70,8 @@ export function RecordsPage() {
       if (devices.length === 0) throw new SelectionError(t.noDevices);
       if (devices.length > MAX_REPORT_DEVICES) throw new SelectionError(t.tooMany(MAX_REPORT_DEVICES));
       const onProgress = (done: number): void => setStatus(t.progress(done, devices.length));
-      setReport(await loadReport({ ...selection, devices }, signal, onProgress));
+      const loaded = await loadReport({ ...selection, devices }, signal, onProgress);
+      setReport(selection.devices.length > 0 ? loaded : withoutDevicesRetiredEarlier(loaded));
     } catch (failure) {
       if (!signal.aborted) throw failure;
     } finally {

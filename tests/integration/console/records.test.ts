@@ -14,6 +14,7 @@ import {
   type ConsoleBrowser,
 } from '../../support/console-browser.ts';
 import { eventually } from '../../support/eventually.ts';
+import { Registry } from '../../support/registry.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';
 
 let api: RunningApi;
@@ -23,8 +24,9 @@ let page: Page;
 before(async () => {
   api = await openApi();
   await seedColdStore(api, await api.signInAs({ handle: 'ana', name: 'Ana Ruiz', role: 'admin' }));
+  await new Registry(api.stores.database).retireDevice('fridge-1');
   browser = await openConsoleBrowser(api.url);
-  const query = 'devices=fridge-1,fridge-2&from=2025-10-25&to=2025-10-28&time_zone=Europe/Madrid';
+  const query = 'from=2025-10-25&to=2025-10-28&time_zone=Europe/Madrid';
   page = await browser.open(`/records?${query}#welcome=${await api.createLink('ana')}`);
   await untilLoaded(page);
 });
