@@ -7,6 +7,7 @@ export interface RequestOptions {
   readonly body?: unknown;
   readonly headers?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal | undefined;
+  readonly timeoutMs?: number;
 }
 
 export interface ApiResponse<T> {
@@ -23,9 +24,9 @@ const REQUEST_TIMEOUT_MS = 20_000;
 export async function request<Schema extends z.ZodType>(
   schema: Schema,
   path: string,
-  { method = 'GET', body, headers, signal }: RequestOptions = {},
+  { method = 'GET', body, headers, signal, timeoutMs = REQUEST_TIMEOUT_MS }: RequestOptions = {},
 ): Promise<ApiResponse<z.output<Schema>>> {
-  const deadline = AbortSignal.timeout(REQUEST_TIMEOUT_MS);
+  const deadline = AbortSignal.timeout(timeoutMs);
   let response: Response;
   try {
     response = await fetch(path, {

@@ -54,11 +54,13 @@ export async function loadReport(
 }
 
 const MAX_ATTEMPTS = 3;
+/** A year of one device is read in many short statements, with pauses on the embedded database. */
+const REPORT_TIMEOUT_MS = 180_000;
 
 async function callWhenAdmitted(path: string, signal: AbortSignal): Promise<Report> {
   for (let attempt = 1; ; attempt += 1) {
     try {
-      return await callApi(reportSchema, path, { signal });
+      return await callApi(reportSchema, path, { signal, timeoutMs: REPORT_TIMEOUT_MS });
     } catch (error) {
       const retryAfterS = error instanceof ApiError ? error.problem?.retry_after_s : undefined;
       if (retryAfterS === undefined || attempt === MAX_ATTEMPTS) throw error;

@@ -14,7 +14,7 @@ import { limitAfter, loadRetentionLimits, type RecordStores } from './retention-
 import { budgetOf, checkSelection, pageSelectedDevices } from './select-series.ts';
 
 /** A statement reads half of the buffer. On a shared session it blocks all other clients, so it is shorter there. */
-const BUFFER_READINGS = { shared: 4000, own: 8000 };
+const BUFFER_READINGS = { shared: 2000, own: 8000 };
 /** Planning time grows with the daily partitions that a statement covers. */
 const WINDOW_MS = 14 * 86_400_000;
 
