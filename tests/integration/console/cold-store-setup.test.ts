@@ -151,7 +151,7 @@ test('two colleagues are emailed about the fridges, acknowledge from the email, 
   const { alert_id: alertId } = await platform.tell('raised', { ...alert, subject: 'f1' });
   await eventually(() => assert.equal(server.mails.length, 2));
   const [ana = '', ben = ''] = server.mails
-    .toSorted((a, b) => headerOf(a, 'To').localeCompare(headerOf(b, 'To')))
+    .toSorted((a, b) => headerOf(a, 'to').localeCompare(headerOf(b, 'to')))
     .map((mail) => new RegExp(`/alerts/${alertId}#acknowledge=\\S+`).exec(partOf(mail, 'text/plain'))?.[0]);
   const acknowledge = (link: string) =>
     fetch(`${origin}/v1/acknowledgements`, {
@@ -181,7 +181,7 @@ test('two colleagues are emailed about the fridges, acknowledge from the email, 
   await platform.tell('cleared', { ...alert, subject: 'f1' });
   await eventually(() =>
     assert.deepEqual(
-      server.mails.map((mail) => headerOf(mail, 'Subject').startsWith('Resolved')),
+      server.mails.map((mail) => headerOf(mail, 'subject').startsWith('Resolved')),
       [false, false, true, true],
     ),
   );
