@@ -23,8 +23,8 @@ test('a route with tags notifies only of their devices, also in a notifier that 
   const subjects = (): string[] => server.mails.map((mail) => headerOf(mail, 'subject'));
   const alert = { headline: 'Too warm', severity: 'Severe' } as const;
   for (const subject of ['oven', 'f1']) await platform.append('raised', { ...alert, subject });
-  await eventually(() => assert.deepEqual(subjects(), ['Too warm at Fridge 1, severe']));
+  await eventually(() => assert.deepEqual(subjects(), ['Too warm: Fridge 1, severe']));
   for (const subject of ['oven', 'f1']) await platform.append('cleared', { ...alert, subject });
   await eventually(() => assert.equal(server.mails.length, 2));
-  assert.equal(subjects()[1], 'Resolved: Too warm at Fridge 1');
+  assert.equal(subjects()[1], 'Resolved: Too warm: Fridge 1');
 });
