@@ -1,18 +1,30 @@
+import type { DeviceState } from '../../../contracts/api/devices.ts';
 import { TRACE_STEP_MS, type StationTraces, type StationTracesQuery } from '../../../contracts/api/overview.ts';
+import type { SensorProblem } from '../../../core/sensor-health/sensor-problems.ts';
 import type { Actor } from '../../actor.ts';
+import { TtlCache } from '../../ttl-cache.ts';
 import { toApiSensorProblems } from '../devices/sensor-health.ts';
-import { matchesText } from './fleet-roster.ts';
+import { matchesText, type RosterDevice } from './fleet-roster.ts';
 import type { OverviewStores } from './load-overview.ts';
 import { LogTail } from './log-tail.ts';
 
 /** Overlap between incremental responses, since another API process may have served the previous one. */
 const OVERLAP_MS = 1000;
 const STATE_RANKS = { silent: 1, late: 1, online: 2, disabled: 3 } as const;
+/** Viewers poll several times a second; sorting the fleet that often would cost viewers times stations. */
+const RANKING_TTL_MS = 1000;
+
+interface RankedStation {
+  readonly device: RosterDevice;
+  readonly state: DeviceState;
+  readonly faults: readonly SensorProblem[];
+}
 
 /** Serves live traces from memory. The load on Redis and PostgreSQL does not grow with the number of viewers. */
 export class StationTraceService {
   readonly #stores: OverviewStores;
   readonly #tail: LogTail;
+  readonly #rankings = new TtlCache<readonly RankedStation[]>(RANKING_TTL_MS, 100);
 
   constructor(stores: OverviewStores) {
     this.#stores = stores;
@@ -20,20 +32,7 @@ export class StationTraceService {
   }
 
   async list({ zones }: Actor, { limit, offset, text, since }: StationTracesQuery): Promise<StationTraces> {
-    const { contacts, roster } = this.#stores;
-    const [devices, fleet, problems] = await Promise.all([
-      roster.readRecent(zones),
-      contacts.read(),
-      roster.problems(),
-    ]);
-    const ranked = devices
-      .filter((device) => device.kind === 'station' && matchesText(device, text))
-      .map((device) => {
-        const state = fleet.stateOf(device);
-        const faults = device.disabled ? [] : (problems.get(device.id) ?? []);
-        return { device, state, faults, rank: faults.length > 0 && state !== 'silent' ? 0 : STATE_RANKS[state] };
-      })
-      .sort((a, b) => a.rank - b.rank);
+    const ranked = await this.#rankings.get(JSON.stringify([zones, text]), async () => await this.#rank(zones, text));
     const page = ranked
       .slice(offset, offset + limit)
       .map(({ device: { id, name, motion, maintenance }, state, faults }) => {
@@ -51,5 +50,22 @@ export class StationTraceService {
       }),
       total: ranked.length,
     };
+  }
+
+  async #rank(zones: Actor['zones'], text: string | undefined): Promise<readonly RankedStation[]> {
+    const { contacts, roster } = this.#stores;
+    const [devices, fleet, problems] = await Promise.all([
+      roster.readRecent(zones),
+      contacts.read(),
+      roster.problems(),
+    ]);
+    return devices
+      .filter((device) => device.kind === 'station' && matchesText(device, text))
+      .map((device) => {
+        const state = fleet.stateOf(device);
+        const faults = device.disabled ? [] : (problems.get(device.id) ?? []);
+        return { device, state, faults, rank: faults.length > 0 && state !== 'silent' ? 0 : STATE_RANKS[state] };
+      })
+      .sort((a, b) => a.rank - b.rank);
   }
 }
