@@ -7,6 +7,7 @@ import { addSsoRoutes } from '../../services/api/identity/accounts/sso-routes.ts
 import { addAlertRoutes } from '../../services/api/alerting/alert-routes.ts';
 import { addStreetMapRoutes } from '../../services/api/console/street-map-routes.ts';
 import { addIngestProxyRoutes } from '../../services/api/fleet/pack-routes.ts';
+import { addRecordRoutes } from '../../services/api/fleet/records/record-routes.ts';
 import { serveOpenApi } from '../../services/api/http/api-document.ts';
 import { createServer } from '../../services/api/http/create-server.ts';
 import { OperationRouter } from '../../services/api/http/operation.ts';
@@ -51,6 +52,7 @@ export async function createOpenApiDocument(): Promise<OpenApiDocument> {
   addUnsubscribeRoutes(server, operations, stores, stores);
   addPublicPageRoutes(operations, stores, stores);
   addResourceRoutes(operations, stores, stores);
+  addRecordRoutes(operations, stores, stores);
   addStreetMapRoutes(operations, stores, stores);
   addQueueDashboardCookieRoute(operations, stores, stores);
   addIngestProxyRoutes(operations, { ingest: undefined, addressOf: stores });

@@ -13,6 +13,7 @@ const MANUAL = {
   Drills: 'notifications.html#drills',
   Notifications: 'notifications.html',
   'Public page': 'notifications.html#public-page',
+  Records: 'records.html',
   Rules: 'rules.html',
   Security: 'people.html#audit-log',
   Tokens: 'people.html#api-tokens',

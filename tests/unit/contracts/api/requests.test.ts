@@ -170,7 +170,13 @@ testSchemas({
   },
   'an import of devices': {
     schema: startImportSchema,
-    taken: [[{ name: 'devices.csv', content: BASE64 }]],
+    taken: [
+      [
+        { name: 'devices.csv', content: BASE64 },
+        { name: 'devices.csv', content: BASE64, dry_run: false },
+      ],
+      [{ name: 'a', content: BASE64, dry_run: true }],
+    ],
     refused: [
       { name: '', content: BASE64 },
       { name: 'a', content: 'id,name' },
@@ -179,7 +185,13 @@ testSchemas({
   },
   'an export': {
     schema: exportQuerySchema,
-    taken: [[{}, { format: 'csv' }], [{ format: 'ndjson' }]],
+    taken: [
+      [{}, { format: 'csv', bom: false }],
+      [
+        { format: 'ndjson', bom: 'true' },
+        { format: 'ndjson', bom: true },
+      ],
+    ],
     refused: [{ format: 'x' }],
   },
   devices: {
