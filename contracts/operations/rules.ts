@@ -10,7 +10,7 @@ export const muteRequestSchema = z.strictObject({
       error: ({ input }) => (input === undefined ? 'is required: the duration of the mute in seconds' : durationError),
     })
     .positive(durationError)
-    .max(3.2e9, 'must be at most 100 years'),
+    .refine((seconds) => Date.now() + seconds * 1000 < Date.UTC(10_000, 0), 'must end before the year 10000'),
   /** Mutes only these devices; omit for all. */
   devices: z
     .array(
