@@ -49,7 +49,7 @@ export const coverageReportSchema = z.object({
   /** Number of eligible stations that are online. */
   online: z.int(),
   /** Untrusted gateways with several of the caller's stations, which together have one vote. */
-  shared_gateways: z.array(z.object({ id: z.string(), devices: z.int() })).default([]),
+  shared_gateways: z.array(z.object({ id: z.string(), devices: z.int() })),
   soon_s: z.number(),
   /** Whether `area_km2` and `cells` describe the caller's zones; otherwise, the surroundings of the devices. */
   in_zones: z.boolean(),

@@ -6,6 +6,7 @@ import { addTwoFactorRoutes } from '../../services/api/identity/accounts/second-
 import { addSsoRoutes } from '../../services/api/identity/accounts/sso-routes.ts';
 import { addAlertRoutes } from '../../services/api/alerting/alert-routes.ts';
 import { addStreetMapRoutes } from '../../services/api/console/street-map-routes.ts';
+import { addGatewayProtocolRoutes } from '../../services/api/fleet/gateway-protocol-routes.ts';
 import { addIngestProxyRoutes } from '../../services/api/fleet/pack-routes.ts';
 import { addRecordRoutes } from '../../services/api/fleet/records/record-routes.ts';
 import { serveOpenApi } from '../../services/api/http/api-document.ts';
@@ -55,6 +56,7 @@ export async function createOpenApiDocument(): Promise<OpenApiDocument> {
   addRecordRoutes(operations, stores, stores);
   addStreetMapRoutes(operations, stores, stores);
   addQueueDashboardCookieRoute(operations, stores, stores);
+  addGatewayProtocolRoutes(operations, { stores, config: stores, addressOf: stores, limited: (each) => each });
   addIngestProxyRoutes(operations, { ingest: undefined, addressOf: stores });
   await server.ready();
   const document = documentSchema.parse(server.swagger());

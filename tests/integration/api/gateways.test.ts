@@ -6,6 +6,7 @@ import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.t
 import { parseApiKeyRecord, parseDeviceRecord } from '../../../contracts/redis/registry.ts';
 import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
 import { independentVoters } from '../../../core/detection/quorum/trigger.ts';
+import { runTelltale } from '../../support/command-line.ts';
 import { GatewayClient, heardSensor } from '../../support/gateway-client.ts';
 import { startRegistryWorker } from '../../support/registry-worker.ts';
 import { openApi, operator, type RunningApi } from '../../support/running-api.ts';
@@ -141,4 +142,21 @@ test('revoking a gateway stops all its devices, and a replacement resumes them w
   const { disabled, owner, keys } = await projected('r1');
   const valid = [...keys].flatMap(([id, key]) => (key.revoked_at_ms === null ? [id] : []));
   assert.deepEqual({ disabled, owner, valid }, { disabled: false, owner: 'gateway:new', valid: ['2'] });
+});
+
+test('the command line adds a gateway, adopts a sensor, and trusts and revokes only with confirmation', async () => {
+  const settings = { REDIS_URL: api.stores.server.url, DATABASE_URL: api.stores.databaseUrl };
+  const run = async (line: string) => await runTelltale(['gateways', ...line.split(' ')], settings);
+  const gateway = new GatewayClient(api);
+  assert.equal((await gateway.enrol((await run('add cellar')).stdout.trim())).status, 200);
+  await gateway.announce(heardSensor('eui-2', { values: [], fields: [{ field: 'T', value: 9 }] }));
+  assert.match((await run('show cellar')).stdout, /eui-2 .* T=9 \(unmapped\)/);
+  assert.match((await run('adopt cellar eui-2 --field T=temperature:C')).stderr, /--field .*write Cel/);
+  assert.match((await run('adopt cellar eui-2 --field T=temperature:Cel')).stderr, /adopted eui-2/);
+  assert.match((await run('trust cellar')).stderr, /unauthenticated[^]*--yes/);
+  assert.match((await run('revoke cellar')).stderr, /--yes/);
+  assert.match((await run('list')).stdout, /cellar +online +one vote +1 +0.0 of 100 h/);
+  await run('trust cellar --yes');
+  await run('revoke cellar --yes');
+  assert.match((await run('list')).stdout, /cellar +revoked +trusted/);
 });

@@ -246,6 +246,7 @@ const REPLIES: readonly (readonly [string, z.ZodType, object, (readonly string[]
       ...{ rule: { id: 'quake', headline: 'Quake', k: 3, within_m: 50_000 }, online: 9, soon_s: 10 },
       ...{ area_km2: { soon: 1, late: 2, never: 3 }, cell: [0.1, 0.1], cells: [{ lon: 19, lat: 47, s: 4 }] },
       in_zones: true,
+      shared_gateways: [{ id: 'school', devices: 3 }],
       coverage: { area_km2: { soon: 1, late: 2 }, cell: [0.1, 0.1], cells: [{ lon: 19, lat: 47, s: 4 }] },
       places: [{ ...gauge, position: point, warning: [{ from_km: 0, to_km: 25, min_s: 0, max_s: 2 }] }],
       repairs: [{ ...gauge, state: 'silent', position: point, gain_km2: { soon: 1, noticed: 2 } }],
