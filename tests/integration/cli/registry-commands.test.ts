@@ -110,7 +110,8 @@ test('a device is added with a key pair that is made for it, shown, listed, desc
   assert.deepEqual(await describe('--status', 'Test'), { device: 'dev-1', status: 'Test', tags: ['roof'] });
   assert.deepEqual(await describe('--tag', 'b', 'a'), { device: 'dev-1', status: 'Test', tags: ['a', 'b'] });
   const placeOf = async () =>
-    (await stores.database.query(`SELECT site, ST_AsText(position) AS at FROM devices WHERE id = 'dev-1'`)).rows;
+    (await stores.database.query<object>(`SELECT site, ST_AsText(position) AS at FROM devices WHERE id = 'dev-1'`))
+      .rows;
   await describe('--site', 'Cellar', '--lat', '42.8', '--lon', '13.1');
   assert.deepEqual(await placeOf(), [{ site: 'Cellar', at: 'POINT(13.1 42.8)' }]);
   await describe('--site', '', '--no-position');
