@@ -87,7 +87,7 @@ const fill = (text: string): string =>
 
 /** What a refusal says, without the name of what was asked for. */
 function refusalOf({ status, body }: ApiReply, path: string, other: string): unknown {
-  const [parts, others] = [path, other].map((each) => fill(each).split(/[/?&=]/));
+  const [parts, others] = [path, other].map((each) => fill(each).split(/[/?&="]/));
   const name = parts?.find((part, index) => part !== others?.[index]) ?? '';
   return JSON.parse(JSON.stringify({ status, body }).replaceAll(name, '…'));
 }
@@ -143,7 +143,11 @@ for (const [route, cases] of Object.entries(CASES)) {
       const { theirs, missing } = elsewhere;
       const [refused, none] = [await ask(theirs, entitled()), await ask(missing, entitled())];
       assert.equal(refused.status, 404);
-      assert.deepEqual(refusalOf(refused, theirs.path, missing.path), refusalOf(none, missing.path, theirs.path));
+      // The resource is named in the path, or else in the body.
+      const [hidden = '', absent = ''] = [theirs, missing].map(
+        ({ path, body }) => `${path}/${JSON.stringify(body ?? {})}`,
+      );
+      assert.deepEqual(refusalOf(refused, hidden, absent), refusalOf(none, absent, hidden));
     });
   }
 
