@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
+import { mkdtemp, readdir, readFile, rm } from 'node:fs/promises';
 import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import type { AxeResults, RunOptions } from 'axe-core';
 import type { Page } from 'puppeteer-core';
 import { openChromium } from './chromium.ts';
@@ -120,6 +123,86 @@ export async function type(page: Page, label: string, text: string): Promise<voi
   assert.ok(input !== null);
   await input.click({ count: 3 });
   await input.type(text);
+}
+
+/** Browser code: the visible elements that a user can reach, which an open modal dialog limits to its own. */
+const reachable = (selector: string): string =>
+  `[...(document.querySelector('dialog:modal') ?? document).querySelectorAll(${JSON.stringify(selector)})]
+    .filter((each) => each.checkVisibility() && !each.disabled)`;
+
+/** Browser code: the element with exactly this text or ARIA label, or else the first whose text starts with it. */
+const findByName = (selector: string, name: string): string => `((all, name) => {
+  const nameOf = (each) => (each.ariaLabel ?? each.innerText).trim();
+  return all.find((each) => nameOf(each).split('\\n')[0].trim() === name) ?? all.find((each) => nameOf(each).startsWith(name));
+})(${reachable(selector)}, ${JSON.stringify(name)})`;
+
+/** Runs browser code once it finds its element. A failure includes the page's text. */
+async function actOn(page: Page, name: string, find: string, action: string): Promise<void> {
+  try {
+    await page.waitForFunction(`((element) => Boolean(element) && (${action}, true))(${find})`, LOOK_EVERY);
+  } catch (cause) {
+    throw new Error(`no "${name}" at ${page.url()}:\n${await visibleText(page)}`, { cause });
+  }
+}
+
+/** Clicks the link, button, checkbox or list option with this name. */
+export async function click(page: Page, name: string): Promise<void> {
+  const clickable = 'a, button, summary, [role=option], [type=checkbox], label:has([type=checkbox], [type=radio])';
+  await actOn(page, name, findByName(clickable, name), 'element.focus(), element.click()');
+}
+
+const findField = (label: string): string =>
+  `((found) => found?.control ?? found)(${findByName('label, :is(input, select, textarea)[aria-label]', label)})`;
+
+/** Replaces the text of the field with this label. */
+export async function fill(page: Page, label: string, text: string): Promise<void> {
+  await actOn(page, label, findField(label), 'element.focus(), element.select()');
+  await page.keyboard.sendCharacter(text);
+}
+
+/** Selects the option that starts with this text in the `<select>` with this label. */
+export async function choose(page: Page, label: string, option: string): Promise<void> {
+  const find = `[...(${findField(label)}?.options ?? [])].find(({ text }) => text.startsWith(${JSON.stringify(option)}))`;
+  const select = `element.selected = true, element.closest('select').dispatchEvent(new Event('change', { bubbles: true }))`;
+  await actOn(page, `${label}: ${option}`, find, select);
+}
+
+/** The text of each visible element that matches, with all white space reduced to single spaces. */
+export async function visibleTexts(page: Page, selector: string): Promise<string[]> {
+  return (await page.evaluate(`[...document.querySelectorAll(${JSON.stringify(selector)})]
+    .filter((each) => each.checkVisibility()).map((each) => each.innerText.replace(/\\s+/g, ' ').trim())`)) as string[];
+}
+
+export const visibleText = async (page: Page): Promise<string> => (await visibleTexts(page, 'body')).join('');
+
+/** Waits until a visible element contains the text, and returns the match. A failure shows what they contain instead. */
+export async function shows(page: Page, expected: string | RegExp, selector = 'body'): Promise<string> {
+  return await eventually(async () => {
+    const text = (await visibleTexts(page, selector)).join('\n');
+    const found = typeof expected === 'string' ? text.includes(expected) && expected : expected.exec(text)?.[0];
+    assert.ok(found, `no "${String(expected)}" at ${page.url()}:\n${text}`);
+    return found;
+  }, DEADLINE_MS);
+}
+
+/** Clicks a button that starts a download, and returns the file's text. */
+export async function download(page: Page, name: string): Promise<string> {
+  const folder = await mkdtemp(join(tmpdir(), 'telltale-download-'));
+  const session = await page.browser().target().createCDPSession();
+  try {
+    const { id } = page.browserContext();
+    const context = id === undefined ? {} : { browserContextId: id };
+    await session.send('Browser.setDownloadBehavior', { behavior: 'allow', downloadPath: folder, ...context });
+    await click(page, name);
+    return await eventually(async () => {
+      const file = (await readdir(folder)).find((each) => !/^\.|\.crdownload$/.test(each));
+      assert.ok(file !== undefined, `"${name}" downloaded nothing`);
+      return await readFile(join(folder, file), 'utf8');
+    }, DEADLINE_MS);
+  } finally {
+    await session.detach();
+    await rm(folder, { recursive: true });
+  }
 }
 
 /** Nothing on the page waits for an answer. */
