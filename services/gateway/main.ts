@@ -1,5 +1,6 @@
 import { homedir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { setFlagsFromString } from 'node:v8';
 import { Command, CommanderError } from 'commander';
 import { escapeControlCharsPerLine } from '../../core/text/printable.ts';
 import { CommandFailure, UsageFailure } from '../../platform/lifecycle/command-failure.ts';
@@ -48,6 +49,10 @@ async function run(options: GatewayOptions): Promise<void> {
   }
   log.info('stopped');
 }
+
+// V8 sizes its heap for throughput, and would double the memory while a backlog passes through.
+setFlagsFromString('--semi-space-growth-factor=1');
+setFlagsFromString('--heap-growing-percent=30');
 
 const command = addGatewayOptions(new Command('telltale gateway').option('--json'))
   .exitOverride()

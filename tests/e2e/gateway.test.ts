@@ -217,7 +217,7 @@ describe('gateways on one platform', { concurrency: true }, () => {
     api.server.cutOff = true;
     await send(range(0, 300).map((depth) => ({ depth, time: nowS - 3 * 86_400 + depth * 800 })));
     await send([{ smoke: true, time: nowS - 3600 }, ...range(0, 50).map((level) => ({ level }))]);
-    // Mosquitto has 20 messages in flight: once 20 more have arrived, all before them are acknowledged.
+    // If the broker limits the messages in flight, to 20 by default, these make room for the next five.
     await send(range(0, 20).map(() => ({})));
     await site.reaches('gateway_messages_total', messagesBefore + 371);
     // The gateway's acknowledgements no longer reach the broker, which will deliver these messages again.

@@ -23,6 +23,9 @@ const DEAD_AFTER_MS = 15_000;
 /** Some brokers start to deliver a session's queue only after they have answered a ping. */
 const MIN_CATCH_UP_MS = 500;
 
+/** Bounds memory, and what a crash makes the broker repeat. MQTT 3.1.1 lets a broker send any number without waiting. */
+const MAX_UNACKNOWLEDGED = 256;
+
 const REFUSALS = new Map([
   [1, 'it does not support MQTT 3.1.1'],
   [2, 'it rejects the client id'],
@@ -50,6 +53,7 @@ export class BrokerSession {
   readonly #reader = new PacketReader(MAX_MESSAGE_BYTES);
   readonly #filters = new Set<string>();
   readonly #pendingFilters = new Map<number, string>();
+  #unread: Iterator<BrokerPacket> | undefined;
   #packetId = 0;
   #lastDataMs = performance.now();
   /** Arrival times of the messages that are not acknowledged yet. */
@@ -107,12 +111,23 @@ export class BrokerSession {
   #receive(chunk: Buffer): void {
     if (this.#isClosing) return;
     const nowMs = performance.now();
-    if (this.isConnected && nowMs - Math.min(this.#lastDataMs, this.#unacknowledged[0] ?? nowMs) > STALL_MS) {
-      this.#startCatchUp();
-    }
+    const pingedMs = this.#ping === 'none' ? nowMs : this.#pingedMs;
+    if (this.isConnected && nowMs - Math.min(this.#lastDataMs, pingedMs) > STALL_MS) this.#startCatchUp();
     this.#lastDataMs = nowMs;
+    this.#unread = this.#reader.read(chunk);
+    this.#readPackets();
+  }
+
+  /** Handles the packets of the last chunk, and pauses the socket while too many are unacknowledged. */
+  #readPackets(): void {
     try {
-      for (const packet of this.#reader.read(chunk)) this.#handle(packet);
+      while (this.#unread !== undefined && !this.#isClosing && !this.#socket.destroyed) {
+        if (this.#unacknowledged.length >= MAX_UNACKNOWLEDGED) return void this.#socket.pause();
+        const next = this.#unread.next();
+        if (next.done === true) this.#unread = undefined;
+        else this.#handle(next.value);
+      }
+      this.#socket.resume();
     } catch (error) {
       if (error instanceof BrokerRefusal) this.#socket.destroy(error);
       else if (!(error instanceof RangeError)) throw error;
@@ -162,7 +177,9 @@ export class BrokerSession {
     this.#acknowledging = Promise.all([this.#acknowledging, safe]).then(() => {
       if (performance.now() - (this.#unacknowledged.shift() ?? 0) > STALL_MS) this.#startCatchUp();
       if (this.#socket.writable) this.#socket.write(encodePuback(id));
-      if (this.isCatchingUp && this.#unacknowledged.length === 0) this.#sendPing();
+      if (this.#unacknowledged.length > 0) return;
+      if (this.#unread !== undefined) this.#readPackets();
+      else if (this.isCatchingUp) this.#sendPing();
     });
   }
 

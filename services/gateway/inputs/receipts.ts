@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 
-/** A broker repeats only messages in flight: 20 by default in Mosquitto, 32 in EMQX. */
-const MAX_RECEIPTS = 1024;
+/** Covers the unacknowledged messages of a session, and acknowledgements that the broker had not read yet. */
+const MAX_RECEIPTS = 2048;
 
 export const receiptOf = (packetId: number, topic: string, payload: Buffer): string =>
   `${packetId}:${createHash('sha256').update(`${topic}\0`).update(payload).digest('base64url').slice(0, 11)}`;

@@ -106,6 +106,27 @@ test('a message that is not safe yet is not acknowledged, so the broker delivers
   await second.until(() => assert.equal(second.messages[0]?.payload.toString(), 'unsafe'));
 });
 
+test('a flood is read no faster than it is acknowledged, and completely', async () => {
+  await using broker = await startMosquitto();
+  const counts = { received: 0, unacknowledged: 0, most: 0 };
+  const onMessage: MessageHandler = ({ topic }) => {
+    if (topic === 'sensors/flood') counts.received += 1;
+    counts.most = Math.max(counts.most, (counts.unacknowledged += 1));
+    return () => new Promise((resolve) => setImmediate(() => resolve((counts.unacknowledged -= 1))));
+  };
+  await using gateway = openBrokerInput(broker.url, { onMessage });
+  await gateway.until(async () => {
+    await publish(broker.url, [['sensors/a', '1']]);
+    assert.ok(counts.most > 0, 'not subscribed yet');
+  });
+  await publish(
+    broker.url,
+    Array.from({ length: 3000 }, (_, index) => ['sensors/flood', index]),
+  );
+  await gateway.until(() => assert.equal(counts.received, 3000));
+  assert.ok(counts.most <= 256, `${counts.most} unacknowledged`);
+});
+
 test('a webhook needs the secret, is limited in size, and gets 202 after its readings are safe', async () => {
   const [port, secret, events] = [await findFreePort(), 'a-secret-of-20-chars', [] as string[]];
   const onMessage: MessageHandler = ({ path, payload, isTruncated }) => {
