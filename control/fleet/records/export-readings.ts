@@ -13,8 +13,11 @@ import { fieldErrorOutcome, type Outcome } from '../../outcome.ts';
 import { limitAfter, loadRetentionLimits, type RecordStores } from './retention-limits.ts';
 import { budgetOf, checkSelection, pageSelectedDevices } from './select-series.ts';
 
-/** A statement reads half of the buffer. On a shared session it blocks all other clients, so it is shorter there. */
-const BUFFER_READINGS = { shared: 2000, own: 8000 };
+/**
+ * A statement reads half of the buffer. Small batches keep statements and turns of the event loop short, and are
+ * collected before they reach V8's old generation.
+ */
+const BUFFER_READINGS = 2000;
 /** Planning time grows with the daily partitions that a statement covers. */
 const WINDOW_MS = 14 * 86_400_000;
 
@@ -76,7 +79,6 @@ async function* generateCsv(
 ): AsyncGenerator<string> {
   const csv = new ReadingsCsvFormatter(query.time_zone, query.separator);
   const budget = budgetOf(database);
-  const bufferReadings = BUFFER_READINGS[budget.isShared ? 'shared' : 'own'];
   const stored = await findPartitionSpan(database, ['readings', 'chunks']);
   yield csv.header;
   if (stored === undefined) return;
@@ -88,7 +90,7 @@ async function* generateCsv(
       const series = all.filter(({ device }) => device === id).map((each) => ({ ...each, deviceName }));
       for (let fromMs = startMs; fromMs < endMs && series.length > 0; fromMs += WINDOW_MS) {
         const window = { fromUs: fromMs * 1000, toUs: Math.min(endMs, fromMs + WINDOW_MS) * 1000 };
-        const batches = streamReadings(database, series, { ...window, bufferReadings });
+        const batches = streamReadings(database, series, { ...window, bufferReadings: BUFFER_READINGS });
         for (;;) {
           signal?.throwIfAborted();
           const batch = await runThrottled(budget, () => batches.next());
