@@ -140,8 +140,10 @@ test('a device has a lane for each metric, and the pointer finds only real readi
     'temperature °C',
   ]);
   const box = await (await page.$('.chart'))?.boundingBox();
-  assert.ok(box);
-  await page.mouse.move(box.x + box.width - 5, box.y + 40);
+  // The newest reading moves away from the edge as time passes.
+  const curve = await (await page.$('.chart .curve'))?.boundingBox();
+  assert.ok(box && curve);
+  await page.mouse.move(curve.x + curve.width - 2, box.y + 40);
   await page.waitForSelector('.chart-tooltip');
   assert.match((await textsOf('.chart-tooltip p')).join('|'), new RegExp(`temperature 5\\.1 °C ${await clockOf(0)}`));
   await page.mouse.move(box.x + box.width / 3, box.y + 40);
