@@ -85,6 +85,7 @@ const reportMetricSchema = z.object({
   metric: z.string(),
   unit: z.string().nullable(),
   ...summary,
+  /** Without the days before the device was added or after it was retired. */
   days: z.array(reportDaySchema),
   gap_minutes: z.number(),
   /** Whole minutes without a reading. */

@@ -59,10 +59,11 @@ export async function buildReport(
   for await (const page of pageSelectedDevices(database, actor, query.device)) {
     for (const { id, name, site, ...device } of page) {
       const gapRule = { minutes: query.gap_minutes, reportIntervalS: device.report_interval_s };
+      const service = { addedMs: device.created_at.getTime(), retiredMs: device.retired_at?.getTime() ?? Infinity };
       const metrics: ReportMetric[] = [];
       for (const each of series.filter((one) => one.device === id)) {
         if (signal?.aborted === true) return fieldErrorOutcome('device', 'was not read: the request was cancelled');
-        metrics.push(await summariseSeries(database, each, period, gapRule));
+        metrics.push(await summariseSeries(database, each, period, gapRule, service));
       }
       const excursions = await listExcursions(database, actor, id, period);
       if (!excursions.ok) return excursions;

@@ -43,6 +43,7 @@ export async function summariseSeries(
   series: NamedSeries,
   period: ReportPeriod,
   gapRule: { readonly minutes: number | undefined; readonly reportIntervalS: number | null },
+  service: { readonly addedMs: number; readonly retiredMs: number },
 ): Promise<ReportMetric> {
   const { days, fromMs, toMs, limits } = period;
   const rows: DayRow[] = [];
@@ -66,9 +67,12 @@ export async function summariseSeries(
     retainedFromMs,
     fromMs < limits.minutes ? Math.ceil(fromMs / HOUR_MS) * HOUR_MS : fromMs,
   );
-  const gaps = findGaps(covered, [knownFromMs / MINUTE_MS, Math.floor(toMs / MINUTE_MS)], gapMinutes).map(
-    ([from, to]) => [from * MINUTE_MS, to * MINUTE_MS] as const,
-  );
+  // No readings are missing before a device was added or after it was retired. It may upload older ones, though.
+  const firstMs = Math.min(service.addedMs, (covered[0]?.[0] ?? Infinity) * MINUTE_MS);
+  const lastMs = Math.max(service.retiredMs, (covered.at(-1)?.[1] ?? -Infinity) * MINUTE_MS);
+  const toMinute = (ms: number): number => Math.floor(ms / MINUTE_MS);
+  const expected = [toMinute(Math.max(knownFromMs, firstMs)), toMinute(Math.min(toMs, lastMs))] as const;
+  const gaps = findGaps(covered, expected, gapMinutes).map(([from, to]) => [from * MINUTE_MS, to * MINUTE_MS] as const);
   const describeDay = (day: LocalDay, index: number): ReportDay => {
     const summary = summarise(rows.filter((row) => row.day === index));
     const hasGap = gaps.some(([from, to]) => from < day.toMs && to > day.fromMs);
@@ -85,7 +89,9 @@ export async function summariseSeries(
   };
   return {
     ...{ metric: series.name, unit: series.unit, ...summarise(rows) },
-    days: days.map(describeDay),
+    days: days.flatMap((day, index) =>
+      (day.toMs > firstMs || day.fromMs < retainedFromMs) && day.fromMs < lastMs ? describeDay(day, index) : [],
+    ),
     gap_minutes: gapMinutes,
     gaps: gaps.map(([from, to]) => ({ from: new Date(from).toISOString(), to: new Date(to).toISOString() })),
   };

@@ -165,6 +165,25 @@ test('a report has each local day, also one of 25 hours, its gaps and its excurs
   }
 });
 
+test('the time before a device was added and after it was retired is neither listed nor a gap', async (t) => {
+  const setService = (added: string, retired: string | null) =>
+    api.stores.database.query(
+      `UPDATE devices SET created_at = $1, retired_at = $2, disabled = $2::timestamptz IS NOT NULL WHERE id = 'fridge-1'`,
+      [added, retired],
+    );
+  t.after(() => setService(new Date().toISOString(), null));
+  await setService('2025-10-24T12:00:00Z', '2025-10-28T12:00:00Z');
+  const metric = (await report('device=fridge-1&from=2025-10-20&to=2025-10-31')).devices[0]?.metrics[0];
+  assert.deepEqual(
+    metric?.days.map(({ date }) => date.slice(8)),
+    ['24', '25', '26', '27', '28'],
+  );
+  assert.deepEqual(
+    [metric.gaps[0]?.from, metric.gaps.at(-1)?.to],
+    ['2025-10-24T12:00:00.000Z', '2025-10-28T12:00:00.000Z'],
+  );
+});
+
 const KOLKATA = 'device=fridge-1&from=2025-10-25&to=2025-10-26&time_zone=Asia/Kolkata';
 
 test('days of a half-hour zone end on the half hour', async () => {
