@@ -9,9 +9,10 @@ const MAX_POLLS = 60;
 export async function sendChannelTest({ id, name, unconfirmed }: Channel): Promise<string> {
   const t = texts.value.channels;
   const path = `/v1/channels/${encodeURIComponent(id)}/test`;
-  const { delivery } = await callApi(channelTestResponseSchema, path, { method: 'POST' });
+  const { delivery, sent_to: sentTo } = await callApi(channelTestResponseSchema, path, { method: 'POST' });
   for (let poll = 0; poll < MAX_POLLS; poll += 1) {
     const { state, reason } = await callApi(deliverySchema, `/v1/deliveries/${delivery}`);
+    if (state === 'delivered' && sentTo !== undefined) return t.testDeliveredTo(name, sentTo);
     if (state === 'delivered') return unconfirmed ? t.accepted(name) : t.testDelivered(name);
     if (reason !== null) return t.testFailed(reason);
     await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));

@@ -77,7 +77,11 @@ export const channelWithSecretSchema = z.object({ channel: channelSchema, secret
 export const addChannelSchema = newChannelSchema;
 
 /** Response of `POST /v1/channels/{id}/test`. Poll `GET /v1/deliveries/{id}` for the result. */
-export const channelTestResponseSchema = z.object({ delivery: z.string() });
+export const channelTestResponseSchema = z.object({
+  delivery: z.string(),
+  /** If the caller has no email address: the username of the route's recipient who gets the test instead. */
+  sent_to: z.string().optional(),
+});
 
 /** `POST /v1/recoveries` */
 export const accountRecoveryRequestSchema = z.strictObject({ email: emailSchema });

@@ -60,6 +60,8 @@ export const notifications = {
     sendTest: 'Send test',
     sendingTest: 'Sending test…',
     testDelivered: (name: string) => `Test delivered via ${name}`,
+    testDeliveredTo: (name: string, person: string) =>
+      `Test delivered via ${name} to ${person}, because your account has no email address`,
     testFailed: (reason: string) => `Test failed: ${reason}`,
     edit: 'Edit',
     empty: 'No channels yet',

@@ -62,6 +62,8 @@ export const notifications: typeof english = {
     sendTest: 'Enviar prueba',
     sendingTest: 'Enviando prueba…',
     testDelivered: (name) => `Prueba entregada por ${name}`,
+    testDeliveredTo: (name, person) =>
+      `Prueba entregada por ${name} a ${person}, porque su cuenta no tiene dirección de correo`,
     testFailed: (reason) => `La prueba falló: ${reason}`,
     edit: 'Editar',
     empty: 'Todavía no hay canales',
