@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { generateKeyPairSync, randomBytes } from 'node:crypto';
+import { setTimeout as delay } from 'node:timers/promises';
 import { TELEMETRY_PATH } from '../../../contracts/protocol/http-signature.ts';
 import { setGatewayTrust } from '../../../control/fleet/gateways/change-gateways.ts';
 import { createApiKey } from '../../../core/identity/api-key.ts';
@@ -97,7 +98,12 @@ async function registerDirectDevice({ stores, ingestUrl }: GatewayStage, id: str
     posting = posting.then(async () => {
       const { headers } = signPack(body, { name: `${id}/1`, key: privateKey }, Date.now() * 1000);
       const request = { method: 'POST', headers: { ...headers, 'X-API-Key': apiKey }, body };
-      const response = await fetch(ingestUrl + TELEMETRY_PATH, request);
+      let response = await fetch(ingestUrl + TELEMETRY_PATH, request);
+      while (response.status === 503) {
+        await response.text();
+        await delay(Number(response.headers.get('retry-after') ?? 1) * 1000);
+        response = await fetch(ingestUrl + TELEMETRY_PATH, request);
+      }
       assert.equal(response.status, 202, await response.text());
     });
   };
