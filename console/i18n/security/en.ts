@@ -73,6 +73,7 @@ export const security = {
     enable: 'enabled',
     retire: 'retired',
     enrol: 'enrolled',
+    adopt: 'adopted',
     'device.replace': 'replaced the hardware of',
     'start-maintenance': 'set maintenance for',
     'end-maintenance': 'ended maintenance for',

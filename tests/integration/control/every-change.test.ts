@@ -103,6 +103,8 @@ import { setStreetMap } from '../../../control/system/street-map/street-map.ts';
 import { setRuleEnabled } from '../../../control/alerting/rules/save-rule.ts';
 import { endSessions } from '../../../control/identity/sessions/manage-sessions.ts';
 import { signInByTwoFactorCode, signInByLink, signInByPassword } from '../../../control/identity/sessions/sign-in.ts';
+import { readingsExportSchema } from '../../../contracts/api/records.ts';
+import { planReadingsExport, startReadingsExport } from '../../../control/fleet/records/export-readings.ts';
 import { deleteZone } from '../../../control/fleet/zones/delete-zone.ts';
 import {
   confirmSubscription,
@@ -358,6 +360,10 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
     assert.equal((await confirmOwnEmail(people, MARIA, code, expiresMs)).ok, false);
     valueOf(await confirmOwnEmail(people, MARIA, code, expiresMs - 1));
   },
+  startReadingsExport: async () => {
+    const plan = await planReadingsExport(stores, ADMIN, readingsExportSchema.parse({ from: '2020-01-01' }));
+    valueOf(await startReadingsExport(stores, ADMIN, valueOf(plan)));
+  },
   exportRequests: async () => void valueOf(await exportRequests(stores, ADMIN, {})),
   blockClient: async () => {
     visitorBlockId = valueOf(await blockClient(stores, ADMIN, { whom: '192.0.2.7', reason: null, for_s: 60 })).id;
@@ -497,6 +503,7 @@ const ONLY_READ = [
   ],
   ...['canSendAccountEmail', 'checkRegistration', 'checkRules', 'findDelivery', 'previewInvitation'],
   'loadStreetMap',
+  'planReadingsExport',
   ...['listAudit', 'listClientBlocks', 'listDeliveries', 'listInvitations', 'listOpenSessions', 'listRequests'],
   ...['listSessions', 'loadClientBlocks'],
   'loadChunksEnabled',
