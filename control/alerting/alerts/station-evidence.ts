@@ -22,6 +22,9 @@ interface StationRow {
 const IS_OTHER_KIND_OF_DEVICE = `(no_vote->>'reason' = 'silent' AND (
   SELECT bool_or(m.name = ANY($4) OR m.unit IS NOT DISTINCT FROM 'm/s2') FROM metrics m WHERE m.device_id = w.device_id) IS false) IS true`;
 
+/** The current epicentre, or NULL. The stored position and distances are from an earlier estimate. */
+const EPICENTRE = 'ST_SetSRID(ST_MakePoint($5::float8, $6::float8), 4326)::geography';
+
 /**
  * Loads the stations around a quorum alert: triggered ones immediately, the others once the worker has stored them.
  * Visible stations come first, nearest first, then the redacted ones.
@@ -32,21 +35,29 @@ export async function loadStationEvidence(
   alert: StoredAlert,
 ): Promise<StationEvidence[]> {
   if (alert.rule_kind !== 'quorum') return [];
-  const { readings, unit } = alert.evidence;
+  const { readings, unit, origin } = alert.evidence;
   const isEarly = (vote: (typeof readings)[number]): boolean => precedesOrigin(alert.evidence, vote.time_us);
   const ordered = readings.toSorted((a, b) => Number(isEarly(a)) - Number(isEarly(b)) || a.time_us - b.time_us);
   const votes = new Map(ordered.map((vote, index) => [vote.device, { vote, index }]));
   const { rows: stations } = await database.query<StationRow>(
     `SELECT device, ST_Y(position::geometry) AS lat, ST_X(position::geometry) AS lon, distance_m, no_vote
      FROM (
-       SELECT device_id AS device, position, distance_m, no_vote FROM alert_witnesses w
+       SELECT device_id AS device, position, coalesce(ST_Distance(position, ${EPICENTRE}), distance_m) AS distance_m, no_vote
+       FROM alert_witnesses w
        WHERE alert_id = $1 AND (device_id = ANY($2) OR NOT (${IS_OTHER_KIND_OF_DEVICE}))
        UNION ALL
-       SELECT d.id, d.position, ST_Distance(d.position, a.position), NULL
+       SELECT d.id, d.position, ST_Distance(d.position, coalesce(${EPICENTRE}, a.position)), NULL
        FROM devices d JOIN alerts a ON a.id = $1
        WHERE d.id = ANY($2) AND NOT EXISTS (SELECT FROM alert_witnesses WHERE alert_id = $1 AND device_id = d.id)
      ) there ORDER BY CASE WHEN NOT $3 THEN distance_m END, device`,
-    [alert.id, [...votes.keys()], alert.is_coarse, readings.map(({ metric }) => metric)],
+    [
+      alert.id,
+      [...votes.keys()],
+      alert.is_coarse,
+      readings.map(({ metric }) => metric),
+      origin?.lon ?? null,
+      origin?.lat ?? null,
+    ],
   );
   const visible = await loadVisibleDevices(
     database,
