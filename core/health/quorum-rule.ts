@@ -142,7 +142,26 @@ export function checkStationAvailability(
     if (votes < rule.k)
       return [{ code, level: 'problem', facts: { ...sampleOfStations(lost), votes, needed: rule.k } }];
   }
-  return areClocksAlike(left, states) ? [] : checkClocks(adaptTo(rule, left), left, states);
+  return [
+    ...(areClocksAlike(left, states) ? [] : checkClocks(adaptTo(rule, left), left, states)),
+    ...checkFaultyStations(rule, stations, left, states),
+  ];
+}
+
+/** A faulty station is online, so no other finding shows that the network has lost it. */
+function checkFaultyStations(
+  rule: QuorumRule,
+  stations: readonly QuorumStation[],
+  usable: readonly QuorumStation[],
+  states: DeviceStates,
+): readonly Finding[] {
+  const faulty = stations.filter(
+    ({ device }) =>
+      states.isFaulty(device) && !states.isInMaintenance(device) && states.connection(device) === 'online',
+  );
+  if (faulty.length === 0) return [];
+  const facts = { ...sampleOfStations(faulty), votes: independentVoters(usable).length, needed: rule.k };
+  return [{ code: 'voters-faulty', level: 'warning', facts }];
 }
 
 /** Fast path: every clock is measured, and none differs measurably. */

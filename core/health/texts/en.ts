@@ -12,7 +12,7 @@ const list = (items: readonly (string | number)[], total?: number): string =>
 const names = ({ names: some, total }: TruncatedDeviceList): string => list(some, total);
 const count = (total: number, one: string, many = `${one}s`): string => `${total} ${total === 1 ? one : many}`;
 const stationCount = ({ votes, needed }: QuorumVoteCount): string =>
-  `${count(votes, 'eligible station')} of ${needed} required`;
+  `${count(votes, 'eligible station')}${votes < needed ? ' of' : ','} ${needed} required`;
 const where = (zones: readonly string[] | null): string =>
   zones === null ? '' : zones.length === 0 ? ' outside all zones' : ` in ${list(zones)}`;
 

@@ -12,7 +12,7 @@ const list = (items: readonly (string | number)[], total?: number): string =>
 const names = ({ names: some, total }: TruncatedDeviceList): string => list(some, total);
 const count = (total: number, one: string, many = `${one}s`): string => `${total} ${total === 1 ? one : many}`;
 const stationCount = ({ votes, needed }: QuorumVoteCount): string =>
-  `${count(votes, 'estación apta', 'estaciones aptas')} de ${needed} necesarias`;
+  `${count(votes, 'estación apta', 'estaciones aptas')}${votes < needed ? ' de' : ','} ${needed} necesarias`;
 const where = (zones: readonly string[] | null): string =>
   zones === null ? '' : zones.length === 0 ? ' fuera de toda zona' : ` en ${list(zones)}`;
 

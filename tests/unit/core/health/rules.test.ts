@@ -102,6 +102,13 @@ test('quarantined and late sensors have no vote', () => {
   ]);
 });
 
+test('a faulty station is a warning while the others reach the quorum, unless it is in maintenance', () => {
+  const isFirst = (device: string): boolean => device === '0';
+  assert.deepEqual(codesOf({ isFaulty: isFirst }), ['voters-faulty warning']);
+  assert.deepEqual(codesOf({ isFaulty: isFirst, isInMaintenance: isFirst }), []);
+  assert.deepEqual(codesOf({ isFaulty: (device) => Number(device) > 1 }), ['voters-faulty problem']);
+});
+
 test('a route for a zone without sensors counts if an earthquake in the network would shake it', () => {
   assert.deepEqual(undelivered(rulesOf('earthquake-dense'), { zones: ['near'] }), []);
   assert.deepEqual(undelivered(rulesOf('earthquake-dense'), { zones: ['far'] }), ['no-route']);
