@@ -263,7 +263,7 @@ export const notifications = {
     name: 'Name',
     defaultName: 'Monthly drill',
     people: 'Participants',
-    peopleHint: 'Usernames, separated by spaces. Leave empty for all operators.',
+    peopleHint: 'People or roles. If empty: operators and admins.',
     when: 'Start time',
     whenHint: 'Leave empty to start now.',
     nightRejected: (option: string) => `The drill would start at night. Select “${option}”, or choose another time.`,

@@ -268,7 +268,7 @@ export const notifications: typeof english = {
     name: 'Nombre',
     defaultName: 'Simulacro mensual',
     people: 'Participantes',
-    peopleHint: 'Nombres de usuario separados por espacios. Déjelo vacío para todos los operadores.',
+    peopleHint: 'Personas o roles. Si se deja vacío: operadores y administradores.',
     when: 'Hora de inicio',
     whenHint: 'Déjelo vacío para empezar ahora.',
     nightRejected: (option) => `El simulacro empezaría de noche. Marque «${option}» o elija otra hora.`,

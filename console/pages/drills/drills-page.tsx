@@ -1,3 +1,4 @@
+import { useState } from 'preact/hooks';
 import { drillReportSchema, drillsSchema, type Drill } from '../../../contracts/api/drills.ts';
 import { channelsSchema } from '../../../contracts/api/notifications.ts';
 import { callApi } from '../../api/api.ts';
@@ -10,6 +11,7 @@ import { EmptyState, AsyncList } from '../../components/async-content.tsx';
 import { getFormText } from '../../format/form-data.ts';
 import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
 import { isDrillCancelled } from './drill-cancelled.ts';
+import { ParticipantPicker, toRecipients } from './participant-picker.tsx';
 import './drills.css';
 
 const REFRESH_INTERVAL_MS = 10_000;
@@ -58,14 +60,17 @@ function outcomeOf(drill: Drill, t: Texts['drills']): string {
 function StartDrill() {
   const t = texts.value.drills;
   const channels = useApi(channelsSchema, '/v1/channels?limit=2000');
+  const repeatFor =
+    currentUrl.value.searchParams
+      .get('people')
+      ?.split(/[\s,]+/)
+      .filter(Boolean) ?? [];
+  const [participants, setParticipants] = useState<readonly string[]>(repeatFor);
   const start = async (form: FormData): Promise<void> => {
     const text = (name: string): string => getFormText(form, name).trim();
-    const people = text('people')
-      .split(/[\s,]+/)
-      .filter(Boolean);
     const body = {
       name: text('name'),
-      to: { people, roles: people.length === 0 ? ['operator'] : [] },
+      to: toRecipients(participants),
       channels:
         channels.data.value?.items.filter(({ kind }) => kind === 'email' || kind === 'push').map(({ id }) => id) ?? [],
       time_zone: userLocale.value.timeZone,
@@ -83,12 +88,7 @@ function StartDrill() {
       <Form class="body start" onSubmit={start}>
         <p class="soft">{t.startHint}</p>
         <TextField label={t.name} name="name" required maxLength={100} defaultValue={t.defaultName} />
-        <TextField
-          label={t.people}
-          hint={t.peopleHint}
-          name="people"
-          defaultValue={currentUrl.value.searchParams.get('people') ?? ''}
-        />
+        <ParticipantPicker values={participants} onChange={setParticipants} />
         <TextField label={t.when} hint={t.whenHint} name="at" type="datetime-local" />
         <Checkbox label={t.atNight} name="at_night" />
         <button class="btn main">{t.send}</button>

@@ -16,6 +16,8 @@ import {
   wear,
   WIDE,
   type ConsoleBrowser,
+  click,
+  fill,
 } from '../../support/console-browser.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -80,8 +82,10 @@ function linkIn(mail: ReceivedMail, pattern: RegExp): string {
 test('of three people in a drill two answer, and the report says who, how fast and by which channel', async () => {
   const { code } = valueOf(await createSignInLink(platform.accounts, ADMIN, 'ana'));
   const console = await browser.open(`/drills#welcome=${code}`);
-  const people = await console.waitForSelector('input[name=people]');
-  await people?.type('marta luis rosa');
+  for (const name of ['marta', 'luis', 'rosa']) {
+    await fill(console, 'Participants', name);
+    await click(console, name);
+  }
   await console.locator('input[name=at_night]').click();
   await press(console, 'Start drill');
   await says(console, '0 of 3 people responded');
