@@ -29,6 +29,10 @@ export function DeliveriesPanel({ deliveries: known }: { readonly deliveries: re
         // Another channel delivered the notification before this one was retried.
         (state === 'skipped' && attempts.length > 0),
     );
+  // The updates of an alert fail for the same reason as its first notification.
+  const failures = new Map(
+    missed.map((each) => [[each.recipient_key, each.channel.id, each.state, each.reason].join(), each]),
+  );
   return (
     <Panel id="told" title={all.length === 0 ? t.none : t.title(summariseDeliveries(all).arrived, all.length)}>
       {known.length === 0 && (
@@ -40,20 +44,22 @@ export function DeliveriesPanel({ deliveries: known }: { readonly deliveries: re
       <Scheduled deliveries={scheduled} />
       {missed.length > 0 && (
         <ul aria-label={t.failed}>
-          {missed.slice(0, MAX_LISTED_FAILURES).map(({ id, recipient, channel, state, reason, attempts }) => (
-            <ListRow
-              key={id}
-              icon={channelIcon(channel.kind)}
-              title={recipient?.name ?? `${channel.name}, ${t.channelRecipients}`}
-              description={
-                state === 'waiting'
-                  ? t.retrying(reason ?? '')
-                  : state === 'skipped'
-                    ? t.fallbackUsed(attempts[0]?.failure ?? '')
-                    : reason
-              }
-            />
-          ))}
+          {[...failures.values()]
+            .slice(0, MAX_LISTED_FAILURES)
+            .map(({ id, recipient, channel, state, reason, attempts }) => (
+              <ListRow
+                key={id}
+                icon={channelIcon(channel.kind)}
+                title={recipient?.name ?? `${channel.name}, ${t.channelRecipients}`}
+                description={
+                  state === 'waiting'
+                    ? t.retrying(reason ?? '')
+                    : state === 'skipped'
+                      ? t.fallbackUsed(attempts[0]?.failure ?? '')
+                      : reason
+                }
+              />
+            ))}
         </ul>
       )}
     </Panel>

@@ -39,6 +39,8 @@ export function buildTimeline(
   const votes = witnesses.flatMap(({ name, id, vote }) =>
     vote === null || id === null ? [] : { ...vote, device: name ?? id },
   );
+  // Stations that triggered on the same sample keep this order in the timeline.
+  votes.sort((a, b) => a.order - b.order);
   // Stations in zones hidden from the user have no trigger time, so the first transition shows their count.
   const foreignVotes = witnesses.filter(({ id, vote }) => id === null && vote !== null).length;
   const needed = agreement?.needed ?? 0;
