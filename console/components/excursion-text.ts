@@ -1,4 +1,5 @@
 import type { Excursion } from '../../contracts/api/alerts.ts';
+import { formatBoolean } from '../format/booleans.ts';
 import { displayUnitOf } from '../format/display-units.ts';
 import { formatDisplayValue, formatSignificant, unitSymbol, withUnit } from '../format/measures.ts';
 import { formatExactDuration } from '../format/times.ts';
@@ -25,7 +26,7 @@ export function excursionDisplayOf({ measure, unit, metric, threshold, value, wi
 
 export function formatExcursionValue(excursion: Excursion, value: number, t: Texts, locale: string): string {
   const { measure } = excursion;
-  if (measure === 'boolean') return t.excursion.boolean(value === 1);
+  if (measure === 'boolean') return formatBoolean(value === 1, excursion.metric ?? '', t);
   if (measure === 'silence') return formatExactDuration(value);
   const { unit, convert } = excursionDisplayOf(excursion);
   if (measure === 'value') return formatDisplayValue(convert(value), unit, locale);

@@ -1,5 +1,5 @@
 import { computed } from '@preact/signals';
-import { language, texts, type Language } from './texts.ts';
+import { language, type Language } from './texts.ts';
 
 const en = {
   between: (low: string, high: string) => `${low} to ${high}`,
@@ -43,4 +43,4 @@ const es: typeof en = {
 
 const LANGUAGES: Readonly<Record<Language, typeof en>> = { en, es };
 
-export const chartTexts = computed(() => ({ ...LANGUAGES[language.value], boolean: texts.value.excursion.boolean }));
+export const chartTexts = computed(() => LANGUAGES[language.value]);

@@ -28,6 +28,12 @@ export const en = {
   sensorHealth,
   lifeCycle,
   excursion,
+  booleans: {
+    opening: { true: 'open', false: 'closed' },
+    leak: { true: 'leak', false: 'no leak' },
+    smoke: { true: 'smoke', false: 'no smoke' },
+    other: { true: 'yes', false: 'no' },
+  },
   profile,
   signIn,
   security,

@@ -30,6 +30,12 @@ export const es: Texts = {
   sensorHealth,
   lifeCycle,
   excursion,
+  booleans: {
+    opening: { true: 'abierta', false: 'cerrada' },
+    leak: { true: 'fuga', false: 'sin fuga' },
+    smoke: { true: 'humo', false: 'sin humo' },
+    other: { true: 'sí', false: 'no' },
+  },
   profile,
   signIn,
   security,

@@ -1,6 +1,7 @@
+import { formatBoolean } from '../../format/booleans.ts';
 import { formatNumber, formatSignificant, withUnit } from '../../format/measures.ts';
 import { chartTexts } from '../../i18n/charts.ts';
-import { userLocale } from '../../i18n/texts.ts';
+import { texts, userLocale } from '../../i18n/texts.ts';
 import {
   segmentsOf,
   type ChartLane,
@@ -47,8 +48,10 @@ const LABEL_PX = 13;
 export const lineColour = ({ colour }: Pick<ChartLine, 'colour'>): string =>
   colour === undefined ? 'var(--trace)' : `var(--series-${colour + 1})`;
 
-export function formatValueTick({ isBoolean }: ChartLane, { decimals }: ValueScale, value: number): string {
-  return isBoolean ? chartTexts.value.boolean(value === 1) : formatNumber(value, userLocale.value.locale, decimals);
+export function formatValueTick({ isBoolean, metric }: ChartLane, { decimals }: ValueScale, value: number): string {
+  return isBoolean
+    ? formatBoolean(value === 1, metric, texts.value)
+    : formatNumber(value, userLocale.value.locale, decimals);
 }
 
 /** The SVG content of one lane: its value axis, spans, lines and thresholds. */

@@ -1,5 +1,6 @@
 import { useMemo, useState } from 'preact/hooks';
 import { serverNowMs } from '../../api/clock.ts';
+import { formatBoolean } from '../../format/booleans.ts';
 import { formatDisplayValue, unitSymbol } from '../../format/measures.ts';
 import { formatDateTime, formatShortDate, formatTimeOfDay, type LocaleSettings } from '../../format/times.ts';
 import { chartTexts } from '../../i18n/charts.ts';
@@ -185,8 +186,8 @@ function layOut(
   return { left, right, rows, timeAxis, label: describeChart(lanes, range, locale) };
 }
 
-export function formatLaneValue({ isBoolean, unit }: ChartLane, value: number, locale: string): string {
-  return isBoolean ? chartTexts.value.boolean(value === 1) : formatDisplayValue(value, unit, locale);
+export function formatLaneValue({ isBoolean, metric, unit }: ChartLane, value: number, locale: string): string {
+  return isBoolean ? formatBoolean(value === 1, metric, texts.value) : formatDisplayValue(value, unit, locale);
 }
 
 function describePoint(lane: ChartLane, { min, max }: ChartPoint, locale: string): string {

@@ -19,7 +19,6 @@ export const excursion = {
   ended: 'Ended',
   duration: 'Duration',
   ongoing: 'ongoing',
-  boolean: (value: boolean): string => (value ? 'yes' : 'no'),
   conditions: {
     above: (limit: string) => `above ${limit}`,
     below: (limit: string) => `below ${limit}`,

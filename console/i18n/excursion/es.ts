@@ -21,7 +21,6 @@ export const excursion: typeof en = {
   ended: 'Fin',
   duration: 'Duración',
   ongoing: 'en curso',
-  boolean: (value) => (value ? 'sí' : 'no'),
   conditions: {
     above: (limit) => `por encima de ${limit}`,
     below: (limit) => `por debajo de ${limit}`,

@@ -3,6 +3,7 @@ import { sideOfBand } from '../../../core/detection/rules/allowed-band.ts';
 import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
 import { now } from '../../api/clock.ts';
 import { Icon, severityIcon } from '../../components/icon.tsx';
+import { formatBoolean } from '../../format/booleans.ts';
 import { displayUnitOf } from '../../format/display-units.ts';
 import { formatInUnit } from '../../format/measures.ts';
 import { roundDuration } from '../../format/times.ts';
@@ -65,7 +66,12 @@ function Metric({ metric, isMain }: { readonly metric: TileMetric; readonly isMa
   const { name, value, at, band, history } = metric;
   const format = formatterOf(metric);
   const side = sideOfBand(value, band);
-  const text = typeof value === 'boolean' ? t[value ? 'on' : 'off'] : typeof value === 'number' ? format(value) : value;
+  const text =
+    typeof value === 'boolean'
+      ? formatBoolean(value, name, texts.value)
+      : typeof value === 'number'
+        ? format(value)
+        : value;
   return (
     <div class={isMain ? 'metric main' : 'metric'}>
       <p class="reading">

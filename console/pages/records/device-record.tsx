@@ -78,13 +78,17 @@ function ExcursionRecord({ excursion, clock }: { readonly excursion: ReportExcur
     [t.duration, durationS === null ? '–' : formatExactDuration(durationS)],
     [
       t.peak,
-      peak === null ? (measure === 'value' ? t.unknown : '–') : formatExcursionValue(peak.value, excursion, locale),
+      peak === null
+        ? measure === 'value'
+          ? t.unknown
+          : '–'
+        : formatExcursionValue(peak.value, excursion, texts.value, locale),
     ],
     [
       t.limit,
       threshold === null || measure === 'boolean'
         ? '–'
-        : `${side} ${formatExcursionValue(threshold, excursion, locale)}`,
+        : `${side} ${formatExcursionValue(threshold, excursion, texts.value, locale)}`,
     ],
   ];
   const labels = [

@@ -1,7 +1,9 @@
 import type { ReportExcursion, ReportMetric } from '../../../contracts/api/records.ts';
 import { createUtcOffsetLookup, formatUtcOffset } from '../../../core/time/utc-offset.ts';
+import { formatBoolean } from '../../format/booleans.ts';
 import { displayUnitOf } from '../../format/display-units.ts';
 import { formatInUnit, formatNumber, formatSignificant, NBSP, unitSymbol, withUnit } from '../../format/measures.ts';
+import type { Texts } from '../../i18n/en.ts';
 
 const HOUR_MS = 3_600_000;
 
@@ -57,8 +59,9 @@ export function createMetricFormat({ metric, unit, min, max, days }: ReportMetri
 }
 
 /** Formats the peak or the threshold of an excursion. */
-export function formatExcursionValue(value: number, excursion: ReportExcursion, locale: string): string {
+export function formatExcursionValue(value: number, excursion: ReportExcursion, t: Texts, locale: string): string {
   const { measure, unit, metric, threshold } = excursion;
+  if (measure === 'boolean') return formatBoolean(value === 1, metric ?? '', t);
   if (measure === 'silence') return formatExactDuration(value);
   if (measure === 'rate') return `${withUnit(formatSignificant(value, locale), unit)}/s`;
   if (measure !== 'value') return formatSignificant(value, locale);

@@ -104,7 +104,7 @@ test('the list and its export give each excursion, worst first', async () => {
   await says(page, 'Lasted 11 min');
   assert.deepEqual(await textsOf('.what small'), [
     'Lowest so far: 0.5 °C (threshold: below 2 °C).',
-    'Reported open: yes.',
+    'Reported open: open.',
     'Peak rate: 0.5 m/min (threshold: above 0.3 m/min). Lasted 3 min.',
     WARM_SUMMARY,
   ]);

@@ -1,0 +1,21 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { formatBoolean } from '../../../console/format/booleans.ts';
+import { en } from '../../../console/i18n/en.ts';
+import { es } from '../../../console/i18n/es.ts';
+
+const states = (metric: string, t = en): string =>
+  [true, false].map((value) => formatBoolean(value, metric, t)).join('/');
+
+test('doors, leaks and smoke have their own words', () => {
+  for (const metric of ['door', 'open', 'Front_Door', 'door_2', 'door_open', 'window'])
+    assert.equal(states(metric), 'open/closed', metric);
+  assert.equal(states('water_leak'), 'leak/no leak');
+  assert.equal(states('smoke'), 'smoke/no smoke');
+  assert.equal(states('door', es), 'abierta/cerrada');
+});
+
+test('a name that may mean something else reads yes or no', () => {
+  for (const metric of ['door_closed', 'door_locked', 'indoor', 'contact', 'smoke_test', 'no_leak', ''])
+    assert.equal(states(metric), 'yes/no', metric);
+});
