@@ -89,6 +89,26 @@ test('what several devices find is one alert with its evidence, and clears when 
   for (const frame of frames) publishedTransitionSchema.parse(JSON.parse(frame));
 });
 
+test('a station in maintenance does not vote', async () => {
+  await using stores = await openWorkerStores();
+  await projectQuorum(stores.redis, 5, { clear_after_s: 60 });
+  const period = { from_ms: Date.now() - 1000, until_ms: Date.now() + 3_600_000 };
+  await stores.redis.hset(redisKeys.maintenance, 'dev-2', JSON.stringify(period));
+  const { loop } = startDetecting(stores);
+  const associate = startAssociating(stores);
+  const startUs = nowUs();
+  const votersAfterShaking = async (...devices: number[]): Promise<string[][]> => {
+    await shake(stores, devices, startUs);
+    await loop.pass(EVERY_SHARD);
+    await associate.pass(1);
+    const alerts = await readTransitions(stores.redis);
+    return alerts.map(({ transition }) => transition.evidence.readings.map(({ device }) => device));
+  };
+
+  assert.deepEqual(await votersAfterShaking(0, 1, 2), [], 'two votes of the three required');
+  assert.deepEqual(await votersAfterShaking(3), [['dev-0', 'dev-1', 'dev-3']]);
+});
+
 test('a log that is evaluated again gives no trigger twice, and triggers that are taken again no alert twice', async () => {
   await using stores = await openWorkerStores();
   await projectQuorum(stores.redis, 4);

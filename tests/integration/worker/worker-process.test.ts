@@ -2,11 +2,20 @@ import assert from 'node:assert/strict';
 import { readdir, readFile } from 'node:fs/promises';
 import { describe, test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { changeDevices } from '../../../control/fleet/devices/change-devices.ts';
+import { ADMIN, valueOf } from '../../support/control.ts';
+import { createProjector, projectNow } from '../../support/projecting.ts';
 import { Registry } from '../../support/registry.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { appendPack, numberReading } from '../../support/admitted-packs.ts';
 import { standBefore } from '../../support/cut-off-server.ts';
-import { describeTransitions, projectDevice, projectRule, thresholdRule } from '../../support/detecting.ts';
+import {
+  describeTransitions,
+  projectDevice,
+  projectRule,
+  readTransitions,
+  thresholdRule,
+} from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
 import { readBacklog } from '../../support/persisting.ts';
 import type { TestService } from '../../support/process.ts';
@@ -19,6 +28,7 @@ import { openWorkerStores, type WorkerStores } from '../../support/worker-stores
 const START_WITHIN_MS = 10_000;
 const STOP_WITHIN_MS = 5000;
 const RECOVER_WITHIN_MS = 20_000;
+const MAINTENANCE_MS = 6000;
 
 let lastTimeUs = 0;
 
@@ -116,6 +126,34 @@ describe('a worker', { concurrency: 2 }, () => {
     await eventually(async () => assert.ok(await isReady(worker), 'the worker is not ready'), RECOVER_WITHIN_MS);
     assert.deepEqual(await readBacklog(stores.redis), { unacknowledged: 0, unread: 0 });
     await assertStops(worker);
+  });
+
+  test('the end of maintenance raises a condition that still holds, while PostgreSQL is stopped', async () => {
+    await using postgres = await startPostgres();
+    await using stores = await openWorkerStores(postgres.url);
+    const registry = new Registry(stores.database);
+    const devices = ['still-warm', 'cooled-down'];
+    await registry.registerDevices(devices.map((id) => deviceRegistration(id)));
+    await registry.applyRules([thresholdRule()]);
+    const endMs = Date.now() + MAINTENANCE_MS;
+    const action = { action: 'start-maintenance', ends_at: new Date(endMs).toISOString() } as const;
+    valueOf(await changeDevices(stores, ADMIN, devices, action));
+    await projectNow(stores, createProjector(stores));
+    await postgres.stop();
+
+    const sentUs = Date.now() * 1000;
+    await appendPack(stores.redis, { device: 'still-warm', readings: [numberReading('x', sentUs, 99)] });
+    const cooling = [numberReading('x', sentUs, 99), numberReading('x', sentUs + 1, 0)];
+    await appendPack(stores.redis, { device: 'cooled-down', readings: cooling });
+    await using worker = await startWorkerProcess(stores.server.url, postgres.url);
+    await eventually(
+      async () => assert.deepEqual(await describeTransitions(stores.redis), ['raised still-warm 1']),
+      RECOVER_WITHIN_MS,
+    );
+    const [raised] = await readTransitions(stores.redis);
+    assert.ok((raised?.transition.at_us ?? 0) >= endMs * 1000, 'the alert was raised during maintenance');
+    await assertStops(worker);
+    assert.deepEqual(await describeTransitions(stores.redis), ['raised still-warm 1']);
   });
 
   test('a worker whose Redis is flushed while it runs begins careful logs, projects again and goes on', async () => {
