@@ -11,6 +11,8 @@ export const en = {
   newToken: 'Create a new token',
   setUp: (id: string) => `Set up ${id}`,
   broker: 'MQTT broker (optional)',
+  brokerLogin:
+    'If the broker needs a login, add --mqtt-user <name> and --mqtt-password-file <file>. For TLS, use mqtts://, and add --mqtt-ca <file> for a private CA.',
   hasShake: 'Receive Raspberry Shake data on UDP port 8888',
   runCommand: (until: string) =>
     `Run this on a machine in the sensors’ network. The token works once, until ${until}, and is not shown again.`,
@@ -34,7 +36,7 @@ export const en = {
   queue: 'Queue',
   queueEmpty: 'Empty',
   queued: (hours: string) => `${hours} h queued`,
-  capacity: (hours: string) => `holds ${hours} h`,
+  capacity: (hours: string) => `capacity ${hours} h`,
   discarded: 'Discarded readings',
   connected: 'Connected',
   disconnected: 'Disconnected',

@@ -12,6 +12,8 @@ export const es: typeof en = {
   newToken: 'Crear un token nuevo',
   setUp: (id) => `Configurar ${id}`,
   broker: 'Bróker MQTT (opcional)',
+  brokerLogin:
+    'Si el bróker exige credenciales, añada --mqtt-user <nombre> y --mqtt-password-file <archivo>. Para TLS, use mqtts:// y añada --mqtt-ca <archivo> si la CA es privada.',
   hasShake: 'Recibir datos de Raspberry Shake en el puerto UDP 8888',
   runCommand: (until) =>
     `Ejecute esto en un equipo de la red de los sensores. El token sirve una vez, caduca (${until}) y no se vuelve a mostrar.`,

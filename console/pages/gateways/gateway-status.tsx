@@ -2,7 +2,7 @@ import type { Gateway } from '../../../contracts/api/gateways.ts';
 import type { HeardSensor } from '../../../contracts/protocol/gateway.ts';
 import { now } from '../../api/clock.ts';
 import { Icon } from '../../components/icon.tsx';
-import { formatNumber, formatSignificant, withUnit } from '../../format/measures.ts';
+import { formatNumber, formatReading } from '../../format/measures.ts';
 import { roundDuration } from '../../format/times.ts';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
@@ -34,8 +34,12 @@ export function formatQueue({ status, state }: Gateway): string {
   ].join(', ');
 }
 
-export function formatValue(value: HeardSensor['values'][number]['value'], unit: string | null = null): string {
-  if (typeof value === 'number') return withUnit(formatSignificant(value, userLocale.value.locale), unit);
+export function formatValue(
+  value: HeardSensor['values'][number]['value'],
+  unit: string | null = null,
+  metric = '',
+): string {
+  if (typeof value === 'number') return formatReading(value, unit, userLocale.value.locale, metric);
   return typeof value === 'string' ? value : gatewayTexts.value[value ? 'on' : 'off'];
 }
 
@@ -44,7 +48,7 @@ export function ValueList({ values }: Pick<HeardSensor, 'values'>) {
     <>
       {values.map(({ metric, value, unit }, index) => (
         <span key={index} class="value">
-          <span class="soft">{metric}</span> {formatValue(value, unit)}
+          <span class="soft">{metric}</span> {formatValue(value, unit, metric)}
         </span>
       ))}
     </>

@@ -33,6 +33,7 @@ export function SetupDialog({ added, onClose }: { readonly added: AddedGateway; 
       <div class="gateway-command">
         <CopyableCode text={gatewayCommand({ url: location.origin, token: added.token, broker, hasShake })} />
       </div>
+      {broker.trim() !== '' && <p class="small">{t.brokerLogin}</p>}
       {['localhost', '127.0.0.1', '[::1]'].includes(location.hostname) && <p class="small">{t.localOnly}</p>}
     </Dialog>
   );

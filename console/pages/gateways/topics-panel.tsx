@@ -6,6 +6,22 @@ import { TimeAgo, ValueList } from './gateway-status.tsx';
 
 const MAX_ROWS = 100;
 
+/** Names the sensors only if the message has several, such as the probes of one plug. */
+function TopicReadings({ readings }: Pick<HeardTopic, 'readings'>) {
+  const sensors = [...new Set(readings.map(({ sensor }) => sensor))];
+  if (sensors.length <= 1) return <ValueList values={readings} />;
+  return (
+    <>
+      {sensors.map((sensor) => (
+        <div key={sensor}>
+          <p class="small soft">{sensor}</p>
+          <ValueList values={readings.filter((reading) => reading.sensor === sensor)} />
+        </div>
+      ))}
+    </>
+  );
+}
+
 export function TopicsPanel({ topics }: { readonly topics: readonly HeardTopic[] }) {
   const t = gatewayTexts.value;
   const shown = topics.toSorted((a, b) => a.topic.localeCompare(b.topic)).slice(0, MAX_ROWS);
@@ -22,7 +38,7 @@ export function TopicsPanel({ topics }: { readonly topics: readonly HeardTopic[]
                 <code class="payload">{payload}</code>
               </td>
               <td>
-                <ValueList values={readings} />
+                <TopicReadings readings={readings} />
                 {dropped.map((reason, index) => (
                   <p key={index} class="soft" lang="en">
                     {reason}
