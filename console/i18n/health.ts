@@ -9,7 +9,13 @@ const en = {
     unknown: 'Status unknown',
     problem: 'Needs attention',
   },
-  groups: { problem: 'Problems', unknown: 'Not checked', setup: 'Setup steps', warning: 'Warnings' },
+  groups: {
+    problem: 'Problems',
+    unknown: 'Not checked',
+    setup: 'Setup steps',
+    warning: 'Warnings',
+    info: 'Information',
+  },
   checked: (time: string) => `, checked ${time} ago`,
   verified: 'Alerts would be raised and delivered',
   verifiedHint:
@@ -27,7 +33,13 @@ const es: typeof en = {
     unknown: 'Estado desconocido',
     problem: 'Requiere atención',
   },
-  groups: { problem: 'Problemas', unknown: 'Sin comprobar', setup: 'Pasos de configuración', warning: 'Advertencias' },
+  groups: {
+    problem: 'Problemas',
+    unknown: 'Sin comprobar',
+    setup: 'Pasos de configuración',
+    warning: 'Advertencias',
+    info: 'Información',
+  },
   checked: (time) => `, comprobado hace ${time}`,
   verified: 'Las alertas se emitirían y se entregarían',
   verifiedHint:

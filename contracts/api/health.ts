@@ -4,9 +4,9 @@ import { systemProblemSchema } from './platform.ts';
 
 /**
  * `problem`: an alert would be missed, late or lost. `unknown`: the check could not run. `setup`: a pending setup step.
- * `warning`: alerts are delivered, but with reduced coverage or redundancy.
+ * `warning`: alerts are delivered, but with reduced coverage or redundancy. `info`: a planned state that needs no action.
  */
-const levelSchema = z.enum(['problem', 'unknown', 'setup', 'warning']);
+const levelSchema = z.enum(['problem', 'unknown', 'setup', 'warning', 'info']);
 const verdictSchema = z.enum(['yes', 'no', 'unknown']);
 
 export const healthQuerySchema = z.object({ language: z.enum(['en', 'es'], 'must be en or es').default('en') });
@@ -28,8 +28,8 @@ export type HealthFinding = z.infer<typeof healthFindingSchema>;
 
 /** `GET /v1/health` */
 export const healthResponseSchema = z.object({
-  /** The worst level among the findings. */
-  status: z.enum(['ok', ...levelSchema.options]),
+  /** The worst level among the findings; `ok` if all are `info`. */
+  status: z.enum(['ok', ...levelSchema.exclude(['info']).options]),
   checked_at: timestampSchema,
   /** Time of the last successful end-to-end probe; null if there was none. */
   probed_at: timestampSchema.nullable(),

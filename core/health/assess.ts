@@ -2,7 +2,7 @@ import { isEarthquakeRule } from '../alerts/earthquake.ts';
 import type { Rule } from '../detection/rules/rule.ts';
 import type { DeliverabilityChecker } from './delivery.ts';
 import type { DeviceStates } from './device-states.ts';
-import { FINDING_LEVELS, type Finding, type FindingLevel } from './finding.ts';
+import { FINDING_LEVELS, HEALTH_STATUSES, type Finding, type HealthStatus } from './finding.ts';
 import { capabilityStoppedBy } from './pipeline.ts';
 import type { RuleCoverageAnalyser } from './rule-coverage-analyser.ts';
 
@@ -62,7 +62,8 @@ export function assessRuleHealth(rule: Rule, context: RuleHealthContext): RuleHe
     notifies,
     findings: [...detection, ...(isReported ? [undelivered] : [])].map((finding) => ({
       ...finding,
-      ...(rule.status !== 'Actual' && { level: 'warning', isTotal: finding.isTotal ?? finding.level !== 'warning' }),
+      ...(rule.status !== 'Actual' &&
+        finding.level !== 'info' && { level: 'warning', isTotal: finding.isTotal ?? finding.level !== 'warning' }),
       ...(rule.status === 'Exercise' && { isExercise: true }),
       subject: { type: 'rule', id: rule.id },
     })),
@@ -108,9 +109,9 @@ export function countOnlineStations({ model, states }: Pick<RuleHealthContext, '
   ).size;
 }
 
-/** The most severe level among the findings; `ok` if there are none. */
-export const overallHealthStatus = (findings: readonly Finding[]): FindingLevel | 'ok' =>
-  FINDING_LEVELS.find((level) => findings.some((finding) => finding.level === level)) ?? 'ok';
+/** The most severe level among the findings; `ok` if all are informational. */
+export const overallHealthStatus = (findings: readonly Finding[]): HealthStatus =>
+  HEALTH_STATUSES.find((level) => findings.some((finding) => finding.level === level)) ?? 'ok';
 
 /** Sorts by severity. The sort is stable, so platform findings precede rule findings within a level. */
 export const sortFindingsBySeverity = (findings: readonly Finding[]): readonly Finding[] =>

@@ -6,6 +6,7 @@ import { readsGeophones, VELOCITY_UNIT, VERTICAL_VELOCITY } from '../detection/s
 import { ACCELERATION_UNIT } from '../detection/signal/ground-motion.ts';
 import { coordinateKindOf } from '../telemetry/position-record.ts';
 import type { FleetDevice } from './finding.ts';
+import { metricsOfRule } from './unmonitored-devices.ts';
 
 export interface RuleDevicesByEligibility {
   readonly usable: readonly FleetDevice[];
@@ -15,11 +16,13 @@ export interface RuleDevicesByEligibility {
   readonly disabled: readonly FleetDevice[];
   /** Devices that the rule selects by id or tag, but that have never sent any of its metrics. */
   readonly lacking: readonly FleetDevice[];
+  /** Devices that the rule would watch if tags matched regardless of case. */
+  readonly mistagged: readonly FleetDevice[];
 }
 
 type Collected = Record<keyof RuleDevicesByEligibility, FleetDevice[]>;
 
-const noDevices = (): Collected => ({ usable: [], wrongUnit: [], disabled: [], lacking: [] });
+const noDevices = (): Collected => ({ usable: [], wrongUnit: [], disabled: [], lacking: [], mistagged: [] });
 const NO_DEVICES: RuleDevicesByEligibility = noDevices();
 
 /** Rules with the same key see the same readings. */
@@ -48,7 +51,9 @@ export class RuleDeviceCoverage {
     }
     const index = new RuleIndex([...distinct.keys()]);
     const selecting = indexSelections([...distinct.keys()]);
+    const nearMisses = indexTagNearMisses([...distinct.keys()]);
     for (const device of devices) {
+      for (const rule of nearMisses(device)) distinct.get(rule)?.mistagged.push(device);
       const matched = matchRules(index, device);
       for (const [rule, fits] of matched) distinct.get(rule)?.[fits ? 'usable' : 'wrongUnit'].push(device);
       for (const rule of selecting(device)) if (!matched.has(rule)) distinct.get(rule)?.lacking.push(device);
@@ -93,6 +98,30 @@ function indexSelections(rules: readonly DeviceRule[]): (device: FleetDevice) =>
     const target = targetOf(device);
     const named = [...(byId.get(device.id) ?? []), ...device.tags.flatMap((tag) => byTag.get(tag) ?? [])];
     return new Set(named.filter((rule) => isDeviceInRuleScope(rule, target)));
+  };
+}
+
+/** Finds the rules that miss a device only because of the case of a tag. */
+function indexTagNearMisses(rules: readonly DeviceRule[]): (device: FleetDevice) => Iterable<DeviceRule> {
+  const byFoldedTag = new Map<string, { readonly rule: DeviceRule; readonly tag: string }[]>();
+  for (const rule of rules) {
+    for (const tag of rule.scope.tags ?? [])
+      byFoldedTag.set(tag.toLowerCase(), [...(byFoldedTag.get(tag.toLowerCase()) ?? []), { rule, tag }]);
+  }
+  return (device) => {
+    const target = targetOf(device);
+    const sendsInput = (rule: DeviceRule): boolean =>
+      device.metrics.size === 0 || metricsOfRule(rule).some((name) => device.metrics.has(name));
+    return new Set(
+      device.tags
+        .flatMap((own) => byFoldedTag.get(own.toLowerCase())?.filter(({ tag }) => tag !== own) ?? [])
+        .filter(
+          ({ rule, tag }) =>
+            !isDeviceInRuleScope(rule, target) && isDeviceInRuleScope(rule, { ...target, tags: [tag] }),
+        )
+        .map(({ rule }) => rule)
+        .filter(sendsInput),
+    );
   };
 }
 

@@ -52,8 +52,8 @@ export function checkDeviceRuleHealth(rule: DeviceRule, input: DeviceRuleHealthI
   const paused = eligible.filter(({ id }) => states.isInMaintenance(id));
   const watched = paused.length === 0 ? eligible : eligible.filter(({ id }) => !states.isInMaintenance(id));
   if (paused.length > 0) {
-    const facts = truncateDeviceList(paused);
-    configured.push({ code: 'devices-in-maintenance', level: 'warning', isTotal: watched.length === 0, facts });
+    const [facts, isTotal] = [truncateDeviceList(paused), watched.length === 0];
+    configured.push({ code: 'devices-in-maintenance', level: isTotal ? 'warning' : 'info', isTotal, facts });
   }
   // Absence rules exist to detect offline devices, so those are not a fault.
   if (rule.kind === 'absence' || watched.length === 0) return configured;

@@ -5,10 +5,14 @@ import type { ReadingSkipReason } from '../sensor-health/skipped-readings.ts';
 /**
  * Finding levels, most severe first. `problem`: an alert would be missed, late or lost. `unknown`: the check could not
  * run. `setup`: a new installation has not completed this step. `warning`: alerts get through, with reduced coverage or
- * redundancy.
+ * redundancy. `info`: a planned state that needs no action, and does not affect the overall status.
  */
-export const FINDING_LEVELS = ['problem', 'unknown', 'setup', 'warning'] as const;
+export const FINDING_LEVELS = ['problem', 'unknown', 'setup', 'warning', 'info'] as const;
 export type FindingLevel = (typeof FINDING_LEVELS)[number];
+
+/** Overall statuses, worst first. */
+export const HEALTH_STATUSES = ['problem', 'unknown', 'setup', 'warning', 'ok'] as const;
+export type HealthStatus = (typeof HEALTH_STATUSES)[number];
 
 export const PIPELINE_SERVICES = ['ingest', 'worker', 'broadcaster', 'notifier'] as const;
 export type PipelineService = (typeof PIPELINE_SERVICES)[number];
@@ -65,6 +69,8 @@ export interface DetectionFindingParams {
   'devices-offline': TruncatedDeviceList;
   'metric-missing': TruncatedDeviceList & { readonly metrics: readonly string[] };
   'metric-overdue': TruncatedDeviceList & { readonly metrics: readonly string[] };
+  /** `found`: the devices' spellings of the rule's `tags`. */
+  'tag-mismatch': TruncatedDeviceList & { readonly tags: readonly string[]; readonly found: readonly string[] };
   'test-devices': TruncatedDeviceList;
   'devices-in-maintenance': TruncatedDeviceList;
   'devices-disabled': TruncatedDeviceList;

@@ -51,16 +51,20 @@ export function checkGateways(gateways: readonly GatewayHealth[], context: Gatew
   return { findings, cutOff };
 }
 
+/** Readings bypass the API, so a gateway whose devices still send has only lost the API. */
+function isOffline({ devices, lastSeenMs }: GatewayHealth, states: DeviceStates, nowMs: number): boolean {
+  const staleBeforeMs = nowMs - GATEWAY_OFFLINE_AFTER_MS;
+  return lastSeenMs < staleBeforeMs && devices.every((device) => (states.lastSeenMs(device) ?? 0) < staleBeforeMs);
+}
+
 function findOutage(gateway: GatewayHealth, { states, nowMs }: GatewayCheckContext): Finding | undefined {
   const { devices, lastSeenMs, brokenInput, ingestError } = gateway;
   const level = devices.length === 0 ? 'warning' : 'problem';
   const sensors = devices.length;
-  const staleBeforeMs = nowMs - GATEWAY_OFFLINE_AFTER_MS;
-  if (lastSeenMs < staleBeforeMs) {
-    // Readings bypass the API, so they still arrive while only the API is unreachable.
-    const isSending = devices.some((device) => (states.lastSeenMs(device) ?? 0) >= staleBeforeMs);
-    return isSending ? undefined : { code: 'gateway-offline', level, sinceMs: lastSeenMs, facts: { sensors } };
-  }
+  if (isOffline(gateway, states, nowMs))
+    return { code: 'gateway-offline', level, sinceMs: lastSeenMs, facts: { sensors } };
+  // The rest of a stale report is no longer known to be true.
+  if (lastSeenMs < nowMs - GATEWAY_OFFLINE_AFTER_MS) return undefined;
   if (ingestError !== null) return { code: 'gateway-not-delivering', level, facts: { sensors, error: ingestError } };
   return brokenInput && { code: 'gateway-input-down', level, facts: brokenInput };
 }
@@ -74,6 +78,17 @@ function checkQueue({ dropped, queueShare }: GatewayHealth, nowMs: number): Find
     level: 'warning',
     facts: { percent: Math.min(100, Math.round(queueShare * 100)) },
   };
+}
+
+/** Marks the devices of offline gateways as offline at once: a slow sensor would take hours to miss three reports. */
+export function withGatewayOutages(
+  states: DeviceStates,
+  gateways: readonly GatewayHealth[],
+  nowMs: number,
+): DeviceStates {
+  const cutOff = new Set(gateways.filter((each) => isOffline(each, states, nowMs)).flatMap(({ devices }) => devices));
+  if (cutOff.size === 0) return states;
+  return { ...states, connection: (device) => (cutOff.has(device) ? 'offline' : states.connection(device)) };
 }
 
 /** The device states as they would be without the gateways' outages, to tell their symptoms from other faults. */

@@ -170,6 +170,7 @@ export class RuleCoverageAnalyser {
       const isReal = ({ status }: FleetDevice): boolean => status === 'Actual';
       const leftOut = {
         lacking: devices.lacking.filter(isReal),
+        mistagged: devices.mistagged.filter(isReal),
         inTest: rule.status === 'Actual' ? devices.usable.filter(({ status }) => status === 'Test') : [],
         disabled: devices.disabled.filter(isReal),
       };

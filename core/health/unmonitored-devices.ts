@@ -9,13 +9,14 @@ export const metricsOfRule = (rule: DeviceRule): readonly string[] =>
 
 export interface UnmonitoredDevices {
   readonly lacking: readonly FleetDevice[];
+  readonly mistagged: readonly FleetDevice[];
   readonly inTest: readonly FleetDevice[];
   readonly disabled: readonly FleetDevice[];
 }
 
 export function checkUnmonitoredDevices(
   rule: DeviceRule,
-  { lacking, inTest, disabled }: UnmonitoredDevices,
+  { lacking, mistagged, inTest, disabled }: UnmonitoredDevices,
 ): readonly Finding[] {
   const findings: Finding[] = [];
   if (lacking.length > 0) {
@@ -24,6 +25,14 @@ export function checkUnmonitoredDevices(
     const isCertain = rule.scope.devices !== undefined && lacking.some(({ metrics }) => metrics.size > 0);
     const facts = { ...truncateDeviceList(lacking), metrics: metricsOfRule(rule) };
     findings.push({ code: 'metric-missing', level: isCertain ? 'problem' : 'warning', isTotal: false, facts });
+  }
+  if (mistagged.length > 0) {
+    const { tags = [] } = rule.scope;
+    const folded = new Set(tags.map((tag) => tag.toLowerCase()));
+    const found = [...new Set(mistagged.flatMap((device) => device.tags))].filter((tag) =>
+      folded.has(tag.toLowerCase()),
+    );
+    findings.push({ code: 'tag-mismatch', level: 'warning', facts: { ...truncateDeviceList(mistagged), tags, found } });
   }
   if (inTest.length > 0) findings.push({ code: 'test-devices', level: 'warning', facts: truncateDeviceList(inTest) });
   if (disabled.length > 0)

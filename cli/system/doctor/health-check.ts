@@ -60,7 +60,9 @@ function toFindings(report: HealthReport, hasDatabase: boolean): readonly Doctor
   const found = all.slice(0, MAX_FINDINGS).map(toFinding);
   const more = all.length - found.length;
   return [
-    ...describeHealthy(report, hasDatabase).filter(({ check }) => !all.some((finding) => checkOf(finding) === check)),
+    ...describeHealthy(report, hasDatabase).filter(
+      ({ check }) => !all.some((finding) => finding.level !== 'info' && checkOf(finding) === check),
+    ),
     ...found,
     ...(more > 0 ? [warningFinding('health', `${more} more findings are not listed`, 'fix these first')] : []),
   ];
@@ -77,6 +79,7 @@ const PREFIXES = { problem: '', warning: '', setup: 'setup step: ', unknown: 'un
 
 function toFinding(finding: HealthFinding): DoctorFinding {
   const { title, cause, fix } = describeFinding(finding);
+  if (finding.level === 'info') return okFinding(checkOf(finding), `${title}: ${cause}`);
   const found = finding.code in CHECK_OF ? cause : `${PREFIXES[finding.level]}${title}: ${cause}`;
   return (finding.level === 'problem' ? problemFinding : warningFinding)(checkOf(finding), found, fix);
 }

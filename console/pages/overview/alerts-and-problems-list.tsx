@@ -27,7 +27,7 @@ import { NoActiveAlerts } from './no-active-alerts.tsx';
 import { RemoveDemoRow } from './remove-demo.tsx';
 import { isChecklistShown, SetupChecklist } from './setup-checklist.tsx';
 
-const ICONS = { problem: 'cross', unknown: 'silent', setup: 'plus', warning: 'minor' } as const;
+const ICONS = { problem: 'cross', unknown: 'silent', setup: 'plus', warning: 'minor', info: 'clock' } as const;
 const ROUTING_CODES = new Set([
   'no-channel',
   'no-route',
@@ -36,7 +36,14 @@ const ROUTING_CODES = new Set([
   'routes-closed',
   'summary-only',
 ]);
-const DEVICE_CODES = new Set(['clocks-off', 'devices-offline', 'shared-votes', 'too-few-sensors']);
+const DEVICE_CODES = new Set([
+  'clocks-off',
+  'devices-offline',
+  'devices-in-maintenance',
+  'tag-mismatch',
+  'shared-votes',
+  'too-few-sensors',
+]);
 
 function FindingRow({ finding }: { readonly finding: HealthFinding }) {
   const { level, title, cause, fix, since } = finding;
@@ -47,9 +54,13 @@ function FindingRow({ finding }: { readonly finding: HealthFinding }) {
       <div>
         <h3>{capitalise(title)}</h3>
         <p>{capitalise(cause)}.</p>
-        <p>
-          <b>{healthTexts.value.fix}:</b> {fix}.
-        </p>
+        {level === 'info' ? (
+          <p>{capitalise(fix)}.</p>
+        ) : (
+          <p>
+            <b>{healthTexts.value.fix}:</b> {fix}.
+          </p>
+        )}
       </div>
       {since !== null && (
         <time dateTime={since}>{texts.value.span(roundDuration((now.value - Date.parse(since)) / 1000))}</time>
@@ -150,6 +161,7 @@ export function AlertsAndProblemsList(props: Props) {
           <AlertRows alerts={rest} />
         </Group>
         <Findings level="setup" />
+        <Findings level="info" />
         {platform?.demo && <DemoRow demo={platform.demo} />}
         {platform?.demo_state && platform.demo_state !== 'removed' && <RemoveDemoRow state={platform.demo_state} />}
       </div>

@@ -4,7 +4,7 @@ import {
   sortFindingsBySeverity,
   type RuleHealth,
 } from '../../../core/health/assess.ts';
-import type { Finding, FindingLevel } from '../../../core/health/finding.ts';
+import type { Finding, HealthStatus } from '../../../core/health/finding.ts';
 import { withDevicesOnline } from '../../../core/health/gateways.ts';
 import { findZonesWithOfflineDevices } from '../../../core/health/offline-zones.ts';
 import { hasRole, type Actor } from '../../actor.ts';
@@ -17,7 +17,7 @@ import type { HealthStores, HealthSnapshot } from './snapshot.ts';
 import { assessRuleHealthInZones, coverageAnalyserForZones } from './zone-view.ts';
 
 export interface HealthReport {
-  readonly status: FindingLevel | 'ok';
+  readonly status: HealthStatus;
   /** Sorted by level, worst first. */
   readonly findings: readonly Finding[];
   /**

@@ -1,7 +1,7 @@
 import type { RuleHealthContext } from '../../../core/health/assess.ts';
 import { DeliverabilityChecker, findOffScheduleRoutes } from '../../../core/health/delivery.ts';
 import type { DeviceStates } from '../../../core/health/device-states.ts';
-import type { GatewayHealth } from '../../../core/health/gateways.ts';
+import { withGatewayOutages, type GatewayHealth } from '../../../core/health/gateways.ts';
 import {
   checkSystemHealth,
   capabilityStoppedBy,
@@ -126,7 +126,7 @@ export class HealthSnapshotReader {
       pipeline,
       probe,
       model,
-      states,
+      states: withGatewayOutages(states, gateways, Date.now()),
       gateways,
       rows: rows && (await mergeLiveChannelFailures(redis, rows, isStale)),
     };

@@ -19,13 +19,16 @@ export const formatUtcMinute = (iso: string): string =>
   `${new Date(iso).toISOString().slice(0, 16).replace('T', ' ')} UTC`;
 
 const MAX_LISTED = 5;
+/** Limit for lists of stopped rules, where an omitted rule would be taken for a working one. */
+export const MAX_LISTED_RULES = 30;
 
 /** @param total the full count, if `items` is only a sample */
 export function formatTruncatedList(
   items: readonly (string | number)[],
   more: (count: number) => string,
   total = items.length,
+  limit = MAX_LISTED,
 ): string {
-  const listed = items.slice(0, MAX_LISTED);
+  const listed = items.slice(0, limit);
   return total > listed.length ? `${listed.join(', ')} ${more(total - listed.length)}` : listed.join(', ');
 }

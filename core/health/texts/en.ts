@@ -3,12 +3,13 @@ import type { TruncatedDeviceList, QuorumVoteCount } from '../finding.ts';
 import {
   formatUtcMinute,
   formatTruncatedList,
+  MAX_LISTED_RULES,
   type FindingTranslations,
   type FindingTextContext,
 } from './catalogue.ts';
 
-const list = (items: readonly (string | number)[], total?: number): string =>
-  formatTruncatedList(items, (count) => `and ${count} more`, total);
+const list = (items: readonly (string | number)[], total?: number, limit?: number): string =>
+  formatTruncatedList(items, (count) => `and ${count} more`, total, limit);
 const names = ({ names: some, total }: TruncatedDeviceList): string => list(some, total);
 const count = (total: number, one: string, many = `${one}s`): string => `${total} ${total === 1 ? one : many}`;
 const stationCount = ({ votes, needed }: QuorumVoteCount): string =>
@@ -27,7 +28,7 @@ const reaches = ({ subject }: FindingTextContext): string => `${routeOf(subject)
 
 const START_WORKER = 'start a worker: node dist/services/worker/main.js, or "npm start" for all of it';
 const SEE_WORKERS = `check the worker logs, or ${START_WORKER}`;
-const CHECK_DEVICES = 'check their power and network; the page of each device lists its rejected messages';
+const CHECK_DEVICES = 'check the power and network of each device; its page lists rejected messages';
 const offlineFix = ({ isExercise }: FindingTextContext): string =>
   isExercise
     ? `if these are the simulated devices, the demo is stopped: start without --no-sim, or run "telltale demo remove"; otherwise ${CHECK_DEVICES}`
@@ -155,8 +156,8 @@ export const englishFindingTexts: FindingTranslations = {
   ],
   'no-devices': ({ metrics }, context) => [
     fires(context),
-    `no enabled device in its scope has sent ${list(metrics)}`,
-    "add a device that sends it, correct the rule's metrics or scope, or disable the rule",
+    `no enabled device in its scope has sent ${metrics.length === 1 ? 'the metric' : 'the metrics'} ${list(metrics.map((name) => `"${name}"`))}`,
+    "compare the metric names on the device's page with the rule, correct its scope, add a device, or disable the rule",
   ],
   'only-simulated': (_, context) => [
     fires(context),
@@ -188,14 +189,19 @@ export const englishFindingTexts: FindingTranslations = {
     `${names(facts)} ${facts.total === 1 ? 'is' : 'are'} online but stopped sending ${list(facts.metrics)}`,
     'check the probe and its wiring; the page of each device shows for how long',
   ],
+  'tag-mismatch': (facts, { subject }) => [
+    `rule ${subject} does not watch ${names(facts)}`,
+    `tags are case-sensitive: the rule selects ${list(facts.tags)}, but ${facts.total === 1 ? 'the device has' : 'the devices have'} ${list(facts.found)}`,
+    'correct the tag on the Devices page, or add that spelling to the rule',
+  ],
   'test-devices': (facts, context) => [
     fires(context),
     `it raises no real alert for ${names(facts)}, whose status is Test`,
     'run "telltale devices describe <device> --status Actual" when the test is over',
   ],
   'devices-in-maintenance': (facts, context) => [
-    fires(context),
-    `it does not watch ${names(facts)}, which ${facts.total === 1 ? 'is' : 'are'} in maintenance`,
+    context.isTotal ? fires(context) : `${count(facts.total, 'device')} in maintenance`,
+    `${context.isTotal ? 'it' : `rule ${context.subject}`} does not watch ${names(facts)}, which ${facts.total === 1 ? 'is' : 'are'} in maintenance`,
     'maintenance ends at its end time; end it earlier on the device page',
   ],
   'devices-disabled': (facts, context) => [
@@ -230,7 +236,7 @@ export const englishFindingTexts: FindingTranslations = {
   ],
   'gateway-offline': ({ sensors, rules = [] }, { subject }) => [
     `gateway ${subject} is offline`,
-    `nothing comes from its ${count(sensors, 'sensor')}${rules.length > 0 ? `; rules that cannot fire: ${list(rules)}` : ''}`,
+    `nothing comes from its ${count(sensors, 'sensor')}${rules.length > 0 ? `; rules that cannot fire: ${list(rules, rules.length, MAX_LISTED_RULES)}` : ''}`,
     'check its power, network and log; if only its uplink is down, it queues readings and sends them later',
   ],
   'gateway-not-delivering': ({ sensors, error }, { subject }) => [

@@ -3,12 +3,13 @@ import type { TruncatedDeviceList, QuorumVoteCount } from '../finding.ts';
 import {
   formatUtcMinute,
   formatTruncatedList,
+  MAX_LISTED_RULES,
   type FindingTranslations,
   type FindingTextContext,
 } from './catalogue.ts';
 
-const list = (items: readonly (string | number)[], total?: number): string =>
-  formatTruncatedList(items, (count) => `y ${count} más`, total);
+const list = (items: readonly (string | number)[], total?: number, limit?: number): string =>
+  formatTruncatedList(items, (count) => `y ${count} más`, total, limit);
 const names = ({ names: some, total }: TruncatedDeviceList): string => list(some, total);
 const count = (total: number, one: string, many = `${one}s`): string => `${total} ${total === 1 ? one : many}`;
 const stationCount = ({ votes, needed }: QuorumVoteCount): string =>
@@ -161,8 +162,8 @@ export const spanishFindingTexts: FindingTranslations = {
   ],
   'no-devices': ({ metrics }, context) => [
     fires(context),
-    `ningún dispositivo activo de su ámbito ha enviado ${list(metrics)}`,
-    'añada un dispositivo que lo envíe, corrija las métricas o el ámbito de la regla, o desactívela',
+    `ningún dispositivo activo de su ámbito ha enviado ${metrics.length === 1 ? 'la métrica' : 'las métricas'} ${list(metrics.map((name) => `"${name}"`))}`,
+    'compare los nombres de las métricas en la página del dispositivo con la regla, corrija su ámbito, añada un dispositivo o desactívela',
   ],
   'only-simulated': (_, context) => [
     fires(context),
@@ -194,14 +195,19 @@ export const spanishFindingTexts: FindingTranslations = {
     `${names(facts)} ${facts.total === 1 ? 'sigue en línea pero dejó' : 'siguen en línea pero dejaron'} de enviar ${list(facts.metrics)}`,
     'revise la sonda y su cableado; la página de cada dispositivo muestra desde hace cuánto',
   ],
+  'tag-mismatch': (facts, { subject }) => [
+    `la regla ${subject} no vigila ${names(facts)}`,
+    `las etiquetas distinguen mayúsculas: la regla selecciona ${list(facts.tags)}, pero ${facts.total === 1 ? 'el dispositivo tiene' : 'los dispositivos tienen'} ${list(facts.found)}`,
+    'corrija la etiqueta en la página Dispositivos, o añada esa variante a la regla',
+  ],
   'test-devices': (facts, context) => [
     fires(context),
     `no emite alertas reales para ${names(facts)}, cuyo estado es Test`,
     'ejecute "telltale devices describe <device> --status Actual" cuando termine la prueba',
   ],
   'devices-in-maintenance': (facts, context) => [
-    fires(context),
-    `no vigila ${names(facts)}, que ${facts.total === 1 ? 'está' : 'están'} en mantenimiento`,
+    context.isTotal ? fires(context) : `${count(facts.total, 'dispositivo')} en mantenimiento`,
+    `${context.isTotal ? '' : `la regla ${context.subject} `}no vigila ${names(facts)}, que ${facts.total === 1 ? 'está' : 'están'} en mantenimiento`,
     'el mantenimiento termina a la hora prevista; puede terminarlo antes en la página del dispositivo',
   ],
   'devices-disabled': (facts, context) => [
@@ -236,7 +242,7 @@ export const spanishFindingTexts: FindingTranslations = {
   ],
   'gateway-offline': ({ sensors, rules = [] }, { subject }) => [
     `la pasarela ${subject} está sin conexión`,
-    `no llega nada de ${sensors === 1 ? 'su sensor' : `sus ${sensors} sensores`}${rules.length > 0 ? `; reglas que no pueden activarse: ${list(rules)}` : ''}`,
+    `no llega nada de ${sensors === 1 ? 'su sensor' : `sus ${sensors} sensores`}${rules.length > 0 ? `; reglas que no pueden activarse: ${list(rules, rules.length, MAX_LISTED_RULES)}` : ''}`,
     'revise su alimentación, su red y su registro; si solo ha perdido el enlace, guarda las lecturas y las envía después',
   ],
   'gateway-not-delivering': ({ sensors, error }, { subject }) => [

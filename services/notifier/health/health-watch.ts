@@ -1,6 +1,6 @@
 import type { HealthMonitor } from '../../../control/system/health/monitor.ts';
 import type { HealthReport } from '../../../control/system/health/report.ts';
-import { FINDING_LEVELS } from '../../../core/health/finding.ts';
+import { HEALTH_STATUSES } from '../../../core/health/finding.ts';
 import type { GaugeSamples } from '../../../platform/metrics/metric-factory.ts';
 import type { HealthGauges } from '../metrics.ts';
 import type { AdminHealthNotifier } from './admin-health-notifier.ts';
@@ -30,7 +30,7 @@ export class HealthReporter implements HealthGauges {
 
   readonly status = (): GaugeSamples<'status'> => {
     const current = this.#report?.status ?? 'unknown';
-    return [...FINDING_LEVELS, 'ok'].map((status) => [{ status }, Number(status === current)]);
+    return HEALTH_STATUSES.map((status) => [{ status }, Number(status === current)]);
   };
 
   readonly findings = (): GaugeSamples<'code' | 'level'> => {

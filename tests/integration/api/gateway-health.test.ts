@@ -10,6 +10,8 @@ import { HealthSnapshotReader } from '../../../control/system/health/snapshot.ts
 import { RULE_TEMPLATES } from '../../../core/detection/rules/rule-templates.ts';
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
+import { thresholdRule } from '../../support/detecting.ts';
+import { Registry } from '../../support/registry.ts';
 import { GatewayClient, HEALTHY_STATUS, heardSensor } from '../../support/gateway-client.ts';
 import { ObservedRegion, PLACES } from '../../support/observed-region.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';
@@ -95,4 +97,22 @@ test('a lost broker, an unreachable ingest and a filling queue are reported', as
     assert.match((await findings()).join('\n'), expected);
     assert.doesNotMatch((await findings(['south'])).join('\n'), /gateway/);
   }
+});
+
+test('an offline gateway names every rule that it stops, also those whose sensors are not overdue yet', async (t) => {
+  const alarms = ['co2', 'door', 'freezer', 'leak', 'smoke', 'window'];
+  const scope = { metrics: ['alarm'], devices: ['shake-0'] };
+  await new Registry(api.stores.database).applyRules(
+    alarms.map((id) => thresholdRule({ id, scope, status: 'Actual' })),
+  );
+  await region.project();
+  await region.send({ device: 'shake-0', readings: [numberReading('alarm', Date.now() * 1000, 0)] });
+  await gateway.sync();
+  assert.doesNotMatch((await findings()).join('\n'), /smoke/);
+
+  // After its first report, a sensor is not overdue for an hour.
+  t.mock.timers.enable({ apis: ['Date'], now: Date.now() + 120_000 });
+  assert.deepEqual(await findings(), [
+    'problem: gateway school is offline: nothing comes from its 10 sensors; rules that cannot fire: co2, door, earthquake, freezer, leak, smoke, window',
+  ]);
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ruleSchema } from '../../../../core/detection/rules/rule.ts';
-import { assessRuleHealth } from '../../../../core/health/assess.ts';
+import { assessRuleHealth, overallHealthStatus } from '../../../../core/health/assess.ts';
 import { describeFinding } from '../../../../core/health/describe-finding.ts';
 import type { DeviceStates } from '../../../../core/health/device-states.ts';
 import type { FleetDevice } from '../../../../core/health/finding.ts';
@@ -99,4 +99,33 @@ test('a limit that no boolean passes cannot fire', () => {
   assert.deepEqual(assess(devices, [door(0.5)], states), ['yes']);
   const registry = { unreadableRules: [], devices: [WORKING, ...devices], zones: new Map() };
   assert.deepEqual(new RuleCoverageAnalyser({ ...registry, rules: [rule(), door(1)] }).possibleSwitches, ['door-1']);
+});
+
+test('maintenance is informational until it leaves a rule without a device', () => {
+  const [devices, states] = [
+    [device('fridge-2', ['temperature'])],
+    { isInMaintenance: (id: string) => id === 'fridge-1' },
+  ];
+  const info = 'info: rule warm does not watch fridge-1, which is in maintenance';
+  assert.deepEqual(assess(devices, [rule()], states), ['yes', info]);
+  assert.deepEqual(assess(devices, [rule({ status: 'Test' })], states), ['yes', info]);
+  assert.deepEqual(assess([], [rule()], states), [
+    'no',
+    'warning: it does not watch fridge-1, which is in maintenance',
+  ]);
+  assert.equal(
+    overallHealthStatus([{ code: 'devices-in-maintenance', level: 'info', facts: { names: [], total: 1 } }]),
+    'ok',
+  );
+});
+
+test('a device that a rule misses only by the case of a tag is a warning', () => {
+  const tagged = (tags: string[], metrics = ['temperature']) => [device('fridge-2', metrics, { tags })];
+  const expected = ['yes', 'warning: tags are case-sensitive: the rule selects fridge, but the device has Fridge'];
+  assert.deepEqual(assess(tagged(['Fridge', 'cellar'])), expected);
+  assert.deepEqual(assess(tagged(['Fridge'], [])), expected, 'before its first reading');
+  assert.deepEqual(assess(tagged(['Fridge', 'fridge'])), ['yes']);
+  assert.deepEqual(assess(tagged(['Fridge'], ['door'])), ['yes']);
+  const byId = rule({ scope: { metrics: ['temperature'], tags: ['fridge'], devices: ['fridge-1'] } });
+  assert.deepEqual(assess(tagged(['Fridge']), [byId]), ['yes']);
 });
