@@ -6,8 +6,6 @@ export type TemperatureUnit = 'Cel' | 'degF';
 /** Undefined until the user chooses: each temperature then keeps the unit of its metric or rule. */
 let temperatureUnit: TemperatureUnit | undefined;
 
-export const preferredTemperatureUnit = (): TemperatureUnit | undefined => temperatureUnit;
-
 export function setPreferredTemperatureUnit(unit: TemperatureUnit | undefined): void {
   temperatureUnit = unit;
 }

@@ -56,7 +56,6 @@ export const gatewayEnrolReplySchema = z.object({
   /** Base URL for readings, unless the gateway's operator overrides it. */
   ingest_url: z.string(),
 });
-export type GatewayEnrolReply = z.output<typeof gatewayEnrolReplySchema>;
 
 export const gatewayStatusSchema = z.object({
   version: name,

@@ -7,7 +7,7 @@ export function sumMetric(text: string, name: string): number {
     .reduce((sum, value) => sum + value, 0);
 }
 
-export async function scrapeMetricsText(adminPort: number): Promise<string> {
-  const response = await fetch(`http://127.0.0.1:${adminPort}/metrics`, { signal: AbortSignal.timeout(1000) });
+export async function scrapeMetricsText(adminPort: number, timeoutMs = 1000): Promise<string> {
+  const response = await fetch(`http://127.0.0.1:${adminPort}/metrics`, { signal: AbortSignal.timeout(timeoutMs) });
   return response.text();
 }

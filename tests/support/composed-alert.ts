@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { MeasuredExcursion } from '../../control/alerting/excursions/excursion.ts';
+import type { MeasuredExcursion } from '../../control/alerting/alerts/stored-alert.ts';
 import type { StoredChannel } from '../../control/notifications/channels/stored-channel.ts';
 import { ruleSchema } from '../../core/detection/rules/rule.ts';
 import { ZoneOutline } from '../../core/geo/zone-outline.ts';

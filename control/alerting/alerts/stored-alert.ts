@@ -4,9 +4,18 @@ import type { NamedRef } from '../../../contracts/api/common.ts';
 import type { Evidence } from '../../../core/alerts/alert.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { errorOutcome, type OperationError } from '../../outcome.ts';
-import type { MeasuredExcursion } from '../excursions/excursion.ts';
 import { ALERT_RULE_SQL } from '../rules/rule-extensions.ts';
 import { tokenNameSql } from '../../identity/tokens/token-names.ts';
+
+/** What stored readings add to an alert. It is saved in `alerts.excursion`, and so outlives the readings. */
+export interface MeasuredExcursion {
+  /** The version of the alert that was measured. */
+  readonly version: number;
+  readonly started_ms: number;
+  readonly ended_ms: number | null;
+  readonly is_boolean: boolean;
+  readonly peak: { readonly metric: string; readonly value: number; readonly at_ms: number } | null;
+}
 
 /** An alert row from PostgreSQL. Times are Unix milliseconds. */
 export interface StoredAlert extends Pick<Alert, 'id' | 'version' | 'state' | 'severity' | 'status' | 'headline'> {

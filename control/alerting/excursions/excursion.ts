@@ -2,18 +2,8 @@
 import { z } from 'zod';
 import type { Excursion } from '../../../contracts/api/alerts.ts';
 import type { Evidence } from '../../../core/alerts/alert.ts';
-import type { StoredAlert } from '../alerts/stored-alert.ts';
+import type { MeasuredExcursion, StoredAlert } from '../alerts/stored-alert.ts';
 import { toIsoTimestamp, toIsoTimestampOrNull } from '../alerts/wire.ts';
-
-/** What stored readings add to an alert. It is saved in `alerts.excursion`, and so outlives the readings. */
-export interface MeasuredExcursion {
-  /** The version of the alert that was measured. */
-  readonly version: number;
-  readonly started_ms: number;
-  readonly ended_ms: number | null;
-  readonly is_boolean: boolean;
-  readonly peak: { readonly metric: string; readonly value: number; readonly at_ms: number } | null;
-}
 
 export type ExcursionSource = Pick<
   StoredAlert,

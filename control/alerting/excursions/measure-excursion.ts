@@ -13,8 +13,8 @@ import {
   type NamedSeries,
 } from '../../../platform/postgres/readings/read-series.ts';
 import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
-import { unixMsSql } from '../alerts/stored-alert.ts';
-import { outlineExcursion, type ExcursionOutline, type ExcursionSource, type MeasuredExcursion } from './excursion.ts';
+import { unixMsSql, type MeasuredExcursion } from '../alerts/stored-alert.ts';
+import { outlineExcursion, type ExcursionOutline, type ExcursionSource } from './excursion.ts';
 
 type Peak = MeasuredExcursion['peak'];
 

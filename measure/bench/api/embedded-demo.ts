@@ -19,6 +19,8 @@ const PHASE_MS = 40_000;
 const POLL_INTERVAL_MS = 500;
 const ALERT_LASTS_MS = 400_000;
 const STOP_DEADLINE_MS = 60_000;
+/** The bench saturates the machine on purpose, so a scrape can take seconds. */
+const SCRAPE_TIMEOUT_MS = 30_000;
 /** Concurrent browser tabs, each loading the heaviest queries. */
 const TABS = 4;
 const DEV_PORTS = ['TELLTALE_DEV_REDIS_PORT', 'TELLTALE_DEV_POSTGRES_PORT', 'TELLTALE_DEV_MQTT_PORT'];
@@ -160,7 +162,7 @@ async function watchLags(adminPort: number, forMs: number): Promise<Omit<Lags, '
   const endsAtMs = performance.now() + forMs;
   const worst = { storing_s: 0, detecting_s: 0 };
   while (performance.now() < endsAtMs) {
-    const text = await scrapeMetricsText(adminPort).catch(() => '');
+    const text = await scrapeMetricsText(adminPort, SCRAPE_TIMEOUT_MS);
     const storing = samplesOf(text, 'stream_lag_seconds').filter(([labels]) => labels.includes('stream="readings"'));
     worst.storing_s = Math.max(worst.storing_s, ...storing.map(([, value]) => value));
     worst.detecting_s = Math.max(worst.detecting_s, ...samplesOf(text, 'detect_lag_seconds').map(([, value]) => value));
@@ -186,7 +188,7 @@ async function untilNoAlert(target: ApiTarget, stop: AbortSignal): Promise<void>
 }
 
 async function alertTimes(adminPort: number): Promise<{ readonly sum: number; readonly count: number }> {
-  const text = await scrapeMetricsText(adminPort);
+  const text = await scrapeMetricsText(adminPort, SCRAPE_TIMEOUT_MS);
   const [sum, count] = ['sum', 'count'].map((part) => samplesOf(text, `alert_decision_seconds_${part}`)[0]?.[1] ?? 0);
   return { sum: sum ?? 0, count: count ?? 0 };
 }
@@ -194,7 +196,7 @@ async function alertTimes(adminPort: number): Promise<{ readonly sum: number; re
 const countSchema = z.number().nonnegative();
 
 async function countQueries(adminPort: number): Promise<{ readonly all: number; readonly quick: number }> {
-  const text = await scrapeMetricsText(adminPort);
+  const text = await scrapeMetricsText(adminPort, SCRAPE_TIMEOUT_MS);
   const quick = samplesOf(text, 'api_database_seconds_bucket').find(([labels]) => labels.includes('le="0.1"'));
   const all = samplesOf(text, 'api_database_seconds_count')[0];
   return { quick: countSchema.parse(quick?.[1]), all: countSchema.parse(all?.[1]) };

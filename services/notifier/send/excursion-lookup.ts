@@ -3,8 +3,8 @@ import {
   outlineExcursion,
   type ExcursionOutline,
   type ExcursionSource,
-  type MeasuredExcursion,
 } from '../../../control/alerting/excursions/excursion.ts';
+import type { MeasuredExcursion } from '../../../control/alerting/alerts/stored-alert.ts';
 import { isMeasurable, measureExcursion } from '../../../control/alerting/excursions/measure-excursion.ts';
 import { listSeries, readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
 import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';

@@ -16,7 +16,9 @@ test('a route with tags notifies only of their devices, also in a notifier that 
   await platform.addRoute({ id: 'fridges', tags: ['fridge'], to: { people: ['ana'] }, channels: ['mail'] });
   const first = await platform.startNotifier();
   await platform.projectRegistry();
-  await eventually(async () => assert.ok(await platform.stores.redis.hexists(redisKeys.notifyDirectory, 'deviceTags')));
+  await eventually(async () =>
+    assert.equal(await platform.stores.redis.hexists(redisKeys.notifyDirectory, 'deviceTags'), 1),
+  );
   await first.close();
 
   await platform.startNotifier({ DATABASE_URL: `postgres://nobody@127.0.0.1:${await findFreePort()}/none` });
