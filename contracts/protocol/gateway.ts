@@ -104,6 +104,11 @@ export const heardSensorSchema = z.object({
     .array(z.object({ field: name, value }))
     .max(GATEWAY_LIMITS.values)
     .optional(),
+  /**
+   * Present if an adoption's `fields` renames this sensor's metrics. Has the usual name, such as `water_leak`, of each
+   * metric that is named otherwise. `values` keeps the sensor's own names.
+   */
+  suggested_names: z.record(name, name).optional(),
 });
 export type HeardSensor = z.output<typeof heardSensorSchema>;
 
@@ -135,7 +140,7 @@ export const gatewaySyncRequestSchema = z.object({
 });
 export type GatewaySyncRequest = z.output<typeof gatewaySyncRequestSchema>;
 
-/** Decoded field to metric and SenML unit (null for none). */
+/** Decoded field to metric and SenML unit (null for none). For a sensor with `suggested_names`: old to new metric name. */
 export const fieldMappingSchema = z.record(name, z.tuple([name, name.nullable()]));
 export type FieldMapping = z.output<typeof fieldMappingSchema>;
 
@@ -161,6 +166,11 @@ export const gatewaySyncReplySchema = gatewayEnrolReplySchema.extend({
    * age is unknown, such as a broker's backlog, until they are too late to vote. If omitted, that applies to all metrics.
    */
   voting_metrics: z.array(z.string()).optional(),
+  /**
+   * For each metric that an enabled rule reads, the registry version of the newest such rule. When it changes, the gateway
+   * restates that metric's alarms that are on. Omitted while a rule change is still on its way to the workers.
+   */
+  rule_revisions: z.record(z.string(), z.number()).optional(),
 });
 export type GatewaySyncReply = z.output<typeof gatewaySyncReplySchema>;
 

@@ -119,7 +119,17 @@ class Gateway {
         reporter.note(reason, `Discarded readings of ${message}`);
       },
     }));
-    this.#router = new MessageRouter({ decoder, clock, adoptions, inventory, forwarder, queue, receipts, metrics });
+    this.#router = new MessageRouter({
+      decoder,
+      clock,
+      adoptions,
+      inventory,
+      forwarder,
+      binaryStates,
+      queue,
+      receipts,
+      metrics,
+    });
     this.#api = new ApiClient(setup.settings.url, setup.secret);
     this.#sync = new PlatformSync({
       ...{ api: this.#api, adoptions, log },
@@ -127,11 +137,14 @@ class Gateway {
       inventory: () => inventory.report(),
       addressOf: (sensor) => decoder.device(sensor)?.address,
       onIngestUrl: (url) => setup.saveIngestUrl(url),
-      nowS: () => clock.stampUs() / 1e6,
-      onAdoptions: (added, sinceS) => {
+      onRulesChanged: (changed) => binaryStates.restateAlarms(changed),
+      onAdoptions: (added) => {
         decoder.configure(this.#decoderSettings());
         forwarder.refreshDevices();
-        for (const device of added) this.#router.queueLatestValues(device, sinceS);
+        for (const adopted of added) {
+          this.#router.queueLatestValues(adopted);
+          binaryStates.skipOffValues(adopted.device);
+        }
       },
     });
   }
@@ -197,6 +210,8 @@ class Gateway {
       if (record.entry.receipt !== undefined) this.#receipts.add(record.entry.receipt);
       this.#forwarder.route(record);
     }
+    // A sensor may have changed while the gateway was down.
+    this.#binaryStates.skipOffValues();
   }
 
   async #openInputs(): Promise<void> {

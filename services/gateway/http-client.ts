@@ -1,5 +1,6 @@
 import { Agent as HttpAgent, request as httpRequest, type IncomingHttpHeaders } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
+import type { PeerCertificate } from 'node:tls';
 import { z } from 'zod';
 import { parseJsonWithSchema } from '../../core/text/parse-json-with.ts';
 import { errorCodeOf } from './data-directory.ts';
@@ -44,7 +45,11 @@ export function explainNetworkError(error: unknown, certificateFix: string): str
   if (code === 'CERT_NOT_YET_VALID' || code === 'CERT_HAS_EXPIRED') {
     return `certificate not valid now (${code}): check this machine's clock and the certificate's dates`;
   }
-  if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') return 'the certificate is for another host: use the name that is in it';
+  if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') {
+    const { cert } = error as { readonly cert?: Partial<PeerCertificate> };
+    const names = cert?.subjectaltname?.replaceAll(/DNS:|IP Address:/g, '') ?? cert?.subject?.CN;
+    return `the certificate is for another host: use a name that is in it (${String(names ?? 'it has none').slice(0, 120)})`;
+  }
   if (/CERT|SIGNATURE/.test(code)) return `certificate not trusted (${code}): ${certificateFix}`;
   if (/EPROTO|SSL/.test(code)) return `TLS handshake failed (${code}): check that this port uses TLS`;
   return `connection failed (${code}): check the network`;

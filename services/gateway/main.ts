@@ -37,6 +37,7 @@ async function run(options: GatewayOptions): Promise<void> {
   checkOptions(directory, options, env);
   await using _lock = await lockDataDirectory(directory);
   const setup = await loadSetup(directory, options, env);
+  if (setup.warning !== undefined) log.warn(setup.warning);
   if (options.setupOnly === true) return log.info(`the gateway ${setup.gateway} is set up in ${directory}`);
   try {
     await runGateway(setup, log, createShutdownSignal());

@@ -1,6 +1,8 @@
 import type { GatewayClock } from './clock.ts';
 import type { AdoptedDevice, Adoptions } from './control/adoptions.ts';
 import type { Inventory } from './control/inventory.ts';
+import { renameMetric } from './control/rename-metric.ts';
+import type { BinaryStates } from './forward/binary-states.ts';
 import { ChannelJoiner } from './forward/channel-joiner.ts';
 import type { Forwarder } from './forward/forwarder.ts';
 import { splitSeries, toScalarSeries, toWaveformSeries } from './forward/series.ts';
@@ -24,6 +26,7 @@ export interface MessageRouterOptions {
   readonly adoptions: Adoptions;
   readonly inventory: Inventory;
   readonly forwarder: Forwarder;
+  readonly binaryStates: BinaryStates;
   readonly queue: DiskQueue;
   readonly receipts: Receipts;
   readonly metrics: GatewayMetrics;
@@ -46,7 +49,8 @@ export class MessageRouter {
   readonly handle: MessageHandler = (message) => {
     const { decoder, clock, inventory, metrics, queue, adoptions } = this.#options;
     const at = clock.stampUs() / 1e6;
-    const result = message.isTruncated === true ? TOO_LARGE : decoder.decode({ ...message, at });
+    const result =
+      message.isTruncated === true ? TOO_LARGE : this.#withMissedChanges(decoder.decode({ ...message, at }));
     inventory.record(message, at, result);
     metrics.messages.labels(result.source ?? 'unknown').inc();
     for (const { code } of result.dropped) metrics.decodeDrops.labels(code).inc();
@@ -56,16 +60,11 @@ export class MessageRouter {
     return () => Promise.all(records.map((record) => queue.whenSafe(record)));
   };
 
-  /**
-   * For a newly adopted sensor: queues what it sent before the gateway learned of the adoption, and alarms that are on,
-   * since it may send only changes.
-   */
-  queueLatestValues({ sensor }: AdoptedDevice, sinceS: number): void {
-    const latest = this.#options.inventory.latestValues(sensor);
-    this.#queue(
-      { isBacklog: true },
-      latest.filter(({ value, time }) => value === true || time > sinceS),
-    );
+  /** Queues a newly adopted sensor's last values with their own times: it may send only changes, or sleep for a day. */
+  queueLatestValues({ sensor }: AdoptedDevice): void {
+    const { decoder, inventory } = this.#options;
+    if (decoder.device(sensor)?.source !== 'raspberry-shake')
+      this.#queue({ isBacklog: true }, inventory.latestValues(sensor));
   }
 
   flush(): void {
@@ -81,11 +80,33 @@ export class MessageRouter {
     return [];
   }
 
+  /** Takes the retained on/off values that changed while the gateway was down or disconnected. */
+  #withMissedChanges(result: DecodeResult): DecodeResult {
+    const { adoptions, binaryStates } = this.#options;
+    const changes = result.retainedStates?.filter((state) => {
+      const device = adoptions.deviceOf(state.device);
+      const timeUs = Math.round(state.time * 1e6);
+      return device !== undefined && binaryStates.isChange(device, this.#renamed(state).metric, state.value, timeUs);
+    });
+    if (changes === undefined || changes.length === 0) return result;
+    const dropped = result.dropped.filter(({ code }) => code !== 'retained');
+    return { ...result, readings: [...result.readings, ...changes], dropped };
+  }
+
+  #renamed(reading: DecodedReading): DecodedReading {
+    const { adoptions, decoder } = this.#options;
+    const fields = adoptions.fieldsOf(reading.device);
+    const device = fields === null ? undefined : decoder.device(reading.device);
+    return fields === null || device === undefined
+      ? reading
+      : { ...reading, metric: renameMetric(device, fields, reading.metric) };
+  }
+
   #queue(message: Omit<InputMessage, 'payload'>, readings: readonly DecodedReading[]): QueueRecord[] {
     const { adoptions, clock, forwarder, receipts } = this.#options;
     const isOfUnknownAge = message.isBacklog === true || message.retained === true;
     const groups = new Map<string, { readonly flags: EntryFlags; readonly readings: DecodedReading[] }>();
-    for (const reading of readings) {
+    for (const reading of readings.map((each) => this.#renamed(each))) {
       const isStamped = reading.timeSource === 'arrival';
       const flags: EntryFlags = {
         device: adoptions.deviceOf(reading.device) ?? reading.device,

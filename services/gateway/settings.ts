@@ -101,7 +101,7 @@ function parseBroker(text: string, saved: Partial<GatewaySettings>): Record<stri
     try {
       return decodeURIComponent(part) || undefined;
     } catch {
-      return fail('the login in --mqtt has an unescaped %: use --mqtt-user and --mqtt-password');
+      return fail('the login in --mqtt has an unescaped %: use --mqtt-user and --mqtt-password-file');
     }
   };
   return {
@@ -154,6 +154,20 @@ export function mergeSettings(
   set('metricsHost', 'metricsHost', parseAddress);
   if (merged['url'] === undefined) fail("--url is missing: give the console's address");
   return validate(settingsSchema.parse(merged));
+}
+
+/** Says what a change of broker has removed and the options have not given again. */
+export function explainRemovedLogin(saved: Partial<GatewaySettings>, settings: GatewaySettings): string | undefined {
+  if (settings.broker === undefined || settings.broker === saved.broker) return undefined;
+  const removed = (
+    [
+      ['brokerUser', '--mqtt-user'],
+      ['brokerPassword', '--mqtt-password-file'],
+      ['brokerCa', '--mqtt-ca'],
+    ] as const
+  ).flatMap(([setting, flag]) => (saved[setting] !== undefined && settings[setting] === undefined ? [flag] : []));
+  if (removed.length === 0) return undefined;
+  return `the broker's address has changed, so these saved settings were removed: ${removed.join(', ')}. Give them again if ${settings.broker} needs them`;
 }
 
 function validate(settings: GatewaySettings): GatewaySettings {

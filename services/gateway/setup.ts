@@ -11,7 +11,7 @@ import { CommandFailure, UsageFailure } from '../../platform/lifecycle/command-f
 import type { GatewayOptions } from './config.ts';
 import { ApiClient } from './control/api-client.ts';
 import { errorCodeOf, StateFile } from './data-directory.ts';
-import { mergeSettings, settingsSchema, type GatewaySettings } from './settings.ts';
+import { explainRemovedLogin, mergeSettings, settingsSchema, type GatewaySettings } from './settings.ts';
 
 const FILE_NAME = 'gateway.json';
 
@@ -31,6 +31,8 @@ type SetupFile = z.output<typeof fileSchema>;
 export interface GatewaySetup {
   readonly directory: string;
   readonly settings: GatewaySettings;
+  /** What the options have removed without naming it. */
+  readonly warning: string | undefined;
   readonly gateway: string;
   readonly secret: string;
   readonly clientId: string;
@@ -91,6 +93,7 @@ export async function loadSetup(
   return {
     directory,
     settings,
+    warning: explainRemovedLogin(saved.settings ?? {}, settings),
     gateway: enrolment.gateway,
     secret: enrolment.secret,
     clientId: saved.clientId,

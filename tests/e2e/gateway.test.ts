@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
 import { Redis } from 'ioredis';
+import { connectAsync } from 'mqtt';
 import { readRules } from '../../cli/rules-file.ts';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { revokeGateway, setGatewayTrust } from '../../control/fleet/gateways/change-gateways.ts';
@@ -243,11 +244,54 @@ describe('gateways on one platform', { concurrency: true }, () => {
     await broker.restart();
     await send([{ level: 100 }]);
     await eventually(async () => {
-      assert.deepEqual(await storedValues('well', 'level'), range(0, 101));
+      assert.deepEqual(await storedValues('well', 'level'), range(-1, 101));
       assert.deepEqual(await storedValues('well', 'depth'), range(0, 300));
       assert.deepEqual(await storedValues('well', 'smoke'), [true, true]);
     });
     await site.reaches('gateway_queue_readings', 0);
+  });
+
+  test('values from before the adoption are stored; an alarm reaches a later rule; a change during a restart is caught up', async () => {
+    await using broker = await startMosquitto();
+    await using site = await GatewaySite.open(context, 'school', ['--mqtt', broker.url]);
+    const announce = (entity: string, rest: object) =>
+      [
+        `homeassistant/binary_sensor/boiler/${entity}/config`,
+        { stat_t: `zigbee2mqtt/${entity}`, dev: { ids: 'boiler' }, ...rest },
+      ] as const;
+    await publish(broker.url, [
+      announce('floor_wet', { dev_cla: 'moisture' }),
+      announce('lid', {}),
+      ['zigbee2mqtt/floor_wet', 'ON'],
+      ['zigbee2mqtt/lid', 'OFF'],
+    ]);
+    await site.reaches('gateway_messages_total', 4);
+    await site.adopt([{ sensor: 'boiler', fields: { floor_wet: ['water_leak', null] } }], () => Promise.resolve());
+    assert.deepEqual((await site.details()).sensors[0]?.suggested_names, { floor_wet: 'water_leak' });
+    await eventually(async () => {
+      assert.deepEqual(await storedValues('boiler', 'water_leak'), [true]);
+      assert.deepEqual(await storedValues('boiler', 'lid'), [false]);
+    });
+
+    const path = join(platform.folder, 'later-rules.json');
+    await writeFile(
+      path,
+      JSON.stringify([...RULES, threshold('leak', 'water_leak', 0.5), threshold('lid', 'lid', 0.5)]),
+    );
+    await platform.register((registry) =>
+      registry.applyRules([...readRules('deploy/rules/earthquake.json'), ...readRules(path)]),
+    );
+    await raises('leak', 'boiler');
+    assert.deepEqual(await storedValues('boiler', 'lid'), [false]);
+
+    await site.running.stop(10_000);
+    const sensor = await connectAsync(broker.url, { reconnectPeriod: 0 });
+    await sensor.publishAsync('zigbee2mqtt/floor_wet', 'OFF', { retain: true });
+    await sensor.publishAsync('zigbee2mqtt/lid', 'ON', { retain: true });
+    await sensor.endAsync();
+    await site.start();
+    await raises('lid', 'boiler');
+    await eventually(async () => assert.deepEqual(await storedValues('boiler', 'water_leak'), [true, true, false]));
   });
 
   test('messages that waited in the broker raise alarms but no quorum; the same messages live do', async () => {
@@ -268,7 +312,8 @@ describe('gateways on one platform', { concurrency: true }, () => {
     await send({ tilt: 9, smoke: true });
     await site.start(site.setupArgs);
     for (const { sensor } of sensors) await raises('smoke', sensor);
-    assert.equal(await site.metric('gateway_queue_readings'), 3);
+    // Held: each pole's tilt from before its adoption, and the one from the broker.
+    assert.equal(await site.metric('gateway_queue_readings'), 6);
     assert.deepEqual(await triggeredDevices('pole-'), new Set());
     assert.deepEqual(alertsOf('landslide', 'pole-'), []);
 

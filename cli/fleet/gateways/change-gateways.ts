@@ -1,6 +1,8 @@
 import { adoptSensorSchema, GATEWAY_TRUST_WARNING, newGatewaySchema } from '../../../contracts/operations/gateways.ts';
+import type { FieldMapping, HeardSensor } from '../../../contracts/protocol/gateway.ts';
 import { adoptSensor } from '../../../control/fleet/gateways/adopt-sensor.ts';
 import { addGateway, revokeGateway, setGatewayTrust } from '../../../control/fleet/gateways/change-gateways.ts';
+import { loadGatewayDetails } from '../../../control/fleet/gateways/list-gateways.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
@@ -43,9 +45,39 @@ export async function runAdoptSensor(gateway: string, sensor: string, options: A
     parseInput(adoptSensorSchema, { sensor, device, name, lat, lon, model, fields, resume }),
     names,
   );
-  const written = await withGatewayStores((stores) => adoptSensor(stores, localOperator(), gateway, input));
+  const [before, written] = await withGatewayStores(
+    async (stores) =>
+      [
+        unwrapOutcome(await loadGatewayDetails(stores, localOperator(), gateway)),
+        await adoptSensor(stores, localOperator(), gateway, input),
+      ] as const,
+  );
   const { result } = unwrapOutcome(written, names);
-  printConfirmation(options, { gateway, sensor, ...result }, `adopted ${sensor} as the device ${result.device}`);
+  const previous = before.adopted.find((each) => each.sensor === sensor);
+  const heard = before.sensors.find((each) => each.sensor === sensor);
+  const text =
+    previous === undefined ? `adopted ${sensor} as the device ${result.device}` : `updated the device ${result.device}`;
+  printConfirmation(options, { gateway, sensor, ...result }, text);
+  if (heard !== undefined) printWarnings(mappingWarnings(heard, previous?.fields ?? {}, input.fields));
+}
+
+function mappingWarnings(heard: HeardSensor, previous: FieldMapping, fields = previous): string[] {
+  const suggested = Object.entries(heard.suggested_names ?? {});
+  const known = new Set([
+    ...[...Object.keys(previous), ...suggested.map(([metric]) => metric)],
+    ...[...heard.values.map(({ metric }) => metric), ...(heard.fields ?? []).map(({ field }) => field)],
+  ]);
+  return [
+    ...Object.keys(fields)
+      .filter((field) => !known.has(field))
+      .map((field) => `the gateway does not list a field ${field} for this sensor: check its spelling`),
+    ...suggested
+      .filter(([metric]) => !Object.hasOwn(fields, metric))
+      .map(
+        ([metric, usual]) =>
+          `rules on ${usual} do not watch ${metric}: to rename it, adopt again with --field ${metric}=${usual}`,
+      ),
+  ];
 }
 
 function parseFieldOption(text: string): readonly [string, readonly [string, string | null]] {

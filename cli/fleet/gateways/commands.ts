@@ -34,7 +34,11 @@ export function addGatewayAdminCommands(program: Command): void {
     .option('--lat <degrees>', 'latitude')
     .option('--lon <degrees>', 'longitude')
     .option('--model <model>', 'model of a Raspberry Shake, such as RS4D')
-    .option('--field <field=metric[:unit]>', 'map a decoded field; repeat it for every field', collectRepeatedOption)
+    .option(
+      '--field <field=metric[:unit]>',
+      'map a decoded field, or rename a metric; repeat it for each',
+      collectRepeatedOption,
+    )
     .option('--resume', 'continue the device and history that a revoked gateway had for this sensor')
     .action(async (id: string, sensor: string, options: AdoptOptions) =>
       (await changes()).runAdoptSensor(id, sensor, options),

@@ -1,6 +1,9 @@
 import type { Gateway } from '../../../contracts/api/gateways.ts';
 import type { HeardSensor } from '../../../contracts/protocol/gateway.ts';
 import { listGateways, loadGatewayDetails } from '../../../control/fleet/gateways/list-gateways.ts';
+import { familiarUnitOf } from '../../../core/telemetry/familiar-unit.ts';
+import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
+import { escapeControlChars } from '../../../core/text/printable.ts';
 import { localOperator } from '../../operator.ts';
 import { printResult, type OutputOptions } from '../../output/print.ts';
 import { formatTable } from '../../output/table.ts';
@@ -15,8 +18,8 @@ export async function runListGateways(options: OutputOptions): Promise<void> {
 export async function runShowGateway(id: string, options: OutputOptions): Promise<void> {
   const gateway = unwrapOutcome(await withGatewayStores((stores) => loadGatewayDetails(stores, localOperator(), id)));
   const devices = new Map(gateway.adopted.map(({ sensor, device }) => [sensor, device]));
-  const sensors = gateway.sensors.map(({ sensor, source, values, fields = [] }) => [
-    ...[sensor, source, devices.get(sensor) ?? '-'],
+  const sensors = gateway.sensors.map(({ sensor, name, source, values, fields = [] }) => [
+    ...[sensor, name ?? '-', source, devices.get(sensor) ?? '-'],
     [...formatValues(values), ...fields.map(({ field, value }) => `${field}=${value} (unmapped)`)].join(', '),
   ]);
   const topics = gateway.topics.map(({ topic, readings, dropped }) => [
@@ -25,24 +28,51 @@ export async function runShowGateway(id: string, options: OutputOptions): Promis
   ]);
   printResult(options, gateway, [
     ...formatGateways([gateway]),
-    ...(gateway.status?.notes ?? []),
+    ...formatStatus(gateway).map((line) => escapeControlChars(line)),
     '',
     ...(sensors.length === 0
       ? ['no sensors heard']
-      : formatTable(['sensor', 'source', 'adopted as', 'values'], sensors)),
+      : formatTable(['sensor', 'name', 'source', 'adopted as', 'values'], sensors)),
     ...(topics.length === 0 ? [] : ['', ...formatTable(['topic', 'last message became'], topics)]),
   ]);
 }
 
 const formatValues = (values: HeardSensor['values']): string[] =>
-  values.map(({ metric, value, unit }) => `${metric}=${value}${unit === null ? '' : ` ${unit}`}`);
+  values.map(({ metric, value, unit }) => {
+    if (typeof value !== 'number' || unit === null) return `${metric}=${value}`;
+    const shown = familiarUnitOf(unit, Math.abs(value), metric);
+    const converted = converterBetween(unit, shown)?.convert(value) ?? value;
+    return `${metric}=${Number(converted.toPrecision(10))} ${shown === '/100' ? '%' : shown}`;
+  });
+
+/** Inputs and problems. An offline gateway's last report says nothing about its inputs now. */
+function formatStatus({ state, status }: Gateway): string[] {
+  if (status === null) return [];
+  if (state !== 'online') return status.notes;
+  return [
+    ...status.inputs.map(
+      ({ kind, address, connected, error }) =>
+        `${kind} ${address}: ${error ?? (connected ? 'connected' : 'connecting')}`,
+    ),
+    ...(status.ingest_error === null ? [] : [status.ingest_error]),
+    ...status.notes,
+  ];
+}
 
 function formatGateways(gateways: readonly Gateway[]): readonly string[] {
   const rows = gateways.map(({ id, state, trusted, devices, status, last_seen_at: lastSeenAt }) => {
     const { backlog_hours: used, capacity_hours: capacity = null } = status?.queue ?? {};
     const queue =
       used === undefined ? '-' : `${used.toFixed(1)}${capacity === null ? '' : ` of ${capacity.toFixed(0)}`} h`;
-    return [id, state, trusted ? 'trusted' : 'one vote', String(devices), queue, lastSeenAt ?? '-'];
+    const inputsDown = state === 'online' && status?.inputs.some(({ connected }) => !connected) === true;
+    return [
+      id,
+      inputsDown ? 'online, input down' : state,
+      trusted ? 'trusted' : 'one vote',
+      String(devices),
+      queue,
+      lastSeenAt ?? '-',
+    ];
   });
-  return formatTable(['gateway', 'state', 'trust', 'devices', 'queue', 'last seen'], rows);
+  return formatTable(['gateway', 'state', 'trust', 'devices', 'queue used', 'last seen'], rows);
 }

@@ -84,6 +84,7 @@ export const en = {
   positionHint: 'A position is optional, but zones and earthquake detection need one.',
   model: 'Model',
   chooseModel: 'Choose a model',
+  renameHint: 'Rules find metrics by name. Enter a new name, or leave it empty to keep the sensor’s own.',
   mappingHint: 'Give each field that you want a metric name and a SenML unit, such as temperature and Cel.',
   metricOf: (field: string) => `Metric for ${field}`,
   unitOf: (field: string) => `Unit of ${field}`,

@@ -87,6 +87,8 @@ export const es: typeof en = {
   positionHint: 'La posición es opcional, pero las zonas y la detección de sismos la necesitan.',
   model: 'Modelo',
   chooseModel: 'Elija un modelo',
+  renameHint:
+    'Las reglas buscan las métricas por su nombre. Escriba otro nombre, o déjelo vacío para conservar el del sensor.',
   mappingHint: 'Asigne a cada campo que quiera una métrica y una unidad SenML, por ejemplo temperature y Cel.',
   metricOf: (field) => `Métrica de ${field}`,
   unitOf: (field) => `Unidad de ${field}`,

@@ -29,6 +29,7 @@ const COMMON_METRICS = [
   'door',
   'smoke',
   'water_leak',
+  'co2',
 ];
 const COMMON_UNITS = ['Cel', '%RH', '%', 'V', 'mV', 'Pa', 'hPa', 'm', 'mm', 'lx', 'ppm', 'W'];
 
@@ -37,9 +38,15 @@ export function AdoptDialog({ row: { sensor, name, heard, adoption }, onSubmit, 
   const resumes = adoption === undefined ? (heard?.resumes ?? undefined) : undefined;
   const isNew = adoption === undefined && resumes === undefined;
   const mapped = new Map(Object.entries(adoption?.fields ?? {}));
-  const samples = new Map(heard?.fields?.map(({ field, value }) => [field, formatValue(value)]));
+  const isRename = heard?.suggested_names !== undefined;
+  const suggested = new Map(Object.entries(heard?.suggested_names ?? {}));
+  const samples = new Map(
+    isRename
+      ? heard.values.map(({ metric, value, unit }) => [metric, formatValue(value, unit, metric)])
+      : heard?.fields?.map(({ field, value }) => [field, formatValue(value)]),
+  );
   // A resumed device keeps its model and mapping.
-  const fields = resumes === undefined ? [...new Set([...mapped.keys(), ...samples.keys()])] : [];
+  const fields = resumes === undefined ? [...new Set([...mapped.keys(), ...suggested.keys(), ...samples.keys()])] : [];
   const submit = async (form: FormData): Promise<void> => {
     const text = (field: string): string => getFormText(form, field).trim();
     const mapping = fields.flatMap((field, index) =>
@@ -90,7 +97,7 @@ export function AdoptDialog({ row: { sensor, name, heard, adoption }, onSubmit, 
       )}
       {fields.length > 0 && (
         <>
-          <p class="small">{t.mappingHint}</p>
+          <p class="small">{isRename ? t.renameHint : t.mappingHint}</p>
           <div class="mapping">
             {fields.map((field, index) => (
               <Fragment key={field}>
@@ -102,17 +109,21 @@ export function AdoptDialog({ row: { sensor, name, heard, adoption }, onSubmit, 
                   name={`metric-${index}`}
                   list="gateway-metrics"
                   aria-label={t.metricOf(field)}
-                  placeholder={t.metric}
-                  defaultValue={mapped.get(field)?.[0] ?? ''}
+                  placeholder={isRename ? field : t.metric}
+                  defaultValue={(isNew ? suggested.get(field) : mapped.get(field)?.[0]) ?? ''}
                 />
-                <input
-                  class="input"
-                  name={`unit-${index}`}
-                  list="gateway-units"
-                  aria-label={t.unitOf(field)}
-                  placeholder={t.unit}
-                  defaultValue={mapped.get(field)?.[1] ?? ''}
-                />
+                {isRename ? (
+                  <span />
+                ) : (
+                  <input
+                    class="input"
+                    name={`unit-${index}`}
+                    list="gateway-units"
+                    aria-label={t.unitOf(field)}
+                    placeholder={t.unit}
+                    defaultValue={mapped.get(field)?.[1] ?? ''}
+                  />
+                )}
               </Fragment>
             ))}
           </div>

@@ -124,7 +124,8 @@ function SensorButtons({ row: { name, heard, adoption }, onAdopt, onEdit }: Sens
     );
   }
   const needsMapping = heard.values.length === 0 && (heard.fields ?? []).length > 0;
-  const needsInput = heard.resumes !== null || heard.models !== undefined || needsMapping;
+  const hasSuggestions = Object.keys(heard.suggested_names ?? {}).length > 0;
+  const needsInput = heard.resumes !== null || heard.models !== undefined || needsMapping || hasSuggestions;
   const label = heard.resumes === null ? t.adopt : t.resume;
   return (
     <>

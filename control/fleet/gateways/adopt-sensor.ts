@@ -43,11 +43,14 @@ export async function adoptSensor(
     const device = await chooseDevice(client, gateway, input, { previous, heard });
     if (!device.ok) return device;
     const settings = {
-      model: input.model ?? previous?.model ?? null,
+      model:
+        heard?.models?.find((model) => model === input.model?.toUpperCase()) ?? input.model ?? previous?.model ?? null,
       fields: input.fields ?? previous?.fields ?? null,
     };
     const checked = checkSettings(settings, heard);
     if (!checked.ok) return checked;
+    const fault = heard && input.fields && explainWrongFields(input.fields, heard);
+    if (fault !== undefined) return fieldErrorOutcome('fields', fault);
 
     const id = device.value;
     const { lat, lon, alt_m: altM } = input;
@@ -133,6 +136,22 @@ function checkSettings({ model, fields }: SensorSettings, heard: HeardSensor | u
   if (unmapped.length > 0 && Object.keys(fields ?? {}).length === 0)
     return fieldErrorOutcome('fields', `must map at least one of ${unmapped.join(', ')} to a metric and unit`);
   return successResult(undefined);
+}
+
+function explainWrongFields(fields: FieldMapping, heard: HeardSensor): string | undefined {
+  const isRename = heard.suggested_names !== undefined;
+  const sent = isRename ? heard.values.map(({ metric }) => metric) : (heard.fields ?? []).map(({ field }) => field);
+  const unlisted = sent.filter((name) => !Object.hasOwn(fields, name));
+  for (const [field, [metric, unit]] of Object.entries(fields)) {
+    const meant = sent.includes(field)
+      ? undefined
+      : unlisted.find((name) => name.toLowerCase() === field.toLowerCase());
+    if (meant !== undefined) return `has ${field}, but the sensor sends ${meant}: names are case-sensitive`;
+    if (isRename && unit !== null)
+      return `gives ${field} a unit, but this sensor states its own: give only the new name`;
+    if (isRename && unlisted.includes(metric)) return `renames ${field} to ${metric}, which the sensor already sends`;
+  }
+  return undefined;
 }
 
 function announcedName(heard: HeardSensor | undefined): string | null {

@@ -11,6 +11,7 @@ import { errorOutcome, type Outcome } from '../../outcome.ts';
 import { appendAudit } from '../../security/audit/append-audit.ts';
 import type { DatabaseStore, Stores } from '../../stores.ts';
 import { saveGatewayReport } from './gateway-reports.ts';
+import { readRuleRevisions } from './rule-revisions.ts';
 import { gatewayAuditSubject, hashGatewaySecret } from './stored-gateway.ts';
 import { listVotingMetrics } from './voting-metrics.ts';
 
@@ -85,6 +86,7 @@ export async function syncGateway(
     revision: versions.rows[0]?.revision ?? 0,
     send_inventory: sendInventory,
     voting_metrics: await listVotingMetrics(database),
+    rule_revisions: await readRuleRevisions({ database, redis }),
   };
   if (reply.revision === request.revision) return reply;
   const { rows: adopted } = await database.query<Adoption>(

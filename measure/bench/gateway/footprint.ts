@@ -53,7 +53,8 @@ export async function measureFootprint(stage: GatewayStage): Promise<BenchReport
       if (frame % (2 * FRAMES_PER_S) === 0) void site.details();
     });
     const readings = DURATION_S * (SHAKES * CHANNELS.length * 100 + (SLOW_SENSORS * SLOW_METRICS) / SLOW_INTERVAL_S);
-    await site.reaches('gateway_readings_sent_total', readings);
+    // Adoption sends each slow sensor's last values too.
+    await site.reaches('gateway_readings_sent_total', readings + SLOW_SENSORS * SLOW_METRICS);
     const cores = Number(((readCpuMs(pid) - cpuBeforeMs) / (performance.now() - startMs)).toFixed(3));
     const memoryMb = readPeakMemoryMb(pid);
     return {

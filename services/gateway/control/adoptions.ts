@@ -24,7 +24,11 @@ type DeviceKey = z.output<typeof keySchema>;
 const deviceSchema = adoptionSchema.extend({ address: z.string().optional(), key: keySchema });
 export type AdoptedDevice = z.output<typeof deviceSchema>;
 
-const fileSchema = z.object({ devices: z.array(deviceSchema), votingMetrics: z.array(z.string()).optional() });
+const fileSchema = z.object({
+  devices: z.array(deviceSchema),
+  votingMetrics: z.array(z.string()).optional(),
+  ruleRevisions: z.record(z.string(), z.number()).optional(),
+});
 
 function generateKey(): DeviceKey {
   const pair = createECDH('prime256v1');
@@ -58,6 +62,8 @@ function keyFor({ key_id: registeredId }: Adoption, known: DeviceKey | undefined
 export class Adoptions {
   /** False until the list has been read from the file or the platform. */
   isKnown = false;
+  /** The rule revisions for which alarms have been restated. */
+  ruleRevisions: GatewaySyncReply['rule_revisions'];
   readonly #file: StateFile<z.output<typeof fileSchema>>;
   readonly #credentials = new WeakMap<DeviceKey, DeviceCredential>();
   #bySensor = new Map<string, AdoptedDevice>();
@@ -73,10 +79,15 @@ export class Adoptions {
     if (saved === undefined) return;
     this.#index(saved.devices);
     this.#votingMetrics = saved.votingMetrics;
+    this.ruleRevisions = saved.ruleRevisions;
   }
 
   async save(): Promise<void> {
-    await this.#file.write({ devices: [...this.#byDevice.values()], votingMetrics: this.#votingMetrics?.slice() });
+    await this.#file.write({
+      devices: [...this.#byDevice.values()],
+      votingMetrics: this.#votingMetrics?.slice(),
+      ruleRevisions: this.ruleRevisions,
+    });
   }
 
   get registeredCount(): number {
@@ -85,6 +96,10 @@ export class Adoptions {
 
   deviceOf(sensor: string): string | undefined {
     return this.#bySensor.get(sensor)?.device;
+  }
+
+  fieldsOf(sensor: string): Adoption['fields'] {
+    return this.#bySensor.get(sensor)?.fields ?? null;
   }
 
   /** While the list is unknown, no device's queued readings may be discarded. */

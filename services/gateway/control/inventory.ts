@@ -13,6 +13,7 @@ import {
   type DiscoveredDevice,
   type MessageDecoder,
 } from '../sources/decoder.ts';
+import { canRenameMetrics } from './rename-metric.ts';
 
 /** Shares of a sync request. The rest is for the status. */
 const SENSORS_BYTES = GATEWAY_LIMITS.syncBytes * 0.55;
@@ -62,6 +63,9 @@ export class Inventory {
     // Announcements that were understood appear as sensors, and would push the state topics out of the list.
     const name = message.topic ?? [message.path, message.from].filter(Boolean).join(' ');
     const topic = clip(name, GATEWAY_LIMITS.topicChars);
+    // Radio sensors send every message several times. The first copy shows what it became.
+    const isRepeat = readings.length === 0 && dropped.some(({ code }) => code === 'repeat');
+    if (isRepeat && this.#topics.has(topic)) return;
     this.#topics.delete(topic);
     if (readings.length === 0 && dropped.length === 0) return;
     this.#topics.set(topic, {
@@ -99,12 +103,14 @@ export class Inventory {
     const hasSent = values.length > 0 || fields.length > 0 || device.needs !== undefined;
     return {
       sensor: device.id,
-      source: device.source,
+      // The format is Home Assistant's, but its users need not run Home Assistant.
+      source: device.source === 'home-assistant' ? 'mqtt-discovery' : device.source,
       name: device.name === undefined ? null : clipName(device.name),
       product: device.model === undefined ? null : clipName(device.model),
       last_seen: hasSent ? Math.max(0, device.lastSeen) : null,
       values: values.map(({ metric, value, unit }) => ({ metric, value, unit })),
       ...(device.source === 'raspberry-shake' && { models: [...SHAKE_MODELS] }),
+      ...(canRenameMetrics(device) && { suggested_names: device.suggestedNames }),
       ...(fields.length > 0 && {
         fields: fields.slice(0, GATEWAY_LIMITS.values).map(({ field, value }) => ({ field: clipName(field), value })),
       }),

@@ -8,6 +8,7 @@ import {
   gatewaySyncReplySchema,
   type GatewayInventory,
   type GatewayStatus,
+  type GatewaySyncReply,
   type GatewaySyncRequest,
 } from '../../../contracts/protocol/gateway.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
@@ -24,9 +25,9 @@ export interface PlatformSyncOptions {
   readonly status: () => GatewayStatus;
   readonly inventory: () => GatewayInventory;
   readonly addressOf: (sensor: string) => string | undefined;
-  /** @param sinceS start of the previous successful round, after which the devices were adopted */
-  readonly onAdoptions: (added: readonly AdoptedDevice[], sinceS: number) => void;
-  readonly nowS: () => number;
+  readonly onAdoptions: (added: readonly AdoptedDevice[]) => void;
+  /** Called with the metrics on which a rule was saved or enabled. */
+  readonly onRulesChanged: (metrics: readonly string[]) => void;
   readonly onIngestUrl: (url: string) => Promise<void>;
   readonly log: Logger;
 }
@@ -40,7 +41,7 @@ export class PlatformSync {
   readonly #options: PlatformSyncOptions;
   #revision: number | null = null;
   #sendsInventory = true;
-  #syncedAtS = Infinity;
+  #previousRuleRevisions: GatewaySyncReply['rule_revisions'];
   #isUnsaved = false;
   #keysRetryAtMs = 0;
 
@@ -69,7 +70,6 @@ export class PlatformSync {
 
   async #sync(): Promise<void> {
     const { api, adoptions, status, inventory, addressOf, onAdoptions, onIngestUrl } = this.#options;
-    const startedAtS = this.#options.nowS();
     const request: GatewaySyncRequest = {
       revision: this.#revision,
       status: status(),
@@ -82,16 +82,28 @@ export class PlatformSync {
     this.#revision = reply.revision;
     if (adoptions.setVotingMetrics(reply.voting_metrics)) this.#isUnsaved = true;
     if (reply.adopted !== undefined || adoptions.learnAddresses(addressOf)) {
-      onAdoptions(reply.adopted === undefined ? [] : adoptions.replace(reply.adopted, addressOf), this.#syncedAtS);
+      onAdoptions(reply.adopted === undefined ? [] : adoptions.replace(reply.adopted, addressOf));
       this.#isUnsaved = true;
       this.#keysRetryAtMs = 0;
     }
-    this.#syncedAtS = startedAtS;
+    this.#followRules(reply.rule_revisions);
     await onIngestUrl(reply.ingest_url);
     // A key is saved before it is registered, so that a crash cannot lose one that the platform has.
     if (this.#isUnsaved) await adoptions.save();
     this.#isUnsaved = false;
     if (performance.now() >= this.#keysRetryAtMs) await this.#registerKeys();
+  }
+
+  /** Acts on the previous round's revisions, so that the workers have had a sync interval to load the rules. */
+  #followRules(latest: GatewaySyncReply['rule_revisions']): void {
+    const { adoptions, onRulesChanged } = this.#options;
+    const known = adoptions.ruleRevisions;
+    const loaded = known === undefined ? latest : this.#previousRuleRevisions;
+    this.#previousRuleRevisions = latest;
+    if (loaded === undefined || JSON.stringify(loaded) === JSON.stringify(known)) return;
+    if (known !== undefined) onRulesChanged(Object.keys(loaded).filter((metric) => loaded[metric] !== known[metric]));
+    adoptions.ruleRevisions = loaded;
+    this.#isUnsaved = true;
   }
 
   async #registerKeys(): Promise<void> {

@@ -52,6 +52,24 @@ export class BinaryStates {
     return missed;
   }
 
+  /** Marks the values of these metrics that are on for restating: a rule saved after they were sent has not seen them. */
+  restateAlarms(metrics: readonly string[]): void {
+    for (const state of this.#states.values())
+      if (state.value && metrics.includes(state.metric)) state.delivery = 'missed';
+  }
+
+  /** Whether this value is newer than the last known one and differs from it. */
+  isChange(device: string, metric: string, value: number | boolean, timeUs: number): boolean {
+    const known = this.#states.get(`${device} ${metric}`);
+    return known !== undefined && known.value !== value && known.timeUs < timeUs;
+  }
+
+  /** Exempts the known off values of one device, or of all, from restating: a new all-clear needs a new message. */
+  skipOffValues(device?: string): void {
+    for (const state of this.#states.values())
+      if (!state.value && (device === undefined || state.device === device)) state.delivery = 'delivered';
+  }
+
   retainDevices(isAdopted: (device: string) => boolean): void {
     for (const [key, { device }] of this.#states) if (!isAdopted(device)) this.#states.delete(key);
   }

@@ -30,8 +30,8 @@ const REFUSALS = new Map([
   [1, 'it does not support MQTT 3.1.1'],
   [2, 'it rejects the client id'],
   [3, 'it is not available'],
-  [4, 'wrong user or password: check --mqtt-user and --mqtt-password'],
-  [5, 'not authorised: check --mqtt-user and --mqtt-password'],
+  [4, 'wrong user or password: check --mqtt-user and --mqtt-password-file'],
+  [5, 'not authorised: check --mqtt-user and --mqtt-password-file'],
 ]);
 
 export class BrokerRefusal extends Error {}

@@ -151,6 +151,8 @@ export interface DiscoveredDevice {
   readonly unmapped: readonly { readonly field: string; readonly value: number | boolean }[];
   /** Announced entities that yield no readings, such as those whose template computes something. */
   readonly notUnderstood: readonly { readonly entity: string; readonly reason: string }[];
+  /** The usual name of each announced metric that is named otherwise. Readings never use it. */
+  readonly suggestedNames: Readonly<Record<string, string>>;
   /** Arrival time of the latest message from or about the device, in Unix seconds. */
   readonly lastSeen: number;
 }
@@ -161,6 +163,8 @@ export interface DecodeResult {
   readonly readings: readonly DecodedReading[];
   /** Empty together with `readings` only for an announcement that was understood. */
   readonly dropped: readonly DropReason[];
+  /** On/off values that were dropped as retained. One that differs from the last value sent is a missed change. */
+  readonly retainedStates?: readonly DecodedReading[];
   /** Ids of the devices that the message came from or announced. */
   readonly devices: readonly string[];
 }

@@ -10,7 +10,7 @@ import {
   type Entity,
 } from './home-assistant-config.ts';
 import { fieldAt, isObject, parseTime } from './json-fields.ts';
-import { fingerprint } from './names.ts';
+import { fingerprint, toMetricName } from './names.ts';
 import { parseScalar } from './scalar.ts';
 import {
   dropMessage,
@@ -34,6 +34,13 @@ const MAX_WILDCARD_TOPICS = 500;
 /** Rule templates watch metrics with these names. */
 const NAMED_CLASSES: ReadonlySet<string> = new Set(['temperature', 'humidity', 'smoke', 'door']);
 const ALARM_CLASSES: ReadonlySet<string> = new Set(['smoke', 'moisture', 'gas', 'carbon_monoxide']);
+/** What Zigbee2MQTT and Shelly call these classes. A `moisture` that is no binary sensor is soil moisture. */
+const USUAL_NAMES: ReadonlyMap<string, string> = new Map([
+  ['binary moisture', 'water_leak'],
+  ['binary gas', 'gas'],
+  ['binary carbon_monoxide', 'carbon_monoxide'],
+  ['numeric carbon_dioxide', 'co2'],
+]);
 const CHIP_TEMPERATURE = /(?:^|[_-])(?:device|chip|cpu|mcu|relay)[_-]?temp/i;
 
 const announcementSchema = z.object({
@@ -81,6 +88,22 @@ export class HomeAssistantSource {
     return (this.#byDevice.get(device) ?? [])
       .flatMap(({ skipped }) => skipped)
       .map(({ objectId, reason }) => ({ entity: objectId, reason }));
+  }
+
+  /** @param fixedName the metric name of an entity that has had a reading */
+  suggestedNames(device: string, fixedName: (key: string) => string | undefined): Record<string, string> {
+    const entities = (this.#byDevice.get(device) ?? []).flatMap((announcement) => announcement.entities);
+    const nameOf = ({ key, objectId }: Entity) => fixedName(key) ?? toMetricName(objectId);
+    return Object.fromEntries(
+      entities.flatMap((entity) => {
+        const usual = usualNameOf(entity);
+        if (usual === undefined) return [];
+        const isTaken = entities.some(
+          (other) => nameOf(other) === usual || (other !== entity && usualNameOf(other) === usual),
+        );
+        return isTaken ? [] : [[nameOf(entity), usual]];
+      }),
+    );
   }
 
   removeDevice(device: string): void {
@@ -170,14 +193,17 @@ export class HomeAssistantSource {
       }
     }
     const isHumidity = deviceClass === '' ? /humidity$/i.test(objectId) : deviceClass === 'humidity';
+    // Zigbee2MQTT repeats cached values without the retained flag.
+    const time = announcement.isZigbee2Mqtt ? parseTime(fieldAt(message.json(), 'last_seen')) : undefined;
     return {
       key,
       metric: this.#proposeName(announcement.device, entity),
       fallbackMetric: objectId,
       value,
       unit: isHumidity && entity.unit === '%' ? '%RH' : entity.unit,
-      // Zigbee2MQTT repeats cached values without the retained flag.
-      time: announcement.isZigbee2Mqtt ? parseTime(fieldAt(message.json(), 'last_seen')) : undefined,
+      time,
+      // Zigbee2MQTT does not retain by default, so its retained copy may date from an earlier setting.
+      isRetainedState: payloads !== undefined && (!announcement.isZigbee2Mqtt || time !== undefined),
       isAlarm: payloads !== undefined && ALARM_CLASSES.has(deviceClass),
     };
   }
@@ -257,6 +283,10 @@ export class HomeAssistantSource {
   #indexOf({ stateTopic }: Entity): Map<string, readonly Subscriber[]> {
     return hasWildcard(stateTopic) ? this.#byWildcard : this.#byTopic;
   }
+}
+
+function usualNameOf({ payloads, deviceClass = '' }: Entity): string | undefined {
+  return USUAL_NAMES.get(`${payloads === undefined ? 'numeric' : 'binary'} ${deviceClass}`);
 }
 
 function isPrimary({ isDiagnostic, objectId }: Entity): boolean {

@@ -32,6 +32,7 @@ const MAX_VALUES_PER_DEVICE = 1000;
 const MAX_DROP_REASONS = 64;
 const MAX_REASON_LENGTH = 300;
 const STATUS_TOPIC = /\/(?:availability|status|online|debug|set|get|LWT|STATE|RESULT|INFO\d)(?:\/|$)/;
+const STATUS_REASON = 'The topic carries a status, a log or a command.';
 const UTF8 = new TextDecoder('utf-8', { fatal: true });
 
 /** @param snapshot a stored `DecoderSnapshot`; parts that cannot be read are ignored */
@@ -89,7 +90,7 @@ class SourceRouter implements MessageDecoder {
     if (topic.startsWith('shellies/'))
       return unrouted('unrecognized', 'Shelly Gen1 has no built-in decoder. Add a field mapping for this topic.');
     return STATUS_TOPIC.test(topic)
-      ? unrouted('not_a_reading', 'The topic carries a status, a log or a command.')
+      ? unrouted('not_a_reading', STATUS_REASON)
       : unrouted('unrecognized', 'No announcement, built-in format or field mapping covers this message.');
   }
 
@@ -148,8 +149,14 @@ class SourceRouter implements MessageDecoder {
 
   #explainZigbee2Mqtt(topic: string): SourceResult | undefined {
     if (!topic.startsWith('zigbee2mqtt/')) return undefined;
-    if (this.#homeAssistant.hasZigbee2Mqtt)
-      return dropMessage('home-assistant', 'not_a_reading', 'No announced sensor uses this topic.');
+    if (this.#homeAssistant.hasZigbee2Mqtt) {
+      const isStatus = topic.startsWith('zigbee2mqtt/bridge/') || STATUS_TOPIC.test(topic);
+      return dropMessage(
+        'home-assistant',
+        'not_a_reading',
+        isStatus ? STATUS_REASON : 'No announced sensor uses this topic.',
+      );
+    }
     const advice = 'Set "homeassistant: enabled: true" in its configuration.yaml; discovery is off by default.';
     return dropMessage('home-assistant', 'discovery_off', `Zigbee2MQTT has announced no sensors. ${advice}`);
   }
@@ -158,6 +165,7 @@ class SourceRouter implements MessageDecoder {
     const table = this.#table;
     const readings: DecodedReading[] = [];
     const dropped: DropReason[] = [...early];
+    const retainedStates: DecodedReading[] = [];
     const devices: string[] = [];
     for (const report of reports) {
       const device = table.record(source, report, message.at);
@@ -167,7 +175,7 @@ class SourceRouter implements MessageDecoder {
         continue;
       }
       devices.push(device.id);
-      const context = { message, table, device, readings, dropped };
+      const context = { message, table, device, readings, dropped, retainedStates };
       const { waveform, values = [] } = report;
       if (waveform !== undefined) normalizeWaveform(waveform, context);
       if (values.length > MAX_VALUES_PER_DEVICE)
@@ -179,7 +187,7 @@ class SourceRouter implements MessageDecoder {
       message: truncate(reason.message, MAX_REASON_LENGTH),
       device: reason.device ?? (devices.length === 1 ? devices[0] : undefined),
     }));
-    return { source, readings, dropped: reasons, devices };
+    return { source, readings, dropped: reasons, devices, ...(retainedStates.length > 0 && { retainedStates }) };
   }
 
   #removeAnnouncements(id: string): void {
@@ -196,7 +204,21 @@ class SourceRouter implements MessageDecoder {
       ...(metric.rateHz !== undefined && { rateHz: metric.rateHz }),
     }));
     const notUnderstood = this.#homeAssistant.notUnderstood(id);
-    return { id, source, name, model, address, needs, successorOf, metrics, unmapped, notUnderstood, lastSeen };
+    const suggestedNames = this.#homeAssistant.suggestedNames(id, (key) => device.metrics.get(key)?.name);
+    return {
+      id,
+      source,
+      name,
+      model,
+      address,
+      needs,
+      successorOf,
+      metrics,
+      unmapped,
+      notUnderstood,
+      suggestedNames,
+      lastSeen,
+    };
   }
 }
 

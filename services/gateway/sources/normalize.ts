@@ -24,6 +24,7 @@ export interface NormalizeContext {
   /** Receives the results. */
   readonly readings: DecodedReading[];
   readonly dropped: DropReason[];
+  readonly retainedStates: DecodedReading[];
 }
 
 interface Candidate {
@@ -40,6 +41,7 @@ export function normalizeValues(values: readonly SourceValue[], context: Normali
     const alarms = candidates.filter(({ given, value }) => given.isAlarm === true && value === true);
     if (alarms.length < candidates.length)
       drop(context, 'retained', 'The message is retained, so its age is unknown. Only alarms that are on are taken.');
+    for (const candidate of candidates) if (!alarms.includes(candidate)) noteRetainedState(candidate, context);
     candidates = alarms;
   }
   const [first] = candidates;
@@ -93,6 +95,13 @@ function toCandidate(given: SourceValue, context: NormalizeContext): Candidate |
   }
   const time = roundTime(given.time ?? context.message.at);
   return isTimeInRange(time, name, context) ? { given, value, unit: conversion?.unit ?? null, time } : undefined;
+}
+
+function noteRetainedState({ given, value, time }: Candidate, { device, retainedStates }: NormalizeContext): void {
+  const metric = device.metrics.get(given.key)?.name;
+  if (given.isRetainedState !== true || metric === undefined) return;
+  const timeSource = given.time === undefined ? 'arrival' : 'source';
+  retainedStates.push({ device: device.id, metric, value, unit: null, time, timeSource });
 }
 
 function accept({ given, value, unit, time }: Candidate, context: NormalizeContext): void {

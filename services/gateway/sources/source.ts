@@ -28,6 +28,8 @@ export interface SourceValue {
   readonly time?: number | undefined;
   /** An alarm is reported even from a retained message, if it is on. */
   readonly isAlarm?: boolean | undefined;
+  /** An on/off value whose retained copy is the sensor's latest, or has a time that tells. */
+  readonly isRetainedState?: boolean | undefined;
 }
 
 /** Evenly spaced samples in a primary SenML unit. NaN marks a missing sample. */

@@ -17,6 +17,7 @@ export const TASMOTA_TOPICS = ['tasmota/discovery/+/config', 'tele/+/SENSOR', 't
 const DISCOVERY_TOPIC = /^tasmota\/discovery\/([^/]+)\/(config|sensors)$/;
 const SENSOR_TOPIC = /^(?:tele\/(.+)|(.+)\/tele)\/SENSOR$/;
 const MAX_TOPIC_LENGTH = 256;
+const MAX_NAME_LENGTH = 64;
 /** Identifiers and settings, which may look like numbers. */
 const METADATA = /^(?:Time|Epoch|Id|UID|mac|TotalStartTime|\w+Unit)$/;
 /** Bridges that relay other devices' messages under addresses that change. */
@@ -51,6 +52,7 @@ const UNITS: ReadonlyMap<string, string> = new Map(
 const routeSchema = z.object({
   sensorTopic: z.string().refine(isTopicFilter),
   hardwareId: z.string(),
+  name: z.string().optional(),
   /** The texts for off and on, which a person can change. */
   states: z.array(z.string()),
 });
@@ -95,7 +97,8 @@ export class TasmotaSource {
     if (route === undefined && named === null) return undefined;
     const json = message.json();
     if (!isObject(json)) return dropNonObject(SOURCE);
-    const reports = readSensors(route?.hardwareId ?? `tasmota-${named?.[1] ?? named?.[2]}`, json, route?.states ?? []);
+    const topic = named?.[1] ?? named?.[2];
+    const reports = readSensors(route ?? { hardwareId: `tasmota-${topic}`, name: topic, states: [] }, json);
     if (reports.length > 0) return { source: SOURCE, reports, dropped: [] };
     return Object.keys(json).some((key) => BRIDGES.test(key))
       ? dropMessage(SOURCE, 'not_understood', 'Messages that Tasmota relays for other devices need a field mapping.')
@@ -117,13 +120,14 @@ export class TasmotaSource {
     const states = listOf(config['state'])
       .slice(0, 2)
       .map((state) => truncate(textAt(state) ?? '', 32));
-    const route = { sensorTopic, hardwareId, states };
+    const [deviceName, topic] = [textAt(config, 'dn'), textAt(config, 't')];
+    const name = deviceName === 'Tasmota' ? topic : deviceName;
+    const route = { sensorTopic, hardwareId, name: name && truncate(name, MAX_NAME_LENGTH), states };
     if (JSON.stringify(route) !== JSON.stringify(this.#byTopic.get(sensorTopic))) {
       this.removeDevice(hardwareId);
       this.#add(route);
     }
-    const [name, topic] = [textAt(config, 'dn'), textAt(config, 't')];
-    const report = { hardwareId, name: name === 'Tasmota' ? topic : name, model: textAt(config, 'md') };
+    const report = { hardwareId, name, model: textAt(config, 'md') };
     return { source: SOURCE, reports: [report], dropped: [] };
   }
 
@@ -149,7 +153,10 @@ function sensorTopicOf(config: JsonObject, mac: string): string | undefined {
   return topic.length <= MAX_TOPIC_LENGTH && isTopicFilter(topic) && !hasWildcard(topic) ? topic : undefined;
 }
 
-function readSensors(hardwareId: string, json: JsonObject, states: readonly string[]): DeviceReport[] {
+function readSensors(
+  { hardwareId, name = hardwareId, states }: Omit<Route, 'sensorTopic'>,
+  json: JsonObject,
+): DeviceReport[] {
   const own: SourceValue[] = [];
   const probes = new Map<string, DeviceReport>();
   for (const { path, value: given } of leavesOf(json)) {
@@ -166,7 +173,7 @@ function readSensors(hardwareId: string, json: JsonObject, states: readonly stri
       // Tasmota numbers the probes that answer, so their names swap when one fails.
       const id = `ds18b20-${probeId.toLowerCase()}`;
       const values = [...(probes.get(id)?.values ?? []), { key: metric, metric, value, unit }];
-      probes.set(id, { hardwareId: id, model: sensor.replace(/[-_]\d+$/, ''), values });
+      probes.set(id, { hardwareId: id, name: `${sensor} on ${name}`, model: sensor.replace(/[-_]\d+$/, ''), values });
     } else {
       const isChip = /^ESP32/.test(sensor) && metric === 'temperature';
       const key = nameOf(path);

@@ -149,10 +149,15 @@ test('the command line adds a gateway, adopts a sensor, and trusts and revokes o
   const run = async (line: string) => await runTelltale(['gateways', ...line.split(' ')], settings);
   const gateway = new GatewayClient(api);
   assert.equal((await gateway.enrol((await run('add cellar')).stdout.trim())).status, 200);
-  await gateway.announce(heardSensor('eui-2', { values: [], fields: [{ field: 'T', value: 9 }] }));
-  assert.match((await run('show cellar')).stdout, /eui-2 .* T=9 \(unmapped\)/);
+  await gateway.announce(
+    heardSensor('eui-2', { values: [], fields: [{ field: 'T', value: 9 }] }),
+    heardSensor('air', { name: 'Library', values: [{ metric: 'co2', value: 0.000618, unit: '/' }] }),
+  );
+  assert.match((await run('show cellar')).stdout, /eui-2 .* T=9 \(unmapped\)\nair +Library .* co2=618 ppm/);
   assert.match((await run('adopt cellar eui-2 --field T=temperature:C')).stderr, /--field .*write Cel/);
+  assert.match((await run('adopt cellar eui-2 --field t=temperature:Cel')).stderr, /has t, but the sensor sends T/);
   assert.match((await run('adopt cellar eui-2 --field T=temperature:Cel')).stderr, /adopted eui-2/);
+  assert.match((await run('adopt cellar eui-2 --field X=level:m')).stderr, /updated the device[^]*not list a field X/);
   assert.match((await run('trust cellar')).stderr, /unauthenticated[^]*--yes/);
   assert.match((await run('revoke cellar')).stderr, /--yes/);
   assert.match((await run('list')).stdout, /cellar +online +one vote +1 +0.0 of 100 h/);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { GatewayOptions } from '../../../../services/gateway/config.ts';
-import { mergeSettings } from '../../../../services/gateway/settings.ts';
+import { explainRemovedLogin, mergeSettings } from '../../../../services/gateway/settings.ts';
 
 const url = 'https://telltale.example.org';
 
@@ -13,6 +13,14 @@ test('saved settings stay until an option changes or removes them; a login stays
   assert.equal(mergeSettings(saved, {}, { TELLTALE_GATEWAY_MQTT_PASSWORD: 'new' }).brokerPassword, 'new');
   assert.equal(mergeSettings(saved, { mqtt: 'mqtts://one.example' }, {}).brokerPassword, 'p@ss');
   assert.equal(mergeSettings(saved, { mqtt: 'mqtt://two.example' }, {}).brokerPassword, undefined);
+});
+
+test('a change of broker says which settings it has removed', () => {
+  const saved = mergeSettings({}, { url, mqtt: 'mqtts://ana:secret@127.0.0.1' }, {});
+  const warningAfter = (mqtt: string) => explainRemovedLogin(saved, mergeSettings(saved, { mqtt }, {}));
+  assert.match(warningAfter('mqtts://localhost') ?? '', /removed: --mqtt-user, --mqtt-password-file\. Give them again/);
+  assert.equal(warningAfter('mqtts://127.0.0.1'), undefined);
+  assert.equal(warningAfter('mqtts://ana:secret@localhost'), undefined);
 });
 
 test('a wrong option is named with its fix, and without a password', () => {

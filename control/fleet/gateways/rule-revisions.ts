@@ -1,0 +1,15 @@
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import type { Stores } from '../../stores.ts';
+
+/** The registry version of the newest enabled rule on each metric. Undefined until the projection has all of them. */
+export async function readRuleRevisions({ database, redis }: Stores): Promise<Record<string, number> | undefined> {
+  const { rows } = await database.query<{ metric: string; revision: number }>(
+    `SELECT metric, max(registry_version)::float8 AS revision
+     FROM (SELECT DISTINCT ON (id) definition, enabled, registry_version FROM rules ORDER BY id, version DESC) r,
+       jsonb_array_elements_text(definition #> '{scope,metrics}') metric
+     WHERE enabled GROUP BY metric ORDER BY metric`,
+  );
+  const projected = Number(await redis.get(redisKeys.registryVersion));
+  if (rows.some(({ revision }) => revision > projected)) return undefined;
+  return Object.fromEntries(rows.map(({ metric, revision }) => [metric, revision]));
+}

@@ -1,0 +1,33 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Inventory } from '../../../../services/gateway/control/inventory.ts';
+import { renameMetric } from '../../../../services/gateway/control/rename-metric.ts';
+import { openDecoder, START_S } from '../../../support/sensor-messages.ts';
+
+test('a topic shows what a message became, not that the radio repeated it', () => {
+  const { decoder } = openDecoder();
+  const inventory = new Inventory(decoder);
+  const message = { topic: 'rtl_433/pi/events', payload: Buffer.from('{"model":"Nexus","id":1,"temperature_C":4}') };
+  for (const at of [START_S, START_S + 0.1]) inventory.record(message, at, decoder.decode({ ...message, at }));
+  const [topic] = inventory.report().topics;
+  assert.deepEqual([topic?.readings.map(({ value }) => value), topic?.dropped], [[4], []]);
+});
+
+test('a Tasmota probe is named after the device it is wired to', () => {
+  const { decoder, send } = openDecoder();
+  send('tasmota/discovery/AABBCCDDEEFF/config', { mac: 'AABBCCDDEEFF', t: 'plug', dn: 'Freezer plug' });
+  send('tele/plug/SENSOR', { 'DS18B20-2': { Id: '0316A2', Temperature: 4 } });
+  assert.equal(decoder.device('ds18b20-0316a2')?.name, 'DS18B20-2 on Freezer plug');
+});
+
+test('usual names are suggested before the first reading, and a rename never merges two metrics', () => {
+  const { decoder, announce, read } = openDecoder();
+  announce('floor_wet', { dev_cla: 'moisture' }, 'binary_sensor');
+  announce('soil', { dev_cla: 'moisture' });
+  announce('library_co2', { dev_cla: 'carbon_dioxide' });
+  assert.deepEqual(decoder.device('node')?.suggestedNames, { floor_wet: 'water_leak', library_co2: 'co2' });
+  assert.deepEqual([read('floor_wet', 'ON'), read('soil', '3')], [['floor_wet=true'], ['soil=3']]);
+  const device = decoder.device('node') ?? assert.fail();
+  assert.equal(renameMetric(device, { floor_wet: ['water_leak', null] }, 'floor_wet'), 'water_leak');
+  assert.equal(renameMetric(device, { floor_wet: ['soil', null] }, 'floor_wet'), 'floor_wet');
+});
