@@ -70,3 +70,7 @@ export function summariseAlertEvidence(alert: AlertSummary & EarthquakeAlert, t:
   const evidence = describeQuorum(alert, t, locale) ?? describePeakReading(alert, t, locale);
   return [describeMagnitude(alert, t, locale), evidence].filter(Boolean).join(' ');
 }
+
+/** The time under which an alert is listed: when its cause began, where that is known. */
+export const startedMsOf = (alert: Alert): number =>
+  Date.parse(alert.excursion?.started_at ?? (alert.past === true ? alert.began_at : alert.raised_at));

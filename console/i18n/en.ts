@@ -120,6 +120,7 @@ export const en = {
     undo: 'Undo',
     resolved: 'Resolved',
     cancelled: 'Cancelled',
+    unmonitored: 'Monitoring stopped',
     peakAt: (device: string, value: string) => `Peak at ${device}: ${value}.`,
     whenResolved: (value: string) => `Value when resolved: ${value}.`,
     measured: (value: string) => `Value: ${value}.`,
@@ -171,6 +172,8 @@ export const en = {
     cancelTitle: 'Cancel this alert?',
     cancelHint:
       'Everyone who was notified is told that it was a false alarm, with your reason. A real alert needs no cancelling: it resolves automatically. For an earthquake, the reason also appears on the public page, if enabled.',
+    cancelDeviceHint:
+      'Everyone who was notified is told that it was a false alarm, with your reason. This rule then stays silent for this device until the condition has ended and returned, even if it gets worse. If the problem is real, acknowledge the alert instead.',
     cancelReason: 'Reason',
     cancelConfirm: 'Cancel alert',
     dismissCancelDialog: 'Keep alert',

@@ -123,6 +123,7 @@ export const es: Texts = {
     undo: 'Deshacer',
     resolved: 'Resuelta',
     cancelled: 'Cancelada',
+    unmonitored: 'Vigilancia interrumpida',
     peakAt: (device, value) => `Pico en ${device}: ${value}.`,
     whenResolved: (value) => `Valor al resolverse: ${value}.`,
     measured: (value) => `Valor: ${value}.`,
@@ -175,6 +176,8 @@ export const es: Texts = {
     cancelTitle: '¿Cancelar esta alerta?',
     cancelHint:
       'Se comunica a todos los notificados que fue una falsa alarma, con su motivo. Una alerta real no se cancela: se resuelve automáticamente. Si es un terremoto, el motivo también aparece en la página pública, si está activada.',
+    cancelDeviceHint:
+      'Se comunica a todos los notificados que fue una falsa alarma, con su motivo. Esta regla no volverá a avisar de este dispositivo hasta que la condición termine y se repita, aunque empeore. Si el problema es real, confirme la alerta en lugar de cancelarla.',
     cancelReason: 'Motivo',
     cancelConfirm: 'Cancelar alerta',
     dismissCancelDialog: 'Mantener alerta',

@@ -80,9 +80,14 @@ const en = {
   maintenance: 'Maintenance',
   maintenanceHint: 'No alerts are raised during maintenance.',
   startedBy: (name: string) => `started by ${name}`,
+  plannedEnd: 'planned end',
+  replaced: 'Hardware replaced',
+  currentLimits: (band: string) => `${band}, by the rules enabled at the time of this report.`,
+  outsideLimits: 'Outside current limits, no alert',
+  unwatched: 'No enabled rule watches these readings at the time of this report.',
   method:
-    'The mean is the average of the readings. Excursions are the alerts that rules raised: a value outside the limits ' +
-    'that raised no alert, because it was brief or no rule was watching, appears only in the daily minimum and maximum.',
+    'The mean is weighted by time and leaves out data gaps. Excursions are the alerts that rules raised. A day with a ' +
+    'value outside the current limits but no alert is marked: the value was brief, or no such rule was active then.',
   endOfReport: (devices: number) => `End of report: ${devices} ${plural(devices, 'device', 'devices')}.`,
   signature: 'Reviewed by (name, date, signature)',
 };
@@ -165,9 +170,14 @@ const es: typeof en = {
   maintenance: 'Mantenimiento',
   maintenanceHint: 'Durante el mantenimiento no se emiten alertas.',
   startedBy: (name) => `iniciado por ${name}`,
+  plannedEnd: 'fin previsto',
+  replaced: 'Hardware sustituido',
+  currentLimits: (band) => `${band}, según las reglas activas al generar este informe.`,
+  outsideLimits: 'Fuera de los límites actuales, sin alerta',
+  unwatched: 'Ninguna regla activa vigila estas lecturas al generar este informe.',
   method:
-    'La media es el promedio de las lecturas. Las desviaciones son las alertas que emitieron las reglas: un valor fuera ' +
-    'de los límites que no emitió alerta, por ser breve o no tener regla, solo aparece en el mínimo y el máximo diarios.',
+    'La media se pondera por tiempo y excluye las interrupciones. Las desviaciones son las alertas que emitieron las ' +
+    'reglas. Se marcan los días con un valor fuera de los límites actuales y sin alerta: fue breve o la regla no estaba activa.',
   endOfReport: (devices) => `Fin del informe: ${devices} ${plural(devices, 'dispositivo', 'dispositivos')}.`,
   signature: 'Revisado por (nombre, fecha, firma)',
 };

@@ -159,6 +159,8 @@ export const alertSchema = z.object({
    * The event had ended before its readings arrived. People were notified; streams, CAP and machine webhooks were not.
    */
   past: z.literal(true).optional(),
+  /** Present if the alert was cancelled because monitoring ended, as in maintenance, and not as a false alarm. */
+  unmonitored: z.literal(true).optional(),
 });
 export type Alert = z.infer<typeof alertSchema>;
 export const alertsSchema = pageSchemaOf(alertSchema);

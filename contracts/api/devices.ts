@@ -85,7 +85,14 @@ export type DeviceListItem = z.infer<typeof deviceListItemSchema>;
 const deviceOverviewSchema = deviceListItemSchema.extend({
   /** The newest stored reading of the device's first numeric metric, or of another if it has stopped sending that one. */
   latest: z
-    .object({ metric: z.string(), value: z.number(), unit: z.string().nullable(), at: timestampSchema })
+    .object({
+      metric: z.string(),
+      value: z.number(),
+      unit: z.string().nullable(),
+      at: timestampSchema,
+      /** Present if the device has no numeric metric and `value` is a boolean as 0 or 1. */
+      boolean: z.literal(true).optional(),
+    })
     .optional(),
   /** The most severe active alert about the device, if any. Actual alerts take precedence over exercises and tests. */
   alert: z

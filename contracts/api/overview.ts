@@ -73,6 +73,8 @@ const tileMetricSchema = z.object({
   at: timestampSchema.nullable(),
   /** The values that no enabled threshold rule alerts on; null if there is no such rule. */
   band: z.object({ min: z.number().nullable(), max: z.number().nullable() }).nullable(),
+  /** Whether an enabled rule can alert on the metric's values. */
+  watched: z.boolean(),
   /** The last 24 hours, for up to two numeric metrics per device. A bucket without readings is null. */
   history: z.object({ from: timestampSchema, step_s: z.number(), min: bucketsSchema, max: bucketsSchema }).nullable(),
 });
@@ -92,9 +94,13 @@ const sensorTileSchema = z.object({
       acknowledged: z.boolean(),
     })
     .nullable(),
-  /** Up to four: first those outside their band, then those that have a band. */
+  /** Id of the device's last alert, if an operator cancelled it and a value is outside its band. */
+  cancelled_alert: z.string().nullable(),
+  /** Up to four: first those outside their band, then watched ones; battery and signal levels last. */
   metrics: z.array(tileMetricSchema),
   metric_count: z.int(),
+  /** Whether an enabled rule can alert on any of its metrics, also one that is not shown, or on its position. */
+  watched: z.boolean(),
 });
 export type SensorTile = z.infer<typeof sensorTileSchema>;
 

@@ -67,7 +67,7 @@ const summary = {
   readings: z.int(),
   min: z.number().nullable(),
   max: z.number().nullable(),
-  /** Arithmetic mean of the readings. */
+  /** Time-weighted mean: each minute's average counts until the next reading. Gaps do not count. */
   mean: z.number().nullable(),
 };
 
@@ -85,6 +85,10 @@ const reportMetricSchema = z.object({
   metric: z.string(),
   unit: z.string().nullable(),
   ...summary,
+  /** Whether an enabled rule can alert on the metric's values, at the time of the report. */
+  watched: z.boolean(),
+  /** The values that no enabled threshold rule alerts on at the time of the report; null if there is no such rule. */
+  band: z.object({ min: z.number().nullable(), max: z.number().nullable() }).nullable(),
   /** Without the days before the device was added or after it was retired. */
   days: z.array(reportDaySchema),
   gap_minutes: z.number(),
@@ -126,6 +130,8 @@ const reportDeviceSchema = z.object({
   excursions: z.array(reportExcursionSchema),
   /** Periods in which the device raised no alerts, oldest first. */
   maintenance: z.array(maintenanceSchema),
+  /** Hardware replacements in the period, from the audit log, oldest first. */
+  replacements: z.array(z.object({ at: timestampSchema, by: z.string() })),
 });
 export type ReportDevice = z.infer<typeof reportDeviceSchema>;
 

@@ -18,12 +18,19 @@ export interface PlaceCandidates {
   readonly own?: Place | undefined;
   readonly named: readonly Place[];
   /** In order of preference. */
-  readonly towns: readonly Place[];
+  readonly towns: readonly CandidateTown[];
+}
+
+interface CandidateTown extends Place {
+  /** Population. */
+  readonly people?: number;
 }
 
 const SAME_PLACE_M = 5000;
 /** In a large earthquake, towns this close to the recipient's location or a named place are omitted. */
 const SUBURB_M = 20_000;
+/** From this population on, the largest town of its area is a city: smaller places nearby do not stand in for it. */
+export const CITY_PEOPLE = 100_000;
 /** Towns are spread over the warned area, so that one city's suburbs do not fill the list. */
 const TOWN_SPACING = { shareOfRadius: 0.2, minM: 10_000, maxM: 80_000 };
 
@@ -57,8 +64,12 @@ export function selectPlacesToMention(
   const chosenTowns: PlaceWithShaking[] = [];
   for (const town of towns) {
     if (first.length + chosenTowns.length >= limit) break;
-    if (first.some((place) => place.name === town.name || isWithin(suburbM, place, town))) continue;
-    if (chosenTowns.some((place) => isWithin(spacingM, place, town))) continue;
+    const { people = 0 } = town;
+    const isCity =
+      people >= CITY_PEOPLE && !towns.some((other) => (other.people ?? 0) > people && isWithin(spacingM, other, town));
+    const [fromFirstM, fromTownsM] = isCity ? [Math.min(SAME_PLACE_M, suburbM), SAME_PLACE_M] : [suburbM, spacingM];
+    if (first.some((place) => place.name === town.name || isWithin(fromFirstM, place, town))) continue;
+    if (chosenTowns.some((place) => isWithin(fromTownsM, place, town))) continue;
     chosenTowns.push(...estimate('town', town));
   }
   return [...first, ...chosenTowns.sort(byArrival)];

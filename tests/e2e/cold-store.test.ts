@@ -46,6 +46,20 @@ class Fridge {
     this.sent.push({ value, atMs });
     return atMs;
   }
+
+  /** Each minute's average counts until the next reading. The test is too short for a data gap. */
+  meanByTime(): number {
+    const minuteOfReading = ({ atMs }: { readonly atMs: number }): number => Math.floor(atMs / 60_000);
+    const minutes = [...new Set(this.sent.map(minuteOfReading))].sort((a, b) => a - b);
+    let [sum, total, weight] = [0, 0, 1];
+    for (const [index, minute] of minutes.entries()) {
+      const readings = this.sent.filter((reading) => minuteOfReading(reading) === minute);
+      weight = (minutes[index + 1] ?? minute + weight) - minute;
+      sum += (readings.reduce((all, { value }) => all + value, 0) / readings.length) * weight;
+      total += weight;
+    }
+    return sum / total;
+  }
 }
 
 function assertContains(texts: readonly string[], ...parts: readonly string[]): void {
@@ -237,7 +251,7 @@ test('a cold store is set up and run from the browser', async (t) => {
   const records = await visibleTexts(page, '.device-record');
   for (const [index, fridge] of fridges.entries()) {
     const values = fridge.sent.map(({ value }) => value);
-    const mean = values.reduce((sum, value) => sum + value) / values.length;
+    const mean = fridge.meanByTime();
     const statistics = [Math.min(...values), Math.max(...values), mean]
       .map((value) => value.toFixed(1).replace('-', '−'))
       .join(' ');
@@ -254,7 +268,7 @@ test('a cold store is set up and run from the browser', async (t) => {
     'Acknowledged by ben: Door was ajar',
   );
   assertContains([records[2]!], 'No alert was raised in this period.', 'started by admin: Defrosting');
-  assertContains([records[4]!], 'End Ongoing', 'Peak −1.5 °C Limit below 2 °C Not acknowledged');
+  assertContains([records[4]!], 'End Ongoing', 'Lowest −1.5 °C Limit below 2 °C Not acknowledged');
 
   assert.deepEqual(
     mailServer.mails.map((mail) => headerOf(mail, 'subject')).filter((subject) => subject.includes(defrosted.name)),

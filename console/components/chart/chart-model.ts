@@ -213,3 +213,18 @@ export function timeTicksOf([fromMs, toMs]: TimeRange, count: number, offsetMs: 
   for (let ms = Math.ceil((fromMs + offsetMs) / stepMs) * stepMs - offsetMs; ms <= toMs; ms += stepMs) ticks.push(ms);
   return { stepMs, ticks };
 }
+
+/** Groups thresholds, ascending, that are too close on screen to have a label each. */
+export function groupThresholds(
+  thresholds: readonly number[],
+  y: (value: number) => number,
+  labelPx: number,
+): number[][] {
+  const groups: number[][] = [];
+  for (const value of thresholds.toSorted((a, b) => a - b)) {
+    const group = groups.at(-1);
+    if (group !== undefined && y(Math.max(...group)) - y(value) < labelPx) group.push(value);
+    else groups.push([value]);
+  }
+  return groups;
+}

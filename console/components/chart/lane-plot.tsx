@@ -3,6 +3,7 @@ import { formatNumber, formatSignificant, withUnit } from '../../format/measures
 import { chartTexts } from '../../i18n/charts.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import {
+  groupThresholds,
   segmentsOf,
   type ChartLane,
   type ChartLine,
@@ -58,7 +59,6 @@ export function formatValueTick({ isBoolean, metric }: ChartLane, { decimals }: 
 export function LanePlot({ lane, scale, geometry, range, timeTicks, spans }: LanePlotProps) {
   const { left, right, height, x, y } = geometry;
   const clamp = (ms: number): number => x(Math.min(range[1], Math.max(range[0], ms)));
-  let labelledY = Infinity;
   return (
     <>
       {spans
@@ -89,23 +89,18 @@ export function LanePlot({ lane, scale, geometry, range, timeTicks, spans }: Lan
           {lane.isBoolean ? stepsOf(line, geometry, range) : curveOf(line, geometry, range)}
         </g>
       ))}
-      {lane.thresholds
-        .toSorted((a, b) => a - b)
-        .map((value) => {
-          const hasRoom = labelledY - y(value) >= LABEL_PX;
-          if (hasRoom) labelledY = y(value);
-          const label = withUnit(formatSignificant(value, userLocale.value.locale), lane.unit);
-          return (
-            <g key={value} class="threshold">
-              <path d={`M${left} ${y(value)}H${right}`} />
-              {hasRoom && (
-                <text class="halo" x={left + 4} y={y(value) < LABEL_PX ? y(value) + LABEL_PX : y(value) - 4}>
-                  {chartTexts.value.thresholdOf(label)}
-                </text>
-              )}
-            </g>
-          );
-        })}
+      {groupThresholds(lane.thresholds, y, LABEL_PX).map((values) => {
+        const top = y(Math.max(...values));
+        const labels = values.map((value) => withUnit(formatSignificant(value, userLocale.value.locale), lane.unit));
+        return (
+          <g key={values[0]} class="threshold">
+            <path d={values.map((value) => `M${left} ${y(value)}H${right}`).join('')} />
+            <text class="halo" x={left + 4} y={top < LABEL_PX ? top + LABEL_PX : top - 4}>
+              {chartTexts.value.thresholdOf(labels.join(' / '))}
+            </text>
+          </g>
+        );
+      })}
     </>
   );
 }

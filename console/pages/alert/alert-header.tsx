@@ -32,7 +32,7 @@ function CancelAlertDialog({ alert, onAlertChange, onClose }: CancelDialogProps)
   return (
     <Dialog
       title={t.cancelTitle}
-      hint={t.cancelHint}
+      hint={alert.device === null ? t.cancelHint : t.cancelDeviceHint}
       submitLabel={t.cancelConfirm}
       cancelLabel={t.dismissCancelDialog}
       onSubmit={cancel}

@@ -3,7 +3,7 @@ import { severitySchema } from '../../../core/alerts/alert.ts';
 import { now } from '../../api/clock.ts';
 import { SeverityBadge } from '../../components/badges.tsx';
 import { formatTimeOfDay, formatShortDate, formatTimeZone, roundDuration } from '../../format/times.ts';
-import { summariseAlertEvidence, formatAlertTitle } from '../../components/alert-text.ts';
+import { summariseAlertEvidence, formatAlertTitle, startedMsOf } from '../../components/alert-text.ts';
 import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
 
 /** Actual alerts before exercises, then by severity. Equal ones keep their order. */
@@ -12,9 +12,6 @@ export function worstFirst(alerts: readonly Alert[]): Alert[] {
     severitySchema.options.indexOf(severity) + (status === 'Actual' ? 0 : severitySchema.options.length);
   return alerts.toSorted((a, b) => rank(a) - rank(b));
 }
-
-const startedMsOf = (alert: Alert): number =>
-  Date.parse(alert.excursion?.started_at ?? (alert.past === true ? alert.began_at : alert.raised_at));
 
 /** Lists alerts in two groups: active, then ended. */
 export function AlertTable({ alerts }: { readonly alerts: readonly Alert[] }) {
@@ -74,7 +71,10 @@ function AlertTableRow({ alert }: { readonly alert: Alert }) {
           {formatAlertTitle({ ...alert, status: 'Actual' }, t)}
         </a>
         <small>
-          {alert.state === 'cancelled' ? t.alert.cancelled : summariseAlertEvidence(alert, t, localeSettings.locale)}
+          {alert.unmonitored === true && `${t.alert.unmonitored}. `}
+          {alert.state === 'cancelled' && alert.unmonitored !== true
+            ? t.alert.cancelled
+            : summariseAlertEvidence(alert, t, localeSettings.locale)}
         </small>
       </td>
       <td class="zone soft">{alert.zones.map(({ name }) => name).join(', ')}</td>

@@ -31,7 +31,9 @@ import { SigningKeysPanel } from './signing-keys-panel.tsx';
 import { updateDevice, type DeviceResponse } from './update-device.ts';
 import './device.css';
 
-const REFRESH_INTERVAL_MS = 5000;
+/** Faster while waiting for the first reading, so that the status does not trail the chart. */
+const refreshIntervalMs = (loaded: { readonly data: Pick<Device, 'heard_at'> } | undefined): number =>
+  loaded?.data.heard_at === null ? 1000 : 5000;
 
 type DialogName = 'edit' | 'maintenance' | 'replace' | 'disable' | 'retire';
 
@@ -42,7 +44,7 @@ export function DevicePage({ id: segment }: { readonly id: string }) {
   const loaded = useResource(
     id,
     (signal) => callApiWithEtag(deviceSchema, `/v1/devices/${devicePathSegment(id)}`, { signal }),
-    REFRESH_INTERVAL_MS,
+    refreshIntervalMs,
   );
   const current = loaded.data.value;
   const name = current?.data.name ?? id;

@@ -4,6 +4,7 @@ import { withQuery } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { useApi } from '../../api/use-api.ts';
 import { Table } from '../../components/layout.tsx';
+import { formatBoolean } from '../../format/booleans.ts';
 import { formatNumber, formatQuantity, formatReading } from '../../format/measures.ts';
 import { formatDateTime, roundDuration } from '../../format/times.ts';
 import { Sparkline } from '../../components/sparkline.tsx';
@@ -180,7 +181,11 @@ function LatestValue({ latest, activity }: LatestValueProps) {
   if (latest === undefined || latest.unit === 'm/s2') return <span class="quiet">–</span>;
   return (
     <>
-      <span title={latest.metric}>{formatReading(latest.value, latest.unit, locale)}</span>
+      <span title={latest.metric}>
+        {latest.boolean === true
+          ? formatBoolean(latest.value === 1, latest.metric, t)
+          : formatReading(latest.value, latest.unit, locale, latest.metric)}
+      </span>
       <time class="why" dateTime={latest.at}>
         {t.ago(roundDuration((now.value - Date.parse(latest.at)) / 1000))}
       </time>

@@ -1,10 +1,5 @@
 import { useEffect, useRef } from 'preact/hooks';
-import {
-  stationTracesSchema,
-  TRACE_STEP_MS,
-  TRACE_WINDOW_MS,
-  type StationTrace,
-} from '../../../contracts/api/overview.ts';
+import { stationTracesSchema, TRACE_STEP_MS, type StationTrace } from '../../../contracts/api/overview.ts';
 import { callApi, withQuery } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { useResource, type AsyncResource } from '../../api/use-resource.ts';
@@ -21,6 +16,7 @@ import {
   judgeTrace,
   measureTrace,
   mergeBuckets,
+  visibleWindowMs,
   type TraceBuckets,
   type TraceLevels,
 } from './trace-analysis.ts';
@@ -77,6 +73,10 @@ export function LiveTraces() {
   const { items = [], total, asOf } = traces.data.value ?? {};
   const asOfMs = Date.parse(asOf ?? '');
   const isStale = now.value - asOfMs > STALE_AFTER_MS;
+  const windowMs = visibleWindowMs(
+    items.map(({ buckets }) => buckets),
+    asOfMs,
+  );
   const units = [...new Set(items.map(({ unit }) => unit))];
   const peers = new Map(units.map((unit) => [unit, items.flatMap((each) => (each.unit === unit ? each.levels : []))]));
   const scales = units.map((unit) => formatAmplitude(commonScale(peers.get(unit) ?? []), unit));
@@ -89,14 +89,20 @@ export function LiveTraces() {
             {isStale ? t.traces.stale(texts.value.ago(roundDuration((now.value - asOfMs) / 1000))) : t.traces.live}
           </span>
         )}
-        {scales.length > 0 && <span class="small soft">{t.traces.scale(scales.join(', ±'))}</span>}
+        {scales.length > 0 && <span class="small soft">{t.traces.scale(windowMs / 1000, scales.join(', ±'))}</span>}
         <PagingControls paging={paging} total={total} />
       </div>
       <AsyncList from={traces} empty={<EmptyState title={text === '' ? t.traces.none : t.noMatch} />}>
         {() => (
           <ul class="panel">
             {items.map((trace) => (
-              <TraceRow key={trace.id} trace={trace} peers={peers.get(trace.unit) ?? []} endMs={asOfMs} />
+              <TraceRow
+                key={trace.id}
+                trace={trace}
+                peers={peers.get(trace.unit) ?? []}
+                endMs={asOfMs}
+                windowMs={windowMs}
+              />
             ))}
           </ul>
         )}
@@ -109,9 +115,10 @@ interface TraceRowProps {
   readonly trace: Trace;
   readonly peers: readonly TraceLevels[];
   readonly endMs: number;
+  readonly windowMs: number;
 }
 
-function TraceRow({ trace, peers, endMs }: TraceRowProps) {
+function TraceRow({ trace, peers, endMs, windowMs }: TraceRowProps) {
   const t = overviewTexts.value.traces;
   const { id, name, metric, unit, problems, buckets, levels, newest_at: newestAt } = trace;
   const verdict = judgeTrace(levels, peers);
@@ -120,7 +127,7 @@ function TraceRow({ trace, peers, endMs }: TraceRowProps) {
   const behindMs = endMs - Date.parse(newestAt ?? '');
   const canvas = useRef<HTMLCanvasElement>(null);
   useEffect(() => {
-    if (canvas.current !== null) drawTrace(canvas.current, trace, commonScale(peers), endMs, isFaulty);
+    if (canvas.current !== null) drawTrace(canvas.current, trace, commonScale(peers), { endMs, windowMs }, isFaulty);
   }, [trace, theme.value]);
   return (
     <li class="trace-row" data-device={id} data-faulty={isFaulty} data-newest={newestAt}>
@@ -152,15 +159,21 @@ function colourOf(token: string): string {
   return colour;
 }
 
-function drawTrace(canvas: HTMLCanvasElement, trace: Trace, scale: number, endMs: number, isFaulty: boolean): void {
+function drawTrace(
+  canvas: HTMLCanvasElement,
+  trace: Trace,
+  scale: number,
+  { endMs, windowMs }: Pick<TraceRowProps, 'endMs' | 'windowMs'>,
+  isFaulty: boolean,
+): void {
   const width = (canvas.width = Math.round(canvas.clientWidth * devicePixelRatio));
   const height = (canvas.height = Math.round(canvas.clientHeight * devicePixelRatio));
   const pen = canvas.getContext('2d');
   if (pen === null) return;
-  const pixelsPerMs = width / TRACE_WINDOW_MS;
+  const pixelsPerMs = width / windowMs;
   pen.fillStyle = colourOf('grid');
-  for (let ageMs = 0; ageMs < TRACE_WINDOW_MS; ageMs += 10_000)
-    pen.fillRect(Math.round(ageMs * pixelsPerMs), 0, 1, height);
+  for (let ageMs = 10_000; ageMs <= windowMs; ageMs += 10_000)
+    pen.fillRect(Math.round(width - ageMs * pixelsPerMs), 0, 1, height);
   pen.fillStyle = colourOf(isFaulty ? 'moderate' : 'trace');
   const y = (value: number): number =>
     (height / 2) * (1 - Math.max(-1, Math.min(1, (value - trace.levels.baseline) / scale)));

@@ -7,7 +7,7 @@ import { useApi } from '../../api/use-api.ts';
 import { ListRow } from '../../components/layout.tsx';
 import { formatDateTime, roundDuration } from '../../format/times.ts';
 import { health } from '../../live/health.ts';
-import { formatAlertTitle } from '../../components/alert-text.ts';
+import { formatAlertTitle, startedMsOf } from '../../components/alert-text.ts';
 import type { IconName } from '../../components/icon.tsx';
 import { healthTexts } from '../../i18n/health.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
@@ -31,7 +31,7 @@ export function NoActiveAlerts({ platform, nextDrill }: Props) {
           </p>
         )}
       </div>
-      <ul class="facts">
+      <ul class="status-rows">
         <Verified />
         <LastAlert />
         {nextDrill !== null && <NextDrill drill={nextDrill} />}
@@ -62,7 +62,7 @@ function LastAlert() {
   if (past === undefined) return null;
   const [last] = past.items;
   return (
-    <Fact icon="list" title={t.now.lastAlert} at={last?.raised_at}>
+    <Fact icon="list" title={t.now.lastAlert} at={last && new Date(startedMsOf(last)).toISOString()}>
       {last === undefined ? t.now.noAlertYet : <a href={`/alerts/${last.id}`}>{formatAlertTitle(last, t)}</a>}
     </Fact>
   );

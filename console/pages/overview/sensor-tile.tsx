@@ -2,6 +2,7 @@ import type { SensorTile, TileMetric } from '../../../contracts/api/overview.ts'
 import { sideOfBand } from '../../../core/detection/rules/allowed-band.ts';
 import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
 import { now } from '../../api/clock.ts';
+import { describeBand } from '../../components/band-text.ts';
 import { Icon, severityIcon } from '../../components/icon.tsx';
 import { formatBoolean } from '../../format/booleans.ts';
 import { displayUnitOf } from '../../format/display-units.ts';
@@ -24,7 +25,7 @@ export function SensorTileCard({ tile }: { readonly tile: SensorTile }) {
       </h3>
       {metrics.length === 0 && <p class="soft">{t.noReadings}</p>}
       {metrics.map((metric, index) => (
-        <Metric key={metric.name} metric={metric} isMain={index === 0} />
+        <Metric key={metric.name} metric={metric} isMain={index === 0} marksUnwatched={tile.watched} />
       ))}
       {metricCount > metrics.length && (
         <a class="small" href={href}>
@@ -33,6 +34,12 @@ export function SensorTileCard({ tile }: { readonly tile: SensorTile }) {
       )}
       <div class="flags">
         {alert !== null && <TileAlert alert={alert} />}
+        {tile.cancelled_alert !== null && (
+          <a class="flag warning" href={`/alerts/${tile.cancelled_alert}`}>
+            <Icon name="moderate" /> {t.cancelled}
+          </a>
+        )}
+        {metrics.length > 0 && !tile.watched && state !== 'disabled' && <WarningFlag label={t.unwatched} />}
         {(metrics.length > 0 || state !== 'silent' || tile.maintenance !== null) && <DeviceFlags device={tile} />}
       </div>
     </li>
@@ -61,7 +68,14 @@ function formatterOf({ name, unit, rule_unit: ruleUnit, value, band }: TileMetri
   return (each) => formatInUnit(convert(each), display, userLocale.value.locale);
 }
 
-function Metric({ metric, isMain }: { readonly metric: TileMetric; readonly isMain: boolean }) {
+interface MetricProps {
+  readonly metric: TileMetric;
+  readonly isMain: boolean;
+  /** False if the tile already says that none of its metrics is watched. */
+  readonly marksUnwatched: boolean;
+}
+
+function Metric({ metric, isMain, marksUnwatched }: MetricProps) {
   const t = overviewTexts.value.tiles;
   const { name, value, at, band, history } = metric;
   const format = formatterOf(metric);
@@ -75,9 +89,9 @@ function Metric({ metric, isMain }: { readonly metric: TileMetric; readonly isMa
   return (
     <div class={isMain ? 'metric main' : 'metric'}>
       <p class="reading">
-        <b class="value">{text ?? '–'}</b>
+        <b class={typeof value === 'string' ? 'value' : `value ${typeof value}`}>{text ?? '–'}</b>
         <span>
-          {name}
+          {marksUnwatched && !metric.watched ? t.withoutRule(name) : name}
           {at !== null && <Age at={at} />}
         </span>
       </p>
@@ -93,7 +107,7 @@ function Metric({ metric, isMain }: { readonly metric: TileMetric; readonly isMa
           </p>
         </>
       )}
-      {side !== undefined && <WarningFlag label={t[side]} />}
+      {side !== undefined && <WarningFlag label={typeof value === 'boolean' ? t.alarmState : t[side]} />}
     </div>
   );
 }
@@ -101,11 +115,4 @@ function Metric({ metric, isMain }: { readonly metric: TileMetric; readonly isMa
 /** A component of its own, so that the clock does not redraw the sparklines. */
 function Age({ at }: { readonly at: string }) {
   return <time dateTime={at}>{texts.value.ago(roundDuration(Math.max(0, now.value - Date.parse(at)) / 1000))}</time>;
-}
-
-function describeBand(band: TileMetric['band'], format: (value: number) => string): string {
-  const t = overviewTexts.value.tiles;
-  const { min = null, max = null } = band ?? {};
-  if (min === null) return max === null ? '' : t.atMost(format(max));
-  return max === null ? t.atLeast(format(min)) : t.between(format(min), format(max));
 }

@@ -13,6 +13,15 @@ export function mergeBuckets(known: TraceBuckets | undefined, update: StationTra
   return merged;
 }
 
+/** The server starts a trace from the readings log, which is trimmed after 30 s. */
+const MIN_WINDOW_MS = 25_000;
+
+/** The time span to draw. It grows to a minute as samples arrive, so that missing history does not look like an outage. */
+export function visibleWindowMs(traces: readonly TraceBuckets[], nowMs: number): number {
+  const oldestMs = Math.min(nowMs, ...traces.map((buckets) => Math.min(...buckets.keys())));
+  return Math.min(TRACE_WINDOW_MS, Math.max(MIN_WINDOW_MS, Math.ceil((nowMs - oldestMs) / 5000) * 5000));
+}
+
 export interface TraceLevels {
   /** The resting value: gravity and sensor offset. */
   readonly baseline: number;

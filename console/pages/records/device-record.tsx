@@ -1,5 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import type { Report, ReportDay, ReportDevice, ReportExcursion, ReportMetric } from '../../../contracts/api/records.ts';
+import { sideOfBand } from '../../../core/detection/rules/allowed-band.ts';
+import { describeBand } from '../../components/band-text.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { recordTexts } from '../../i18n/records.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
@@ -49,12 +51,23 @@ export function DeviceRecord({ device, report, clock }: DeviceRecordProps) {
             <ul>
               {maintenance.map(({ starts_at: from, ends_at: to, started_by: by, note }) => (
                 <li key={from}>
-                  {t.range(clock.time(from), clock.time(to))}, {t.startedBy(by.replace(/^operator:/, ''))}
+                  {t.range(clock.time(from), clock.time(to))}
+                  {to > report.generated_at && ` (${t.plannedEnd})`}, {t.startedBy(by.replace(/^operator:/, ''))}
                   {note !== null && `: ${note}`}
                 </li>
               ))}
             </ul>
             <p class="soft small">{t.maintenanceHint}</p>
+          </>
+        )}
+        {device.replacements.length > 0 && (
+          <>
+            <h3>{t.replaced}</h3>
+            <ul>
+              {device.replacements.map(({ at, by }) => (
+                <li key={at}>{t.generatedBy(clock.time(at), by.replace(/^operator:/, ''))}</li>
+              ))}
+            </ul>
           </>
         )}
         {metrics.length === 0 && <p class="flagged">{t.noReadings}</p>}
@@ -77,7 +90,7 @@ function ExcursionRecord({ excursion, clock }: { readonly excursion: ReportExcur
     [t.end, excursion.ended_at === null ? noEnd : clock.time(excursion.ended_at)],
     [t.duration, durationS === null ? '–' : formatExactDuration(durationS)],
     [
-      t.peak,
+      condition === 'below' && measure === 'value' ? texts.value.excursion.lowest : t.peak,
       peak === null
         ? measure === 'value'
           ? t.unknown
@@ -103,7 +116,7 @@ function ExcursionRecord({ excursion, clock }: { readonly excursion: ReportExcur
         <span class="soft">{labels.filter(Boolean).join(' · ')}</span>
       </h4>
       <dl>
-        {facts.map(([label, value]) => (
+        {(measure === 'boolean' ? facts.slice(0, 3) : facts).map(([label, value]) => (
           <div key={label}>
             <dt>{label}</dt>
             <dd>{value}</dd>
@@ -141,9 +154,12 @@ function MetricRecord({ metric, device, report, clock }: DeviceRecordProps & { r
         return [t.excursion, ...datesOf(each.started_at, end)] as const;
       }),
     ...device.maintenance.map((each) => [t.maintenance, ...datesOf(each.starts_at, each.ends_at)] as const),
+    ...device.replacements.map(({ at }) => [t.replaced, ...datesOf(at, at)] as const),
   ];
-  const remarksOf = ({ date, coverage, approximate }: ReportDay): string => {
+  const remarksOf = ({ date, coverage, approximate, min, max }: ReportDay): string => {
     const marked = marks.filter(([, from, to]) => from <= date && date <= to).map(([label]) => label);
+    const isOutside = [min, max].some((value) => sideOfBand(value, metric.band) !== undefined);
+    if (isOutside && !marked.includes(t.excursion)) marked.push(t.outsideLimits);
     return [t.coverage[coverage], ...new Set(marked), approximate && t.approximate].filter(Boolean).join(', ');
   };
   const cells = ({ min, max, mean, readings }: ReportDay | ReportMetric) =>
@@ -189,6 +205,8 @@ function MetricRecord({ metric, device, report, clock }: DeviceRecordProps & { r
           </tbody>
         </table>
       </ScrollingTable>
+      {!metric.watched && <p class="flagged">{t.unwatched}</p>}
+      {metric.band !== null && <p>{t.currentLimits(describeBand(metric.band, format.limit))}</p>}
       {metric.gaps.length === 0 ? <p>{t.noGaps(gapLimit)}</p> : <h4>{t.gapsOver(gapLimit)}</h4>}
       {metric.gaps.length > 0 && (
         <ul>

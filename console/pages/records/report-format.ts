@@ -53,6 +53,7 @@ export function createMetricFormat({ metric, unit, min, max, days }: ReportMetri
   const symbol = unitSymbol(display.unit);
   return {
     label: symbol === '' ? metric : `${metric} (${symbol})`,
+    limit: (value: number): string => formatInUnit(value, display, locale),
     value: (value: number | null): string =>
       value === null ? '–' : formatNumber(display.convert(value), locale, digits),
   };

@@ -60,6 +60,8 @@ export interface StoredAlert extends Pick<Alert, 'id' | 'version' | 'state' | 's
   readonly excursion?: MeasuredExcursion | null | undefined;
   /** The worker will not measure the excursion again. */
   readonly is_excursion_final?: boolean;
+  /** A single-device alert that the platform cancelled, rather than an operator. */
+  readonly is_unmonitored?: boolean | null;
 }
 
 /** SQL expression that converts a timestamp to Unix milliseconds. */
@@ -107,7 +109,9 @@ export const SELECT_ALERT_SQL = `
     ${tokenNameSql('a.acknowledged_by')} AS acknowledged_token, ${tokenNameSql('a.cause_by')} AS cause_token,
     a.cause, a.cause_by, ${unixMsSql('a.cause_at')} AS cause_ms, a.evidence AS copied, a.delay, newest.evidence,
     CASE WHEN coalesce(a.rule_kind, r.kind) <> 'quorum' THEN first.evidence END AS raise_evidence,
-    a.excursion, a.excursion_due_at IS NULL AS is_excursion_final
+    a.excursion, a.excursion_due_at IS NULL AS is_excursion_final,
+    CASE WHEN a.state = 'cancelled' AND coalesce(a.rule_kind, r.kind) <> 'quorum' THEN
+      (SELECT t.actor = 'detection' FROM alert_transitions t WHERE t.alert_id = a.id AND t.version = a.version) END AS is_unmonitored
   FROM alerts a
   LEFT JOIN alert_transitions first ON first.alert_id = a.id AND first.version = 1
   JOIN LATERAL (

@@ -36,6 +36,7 @@ export function toApiAlert(stored: StoredAlert, visible: VisibleDevices, named: 
   const excursion = device && toApiExcursion(stored, device.units);
   return {
     ...{ id, version, state, severity, status, headline },
+    ...(stored.is_unmonitored === true && { unmonitored: true as const }),
     rule: { id: stored.rule_id, kind: stored.rule_kind, version: evidence.rule_version },
     device: device === undefined ? null : { id: device.id, name: device.name },
     position,

@@ -2,6 +2,7 @@ import type { Alert } from '../../../contracts/api/alerts.ts';
 import { MAX_WARNED_PLACES, toWarnedPlace } from '../../../contracts/api/warned-places.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 import {
+  CITY_PEOPLE,
   selectPlacesToMention,
   earthquakeTitleAnchor,
   type PlaceWithShaking,
@@ -13,8 +14,10 @@ import { findNearestTown, findTownsAround } from './gazetteer.ts';
 
 /** Within this distance an earthquake is titled after a named place, even if a town is closer. */
 const NAMED_TITLE_M = 30_000;
+/** Cities this close to an earthquake take precedence over larger ones farther away. */
+const NEARBY_CITY_M = 60_000;
 
-/** Runs `selectPlacesToMention` with the gazetteer's towns: the one nearest to the earthquake, then the largest. */
+/** Runs `selectPlacesToMention` with the gazetteer's towns: the one nearest to the earthquake, nearby cities, then the largest. */
 export function findWarnedPlaces(
   evidence: ShakingEvidence,
   places: { readonly own?: Place | undefined; readonly named: readonly Place[] },
@@ -28,7 +31,8 @@ export function findWarnedPlaces(
     (area) => distanceM(centre, area) + (intensityClassRadiusM(area, MIN_WARNING_INTENSITY) ?? 0),
   );
   const nearest = findNearestTown(centre);
-  const towns = [...(nearest ? [nearest] : []), ...findTownsAround([centre], Math.max(0, ...reachM))];
+  const cities = findTownsAround([centre], NEARBY_CITY_M).filter(({ people }) => people >= CITY_PEOPLE);
+  const towns = [...(nearest ? [nearest] : []), ...cities, ...findTownsAround([centre], Math.max(0, ...reachM))];
   return selectPlacesToMention(evidence, { ...places, towns }, limit);
 }
 

@@ -7,6 +7,7 @@ import type { Outcome } from '../../outcome.ts';
 import type { ActiveRuleCache, ApplicableRules } from '../../alerting/rules/active-rules.ts';
 import type { DeviceStores } from './presence.ts';
 import { toApiSensorHealth, readSensorState } from './sensor-health.ts';
+import { withFirstContact } from './first-contact.ts';
 import { findDeviceRecord } from './device-directory.ts';
 import { toDeviceListItems, DEVICE_LIST_COLUMNS, type DeviceListRow } from './device-summary.ts';
 
@@ -77,7 +78,10 @@ export async function loadDeviceDetails(
   return successResult({
     version,
     device: {
-      ...listed,
+      ...withFirstContact(
+        listed,
+        metrics.flatMap(({ time }) => time ?? []),
+      ),
       altitude_m: altitude,
       site,
       owner,

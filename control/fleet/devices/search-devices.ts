@@ -10,6 +10,7 @@ import type {
 } from '../../../contracts/api/devices.ts';
 import { severitySchema } from '../../../core/alerts/alert.ts';
 import { successResult } from '../../../core/result.ts';
+import { withFirstContact } from './first-contact.ts';
 import { readLatestReadings, type NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { alertVisibleSql } from '../../alerting/alerts/stored-alert.ts';
@@ -28,9 +29,10 @@ import { DEVICE_STATES_BY_RANK, deviceStateRankSql, type DeviceStores } from './
 
 type AlertRow = NonNullable<DeviceOverview['alert']> & { readonly device: string };
 
-const FIRST_NUMERIC_METRICS = `
+/** Numeric metrics come first; a device that has none, such as a door, shows its first other one. */
+const FIRST_METRICS = `
   SELECT DISTINCT ON (device_id) device_id AS device, metric_id AS "metricId", name, unit FROM metrics
-  WHERE device_id = ANY($1) AND is_number IS NOT false ORDER BY device_id, metric_id`;
+  WHERE device_id = ANY($1) ORDER BY device_id, is_number IS false, metric_id`;
 
 const NUMERIC_METRICS = `
   SELECT device_id AS device, metric_id AS "metricId", name, unit FROM metrics
@@ -50,8 +52,9 @@ async function loadLatest(database: Pool, query: string, ids: readonly string[])
   for (const [index, { device, name: metric, unit }] of series.entries()) {
     const { value, timeUs = 0 } = newest[index] ?? {};
     const at = new Date(Math.floor(timeUs / 1000)).toISOString();
-    if (typeof value === 'number' && at > (latest.get(device)?.at ?? ''))
-      latest.set(device, { metric, unit, value, at });
+    if (at <= (latest.get(device)?.at ?? '')) continue;
+    if (typeof value === 'number') latest.set(device, { metric, unit, value, at });
+    if (typeof value === 'boolean') latest.set(device, { metric, unit, value: Number(value), at, boolean: true });
   }
   return latest;
 }
@@ -68,18 +71,21 @@ async function loadDeviceOverviews(
   devices: readonly DeviceListItem[],
 ): Promise<DeviceOverview[]> {
   const ids = devices.map(({ id }) => id);
-  const first = await loadLatest(database, FIRST_NUMERIC_METRICS, ids);
+  const first = await loadLatest(database, FIRST_METRICS, ids);
   const stale = devices.flatMap(({ id, heard_at: seenAt }) =>
     Date.parse(seenAt ?? '') - Date.parse(first.get(id)?.at ?? '') > STALE_AFTER_MS ? [id] : [],
   );
   const latestByDevice = new Map([...first, ...(await loadLatest(database, NUMERIC_METRICS, stale))]);
   const alerts = await database.query<AlertRow>(ACTIVE_ALERTS, [ids, zones, severitySchema.options]);
   const alertByDevice = new Map(alerts.rows.map(({ device, ...alert }) => [device, alert]));
-  return devices.map((device) => ({
-    ...device,
-    latest: latestByDevice.get(device.id),
-    alert: alertByDevice.get(device.id),
-  }));
+  return devices.map((device) => {
+    const latest = latestByDevice.get(device.id);
+    return {
+      ...withFirstContact(device, latest === undefined ? [] : [latest.at]),
+      latest,
+      alert: alertByDevice.get(device.id),
+    };
+  });
 }
 
 export interface DeviceSearchQuery {

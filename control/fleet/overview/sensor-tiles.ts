@@ -1,12 +1,15 @@
 import type { DeviceState } from '../../../contracts/api/devices.ts';
 import type { SensorTile, SensorTiles, SensorTilesQuery, TileMetric } from '../../../contracts/api/overview.ts';
 import { severitySchema } from '../../../core/alerts/alert.ts';
-import { allowedBand, selectBandRules, sideOfBand } from '../../../core/detection/rules/allowed-band.ts';
+import { POSITION_METRIC } from '../../../core/detection/engine/reading-evaluation.ts';
+import { sideOfBand } from '../../../core/detection/rules/allowed-band.ts';
+import { inferFirstContactMs } from '../../../core/telemetry/first-contact.ts';
 import { listSeries, readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
 import type { SeriesKey } from '../../../platform/postgres/readings/series-query.ts';
 import type { Actor } from '../../actor.ts';
 import { alertVisibleSql, IS_ACKNOWLEDGED_SQL } from '../../alerting/alerts/stored-alert.ts';
 import { TtlCache } from '../../ttl-cache.ts';
+import { describeMetricWatch, loadRuleTargets } from '../devices/metric-watch.ts';
 import { toApiSensorProblems } from '../devices/sensor-health.ts';
 import { matchesText, type RosterDevice } from './fleet-roster.ts';
 import type { OverviewStores } from './load-overview.ts';
@@ -21,12 +24,23 @@ const MAX_CANDIDATES = 8;
 const MAX_HISTORIES = 2;
 const HISTORY_TTL_MS = 30_000;
 const POSITION_UNITS: ReadonlySet<string | null> = new Set(['lat', 'lon']);
+/** Metrics about the hardware rather than about what it measures. */
+const DIAGNOSTIC = /^(?:batt|rssi$|snr$|linkquality$|uptime$|device_temperature$)/i;
 
 const ACTIVE_ALERTS = `
   SELECT DISTINCT ON (a.subject) a.subject AS device, a.id, a.headline, a.severity, a.status,
     ${IS_ACKNOWLEDGED_SQL} AS acknowledged
   FROM alerts a WHERE a.state = 'active' AND ${alertVisibleSql('$1')}
   ORDER BY a.subject, a.status <> 'Actual', array_position($2::text[], a.severity), a.raised_at DESC`;
+
+/** Devices whose last alert an operator cancelled: its rule stays silent for as long as the condition holds. */
+const CANCELLED_ALERTS = `
+  SELECT a.subject AS device, a.id FROM alerts a
+  JOIN alert_transitions t ON t.alert_id = a.id AND t.version = a.version AND t.actor LIKE 'operator:%'
+  WHERE a.state = 'cancelled' AND a.ended_at > now() - interval '30 days' AND ${alertVisibleSql('$1')}
+    AND NOT EXISTS (SELECT FROM alerts later WHERE later.rule_id = a.rule_id AND later.subject = a.subject AND later.raised_at > a.raised_at)
+  ORDER BY a.ended_at DESC LIMIT 100`;
+const CANCELLED_RANK = 19;
 
 /** Builds the overview's tiles. The number of statements per page is constant. */
 export class SensorTileService {
@@ -42,29 +56,57 @@ export class SensorTileService {
     const [devices, fleet, problems] = await Promise.all([roster.read(zones), contacts.read(), roster.problems()]);
     const active = await database.query<TileAlert & { device: string }>(ACTIVE_ALERTS, [zones, severitySchema.options]);
     const alerts = new Map(active.rows.map(({ device, ...alert }) => [device, alert]));
+    const cancelled = await this.#findCancelled(
+      zones,
+      devices.filter(({ id }) => !alerts.has(id)),
+    );
     const ranked = devices
       .filter((device) => device.kind !== 'station' && matchesText(device, text))
       .map((device) => {
         const [state, alert] = [fleet.stateOf(device), alerts.get(device.id) ?? null];
         const faults = device.disabled ? [] : (problems.get(device.id) ?? []);
         const group = (groupBy === 'site' ? device.site : device.tags[0]) ?? '\uffff';
-        return { device, state, alert, faults, group, rank: rankOf(device, alert, state, faults.length > 0) };
+        const rank = cancelled.has(device.id) ? CANCELLED_RANK : rankOf(device, alert, state, faults.length > 0);
+        return { device, state, alert, faults, group, rank };
       })
       .sort((a, b) => a.rank - b.rank || Number(a.group > b.group) - Number(a.group < b.group));
     const page = ranked.slice(offset, offset + limit);
     const metrics = await this.#loadMetrics(page.map(({ device }) => device));
-    const items = page.map(({ device: { id, name, site, tags, maintenance }, state, alert, faults }): SensorTile => ({
-      ...{ id, name, site, tags: [...tags], state, alert, maintenance },
-      problems: toApiSensorProblems(faults),
-      metrics: metrics.shown.filter(({ device }) => device === id),
-      metric_count: metrics.counts.get(id) ?? 0,
-    }));
+    const items = page.map(({ device: { id, name, site, tags, maintenance }, state, alert, faults }): SensorTile => {
+      const shown = metrics.shown.filter(({ device }) => device === id);
+      const timesMs = shown.flatMap(({ at }) => (at === null ? [] : Date.parse(at)));
+      const isNew = fleet.find(id) === undefined && inferFirstContactMs(timesMs, Date.now()) !== undefined;
+      return {
+        ...{ id, name, site, tags: [...tags], alert, maintenance },
+        state: state === 'silent' && isNew ? 'online' : state,
+        problems: toApiSensorProblems(faults),
+        cancelled_alert: cancelled.get(id) ?? null,
+        metrics: shown,
+        metric_count: metrics.counts.get(id) ?? 0,
+        watched: metrics.watched.has(id),
+      };
+    });
     return { items, total: ranked.length };
+  }
+
+  /** The cancelled alert of each device that is outside a band. */
+  async #findCancelled(zones: Actor['zones'], devices: readonly RosterDevice[]): Promise<ReadonlyMap<string, string>> {
+    const { rows } = await this.#stores.database.query<{ device: string; id: string }>(CANCELLED_ALERTS, [zones]);
+    const alerts = new Map(rows.toReversed().map(({ device, id }) => [device, id]));
+    const affected = devices.filter(
+      ({ id, disabled, maintenance }) => alerts.has(id) && !disabled && maintenance === null,
+    );
+    if (affected.length === 0) return new Map();
+    const { shown } = await this.#loadMetrics(affected);
+    const outside = new Set(
+      shown.flatMap(({ device, value, band }) => (sideOfBand(value, band) === undefined ? [] : device)),
+    );
+    return new Map([...alerts].filter(([device]) => outside.has(device)));
   }
 
   async #loadMetrics(devices: readonly RosterDevice[]) {
     const { database } = this.#stores;
-    const { candidates, counts } = await this.#listCandidates(devices);
+    const { candidates, counts, watched } = await this.#listCandidates(devices);
     const latest = await readLatestReadings(database, candidates);
     const read = candidates.map((metric, index): KeyedMetric => {
       const reading = latest[index];
@@ -87,40 +129,35 @@ export class SensorTileService {
     const key = plotted.map(({ device, metricId }) => `${device} ${metricId}`).join();
     const histories = await this.#histories.get(key, async () => await loadDayHistories(database, plotted));
     const shown = byDevice.flat().map((metric) => ({ ...metric, history: histories[plotted.indexOf(metric)] ?? null }));
-    return { shown, counts };
+    return { shown, counts, watched };
   }
 
-  /** Lists each device's metrics without readings, those with a band first. */
+  /** Lists each device's metrics without readings, in the order in which they are shown. */
   async #listCandidates(devices: readonly RosterDevice[]) {
     const { database, rules } = this.#stores;
     const ids = devices.map(({ id }) => id);
-    const series = (await listSeries(database, ids)).filter(({ unit }) => !POSITION_UNITS.has(unit));
-    const { rows: memberships } = await database.query<{ device: string; zone: string }>(
-      `SELECT d.id AS device, z.id AS zone FROM devices d JOIN zones z ON ST_Covers(z.area, d.position::geometry)
-       WHERE d.id = ANY($1)`,
-      [ids],
-    );
+    const series = await listSeries(database, ids);
     const candidates: KeyedMetric[] = [];
     const counts = new Map<string, number>();
-    for (const { id, tags } of devices) {
-      const target = {
-        device: id,
-        tags,
-        zones: memberships.flatMap(({ device, zone }) => (device === id ? zone : [])),
-      };
+    const watched = new Set<string>();
+    for (const target of await loadRuleTargets(database, ids)) {
       const own: KeyedMetric[] = [];
-      for (const metric of series.filter(({ device }) => device === id)) {
-        const watching = selectBandRules((await rules.applicableTo(target, [metric.name])).rules);
-        const band = allowedBand(watching, metric.unit);
-        const ruleUnit = band === null ? null : (watching.find(({ unit }) => unit !== undefined)?.unit ?? null);
-        own.push({ ...metric, band, rule_unit: ruleUnit, value: null, at: null, history: null });
+      for (const metric of series.filter(({ device }) => device === target.device)) {
+        const isPosition = POSITION_UNITS.has(metric.unit);
+        const watch = await describeMetricWatch(
+          rules,
+          target,
+          isPosition ? { name: POSITION_METRIC, unit: null } : metric,
+        );
+        if (watch.watched) watched.add(target.device);
+        if (!isPosition) own.push({ ...metric, ...watch, value: null, at: null, history: null });
       }
-      counts.set(id, own.length);
-      candidates.push(
-        ...own.sort((a, b) => Number(a.band === null) - Number(b.band === null)).slice(0, MAX_CANDIDATES),
-      );
+      counts.set(target.device, own.length);
+      // Select watched metrics first, so that one outside its band is found even if it is a diagnostic.
+      const selected = own.sort((a, b) => Number(b.watched) - Number(a.watched)).slice(0, MAX_CANDIDATES);
+      candidates.push(...selected.sort((a, b) => Number(DIAGNOSTIC.test(a.name)) - Number(DIAGNOSTIC.test(b.name))));
     }
-    return { candidates, counts };
+    return { candidates, counts, watched };
   }
 }
 

@@ -11,9 +11,12 @@ import { successResult } from '../../../core/result.ts';
 import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import type { Actor } from '../../actor.ts';
 import { waitUntilAlertsPersisted } from '../../alerting/alerts/wait-for-stored-alerts.ts';
+import { ActiveRuleCache } from '../../alerting/rules/active-rules.ts';
 import { fieldErrorOutcome, type Outcome } from '../../outcome.ts';
+import { deviceAuditSubject } from '../../security/audit/audit-entry.ts';
 import type { Stores } from '../../stores.ts';
 import { listMaintenancePeriods } from '../devices/maintenance-periods.ts';
+import { describeMetricWatch, loadRuleTargets } from '../devices/metric-watch.ts';
 import { summariseSeries } from './daily-statistics.ts';
 import { listExcursions } from './list-excursions.ts';
 import { limitAfter, loadRetentionLimits } from './retention-limits.ts';
@@ -56,14 +59,18 @@ export async function buildReport(
   const period = { days, fromMs: first.fromMs, toMs: Math.min(last.toMs, nowMs), limits };
   const range = { from: new Date(period.fromMs).toISOString(), to: new Date(period.toMs).toISOString() };
   const devices: ReportDevice[] = [];
+  const rules = new ActiveRuleCache(database);
+  const targets = await loadRuleTargets(database, query.device);
   for await (const page of pageSelectedDevices(database, actor, query.device)) {
     for (const { id, name, site, ...device } of page) {
       const gapRule = { minutes: query.gap_minutes, reportIntervalS: device.report_interval_s };
       const service = { addedMs: device.created_at.getTime(), retiredMs: device.retired_at?.getTime() ?? Infinity };
+      const target = targets.find((each) => each.device === id) ?? { device: id, tags: [], zones: [] };
       const metrics: ReportMetric[] = [];
       for (const each of series.filter((one) => one.device === id)) {
         if (signal?.aborted === true) return fieldErrorOutcome('device', 'was not read: the request was cancelled');
-        metrics.push(await summariseSeries(database, each, period, gapRule, service));
+        const { watched, band } = await describeMetricWatch(rules, target, each);
+        metrics.push({ ...(await summariseSeries(database, each, period, gapRule, service)), watched, band });
       }
       const excursions = await listExcursions(database, actor, id, period);
       if (!excursions.ok) return excursions;
@@ -71,6 +78,7 @@ export async function buildReport(
       if (!maintenance.ok) return maintenance;
       devices.push({
         ...{ id, name, site, metrics, excursions: excursions.value, maintenance: maintenance.value },
+        replacements: await listReplacements(stores, id, range),
         created_at: device.created_at.toISOString(),
         retired_at: device.retired_at?.toISOString() ?? null,
       });
@@ -87,6 +95,18 @@ export async function buildReport(
     },
     devices,
   });
+}
+
+async function listReplacements(
+  { database }: Stores,
+  device: string,
+  { from, to }: { readonly from: string; readonly to: string },
+): Promise<ReportDevice['replacements']> {
+  const { rows } = await database.query<{ at: Date; actor: string }>(
+    `SELECT at, actor FROM audit_entries WHERE subject = $1 AND action = 'device.replace' AND at >= $2 AND at < $3 ORDER BY seq`,
+    [deviceAuditSubject(device), from, to],
+  );
+  return rows.map(({ at, actor }) => ({ at: at.toISOString(), by: actor }));
 }
 
 async function listAllMaintenance(

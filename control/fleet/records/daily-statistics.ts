@@ -2,6 +2,7 @@ import type { Pool } from 'pg';
 import type { ReportDay, ReportMetric } from '../../../contracts/api/records.ts';
 import { chooseGapMinutes, findGaps, type MinuteRange } from '../../../core/records/gaps.ts';
 import type { LocalDay } from '../../../core/records/period.ts';
+import { timeWeightsOf } from '../../../core/records/time-weights.ts';
 import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { runThrottled } from '../../alerting/backtest/database-budget.ts';
 import type { RetentionLimits } from './retention-limits.ts';
@@ -22,16 +23,20 @@ export interface ReportPeriod {
 
 interface Totals {
   readonly readings: number;
-  readonly sum: number | null;
+  /** Sum of each rollup's mean times its weight; NaN if a rollup has no sum. */
+  readonly weightedSum: number;
+  readonly weight: number;
   readonly min: number;
   readonly max: number;
 }
 
-interface DayRow extends Totals {
+interface DayRow extends Omit<Totals, 'weightedSum' | 'weight'> {
   /** Index into the period's days. */
   readonly day: number;
   /** Start of each rollup, in Unix minutes. */
   readonly starts: readonly number[];
+  /** Mean of each rollup. */
+  readonly means: readonly (number | null)[];
 }
 
 /**
@@ -44,7 +49,7 @@ export async function summariseSeries(
   period: ReportPeriod,
   gapRule: { readonly minutes: number | undefined; readonly reportIntervalS: number | null },
   service: { readonly addedMs: number; readonly retiredMs: number },
-): Promise<ReportMetric> {
+): Promise<Omit<ReportMetric, 'watched' | 'band'>> {
   const { days, fromMs, toMs, limits } = period;
   const rows: DayRow[] = [];
   const covered: MinuteRange[] = [];
@@ -62,6 +67,7 @@ export async function summariseSeries(
   }
   const retainedFromMs = Math.min(limits.minutes, limits.hours);
   const gapMinutes = gapRule.minutes ?? chooseGapMinutes(covered, gapRule.reportIntervalS);
+  const totals = weigh(rows, timeWeightsOf(covered, gapMinutes));
   // An hour that straddles the start of the period was not read, so nothing is known about it.
   const knownFromMs = Math.max(
     retainedFromMs,
@@ -74,7 +80,7 @@ export async function summariseSeries(
   const expected = [toMinute(Math.max(knownFromMs, firstMs)), toMinute(Math.min(toMs, lastMs))] as const;
   const gaps = findGaps(covered, expected, gapMinutes).map(([from, to]) => [from * MINUTE_MS, to * MINUTE_MS] as const);
   const describeDay = (day: LocalDay, index: number): ReportDay => {
-    const summary = summarise(rows.filter((row) => row.day === index));
+    const summary = summarise(totals.filter((row) => row.day === index));
     const hasGap = gaps.some(([from, to]) => from < day.toMs && to > day.fromMs);
     const isExpired = day.fromMs < retainedFromMs;
     const withReadings = hasGap || isExpired || day.toMs > toMs ? 'partial' : 'complete';
@@ -88,7 +94,7 @@ export async function summariseSeries(
     };
   };
   return {
-    ...{ metric: series.name, unit: series.unit, ...summarise(rows) },
+    ...{ metric: series.name, unit: series.unit, ...summarise(totals) },
     days: days.flatMap((day, index) =>
       (day.toMs > firstMs || day.fromMs < retainedFromMs) && day.fromMs < lastMs ? describeDay(day, index) : [],
     ),
@@ -105,8 +111,8 @@ async function loadDays(
   window: readonly [fromMs: number, toMs: number],
 ): Promise<readonly DayRow[]> {
   const { rows } = await database.query<DayRow>(
-    `SELECT width_bucket(minute, $3::integer[]) - 1 AS day, sum(numbers)::float8 AS readings, sum(sum), min(min), max(max),
-       json_agg(minute ORDER BY minute) AS starts
+    `SELECT width_bucket(minute, $3::integer[]) - 1 AS day, sum(numbers)::float8 AS readings, min(min), max(max),
+       json_agg(minute ORDER BY minute) AS starts, json_agg(sum / numbers ORDER BY minute) AS means
      FROM (SELECT (date_part('epoch', time) / 60)::integer AS minute, numbers, sum, min, max FROM readings_${unit}
            WHERE device_id = $1 AND metric_id = $2 AND time >= $4 AND time < $5 AND numbers > 0) rollups
      GROUP BY 1 ORDER BY 1`,
@@ -115,10 +121,25 @@ async function loadDays(
   return rows;
 }
 
+/** @param weights one per rollup, in the order of `rows` */
+function weigh(rows: readonly DayRow[], weights: readonly number[]): (DayRow & Totals)[] {
+  let next = 0;
+  return rows.map((row) => {
+    let [weightedSum, weight] = [0, 0];
+    for (const mean of row.means) {
+      const minutes = weights[next++] ?? 0;
+      weightedSum += (mean ?? NaN) * minutes;
+      weight += minutes;
+    }
+    return { ...row, weightedSum, weight };
+  });
+}
+
 function summarise(parts: readonly Totals[]): Pick<ReportDay, 'readings' | 'min' | 'max' | 'mean'> {
   if (parts.length === 0) return { readings: 0, min: null, max: null, mean: null };
   const readings = parts.reduce((total, part) => total + part.readings, 0);
-  const mean = parts.reduce((total, part) => total + (part.sum ?? NaN), 0) / readings;
+  const weight = parts.reduce((total, part) => total + part.weight, 0);
+  const mean = parts.reduce((total, part) => total + part.weightedSum, 0) / weight;
   return {
     readings,
     min: Math.min(...parts.map(({ min }) => min)),

@@ -29,7 +29,16 @@ export function allowedBand(rules: readonly ThresholdRule[], unit: string | null
   return { min: min === -Infinity ? null : min, max: max === Infinity ? null : max };
 }
 
-export function sideOfBand(value: unknown, band: AllowedBand | null): 'below' | 'above' | undefined {
+/** Whether a rule can alert on the values of a metric in its scope. An absence rule only notices that there are none. */
+export function watchesValues(rule: Rule, unit: string | null): boolean {
+  if (rule.kind === 'quorum') return rule.enabled;
+  if (!rule.enabled || rule.emits !== 'alert' || rule.kind === 'absence') return false;
+  return rule.kind !== 'threshold' || allowedBand([rule], unit) !== null;
+}
+
+/** As in rules, a boolean counts as 0 or 1. */
+export function sideOfBand(reading: unknown, band: AllowedBand | null): 'below' | 'above' | undefined {
+  const value = typeof reading === 'boolean' ? Number(reading) : reading;
   if (typeof value !== 'number' || band === null) return undefined;
   if (value < (band.min ?? -Infinity)) return 'below';
   return value > (band.max ?? Infinity) ? 'above' : undefined;

@@ -184,6 +184,35 @@ test('the time before a device was added and after it was retired is neither lis
   );
 });
 
+test('a burst of readings does not outweigh the day, and the report has limits and replacements', async () => {
+  const { database } = api.stores;
+  await new Registry(database).registerDevices([deviceRegistration('probe')]);
+  const startUs = usOf('2025-10-27T00:00:00Z');
+  const burstUs = startUs + 50 * 60e6;
+  const timesUs = [...evenTimes(startUs, 10, 300e6), ...evenTimes(burstUs, 60, 1e6), burstUs + 60e6];
+  const values = (us: number): number => (us >= burstUs && us < burstUs + 60e6 ? -100 : 4);
+  await new ReadingsStore(database, 1).store([
+    rowPack({ device: 'probe', timesUs, metrics: { temperature: values, humidity: () => 50 } }),
+  ]);
+  const { metrics = [] } = (await report('device=probe&from=2025-10-27&to=2025-10-27')).devices[0] ?? {};
+  assert.deepEqual(
+    Object.fromEntries(metrics.map(({ metric, mean, watched, band }) => [metric, [mean, watched, band]])),
+    {
+      temperature: [(51 * 4 - 100) / 52, true, { min: null, max: 8 }],
+      humidity: [50, false, null],
+    },
+  );
+  const admin = await api.signInAs({ handle: 'carla', role: 'admin' });
+  const replaced = await api.ask('POST', '/v1/devices/probe/replacements', { token: admin, body: {} });
+  assert.ok(replaced.status < 300, JSON.stringify(replaced.body));
+  const dateIn = (days: number): string => new Date(Date.now() + days * 86_400_000).toISOString().slice(0, 10);
+  const [device] = (await report(`device=probe&from=${dateIn(-1)}&to=${dateIn(0)}`)).devices;
+  assert.deepEqual(
+    device?.replacements.map(({ by }) => by.replace('operator:', '')),
+    ['carla'],
+  );
+});
+
 const KOLKATA = 'device=fridge-1&from=2025-10-25&to=2025-10-26&time_zone=Asia/Kolkata';
 
 test('days of a half-hour zone end on the half hour', async () => {

@@ -91,6 +91,13 @@ test('a cold store gets tiles with values, bands and alerts, worst first', async
         ['north-1', undefined, { min: 2, max: 7 }],
       ],
     );
+    assert.deepEqual(
+      items[2]?.metrics.map(({ name, watched }) => [name, watched]),
+      [
+        ['temperature', true],
+        ['door', false],
+      ],
+    );
     assert.deepEqual(items[2]?.metrics[0]?.history?.max.filter(Boolean), [6.5, 5]);
   });
   const own = sensorTilesSchema.parse(await get('/v1/overview/sensors', northToken));
@@ -102,13 +109,20 @@ test('a cold store gets tiles with values, bands and alerts, worst first', async
     await textOf(page, '[data-device=south-1]'),
     /−5\.1\s°Ctemperature\d+\s\w+ agoAllowed 2\s°C to 8\s°C.*Below the limit.*Severe: Out of range/,
   );
-  assert.match(await textOf(page, '[data-device=north-1]'), /41\s°F.*35\.6\s°F to 44\.6\s°F.*Ondoor/);
+  assert.match(await textOf(page, '[data-device=north-1]'), /41\s°F.*35\.6\s°F to 44\.6\s°F.*opendoor \(no rule\)/);
   assert.match(await textOf(page, '[data-device=nowhere-1]'), /No readings yet/);
   assert.equal(await page.$('.map'), null);
   assert.doesNotMatch(await textOf(page, 'main'), /earthquake|station|warning time/i);
   await press(page, 'By tag');
   await says(page, 'dairy');
   await assertForEverybody(page);
+
+  const alertId = sensorTilesSchema.parse(await get('/v1/overview/sensors')).items[0]?.alert?.id;
+  await api.ask('POST', `/v1/alerts/${alertId}/cancellation`, { token, body: { reason: 'Seen' } });
+  await eventually(async () => {
+    const [first] = sensorTilesSchema.parse(await get('/v1/overview/sensors')).items;
+    assert.deepEqual([first?.id, first?.alert, first?.cancelled_alert], ['south-1', null, alertId]);
+  });
 });
 
 test('the checklist follows the real state, and stays dismissed', async () => {

@@ -1,6 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { commonScale, judgeTrace, measureTrace } from '../../../console/pages/overview/trace-analysis.ts';
+import {
+  commonScale,
+  judgeTrace,
+  measureTrace,
+  visibleWindowMs,
+} from '../../../console/pages/overview/trace-analysis.ts';
 
 const trace = (amplitudeAt: (bucket: number) => number, length = 300) =>
   measureTrace(
@@ -15,4 +20,10 @@ test('a stuck and a noisy station stand out, but neither a passing lorry nor a s
     [undefined, undefined, undefined, 'flat', 'noisy', undefined, undefined],
   );
   assert.equal(commonScale([...quiet, trace(() => 0), trace(() => 0.15)]), 0.01, 'set by the typical station');
+});
+
+test('the window covers the samples at hand, up to a minute', () => {
+  const windowOf = (ageMs: number) =>
+    visibleWindowMs([new Map(), new Map([[100_000 - ageMs, [0, 1] as const]])], 100_000);
+  assert.deepEqual([1000, 33_000, 61_000].map(windowOf), [25_000, 35_000, 60_000]);
 });

@@ -68,3 +68,10 @@ test('the title prefers a named place and does not follow a revised epicentre', 
     'Pinotepa Nacional',
   );
 });
+
+test('a city is listed although a named place or a small town is near it', () => {
+  const named = [place('Santa Fe', 37.189, -3.718)];
+  const chosen = names(findWarnedPlaces(earthquake({ lat: 37.05, lon: -3.96 }, 6.4), { named }, 8));
+  assert.equal(chosen.filter((name) => name === 'Granada').length, 1, chosen.join());
+  assert.ok(names(findWarnedPlaces(earthquake({ lat: 37.17, lon: -4.1 }, 6.4), { named: [] }, 8)).includes('Granada'));
+});
