@@ -67,6 +67,7 @@ export const coverageReportSchema = z.object({
     z.object({
       id: z.string(),
       name: z.string(),
+      /** `online` for a station whose sensor is faulty. */
       state: deviceStateSchema,
       position: geoJsonPointSchema,
       gain_km2: gainSchema,

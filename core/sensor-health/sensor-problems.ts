@@ -132,3 +132,9 @@ function motionProblems(
   }
   return problems;
 }
+
+const DISABLING_FAULTS: ReadonlySet<SensorProblem['kind']> = new Set(['stuck', 'scale', 'low_rate', 'noisy']);
+
+/** Whether a sensor with these problems misses earthquakes, or detects only strong ones. */
+export const hasDisablingFault = (problems: readonly SensorProblem[] = []): boolean =>
+  problems.some(({ kind }) => DISABLING_FAULTS.has(kind));

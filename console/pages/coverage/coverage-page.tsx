@@ -127,7 +127,7 @@ function Summary({
       <ul>
         {repairs.map(({ id, name, state, gain_km2: wins }) => (
           <li key={id} class="suggestion">
-            <Icon name={state} />
+            <Icon name={state === 'online' ? 'cross' : state} />
             <a href={`/devices/${encodeURIComponent(id)}`}>{name}</a>
             <b>{gain(wins)}</b>
           </li>

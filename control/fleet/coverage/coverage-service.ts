@@ -149,7 +149,7 @@ async function computeCoverage(
   if (found === undefined) return EMPTY_COVERAGE;
   const { quorum: rule, metrics } = found;
   const voters = await loadCoverageStations(stores, metrics, zones);
-  const healthy = voters.filter(({ state }) => state === 'online');
+  const healthy = voters.filter(({ state, isFaulty }) => state === 'online' && !isFaulty);
   const grid = await loadCoverageGrid(stores, zones, rule.within_m);
   await letOthers();
   const map = new CoverageMap(rule, grid.cells, healthy, TIMELY_DETECTION_S);
@@ -237,7 +237,7 @@ async function findRepairs(map: CoverageMap, voters: readonly CoverageStation[])
   const repairs: CoverageReport['repairs'] = [];
   for (const voter of voters) {
     // Do not reveal devices outside the caller's zones.
-    if (voter.state === 'online' || !voter.isVisible) continue;
+    if ((voter.state === 'online' && !voter.isFaulty) || !voter.isVisible) continue;
     await letOthers();
     const gain = map.gainOf(voter);
     if (gainScore(gain) === 0) continue;

@@ -1,14 +1,18 @@
 import type { DeviceState } from '../../../contracts/api/devices.ts';
 import type { EligibleStation } from '../../../core/detection/quorum/detection-time.ts';
 import { coarsenDevicePosition } from '../../../core/geo/coarsen.ts';
+import { hasDisablingFault } from '../../../core/sensor-health/sensor-problems.ts';
 import { deviceVisibleSql } from '../../actor.ts';
 import { IN_MAINTENANCE_SQL } from '../devices/maintenance-periods.ts';
 import type { DeviceStores } from '../devices/presence.ts';
+import { readSensorProblems } from '../devices/sensor-health.ts';
 
 export interface CoverageStation extends EligibleStation {
   readonly name: string | null;
   /** A station in maintenance cannot vote, and counts as `disabled`. */
   readonly state: DeviceState;
+  /** Online, but with a sensor fault that makes it miss earthquakes. */
+  readonly isFaulty: boolean;
   readonly isVisible: boolean;
 }
 
@@ -29,11 +33,11 @@ interface StationRow {
  * @param zones the caller's zones
  */
 export async function loadCoverageStations(
-  { database, contacts }: DeviceStores,
+  { database, redis, contacts }: DeviceStores,
   metrics: readonly string[],
   zones: readonly string[] | null,
 ): Promise<readonly CoverageStation[]> {
-  const fleet = await contacts.read();
+  const [fleet, problems] = await Promise.all([contacts.read(), readSensorProblems(redis)]);
   const { rows } = await database.query<StationRow>(
     `SELECT d.id, d.name, d.site, d.owner, d.disabled OR ${IN_MAINTENANCE_SQL} AS disabled,
             ST_Y(d.position::geometry) AS lat, ST_X(d.position::geometry) AS lon,
@@ -45,6 +49,7 @@ export async function loadCoverageStations(
   return rows.map(({ id, name, site, owner, disabled, lat, lon, is_seen: isVisible }) => {
     const state = fleet.stateOf({ id, disabled });
     const position = isVisible ? { lat, lon } : coarsenDevicePosition({ lat, lon });
-    return { device: id, name, site, owner, position, state, isVisible };
+    const isFaulty = state === 'online' && hasDisablingFault(problems.get(id));
+    return { device: id, name, site, owner, position, state, isFaulty, isVisible };
   });
 }

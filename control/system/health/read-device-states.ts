@@ -4,7 +4,7 @@ import { parseDeviceRejections } from '../../../contracts/redis/rejection.ts';
 import { isQuarantined } from '../../../core/detection/quorum/quarantine.ts';
 import type { DeviceStates } from '../../../core/health/device-states.ts';
 import type { Finding, FleetDevice } from '../../../core/health/finding.ts';
-import type { SensorProblem } from '../../../core/sensor-health/sensor-problems.ts';
+import { hasDisablingFault } from '../../../core/sensor-health/sensor-problems.ts';
 import type { ReadingSkipReason } from '../../../core/sensor-health/skipped-readings.ts';
 import { CLOCK_SKEW_WARNING_MS } from '../../../core/telemetry/clock-offset.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -12,8 +12,6 @@ import { readMaintenance } from '../../../platform/redis/read-maintenance.ts';
 import { PresenceReader } from '../../fleet/devices/presence.ts';
 import { readSensorProblems, readBooleanMetricNames } from '../../fleet/devices/sensor-health.ts';
 
-/** Faults with which a sensor misses earthquakes, or detects only strong ones. */
-const DISABLING_FAULTS: ReadonlySet<SensorProblem['kind']> = new Set(['stuck', 'scale', 'low_rate', 'noisy']);
 const MAX_NAMED = 5;
 
 /**
@@ -59,7 +57,7 @@ export async function readDeviceStates(
       const clock = problems.get(device)?.find((problem) => problem.kind === 'clock');
       return clock?.kind === 'clock' ? clock.value * 1000 : storedOffsetsMs.get(device);
     },
-    isFaulty: (device) => problems.get(device)?.some(({ kind }) => DISABLING_FAULTS.has(kind)) ?? false,
+    isFaulty: (device) => hasDisablingFault(problems.get(device)),
     isInMaintenance: (device) => nowUs < (maintenance.get(device)?.untilUs ?? 0),
     isQuarantined: (rule, device) =>
       isQuarantined(rule.quarantine, quorums.get(rule.id)?.falseTriggers ?? {}, device, nowUs),
