@@ -18,6 +18,25 @@ export function GatewayStateBadge({ state }: Pick<Gateway, 'state'>) {
   );
 }
 
+/** What keeps an online gateway from passing readings on. */
+export function GatewayFaults({ state, status }: Pick<Gateway, 'state' | 'status'>) {
+  if (state !== 'online' || status === null) return null;
+  const t = gatewayTexts.value;
+  const faults = [
+    ...status.inputs.filter(({ connected }) => !connected).map(({ address }) => `${t.disconnected}: ${address}`),
+    ...(status.ingest_error === null ? [] : [t.deliveryError]),
+  ];
+  return (
+    <>
+      {faults.map((fault) => (
+        <p key={fault} class="small">
+          <Icon name="cross" /> {fault}
+        </p>
+      ))}
+    </>
+  );
+}
+
 /** A component, so that the ticking clock does not render the whole table again. */
 export function TimeAgo({ ms }: { readonly ms: number }) {
   return <>{texts.value.ago(roundDuration(Math.max(0, now.value - ms) / 1000))}</>;

@@ -9,7 +9,7 @@ import { TextField } from '../../components/form.tsx';
 import { PageLayout, Table } from '../../components/layout.tsx';
 import { getFormText } from '../../format/form-data.ts';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
-import { formatQueue, GatewayStateBadge } from './gateway-status.tsx';
+import { formatQueue, GatewayFaults, GatewayStateBadge } from './gateway-status.tsx';
 import { requestGatewayToken, SetupDialog } from './setup-dialog.tsx';
 import './gateways.css';
 
@@ -53,6 +53,7 @@ export function GatewaysPage() {
                   <td>{mayChange ? <a href={`/gateways/${gateway.id}`}>{gateway.id}</a> : gateway.id}</td>
                   <td>
                     <GatewayStateBadge state={gateway.state} />
+                    <GatewayFaults {...gateway} />
                   </td>
                   <td>{t.deviceCount(gateway.devices)}</td>
                   <td data-label={t.votes}>
