@@ -67,6 +67,9 @@ const CLOCK_PREFIX = 'clock:';
 const MOTION_PREFIX = 'motion:';
 const GEOPHONE_PREFIX = 'geophone:';
 
+/** The checkpoint field of a rule state, by `<rule>|<device>`. */
+export const ruleStateField = (key: string): string => `${STATE_PREFIX}${key}`;
+
 const positionSchema = z.object({ lat: z.number(), lon: z.number() });
 const lastingSchema = z.object({
   timeUs: z.int(),
@@ -246,7 +249,7 @@ export function serialiseDetectionCheckpoint({
   geophones = new Map(),
 }: DetectionCheckpoint): Record<string, string> {
   const fields: Record<string, string> = { [CHECKPOINT_CURSOR_FIELD]: position };
-  for (const [key, state] of states) fields[`${STATE_PREFIX}${key}`] = JSON.stringify(state);
+  for (const [key, state] of states) fields[ruleStateField(key)] = JSON.stringify(state);
   for (const [device, { key, nonce, createdUs }] of clocks) {
     fields[`${CLOCK_PREFIX}${device}`] = JSON.stringify([key, nonce, createdUs]);
   }

@@ -8,6 +8,7 @@ import {
   checkBooleanThreshold,
   checkUnmonitoredDevices,
   checkOverdueMetrics,
+  checkRuleStates,
   metricsOfRule,
   type UnmonitoredDevices,
 } from './unmonitored-devices.ts';
@@ -55,6 +56,7 @@ export function checkDeviceRuleHealth(rule: DeviceRule, input: DeviceRuleHealthI
     const [facts, isTotal] = [truncateDeviceList(paused), watched.length === 0];
     configured.push({ code: 'devices-in-maintenance', level: isTotal ? 'warning' : 'info', isTotal, facts });
   }
+  configured.push(...checkRuleStates(rule, watched, states));
   // Absence rules exist to detect offline devices, so those are not a fault.
   if (rule.kind === 'absence' || watched.length === 0) return configured;
   return [

@@ -1,6 +1,14 @@
 import type { QuorumRule } from '../detection/rules/rule.ts';
 import type { ReadingSkipReason } from '../sensor-health/skipped-readings.ts';
 
+/** The detection states that keep a rule from alerting for a device. */
+export interface RuleStates {
+  /** By rule: the devices whose alert was cancelled while its condition still holds. */
+  readonly suppressed: ReadonlyMap<string, ReadonlySet<string>>;
+  /** Whether an absence rule has had a reading to count from. Read only for offline devices. */
+  hasAbsenceTimer(rule: string, device: string): boolean;
+}
+
 /** The live state of devices, by id. */
 export interface DeviceStates {
   /** `late`: the device is sending, but its readings are over a minute old. */
@@ -13,6 +21,7 @@ export interface DeviceStates {
   isFaulty(device: string): boolean;
   isInMaintenance(device: string): boolean;
   isQuarantined(rule: QuorumRule, device: string): boolean;
+  readonly rules?: RuleStates | undefined;
   /** By device: metrics that it has stopped sending while it still sends others. */
   readonly overdue: ReadonlyMap<string, readonly { readonly metric: string; readonly isPeriodic: boolean }[]>;
   /** By device: the metrics whose last value was a boolean. Read only for `RuleCoverageAnalyser.possibleSwitches`. */

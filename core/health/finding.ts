@@ -71,6 +71,8 @@ export interface DetectionFindingParams {
   'metric-overdue': TruncatedDeviceList & { readonly metrics: readonly string[] };
   /** `found`: the devices' spellings of the rule's `tags`. */
   'tag-mismatch': TruncatedDeviceList & { readonly tags: readonly string[]; readonly found: readonly string[] };
+  'alert-suppressed': TruncatedDeviceList;
+  'already-silent': TruncatedDeviceList;
   'test-devices': TruncatedDeviceList;
   'devices-in-maintenance': TruncatedDeviceList;
   'devices-disabled': TruncatedDeviceList;

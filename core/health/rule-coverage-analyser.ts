@@ -104,6 +104,11 @@ export class RuleCoverageAnalyser {
     return (rule.kind === 'quorum' ? this.networkOf(rule) : this.#inputOf(rule)).places;
   }
 
+  /** The devices that can raise an alert of the rule's status. */
+  eligibleDevicesOf(rule: DeviceRule): readonly FleetDevice[] {
+    return this.#inputOf(rule).eligible;
+  }
+
   hasDevices(rule: DeviceRule): boolean {
     const { usable, wrongUnit } = this.#coverage.devicesOf(rule.id);
     return usable.length + wrongUnit.length > 0;

@@ -68,6 +68,27 @@ export function checkOverdueMetrics(
   ];
 }
 
+/** Finds the devices for which the rule's condition holds, but which have no alert and will not get one. */
+export function checkRuleStates(
+  rule: DeviceRule,
+  devices: readonly FleetDevice[],
+  states: DeviceStates,
+): readonly Finding[] {
+  const { rules } = states;
+  if (rules === undefined) return [];
+  const cancelled = rules.suppressed.get(rule.id);
+  const suppressed = cancelled === undefined ? [] : devices.filter(({ id }) => cancelled.has(id));
+  const silent =
+    rule.kind === 'absence'
+      ? devices.filter(({ id }) => states.connection(id) === 'offline' && !rules.hasAbsenceTimer(rule.id, id))
+      : [];
+  const findings: Finding[] = [];
+  if (suppressed.length > 0)
+    findings.push({ code: 'alert-suppressed', level: 'warning', facts: truncateDeviceList(suppressed) });
+  if (silent.length > 0) findings.push({ code: 'already-silent', level: 'warning', facts: truncateDeviceList(silent) });
+  return findings;
+}
+
 /** Whether no boolean can exceed the rule's threshold. Rules read true as 1 and false as 0. */
 export const isThresholdUnreachableByBoolean = (rule: DeviceRule): rule is ThresholdRule =>
   rule.kind === 'threshold' &&

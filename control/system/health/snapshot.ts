@@ -10,6 +10,7 @@ import {
 } from '../../../core/health/pipeline.ts';
 import { RuleCoverageAnalyser } from '../../../core/health/rule-coverage-analyser.ts';
 import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
+import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { createBacklogReader, type BacklogReader } from '../../../platform/redis/stream-backlog.ts';
 import type { DatabaseStore } from '../../stores.ts';
@@ -18,6 +19,7 @@ import { readDeviceStates } from './read-device-states.ts';
 import { readGatewayHealth } from './read-gateways.ts';
 import { readPipelineState, readProbeResult } from './read-pipeline-state.ts';
 import { RegistryReader } from './read-registry.ts';
+import { readRuleStates } from './read-rule-states.ts';
 import {
   readProjectedRoutingRows,
   toNotificationRoutingState,
@@ -55,6 +57,7 @@ export class HealthSnapshotReader {
   readonly #stores: HealthStores;
   readonly #registry: RegistryReader;
   readonly #readBacklog: BacklogReader;
+  readonly #alerts: AlertLog;
   /** At most one query is in flight, so that queries do not pile up on a hanging database. */
   #query: Promise<DatabaseHealthInputs | undefined> | undefined;
   #reads = 0;
@@ -66,6 +69,7 @@ export class HealthSnapshotReader {
   constructor(stores: HealthStores) {
     this.#stores = stores;
     this.#registry = new RegistryReader(stores.redis);
+    this.#alerts = new AlertLog(stores.redis);
     this.#readBacklog = createBacklogReader(stores.redis);
   }
 
@@ -116,17 +120,19 @@ export class HealthSnapshotReader {
       readProbeResult(redis, stored?.probeLinks ?? []),
     ]);
     const model = await this.#registry.read();
-    const [states, rows, gateways] = await Promise.all([
+    const [devices, rows, gateways] = await Promise.all([
       readDeviceStates(redis, this.#clockOffsetsMs, model.possibleSwitches),
       stored?.routing ?? readProjectedRoutingRows(redis),
       readGatewayHealth(redis, stored?.gateways ?? []),
     ]);
+    const connected = withGatewayOutages(devices, gateways, Date.now());
+    const states = { ...connected, rules: await readRuleStates(redis, this.#alerts, model, connected) };
     const isStale = stored === undefined || probe?.writeFailure !== undefined;
     return {
       pipeline,
       probe,
       model,
-      states: withGatewayOutages(states, gateways, Date.now()),
+      states,
       gateways,
       rows: rows && (await mergeLiveChannelFailures(redis, rows, isStale)),
     };

@@ -194,6 +194,16 @@ export const englishFindingTexts: FindingTranslations = {
     `tags are case-sensitive: the rule selects ${list(facts.tags)}, but ${facts.total === 1 ? 'the device has' : 'the devices have'} ${list(facts.found)}`,
     'correct the tag on the Devices page, or add that spelling to the rule',
   ],
+  'alert-suppressed': (facts, { subject }) => [
+    `rule ${subject} raises no new alert for ${names(facts)}`,
+    'the alert was cancelled, but its condition still holds',
+    'check the device; the rule alerts again only after the condition has ended and returned',
+  ],
+  'already-silent': (facts, { subject }) => [
+    `rule ${subject} raises no alert for ${names(facts)}`,
+    `${facts.total === 1 ? 'the device is' : 'the devices are'} offline, and the rule counts silence only from the first reading that it receives`,
+    CHECK_DEVICES,
+  ],
   'test-devices': (facts, context) => [
     fires(context),
     `it raises no real alert for ${names(facts)}, whose status is Test`,
@@ -246,7 +256,7 @@ export const englishFindingTexts: FindingTranslations = {
   ],
   'gateway-input-down': ({ address, error }, { subject }) => [
     `gateway ${subject} does not hear its sensors`,
-    `it is disconnected from ${address}${error === null ? '' : `: ${error}`}`,
+    `it is disconnected from ${address}${error === null ? '' : ` (${error})`}`,
     "start the broker, or correct the address and login in the gateway's command",
   ],
   'gateway-queue-full': ({ percent }, { subject }) => [

@@ -200,6 +200,16 @@ export const spanishFindingTexts: FindingTranslations = {
     `las etiquetas distinguen mayúsculas: la regla selecciona ${list(facts.tags)}, pero ${facts.total === 1 ? 'el dispositivo tiene' : 'los dispositivos tienen'} ${list(facts.found)}`,
     'corrija la etiqueta en la página Dispositivos, o añada esa variante a la regla',
   ],
+  'alert-suppressed': (facts, { subject }) => [
+    `la regla ${subject} no emite una alerta nueva para ${names(facts)}`,
+    'la alerta se canceló, pero su condición se sigue cumpliendo',
+    'revise el dispositivo; la regla solo vuelve a alertar cuando la condición termina y se repite',
+  ],
+  'already-silent': (facts, { subject }) => [
+    `la regla ${subject} no emite alertas para ${names(facts)}`,
+    `${facts.total === 1 ? 'el dispositivo está' : 'los dispositivos están'} sin conexión, y la regla solo cuenta el silencio desde la primera lectura que recibe`,
+    CHECK_DEVICES,
+  ],
   'test-devices': (facts, context) => [
     fires(context),
     `no emite alertas reales para ${names(facts)}, cuyo estado es Test`,
@@ -252,7 +262,7 @@ export const spanishFindingTexts: FindingTranslations = {
   ],
   'gateway-input-down': ({ address, error }, { subject }) => [
     `la pasarela ${subject} no recibe a sus sensores`,
-    `está desconectada de ${address}${error === null ? '' : `: ${error}`}`,
+    `está desconectada de ${address}${error === null ? '' : ` (${error})`}`,
     'inicie el bróker, o corrija la dirección y las credenciales en el comando de la pasarela',
   ],
   'gateway-queue-full': ({ percent }, { subject }) => [

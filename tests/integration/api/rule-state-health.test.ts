@@ -1,0 +1,71 @@
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { shardOf } from '../../../contracts/redis/shard.ts';
+import { loadCoverageStations } from '../../../control/fleet/coverage/load-stations.ts';
+import { PresenceReader } from '../../../control/fleet/devices/presence.ts';
+import { toHealthResponse } from '../../../control/system/health/present.ts';
+import { buildHealthReport } from '../../../control/system/health/report.ts';
+import { HealthSnapshotReader } from '../../../control/system/health/snapshot.ts';
+import { ruleSchema } from '../../../core/detection/rules/rule.ts';
+import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
+import { numberReading } from '../../support/admitted-packs.ts';
+import { readTransitions, thresholdRule } from '../../support/detecting.ts';
+import { ObservedRegion } from '../../support/observed-region.ts';
+import { Registry } from '../../support/registry.ts';
+import { openWorkerStores, SHARD_COUNT, type WorkerStores } from '../../support/worker-stores.ts';
+
+let stores: WorkerStores;
+let region: ObservedRegion;
+
+before(async () => {
+  stores = await openWorkerStores();
+  await stores.redis.set(redisKeys.shardCount, SHARD_COUNT);
+  region = await ObservedRegion.open(stores, [thresholdRule({ id: 'warm', status: 'Actual' })]);
+});
+after(async () => await stores[Symbol.asyncDispose]());
+
+const send = (device: string, value: number) =>
+  region.send({ device, readings: [numberReading('x', Date.now() * 1000, value)] });
+
+/** Titles of the findings with this code. No worker process runs here, so the platform's own findings are left out. */
+async function titlesOf(code: string, zones: readonly string[] | null = null): Promise<readonly string[]> {
+  await region.project();
+  const read = await new HealthSnapshotReader(stores).read();
+  const snapshot = { ...read, platform: [], states: read.lastStates };
+  const { findings } = toHealthResponse(await buildHealthReport(stores, snapshot, { role: 'admin', zones }), 'en');
+  return findings.filter((finding) => finding.code === code).map(({ title }) => title);
+}
+
+test('a cancelled alert is a warning for as long as its condition holds', async () => {
+  await send('south-1', 1);
+  await send('north-1', 20);
+  assert.deepEqual(await titlesOf('alert-suppressed'), []);
+  const alertId = (await readTransitions(stores.redis))[0]?.transition.alert_id ?? '';
+  await new AlertLog(stores.redis).appendByOperator({ field: 'warm|north-1', alertId, kind: 'cancelled', name: 'ana' });
+  await send('north-1', 25);
+  assert.deepEqual(await titlesOf('alert-suppressed'), ['rule warm raises no new alert for north-1']);
+  assert.deepEqual(await titlesOf('alert-suppressed', ['south']), []);
+  await send('north-1', 1);
+  assert.deepEqual(await titlesOf('alert-suppressed'), []);
+});
+
+test('coverage does not count on a station with a stuck sensor', async () => {
+  const key = redisKeys.sensorProblems(shardOf('north-1', SHARD_COUNT));
+  await stores.redis.hset(key, 'north-1', JSON.stringify([{ kind: 'stuck', value: 60, limit: 30 }]));
+  const { database, redis } = stores;
+  const stations = await loadCoverageStations({ database, redis, contacts: new PresenceReader(redis) }, ['x'], null);
+  assert.deepEqual(
+    stations.filter(({ isFaulty }) => isFaulty).map(({ device }) => device),
+    ['north-1'],
+  );
+});
+
+test('an absence rule names the offline devices that it has never heard', async (t) => {
+  const silence = { kind: 'absence', id: 'silence', version: 1, severity: 'Severe', headline: 'Silent', absent_s: 60 };
+  await new Registry(stores.database).applyRules([ruleSchema.parse({ ...silence, scope: { metrics: ['x'] } })]);
+  assert.deepEqual(await titlesOf('already-silent'), [], 'both are still online');
+  await send('north-1', 1);
+  t.mock.timers.enable({ apis: ['Date'], now: Date.now() + 2 * 3_600_000 });
+  assert.deepEqual(await titlesOf('already-silent'), ['rule silence raises no alert for south-1']);
+});
