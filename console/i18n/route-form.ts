@@ -23,6 +23,8 @@ const en = {
   link: {
     title: 'Acknowledge the alert',
     text: 'Others will see that you are handling it, and reminders and escalations stop.',
+    atDevice: (headline: string, device: string) => `${headline} at ${device}`,
+    taken: (name: string) => `${name} has already acknowledged it.`,
     note: 'Note (optional)',
     button: 'Acknowledge',
     done: (headline: string) => `Acknowledged: ${headline}`,
@@ -56,6 +58,8 @@ const es: typeof en = {
   link: {
     title: 'Reconocer la alerta',
     text: 'Los demás verán que usted se ocupa de ella, y se detienen los recordatorios y los escalados.',
+    atDevice: (headline, device) => `${headline} en ${device}`,
+    taken: (name) => `${name} ya la ha reconocido.`,
     note: 'Nota (opcional)',
     button: 'Reconocer',
     done: (headline) => `Reconocida: ${headline}`,

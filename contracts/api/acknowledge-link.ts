@@ -13,3 +13,15 @@ export const acknowledgedByLinkSchema = z.object({
   already: z.boolean(),
 });
 export type AcknowledgedByLink = z.infer<typeof acknowledgedByLinkSchema>;
+
+/** Body of `POST /v1/acknowledgements/preview`. A POST keeps the token out of URLs and logs. */
+export const acknowledgeLinkPreviewRequestSchema = acknowledgeByLinkSchema.pick({ token: true });
+
+export const acknowledgeLinkPreviewSchema = z.object({
+  headline: z.string(),
+  /** Name or id of the alert's device; null for an alert that is not about one device. */
+  device: z.string().nullable(),
+  /** Username of whoever has acknowledged the alert. */
+  acknowledged_by: z.string().nullable(),
+});
+export type AcknowledgeLinkPreview = z.infer<typeof acknowledgeLinkPreviewSchema>;

@@ -1,7 +1,12 @@
 import { useState } from 'preact/hooks';
-import { acknowledgedByLinkSchema, type AcknowledgedByLink } from '../../../contracts/api/acknowledge-link.ts';
+import {
+  acknowledgedByLinkSchema,
+  acknowledgeLinkPreviewSchema,
+  type AcknowledgedByLink,
+} from '../../../contracts/api/acknowledge-link.ts';
 import { ApiError } from '../../api/api-error.ts';
 import { request } from '../../api/request.ts';
+import { useResource } from '../../api/use-resource.ts';
 import { currentUrl } from '../../app/router.ts';
 import { describeError } from '../../app/toast.tsx';
 import { Form, TextField } from '../../components/form.tsx';
@@ -16,25 +21,39 @@ export function AcknowledgePage({ token }: { readonly token: string }) {
   const [result, setResult] = useState<AcknowledgedByLink>();
   const [failure, setFailure] = useState<string>();
   useDocumentTitle(t.title);
+  const preview = useResource(token, async (signal) => {
+    const options = { method: 'POST', body: { token }, signal } as const;
+    return (await request(acknowledgeLinkPreviewSchema, '/v1/acknowledgements/preview', options)).data;
+  });
+  const alert = preview.data.value;
+  const titleOf = (headline: string): string => (alert?.device ? t.atDevice(headline, alert.device) : headline);
+  const describeRefusal = (error: unknown): string | undefined => {
+    const code = error instanceof ApiError ? error.problem?.code : undefined;
+    return code === 'not-found' ? t.invalid : code === 'alert-over' ? t.ended : undefined;
+  };
+  // Any other failure of the preview must not prevent acknowledging.
+  const obstacle = alert?.acknowledged_by ? t.taken(alert.acknowledged_by) : describeRefusal(preview.error.value);
   const acknowledge = async (form: FormData): Promise<void> => {
     const note = getFormText(form, 'note').trim();
     const body = { token, ...(note !== '' && { note }) };
     try {
       setResult((await request(acknowledgedByLinkSchema, '/v1/acknowledgements', { method: 'POST', body })).data);
     } catch (error) {
-      const code = error instanceof ApiError ? error.problem?.code : undefined;
-      setFailure(code === 'not-found' ? t.invalid : code === 'alert-over' ? t.ended : describeError(error));
+      setFailure(describeRefusal(error) ?? describeError(error));
     }
   };
   return (
     <main id="main" class="link-page" tabIndex={-1}>
       <div role="status">
-        <h1>{result === undefined ? t.title : t.done(result.headline)}</h1>
+        <h1>{result === undefined ? t.title : t.done(titleOf(result.headline))}</h1>
+        {result === undefined && alert !== undefined && <h2>{titleOf(alert.headline)}</h2>}
         <p>
-          {result === undefined ? (failure ?? t.text) : (result.already ? t.already : t.doneBy)(result.acknowledged_by)}
+          {result === undefined
+            ? (failure ?? obstacle ?? t.text)
+            : (result.already ? t.already : t.doneBy)(result.acknowledged_by)}
         </p>
       </div>
-      {result === undefined && (
+      {result === undefined && obstacle === undefined && (
         <Form class="link-form" onSubmit={acknowledge}>
           <TextField label={t.note} name="note" maxLength={200} autocomplete="off" />
           <button class="btn main">{t.button}</button>

@@ -1,4 +1,9 @@
-import type { AcknowledgedByLink, AcknowledgeByLinkRequest } from '../../../contracts/api/acknowledge-link.ts';
+import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
+import type {
+  AcknowledgedByLink,
+  AcknowledgeByLinkRequest,
+  AcknowledgeLinkPreview,
+} from '../../../contracts/api/acknowledge-link.ts';
 import { isInAudience } from '../../../core/notifications/routing.ts';
 import { successResult } from '../../../core/result.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
@@ -18,17 +23,20 @@ export function createAcknowledgeToken(keyRing: KeyRing, alert: string, route: s
   return signLinkToken(keyRing, PURPOSE, [alert, route, account].join(SEPARATOR));
 }
 
-/**
- * Acknowledges one alert as the recipient of an email, without a session and whatever their role. The link works only
- * while the account is enabled, and the route is enabled, allows such links and still names the account.
- *
- * @param from the client's IP address
- */
-export async function acknowledgeByLink(
+interface ResolvedLink {
+  readonly alertId: string;
+  readonly handle: string;
+  readonly actor: Actor;
+  /** Undefined if the alert has ended or is outside the account's zones. */
+  readonly active: Transition | undefined;
+}
+
+/** A link works only while the account is enabled, and the route is enabled, allows such links and still names the account. */
+async function resolveLink(
   stores: ChannelStores & Stores,
-  { token, note }: AcknowledgeByLinkRequest,
+  token: string,
   from: string | null,
-): Promise<Outcome<AcknowledgedByLink>> {
+): Promise<Outcome<ResolvedLink>> {
   const invalid = errorOutcome('not-found', 'this link is no longer valid: sign in to acknowledge the alert');
   const [alertId = '', routeId, accountId] = verifyLinkToken(stores.keyRing, PURPOSE, token)?.split(SEPARATOR) ?? [];
   if (routeId === undefined) return invalid;
@@ -41,13 +49,51 @@ export async function acknowledgeByLink(
   if (account === undefined || stored?.route.acknowledge_by_link !== true || stored.disabled) return invalid;
   if (![stored.route, ...stored.route.escalation].some(({ to }) => isInAudience(to, account))) return invalid;
   const actor: Actor = { name: `operator:${account.handle}`, via: 'api', from, role: 'operator', zones: account.zones };
-  // A second recipient must not silently replace the first one's acknowledgement.
   const active = (await listActiveAlerts(stores, actor)).find(({ alert_id: id }) => id === alertId);
-  if (active?.acknowledged_by !== undefined && (active.acknowledged_until_us ?? Infinity) > Date.now() * 1000) {
-    return successResult({ headline: active.headline, acknowledged_by: active.acknowledged_by, already: true });
+  return successResult({ alertId, handle: account.handle, actor, active });
+}
+
+const currentAcknowledger = (alert: Transition): string | undefined =>
+  (alert.acknowledged_until_us ?? Infinity) > Date.now() * 1000 ? alert.acknowledged_by : undefined;
+
+/** Names the alert that a link would acknowledge. Changes nothing. */
+export async function previewAcknowledgeLink(
+  stores: ChannelStores & Stores,
+  token: string,
+): Promise<Outcome<AcknowledgeLinkPreview>> {
+  const link = await resolveLink(stores, token, null);
+  if (!link.ok) return link;
+  const { active } = link.value;
+  if (active === undefined) return errorOutcome('alert-over', 'this alert has already ended');
+  const { rows } = await stores.database.query<{ name: string }>(
+    'SELECT coalesce(name, id) AS name FROM devices WHERE id = $1',
+    [active.rule_kind === 'quorum' ? null : active.subject],
+  );
+  return successResult({
+    headline: active.headline,
+    device: rows[0]?.name ?? null,
+    acknowledged_by: currentAcknowledger(active) ?? null,
+  });
+}
+
+/**
+ * Acknowledges one alert as the recipient of an email, without a session and whatever their role.
+ *
+ * @param from the client's IP address
+ */
+export async function acknowledgeByLink(
+  stores: ChannelStores & Stores,
+  { token, note }: AcknowledgeByLinkRequest,
+  from: string | null,
+): Promise<Outcome<AcknowledgedByLink>> {
+  const link = await resolveLink(stores, token, from);
+  if (!link.ok) return link;
+  const { alertId, handle, actor, active } = link.value;
+  // A second recipient must not silently replace the first one's acknowledgement.
+  const earlier = active && currentAcknowledger(active);
+  if (active !== undefined && earlier !== undefined) {
+    return successResult({ headline: active.headline, acknowledged_by: earlier, already: true });
   }
   const done = await acknowledgeAlert(stores, actor, alertId, { note });
-  return done.ok
-    ? successResult({ headline: done.value.headline, acknowledged_by: account.handle, already: false })
-    : done;
+  return done.ok ? successResult({ headline: done.value.headline, acknowledged_by: handle, already: false }) : done;
 }

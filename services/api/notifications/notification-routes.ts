@@ -1,11 +1,19 @@
 import type { FastifyRequest } from 'fastify';
 import { z } from 'zod';
-import { acknowledgeByLinkSchema, acknowledgedByLinkSchema } from '../../../contracts/api/acknowledge-link.ts';
+import {
+  acknowledgeByLinkSchema,
+  acknowledgedByLinkSchema,
+  acknowledgeLinkPreviewRequestSchema,
+  acknowledgeLinkPreviewSchema,
+} from '../../../contracts/api/acknowledge-link.ts';
 import { accountRecoveryRequestSchema, channelTestResponseSchema } from '../../../contracts/api/notifications.ts';
 import { sendInvitationEmail, sendPasswordResetEmail } from '../../../control/identity/accounts/account-email.ts';
 import type { AccountStores } from '../../../control/identity/accounts/stored-account.ts';
 import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
-import { acknowledgeByLink } from '../../../control/notifications/routes/acknowledge-by-link.ts';
+import {
+  acknowledgeByLink,
+  previewAcknowledgeLink,
+} from '../../../control/notifications/routes/acknowledge-by-link.ts';
 import type { Stores } from '../../../control/stores.ts';
 import { IdempotencyStore } from '../http/idempotency.ts';
 import type { OperationRouter } from '../http/operation.ts';
@@ -65,5 +73,14 @@ export function addNotificationRoutes(
     body: acknowledgeByLinkSchema,
     reply: acknowledgedByLinkSchema,
     handle: async ({ body, request }) => await acknowledgeByLink(stores, body, addressOf(request)),
+  });
+  operations.addOpen({
+    method: 'POST',
+    path: '/v1/acknowledgements/preview',
+    summary: 'Name the alert that the token from an email would acknowledge',
+    tag: 'Alerts',
+    body: acknowledgeLinkPreviewRequestSchema,
+    reply: acknowledgeLinkPreviewSchema,
+    handle: async ({ body }) => await previewAcknowledgeLink(stores, body.token),
   });
 }

@@ -162,6 +162,11 @@ export const NOTIFICATION_CASES: Readonly<Record<string, RouteCases>> = {
     right: { path: '/v1/acknowledgements', body: { token: '{mail-token}' }, status: 404 },
     bad: { path: '/v1/acknowledgements', body: { token: 1 }, pointer: '/token' },
   },
+  'POST /v1/acknowledgements/preview': {
+    needs: 'nobody',
+    right: { path: '/v1/acknowledgements/preview', body: { token: '{mail-token}' }, status: 404 },
+    bad: { path: '/v1/acknowledgements/preview', body: { token: 1 }, pointer: '/token' },
+  },
   'POST /v1/drills/answers': {
     needs: 'nobody',
     right: {
