@@ -11,6 +11,10 @@ const en = {
   failed: 'The list could not be loaded',
   more: 'Type to narrow the list',
   devices: (count: number) => `${count} ${plural(count, 'device', 'devices')}`,
+  tagCase: (tag: string, other: string) =>
+    `Some devices have the tag “${other}”. Tags are case-sensitive: a rule or route for “${tag}” does not match “${other}”.`,
+  siteCase: (site: string, other: string) =>
+    `Some devices have the site “${other}”. “${site}” counts as a different site.`,
 };
 
 const es: typeof en = {
@@ -22,6 +26,9 @@ const es: typeof en = {
   failed: 'No se pudo cargar la lista',
   more: 'Escriba para acotar la lista',
   devices: (count) => `${count} ${plural(count, 'dispositivo', 'dispositivos')}`,
+  tagCase: (tag, other) =>
+    `Hay dispositivos con la etiqueta «${other}». Las etiquetas distinguen mayúsculas: una regla o ruta para «${tag}» no incluye «${other}».`,
+  siteCase: (site, other) => `Hay dispositivos con el sitio «${other}». «${site}» cuenta como otro sitio.`,
 };
 
 export const pickerTexts = computed(() => ({ en, es })[language.value]);

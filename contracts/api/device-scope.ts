@@ -26,5 +26,7 @@ export const deviceScopeSummarySchema = z.object({
   ),
   /** Tags of the matching devices, the most common first; at most 1,000. */
   tags: z.array(z.object({ name: z.string(), devices: z.int() })),
+  /** Sites of the matching devices, the most common first; at most 1,000. */
+  sites: z.array(z.object({ name: z.string(), devices: z.int() })).optional(),
 });
 export type DeviceScopeSummary = z.infer<typeof deviceScopeSummarySchema>;

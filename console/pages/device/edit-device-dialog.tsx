@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import { capStatusSchema } from '../../../core/alerts/alert.ts';
 import type { AsyncResource } from '../../api/use-resource.ts';
+import { CaseWarnings } from '../../components/case-warnings.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { SelectField, TextField } from '../../components/form.tsx';
 import { getFormText } from '../../format/form-data.ts';
@@ -38,14 +39,30 @@ export function EditDeviceDialog({ current, loaded, onClose }: EditDialogProps) 
     };
     void updateDevice(opened, change, loaded);
   };
+  const [typedSite, setTypedSite] = useState(site ?? '');
+  const [typedTags, setTypedTags] = useState(tags.join(' '));
   return (
     <Dialog title={name ?? id} submitLabel={t.save} onSubmit={save} onClose={onClose}>
       <TextField label={t.name} name="name" maxLength={MAX_TEXT_LENGTH} defaultValue={name ?? ''} autofocus />
       <div class="field-pair">
-        <TextField label={t.site} name="site" maxLength={MAX_TEXT_LENGTH} defaultValue={site ?? ''} />
+        <TextField
+          label={t.site}
+          name="site"
+          maxLength={MAX_TEXT_LENGTH}
+          value={typedSite}
+          onValueChange={setTypedSite}
+        />
         <TextField label={t.owner} name="owner" maxLength={MAX_TEXT_LENGTH} defaultValue={owner ?? ''} />
       </div>
-      <TextField label={t.tags} hint={t.tagsHint} name="tags" pattern={TAGS_PATTERN} defaultValue={tags.join(' ')} />
+      <TextField
+        label={t.tags}
+        hint={t.tagsHint}
+        name="tags"
+        pattern={TAGS_PATTERN}
+        value={typedTags}
+        onValueChange={setTypedTags}
+      />
+      <CaseWarnings tags={parseTags(typedTags)} site={typedSite} saved={{ tags, site }} />
       <PositionField device={id} value={position} onChange={setPosition} />
       <TextField
         label={texts.value.sensorHealth.intervalField}

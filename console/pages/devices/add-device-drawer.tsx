@@ -11,6 +11,7 @@ import { useResource } from '../../api/use-resource.ts';
 import { navigate } from '../../app/router.ts';
 import { CopyableCode } from '../../components/copyable-code.tsx';
 import type { EnrolmentLabel } from '../../components/enrolment-labels.tsx';
+import { CaseWarnings } from '../../components/case-warnings.tsx';
 import { Form, SelectField, TextField } from '../../components/form.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
@@ -177,6 +178,7 @@ export function AddDeviceDrawer({ onAdded }: { readonly onAdded: () => void }) {
             value={draft.tags}
             onValueChange={(tags) => edit({ tags })}
           />
+          <CaseWarnings tags={parseTags(draft.tags)} site={draft.site} />
           <PositionField
             device={`#${tokens.length}`}
             hint={isMotion ? lifeCycle.needsPosition : undefined}

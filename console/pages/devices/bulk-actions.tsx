@@ -3,6 +3,7 @@ import type { DeviceAction } from '../../../contracts/operations/device-action.t
 import { hasRole } from '../../api/permissions.ts';
 import { showToast, withErrorToast } from '../../app/toast.tsx';
 import { ConfirmButton, Dialog } from '../../components/dialog.tsx';
+import { CaseWarnings } from '../../components/case-warnings.tsx';
 import { Checkbox, TextField } from '../../components/form.tsx';
 import { getFormText } from '../../format/form-data.ts';
 import { texts } from '../../i18n/texts.ts';
@@ -112,16 +113,25 @@ function BulkEditDialog({ subject, apply, onClose }: BulkEditDialogProps) {
       remove_tags: parseTags(getFormText(form, 'remove')),
     });
   };
+  const [typedSite, setTypedSite] = useState('');
+  const [typedTags, setTypedTags] = useState('');
   return (
     <Dialog title={t.editTitle(subject)} hint={t.editHint} submitLabel={common.save} onSubmit={save} onClose={onClose}>
       <div class="field-pair">
-        <TextField label={common.site} name="site" maxLength={MAX_TEXT_LENGTH} />
+        <TextField label={common.site} name="site" onValueChange={setTypedSite} maxLength={MAX_TEXT_LENGTH} />
         <TextField label={common.owner} name="owner" maxLength={MAX_TEXT_LENGTH} />
         <Checkbox label={t.clearSite} name="clear-site" />
         <Checkbox label={t.clearOwner} name="clear-owner" />
       </div>
       <p class="soft">{t.oneVote}</p>
-      <TextField label={t.addTags} hint={common.tagsHint} name="add" pattern={TAGS_PATTERN} />
+      <TextField
+        label={t.addTags}
+        hint={common.tagsHint}
+        name="add"
+        pattern={TAGS_PATTERN}
+        onValueChange={setTypedTags}
+      />
+      <CaseWarnings tags={parseTags(typedTags)} site={typedSite} />
       <TextField label={t.removeTags} name="remove" pattern={TAGS_PATTERN} />
     </Dialog>
   );

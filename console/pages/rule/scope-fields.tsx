@@ -1,6 +1,7 @@
 import type { DeviceScopeSummary } from '../../../contracts/api/device-scope.ts';
 import { rulesSchema, zonesSchema } from '../../../contracts/api/zones-and-rules.ts';
 import { useApi } from '../../api/use-api.ts';
+import { CaseWarnings } from '../../components/case-warnings.tsx';
 import { DevicePicker, TagPicker, type DeviceScope } from '../../components/fleet-pickers.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Picker } from '../../components/picker.tsx';
@@ -40,6 +41,7 @@ export function ScopeFields({
   return (
     <>
       <TagPicker label={fields.tags} placeholder={t.anyTag} allowsNew {...bindList(form, 'scope/tags')} />
+      <CaseWarnings tags={scopeOf(form.draft).tags ?? []} />
       <DevicePicker label={fields.devices} placeholder={t.allDevices} {...bindList(form, 'scope/devices')} />
       {zones.length + chosenZones.values.length > 0 && (
         <Picker

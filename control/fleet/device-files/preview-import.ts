@@ -2,6 +2,7 @@ import type { Pool } from 'pg';
 import type { ImportChange, ImportRowError, ImportWarning } from '../../../contracts/api/device-files.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import { createPositionCheck } from '../../../core/geo/suspect-positions.ts';
+import { createSpellingCheck } from '../../../core/text/case-variants.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { runThrottled, type DatabaseBudget } from '../../alerting/backtest/database-budget.ts';
 import { diffFields } from '../../security/audit/audit-entry.ts';
@@ -33,6 +34,7 @@ export async function previewImport(
     rows.flatMap(({ device }) => registrationOf(device).position ?? []),
     await sampleRegisteredPositions(database, actor),
   );
+  const checkCase = await createCaseCheck(database, actor, rows, pace);
   for (let from = 0; from < rows.length; from += BATCH_SIZE) {
     const batch = rows.slice(from, from + BATCH_SIZE);
     const ids = batch.map(({ device }) => device.device);
@@ -51,6 +53,7 @@ export async function previewImport(
         continue;
       }
       const after = pickDeviceAttributes(mergeAttributes(registration, stored));
+      for (const detail of checkCase(registration)) warnings.push({ line, detail: `${id} ${detail}` });
       const diff = stored === undefined ? { before: null, after } : diffFields(pickDeviceAttributes(stored), after);
       if (diff === undefined) continue;
       changes.push({ line, device: id, before: diff.before, after: { ...diff.after } });
@@ -60,6 +63,47 @@ export async function previewImport(
     }
   }
   return { changes, errors, warnings };
+}
+
+/** Finds tags and sites that another device, registered or earlier in the file, has in a different case. */
+async function createCaseCheck(
+  database: Pool,
+  { zones }: Actor,
+  rows: readonly DeviceImportRow[],
+  pace: DatabaseBudget,
+) {
+  const registrations = rows.map(({ device }) => registrationOf(device));
+  // Values that the file replaces do not count, so that correcting a spelling raises no warning.
+  const replaced = (field: 'tags' | 'site') =>
+    registrations.filter((each) => each[field] !== undefined).map(({ id }) => id);
+  const loadNames = async (field: 'tags' | 'site'): Promise<readonly string[]> => {
+    const found = await runThrottled(pace, () =>
+      database.query<{ name: string }>(
+        `SELECT used.name FROM devices d, unnest(${field === 'tags' ? 'd.tags' : 'ARRAY[d.site]'}) AS used (name)
+         WHERE used.name IS NOT NULL AND d.retired_at IS NULL AND ${deviceVisibleSql('$1')}
+           AND NOT EXISTS (SELECT FROM unnest($2::text[]) AS replaced (id) WHERE replaced.id = d.id)
+         GROUP BY used.name ORDER BY count(*) DESC, used.name`,
+        [zones, replaced(field)],
+      ),
+    );
+    return found.rows.map(({ name }) => name);
+  };
+  const checkTag = createSpellingCheck(await loadNames('tags'));
+  const checkSite = createSpellingCheck(await loadNames('site'));
+  return ({ tags = [], site }: ReturnType<typeof registrationOf>): readonly string[] => {
+    const details: string[] = [];
+    for (const tag of tags) {
+      const other = checkTag(tag);
+      if (other === undefined) continue;
+      details.push(
+        `has the tag "${tag}", but "${other}" is also in use: a rule or route for one does not match the other`,
+      );
+    }
+    const otherSite = site ? checkSite(site) : undefined;
+    if (otherSite !== undefined)
+      details.push(`has the site "${site}", but "${otherSite}" is also in use: they count as two sites`);
+    return details;
+  };
 }
 
 /** Ids of the rows whose position is in the actor's zones; undefined if the actor has all zones. */

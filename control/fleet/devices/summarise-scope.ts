@@ -4,7 +4,7 @@ import type { DatabaseStore } from '../../stores.ts';
 
 const MAX_NAMES = 1000;
 
-/** Counts the devices that a rule's scope selects, with their metrics and tags. Retired devices are excluded. */
+/** Counts the devices that a rule's scope selects, with their metrics, tags and sites. Retired devices are excluded. */
 export async function summariseDeviceScope(
   { database }: DatabaseStore,
   actor: Actor,
@@ -12,7 +12,7 @@ export async function summariseDeviceScope(
 ): Promise<DeviceScopeSummary> {
   const { rows } = await database.query<DeviceScopeSummary>(
     `WITH selected AS MATERIALIZED (
-       SELECT d.id, d.tags FROM devices d
+       SELECT d.id, d.tags, d.site FROM devices d
        WHERE ${deviceVisibleSql('$1')} AND d.retired_at IS NULL
          AND ($2::text[] IS NULL OR d.id = ANY($2)) AND ($3::text[] IS NULL OR d.tags && $3)
          AND ($4::text[] IS NULL OR EXISTS (
@@ -27,8 +27,11 @@ export async function summariseDeviceScope(
           FROM sent GROUP BY name ORDER BY devices DESC, name LIMIT $6) m) AS metrics,
        (SELECT coalesce(json_agg(t), '[]') FROM (
           SELECT name, count(*)::int AS devices FROM selected, unnest(tags) name
-          GROUP BY name ORDER BY devices DESC, name LIMIT $6) t) AS tags`,
+          GROUP BY name ORDER BY devices DESC, name LIMIT $6) t) AS tags,
+       (SELECT coalesce(json_agg(s), '[]') FROM (
+          SELECT site AS name, count(*)::int AS devices FROM selected WHERE site IS NOT NULL
+          GROUP BY site ORDER BY devices DESC, site LIMIT $6) s) AS sites`,
     [actor.zones, device ?? null, tag ?? null, zone ?? null, metric ?? null, MAX_NAMES],
   );
-  return rows[0] ?? { devices: 0, sending: 0, metrics: [], tags: [] };
+  return rows[0] ?? { devices: 0, sending: 0, metrics: [], tags: [], sites: [] };
 }

@@ -148,6 +148,27 @@ test('a dry run says what would change, warns of doubtful positions, and stores 
   assert.deepEqual([done.added, done.changed, done.unchanged], [2, 1, 1]);
 });
 
+test('a dry run warns of tags and sites that differ only in case, but not of their correction', async () => {
+  await importText('id,tags,site\ncase-1,nevera,Almacén');
+  const preview = await importText('id,tags,site\ncase-2,Nevera,almacén\ncase-3,puerta,\ncase-4,Puerta,', admin, true);
+  assert.deepEqual(
+    preview.line_warnings?.map(({ line, detail }) => [line, detail.split(':')[0]]),
+    [
+      [2, 'case-2 has the tag "Nevera", but "nevera" is also in use'],
+      [2, 'case-2 has the site "almacén", but "Almacén" is also in use'],
+      [4, 'case-4 has the tag "Puerta", but "puerta" is also in use'],
+    ],
+  );
+  assert.deepEqual((await importText('id,tags,site\ncase-1,Nevera,almacén', admin, true)).line_warnings, []);
+  const scope = await api.ask('GET', '/v1/device-scope?device=case-1', { token: admin });
+  assert.deepEqual(scope.body['sites'], [{ name: 'Almacén', devices: 1 }]);
+});
+
+test('a dry run refuses a reserved id', async () => {
+  const { mistakes } = await importText('id\nexport', admin, true);
+  assert.match(mistakes[0]?.detail ?? '', /the id export is reserved/);
+});
+
 test('a Windows-1252 file of names adds its devices once, under free ids', async () => {
   await importText('id,name\nestacion-1,Another');
   const file = Buffer.from('nombre;sitio\r\nEstaci\xf3n 1;\x93Sur\x94\r\nEstacion 1;\r\n', 'latin1');
