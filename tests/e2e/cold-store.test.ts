@@ -140,7 +140,6 @@ test('a cold store is set up and run from the browser', async (t) => {
   await fill(page, 'From address', 'telltale@example.org');
   await click(page, 'Save');
   await click(page, 'Add a route');
-  await click(page, 'Remove operators and admins');
   for (const address of COLLEAGUES) {
     await fill(page, 'People to notify', address);
     await click(page, `Use “${address}”`);
@@ -171,9 +170,10 @@ test('a cold store is set up and run from the browser', async (t) => {
 
   // Ben acknowledges it from his email, in a browser that is not signed in.
   const bensPage = await browser.open(/Acknowledge: (\S+)/.exec(raised[1]!)![1]!);
+  await shows(bensPage, `${HEADLINE} at Fridge 2`);
   await fill(bensPage, 'Note', 'Door was ajar');
   await click(bensPage, 'Acknowledge');
-  await shows(bensPage, `Acknowledged: ${HEADLINE} Recorded as ben.`);
+  await shows(bensPage, `Acknowledged: ${HEADLINE} at Fridge 2 Recorded as ben.`);
   await bensPage.close();
 
   // Get the all-clear.

@@ -1,13 +1,15 @@
 import type { NotificationRoute } from '../../../contracts/operations/routes.ts';
 import { ROLES } from '../../../core/roles.ts';
+import { CaseWarnings } from '../../components/case-warnings.tsx';
 import { TagPicker } from '../../components/fleet-pickers.tsx';
 import { TextField } from '../../components/form.tsx';
 import { Picker } from '../../components/picker.tsx';
 import { routeFormTexts } from '../../i18n/route-form.ts';
 import { texts } from '../../i18n/texts.ts';
+import { isEmailAddress, parseAddressList } from './address-list.ts';
 import { RouteFormatter } from './describe-route.ts';
 import type { RouteEditorChoices } from './route-editor-choices.ts';
-import { findAccountByEmail, isEmailAddress, withPeople } from './route-recipients.ts';
+import { findAccountByEmail, withPeople } from './route-recipients.ts';
 
 interface Props {
   readonly route: NotificationRoute;
@@ -42,6 +44,7 @@ export function RouteFields({ route, choices, change }: Props) {
     const roles = ROLES.filter((role) => values.includes(roleValue(role)));
     const people = values
       .filter((value) => !roles.some((role) => roleValue(role) === value))
+      .flatMap((value) => (parseAddressList(value).length > 0 ? parseAddressList(value) : [value]))
       .map((value) => findAccountByEmail(choices.people, value)?.handle ?? value);
     // A new colleague has neither a password nor the operator role, so could not acknowledge otherwise.
     const isFirstAddress = addresses.length === 0 && people.some(isEmailAddress);
@@ -67,7 +70,7 @@ export function RouteFields({ route, choices, change }: Props) {
               detail: email ?? undefined,
             })),
           ]}
-          acceptsText={isEmailAddress}
+          acceptsText={(text) => parseAddressList(text).length > 0}
           onChange={setRecipients}
         />
       )}
@@ -96,6 +99,7 @@ export function RouteFields({ route, choices, change }: Props) {
         values={route.tags ?? []}
         onChange={setList('tags')}
       />
+      <CaseWarnings tags={route.tags ?? []} />
     </div>
   );
 }

@@ -7,8 +7,7 @@ import type { NotificationRoute } from '../../../contracts/operations/routes.ts'
 import { slugifyName } from '../../../core/text/slugify-name.ts';
 import { callApi } from '../../api/api.ts';
 import { currentUser } from '../../api/session.ts';
-
-export const isEmailAddress = (text: string): boolean => /^[^\s@,;<>]+@[^\s@,;<>]+\.[^\s@,;<>.]{2,}$/.test(text);
+import { isEmailAddress } from './address-list.ts';
 
 export const findAccountByEmail = (accounts: readonly Account[], address: string): Account | undefined =>
   accounts.find(({ email }) => email?.toLowerCase() === address.toLowerCase());

@@ -19,11 +19,13 @@ import { Icon } from '../../components/icon.tsx';
 import { EmptyState } from '../../components/async-content.tsx';
 import { language, userLocale, texts } from '../../i18n/texts.ts';
 import { routeFormTexts } from '../../i18n/route-form.ts';
+import { isEmailAddress } from './address-list.ts';
 import { hasFixedRecipients } from './channel-traits.ts';
+import { defaultAudience } from './default-audience.ts';
 import type { RouteEditorChoices } from './route-editor-choices.ts';
 import { defaultRouteName, RouteFields } from './route-fields.tsx';
-import { withRouteField } from './route-form-values.ts';
-import { isEmailAddress, unusedName, withAccountsForAddresses, withPeople } from './route-recipients.ts';
+import { withRouteField, type RouteFormField } from './route-form-values.ts';
+import { unusedName, withAccountsForAddresses, withPeople } from './route-recipients.ts';
 import { isJsonEqual } from '../rule/definition.ts';
 import { RouteSentenceEditor } from './route-sentence-editor.tsx';
 import { MinIntensitySelect } from '../../components/min-intensity.tsx';
@@ -73,13 +75,17 @@ interface DraftProps {
   readonly close: () => void;
 }
 
-function defaultRoute({ channels }: RouteEditorChoices): NotificationRoute {
+const sendsPersonalEmail = (used: readonly (string | undefined)[], { channels }: RouteEditorChoices): boolean =>
+  channels.some((each) => used.includes(each.id) && each.kind === 'email' && !hasFixedRecipients(each));
+
+function defaultRoute(choices: RouteEditorChoices): NotificationRoute {
+  const { channels, people } = choices;
   const shared = channels.filter(({ zones }) => zones === null);
   const channel = shared.find((each) => each.kind === 'email' && !hasFixedRecipients(each)) ?? shared[0] ?? channels[0];
   return notificationRouteSchema.parse({
     time_zone: userLocale.value.timeZone,
     min_severity: 'Moderate',
-    to: { roles: ['operator'] },
+    to: defaultAudience(people, sendsPersonalEmail([channel?.id], choices)),
     channels: [channel?.id],
     all_clear: true,
     ...(channel?.zones && { zones: channel.zones }),
@@ -92,6 +98,13 @@ function DraftRow({ takenIds, choices, reload, close }: DraftProps) {
   const [initial] = useState(() => defaultRoute(choices));
   const [route, setRoute] = useState(initial);
   const { run, isBusy: isSaving } = useAction();
+  const audienceFor = ({ channels }: NotificationRoute) =>
+    defaultAudience(choices.people, sendsPersonalEmail(channels, choices));
+  const changePart = (part: RouteFormField, value: string): void => {
+    const next = withRouteField(route, part, value, userLocale.value.timeZone);
+    // Recipients that are still the default follow the channel.
+    setRoute(part === 'by' && isJsonEqual(route.to, audienceFor(route)) ? { ...next, to: audienceFor(next) } : next);
+  };
   const save = withErrorToast(async () => {
     const name = route.name.trim() || defaultRouteName(route, choices);
     // Route ids are global, and those of other zones are hidden from a zone admin.
@@ -111,13 +124,7 @@ function DraftRow({ takenIds, choices, reload, close }: DraftProps) {
         <b>{t.draft}</b> {t.draftHint}
       </p>
       <p class="sentence">
-        <RouteSentenceEditor
-          route={route}
-          saved={initial}
-          disabled={false}
-          choices={choices}
-          change={(part, value) => setRoute(withRouteField(route, part, value, userLocale.value.timeZone))}
-        />
+        <RouteSentenceEditor route={route} saved={initial} disabled={false} choices={choices} change={changePart} />
       </p>
       <RouteFields route={route} choices={choices} change={setRoute} />
       <RouteOptions route={route} choices={choices} disabled={false} change={setRoute} />
@@ -218,7 +225,7 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
       <p class="deliveries">
         <b>{t.alerts(alerts)}</b> {t.matchPeriodSuffix}
         {mayChange && (
-          <button class="btn bare square" aria-label={t.remove} onClick={() => void remove()}>
+          <button class="btn bare square" aria-label={t.remove} title={t.remove} onClick={() => void remove()}>
             <Icon name="cross" />
           </button>
         )}
@@ -286,14 +293,11 @@ interface Props {
 function RouteOptions({ choices, ...props }: Props & { readonly choices: RouteEditorChoices }) {
   const { route, disabled, change } = props;
   const used = [route, ...route.escalation].flatMap(({ channels = [] }) => channels);
-  const sendsPersonalEmail = choices.channels.some(
-    (each) => used.includes(each.id) && each.kind === 'email' && !hasFixedRecipients(each),
-  );
   return (
     <>
       <RouteIntensity {...props} />
       <AllClearCheckbox {...props} />
-      {sendsPersonalEmail && (
+      {sendsPersonalEmail(used, choices) && (
         <Checkbox
           class="all-clear"
           label={routeFormTexts.value.byLink}

@@ -127,7 +127,6 @@ test('two colleagues are emailed about the fridges, acknowledge from the email, 
   await platform.addMailChannel(server.port);
   await browser.go(page, '/settings/channels');
   await press(page, 'Add a route');
-  await page.locator('[aria-label="Remove operators and admins"]').click();
   for (const address of ['ana@example.org', 'ben@example.org']) await pick('People to notify', address);
   await pick('Only these rules', 'Temperature');
   await pick('Only devices with these tags', 'fridge');
@@ -168,6 +167,7 @@ test('two colleagues are emailed about the fridges, acknowledge from the email, 
   assert.equal((await acknowledge(ana.replace(`=${alertId}`, '=other'))).status, 404);
 
   const phone = await browser.open(ana);
+  await says(phone, 'Temperature out of range at Fridge 1');
   await type(phone, 'Note', 'Closed the door');
   await assertForEverybody(phone);
   await press(phone, 'Acknowledge');
