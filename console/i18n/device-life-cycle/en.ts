@@ -84,7 +84,7 @@ export const lifeCycle = {
   selectMatching: (count: number) => `Select all ${count} matching`,
   clearSelection: 'Clear selection',
   bulkActions: 'Actions for the selected devices',
-  compare: 'Compare',
+  compare: 'Compare selected',
   records: 'Export readings',
   tooMany: (limit: number) => `Select at most ${limit} devices for this.`,
   editMany: 'Edit…',

@@ -86,7 +86,7 @@ export const lifeCycle: typeof en = {
   selectMatching: (count) => `Seleccionar los ${count} que coinciden`,
   clearSelection: 'Anular la selección',
   bulkActions: 'Acciones para los dispositivos seleccionados',
-  compare: 'Comparar',
+  compare: 'Comparar selección',
   records: 'Exportar lecturas',
   tooMany: (limit) => `Para esto, seleccione como máximo ${limit} dispositivos.`,
   editMany: 'Editar…',

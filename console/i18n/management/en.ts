@@ -142,7 +142,8 @@ export const management = {
       `${devices} ${plural(devices, 'device', 'devices')}: ${added} new, ${changed} changed`,
     saveTokens: 'Download enrolment tokens',
     showCodes: 'QR codes',
-    tokensHint: 'Each new device enrols with its single-use token. The tokens are available only here, for one day.',
+    tokensHint:
+      'Each new device enrols with its single-use token. The tokens are valid for 30 days, but this page shows them for only one day: download or print them.',
     ignored: (columns: string) => `Ignored unknown columns: ${columns}.`,
     line: 'Line',
     column: 'Column',

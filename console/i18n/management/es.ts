@@ -20,9 +20,19 @@ export const management: typeof english = {
         'Acelerómetros a cualquier distancia: estima la magnitud y avisa a los lugares donde temblará.',
       ],
       flood: ['Inundación', 'Medidores del nivel en metros: está alto, o sube medio metro por hora.'],
-      fire: ['Incendio', 'Detectores de humo y termómetros: humo, o una sala que se calienta 8 °C por minuto.'],
+      'water-leak': [
+        'Fuga de agua',
+        'Sensores que envían water_leak como verdadero o falso: avisa en cuanto uno se moja.',
+      ],
+      fire: [
+        'Incendio',
+        'Detectores de humo y termómetros: humo, o una sala que se calienta 8 °C por minuto. La alerta de humo termina tras un minuto sin humo.',
+      ],
       'cold-chain': ['Cadena de frío', 'Neveras: fuera del rango de 2 a 8 °C durante diez minutos.'],
-      door: ['Puerta abierta', 'Contactos que envían verdadero o falso: una puerta lleva cinco minutos abierta.'],
+      door: [
+        'Puerta abierta',
+        'Contactos que envían door como verdadero o falso: una puerta lleva cinco minutos abierta.',
+      ],
       silence: [
         'Sin datos',
         'Un dispositivo no ha enviado la temperatura en diez minutos. Cambie la métrica para vigilar otros sensores.',
@@ -155,7 +165,7 @@ export const management: typeof english = {
     saveTokens: 'Descargar tokens de alta',
     showCodes: 'Códigos QR',
     tokensHint:
-      'Cada dispositivo nuevo se da de alta con su token de un solo uso. Los tokens solo están disponibles aquí, durante un día.',
+      'Cada dispositivo nuevo se da de alta con su token de un solo uso. Los tokens son válidos 30 días, pero esta página solo los muestra durante un día: descárguelos o imprímalos.',
     ignored: (columns) => `Columnas desconocidas omitidas: ${columns}.`,
     line: 'Línea',
     column: 'Columna',

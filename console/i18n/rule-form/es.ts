@@ -88,6 +88,7 @@ export const TEMPLATE_HEADLINES_ES: Readonly<Record<string, string | undefined>>
   'door-open': 'Puerta abierta',
   'water-high': 'El nivel del agua es alto',
   'water-rises': 'El agua sube rápido',
+  'water-leak': 'Fuga de agua',
   smoke: 'Humo',
   'warms-fast': 'La temperatura sube rápido',
   silent: 'Un dispositivo no envía datos',

@@ -16,10 +16,14 @@ export interface PositionText {
 
 export const NO_POSITION: PositionText = { lat: '', lon: '' };
 
-/** Accepts a decimal comma. Undefined for empty text, which must never become 0. */
+/** Accepts a decimal comma, a degree sign and a hemisphere (`O` is Spanish for west). Undefined for empty text, which must never become 0. */
 export function parseDegrees(text: string, limit: number): number | undefined {
   const plain = text.trim().replace(',', '.').replace('\u2212', '-');
-  return /^[+-]?\d+(\.\d*)?$/.test(plain) && Math.abs(Number(plain)) <= limit ? Number(plain) : undefined;
+  const [, sign = '', digits, side = ''] =
+    /^([+-]?)(\d+(?:\.\d*)?)\s*[°º]?\s*([NSEWO]?)$/.exec(plain.toUpperCase()) ?? [];
+  if (digits === undefined || Number(digits) > limit) return undefined;
+  if (side !== '' && (sign !== '' || !(limit === 90 ? 'NS' : 'EWO').includes(side))) return undefined;
+  return sign === '-' || /[SWO]/.test(side) ? -Number(digits) : Number(digits);
 }
 
 /** Null unless both coordinates are valid. */

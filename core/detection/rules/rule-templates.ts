@@ -106,9 +106,21 @@ export const RULE_TEMPLATES: readonly RuleTemplate[] = [
     ],
   },
   {
+    id: 'water-leak',
+    name: 'Water leak',
+    about: 'Leak sensors that send water_leak as true or false: alerts as soon as one is wet.',
+    rules: [
+      {
+        ...{ kind: 'threshold', id: 'water-leak', headline: 'Water leak', scope: { metrics: ['water_leak'] } },
+        ...{ severity: 'Severe', when: 'above', limit: 0.5, clear_limit: 0.5, repeat_every_s: 3600 },
+      },
+    ],
+  },
+  {
     id: 'fire',
     name: 'Fire',
-    about: 'Smoke detectors that send true or false, and thermometers: smoke, or a room that warms by 8 °C a minute.',
+    about:
+      'Smoke detectors that send true or false, and thermometers: smoke, or a room that warms by 8 °C a minute. A smoke alert ends after a minute without smoke.',
     rules: [
       {
         ...{ kind: 'threshold', id: 'smoke', headline: 'Smoke', scope: { metrics: ['smoke'] } },
@@ -138,7 +150,7 @@ export const RULE_TEMPLATES: readonly RuleTemplate[] = [
   {
     id: 'door',
     name: 'Door left open',
-    about: 'Contacts that send true or false: a door has been open for five minutes.',
+    about: 'Contacts that send door as true or false: a door has been open for five minutes.',
     rules: [
       {
         ...{ kind: 'threshold', id: 'door-open', headline: 'Door left open', scope: { metrics: ['door'] } },

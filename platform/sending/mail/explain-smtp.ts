@@ -30,7 +30,10 @@ function describeConnectFailure(error: SmtpError, { host, secrets }: SmtpErrorCo
     if (response === undefined) return `cannot log in to ${host}: ${quote}`;
     return `${host} ${responseCode < 500 ? 'defers' : 'rejects'} the login: ${quote}`;
   }
-  if (response !== undefined) return `${host} rejects ${code === 'ETLS' ? 'STARTTLS' : 'the connection'}: ${quote}`;
+  if (response !== undefined && code === 'ETLS') {
+    return `${host} rejects STARTTLS (${quote}): check the port and the encryption setting (security)`;
+  }
+  if (response !== undefined) return `${host} rejects the connection: ${quote}`;
   if (/certificate/i.test(message)) return `the certificate of ${host} is not trusted (${quote}): check host and ca`;
   if (/wrong version number|packet length too long|unknown protocol/i.test(message)) {
     return `${host} does not use implicit TLS on this port: set security to starttls`;

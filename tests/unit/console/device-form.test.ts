@@ -10,9 +10,12 @@ test('an empty, half or out-of-range position is no position, and never 0, 0', (
     [' ', '13'],
     ['91', '13'],
     ['0x10', '13'],
+    ['3 W', '13'],
+    ['37', '-3 W'],
   ] as const)
     assert.equal(toPoint({ lat, lon }), null);
   assert.deepEqual(toPoint({ lat: '42,793', lon: '\u221213.1' })?.coordinates, [-13.1, 42.793]);
+  assert.deepEqual(toPoint({ lat: '37.2° N', lon: '3,80 W' })?.coordinates, [-3.8, 37.2]);
   assert.deepEqual(splitPositionPair('42.793, 13.093'), { lat: '42.793', lon: '13.093' });
 });
 
