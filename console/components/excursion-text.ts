@@ -51,7 +51,8 @@ export function peakLabelOf({ measure, condition }: Excursion, t: Texts): string
 export function describeExcursion(excursion: Excursion, isActive: boolean, t: Texts, locale: string): string {
   const { duration_s: durationS } = excursion;
   const lasted = durationS === null ? undefined : t.excursion.lasted(formatExactDuration(durationS));
-  return [describeCondition(excursion, isActive, t, locale), lasted].filter(Boolean).join(' ');
+  const ending = excursion.ended_by_rule_change === true && t.excursion.endedByRuleChange;
+  return [describeCondition(excursion, isActive, t, locale), lasted, ending].filter(Boolean).join(' ');
 }
 
 function describeCondition(excursion: Excursion, isActive: boolean, t: Texts, locale: string): string | undefined {

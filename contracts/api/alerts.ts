@@ -93,6 +93,8 @@ export const excursionSchema = z.object({
   value: z.number().nullable(),
   /** When the threshold was crossed, or the device was last seen. `began_at` is later by the rule's hold time. */
   started_at: timestampSchema,
+  /** Present if the alert was resolved by a change to its rule, without a recovery under the original limits. */
+  ended_by_rule_change: z.literal(true).optional(),
   /** When the value recovered; null while the alert is active, and if it was cancelled. */
   ended_at: timestampSchema.nullable(),
   duration_s: z.number().nullable(),

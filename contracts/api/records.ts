@@ -114,6 +114,10 @@ const reportExcursionSchema = excursionSchema.extend({
   severity: severitySchema,
   status: capStatusSchema,
   state: alertStateSchema,
+  /** When the alert was cancelled, after which the excursion was no longer followed. */
+  cancelled_at: timestampSchema.nullable(),
+  /** It was cancelled because monitoring ended, as in maintenance, and not as a false alarm. */
+  unmonitored: z.boolean(),
   /** What people did about it, oldest first. */
   actions: z.array(reportActionSchema),
 });

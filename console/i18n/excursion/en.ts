@@ -31,6 +31,7 @@ export const excursion = {
   inside: 'Reported a position inside the zone.',
   outside: 'Reported a position outside the zone.',
   lasted: (duration: string) => `Lasted ${duration}.`,
+  endedByRuleChange: 'Ended because the rule was changed; the value had not recovered.',
   causes: ['Door left open', 'Power failure', 'Equipment fault', 'Sensor fault', 'Maintenance'],
   noReadings: 'No readings are stored for this period',
   startedEvent: 'Excursion started',

@@ -33,6 +33,7 @@ export const excursion: typeof en = {
   inside: 'Indicó una posición dentro de la zona.',
   outside: 'Indicó una posición fuera de la zona.',
   lasted: (duration) => `Duró ${duration}.`,
+  endedByRuleChange: 'Terminó porque se modificó la regla; el valor no se había recuperado.',
   causes: ['Puerta abierta', 'Corte de luz', 'Avería del equipo', 'Fallo del sensor', 'Mantenimiento'],
   noReadings: 'No hay lecturas guardadas de este periodo',
   startedEvent: 'Inicio de la desviación',

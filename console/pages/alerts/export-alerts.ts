@@ -23,10 +23,12 @@ const COLUMNS = [
     'unit',
   ],
 ];
+/** Appended, so that the earlier columns keep their positions. */
+const OUTCOME_COLUMN = 'outcome';
 
 /** Downloads all alerts that match a filter, also those that the page has not loaded. */
 export async function exportAlerts(filter: Parameters<typeof withQuery>[1]): Promise<void> {
-  const rows: (readonly (string | number)[])[] = [COLUMNS];
+  const rows: (readonly (string | number)[])[] = [[...COLUMNS, OUTCOME_COLUMN]];
   let after: string | undefined;
   do {
     const page = await callApi(alertsSchema, withQuery('/v1/alerts', { ...filter, limit: PAGE_SIZE, after }));
@@ -46,7 +48,13 @@ function toRow(alert: Alert): (string | number)[] {
     ...[alert.acknowledged?.by, alert.cause?.text, alert.id, alert.device?.id],
     ...(alert.excursion === undefined ? [] : excursionCells(alert.excursion)),
   ];
-  return COLUMNS.map((_, index) => cells[index] ?? '');
+  return [...COLUMNS.map((_, index) => cells[index] ?? ''), outcomeOf(alert)];
+}
+
+function outcomeOf({ state, unmonitored, excursion }: Alert): string {
+  if (state === 'cancelled') return unmonitored === true ? 'monitoring_stopped' : 'false_alarm';
+  if (state === 'active') return state;
+  return excursion?.ended_by_rule_change === true ? 'rule_changed' : 'resolved';
 }
 
 /** Numbers are in the unit that the alert's page shows. */
@@ -62,8 +70,9 @@ function excursionCells(excursion: Excursion) {
   } = excursion;
   const { unit, convert } = excursionDisplayOf(excursion);
   const number = (value: number | null = null) => (value === null ? null : Number(convert(value).toPrecision(9)));
+  const limit = excursion.measure === 'boolean' ? [null, null] : [condition, number(threshold)];
   return [
-    ...[metric, startedAt, endedAt, durationS, condition, number(threshold), number(peak?.value), peak?.at],
+    ...[metric, startedAt, endedAt, durationS, ...limit, number(peak?.value), peak?.at],
     excursion.measure === 'silence' ? 's' : unitSymbol(unit),
   ];
 }

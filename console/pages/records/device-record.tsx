@@ -83,7 +83,11 @@ function ExcursionRecord({ excursion, clock }: { readonly excursion: ReportExcur
   const t = recordTexts.value;
   const { locale } = userLocale.value;
   const { status, state, measure, peak, threshold, condition, actions, duration_s: durationS } = excursion;
-  const noEnd = { active: t.ongoing, cancelled: t.cancelled, cleared: t.unknown }[state];
+  const cancelled = [
+    excursion.unmonitored ? texts.value.alert.unmonitored : t.cancelled,
+    excursion.cancelled_at && clock.time(excursion.cancelled_at),
+  ];
+  const noEnd = { active: t.ongoing, cancelled: cancelled.filter(Boolean).join(' '), cleared: t.unknown }[state];
   const side = condition === null ? '' : t.conditions[condition];
   const facts = [
     [t.start, clock.time(excursion.started_at)],
@@ -124,6 +128,8 @@ function ExcursionRecord({ excursion, clock }: { readonly excursion: ReportExcur
         ))}
       </dl>
       <ul>
+        {excursion.ended_by_rule_change === true && <li class="flagged">{texts.value.excursion.endedByRuleChange}</li>}
+        {state === 'cancelled' && measure === 'value' && <li class="flagged">{t.notFollowed}</li>}
         {!actions.some(({ kind }) => kind === 'acknowledged') && <li class="flagged">{t.unacknowledged}</li>}
         {actions.map(({ kind, at, by, name, text }, index) => (
           <li key={index}>
@@ -149,8 +155,7 @@ function MetricRecord({ metric, device, report, clock }: DeviceRecordProps & { r
     ...device.excursions
       .filter((each) => each.metric === metric.metric)
       .map((each) => {
-        const cancelledAt = each.actions.find(({ kind }) => kind === 'cancelled')?.at;
-        const end = each.ended_at ?? (each.state === 'active' ? null : (cancelledAt ?? each.started_at));
+        const end = each.ended_at ?? (each.state === 'active' ? null : (each.cancelled_at ?? each.started_at));
         return [t.excursion, ...datesOf(each.started_at, end)] as const;
       }),
     ...device.maintenance.map((each) => [t.maintenance, ...datesOf(each.starts_at, each.ends_at)] as const),

@@ -108,6 +108,15 @@ function conditionOf(
   return value < limit ? 'below' : 'above';
 }
 
+/** Whether a later version of the rule resolved the alert at a value that the original one would not have accepted. */
+function isEndedByRuleChange({ state, evidence }: ExcursionSource, outline: ExcursionOutline): boolean {
+  const { measure, condition, raise, recoveryThreshold: recovery } = outline;
+  const value = evidence.readings.at(-1)?.value;
+  if (state !== 'cleared' || measure !== 'value' || value === undefined || recovery === undefined) return false;
+  if (evidence.rule_version === raise.rule_version || evidence.unit !== raise.unit) return false;
+  return condition === 'below' ? value < recovery : (condition === 'beyond' ? Math.abs(value) : value) > recovery;
+}
+
 /** Detection makes the most extreme reading the evidence of a past threshold alert. */
 function pastPeakOf({ past }: ExcursionSource, { measure, raise }: ExcursionOutline): MeasuredExcursion['peak'] {
   const reading = past === true && measure === 'value' ? raise.readings.at(-1) : undefined;
@@ -134,6 +143,7 @@ export function toApiExcursion(
     ...{ metric, condition, threshold, value },
     unit: hasUnit ? (raise.unit ?? (Object.hasOwn(units, metric) ? units[metric] : null) ?? null) : null,
     ...(outline.windowS !== undefined && { window_s: outline.windowS }),
+    ...(isEndedByRuleChange(alert, outline) && { ended_by_rule_change: true as const }),
     started_at: toIsoTimestamp(startedMs),
     ended_at: toIsoTimestampOrNull(endedMs),
     duration_s: endedMs === null ? null : Math.max(0, Math.round(endedMs - startedMs)) / 1000,

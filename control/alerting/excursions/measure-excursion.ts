@@ -99,11 +99,11 @@ function highestOf(outline: ExcursionOutline, peaks: readonly Peak[]): Peak {
   return highest !== null && excess(outline, highest.value) >= raised - Math.abs(raised) * 1e-9 ? highest : null;
 }
 
-/** An excursion cannot start before the previous alert of the same rule and device ended. */
+/** An excursion cannot start before the previous alert of its rule and device was resolved. Cancelling is no recovery. */
 async function findPreviousEndMs(database: Queryable, alert: ExcursionSource): Promise<number> {
   const { rows } = await database.query<{ ended_ms: number | null }>(
     `SELECT ${unixMsSql('ended_at')} AS ended_ms FROM alerts
-     WHERE rule_id = $1 AND subject = $2 AND raised_at < to_timestamp($3::float8) ORDER BY raised_at DESC LIMIT 1`,
+     WHERE rule_id = $1 AND subject = $2 AND state <> 'cancelled' AND raised_at < to_timestamp($3::float8) ORDER BY raised_at DESC LIMIT 1`,
     [alert.rule_id, alert.subject, (alert.began_ms - 1) / 1000],
   );
   return rows[0]?.ended_ms ?? -Infinity;

@@ -50,6 +50,8 @@ async function loadExcursions(database: Pool, actor: Actor, ids: readonly string
     const { id, headline, severity, status, state, excursion = outlineUnknownKind(alert) } = alert;
     return {
       ...{ alert: id, headline, severity, status, state, ...excursion },
+      cancelled_at: state === 'cancelled' ? alert.ended_at : null,
+      unmonitored: alert.unmonitored === true,
       actions: actions
         .filter((action) => action.alert_id === id)
         .map(({ kind, at, by, name, text }) => ({ kind, at: at.toISOString(), by, name, text })),

@@ -113,7 +113,7 @@ test('the list and its export give each excursion, worst first', async () => {
   await page.waitForFunction('window.exported');
   const [start, peak, end] = [16, 9, 5].map((minutes) => new Date(minutesAgoUs(minutes) / 1000).toISOString());
   const csv = String(await page.evaluate('exported.text()'));
-  assert.ok(csv.includes(`,north-1,temperature,${start},${end},660,above,8,12.25,${peak},°C\r\n`), csv);
+  assert.ok(csv.includes(`,north-1,temperature,${start},${end},660,above,8,12.25,${peak},°C,resolved\r\n`), csv);
 });
 
 test('an alert page has the crossing, the peak and the threshold in its chart', async () => {

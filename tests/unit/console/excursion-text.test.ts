@@ -41,3 +41,21 @@ test('an alert whose rule is no longer known takes its side from the value', () 
     'Value when raised: 950.5 hPa (threshold: below 960 hPa). Lasted 5 min.',
   );
 });
+
+test('raising the limit during an excursion is not a recovery', () => {
+  const evidenceOf = (version: number, value: number) => ({
+    ...{ rule_version: version, limit: 8 },
+    readings: [{ device: 'd', metric: 'm', time_us: 0, value }],
+  });
+  const describeEnd = (version: number, value: number): string => {
+    const rule = { when: 'above', limit: 8, clear_limit: 7.5 };
+    const alert = { version: 2, state: 'cleared', rule_id: 'r', rule_kind: 'threshold', rule, subject: 'd' } as const;
+    const evidence = { raise_evidence: evidenceOf(1, 10), evidence: evidenceOf(version, value) };
+    const excursion = toApiExcursion({ ...alert, ...evidence, began_ms: 0, ended_ms: 60_000 }, {});
+    assert.ok(excursion);
+    return describeExcursion(excursion, false, en, 'en-GB');
+  };
+  assert.match(describeEnd(2, 10), /Ended because the rule was changed/);
+  assert.doesNotMatch(describeEnd(2, 5), /changed/);
+  assert.doesNotMatch(describeEnd(1, 5), /changed/);
+});
