@@ -40,6 +40,8 @@ export async function previewImport(
     const ids = batch.map(({ device }) => device.device);
     const known = await runThrottled(pace, () => loadStoredDevices(database, actor, ids));
     const inside = await runThrottled(pace, () => findRowsInZones(database, actor, batch));
+    const newNames = batch.flatMap(({ device }) => (known.has(device.device) ? [] : (device.name ?? [])));
+    const namesakes = await runThrottled(pace, () => findNamesakes(database, actor, newNames));
     for (const { line, device } of batch) {
       const registration = registrationOf(device);
       const { id, position } = registration;
@@ -57,6 +59,15 @@ export async function previewImport(
       const diff = stored === undefined ? { before: null, after } : diffFields(pickDeviceAttributes(stored), after);
       if (diff === undefined) continue;
       changes.push({ line, device: id, before: diff.before, after: { ...diff.after } });
+      const namesake = stored === undefined ? namesakes.get(device.name?.toLowerCase() ?? '') : undefined;
+      if (namesake !== undefined && namesake.name !== device.name) {
+        const detail = `${id} would be added beside "${namesake.name}" (${namesake.id}): to update that device, give its id or exact name`;
+        warnings.push({ line, detail });
+      }
+      for (const tag of stored?.tags.filter((each) => registration.tags?.includes(each) === false) ?? []) {
+        const detail = `${id} loses the tag "${tag}": a rule that selects it only by this tag stops watching it and ends its alert`;
+        warnings.push({ line, detail });
+      }
       const isMoved = 'lat' in diff.after || 'lon' in diff.after;
       const doubt = position !== null && isMoved ? checkPosition(position) : undefined;
       if (doubt !== undefined) warnings.push({ line, detail: `${id} ${doubt}` });
@@ -104,6 +115,17 @@ async function createCaseCheck(
       details.push(`has the site "${site}", but "${otherSite}" is also in use: they count as two sites`);
     return details;
   };
+}
+
+/** Registered devices that have one of the names in any case, by lower-case name. */
+async function findNamesakes(database: Pool, { zones }: Actor, names: readonly string[]) {
+  const { rows } = await database.query<{ id: string; name: string }>(
+    `SELECT d.id, d.name FROM devices d
+     WHERE lower(d.name) IN (SELECT lower(given) FROM unnest($2::text[]) given)
+       AND d.retired_at IS NULL AND ${deviceVisibleSql('$1')}`,
+    [zones, names],
+  );
+  return new Map(rows.map((row) => [row.name.toLowerCase(), row]));
 }
 
 /** Ids of the rows whose position is in the actor's zones; undefined if the actor has all zones. */

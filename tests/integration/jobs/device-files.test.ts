@@ -159,9 +159,18 @@ test('a dry run warns of tags and sites that differ only in case, but not of the
       [4, 'case-4 has the tag "Puerta", but "puerta" is also in use'],
     ],
   );
-  assert.deepEqual((await importText('id,tags,site\ncase-1,Nevera,almacén', admin, true)).line_warnings, []);
+  assert.deepEqual((await importText('id,site\ncase-1,almacén', admin, true)).line_warnings, []);
   const scope = await api.ask('GET', '/v1/device-scope?device=case-1', { token: admin });
   assert.deepEqual(scope.body['sites'], [{ name: 'Almacén', devices: 1 }]);
+});
+
+test('a dry run warns of a second device whose name differs only in case, and of a removed tag', async () => {
+  await importText('name,tags\nCooler 1,cooler\nCooler 2,cooler');
+  const preview = await importText('name,tags\nCooler 1,\ncooler 2,cooler', admin, true);
+  assert.deepEqual(
+    preview.line_warnings?.map(({ detail }) => detail.split(':')[0]),
+    ['cooler-1 loses the tag "cooler"', 'cooler-2-2 would be added beside "Cooler 2" (cooler-2)'],
+  );
 });
 
 test('a dry run refuses a reserved id', async () => {
