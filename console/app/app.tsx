@@ -37,16 +37,21 @@ function findPublicPage(): JSX.Element | undefined {
 const MIN_INTERVAL_MS = 5000;
 
 /**
- * Announces new alerts to screen readers, at most once every five seconds because each announcement interrupts the
- * user.
+ * Announces new alerts and changes of severity to screen readers, at most once every five seconds because each
+ * announcement interrupts the user.
  */
 function AlertAnnouncer() {
   const [announcement, setAnnouncement] = useState('');
   useEffect(() => {
+    const severities = new Map<string, string>();
     let last = -Infinity;
     let timer: ReturnType<typeof setTimeout> | undefined;
     const unsubscribe = latestTransition.subscribe((alert) => {
-      if (alert?.kind !== 'raised') return;
+      if (alert === undefined) return;
+      const previous = severities.get(alert.alert_id);
+      if (alert.kind === 'cleared' || alert.kind === 'cancelled') return void severities.delete(alert.alert_id);
+      severities.set(alert.alert_id, alert.severity);
+      if (alert.kind !== 'raised' && (previous === undefined || previous === alert.severity)) return;
       clearTimeout(timer);
       const { severity, status, headline } = alert;
       const t = texts.peek();
