@@ -134,6 +134,8 @@ const reportDeviceSchema = z.object({
   excursions: z.array(reportExcursionSchema),
   /** Periods in which the device raised no alerts, oldest first. */
   maintenance: z.array(maintenanceSchema),
+  /** Periods in which one of the device's current rules was muted for it, oldest first. */
+  mutes: z.array(z.object({ rule: z.string(), headline: z.string(), from: timestampSchema, to: timestampSchema })),
   /** Hardware replacements in the period, from the audit log, oldest first. */
   replacements: z.array(z.object({ at: timestampSchema, by: z.string() })),
 });

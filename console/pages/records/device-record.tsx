@@ -60,6 +60,19 @@ export function DeviceRecord({ device, report, clock }: DeviceRecordProps) {
             <p class="soft small">{t.maintenanceHint}</p>
           </>
         )}
+        {device.mutes.length > 0 && (
+          <>
+            <h3>{t.muted}</h3>
+            <ul>
+              {device.mutes.map(({ rule, headline, from, to }) => (
+                <li key={`${rule} ${from}`}>
+                  {t.range(clock.time(from), clock.time(to))}
+                  {to > report.generated_at && ` (${t.plannedEnd})`}: {headline}
+                </li>
+              ))}
+            </ul>
+          </>
+        )}
         {device.replacements.length > 0 && (
           <>
             <h3>{t.replaced}</h3>
@@ -159,6 +172,7 @@ function MetricRecord({ metric, device, report, clock }: DeviceRecordProps & { r
         return [t.excursion, ...datesOf(each.started_at, end)] as const;
       }),
     ...device.maintenance.map((each) => [t.maintenance, ...datesOf(each.starts_at, each.ends_at)] as const),
+    ...device.mutes.map(({ from, to }) => [t.muted, ...datesOf(from, to)] as const),
     ...device.replacements.map(({ at }) => [t.replaced, ...datesOf(at, at)] as const),
   ];
   const remarksOf = ({ date, coverage, approximate, min, max }: ReportDay): string => {

@@ -8,7 +8,7 @@ import {
 } from '../../../contracts/api/records.ts';
 import { listLocalDays } from '../../../core/records/period.ts';
 import { successResult } from '../../../core/result.ts';
-import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
+import { listSeries, type NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import type { Actor } from '../../actor.ts';
 import { waitUntilAlertsPersisted } from '../../alerting/alerts/wait-for-stored-alerts.ts';
 import { ActiveRuleCache } from '../../alerting/rules/active-rules.ts';
@@ -19,6 +19,7 @@ import { listMaintenancePeriods } from '../devices/maintenance-periods.ts';
 import { describeMetricWatch, loadRuleTargets } from '../devices/metric-watch.ts';
 import { summariseSeries } from './daily-statistics.ts';
 import { listExcursions } from './list-excursions.ts';
+import { listMutes } from './list-mutes.ts';
 import { limitAfter, loadRetentionLimits } from './retention-limits.ts';
 import { checkSelection, pageSelectedDevices } from './select-series.ts';
 
@@ -76,8 +77,11 @@ export async function buildReport(
       if (!excursions.ok) return excursions;
       const maintenance = await listAllMaintenance(stores, actor, id, range);
       if (!maintenance.ok) return maintenance;
+      const names = (await listSeries(database, [id])).map((each) => each.name);
+      const ruleIds = (await rules.applicableTo(target, names)).rules.map((rule) => rule.id);
       devices.push({
         ...{ id, name, site, metrics, excursions: excursions.value, maintenance: maintenance.value },
+        mutes: await listMutes(database, id, ruleIds, period),
         replacements: await listReplacements(stores, id, range),
         created_at: device.created_at.toISOString(),
         retired_at: device.retired_at?.toISOString() ?? null,

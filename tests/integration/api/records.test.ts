@@ -205,11 +205,18 @@ test('a burst of readings does not outweigh the day, and the report has limits a
   const admin = await api.signInAs({ handle: 'carla', role: 'admin' });
   const replaced = await api.ask('POST', '/v1/devices/probe/replacements', { token: admin, body: {} });
   assert.ok(replaced.status < 300, JSON.stringify(replaced.body));
+  const mutes = '/v1/rules/warm/mutes';
+  await api.ask('POST', mutes, { token: admin, body: { for_s: 3600 } });
+  await api.ask('DELETE', mutes, { token: admin });
   const dateIn = (days: number): string => new Date(Date.now() + days * 86_400_000).toISOString().slice(0, 10);
   const [device] = (await report(`device=probe&from=${dateIn(-1)}&to=${dateIn(0)}`)).devices;
   assert.deepEqual(
     device?.replacements.map(({ by }) => by.replace('operator:', '')),
     ['carla'],
+  );
+  assert.deepEqual(
+    device?.mutes.map(({ rule, to }) => [rule, Date.parse(to) <= Date.now()]),
+    [['warm', true]],
   );
 });
 
