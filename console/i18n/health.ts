@@ -20,6 +20,7 @@ const en = {
   verified: 'Alerts would be raised and delivered',
   verifiedHint:
     'A test reading passed through the pipeline, and every rule for real alerts can fire and has a destination.',
+  mutedUntil: (time: string) => `It raises no alert until ${time}`,
   fix: 'Fix',
   more: (count: number) => `${count} more not shown.`,
   links: { rule: 'View rule', rules: 'View rules', channels: 'View channels and routes', devices: 'View devices' },
@@ -44,6 +45,7 @@ const es: typeof en = {
   verified: 'Las alertas se emitirían y se entregarían',
   verifiedHint:
     'Una lectura de prueba recorrió el sistema, y cada regla de alertas reales puede activarse y tiene destino.',
+  mutedUntil: (time) => `No emite alertas hasta: ${time}`,
   fix: 'Solución',
   more: (count) => `${count} más sin mostrar.`,
   links: {

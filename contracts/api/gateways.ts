@@ -40,7 +40,10 @@ export type DiscoveredSensor = z.infer<typeof discoveredSensorSchema>;
 
 export const gatewayDetailsSchema = gatewaySchema.extend({
   adopted: z.array(adoptedSensorSchema),
-  /** Everything that the gateway hears, adopted or not. All texts come from the sensors' network. */
+  /**
+   * Everything that the gateway hears, adopted or not, and then the unheard sensors of older revoked gateways, with an empty
+   * `source`. All texts come from the sensors' network.
+   */
   sensors: z.array(discoveredSensorSchema),
   topics: z.array(heardTopicSchema),
 });

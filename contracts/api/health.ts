@@ -21,6 +21,8 @@ export const healthFindingSchema = z.object({
   cause: z.string(),
   fix: z.string(),
   since: timestampSchema.nullable(),
+  /** For `rule-muted`: when the mute ends. */
+  until: timestampSchema.optional(),
   /** The finding in the format of `GET /v1/troubles`, for the kinds that carry data. */
   details: systemProblemSchema.optional(),
 });

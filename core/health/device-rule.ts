@@ -41,6 +41,9 @@ export function checkDeviceRuleHealth(rule: DeviceRule, input: DeviceRuleHealthI
       : [{ code: 'unit-mismatch', level, facts: { ...truncateDeviceList(wrongUnit), unit: ruleUnitOf(rule) ?? '' } }];
   if (eligible.length === 0) {
     if (unitFindings.length > 0) return unitFindings;
+    const { disabled } = input.leftOut;
+    if (disabled.length > 0)
+      return [{ code: 'devices-disabled', level: 'problem', facts: truncateDeviceList(disabled) }];
     const missing = input.isNewInstallation ? 'setup' : 'problem';
     return [
       usable.length > 0

@@ -125,6 +125,7 @@ export interface DeliveryFindingParams {
 export interface GatewayFindingParams {
   /** `rules`: those that cannot fire as a result. */
   'gateway-offline': { readonly sensors: number; readonly rules?: readonly string[] };
+  'gateway-revoked': TruncatedDeviceList;
   'gateway-not-delivering': { readonly sensors: number; readonly error: string };
   'gateway-input-down': { readonly address: string; readonly error: string | null };
   'gateway-queue-full': { readonly percent: number };

@@ -7,9 +7,10 @@ const QUEUE_WARNING_SHARE = 0.8;
 /** How long a discarded reading stays a finding. */
 const DROPPING_FOR_MS = 3_600_000;
 
-/** An enrolled gateway that is not revoked. */
+/** An enrolled gateway, or a revoked one that enabled devices still depend on. */
 export interface GatewayHealth {
   readonly id: string;
+  readonly isRevoked: boolean;
   /** Its enabled devices. */
   readonly devices: readonly string[];
   /** Time of its last sync or, without one, of its enrolment. Unix milliseconds. */
@@ -43,7 +44,7 @@ export function checkGateways(gateways: readonly GatewayHealth[], context: Gatew
     const outage = findOutage({ ...gateway, devices }, context);
     if (visible !== undefined && (devices.length === 0 || outage?.code !== 'gateway-offline')) continue;
     if (outage !== undefined) for (const device of devices) cutOff.add(device);
-    const queue = outage?.code === 'gateway-offline' ? undefined : checkQueue(gateway, context.nowMs);
+    const queue = outage?.code === 'gateway-offline' || gateway.isRevoked ? undefined : checkQueue(gateway, context.nowMs);
     for (const finding of [outage, queue]) {
       if (finding !== undefined) findings.push({ ...finding, subject: { type: 'gateway', id: gateway.id } });
     }
@@ -61,6 +62,7 @@ function findOutage(gateway: GatewayHealth, { states, nowMs }: GatewayCheckConte
   const { devices, lastSeenMs, brokenInput, ingestError } = gateway;
   const level = devices.length === 0 ? 'warning' : 'problem';
   const sensors = devices.length;
+  if (gateway.isRevoked) return { code: 'gateway-revoked', level, facts: { names: devices, total: sensors } };
   if (isOffline(gateway, states, nowMs))
     return { code: 'gateway-offline', level, sinceMs: lastSeenMs, facts: { sensors } };
   // The rest of a stale report is no longer known to be true.
@@ -86,7 +88,7 @@ export function withGatewayOutages(
   gateways: readonly GatewayHealth[],
   nowMs: number,
 ): DeviceStates {
-  const cutOff = new Set(gateways.filter((each) => isOffline(each, states, nowMs)).flatMap(({ devices }) => devices));
+  const cutOff = new Set(gateways.filter((each) => each.isRevoked || isOffline(each, states, nowMs)).flatMap(({ devices }) => devices));
   if (cutOff.size === 0) return states;
   return { ...states, connection: (device) => (cutOff.has(device) ? 'offline' : states.connection(device)) };
 }

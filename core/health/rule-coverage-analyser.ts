@@ -199,7 +199,9 @@ export class RuleCoverageAnalyser {
   #isNewFor(status: CapStatus): boolean {
     const isNew =
       this.#isNew.get(status) ??
-      !this.registry.devices.some((device) => device.metrics.size > 0 && canDeviceRaiseStatus(status, device));
+      ![...this.registry.devices, ...(this.registry.disabledDevices ?? [])].some(
+        (device) => device.metrics.size > 0 && canDeviceRaiseStatus(status, device),
+      );
     this.#isNew.set(status, isNew);
     return isNew;
   }

@@ -52,7 +52,7 @@ export const en = {
   revoke: 'Revoke',
   revokeTitle: (id: string) => `Revoke ${id}?`,
   revokeHint: (count: number) =>
-    `This cannot be undone. It stops the gateway and its ${count} ${plural(count, 'device', 'devices')} at once. Their history is kept, and a new gateway can resume them.`,
+    `This cannot be undone. It stops the gateway and its ${count} ${plural(count, 'device', 'devices')} at once. Their history is kept, and a new gateway can resume them. If the machine was lost or stolen, also change its broker password, which is stored on it.`,
   revokedHint: 'Its devices are disabled. To continue their history, add a new gateway and resume them there.',
   sensors: 'Sensors',
   sensor: 'Sensor',
@@ -70,6 +70,7 @@ export const en = {
   edit: 'Edit',
   save: 'Save',
   adoptTitle: (name: string) => `Adopt ${name}`,
+  resumeTitle: (name: string) => `Resume ${name}`,
   editTitle: (name: string) => `Edit ${name}`,
   optionsFor: (name: string) => `Options for ${name}`,
   resumeHint: (device: string) =>

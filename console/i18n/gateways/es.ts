@@ -54,7 +54,7 @@ export const es: typeof en = {
   revoke: 'Revocar',
   revokeTitle: (id) => `¿Revocar ${id}?`,
   revokeHint: (count) =>
-    `No se puede deshacer. Detiene de inmediato la pasarela y ${count === 1 ? 'su dispositivo' : `sus ${count} dispositivos`}. El historial se conserva y una pasarela nueva puede continuarlo.`,
+    `No se puede deshacer. Detiene de inmediato la pasarela y ${count === 1 ? 'su dispositivo' : `sus ${count} dispositivos`}. El historial se conserva y una pasarela nueva puede continuarlo. Si el equipo se perdió o fue robado, cambie también su contraseña del bróker, que está guardada en él.`,
   revokedHint:
     'Sus dispositivos están desactivados. Para continuar su historial, añada otra pasarela y reanúdelos allí.',
   sensors: 'Sensores',
@@ -73,6 +73,7 @@ export const es: typeof en = {
   edit: 'Editar',
   save: 'Guardar',
   adoptTitle: (name) => `Adoptar ${name}`,
+  resumeTitle: (name) => `Reanudar ${name}`,
   editTitle: (name) => `Editar ${name}`,
   optionsFor: (name) => `Opciones de ${name}`,
   resumeHint: (device) =>

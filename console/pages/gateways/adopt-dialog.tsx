@@ -65,7 +65,7 @@ export function AdoptDialog({ row: { sensor, name, heard, adoption }, onSubmit, 
   if (resumes !== undefined)
     return (
       <Dialog
-        title={t.adoptTitle(name)}
+        title={t.resumeTitle(name)}
         hint={t.resumeHint(resumes)}
         submitLabel={t.resume}
         onSubmit={submit}

@@ -46,14 +46,19 @@ const DEVICE_CODES = new Set([
 ]);
 
 function FindingRow({ finding }: { readonly finding: HealthFinding }) {
-  const { level, title, cause, fix, since } = finding;
+  const { level, title, cause, fix, since, until } = finding;
   const link = linkOf(finding);
   return (
     <li class="row finding">
       <Icon name={ICONS[level]} />
       <div>
         <h3>{capitalise(title)}</h3>
-        <p>{capitalise(cause)}.</p>
+        <p>
+          {until === undefined
+            ? capitalise(cause)
+            : healthTexts.value.mutedUntil(formatDateTime(Date.parse(until), userLocale.value, now.value))}
+          .
+        </p>
         {level === 'info' ? (
           <p>{capitalise(fix)}.</p>
         ) : (

@@ -23,6 +23,7 @@ interface SensorSettings {
 interface PreviousAdoption extends SensorSettings {
   readonly device: string;
   readonly gateway: string;
+  readonly sensor: string;
 }
 
 /** Registers a sensor that the gateway hears as a device, or changes the settings of one that is adopted already. */
@@ -91,7 +92,7 @@ async function findPreviousAdoption(
   { sensor, device }: AdoptSensor,
 ): Promise<PreviousAdoption | undefined> {
   const { rows } = await client.query<PreviousAdoption>(
-    `SELECT a.device_id AS device, a.gateway_id AS gateway, a.model, a.fields
+    `SELECT a.device_id AS device, a.gateway_id AS gateway, a.sensor, a.model, a.fields
      FROM gateway_devices a JOIN gateways g ON g.id = a.gateway_id JOIN devices d ON d.id = a.device_id
      WHERE d.retired_at IS NULL AND (g.id = $1 AND a.sensor = $2
         OR g.revoked_at IS NOT NULL AND CASE WHEN $3::text IS NULL THEN a.sensor = $2 ELSE a.device_id = $3 END)
@@ -112,7 +113,9 @@ async function chooseDevice(
       ? successResult(previous.device)
       : errorOutcome('device-exists', `${sensor} is already adopted as ${previous.device}: retire that device first`);
   }
-  if (heard === undefined) return errorOutcome('not-found', `the gateway ${gateway} has not heard a sensor ${sensor}`);
+  // A sleeping sensor must be resumable unheard: its next message may be an alarm.
+  if (heard === undefined && previous?.sensor !== sensor)
+    return errorOutcome('not-found', `the gateway ${gateway} has not heard a sensor ${sensor}`);
   // A retired device releases its sensor, which can then be adopted under another id.
   await client.query('DELETE FROM gateway_devices WHERE gateway_id = $1 AND sensor = $2', [gateway, sensor]);
   const { rowCount } = await client.query('SELECT FROM gateway_devices WHERE gateway_id = $1', [gateway]);

@@ -56,17 +56,28 @@ export async function loadGatewayDetails(stores: Stores, actor: Actor, id: strin
   if (gateway === undefined) return gatewayNotFound(id);
   const { sensors, topics } =
     gateway.state === 'revoked' ? { sensors: [], topics: [] } : await watchGatewayInventory(stores.redis, id);
-  const { rows } = await stores.database.query<AdoptedSensor & { readonly is_own: boolean }>(
-    `SELECT a.sensor, a.device_id AS device, a.model, a.fields, a.key_id, d.name, d.disabled, g.id = $1 AS is_own
+  const { rows } = await stores.database.query<
+    AdoptedSensor & { readonly is_own: boolean; readonly is_older: boolean }
+  >(
+    `SELECT a.sensor, a.device_id AS device, a.model, a.fields, a.key_id, d.name, d.disabled, g.id = $1 AS is_own,
+       g.created_at < (SELECT created_at FROM gateways WHERE id = $1) AS is_older
      FROM gateway_devices a JOIN gateways g ON g.id = a.gateway_id JOIN devices d ON d.id = a.device_id
      WHERE d.retired_at IS NULL AND (g.id = $1 OR g.revoked_at IS NOT NULL) ORDER BY g.revoked_at, a.device_id`,
     [id],
   );
   const resumable = new Map(rows.filter((row) => !row.is_own).map(({ sensor, device }) => [sensor, device]));
+  // Sensors of a gateway that this one may replace are listed before they wake up.
+  const listed = new Set([...sensors, ...rows.filter((row) => row.is_own)].map(({ sensor }) => sensor));
+  const awaited = rows
+    .filter(
+      ({ sensor, device, is_older: isOlder }) => isOlder && !listed.has(sensor) && resumable.get(sensor) === device,
+    )
+    .map(({ sensor, name }) => ({ sensor, name, source: '', product: null, last_seen: null, values: [] }));
+  const known = gateway.state === 'revoked' ? sensors : [...sensors, ...awaited];
   return successResult({
     ...gateway,
-    adopted: rows.filter((row) => row.is_own).map(({ is_own: _isOwn, ...adopted }) => adopted),
-    sensors: sensors.map((heard) => ({ ...heard, resumes: resumable.get(heard.sensor) ?? null })),
+    adopted: rows.filter((row) => row.is_own).map(({ is_own: _isOwn, is_older: _isOlder, ...adopted }) => adopted),
+    sensors: known.map((heard) => ({ ...heard, resumes: resumable.get(heard.sensor) ?? null })),
     topics,
   });
 }

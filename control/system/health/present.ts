@@ -22,6 +22,7 @@ export function toHealthResponse(
       ...{ code: finding.code, level: finding.level, subject: finding.subject ?? null },
       ...describeFinding(finding, language),
       since: toTimestamp(finding.sinceMs),
+      ...(finding.code === 'rule-muted' && { until: new Date(finding.facts.until).toISOString() }),
       details: toLegacyProblem(finding),
     })),
     finding_count: findings.length,

@@ -217,7 +217,7 @@ export const englishFindingTexts: FindingTranslations = {
   'devices-disabled': (facts, context) => [
     fires(context),
     `it does not watch ${names(facts)}, which ${facts.total === 1 ? 'is' : 'are'} disabled`,
-    'run "telltale devices enable <device>", or "telltale devices retire <device>" if it is permanently out of service',
+    'run "telltale devices enable <device>", or "telltale devices retire <device>" if it is permanently out of service; if its gateway was revoked, resume it on a new one',
   ],
   'limit-unreachable': (facts, context) => [
     fires(context),
@@ -248,6 +248,11 @@ export const englishFindingTexts: FindingTranslations = {
     `gateway ${subject} is offline`,
     `nothing comes from its ${count(sensors, 'sensor')}${rules.length > 0 ? `; rules that cannot fire: ${list(rules, rules.length, MAX_LISTED_RULES)}` : ''}`,
     'check its power, network and log; if only its uplink is down, it queues readings and sends them later',
+  ],
+  'gateway-revoked': (facts, { subject }) => [
+    `${count(facts.total, 'sensor')} of the revoked gateway ${subject} cannot send`,
+    `no gateway signs for ${names(facts)}`,
+    'resume each sensor on a new gateway, or retire its device',
   ],
   'gateway-not-delivering': ({ sensors, error }, { subject }) => [
     `gateway ${subject} cannot deliver readings`,

@@ -223,7 +223,7 @@ export const spanishFindingTexts: FindingTranslations = {
   'devices-disabled': (facts, context) => [
     fires(context),
     `no vigila ${names(facts)}, que ${facts.total === 1 ? 'está desactivado' : 'están desactivados'}`,
-    'ejecute "telltale devices enable <device>", o "telltale devices retire <device>" si ya no se usará',
+    'ejecute "telltale devices enable <device>", o "telltale devices retire <device>" si ya no se usará; si su pasarela se revocó, reanúdelo en una nueva',
   ],
   'limit-unreachable': (facts, context) => [
     fires(context),
@@ -254,6 +254,11 @@ export const spanishFindingTexts: FindingTranslations = {
     `la pasarela ${subject} está sin conexión`,
     `no llega nada de ${sensors === 1 ? 'su sensor' : `sus ${sensors} sensores`}${rules.length > 0 ? `; reglas que no pueden activarse: ${list(rules, rules.length, MAX_LISTED_RULES)}` : ''}`,
     'revise su alimentación, su red y su registro; si solo ha perdido el enlace, guarda las lecturas y las envía después',
+  ],
+  'gateway-revoked': (facts, { subject }) => [
+    `${count(facts.total, 'sensor', 'sensores')} de la pasarela revocada ${subject} sin poder enviar`,
+    `ninguna pasarela firma por ${names(facts)}`,
+    'reanude cada sensor en una pasarela nueva, o retire su dispositivo',
   ],
   'gateway-not-delivering': ({ sensors, error }, { subject }) => [
     `la pasarela ${subject} no puede entregar lecturas`,

@@ -3,7 +3,7 @@ import { after, before, test } from 'node:test';
 import type { GatewayStatus } from '../../../contracts/protocol/gateway.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { adoptSensor } from '../../../control/fleet/gateways/adopt-sensor.ts';
-import { setGatewayTrust } from '../../../control/fleet/gateways/change-gateways.ts';
+import { revokeGateway, setGatewayTrust } from '../../../control/fleet/gateways/change-gateways.ts';
 import { toHealthResponse } from '../../../control/system/health/present.ts';
 import { buildHealthReport } from '../../../control/system/health/report.ts';
 import { HealthSnapshotReader } from '../../../control/system/health/snapshot.ts';
@@ -115,4 +115,11 @@ test('an offline gateway names every rule that it stops, also those whose sensor
   assert.deepEqual(await findings(), [
     'problem: gateway school is offline: nothing comes from its 10 sensors; rules that cannot fire: co2, door, earthquake, freezer, leak, smoke, window',
   ]);
+});
+
+test('a device of a revoked gateway that is only enabled again is a problem', async () => {
+  valueOf(await revokeGateway(api.stores, ADMIN, 'school'));
+  assert.doesNotMatch((await findings()).join('\n'), /gateway school/);
+  await new Registry(api.stores.database).enableDevice('shake-0');
+  assert.match((await findings()).join('\n'), /problem: 1 sensor of the revoked gateway school cannot send: no gateway signs for shake-0/);
 });

@@ -142,6 +142,17 @@ test('revoking a gateway stops all its devices, and a replacement resumes them w
   const { disabled, owner, keys } = await projected('r1');
   const valid = [...keys].flatMap(([id, key]) => (key.revoked_at_ms === null ? [id] : []));
   assert.deepEqual({ disabled, owner, valid }, { disabled: false, owner: 'gateway:new', valid: ['2'] });
+
+  // r2 is asleep, so the replacement has not heard it.
+  const { sensors } = gatewayDetailsSchema.parse((await ask('GET', '/v1/gateways/new')).body);
+  assert.deepEqual(
+    sensors.flatMap(({ resumes }) => resumes ?? []),
+    ['r2'],
+  );
+  assert.equal((await adopt('new', { sensor: 'typo', device: 'r2', resume: true })).body['code'], 'not-found');
+  assert.deepEqual((await adopt('new', { sensor: 'r2', resume: true })).body, { device: 'r2' });
+  assert.deepEqual((await replacement.registerKeys(new SignedDevice('r2', ['2']))).body, { rejected: [] });
+  assert.equal((await projected('r2')).disabled, false);
 });
 
 test('the command line adds a gateway, adopts a sensor, and trusts and revokes only with confirmation', async () => {

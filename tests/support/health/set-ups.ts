@@ -98,7 +98,7 @@ export const BROKEN: readonly SetUp[] = [
   },
   { id: 'other-tag', kind: 'fridge', finding: 'no-devices', registration: () => ({ tags: ['untagged'] }) },
   { id: 'dead-fridge', kind: 'fridge', finding: 'devices-offline', behaviour: () => ({ dies: true }) },
-  { id: 'disabled-fridge', kind: 'fridge', finding: 'no-devices', later: 'disable devices' },
+  { id: 'disabled-fridge', kind: 'fridge', finding: 'devices-disabled', later: 'disable devices' },
   { id: 'muted', kind: 'fridge', finding: 'rule-muted', later: 'mute rule' },
   { id: 'no-route', kind: 'fridge', finding: 'no-route', route: null },
   { id: 'route-off', kind: 'fridge', finding: 'no-route', later: 'disable route' },

@@ -129,3 +129,12 @@ test('a device that a rule misses only by the case of a tag is a warning', () =>
   const byId = rule({ scope: { metrics: ['temperature'], tags: ['fridge'], devices: ['fridge-1'] } });
   assert.deepEqual(assess(tagged(['Fridge']), [byId]), ['yes']);
 });
+
+test('a rule whose devices are all disabled is a problem, not a setup step', () => {
+  const registry = { rules: [rule()], unreadableRules: [], devices: [], disabledDevices: [WORKING], zones: new Map() };
+  const findings = new RuleCoverageAnalyser(registry).check(rule(), undefined, 0);
+  assert.deepEqual(
+    findings.map(({ code, level }) => [code, level]),
+    [['devices-disabled', 'problem']],
+  );
+});
