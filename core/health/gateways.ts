@@ -44,7 +44,8 @@ export function checkGateways(gateways: readonly GatewayHealth[], context: Gatew
     const outage = findOutage({ ...gateway, devices }, context);
     if (visible !== undefined && (devices.length === 0 || outage?.code !== 'gateway-offline')) continue;
     if (outage !== undefined) for (const device of devices) cutOff.add(device);
-    const queue = outage?.code === 'gateway-offline' || gateway.isRevoked ? undefined : checkQueue(gateway, context.nowMs);
+    const queue =
+      outage?.code === 'gateway-offline' || gateway.isRevoked ? undefined : checkQueue(gateway, context.nowMs);
     for (const finding of [outage, queue]) {
       if (finding !== undefined) findings.push({ ...finding, subject: { type: 'gateway', id: gateway.id } });
     }
@@ -88,7 +89,9 @@ export function withGatewayOutages(
   gateways: readonly GatewayHealth[],
   nowMs: number,
 ): DeviceStates {
-  const cutOff = new Set(gateways.filter((each) => each.isRevoked || isOffline(each, states, nowMs)).flatMap(({ devices }) => devices));
+  const cutOff = new Set(
+    gateways.filter((each) => each.isRevoked || isOffline(each, states, nowMs)).flatMap(({ devices }) => devices),
+  );
   if (cutOff.size === 0) return states;
   return { ...states, connection: (device) => (cutOff.has(device) ? 'offline' : states.connection(device)) };
 }

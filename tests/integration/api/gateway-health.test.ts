@@ -121,5 +121,8 @@ test('a device of a revoked gateway that is only enabled again is a problem', as
   valueOf(await revokeGateway(api.stores, ADMIN, 'school'));
   assert.doesNotMatch((await findings()).join('\n'), /gateway school/);
   await new Registry(api.stores.database).enableDevice('shake-0');
-  assert.match((await findings()).join('\n'), /problem: 1 sensor of the revoked gateway school cannot send: no gateway signs for shake-0/);
+  assert.match(
+    (await findings()).join('\n'),
+    /problem: 1 sensor of the revoked gateway school cannot send: no gateway signs for shake-0/,
+  );
 });

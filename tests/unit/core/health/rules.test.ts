@@ -38,7 +38,7 @@ const square = (lon: number) => ({
 /** Ten sensors 2 km apart, a zone without sensors 100 km away, and one on another continent. */
 function townWith(rules: readonly Rule[]): RuleCoverageAnalyser {
   const metrics = new Map(
-    ['acc_x', 'acc_y', 'acc_z', 'temperature', 'level', 'smoke', 'door'].map((name) => [name, null]),
+    ['acc_x', 'acc_y', 'acc_z', 'temperature', 'level', 'smoke', 'door', 'water_leak'].map((name) => [name, null]),
   );
   const devices = Array.from({ length: 10 }, (_, index): FleetDevice => ({
     ...{ id: String(index), site: null, owner: null, zones: [], tags: [], status: 'Actual', metrics },
