@@ -91,8 +91,6 @@ export const en = {
   unitOf: (field: string) => `Unit of ${field}`,
   metric: 'Metric',
   unit: 'Unit',
-  on: 'on',
-  off: 'off',
   topics: 'Last message per topic',
   topic: 'Topic and message',
   outcome: 'Result',

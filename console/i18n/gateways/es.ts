@@ -95,8 +95,6 @@ export const es: typeof en = {
   unitOf: (field) => `Unidad de ${field}`,
   metric: 'Métrica',
   unit: 'Unidad',
-  on: 'activado',
-  off: 'desactivado',
   topics: 'Último mensaje por tema',
   topic: 'Tema y mensaje',
   outcome: 'Resultado',

@@ -2,6 +2,7 @@ import type { Gateway } from '../../../contracts/api/gateways.ts';
 import type { HeardSensor } from '../../../contracts/protocol/gateway.ts';
 import { now } from '../../api/clock.ts';
 import { Icon } from '../../components/icon.tsx';
+import { formatBoolean } from '../../format/booleans.ts';
 import { formatNumber, formatReading } from '../../format/measures.ts';
 import { roundDuration } from '../../format/times.ts';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
@@ -59,7 +60,7 @@ export function formatValue(
   metric = '',
 ): string {
   if (typeof value === 'number') return formatReading(value, unit, userLocale.value.locale, metric);
-  return typeof value === 'string' ? value : gatewayTexts.value[value ? 'on' : 'off'];
+  return typeof value === 'string' ? value : formatBoolean(value, metric, texts.value);
 }
 
 export function ValueList({ values }: Pick<HeardSensor, 'values'>) {
