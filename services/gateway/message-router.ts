@@ -34,6 +34,10 @@ export interface MessageRouterOptions {
 
 type EntryFlags = Omit<QueueEntry, 'series'>;
 
+/** A wrong clock must not cost an alarm. The drop reason stays, since it tells the operator about the clock. */
+const withFutureAlarms = (result: DecodeResult): DecodeResult =>
+  result.futureAlarms === undefined ? result : { ...result, readings: [...result.readings, ...result.futureAlarms] };
+
 /** Decodes each message, records it for the console, and queues the readings of adopted sensors. */
 export class MessageRouter {
   readonly #options: MessageRouterOptions;
@@ -50,7 +54,9 @@ export class MessageRouter {
     const { decoder, clock, inventory, metrics, queue, adoptions } = this.#options;
     const at = clock.stampUs() / 1e6;
     const result =
-      message.isTruncated === true ? TOO_LARGE : this.#withMissedChanges(decoder.decode({ ...message, at }));
+      message.isTruncated === true
+        ? TOO_LARGE
+        : this.#withMissedChanges(withFutureAlarms(decoder.decode({ ...message, at })));
     inventory.record(message, at, result);
     metrics.messages.labels(result.source ?? 'unknown').inc();
     for (const { code } of result.dropped) metrics.decodeDrops.labels(code).inc();

@@ -165,6 +165,8 @@ export interface DecodeResult {
   readonly dropped: readonly DropReason[];
   /** On/off values that were dropped as retained. One that differs from the last value sent is a missed change. */
   readonly retainedStates?: readonly DecodedReading[];
+  /** Alarm states that were dropped because the source's clock is ahead, with their arrival time. */
+  readonly futureAlarms?: readonly DecodedReading[];
   /** Ids of the devices that the message came from or announced. */
   readonly devices: readonly string[];
 }

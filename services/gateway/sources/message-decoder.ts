@@ -166,6 +166,7 @@ class SourceRouter implements MessageDecoder {
     const readings: DecodedReading[] = [];
     const dropped: DropReason[] = [...early];
     const retainedStates: DecodedReading[] = [];
+    const futureAlarms: DecodedReading[] = [];
     const devices: string[] = [];
     for (const report of reports) {
       const device = table.record(source, report, message.at);
@@ -175,7 +176,7 @@ class SourceRouter implements MessageDecoder {
         continue;
       }
       devices.push(device.id);
-      const context = { message, table, device, readings, dropped, retainedStates };
+      const context = { message, table, device, readings, dropped, retainedStates, futureAlarms };
       const { waveform, values = [] } = report;
       if (waveform !== undefined) normalizeWaveform(waveform, context);
       if (values.length > MAX_VALUES_PER_DEVICE)
@@ -187,7 +188,14 @@ class SourceRouter implements MessageDecoder {
       message: truncate(reason.message, MAX_REASON_LENGTH),
       device: reason.device ?? (devices.length === 1 ? devices[0] : undefined),
     }));
-    return { source, readings, dropped: reasons, devices, ...(retainedStates.length > 0 && { retainedStates }) };
+    return {
+      source,
+      readings,
+      dropped: reasons,
+      devices,
+      ...(retainedStates.length > 0 && { retainedStates }),
+      ...(futureAlarms.length > 0 && { futureAlarms }),
+    };
   }
 
   #removeAnnouncements(id: string): void {

@@ -25,6 +25,7 @@ export interface NormalizeContext {
   readonly readings: DecodedReading[];
   readonly dropped: DropReason[];
   readonly retainedStates: DecodedReading[];
+  readonly futureAlarms: DecodedReading[];
 }
 
 interface Candidate {
@@ -94,6 +95,7 @@ function toCandidate(given: SourceValue, context: NormalizeContext): Candidate |
     return undefined;
   }
   const time = roundTime(given.time ?? context.message.at);
+  if (given.isAlarm === true && time - context.message.at > MAX_AHEAD_S) noteFutureAlarm(given, value, context);
   return isTimeInRange(time, name, context) ? { given, value, unit: conversion?.unit ?? null, time } : undefined;
 }
 
@@ -102,6 +104,21 @@ function noteRetainedState({ given, value, time }: Candidate, { device, retained
   if (given.isRetainedState !== true || metric === undefined) return;
   const timeSource = given.time === undefined ? 'arrival' : 'source';
   retainedStates.push({ device: device.id, metric, value, unit: null, time, timeSource });
+}
+
+function noteFutureAlarm(given: SourceValue, value: number | boolean, context: NormalizeContext): void {
+  const { device, table, message, futureAlarms } = context;
+  if (message.retained === true && value !== true) return;
+  const metric = table.metricOf(device, given, { unit: null, kind: 'boolean' })?.name;
+  if (metric === undefined) return;
+  futureAlarms.push({
+    device: device.id,
+    metric,
+    value,
+    unit: null,
+    time: roundTime(message.at),
+    timeSource: 'arrival',
+  });
 }
 
 function accept({ given, value, unit, time }: Candidate, context: NormalizeContext): void {

@@ -31,3 +31,12 @@ test('usual names are suggested before the first reading, and a rename never mer
   assert.equal(renameMetric(device, { floor_wet: ['water_leak', null] }, 'floor_wet'), 'water_leak');
   assert.equal(renameMetric(device, { floor_wet: ['soil', null] }, 'floor_wet'), 'floor_wet');
 });
+
+test('an alarm from a clock that is ahead is offered with its arrival time', () => {
+  const { send, announce } = openDecoder();
+  const config = { dev_cla: 'moisture', val_tpl: '{{ value_json.leak }}', dev: { ids: 'zigbee2mqtt_0x1' } };
+  announce('leak', { ...config, origin: { name: 'Zigbee2MQTT' } }, 'binary_sensor');
+  const at = START_S + 100;
+  const { readings, futureAlarms } = send('leak', { leak: 'ON', last_seen: (at + 120) * 1000 }, { at });
+  assert.deepEqual([readings, futureAlarms?.map(({ value, time }) => [value, time])], [[], [[true, at]]]);
+});
