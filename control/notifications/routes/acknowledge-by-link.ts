@@ -11,6 +11,7 @@ import type { Actor } from '../../actor.ts';
 import { listActiveAlerts, acknowledgeAlert } from '../../alerting/alerts/operate-alerts.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
+import type { ZoneScope } from '../../zone-scope.ts';
 import type { ChannelStores } from '../channels/stored-channel.ts';
 import { signLinkToken, verifyLinkToken } from '../link-token.ts';
 import { loadRoutes } from './stored-route.ts';
@@ -49,9 +50,15 @@ async function resolveLink(
   if (account === undefined || stored?.route.acknowledge_by_link !== true || stored.disabled) return invalid;
   if (![stored.route, ...stored.route.escalation].some(({ to }) => isInAudience(to, account))) return invalid;
   const actor: Actor = { name: `operator:${account.handle}`, via: 'api', from, role: 'operator', zones: account.zones };
-  const active = (await listActiveAlerts(stores, actor)).find(({ alert_id: id }) => id === alertId);
+  const alert = (await listActiveAlerts(stores, { ...actor, zones: null })).find(({ alert_id: id }) => id === alertId);
+  // A zone admin's route also delivers earthquakes that only warn the zone, which that admin may not acknowledge.
+  if (alert !== undefined && !isInZones(alert, stored.reach)) return invalid;
+  const active = alert !== undefined && isInZones(alert, account.zones) ? alert : undefined;
   return successResult({ alertId, handle: account.handle, actor, active });
 }
+
+const isInZones = (alert: Transition, zones: ZoneScope): boolean =>
+  zones === null || alert.zones.some((zone) => zones.includes(zone));
 
 const currentAcknowledger = (alert: Transition): string | undefined =>
   (alert.acknowledged_until_us ?? Infinity) > Date.now() * 1000 ? alert.acknowledged_by : undefined;
