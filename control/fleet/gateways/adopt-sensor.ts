@@ -12,6 +12,7 @@ import { deviceAuditSubject, type AuditEvent } from '../../security/audit/audit-
 import type { Stores } from '../../stores.ts';
 import { writeDeviceRegistrations } from '../devices/register-devices.ts';
 import { watchGatewayInventory } from './gateway-reports.ts';
+import { withStoredMetricNames } from './resumed-metric-names.ts';
 import { findGatewayToChange, rejectRevokedGateway, revokeDeviceCredentials } from './stored-gateway.ts';
 
 interface SensorSettings {
@@ -43,10 +44,12 @@ export async function adoptSensor(
     const previous = await findPreviousAdoption(client, gateway, input);
     const device = await chooseDevice(client, gateway, input, { previous, heard });
     if (!device.ok) return device;
+    const isResumed = previous !== undefined && previous.gateway !== gateway;
+    const fields = input.fields ?? previous?.fields ?? null;
     const settings = {
       model:
         heard?.models?.find((model) => model === input.model?.toUpperCase()) ?? input.model ?? previous?.model ?? null,
-      fields: input.fields ?? previous?.fields ?? null,
+      fields: isResumed ? await withStoredMetricNames(client, device.value, heard, fields) : fields,
     };
     const checked = checkSettings(settings, heard);
     if (!checked.ok) return checked;

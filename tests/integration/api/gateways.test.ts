@@ -176,3 +176,17 @@ test('the command line adds a gateway, adopts a sensor, and trusts and revokes o
   await run('revoke cellar --yes');
   assert.match((await run('list')).stdout, /cellar +revoked +trusted/);
 });
+
+test('a resumed sensor keeps its stored metric names, though the new gateway names them differently', async () => {
+  await setUp('before', 'board');
+  await api.stores.database.query(
+    `INSERT INTO metrics (device_id, metric_id, name, unit)
+     VALUES ('board', 1, 'temperature', 'Cel'), ('board', 2, 'outside_temperature', 'Cel')`,
+  );
+  await ask('DELETE', '/v1/gateways/before');
+  const gateway = await GatewayClient.enrol(api, 'after');
+  const values = ['library_temperature', 'outside_temperature'].map((metric) => ({ metric, value: 20, unit: 'Cel' }));
+  await gateway.announce(heardSensor('board', { values, suggested_names: {} }));
+  assert.deepEqual((await adopt('after', { sensor: 'board', resume: true })).body, { device: 'board' });
+  assert.deepEqual((await adoptionsOf(gateway))?.[0]?.fields, { library_temperature: ['temperature', null] });
+});
