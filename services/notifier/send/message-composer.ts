@@ -133,8 +133,12 @@ export class MessageComposer {
       ? createSubscriberToken(keyRing, subscriber.id)
       : account && route && createOptOutToken(keyRing, route.id, account.id);
     const alertId = message.items[0]?.alert;
+    // A personal link is a credential, and a zone admin may control the server of an unreviewed channel.
     const acknowledgeUrl =
-      route?.route.acknowledge_by_link === true && account !== undefined && alertId !== undefined
+      route?.route.acknowledge_by_link === true &&
+      !channel.needs_review &&
+      account !== undefined &&
+      alertId !== undefined
         ? `${publicUrl}/alerts/${alertId}#acknowledge=${createAcknowledgeToken(keyRing, alertId, route.id, account.id)}`
         : undefined;
     return {

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { eventually } from '../../support/eventually.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
-import { headerOf, MailServer } from '../../support/mail-server.ts';
+import { headerOf, MailServer, partOf } from '../../support/mail-server.ts';
 import { openNotifying } from '../../support/notifying.ts';
 
 test('a route with tags notifies only of their devices, also in a notifier that cannot reach PostgreSQL', async () => {
@@ -29,4 +29,21 @@ test('a route with tags notifies only of their devices, also in a notifier that 
   for (const subject of ['oven', 'f1']) await platform.append('cleared', { ...alert, subject });
   await eventually(() => assert.equal(server.mails.length, 2));
   assert.equal(subjects()[1], 'Resolved: Too warm: Fridge 1');
+});
+
+test('a personal acknowledge link is not sent through a channel that needs review', async () => {
+  await using trusted = await new MailServer().start();
+  await using unreviewed = await new MailServer().start();
+  await using platform = await openNotifying();
+  await platform.addPerson('ana');
+  await platform.addMailChannel(trusted.port);
+  await platform.addMailChannel(unreviewed.port, { name: 'Old' });
+  for (const id of ['mail', 'old'])
+    await platform.addRoute({ id, acknowledge_by_link: true, to: { people: ['ana'] }, channels: [id] });
+  await platform.stores.database.query(`UPDATE channels SET needs_review = true WHERE id = 'old'`);
+  await platform.startNotifier();
+  await platform.append('raised', { headline: 'Too warm', severity: 'Severe', subject: 'f1' });
+  const hasPersonalLink = ({ mails }: MailServer) =>
+    mails.map((mail) => /#acknowledge=/.test(partOf(mail, 'text/plain')));
+  await eventually(() => assert.deepEqual([trusted, unreviewed].map(hasPersonalLink), [[true], [false]]));
 });
