@@ -37,7 +37,7 @@ export function AlertBanner({
 }) {
   const t = texts.value;
   const localeSettings = userLocale.value;
-  const raisedAt = alert.past === true ? alert.began_at : alert.raised_at;
+  const raisedAt = alert.past === true ? (alert.excursion?.started_at ?? alert.began_at) : alert.raised_at;
   const raisedMs = Date.parse(raisedAt);
   const isUnacknowledged = needsAcknowledgement(alert);
   const actualVariant = alert.state === 'active' ? alert.severity.toLowerCase() : 'ended';

@@ -1,6 +1,7 @@
 import type { DeviceState } from '../../contracts/api/devices.ts';
 import type { NoTriggerReason } from '../../contracts/api/alerts.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
+import { BOOLEAN_WORDS } from '../../core/text/boolean-words.ts';
 import { NBSP } from '../format/measures.ts';
 import type { RoundedDuration } from '../format/times.ts';
 import { management } from './management/en.ts';
@@ -28,12 +29,7 @@ export const en = {
   sensorHealth,
   lifeCycle,
   excursion,
-  booleans: {
-    opening: { true: 'open', false: 'closed' },
-    leak: { true: 'leak', false: 'no leak' },
-    smoke: { true: 'smoke', false: 'no smoke' },
-    other: { true: 'yes', false: 'no' },
-  },
+  booleans: BOOLEAN_WORDS.en,
   profile,
   signIn,
   security,

@@ -1,6 +1,7 @@
 import type { DeviceState } from '../../contracts/api/devices.ts';
 import type { NoTriggerReason } from '../../contracts/api/alerts.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
+import { BOOLEAN_WORDS } from '../../core/text/boolean-words.ts';
 import { NBSP } from '../format/measures.ts';
 import type { RoundedDuration } from '../format/times.ts';
 import type { Texts } from './en.ts';
@@ -30,12 +31,7 @@ export const es: Texts = {
   sensorHealth,
   lifeCycle,
   excursion,
-  booleans: {
-    opening: { true: 'abierta', false: 'cerrada' },
-    leak: { true: 'fuga', false: 'sin fuga' },
-    smoke: { true: 'humo', false: 'sin humo' },
-    other: { true: 'sí', false: 'no' },
-  },
+  booleans: BOOLEAN_WORDS.es,
   profile,
   signIn,
   security,

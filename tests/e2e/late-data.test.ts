@@ -81,7 +81,7 @@ test('a backlog reaches people as one message and no machine, and a late leak re
     const subjects = (): readonly string[] => mail.mails.map((each) => headerOf(each, 'subject'));
     await eventually(() => assert.equal(mail.mails.length, 2), 30_000);
     assert.match(subjects().join('\n'), /Leak: cellar/);
-    assert.match(mail.mails.map((each) => partOf(each, 'text/plain')).join('\n'), /cellar reports leak: yes\./);
+    assert.match(mail.mails.map((each) => partOf(each, 'text/plain')).join('\n'), /cellar reports leak\./);
     const summary = mail.mails.find((each) => headerOf(each, 'subject').startsWith('Past alert: Too cold: fridge'));
     assert.ok(summary, subjects().join('\n'));
     assert.equal(partOf(summary, 'text/plain').match(/Lowest: 0\.2.°C, below 2/g)?.length, DIPS);

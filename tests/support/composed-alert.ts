@@ -44,6 +44,7 @@ export interface Setting {
   readonly language?: Language;
   readonly zones?: readonly string[];
   readonly isDeviceDisabled?: boolean;
+  readonly maintenanceUntilMs?: number;
   /** Makes the recipient a public subscriber. */
   readonly home?: Position;
   readonly named?: readonly NamedPlace[];
@@ -51,6 +52,8 @@ export interface Setting {
   readonly zoneName?: string;
   /** What the stored readings say; left out while the database is down. */
   readonly excursion?: MeasuredExcursion;
+  /** Reads a real database, in place of `excursion`. */
+  readonly lookup?: MessageComposerContext['excursions'];
   /** How long the email waits before it is written. */
   readonly mailDelayS?: number;
 }
@@ -61,7 +64,15 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
   const device = (id: string, name: string, metrics: [string, string][]) =>
     [
       id,
-      { id, name, zones: ['south'], position: SOUTH, disabled: setting.isDeviceDisabled, metrics: new Map(metrics) },
+      {
+        id,
+        name,
+        zones: ['south'],
+        position: SOUTH,
+        disabled: setting.isDeviceDisabled,
+        metrics: new Map(metrics),
+        maintenance_until_ms: setting.maintenanceUntilMs,
+      },
     ] as const;
   const subscriber = {
     ...{ id: SUBSCRIBER, language, time_zone: 'UTC', position: home },
@@ -70,7 +81,7 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
   const channel = { zones: null, configuration: { kind: 'email' } } as StoredChannel;
   const context = {
     keyRing,
-    excursions: { find: () => setting.excursion },
+    excursions: setting.lookup ?? { find: () => setting.excursion },
     publicUrl: 'https://alerts.example.org',
     directory: {
       ...{ accounts: new Map([['ana', { language, zones }]]), routes: new Map(), causes: new Map() },
@@ -83,7 +94,12 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
       readZoneShapes: () =>
         new Map([['puebla', { name: setting.zoneName ?? 'Puebla', outline: new ZoneOutline(PUEBLA_ZONE) }]]),
       refresh: () => undefined,
-      readDevices: () => new Map([device('meter', 'Mains meter', [['v', 'V']]), device('south-family', 'Pier', [])]),
+      readDevices: () =>
+        new Map([
+          device('meter', 'Mains meter', [['v', 'V']]),
+          device('south-family', 'Pier', []),
+          ...(setting.lookup ? [device(alert.subject, alert.subject, [])] : []),
+        ]),
       readZoneNames: () => new Map([['south', 'South']]),
     },
   } as unknown as MessageComposerContext;

@@ -106,6 +106,9 @@ export const management = {
         ? `, the same as version ${version}.`
         : `, ${Math.abs(more)} ${more < 0 ? 'fewer' : 'more'} than version ${version}.`,
     noMatchingDevices: 'No devices match this rule.',
+    alreadySilent: (devices: string) => `Already silent: ${devices}.`,
+    silenceNeedsReading:
+      'The rule raises no alert for a device that has not reported since the rule was created or enabled, even if the backtest shows one.',
     backtestTruncated: 'The time range was shortened because it contains too much data.',
     plotLabel: (count: number, before: number) =>
       `Readings and threshold: ${count} ${plural(count, 'alert', 'alerts')} with your change, ${before} before`,

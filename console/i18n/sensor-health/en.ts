@@ -98,5 +98,5 @@ export const sensorHealth = {
   pastAlertBegan: (severity: string) => `Alert condition met; peak severity: ${severity}`,
   pastAlertFound: 'Found in late readings',
   pastAlertHint:
-    'The readings arrived after the condition had ended. The alert was not sent to alert streams, CAP or machine webhooks.',
+    'The readings arrived after the condition had ended. They were checked against the rule as it was on their arrival; its limits may have differed when they were measured. The alert was not sent to alert streams, CAP or machine webhooks.',
 };

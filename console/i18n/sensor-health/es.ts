@@ -86,5 +86,5 @@ export const sensorHealth: typeof en = {
   pastAlertBegan: (severity) => `Se cumple la condición de alerta; gravedad máxima: ${severity.toLowerCase()}`,
   pastAlertFound: 'Detectada en lecturas atrasadas',
   pastAlertHint:
-    'Las lecturas llegaron cuando ya había terminado. No se envió a flujos de alertas, CAP ni webhooks de máquinas.',
+    'Las lecturas llegaron cuando ya había terminado. Se evaluaron con la regla vigente a su llegada; sus límites podían ser otros cuando se midieron. No se envió a flujos de alertas, CAP ni webhooks de máquinas.',
 };

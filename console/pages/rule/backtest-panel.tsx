@@ -9,6 +9,7 @@ import { userLocale, texts } from '../../i18n/texts.ts';
 import { withLimit } from './condition.ts';
 import { getAtPath, withValueAtPath, type RuleDraft } from './definition.ts';
 import { BacktestPlot, type DraggableThreshold } from './backtest-plot.tsx';
+import { describeSilenceBacktest } from './silence-note.ts';
 import type { BacktestState } from './use-backtest.ts';
 
 interface BacktestPanelProps {
@@ -56,6 +57,7 @@ export function BacktestPanel({
       ) : (
         <>
           <BacktestSummary result={result} />
+          {definition['kind'] === 'absence' && <p class="verdict">{describeSilenceBacktest(result.told, t)}</p>}
           <div class="month">
             <BacktestPlot
               result={result}

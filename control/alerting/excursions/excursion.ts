@@ -72,7 +72,10 @@ export function outlineExcursion(alert: ExcursionSource): ExcursionOutline | und
   const reading = measure === 'position' ? undefined : raise.readings.at(-1);
   const value = measure === 'silence' ? undefined : measure === 'value' ? reading?.value : raise.measure;
   const { limit } = raise;
-  const lower = rule.when === 'above' && rule.or_below?.limit === limit ? rule.or_below : undefined;
+  const isUpperLimit = [rule, ...rule.levels].some((level) => level.limit === limit);
+  // The value decides if the rule is a later version with other limits.
+  const isLowerLimit = rule.or_below?.limit === limit || (!isUpperLimit && (value ?? NaN) < (limit ?? NaN));
+  const lower = rule.when === 'above' && isLowerLimit ? rule.or_below : undefined;
   const condition = conditionOf(measure, lower === undefined ? rule.when : 'below', value, limit);
   // An alert that starts at a higher severity level has that level's limit in its evidence.
   const isLevel = rule.when === condition && rule.levels.some((level) => level.limit === limit);
@@ -112,9 +115,12 @@ function conditionOf(
 function isEndedByRuleChange({ state, evidence }: ExcursionSource, outline: ExcursionOutline): boolean {
   const { measure, condition, raise, recoveryThreshold: recovery } = outline;
   const value = evidence.readings.at(-1)?.value;
-  if (state !== 'cleared' || measure !== 'value' || value === undefined || recovery === undefined) return false;
+  if (state !== 'cleared' || measure !== 'value' || value === undefined) return false;
   if (evidence.rule_version === raise.rule_version || evidence.unit !== raise.unit) return false;
-  return condition === 'below' ? value < recovery : (condition === 'beyond' ? Math.abs(value) : value) > recovery;
+  const isPast = (limit: number): boolean =>
+    condition === 'below' ? value < limit : (condition === 'beyond' ? Math.abs(value) : value) > limit;
+  // Without the original rule, as in a notification while PostgreSQL is down, the evidence still has its limit.
+  return [recovery, raise.limit].some((limit) => limit !== undefined && isPast(limit));
 }
 
 /** Detection makes the most extreme reading the evidence of a past threshold alert. */

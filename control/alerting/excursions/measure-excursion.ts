@@ -58,14 +58,18 @@ export async function measureExcursion(
   const isBoolean = isValue && typeof newest.value === 'boolean';
   const isPast = (value: number, limit: number): boolean => excess(outline, convert(value)) > excess(outline, limit);
   let startedMs = known?.started_ms ?? outline.startedMs;
-  if (known === undefined && isValue && outline.isRaiseDelayed) {
+  // Repeated for every measurement, because a backlog can arrive after the reading that raised the alert.
+  if (isValue && first !== undefined) {
     const fromMs = await findPreviousEndMs(database, alert);
-    startedMs = await findRunStartMs(database, series, fromMs, startedMs, (value) => isPast(value, outline.threshold));
+    const run = await findRun(database, series, fromMs, outline.startedMs, (value) => isPast(value, outline.threshold));
+    // Retention may have deleted the first readings of a run that was measured before.
+    startedMs = run.isComplete ? run.startMs : Math.min(startedMs, run.startMs);
   }
   let { endedMs } = outline;
   const { recoveryThreshold: recovery } = outline;
   if (endedMs !== null && isValue && outline.isClearDelayed && recovery !== undefined) {
-    endedMs = await findRunStartMs(database, evidenceSeries, startedMs, endedMs, (value) => !isPast(value, recovery));
+    endedMs = (await findRun(database, evidenceSeries, startedMs, endedMs, (value) => !isPast(value, recovery)))
+      .startMs;
   }
   const range = { fromUs: toUs(startedMs), toUs: toUs(alert.ended_ms ?? Infinity) + 1 };
   const alike = all.filter(({ unit }) => unit === series.unit);
@@ -109,23 +113,28 @@ async function findPreviousEndMs(database: Queryable, alert: ExcursionSource): P
   return rows[0]?.ended_ms ?? -Infinity;
 }
 
-/** The time of the first reading of the unbroken run that matches at `atMs`; `atMs` itself if there is none. */
-async function findRunStartMs(
+/**
+ * Finds the unbroken run of readings that matches at `atMs`. It starts at `atMs` itself if there is none, and is
+ * complete if the reading before it was found.
+ */
+async function findRun(
   database: Queryable,
   series: NamedSeries,
   fromMs: number,
   atMs: number,
   matches: (value: number) => boolean,
-): Promise<number> {
+): Promise<{ readonly startMs: number; readonly isComplete: boolean }> {
   let startUs: number | undefined;
+  let isComplete = false;
   for (const limit of RUN_PAGES) {
     const filter = { fromUs: toUs(fromMs), toUs: startUs ?? toUs(atMs) + 1, limit, newest: true };
     const [readings = []] = await readSeries(database, [series], filter);
     const breakAt = readings.findLastIndex(({ value }) => value === null || !matches(Number(value)));
     startUs = readings[breakAt + 1]?.timeUs ?? startUs;
-    if (breakAt !== -1 || readings.length < limit) break;
+    isComplete = breakAt !== -1;
+    if (isComplete || readings.length < limit) break;
   }
-  return startUs === undefined ? atMs : startUs / 1000;
+  return { startMs: startUs === undefined ? atMs : startUs / 1000, isComplete };
 }
 
 /** Runs the rule over the stored readings again. */

@@ -1,8 +1,14 @@
 import type { TransitionKind } from '../../../core/alerts/alert.ts';
 import type { NotificationReason } from '../../../core/notifications/delivery.ts';
 import { MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
-import type { NotificationDetails, EarthquakeDetails, DeviceAlertEvidence } from './notification-details.ts';
+import type {
+  AlertEndDetails,
+  NotificationDetails,
+  EarthquakeDetails,
+  DeviceAlertEvidence,
+} from './notification-details.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
+import { describeBoolean, isBooleanExcursion } from './describe-boolean.ts';
 import {
   formatExpectedShakingLines,
   ASSUMED_SHAKING_DURATION_MS,
@@ -14,6 +20,7 @@ import {
   describeNotificationReason,
   alertEndOutcomeOf,
   alertTitle,
+  hasRecovered,
 } from './describe-state.ts';
 import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
 import {
@@ -76,10 +83,12 @@ function describeMeasurement(
 }
 
 /** The reading that resolved a threshold alert. */
-function describeRecovery(alert: RecipientAlert, language: Language): string | undefined {
+function describeEndingReading(alert: RecipientAlert, end: AlertEndDetails, language: Language): string | undefined {
   if (!isFullAlert(alert) || alert.rule.kind !== 'threshold' || alert.strongest === null) return undefined;
   const { value, unit } = alert.strongest;
-  return ALERT_TEXTS[language].recovered(formatValue(value, unit, language, READING_DIGITS));
+  return ALERT_TEXTS[language][hasRecovered(end) ? 'recovered' : 'latest'](
+    formatValue(value, unit, language, READING_DIGITS),
+  );
 }
 
 /** `Peak: 11.5 °C, above 8 °C.` Undefined if the readings were not available. */
@@ -173,13 +182,14 @@ export function buildAlertContent(
   context: AlertContentContext,
 ): AlertMessageContent {
   const { language, publicUrl, kind, reason, nowMs, lateByMs } = context;
-  const { end, earthquake } = facts;
+  const { end, earthquake, isStartUncertain = false } = facts;
   const texts = ALERT_TEXTS[language];
   const earthquakeTexts = EARTHQUAKE_TEXTS[language];
   const isStale = end === undefined && earthquake !== undefined && nowMs > warningEndsMs(earthquake);
   const isWarning = end === undefined && earthquake !== undefined && !isStale;
   const outcome = end && alertEndOutcomeOf(end, reason);
-  const began = formatTimestamp(Date.parse(excursionOf(alert)?.started_at ?? alert.began_at), context, nowMs);
+  const started = formatTimestamp(Date.parse(excursionOf(alert)?.started_at ?? alert.began_at), context, nowMs);
+  const began = isStartUncertain ? texts.orEarlier(started) : started;
   const otherActive = earthquake && context.hasOtherEarthquake === true ? earthquakeTexts.otherActive : undefined;
   const remarks = [
     lateByMs > 0 ? texts.late(formatDuration(lateByMs)) : undefined,
@@ -200,7 +210,7 @@ export function buildAlertContent(
     outcome: outcome && texts.outcomes[outcome],
     remark: joinNonEmpty(remarks, ' ') || undefined,
     otherActive,
-    timeline: end && formatEndedAlertTimeline(alert, end, began, language),
+    timeline: end && formatEndedAlertTimeline(alert, end, began, isStartUncertain, language),
     evidenceText: describeEvidence(alert, facts, context),
     instruction: end ? undefined : instruction,
     began,
@@ -229,17 +239,15 @@ function describeEvidence(
   if (end?.cause === 'false-alarm') return undefined;
   const { language, nowMs } = context;
   const excursion = excursionOf(alert);
-  if (measurement && excursion?.measure === 'boolean') {
-    const state = end === undefined ? 'active' : end.cause === 'resolved' ? 'resolved' : 'ended';
-    const sentence = ALERT_TEXTS[language].booleans[state];
-    return stripControlCharacters(sentence(measurement.device, excursion.metric ?? '', excursion.value === 1));
+  if (measurement && excursion && isBooleanExcursion(excursion)) {
+    return stripControlCharacters(describeBoolean(measurement.device, excursion, end, language));
   }
   const evidence = measurement
     ? describeMeasurement(measurement, context, nowMs)
     : describeQuorum(alert, earthquake !== undefined, language);
   const isPeakValue = end !== undefined && VALUE_RULE_KINDS.has(measurement?.ruleKind ?? '');
   const sentences = [
-    end?.cause === 'resolved' ? describeRecovery(alert, language) : undefined,
+    end?.cause === 'resolved' ? describeEndingReading(alert, end, language) : undefined,
     isPeakValue && evidence !== undefined
       ? (describePeak(alert, language) ?? ALERT_TEXTS[language].atPeak(evidence))
       : evidence,

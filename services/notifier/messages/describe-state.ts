@@ -8,10 +8,15 @@ import { exerciseOrTestLabel } from './notice.ts';
 import { excursionOf, isFullAlert, type RecipientAlert } from './recipient-alert.ts';
 import { NOTIFICATION_TEXTS, type Language } from './texts.ts';
 
-export type AlertEndOutcome = AlertEndCause | 'missed' | 'past';
+export type AlertEndOutcome = AlertEndCause | 'missed' | 'past' | 'rule-changed';
 
-export const alertEndOutcomeOf = ({ cause, isPast }: AlertEndDetails, reason: NotificationReason): AlertEndOutcome =>
-  isPast === true ? 'past' : cause === 'resolved' && reason === 'missed' ? 'missed' : cause;
+export function alertEndOutcomeOf(end: AlertEndDetails, reason: NotificationReason): AlertEndOutcome {
+  if (end.isPast === true) return 'past';
+  if (end.isByRuleChange === true) return 'rule-changed';
+  return end.cause === 'resolved' && reason === 'missed' ? 'missed' : end.cause;
+}
+
+export const hasRecovered = (end: AlertEndDetails): boolean => end.cause === 'resolved' && end.isByRuleChange !== true;
 
 /** Builds a title such as `Exercise: Resolved: Too warm: Freezer 2`. An exercise or test label always comes first. */
 export function alertTitle(alert: RecipientAlert, prefix: string | undefined, language: Language): string {
@@ -59,6 +64,7 @@ export function formatEndedAlertTimeline(
   alert: RecipientAlert,
   end: AlertEndDetails,
   began: string,
+  isStartUncertain: boolean,
   language: Language,
 ): string {
   const texts = ALERT_TEXTS[language];
@@ -67,9 +73,11 @@ export function formatEndedAlertTimeline(
   const isQuorum = !isFullAlert(alert) || alert.rule.kind === 'quorum';
   const durationS = excursionOf(alert)?.duration_s;
   const activeMs = Date.parse(alert.ended_at ?? '') - Date.parse(alert.began_at);
+  const duration = (): string =>
+    formatDuration(typeof durationS === 'number' ? durationS * 1000 : Math.max(0, activeMs));
   const start =
-    end.cause === 'resolved' && !isQuorum && alert.ended_at !== null
-      ? texts.lasted(formatDuration(typeof durationS === 'number' ? durationS * 1000 : Math.max(0, activeMs)), began)
+    hasRecovered(end) && !isQuorum && alert.ended_at !== null
+      ? texts.lasted(isStartUncertain ? texts.atLeast(duration()) : duration(), began)
       : texts.began(began);
   return `${start} ${texts.peak(NOTIFICATION_TEXTS[language].severities[end.peakSeverity])}`;
 }

@@ -33,8 +33,13 @@ export function formatTimestamp(ms: number, { language, timeZone }: LanguageAndT
 
 /** `CST`, or the UTC offset if English has no abbreviation for the zone. */
 export function timeZoneAbbreviation(ms: number, timeZone: string): string {
-  const parts = formatterOf('en-US', { timeZone, timeZoneName: 'short' }).formatToParts(ms);
-  return parts.find(({ type }) => type === 'timeZoneName')?.value ?? timeZone;
+  const nameIn = (locale: string): string => {
+    const parts = formatterOf(locale, { timeZone, timeZoneName: 'short' }).formatToParts(ms);
+    return parts.find(({ type }) => type === 'timeZoneName')?.value ?? timeZone;
+  };
+  const name = nameIn('en-US');
+  // US English has no abbreviations for European zones.
+  return /^GMT[+-]/.test(name) ? nameIn('en-GB') : name;
 }
 
 const UNIT_SYMBOLS: ReadonlyMap<string, string> = new Map([

@@ -49,6 +49,8 @@ export interface AlertEndDetails {
   readonly peakSeverity: Severity;
   /** True if the alert had already ended when its readings arrived. */
   readonly isPast?: boolean | undefined;
+  /** True if new limits resolved the alert, although the value had not recovered under the original ones. */
+  readonly isByRuleChange?: boolean | undefined;
 }
 
 /** What a message says beyond the API's view of an alert, already limited to what its recipient may see. */
@@ -58,6 +60,8 @@ export interface NotificationDetails {
   /** The current measurement; for an ended alert, the one at its peak severity. */
   readonly measurement: DeviceAlertEvidence | undefined;
   readonly instruction: string | undefined;
+  /** True if the condition may have begun before the start that is known. */
+  readonly isStartUncertain?: boolean | undefined;
   /** Undefined unless the alert is an earthquake. */
   readonly earthquake: EarthquakeDetails | undefined;
 }

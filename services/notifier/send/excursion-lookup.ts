@@ -5,17 +5,34 @@ import {
   type ExcursionSource,
 } from '../../../control/alerting/excursions/excursion.ts';
 import type { MeasuredExcursion } from '../../../control/alerting/alerts/stored-alert.ts';
+import { ALERT_RULE_SQL } from '../../../control/alerting/rules/rule-extensions.ts';
 import { isMeasurable, measureExcursion } from '../../../control/alerting/excursions/measure-excursion.ts';
 import { listSeries, readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
 import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
 
 /** The longest that a message waits for readings. Without them it says only what the alert itself contains. */
 const ACTIVE_WAIT_MS = 300;
-const ENDED_WAIT_MS = 1500;
+/** For an alert that has ended, or that was suppressed until now. */
+const LONG_WAIT_MS = 1500;
+/** Readings from before an alert of this age may have arrived since it was raised. */
+const REMEASURE_AFTER_MS = 10_000;
 /** Detection does not wait for storage, so the newest reading may be a moment away. */
 const RETRY_MS = 100;
 /** Limits the delay and the load during an alert storm or a database outage. */
 const MAX_PENDING = 8;
+
+export interface ExcursionRequest extends ExcursionSource {
+  readonly id: string;
+  /** `rule` is not the version that raised the alert. */
+  readonly isRuleChanged: boolean;
+  /** Maintenance, a mute or a schedule held the alert back. */
+  readonly wasSuppressed: boolean;
+}
+
+export interface FoundExcursion extends MeasuredExcursion {
+  /** The definition that raised the alert, if the rule has changed since. */
+  readonly rule?: unknown;
+}
 
 /** Measures excursions for notifications. Never fails: notifications must work while PostgreSQL is down. */
 export class ExcursionLookup {
@@ -26,26 +43,26 @@ export class ExcursionLookup {
     this.#database = database;
   }
 
-  async find(alert: ExcursionSource): Promise<MeasuredExcursion | undefined> {
+  async find(alert: ExcursionRequest): Promise<FoundExcursion | undefined> {
     const outline = outlineExcursion(alert);
     if (outline === undefined || !needsReadings(alert, outline) || this.#pending >= MAX_PENDING) return undefined;
-    const waitMs = alert.state === 'active' ? ACTIVE_WAIT_MS : ENDED_WAIT_MS;
+    const waitMs = isUrgent(alert) ? ACTIVE_WAIT_MS : LONG_WAIT_MS;
     return await Promise.race([
-      this.#measure(alert, outline, performance.now() + waitMs),
+      this.#measure(alert, performance.now() + waitMs),
       delay(waitMs, undefined, { ref: false }),
     ]);
   }
 
-  async #measure(
-    alert: ExcursionSource,
-    outline: ExcursionOutline,
-    untilMs: number,
-  ): Promise<MeasuredExcursion | undefined> {
+  async #measure(request: ExcursionRequest, untilMs: number): Promise<FoundExcursion | undefined> {
     this.#pending += 1;
     try {
+      const rule = request.isRuleChanged ? await this.#readOriginalRule(request.id) : undefined;
+      const alert = { ...request, rule: rule ?? request.rule };
+      const outline = outlineExcursion(alert);
+      if (outline === undefined) return undefined;
       for (;;) {
         const { measured, isPending } = await this.#attempt(alert, outline);
-        if (!isPending || performance.now() + RETRY_MS >= untilMs) return measured;
+        if (!isPending || performance.now() + RETRY_MS >= untilMs) return measured && { ...measured, rule };
         await delay(RETRY_MS);
       }
     } catch {
@@ -55,13 +72,22 @@ export class ExcursionLookup {
     }
   }
 
+  async #readOriginalRule(alertId: string): Promise<unknown> {
+    const { rows } = await this.#database.query<{ rule: unknown }>(
+      `SELECT ${ALERT_RULE_SQL} AS rule FROM alerts a LEFT JOIN rules r ON r.id = a.rule_id WHERE a.id = $1`,
+      [alertId],
+    );
+    return rows[0]?.rule;
+  }
+
   /** `isPending`: a reading that the message needs is probably about to be stored. */
   async #attempt(
-    alert: ExcursionSource,
+    alert: ExcursionRequest,
     outline: ExcursionOutline,
   ): Promise<{ readonly measured?: MeasuredExcursion; readonly isPending: boolean }> {
     const measured = await measureExcursion(this.#database, alert);
     if (measured !== undefined) return { measured, isPending: false };
+    if (alert.wasSuppressed) return { isPending: true };
     const series = await listSeries(this.#database, [alert.subject], [outline.metric ?? '']);
     const [newest] = await readLatestReadings(this.#database, series);
     if (newest === undefined) return { isPending: mayBeBoolean(outline) };
@@ -75,13 +101,19 @@ export class ExcursionLookup {
   }
 }
 
+const isUrgent = ({ state, wasSuppressed }: ExcursionRequest): boolean => state === 'active' && !wasSuppressed;
+
 function mayBeBoolean({ measure, value, threshold, raise }: ExcursionOutline): boolean {
   const isBetween = threshold !== null && threshold >= 0 && threshold <= 1;
   return measure === 'value' && raise.unit === undefined && (value === 0 || value === 1) && isBetween;
 }
 
 /** An alert that was raised without delay starts at its own reading, so its first message need not wait. */
-function needsReadings({ state }: ExcursionSource, outline: ExcursionOutline): boolean {
+function needsReadings(
+  { state, wasSuppressed, began_ms: beganMs }: ExcursionRequest,
+  outline: ExcursionOutline,
+): boolean {
   if (!isMeasurable(outline)) return false;
-  return state !== 'active' || (outline.measure === 'value' && outline.isRaiseDelayed) || mayBeBoolean(outline);
+  const mayStartEarlier = outline.isRaiseDelayed || wasSuppressed || Date.now() - beganMs > REMEASURE_AFTER_MS;
+  return state !== 'active' || (outline.measure === 'value' && mayStartEarlier) || mayBeBoolean(outline);
 }

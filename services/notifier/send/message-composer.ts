@@ -30,6 +30,7 @@ import type { AlertEndDetails, NotificationDetails, DeviceAlertEvidence } from '
 import type { LanguageAndTimeZone } from '../messages/format.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import type { SendJobDelivery, SendJobAlertItem, SendJob } from '../send-job.ts';
+import { mayPrecedeBacklog, wasRaiseSuppressed } from './alert-start.ts';
 import { selectRecipientZones, buildEarthquakeDetails } from './earthquake-details.ts';
 import type { ExcursionLookup } from './excursion-lookup.ts';
 import {
@@ -109,8 +110,14 @@ export class MessageComposer {
     const measured = all.some(({ ruleKind }) => ruleKind === 'quorum') ? [] : all;
     const excursions = await Promise.all(
       measured.map(async (alert) => {
-        const source = toExcursionSource(alert, context.registry.rules.get(alert.rule)?.definition);
-        return [alert.id, await context.excursions.find(source)] as const;
+        const { definition, rule } = context.registry.rules.get(alert.rule) ?? {};
+        const excursion = await context.excursions.find({
+          ...toExcursionSource(alert, definition),
+          id: alert.id,
+          isRuleChanged: rule?.version !== alert.raiseEvidence?.rule_version,
+          wasSuppressed: wasRaiseSuppressed(alert, rule, devices.get(alert.subject)),
+        });
+        return [alert.id, excursion] as const;
       }),
     );
     return new MessageComposer(context, alerts, { devices, zoneNames, shapes, excursions: new Map(excursions) });
@@ -194,7 +201,8 @@ export class MessageComposer {
     const earthquake = isEarthquake({ rule_kind: alert.ruleKind, kind: snapshot.kind, evidence }, parsedRule)
       ? buildEarthquakeDetails(alert.raisedMs, evidence, view.wave, recipientLocation)
       : undefined;
-    const facts = { ...findNotificationFacts(alert, snapshot, around, zones), earthquake };
+    const isStartUncertain = zones !== 'public' && mayHaveStartedEarlier(alert, around, reason);
+    const facts = { ...findNotificationFacts(alert, snapshot, around, zones), earthquake, isStartUncertain };
     const context = { language, timeZone, publicUrl, kind, reason, nowMs, lateByMs, hasOtherEarthquake };
     const content = buildAlertContent(view, facts, context);
     const drawMap = content.isWarning
@@ -243,12 +251,18 @@ interface Sources extends AlertViewContext {
   readonly parsedRule: Rule | undefined;
 }
 
+function mayHaveStartedEarlier(alert: TrackedAlert, sources: Sources, reason: SendJobAlertItem['reason']): boolean {
+  if (reason === 'raised' && mayPrecedeBacklog(alert)) return true;
+  const isMeasured = alert.ruleKind === 'threshold' && sources.excursion !== undefined;
+  return !isMeasured && wasRaiseSuppressed(alert, sources.parsedRule, sources.devices.get(alert.subject));
+}
+
 function findNotificationFacts(
   alert: TrackedAlert,
   snapshot: TrackedAlertVersion,
   sources: Sources,
   zones: ZoneScope | 'public',
-): Omit<NotificationDetails, 'earthquake'> {
+): Omit<NotificationDetails, 'earthquake' | 'isStartUncertain'> {
   const { kind } = snapshot;
   // A machine that gets every transition may be sent an active version of an alert that has ended since.
   const hasEnded = kind === 'cleared' || kind === 'cancelled';
@@ -263,12 +277,22 @@ function findNotificationFacts(
       note: snapshot.note,
       change: isPublic ? 'changed' : findChange(alert, snapshot.decidedMs, sources),
       isPast: alert.isPast,
+      isByRuleChange: cause === 'resolved' && !isPublic && isEndedByRuleChange(alert, snapshot, sources, zones),
       peakSeverity: alert.peak.severity,
     },
     measurement: isPublic ? undefined : findMeasurement(alert, measured, sources, zones),
     instruction: isPublic ? undefined : sources.parsedRule?.cap?.instruction,
   };
 }
+
+const isEndedByRuleChange = (
+  alert: TrackedAlert,
+  snapshot: TrackedAlertVersion,
+  sources: Sources,
+  zones: ZoneScope,
+): boolean =>
+  alert.ruleKind === 'threshold' &&
+  toZoneRestrictedAlert(alert, snapshot, sources, zones).excursion?.ended_by_rule_change === true;
 
 /** The transition does not say why monitoring ended, so this reads it from the current registry. */
 function findChange(

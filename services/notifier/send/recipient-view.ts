@@ -3,7 +3,6 @@ import type { PublicAlert } from '../../../contracts/api/public.ts';
 import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
 import { toApiAlert } from '../../../control/alerting/alerts/to-alert-response.ts';
 import type { VisibleDevices } from '../../../control/alerting/alerts/visible-devices.ts';
-import type { MeasuredExcursion } from '../../../control/alerting/alerts/stored-alert.ts';
 import type { ExcursionSource } from '../../../control/alerting/excursions/excursion.ts';
 import { toPublicAlert } from '../../../control/notifications/subscribers/public-alert.ts';
 import type { ZoneScope } from '../../../control/zone-scope.ts';
@@ -16,6 +15,7 @@ import {
 } from '../../../core/notifications/tracked-alert.ts';
 import type { Place } from '../../../core/places/place.ts';
 import type { TriggeredStation } from '../map/map-request.ts';
+import type { FoundExcursion } from './excursion-lookup.ts';
 
 export interface AlertViewContext {
   /** The rule's definition; undefined once it is deleted. */
@@ -25,7 +25,7 @@ export interface AlertViewContext {
   readonly cause: Alert['cause'];
   /** The named places that the recipient may see. */
   readonly named: readonly Place[];
-  readonly excursion?: MeasuredExcursion | undefined;
+  readonly excursion?: FoundExcursion | undefined;
 }
 
 /** The latest version of an alert, in the form in which its excursion is measured. */
@@ -76,7 +76,7 @@ export function toZoneRestrictedAlert(
       headline: alert.headline,
       rule_id: alert.rule,
       rule_kind: alert.ruleKind,
-      rule: around.rule,
+      rule: around.excursion?.rule ?? around.rule,
       subject: alert.subject,
       lat: coordinate(position?.lat),
       lon: coordinate(position?.lon),

@@ -117,6 +117,69 @@ test('a boolean is yes or no, not a number above a threshold', async () => {
   assert.equal(cleared.content.evidenceText, 'At Mains meter, v changed from yes back to no.');
 });
 
+test('booleans have the words of the console, also without the database', async () => {
+  const setting = { rule: { ...rule, when: 'above', limit: 0.5, clear_limit: 0.5 } };
+  const state = (metric: string, value: number) =>
+    reading(value, 0.5, { readings: [{ device: 'meter', metric, time_us: 0, value }] });
+  await assertSays(track(state('door', 1)), setting, /reports door: open\./, /indica door: abierta\./);
+  await assertSays(track(state('smoke', 1)), setting, /meter reports smoke\./, /indica smoke: humo\./);
+  const dry = track(state('water_leak', 1), { ...state('water_leak', 0), kind: 'cleared' });
+  await assertSays(dry, { ...setting, reason: 'resolved' }, /from leak back to no leak\./, /de fuga a sin fuga\./);
+  await assertSays(track(state('v', 1)), setting, /measured 1 V, above 0\.5 V/, /midió 1 V/);
+});
+
+test('an alert that new limits ended is no recovery, also without the database', async () => {
+  const endedAt = (value: number) =>
+    track(reading(205.2), { ...reading(value, 200, { rule_version: 2 }), kind: 'cleared' });
+  const lowered = { limit: 195, clear_limit: 200 };
+  for (const limits of [lowered, { when: 'above', limit: 250, clear_limit: 245, or_below: lowered }]) {
+    const setting = { rule: { ...rule, version: 2, ...limits }, reason: 'resolved' } as const;
+    const { mail } = await assertSays(
+      endedAt(205),
+      setting,
+      /^Ended by a rule change: .+rule was changed.+Latest value: 205 V\./s,
+      /^Terminada por un cambio de regla: .+Último valor: 205 V\./s,
+    );
+    assert.doesNotMatch(mail.subject + mail.text + mail.html, /recovered|resolved|lasted/i);
+    await assertSays(endedAt(230), setting, /^Resolved: .+recovered to 230 V/s, /volvió a 230 V/);
+  }
+});
+
+test('after maintenance or a mute, a start that was not measured is given as the latest possible one', async () => {
+  const alert = track(reading(205.2));
+  const maintained = { rule, maintenanceUntilMs: alert.beganMs };
+  const [from, until] = [alert.beganMs - 3_600_000, alert.beganMs].map((ms) => new Date(ms).toISOString());
+  for (const setting of [maintained, { rule: { ...rule, mutes: [{ from, until }] } }]) {
+    await assertSays(alert, setting, /began at .+ or earlier\./, /empezó a las .+ o antes\./);
+  }
+  const over = track(...RECOVERED);
+  const ended = { rule, maintenanceUntilMs: over.beganMs, reason: 'resolved' } as const;
+  await assertSays(over, ended, /or earlier and lasted at least 5 min 12 s/, /o antes y duró al menos 5 min 12 s/);
+  const excursion = { version: 1, started_ms: alert.beganMs - 60_000, ended_ms: null, is_boolean: false, peak: null };
+  for (const setting of [
+    { ...maintained, excursion },
+    { rule, maintenanceUntilMs: alert.beganMs - 60_000 },
+  ]) {
+    assert.doesNotMatch((await compose(alert, setting)).mail.text, /earlier/);
+  }
+});
+
+test('the first message about an old reading allows for a backlog that is still to come', async () => {
+  const alert = track({ ...reading(205.2), agoS: 45, decided_us: Date.now() * 1000 });
+  await assertSays(alert, { rule }, /began at .+ or earlier\./, /o antes\./);
+});
+
+test('a past alert says which version of the rule judged it', async () => {
+  const alert = { ...track(...RECOVERED), isPast: true };
+  await assertSays(alert, { rule, reason: 'missed' }, /rule as it was on their arrival/, /regla vigente a su llegada/);
+});
+
+test('European time zones have their abbreviation', () => {
+  const ms = Date.parse('2026-12-26T05:48:48Z');
+  assert.equal(formatTimestamp(ms, { language: 'en', timeZone: 'Europe/Madrid' }, ms), '06:48:48 CET');
+  assert.equal(formatTimestamp(ms, { language: 'es', timeZone: 'America/Lima' }, ms), '00:48:48 GMT-5');
+});
+
 test('a missed alert says that it came and went', async () => {
   await assertSays(
     track(...RECOVERED),

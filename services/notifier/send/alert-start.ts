@@ -1,0 +1,26 @@
+/** How far a message can rely on the start of a single-device alert. */
+import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
+import { isRuleScheduledAndUnmuted } from '../../../core/detection/rules/active-hours.ts';
+import type { Rule } from '../../../core/detection/rules/rule.ts';
+import type { TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
+
+/** An alert that is raised this close to the end of a suppression was probably waiting for it. */
+const SUPPRESSION_END_TOLERANCE_MS = 5000;
+/** A reading that is evaluated this late may be the front of a backlog whose older readings are still to come. */
+const BACKLOG_AGE_MS = 10_000;
+
+/** Whether maintenance, a mute or a schedule held the alert back, so that only stored readings have its start. */
+export function wasRaiseSuppressed(
+  { ruleKind, subject, beganMs }: TrackedAlert,
+  rule: Rule | undefined,
+  device: DeviceRecord | undefined,
+): boolean {
+  // The evidence of an absence has the length of the silence.
+  if (ruleKind === 'quorum' || ruleKind === 'absence') return false;
+  if (Math.abs(beganMs - (device?.maintenance_until_ms ?? Infinity)) <= SUPPRESSION_END_TOLERANCE_MS) return true;
+  const beforeUs = (beganMs - SUPPRESSION_END_TOLERANCE_MS) * 1000;
+  return rule !== undefined && !isRuleScheduledAndUnmuted(rule, subject, beforeUs);
+}
+
+export const mayPrecedeBacklog = ({ ruleKind, beganMs, raisedMs }: TrackedAlert): boolean =>
+  ruleKind === 'threshold' && raisedMs - beganMs > BACKLOG_AGE_MS;
