@@ -68,8 +68,34 @@ function openConnection({ url, name, mode }: RedisOptions): RedisConnection {
   });
 }
 
+/**
+ * Refreshes the slot map while connected. ioredis's own `slotsRefreshInterval` restarts its timer if a refresh is in
+ * flight at `disconnect()`, which keeps the process alive for ever.
+ */
+function refreshSlotsPeriodically(cluster: Cluster): Cluster {
+  let timer: NodeJS.Timeout | undefined;
+  const stop = (): void => clearInterval(timer);
+  cluster.on('close', stop).on('end', stop);
+  return cluster.on('ready', () => {
+    stop();
+    timer = setInterval(() => cluster.refreshSlotsCache(), SLOTS_REFRESH_INTERVAL_MS).unref();
+  });
+}
+
+class RefreshingCluster extends Cluster {
+  constructor(...args: ConstructorParameters<typeof Cluster>) {
+    super(...args);
+    refreshSlotsPeriodically(this);
+  }
+
+  /** BullMQ duplicates a connection for its blocking commands. */
+  override duplicate(...args: Parameters<Cluster['duplicate']>): Cluster {
+    return refreshSlotsPeriodically(super.duplicate(...args));
+  }
+}
+
 /** Adds a command timeout at cluster level. The per-node timeout does not apply while the whole cluster is down. */
-class TimedCluster extends Cluster {
+class TimedCluster extends RefreshingCluster {
   override sendCommand(...[command, ...others]: Parameters<Cluster['sendCommand']>): unknown {
     command.setTimeout(COMMAND_TIMEOUT_MS);
     return super.sendCommand(command, ...others);
@@ -79,7 +105,7 @@ class TimedCluster extends Cluster {
 function openCluster(urls: readonly string[], { name, mode }: RedisOptions): Cluster {
   const { credentials, tls } = readUrl(urls[0] ?? '');
   const isPersistent = mode === 'persistent';
-  return new (isPersistent ? Cluster : TimedCluster)(urls.map(addressOf), {
+  return new (isPersistent ? RefreshingCluster : TimedCluster)(urls.map(addressOf), {
     // Only BullMQ blocks on a cluster; streams are polled, so other commands can fail fast.
     redisOptions: {
       ...commonOptions(name, isPersistent ? mode : 'fail-fast'),
@@ -90,7 +116,7 @@ function openCluster(urls: readonly string[], { name, mode }: RedisOptions): Clu
     // Skip DNS resolution, so that certificates are verified against host names.
     ...(tls && { dnsLookup: (host, callback) => callback(null, host) }),
     clusterRetryStrategy: reconnectDelayMs,
-    slotsRefreshInterval: SLOTS_REFRESH_INTERVAL_MS,
+
     // Do not retry in-flight commands after a failover: their outcome is unknown, so the caller must decide.
     retryDelayOnFailover: 0,
   });
