@@ -186,9 +186,9 @@ test('every query of every panel has an answer from a platform under load, and e
       [],
       'in no line of docs/metrics.md',
     );
-    // There is no broker here.
+    // There is no broker or gateway here.
     for (const name of described) {
-      if (name === 'ingest_mqtt_connections' || name.startsWith('broker_logins_')) described.delete(name);
+      if (name === 'ingest_mqtt_connections' || /^(broker_logins|gateway)_/.test(name)) described.delete(name);
     }
     assert.deepEqual(
       [...described].filter((name) => !scraped.has(name)),

@@ -1,3 +1,5 @@
+import { shardOf } from '../../contracts/redis/shard.ts';
+import { compareCursors, FIRST_CURSOR, parseCursor } from '../../contracts/alerts/cursor.ts';
 import type { Rule } from '../../core/detection/rules/rule.ts';
 import { Registry } from './registry.ts';
 import { StatisticsLoop } from '../../services/worker/statistics/statistics-loop.ts';
@@ -20,6 +22,8 @@ export const PLACES = {
 
 const square = (lat: number, lon: number): string =>
   `MULTIPOLYGON(((${lon - 1} ${lat - 1},${lon + 1} ${lat - 1},${lon + 1} ${lat + 1},${lon - 1} ${lat + 1},${lon - 1} ${lat - 1})))`;
+
+const isBefore = (a: string, b: string): boolean => compareCursors(parseCursor(a)!, parseCursor(b)!) < 0;
 
 /** Devices in two zones and one in none, and a worker that passes when the test says so. */
 export class ObservedRegion {
@@ -69,8 +73,13 @@ export class ObservedRegion {
 
   /** What ingest would admit, stored and evaluated. */
   async send(...packs: readonly DevicePack[]): Promise<void> {
-    for (const pack of packs) await appendPack(this.#stores.redis, pack);
-    await this.#detecting.loop.pass(EVERY_SHARD);
+    const lastIds = new Map<number, string>();
+    for (const pack of packs)
+      lastIds.set(shardOf(pack.device, SHARD_COUNT), await appendPack(this.#stores.redis, pack));
+    const { loop } = this.#detecting;
+    // On a busy machine a pass can reach its time budget before the end of the log.
+    do await loop.pass(EVERY_SHARD);
+    while (loop.positions.some(({ shard, position }) => isBefore(position, lastIds.get(shard) ?? FIRST_CURSOR)));
     await this.#detecting.loop.checkpoint();
     await persistAll(this.#persisting.loop, this.#stores.redis);
     await this.#persisting.clocks.flush();

@@ -18,6 +18,8 @@ const SAME: Readonly<Record<string, readonly string[]>> = {
   'devices describe': ['PATCH /v1/devices/{id}'],
   'devices disable': ['PATCH /v1/devices/{id}'],
   'devices enable': ['PATCH /v1/devices/{id}'],
+  'devices maintenance': ['POST /v1/device-actions'],
+  'devices replace': ['POST /v1/devices/{id}/replacements'],
   'devices retire': ['DELETE /v1/devices/{id}'],
   'devices correct-unit': ['PUT /v1/devices/{id}/metrics/{metric}/unit'],
   'devices import': ['POST /v1/devices/imports'],
@@ -56,7 +58,7 @@ const SAME: Readonly<Record<string, readonly string[]>> = {
 const COMMANDS =
   /^(devices|fleet|keys|api-keys|enrol-token|rules|mute|unmute|zones|alerts|accounts|invitations|machine-tokens)\b/;
 const ROUTES =
-  /^(POST|PUT|PATCH|DELETE) \/v1\/(devices|api-keys|enrolment-tokens|rules|zones|alerts|accounts|invitations|tokens)\b/;
+  /^(POST|PUT|PATCH|DELETE) \/v1\/(devices|device-actions|api-keys|enrolment-tokens|rules|zones|alerts|accounts|invitations|tokens)\b/;
 const ONLY_READ = /^\S+ (list|history|show|tail|clocks|export|test)$/;
 /** People do it for themselves, or nothing is changed by it. */
 const OTHERS = [

@@ -12,7 +12,8 @@ import { openWorkerStores } from '../../support/worker-stores.ts';
 /** Tables whose size follows the configuration or the number of devices and people, or whose rows expire by themselves. */
 const BOUNDED =
   `account_countries account_identities accounts api_keys audit_head channels chunk_ranges chunk_storage demo demo_devices demo_rules device_clocks
-  device_keys device_maintenance devices enrolment_tokens invitations ip_blocks log_epochs machine_tokens metrics newest_positions places proofs prover
+  device_keys device_maintenance devices enrolment_tokens gateway_devices gateways
+  invitations ip_blocks log_epochs machine_tokens metrics newest_positions places proofs prover
   push_subscriptions recovery_codes registry_state routes rules schema_migrations sessions sign_in_links spatial_ref_sys stopped_mails
   street_map subscribers zones`.split(/\s+/);
 
