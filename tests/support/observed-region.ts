@@ -1,5 +1,5 @@
 import { shardOf } from '../../contracts/redis/shard.ts';
-import { compareCursors, FIRST_CURSOR, parseCursor } from '../../contracts/alerts/cursor.ts';
+import { compareCursors, parseCursor } from '../../contracts/alerts/cursor.ts';
 import type { Rule } from '../../core/detection/rules/rule.ts';
 import { Registry } from './registry.ts';
 import { StatisticsLoop } from '../../services/worker/statistics/statistics-loop.ts';
@@ -23,7 +23,7 @@ export const PLACES = {
 const square = (lat: number, lon: number): string =>
   `MULTIPOLYGON(((${lon - 1} ${lat - 1},${lon + 1} ${lat - 1},${lon + 1} ${lat + 1},${lon - 1} ${lat + 1},${lon - 1} ${lat - 1})))`;
 
-const isBefore = (a: string, b: string): boolean => compareCursors(parseCursor(a)!, parseCursor(b)!) < 0;
+const toCursor = (id = '') => parseCursor(id) ?? { ms: 0, seq: 0 };
 
 /** Devices in two zones and one in none, and a worker that passes when the test says so. */
 export class ObservedRegion {
@@ -79,7 +79,9 @@ export class ObservedRegion {
     const { loop } = this.#detecting;
     // On a busy machine a pass can reach its time budget before the end of the log.
     do await loop.pass(EVERY_SHARD);
-    while (loop.positions.some(({ shard, position }) => isBefore(position, lastIds.get(shard) ?? FIRST_CURSOR)));
+    while (
+      loop.positions.some(({ shard, position }) => compareCursors(toCursor(position), toCursor(lastIds.get(shard))) < 0)
+    );
     await this.#detecting.loop.checkpoint();
     await persistAll(this.#persisting.loop, this.#stores.redis);
     await this.#persisting.clocks.flush();
