@@ -83,7 +83,7 @@ function refreshSlotsPeriodically(cluster: Cluster): Cluster {
 }
 
 class RefreshingCluster extends Cluster {
-  constructor(...args: ConstructorParameters<typeof Cluster>) {
+  constructor(...args: ConstructorParameters<typeof Cluster<'legacy'>>) {
     super(...args);
     refreshSlotsPeriodically(this);
   }

@@ -215,7 +215,7 @@ test('a burst of readings does not outweigh the day, and the report has limits a
     ['carla'],
   );
   assert.deepEqual(
-    device?.mutes.map(({ rule, to }) => [rule, Date.parse(to) <= Date.now()]),
+    device.mutes.map(({ rule, to }) => [rule, Date.parse(to) <= Date.now()]),
     [['warm', true]],
   );
 });

@@ -98,7 +98,7 @@ test('a cold store gets tiles with values, bands and alerts, worst first', async
         ['door', false],
       ],
     );
-    assert.deepEqual(items[2]?.metrics[0]?.history?.max.filter(Boolean), [6.5, 5]);
+    assert.deepEqual(items[2].metrics[0]?.history?.max.filter(Boolean), [6.5, 5]);
   });
   const own = sensorTilesSchema.parse(await get('/v1/overview/sensors', northToken));
   assert.deepEqual([own.total, own.items.map(({ id }) => id)], [1, ['north-1']]);
