@@ -46,6 +46,7 @@ import { addIngestProxyRoutes } from './fleet/pack-routes.ts';
 import { acceptConnectionsFirst } from './http/accept-first.ts';
 import { addRecordRoutes } from './fleet/records/record-routes.ts';
 import { serveOpenApi } from './http/api-document.ts';
+import { closeIdleConnectionsOnShutdown } from './http/close-connections.ts';
 import { createServer } from './http/create-server.ts';
 import { serveHealthChecks } from './http/health-checks.ts';
 import { OperationRouter } from './http/operation.ts';
@@ -134,6 +135,7 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
   const server = await createServer(log);
   resources.defer('server', async () => await server.close());
   acceptConnectionsFirst(server);
+  closeIdleConnectionsOnShutdown(server);
   serveHealthChecks(server);
   addSecurityHeaders(server, origin.isSecure);
   traffic.watch(server);
