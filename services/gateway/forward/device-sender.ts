@@ -5,7 +5,7 @@ import { countReadings, seriesEndUs, seriesLength, type QueueEntry, type Series 
 import { encodePack } from './series.ts';
 import { explainForeignReply, type Uplink } from './uplink.ts';
 
-/** Ingest's defaults. */
+/** Ingest's default limits on a reading's timestamp, with a second of margin for the future. */
 const MAX_AGE_US = 7 * 86_400e6;
 const MAX_AHEAD_US = 29e6;
 const FIRST_RETRY_MS = 100;

@@ -42,7 +42,7 @@ export interface MetricState extends z.infer<typeof storedMetricSchema> {
 }
 
 export interface DeviceState extends Omit<StoredDevice, 'metrics'> {
-  /** By key. */
+  /** Indexed by each metric's `key`, not by its name. */
   readonly metrics: Map<string, MetricState>;
   unmapped: DiscoveredDevice['unmapped'];
   /** The latest message that had values and was no repeat. */

@@ -13,7 +13,7 @@ const CUBIC_FOOT_M3 = 0.028316846592;
 /** Spellings that SenML lacks or defines differently, as a multiple of a SenML unit. Case matters. */
 const MULTIPLES = new Map<string, readonly [unit: string, factor: number]>(
   Object.entries({
-    // Not the coulomb.
+    // Sensors write C for degrees Celsius; in SenML it is the coulomb.
     C: ['Cel', 1],
     '°': ['deg', 1],
     percent: ['%', 1],
