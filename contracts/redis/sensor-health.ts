@@ -60,6 +60,7 @@ const stateSchema = z.object({
   reports: z.array(reportsSchema).optional(),
   dropped: z.object({ count: z.number(), atUs: z.number() }).optional(),
   clockMs: numbers,
+  clockCorrectionMs: z.number().optional(),
   skipped: z.array(z.object({ ...skip, count: z.int(), lastUs: z.number(), streak: z.int() })),
   problems: problemsSchema,
 });

@@ -1,6 +1,6 @@
 import type { ReadingColumns } from '../detection/engine/reading-columns.ts';
 import type { DerivedAcceleration } from '../detection/signal/geophone.ts';
-import { estimateClockOffset, sampleClockOffset } from '../telemetry/clock-offset.ts';
+import { sampleClockOffset } from '../telemetry/clock-offset.ts';
 import {
   isDelayedEnvelope,
   LATE_READING_THRESHOLD_US,
@@ -8,6 +8,7 @@ import {
   type EnvelopeTimes,
 } from '../telemetry/reading.ts';
 import { AxisStatsWindow, type AxisWindowState } from './axis-window.ts';
+import { clockBehindMs, ClockMonitor, type ClockMonitorState } from './clock-monitor.ts';
 import { recentDropCount, updateDroppedReadings, type DroppedReadings } from './dropped-readings.ts';
 import { recordMetricReport, checkMetricOverdue, type MetricReportHistory } from './metric-reports.ts';
 import { updateAccelerometerHealth, type AccelerometerHealth } from './accelerometer-health.ts';
@@ -24,7 +25,7 @@ export interface ObservedPack extends EnvelopeTimes {
 }
 
 /** The health state of one device. It is stored with the detection checkpoint. */
-export interface SensorHealthState {
+export interface SensorHealthState extends ClockMonitorState {
   readonly atUs: number;
   readonly axes?: readonly (AxisWindowState | null)[] | undefined;
   readonly motion?: AccelerometerHealth | undefined;
@@ -35,28 +36,22 @@ export interface SensorHealthState {
   /** Reporting cadence of the metrics that rules read, other than the accelerometer axes. */
   readonly reports?: readonly MetricReportHistory[] | undefined;
   readonly dropped?: DroppedReadings | undefined;
-  /** The smallest clock sample of each recent window. */
-  readonly clockMs: readonly number[];
   readonly skipped: readonly SkippedReadings[];
   readonly problems: readonly SensorProblem[];
 }
 
 const AXES = ['acc_x', 'acc_y', 'acc_z'];
 const WINDOW_US = 10e6;
-const CLOCK_WINDOWS = 3;
 /**
  * How long an accelerometer may repeat one value before it counts as stuck. One that has shown noise cannot be flat for
  * long. Others may be quieter than their resolution, especially if the firmware removes the offset and rounds to zero.
  */
 const STUCK_AFTER_US = { lively: 20e6, zero: 120e6, other: 40e6 };
 
-export function clockBehindMs({ clockMs }: Pick<SensorHealthState, 'clockMs'>): number | undefined {
-  return clockMs.length < CLOCK_WINDOWS ? undefined : estimateClockOffset(clockMs)?.offsetMs;
-}
-
 /** Tracks the health of one device. Each message costs a few additions per sample; the rest is done once per window. */
 export class SensorHealthMonitor {
   readonly skips: SkippedReadingCounter;
+  readonly clock: ClockMonitor;
   #atUs: number;
   #axes: (AxisStatsWindow | undefined)[] | undefined;
   #motion: AccelerometerHealth | undefined;
@@ -65,10 +60,8 @@ export class SensorHealthMonitor {
   #switches: readonly string[];
   readonly #reports: Map<string, MetricReportHistory>;
   #dropped: DroppedReadings | undefined;
-  #clockMs: readonly number[];
   #problems: readonly SensorProblem[];
   #windowFromUs: number;
-  #windowClockMs = Infinity;
   #stuckUs: number | undefined;
   #isDue = false;
   #isVoter = false;
@@ -83,7 +76,7 @@ export class SensorHealthMonitor {
     this.#switches = state?.switches ?? [];
     this.#reports = new Map(state?.reports?.map((each) => [each.metric, each]));
     this.#dropped = state?.dropped;
-    this.#clockMs = state?.clockMs ?? [];
+    this.clock = new ClockMonitor(state);
     this.#problems = state?.problems ?? [];
     this.#stuckUs = this.#findStuckUs();
   }
@@ -98,7 +91,7 @@ export class SensorHealthMonitor {
       switches: this.#switches.length === 0 ? undefined : this.#switches,
       reports: this.#reports.size === 0 ? undefined : [...this.#reports.values()],
       dropped: this.#dropped,
-      clockMs: this.#clockMs,
+      ...this.clock.state,
       skipped: this.skips.entries,
       problems: this.#problems,
     };
@@ -147,8 +140,8 @@ export class SensorHealthMonitor {
     this.#addSamples(pack);
     const isNewReport = this.#addReport(newestUs ?? createdUs, pack);
     this.#trackMetrics(pack, isNewReport, isWatched);
-    const clockMs = sampleClockOffset({ createdUs, receivedUs, newestReadingUs: newestUs }) ?? Infinity;
-    this.#windowClockMs = Math.min(this.#windowClockMs, clockMs);
+    const clockMs = sampleClockOffset({ createdUs, receivedUs, newestReadingUs: newestUs });
+    if (clockMs !== undefined) this.clock.addSample(clockMs);
     this.#atUs = receivedUs;
     this.#trackSwitches(pack);
     const dropped = updateDroppedReadings(this.#dropped, readings, receivedUs);
@@ -168,7 +161,7 @@ export class SensorHealthMonitor {
     const facts = {
       motion: this.#motion,
       stuckUs: this.#stuckUs,
-      clockBehindMs: clockBehindMs({ clockMs: this.#clockMs }),
+      clockBehindMs: clockBehindMs(this.clock.state),
       droppedCount: recentDropCount(this.#dropped, this.#atUs),
       skipped: this.skips.entries,
       overdue: [...this.#reports.values()].flatMap(
@@ -176,6 +169,7 @@ export class SensorHealthMonitor {
       ),
     };
     this.#problems = findSensorProblems(facts, role);
+    this.clock.updateCorrection(this.#isVoter && this.#problems.some(({ kind }) => kind === 'clock'));
   }
 
   #addSamples(pack: ObservedPack): void {
@@ -246,8 +240,7 @@ export class SensorHealthMonitor {
   #closeWindow(nowUs: number): void {
     this.#windowFromUs = nowUs;
     this.#isDue = true;
-    if (this.#windowClockMs < Infinity) this.#clockMs = [...this.#clockMs, this.#windowClockMs].slice(-CLOCK_WINDOWS);
-    this.#windowClockMs = Infinity;
+    this.clock.closeWindow();
     const full = this.#axes?.flatMap((axis) => (axis?.isFull === true ? [axis.close()] : [])) ?? [];
     if (full.length > 0) this.#motion = updateAccelerometerHealth(this.#motion, full, nowUs);
   }

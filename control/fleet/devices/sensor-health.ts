@@ -4,7 +4,8 @@ import { parseSensorProblems, parseSensorStates } from '../../../contracts/redis
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import { explainSensorProblem, explainSkippedReadings } from '../../../core/sensor-health/explain-problem.ts';
 import { sampleGapStatsOf, noiseFloorOf } from '../../../core/sensor-health/accelerometer-health.ts';
-import { type SensorHealthState, clockBehindMs } from '../../../core/sensor-health/sensor-monitor.ts';
+import { clockBehindMs } from '../../../core/sensor-health/clock-monitor.ts';
+import type { SensorHealthState } from '../../../core/sensor-health/sensor-monitor.ts';
 import type { SensorProblem } from '../../../core/sensor-health/sensor-problems.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 

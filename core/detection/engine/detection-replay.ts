@@ -135,8 +135,9 @@ export class DetectionReplay {
   }
 
   #recordPresence(device: ReplayDevice, pack: IncomingPack, usedGeophone: boolean): void {
-    if (this.#detector.sensors.of(device.device).isStuck) return;
-    const activity = triggerActivityOf(device, this.#rules, pack, usedGeophone);
+    const { isStuck, clock } = this.#detector.sensors.of(device.device);
+    if (isStuck) return;
+    const activity = triggerActivityOf(device, this.#rules, pack, usedGeophone, clock.correctionUs);
     const before = (rule: string): DevicePresence | undefined => this.#presence.get(rule)?.get(device.device);
     for (const [rule, presence] of updatedPresence(locatedDeviceOf(device), activity, pack.seenUs, before)) {
       const byDevice = this.#presence.get(rule) ?? new Map<string, DevicePresence>();
@@ -159,7 +160,8 @@ export class DetectionReplay {
     const { position } = device;
     if (position === undefined) return [];
     this.#triggers += 1;
-    const message = messageOf(`${this.#triggers}-0`, { ...device, position });
+    const clockCorrectionUs = this.#detector.sensors.find(device.device)?.clock.correctionUs;
+    const message = messageOf(`${this.#triggers}-0`, { ...device, position, clockCorrectionUs });
     return this.#quorums.apply(this.#rules.quorums, message, nowUs).map((decision) => toRunTransition(decision, nowUs));
   }
 

@@ -88,6 +88,7 @@ export class Detector {
     const reset =
       wasSetBack || isNewHardware ? this.states.resetAfterClockStep(target.device, rules, createdUs, arrivedUs) : [];
     const sensor = this.sensors.of(target.device);
+    if (wasSetBack) sensor.clock.clockWasSet();
     const reachedUs = Math.min(createdUs, newestUs) + MAX_AHEAD_US;
     const fromUs = freshReadingCutoffUs(pack, seenUs);
     const derived = this.geophones.derive(target.device, readings, fromUs, reachedUs);
@@ -198,10 +199,11 @@ export function triggerActivityOf(
   rules: RuleIndex,
   pack: IncomingPack,
   usedGeophone = false,
+  clockCorrectionUs = 0,
 ): TriggerActivity | undefined {
   if (!rules.hasTriggerRules) return undefined;
   const { readings, seenUs } = pack;
   const direct = rules.triggerRulesFor(readings.presentMetrics(seenUs - LATE_READING_THRESHOLD_US), target);
   const active = usedGeophone ? [...new Set([...direct, ...rules.geophoneRulesFor(target)])] : direct;
-  return active.length === 0 ? undefined : { rules: active, untilUs: readings.newestUs };
+  return active.length === 0 ? undefined : { rules: active, untilUs: readings.newestUs + clockCorrectionUs };
 }

@@ -1,12 +1,17 @@
 import type { MotionReport } from '../../seismology/motion.ts';
 import type { RuleTransition } from '../engine/reading-evaluation.ts';
 import type { DeviceRule } from '../rules/rule.ts';
+import { withClockCorrection } from './clock-corrected.ts';
 import type { LocatedDevice } from './presence.ts';
 import type { Trigger, TriggerMessage } from './trigger.ts';
 
 /** The device attributes that association needs. */
 export type VotingDevice = LocatedDevice &
-  Pick<Trigger, 'zones' | 'status'> & { readonly isMobile?: boolean | undefined };
+  Pick<Trigger, 'zones' | 'status'> & {
+    readonly isMobile?: boolean | undefined;
+    /** Added to the device's times, if its clock is known to be wrong. */
+    readonly clockCorrectionUs?: number | undefined;
+  };
 
 /** Maps a transition's kind to a trigger message's. A cancelled trigger is treated as cleared. */
 export function triggerMessageKindOf({ kind }: RuleTransition): TriggerMessage['kind'] {
@@ -36,11 +41,12 @@ export function triggerMessageOf(
   ...[id, rule, device, transition]: Parameters<typeof triggerFromTransition>
 ): TriggerMessage {
   const { motion } = transition;
-  return {
+  const message = {
     kind: triggerMessageKindOf(transition),
     trigger: triggerFromTransition(id, rule, device, transition),
     ...(motion !== undefined && { motion: { ...motion, isFixed: device.isMobile !== true } }),
   };
+  return withClockCorrection(message, device.clockCorrectionUs);
 }
 
 /** Builds the trigger-stream entry for a motion report that has no transition. */
@@ -51,11 +57,12 @@ export function toMotionTriggerMessage(
   motion: MotionReport,
 ): TriggerMessage {
   const metric = ('metrics' in rule.scope ? rule.scope.metrics.at(-1) : undefined) ?? '';
-  return {
+  const message: TriggerMessage = {
     kind: 'moving',
     trigger: triggerFromMotionReport({ ...voterOf(id, rule.id, device), metric }, motion),
     motion: { ...motion, isFixed: device.isMobile !== true },
   };
+  return withClockCorrection(message, device.clockCorrectionUs);
 }
 
 /** Converts the latest arrival of a motion report into a trigger. */

@@ -152,7 +152,8 @@ export class ShardDetector {
       [...timed.map((each) => ({ ...each, device, cause: this.#timerCause(each) })), ...withCauses],
       pack.received_us,
     );
-    return { transitions, triggers: [...triggers, ...motionRequests(entryId, device, reports, pack.received_us)] };
+    const moving = motionRequests(entryId, votingDeviceOf(device, this.sensors), reports, pack.received_us);
+    return { transitions, triggers: [...triggers, ...moving] };
   }
 
   /**
@@ -209,7 +210,7 @@ export class ShardDetector {
     if (this.#unconfirmedAlerts.size > 0) {
       for (const { rule, device } of caused) this.#unconfirmedAlerts.delete(`${rule.id}|${device.id}`);
     }
-    return toOutput(caused, receivedUs);
+    return toOutput(caused, this.sensors, receivedUs);
   }
 
   /** The cause of a timer-driven transition, which sorts after everything that the last evaluated entry caused. */
@@ -250,8 +251,9 @@ export class ShardDetector {
 
   #recordPresence(device: DeviceRecord, pack: IncomingPack, rules: RuleIndex, usedGeophone: boolean): void {
     // A sensor that is stuck or in maintenance would count as an online station that did not trigger.
-    if (this.sensors.of(device.id).isStuck || rules.maintenanceOf(device.id, pack.arrivedUs) !== undefined) return;
-    const activity = triggerActivityOf(targetOf(device), rules, pack, usedGeophone);
+    const { isStuck, clock } = this.sensors.of(device.id);
+    if (isStuck || rules.maintenanceOf(device.id, pack.arrivedUs) !== undefined) return;
+    const activity = triggerActivityOf(targetOf(device), rules, pack, usedGeophone, clock.correctionUs);
     const before = (rule: string): DevicePresence | undefined => this.#presence.get(presenceHashField(rule, device.id));
     for (const [rule, presence] of updatedPresence(locatedDeviceOf(device), activity, pack.seenUs, before)) {
       const field = presenceHashField(rule, device.id);
@@ -274,19 +276,20 @@ function locatedDeviceOf({ id, site, owner, position }: DeviceRecord): LocatedDe
     : { device: id, site, owner, position: { lat: position.lat, lon: position.lon } };
 }
 
-function votingDeviceOf(device: DeviceRecord): VotingDevice | undefined {
+function votingDeviceOf(device: DeviceRecord, sensors: SensorHealthMonitors): VotingDevice | undefined {
+  const { id, zones, status } = device;
   const located = locatedDeviceOf(device);
-  return located && { ...located, zones: device.zones, status: device.status, isMobile: device.class === 'mobile' };
+  const clockCorrectionUs = sensors.find(id)?.clock.correctionUs;
+  return located && { ...located, zones, status, isMobile: device.class === 'mobile', clockCorrectionUs };
 }
 
 /** A rule with a standalone motion report has no transition in the entry, so cause index 0 is free. */
 function motionRequests(
   entryId: string,
-  device: DeviceRecord,
+  voter: VotingDevice | undefined,
   reports: readonly RuleMotionReport[],
   receivedUs: number,
 ): readonly TriggerAppendRequest[] {
-  const voter = votingDeviceOf(device);
   if (voter === undefined) return [];
   return reports.map(({ rule, motion }) => ({
     cause: transitionCauseOf(entryId, 0),
@@ -309,7 +312,11 @@ interface TransitionWithCause extends Pick<TransitionWithReadingIndex, 'rule' | 
 }
 
 /** @param receivedUs when the causing message was received, Unix microseconds */
-function toOutput(caused: readonly TransitionWithCause[], receivedUs: number | undefined): DetectionOutput {
+function toOutput(
+  caused: readonly TransitionWithCause[],
+  sensors: SensorHealthMonitors,
+  receivedUs: number | undefined,
+): DetectionOutput {
   if (caused.length === 0) return EMPTY_DETECTION_OUTPUT;
   return {
     transitions: caused
@@ -321,7 +328,7 @@ function toOutput(caused: readonly TransitionWithCause[], receivedUs: number | u
     triggers: caused
       .filter(({ rule }) => rule.emits === 'trigger')
       .flatMap(({ rule, transition, device, cause }) => {
-        const voter = votingDeviceOf(device);
+        const voter = votingDeviceOf(device, sensors);
         if (voter === undefined) return [];
         const news = triggerMessageOf('', rule.id, voter, transition);
         const logged = { news, receivedUs: receivedUs ?? transition.atUs };
