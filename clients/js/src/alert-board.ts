@@ -1,10 +1,13 @@
-import type { AlertClient, ClientEvents } from './alert-client.ts';
+import type { AlertClient } from './alert-client.ts';
 import { Backoff } from './backoff.ts';
+import type { ClientEvents } from './client-types.ts';
 import { isPositionBefore, type ActiveAlerts, type AlertMessage, type Transition } from './messages.ts';
 import { Timers } from './timers.ts';
 
 /** The part of `AlertClient` that `AlertBoard` uses. */
-export type FollowedClient = Pick<AlertClient, 'active' | 'on' | 'place' | 'state'>;
+export type FollowedClient = Pick<AlertClient, 'active' | 'on' | 'place' | 'state'> & {
+  readonly isRestricted?: boolean;
+};
 
 const RETRY = { min_ms: 1000, max_ms: 30_000 };
 
@@ -20,6 +23,7 @@ export class AlertBoard {
   readonly #backoff = new Backoff(RETRY.min_ms, RETRY.max_ms);
   #alerts = new Map<string, Transition>();
   #isComplete = false;
+  #lastAlert: AlertMessage | undefined;
   /** Transitions received while a snapshot is being fetched; undefined if no fetch is in progress. */
   #buffered: AlertMessage[] | undefined;
 
@@ -31,8 +35,12 @@ export class AlertBoard {
       client.on(type, listener);
     this.#unsubscribers = [
       on('alert', (alert) => this.#onAlert(alert)),
-      on('gap', () => this.#refresh()),
+      on('gap', () => {
+        this.#lastAlert = undefined;
+        this.#refresh();
+      }),
       on('filters', () => this.#refresh()),
+      on('restricted', () => this.#markIncomplete()),
       on('state', (state) => {
         if (state === 'live' && !this.#isComplete && this.#buffered === undefined) this.#refresh();
       }),
@@ -45,7 +53,10 @@ export class AlertBoard {
     return this.#alerts;
   }
 
-  /** False while alerts may be missing: from the start, a gap or a filter change until the next snapshot. */
+  /**
+   * False while alerts may be missing: from the start, a gap or a filter change until the next snapshot, and while the
+   * client is restricted to public alerts.
+   */
   get isComplete(): boolean {
     return this.#isComplete;
   }
@@ -58,6 +69,7 @@ export class AlertBoard {
   }
 
   #onAlert(alert: AlertMessage): void {
+    this.#lastAlert = alert;
     this.#buffered?.push(alert);
     apply(this.#alerts, alert);
     this.#onChange(this);
@@ -67,20 +79,26 @@ export class AlertBoard {
     const buffered: AlertMessage[] = [];
     this.#buffered = buffered;
     this.#timers.stop('retry');
-    this.#isComplete = false;
-    this.#onChange(this);
-    const { place } = this.#client;
+    this.#markIncomplete();
+    // A restricted client's position stays behind the alerts that it emits.
+    const places = [this.#client.place, this.#lastAlert];
     this.#client.active().then(
       (snapshot) => {
         if (this.#buffered !== buffered) return;
         // Retry if the snapshot comes from a server that lags behind this client's stream position.
-        if (place?.epoch === snapshot.epoch && isPositionBefore(snapshot, place)) this.#scheduleRefresh();
+        const isBehind = places.some((place) => place?.epoch === snapshot.epoch && isPositionBefore(snapshot, place));
+        if (isBehind) this.#scheduleRefresh();
         else this.#applySnapshot(snapshot, buffered);
       },
       () => {
         if (this.#buffered === buffered) this.#scheduleRefresh();
       },
     );
+  }
+
+  #markIncomplete(): void {
+    this.#isComplete = false;
+    this.#onChange(this);
   }
 
   #scheduleRefresh(): void {
@@ -94,7 +112,7 @@ export class AlertBoard {
     for (const alert of buffered) {
       if (alert.epoch !== snapshot.epoch || isPositionBefore(snapshot, alert)) apply(this.#alerts, alert);
     }
-    this.#isComplete = true;
+    this.#isComplete = this.#client.isRestricted !== true;
     this.#onChange(this);
   }
 }

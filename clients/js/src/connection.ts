@@ -1,60 +1,91 @@
+import type { Problem } from './client-types.ts';
 import type { WebSocketConstructor, WebSocketLike } from './globals.ts';
-import type { ClientMessage } from './messages.ts';
+import { parseServerMessage, type ClientMessage, type ServerMessage } from './messages.ts';
+import { Timers } from './timers.ts';
 
 const SUBPROTOCOL = 'telltale.v1';
 /** WebSocket close code for a connection that ended without a close frame. */
 const ABNORMAL_CLOSURE = 1006;
+const HELLO_TIMEOUT_MS = 10_000;
+/** Heartbeat intervals without any message after which the connection is considered dead. */
+const MAX_MISSED_HEARTBEATS = 2.2;
+const PROBE_TIMEOUT_MS = 1000;
 
-export interface ConnectionEvents {
-  readonly received: (data: unknown) => void;
-  readonly closed: (code: number) => void;
+export interface ConnectionHandlers {
+  readonly received: (message: ServerMessage) => void;
+  /** @param reconnectAfterMs the delay that the server requested, if any */
+  readonly lost: (problem: Problem, reconnectAfterMs?: number) => void;
 }
 
-/** Holds one WebSocket at a time and ignores late events from earlier sockets. */
+/** One WebSocket with a watchdog. It calls no handler after `close()`. */
 export class Connection {
-  readonly #WebSocket: WebSocketConstructor;
-  #socket: WebSocketLike | undefined;
-
-  constructor(implementation: WebSocketConstructor) {
-    this.#WebSocket = implementation;
-  }
+  handlers: ConnectionHandlers;
+  readonly #socket: WebSocketLike;
+  readonly #timers = new Timers<'idle' | 'probe'>();
+  #idleTimeoutMs = HELLO_TIMEOUT_MS;
+  #reconnectAfterMs: number | undefined;
+  #isLive = false;
+  #isClosed = false;
 
   /** @throws if the URL is invalid */
-  open(url: string, { received, closed }: ConnectionEvents): void {
-    const socket = new this.#WebSocket(url, [SUBPROTOCOL]);
-    this.#socket = socket;
-    const ifCurrent = (action: (event: { readonly data?: unknown; readonly code?: number }) => void) => {
-      return (event: never): void => {
-        if (this.#socket === socket) action(event);
-      };
-    };
-    socket.onmessage = ifCurrent(({ data }) => received(data));
-    socket.onclose = ifCurrent(({ code }) => closed(code ?? ABNORMAL_CLOSURE));
+  constructor(WebSocket: WebSocketConstructor, url: string, handlers: ConnectionHandlers) {
+    this.handlers = handlers;
+    this.#socket = new WebSocket(url, [SUBPROTOCOL]);
+    this.#socket.onmessage = ({ data }: { readonly data?: unknown }) => this.#receive(data);
+    this.#socket.onclose = ({ code = ABNORMAL_CLOSURE }: { readonly code?: number }) =>
+      this.#fail({ code: 'connection-lost', detail: `the connection was closed (${code})` });
     // Every error event is followed by a close event, which handles it.
-    socket.onerror = () => undefined;
-  }
-
-  /** Returns a function that reports whether the current socket is still in use. */
-  watch(): () => boolean {
-    const socket = this.#socket;
-    return () => socket !== undefined && this.#socket === socket;
+    this.#socket.onerror = () => undefined;
+    this.#resetIdleTimer();
   }
 
   send(message: ClientMessage): void {
     try {
-      this.#socket?.send(JSON.stringify(message));
+      if (!this.#isClosed) this.#socket.send(JSON.stringify(message));
     } catch {
       // The socket is closing; its close event handles the failure.
     }
   }
 
+  /** Calls `onTimeout` unless the server responds within a second. Browsers cannot ping, but `subscribe` gets a reply. */
+  probe(subscribe: ClientMessage, onTimeout: () => void): void {
+    if (this.#timers.has('probe')) return;
+    this.#timers.start('probe', PROBE_TIMEOUT_MS, onTimeout);
+    if (this.#isLive) this.send(subscribe);
+  }
+
   close(): void {
-    const socket = this.#socket;
-    this.#socket = undefined;
+    this.#isClosed = true;
+    this.#timers.stopAll();
     try {
-      socket?.close(1000);
+      this.#socket.close(1000);
     } catch {
       // The socket is not open yet or is already closed.
     }
+  }
+
+  #receive(data: unknown): void {
+    if (this.#isClosed) return;
+    const message = parseServerMessage(data);
+    if (message?.type === 'hello') this.#idleTimeoutMs = message.heartbeat_s * MAX_MISSED_HEARTBEATS * 1000;
+    if (message?.type === 'reconnect') this.#reconnectAfterMs = message.after_ms;
+    this.#resetIdleTimer();
+    // While live, only the probe's reply counts: other messages may have been buffered before the app was suspended.
+    if (!this.#isLive || message?.type === 'subscribed') this.#timers.stop('probe');
+    if (message?.type === 'live') this.#isLive = true;
+    if (message !== undefined) this.handlers.received(message);
+  }
+
+  #resetIdleTimer(): void {
+    const ms = this.#idleTimeoutMs;
+    this.#timers.start('idle', ms, () =>
+      this.#fail({ code: 'silent', detail: `no message received for ${Math.round(ms / 1000)} s` }),
+    );
+  }
+
+  #fail(problem: Problem): void {
+    if (this.#isClosed) return;
+    this.close();
+    this.handlers.lost(problem, this.#reconnectAfterMs);
   }
 }

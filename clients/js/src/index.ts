@@ -1,5 +1,6 @@
 export { AlertBoard, type FollowedClient } from './alert-board.ts';
-export { AlertClient, type AlertClientOptions, type ClientEvents, type ClientState } from './alert-client.ts';
+export { AlertClient } from './alert-client.ts';
+export type { AlertClientOptions, ClientEvents, ClientState } from './client-types.ts';
 export type {
   ActiveAlerts,
   AlertFilter,

@@ -18,6 +18,18 @@ export class TokenSource {
     this.#option = option;
   }
 
+  get isConfigured(): boolean {
+    return this.#option !== undefined;
+  }
+
+  get isRenewable(): boolean {
+    return typeof this.#option === 'function';
+  }
+
+  get lastSent(): string | undefined {
+    return this.#lastSent;
+  }
+
   async get(): Promise<string | undefined> {
     const option = this.#option;
     return typeof option === 'function' ? await option() : option;

@@ -268,6 +268,7 @@ export class WebSocketSession implements SubscriberTransport {
     this.#isVerifying = false;
     policy.observeToken(verdict);
     if (this.#isClosed) return;
+    // Clients match on the end of the public server's reply: do not change it.
     if (verdict.ok) this.#setAccount(verdict.account);
     else if (policy.isPublic)
       this.#sendError(verdict.code, `${verdict.detail}; it is ignored because this server is public`);

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { SignJWT } from 'jose';
 import { WebSocket } from 'ws';
-import { AlertClient, type AlertClientOptions } from '../../../clients/js/src/alert-client.ts';
+import { AlertClient, type AlertClientOptions } from '../../../clients/js/src/index.ts';
 import type { StreamPosition } from '../../../contracts/alerts/alert-stream.ts';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
@@ -124,16 +124,18 @@ test('a zone-limited token gets the readings of its own devices and nothing abou
 
 test('the client sends an optional token, and still gets public alerts if the token is unavailable or not needed', async () => {
   await using keyless = await startBroadcasterHere(server.url);
+  const signed = await sign();
+  const token = (): string => signed;
   const cases: readonly [AlertClientOptions, readonly string[], readonly string[]][] = [
     [{ url: broadcaster.url }, ['earthquake', 'earthquake'], []],
-    [{ url: broadcaster.url, token: sign }, ALL_RULES, []],
-    [{ url: `${broadcaster.url}?auth=required`, token: sign }, ALL_RULES, []],
+    [{ url: broadcaster.url, token }, ALL_RULES, []],
+    [{ url: `${broadcaster.url}?auth=required`, token }, ALL_RULES, []],
     [
       { url: broadcaster.url, token: () => Promise.reject(new Error('down')) },
       ['earthquake', 'earthquake'],
       ['no-token'],
     ],
-    [{ url: keyless.url, token: sign }, ALL_RULES, []],
+    [{ url: keyless.url, token }, ALL_RULES, []],
   ];
   for (const [options, rules, problems] of cases) {
     const client = new AlertClient({ ...options, resume: start, WebSocket });

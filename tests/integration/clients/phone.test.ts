@@ -112,7 +112,7 @@ test('an expired optional token gives way to the public alerts, on the stream an
   await eventually(() => assert.equal(app.board.alerts.size, 1));
 });
 
-test('a late token is reported, and the board gets the private alerts once it is accepted', async () => {
+test('public alerts keep arriving while a late token is being checked, and after it is rejected', async () => {
   using clock = new ManualClock('setTimeout');
   await using server = await ScriptedAlerts.open();
   let supply = (_token: string): void => undefined;
@@ -120,20 +120,37 @@ test('a late token is reported, and the board gets the private alerts once it is
   using app = openBoard(server.url, { token: () => token });
   const problems: string[] = [];
   app.client.on('problem', ({ code }) => problems.push(code));
+  const anonymous = await server.connection(0);
+  anonymous.hello();
+  await anonymous.flush();
+  clock.advance(500);
+  await eventually(() => assert.equal(anonymous.said[0]?.type, 'subscribe'));
+  clock.advance(2500);
+  assert.deepEqual(problems, ['no-token']);
+  anonymous.live(START.cursor);
+  supply('late');
+  const second = await server.connection(1);
+  second.hello();
+  await eventually(() => assert.equal(second.said[0]?.type, 'authenticate'));
+  anonymous.alert(2);
+  await eventually(() => assert.equal(app.board.alerts.size, 1));
+  second.tell({ type: 'error', code: 'unauthorized', detail: 'unknown key' });
+  await second.closed;
+  anonymous.alert(3);
+  await eventually(() => assert.equal(app.board.alerts.size, 2));
+  assert.deepEqual([app.client.state, app.client.isRestricted, problems], ['live', true, ['no-token', 'no-token']]);
+});
+
+test('a token function that never returns is called again', async (context) => {
+  using clock = new ManualClock('setTimeout');
+  await using server = await ScriptedAlerts.open();
+  const token = context.mock.fn(() => new Promise<string>(() => undefined));
+  using _app = openBoard(server.url, { token });
   const connection = await server.connection(0);
   connection.hello();
   await connection.flush();
-  clock.advance(3000);
-  await eventually(() => assert.equal(connection.said[0]?.type, 'subscribe'));
-  assert.deepEqual(problems, ['no-token']);
-  connection.live(START.cursor);
-  await listActive(server, 0);
-  supply('late');
-  await eventually(() => assert.equal(connection.said[1]?.type, 'authenticate'));
-  connection.tell({ type: 'subscribed', ...START });
-  await listActive(server, 1, transition('raised', 1, 1));
-  assert.equal(server.requests[1]?.req.headers.authorization, 'Bearer late');
-  await eventually(() => assert.equal(app.board.alerts.size, 1));
+  clock.advance(30_000);
+  assert.equal(token.mock.callCount(), 2);
 });
 
 test('a token function that fails is retried with back-off', async (context) => {
