@@ -3,6 +3,7 @@ import type { Alert, WarnedPlace } from '../../contracts/api/alerts.ts';
 import { severitySchema } from '../../core/alerts/alert.ts';
 import { intensityClass, MIN_WARNING_INTENSITY } from '../../core/seismology/intensity.ts';
 import type { ShakingEvidence } from '../../core/seismology/shaking.ts';
+import { shakingEndsMs } from '../../core/seismology/shaking-duration.ts';
 import { formatNumber } from '../format/measures.ts';
 import type { Texts } from '../i18n/en.ts';
 import { pointToPosition, countdownSeconds } from './arrivals.ts';
@@ -28,17 +29,11 @@ export interface ShakingPeriod {
   readonly untilMs: number;
 }
 
-const MIN_SHAKING_S = 30;
-
-/**
- * When a place may be shaking; undefined without an origin. Errs on the long side, because "passed" tells people that they
- * can leave cover: twice the rupture duration, plus half the travel time for scattering and surface waves.
- */
+/** When a place may be shaking; undefined without an origin. */
 export function shakingPeriod({ wave, shaking }: EarthquakeAlert, place: WarnedPlace): ShakingPeriod | undefined {
   if (wave === null || place.arrives_at === null) return undefined;
   const fromMs = Date.parse(place.arrives_at);
-  const ruptureS = 10 ** (0.5 * (shaking?.magnitude ?? 7) - 2.3);
-  return { fromMs, untilMs: fromMs + (MIN_SHAKING_S + 2 * ruptureS) * 1000 + (fromMs - Date.parse(wave.at)) / 2 };
+  return { fromMs, untilMs: shakingEndsMs(Date.parse(wave.at), fromMs, shaking?.magnitude) };
 }
 
 export function shakingStatusAt({ fromMs, untilMs }: ShakingPeriod, nowMs: number): 'ahead' | 'now' | 'passed' {

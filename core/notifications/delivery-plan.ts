@@ -6,7 +6,7 @@ import type { TrackedAlert } from './tracked-alert.ts';
 /** A notification that one destination should receive. */
 export type RequiredNotification = Pick<
   Delivery,
-  'purpose' | 'version' | 'kind' | 'severity' | 'status' | 'reason' | 'intensity'
+  'purpose' | 'version' | 'kind' | 'severity' | 'status' | 'reason' | 'intensity' | 'placeIntensities'
 > & {
   readonly step?: number;
   /** Index of the escalation step in its route; part of the delivery id. */
@@ -120,7 +120,7 @@ export class DeliveryPlan {
     tried: readonly Delivery[],
     later: FallbackChain,
   ): Delivery {
-    const { purpose, version, kind, severity, status, reason, intensity, step = 0, dueMs = 0 } = need;
+    const { purpose, version, kind, severity, status, reason, intensity, placeIntensities, step = 0, dueMs = 0 } = need;
     const existing = this.#ofRecipient(scope.alert.id, scope.route, hop.recipient).find(
       (each) =>
         each.channel === hop.channel.id &&
@@ -140,7 +140,8 @@ export class DeliveryPlan {
       existing.reason === reason &&
       existing.severity === severity &&
       existing.status === status &&
-      existing.intensity === intensity;
+      existing.intensity === intensity &&
+      JSON.stringify(existing.placeIntensities) === JSON.stringify(placeIntensities);
     if (isUnchanged) return existing;
     const delivery: Delivery = {
       ...(existing ?? {
@@ -155,7 +156,7 @@ export class DeliveryPlan {
         insteadOf: tried[0]?.id ?? null,
         attempts: 0,
       }),
-      ...{ purpose, kind, severity, status, reason, intensity },
+      ...{ purpose, kind, severity, status, reason, intensity, placeIntensities },
       state: 'waiting',
       note: isWaiting ? existing.note : null,
       dueMs: due,
@@ -199,12 +200,13 @@ const isPersonalEscalation = ({ purpose, recipient }: Delivery): boolean =>
 function nameOf(
   { alert, route, everyChannel }: DeliveryScope,
   { channel, recipient }: ChannelRecipient,
-  { purpose, version, kind, step = 0, stepIndex = step }: RequiredNotification,
+  { purpose, version, kind, reason, step = 0, stepIndex = step }: RequiredNotification,
   previous: Delivery | undefined,
 ): Parameters<DeliveryIdFactory>[0] {
   const cause = purpose === 'summary' ? 'alert' : purpose;
   if (previous === undefined) {
     if (route === null && kind === 'updated') return ['subscriber', alert.id, recipient, kind, version];
+    if (route === null && reason === 'resolved') return ['subscriber', alert.id, recipient, reason];
     if (route === null) return ['subscriber', alert.id, recipient, kind === 'cancelled' ? 'cancelled' : 'told'];
     return ['delivery', alert.id, version, route, cause, stepIndex, recipient, everyChannel ? channel.id : ''];
   }

@@ -34,6 +34,8 @@ export interface Delivery {
   readonly reason: NotificationReason;
   /** For an earthquake: the intensity class announced for the recipient's location. */
   readonly intensity?: number | undefined;
+  /** For a person without zones: the highest intensity class announced so far for each named place, by place id. */
+  readonly placeIntensities?: Readonly<Record<string, number>> | undefined;
   readonly fallbacks: readonly string[];
   /** If this is a fallback: id of the delivery on the preferred channel. */
   readonly insteadOf: string | null;

@@ -1,7 +1,9 @@
 /** Decides what to send while an earthquake is active and its estimate changes about once a second. */
 import { peakWarnedIntensity, warnedIntensityInZones } from '../alerts/warned-area.ts';
+import { MAX_PLACES_IN_MESSAGE, selectPlacesToMention } from '../places/choose-places.ts';
+import type { Place } from '../places/place.ts';
 import { intensityClass, MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
-import type { ShakingEstimate } from '../seismology/shaking.ts';
+import type { ShakingEstimate, ShakingEvidence } from '../seismology/shaking.ts';
 import type { RequiredNotification } from './delivery-plan.ts';
 import { isStateUpdate, isDeliverySettled, type Delivery } from './delivery.ts';
 import { alertStateNotification, deliveriesSinceLastAllClear } from './next-notification.ts';
@@ -13,12 +15,17 @@ const COALESCE_MS = 5000;
 const MAGNITUDE_STEP = 0.3;
 /** All intensities below III map to this class, so that changes among them trigger no notification. */
 const UNWARNED = MIN_WARNING_INTENSITY - 1;
+/** Minimum interval between a person's updates about named places, which cross classes one after the other. */
+const PLACE_UPDATE_INTERVAL_MS = 10_000;
+/** A named place that reaches this class (V, moderate) is announced without that delay. */
+const URGENT_PLACE_CLASS = 5;
 
 export interface ShakingExposure {
   /** Modified Mercalli intensity class. */
   readonly intensity: number;
   /** False if the recipient has no location, or the intensity there is unknown. */
   readonly hasPlace: boolean;
+  readonly placeIntensities?: Delivery['placeIntensities'];
 }
 
 export const toShakingExposure = (intensity: number, hasPlace: boolean): ShakingExposure => ({
@@ -32,9 +39,33 @@ export function shakingExposureOfZones(shaking: ShakingEstimate, zones: readonly
   return toShakingExposure(warnedIntensityInZones(shaking, zones), shaking.warned_zones !== undefined);
 }
 
+/** Cache: every route asks for the same estimate in every reconciliation. */
+const listedPlaces = new WeakMap<ShakingEvidence, readonly [readonly Place[], Delivery['placeIntensities']]>();
+
+/** The intensity classes of the named places that a message lists; undefined if it lists none. */
+export function listedPlaceIntensities(
+  evidence: ShakingEvidence,
+  named: readonly Place[],
+): Delivery['placeIntensities'] {
+  const known = listedPlaces.get(evidence);
+  if (known?.[0] === named) return known[1];
+  const listed = selectPlacesToMention(evidence, { named, towns: [] }, MAX_PLACES_IN_MESSAGE)
+    .filter(({ intensity }) => intensity >= MIN_WARNING_INTENSITY)
+    .map(({ id, intensity }) => [id, intensityClass(intensity)] as const);
+  const intensities = listed.length === 0 ? undefined : Object.fromEntries(listed);
+  listedPlaces.set(evidence, [named, intensities]);
+  return intensities;
+}
+
+/** Each delivery carries the maxima of the earlier ones, so that those can be pruned. */
+function mergePlaceIntensities(all: readonly Delivery['placeIntensities'][]): Delivery['placeIntensities'] {
+  const ascending = all.flatMap((each) => Object.entries(each ?? {})).sort(([, a], [, b]) => a - b);
+  return ascending.length === 0 ? undefined : Object.fromEntries(ascending);
+}
+
 /**
- * A person gets the first warning, then one for each higher intensity class. Without a location, a higher severity also
- * counts.
+ * A person gets the first warning, then one for each higher intensity class. Without a location, a higher severity and a
+ * higher class at a listed named place also count.
  *
  * @param firstVersion the version that identifies the first warning
  */
@@ -42,12 +73,23 @@ export function nextEarthquakeWarningForPerson(
   alert: TrackedAlert,
   history: readonly Delivery[],
   firstVersion: number,
-  { intensity, hasPlace }: ShakingExposure,
+  { intensity, hasPlace, placeIntensities }: ShakingExposure,
 ): RequiredNotification | undefined {
   const { latest } = alert;
-  const isWorseThan = (delivery: Delivery): boolean =>
-    intensity > (delivery.intensity ?? UNWARNED) ||
+  const places = Object.entries(placeIntensities ?? {});
+  const risesSince = (delivery: Delivery) => {
+    const announced = new Map(Object.entries(delivery.placeIntensities ?? {}));
+    return places.map(([id, to]) => ({ from: announced.get(id) ?? UNWARNED, to })).filter(({ from, to }) => to > from);
+  };
+  const isStronger = (delivery: Delivery): boolean => intensity > (delivery.intensity ?? UNWARNED);
+  const isHigherLevel = (delivery: Delivery): boolean =>
     isMoreSevere(hasPlace ? { ...latest, severity: delivery.severity } : latest, delivery);
+  const isWorseThan = (delivery: Delivery): boolean =>
+    isStronger(delivery) || isHigherLevel(delivery) || risesSince(delivery).length > 0;
+  const isUrgentAfter = (delivery: Delivery): boolean =>
+    places.length === 0 ||
+    isHigherLevel(delivery) ||
+    risesSince(delivery).some(({ from, to }) => from < URGENT_PLACE_CLASS && to >= URGENT_PLACE_CLASS);
   const informed = deliveriesSinceLastAllClear(alert, history).filter(isDeliverySettled);
   if (!informed.every(isWorseThan)) return undefined;
   // Receivers may deduplicate by id, so a higher intensity must not reuse a delivery that may have arrived.
@@ -61,7 +103,13 @@ export function nextEarthquakeWarningForPerson(
     informed.length === 0
       ? alertStateNotification(snapshot, 'raised', 'raised')
       : alertStateNotification(snapshot, 'updated', 'worsened');
-  return { ...need, intensity };
+  const lastMs = Math.max(0, ...informed.map(({ doneMs = 0 }) => doneMs));
+  return {
+    ...need,
+    intensity,
+    placeIntensities: mergePlaceIntensities([...informed.map((each) => each.placeIntensities), placeIntensities]),
+    dueMs: informed.every(isUrgentAfter) ? 0 : lastMs + PLACE_UPDATE_INTERVAL_MS,
+  };
 }
 
 /** A machine receiver always gets the latest version: immediately for a significant change, otherwise coalesced. */

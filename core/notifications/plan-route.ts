@@ -1,6 +1,7 @@
 import type { DeliveryPlan, RequiredNotification, DeliveryScope } from './delivery-plan.ts';
 import { deliveryDestinationKey, isDeliverySettled, type Delivery } from './delivery.ts';
 import {
+  listedPlaceIntensities,
   nextEarthquakeUpdateForIntegration,
   nextEarthquakeWarningForPerson,
   shakingExposureOfZones,
@@ -114,6 +115,7 @@ class RoutePlanner {
   readonly #route: RouteEntry;
   readonly #scope: DeliveryScope;
   readonly #quietUntilMs: number;
+  readonly #placeIntensities: Delivery['placeIntensities'];
   #progress: RouteNotificationState;
 
   constructor(context: DeliveryPlanContext, alert: TrackedAlert, route: RouteEntry, progress: RouteNotificationState) {
@@ -123,6 +125,7 @@ class RoutePlanner {
     this.#progress = progress;
     this.#scope = { alert, route: route.id, everyChannel: route.route.every_channel };
     this.#quietUntilMs = quietUntilMs(context.routing, route.route, alert, context.nowMs);
+    this.#placeIntensities = listedPlaceIntensities(alert.latest.evidence, context.routing.places ?? []);
   }
 
   run(): RouteNotificationState {
@@ -166,10 +169,9 @@ class RoutePlanner {
     const { shaking } = this.#alert.latest.evidence;
     if (shaking === undefined || this.#alert.end !== null) return undefined;
     const { route, reach } = this.#route;
-    return shakingExposureOfZones(
-      shaking,
-      recipientLocationZones(accessibleZonesOf(this.#context.routing, hop, reach), route.zones ?? reach),
-    );
+    const zones = recipientLocationZones(accessibleZonesOf(this.#context.routing, hop, reach), route.zones ?? reach);
+    const exposure = shakingExposureOfZones(shaking, zones);
+    return zones === null ? { ...exposure, placeIntensities: this.#placeIntensities } : exposure;
   }
 
   /** Recipients who are only in the warned area cannot acknowledge, so get no escalations or reminders. */
@@ -180,7 +182,8 @@ class RoutePlanner {
     if (!overlapsZones(accessibleZonesOf(this.#context.routing, hop, this.#route.reach), this.#alert.latest.zones))
       return undefined;
     const need = nextEscalationOrReminder(this.#alert, this.#historyOf(hop), request);
-    return this.#applyQuietHours(need && { ...need, intensity: this.#exposureOf(hop)?.intensity });
+    const { intensity, placeIntensities } = this.#exposureOf(hop) ?? {};
+    return this.#applyQuietHours(need && { ...need, intensity, placeIntensities });
   }
 
   #stateUpdateFor(hop: ChannelRecipient, position: number): RequiredNotification | undefined {

@@ -23,7 +23,12 @@ import { type TrackedAlert, toZonedAlert } from './tracked-alert.ts';
 /** How far an earthquake without an estimate of shaking is assumed to be felt: about the intensity III radius of an M5.3. */
 const UNKNOWN_SIZE_RADIUS_M = 100_000;
 
-/** A subscriber gets an email when an earthquake warns their area, when their intensity rises a class, and if it is cancelled. */
+/** First estimates often grow within seconds, so an email that asks for no action waits to be replaced by a warning. */
+const UNWARNED_HOLD_MS = 5000;
+/** An old alert that is loaded again, for a resend or after an upgrade, causes no closing emails. */
+const MAX_CLOSING_DELAY_MS = 3_600_000;
+
+/** A subscriber gets an email when an earthquake warns their area, when their intensity rises a class, and when it ends. */
 function planSubscribers({ plan, routing, nowMs }: DeliveryPlanContext, alert: TrackedAlert): void {
   const channels = routing.subscriberChannels.flatMap((id) => routing.channels.get(id) ?? []);
   const scope = { alert, route: null, everyChannel: false };
@@ -51,15 +56,22 @@ function nextForSubscriber(
   const [first] = history;
   if (first === undefined && !isWarned(alert, subscriber, nowMs)) return undefined;
   if (alert.end !== null) {
-    return history.some(isDeliverySettled)
-      ? undefined
-      : { ...level, version: first?.version ?? version, kind: 'cleared', reason: 'missed' };
+    if (!history.some(isDeliverySettled))
+      return { ...level, version: first?.version ?? version, kind: 'cleared', reason: 'missed' };
+    const closings = history.filter((each) => each.kind === 'cleared');
+    const isOwed =
+      alert.end === 'resolved' &&
+      !closings.some(isDeliverySettled) &&
+      (closings.length > 0 || nowMs - alert.latest.decidedMs <= MAX_CLOSING_DELAY_MS);
+    return isOwed ? { ...level, version, kind: 'cleared', reason: 'resolved' } : undefined;
   }
   if (nowMs - alert.detectedMs > MAX_EARLY_WARNING_AGE_MS) return undefined;
   // Use the current estimate, which is the one that the email shows.
   const { shaking } = evidence;
   const intensity = shaking ? intensityAt(expectedFootprints(shaking), subscriber.position) : MIN_INTENSITY;
-  return nextEarthquakeWarningForPerson(alert, history, version, toShakingExposure(intensity, true));
+  const need = nextEarthquakeWarningForPerson(alert, history, version, toShakingExposure(intensity, true));
+  const isSpared = shaking?.source !== undefined && intensity < MIN_WARNING_INTENSITY;
+  return need && isSpared ? { ...need, dueMs: first?.dueMs ?? nowMs + UNWARNED_HOLD_MS } : need;
 }
 
 const isWarned = (alert: TrackedAlert, subscriber: PublicSubscriber, nowMs: number): boolean =>

@@ -1,6 +1,7 @@
 import type { ZonedAlert } from '../alerts/warned-area.ts';
 import type { MuteWindow } from '../detection/rules/active-hours.ts';
 import type { Position } from '../geo/position.ts';
+import type { Place } from '../places/place.ts';
 import { ROLES, type Role } from '../roles.ts';
 import { alertAffectsZones, overlapsZones, type RouteFilters } from './route-match.ts';
 
@@ -80,6 +81,8 @@ export interface RoutingConfig {
   readonly deviceTags?: ReadonlyMap<string, readonly string[]>;
   /** Mutes by rule id. */
   readonly mutes: ReadonlyMap<string, readonly MuteWindow[]>;
+  /** Named places, which earthquake warnings list. */
+  readonly places?: readonly Place[];
   readonly subscribers: readonly PublicSubscriber[];
   /** Mail servers for subscribers, in order of preference. */
   readonly subscriberChannels: readonly string[];

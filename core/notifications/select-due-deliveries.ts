@@ -151,7 +151,8 @@ function deadlineOf({ intensity = 0 }: Delivery, alert: TrackedAlert, home: Posi
 }
 
 function priorityOf({ route, reason, purpose }: Delivery, alert: TrackedAlert, mayBeOn: boolean): SendPriority {
-  if (route === null) return reason === 'missed' ? SEND_PRIORITY.publicLow : SEND_PRIORITY.public;
+  if (route === null)
+    return reason === 'missed' || reason === 'resolved' ? SEND_PRIORITY.publicLow : SEND_PRIORITY.public;
   if (purpose === 'summary' || ((reason === 'missed' || reason === 'resolved') && !mayBeOn)) return SEND_PRIORITY.low;
   const { severity } = alert.end === null ? alert.latest : alert.peak;
   if (alert.latest.status !== 'Actual') return SEND_PRIORITY.normal;

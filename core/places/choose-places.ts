@@ -7,7 +7,7 @@ import {
   type ShakingEstimate,
   type ShakingEvidence,
 } from '../seismology/shaking.ts';
-import type { Place } from './place.ts';
+import { isSameTown, type Place } from './place.ts';
 
 export interface PlaceWithShaking extends Place, LocalShaking {
   readonly kind: 'own' | 'named' | 'town';
@@ -26,6 +26,7 @@ interface CandidateTown extends Place {
   readonly people?: number;
 }
 
+export const MAX_PLACES_IN_MESSAGE = 5;
 const SAME_PLACE_M = 5000;
 /** In a large earthquake, towns this close to the recipient's location or a named place are omitted. */
 const SUBURB_M = 20_000;
@@ -69,6 +70,7 @@ export function selectPlacesToMention(
       people >= CITY_PEOPLE && !towns.some((other) => (other.people ?? 0) > people && isWithin(spacingM, other, town));
     const [fromFirstM, fromTownsM] = isCity ? [Math.min(SAME_PLACE_M, suburbM), SAME_PLACE_M] : [suburbM, spacingM];
     if (first.some((place) => place.name === town.name || isWithin(fromFirstM, place, town))) continue;
+    if (first.some((place) => isSameTown(place, town))) continue;
     if (chosenTowns.some((place) => isWithin(fromTownsM, place, town))) continue;
     chosenTowns.push(...estimate('town', town));
   }

@@ -49,6 +49,7 @@ export interface Setting {
   readonly home?: Position;
   readonly named?: readonly NamedPlace[];
   readonly hasOtherEarthquake?: boolean;
+  readonly routeTimeZones?: readonly string[];
   readonly zoneName?: string;
   /** What the stored readings say; left out while the database is down. */
   readonly excursion?: MeasuredExcursion;
@@ -78,13 +79,14 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
     ...{ id: SUBSCRIBER, language, time_zone: 'UTC', position: home },
     email_sealed: keyRing.seal('eva@example.org', subscriberSealContext(SUBSCRIBER)),
   };
+  const routes = new Map(setting.routeTimeZones?.map((zone) => [zone, { route: { time_zone: zone } }]));
   const channel = { zones: null, configuration: { kind: 'email' } } as StoredChannel;
   const context = {
     keyRing,
     excursions: setting.lookup ?? { find: () => setting.excursion },
     publicUrl: 'https://alerts.example.org',
     directory: {
-      ...{ accounts: new Map([['ana', { language, zones }]]), routes: new Map(), causes: new Map() },
+      ...{ accounts: new Map([['ana', { language, zones }]]), routes, causes: new Map() },
       channels: new Map([['mail', channel]]),
       findSubscriber: () => subscriber,
     },
@@ -116,7 +118,7 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
   assert.ok(content);
   const frame = {
     language,
-    timeZone: 'UTC',
+    timeZone: message.timeZone,
     sentMs: Date.now() + (setting.mailDelayS ?? 0) * 1000,
     reason: '',
     unsubscribeUrl: message.unsubscribeUrl,

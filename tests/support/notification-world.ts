@@ -13,6 +13,7 @@ import {
   type AlertChange,
   type TrackedAlertVersion,
 } from '../../core/notifications/tracked-alert.ts';
+import type { Place } from '../../core/places/place.ts';
 import { subscriberPartitionOf } from '../../services/notifier/directory/parts.ts';
 import { Dispatcher, type DispatcherContext } from '../../services/notifier/dispatch/dispatcher.ts';
 import type { DeliveryHistoryBatch } from '../../services/notifier/history/history-entry.ts';
@@ -74,7 +75,7 @@ export class NotificationWorld {
   readonly delays = new Map<string, number>();
   onAttempt = (_attempted: Attempted): void => undefined;
   readonly #subscribers = new Map<string, PublicSubscriber[]>();
-  readonly #registry = { mutes: new Map<string, readonly MuteWindow[]>() };
+  readonly #registry = { mutes: new Map<string, readonly MuteWindow[]>(), places: [] as readonly Place[] };
   readonly #directory;
   readonly #transitions: AlertChange[] = [];
   readonly #committed = new Map<string, string>();
@@ -108,6 +109,10 @@ export class NotificationWorld {
   /** Of the rule `warm`. */
   set mutes(mutes: readonly MuteWindow[]) {
     this.#registry.mutes = new Map([['warm', mutes]]);
+  }
+
+  namePlaces(places: readonly Place[]): void {
+    this.#registry.places = places;
   }
 
   addPerson(handle: string, more: Partial<RoutingAccount> = {}): void {

@@ -1,4 +1,5 @@
 import { listAlerts } from '../../../control/alerting/alerts/list-alerts.ts';
+import { alertStartedAt } from '../../../control/alerting/alerts/started-at.ts';
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
 import { printResult, type OutputOptions } from '../../output/print.ts';
@@ -18,7 +19,7 @@ export async function printAlertHistory(options: HistoryOptions): Promise<void> 
   const query = { device: options.device, rule: options.rule, limit };
   const { items } = await withDatabaseAndRedis((stores) => listAlerts(stores, localOperator(), query));
   const rows = items.map((alert) => [
-    alert.excursion?.started_at ?? alert.began_at,
+    alertStartedAt(alert),
     alert.excursion?.ended_at ?? alert.ended_at ?? '',
     alert.past === true ? 'past' : alert.state,
     alert.status === 'Actual' ? alert.severity : `${alert.severity} (${alert.status})`,

@@ -7,7 +7,7 @@ import {
   earthquakeTitleAnchor,
   type PlaceWithShaking,
 } from '../../../core/places/choose-places.ts';
-import type { Place } from '../../../core/places/place.ts';
+import { isSameTown, type Place } from '../../../core/places/place.ts';
 import { MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { intensityClassRadiusM, type ShakingEvidence } from '../../../core/seismology/shaking.ts';
 import { findNearestTown, findTownsAround } from './gazetteer.ts';
@@ -64,5 +64,6 @@ export function findPlaceForAlertTitle(position: Position, named: readonly Place
   const awayM = (place: Place): number => distanceM(position, place.position);
   const town = findNearestTown(position);
   const [nearest] = named.toSorted((a, b) => awayM(a) - awayM(b));
-  return nearest !== undefined && awayM(nearest) <= Math.max(NAMED_TITLE_M, town ? awayM(town) : 0) ? nearest : town;
+  if (nearest !== undefined && awayM(nearest) <= Math.max(NAMED_TITLE_M, town ? awayM(town) : 0)) return nearest;
+  return town && (named.find((place) => isSameTown(place, town)) ?? town);
 }

@@ -4,7 +4,7 @@ import type { PublicAlert, PublicStatusPage } from '../../../contracts/api/publi
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { isEarthquake, isEarthquakeRule } from '../../../core/alerts/earthquake.ts';
 import { canDetectEarthquakes, countOnlineStations } from '../../../core/health/assess.ts';
-import type { Place } from '../../../core/places/place.ts';
+import { isSameTown, type Place } from '../../../core/places/place.ts';
 import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readNamedPlaces, readRules } from '../../../platform/redis/read-projection.ts';
@@ -126,11 +126,15 @@ export class PublicPageService {
     this.#shown = alerts;
     const storedTowns = history.places.filter((place) => place.named !== true);
     const towns = storedTowns.length > 0 ? storedTowns : placesAround(alerts);
+    const isNamed = ({ id, name, position }: (typeof towns)[number]): boolean => {
+      const [lon, lat] = position.coordinates;
+      return named.some((place) => place.name === name || isSameTown(place, { id, name, position: { lat, lon } }));
+    };
     return {
       alerts,
       history_complete: history.isComplete,
       online: online.length,
-      places: [...named.map(toApiPlace), ...towns.filter((town) => !named.some(({ name }) => name === town.name))],
+      places: [...named.map(toApiPlace), ...towns.filter((town) => !isNamed(town))],
       ...health,
     };
   }

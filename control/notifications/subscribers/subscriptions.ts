@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { PoolClient } from 'pg';
 import type { NewEmailSubscription } from '../../../contracts/operations/subscriptions.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
-import type { Place } from '../../../core/places/place.ts';
+import { localNameOfTown, type Place } from '../../../core/places/place.ts';
 import { successResult } from '../../../core/result.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { SYSTEM_ACTOR, type Actor } from '../../actor.ts';
@@ -30,7 +30,7 @@ function nameSubscriptionArea(
   const town = findNearestTown(position);
   const [nearest] = [
     ...named.filter((place) => town !== undefined || awayM(place) < IN_TOWN_KM * 1000),
-    ...(town ? [town] : []),
+    ...(town ? [{ ...town, name: localNameOfTown(town, named) }] : []),
   ].sort((a, b) => awayM(a) - awayM(b));
   if (nearest === undefined) return `${position.lat.toFixed(2)}, ${position.lon.toFixed(2)}`;
   const km = Math.round(awayM(nearest) / 1000);

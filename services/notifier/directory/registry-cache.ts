@@ -33,6 +33,7 @@ export class NotifierRegistryCache {
   rules: ReadonlyMap<string, CachedRule> = new Map();
   /** Mutes by rule id. The map is replaced only when a mute changes. */
   mutes: ReadonlyMap<string, readonly MuteWindow[]> = new Map();
+  /** The list is replaced only when a place changes. */
   places: readonly NamedPlace[] = [];
   readonly #redis: Redis;
   readonly #log: Logger;
@@ -58,7 +59,7 @@ export class NotifierRegistryCache {
       readRuleRecords(this.#redis),
       this.#orElse(readNamedPlaces(this.#redis), this.places),
     ]);
-    this.places = places;
+    if (JSON.stringify(places) !== JSON.stringify(this.places)) this.places = places;
     this.rules = new Map(projected.map(([id, json]) => [id, this.#parse(id, json)]));
     const mutes = [...this.rules].flatMap(([id, { definition }]) => {
       const muted = mutesSchema.safeParse(definition);

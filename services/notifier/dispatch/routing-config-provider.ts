@@ -43,7 +43,7 @@ export class RoutingConfigProvider {
   /** Picks up changes. `configuration` may affect any alert, `health` only those with waiting deliveries. */
   update(nowMs: number): 'configuration' | 'health' | undefined {
     const { directory, registry } = this.#sources;
-    const inputs = [directory.revision, registry.mutes];
+    const inputs = [directory.revision, registry.mutes, registry.places];
     const isEdited = inputs.some((input, index) => input !== this.#inputs[index]);
     if (!isEdited && !this.#isHealthChanged) return undefined;
     if (isEdited) this.#followChannels(nowMs);
@@ -133,6 +133,7 @@ export class RoutingConfigProvider {
       stoppedMails: directory.stoppedMails,
       deviceTags: directory.deviceTags,
       mutes: registry.mutes,
+      places: registry.places,
       subscribers: [],
       subscriberChannels: (plain.length > 0 ? plain : servers).map(({ id }) => id),
     };

@@ -24,5 +24,13 @@ export interface DeliveryHistoryBatch {
 /** The fields of a delivery that have no column. They are stored in `deliveries.about`, to rebuild the log from. */
 export type DeliveryDetails = Pick<
   Delivery,
-  'step' | 'status' | 'reason' | 'intensity' | 'sentVersion' | 'arrived' | 'isCovered' | 'addresses'
+  | 'step'
+  | 'status'
+  | 'reason'
+  | 'intensity'
+  | 'placeIntensities'
+  | 'sentVersion'
+  | 'arrived'
+  | 'isCovered'
+  | 'addresses'
 >;

@@ -102,7 +102,18 @@ function toRow(delivery: Delivery, createdMs: number): object {
   const { id, purpose, alert, version, kind, severity, route, channel, recipient, state, note, attempts, fallbacks } =
     delivery;
   const { step, status, reason, intensity, sentVersion, arrived, isCovered, addresses, dueMs, retryMs = 0 } = delivery;
-  const about: DeliveryDetails = { step, status, reason, intensity, sentVersion, arrived, isCovered, addresses };
+  const { placeIntensities } = delivery;
+  const about: DeliveryDetails = {
+    step,
+    status,
+    reason,
+    intensity,
+    placeIntensities,
+    sentVersion,
+    arrived,
+    isCovered,
+    addresses,
+  };
   return {
     ...{
       id,

@@ -1,3 +1,4 @@
+import { alertStartedAt } from '../../../control/alerting/alerts/started-at.ts';
 import type { TransitionKind } from '../../../core/alerts/alert.ts';
 import type { NotificationReason } from '../../../core/notifications/delivery.ts';
 import { MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
@@ -9,11 +10,7 @@ import type {
 } from './notification-details.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
 import { describeBoolean, isBooleanExcursion } from './describe-boolean.ts';
-import {
-  formatExpectedShakingLines,
-  ASSUMED_SHAKING_DURATION_MS,
-  type MessageTimeContext,
-} from './describe-shaking.ts';
+import { formatExpectedShakingLines, type MessageTimeContext } from './describe-shaking.ts';
 import {
   formatEndedAlertTimeline,
   describeAlertEnd,
@@ -189,7 +186,7 @@ export function buildAlertContent(
   const isStale = end === undefined && earthquake !== undefined && nowMs > warningEndsMs(earthquake);
   const isWarning = end === undefined && earthquake !== undefined && !isStale;
   const outcome = end && alertEndOutcomeOf(end, reason);
-  const started = formatTimestamp(Date.parse(excursionOf(alert)?.started_at ?? alert.began_at), context, nowMs);
+  const started = formatTimestamp(Date.parse(alertStartedAt(alert)), context, nowMs);
   const began = isStartUncertain ? texts.orEarlier(started) : started;
   const otherActive = earthquake && context.hasOtherEarthquake === true ? earthquakeTexts.otherActive : undefined;
   const remarks = [
@@ -225,8 +222,8 @@ export function buildAlertContent(
   return { ...content, text: renderAlertBody(content, { ...context, sentMs: nowMs }) };
 }
 
-const warningEndsMs = ({ raisedMs, lastArrivalMs = 0 }: EarthquakeDetails): number =>
-  Math.max(raisedMs + WAVES_TRAVEL_MS, lastArrivalMs + ASSUMED_SHAKING_DURATION_MS);
+const warningEndsMs = ({ raisedMs, shakingEndsMs = 0 }: EarthquakeDetails): number =>
+  Math.max(raisedMs + WAVES_TRAVEL_MS, shakingEndsMs);
 
 /** Whether the expected intensity is below III at the recipient's location or, without one, everywhere. */
 const isBelowWarningLevel = ({ places: [first], peakIntensity }: EarthquakeDetails): boolean =>

@@ -56,17 +56,19 @@ export function renderAlertEmail(content: AlertMessageContent, frame: EmailConte
     ? { ...content, text: renderAlertBody(content, { ...frame, withClock: true }) }
     : content;
   return {
-    subject: writeSubject(content, frame.language),
+    subject: writeSubject(content, frame),
     text: writeText(timed, frame),
     html: writeHtml(timed, frame),
   };
 }
 
-function writeSubject(content: AlertMessageContent, language: Language): string {
+function writeSubject(content: AlertMessageContent, frame: EmailContext): string {
+  const { language } = frame;
   const { alert, title, severity, reason, earthquake, isWarning, otherActive } = content;
   if (alert.state !== 'active') return joinNonEmpty([title, otherActive], '. ');
   const subject = followUpTitle(alert, reason, language) ?? title;
-  const estimate = isWarning && earthquake ? summariseShaking(earthquake, language) : '';
+  const estimate =
+    isWarning && earthquake ? summariseShaking(earthquake, { ...frame, isFollowUp: isFollowUpReason(reason) }) : '';
   if (estimate !== '') return `${subject}: ${estimate}`;
   // Omit the severity next to an intensity: "severe" would be read as the expected shaking.
   return alert.status === 'Actual' && alert.shaking === undefined ? `${subject}, ${severity.toLowerCase()}` : subject;

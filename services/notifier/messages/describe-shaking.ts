@@ -4,12 +4,6 @@ import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
 import { formatTime, joinNonEmpty, stripControlCharacters, type LanguageAndTimeZone } from './format.ts';
 import type { Language } from './texts.ts';
 
-/**
- * How long after the S-wave arrival a message says "now". Later it gives the arrival time, and never claims that the
- * shaking has ended.
- */
-export const ASSUMED_SHAKING_DURATION_MS = 60_000;
-
 export interface MessageTimeContext extends LanguageAndTimeZone {
   /** Send time, in Unix milliseconds. */
   readonly sentMs: number;
@@ -33,13 +27,18 @@ export function formatExpectedShakingLines(
   return [joinNonEmpty([describeSize(earthquake, isWarning, timing.language), first], ' '), ...others];
 }
 
-/** `M6.8, light shaking expected in Puebla`, for a subject line. Empty while neither is known. */
-export function summariseShaking({ magnitude, places: [first] }: EarthquakeDetails, language: Language): string {
+/**
+ * `M6.8, light shaking expected in Puebla`, for a subject line. Empty while neither is known. Skips places that are
+ * spared: "little or no shaking" does not explain why the message was sent.
+ */
+export function summariseShaking({ magnitude, places }: EarthquakeDetails, timing: MessageTimeContext): string {
+  const { language } = timing;
   const texts = EARTHQUAKE_TEXTS[language];
+  const first = places.find(({ intensity = Infinity }) => intensity >= MIN_WARNING_INTENSITY);
   const claim =
     first?.intensity === undefined
       ? undefined
-      : texts.expected(
+      : texts[isPast(first, timing) ? 'estimated' : 'expected'](
           texts.shaking(intensityLabel(first.intensity, language)),
           texts.inPlace(first.name && stripControlCharacters(first.name)),
         );
@@ -59,31 +58,32 @@ function describeSize(
   return isLocated ? texts.magnitudePending : texts.notLocated;
 }
 
-function describePlace(
-  { name, intensity, arrivalMs }: AffectedPlace,
-  isWarning: boolean,
-  timing: MessageTimeContext,
-): string | undefined {
+/** Whether a message dates the shaking instead of saying "now". It never claims that the shaking has ended. */
+const isPast = ({ arrivalMs, endsMs }: AffectedPlace, { sentMs, isFollowUp = false }: MessageTimeContext): boolean =>
+  ((isFollowUp ? arrivalMs : endsMs) ?? Infinity) < sentMs;
+
+function describePlace(place: AffectedPlace, isWarning: boolean, timing: MessageTimeContext): string | undefined {
   const texts = EARTHQUAKE_TEXTS[timing.language];
+  const { name, intensity, arrivalMs } = place;
   const where = texts.inPlace(name && stripControlCharacters(name));
-  const when = arrivalMs === undefined ? undefined : describeArrival(arrivalMs, timing);
+  const when = arrivalMs === undefined ? undefined : describeArrival(arrivalMs, isPast(place, timing), timing);
   if (intensity === undefined) return isWarning ? toSentence(texts.possible(where), when) : undefined;
   const shaking = texts.shaking(intensityLabel(intensity, timing.language));
   if (!isWarning) return toSentence(texts.estimated(shaking, where));
-  const claim =
-    timing.isFollowUp === true && (arrivalMs ?? Infinity) < timing.sentMs ? texts.estimated : texts.expected;
+  const claim = isPast(place, timing) ? texts.estimated : texts.expected;
   return toSentence(claim(shaking, where), intensity < MIN_WARNING_INTENSITY ? undefined : when);
 }
 
 function describeArrival(
   arrivalMs: number,
-  { language, timeZone, sentMs, withClock = false, isFollowUp = false }: MessageTimeContext,
+  isDated: boolean,
+  { language, timeZone, sentMs, withClock = false }: MessageTimeContext,
 ): string {
   const texts = EARTHQUAKE_TEXTS[language];
   const clock = (): string => formatTime(arrivalMs, timeZone, language);
   // Rounded down, so that a countdown never overstates the time left.
   const seconds = Math.floor((arrivalMs - sentMs) / 1000);
-  if (sentMs - arrivalMs > (isFollowUp ? 0 : ASSUMED_SHAKING_DURATION_MS)) return texts.from(clock());
+  if (isDated) return texts.from(clock());
   if (seconds < 1) return withClock ? `${texts.now} (${texts.from(clock())})` : texts.now;
   return withClock ? `${texts.inSeconds(seconds)} (${texts.at(clock())})` : texts.inSeconds(seconds);
 }

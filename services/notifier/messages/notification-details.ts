@@ -23,6 +23,8 @@ export interface AffectedPlace {
   readonly intensity: number | undefined;
   /** S-wave arrival time in Unix milliseconds; undefined without an origin. */
   readonly arrivalMs: number | undefined;
+  /** Until when the place may be shaking, in Unix milliseconds; undefined without an origin. */
+  readonly endsMs: number | undefined;
 }
 
 export interface EarthquakeDetails {
@@ -34,8 +36,8 @@ export interface EarthquakeDetails {
   /** True if a shaking estimate exists or is pending. */
   readonly isEstimated: boolean;
   readonly isLocated: boolean;
-  /** When the S wave reaches the edge of the warned area, Unix milliseconds; undefined if that is unknown. */
-  readonly lastArrivalMs: number | undefined;
+  /** Until when the edge of the warned area may be shaking, Unix milliseconds; undefined if that is unknown. */
+  readonly shakingEndsMs: number | undefined;
   /** Places to mention, the recipient's own first. */
   readonly places: readonly AffectedPlace[];
 }

@@ -5,9 +5,11 @@ import type { ZoneScope } from '../../../control/zone-scope.ts';
 import { warnedIntensityInZones, warnedRadiusM } from '../../../core/alerts/warned-area.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 import type { TrackedAlertVersion } from '../../../core/notifications/tracked-alert.ts';
-import type { Place } from '../../../core/places/place.ts';
+import { MAX_PLACES_IN_MESSAGE } from '../../../core/places/choose-places.ts';
+import { localNameOfTown, normalisePlaceName, type Place } from '../../../core/places/place.ts';
 import { MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { expectedFootprints, maxIntensityInArea, type ShakingEvidence } from '../../../core/seismology/shaking.ts';
+import { shakingEndsMs } from '../../../core/seismology/shaking-duration.ts';
 import type { ZoneShape } from '../directory/registry-cache.ts';
 import type { EarthquakeDetails, AffectedPlace } from '../messages/notification-details.ts';
 
@@ -19,7 +21,6 @@ export interface RecipientLocation {
   readonly named: readonly Place[];
 }
 
-const MAX_PLACES = 5;
 const MAX_OWN_ZONES = 2;
 /** A subscriber this close to a town or a named place is said to be in it. */
 const IN_PLACE_M = 6000;
@@ -49,9 +50,14 @@ export function buildEarthquakeDetails(
   const speedMS = shaking?.s_wave_m_s ?? wave?.slow_m_s;
   const arrivalMs = (awayM: number): number | undefined =>
     origin && speedMS ? origin.time_us / 1000 + (Math.hypot(awayM, origin.depth_m) / speedMS) * 1000 : undefined;
+  const endsMs = (fromMs: number | undefined): number | undefined =>
+    origin && fromMs && shakingEndsMs(origin.time_us / 1000, fromMs, shaking?.magnitude);
   const footprints = shaking === undefined ? [] : expectedFootprints(shaking);
   /** An area has the intensity and the arrival time of its nearest point. */
-  const ownPlace = (name: string | undefined, distanceToM: (from: Position) => number): AffectedPlace => {
+  const ownPlace = (
+    name: string | undefined,
+    distanceToM: (from: Position) => number,
+  ): Omit<AffectedPlace, 'endsMs'> => {
     const intensity = footprints.length === 0 ? undefined : maxIntensityInArea(footprints, distanceToM);
     // Without a magnitude, the intensity is known only near the sites that measured shaking.
     const isKnown = shaking?.source !== undefined || (intensity ?? 0) >= MIN_WARNING_INTENSITY;
@@ -70,7 +76,7 @@ export function buildEarthquakeDetails(
   const others = findWarnedPlaces(
     evidence,
     { own: home && { id: '', name: homeName ?? '', position: home }, named },
-    MAX_PLACES,
+    MAX_PLACES_IN_MESSAGE,
   )
     .filter(
       (place) =>
@@ -92,26 +98,21 @@ export function buildEarthquakeDetails(
     peakIntensity: shaking?.source && maxIntensityInArea(footprints, () => 0),
     isEstimated: shaking !== undefined,
     isLocated: origin !== undefined,
-    lastArrivalMs: reachM && arrivalMs(Math.max(0, ...reachM)),
-    places: [...own, ...others].slice(0, MAX_PLACES),
+    shakingEndsMs: endsMs(reachM && arrivalMs(Math.max(0, ...reachM))),
+    places: [...own, ...others]
+      .slice(0, MAX_PLACES_IN_MESSAGE)
+      .map((place) => ({ ...place, endsMs: endsMs(place.arrivalMs) })),
   };
 }
 
 /** Detects duplicates such as the zone "Foggia city" and the town Foggia, which would get two estimates. */
 const isNamedAfter = ({ name, outline }: ZoneShape, place: Place): boolean =>
-  toWords(name).includes(toWords(place.name)) && outline.distanceM(place.position) < IN_PLACE_M;
-
-const toWords = (name: string): string =>
-  ` ${name
-    .normalize('NFD')
-    .replace(/\p{M}/gu, '')
-    .toLowerCase()
-    .replace(/[^\p{L}\p{N}]+/gu, ' ')
-    .trim()} `;
+  normalisePlaceName(name).includes(normalisePlaceName(place.name)) && outline.distanceM(place.position) < IN_PLACE_M;
 
 function nameHome(home: Position, named: readonly Place[]): string | undefined {
   const awayM = ({ position }: Place): number => distanceM(home, position);
   const nearest = named.filter((place) => awayM(place) < IN_PLACE_M).sort((a, b) => awayM(a) - awayM(b));
-  const place = nearest[0] ?? findNearestTown(home);
-  return place !== undefined && awayM(place) < IN_PLACE_M ? place.name : undefined;
+  if (nearest[0] !== undefined) return nearest[0].name;
+  const town = findNearestTown(home);
+  return town !== undefined && awayM(town) < IN_PLACE_M ? localNameOfTown(town, named) : undefined;
 }

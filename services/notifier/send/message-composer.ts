@@ -43,6 +43,7 @@ import {
   toZoneRestrictedAlert,
   type AlertViewContext,
 } from './recipient-view.ts';
+import { subscriberTimeZone } from './subscriber-time-zone.ts';
 
 export interface MessageComposerContext {
   readonly directory: RoutingDirectory;
@@ -131,7 +132,7 @@ export class MessageComposer {
     const subscriber = isSubscriber ? directory.findSubscriber(recipient.slice('subscriber:'.length)) : undefined;
     const route = directory.routes.get(message.route ?? '');
     const language = (account ?? subscriber)?.language ?? 'en';
-    const timeZone = route?.route.time_zone ?? subscriber?.time_zone ?? 'UTC';
+    const timeZone = route?.route.time_zone ?? (subscriber ? subscriberTimeZone(subscriber, directory.routes) : 'UTC');
     const rendered = message.items.map((item) => {
       const zones = zonesOf(directory, this.#alerts, message, item, channel);
       return this.#render(item, message, { ...zones, isSubscriber, language, timeZone, home: subscriber?.position });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { shakingPeriod, shakingStatusAt } from '../../../../console/components/earthquake.ts';
 import { alertSchema } from '../../../../contracts/api/alerts.ts';
 import type { ShakingEstimate } from '../../../../core/seismology/shaking.ts';
 import { toMessageText } from '../../../../services/notifier/channels/message-text.ts';
@@ -68,7 +69,7 @@ test('named places come before towns, and a small earthquake names no distant ci
 test('a place that the wave has reached shakes "now", and is never said to be safe', async () => {
   for (const [beganS, expected] of [
     [18, /Very strong shaking expected in Ometepec now\./],
-    [100, /Very strong shaking expected in Ometepec from 23:38:22 UTC\./],
+    [100, /Very strong shaking estimated in Ometepec from 23:38:22 UTC\./],
   ] as const) {
     const { content } = await compose(track(quake(7, beganS)), { rule, home: OMETEPEC });
     assert.match(content.text, expected);
@@ -214,4 +215,53 @@ test("a town is not listed again after the recipient's zone that is named after 
   const named = ['Puebla', 'Hospital'].map((name) => ({ id: name, name, position: PUEBLA, zones: ['puebla'] }));
   const { content } = await compose(track(change), { rule, zones: ['puebla'], zoneName: 'Puebla city', named });
   assert.deepEqual(content.text.match(/in (Puebla|Hospital)( city)?/g), ['in Puebla city', 'in Hospital']);
+});
+
+test('a message says "now" exactly as long as the console does', async () => {
+  const seen = new Set<boolean>();
+  for (const beganS of [30, 36, 40, 47]) {
+    const { content, mail } = await compose(track(quake(5, beganS)), { rule });
+    const [place] = content.alert.places ?? [];
+    const period = place && shakingPeriod(content.alert, place);
+    assert.ok(period);
+    const isNow = shakingStatusAt(period, Date.now()) === 'now';
+    seen.add(isNow);
+    assert.match(content.text, isNow ? /expected in Ometepec now/ : /estimated in Ometepec from 23:39/);
+    assert.match(mail.subject, isNow ? /expected in Ometepec/ : /estimated in Ometepec/);
+  }
+  assert.equal(seen.size, 2);
+});
+
+test('the subject for a subscriber who is spared names a place that shakes', async () => {
+  const { mail } = await compose(track(quake(5)), { rule, home: PUEBLA });
+  assert.match(mail.subject, /: M5\.0, light shaking expected in Ometepec$/);
+  assert.match(mail.text, /Little or no shaking expected in Puebla/);
+});
+
+test("a subscriber's closing email has the final estimate, in the routes' time zone if the browser gave none", async () => {
+  const alert = track(quake(7.1), { kind: 'cleared' });
+  const closing = async (...routeTimeZones: string[]) =>
+    (await compose(alert, { rule, home: PUEBLA, reason: 'resolved', routeTimeZones })).mail.text;
+  assert.match(
+    await closing('UTC', 'America/Mexico_City'),
+    /^Resolved: .*Aftershocks may follow\.\nM7\.1 \(estimated\)\. Light shaking estimated in Puebla\..*It began at 17:40:00 CST/s,
+  );
+  assert.match(await closing('Europe/Rome', 'America/Mexico_City'), /It began at 23:40:00 UTC/);
+});
+
+test('a message gives the current origin time', async () => {
+  const { mail } = await compose(track(quake(5), { evidence: quake(5, 4).evidence }), { rule, reason: 'worsened' });
+  assert.match(mail.text, /It began at 23:39:56 UTC/);
+});
+
+test('a named place stands for its town in the title and the list', async () => {
+  const offshore = { lat: 16.5, lon: -100.1 };
+  const change = quake(shakingOfMagnitude(offshore, 5.4));
+  const evidence = { ...change.evidence, origin: { ...change.evidence.origin, ...offshore } };
+  const named = [{ id: 'a', name: 'Acapulco', position: { lat: 16.86, lon: -99.82 }, zones: [] }];
+  for (const home of [undefined, { lat: 16.85, lon: -99.91 }]) {
+    const { content } = await compose(track({ ...change, evidence }), { rule, named, ...(home && { home }) });
+    assert.equal(content.title, 'Earthquake near Acapulco');
+    assert.deepEqual(content.text.match(/Acapulco( de)?/g), ['Acapulco']);
+  }
 });

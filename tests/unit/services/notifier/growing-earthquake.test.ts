@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Severity } from '../../../../core/alerts/alert.ts';
+import { intensityRadiusM } from '../../../../core/seismology/intensity.ts';
 import { intensityAt, type ShakingEstimate } from '../../../../core/seismology/shaking.ts';
 import { NotificationWorld, ORIGIN, OUTAGE } from '../../../support/notification-world.ts';
 import { shakingOfMagnitude } from '../../../support/shaking.ts';
@@ -171,7 +172,7 @@ test('somebody who subscribes during an earthquake is warned if the shaking is s
   assert.deepEqual(within(1), ['subscriber:00-ahead0 raised']);
   assert.deepEqual(estimate(7), []);
   world.act('clear', 'quake');
-  assert.deepEqual(within(60), []);
+  assert.deepEqual(within(60), ['subscriber:00-ahead0 resolved']);
 });
 
 test('the end of an earthquake tells of another active one only those who were warned of it', () => {
@@ -191,4 +192,66 @@ test('the end of an earthquake tells of another active one only those who were w
     within(1);
   }
   assert.deepEqual(ends, ['account:ana true', 'account:cleo false', 'account:ana false']);
+});
+
+const placesAt = (...distancesKm: readonly number[]) =>
+  distancesKm.map((km) => ({ id: `km${km}`, name: `School ${km}`, position: north(km) }));
+
+test('somebody without zones hears at once that a named place reaches V, although the peak stays', () => {
+  const { estimate } = open({});
+  assert.deepEqual(estimate(7.05), ['ana raised']);
+  assert.deepEqual(estimate(7.15), [], 'the peak is in the same class');
+
+  const named = open({});
+  const kmOfV = (magnitude: number) => (intensityRadiusM(magnitude, 5) ?? 0) / 1000;
+  named.world.namePlaces(placesAt((kmOfV(7.05) + kmOfV(7.15)) / 2));
+  assert.deepEqual(named.estimate(7.05), ['ana raised']);
+  assert.deepEqual(named.estimate(7.15), ['ana worsened']);
+  named.world.restart();
+  for (const magnitude of [7.05, 7.15]) assert.deepEqual(named.estimate(magnitude), []);
+  assert.deepEqual(named.within(30), []);
+});
+
+test('named places that rise one after the other share updates, and the last update has the final estimate', () => {
+  const { world, estimate, within } = open({});
+  world.namePlaces(placesAt(...Array.from({ length: 40 }, (_, index) => 150 + index * 15)));
+  const magnitudes: number[] = [];
+  world.onAttempt = ({ snapshot }) => void magnitudes.push(snapshot.evidence.shaking?.magnitude ?? 0);
+  for (let tenths = 59; tenths <= 68; tenths += 1) estimate(tenths / 10);
+  within(60);
+  assert.deepEqual(magnitudes, [5.9, 6.8]);
+});
+
+test('a subscriber whose own place is spared gets one email, not two, when the estimate grows at once', () => {
+  for (const [magnitudes, expected] of [
+    [
+      [5, 5.5],
+      [[], ['subscriber:00-0 raised'], []],
+    ],
+    [
+      [5, 5],
+      [[], [], ['subscriber:00-0 raised']],
+    ],
+  ] as const) {
+    const { world, estimate, within } = open();
+    world.addSubscribers(1, { position: north(100), radiusM: 100_000 });
+    assert.deepEqual([...magnitudes.map((magnitude) => estimate(magnitude)), within(10)], expected);
+  }
+});
+
+test('a warned subscriber gets one closing email with its own id, whether the alert resolves or was false', () => {
+  for (const [end, reason] of [
+    ['clear', 'resolved'],
+    ['cancel', 'cancelled'],
+  ] as const) {
+    const { world, estimate, within } = open();
+    world.addSubscribers(1);
+    world.addSubscribers(1, { position: ZONES.abroad }, 'far');
+    estimate(6);
+    world.act(end, 'quake');
+    assert.deepEqual(within(1), [`subscriber:00-0 ${reason}`]);
+    assert.equal(world.history.size, 2);
+    world.restart();
+    assert.deepEqual(within(60), []);
+  }
 });

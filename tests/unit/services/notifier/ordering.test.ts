@@ -107,7 +107,7 @@ test('staff and machines go before queued subscribers, and a hanging receiver ho
   assert.equal(subscribers(), 300);
 });
 
-test('subscribers whose email is still queued when an earthquake ends get it as over, and only the others get a cancellation', () => {
+test('subscribers whose email is still queued when an earthquake ends get it as over, and only the others get a closing email', () => {
   for (const [end, reason] of [
     ['clear', 'missed'],
     ['cancel', 'cancelled'],
@@ -120,7 +120,9 @@ test('subscribers whose email is still queued when an earthquake ends get it as 
     const warned = new Set(world.attempts.map(({ recipient }) => recipient));
     world.act(end, 'quake');
     world.advance(10);
-    const later = world.attempts.slice(warned.size);
+    const closing = world.attempts.filter((each) => each.reason === 'resolved').map(({ recipient }) => recipient);
+    assert.deepEqual(closing.toSorted(), end === 'clear' ? [...warned].toSorted() : []);
+    const later = world.attempts.slice(warned.size).filter((each) => each.reason !== 'resolved');
     assert.deepEqual(new Set(later.map((each) => each.reason)), new Set([reason]));
     assert.equal(later.length, end === 'clear' ? 60 - warned.size : warned.size);
     assert.ok(later.every(({ recipient }) => warned.has(recipient) === (end === 'cancel')));
