@@ -38,8 +38,8 @@ export const isDeliveryDue = (delivery: Delivery): boolean =>
 
 export function summariseDeliveries(deliveries: readonly Delivery[]): DeliveryStatistics {
   const times = deliveries
-    .flatMap(({ done_at: doneAt, created_at: createdAt, state }) =>
-      state === 'delivered' && doneAt !== null ? [(Date.parse(doneAt) - Date.parse(createdAt)) / 1000] : [],
+    .flatMap(({ done_at: doneAt, created_at: createdAt, first_due_at: dueAt = createdAt, state }) =>
+      state === 'delivered' && doneAt !== null ? [(Date.parse(doneAt) - Date.parse(dueAt)) / 1000] : [],
     )
     .sort((a, b) => a - b);
   return { all: deliveries.length, arrived: times.length, medianS: times[Math.floor((times.length - 1) / 2)] };

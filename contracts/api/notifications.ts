@@ -165,6 +165,8 @@ export const deliverySchema = z.object({
   reason: z.string().nullable(),
   attempts: z.array(z.object({ at: timestampSchema, took_ms: z.int(), failure: z.string().nullable() })),
   created_at: timestampSchema,
+  /** When the notification became due, even if no notifier ran then. Its delay counts from here. */
+  first_due_at: timestampSchema.optional(),
   /** Time of the next attempt of a waiting delivery. */
   due_at: timestampSchema.nullable(),
   done_at: timestampSchema.nullable(),

@@ -11,6 +11,8 @@ export const CHECKS_BETWEEN_NOTICES = 30;
 const RELAPSE_WITHIN_CHECKS = 360;
 /** Checks after a notifier's start in which the database may still be starting, migrating or recovering. */
 const DATABASE_STARTUP_CHECKS = 9;
+/** Checks after a reported outage in which its backlog is expected to drain. */
+const BACKLOG_DRAIN_CHECKS = 6;
 
 export interface HealthNoticeState {
   /** Consecutive checks in which each unreported problem was found. */
@@ -100,17 +102,24 @@ const BACKLOGS_CAUSED_BY: Partial<Record<FindingCode, readonly FindingCode[]>> =
 
 /**
  * The problems to list in a notice. New ones come first, as the first becomes the subject line. Backlogs with a known
- * cause are omitted, and so is a database that may still be starting.
+ * cause, or one that has just ended, are omitted, and so is a database that may still be starting.
  */
 export function problemsToReport(
   findings: readonly Finding[],
-  { reported }: HealthNoticeState,
+  { reported, pending, clearChecks }: HealthNoticeState,
   checksSinceStart = Infinity,
 ): readonly Finding[] {
   const explained = new Set(findings.flatMap(({ code }) => BACKLOGS_CAUSED_BY[code] ?? []));
   const known = new Set(reported);
   if (checksSinceStart < DATABASE_STARTUP_CHECKS && !known.has('database-down')) explained.add('database-down');
+  const draining = new Set(
+    Object.entries(BACKLOGS_CAUSED_BY).flatMap(([cause, backlogs]) =>
+      clearChecks < BACKLOG_DRAIN_CHECKS && known.has(cause) ? backlogs : [],
+    ),
+  );
+  const isDraining = (finding: Finding): boolean =>
+    draining.has(finding.code) && !known.has(findingKey(finding)) && !(findingKey(finding) in pending);
   return findings
-    .filter(({ code, level }) => level === 'problem' && !explained.has(code))
+    .filter((finding) => finding.level === 'problem' && !explained.has(finding.code) && !isDraining(finding))
     .sort((a, b) => Number(known.has(findingKey(a))) - Number(known.has(findingKey(b))));
 }

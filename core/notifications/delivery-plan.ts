@@ -1,4 +1,4 @@
-import { isStateUpdate, isResend, isDeliverySettled, type Delivery } from './delivery.ts';
+import { firstDueMsOf, isStateUpdate, isResend, isDeliverySettled, type Delivery } from './delivery.ts';
 import { isSeverityAtLeast } from './route-match.ts';
 import { FIXED_RECIPIENT_KEY, type FallbackChain, type ChannelRecipient } from './routing.ts';
 import type { TrackedAlert } from './tracked-alert.ts';
@@ -19,6 +19,8 @@ export interface DeliveryScope {
   readonly alert: TrackedAlert;
   readonly route: string | null;
   readonly everyChannel: boolean;
+  /** Since when the alert has had changes that no reconciliation has seen, in Unix milliseconds. */
+  readonly changedMs?: number | undefined;
 }
 
 /** Derives a UUID from a name. A notification must get the same id in every process and release. */
@@ -143,6 +145,8 @@ export class DeliveryPlan {
       existing.intensity === intensity &&
       JSON.stringify(existing.placeIntensities) === JSON.stringify(placeIntensities);
     if (isUnchanged) return existing;
+    const [preferred] = tried;
+    const causedMs = preferred ? firstDueMsOf(preferred) : isStateUpdate(need) ? scope.changedMs : undefined;
     const delivery: Delivery = {
       ...(existing ?? {
         id: this.#newId(scope, hop, need, tried.at(-1)),
@@ -153,13 +157,14 @@ export class DeliveryPlan {
         version,
         step,
         fallbacks: later.map(({ channel }) => channel.id),
-        insteadOf: tried[0]?.id ?? null,
+        insteadOf: preferred?.id ?? null,
         attempts: 0,
       }),
       ...{ purpose, kind, severity, status, reason, intensity, placeIntensities },
       state: 'waiting',
       note: isWaiting ? existing.note : null,
       dueMs: due,
+      firstDueMs: due > this.#nowMs ? undefined : isWaiting ? existing.firstDueMs : causedMs,
       doneMs: undefined,
     };
     this.#add(delivery);

@@ -43,6 +43,8 @@ export interface Delivery {
   /** The last error, or the reason for skipping the delivery. */
   readonly note: string | null;
   readonly dueMs: number;
+  /** When the notification was due, if it was planned later: after an outage, or as a fallback. Delays count from here. */
+  readonly firstDueMs?: number | undefined;
   readonly attempts: number;
   readonly lastAttempt?: { readonly atMs: number; readonly tookMs: number } | undefined;
   readonly retryMs?: number | undefined;
@@ -137,12 +139,15 @@ export const requeueDelivery = (delivery: Delivery, requestedMs: number, nowMs: 
   state: 'waiting',
   note: null,
   dueMs: nowMs,
+  firstDueMs: undefined,
   repeatedMs: requestedMs,
   retryMs: undefined,
   notBeforeMs: undefined,
   addresses: undefined,
   doneMs: undefined,
 });
+
+export const firstDueMsOf = ({ dueMs, firstDueMs = dueMs }: Delivery): number => Math.min(dueMs, firstDueMs);
 
 export const isResend = ({ state, repeatedMs }: Delivery): boolean => state === 'waiting' && repeatedMs !== undefined;
 

@@ -26,6 +26,7 @@ import {
 } from './routing.ts';
 import { applyAlertStormLimit } from './storm.ts';
 import {
+  firstChangeAfterMs,
   isEarlyWarningAlert,
   MAX_RECEIVER_LAG_MS,
   alertVersionOrLatest,
@@ -69,7 +70,7 @@ export function planRouteDeliveries(
   ) {
     return progress;
   }
-  return new RoutePlanner(context, alert, route, progress).run();
+  return new RoutePlanner(context, alert, route, progress, firstChangeAfterMs(alert, evaluated)).run();
 }
 
 const passes = (
@@ -118,12 +119,18 @@ class RoutePlanner {
   readonly #placeIntensities: Delivery['placeIntensities'];
   #progress: RouteNotificationState;
 
-  constructor(context: DeliveryPlanContext, alert: TrackedAlert, route: RouteEntry, progress: RouteNotificationState) {
+  constructor(
+    context: DeliveryPlanContext,
+    alert: TrackedAlert,
+    route: RouteEntry,
+    progress: RouteNotificationState,
+    changedMs: number | undefined,
+  ) {
     this.#context = context;
     this.#alert = alert;
     this.#route = route;
     this.#progress = progress;
-    this.#scope = { alert, route: route.id, everyChannel: route.route.every_channel };
+    this.#scope = { alert, route: route.id, everyChannel: route.route.every_channel, changedMs };
     this.#quietUntilMs = quietUntilMs(context.routing, route.route, alert, context.nowMs);
     this.#placeIntensities = listedPlaceIntensities(alert.latest.evidence, context.routing.places ?? []);
   }

@@ -11,6 +11,7 @@ import { mayReceiveAlert, FIXED_RECIPIENT_KEY, type RoutingConfig } from './rout
 import { isMoreSevere, toZonedAlert, type TrackedAlert } from './tracked-alert.ts';
 
 const COVERED = 'another channel delivered it';
+const COVERED_BY_FIXED = 'not sent to this person: a fallback channel delivered it to its fixed destination';
 
 interface SettleInput {
   readonly plan: DeliveryPlan;
@@ -50,7 +51,7 @@ export function pruneDeliveries({ plan, alerts, routing, nowMs }: SettleInput): 
     const note = isOvertaken
       ? 'a later alert of the same rule and device was already sent'
       : isCovered
-        ? COVERED
+        ? explainCovered(delivery, siblings)
         : (explainUnreachable(delivery, alert, routing) ??
           (plan.isWanted(delivery) ? undefined : explainUnwanted(delivery, siblings, alert, routing)));
     if (note === undefined) return [delivery];
@@ -74,6 +75,11 @@ function mayArriveLate(
     !isResend(delivery) &&
     siblings.some(({ arrived }) => arrived !== undefined)
   );
+}
+
+function explainCovered({ recipient, version }: Delivery, siblings: readonly Delivery[]): string {
+  const isReached = siblings.some(({ state, sentVersion = 0 }) => state === 'delivered' && sentVersion >= version);
+  return isReached || recipient === FIXED_RECIPIENT_KEY ? COVERED : COVERED_BY_FIXED;
 }
 
 function explainUnreachable(delivery: Delivery, alert: TrackedAlert, routing: RoutingConfig): string | undefined {

@@ -31,11 +31,12 @@ const MAX_CLOSING_DELAY_MS = 3_600_000;
 /** A subscriber gets an email when an earthquake warns their area, when their intensity rises a class, and when it ends. */
 function planSubscribers({ plan, routing, nowMs }: DeliveryPlanContext, alert: TrackedAlert): void {
   const channels = routing.subscriberChannels.flatMap((id) => routing.channels.get(id) ?? []);
-  const scope = { alert, route: null, everyChannel: false };
   if (alert.end === null && routing.subscribers.length > 0)
     plan.wakeAt(alert.detectedMs + MAX_EARLY_WARNING_AGE_MS + 1);
   for (const subscriber of routing.subscribers) {
     const chain = channels.map((channel) => ({ channel, recipient: `subscriber:${subscriber.id}` }));
+    const changedMs = Math.max(alert.latest.decidedMs, subscriber.confirmedMs);
+    const scope = { alert, route: null, everyChannel: false, changedMs };
     plan.want(scope, chain, (hop) => nextForSubscriber(alert, subscriber, plan.historyOf(scope, hop), nowMs));
   }
 }

@@ -167,6 +167,16 @@ export const toZonedAlert = ({ zones, evidence }: TrackedAlertVersion): ZonedAle
 export const alertVersionOrLatest = ({ recent, latest }: TrackedAlert, version: number): TrackedAlertVersion =>
   recent.find((snapshot) => snapshot.version === version) ?? latest;
 
+/** When the first version after `version` was decided, as far as it is still known; undefined if there is none. */
+export function firstChangeAfterMs(
+  { raisedMs, peak, recent, latest }: TrackedAlert,
+  version: number,
+): number | undefined {
+  if (version === 0) return raisedMs;
+  const later = [peak, ...recent, latest].filter((each) => each.version > version);
+  return later.length === 0 ? undefined : Math.min(...later.map(({ decidedMs }) => decidedMs));
+}
+
 function startTracking(change: AlertChange): TrackedAlert {
   const latest = toSnapshot(change, undefined);
   return {

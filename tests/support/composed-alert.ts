@@ -88,6 +88,7 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
     directory: {
       ...{ accounts: new Map([['ana', { language, zones }]]), routes, causes: new Map() },
       channels: new Map([['mail', channel]]),
+      deviceGateways: new Map(),
       findSubscriber: () => subscriber,
     },
     registry: {

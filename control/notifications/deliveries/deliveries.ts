@@ -19,8 +19,9 @@ type DeliveryQuery = Partial<Omit<z.output<typeof deliveriesQuerySchema>, 'limit
   readonly limit: number;
 };
 
-type DeliveryRow = Omit<Delivery, 'created_at' | 'due_at' | 'done_at' | 'attempts'> & {
+type DeliveryRow = Omit<Delivery, 'created_at' | 'first_due_at' | 'due_at' | 'done_at' | 'attempts'> & {
   readonly created_at: Date;
+  readonly first_due_at: Date;
   readonly due_at: Date;
   readonly done_at: Date | null;
   readonly created_us: string;
@@ -77,6 +78,7 @@ async function loadDeliveries(
 ): Promise<readonly DeliveryRow[]> {
   const { rows } = await database.query<DeliveryRow>(
     `SELECT d.id, d.purpose, d.route_id AS route, d.state, d.reason, d.created_at, d.due_at, d.done_at,
+       d.wanted_at AS first_due_at,
        (extract(epoch FROM d.created_at) * 1000000)::bigint::text AS created_us,
        CASE WHEN d.alert_id IS NOT NULL THEN json_build_object('id', d.alert_id, 'version', d.alert_version, 'kind', d.kind,
          'severity', d.severity, 'headline', a.headline, 'status', a.status) END AS alert,
@@ -108,6 +110,7 @@ function describeDelivery({ created_us: _createdUs, ...row }: DeliveryRow): Deli
     ...row,
     attempts: row.attempts.map((attempt) => ({ ...attempt, at: new Date(attempt.at).toISOString() })),
     created_at: row.created_at.toISOString(),
+    first_due_at: row.first_due_at.toISOString(),
     due_at: row.state === 'waiting' ? row.due_at.toISOString() : null,
     done_at: row.done_at?.toISOString() ?? null,
   };

@@ -83,7 +83,7 @@ async function loadNotificationDelays(database: Pool, scope: StatisticsScope): P
     `SELECT a.raised_at AS at, told.half_s
      FROM (SELECT a.id, a.raised_at FROM alerts a WHERE ${ALERT_STATISTICS_FILTER_SQL} ORDER BY a.raised_at DESC LIMIT ${MAX_ALERTS}) a
      CROSS JOIN LATERAL (
-       SELECT percentile_disc(0.5) WITHIN GROUP (ORDER BY greatest(0, date_part('epoch', d.done_at - d.created_at))) AS half_s
+       SELECT percentile_disc(0.5) WITHIN GROUP (ORDER BY greatest(0, date_part('epoch', d.done_at - d.wanted_at))) AS half_s
        FROM deliveries d WHERE d.alert_id = a.id AND d.state = 'delivered') told
      WHERE told.half_s IS NOT NULL ORDER BY a.raised_at`,
     statisticsSqlParams(scope),

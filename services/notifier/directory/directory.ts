@@ -27,6 +27,8 @@ export class RoutingDirectory {
   stoppedMails: ReadonlySet<string> = new Set();
   /** Tags by device id, only for devices that some route selects. */
   deviceTags: ReadonlyMap<string, readonly string[]> = new Map();
+  /** Gateway id by device id, for adopted sensors. */
+  deviceGateways: ReadonlyMap<string, string> = new Map();
   /** Recorded causes of active alerts, by alert id. */
   causes: ReadonlyMap<string, Alert['cause']> = new Map();
   /** Subscribers by directory part. */
@@ -69,7 +71,9 @@ export class RoutingDirectory {
   #apply(part: string, rows: unknown): void {
     if (part.startsWith(SUBSCRIBER_PARTITION_PREFIX))
       this.subscribers.set(part, rows as readonly DirectorySubscriber[]);
-    const { routes, channels, accounts, stoppedMails, deviceTags, causes } = { [part]: rows } as Partial<DirectoryRows>;
+    const { routes, channels, accounts, stoppedMails, deviceTags, deviceGateways, causes } = {
+      [part]: rows,
+    } as Partial<DirectoryRows>;
     if (routes) this.routes = this.#openEach(routes, parseRouteRow);
     if (channels) {
       this.channels = this.#openEach(channels, ({ failing_since: since, ...row }) =>
@@ -80,6 +84,7 @@ export class RoutingDirectory {
     if (accounts) this.accounts = new Map(accounts.map((account) => [account.id, account]));
     if (stoppedMails) this.stoppedMails = new Set(stoppedMails.map(({ route, account }) => `${route}|${account}`));
     if (deviceTags) this.deviceTags = new Map(deviceTags.map(({ device, tags }) => [device, tags]));
+    if (deviceGateways) this.deviceGateways = new Map(deviceGateways.map(({ device, gateway }) => [device, gateway]));
     if (causes) this.causes = new Map(causes.map(({ alert, cause }) => [alert, cause]));
   }
 

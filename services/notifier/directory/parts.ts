@@ -25,6 +25,7 @@ export interface DirectoryRows {
   readonly accounts: readonly DirectoryAccount[];
   readonly stoppedMails: readonly { readonly route: string; readonly account: string }[];
   readonly deviceTags: readonly { readonly device: string; readonly tags: readonly string[] }[];
+  readonly deviceGateways: readonly { readonly device: string; readonly gateway: string }[];
   readonly causes: readonly { readonly alert: string; readonly cause: Alert['cause'] }[];
 }
 
@@ -41,6 +42,7 @@ export const DIRECTORY_QUERIES: Readonly<Record<keyof DirectoryRows, string>> = 
     SELECT id AS device, tags FROM devices
     WHERE EXISTS (SELECT FROM routes WHERE tag_filter IS NOT NULL)
       AND tags && ARRAY(SELECT jsonb_array_elements_text(tag_filter->'tags') FROM routes) ORDER BY id`,
+  deviceGateways: 'SELECT device_id AS device, gateway_id AS gateway FROM gateway_devices ORDER BY 1',
   causes: `
     SELECT id AS alert, json_build_object('text', cause, 'by', cause_by, 'at', cause_at) AS cause
     FROM alerts WHERE state = 'active' AND cause IS NOT NULL ORDER BY id`,

@@ -1,10 +1,12 @@
 import { z } from 'zod';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { parseZoneRecord, type DeviceRecord } from '../../../contracts/redis/registry.ts';
+import { readGatewayReports } from '../../../control/fleet/gateways/gateway-reports.ts';
 import { muteWindowSchema, type MuteWindow } from '../../../core/detection/rules/active-hours.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 import type { ZoneArea } from '../../../core/geo/zone-area.ts';
 import { ZoneOutline } from '../../../core/geo/zone-outline.ts';
+import { GATEWAY_OFFLINE_AFTER_MS } from '../../../core/health/gateways.ts';
 import type { NamedPlace } from '../../../core/places/place.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -73,6 +75,13 @@ export class NotifierRegistryCache {
 
   async readDevices(ids: readonly string[]): Promise<ReadonlyMap<string, DeviceRecord>> {
     return ids.length === 0 ? new Map() : await this.#orElse(readDevices(this.#redis, ids), new Map());
+  }
+
+  /** When each offline gateway was last seen, in Unix milliseconds, by gateway id. */
+  async readOfflineGateways(): Promise<ReadonlyMap<string, number>> {
+    const reports = await this.#orElse(readGatewayReports(this.#redis), undefined);
+    const lastSeen = [...(reports ?? [])].map(([id, report]) => [id, report.at_ms] as const);
+    return new Map(lastSeen.filter(([, atMs]) => Date.now() - atMs > GATEWAY_OFFLINE_AFTER_MS));
   }
 
   /** Zone names by id; undefined for unknown zones. Cached, because a zone's record includes its whole geometry. */

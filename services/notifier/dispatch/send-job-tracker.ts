@@ -3,6 +3,7 @@ import { CHANNEL_FALLBACK_DELAY_MS } from '../../../core/notifications/delivery-
 import {
   resetInFlightDelivery,
   applySendResult,
+  firstDueMsOf,
   markDeliveryInFlight,
   type Delivery,
 } from '../../../core/notifications/delivery.ts';
@@ -93,7 +94,7 @@ export class SendJobTracker {
           },
         }) => ({ id, alert, recipient }),
       );
-      job.messages.set(message.id, { channel: message.channel, dueMs: message.dueMs, deliveries });
+      job.messages.set(message.id, { channel: message.channel, dueMs: firstDueMsOf(first.send.delivery), deliveries });
       return message;
     });
     this.#jobs.set(job.id, job);

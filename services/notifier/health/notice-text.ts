@@ -36,7 +36,9 @@ export function buildHealthNotice(findings: readonly Finding[], language: Langua
   const action = { text: texts.open, url: publicUrl };
   const listed = findings.slice(0, MAX_LISTED).map((finding) => describeFinding(finding, language));
   if (listed[0] === undefined) return { title: texts.recovered, text: texts.recoveredText, action };
-  const paragraphs = listed.map(({ title, cause, fix }) => `${capitalise(title)}: ${cause}. ${texts.fix}: ${fix}.`);
+  const paragraphs = listed.map(
+    ({ title, cause, fix }) => `${capitalise(title)}. ${capitalise(cause)}. ${texts.fix}: ${fix}.`,
+  );
   if (findings.length > listed.length) paragraphs.push(texts.more(findings.length - listed.length));
   if (findings.some(({ level }) => level === 'problem'))
     return { title: texts.degraded(listed[0].title), text: paragraphs.join('\n\n'), action };

@@ -1,7 +1,7 @@
 import type { Pool, PoolClient } from 'pg';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { streamFieldValue } from '../../../contracts/redis/stream-fields.ts';
-import type { Delivery } from '../../../core/notifications/delivery.ts';
+import { firstDueMsOf, type Delivery } from '../../../core/notifications/delivery.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { DeliveryDetails, DeliveryHistoryBatch } from './history-entry.ts';
@@ -134,7 +134,7 @@ function toRow(delivery: Delivery, createdMs: number): object {
     instead_of: delivery.insteadOf,
     group_id: delivery.groupId,
     created_ms: createdMs,
-    due_ms: dueMs,
+    due_ms: firstDueMsOf(delivery),
     next_ms: Math.max(dueMs, retryMs),
     done_ms: delivery.doneMs,
     repeated_ms: delivery.repeatedMs,

@@ -80,8 +80,9 @@ function describeMeasurement(
   }
 }
 
-/** The reading that resolved a threshold alert. */
+/** The reading that resolved a threshold or absence alert. */
 function describeEndingReading(alert: RecipientAlert, end: AlertEndDetails, language: Language): string | undefined {
+  if (isFullAlert(alert) && alert.rule.kind === 'absence') return ALERT_TEXTS[language].reportsAgain;
   if (!isFullAlert(alert) || alert.rule.kind !== 'threshold' || alert.strongest === null) return undefined;
   const { value, unit } = alert.strongest;
   return ALERT_TEXTS[language][hasRecovered(end) ? 'recovered' : 'latest'](
@@ -231,7 +232,7 @@ const isBelowWarningLevel = ({ places: [first], peakIntensity }: EarthquakeDetai
 
 function describeEvidence(
   alert: RecipientAlert,
-  { end, measurement, earthquake }: NotificationDetails,
+  { end, measurement, earthquake, offlineGateway }: NotificationDetails,
   context: AlertContentContext,
 ): string | undefined {
   if (end?.cause === 'false-alarm') return undefined;
@@ -249,6 +250,11 @@ function describeEvidence(
     isPeakValue && evidence !== undefined
       ? (describePeak(alert, language) ?? ALERT_TEXTS[language].atPeak(evidence))
       : evidence,
+    offlineGateway &&
+      ALERT_TEXTS[language].gatewayOffline(
+        offlineGateway.id,
+        formatTimestamp(offlineGateway.lastSeenMs, context, nowMs),
+      ),
   ];
   return stripControlCharacters(joinNonEmpty(sentences, ' ')) || undefined;
 }

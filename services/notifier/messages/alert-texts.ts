@@ -64,6 +64,9 @@ const en = {
   atPeak: (measurement: string) => `At peak severity: ${measurement}`,
   silent: (device: string, time: string, limit: string) =>
     `${device} sent no readings for more than ${limit} after ${time}.`,
+  gatewayOffline: (gateway: string, time: string) =>
+    `Its gateway ${gateway} has been offline since ${time}: check the gateway and its connection first.`,
+  reportsAgain: 'Readings are arriving again.',
   geofence: (device: string, when: 'inside' | 'outside', zone: string | undefined) =>
     `${device} reported a position ${when} ${zone === undefined ? 'the monitored zone' : `the zone ${zone}`}.`,
   triggered: (votes: number, expected: number | undefined, km: string) =>
@@ -131,6 +134,9 @@ const es: typeof en = {
   },
   atPeak: (measurement) => `En la gravedad máxima: ${measurement}`,
   silent: (device, time, limit) => `${device} no envió lecturas durante más de ${limit} desde las ${time}.`,
+  gatewayOffline: (gateway, time) =>
+    `Su pasarela ${gateway} está sin conexión desde las ${time}: revise primero la pasarela y su conexión.`,
+  reportsAgain: 'Vuelven a llegar lecturas.',
   geofence: (device, when, zone) =>
     `${device} indicó una posición ${when === 'inside' ? 'dentro' : 'fuera'} de la zona ${zone ?? 'supervisada'}.`,
   triggered: (votes, expected, km) =>

@@ -64,6 +64,8 @@ export interface NotificationDetails {
   readonly instruction: string | undefined;
   /** True if the condition may have begun before the start that is known. */
   readonly isStartUncertain?: boolean | undefined;
+  /** For an active absence alert: the device's gateway, if that is offline. */
+  readonly offlineGateway?: { readonly id: string; readonly lastSeenMs: number } | undefined;
   /** Undefined unless the alert is an earthquake. */
   readonly earthquake: EarthquakeDetails | undefined;
 }

@@ -78,6 +78,7 @@ const LATE_AFTER_MS = 60_000;
 type Registry = Pick<AlertViewContext, 'devices' | 'zoneNames'> & {
   readonly shapes: ReadonlyMap<string, ZoneShape>;
   readonly excursions: ReadonlyMap<string, AlertViewContext['excursion']>;
+  readonly offlineGateways: ReadonlyMap<string, number>;
 };
 
 /** Turns the messages of one job into what their recipients may see. Recipients who see the same share one rendering. */
@@ -101,10 +102,14 @@ export class MessageComposer {
         ? message.items.flatMap((item) => zonesOf(context.directory, alerts, message, item).ownZones)
         : [],
     );
-    const [devices, zoneNames, shapes] = await Promise.all([
+    const hasSilentSensor = all.some(
+      ({ ruleKind, subject }) => ruleKind === 'absence' && context.directory.deviceGateways.has(subject),
+    );
+    const [devices, zoneNames, shapes, offlineGateways] = await Promise.all([
       context.registry.readDevices(all.flatMap(deviceIdsOfAlert)),
       context.registry.readZoneNames(all.flatMap(({ latest }) => latest.zones.concat(latest.evidence.zone ?? []))),
       context.registry.readZoneShapes(ownZones),
+      hasSilentSensor ? context.registry.readOfflineGateways() : new Map<string, number>(),
       context.registry.refresh(),
     ]);
     // An earthquake warning that shares the job must not wait for readings.
@@ -121,7 +126,13 @@ export class MessageComposer {
         return [alert.id, excursion] as const;
       }),
     );
-    return new MessageComposer(context, alerts, { devices, zoneNames, shapes, excursions: new Map(excursions) });
+    return new MessageComposer(context, alerts, {
+      devices,
+      zoneNames,
+      shapes,
+      offlineGateways,
+      excursions: new Map(excursions),
+    });
   }
 
   compose(message: SendJobDelivery, channel: StoredChannel): OutgoingMessage {
@@ -174,6 +185,12 @@ export class MessageComposer {
     };
   }
 
+  #offlineGatewayOf({ ruleKind, subject, end }: TrackedAlert): NotificationDetails['offlineGateway'] {
+    const id = ruleKind === 'absence' && end === null ? this.#context.directory.deviceGateways.get(subject) : undefined;
+    const lastSeenMs = this.#registry.offlineGateways.get(id ?? '');
+    return id === undefined || lastSeenMs === undefined ? undefined : { id, lastSeenMs };
+  }
+
   #render(item: SendJobAlertItem, message: SendJobDelivery, viewer: Recipient): Rendered {
     const { kind, reason, version, hasOtherEarthquake } = item;
     const alert = this.#alerts[item.alert];
@@ -203,7 +220,13 @@ export class MessageComposer {
       ? buildEarthquakeDetails(alert.raisedMs, evidence, view.wave, recipientLocation)
       : undefined;
     const isStartUncertain = zones !== 'public' && mayHaveStartedEarlier(alert, around, reason);
-    const facts = { ...findNotificationFacts(alert, snapshot, around, zones), earthquake, isStartUncertain };
+    const offlineGateway = this.#offlineGatewayOf(alert);
+    const facts = {
+      ...findNotificationFacts(alert, snapshot, around, zones),
+      earthquake,
+      isStartUncertain,
+      offlineGateway,
+    };
     const context = { language, timeZone, publicUrl, kind, reason, nowMs, lateByMs, hasOtherEarthquake };
     const content = buildAlertContent(view, facts, context);
     const drawMap = content.isWarning

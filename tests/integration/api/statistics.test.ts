@@ -162,7 +162,7 @@ test('of each alert it is known how soon half of the messages had arrived', asyn
       [raisedAt],
     );
     await api.stores.database.query(
-      `INSERT INTO deliveries (id, purpose, alert_id, alert_version, kind, channel_id, recipient, state, created_at, done_at)
+      `INSERT INTO deliveries (id, purpose, alert_id, alert_version, kind, channel_id, recipient, state, wanted_at, done_at)
        SELECT gen_random_uuid(), 'alert', $1, 1, 'raised', 'siren', 'channel', 'delivered', $2,
               $2::timestamptz + took * interval '1 second' FROM unnest($3::int[]) took`,
       [rows[0]?.id, raisedAt, tookS],

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { checkHealth } from '../../../cli/system/doctor/health-check.ts';
 import { runTelltale } from '../../support/command-line.ts';
+import { quorumOf, storeQuorums } from '../../support/earthquakes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { HookReceiver } from '../../support/hook-receiver.ts';
 import { MailServer } from '../../support/mail-server.ts';
@@ -70,4 +71,16 @@ test('channels test asks for --to if the channel has no recipients', async () =>
   assert.match(await run('channels', 'test', 'mail'), /mail has no recipients of its own: add --to <username>/);
   assert.match(await run('channels', 'test', 'mail', '--to', 'nobody'), /there is no account nobody/);
   assert.doesNotMatch(await run('channels', 'test', 'missing'), /--to/);
+});
+
+test('alerts history gives the current origin time of an earthquake', async () => {
+  await storeQuorums(platform.stores.database);
+  const first = quorumOf('earthquake', 'quake');
+  const { evidence } = first;
+  assert.ok(evidence?.origin);
+  const origin = { ...evidence.origin, time_us: evidence.origin.time_us + 4e6 };
+  await platform.tell('raised', first);
+  const { alert_id: id } = await platform.tell('updated', { ...first, evidence: { ...evidence, origin } });
+  const row = new RegExp(`^${new Date(origin.time_us / 1000).toISOString()} .*${id}`, 'm');
+  await eventually(async () => assert.match(await run('alerts', 'history'), row));
 });

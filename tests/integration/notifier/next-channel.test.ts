@@ -37,7 +37,10 @@ test('when the mail server dies the next channel tells it, once, and both are se
   await eventually(async () => assert.equal((await stateOfMail()).state, 'well'), 60_000);
   await eventually(async () => {
     const [mail] = (await find()).filter(({ channel }) => channel.id === 'mail');
-    assert.deepEqual([mail?.state, mail?.reason], ['skipped', 'another channel delivered it']);
+    assert.deepEqual(
+      [mail?.state, mail?.reason],
+      ['skipped', 'not sent to this person: a fallback channel delivered it to its fixed destination'],
+    );
   });
   assert.deepEqual([again.mails.length, receiver.posts.length], [0, 1]);
 });

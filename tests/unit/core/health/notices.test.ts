@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Finding } from '../../../../core/health/finding.ts';
+import { findingKey, type Finding } from '../../../../core/health/finding.ts';
 import {
   INITIAL_HEALTH_NOTICE_STATE,
   problemsToReport,
   warningAndSetupFindings,
   advanceHealthNoticeState,
+  type HealthNoticeState,
 } from '../../../../core/health/notices.ts';
 import { buildHealthNotice } from '../../../../services/notifier/health/notice-text.ts';
 
@@ -88,4 +89,15 @@ test('a problem that only became a warning is not announced as resolved', () => 
   assert.doesNotMatch(text, /resolved/);
   assert.match(text, /the demo is stopped.*until 2026-12-26 03:26 UTC/s);
   assert.equal(buildHealthNotice(warningAndSetupFindings([], state), 'en', '').title, 'Telltale has recovered');
+});
+
+test('the backlog of a reported outage is a new problem only if it does not drain', () => {
+  const findings = [{ code: 'storing-behind', level: 'problem', facts: {} }] as Finding[];
+  let state: HealthNoticeState = { ...INITIAL_HEALTH_NOTICE_STATE, reported: ['no-worker'], checksSinceNotice: 5 };
+  const notices = Array.from({ length: 20 }, (_, check) => {
+    const update = advanceHealthNoticeState(state, problemsToReport(findings, state).map(findingKey), true);
+    state = update.notice?.state ?? update.state;
+    return update.notice ? [`${update.notice.kind} ${check}`] : [];
+  });
+  assert.deepEqual(notices.flat(), ['degraded 8']);
 });

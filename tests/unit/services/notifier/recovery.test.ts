@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { firstDueMsOf } from '../../../../core/notifications/delivery.ts';
 import { NotificationWorld, OUTAGE } from '../../../support/notification-world.ts';
 
 function open(route: object) {
@@ -61,4 +62,21 @@ test('an alert that is raised after the clock has gone back is sent', () => {
   world.nowMs -= 5000;
   world.report('Severe');
   assert.deepEqual(within(1), ['siren raised']);
+});
+
+test('a delay counts from when the notification was due, through an outage and a fallback', () => {
+  const world = new NotificationWorld();
+  world.setRoute('duty', { channels: ['mail', 'phone'], escalation: [{ after_s: 60, channels: ['desks'] }] });
+  world.replies.set('mail', OUTAGE);
+  world.report('Severe');
+  world.nowMs += 13_000;
+  world.advance(1);
+  world.restart({ downS: 100 });
+  world.advance(1);
+  world.setRoute('added-later', { channels: ['siren'] });
+  world.advance(1);
+  const delays = [...world.history.values()]
+    .filter(({ state }) => state === 'delivered')
+    .map((each) => `${each.channel} ${Math.round(((each.doneMs ?? 0) - firstDueMsOf(each)) / 1000)}`);
+  assert.deepEqual(delays.toSorted(), ['desks 41', 'phone 13', 'siren 0']);
 });

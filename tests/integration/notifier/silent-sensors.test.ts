@@ -1,0 +1,57 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { listDeliveries } from '../../../control/notifications/deliveries/deliveries.ts';
+import { ADMIN, valueOf } from '../../support/control.ts';
+import { eventually } from '../../support/eventually.ts';
+import { headerOf, MailServer, partOf } from '../../support/mail-server.ts';
+import { openNotifying } from '../../support/notifying.ts';
+
+const queue = {
+  readings: 0,
+  bytes: 0,
+  max_bytes: 1,
+  backlog_hours: 0,
+  capacity_hours: null,
+  dropped: 0,
+  last_dropped_at: null,
+};
+const status = { version: '1', inputs: [], queue, ingest_error: null, notes: [] };
+
+test('a silence email names an offline gateway, and its delay counts from the alert', async () => {
+  await using server = await new MailServer().start();
+  await using platform = await openNotifying();
+  const { database, redis } = platform.stores;
+  await database.query(`
+    INSERT INTO devices (id, registry_version) VALUES ('fridge', 1), ('door', 1);
+    INSERT INTO gateways (id, token_hash, token_expires_at) VALUES ('cellar', 'a', now()), ('shop', 'b', now());
+    INSERT INTO gateway_devices (device_id, gateway_id, sensor) VALUES ('fridge', 'cellar', 'a'), ('door', 'shop', 'b')`);
+  await redis.hset(redisKeys.gatewayReports, {
+    cellar: JSON.stringify({ at_ms: Date.now() - 45_000, status }),
+    // In the future, so that it stays online however long the test takes.
+    shop: JSON.stringify({ at_ms: Date.now() + 600_000, status }),
+  });
+  await platform.addPerson('ana');
+  await platform.addMailChannel(server.port);
+  await platform.addRoute({ to: { people: ['ana'] }, channels: ['mail'], all_clear: true });
+  await platform.startNotifier();
+  const notify = async (kind: 'raised' | 'cleared', subject: string) => {
+    const evidence = { rule_version: 1, limit: 45, measure: 45, readings: [] };
+    const transition = await platform.tell(kind, { rule_kind: 'absence', headline: 'Silent', subject, evidence });
+    const mail = await eventually(() => server.mails.shift() ?? assert.fail('no email has arrived'));
+    assert.match(headerOf(mail, 'subject'), new RegExp(subject));
+    return { transition, text: partOf(mail, 'text/plain') };
+  };
+
+  const { transition, text } = await notify('raised', 'fridge');
+  assert.match(text, /no readings.* Its gateway cellar has been offline since \d\d:\d\d:\d\d UTC/);
+  assert.doesNotMatch((await notify('raised', 'door')).text, /gateway/);
+  const allClear = await notify('cleared', 'fridge');
+  assert.match(allClear.text, /Readings are arriving again/);
+  assert.doesNotMatch(allClear.text, /gateway/);
+  await eventually(async () => {
+    const { items } = valueOf(await listDeliveries(platform.accounts, ADMIN, { alert: transition.alert_id, limit: 9 }));
+    const dueAt = items.find(({ alert }) => alert?.kind === 'raised')?.first_due_at ?? '';
+    assert.ok(Math.abs(Date.parse(dueAt) - transition.decided_us / 1000) <= 1, dueAt);
+  });
+});
