@@ -28,11 +28,10 @@ import { createWarningLogForwarder } from './terminal/show-important-lines.ts';
 import { startPglite } from './database/start-pglite.ts';
 import { startRedis } from './servers/start-redis.ts';
 import { shouldStartBroker } from './servers/starts-broker.ts';
-import { startService, type StartedService } from './servers/start-service.ts';
+import { startService, waitForService, type StartedService } from './servers/start-service.ts';
 import { withoutCredentials } from './settings/urls.ts';
 
 const STOP_DEADLINE_MS = 10_000;
-const SLOW_START_NOTICE_MS = 30_000;
 const DATABASE_RETRY_MS = 1000;
 /** These services run at lower CPU priority, so that page views and reports cannot delay alerts. */
 const LOW_PRIORITY_SERVICES: readonly ServiceName[] = ['api', 'jobs'];
@@ -224,20 +223,9 @@ export class LocalStack {
       started.push({ ...each, service });
     }
     if (isMigrationDeferred) await this.#migrateWhenReachable(stores);
-    for (const each of started) await this.#waitUntilReady(each);
+    for (const each of started) await waitForService(each, this.logPath(each.service), this.#print);
     for (const { service, running } of started)
       if (LOW_PRIORITY_SERVICES.includes(service)) await lowerPriority(running.pid);
-  }
-
-  /** Has no deadline: giving up on a slow service would also stop those that already deliver alerts. */
-  async #waitUntilReady({ running, untilReady }: StartedService): Promise<void> {
-    const message = `Still waiting for the ${running.name} to become ready; see ${this.logPath(running.name)}.`;
-    const notice = setInterval(() => this.#print(message), SLOW_START_NOTICE_MS);
-    try {
-      await untilReady(Infinity);
-    } finally {
-      clearInterval(notice);
-    }
   }
 
   #supervise(running: RunningProcess): void {

@@ -6,6 +6,7 @@ import { waitUntilReady } from '../process/wait-until-ready.ts';
 import { compiledProgramPath } from '../settings/compiled.ts';
 
 const READY_DEADLINE_MS = 30_000;
+const SLOW_START_NOTICE_MS = 30_000;
 const PROBE_TIMEOUT_MS = 2000;
 
 export interface ServiceOptions extends Pick<ProcessSpec, 'env' | 'logPath' | 'onLine'> {
@@ -60,4 +61,19 @@ export async function startService(options: ServiceOptions, guard?: OrphanProces
     untilReady: (deadlineMs = READY_DEADLINE_MS) => waitUntilReady(running, probe('/readyz'), deadlineMs),
     untilAlive: () => waitUntilReady(running, probe('/healthz'), READY_DEADLINE_MS),
   };
+}
+
+/** Has no deadline: giving up on a slow service would also stop those that already deliver alerts. */
+export async function waitForService(
+  { running, untilReady }: StartedService,
+  logPath: string,
+  print: (line: string) => void,
+): Promise<void> {
+  const message = `Still waiting for the ${running.name} to become ready; see ${logPath}.`;
+  const notice = setInterval(() => print(message), SLOW_START_NOTICE_MS);
+  try {
+    await untilReady(Infinity);
+  } finally {
+    clearInterval(notice);
+  }
 }

@@ -1,0 +1,44 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { test, type TestContext } from 'node:test';
+import { startService, waitForService } from '../../../runtime/servers/start-service.ts';
+import { eventually } from '../../support/eventually.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
+
+/** Starts an idle process as the worker. The test answers its readiness probes. */
+async function startSlowWorker(context: TestContext) {
+  const admin = { status: 503, probes: 0 };
+  const server = createServer((_request, response) => {
+    admin.probes += 1;
+    response.writeHead(admin.status).end();
+  }).listen(0, '127.0.0.1');
+  context.after(() => server.close().closeAllConnections());
+  await once(server, 'listening');
+  const { port: adminPort } = server.address() as AddressInfo;
+  const nodeOptions = ['--eval', 'setInterval(() => {}, 1000)'];
+  const service = await startService({ service: 'worker', env: {}, adminPort, nodeOptions });
+  context.after(() => service.running.stop(1000));
+  return { admin, service };
+}
+
+test('the start waits for a service that needs ten minutes, and says so every 30 s', async (context) => {
+  const { admin, service } = await startSlowWorker(context);
+  using clock = new ManualClock('performance.now', 'setInterval');
+  const printed: string[] = [];
+  const waiting = waitForService(service, 'logs/worker.log', (line) => printed.push(line));
+  clock.advance(600_000);
+  await Promise.race([waiting, eventually(() => assert.ok(admin.probes >= 2, 'the service is no longer probed'))]);
+  admin.status = 200;
+  await waiting;
+  clock.advance(60_000);
+  assert.deepEqual(printed, Array(20).fill('Still waiting for the worker to become ready; see logs/worker.log.'));
+});
+
+test('the start fails if the service exits meanwhile', async (context) => {
+  const { service } = await startSlowWorker(context);
+  const waiting = waitForService(service, 'logs/worker.log', () => undefined);
+  service.running.kill('SIGKILL');
+  await assert.rejects(waiting, /exited before it was ready/);
+});
