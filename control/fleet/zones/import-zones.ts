@@ -9,10 +9,11 @@ import { changeRegistry, type RegistryWriteResult } from '../../change-registry.
 import { errorOutcome, type FieldError, type Outcome } from '../../outcome.ts';
 import { diffFields, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
+import { addZonesToEarlierAlerts } from './earlier-alerts.ts';
 
 interface ImportedZones {
   readonly imported: readonly string[];
-  /** One message for the user per zone that the import repaired, split or moved. */
+  /** One message for the user per zone that the import repaired, split or moved, and one for earlier alerts. */
   readonly changes: readonly string[];
 }
 
@@ -115,7 +116,16 @@ export async function importZones(
       [...drawn, actor.zones, registryVersion],
     );
     const after = await loadAuditSummaries(client, drawn[0] ?? []);
-    const changes = [...rows.flatMap(describeChanges), ...moved.rows.map(describeMove)];
+    const redrawn = [...after].filter(([id, zone]) => zone.outline_md5 !== before.get(id)?.outline_md5);
+    const alertCount = await addZonesToEarlierAlerts(
+      client,
+      redrawn.map(([id]) => id),
+    );
+    const changes = [
+      ...rows.flatMap(describeChanges),
+      ...moved.rows.map(describeMove),
+      ...describeEarlierAlerts(alertCount),
+    ];
     const audit = [...after].flatMap(([id, zone]) => auditEventsOf(id, before.get(id), zone));
     return successResult({ result: { imported: zones.map(({ id }) => id), changes }, audit });
   });
@@ -184,6 +194,12 @@ function describeChanges(border: BoundaryCheck): readonly string[] {
       : [`the border of "${id}" touches itself${formatLocation(border)}: it was repaired without changing the area`]),
     ...(crosses ? [`"${id}" crosses 180° longitude and was split there`] : []),
   ];
+}
+
+function describeEarlierAlerts(count: number): readonly string[] {
+  return count === 0
+    ? []
+    : [`${count} earlier ${count === 1 ? 'alert' : 'alerts'} in the new area can now be seen there`];
 }
 
 /** Usually an id collision, because GIS tools number the features of each file from 1. */
