@@ -22,6 +22,7 @@ const en = {
     'A test reading passed through the pipeline, and every rule for real alerts can fire and has a destination.',
   mutedUntil: (time: string) => `It raises no alert until ${time}`,
   fix: 'Fix',
+  andMore: (count: number) => ` and ${count} more`,
   more: (count: number) => `${count} more not shown.`,
   links: { rule: 'View rule', rules: 'View rules', channels: 'View channels and routes', devices: 'View devices' },
 };
@@ -47,6 +48,7 @@ const es: typeof en = {
     'Una lectura de prueba recorrió el sistema, y cada regla de alertas reales puede activarse y tiene destino.',
   mutedUntil: (time) => `No emite alertas hasta: ${time}`,
   fix: 'Solución',
+  andMore: (count) => ` y ${count} más`,
   more: (count) => `${count} más sin mostrar.`,
   links: {
     rule: 'Ver regla',

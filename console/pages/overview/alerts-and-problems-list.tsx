@@ -24,6 +24,7 @@ import { AlertCard } from './alert-card.tsx';
 import { DemoRow } from './demo.tsx';
 import { MapDeviceList } from './map-device-list.tsx';
 import { NoActiveAlerts } from './no-active-alerts.tsx';
+import { ProblemSummary } from './problem-summary.tsx';
 import { RemoveDemoRow } from './remove-demo.tsx';
 import { isChecklistShown, SetupChecklist } from './setup-checklist.tsx';
 import { byUrgency } from './urgency.ts';
@@ -50,7 +51,7 @@ function FindingRow({ finding }: { readonly finding: HealthFinding }) {
   const { level, title, cause, fix, since, until } = finding;
   const link = linkOf(finding);
   return (
-    <li class="row finding">
+    <li class="row finding" data-level={level} tabIndex={-1}>
       <Icon name={ICONS[level]} />
       <div>
         <h3>{capitalise(title)}</h3>
@@ -141,6 +142,7 @@ export function AlertsAndProblemsList(props: Props) {
             {t.stale}
           </p>
         )}
+        {first.length > 0 && <ProblemSummary />}
         {first.slice(0, MAX_CARDS).map((alert) => (
           <AlertCard
             key={alert.id}

@@ -6,10 +6,12 @@ import type { ShakingEstimate } from '../../../core/seismology/shaking.ts';
 import {
   download,
   openConsoleBrowser,
+  PHONE,
   press,
   says,
   textOf,
   type,
+  WIDE,
   type ConsoleBrowser,
 } from '../../support/console-browser.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
@@ -87,6 +89,32 @@ test('a growing earthquake: sites only, then an epicentre, with the named place 
   await browser.load(page, '/public');
   await says(page, 'Earthquake alert cancelled');
   await says(page, 'No alerts for this area');
+});
+
+test('on a phone, the earthquake precedes more severe alerts, and a problem is named above them', async () => {
+  const quake = { ...quorumOf('earthquake', 'moderate'), severity: 'Moderate' } as const;
+  const fridges = ['f1', 'f2', 'f3'].map((subject) => ({ subject, headline: 'Too warm', severity: 'Severe' }) as const);
+  for (const alert of [quake, ...fridges]) await platform.tell('raised', alert);
+  await page.setViewport(PHONE);
+  await browser.load(page, '/');
+  await says(page, 'Too warm');
+  const isOnScreen = (selector: string) =>
+    page.waitForFunction(
+      `((element) => {
+      const { x, y, width, height } = element?.getBoundingClientRect() ?? {};
+      return element?.contains(document.elementFromPoint(x + width / 2, y + height / 2));
+    })(document.querySelector('${selector}'))`,
+      { polling: 50 },
+    );
+  // No worker runs here.
+  await isOnScreen('.problem-summary');
+  assert.match(await textOf(page, '.problem-summary'), /^Nothing is detected/);
+  assert.match(await textOf(page, '.alert-card h2'), /^Earthquake/);
+  await isOnScreen('.alert-card .btn.main');
+  await press(page, 'Nothing is detected');
+  await isOnScreen('.finding[data-level=problem] h3');
+  await page.setViewport(WIDE);
+  for (const alert of [quake, ...fridges]) await platform.tell('cleared', alert);
 });
 
 test("an exercise's page downloads its waveforms, stations and event, or says why it cannot", async () => {
