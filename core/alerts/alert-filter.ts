@@ -59,6 +59,8 @@ const alertFilterSchema = z
 export type AlertFilter = z.infer<typeof alertFilterSchema> & {
   /** Zones that the client may access. Set by `restrictFiltersToZones`, never by the client. */
   readonly ownZones?: ReadonlySet<string>;
+  /** Public alerts match even outside `ownZones`. Set by `restrictFiltersToZones`, never by the client. */
+  readonly includesPublic?: true;
 };
 
 /** A subscriber's filters. An alert matches if any filter matches. */
@@ -68,10 +70,23 @@ export type AlertFilters = readonly AlertFilter[];
 /** Matches every alert with status `Actual`. */
 export const DEFAULT_ALERT_FILTERS: AlertFilters = alertFiltersSchema.parse([{}]);
 
-/** Restricts filters to the zones that a client may access. `ownZones` is undefined for access to all zones. */
-export function restrictFiltersToZones(filters: AlertFilters, ownZones: ReadonlySet<string> | undefined): AlertFilters {
+/**
+ * Restricts filters to the zones that a client may access.
+ * @param ownZones undefined for access to all zones
+ * @param hasPublicView whether anonymous clients get earthquakes. If so, a box or circle matches them anywhere, so that
+ * signing in removes no warning for the user's position.
+ */
+export function restrictFiltersToZones(
+  filters: AlertFilters,
+  ownZones: ReadonlySet<string> | undefined,
+  hasPublicView = false,
+): AlertFilters {
   if (ownZones === undefined) return filters;
-  return ownZones.size === 0 ? [] : filters.map((filter) => ({ ...filter, ownZones }));
+  return filters.flatMap((filter): AlertFilters => {
+    if (hasPublicView && (filter.bbox ?? filter.near) !== undefined)
+      return [{ ...filter, ownZones, includesPublic: true }];
+    return ownZones.size === 0 ? [] : [{ ...filter, ownZones }];
+  });
 }
 
 export interface FilterableAlert extends ZonedAlert {
@@ -79,6 +94,8 @@ export interface FilterableAlert extends ZonedAlert {
   readonly status: CapStatus;
   readonly rule_kind: string;
   readonly position: Position | null;
+  /** True for an earthquake that has a public view. */
+  readonly isPublic?: boolean;
 }
 
 /** A canonical key: filters that differ only in order, duplicates or explicit defaults get the same key. */
@@ -95,6 +112,7 @@ export function canonicalFilterKey(filters: AlertFilters): string {
       sorted(status),
       filter.min_intensity ?? 0,
       ownZones === undefined ? 0 : [...ownZones].sort(),
+      filter.includesPublic ?? 0,
     ]);
   });
   return [...new Set(texts)].sort().join('\n');
@@ -113,7 +131,8 @@ function matchesFilter(filter: AlertFilter, alert: FilterableAlert): boolean {
     return false;
   }
   if (filter.kinds?.some((each) => each === kind) === false) return false;
-  if (!affectsZones(filter.ownZones, alert)) return false;
+  const isOpen = filter.includesPublic === true && alert.isPublic === true;
+  if (!isOpen && !affectsZones(filter.ownZones, alert)) return false;
   const { zones, bbox, near, ownZones, min_intensity: minIntensity } = filter;
   if (zones !== undefined && matchAlertToZones(zones, alert, minIntensity) === undefined) return false;
   if (bbox !== undefined || near !== undefined) return matchesArea(filter, alert);

@@ -114,7 +114,6 @@ export async function startBroadcaster({ config, log, resources }: ServiceContex
     TELLTALE_BROADCASTER_PUBLIC: publicMode,
   } = config;
   const app = createHttpApp();
-  const sets = new FilterSetIndex();
   const perS = config.TELLTALE_BROADCASTER_CONNECTS_PER_S;
   const limits = new ConnectionLimiter({
     max: config.TELLTALE_BROADCASTER_MAX_CONNECTIONS,
@@ -137,6 +136,7 @@ export async function startBroadcaster({ config, log, resources }: ServiceContex
     spreadS: RECONNECT.max_ms / 1000 / 3,
     metrics,
   });
+  const sets = new FilterSetIndex(policy.hasPublicView);
   const lookup = new RegistryLookup(redis, log);
   const stream = new AlertStream({
     lookup,

@@ -75,6 +75,10 @@ export class ConnectionAdmission {
     return this.#options.publicMode !== false;
   }
 
+  get hasPublicView(): boolean {
+    return this.#options.publicMode === 'earthquakes';
+  }
+
   get anonymousAudience(): Audience {
     return this.isPublic ? undefined : 'public';
   }

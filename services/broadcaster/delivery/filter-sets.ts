@@ -49,6 +49,12 @@ export class FilterSetIndex {
   readonly #byZone = new Map<string, Set<FilterSet>>();
   /** Sets with a filter that has no area or zone restriction. */
   readonly #everywhere = new Set<FilterSet>();
+  readonly #hasPublicView: boolean;
+
+  /** @param hasPublicView whether anonymous clients get the public view of earthquakes */
+  constructor(hasPublicView = false) {
+    this.#hasPublicView = hasPublicView;
+  }
 
   get size(): number {
     return this.#sets.size;
@@ -60,7 +66,7 @@ export class FilterSetIndex {
   }
 
   acquire(requested: AlertFilters, audience?: Audience): FilterSet {
-    const filters = restrictFiltersToAudience(requested, audience);
+    const filters = restrictFiltersToAudience(requested, audience, this.#hasPublicView);
     const key = createHash('sha256')
       .update(audienceKey(audience))
       .update(canonicalFilterKey(filters))

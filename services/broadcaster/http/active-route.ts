@@ -23,7 +23,7 @@ export function addActiveAlertsRoute(app: TemplatedApp, stream: AlertStream, pol
       }
       const { epoch, end } = stream.window;
       const position = `"epoch":"${epoch}","cursor":"${end.ms}-${end.seq}"`;
-      const alerts = stream.active.bodies(query.filters, access.audience);
+      const alerts = stream.active.bodies(query.filters, access.audience, policy.hasPublicView);
       exchange.end('200 OK', JSON_TYPE, `{${position},"alerts":[${alerts.join(',')}]}`);
     })();
   });

@@ -29,8 +29,8 @@ export class ActiveAlerts {
     else this.#alerts.set(facts.field, views);
   }
 
-  bodies(requested: AlertFilters, audience: Audience): readonly string[] {
-    const filters = restrictFiltersToAudience(requested, audience);
+  bodies(requested: AlertFilters, audience: Audience, hasPublicView: boolean): readonly string[] {
+    const filters = restrictFiltersToAudience(requested, audience, hasPublicView);
     return [...this.#alerts.values()].flatMap((views) => {
       const view = views.for(audience);
       return view !== undefined && matchesFilters(filters, view.facts) ? [view.body] : [];

@@ -50,7 +50,7 @@ export class AlertViewsByAudience {
   #serialise(transition: Transition): AlertView {
     this.#restricted ??= new Map();
     const view = this.#restricted.get(transition) ?? {
-      facts: alertFilterFieldsOf(transition),
+      facts: { ...alertFilterFieldsOf(transition), isPublic: this.isPublic },
       body: JSON.stringify(capWarnedZones(transition)),
     };
     this.#restricted.set(transition, view);

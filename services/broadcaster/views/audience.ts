@@ -3,8 +3,12 @@ import { restrictFiltersToZones, type AlertFilters } from '../../../core/alerts/
 /** What a client may see: the public view of earthquakes, the zones of its token, or everything (undefined). */
 export type Audience = 'public' | ReadonlySet<string> | undefined;
 
-export function restrictFiltersToAudience(filters: AlertFilters, audience: Audience): AlertFilters {
-  return audience === 'public' ? filters : restrictFiltersToZones(filters, audience);
+export function restrictFiltersToAudience(
+  filters: AlertFilters,
+  audience: Audience,
+  hasPublicView: boolean,
+): AlertFilters {
+  return audience === 'public' ? filters : restrictFiltersToZones(filters, audience, hasPublicView);
 }
 
 export function audienceKey(audience: Audience): string {

@@ -30,12 +30,14 @@ export class RestrictedQuorumViews {
     return position === null || evidence.origin !== undefined ? position : coarsenDevicePosition(position);
   }
 
-  /** The view for a zone-limited recipient: the public one if the zones are only in the warned area. */
+  /** The view for a zone-limited recipient: the public one unless the earthquake lies in these zones. */
   forZones(zones: ReadonlySet<string>): Transition {
     const transition = this.#transition;
     const evidence = restrictEvidenceToZones(transition.evidence, zones);
     const { shaking } = evidence;
-    const isWarnedOnly = matchAlertToZones(zones, { zones: transition.zones, shaking }) === 'warned';
+    const match = matchAlertToZones(zones, { zones: transition.zones, shaking });
+    if (match === undefined && this.publicView !== undefined) return this.publicView;
+    const isWarnedOnly = match === 'warned';
     const isVisible = this.#readingZones.map((deviceZones) => canAccessAnyZone(zones, deviceZones));
     const key = JSON.stringify([isWarnedOnly || isVisible.map(Number).join(''), shaking?.warned_zones]);
     const view =

@@ -122,6 +122,22 @@ test('a zone-limited token gets the readings of its own devices and nothing abou
   }
 });
 
+test('with a circle, a token for other zones or none gets the same earthquakes as an anonymous client', async () => {
+  const read = async (token?: string, filter: object = { near: { ...EPICENTRE, radius_m: 50_000 } }) => {
+    const { frames } = await subscribe({ token, filter, resume: start });
+    const url = `${broadcaster.httpUrl}/v1/alerts/active?filters=${encodeURIComponent(JSON.stringify([filter]))}`;
+    const reply = await fetch(url, { headers: token === undefined ? {} : { authorization: `Bearer ${token}` } });
+    return { frames, active: ((await reply.json()) as { alerts: unknown[] }).alerts };
+  };
+  const anonymous = await read();
+  assert.deepEqual([anonymous.frames.length, anonymous.active.length], [2, 1]);
+  for (const zones of [['far'], []]) {
+    const token = await sign({ zones });
+    assert.deepEqual(await read(token), anonymous);
+    assert.deepEqual(await read(token, {}), { frames: [], active: [] }, 'without an area, only its own zones');
+  }
+});
+
 test('the client sends an optional token, and still gets public alerts if the token is unavailable or not needed', async () => {
   await using keyless = await startBroadcasterHere(server.url);
   const signed = await sign();
