@@ -17,6 +17,7 @@ import { groundMotionBench } from './ground-motion/ground-motion-bench.ts';
 import { growthBench } from './growth/growth-bench.ts';
 import { healthBench } from './health/health-bench.ts';
 import { ingestBench } from './ingest/ingest-bench.ts';
+import { installBench } from './install/install-bench.ts';
 import { mqttBench } from './mqtt/mqtt-bench.ts';
 import { limitsBench } from './limits/limits-bench.ts';
 import { endToEndBench } from './path/path-bench.ts';
@@ -54,6 +55,7 @@ export const BENCHES: readonly Bench[] = [
   healthBench,
   gatewayBench,
   rv32Bench,
+  installBench,
 ];
 
 export function findBench(name: string | undefined): Bench {

@@ -2,13 +2,12 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { sessionSchema } from '../../../contracts/api/sessions.ts';
-import { SERVICE_PORTS } from '../../../contracts/services.ts';
 import { compiledProgramPath } from '../../../runtime/settings/compiled.ts';
 import { withoutTelltaleSettings } from '../../../runtime/settings/environment.ts';
 import { scrapeMetricsText } from '../../../runtime/terminal/read-metrics.ts';
-import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { startProcess, type RunningProcess } from '../../../runtime/process/running-process.ts';
 import type { BenchContext } from '../bench.ts';
+import { freePortSettings } from '../platform-ports.ts';
 import { runConcurrentRequests } from './concurrent-requests.ts';
 import type { Bucket } from './histogram-share.ts';
 
@@ -22,7 +21,6 @@ const STOP_DEADLINE_MS = 60_000;
 const SCRAPE_TIMEOUT_MS = 30_000;
 /** Concurrent browser tabs, each loading the heaviest queries. */
 const TABS = 4;
-const DEV_PORTS = ['TELLTALE_DEV_REDIS_PORT', 'TELLTALE_DEV_POSTGRES_PORT', 'TELLTALE_DEV_MQTT_PORT'];
 
 /** Worst processing lags observed, in seconds. */
 interface Lags {
@@ -60,9 +58,8 @@ export async function measureEmbeddedDemo(context: BenchContext): Promise<Embedd
 async function measurePhase(tabs: number, { folder, guard, stop }: BenchContext): Promise<Phase> {
   const own = join(folder, `demo-${tabs}`);
   await mkdir(own);
-  const ports = new Map<string, string>();
-  for (const name of [...Object.keys(SERVICE_PORTS), ...DEV_PORTS]) ports.set(name, String(await findFreePort()));
-  const port = (name: string): number => Number(ports.get(name));
+  const ports = await freePortSettings();
+  const port = (name: string): number => Number(ports[name]);
   const demo = await startProcess(
     {
       name: 'the demo',
@@ -70,7 +67,7 @@ async function measurePhase(tabs: number, { folder, guard, stop }: BenchContext)
       args: [compiledProgramPath('scripts/start.js')],
       env: {
         ...withoutTelltaleSettings(process.env),
-        ...Object.fromEntries(ports),
+        ...ports,
         TELLTALE_DEV_DIR: join(own, 'data'),
       },
       logPath: join(own, 'start.log'),
