@@ -56,8 +56,14 @@ export function appendPack(redis: Redis, pack: DevicePack): Promise<string> {
   return appendEntry(redis, shardOf(pack.device, SHARD_COUNT), encodePack(pack));
 }
 
-export async function appendEntry(redis: Redis, shard: number, json: string): Promise<string> {
-  const id = await redis.xadd(redisKeys.readings(shard), '*', ADMITTED_PACK_FIELD, json);
+/** Appends a pack as if ingest had accepted it at `receivedUs`. */
+export function appendBackdatedPack(redis: Redis, pack: DevicePack & { readonly receivedUs: number }): Promise<string> {
+  const id = `${Math.floor(pack.receivedUs / 1000)}-*`;
+  return appendEntry(redis, shardOf(pack.device, SHARD_COUNT), encodePack(pack), id);
+}
+
+export async function appendEntry(redis: Redis, shard: number, json: string, wanted = '*'): Promise<string> {
+  const id = await redis.xadd(redisKeys.readings(shard), wanted, ADMITTED_PACK_FIELD, json);
   if (id === null) throw new Error('the entry was not added');
   return id;
 }

@@ -27,8 +27,6 @@ export interface HistoryManner {
   readonly twice?: boolean;
   /** After each step another worker goes on, from what the one before it had kept so many steps ago. */
   readonly keptBehind?: number;
-  /** All is read when it is over, as after an outage of the workers. */
-  readonly readLate?: boolean;
   /** Time is looked at this often, in seconds; else only with the steps. Infinity: when all is over, by a worker that is behind. */
   readonly lookEvery?: number;
 }
@@ -82,7 +80,7 @@ function deviceOf(changes: Readonly<Record<string, unknown>>): DeviceRecord {
 export async function tellHistory(
   rules: readonly Rule[],
   steps: readonly HistoryStep[],
-  { twice = false, keptBehind, readLate = false, lookEvery }: HistoryManner = {},
+  { twice = false, keptBehind, lookEvery }: HistoryManner = {},
   { devices = [{}], areas }: HistoryWorld = {},
 ): Promise<readonly string[]> {
   const registry = new Map(devices.map((changes) => [deviceOf(changes).id, deviceOf(changes)]));
@@ -129,17 +127,16 @@ export async function tellHistory(
     detector.catchUp(index);
     tell(await detector.cancelForDisabledDevices((HISTORY_START_S + atS) * 1e6, index, (id) => registry.get(id)));
   };
-  const take = async (detector: ShardDetector, { id, step }: Entry, nowS: number): Promise<void> => {
+  const take = async (detector: ShardDetector, { id, step }: Entry): Promise<void> => {
     const pack = packOfStep(step);
     const device = registry.get(pack.device);
     if (device === undefined) throw new Error(`${pack.device} is no device`);
     await advance(detector, step.at);
-    if (isEnabledDevice(device)) tell(detector.evaluate(id, pack, device, index, (HISTORY_START_S + nowS) * 1e6));
+    if (isEnabledDevice(device)) tell(detector.evaluate(id, pack, device, index));
     tellPast(detector);
     detector.advance(id);
   };
 
-  const endS = Math.max(...steps.map(({ at }) => at)) + 300;
   let detector = detectorOf({});
   let lookedAt = steps[0]?.at ?? 0;
   for (const [number, step] of steps.entries()) {
@@ -151,7 +148,7 @@ export async function tellHistory(
       for (let copy = 0; copy < (twice ? 2 : 1); copy += 1) {
         const entry = { id: `${START_MS + Math.round(step.at * 1000)}-${number * 2 + copy}`, step };
         log.push(entry);
-        await take(detector, entry, readLate ? endS : step.at);
+        await take(detector, entry);
       }
     }
     // The log has been read to its end a while later.
@@ -162,7 +159,7 @@ export async function tellHistory(
     const found = kept[Math.max(0, kept.length - 1 - keptBehind)] ?? {};
     detector = detectorOf(found);
     const position = log.findIndex(({ id }) => id === found.position);
-    for (const entry of log.slice(position + 1)) await take(detector, entry, step.at);
+    for (const entry of log.slice(position + 1)) await take(detector, entry);
     await readToEnd(detector, step.at);
     // What it changed meanwhile is with the others.
     for (const field of Object.keys(hash)) if (!(field in found)) Reflect.deleteProperty(hash, field);

@@ -105,6 +105,9 @@ export const sensorHealth = {
   pastAlert: 'Past alert',
   pastAlertBegan: (severity: string) => `Alert condition met; peak severity: ${severity}`,
   pastAlertFound: 'Found in late readings',
+  pastEventFound: 'Found in the backlog',
+  pastEventHint:
+    'The event was over when it was detected, because detection was down or behind. The alert was not sent to alert streams, CAP or machine webhooks.',
   pastAlertHint:
     'The readings arrived after the condition had ended. They were checked against the rule as it was on their arrival; its limits may have differed when they were measured. The alert was not sent to alert streams, CAP or machine webhooks.',
 };

@@ -74,7 +74,9 @@ export function AlertHeader({ alert, hasAllStations, onAlertChange }: AlertHeade
           <b>{first}</b> {rest.join(' ')}
         </p>
         {alert.state === 'active' && <p class="small soft">{t.alert.resolvesAutomatically}</p>}
-        {alert.past === true && <p class="why">{t.sensorHealth.pastAlertHint}</p>}
+        {alert.past === true && (
+          <p class="why">{t.sensorHealth[alert.rule.kind === 'quorum' ? 'pastEventHint' : 'pastAlertHint']}</p>
+        )}
         {wantsAcknowledge && isViewer && (
           <p class="why" role="status">
             <b>{t.alert.needsOperator}</b>

@@ -80,7 +80,8 @@ export function buildTimeline(
     const line = isPastRaise ? t.sensorHealth.pastAlertBegan(t.severity[transition.severity]) : text;
     if (line !== '') addEvent(at, line, isKey, transition.note ?? more ?? foreign);
   });
-  if (alert.past === true) addEvent(alert.raised_at, t.sensorHealth.pastAlertFound);
+  if (alert.past === true)
+    addEvent(alert.raised_at, t.sensorHealth[alert.rule.kind === 'quorum' ? 'pastEventFound' : 'pastAlertFound']);
   if (halfNotifiedMs !== undefined) addEvent(halfNotifiedMs, t.deliveries.halfNotified);
   for (const { decided_at: at, text } of revisionsOf(transitions, t, locale)) addEvent(at, text);
   const places = alert.state === 'cancelled' ? [] : (alert.places ?? []);

@@ -88,7 +88,7 @@ export class DetectionReplay {
     const passed = this.advanceTo(arrivedUs);
     const device = this.#devices.get(id);
     if (device === undefined) return passed;
-    const times = { arrivedUs, receivedUs: arrivedUs, seenUs: arrivedUs, createdUs };
+    const times = { arrivedUs, receivedUs: arrivedUs, createdUs };
     const pack = { ...times, clock, isMobile: device.isMobile, readings: this.#readings.load(readings) };
     const { timed, caused, reports, usedGeophone } = this.#detector.receive(device, this.#rules, pack);
     this.#recordPresence(device, pack, usedGeophone);
@@ -139,7 +139,7 @@ export class DetectionReplay {
     if (isStuck) return;
     const activity = triggerActivityOf(device, this.#rules, pack, usedGeophone, clock.correctionUs);
     const before = (rule: string): DevicePresence | undefined => this.#presence.get(rule)?.get(device.device);
-    for (const [rule, presence] of updatedPresence(locatedDeviceOf(device), activity, pack.seenUs, before)) {
+    for (const [rule, presence] of updatedPresence(locatedDeviceOf(device), activity, pack.receivedUs, before)) {
       const byDevice = this.#presence.get(rule) ?? new Map<string, DevicePresence>();
       this.#presence.set(rule, byDevice.set(device.device, presence));
     }

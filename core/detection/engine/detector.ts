@@ -20,8 +20,6 @@ export interface IncomingPack {
   /** Time of the log entry. Timers count from it. */
   readonly arrivedUs: number;
   readonly receivedUs: number;
-  /** Evaluation time, by the server's clock. */
-  readonly seenUs: number;
   /** Signing time, by the device's clock. */
   readonly createdUs: number;
   /** Undefined if the signing key is unknown, as in a backtest. */
@@ -79,7 +77,7 @@ export class Detector {
   }
 
   receive(target: RuleTargetDevice, rules: RuleIndex, pack: IncomingPack): DetectionResult {
-    const { arrivedUs, createdUs, seenUs, readings } = pack;
+    const { arrivedUs, createdUs, readings } = pack;
     const outOfScope = this.states.cancelOutOfScope(target, rules, arrivedUs);
     const suspended = this.states.suspendForMaintenance(target.device, rules, arrivedUs);
     const cancelled = suspended.length === 0 ? outOfScope : [...outOfScope, ...suspended];
@@ -90,9 +88,9 @@ export class Detector {
     const sensor = this.sensors.of(target.device);
     if (wasSetBack) sensor.clock.clockWasSet();
     const reachedUs = Math.min(createdUs, newestUs) + MAX_AHEAD_US;
-    const fromUs = freshReadingCutoffUs(pack, seenUs);
+    const fromUs = freshReadingCutoffUs(pack);
     const derived = this.geophones.derive(target.device, readings, fromUs, reachedUs);
-    const ageOf = (timeUs: number) => readingStalenessOf(timeUs, pack, seenUs);
+    const ageOf = (timeUs: number) => readingStalenessOf(timeUs, pack);
     const context = { reachedUs, ageOf, skips: sensor.skips };
     const evaluated = this.states.evaluate(target, rules, readings, arrivedUs, context, derived?.complete);
     const live = { readings, derived: derived?.measured, fromUs, untilUs: reachedUs };
@@ -186,11 +184,11 @@ export class Detector {
 export function updatedPresence(
   device: LocatedDevice | undefined,
   activity: TriggerActivity | undefined,
-  seenUs: number,
+  receivedUs: number,
   before: (rule: string) => DevicePresence | undefined,
 ): readonly (readonly [rule: string, presence: DevicePresence])[] {
   if (device === undefined || activity === undefined) return [];
-  return activity.rules.map(({ id }) => [id, updatePresence(before(id), device, activity.untilUs, seenUs)]);
+  return activity.rules.map(({ id }) => [id, updatePresence(before(id), device, activity.untilUs, receivedUs)]);
 }
 
 /** Undefined if no trigger rule received a live reading. */
@@ -202,8 +200,8 @@ export function triggerActivityOf(
   clockCorrectionUs = 0,
 ): TriggerActivity | undefined {
   if (!rules.hasTriggerRules) return undefined;
-  const { readings, seenUs } = pack;
-  const direct = rules.triggerRulesFor(readings.presentMetrics(seenUs - LATE_READING_THRESHOLD_US), target);
+  const { readings, receivedUs } = pack;
+  const direct = rules.triggerRulesFor(readings.presentMetrics(receivedUs - LATE_READING_THRESHOLD_US), target);
   const active = usedGeophone ? [...new Set([...direct, ...rules.geophoneRulesFor(target)])] : direct;
   return active.length === 0 ? undefined : { rules: active, untilUs: readings.newestUs + clockCorrectionUs };
 }

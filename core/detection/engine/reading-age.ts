@@ -16,8 +16,6 @@ export interface ReadingStaleness {
   readonly isLate: boolean;
   /** The reading was over a minute old on arrival, by the server's clock. */
   readonly wasOld: boolean;
-  /** The reading is over a minute old at evaluation, by the server's clock. */
-  readonly isOld: boolean;
   /** Age of the reading on arrival, in microseconds. */
   readonly ageUs: number;
 }
@@ -28,41 +26,30 @@ export interface ReadingWithAge extends NumericReading {
   readonly age?: ReadingStaleness | undefined;
 }
 
-/**
- * Returns undefined for a reading that is recent enough for every rule.
- *
- * @param seenUs evaluation time, Unix microseconds by the server's clock
- */
-export function readingStalenessOf(
-  timeUs: number,
-  envelope: EnvelopeTimes,
-  seenUs: number,
-): ReadingStaleness | undefined {
-  const [late, old] = [isLateReading(timeUs, envelope), isStaleReading(timeUs, seenUs)];
+/** Returns undefined for a reading that is recent enough for every rule. The time of evaluation plays no part. */
+export function readingStalenessOf(timeUs: number, envelope: EnvelopeTimes): ReadingStaleness | undefined {
+  const [late, old] = [isLateReading(timeUs, envelope), isStaleReading(timeUs, envelope.receivedUs)];
   if (!late && !old) return undefined;
   const held = isDelayedEnvelope(envelope);
   return {
     isHeld: held,
     isLate: late,
-    wasOld: isStaleReading(timeUs, envelope.receivedUs),
-    isOld: old,
+    wasOld: old,
     ageUs: (held ? envelope.receivedUs : envelope.createdUs) - timeUs,
   };
 }
 
 /** The earliest reading time for which `readingStalenessOf` returns undefined. */
-export function freshReadingCutoffUs(envelope: EnvelopeTimes, seenUs: number): number {
-  return isDelayedEnvelope(envelope) ? Infinity : Math.max(envelope.createdUs, seenUs) - LATE_READING_THRESHOLD_US;
+export function freshReadingCutoffUs(envelope: EnvelopeTimes): number {
+  return isDelayedEnvelope(envelope)
+    ? Infinity
+    : Math.max(envelope.createdUs, envelope.receivedUs) - LATE_READING_THRESHOLD_US;
 }
 
 /** Whether the rule evaluates a reading of this age. A rule that accepts a reading accepts all newer ones of its message. */
 export function acceptsReadingAge(rule: DeviceRule, age: ReadingStaleness): boolean {
   if (rule.kind === 'absence') return !age.isHeld;
-  if (rule.emits === 'trigger') {
-    // With a reorder buffer the decision must not depend on the evaluation time, or a replay would buffer other
-    // readings.
-    if (age.wasOld || (age.isOld && rule.lateness_s === 0)) return false;
-  }
+  if (rule.emits === 'trigger' && age.wasOld) return false;
   // Threshold alerts accept readings of any age: see core/detection/late/late-reading-evaluator.ts.
   if (rule.kind === 'threshold' && rule.emits === 'alert') return true;
   return rule.lateness_s > MAX_REORDER_DELAY_S ? age.ageUs <= rule.lateness_s * 1e6 : !age.isLate;

@@ -10,7 +10,7 @@ export type LocatedDevice = Omit<OnlineStation, 'heardUntilUs'>;
 export interface DevicePresence extends LocatedDevice {
   /** Time of the device's newest reading, Unix microseconds by its own clock. */
   readonly untilUs: number;
-  /** When the device's newest message was evaluated, Unix microseconds by the server's clock. */
+  /** When the device's newest message arrived, Unix microseconds by the server's clock. */
   readonly atUs: number;
   /**
    * Moving average of the interval between messages, by the device's clock because messages may arrive in bursts.
@@ -72,8 +72,16 @@ export class PresenceIndex {
     for (const newest of this.#index.within(around, radiusM)) {
       const presence = newest();
       if (presence === undefined || !isOnline(presence, nowUs)) continue;
-      const { device, site, owner, position, untilUs } = presence;
-      yield { device, site, owner, position, heardUntilUs: untilUs };
+      const { device, site, owner, position } = presence;
+      yield { device, site, owner, position, heardUntilUs: newestReadingAt(presence, nowUs) };
     }
   }
+}
+
+/**
+ * Time of the device's newest reading as of log time `nowUs`. In a backlog the record is ahead of the triggers, and a
+ * station whose trigger is still to come must not count as quiet.
+ */
+function newestReadingAt({ untilUs, atUs, periodUs = 1 }: DevicePresence, nowUs: number): number {
+  return atUs <= nowUs ? untilUs : untilUs - Math.ceil((atUs - nowUs) / periodUs) * periodUs;
 }

@@ -1,10 +1,16 @@
 import type { QuorumRule } from '../rules/rule.ts';
 import { advanceQuorum, associateTrigger } from './associate.ts';
 import { PresenceIndex, type DevicePresence } from './presence.ts';
-import { buildQuorumTransition, type QuorumTransition } from './quorum-event.ts';
+import { buildQuorumTransition, triggeredFraction, type QuorumEvent, type QuorumTransition } from './quorum-event.ts';
 import { EMPTY_QUORUM_STATE, type AssociationResult, type QuorumState } from './quorum-state.ts';
 import { triggerFromMotionReport, markIfInCoda } from './trigger-messages.ts';
-import type { ShakingStation, StationNetwork, TriggerMessage } from './trigger.ts';
+import {
+  independentVoters,
+  type ShakingStation,
+  type StationMotion,
+  type StationNetwork,
+  type TriggerMessage,
+} from './trigger.ts';
 
 export interface QuorumDecision {
   readonly rule: QuorumRule;
@@ -19,6 +25,8 @@ const MIN_CELL_M = 1000;
 const CELLS = 4;
 /** A station without a motion report for this long is considered at rest. Older reports raise nothing. */
 const MOTION_TTL_US = 30e6;
+/** A station has not come to rest while its motion exceeds this multiple of its noise before the earthquake. */
+const CODA_OVER_NOISE = 10;
 
 /** Holds the states of all quorum rules, and applies triggers and time to them. */
 export class QuorumEngine {
@@ -73,6 +81,34 @@ export class QuorumEngine {
     );
   }
 
+  /** An independent copy. */
+  fork(): QuorumEngine {
+    const copy = new QuorumEngine(this.#states);
+    for (const [rule, moving] of this.#moving) copy.#moving.set(rule, new Map(moving));
+    copy.#presence = this.#presence;
+    copy.#indexes = this.#indexes;
+    return copy;
+  }
+
+  eventsOf({ id }: QuorumRule): readonly QuorumEvent[] {
+    return this.#states.get(id)?.events ?? [];
+  }
+
+  setEvents(rule: QuorumRule, events: readonly QuorumEvent[]): void {
+    this.#update(rule, (before) => ({ state: { ...before, events }, transitions: [] }));
+  }
+
+  /** Builds a transition from the event's current state. */
+  describe(rule: QuorumRule, event: QuorumEvent, kind: QuorumTransition['kind'], nowUs: number): QuorumDecision {
+    const fraction = triggeredFraction(
+      rule,
+      independentVoters(event.members),
+      event.origin,
+      this.#network(rule, nowUs),
+    );
+    return { rule, transition: buildQuorumTransition(rule, event, kind, fraction) };
+  }
+
   /** Active alerts, as `<rule>|<subject>`. */
   get active(): ReadonlySet<string> {
     return new Set([...this.#states].flatMap(([id, { events }]) => events.map(({ subject }) => `${id}|${subject}`)));
@@ -103,9 +139,11 @@ export class QuorumEngine {
   /** Records the station's motion. Returns the message without its motion if that is too old to act on. */
   #recordMotion({ id }: QuorumRule, message: TriggerMessage, nowUs: number): TriggerMessage {
     const { motion } = message;
-    const trigger = markIfInCoda(message.trigger, motion);
     if (motion === undefined) return message;
-    if (nowUs - motion.untilUs > MOTION_TTL_US) return { ...message, motion: undefined };
+    const trigger = isStillShaking(this.#states.get(id)?.events ?? [], message.trigger.device, motion)
+      ? { ...message.trigger, isInCoda: true as const }
+      : markIfInCoda(message.trigger, motion);
+    if (nowUs - motion.untilUs > MOTION_TTL_US) return { ...message, trigger, motion: undefined };
     const moving = this.#moving.get(id) ?? new Map<string, ShakingStation>();
     this.#moving.set(id, moving.set(trigger.device, { ...motion, trigger: triggerFromMotionReport(trigger, motion) }));
     return { ...message, trigger };
@@ -123,6 +161,18 @@ export class QuorumEngine {
     this.#indexes.set(rule.id, index);
     return index;
   }
+}
+
+/**
+ * Whether an active earthquake was still shaking the station when this burst began. After a gap in its data, as in a
+ * restart of the platform, the station's monitor starts afresh and takes the coda for noise.
+ */
+function isStillShaking(events: readonly QuorumEvent[], device: string, { whole }: StationMotion): boolean {
+  return events.some(({ measurements }) => {
+    const known = measurements?.find((measurement) => measurement.device === device);
+    if (known?.onset?.isSharp !== true || known.onset.timeUs >= whole.onsetUs) return false;
+    return whole.background.acceleration > CODA_OVER_NOISE * known.background.acceleration;
+  });
 }
 
 function cancelAll(rule: QuorumRule, before: QuorumState): AssociationResult {

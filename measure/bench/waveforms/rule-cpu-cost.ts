@@ -81,7 +81,7 @@ function evaluateAll(detector: ShardDetector, rules: RuleIndex, entries: readonl
   for (const { id, fields, device } of entries) {
     const pack = parsePackLogEntry(fields);
     if (pack === undefined) throw new Error(`log entry ${id} cannot be parsed`);
-    const { triggers } = detector.evaluate(id, pack, device, rules, pack.received_us);
+    const { triggers } = detector.evaluate(id, pack, device, rules);
     for (const { logged } of triggers) if (logged.news.kind === 'raised') raised += 1;
   }
   const { user, system } = process.cpuUsage(before);

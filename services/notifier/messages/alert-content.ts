@@ -190,10 +190,12 @@ export function buildAlertContent(
   const started = formatTimestamp(Date.parse(alertStartedAt(alert)), context, nowMs);
   const began = isStartUncertain ? texts.orEarlier(started) : started;
   const otherActive = earthquake && context.hasOtherEarthquake === true ? earthquakeTexts.otherActive : undefined;
+  const describeEnd = (given: AlertEndDetails): string =>
+    outcome === 'past' && !facts.measurement ? texts.pastEvent : describeAlertEnd(given, reason, language);
   const remarks = [
     lateByMs > 0 ? texts.late(formatDuration(lateByMs)) : undefined,
     isStale ? earthquakeTexts.stale(formatDuration(nowMs - earthquake.raisedMs)) : undefined,
-    end ? describeAlertEnd(end, reason, language) : describeNotificationReason(alert, reason, language),
+    end ? describeEnd(end) : describeNotificationReason(alert, reason, language),
     otherActive,
     earthquake && end?.cause === 'resolved' ? earthquakeTexts.aftershocks : undefined,
   ];

@@ -6,26 +6,24 @@ import {
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { streamFieldValue } from '../../../contracts/redis/stream-fields.ts';
 import { parseTriggerLogEntry, TRIGGER_FIELD } from '../../../contracts/redis/trigger.ts';
-import type { ReadingLogPosition } from '../../../core/alerts/alert-state.ts';
-import { QuorumEngine, type QuorumDecision } from '../../../core/detection/quorum/quorum-engine.ts';
+import { BacklogAssociator } from '../../../core/detection/quorum/backlog-associator.ts';
+import { QuorumEngine } from '../../../core/detection/quorum/quorum-engine.ts';
+import { MAX_LIVE_DELAY_US } from '../../../core/detection/quorum/quorum-timeline.ts';
 import type { QuorumRule } from '../../../core/detection/rules/rule.ts';
-import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readStreams } from '../../../platform/redis/read-streams.ts';
 import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
 import type { StreamEntry } from '../../../platform/redis/stream-reply.ts';
-import type { AlertLog, TransitionRequest } from '../../../platform/redis/alert-log/alert-log.ts';
+import type { LeaseFence } from '../../../platform/redis/alert-log/alert-log.ts';
 import { transitionCauseOf } from '../alerts/transition-cause.ts';
-import type { DetectionRegistryCache } from '../detect/registry-cache.ts';
-import { observeTransition, type WorkerMetrics } from '../metrics.ts';
 import { TimeSlicer } from '../time-slicer.ts';
+import { DetectionProgress } from './detection-progress.ts';
 import { PresenceCache } from './presence-cache.ts';
-import { WarnedZoneResolver } from './warned-zone-resolver.ts';
+import { QuorumPublisher, type QuorumPublisherOptions } from './quorum-publisher.ts';
 
 const READ_COUNT = 256;
 const LEASE = 'triggers';
-/** Interval at which quorums are advanced in time and their state is checkpointed. */
-const TICK_INTERVAL_MS = 1000;
+const CHECKPOINT_INTERVAL_MS = 1000;
 /** Interval at which device presence is reloaded while triggers are being processed. */
 const PRESENCE_INTERVAL_MS = 250;
 /**
@@ -40,27 +38,23 @@ const TRIGGER_RETENTION_MS = 600_000;
  * within it.
  */
 const RESTORE_MS = 5000;
-/**
- * Offset of the cause index of timer-driven transitions, so that they sort after all transitions of the current
- * trigger.
- */
-const TIMER_CAUSE_OFFSET = 1_000_000;
+/** Time per pass for held triggers, after which live ones are read again. */
+const RELEASE_BUDGET_MS = 50;
 
-export interface TriggerAssociationOptions {
+export interface TriggerAssociationOptions extends QuorumPublisherOptions {
   /** Dedicated connection: a blocking read would stall other commands. */
   readonly reader: Redis;
-  readonly redis: Redis;
   readonly shardCount: number;
-  readonly registry: DetectionRegistryCache;
-  readonly alerts: AlertLog;
-  readonly metrics: WorkerMetrics;
-  readonly log: Logger;
 }
 
 interface AssociationState {
-  readonly token: number;
+  readonly fence: LeaseFence;
   readonly quorums: QuorumEngine;
+  readonly associator: BacklogAssociator;
+  readonly progress: DetectionProgress;
   position: string;
+  /** Whether the last pass left held triggers that could have been applied. */
+  hasWork: boolean;
   /** Value of `AlertLog.losses` when this state was loaded. */
   readonly losses: number;
   /** Whether active alerts without a restored state have been cancelled. */
@@ -75,10 +69,9 @@ export class TriggerAssociationLoop {
   readonly #options: TriggerAssociationOptions;
   readonly #saveCheckpoint: RedisScript;
   readonly #presence: PresenceCache;
-  readonly #zoneWarner: WarnedZoneResolver;
+  readonly #publisher: QuorumPublisher;
   #association: AssociationState | undefined;
   #presenceDueMs = 0;
-  #advanceDueMs = 0;
   #checkpointDueMs = 0;
   /** Monotonic time at which the trigger stream was last read to its end. */
   #caughtUpAtMs = 0;
@@ -92,7 +85,7 @@ export class TriggerAssociationLoop {
       import.meta.url,
     );
     this.#presence = new PresenceCache(options.redis, options.shardCount);
-    this.#zoneWarner = new WarnedZoneResolver(options.redis, options.registry, options.log);
+    this.#publisher = new QuorumPublisher(options);
   }
 
   /** Seconds since the stream was last read to its end; undefined if this worker does not hold the lease. */
@@ -109,27 +102,31 @@ export class TriggerAssociationLoop {
   async pass(token: number, stop?: AbortSignal): Promise<void> {
     try {
       const association = await this.#loadState(token);
-      const { reader, registry } = this.#options;
+      const { associator, quorums, fence } = association;
+      // Progress is read first, so that the stream has every trigger that it covers.
+      const completeUs = await association.progress.completeUs();
       const readAtMs = performance.now();
-      const streams = await readStreams(
-        { reader, count: READ_COUNT, field: TRIGGER_FIELD },
-        new Map([[redisKeys.triggers, association.position]]),
-      );
-      const entries = streams.get(redisKeys.triggers) ?? [];
-      const { quorums: rules } = await registry.rules();
-      if (rules.some(({ wave }) => wave !== undefined)) void this.#zoneWarner.refresh();
-      if (entries.length > 0 || association.quorums.isBusy) await this.#refreshPresence(association);
+      const entries = await this.#read(association);
+      const { quorums: rules } = await this.#options.registry.rules();
+      if (rules.some(({ wave }) => wave !== undefined)) void this.#publisher.zones.refresh();
+      if (entries.length > 0 || quorums.isBusy || associator.isCatchingUp) await this.#refreshPresence(association);
       // Locating an origin is slow, and detection shares this thread.
       const slicer = new TimeSlicer();
       for (const entry of entries) {
         await slicer.next();
         if (stop?.aborted === true) return;
-        await this.#processEntry(association, rules, entry);
+        await this.#processEntry(association, rules, entry, completeUs === Infinity);
       }
-      // Advance time only when caught up: unread entries may be triggers of stations that appear quiet.
-      if (entries.length < READ_COUNT) {
-        this.#caughtUpAtMs = readAtMs;
-        await this.#advance(association, rules);
+      // Advance time only when caught up: unread entries may be triggers of stations that appear quiet. After a pause
+      // of this process, the progress is outdated too.
+      const isRead = entries.length < READ_COUNT && performance.now() - readAtMs < MAX_LIVE_DELAY_US / 1000;
+      if (isRead) this.#caughtUpAtMs = readAtMs;
+      await this.#advance(association, rules, isRead ? completeUs : -Infinity);
+      await this.#publisher.publish(fence, associator.publishDeferred(rules, Date.now() * 1000), association.position);
+      await this.#publisher.publishPast(associator.takePast());
+      if (!association.isSettled && isRead && !associator.isCatchingUp) {
+        await this.#publisher.cancelOrphans(fence, rules, quorums.active);
+        association.isSettled = true;
       }
       if (performance.now() >= this.#checkpointDueMs) await this.checkpoint();
     } catch (error) {
@@ -142,17 +139,23 @@ export class TriggerAssociationLoop {
   /** Must not be called during a pass. */
   async checkpoint(): Promise<void> {
     const association = this.#association;
-    if (association === undefined) return;
+    if (association === undefined || association.associator.isCatchingUp) return;
     const { alerts, redis } = this.#options;
+    await this.#publisher.publishPast(association.associator.takePast());
     if (!(await alerts.confirm())) return;
     if (association.losses !== alerts.losses)
       throw new Error('alerts were lost since the association state was loaded');
-    const { token, position, quorums } = association;
+    const { fence, position, quorums } = association;
     const saved = await this.#saveCheckpoint(
       [redisKeys.associate, redisKeys.lease(LEASE)],
-      [token, QUORUM_CURSOR_FIELD, position, ...Object.entries(serialiseQuorumStates(quorums.takeChanged())).flat()],
+      [
+        fence.token,
+        QUORUM_CURSOR_FIELD,
+        position,
+        ...Object.entries(serialiseQuorumStates(quorums.takeChanged())).flat(),
+      ],
     );
-    this.#checkpointDueMs = performance.now() + TICK_INTERVAL_MS;
+    this.#checkpointDueMs = performance.now() + CHECKPOINT_INTERVAL_MS;
     if (saved === 0) {
       this.#association = undefined;
       return;
@@ -162,18 +165,29 @@ export class TriggerAssociationLoop {
   }
 
   async #loadState(token: number): Promise<AssociationState> {
-    const { alerts, log, redis } = this.#options;
+    const { alerts, log, redis, shardCount } = this.#options;
     const known = this.#association;
-    if (known?.token === token && known.losses === alerts.losses) return known;
+    if (known?.fence.token === token && known.losses === alerts.losses) return known;
     // Fence the previous owner first, or it could still publish after the checkpoint has been read.
-    await alerts.takeOver({ lease: LEASE, token });
+    const fence = { lease: LEASE, token } as const;
+    await alerts.takeOver(fence);
     const { position, states, unreadable } = parseQuorumCheckpoint(await redis.hgetall(redisKeys.associate));
     for (const rule of unreadable) log.error({ rule }, 'the state of this quorum rule cannot be parsed; resetting it');
     this.#presenceDueMs = 0;
     this.#caughtUpAtMs = performance.now();
     const quorums = new QuorumEngine(states);
     await this.#restoreMotion(quorums, position);
-    this.#association = { token, quorums, position, losses: alerts.losses, isSettled: false };
+    const { active, cancelled } = await alerts.readStatuses();
+    this.#association = {
+      fence,
+      quorums,
+      associator: new BacklogAssociator(quorums, entryTimeUs(position), [...active, ...cancelled]),
+      progress: new DetectionProgress(redis, shardCount),
+      position,
+      hasWork: false,
+      losses: alerts.losses,
+      isSettled: false,
+    };
     return this.#association;
   }
 
@@ -185,107 +199,62 @@ export class TriggerAssociationLoop {
     const rules = entries.length === 0 ? [] : (await registry.rules()).quorums;
     for (const [id, fields] of entries) {
       const logged = parseTriggerLogEntry(id, streamFieldValue(fields, TRIGGER_FIELD) ?? '');
-      if (logged !== undefined) quorums.restoreMotion(rules, logged.news, Date.now() * 1000);
+      if (logged !== undefined) quorums.restoreMotion(rules, logged.news, logged.receivedUs);
     }
   }
 
-  async #refreshPresence({ quorums }: AssociationState): Promise<void> {
+  async #read({ position, hasWork }: AssociationState): Promise<readonly StreamEntry[]> {
+    const { reader } = this.#options;
+    if (hasWork) {
+      const entries = await reader.xrange(redisKeys.triggers, `(${position}`, '+', 'COUNT', READ_COUNT);
+      return entries.map(([id, fields]) => ({ id, fields, value: streamFieldValue(fields, TRIGGER_FIELD) }));
+    }
+    const from = new Map([[redisKeys.triggers, position]]);
+    return (await readStreams({ reader, count: READ_COUNT, field: TRIGGER_FIELD }, from)).get(redisKeys.triggers) ?? [];
+  }
+
+  async #refreshPresence({ associator }: AssociationState): Promise<void> {
     const startedMs = performance.now();
     if (startedMs < this.#presenceDueMs) return;
-    quorums.setPresence(await this.#presence.read(Date.now() * 1000), this.#presence.isMoved);
+    associator.setPresence(await this.#presence.read(Date.now() * 1000), this.#presence.isMoved);
     const tookMs = performance.now() - startedMs;
     this.#presenceDueMs = startedMs + Math.max(PRESENCE_INTERVAL_MS, tookMs / (1 - TRIGGERS_SHARE));
   }
 
+  /** @param isCurrent whether detection has no backlog in any shard */
   async #processEntry(
     association: AssociationState,
     rules: readonly QuorumRule[],
     { id, value }: StreamEntry,
+    isCurrent: boolean,
   ): Promise<void> {
     const logged = parseTriggerLogEntry(id, value ?? '');
     if (logged === undefined) this.#options.log.error({ entry: id }, 'a trigger cannot be parsed; skipping it');
     else {
-      const decisions = association.quorums.apply(rules, logged.news, Date.now() * 1000);
-      await this.#publish(association, decisions, (index) => transitionCauseOf(id, index), logged.receivedUs);
+      // A timer-driven trigger is dated by its device's clock, which may be ahead.
+      const receivedUs = Math.min(logged.receivedUs, entryTimeUs(id));
+      const isInOrder = isCurrent && entryTimeUs(id) - receivedUs <= MAX_LIVE_DELAY_US;
+      const trigger = { message: logged.news, receivedUs };
+      const decisions = association.associator.receive(rules, trigger, isInOrder, Date.now() * 1000);
+      await this.#publisher.publish(association.fence, decisions, id, logged.receivedUs);
     }
     association.position = id;
   }
 
-  async #advance(association: AssociationState, rules: readonly QuorumRule[]): Promise<void> {
-    if (performance.now() < this.#advanceDueMs) return;
-    this.#advanceDueMs = performance.now() + TICK_INTERVAL_MS;
-    const causeOf = (index: number): ReadingLogPosition =>
-      transitionCauseOf(association.position, TIMER_CAUSE_OFFSET + index);
-    if (!association.isSettled) await this.#cancelOrphans(association, rules);
-    await this.#publish(association, association.quorums.advance(rules, Date.now() * 1000), causeOf, undefined);
-  }
-
-  /**
-   * Cancels active alerts that are in no checkpoint: a worker published them and died, and the replay decided
-   * differently.
-   */
-  async #cancelOrphans(association: AssociationState, rules: readonly QuorumRule[]): Promise<void> {
-    const { alerts, metrics } = this.#options;
-    // Use the current time as the cause: the trigger that raised the alert may be lost, along with the stream position.
-    const cause = { entryMs: Date.now(), entrySeq: 0, index: TIMER_CAUSE_OFFSET };
-    const known = association.quorums.active;
-    for (const alert of await alerts.readActive()) {
-      const rule = rules.find(({ id }) => alert.startsWith(`${id}|`));
-      if (rule === undefined || known.has(alert)) continue;
-      const subject = alert.slice(rule.id.length + 1);
-      const fence = { lease: LEASE, token: association.token } as const;
-      const transition = await alerts.append({ cause, transition: cancellationOf(rule, subject) }, fence);
-      if (transition !== undefined) observeTransition(metrics, transition, undefined);
-    }
-    association.isSettled = true;
-  }
-
-  async #publish(
-    { token }: AssociationState,
-    decisions: readonly QuorumDecision[],
-    causeOf: (index: number) => ReadingLogPosition,
-    receivedUs: number | undefined,
-  ): Promise<void> {
-    for (const [index, decision] of decisions.entries()) {
-      const evidence = await this.#zoneWarner.addWarnedZones(decision.transition.evidence);
-      const request = { cause: causeOf(index), transition: { ...toAlertTransition(decision), evidence } };
-      const transition = await this.#options.alerts.append(request, { lease: LEASE, token });
-      if (transition !== undefined) observeTransition(this.#options.metrics, transition, receivedUs);
-    }
+  /** Applies the held triggers and the passage of time up to `completeUs`. */
+  async #advance(association: AssociationState, rules: readonly QuorumRule[], completeUs: number): Promise<void> {
+    const { associator, fence, position } = association;
+    const endMs = performance.now() + RELEASE_BUDGET_MS;
+    const slicer = new TimeSlicer();
+    do {
+      const decisions = associator.applyNext(rules, completeUs, Date.now() * 1000);
+      association.hasWork = decisions !== undefined;
+      if (decisions === undefined) break;
+      await this.#publisher.publish(fence, decisions, position);
+      await slicer.next();
+    } while (performance.now() < endMs || associator.isUrgent);
+    await this.#publisher.publish(fence, associator.advance(rules, completeUs, Date.now() * 1000), position);
   }
 }
 
-function toAlertTransition({ rule, transition }: QuorumDecision): TransitionRequest['transition'] {
-  const { kind, subject, severity, status, atUs, position, zones, evidence } = transition;
-  return {
-    rule: rule.id,
-    rule_kind: rule.kind,
-    subject,
-    kind,
-    severity,
-    status,
-    headline: rule.headline,
-    at_us: atUs,
-    actor: 'detection',
-    position: { lat: position.lat, lon: position.lon },
-    zones: [...zones],
-    evidence,
-  };
-}
-
-function cancellationOf(rule: QuorumRule, subject: string): TransitionRequest['transition'] {
-  return {
-    rule: rule.id,
-    rule_kind: rule.kind,
-    subject,
-    kind: 'cancelled',
-    severity: rule.severity,
-    status: rule.status,
-    headline: rule.headline,
-    at_us: Date.now() * 1000,
-    actor: 'detection',
-    position: null,
-    zones: [],
-    evidence: { rule_version: rule.version, limit: rule.k, readings: [] },
-  };
-}
+const entryTimeUs = (id: string): number => transitionCauseOf(id, 0).entryMs * 1000;

@@ -259,7 +259,7 @@ export class DetectionLoop {
       const known = this.#registry.rules();
       const rules = known instanceof Promise ? await known : known;
       const startedMs = performance.now();
-      const caused = detector.evaluate(id, pack, device, rules, Date.now() * 1000);
+      const caused = detector.evaluate(id, pack, device, rules);
       tookMs = performance.now() - startedMs;
       this.#times.record(shard, pack.device, tookMs);
       if (caused !== EMPTY_DETECTION_OUTPUT) publisher.publish({ lease: shard, token }, caused, pack.received_us);

@@ -115,23 +115,12 @@ export class ShardDetector {
     return this.#position;
   }
 
-  /**
-   * Evaluates one log entry.
-   *
-   * @param nowUs evaluation time. Only trigger rules skip readings that have become old since they arrived.
-   */
-  evaluate(
-    entryId: string,
-    pack: AdmittedPack,
-    device: DeviceRecord,
-    rules: RuleIndex,
-    nowUs: number,
-  ): DetectionOutput {
+  /** Evaluates one log entry. The result does not depend on when that happens. */
+  evaluate(entryId: string, pack: AdmittedPack, device: DeviceRecord, rules: RuleIndex): DetectionOutput {
     const target = targetOf(device);
     const arrived: IncomingPack = {
       arrivedUs: transitionCauseOf(entryId, 0).entryMs * 1000,
       receivedUs: pack.received_us,
-      seenUs: Math.max(pack.received_us, nowUs),
       createdUs: pack.created_us,
       clock: clockOf(pack),
       readings: fillReadingColumns(pack, this.#readings),
@@ -255,7 +244,7 @@ export class ShardDetector {
     if (isStuck || rules.maintenanceOf(device.id, pack.arrivedUs) !== undefined) return;
     const activity = triggerActivityOf(targetOf(device), rules, pack, usedGeophone, clock.correctionUs);
     const before = (rule: string): DevicePresence | undefined => this.#presence.get(presenceHashField(rule, device.id));
-    for (const [rule, presence] of updatedPresence(locatedDeviceOf(device), activity, pack.seenUs, before)) {
+    for (const [rule, presence] of updatedPresence(locatedDeviceOf(device), activity, pack.receivedUs, before)) {
       const field = presenceHashField(rule, device.id);
       this.#presence.set(field, presence);
       this.#changedPresence.add(field);

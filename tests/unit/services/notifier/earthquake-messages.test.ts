@@ -79,6 +79,16 @@ test('a place that the wave has reached shakes "now", and is never said to be sa
   assert.match(distant.content.text, /shaking expected at your location in \d+ s\./);
 });
 
+test('a past earthquake gives its magnitude, and neither advice nor a countdown', async () => {
+  const alert = { ...track(quake(7.1, 600), quake(7.1, 600, { kind: 'cleared' })), isPast: true };
+  const { content, mail } = await compose(alert, { rule, reason: 'missed' });
+  assert.deepEqual([content.title, content.urgency], ['Past alert: Earthquake near Ometepec', 'quiet']);
+  for (const text of [content.text, mail.text, mail.html]) {
+    assert.match(text, /This is not a warning\..*M7\.1/s);
+    assert.doesNotMatch(text, /Drop, cover|fire station|expected| now\b|in \d+ s/);
+  }
+});
+
 test('an escalation does not read as a second earthquake, and still counts down where the wave is to come', async () => {
   const alert = track(quake(7.1, 30));
   const { message, content, mail } = await compose(alert, { rule, home: OMETEPEC, reason: 'escalation' });

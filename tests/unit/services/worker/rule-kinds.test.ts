@@ -990,9 +990,6 @@ for (const { name, rules, steps, expected, world, mostBehind = 3 } of all) {
   test(`${name}: also when all is in the log twice`, async () => {
     assert.deepEqual(await tellHistory(rules, steps, { twice: true }, world), expected);
   });
-  test(`${name}: also when all of it is read long after it came`, async () => {
-    assert.deepEqual(await tellHistory(rules, steps, { readLate: true }, world), expected);
-  });
   for (const keptBehind of [0, 1, 3].filter((behind) => behind <= mostBehind)) {
     test(`${name}: also when another worker goes on after each step, from ${keptBehind} before`, async () => {
       assert.deepEqual(await tellHistory(rules, steps, { keptBehind }, world), expected);

@@ -132,7 +132,7 @@ for (const [index, rule] of RULES.entries()) {
           alertsOf(await tellHistory([rule], steps, manner, WORLD), rule);
         const told = await tell({ lookEvery: 0.9 });
         alerts += told.length;
-        assert.deepEqual(await tell({ readLate: true, lookEvery: Infinity }), told, 'minutes behind');
+        assert.deepEqual(await tell({ lookEvery: Infinity }), told, 'minutes behind');
         for (const keptBehind of [0, 1, 3])
           assert.deepEqual(await tell({ keptBehind }), told, `killed, ${keptBehind} behind`);
         assert.deepEqual(alertsOf(backtest(rule, steps), rule), told, 'back-test');

@@ -20,7 +20,7 @@ const index = (...changes: readonly Record<string, unknown>[]) => new RuleIndex(
 type Sent = readonly [timeS: number, value: number, metric?: string];
 
 function packAt(timeS: number, readings: readonly Sent[], changes: Partial<IncomingPack> = {}): IncomingPack {
-  const times = { arrivedUs: us(timeS), receivedUs: us(timeS), seenUs: us(timeS), createdUs: us(timeS) };
+  const times = { arrivedUs: us(timeS), receivedUs: us(timeS), createdUs: us(timeS) };
   return {
     ...times,
     readings: columnsOf(readings.map(([atS, value, metric = 'x']) => ({ metric, timeUs: us(atS), value }))),

@@ -41,7 +41,7 @@ class Run {
     this.pass(timeS);
     const [atUs, createdUs] = [us(timeS), us(timeS - behindS)];
     const readings = columnsOf([{ device: 'dev-1', metric: 'x', timeUs: createdUs, value }]);
-    const pack = { arrivedUs: atUs, receivedUs: atUs, seenUs: atUs, createdUs, readings };
+    const pack = { arrivedUs: atUs, receivedUs: atUs, createdUs, readings };
     const { timed, caused } = this.detector.receive(this.target, this.#rules, pack);
     return this.#record([...timed, ...caused]);
   }

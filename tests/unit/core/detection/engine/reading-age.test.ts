@@ -25,29 +25,25 @@ const absence = deviceRuleSchema.parse({
 
 test('a reading is live up to a minute after it was measured, by the clock of its device and by ours', () => {
   const envelope = { createdUs: NOW_US, receivedUs: NOW_US };
-  assert.equal(readingStalenessOf(NOW_US - MINUTE_US, envelope, NOW_US), undefined);
-  assert.deepEqual(readingStalenessOf(NOW_US - MINUTE_US - 1, envelope, NOW_US), {
-    ...{ isHeld: false, isLate: true, wasOld: true, isOld: true },
+  assert.equal(readingStalenessOf(NOW_US - MINUTE_US, envelope), undefined);
+  assert.deepEqual(readingStalenessOf(NOW_US - MINUTE_US - 1, envelope), {
+    ...{ isHeld: false, isLate: true, wasOld: true },
     ageUs: MINUTE_US + 1,
-  });
-  assert.deepEqual(readingStalenessOf(NOW_US, envelope, NOW_US + MINUTE_US + 1), {
-    ...{ isHeld: false, isLate: false, wasOld: false, isOld: true },
-    ageUs: 0,
   });
 });
 
 test('what an envelope was held on its way counts as age', () => {
   const held = { createdUs: NOW_US - 301e6, receivedUs: NOW_US };
-  assert.deepEqual(readingStalenessOf(NOW_US - 302e6, held, NOW_US), {
-    ...{ isHeld: true, isLate: true, wasOld: true, isOld: true },
+  assert.deepEqual(readingStalenessOf(NOW_US - 302e6, held), {
+    ...{ isHeld: true, isLate: true, wasOld: true },
     ageUs: 302e6,
   });
   const slow = { createdUs: NOW_US - 300e6, receivedUs: NOW_US };
-  assert.equal(readingStalenessOf(NOW_US - 302e6, slow, NOW_US)?.ageUs, 2e6);
+  assert.equal(readingStalenessOf(NOW_US - 302e6, slow)?.ageUs, 2e6);
 });
 
 test('each rule takes readings as old as it has use for', () => {
-  const young: ReadingStaleness = { isHeld: false, isLate: false, wasOld: false, isOld: false, ageUs: 0 };
+  const young: ReadingStaleness = { isHeld: false, isLate: false, wasOld: false, ageUs: 0 };
   const late = { ...young, isLate: true, ageUs: 3600e6 };
   assert.deepEqual(
     [acceptsReadingAge(absence, late), acceptsReadingAge(absence, { ...young, isHeld: true })],
@@ -65,17 +61,11 @@ test('each rule takes readings as old as it has use for', () => {
   );
 });
 
-test('a vote is for now: what was old when it came is none, nor what is evaluated too late, unless it has waited', () => {
-  const young: ReadingStaleness = { isHeld: false, isLate: false, wasOld: false, isOld: false, ageUs: 0 };
+test('a vote is for now: what was old when it came is none', () => {
+  const young: ReadingStaleness = { isHeld: false, isLate: false, wasOld: false, ageUs: 0 };
   const trigger = ruleWith({ emits: 'trigger' });
   assert.equal(acceptsReadingAge(trigger, young), true);
   assert.equal(acceptsReadingAge(trigger, { ...young, wasOld: true }), false);
-  assert.equal(acceptsReadingAge(trigger, { ...young, isOld: true }), false);
-  assert.equal(acceptsReadingAge(ruleWith({ emits: 'trigger', lateness_s: 5 }), { ...young, isOld: true }), true);
   assert.equal(acceptsReadingAge(ruleWith({ emits: 'trigger', lateness_s: 5 }), { ...young, wasOld: true }), false);
-  assert.equal(
-    acceptsReadingAge(ruleWith(), { ...young, wasOld: true, isOld: true }),
-    true,
-    'alerts are late rather than lost',
-  );
+  assert.equal(acceptsReadingAge(ruleWith(), { ...young, wasOld: true }), true, 'alerts are late rather than lost');
 });

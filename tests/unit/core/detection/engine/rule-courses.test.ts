@@ -56,7 +56,7 @@ class Course {
 
   /** One pack, which is signed and arrives at this second. */
   send(timeS: number, ...readings: readonly NumericReading[]): this {
-    const times = { arrivedUs: us(timeS), receivedUs: us(timeS), seenUs: us(timeS), createdUs: us(timeS) };
+    const times = { arrivedUs: us(timeS), receivedUs: us(timeS), createdUs: us(timeS) };
     const { timed, caused } = this.#detector.receive(this.target, this.#rules, {
       ...times,
       readings: columnsOf(readings),

@@ -57,7 +57,7 @@ function trigger(layout: Layout, { rule = {}, restarts = false } = {}) {
   for (let second = 0; second < 34; second += 1) {
     const atUs = START_US + (second + 1) * 1e6;
     for (const readings of layout(measure(second))) {
-      const times = { arrivedUs: atUs, receivedUs: atUs, seenUs: atUs, createdUs: atUs };
+      const times = { arrivedUs: atUs, receivedUs: atUs, createdUs: atUs };
       const { caused } = detector.receive(TARGET, rules, { ...times, readings: columnsOf(readings) });
       found.push(...caused.map(({ transition: { kind, atUs: foundUs, burst } }) => ({ kind, foundUs, burst })));
       if (!restarts) continue;

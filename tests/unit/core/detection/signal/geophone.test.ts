@@ -38,7 +38,7 @@ function velocitySecond(second: number, velocityAt: (s: number) => number, unit 
     value: velocityAt(second + index / 100),
   }));
   const nowUs = START_US + (second + 1) * 1e6;
-  const times = { arrivedUs: nowUs, receivedUs: nowUs, seenUs: nowUs, createdUs: nowUs };
+  const times = { arrivedUs: nowUs, receivedUs: nowUs, createdUs: nowUs };
   return { ...times, readings: new ReadingColumns().load(readings) };
 }
 

@@ -34,7 +34,7 @@ async function evaluateAll(steps: readonly WaveformStep[], formOf: (pack: Admitt
     if (changed !== undefined) rules = new RuleIndex(changed.map((rule) => ruleSchema.parse(rule)));
     const pack = formOf(rows);
     const timed = await detector.advanceTime(pack.received_us, rules, () => DEVICE);
-    const caused = detector.evaluate(id, pack, DEVICE, rules, nowUs);
+    const caused = detector.evaluate(id, pack, DEVICE, rules);
     detector.advance(id);
     intake.count(pack, [], nowUs / 1000, undefined);
     const saved = [detector.takeCheckpoint(), detector.takeChangedPresence(), detector.sensors.takeChanged()];

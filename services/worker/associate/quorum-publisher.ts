@@ -1,0 +1,131 @@
+import type { PastAlertEntry } from '../../../contracts/redis/past-alert.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { alertIdOf } from '../../../core/alerts/alert.ts';
+import type { ReadingLogPosition } from '../../../core/alerts/alert-state.ts';
+import type { QuorumDecision } from '../../../core/detection/quorum/quorum-engine.ts';
+import type { QuorumRule } from '../../../core/detection/rules/rule.ts';
+import type { Logger } from '../../../platform/log/logger.ts';
+import type { AlertLog, LeaseFence, TransitionRequest } from '../../../platform/redis/alert-log/alert-log.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { PastAlertLog } from '../alerts/past-alert-log.ts';
+import { transitionCauseOf } from '../alerts/transition-cause.ts';
+import type { DetectionRegistryCache } from '../detect/registry-cache.ts';
+import { observeTransition, type WorkerMetrics } from '../metrics.ts';
+import { WarnedZoneResolver } from './warned-zone-resolver.ts';
+
+export interface QuorumPublisherOptions {
+  readonly redis: Redis;
+  readonly registry: DetectionRegistryCache;
+  readonly alerts: AlertLog;
+  readonly metrics: WorkerMetrics;
+  readonly log: Logger;
+}
+
+/** Turns the decisions of quorum rules into live and past alerts. */
+export class QuorumPublisher {
+  readonly zones: WarnedZoneResolver;
+  readonly #options: QuorumPublisherOptions;
+  readonly #pastAlerts: PastAlertLog;
+  #lastIndex = 0;
+
+  constructor(options: QuorumPublisherOptions) {
+    this.#options = options;
+    this.zones = new WarnedZoneResolver(options.redis, options.registry, options.log);
+    this.#pastAlerts = new PastAlertLog(options.redis);
+  }
+
+  /**
+   * @param position id of the last trigger that was read
+   * @param receivedUs arrival of that trigger's reading, if it caused the decisions
+   */
+  async publish(fence: LeaseFence, decisions: readonly QuorumDecision[], position: string, receivedUs?: number) {
+    for (const [index, decision] of decisions.entries()) {
+      const cause = transitionCauseOf(position, receivedUs === undefined ? this.#nextIndex() : index);
+      await this.#append(fence, cause, await this.#toAlertTransition(decision), receivedUs);
+    }
+  }
+
+  /** @param ended the final transition of each event */
+  async publishPast(ended: readonly QuorumDecision[]): Promise<void> {
+    const { redis, log } = this.#options;
+    for (const decision of ended) {
+      const cleared = await this.#toAlertTransition(decision);
+      const { rule, subject } = cleared;
+      // A replay after a crash also finds the events that were published live since the last checkpoint.
+      if ((await redis.hexists(redisKeys.alertState, `${rule}|${subject}`)) === 1) continue;
+      const identity = { alert_id: alertIdOf(rule, subject, 'past'), decided_us: Date.now() * 1000 };
+      const entry: PastAlertEntry = [
+        { ...cleared, ...identity, kind: 'raised', version: 1 },
+        { ...cleared, ...identity, version: 2 },
+      ];
+      await this.#pastAlerts.append([entry]);
+      log.warn({ rule, alert: identity.alert_id }, 'an event was over before it was detected; recorded a past alert');
+    }
+  }
+
+  /**
+   * Cancels active alerts that are in no checkpoint: a worker published them and died, and the replay decided
+   * differently.
+   *
+   * @param known active events, as `<rule>|<subject>`
+   */
+  async cancelOrphans(fence: LeaseFence, rules: readonly QuorumRule[], known: ReadonlySet<string>): Promise<void> {
+    for (const alert of await this.#options.alerts.readActive()) {
+      const rule = rules.find(({ id }) => alert.startsWith(`${id}|`));
+      if (rule === undefined || known.has(alert)) continue;
+      // Use the current time as the cause: the trigger that raised the alert may be lost, along with the stream position.
+      const cause = { entryMs: Date.now(), entrySeq: 0, index: this.#nextIndex() };
+      await this.#append(fence, cause, cancellationOf(rule, alert.slice(rule.id.length + 1)), undefined);
+    }
+  }
+
+  /** A cause index that sorts after all earlier ones at the same stream position, also those of a previous worker. */
+  #nextIndex(): number {
+    return (this.#lastIndex = Math.max(this.#lastIndex + 1, Date.now()));
+  }
+
+  async #append(
+    fence: LeaseFence,
+    cause: ReadingLogPosition,
+    transition: TransitionRequest['transition'],
+    receivedUs: number | undefined,
+  ): Promise<void> {
+    const published = await this.#options.alerts.append({ cause, transition }, fence);
+    if (published !== undefined) observeTransition(this.#options.metrics, published, receivedUs);
+  }
+
+  async #toAlertTransition({ rule, transition }: QuorumDecision): Promise<TransitionRequest['transition']> {
+    const { kind, subject, severity, status, atUs, position, zones, evidence } = transition;
+    return {
+      rule: rule.id,
+      rule_kind: rule.kind,
+      subject,
+      kind,
+      severity,
+      status,
+      headline: rule.headline,
+      at_us: atUs,
+      actor: 'detection',
+      position: { lat: position.lat, lon: position.lon },
+      zones: [...zones],
+      evidence: await this.zones.addWarnedZones(evidence),
+    };
+  }
+}
+
+function cancellationOf(rule: QuorumRule, subject: string): TransitionRequest['transition'] {
+  return {
+    rule: rule.id,
+    rule_kind: rule.kind,
+    subject,
+    kind: 'cancelled',
+    severity: rule.severity,
+    status: rule.status,
+    headline: rule.headline,
+    at_us: Date.now() * 1000,
+    actor: 'detection',
+    position: null,
+    zones: [],
+    evidence: { rule_version: rule.version, limit: rule.k, readings: [] },
+  };
+}
