@@ -160,7 +160,7 @@ export async function runWorstCaseStress(queued: number, context: BenchContext):
       delay(STORM_MS - KILL_BEFORE_MS).then(() => process.kill(doomed.pid, 'SIGKILL')),
     ]);
     const toSubscribers = (): number =>
-      new Set(receivers.mails.flatMap(({ id, to }) => (to === STAFF_EMAIL ? [] : [id]))).size;
+      new Set(receivers.mails.flatMap(({ id, to, isClosing }) => (to === STAFF_EMAIL || isClosing ? [] : [id]))).size;
     const waiting = subscribers - toSubscribers();
     // Just before the measured earthquake, so that every subscriber is being planned again.
     await alerts.append('updated', alerts.estimate('first'));
