@@ -84,13 +84,17 @@ export function outlineExcursion(alert: ExcursionSource): ExcursionOutline | und
   const startedMs = beganMs - (measure === 'silence' ? (raise.measure ?? 0) : rule.duration_s) * 1000;
   const clearDelayMs = measure === 'silence' ? 0 : rule.clear_after_s * 1000;
   const clearedMs = alert.state === 'cleared' ? alert.ended_ms : null;
+  // A timer can raise the alert during an outage, after the time of the delayed reading that resolves it.
+  const isEndClamped = measure === 'value' && clearedMs === beganMs;
+  const recovered = isEndClamped && rule.scope.metrics.length <= 1 ? alert.evidence.readings.at(-1) : undefined;
+  const recoveredMs = (recovered?.time_us ?? Infinity) / 1000;
   return {
     ...{ measure, condition, raise, startedMs },
     metric: reading?.metric ?? null,
     metrics: rule.scope.metrics,
     threshold: (isLevel ? rule.limit : limit) ?? null,
     value: value ?? null,
-    endedMs: clearedMs === null ? null : Math.max(startedMs, clearedMs - clearDelayMs),
+    endedMs: clearedMs === null ? null : Math.max(startedMs, Math.min(clearedMs - clearDelayMs, recoveredMs)),
     isRaiseDelayed: parsed === undefined || rule.duration_s > 0 || rule.schedule !== undefined || rule.mutes.length > 0,
     recoveryThreshold: (lower ?? rule).clear_limit,
     oppositeRecoveryThreshold: (lower === undefined ? rule.or_below : rule)?.clear_limit,
@@ -126,9 +130,12 @@ function isEndedByRuleChange({ state, evidence }: ExcursionSource, outline: Excu
   return [recovery, raise.limit].some((limit) => limit !== undefined && isPast(limit));
 }
 
-/** Detection makes the most extreme reading the evidence of a past threshold alert. */
-function pastPeakOf({ past }: ExcursionSource, { measure, raise }: ExcursionOutline): MeasuredExcursion['peak'] {
-  const reading = past === true && measure === 'value' ? raise.readings.at(-1) : undefined;
+/** A past threshold alert has the most extreme reading since it was raised, which misses a peak during a hold time. */
+function pastPeakOf(
+  { past }: ExcursionSource,
+  { measure, raise, isRaiseDelayed }: ExcursionOutline,
+): MeasuredExcursion['peak'] {
+  const reading = past === true && measure === 'value' && !isRaiseDelayed ? raise.readings.at(-1) : undefined;
   return reading === undefined ? null : { metric: reading.metric, value: reading.value, at_ms: reading.time_us / 1000 };
 }
 

@@ -80,7 +80,7 @@ export async function measureExcursion(
       (opposite === undefined || excess(outline, convert(value)) >= excess(outline, opposite));
     endedMs = (await findRun(database, evidenceSeries, startedMs, endedMs, hasRecovered)).startMs;
   }
-  const range = { fromUs: toUs(startedMs), toUs: toUs(alert.ended_ms ?? Infinity) + 1 };
+  const range = { fromUs: toUs(startedMs), toUs: toUs((isValue ? endedMs : null) ?? alert.ended_ms ?? Infinity) + 1 };
   const alike = all.filter(({ unit }) => unit === series.unit);
   const peaks: Peak[] = [known?.peak ?? null];
   for (const each of isBoolean ? [] : alike) {

@@ -1,7 +1,6 @@
 import type { SkippedReadingRecorder } from '../../sensor-health/skipped-readings.ts';
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
 import { DEVIATION_METRIC_KEY } from '../kinds/deviation.ts';
-import { classifyAgainstLimits } from '../kinds/hysteresis.ts';
 import { withReadingGaps } from '../late/reading-gaps.ts';
 import { ruleUnitOf } from '../rules/rule-unit.ts';
 import type { DeviceRule, ThresholdRule } from '../rules/rule.ts';
@@ -81,13 +80,7 @@ export function evaluateMessage(
       continue;
     }
     const isLive = input !== undefined && age?.isLate !== true && record.late?.catchUp === undefined;
-    if (
-      isLive &&
-      hasDuration(rule) &&
-      !state.raised &&
-      next < aheadFrom &&
-      endsHeldValue(rule, input.converted, next)
-    ) {
+    if (isLive && hasDuration(rule) && !state.raised && next < aheadFrom && followsHeldValue(input.converted, next)) {
       const fired = fireTimersUntil(rule, given.device, state, (timesUs[next] ?? 0) - ARRIVAL_GRACE_US);
       const held = recordAlertedPeriods(rule, record, state, fired, past);
       state = held.state;
@@ -127,19 +120,18 @@ const hasDuration = (rule: DeviceRule): rule is ThresholdRule =>
   rule.kind === 'threshold' && rule.duration_s > 0 && isUnbufferedThresholdAlert(rule);
 
 /**
- * Whether the reading starts its message or ends a gap in it, with a value that is not beyond the limit. If it arrived
- * together with its predecessor, no timer has run in between, so `duration_s` may have elapsed unnoticed.
+ * Whether the reading starts its message or ends a gap in it. If it arrived together with its predecessor, no timer has
+ * run in between, so `duration_s` may have elapsed unnoticed.
  */
-function endsHeldValue(rule: ThresholdRule, { timesUs, values }: ReadingColumns, index: number): boolean {
-  if (index > 0 && (timesUs[index] ?? 0) - (timesUs[index - 1] ?? 0) <= ARRIVAL_GRACE_US) return false;
-  return classifyAgainstLimits(rule, values[index] ?? 0) !== 'beyond';
+function followsHeldValue({ timesUs }: ReadingColumns, index: number): boolean {
+  return index === 0 || (timesUs[index] ?? 0) - (timesUs[index - 1] ?? 0) > ARRIVAL_GRACE_US;
 }
 
 function rangeEnd(rule: DeviceRule, readings: ReadingColumns, from: number, aheadFrom: number): number {
   if (from >= aheadFrom) return readings.length;
   if (!hasDuration(rule)) return aheadFrom;
   let end = from + 1;
-  while (end < aheadFrom && !endsHeldValue(rule, readings, end)) end += 1;
+  while (end < aheadFrom && !followsHeldValue(readings, end)) end += 1;
   return end;
 }
 

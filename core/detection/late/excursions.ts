@@ -2,6 +2,7 @@
 import { isSeverityAtLeast } from '../../notifications/route-match.ts';
 import type { NumericReading, RuleTransition } from '../engine/reading-evaluation.ts';
 import type { ConditionRule, RuleState } from '../engine/state.ts';
+import type { MetricHysteresisState } from '../kinds/hysteresis.ts';
 import { isOnLowerSide } from '../rules/rule-limits.ts';
 import { convertToRuleUnit } from '../rules/rule-unit.ts';
 
@@ -35,10 +36,12 @@ export interface AlertedPeriods {
 export const NO_ALERTED_PERIODS: AlertedPeriods = { spans: [] };
 const MAX_SPANS = 16;
 
+export const metricsOf = (state: RuleState): readonly MetricHysteresisState[] =>
+  state.kind === 'absence' ? [] : Object.values(state.metrics);
+
 /** @param before the rule's state before the alert was raised */
 export function beginExcursion(rule: ConditionRule, before: RuleState, raised: RuleTransition): LateExcursion {
-  const metrics = before.kind === 'absence' ? [] : Object.values(before.metrics);
-  const crossings = metrics.map(({ beyondSinceUs = Infinity }) => beyondSinceUs);
+  const crossings = metricsOf(before).map(({ beyondSinceUs = Infinity }) => beyondSinceUs);
   const sinceUs = Math.min(raised.atUs - Math.round(rule.duration_s * 1e6), ...crossings);
   return { sinceUs, peak: raised, current: raised };
 }

@@ -2,8 +2,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { fireTimersUntil } from '../../../../../core/detection/engine/evaluate-timer.ts';
-import { classifyAgainstLimits } from '../../../../../core/detection/kinds/hysteresis.ts';
-import { convertToRuleUnit } from '../../../../../core/detection/rules/rule-unit.ts';
 import { evaluateRule } from '../../../../../core/detection/engine/evaluate.ts';
 import { initialRuleState, type RuleState } from '../../../../../core/detection/engine/state.ts';
 import type { NumericReading } from '../../../../../core/detection/engine/reading-evaluation.ts';
@@ -96,12 +94,9 @@ test('values that are evaluated in ranges give the same result as single reading
             rule.duration_s > 0 &&
             rule.lateness_s === 0
           ) {
-            const value = convertToRuleUnit(rule, reading)?.value ?? NaN;
-            if (classifyAgainstLimits(rule, value) !== 'beyond') {
-              const held = fireTimersUntil(rule, TARGET.device, state, reading.timeUs - 1e6);
-              state = held.state;
-              expected.push(...held.transitions.map(({ transition }) => transition));
-            }
+            const held = fireTimersUntil(rule, TARGET.device, state, reading.timeUs - 1e6);
+            state = held.state;
+            expected.push(...held.transitions.map(({ transition }) => transition));
           }
           const evaluation = evaluateRule(rule, state, reading, { arrivedUs, areaOf: () => undefined });
           state = evaluation.state;
