@@ -59,7 +59,11 @@ const en = {
   gapsOver: (duration: string) => `Data gaps of ${duration} or more`,
   noGaps: (duration: string) => `No data gaps of ${duration} or more.`,
   excursions: 'Excursions',
-  noExcursions: 'No alert was raised in this period.',
+  noExcursions: 'No excursion raised an alert in this period.',
+  silences: 'Offline periods',
+  silencesHint:
+    'No readings reached the platform in these periods. Readings that were uploaded later count in the daily values and ' +
+    'excursions. Those still missing are listed as data gaps, if the gap is long enough.',
   start: 'Start',
   end: 'End',
   duration: 'Duration',
@@ -78,7 +82,8 @@ const en = {
     cause: (name: string) => `Cause recorded by ${name}`,
   },
   maintenance: 'Maintenance',
-  maintenanceHint: 'No alerts are raised during maintenance.',
+  maintenanceHint:
+    'No alerts are raised during maintenance. An excursion that outlasts it is listed from its real start.',
   startedBy: (name: string) => `started by ${name}`,
   notFollowed: 'The excursion may have continued. For later values, see the daily minimum and maximum.',
   muted: 'Rule muted',
@@ -89,7 +94,8 @@ const en = {
   unwatched: 'No enabled rule watches these readings at the time of this report.',
   method:
     'The mean is weighted by time and leaves out data gaps. Excursions are the alerts that rules raised. A day with a ' +
-    'value outside the current limits but no alert is marked: the value was brief, or no such rule was active then.',
+    'value outside the current limits but no alert is marked: the value was brief, or no such rule was active then. ' +
+    'A day is incomplete if it has a data gap or is not over yet. Days before a device was added are left out.',
   endOfReport: (devices: number) => `End of report: ${devices} ${plural(devices, 'device', 'devices')}.`,
   signature: 'Reviewed by (name, date, signature)',
 };
@@ -151,7 +157,11 @@ const es: typeof en = {
   gapsOver: (duration) => `Interrupciones de datos de ${duration} o más`,
   noGaps: (duration) => `Sin interrupciones de datos de ${duration} o más.`,
   excursions: 'Desviaciones',
-  noExcursions: 'No se emitió ninguna alerta en este periodo.',
+  noExcursions: 'Ninguna desviación generó una alerta en este periodo.',
+  silences: 'Periodos sin conexión',
+  silencesHint:
+    'En estos periodos no llegaron lecturas a la plataforma. Las enviadas más tarde cuentan en los valores diarios y las ' +
+    'desviaciones. Las que aún faltan figuran como interrupciones, si duran lo suficiente.',
   start: 'Inicio',
   end: 'Fin',
   duration: 'Duración',
@@ -170,7 +180,8 @@ const es: typeof en = {
     cause: (name) => `Causa registrada por ${name}`,
   },
   maintenance: 'Mantenimiento',
-  maintenanceHint: 'Durante el mantenimiento no se emiten alertas.',
+  maintenanceHint:
+    'Durante el mantenimiento no se emiten alertas. Una desviación que continúa después figura desde su inicio real.',
   startedBy: (name) => `iniciado por ${name}`,
   notFollowed: 'La desviación pudo continuar. Para los valores posteriores, consulte el mínimo y el máximo diarios.',
   muted: 'Regla silenciada',
@@ -181,7 +192,8 @@ const es: typeof en = {
   unwatched: 'Ninguna regla activa vigila estas lecturas al generar este informe.',
   method:
     'La media se pondera por tiempo y excluye las interrupciones. Las desviaciones son las alertas que emitieron las ' +
-    'reglas. Se marcan los días con un valor fuera de los límites actuales y sin alerta: fue breve o la regla no estaba activa.',
+    'reglas. Se marcan los días con un valor fuera de los límites actuales y sin alerta: fue breve o la regla no estaba activa. ' +
+    'Un día está incompleto si tiene una interrupción o aún no ha terminado. Se omiten los días anteriores al alta del dispositivo.',
   endOfReport: (devices) => `Fin del informe: ${devices} ${plural(devices, 'dispositivo', 'dispositivos')}.`,
   signature: 'Revisado por (nombre, fecha, firma)',
 };

@@ -25,7 +25,6 @@ const localTime = (ms: number): string =>
   new Date(ms + OFFSET_HOURS * HOUR_MS).toISOString().slice(0, 19).replace('T', ' ');
 const dateOf = (ms: number): string => localTime(ms).slice(0, 10);
 const clockOf = (ms: number): string => localTime(ms).slice(11);
-const minuteOf = (ms: number): string => localTime(ms).slice(0, 16);
 
 /** A scripted sensor, which remembers the readings that were accepted. */
 class Fridge {
@@ -257,17 +256,20 @@ test('a cold store is set up and run from the browser', async (t) => {
       .join(' ');
     const excursions = fridge === warm || fridge === cold ? 1 : 0;
     // The days before the fridges were added are neither days without data nor a gap.
-    await shows(page, `${fridge.name} temperature (°C) ${statistics} 0 0 ${excursions}`, 'tr');
+    await shows(page, `${fridge.name} temperature (°C) ${excursions} 0 0 ${statistics}`, 'tr');
     assertContains([records[index]!], `Remarks ${dateOf(startMs)} ${statistics} ${values.length} `);
   }
   const seconds = Math.round((endMs - startMs) / 1000);
-  const reportedDuration = seconds < 60 ? `${seconds} s` : `${Math.round((endMs - startMs) / 60_000)} min`;
+  const reportedDuration =
+    [seconds >= 60 && `${Math.floor(seconds / 60)} min`, seconds % 60 > 0 && `${seconds % 60} s`]
+      .filter(Boolean)
+      .join(' ') || '0 s';
   assertContains(
     [records[1]!],
-    `Start ${minuteOf(startMs)} End ${minuteOf(endMs)} Duration ${reportedDuration} Peak 12.5 °C Limit above 8 °C`,
+    `Start ${localTime(startMs)} End ${localTime(endMs)} Duration ${reportedDuration} Peak 12.5 °C Limit above 8 °C`,
     'Acknowledged by ben: Door was ajar',
   );
-  assertContains([records[2]!], 'No alert was raised in this period.', 'started by admin: Defrosting');
+  assertContains([records[2]!], 'No excursion raised an alert in this period.', 'started by admin: Defrosting');
   assertContains([records[4]!], 'End Ongoing', 'Lowest −1.5 °C Limit below 2 °C Not acknowledged');
 
   assert.deepEqual(

@@ -5,7 +5,13 @@ import { describeBand } from '../../components/band-text.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { recordTexts } from '../../i18n/records.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
-import { createMetricFormat, formatExactDuration, formatExcursionValue, type ReportClock } from './report-format.ts';
+import {
+  createMetricFormat,
+  formatExactDuration,
+  formatExcursionValue,
+  splitSilences,
+  type ReportClock,
+} from './report-format.ts';
 
 interface DeviceRecordProps {
   readonly device: ReportDevice;
@@ -24,7 +30,8 @@ export function ScrollingTable({ label, children }: { readonly label: string; re
 
 export function DeviceRecord({ device, report, clock }: DeviceRecordProps) {
   const t = recordTexts.value;
-  const { id, name, site, created_at: createdAt, retired_at: retiredAt, metrics, excursions, maintenance } = device;
+  const { id, name, site, created_at: createdAt, retired_at: retiredAt, metrics, maintenance } = device;
+  const { excursions, silences } = splitSilences(device.excursions);
   const facts = [
     name !== null && id,
     site !== null && t.site(site),
@@ -45,6 +52,15 @@ export function DeviceRecord({ device, report, clock }: DeviceRecordProps) {
         {excursions.map((excursion) => (
           <ExcursionRecord key={excursion.alert} excursion={excursion} clock={clock} />
         ))}
+        {silences.length > 0 && (
+          <>
+            <h3>{t.silences}</h3>
+            {silences.map((silence) => (
+              <ExcursionRecord key={silence.alert} excursion={silence} clock={clock} />
+            ))}
+            <p class="soft small">{t.silencesHint}</p>
+          </>
+        )}
         {maintenance.length > 0 && (
           <>
             <h3>{t.maintenance}</h3>
@@ -103,8 +119,8 @@ function ExcursionRecord({ excursion, clock }: { readonly excursion: ReportExcur
   const noEnd = { active: t.ongoing, cancelled: cancelled.filter(Boolean).join(' '), cleared: t.unknown }[state];
   const side = condition === null ? '' : t.conditions[condition];
   const facts = [
-    [t.start, clock.time(excursion.started_at)],
-    [t.end, excursion.ended_at === null ? noEnd : clock.time(excursion.ended_at)],
+    [t.start, clock.time(excursion.started_at, 'second')],
+    [t.end, excursion.ended_at === null ? noEnd : clock.time(excursion.ended_at, 'second')],
     [t.duration, durationS === null ? '–' : formatExactDuration(durationS)],
     [
       condition === 'below' && measure === 'value' ? texts.value.excursion.lowest : t.peak,
@@ -114,17 +130,12 @@ function ExcursionRecord({ excursion, clock }: { readonly excursion: ReportExcur
           : '–'
         : formatExcursionValue(peak.value, excursion, texts.value, locale),
     ],
-    [
-      t.limit,
-      threshold === null || measure === 'boolean'
-        ? '–'
-        : `${side} ${formatExcursionValue(threshold, excursion, texts.value, locale)}`,
-    ],
+    [t.limit, threshold === null ? '–' : `${side} ${formatExcursionValue(threshold, excursion, texts.value, locale)}`],
   ];
   const labels = [
     texts.value.severity[excursion.severity],
     status !== 'Actual' && texts.value.status[status],
-    excursion.metric,
+    measure !== 'silence' && excursion.metric,
   ];
   return (
     <div class="excursion">
@@ -133,7 +144,7 @@ function ExcursionRecord({ excursion, clock }: { readonly excursion: ReportExcur
         <span class="soft">{labels.filter(Boolean).join(' · ')}</span>
       </h4>
       <dl>
-        {(measure === 'boolean' ? facts.slice(0, 3) : facts).map(([label, value]) => (
+        {(measure === 'boolean' || measure === 'silence' ? facts.slice(0, 3) : facts).map(([label, value]) => (
           <div key={label}>
             <dt>{label}</dt>
             <dd>{value}</dd>
@@ -165,8 +176,8 @@ function MetricRecord({ metric, device, report, clock }: DeviceRecordProps & { r
   const datesOf = (from: string, to: string | null) =>
     [from, to ?? report.to].map((iso) => clock.date(Date.parse(iso))) as [string, string];
   const marks = [
-    ...device.excursions
-      .filter((each) => each.metric === metric.metric)
+    ...splitSilences(device.excursions)
+      .excursions.filter((each) => each.metric === metric.metric)
       .map((each) => {
         const end = each.ended_at ?? (each.state === 'active' ? null : (each.cancelled_at ?? each.started_at));
         return [t.excursion, ...datesOf(each.started_at, end)] as const;

@@ -4,7 +4,7 @@ import { Table } from '../../components/layout.tsx';
 import { recordTexts } from '../../i18n/records.ts';
 import { userLocale } from '../../i18n/texts.ts';
 import { DeviceRecord, ScrollingTable } from './device-record.tsx';
-import { createMetricFormat, createReportClock } from './report-format.ts';
+import { createMetricFormat, createReportClock, splitSilences } from './report-format.ts';
 
 interface ReportDocumentProps {
   readonly report: Report;
@@ -51,7 +51,7 @@ export function ReportDocument({ report, metrics }: ReportDocumentProps) {
             <Table
               columns={[
                 ...[t.device, t.metric],
-                ...[t.min, t.max, t.mean, t.daysWithoutData, t.gaps, t.excursions].map(
+                ...[t.excursions, t.gaps, t.daysWithoutData, t.min, t.max, t.mean].map(
                   (name) => [name, 'num'] as const,
                 ),
               ]}
@@ -75,48 +75,50 @@ export function ReportDocument({ report, metrics }: ReportDocumentProps) {
   );
 }
 
-function SummaryRows({ device: { id, name, metrics, excursions } }: { readonly device: ReportDevice }) {
+function SummaryRows({ device }: { readonly device: ReportDevice }) {
+  const t = recordTexts.value;
+  const { metrics } = device;
+  const name = device.name ?? device.id;
+  const { excursions, silences } = splitSilences(device.excursions);
   const count = (value: number) => <td class={value > 0 ? 'num flagged' : 'num'}>{value}</td>;
-  if (metrics.length === 0) {
-    return (
-      <tr>
-        <td>{name ?? id}</td>
-        <td colSpan={6} class="flagged">
-          {recordTexts.value.noReadings}
-        </td>
-        {count(excursions.length)}
-      </tr>
-    );
-  }
-  // Silences, and alerts about a metric without statistics such as a door, get their own rows.
-  const subjects = excursions.map(({ measure, metric, headline }) =>
-    measure === 'silence' ? headline : (metric ?? headline),
-  );
+  const subjects = excursions.map(({ metric, headline }) => metric ?? headline);
+  const countOf = (subject: string) => count(subjects.filter((each) => each === subject).length);
+  // Alerts about a metric without statistics, such as a door, get their own rows.
   const unlisted = new Set(subjects.filter((subject) => !metrics.some(({ metric }) => metric === subject)));
+  const notes = [metrics.length === 0 && t.noReadings, silences.length > 0 && `${t.silences}: ${silences.length}`];
   return (
     <>
       {metrics.map((metric) => {
         const format = createMetricFormat(metric, userLocale.value.locale);
         return (
           <tr key={metric.metric}>
-            <td>{name ?? id}</td>
+            <td>{name}</td>
             <td>{format.label}</td>
+            {countOf(metric.metric)}
+            {count(metric.gaps.length)}
+            {count(metric.days.filter(({ readings }) => readings === 0).length)}
             <td class="num">{format.value(metric.min)}</td>
             <td class="num">{format.value(metric.max)}</td>
             <td class="num">{format.value(metric.mean)}</td>
-            {count(metric.days.filter(({ readings }) => readings === 0).length)}
-            {count(metric.gaps.length)}
-            {count(subjects.filter((subject) => subject === metric.metric).length)}
           </tr>
         );
       })}
       {[...unlisted].map((subject) => (
         <tr key={subject}>
-          <td>{name ?? id}</td>
-          <td colSpan={6}>{subject}</td>
-          {count(subjects.filter((each) => each === subject).length)}
+          <td>{name}</td>
+          <td>{subject}</td>
+          {countOf(subject)}
+          <td colSpan={5} />
         </tr>
       ))}
+      {notes.some(Boolean) && (
+        <tr>
+          <td>{name}</td>
+          <td colSpan={7} class="flagged">
+            {notes.filter(Boolean).join('. ')}
+          </td>
+        </tr>
+      )}
     </>
   );
 }

@@ -17,22 +17,26 @@ export function createReportClock(timeZone: string) {
     date: (ms: number): string => local(ms).slice(0, 10),
     offset: (iso: string): string => formatUtcOffset(offsetAt(Date.parse(iso))),
     /** Around a clock change, when a local time may occur twice, the offset is appended. */
-    time(iso: string): string {
+    time(iso: string, precision: 'minute' | 'second' = 'minute'): string {
       const ms = Date.parse(iso);
-      const text = local(ms).slice(0, 16).replace('T', NBSP);
+      const text = local(ms)
+        .slice(0, precision === 'second' ? 19 : 16)
+        .replace('T', NBSP);
       const isNearChange = offsetAt(ms - 2 * HOUR_MS) !== offsetAt(ms + 2 * HOUR_MS);
       return isNearChange ? `${text} (${formatUtcOffset(offsetAt(ms))})` : text;
     },
   };
 }
 
-/** `45 s`, `12 min` or `26 h 5 min`: a record needs more precision than the console's rounded durations. */
+/** `45 s`, `2 min 53 s` or `26 h 5 min`: a record needs more precision than the console's rounded durations. */
 export function formatExactDuration(seconds: number): string {
-  if (Math.round(seconds) < 60) return `${Math.round(seconds)}${NBSP}s`;
-  const minutes = Math.round(seconds / 60);
+  const whole = Math.round(seconds);
+  if (whole < 60) return `${whole}${NBSP}s`;
+  const minutes = whole < 3600 ? Math.floor(whole / 60) : Math.round(whole / 60);
   const parts = [
     minutes >= 60 && `${Math.floor(minutes / 60)}${NBSP}h`,
     minutes % 60 > 0 && `${minutes % 60}${NBSP}min`,
+    whole < 3600 && whole % 60 > 0 && `${whole % 60}${NBSP}s`,
   ];
   return parts.filter(Boolean).join(' ');
 }
@@ -59,11 +63,16 @@ export function createMetricFormat({ metric, unit, min, max, days }: ReportMetri
   };
 }
 
+/** A silence says nothing about the values, so it must not count as an excursion. */
+export const splitSilences = (alerts: readonly ReportExcursion[]) => ({
+  excursions: alerts.filter(({ measure }) => measure !== 'silence'),
+  silences: alerts.filter(({ measure }) => measure === 'silence'),
+});
+
 /** Formats the peak or the threshold of an excursion. */
 export function formatExcursionValue(value: number, excursion: ReportExcursion, t: Texts, locale: string): string {
   const { measure, unit, metric, threshold } = excursion;
   if (measure === 'boolean') return formatBoolean(value === 1, metric ?? '', t);
-  if (measure === 'silence') return formatExactDuration(value);
   if (measure === 'rate') return `${withUnit(formatSignificant(value, locale), unit)}/s`;
   if (measure !== 'value') return formatSignificant(value, locale);
   return formatInUnit(value, displayUnitOf(unit, threshold ?? value, metric ?? ''), locale);

@@ -51,7 +51,7 @@ test('the printed report has the daily values, gaps and excursions, and nothing 
     '2025-10-27 4.00 4.00 4.00 133 Incomplete',
     '2025-10-28 – – – 0 No data',
     '2025-10-27 07:01 to 2025-10-27 09:00 (1 h 59 min)',
-    'Start 2025-10-26 11:00 End 2025-10-26 11:30 Duration 30 min Peak 11.25 °C Limit above 8 °C',
+    'Start 2025-10-26 11:00:00 End 2025-10-26 11:30:00 Duration 30 min Peak 11.25 °C Limit above 8 °C',
     'Acknowledged by Ana Ruiz (ana): Door was ajar',
     'Moved the <b>fish</b> to fridge 2',
     'No numeric readings',
