@@ -206,12 +206,9 @@ class Gateway {
   }
 
   async #recoverQueue(): Promise<void> {
-    for (const record of await this.#queue.recover()) {
-      if (record.entry.receipt !== undefined) this.#receipts.add(record.entry.receipt);
-      this.#forwarder.route(record);
+    for (const { entry } of await this.#forwarder.recover()) {
+      if (entry.receipt !== undefined) this.#receipts.add(entry.receipt);
     }
-    // A sensor may have changed while the gateway was down.
-    this.#binaryStates.skipOffValues();
   }
 
   async #openInputs(): Promise<void> {

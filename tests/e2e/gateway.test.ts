@@ -246,7 +246,8 @@ describe('gateways on one platform', { concurrency: true }, () => {
     await eventually(async () => {
       assert.deepEqual(await storedValues('well', 'level'), range(-1, 101));
       assert.deepEqual(await storedValues('well', 'depth'), range(0, 300));
-      assert.deepEqual(await storedValues('well', 'smoke'), [true, true]);
+      // The alarm and its restatement, which is repeated if it was queued before the outage was noticed.
+      assert.match((await storedValues('well', 'smoke')).join(), /^true,true(,true)?$/);
     });
     await site.reaches('gateway_queue_readings', 0);
   });

@@ -6,7 +6,9 @@ export const binaryStateSchema = z.object({
   metric: z.string(),
   value: z.boolean(),
   timeUs: z.number(),
-  /** `live`: on its way. `missed`: too old for the live lane, so it must be restated. */
+  /** Time of the last restatement of this metric, whatever its value was. */
+  restatedUs: z.number().optional(),
+  /** `live`: on its way. `missed`: delayed, so it must be restated. */
   delivery: z.enum(['live', 'delivered', 'missed']),
 });
 export type BinaryState = z.output<typeof binaryStateSchema>;
@@ -15,8 +17,8 @@ const isBinary = (series: QueueEntry['series'][number]): series is ScalarSeries 
   'v' in series && typeof series.v === 'boolean';
 
 /**
- * The latest value of each binary metric. Smoke and leak sensors send only changes, so an alarm from during an outage
- * would otherwise wait at the end of the backlog.
+ * The latest value of each binary metric. Doors, smoke and leak sensors send only changes, so after a delay the gateway
+ * restates the value with the current time. That tells a rule how long it has held, and overtakes a backlog.
  */
 export class BinaryStates {
   readonly #states = new Map<string, BinaryState>();
@@ -38,18 +40,43 @@ export class BinaryStates {
       if (!isBinary(each)) continue;
       const key = `${device} ${each.n}`;
       const known = this.#states.get(key);
+      if (known?.restatedUs === each.t) {
+        if (known.value === each.v) known.delivery = delivery;
+        continue;
+      }
       // A state from the future was stamped by a wrong clock, and must not mask later changes.
       if (known !== undefined && known.timeUs > each.t && known.timeUs <= nowUs + 30e6) continue;
-      if (known?.timeUs === each.t && known.delivery === 'delivered') continue;
-      this.#states.set(key, { device, metric: each.n, value: each.v, timeUs: each.t, delivery });
+      const restatedUs = known?.restatedUs;
+      // Rules skip a reading that is dated before a restatement, so it needs its own.
+      const isMasked = restatedUs !== undefined && each.t < restatedUs && restatedUs <= nowUs + 30e6;
+      if (known?.timeUs === each.t && (isMasked || known.delivery !== 'live')) continue;
+      const state = { device, metric: each.n, value: each.v, timeUs: each.t, restatedUs };
+      this.#states.set(key, { ...state, delivery: isMasked ? 'missed' : delivery });
     }
   }
 
-  /** Returns the states that missed the live lane, each once. */
-  takeMissed(): BinaryState[] {
-    const missed = this.list().filter(({ delivery }) => delivery === 'missed');
-    for (const state of missed) state.delivery = 'delivered';
-    return missed;
+  /** Marks for restating the values that have been on their way since before `cutoffUs`. */
+  markDelayed(cutoffUs: number): void {
+    for (const state of this.#states.values()) {
+      if (state.delivery === 'live' && Math.max(state.timeUs, state.restatedUs ?? 0) < cutoffUs)
+        state.delivery = 'missed';
+    }
+  }
+
+  /** Returns a restatement of each missed value, once. */
+  takeRestatements(stampUs: () => number, mayRestate: (metric: string) => boolean): QueueEntry[] {
+    const entries: QueueEntry[] = [];
+    for (const state of this.#states.values()) {
+      if (state.delivery !== 'missed') continue;
+      state.delivery = 'delivered';
+      if (!mayRestate(state.metric)) continue;
+      state.restatedUs = stampUs();
+      entries.push({
+        device: state.device,
+        series: [{ n: state.metric, u: null, t: state.restatedUs, v: state.value }],
+      });
+    }
+    return entries;
   }
 
   /** Marks the values of these metrics that are on for restating: a rule saved after they were sent has not seen them. */

@@ -6,9 +6,8 @@ import type { DeviceSender } from './device-sender.ts';
 const MAX_CONCURRENT_REQUESTS = 32;
 /** Keeps a device at half of ingest's default quota. What arrives in between shares the next pack. */
 const MIN_REQUEST_INTERVAL_MS = 40;
-/** Memory bounds. Beyond them a device's oldest records go to the backlog. */
-const MAX_RECORDS = 20_000;
-const MAX_READINGS = 300_000;
+/** A request with more records than this is a bulk request. */
+const BULK_RECORDS = 50;
 /** Requests that take longer than this suggest a congested link. */
 const SLOW_REQUEST_MS = 500;
 
@@ -21,15 +20,26 @@ interface DeviceLane {
   sendingSinceMs: number | undefined;
 }
 
+/** Memory bounds. Beyond them a device's oldest records go to the backlog, except for its last `retainedPerDevice`. */
+export interface LaneLimits {
+  readonly records: number;
+  readonly readings: number;
+  readonly retainedPerDevice: number;
+}
+
 export interface LiveLaneOptions {
+  readonly limits: LaneLimits;
+  /** Many full packs at once would all time out on a slow link. Devices with little to send are not held up. */
+  readonly maxBulkRequests?: number;
   readonly senderOf: (device: string) => DeviceSender;
   readonly canSend: () => boolean;
-  readonly isFresh: (record: QueueRecord) => boolean;
+  /** Whether only devices with binary values or waveforms may send. */
+  readonly isUrgentOnly?: () => boolean;
   readonly onDelivered: (record: QueueRecord) => void;
   readonly onExpired: (record: QueueRecord) => void;
 }
 
-/** Sends recent readings from memory: in order and one request at a time for each device. */
+/** Sends readings from memory: in order and one request at a time for each device. */
 export class LiveLane {
   readonly #options: LiveLaneOptions;
   /** Devices that have something to send, longest waiting first. */
@@ -37,6 +47,7 @@ export class LiveLane {
   #records = 0;
   #readings = 0;
   #requests = 0;
+  #bulkRequests = 0;
   #isScheduled = false;
   #timer: NodeJS.Timeout | undefined;
 
@@ -61,16 +72,17 @@ export class LiveLane {
     lane.waiting.push(record);
     lane.isUrgent ||= series.some((each) => 'vi' in each || typeof each.v === 'boolean');
     this.#count(record, 1);
-    if (lane.waiting.length > 1 && (this.#records > MAX_RECORDS || this.#readings > MAX_READINGS)) {
+    const { records, readings, retainedPerDevice } = this.#options.limits;
+    if (lane.waiting.length > retainedPerDevice && (this.#records > records || this.#readings > readings)) {
       for (const oldest of lane.waiting.splice(0, 1)) this.#expire(oldest);
     }
     this.wake();
   }
 
-  /** Hands records that are no longer recent to the backlog. */
-  expire(): void {
+  /** Hands all other waiting records to the backlog. */
+  retain(isRetained: (record: QueueRecord) => boolean): void {
     for (const [device, lane] of this.#lanes) {
-      lane.waiting = lane.waiting.filter((record) => this.#options.isFresh(record) || this.#expire(record));
+      lane.waiting = lane.waiting.filter((record) => isRetained(record) || this.#expire(record));
       if (lane.waiting.length === 0 && lane.sendingSinceMs === undefined) this.#lanes.delete(device);
     }
   }
@@ -88,10 +100,12 @@ export class LiveLane {
     if (!this.#options.canSend()) return;
     const nowMs = performance.now();
     let nextMs = Infinity;
-    for (const isUrgent of [true, false]) {
+    for (const isUrgent of this.#options.isUrgentOnly?.() === true ? [true] : [true, false]) {
       for (const [device, lane] of this.#lanes) {
         if (this.#requests >= MAX_CONCURRENT_REQUESTS) return;
         if (lane.isUrgent !== isUrgent || lane.sendingSinceMs !== undefined || lane.waiting.length === 0) continue;
+        if (lane.waiting.length > BULK_RECORDS && this.#bulkRequests >= (this.#options.maxBulkRequests ?? Infinity))
+          continue;
         if (lane.sender.notBeforeMs <= nowMs) void this.#send(device, lane, nowMs);
         else nextMs = Math.min(nextMs, lane.sender.notBeforeMs);
       }
@@ -108,9 +122,12 @@ export class LiveLane {
     const records = lane.waiting.splice(0, end < 0 ? lane.waiting.length : Math.max(1, end));
     lane.sendingSinceMs = nowMs;
     lane.sender.notBeforeMs = nowMs + MIN_REQUEST_INTERVAL_MS;
+    const bulk = records.length > BULK_RECORDS ? 1 : 0;
     this.#requests += 1;
+    this.#bulkRequests += bulk;
     const isDone = await lane.sender.send(records.map(({ entry }) => entry));
     this.#requests -= 1;
+    this.#bulkRequests -= bulk;
     lane.sendingSinceMs = undefined;
     if (isDone) {
       for (const record of records) {

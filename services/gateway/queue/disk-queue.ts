@@ -92,14 +92,20 @@ export class DiskQueue {
     const { directory } = this.#options;
     await mkdir(directory, { recursive: true, mode: 0o700 });
     const files = (await readdir(directory)).sort();
-    const records: QueueRecord[] = [];
-    for (const [index, file] of files.entries()) {
+    for (const file of files) {
       if (file.endsWith('.log.tmp')) await rm(join(directory, file));
       const name = parseSegmentName(file);
       if (name === undefined) continue;
       const segment = this.#addSegment(name, 'sealed');
       this.#resize(segment, (await stat(join(directory, file))).size);
-      if (name.readings !== undefined && index < files.length - 2) continue;
+    }
+    const records: QueueRecord[] = [];
+    let remainingBytes = this.#bytes;
+    for (const [index, segment] of [...this.#segments].entries()) {
+      // By size too, because each restart during an outage leaves a small segment.
+      const isNewest = remainingBytes <= 2 * this.#segmentBytes || index >= this.#segments.size - 2;
+      remainingBytes -= segment.bytes;
+      if (segment.name.readings !== undefined && !isNewest) continue;
       for (const record of (await this.#read(segment)) ?? []) {
         record.isLive = true;
         segment.live.add(record.offset);

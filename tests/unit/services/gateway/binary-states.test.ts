@@ -2,14 +2,32 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { BinaryStates } from '../../../../services/gateway/forward/binary-states.ts';
 
+const restated = (states: BinaryStates, nowUs: number): string[] =>
+  states
+    .takeRestatements(
+      () => nowUs,
+      () => true,
+    )
+    .flatMap(({ series }) => series.map((each) => `${each.n} ${'v' in each && each.v}`));
+
 test('after a crash an alarm is restated, but no all-clear', () => {
   const saved = (metric: string, value: boolean) =>
     ({ device: 'd', metric, value, timeUs: 1, delivery: 'live' }) as const;
   const states = new BinaryStates([saved('smoke', true), saved('door', false)]);
   states.skipOffValues();
   states.record({ device: 'd', series: [{ n: 'door', u: null, t: 1, v: false }] }, 'missed', 100e6);
-  assert.deepEqual(
-    states.takeMissed().map(({ metric }) => metric),
-    ['smoke'],
-  );
+  assert.deepEqual(restated(states, 100e6), ['smoke true']);
+});
+
+test('a change that is dated before the last restatement is restated too', () => {
+  const door = (v: boolean, t: number) => ({ device: 'd', series: [{ n: 'door', u: null, t, v }] });
+  const states = new BinaryStates();
+  states.record(door(true, 1e6), 'missed', 100e6);
+  assert.deepEqual(restated(states, 100e6), ['door true']);
+  states.record(door(true, 100e6), 'live', 100e6);
+  states.record(door(false, 99e6), 'live', 101e6);
+  states.record(door(true, 100e6), 'delivered', 101e6);
+  states.record(door(false, 99e6), 'delivered', 101e6);
+  assert.deepEqual(restated(states, 101e6), ['door false']);
+  assert.deepEqual(restated(states, 102e6), []);
 });
