@@ -84,7 +84,8 @@ test('a backlog reaches people as one message and no machine, and a late leak re
     assert.match(mail.mails.map((each) => partOf(each, 'text/plain')).join('\n'), /cellar reports leak\./);
     const summary = mail.mails.find((each) => headerOf(each, 'subject').startsWith('Past alert: Too cold: fridge'));
     assert.ok(summary, subjects().join('\n'));
-    assert.equal(partOf(summary, 'text/plain').match(/Lowest: 0\.2.°C, below 2/g)?.length, DIPS);
+    // Only an excursion that was measured in time calls this value the lowest: detection misses the hold time.
+    assert.equal(partOf(summary, 'text/plain').match(/(?:Lowest:|measured) 0\.2.°C, below 2/g)?.length, DIPS);
 
     await post(cellar, [{ n: 'leak', t: nowS - 80, vb: false }]);
     await eventually(() =>
