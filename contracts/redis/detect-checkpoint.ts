@@ -6,7 +6,7 @@ import type { SenderClock } from '../../core/detection/engine/sender-clock.ts';
 import type { GeophoneState } from '../../core/detection/signal/geophone.ts';
 import type { MotionMonitorState } from '../../core/seismology/motion-monitor.ts';
 import { parseJsonWithSchema } from '../../core/text/parse-json-with.ts';
-import { motionMonitorStateSchema } from './motion.ts';
+import { motionMonitorStateSchema, stepFilterStateSchema } from './motion.ts';
 
 /** Optional fields of a rule's state in the detection checkpoint: queued axes, late readings, and the status of its alert. */
 
@@ -142,6 +142,7 @@ const stateSchemas = {
       z.object({
         value: z.number(),
         doubted: z.boolean().optional(),
+        steps: stepFilterStateSchema.optional(),
         passed: z.tuple([z.number(), z.number(), z.number()]).readonly().optional(),
       }),
     ),

@@ -23,6 +23,7 @@ const arrivalFields = {
     .object({ sinceUs: z.int(), intensity: z.number(), peakIntensity: z.number(), hasGrown: z.boolean() })
     .optional(),
   fault: z.enum(['knock', 'tilt']).optional(),
+  resumedUs: z.number().optional(),
 };
 
 export const stationMotionSchema = z.object({
@@ -33,6 +34,8 @@ export const stationMotionSchema = z.object({
 
 const n = z.number();
 
+export const stepFilterStateSchema = z.tuple([n, n, n, n]).readonly();
+
 export const motionMonitorStateSchema = z.object({
   axes: z.array(
     z.object({
@@ -40,6 +43,12 @@ export const motionMonitorStateSchema = z.object({
       ...{ timeUs: n, settledUs: n, periodS: n, held: n, accepted: n, meanStep: n, offset: n },
       integrators: z.tuple([n, n, n, n, n, n]),
       partial: z.tuple([n, n, n, n, n]),
+      input: z
+        .object({
+          steps: stepFilterStateSchema.optional(),
+          ...{ offsetChange: n, timeUs: n, value: n, changedUs: n, changedShare: n, repeats: n, resumedUs: n },
+        })
+        .optional(),
     }),
   ),
   frames: z.array(z.object({ index: n, ...peakFields, energy: n, shift: n })),
@@ -52,6 +61,7 @@ export const motionMonitorStateSchema = z.object({
         isArmed: z.boolean(),
         riseUs: n.optional(),
         tiltedUs: n.optional(),
+        resumedUs: n.optional(),
       },
       current: z.object({ ...peakFields, energy: n, logEnergy: n, shift: n, frames: n }),
       seconds: z.array(z.object({ ...peakFields, energy: n, continuity: n })),

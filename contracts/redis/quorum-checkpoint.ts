@@ -37,6 +37,7 @@ const measurementSchema = triggerSchema
   .extend({
     isFixed: z.boolean(),
     onset: z.object({ timeUs: z.int(), isSharp: z.boolean() }).optional(),
+    resumedUs: z.number().optional(),
     laterOnsetUs: z.int().optional(),
     untilUs: z.int(),
     peak: peakGroundMotionSchema,

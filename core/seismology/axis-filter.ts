@@ -143,7 +143,7 @@ function filterFrame(axis: AxisFilterState, timesUs: Float64Array, values: Float
     // The held sample is accepted unless the new one shows that it was a spike.
     const value = values[next] ?? 0;
     const step = Math.abs(held - accepted);
-    if (step <= SPIKE_STEPS * meanStep || Math.abs(value - accepted) >= SPIKE_RETURN_STEPS * meanStep) {
+    if (step <= SPIKE_STEPS * meanStep || Math.abs(value - accepted) > SPIKE_RETURN_STEPS * meanStep) {
       meanStep += (step - meanStep) / 16;
       accepted = held;
     }

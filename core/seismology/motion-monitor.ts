@@ -8,6 +8,7 @@ import {
   type AxisFilterState,
   type MotionFrame,
 } from './axis-filter.ts';
+import { initialAxisInputState, isInDropout, prepareAxisSamples, type AxisInputState } from './axis-input.ts';
 import {
   recordTrigger,
   initialMotionTrackerState,
@@ -26,9 +27,11 @@ export interface AxisSamples {
   readonly values: Float64Array;
 }
 
+type AxisState = AxisFilterState & { metric: string; input?: AxisInputState | undefined };
+
 /** State of one station's monitor. Mutated in place. */
 export interface MotionMonitorState {
-  axes: (AxisFilterState & { metric: string })[];
+  axes: AxisState[];
   /** Frames that not every axis has completed yet. */
   frames: MotionFrame[];
   tracker?: MotionTrackerState | undefined;
@@ -49,11 +52,21 @@ export function processMotionSamples(
   settings: PhasePickerSettings,
   triggerUs?: number,
 ): MotionReport | undefined {
-  for (const samples of message)
-    filterAxisSamples(axisOf(state, samples), samples.timesUs, samples.values, state.frames);
+  for (const samples of message) {
+    const { timesUs, values } = samples;
+    const axis = axisOf(state, samples);
+    if ((timesUs[timesUs.length - 1] ?? 0) <= axis.timeUs) continue;
+    // Only a checkpoint of an earlier version has an axis without this state.
+    const input = (axis.input ??= { ...initialAxisInputState(axis.timeUs), resumedUs: 0 });
+    filterAxisSamples(axis, timesUs, prepareAxisSamples(input, timesUs, values, settings.noiseFloor), state.frames);
+  }
   const frames = takeCompleteFrames(state);
   const tracker = (state.tracker ??= frames[0] && initialMotionTrackerState(frames[0].index * MOTION_FRAME_US));
   if (tracker === undefined) return undefined;
+  // A dropout is not a quiet period: it must not lower the noise level.
+  if (triggerUs === undefined && state.axes.every(({ input }) => input !== undefined && isInDropout(input)))
+    return undefined;
+  tracker.resumedUs = state.axes.reduce((latest, { input }) => Math.max(latest, input?.resumedUs ?? 0), 0);
   const { tiltedUs } = tracker;
   for (const frame of frames)
     if (frame.index * MOTION_FRAME_US >= tracker.untilUs) trackMotionFrame(tracker, frame, settings);
@@ -65,12 +78,12 @@ export function processMotionSamples(
   return pollMotionReport(tracker, triggerUs !== undefined);
 }
 
-function axisOf(state: MotionMonitorState, { metric, timesUs, values }: AxisSamples): AxisFilterState {
+function axisOf(state: MotionMonitorState, { metric, timesUs, values }: AxisSamples): AxisState {
   const firstUs = timesUs[0] ?? 0;
   const known = state.axes.find((axis) => axis.metric === metric);
   if (known !== undefined && !isSampleTimeJump(known, firstUs)) return known;
   if (known !== undefined) Object.assign(state, initialMotionMonitorState(), { tracker: undefined });
-  const axis = { metric, ...initialAxisFilterState(firstUs, values) };
+  const axis = { metric, ...initialAxisFilterState(firstUs, values), input: initialAxisInputState(firstUs) };
   state.axes.push(axis);
   return axis;
 }

@@ -6,6 +6,7 @@
  * the coda of another, where a trigger rule's long window is saturated.
  */
 import { MOTION_FRAME_US, type MotionFrame } from './axis-filter.ts';
+import { followsMissedOnset, isOnsetMissed } from './missed-onset.ts';
 import {
   maxPeakMotion,
   zeroPeakMotion,
@@ -46,6 +47,8 @@ export interface MotionTrackerState {
   seconds: OneSecondMotion[];
   noise?: (PeakGroundMotion & { energy: number }) | undefined;
   tiltedUs?: number | undefined;
+  /** Start of the data, or end of its latest gap. */
+  resumedUs?: number | undefined;
   burst?: Burst | undefined;
 }
 
@@ -59,6 +62,7 @@ interface Burst extends MotionSinceOnset {
   reportedUs: number;
   strong?: StrongMotion | undefined;
   fault?: MotionReport['fault'];
+  resumedUs?: MotionReport['resumedUs'];
   isOver: boolean;
 }
 
@@ -172,6 +176,7 @@ export function pollMotionReport(state: MotionTrackerState, isForced: boolean): 
     intensity,
     strong,
     fault,
+    resumedUs: burst.resumedUs,
   };
 }
 
@@ -187,7 +192,8 @@ function pick(state: MotionTrackerState, timeUs: number, { noiseFloor, warmUpS, 
   if (ratio < PICK_RATIO || state.riseUs === undefined || !state.isArmed) return;
   if (burst?.isSharp === true && state.riseUs - burst.onsetUs < PICK_HOLD_OFF_US) return;
   const isRuleBlind = burst?.isSharp === true || timeUs - state.disturbedUs < warmUpS * SECOND_US;
-  beginArrival(state, state.riseUs, true).isPick = canPick && isRuleBlind && !isTilted(state);
+  const arrival = beginArrival(state, state.riseUs, true);
+  arrival.isPick = canPick && isRuleBlind && !isTilted(state) && arrival.resumedUs === undefined;
 }
 
 function beginArrival(state: MotionTrackerState, onsetUs: number, isSharp: boolean): Burst {
@@ -195,6 +201,10 @@ function beginArrival(state: MotionTrackerState, onsetUs: number, isSharp: boole
   const background = maxPeakMotion(state.seconds.slice(0, HISTORY_SECONDS - 1));
   const arrival = (): MotionSinceOnset => ({ onsetUs, isSharp, peak: maxPeakMotion([state.current]), background });
   const isFirst = before === undefined || (!before.whole.isSharp && onsetUs - before.whole.onsetUs < PICK_HOLD_OFF_US);
+  // Only the first arrival after a gap can have been under way: the background of a later one is that arrival.
+  const gapEndUs = state.resumedUs ?? -Infinity;
+  const isMissed = (before === undefined || before.onsetUs < gapEndUs) && isOnsetMissed(arrival(), gapEndUs);
+  const resumedUs = isMissed ? gapEndUs : before?.resumedUs;
   state.burst = {
     ...arrival(),
     whole: isFirst ? arrival() : before.whole,
@@ -205,6 +215,7 @@ function beginArrival(state: MotionTrackerState, onsetUs: number, isSharp: boole
     reportedUs: 0,
     strong: before?.strong,
     fault: isTilted(state) ? 'tilt' : undefined,
+    resumedUs: followsMissedOnset(onsetUs, resumedUs ?? -Infinity) ? resumedUs : undefined,
     isOver: false,
   };
   return state.burst;

@@ -54,6 +54,11 @@ export interface MotionReport extends Readonly<MotionSinceOnset> {
   readonly strong?: StrongMotion | undefined;
   /** The motion since the onset was not ground motion: the sensor was knocked or tilted. */
   readonly fault?: 'knock' | 'tilt' | undefined;
+  /**
+   * Set if the station was already moving when its data resumed at this time, after a gap or a restart. The report's
+   * onsets are then not those of the earthquake.
+   */
+  readonly resumedUs?: number | undefined;
 }
 
 export const predominantFrequencyHz = ({ acceleration, velocity }: PeakGroundMotion): number =>

@@ -10,6 +10,7 @@
 import { fullReadingRange, ReadingColumns, type ReadingRange } from '../engine/reading-columns.ts';
 import type { ConditionEvaluation, NumericReading, RangeEvaluation } from '../engine/reading-evaluation.ts';
 import type { DeviationRule } from '../rules/rule.ts';
+import { isAccelerationName } from '../signal/acceleration-name.ts';
 import { BaselineTracker, type Baseline } from '../signal/baseline.ts';
 import { BurstTracker, type BurstState } from '../signal/burst.ts';
 import { InputFilter, type InputFilterState } from '../signal/input-conditioning.ts';
@@ -45,6 +46,11 @@ export function axesOf({ scope: { metrics } }: DeviationRule): readonly string[]
   return metrics.every((metric, index) => metrics.indexOf(metric) === index) ? metrics : [...new Set(metrics)];
 }
 
+/** A step is a sensor fault only in ground acceleration. In a pressure or a level, it may be the event. */
+function ignoresSteps({ emits, highpass_hz: cutOffHz, spike_s: spikeS, scope }: DeviationRule): boolean {
+  return emits === 'trigger' && cutOffHz !== undefined && spikeS > 0 && scope.metrics.every(isAccelerationName);
+}
+
 /**
  * Evaluates complete samples, each a reading of every axis in turn, up to and including the first that raises or clears
  * the condition, updates a trigger, or reaches `stopUs`. Stops before a sample that is not newer than the previous one;
@@ -59,10 +65,11 @@ export function evaluateDeviation(
   const axes = axesOf(rule);
   if (from % axes.length !== 0) return undefined;
   const { timesUs, values, device } = readings;
+  const stepNoiseFloor = ignoresSteps(rule) ? rule.noise_floor : undefined;
   const channels = metrics.map((metric) => ({
     metric,
     axis: axes.indexOf(metric),
-    filter: new InputFilter(rule.highpass_hz, ownProperty(before.inputs, metric)),
+    filter: new InputFilter(rule.highpass_hz, ownProperty(before.inputs, metric), stepNoiseFloor),
   }));
   const baseline = new BaselineTracker(rule, before.baseline);
   const hysteresis = new Hysteresis(rule, before, MEASURES);

@@ -59,6 +59,8 @@ export interface StationMeasurement extends Pick<Trigger, 'device' | 'site' | 'o
   readonly onset?: { readonly timeUs: number; readonly isSharp: boolean } | undefined;
   /** The station's second sharp onset, usually the S wave. */
   readonly laterOnsetUs?: number | undefined;
+  /** Set if the onset was lost in a gap in the station's data: the end of that gap. */
+  readonly resumedUs?: number | undefined;
   readonly untilUs: number;
   readonly peak: PeakGroundMotion;
   readonly background: PeakGroundMotion;
@@ -148,6 +150,7 @@ function untriggeredStations(
   // A station that began to move with the others does not count as quiet, even if the motion was too weak to trigger
   // it.
   const hasBegun = ({ device }: OnlineStation): boolean =>
+    moving?.get(device)?.resumedUs !== undefined ||
     (moving?.get(device)?.onsetUs ?? -Infinity) >= (voters[0]?.onsetUs ?? 0);
   return [...stations].filter((station) => votes.add(station) && !hasBegun(station));
 }

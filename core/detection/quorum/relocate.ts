@@ -51,14 +51,16 @@ export function relocateEvent(rule: QuorumRule, event: QuorumEvent, network: Sta
     if (sites.length < SITES_TO_LOCATE + (sharp >= SHARP_TO_LOCATE ? 0 : 1)) return event;
   }
   const origin = locateOrigin(rule, sites, network, later);
-  const isBetter = origin !== undefined && explainsAnchors(rule, event, origin);
+  const isBetter =
+    origin !== undefined && explainsAnchors(rule, event, origin) && explainsMissedOnsets(rule, event, origin);
   return { ...event, origin: isBetter ? origin : before, locatedFrom: count };
 }
 
 /** The first onset of each station: its vote, or the start of its motion if it has no vote. */
 function onsetsOf(rule: QuorumRule, event: QuorumEvent): readonly Trigger[] {
-  const { members, measurements = [], origin } = event;
-  const [first] = members;
+  const { measurements = [], origin } = event;
+  const members = timedMembersOf(event);
+  const [first] = event.members;
   // Triggers in the coda say nothing about the origin.
   const votes = members.filter(
     (member) =>
@@ -84,6 +86,22 @@ function onsetsOf(rule: QuorumRule, event: QuorumEvent): readonly Trigger[] {
   return [...votes, ...others];
 }
 
+/** The members without the stations whose onset was lost in a gap. What those pick later is an S wave or an aftershock. */
+function timedMembersOf({ members, measurements = [] }: QuorumEvent): readonly Trigger[] {
+  const untimed = new Set(measurements.filter(({ resumedUs }) => resumedUs !== undefined).map(({ device }) => device));
+  return untimed.size === 0 ? members : members.filter(({ device }) => !untimed.has(device));
+}
+
+/** Strong motion that was under way when its station's data resumed cannot come from a later earthquake. */
+function explainsMissedOnsets(rule: QuorumRule, { measurements = [] }: QuorumEvent, origin: EventOrigin): boolean {
+  const reached = measurements.flatMap(({ position, resumedUs, isStrong }) =>
+    resumedUs === undefined || !isStrong
+      ? []
+      : [phaseResidualsS(rule, origin, { position, onsetUs: resumedUs }).fastS >= -arrivalToleranceS(rule)],
+  );
+  return reached.filter(Boolean).length >= reached.length / 2;
+}
+
 function laterOnsetsOf({ measurements = [] }: QuorumEvent, sites: readonly Trigger[]): readonly WaveArrival[] {
   const firstUs = new Map(sites.map(({ device, onsetUs }) => [device, onsetUs]));
   return measurements.flatMap(({ device, position, onset, laterOnsetUs }) => {
@@ -100,8 +118,9 @@ function isWithinWave(rule: QuorumRule, origin: EventOrigin, trigger: Trigger): 
 }
 
 /** Many late, weak onsets must not outvote the earliest and the strongest stations. */
-function explainsAnchors(rule: QuorumRule, { members, origin: before }: QuorumEvent, origin: EventOrigin): boolean {
-  const voters = independentVoters(members);
+function explainsAnchors(rule: QuorumRule, event: QuorumEvent, origin: EventOrigin): boolean {
+  const { origin: before } = event;
+  const voters = independentVoters(timedMembersOf(event));
   const strongest = voters.toSorted((a, b) => b.peak - a.peak);
   const anchors = [...new Set([...voters.slice(0, ANCHORS), ...strongest.slice(0, ANCHORS)])];
   const explained = (by: EventOrigin, isOfWave: typeof matchesPredictedArrival): number =>

@@ -41,8 +41,10 @@ export function triggerMessageOf(
   ...[id, rule, device, transition]: Parameters<typeof triggerFromTransition>
 ): TriggerMessage {
   const { motion } = transition;
+  // The end of a gap in the middle of the shaking is not an onset, so it is no vote.
+  const isMotionOnly = transition.kind === 'raised' && motion?.resumedUs !== undefined;
   const message = {
-    kind: triggerMessageKindOf(transition),
+    kind: isMotionOnly ? 'moving' : triggerMessageKindOf(transition),
     trigger: triggerFromTransition(id, rule, device, transition),
     ...(motion !== undefined && { motion: { ...motion, isFixed: device.isMobile !== true } }),
   };

@@ -14,6 +14,7 @@ import { ReadingColumns } from '../engine/reading-columns.ts';
 import { isDeviceInRuleScope, type RuleIndex, type RuleTargetDevice } from '../engine/rule-index.ts';
 import { isRuleScheduledAndUnmuted } from '../rules/active-hours.ts';
 import type { DeviceRule } from '../rules/rule.ts';
+import { isAccelerationName } from './acceleration-name.ts';
 import { readsGeophones } from './geophone.ts';
 
 /** A motion report that is not attached to a transition of the same message. */
@@ -39,8 +40,6 @@ interface MonitoredRule {
 }
 
 export const ACCELERATION_UNIT = 'm/s2';
-/** A metric without a unit is treated as acceleration if its name matches. */
-const ACCELERATION_NAME = /^(acc|accel|acceleration)([_.-]?[xyzen])?$/i;
 /** Far beyond any accelerometer's range; keeps the filters finite. */
 const MAX_ACCELERATION_M_S2 = 1e4;
 /** For trigger rules that have no noise floor of their own. */
@@ -128,7 +127,7 @@ function withMotion(caused: TransitionWithReadingIndex, motion: MotionReport): T
 
 function monitoredOf(rule: DeviceRule): MonitoredRule {
   const unit = 'unit' in rule ? rule.unit : undefined;
-  const isNamed = metricsOf(rule).every((metric) => ACCELERATION_NAME.test(metric));
+  const isNamed = metricsOf(rule).every(isAccelerationName);
   const scale = unit === undefined ? 1 : converterBetween(unit, ACCELERATION_UNIT)?.scale(1);
   const isDeviation = rule.kind === 'deviation';
   return {

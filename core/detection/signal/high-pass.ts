@@ -22,6 +22,11 @@ export class HighPassFilter {
     return [this.#input, this.#once, this.#twice];
   }
 
+  /** Compensates for a change in the input's offset, so that it causes no output. */
+  shiftInput(change: number): void {
+    this.#input += change;
+  }
+
   /** Filters one sample, taken `elapsedS` after the previous one, and returns the output. */
   add(input: number, elapsedS: number): number {
     if (elapsedS !== this.#elapsedS) {

@@ -1,3 +1,4 @@
+import { JUMP_STEPS, StepFilter, type StepFilterState } from '../../seismology/step-filter.ts';
 import { HighPassFilter, type HighPassState } from './high-pass.ts';
 
 /** Checkpointed state of one metric's input filter. */
@@ -8,6 +9,8 @@ export interface InputFilterState {
   readonly doubted?: boolean | undefined;
   /** State of the high-pass filter, if the rule has one. */
   readonly passed?: HighPassState | undefined;
+  /** State of the step filter, if the rule has one. */
+  readonly steps?: StepFilterState | undefined;
 }
 
 /**
@@ -21,8 +24,12 @@ export class InputFilter {
   #value = NaN;
   #isRejected: boolean;
   #highPass: HighPassFilter | undefined;
+  readonly #steps: StepFilter | undefined;
 
-  constructor(cutOffHz: number | undefined, state: InputFilterState | undefined) {
+  /** @param stepNoiseFloor if given, steps in the offset that stand out from this noise are removed first */
+  constructor(cutOffHz: number | undefined, state: InputFilterState | undefined, stepNoiseFloor?: number) {
+    this.#steps =
+      stepNoiseFloor === undefined ? undefined : new StepFilter(stepNoiseFloor, JUMP_STEPS.trigger, state?.steps);
     this.#cutOffHz = cutOffHz;
     this.#value = state?.value ?? NaN;
     this.#isRejected = state?.doubted === true;
@@ -32,6 +39,9 @@ export class InputFilter {
   get state(): InputFilterState {
     const value = this.#value;
     const passed = this.#highPass?.state;
+    const steps = this.#steps?.state;
+    if (steps !== undefined)
+      return this.#isRejected ? { value, doubted: true, passed, steps } : { value, passed, steps };
     if (!this.#isRejected) return passed === undefined ? { value } : { value, passed };
     return passed === undefined ? { value, doubted: true } : { value, doubted: true, passed };
   }
@@ -42,12 +52,23 @@ export class InputFilter {
    * @param maxStep largest change from the previous sample that is accepted without confirmation
    * @param elapsedS time since the previous sample
    */
-  add(value: number, maxStep: number, elapsedS: number): number {
+  add(given: number, maxStep: number, elapsedS: number): number {
+    const value = this.#steps === undefined ? given : this.#removeSteps(this.#steps, given);
     this.#isRejected = !this.#isRejected && Math.abs(value - this.#value) > maxStep;
     if (!this.#isRejected) this.#value = value;
     if (this.#highPass !== undefined) return this.#highPass.add(this.#value, elapsedS);
     if (this.#cutOffHz === undefined) return this.#value;
     this.#highPass = new HighPassFilter(this.#cutOffHz, [this.#value, 0, 0]);
     return 0;
+  }
+
+  #removeSteps(steps: StepFilter, given: number): number {
+    const value = steps.add(given);
+    if (steps.offsetChange !== 0) {
+      this.#value += steps.offsetChange;
+      this.#highPass?.shiftInput(steps.offsetChange);
+      steps.offsetChange = 0;
+    }
+    return value;
   }
 }

@@ -3,9 +3,14 @@ import { leastSeriousStatus } from '../../../alerts/alert.ts';
 import { distanceM } from '../../../geo/position.ts';
 import { correctNearSource, type LocatedAmplitude } from '../../../seismology/near-source.ts';
 import { intensityClass } from '../../../seismology/intensity.ts';
-import { estimateMagnitude, MIN_SIGNAL_TO_NOISE, peakDelayS } from '../../../seismology/magnitude.ts';
-import type { ShakingEstimate } from '../../../seismology/shaking.ts';
-import { estimateShaking, maxWarnedDistanceM, peakIntensity } from '../../../seismology/warned-area.ts';
+import { estimateMagnitude, MIN_SIGNAL_TO_NOISE, peakDelayS, ruptureDurationS } from '../../../seismology/magnitude.ts';
+import { expectedFootprints, type ShakingEstimate } from '../../../seismology/shaking.ts';
+import {
+  estimateShaking,
+  maxWarnedDistanceM,
+  peakIntensity,
+  type ShakingInput,
+} from '../../../seismology/warned-area.ts';
 import type { QuorumRule } from '../../rules/rule.ts';
 import type { EventOrigin } from '../origin.ts';
 import { phaseResidualsS, eventStatusOf, type StationMeasurement, type QuorumEvent } from '../quorum-event.ts';
@@ -21,17 +26,40 @@ const MIN_S_AFTER_P_S = 1.5;
 /** A magnitude increase of this size is published immediately instead of at the next one-second update. */
 const URGENT_GROWTH = 0.5;
 
-/** Undefined until there are enough measurements. */
+/**
+ * Undefined until there are enough measurements. If stations later disagree or turn out to be faulty, the published
+ * estimate stays until a new one replaces it.
+ */
 export function estimateEventShaking(rule: QuorumRule, event: QuorumEvent): ShakingEstimate | undefined {
   const { origin, shaking: before } = event;
   const stations = trustedStations(rule, event).filter((station) => hasSignal(event, station));
   const amplitudes =
-    origin === undefined ? [] : stations.map((station) => amplitudeOf(rule, origin, station, before?.magnitude));
+    origin === undefined
+      ? []
+      : stations
+          .filter((station) => !hasMissedPeak(rule, origin, station, before?.magnitude))
+          .map((station) => amplitudeOf(rule, origin, station, before?.magnitude));
   const magnitude = origin && estimateMagnitude(correctNearSource(amplitudes, origin));
   const measured = stations.filter(({ isFixed }) => isFixed);
-  const source = origin && magnitude !== undefined ? { position: origin.position, magnitude } : undefined;
+  const source = origin && magnitude !== undefined ? { position: origin.position, magnitude } : sourceOf(before);
   const shaking = estimateShaking({ source, measured, sWaveMS: rule.wave?.slow_m_s ?? Infinity }, before);
-  return source === undefined && shaking.warned.length === 0 ? before : shaking;
+  return expectedFootprints(shaking).length === 0 ? before : shaking;
+}
+
+function sourceOf(shaking: ShakingEstimate | undefined): ShakingInput['source'] {
+  const { source, magnitude } = shaking ?? {};
+  return source && magnitude !== undefined ? { position: { lat: source.lat, lon: source.lon }, magnitude } : undefined;
+}
+
+/** Whether the station's data resumed only after the strongest shaking, so that it would understate the magnitude. */
+function hasMissedPeak(
+  rule: QuorumRule,
+  origin: EventOrigin,
+  { position, resumedUs }: StationMeasurement,
+  magnitude: number | undefined,
+): boolean {
+  if (resumedUs === undefined) return false;
+  return phaseResidualsS(rule, origin, { position, onsetUs: resumedUs }).slowS > ruptureDurationS(magnitude ?? 0) / 2;
 }
 
 /** Mistaking an S wave for a P wave adds a whole magnitude unit, so ambiguous motion is treated as the S wave. */

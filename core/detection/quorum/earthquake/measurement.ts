@@ -84,12 +84,16 @@ function measure(
   const isOwnWhole = isOwn(whole.onsetUs);
   const isOwnLatest = isOwnWhole || (isOwn(station.onsetUs) && isSeismicPhaseOf(rule, event, trigger));
   const first = isOwnWhole ? whole : isOwnLatest ? station : undefined;
+  const resumedUs = known?.resumedUs ?? (known?.onset === undefined ? station.resumedUs : undefined);
   const hasOnset =
-    first !== undefined && (first.isSharp || first.peak.acceleration >= MIN_ONSET_GAIN * first.background.acceleration);
+    resumedUs === undefined &&
+    first !== undefined &&
+    (first.isSharp || first.peak.acceleration >= MIN_ONSET_GAIN * first.background.acceleration);
   const onset = known?.onset ?? (hasOnset ? { timeUs: first.onsetUs, isSharp: first.isSharp } : undefined);
-  const isLater = isOwnLatest && station.isSharp && onset !== undefined && station.onsetUs > onset.timeUs;
+  const isTimed = station.isSharp && station.resumedUs === undefined;
+  const isLater = isOwnLatest && isTimed && onset !== undefined && station.onsetUs > onset.timeUs;
   return {
-    ...{ device, site, owner, position, status, isFixed, onset, untilUs },
+    ...{ device, site, owner, position, status, isFixed, onset, resumedUs, untilUs },
     laterOnsetUs: known?.laterOnsetUs ?? (isLater ? station.onsetUs : undefined),
     peak: maxPeakMotion([first?.peak ?? recent, known?.peak ?? recent]),
     background: known?.background ?? first?.background ?? recent,

@@ -57,6 +57,13 @@ test('a quiet station reports nothing, also through an electrical spike', () => 
   assert.deepEqual(reportsOf(messagesOf((elapsedS) => (elapsedS === 12.5 ? 3 : 0))), []);
 });
 
+test('a step in the offset and a fill with zeros are not motion, also across checkpoints', () => {
+  const restored = (state: MotionMonitorState) => motionMonitorStateSchema.parse(JSON.parse(JSON.stringify(state)));
+  const messages = messagesOf((elapsedS) => (elapsedS < 9.95 ? 0 : 2));
+  for (const { values } of messages.slice(15, 18).flat()) values.fill(0);
+  assert.deepEqual(reportsOf(messages, restored), []);
+});
+
 test('a tone has its analytic velocity and displacement at any sample rate, also a misstated one', () => {
   for (const options of [{ hz: 30 }, { hz: 100 }, { hz: 30, statedHz: 31.25 }]) {
     const reports = reportsOf(messagesOf(tone, options));
@@ -83,7 +90,7 @@ test('a knock and a tilt are reported as faults, never as strong motion', () => 
     elapsedS < ONSET_S ? 0 : 3 * Math.exp((ONSET_S - elapsedS) / 0.1) * Math.sin(90 * elapsedS);
   for (const [fault, signal] of [
     ['knock', knock],
-    ['tilt', (elapsedS: number) => (elapsedS < ONSET_S ? 0 : 2)],
+    ['tilt', (elapsedS: number) => 2 * Math.min(1, Math.max(0, (elapsedS - ONSET_S) / 0.2))],
   ] as const) {
     const reports = reportsOf(messagesOf(signal));
     assert.equal(reports.at(-1)?.fault, fault);
