@@ -44,17 +44,13 @@ test('the shipped rules find Pleasant Hill within 10 km and 0.5 magnitude units'
 });
 
 test('the text shows the warning, a late one as negative, and its assumptions', { skip }, async () => {
-  // Without lead time the onsets are lost, and the warning comes after the S wave.
-  const period = ['--from', '2019-10-15T05:33:43.81Z', '--to', '2019-10-15T05:34:00Z'];
   const origins = ['--origin', `${CATALOGUE.time},37.938,-122.057,14`, '--origin', '2019-10-15T06:00,37,-122,5'];
-  const { stdout } = await backtest(
-    '--miniseed',
-    PLEASANT_HILL,
-    ...period,
-    ...origins,
-    '--place',
-    'Concord,37.97,-122.03',
-  );
+  const args = ['--miniseed', PLEASANT_HILL, '--to', '2019-10-15T05:34:00Z', '--place', 'Concord,37.97,-122.03'];
+  const textFrom = async (from: string) => (await backtest(...args, ...origins, '--from', from)).stdout;
+  // Without lead time the onsets are lost, and the warning comes after the S wave.
+  const late = await textFrom('2019-10-15T05:33:43.81Z');
+  assert.match(late, /location +not located.*\n +magnitude +not estimated/);
+  const stdout = await textFrom('2019-10-15T05:33:20Z');
   assert.match(
     stdout,
     /catalogue +2019-10-15T05:33:42.810Z; the estimate is [\d.]+ km away[^]*No alert matches .*T06:00/,
@@ -64,7 +60,7 @@ test('the text shows the warning, a late one as negative, and its assumptions', 
     /warned at .* s after the estimated origin and [\d.]+ s after the catalogue origin\n +location +37\.\d+, -122\.\d+ .*\n +magnitude +\d\.\d final/,
   );
   assert.match(stdout, /votes +\d+ of \d+ stations/);
-  assert.match(stdout, /Concord .* -\d\.\d s \(too late\)[^]*no network/);
+  assert.match(late, /Concord .* -\d\.\d s \(too late\)[^]*no network/);
 });
 
 test('no earthquake is a normal result with reasons, and --rule replaces the shipped rules', async () => {
