@@ -6,7 +6,8 @@ import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
-import { findStoredAlert, authorNameOf, unixMsSql, alertNotFound } from './stored-alert.ts';
+import { findStoredAlert, authorNameOf, unixMsSql } from './stored-alert.ts';
+import { refuseAlertChange } from './warned-alert.ts';
 import { waitUntilAlertsPersisted } from './wait-for-stored-alerts.ts';
 import { toIsoTimestamp, optionalTokenName } from './wire.ts';
 import { tokenNameSql } from '../../identity/tokens/token-names.ts';
@@ -37,7 +38,8 @@ export async function addComment(
 ): Promise<Outcome<AlertComment>> {
   await waitUntilAlertsPersisted(stores);
   const { database } = stores;
-  if ((await findStoredAlert(database, actor, alertId)) === undefined) return alertNotFound(alertId);
+  if ((await findStoredAlert(database, actor, alertId)) === undefined)
+    return await refuseAlertChange(database, actor, alertId);
   return await changeWithAudit(database, actor, 'operator', async (client) => {
     const { rows } = await client.query<StoredComment>(
       `INSERT INTO alert_comments (alert_id, author, text) VALUES ($1, $2, $3) RETURNING ${COMMENT}`,

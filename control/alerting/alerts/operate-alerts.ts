@@ -8,6 +8,7 @@ import { errorOutcome, type Outcome, fieldErrorOutcome } from '../../outcome.ts'
 import type { Stores } from '../../stores.ts';
 import { filterActiveRecords, loadAlertRecords } from './alert-records.ts';
 import { findStoredAlert, authorNameOf, alertNotFound } from './stored-alert.ts';
+import { refuseAlertChange } from './warned-alert.ts';
 import { waitUntilAlertsPersisted } from './wait-for-stored-alerts.ts';
 import { coversZones } from '../../zone-scope.ts';
 import { spansOtherZones } from './spans-other-zones.ts';
@@ -127,7 +128,7 @@ async function findRecord(
   if (database !== undefined) {
     await waitUntilAlertsPersisted({ redis, database });
     const alert = await findStoredAlert(database, actor, alertId);
-    if (alert === undefined) return alertNotFound(alertId);
+    if (alert === undefined) return await refuseAlertChange(database, actor, alertId);
     if (alert.state !== 'active') return alertAlreadyEnded(alertId);
   }
   const records = await loadAlertRecords(redis, database === undefined ? actor : { zones: null });

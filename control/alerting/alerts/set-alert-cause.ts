@@ -5,7 +5,8 @@ import { changeWithAudit } from '../../change-with-audit.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 import { spansOtherZones } from './spans-other-zones.ts';
-import { findStoredAlert, authorNameOf, alertNotFound } from './stored-alert.ts';
+import { findStoredAlert, authorNameOf } from './stored-alert.ts';
+import { refuseAlertChange } from './warned-alert.ts';
 import { waitUntilAlertsPersisted } from './wait-for-stored-alerts.ts';
 
 /**
@@ -21,7 +22,7 @@ export async function setAlertCause(
   await waitUntilAlertsPersisted(stores);
   const { database } = stores;
   const alert = await findStoredAlert(database, actor, alertId);
-  if (alert === undefined) return alertNotFound(alertId);
+  if (alert === undefined) return await refuseAlertChange(database, actor, alertId);
   const isShared = await spansOtherZones(database, actor, alert);
   return await changeWithAudit(database, actor, 'operator', async (client) => {
     const { rows } = await client.query<{ cause: string | null }>('SELECT cause FROM alerts WHERE id = $1 FOR UPDATE', [

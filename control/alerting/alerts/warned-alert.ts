@@ -2,7 +2,8 @@
 import type { Pool } from 'pg';
 import { toPublicEvidence, toPublicPosition } from '../../../core/alerts/public-view.ts';
 import type { Actor } from '../../actor.ts';
-import { findStoredAlert, alertVisibleSql, type StoredAlert } from './stored-alert.ts';
+import { errorOutcome, type Outcome } from '../../outcome.ts';
+import { alertNotFound, findStoredAlert, alertVisibleSql, type StoredAlert } from './stored-alert.ts';
 
 /** SQL condition: the alert `a` is outside the actor's zones (`$1`) but warns one of them. */
 export const OUTSIDE_ALERT_AFFECTS_ZONES_SQL = `(a.rule_kind = 'quorum' AND NOT ${alertVisibleSql('$1')} AND EXISTS (
@@ -20,6 +21,12 @@ export async function findReadableAlert(database: Pool, actor: Actor, id: string
     `(${alertVisibleSql('$1')} OR ${OUTSIDE_ALERT_AFFECTS_ZONES_SQL})`,
   );
   return alert && redactOutsideAlert(alert);
+}
+
+/** The error for changing an alert that is not in the actor's zones. A hidden alert looks like a missing one. */
+export async function refuseAlertChange(database: Pool, actor: Actor, id: string): Promise<Outcome<never>> {
+  if ((await findReadableAlert(database, actor, id)) === undefined) return alertNotFound(id);
+  return errorOutcome('forbidden', `${id} only warns your zones: ask an operator of the zones that detected it`);
 }
 
 /** Reduces an alert outside the actor's zones to an allow-list of fields. Never spread the original into the result. */

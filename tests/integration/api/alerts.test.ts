@@ -312,8 +312,11 @@ test('an earthquake that only warns a zone is readable there in the public view,
     ['PUT', 'acknowledgement', {}],
     ['POST', 'cancellation', { reason: 'No' }],
     ['POST', 'comments', { text: 'Hello' }],
-    ['GET', 'waveforms', undefined],
+    ['PUT', 'cause', { text: 'Hello' }],
   ] as const) {
-    assert.equal((await api.ask(method, `${path}/${suffix}`, { token: elsewhere, body })).status, 404, suffix);
+    const reply = await api.ask(method, `${path}/${suffix}`, { token: elsewhere, body });
+    assert.equal(reply.status, 403, suffix);
+    assert.match(String(reply.body['detail']), /only warns your zones/);
   }
+  assert.equal((await api.ask('GET', `${path}/waveforms`, { token: elsewhere })).status, 404);
 });
