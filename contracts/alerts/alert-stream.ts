@@ -82,6 +82,8 @@ export const streamServerMessageSchema = z.discriminatedUnion('type', [
     reconnect: z.object({ min_ms: z.number().nonnegative(), max_ms: z.number().positive() }),
     /** Whether the client must authenticate before subscribing. */
     token_required: z.boolean(),
+    /** The server's time in Unix microseconds, for clients whose clock is wrong. */
+    time_us: z.number().optional(),
   }),
   z.object({
     type: z.literal('authenticated'),

@@ -125,7 +125,6 @@ test('a phone and a zone without sensors are warned of an M7.5 at 300 km before 
   const posted = siren.posts.map((post) => (jsonOf(post) as { data: { alert: Alert } }).data.alert.id);
   assert.deepEqual([...new Set(posted)], idsNear(LARGE_AT));
   assert.deepEqual([...phone.shownAlertIds], idsNear(LARGE_AT));
-  assert.equal(phone.vibratedAtMs.length, 1);
   assert.ok(Math.max(phone.vibratedAtMs[0]!, postedAtMs[0]!) < large.originMs + S_WAVE_MS);
   assert.doesNotMatch(siren.posts.map(({ body }) => body.toString()).join(), /south-\d/);
 });

@@ -41,6 +41,7 @@ export class AlertClient implements AsyncIterable<AlertMessage> {
   #connection: Connection | undefined;
   #state: ClientState = 'waiting';
   #hasSubscribed = false;
+  #clockOffsetMs = 0;
   readonly #flags = { hearing: true, restricted: false };
 
   /** Connects immediately. */
@@ -82,6 +83,16 @@ export class AlertClient implements AsyncIterable<AlertMessage> {
     return this.#flags.restricted;
   }
 
+  /** The server's time in Unix milliseconds, for countdowns. It is the device's time until the first connection. */
+  now(): number {
+    return Date.now() + this.#clockOffsetMs;
+  }
+
+  /** Calls the token function again. Call it when the user signs in or out, or their zones change. */
+  refreshToken(): void {
+    this.#auth.refresh();
+  }
+
   /** Adds an event listener. Returns a function that removes it. */
   on<Type extends keyof ClientEvents>(type: Type, listener: (event: ClientEvents[Type]) => void): () => void {
     return this.#listeners.add(type, listener);
@@ -114,6 +125,7 @@ export class AlertClient implements AsyncIterable<AlertMessage> {
     if (this.#state === 'waiting') return this.#connect();
     // Probe first: under load, a new handshake takes seconds.
     this.#connection?.probe({ type: 'subscribe', filters: this.#filters.current }, () => this.#connect());
+    this.#auth.retryNow();
   }
 
   close(): void {
@@ -186,6 +198,7 @@ export class AlertClient implements AsyncIterable<AlertMessage> {
     if (connection !== this.#connection) this.#connection?.close();
     this.#connection = connection;
     connection.handlers = this.#handlers;
+    this.#clockOffsetMs = connection.clockOffsetMs ?? this.#clockOffsetMs;
     // Another token may grant other zones, and the server reports that only within a connection.
     if (this.#hasSubscribed && this.#auth.hasToken) this.#filters.hasUnreportedChange = true;
     this.#hasSubscribed = true;

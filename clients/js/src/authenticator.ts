@@ -15,6 +15,7 @@ const MAX_TIMER_MS = 2_000_000_000;
 /** Replies of a fully public server, without and with keys. Both leave the subscription unaffected. */
 const TOKEN_NOT_NEEDED = 'no token is needed here';
 const TOKEN_IGNORED = 'it is ignored because this server is public';
+const TOKEN_REQUIRED = 'the server requires a token: set the option token';
 
 export interface AuthenticatorHost {
   readonly open: (handlers: ConnectionHandlers) => Connection;
@@ -36,6 +37,8 @@ export class Authenticator {
   #connection: Connection | undefined;
   #replacement: Connection | undefined;
   #phase: 'required' | 'optional' | 'anonymous' | 'ready' | undefined;
+  /** The current connection's token; undefined if it has none. */
+  #token: string | undefined;
   #requestCount = 0;
   /** The number of the newest request that returned a token. */
   #lastAnswered = 0;
@@ -54,9 +57,9 @@ export class Authenticator {
     return this.#phase === 'anonymous';
   }
 
-  /** A token for an HTTP request. Prefers the connection's, because the token function may be slow. */
+  /** A token for an HTTP request. It is the connection's, so that both have the same access. */
   async getToken(): Promise<string | undefined> {
-    return (this.#phase === 'ready' ? this.#tokens.lastSent : undefined) ?? (await this.#tokens.get());
+    return this.#phase === 'ready' ? this.#token : await this.#tokens.get();
   }
 
   /** Call it on `hello`. */
@@ -76,7 +79,22 @@ export class Authenticator {
   stop(): void {
     this.#timers.stopAll();
     this.#replacement?.close();
-    this.#connection = this.#replacement = this.#phase = undefined;
+    this.#connection = this.#replacement = this.#phase = this.#token = undefined;
+  }
+
+  /** Calls the token function now. Without a connection, the next one does. */
+  refresh(): void {
+    if (this.#connection === undefined || !this.#tokens.isRenewable) return;
+    // Its token may be that of a user who has signed out since.
+    this.#replacement?.close();
+    this.#replacement = undefined;
+    void this.#request();
+  }
+
+  /** Refreshes a connection that has no token. */
+  retryNow(): void {
+    const hasProceeded = this.#phase === 'ready' || this.isAnonymous;
+    if (hasProceeded && this.#token === undefined && this.#replacement === undefined) this.refresh();
   }
 
   onAuthenticated(expiresInS: number): void {
@@ -102,9 +120,9 @@ export class Authenticator {
     this.#requestAfter(REQUEST_TIMEOUT_MS);
     try {
       const token = await this.#tokens.get();
-      if (token === undefined) throw new Error('no token: set the option token, or return one from its function');
+      if (token === undefined && this.#phase === 'required') throw new Error(TOKEN_REQUIRED);
       // Sending it again would end the connection, and with it the alerts that need no token.
-      if (this.#phase !== 'required' && this.#tokens.isRejected(token)) {
+      if (token !== undefined && this.#phase !== 'required' && this.#tokens.isRejected(token)) {
         throw new Error('the server rejected this token: supply a new one');
       }
       // A token requested for an earlier connection is used too: a slow function might otherwise never be in time.
@@ -117,12 +135,14 @@ export class Authenticator {
     }
   }
 
-  #use(token: string): void {
+  #use(token: string | undefined): void {
     const connection = this.#connection;
     if (connection === undefined || this.#replacement !== undefined) return;
     this.#timers.stop('request');
-    if (this.isAnonymous) return this.#openReplacement(token);
-    this.#send(connection, token);
+    // A connection can neither replay again nor give up its token.
+    if (this.isAnonymous || (token === undefined && this.#token !== undefined)) return this.#openReplacement(token);
+    if (token !== undefined) this.#send(connection, token);
+    this.#token = token;
     if (this.#phase !== 'ready') this.#proceed(connection, 'ready');
   }
 
@@ -136,18 +156,22 @@ export class Authenticator {
     this.#host.report(problem);
   }
 
-  #openReplacement(token: string): void {
+  #openReplacement(token: string | undefined): void {
     const lost = (problem: Problem): void => {
       replacement.close();
       this.#replacement = undefined;
       this.onError(problem);
-      this.#retry({ code: 'no-token', detail: `only public alerts arrive: ${problem.detail}` });
+      this.#retry({ code: 'no-token', detail: `the new token was not applied: ${problem.detail}` });
     };
     const received = (message: ServerMessage): void => {
-      if (message.type === 'hello') return this.#send(replacement, token);
-      if (message.type !== 'authenticated' && message.type !== 'error') return;
-      if (message.type === 'error' && !isFromPublicServer(message)) return lost(message);
+      if (message.type === 'hello') {
+        if (token !== undefined) return this.#send(replacement, token);
+        if (message.token_required) return this.#host.failed({ code: 'no-token', detail: TOKEN_REQUIRED });
+      } else if (message.type === 'error') {
+        if (!isFromPublicServer(message)) return lost(message);
+      } else if (message.type !== 'authenticated') return;
       this.#replacement = undefined;
+      this.#token = token;
       this.#proceed(replacement, 'ready');
       if (message.type === 'authenticated') this.onAuthenticated(message.expires_in_s);
     };

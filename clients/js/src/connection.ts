@@ -1,6 +1,6 @@
 import type { Problem } from './client-types.ts';
 import type { WebSocketConstructor, WebSocketLike } from './globals.ts';
-import { parseServerMessage, type ClientMessage, type ServerMessage } from './messages.ts';
+import { parseServerMessage, type ClientMessage, type HelloMessage, type ServerMessage } from './messages.ts';
 import { Timers } from './timers.ts';
 
 const SUBPROTOCOL = 'telltale.v1';
@@ -20,6 +20,9 @@ export interface ConnectionHandlers {
 /** One WebSocket with a watchdog. It calls no handler after `close()`. */
 export class Connection {
   handlers: ConnectionHandlers;
+  /** The server's clock minus this device's, in milliseconds; undefined if unknown. */
+  clockOffsetMs: number | undefined;
+  readonly #openedAtMs = Date.now();
   readonly #socket: WebSocketLike;
   readonly #timers = new Timers<'idle' | 'probe'>();
   #idleTimeoutMs = HELLO_TIMEOUT_MS;
@@ -67,13 +70,20 @@ export class Connection {
   #receive(data: unknown): void {
     if (this.#isClosed) return;
     const message = parseServerMessage(data);
-    if (message?.type === 'hello') this.#idleTimeoutMs = message.heartbeat_s * MAX_MISSED_HEARTBEATS * 1000;
+    if (message?.type === 'hello') this.#onHello(message);
     if (message?.type === 'reconnect') this.#reconnectAfterMs = message.after_ms;
     this.#resetIdleTimer();
     // While live, only the probe's reply counts: other messages may have been buffered before the app was suspended.
     if (!this.#isLive || message?.type === 'subscribed') this.#timers.stop('probe');
     if (message?.type === 'live') this.#isLive = true;
     if (message !== undefined) this.handlers.received(message);
+  }
+
+  #onHello({ heartbeat_s: heartbeatS, time_us: timeUs }: HelloMessage): void {
+    this.#idleTimeoutMs = heartbeatS * MAX_MISSED_HEARTBEATS * 1000;
+    // A later `hello` was buffered while the app was suspended, so its time is stale.
+    const isFresh = Date.now() - this.#openedAtMs <= HELLO_TIMEOUT_MS;
+    if (timeUs !== undefined && isFresh) this.clockOffsetMs = timeUs / 1000 - Date.now();
   }
 
   #resetIdleTimer(): void {

@@ -128,6 +128,8 @@ export interface HelloMessage extends Place {
   readonly heartbeat_s: number;
   readonly reconnect: { readonly min_ms: number; readonly max_ms: number };
   readonly token_required: boolean;
+  /** The server's time in Unix microseconds. Older servers omit it. */
+  readonly time_us?: number | undefined;
 }
 
 export type ServerMessage =

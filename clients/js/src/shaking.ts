@@ -13,7 +13,7 @@ export interface LocalShaking {
    * extreme.
    */
   readonly intensityClass: number;
-  /** The highest intensity that any version of the alert predicted here. Filters use this value. */
+  /** The highest intensity that any version of the alert predicted here, or 1 if below 3. Filters use this value. */
   readonly warnedIntensity: number;
   /** When the S wave arrives, Unix microseconds. Undefined while the earthquake is not located. */
   readonly arrivalUs: number | undefined;

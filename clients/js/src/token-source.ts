@@ -1,6 +1,8 @@
 import { Backoff } from './backoff.ts';
 
-export type TokenOption = string | (() => string | Promise<string>);
+/** Null, undefined or an empty string means that the user is signed out. */
+type Token = string | null | undefined;
+export type TokenOption = string | (() => Token | Promise<Token>);
 
 const RETRY = { min_ms: 1000, max_ms: 30_000 };
 /** A rejection may be temporary, as during a key rotation, but each further one costs a reconnect. */
@@ -26,13 +28,10 @@ export class TokenSource {
     return typeof this.#option === 'function';
   }
 
-  get lastSent(): string | undefined {
-    return this.#lastSent;
-  }
-
   async get(): Promise<string | undefined> {
     const option = this.#option;
-    return typeof option === 'function' ? await option() : option;
+    const token = typeof option === 'function' ? await option() : option;
+    return token === null || token === '' ? undefined : token;
   }
 
   markSent(token: string): void {

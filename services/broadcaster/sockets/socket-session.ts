@@ -94,6 +94,7 @@ export class WebSocketSession implements SubscriberTransport {
       heartbeat_s: heartbeatS,
       reconnect,
       token_required: this.#needsToken,
+      time_us: Date.now() * 1000,
     });
     if (token !== undefined && policy.tokens !== undefined) this.#run(this.#authenticate(token));
   }

@@ -43,8 +43,10 @@ async function active(
 }
 
 test('who says nothing gets everything that is actual, from where it came', async () => {
+  const beforeUs = Date.now() * 1000;
   const silent = await broadcaster.open([]);
   const hello = await silent.told('hello');
+  assert.ok(beforeUs <= hello.time_us! && hello.time_us! <= Date.now() * 1000, 'hello lacks the time');
   assert.equal(hello.heartbeat_s, 1);
   assert.equal(hello.token_required, false);
   await log.append('raised', { subject: 'before-live', status: 'Actual' });

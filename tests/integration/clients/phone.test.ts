@@ -7,6 +7,7 @@ import { createTransition } from '../../support/alert-requests.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { ScriptedAlerts, type ScriptedConnection } from '../../support/scripted-alerts.ts';
+import { shakingOfMagnitude } from '../../support/shaking.ts';
 
 const HERE = { lat: 35.4, lon: -119 };
 const START = { epoch: 'e1', cursor: '1-0' };
@@ -181,10 +182,30 @@ test('the alarm screen vibrates once for an alert that began before its start, u
   connection.tell({ type: 'alert', epoch: 'e1', cursor: '3-0', ...transition('cancelled', 1, 7) });
   await connection.flush();
   assert.equal(phone.isVibrating, false);
+});
+
+test("the alarm screen goes by the server's clock: it vibrates when the class rises, but not after the shaking", async () => {
+  await using server = await ScriptedAlerts.open();
+  using phone = new AlarmScreen(server.url, HERE);
   // The phone's clock is an hour ahead.
-  connection.tell({ type: 'alert', epoch: 'e1', cursor: '4-0', ...transition('raised', 3, 1, 3600) });
-  await connection.flush();
-  assert.deepEqual([phone.vibratedAtMs.length, phone.isVibrating], [2, true]);
+  const serverUs = (Date.now() - 3_600_000) * 1000;
+  const earthquake = (alert: number, version: number, magnitude: number, ageS: number): Transition => {
+    const origin = { ...HERE, depth_m: 10_000, time_us: serverUs - ageS * 1e6, error_m: 1000 };
+    const evidence = { rule_version: 1, readings: [], origin, shaking: shakingOfMagnitude(HERE, magnitude) };
+    return { ...transition('updated', alert, version, 3600), evidence };
+  };
+  const connection = await server.connection(0);
+  connection.hello({ time_us: serverUs });
+  connection.live(START.cursor);
+  await listActive(server, 0, earthquake(1, 1, 5, 0), earthquake(2, 1, 5, 120));
+  await eventually(() => assert.ok(phone.isComplete, 'the board is incomplete'));
+  const counts = [phone.vibratedAtMs.length];
+  for (const [at, alert] of [earthquake(1, 2, 5, 0), earthquake(1, 3, 7, 0), earthquake(2, 2, 7, 120)].entries()) {
+    connection.tell({ type: 'alert', epoch: 'e1', cursor: `${at + 2}-0`, ...alert });
+    await connection.flush();
+    counts.push(phone.vibratedAtMs.length);
+  }
+  assert.deepEqual(counts, [1, 1, 2, 2]);
 });
 
 test('after a reconnect the alarm screen vibrates only for missed alerts that are still active', async () => {

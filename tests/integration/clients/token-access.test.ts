@@ -30,7 +30,7 @@ const unavailable = (): Promise<string> => Promise.reject(new Error('backend dow
 const flood = (subject: string, zone = 'south') => ({ subject, status: 'Actual' as const, zones: [zone] });
 
 /** A client with a board on a real broadcaster. Tests replace its `token` function. */
-async function openApp(token: () => Promise<string>, mode = 'earthquakes') {
+async function openApp(token: () => Promise<string | null>, mode = 'earthquakes') {
   const redis = await startRedis();
   const log = new TestAlertLog(redis.url);
   await projectQuorums(log.redis);
@@ -119,6 +119,30 @@ test('the board follows zones that changed while the client was offline', async 
   app.token = () => sign(['north']);
   await app.interrupt();
   await app.shows(['northern'], true);
+});
+
+test('the stream and the board follow a user who signs in, changes zones and signs out', async () => {
+  const signedOut = () => Promise.resolve(null);
+  await using app = await openApp(signedOut);
+  await app.log.append('raised', flood('northern', 'north'));
+  await app.log.append('raised', flood('southern'));
+  app.token = () => sign(['south']);
+  app.client.reconnectNow();
+  await app.shows(['southern'], true);
+  await app.log.append('raised', flood('southern-2'));
+  await app.shows(['southern', 'southern-2'], true);
+
+  app.token = () => sign(['north']);
+  assert.equal((await app.client.active()).alerts.length, 2, 'the request must use the token of the stream');
+  app.client.refreshToken();
+  await app.shows(['northern'], true);
+
+  app.token = signedOut;
+  app.client.refreshToken();
+  await app.shows([], true);
+  await app.log.append('updated', flood('northern', 'north'));
+  await app.log.append('raised', quorumOf('earthquake', '1-0'));
+  await eventually(() => assert.deepEqual(app.events, ['raised southern-2', 'raised earthquake']));
 });
 
 test('on a fully public server, a late token repeats nothing and an invalid one restricts nothing', async () => {
