@@ -16,3 +16,8 @@ export const MAX_CLOCK_AHEAD_MS = 30_000;
 export function serialiseShardEpoch(epoch: ShardEpoch): string {
   return `${epoch.createdMs}:${epoch.rejectAtOrBeforeMs}`;
 }
+
+export function parseShardEpoch(text: string): ShardEpoch {
+  const [createdMs = 0, rejectAtOrBeforeMs = 0] = text.split(':').map(Number);
+  return { createdMs, rejectAtOrBeforeMs };
+}

@@ -10,10 +10,11 @@ import { createMetricsRegistry } from '../../platform/metrics/registry.ts';
 import { appendSecurityEvents } from '../../platform/redis/append-security-events.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import { RunLoop } from '../../platform/lifecycle/run-loop.ts';
-import { createIngestHeartbeat, HEARTBEAT_INTERVAL_MS } from '../../platform/redis/ingest-heartbeat.ts';
+import { HEARTBEAT_INTERVAL_MS } from '../../platform/redis/ingest-heartbeat.ts';
 import { RegistryVersionWatcher } from '../../platform/redis/registry-version-watcher.ts';
 import { SourceBlockStore } from '../../platform/redis/source-blocks.ts';
 import { AdmissionQueue } from './admit/admission-queue.ts';
+import { createHeartbeatPass } from './admit/heartbeat-pass.ts';
 import { requireCompleteTls, type IngestConfig } from './config.ts';
 import { watchChunkFeatureFlag } from './chunk-feature-flag.ts';
 import { openRedisConnections, type RedisConnections } from './connections.ts';
@@ -139,10 +140,7 @@ export async function startIngest(context: Context): Promise<void> {
   // Closed before the server, which waits for all pending responses.
   resources.defer('registry requests', () => requests.close());
   await server.listen();
-  const beat = createIngestHeartbeat(redis);
-  // Skip the heartbeat while ingest rejects everything, so that devices are not reported offline for it. Errors are
-  // ignored: the missing heartbeat is the signal, and the connection logs its own outage.
-  const pass = async (): Promise<void> => (admissions.isRejectingAll ? undefined : await beat().catch(() => undefined));
+  const pass = createHeartbeatPass(redis, config.shardCount, admissions);
   const heartbeat = new RunLoop({ name: 'heartbeat', log, pass, pauseMs: HEARTBEAT_INTERVAL_MS });
   // Not awaited: an unresponsive Redis must not delay shutdown.
   resources.defer('heartbeat', () => void heartbeat.close());
