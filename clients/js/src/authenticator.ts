@@ -39,6 +39,8 @@ export class Authenticator {
   #phase: 'required' | 'optional' | 'anonymous' | 'ready' | undefined;
   /** The current connection's token; undefined if it has none. */
   #token: string | undefined;
+  /** True after a token ended a connection. The next is tried on a second one, because it may fail as well. */
+  #wasRefused = false;
   #requestCount = 0;
   /** The number of the newest request that returned a token. */
   #lastAnswered = 0;
@@ -66,14 +68,16 @@ export class Authenticator {
   start(connection: Connection, isRequired: boolean): void {
     this.#connection = connection;
     this.#phase = isRequired ? 'required' : 'optional';
-    if (!isRequired) {
-      if (!this.hasToken) return this.#proceed(connection, 'ready');
+    if (!isRequired && !this.hasToken) return this.#proceed(connection, 'ready');
+    if (!isRequired && this.#wasRefused) this.#proceed(connection, 'anonymous');
+    else if (!isRequired) {
       this.#timers.start('wait', OPTIONAL_TOKEN_WAIT_MS, () => this.#proceed(connection, 'anonymous'));
       this.#timers.start('late', REPORT_LATE_AFTER_MS, () =>
         this.#host.report({ code: 'no-token', detail: 'the token is late: only public alerts arrive' }),
       );
     }
-    void this.#request();
+    // A listener may have closed the client.
+    if (this.#connection === connection) void this.#request();
   }
 
   stop(): void {
@@ -110,8 +114,9 @@ export class Authenticator {
 
   /** Records a rejected token. Returns false for a reply that is no problem. */
   onError({ code, detail }: Problem): boolean {
-    const isRejection = code === 'token-expired' || code === 'unauthorized';
-    if (isRejection && !detail.endsWith(TOKEN_IGNORED)) this.#tokens.markRejected();
+    const isRejection = (code === 'token-expired' || code === 'unauthorized') && !detail.endsWith(TOKEN_IGNORED);
+    if (isRejection) this.#tokens.markRejected();
+    if (isRejection || code === 'too-many-connections') this.#wasRefused = true;
     return detail !== TOKEN_NOT_NEEDED;
   }
 
@@ -186,7 +191,10 @@ export class Authenticator {
 
   #proceed(connection: Connection, phase: 'anonymous' | 'ready'): void {
     this.#timers.stop('wait');
-    if (phase === 'ready') this.#timers.stop('late');
+    if (phase === 'ready') {
+      this.#timers.stop('late');
+      this.#wasRefused = false;
+    }
     this.#connection = connection;
     this.#phase = phase;
     this.#host.ready(connection);

@@ -111,6 +111,18 @@ for (const failure of ['slow', 'failing'] as const) {
   });
 }
 
+test('a function whose every token is rejected still gets earthquakes, and the rest once one is accepted', async () => {
+  await using app = await openApp(sign);
+  app.token = () => Promise.resolve(`invalid-${Math.random()}`);
+  await app.interrupt(() => app.log.append('raised', flood('missed')));
+  await app.log.append('raised', quorumOf('earthquake', '1-0'));
+  await app.shows(['earthquake'], false);
+  app.token = sign;
+  app.client.refreshToken();
+  await app.shows(['earthquake', 'missed'], true);
+  assert.deepEqual(app.events, ['raised earthquake', 'raised missed']);
+});
+
 test('the board follows zones that changed while the client was offline', async () => {
   await using app = await openApp(() => sign(['south']));
   await app.log.append('raised', flood('northern', 'north'));
