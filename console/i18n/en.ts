@@ -167,9 +167,9 @@ export const en = {
     cancel: 'Cancel alert…',
     cancelTitle: 'Cancel this alert?',
     cancelHint:
-      'Everyone who was notified is told that it was a false alarm, with your reason. A real alert needs no cancelling: it resolves automatically. While its condition holds, a cancelled alert is not raised again. For an earthquake, the reason also appears on the public page, if enabled.',
+      'Everyone who was notified is told that it was a false alarm, with your reason. A real alert needs no cancelling: it resolves automatically. A cancelled alert is raised again only if its severity rises. For an earthquake, the reason also appears on the public page, if enabled.',
     cancelDeviceHint:
-      'Everyone who was notified is told that it was a false alarm, with your reason. This rule then stays silent for this device until the condition has ended and returned, even if it gets worse. If the problem is real, acknowledge the alert instead.',
+      'Everyone who was notified is told that it was a false alarm, with your reason. This rule then stays silent for this device until the severity rises, or the condition ends and returns. If the problem is real, acknowledge the alert instead.',
     cancelReason: 'Reason',
     cancelConfirm: 'Cancel alert',
     dismissCancelDialog: 'Keep alert',

@@ -171,9 +171,9 @@ export const es: Texts = {
     cancel: 'Cancelar alerta…',
     cancelTitle: '¿Cancelar esta alerta?',
     cancelHint:
-      'Se comunica a todos los notificados que fue una falsa alarma, con su motivo. Una alerta real no se cancela: se resuelve automáticamente. Mientras se cumpla su condición, una alerta cancelada no se vuelve a emitir. Si es un terremoto, el motivo también aparece en la página pública, si está activada.',
+      'Se comunica a todos los notificados que fue una falsa alarma, con su motivo. Una alerta real no se cancela: se resuelve automáticamente. Una alerta cancelada solo se vuelve a emitir si aumenta su gravedad. Si es un terremoto, el motivo también aparece en la página pública, si está activada.',
     cancelDeviceHint:
-      'Se comunica a todos los notificados que fue una falsa alarma, con su motivo. Esta regla no volverá a avisar de este dispositivo hasta que la condición termine y se repita, aunque empeore. Si el problema es real, confirme la alerta en lugar de cancelarla.',
+      'Se comunica a todos los notificados que fue una falsa alarma, con su motivo. Esta regla no volverá a avisar de este dispositivo hasta que aumente la gravedad, o la condición termine y se repita. Si el problema es real, confirme la alerta en lugar de cancelarla.',
     cancelReason: 'Motivo',
     cancelConfirm: 'Cancelar alerta',
     dismissCancelDialog: 'Mantener alerta',

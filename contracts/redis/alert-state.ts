@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { severitySchema } from '../../core/alerts/alert.ts';
 import type { AlertState } from '../../core/alerts/alert-state.ts';
 
 /** JSON value in the `redisKeys.alertState` hash. */
@@ -8,26 +9,45 @@ const alertStateSchema = z
     version: z.int(),
     active: z.boolean(),
     cancelled: z.boolean().optional(),
+    cancelled_severity: severitySchema.optional(),
     cause: z.tuple([z.int(), z.int(), z.int()]),
   })
-  .transform(({ alert_id: alertId, version, active, cancelled, cause: [entryMs, entrySeq, index] }): AlertState => ({
-    alertId,
-    version,
-    active,
-    ...(cancelled === true && { cancelled }),
-    cause: { entryMs, entrySeq, index },
-  }));
+  .transform(
+    ({
+      alert_id: alertId,
+      version,
+      active,
+      cancelled,
+      cancelled_severity: cancelledSeverity,
+      cause: [entryMs, entrySeq, index],
+    }): AlertState => ({
+      alertId,
+      version,
+      active,
+      ...(cancelled === true && { cancelled }),
+      ...(cancelledSeverity !== undefined && { cancelledSeverity }),
+      cause: { entryMs, entrySeq, index },
+    }),
+  );
 
 export function parseAlertState(json: string): AlertState {
   return alertStateSchema.parse(JSON.parse(json));
 }
 
-export function serialiseAlertState({ alertId, version, active, cancelled, cause }: AlertState): string {
+export function serialiseAlertState({
+  alertId,
+  version,
+  active,
+  cancelled,
+  cancelledSeverity,
+  cause,
+}: AlertState): string {
   return JSON.stringify({
     alert_id: alertId,
     version,
     active,
     cancelled,
+    cancelled_severity: cancelledSeverity,
     cause: [cause.entryMs, cause.entrySeq, cause.index],
   });
 }

@@ -1,4 +1,4 @@
-import { alertIdOf, type TransitionKind } from './alert.ts';
+import { alertIdOf, type Severity, type TransitionKind } from './alert.ts';
 
 /**
  * Log position of the reading that caused a transition: entry id and index within the entry. A subject's causes are all
@@ -17,6 +17,8 @@ export interface AlertState {
   readonly active: boolean;
   /** True if an operator cancelled the alert; its condition may still hold. */
   readonly cancelled?: boolean | undefined;
+  /** The severity at the cancellation. Release 38b2dba does not record it. */
+  readonly cancelledSeverity?: Severity | undefined;
   readonly cause: ReadingLogPosition;
 }
 

@@ -54,7 +54,7 @@ export function addAlertCommands(program: Command): void {
     );
   addCommand(alerts, {
     usage: 'cancel <alert-id>',
-    description: 'cancel a false alert; it can be raised again only after its condition clears and recurs',
+    description: 'cancel a false alert; it is raised again if its severity rises, or its condition ends and returns',
     examples: ['alerts cancel 3f1c9a52-7b1e-8d04-9c55-0a61f2c4e7b9 --by ana --note "A door was slammed."'],
   })
     .requiredOption('--by <name>', 'your name')

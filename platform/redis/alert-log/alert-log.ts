@@ -166,12 +166,11 @@ export class AlertLog {
   async append({ cause, transition: given }: TransitionRequest, fence: LeaseFence): Promise<Transition | undefined> {
     const field = `${given.rule}|${given.subject}`;
     const decide: Decide = (state, record) => {
-      // An earthquake alert that an operator cancelled is raised again as a new alert if its severity increases.
+      // An alert that an operator cancelled is raised again as a new alert if its severity increases.
       const exceedsCancelled =
         state?.cancelled === true &&
         given.kind === 'updated' &&
-        given.evidence.shaking !== undefined &&
-        !isSeverityAtLeast(record?.transition.severity ?? 'Extreme', given.severity);
+        !isSeverityAtLeast(state.cancelledSeverity ?? record?.transition.severity ?? 'Extreme', given.severity);
       const transition = exceedsCancelled ? { ...given, kind: 'raised' as const } : given;
       const next = decideTransition(transition, state, transition.kind, cause);
       const before = transition.kind === 'raised' ? undefined : record?.transition;
@@ -191,7 +190,7 @@ export class AlertLog {
 
   /**
    * Appends an operator's action on an active alert; returns undefined if the alert has ended. A cancelled alert is
-   * raised again only after its condition clears and recurs.
+   * raised again only if its severity increases, or after its condition clears and recurs.
    */
   async appendByOperator(action: OperatorAction): Promise<Transition | undefined> {
     const { field, alertId, kind, name, note, until, asked } = action;
@@ -211,7 +210,9 @@ export class AlertLog {
             : acknowledgementFields(name, until)),
         ...(note !== undefined && { note }),
       };
-      return { next, transition };
+      // The state outlives the record, which is pruned an hour after the cancellation.
+      const cancelledSeverity = kind === 'cancelled' ? last.severity : undefined;
+      return { next: { ...next, state: { ...next.state, cancelledSeverity } }, transition };
     };
     return await this.#write(field, { lease: 'operator', token: 0 }, decide, { asked });
   }

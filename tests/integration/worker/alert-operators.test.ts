@@ -115,6 +115,18 @@ test('a cancelled alert comes back when what it was about comes back, and not be
   assert.deepEqual(await describeTransitions(redis), ['raised dev-1 1', 'cancelled dev-1 2', 'raised dev-1 1']);
 });
 
+test('a cancelled flood is raised again when its severity rises, also hours later', async () => {
+  await using stores = await openWorkerStores();
+  const log = new AlertLog(stores.redis);
+  const raised = await log.append(transitionRequest('raised', 1, { severity: 'Moderate' }), FENCE);
+  await act(log, raised?.alert_id, 'cancelled');
+  await new AlertStatePruner(stores.redis).pass(Date.now() + 7_200_000);
+  assert.equal(await log.append(transitionRequest('updated', 2, { severity: 'Moderate' }), FENCE), undefined);
+  const again = await log.append(transitionRequest('updated', 3, { severity: 'Severe' }), FENCE);
+  assert.deepEqual([again?.kind, again?.version, again?.severity], ['raised', 1, 'Severe']);
+  assert.notEqual(again?.alert_id, raised?.alert_id);
+});
+
 test('alerts are forgotten a while after their end, and active ones are not', async () => {
   await using stores = await openWorkerStores();
   const { redis } = stores;
