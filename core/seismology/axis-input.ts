@@ -1,5 +1,5 @@
 /** Prepares the samples of one axis for the motion filters: removes steps, and finds gaps and dropouts. */
-import { JUMP_STEPS, StepFilter, type StepFilterState } from './step-filter.ts';
+import { StepFilter, type StepFilterState } from './step-filter.ts';
 
 /** Mutated in place. Times are Unix microseconds. */
 export interface AxisInputState {
@@ -52,7 +52,7 @@ export function prepareAxisSamples(
 ): Float64Array {
   if (output.length < values.length) output = new Float64Array(2 * values.length);
   const prepared = output;
-  const steps = new StepFilter(noiseFloor, JUMP_STEPS.integral, state.steps);
+  const steps = new StepFilter(noiseFloor, state.steps);
   steps.offsetChange = state.offsetChange;
   let { timeUs: lastUs, value: last, changedUs, changedShare, repeats } = state;
   for (let index = 0; index < values.length; index += 1) {

@@ -18,7 +18,7 @@ import {
   type PeakGroundMotion,
   type StrongMotion,
 } from './motion.ts';
-import { intensityUnlessImpact, sustainedIntensity } from './strong-motion.ts';
+import { intensityUnlessImpact, MAX_FREQUENCY_HZ, sustainedIntensity } from './strong-motion.ts';
 
 export interface PhasePickerSettings {
   /** In m/s². */
@@ -204,7 +204,11 @@ function beginArrival(state: MotionTrackerState, onsetUs: number, isSharp: boole
   // Only the first arrival after a gap can have been under way: the background of a later one is that arrival.
   const gapEndUs = state.resumedUs ?? -Infinity;
   const isMissed = (before === undefined || before.onsetUs < gapEndUs) && isOnsetMissed(arrival(), gapEndUs);
-  const resumedUs = isMissed ? gapEndUs : before?.resumedUs;
+  // Thunder or traffic at the end of a gap must not cost the station its next onset.
+  const wasSeismic =
+    before !== undefined &&
+    !(predominantFrequencyHz(before.whole.peak) > MAX_FREQUENCY_HZ && before.whole.peak.velocity > 0);
+  const resumedUs = isMissed ? gapEndUs : wasSeismic ? before.resumedUs : undefined;
   state.burst = {
     ...arrival(),
     whole: isFirst ? arrival() : before.whole,

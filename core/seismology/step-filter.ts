@@ -11,10 +11,10 @@
 export type StepFilterState = readonly [last: number, meanStep: number, before: number, plateau: number];
 
 /**
- * Minimum height of a jump, in mean sample-to-sample differences. A trigger reacts to low steps, and is not harmed if a
- * few real samples are replaced. An integral is: they add a false displacement.
+ * Minimum height of a jump, in mean sample-to-sample differences. Real onsets reach about 20, and replacing their
+ * samples would delay the trigger and add a false displacement.
  */
-export const JUMP_STEPS = { trigger: 8, integral: 30 };
+const JUMP_STEPS = 30;
 /** Maximum roughness of a plateau, in the same unit. */
 const PLATEAU_STEPS = 4;
 /** Minimum height of a jump, in noise floors. Lower steps do not trigger. */
@@ -35,10 +35,8 @@ export class StepFilter {
   #before = NaN;
   #plateau: number;
   readonly #minJump: number = NaN;
-  readonly #jumpSteps: number;
 
-  constructor(noiseFloor: number, jumpSteps: number, state: StepFilterState | undefined) {
-    this.#jumpSteps = jumpSteps;
+  constructor(noiseFloor: number, state: StepFilterState | undefined) {
     this.#minJump = JUMP_NOISE_FLOORS * noiseFloor;
     this.#last = state?.[0] ?? NaN;
     this.#meanStep = state?.[1] ?? 0;
@@ -58,7 +56,7 @@ export class StepFilter {
     this.#last = value;
     if (this.#plateau > 0) return this.#addAfterJump(value, step);
     if (this.#meanStep === 0 && step < MAX_RESOLUTION_JUMPS * this.#minJump) this.#meanStep = step;
-    else if (step > this.#jumpSteps * this.#meanStep && step > this.#minJump) {
+    else if (step > JUMP_STEPS * this.#meanStep && step > this.#minJump) {
       this.#before = last;
       this.#plateau = 1;
     } else if (step > 0) this.#meanStep += (step - this.#meanStep) / MEAN_STEP_SAMPLES;

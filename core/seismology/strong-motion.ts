@@ -10,7 +10,7 @@ export const MIN_STRONG_MOTION_SITES = 2;
 /**
  * Band of the predominant frequency (peak acceleration over peak velocity). Traffic, machines and thunder lie above it.
  */
-const MAX_FREQUENCY_HZ = 6;
+export const MAX_FREQUENCY_HZ = 6;
 const MIN_FREQUENCY_HZ = 0.2;
 /** Minimum ratio of displacement to velocity. Earthquakes that are felt at separate sites radiate well below 3.5 Hz. */
 const MIN_DISPLACEMENT_RATIO_S = 1 / (2 * Math.PI * 3.5);

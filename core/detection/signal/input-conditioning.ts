@@ -1,4 +1,4 @@
-import { JUMP_STEPS, StepFilter, type StepFilterState } from '../../seismology/step-filter.ts';
+import { StepFilter, type StepFilterState } from '../../seismology/step-filter.ts';
 import { HighPassFilter, type HighPassState } from './high-pass.ts';
 
 /** Checkpointed state of one metric's input filter. */
@@ -28,8 +28,7 @@ export class InputFilter {
 
   /** @param stepNoiseFloor if given, steps in the offset that stand out from this noise are removed first */
   constructor(cutOffHz: number | undefined, state: InputFilterState | undefined, stepNoiseFloor?: number) {
-    this.#steps =
-      stepNoiseFloor === undefined ? undefined : new StepFilter(stepNoiseFloor, JUMP_STEPS.trigger, state?.steps);
+    this.#steps = stepNoiseFloor === undefined ? undefined : new StepFilter(stepNoiseFloor, state?.steps);
     this.#cutOffHz = cutOffHz;
     this.#value = state?.value ?? NaN;
     this.#isRejected = state?.doubted === true;
