@@ -41,6 +41,17 @@ export class ZoneOutline {
     }
     return nearestM;
   }
+
+  /** Distance to the farthest corner of the zone's bounding boxes. */
+  reachM(from: Position): number {
+    let farthestM = 0;
+    for (const { box } of this.#parts) {
+      for (const lat of [box.south, box.north]) {
+        for (const lon of [box.west, box.east]) farthestM = Math.max(farthestM, distanceM(from, { lat, lon }));
+      }
+    }
+    return farthestM;
+  }
 }
 
 function simplify(ring: Ring): Ring {

@@ -7,6 +7,7 @@ import {
   shakingExposureOfZones,
   type ShakingExposure,
 } from './earthquake-notifications.ts';
+import { holdLateStart, machineStartDeadlineMs } from './late-warning.ts';
 import {
   nextEscalationOrReminder,
   nextNotificationForIntegration,
@@ -194,7 +195,7 @@ class RoutePlanner {
   }
 
   #stateUpdateFor(hop: ChannelRecipient, position: number): RequiredNotification | undefined {
-    const { sentVersions, nowMs } = this.#context;
+    const { plan, routing, sentVersions, nowMs } = this.#context;
     const alert = this.#alert;
     const { channel, recipient } = hop;
     const history = this.#historyOf(hop);
@@ -213,17 +214,21 @@ class RoutePlanner {
             );
       return need === undefined || isEndOwed || need.reason === 'cancelled'
         ? need
-        : this.#applyQuietHours(this.#applyStormLimit(need));
+        : this.#applyQuietHours(holdLateStart(alert, this.#applyStormLimit(need)));
     }
-    if (exposure !== undefined)
-      return this.#applyQuietHours(nextEarthquakeUpdateForIntegration(alert, history, exposure));
+    if (exposure !== undefined) {
+      const need = nextEarthquakeUpdateForIntegration(alert, history, exposure);
+      const deadlineMs = need?.kind === 'raised' ? machineStartDeadlineMs(routing, this.#route, alert) : Infinity;
+      plan.wakeAt(deadlineMs + 1);
+      return nowMs > deadlineMs ? undefined : this.#applyQuietHours(need);
+    }
     const sent = sentVersions.get(`${alert.id}|${deliveryDestinationKey({ channel: channel.id, recipient })}`) ?? 0;
     const isLatestOnly = position > 0 || this.#quietUntilMs > nowMs || alert.latest.evidence.shaking !== undefined;
     const firstVersion = isLatestOnly ? alert.latest.version : Math.max(this.#progress.version, sent);
     const need = nextNotificationForIntegration(alert, history, firstVersion, nowMs);
     // Replan when this version becomes too old, so that the latest version replaces it.
     if (need !== undefined && need.version < alert.latest.version) {
-      this.#context.plan.wakeAt(alertVersionOrLatest(alert, need.version).decidedMs + MAX_RECEIVER_LAG_MS + 1);
+      plan.wakeAt(alertVersionOrLatest(alert, need.version).decidedMs + MAX_RECEIVER_LAG_MS + 1);
     }
     return isEndOwed ? need : this.#applyQuietHours(need);
   }

@@ -7,6 +7,7 @@ import {
   isDeliverySettled,
   type Delivery,
 } from './delivery.ts';
+import { machineStartDeadlineMs } from './late-warning.ts';
 import { mayReceiveAlert, FIXED_RECIPIENT_KEY, type RoutingConfig } from './routing.ts';
 import { isMoreSevere, toZonedAlert, type TrackedAlert } from './tracked-alert.ts';
 
@@ -53,7 +54,7 @@ export function pruneDeliveries({ plan, alerts, routing, nowMs }: SettleInput): 
       : isCovered
         ? explainCovered(delivery, siblings)
         : (explainUnreachable(delivery, alert, routing) ??
-          (plan.isWanted(delivery) ? undefined : explainUnwanted(delivery, siblings, alert, routing)));
+          (plan.isWanted(delivery) ? undefined : explainUnwanted(delivery, siblings, alert, routing, nowMs)));
     if (note === undefined) return [delivery];
     // An overtaken message counts as covered, so that it is not planned again.
     return [{ ...delivery, state: 'skipped', note, doneMs: nowMs, isCovered: isCovered || isOvertaken || undefined }];
@@ -99,15 +100,17 @@ function explainUnreachable(delivery: Delivery, alert: TrackedAlert, routing: Ro
 function explainUnwanted(
   delivery: Delivery,
   siblings: readonly Delivery[],
-  { end, latest, unacknowledged }: TrackedAlert,
-  { routes }: RoutingConfig,
+  alert: TrackedAlert,
+  routing: RoutingConfig,
+  nowMs: number,
 ): string {
+  const { end, latest, unacknowledged } = alert;
   const isSame = (other: Delivery): boolean =>
     delivery.recipient === FIXED_RECIPIENT_KEY
       ? (other.insteadOf ?? other.id) === (delivery.insteadOf ?? delivery.id)
       : other.version === delivery.version && other.step === delivery.step && other.reason === delivery.reason;
   if (siblings.some((other) => other.state === 'delivered' && isSame(other))) return COVERED;
-  const route = routes.find(({ id }) => id === delivery.route);
+  const route = routing.routes.find(({ id }) => id === delivery.route);
   if (delivery.route !== null && route === undefined) return 'the route was removed';
   if (route?.disabled === true) return 'the route is disabled';
   if (isStateUpdate(delivery) && siblings.some((other) => isStateUpdate(other) && other.version > delivery.version)) {
@@ -117,6 +120,8 @@ function explainUnwanted(
   if (!isStateUpdate(delivery) && latest.acknowledged !== null) return `acknowledged by ${latest.acknowledged.by}`;
   if (!isStateUpdate(delivery) && (unacknowledged?.version ?? 0) > delivery.version)
     return 'the escalation was restarted';
+  const isMachine = routing.channels.get(delivery.channel)?.isMachine === true;
+  if (isMachine && route && nowMs > machineStartDeadlineMs(routing, route, alert)) return 'the shaking had passed';
   return 'no longer needed';
 }
 

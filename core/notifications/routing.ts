@@ -68,6 +68,8 @@ export interface PublicSubscriber {
 }
 
 export interface RoutingConfig {
+  /** Distance to the farthest point of a zone; undefined while its shape is unknown. */
+  readonly zoneReachM?: (zone: string, from: Position) => number | undefined;
   readonly routes: readonly RouteEntry[];
   /** Enabled accounts by id. */
   readonly people: ReadonlyMap<string, RoutingAccount>;

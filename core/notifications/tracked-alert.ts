@@ -56,6 +56,8 @@ export interface TrackedAlert {
   readonly position: Position | null;
   readonly beganMs: number;
   readonly raisedMs: number;
+  /** How old the newest reading was when it raised the alert; absent if detection was on time. */
+  readonly detectionDelayMs?: number | undefined;
   /** Sort key among the alerts of one rule and subject: `raisedMs`, unless the clock went backwards. */
   readonly order: number;
   /** Time of the latest transition made by detection rather than an operator. */
@@ -84,6 +86,10 @@ export interface TrackedAlert {
 /** A receiver that lags further behind than this gets only the latest version. */
 export const MAX_RECEIVER_LAG_MS = 10_000;
 const MAX_RECENT = 64;
+/** An alert is late if its newest reading was older than this. */
+const LATE_DETECTION_MS = { quorum: 10_000, device: 30_000 };
+/** Older readings are no worker's backlog, and messages show their date. */
+const MAX_DETECTION_DELAY_MS = 86_400_000;
 /** The actor that cancels the remaining alerts when a rule or the demo is removed. */
 const REMOVAL_ACTOR = 'operator:telltale';
 
@@ -179,6 +185,11 @@ export function firstChangeAfterMs(
 
 function startTracking(change: AlertChange): TrackedAlert {
   const latest = toSnapshot(change, undefined);
+  const newestUs = Math.max(change.at_us, ...change.evidence.readings.map(({ time_us: timeUs }) => timeUs));
+  const delayMs = latest.decidedMs - newestUs / 1000;
+  const isLate =
+    delayMs > LATE_DETECTION_MS[change.rule_kind === 'quorum' ? 'quorum' : 'device'] &&
+    delayMs < MAX_DETECTION_DELAY_MS;
   return {
     id: change.alert_id,
     rule: change.rule,
@@ -196,6 +207,7 @@ function startTracking(change: AlertChange): TrackedAlert {
     levelVersion: latest.version,
     unacknowledged: unacknowledgedOf(latest),
     end: endCauseOf(change),
+    ...(change.kind === 'raised' && isLate && { detectionDelayMs: delayMs }),
     ...(change.past === true && { isPast: true }),
     ...(change.kind === 'raised' && change.rule_kind !== 'quorum' && { raiseEvidence: change.evidence }),
   };

@@ -17,6 +17,7 @@ import type { Place } from '../../core/places/place.ts';
 import { subscriberPartitionOf } from '../../services/notifier/directory/parts.ts';
 import { Dispatcher, type DispatcherContext } from '../../services/notifier/dispatch/dispatcher.ts';
 import type { DeliveryHistoryBatch } from '../../services/notifier/history/history-entry.ts';
+import type { ZoneShape } from '../../services/notifier/directory/registry-cache.ts';
 import { createNotifierMetrics } from '../../services/notifier/metrics.ts';
 import type { SendJobDelivery, SendJobAlertItem } from '../../services/notifier/send-job.ts';
 
@@ -62,6 +63,8 @@ interface InFlight {
 /** The notifier's real dispatcher on a manual clock, with receivers in memory. It restarts from what it has committed. */
 export class NotificationWorld {
   nowMs: number;
+  /** Age of the readings behind the next transitions. */
+  detectionLagMs = 0;
   readonly attempts: Attempted[] = [];
   /** The rows that PostgreSQL would have. */
   readonly history = new Map<string, DeliveryHistoryBatch['deliveries'][number]>();
@@ -69,13 +72,18 @@ export class NotificationWorld {
   readonly alerts = new Map<string, AlertChange>();
   readonly routes = new Map<string, StoredRoute>();
   readonly people = new Map<string, RoutingAccount>();
+  readonly zoneShapes = new Map<string, ZoneShape>();
   readonly stoppedMails = new Set<string>();
   /** What each channel answers, and how many milliseconds that takes. */
   readonly replies = new Map<string, SendResult | ((message: SendJobDelivery) => SendResult)>();
   readonly delays = new Map<string, number>();
   onAttempt = (_attempted: Attempted): void => undefined;
   readonly #subscribers = new Map<string, PublicSubscriber[]>();
-  readonly #registry = { mutes: new Map<string, readonly MuteWindow[]>(), places: [] as readonly Place[] };
+  readonly #registry = {
+    mutes: new Map<string, readonly MuteWindow[]>(),
+    places: [] as readonly Place[],
+    peekZoneShape: (id: string) => this.zoneShapes.get(id),
+  };
   readonly #directory;
   readonly #transitions: AlertChange[] = [];
   readonly #committed = new Map<string, string>();
@@ -162,7 +170,9 @@ export class NotificationWorld {
   /** Raises or updates the subject's alert, as detection does. */
   report(severity: Severity, subject = 'dev-1', more: Partial<AlertChange> = {}): string {
     const before = this.activeAlert(subject);
-    const readings = [{ device: subject, metric: 'temperature', time_us: this.nowMs * 1000, value: 20 }];
+    const readings = [
+      { device: subject, metric: 'temperature', time_us: (this.nowMs - this.detectionLagMs) * 1000, value: 20 },
+    ];
     const isWorse = before !== undefined && !isSeverityAtLeast(before.severity, severity);
     const raised = {
       ...{
@@ -273,7 +283,12 @@ export class NotificationWorld {
 
   #append(next: AlertChange): string {
     this.nowMs += 1;
-    const change = { ...next, version: next.version + 1, at_us: this.nowMs * 1000, decided_us: this.nowMs * 1000 };
+    const change = {
+      ...next,
+      version: next.version + 1,
+      at_us: (this.nowMs - this.detectionLagMs) * 1000,
+      decided_us: this.nowMs * 1000,
+    };
     this.alerts.set(change.alert_id, change);
     this.#transitions.push(change);
     this.#dispatcher.receive({ change, isPublic: change.rule === 'earthquake' }, this.nowMs);

@@ -108,6 +108,13 @@ export class NotifierRegistryCache {
     return new Map([...shapes].flatMap(([id, shape]) => (shape ? [[id, shape] as const] : [])));
   }
 
+  /** A zone's shape if it is cached. Otherwise starts loading it for the next call. */
+  peekZoneShape(id: string): ZoneShape | undefined {
+    const shape = this.#zoneShapes.get(id);
+    if (shape === undefined) void this.readZoneShapes([id]);
+    return shape;
+  }
+
   async #orElse<T>(reading: Promise<T>, fallback: T): Promise<T> {
     try {
       const value = await reading;

@@ -123,7 +123,8 @@ export class Dispatcher {
       ([id, { version }]) => version < (known?.routes[id]?.version ?? Infinity),
     );
     const merged = {
-      evaluated: (known ?? progress).evaluated,
+      // Without progress or deliveries, nobody has planned the alert: it may have come and gone during an outage.
+      evaluated: known?.evaluated ?? (deliveries.length === 0 ? 0 : progress.evaluated),
       routes: { ...known?.routes, ...Object.fromEntries(earlier) },
     };
     this.logs.putProgress({ alert, progress: merged });

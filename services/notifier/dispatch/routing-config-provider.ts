@@ -134,6 +134,7 @@ export class RoutingConfigProvider {
       deviceTags: directory.deviceTags,
       mutes: registry.mutes,
       places: registry.places,
+      zoneReachM: (zone, from) => registry.peekZoneShape(zone)?.outline.reachM(from),
       subscribers: [],
       subscriberChannels: (plain.length > 0 ? plain : servers).map(({ id }) => id),
     };

@@ -220,6 +220,9 @@ export class CoordinatorTerm {
     await awaitWithTimeout(isStale ? REBUILD_WAIT_MS.stale : REBUILD_WAIT_MS.failover, rebuilt);
     if (isStale) await feed.applyRecords();
     await feed.endOrphans();
+    // After an outage, the first plan needs these shapes to tell whether the shaking has passed.
+    const sirenRoutes = [...directory.routes.values()].filter(({ route }) => route.min_intensity !== undefined);
+    if (isStale) await registry.readZoneShapes(sirenRoutes.flatMap(({ route, reach }) => route.zones ?? reach ?? []));
     return feed;
   }
 

@@ -167,6 +167,8 @@ export interface AlertContentContext extends LanguageAndTimeZone {
   readonly nowMs: number;
   /** Zero for a message that is on time. */
   readonly lateByMs: number;
+  /** Undefined for an alert that was raised on time. */
+  readonly detectionDelayMs?: number | undefined;
   readonly hasOtherEarthquake?: boolean | undefined;
 }
 
@@ -192,7 +194,9 @@ export function buildAlertContent(
   const otherActive = earthquake && context.hasOtherEarthquake === true ? earthquakeTexts.otherActive : undefined;
   const describeEnd = (given: AlertEndDetails): string =>
     outcome === 'past' && !facts.measurement ? texts.pastEvent : describeAlertEnd(given, reason, language);
+  const detectionDelayMs = reason === 'raised' ? (context.detectionDelayMs ?? 0) : 0;
   const remarks = [
+    detectionDelayMs > 0 ? texts.raisedLate(formatDuration(detectionDelayMs)) : undefined,
     lateByMs > 0 ? texts.late(formatDuration(lateByMs)) : undefined,
     isStale ? earthquakeTexts.stale(formatDuration(nowMs - earthquake.raisedMs)) : undefined,
     end ? describeEnd(end) : describeNotificationReason(alert, reason, language),

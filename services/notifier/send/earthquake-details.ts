@@ -2,6 +2,7 @@ import type { Alert } from '../../../contracts/api/alerts.ts';
 import { findWarnedPlaces } from '../../../control/alerting/places/alert-places.ts';
 import { findNearestTown } from '../../../control/alerting/places/gazetteer.ts';
 import type { ZoneScope } from '../../../control/zone-scope.ts';
+import { shakingEndsWithinMs } from '../../../core/alerts/shaking-end.ts';
 import { warnedIntensityInZones, warnedRadiusM } from '../../../core/alerts/warned-area.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 import type { TrackedAlertVersion } from '../../../core/notifications/tracked-alert.ts';
@@ -99,6 +100,12 @@ export function buildEarthquakeDetails(
     isEstimated: shaking !== undefined,
     isLocated: origin !== undefined,
     shakingEndsMs: endsMs(reachM && arrivalMs(Math.max(0, ...reachM))),
+    ownShakingEndsMs:
+      origin &&
+      shakingEndsWithinMs(
+        evidence,
+        zones.map(({ outline }) => outline.reachM(origin)),
+      ),
     places: [...own, ...others]
       .slice(0, MAX_PLACES_IN_MESSAGE)
       .map((place) => ({ ...place, endsMs: endsMs(place.arrivalMs) })),

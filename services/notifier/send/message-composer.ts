@@ -68,7 +68,7 @@ interface Rendered {
 }
 
 /** Beyond this delay, a message states that it is late. */
-const LATE_AFTER_MS = 60_000;
+const LATE_AFTER_MS = { firstEarthquakeWarning: 15_000, other: 60_000 };
 
 type Registry = Pick<AlertViewContext, 'devices' | 'zoneNames'> & {
   readonly shapes: ReadonlyMap<string, ZoneShape>;
@@ -192,7 +192,9 @@ export class MessageComposer {
     if (alert === undefined) throw new Error(`the job lacks the alert ${item.alert}`);
     const snapshot = alertVersionOrLatest(alert, version);
     const nowMs = this.#nowMs;
-    const lateByMs = latenessMs(message, snapshot.decidedMs, nowMs);
+    const limitMs =
+      LATE_AFTER_MS[alert.ruleKind === 'quorum' && reason === 'raised' ? 'firstEarthquakeWarning' : 'other'];
+    const lateByMs = latenessMs(message, snapshot.decidedMs, nowMs, limitMs);
     const key = JSON.stringify([item.alert, version, kind, reason, lateByMs, hasOtherEarthquake, viewer]);
     const known = this.#rendered.get(key);
     if (known !== undefined) return known;
@@ -223,7 +225,7 @@ export class MessageComposer {
       offlineGateway,
     };
     const context = { language, timeZone, publicUrl, kind, reason, nowMs, lateByMs, hasOtherEarthquake };
-    const content = buildAlertContent(view, facts, context);
+    const content = buildAlertContent(view, facts, { ...context, detectionDelayMs: alert.detectionDelayMs });
     const drawMap = content.isWarning
       ? async () => {
           const request = toMapRenderRequest(
@@ -260,7 +262,7 @@ function zonesOf(
 }
 
 /** The message's delay, or zero if it is on time. Summaries, escalations and reminders count from their due time. */
-function latenessMs({ purpose, dueMs }: SendJobDelivery, decidedMs: number, nowMs: number): number {
+function latenessMs({ purpose, dueMs }: SendJobDelivery, decidedMs: number, nowMs: number, limitMs: number): number {
   const delayMs = nowMs - (purpose === 'alert' ? Math.min(dueMs, decidedMs) : dueMs);
-  return delayMs > LATE_AFTER_MS ? delayMs : 0;
+  return delayMs > limitMs ? delayMs : 0;
 }

@@ -41,10 +41,12 @@ export const standardWebhookPreset: WebhookPreset = {
 /** For an earthquake: the magnitude and the shaking expected in the receiver's zone. Unknown values are omitted. */
 export function expectedShakingFields({ earthquake }: AlertMessageContent): object {
   const { intensity, arrivalMs } = earthquake?.places.find(({ isOwn }) => isOwn) ?? {};
+  const endsMs = earthquake?.ownShakingEndsMs;
   return {
     magnitude: earthquake?.magnitude,
     intensity: intensity && Math.floor(intensity * 10) / 10,
     arrives_at: arrivalMs && new Date(arrivalMs).toISOString(),
+    shaking_ends_at: endsMs && new Date(endsMs).toISOString(),
   };
 }
 

@@ -160,6 +160,7 @@ test('an account in a warned zone gets the public view, in the shape that webhoo
   assert.deepEqual(alertSchema.parse(data['alert']).zones, []);
   assert.deepEqual([data['magnitude'], Math.floor(Number(data['intensity']))], [7.1, 4]);
   assert.match(String(data['arrives_at']), /^2026-02-16T23:40:39/);
+  assert.match(String(data['shaking_ends_at']), /^2026-02-16T23:42:/);
 });
 
 test('an SMS keeps whole sentences and the disclaimer', async () => {

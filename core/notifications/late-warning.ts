@@ -1,0 +1,29 @@
+/** Keeps a late notification from announcing something that is over. */
+import { shakingEndsWithinMs } from '../alerts/shaking-end.ts';
+import type { RequiredNotification } from './delivery-plan.ts';
+import type { RouteEntry, RoutingConfig } from './routing.ts';
+import { MAX_RECEIVER_LAG_MS, type TrackedAlert } from './tracked-alert.ts';
+
+const BACKLOG_HOLD_MS = 5000;
+
+/** An alert from a backlog may end a moment later, so people wait briefly and then get one message. Never a quorum. */
+export function holdLateStart(alert: TrackedAlert, need: RequiredNotification): RequiredNotification {
+  if (need.kind !== 'raised' || alert.detectionDelayMs === undefined || alert.ruleKind === 'quorum') return need;
+  return { ...need, dueMs: Math.max(need.dueMs ?? 0, alert.raisedMs + BACKLOG_HOLD_MS) };
+}
+
+/**
+ * Until when a route may start a machine for an active earthquake, in Unix milliseconds. Only a route with
+ * `min_intensity` has a deadline: any other may feed a log, which needs every start. A fresh estimate is always sent,
+ * so that a wrong clock cannot silence a siren.
+ */
+export function machineStartDeadlineMs(
+  { zoneReachM }: RoutingConfig,
+  { route, reach }: RouteEntry,
+  { latest: { evidence }, detectedMs, end }: TrackedAlert,
+): number {
+  const { origin } = evidence;
+  if (route.min_intensity === undefined || origin === undefined || end !== null) return Infinity;
+  const distancesM = (route.zones ?? reach ?? []).map((zone) => zoneReachM?.(zone, origin) ?? Infinity);
+  return Math.max(shakingEndsWithinMs(evidence, distancesM) ?? Infinity, detectedMs + MAX_RECEIVER_LAG_MS);
+}
