@@ -99,12 +99,14 @@ export class DeliveryPlan {
       }
       const delivery = this.#plan(scope, hop, need, tried, chain.slice(position + 1));
       tried.push(delivery);
-      if (position === chain.length - 1 || !this.#needsFallback(delivery, hop, scope)) break;
+      // If every channel is failing, they may all have recovered, and trying them together would send duplicates.
+      const isBypassed = hop.channel.isFailing && chain.slice(position + 1).some(({ channel }) => !channel.isFailing);
+      if (position === chain.length - 1 || !this.#needsFallback(delivery, isBypassed, scope)) break;
     }
     for (const { id, version } of tried) (version <= coveredUpTo ? this.#covered : this.#wanted).add(id);
   }
 
-  #needsFallback(delivery: Delivery, { channel }: ChannelRecipient, { alert, route }: DeliveryScope): boolean {
+  #needsFallback(delivery: Delivery, isBypassed: boolean, { alert, route }: DeliveryScope): boolean {
     const { dueMs, attempts, state, inFlightSinceMs = Infinity } = delivery;
     if (dueMs > this.#nowMs) return false;
     // For an urgent alert, time spent in the channel's queue counts too.
@@ -112,7 +114,7 @@ export class DeliveryPlan {
       alert.end === null && (alert.ruleKind === 'quorum' || isSeverityAtLeast(alert.latest.severity, 'Severe'));
     const overdueMs = (isUrgent && route !== null ? dueMs : inFlightSinceMs) + CHANNEL_FALLBACK_DELAY_MS;
     this.wakeAt(overdueMs);
-    return channel.isFailing || attempts > 0 || state === 'failed' || overdueMs <= this.#nowMs;
+    return isBypassed || attempts > 0 || state === 'failed' || overdueMs <= this.#nowMs;
   }
 
   #plan(

@@ -121,7 +121,7 @@ export class ChannelScheduler<T extends QueuedMessage> {
   /**
    * Dequeues the messages that may start now, each as its group of entries, and counts them as in flight.
    *
-   * @param isCurrent false for an entry that must first be reconciled again
+   * @param isCurrent false for an entry that must wait; an entry for which it returns true is taken
    */
   take(
     nowMs: number,

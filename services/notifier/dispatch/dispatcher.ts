@@ -17,6 +17,7 @@ import { NotificationLogCache, type StoredNotificationState } from './notificati
 import { UncommittedChanges } from './changes.ts';
 import type { ChannelHealth } from './channel-health.ts';
 import { ChannelScheduler } from './channel-scheduler.ts';
+import { createFallbackGate } from './fallback-gate.ts';
 import { SendJobTracker, type StoredSendJob, type QueuedOutboxMessage } from './send-job-tracker.ts';
 import { RoutingConfigProvider, type RoutingSources } from './routing-config-provider.ts';
 import { NotificationReconciler, type QueuedAlertMessage } from './reconciler.ts';
@@ -171,9 +172,10 @@ export class Dispatcher {
       this.#sweptMs = nowMs;
       for (const partition of this.logs.sweep(nowMs)) reconciler.forget(partition);
     }
-    const isCurrent = (ready: QueuedAlertMessage | QueuedOutboxMessage): boolean =>
-      !('send' in ready) || reconciler.isCurrent(ready.partition);
-    const take = () => this.#scheduler.take(nowMs, this.routing.stateOf, isCurrent);
+    const admit = createFallbackGate(nowMs);
+    const mayStart = (ready: QueuedAlertMessage | QueuedOutboxMessage): boolean =>
+      !('send' in ready) || (reconciler.isCurrent(ready.partition) && admit(ready));
+    const take = () => this.#scheduler.take(nowMs, this.routing.stateOf, mayStart);
     const first = take();
     const sinceYieldMs = Math.abs(nowMs - this.#yieldUntilMs);
     // Yield at most half of the time, so that a stream of urgent messages cannot starve subscribers.

@@ -95,3 +95,31 @@ test('a first earthquake warning says that it is late before a minute has passed
   const { content } = await compose(track({ rule_kind: 'quorum', agoS: 40 }), {});
   assert.match(content.text, /delayed by 40 s/);
 });
+
+test('channels that recover together deliver a waiting message once, and a new one too', () => {
+  for (const isNew of [false, true]) {
+    for (let downS = 20; downS < 50; downS += 3) {
+      const { world, within } = open();
+      world.setRoute('duty', { channels: ['mail', 'push'] });
+      world.replies.set('mail', OUTAGE).set('push', OUTAGE);
+      world.report('Severe');
+      within(downS);
+      world.replies.clear();
+      world.delays.set('mail', 300).set('push', 300);
+      if (isNew) world.report('Severe', 'dev-2');
+      assert.deepEqual(within(120), isNew ? ['ana raised', 'ana raised'] : ['ana raised']);
+    }
+  }
+});
+
+test('a siren gets its end within 15 s of recovering', () => {
+  const { world, within } = open();
+  world.setRoute('duty', { channels: ['siren'] });
+  world.report('Severe');
+  within(1);
+  world.replies.set('siren', OUTAGE);
+  world.act('clear');
+  within(30);
+  world.replies.clear();
+  assert.deepEqual(within(15), ['siren resolved']);
+});
