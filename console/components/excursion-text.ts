@@ -47,12 +47,18 @@ export function peakLabelOf({ measure, condition }: Excursion, t: Texts): string
   return measure === 'rate' ? t.excursion.peakRate : condition === 'below' ? t.excursion.lowest : t.excursion.peak;
 }
 
+/** A duration is an upper bound if the value recovered during a gap in the readings. */
+export const qualifyDuration = (duration: string, excursion: Pick<Excursion, 'ended_after'>, t: Texts): string =>
+  excursion.ended_after === undefined ? duration : t.excursion.atMost(duration);
+
 /** `Peak: 11.5 °C (threshold: above 8 °C). Lasted 25 min.` */
 export function describeExcursion(excursion: Excursion, isActive: boolean, t: Texts, locale: string): string {
   const { duration_s: durationS } = excursion;
-  const lasted = durationS === null ? undefined : t.excursion.lasted(formatExactDuration(durationS));
+  const lasted =
+    durationS === null ? undefined : t.excursion.lasted(qualifyDuration(formatExactDuration(durationS), excursion, t));
   const ending = excursion.ended_by_rule_change === true && t.excursion.endedByRuleChange;
-  return [describeCondition(excursion, isActive, t, locale), lasted, ending].filter(Boolean).join(' ');
+  const crossing = excursion.ended_beyond_other_limit === true && t.excursion.endedBeyondOtherLimit;
+  return [describeCondition(excursion, isActive, t, locale), lasted, ending, crossing].filter(Boolean).join(' ');
 }
 
 function describeCondition(excursion: Excursion, isActive: boolean, t: Texts, locale: string): string | undefined {

@@ -74,6 +74,7 @@ const en = {
   cancelled: 'Cancelled',
   conditions: { above: 'above', below: 'below', beyond: 'absolute value above', inside: '', outside: '' },
   unacknowledged: 'Not acknowledged',
+  past: 'Found afterwards: it had ended when its readings arrived',
   actions: {
     acknowledged: (name: string) => `Acknowledged by ${name}`,
     released: (name: string) => `Acknowledgement withdrawn by ${name}`,
@@ -172,6 +173,7 @@ const es: typeof en = {
   cancelled: 'Cancelada',
   conditions: { above: 'más de', below: 'menos de', beyond: 'valor absoluto mayor que', inside: '', outside: '' },
   unacknowledged: 'Sin confirmar',
+  past: 'Detectada después: ya había terminado al llegar sus lecturas',
   actions: {
     acknowledged: (name) => `Confirmada por ${name}`,
     released: (name) => `Confirmación retirada por ${name}`,

@@ -95,6 +95,10 @@ export const excursionSchema = z.object({
   started_at: timestampSchema,
   /** Present if the alert was resolved by a change to its rule, without a recovery under the original limits. */
   ended_by_rule_change: z.literal(true).optional(),
+  /** Present if the alert of a range was resolved by a value beyond the opposite limit. */
+  ended_beyond_other_limit: z.literal(true).optional(),
+  /** The last reading before a gap in which the value recovered. `ended_at` and `duration_s` are then upper bounds. */
+  ended_after: timestampSchema.optional(),
   /** When the value recovered; null while the alert is active, and if it was cancelled. */
   ended_at: timestampSchema.nullable(),
   duration_s: z.number().nullable(),

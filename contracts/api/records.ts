@@ -129,6 +129,8 @@ const reportExcursionSchema = excursionSchema.extend({
   cancelled_at: timestampSchema.nullable(),
   /** It was cancelled because monitoring ended, as in maintenance, and not as a false alarm. */
   unmonitored: z.boolean(),
+  /** Present if the excursion had ended when its readings arrived, so that nobody could react to it. */
+  past: z.literal(true).optional(),
   /** What people did about it, oldest first. */
   actions: z.array(reportActionSchema),
 });

@@ -60,7 +60,7 @@ export const adoptSensorSchema = z
     ...positionFields,
     model: sourceTextSchema.optional(),
     fields: fieldsSchema.optional(),
-    /** Confirms that the sensor continues the device, and history, that a revoked gateway signed for. */
+    /** Confirms that the sensor continues the device, and history, of a revoked gateway or of the sensor that it replaces. */
     resume: z.boolean().optional(),
   })
   .refine(hasCompletePosition, INCOMPLETE_POSITION_ERROR);

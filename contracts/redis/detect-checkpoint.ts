@@ -85,6 +85,7 @@ const metricStateSchema = z.object({
   beyondSinceUs: z.int().optional(),
   withinSinceUs: z.int().optional(),
   alarmed: z.boolean().optional(),
+  isLower: z.boolean().optional(),
   lasting: lastingSchema.optional(),
 });
 const hysteresisFields = { raised: z.boolean(), metrics: z.record(z.string(), metricStateSchema) };

@@ -39,7 +39,7 @@ export function addGatewayAdminCommands(program: Command): void {
       'map a decoded field, or rename a metric; repeat it for each',
       collectRepeatedOption,
     )
-    .option('--resume', 'continue the device and history that a revoked gateway had for this sensor')
+    .option('--resume', 'continue the device and history of a revoked gateway or a replaced sensor')
     .action(async (id: string, sensor: string, options: AdoptOptions) =>
       (await changes()).runAdoptSensor(id, sensor, options),
     );

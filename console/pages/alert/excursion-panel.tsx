@@ -19,6 +19,7 @@ import {
   excursionDisplayOf,
   formatExcursionValue,
   peakLabelOf,
+  qualifyDuration,
 } from '../../components/excursion-text.ts';
 import { Panel } from '../../components/layout.tsx';
 import { formatDateTimeWithSeconds, formatExactDuration } from '../../format/times.ts';
@@ -115,8 +116,16 @@ function ExcursionFacts({ alert, excursion }: ExcursionProps) {
         ? ['', null]
         : [words.whenRaised[measure], format(value)],
     [measure === 'silence' ? words.lastSeen : words.started, time(startedAt)],
-    [words.ended, endedAt && time(endedAt)],
-    [words.duration, durationS === null ? null : formatExactDuration(durationS), state === 'active' && words.ongoing],
+    [
+      words.ended,
+      endedAt && time(endedAt),
+      excursion.ended_after !== undefined && words.orEarlier(time(excursion.ended_after)),
+    ],
+    [
+      words.duration,
+      durationS === null ? null : qualifyDuration(formatExactDuration(durationS), excursion, t),
+      state === 'active' && words.ongoing,
+    ],
   ];
   return (
     <dl class="excursion-facts">

@@ -2,6 +2,7 @@ import type { ComponentChildren } from 'preact';
 import type { Report, ReportDay, ReportDevice, ReportExcursion, ReportMetric } from '../../../contracts/api/records.ts';
 import { sideOfBand } from '../../../core/detection/rules/allowed-band.ts';
 import { describeBand } from '../../components/band-text.ts';
+import { qualifyDuration } from '../../components/excursion-text.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { recordTexts } from '../../i18n/records.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
@@ -121,7 +122,7 @@ function ExcursionRecord({ excursion, clock }: { readonly excursion: ReportExcur
   const facts = [
     [t.start, clock.time(excursion.started_at, 'second')],
     [t.end, excursion.ended_at === null ? noEnd : clock.time(excursion.ended_at, 'second')],
-    [t.duration, durationS === null ? '–' : formatExactDuration(durationS)],
+    [t.duration, durationS === null ? '–' : qualifyDuration(formatExactDuration(durationS), excursion, texts.value)],
     [
       condition === 'below' && measure === 'value' ? texts.value.excursion.lowest : t.peak,
       peak === null
@@ -153,8 +154,14 @@ function ExcursionRecord({ excursion, clock }: { readonly excursion: ReportExcur
       </dl>
       <ul>
         {excursion.ended_by_rule_change === true && <li class="flagged">{texts.value.excursion.endedByRuleChange}</li>}
+        {excursion.ended_beyond_other_limit === true && (
+          <li class="flagged">{texts.value.excursion.endedBeyondOtherLimit}</li>
+        )}
         {state === 'cancelled' && measure === 'value' && <li class="flagged">{t.notFollowed}</li>}
-        {!actions.some(({ kind }) => kind === 'acknowledged') && <li class="flagged">{t.unacknowledged}</li>}
+        {excursion.past && <li class="flagged">{t.past}</li>}
+        {!excursion.past && !actions.some(({ kind }) => kind === 'acknowledged') && (
+          <li class="flagged">{t.unacknowledged}</li>
+        )}
         {actions.map(({ kind, at, by, name, text }, index) => (
           <li key={index}>
             <span class="soft">{clock.time(at)}</span>{' '}

@@ -13,6 +13,8 @@ export interface MeasuredExcursion {
   readonly version: number;
   readonly started_ms: number;
   readonly ended_ms: number | null;
+  /** The last reading before the recovery, if a gap in the readings separates them. */
+  readonly ended_after_ms?: number | undefined;
   readonly is_boolean: boolean;
   readonly peak: { readonly metric: string; readonly value: number; readonly at_ms: number } | null;
 }

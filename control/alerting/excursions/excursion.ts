@@ -53,6 +53,7 @@ export interface ExcursionOutline extends Pick<Excursion, 'measure' | 'condition
   readonly recoveryThreshold: number | undefined;
   /** In a range, the recovery threshold of the other side. */
   readonly oppositeRecoveryThreshold: number | undefined;
+  readonly oppositeThreshold: number | undefined;
   readonly windowS: number | undefined;
 }
 
@@ -98,6 +99,7 @@ export function outlineExcursion(alert: ExcursionSource): ExcursionOutline | und
     isRaiseDelayed: parsed === undefined || rule.duration_s > 0 || rule.schedule !== undefined || rule.mutes.length > 0,
     recoveryThreshold: (lower ?? rule).clear_limit,
     oppositeRecoveryThreshold: (lower === undefined ? rule.or_below : rule)?.clear_limit,
+    oppositeThreshold: (lower === undefined ? rule.or_below : rule)?.limit,
     windowS: rule.counter === true ? undefined : rule.over_s,
     isClearDelayed: rule.clear_after_s > 0 || rule.flapping !== undefined,
   };
@@ -130,6 +132,13 @@ function isEndedByRuleChange({ state, evidence }: ExcursionSource, outline: Excu
   return [recovery, raise.limit].some((limit) => limit !== undefined && isPast(limit));
 }
 
+function isEndedBeyondOtherLimit({ state, evidence }: ExcursionSource, outline: ExcursionOutline): boolean {
+  const { condition, raise, oppositeThreshold: limit } = outline;
+  const value = evidence.readings.at(-1)?.value;
+  if (state !== 'cleared' || value === undefined || limit === undefined || evidence.unit !== raise.unit) return false;
+  return condition === 'below' ? value > limit : value < limit;
+}
+
 /** A past threshold alert has the most extreme reading since it was raised, which misses a peak during a hold time. */
 function pastPeakOf(
   { past }: ExcursionSource,
@@ -151,6 +160,7 @@ export function toApiExcursion(
   const isCurrent = measured?.version === alert.version;
   const startedMs = measured?.started_ms ?? outline.startedMs;
   const endedMs = isCurrent ? measured.ended_ms : outline.endedMs;
+  const endedAfterMs = isCurrent ? measured.ended_after_ms : undefined;
   // A peak from before the alert ended may have been exceeded since.
   const peak = isCurrent || alert.state === 'active' ? measured?.peak : pastPeakOf(alert, outline);
   const hasUnit = metric !== null && (measure === 'value' || measure === 'rate');
@@ -160,6 +170,8 @@ export function toApiExcursion(
     unit: hasUnit ? (raise.unit ?? (Object.hasOwn(units, metric) ? units[metric] : null) ?? null) : null,
     ...(outline.windowS !== undefined && { window_s: outline.windowS }),
     ...(isEndedByRuleChange(alert, outline) && { ended_by_rule_change: true as const }),
+    ...(isEndedBeyondOtherLimit(alert, outline) && { ended_beyond_other_limit: true as const }),
+    ...(endedAfterMs !== undefined && { ended_after: toIsoTimestamp(endedAfterMs) }),
     started_at: toIsoTimestamp(startedMs),
     ended_at: toIsoTimestampOrNull(endedMs),
     duration_s: endedMs === null ? null : Math.max(0, Math.round(endedMs - startedMs)) / 1000,

@@ -15,6 +15,7 @@ import {
 import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
 import { unixMsSql, type MeasuredExcursion } from '../alerts/stored-alert.ts';
 import { outlineExcursion, type ExcursionOutline, type ExcursionSource } from './excursion.ts';
+import { findPrecedingReading } from './preceding-reading.ts';
 
 type Peak = MeasuredExcursion['peak'];
 
@@ -22,6 +23,8 @@ type Peak = MeasuredExcursion['peak'];
 const RUN_PAGES = [16, 1000, 10_000];
 /** A rate has no rollups, so its peak is left out if it takes more readings than this. */
 const MAX_RATE_READINGS = 20_000;
+/** A shorter gap before a recovery does not make the duration uncertain enough to say so. */
+const MIN_END_GAP_MS = 60_000;
 
 const toUs = (ms: number): number => Math.round(ms * 1000);
 
@@ -89,10 +92,20 @@ export async function measureExcursion(
       if (found) peaks.push({ metric: each.name, value: convert(found.value), at_ms: found.timeUs / 1000 });
     } else peaks.push(await findPeakRate(database, alert, outline, { ...each, ...range }, convert));
   }
+  // Contacts usually report only changes, so their silence is no gap.
+  const endedAfterMs =
+    isValue && !isBoolean && endedMs !== null ? await findEndGapMs(database, evidenceSeries, endedMs) : undefined;
   return {
     ...{ version: alert.version, started_ms: startedMs, ended_ms: endedMs, is_boolean: isBoolean },
+    ...(endedAfterMs !== undefined && { ended_after_ms: Math.max(startedMs, endedAfterMs) }),
     peak: highestOf(outline, peaks),
   };
+}
+
+/** The start of the gap that ends with the recovery, if there is one. */
+async function findEndGapMs(database: Queryable, series: NamedSeries, endedMs: number): Promise<number | undefined> {
+  const last = await findPrecedingReading(database, series, endedMs);
+  return last?.isBeforeGap === true && endedMs - last.timeMs > MIN_END_GAP_MS ? last.timeMs : undefined;
 }
 
 export function isMeasurable(

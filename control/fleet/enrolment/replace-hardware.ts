@@ -68,7 +68,10 @@ async function writeReplacement(
     [id],
   );
   if (gateways.length > 0) {
-    return errorOutcome('device-exists', `a gateway signs for ${id}, so it does not enrol with a token`);
+    return errorOutcome(
+      'device-exists',
+      `a gateway signs for ${id}, so it does not enrol with a token: run "telltale gateways adopt <gateway> <new sensor> --device ${id} --resume"`,
+    );
   }
   const unrevoked = 'device_id = $1 AND (revoked_at IS NULL OR revoked_at > now())';
   const keys = await client.query<{ id: string }>(

@@ -27,7 +27,7 @@ interface PreviousAdoption extends SensorSettings {
   readonly sensor: string;
 }
 
-/** Registers a sensor that the gateway hears as a device, or changes the settings of one that is adopted already. */
+/** Registers a sensor that the gateway hears as a device, changes the settings of an adopted one, or replaces a device's sensor. */
 export async function adoptSensor(
   stores: Stores,
   actor: Actor,
@@ -44,7 +44,8 @@ export async function adoptSensor(
     const previous = await findPreviousAdoption(client, gateway, input);
     const device = await chooseDevice(client, gateway, input, { previous, heard });
     if (!device.ok) return device;
-    const isResumed = previous !== undefined && previous.gateway !== gateway;
+    const isReplaced = previous?.gateway === gateway && previous.sensor !== input.sensor;
+    const isResumed = isReplaced || (previous !== undefined && previous.gateway !== gateway);
     const fields = input.fields ?? previous?.fields ?? null;
     const settings = {
       model:
@@ -85,7 +86,12 @@ export async function adoptSensor(
       before: previous ? { gateway: previous.gateway, model: previous.model, fields: previous.fields } : null,
       after: { gateway, sensor: input.sensor, ...settings },
     };
-    return successResult({ result: { device: id }, audit: [...registered.value.audit, event] });
+    const audit = [...registered.value.audit, event];
+    if (isReplaced) {
+      const [before, after] = [{ sensor: previous.sensor }, { sensor: input.sensor }];
+      audit.push({ action: 'device.replace', subject: event.subject, before, after });
+    }
+    return successResult({ result: { device: id }, audit });
   });
 }
 
@@ -97,9 +103,9 @@ async function findPreviousAdoption(
   const { rows } = await client.query<PreviousAdoption>(
     `SELECT a.device_id AS device, a.gateway_id AS gateway, a.sensor, a.model, a.fields
      FROM gateway_devices a JOIN gateways g ON g.id = a.gateway_id JOIN devices d ON d.id = a.device_id
-     WHERE d.retired_at IS NULL AND (g.id = $1 AND a.sensor = $2
+     WHERE d.retired_at IS NULL AND (g.id = $1 AND (a.sensor = $2 OR a.device_id = $3)
         OR g.revoked_at IS NOT NULL AND CASE WHEN $3::text IS NULL THEN a.sensor = $2 ELSE a.device_id = $3 END)
-     ORDER BY g.revoked_at DESC NULLS FIRST, a.device_id LIMIT 1`,
+     ORDER BY g.revoked_at DESC NULLS FIRST, (g.id = $1 AND a.sensor = $2) DESC, a.device_id LIMIT 1`,
     [gateway, sensor, device ?? null],
   );
   return rows[0];
@@ -111,7 +117,7 @@ async function chooseDevice(
   { sensor, device, resume = false }: AdoptSensor,
   { previous, heard }: { readonly previous: PreviousAdoption | undefined; readonly heard: HeardSensor | undefined },
 ): Promise<Outcome<string>> {
-  if (previous?.gateway === gateway) {
+  if (previous?.gateway === gateway && previous.sensor === sensor) {
     return device === undefined || device === previous.device
       ? successResult(previous.device)
       : errorOutcome('device-exists', `${sensor} is already adopted as ${previous.device}: retire that device first`);
@@ -121,6 +127,10 @@ async function chooseDevice(
     return errorOutcome('not-found', `the gateway ${gateway} has not heard a sensor ${sensor}`);
   // A retired device releases its sensor, which can then be adopted under another id.
   await client.query('DELETE FROM gateway_devices WHERE gateway_id = $1 AND sensor = $2', [gateway, sensor]);
+  if (previous?.gateway === gateway) {
+    const detail = `${previous.device} has the sensor ${previous.sensor}: replace that with --resume, or choose another device id`;
+    return resume ? successResult(previous.device) : errorOutcome('device-exists', detail);
+  }
   const { rowCount } = await client.query('SELECT FROM gateway_devices WHERE gateway_id = $1', [gateway]);
   if ((rowCount ?? 0) >= GATEWAY_LIMITS.adoptedSensors)
     return errorOutcome(

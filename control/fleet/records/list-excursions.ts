@@ -52,6 +52,7 @@ async function loadExcursions(database: Pool, actor: Actor, ids: readonly string
       ...{ alert: id, headline, severity, status, state, ...excursion },
       cancelled_at: state === 'cancelled' ? alert.ended_at : null,
       unmonitored: alert.unmonitored === true,
+      ...(alert.past && { past: alert.past }),
       actions: actions
         .filter((action) => action.alert_id === id)
         .map(({ kind, at, by, name, text }) => ({ kind, at: at.toISOString(), by, name, text })),

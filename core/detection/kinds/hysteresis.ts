@@ -9,7 +9,8 @@
  *            all measures that were beyond the limit are within the clear limit for clear_after_s
  *
  * Times are event times. A value in the hysteresis band between the two limits, like an unknown one, keeps the current
- * state and restarts both durations.
+ * state and restarts both durations. Each side of a range has its own alert: a value beyond the opposite limit counts
+ * towards clearing the raised side, and starts a new duration.
  */
 import type { Position } from '../../geo/position.ts';
 
@@ -43,6 +44,8 @@ export interface MetricHysteresisState {
   readonly withinSinceUs?: number | undefined;
   /** The metric was beyond the limit at some point during the current alert. */
   readonly alarmed?: boolean | undefined;
+  /** In a range, whether the limit that the metric breached is the lower one. */
+  readonly isLower?: boolean | undefined;
   /** The newest reading, retained while a timer may need it. */
   readonly lasting?: RetainedReading | undefined;
 }
@@ -84,6 +87,7 @@ export class MetricHysteresisTracker {
   beyondSinceUs = NaN;
   withinSinceUs = NaN;
   alarmed: boolean;
+  isLower: boolean | undefined;
   /** The newest measure, if `isChanged`. */
   value = NaN;
   isChanged = false;
@@ -94,6 +98,7 @@ export class MetricHysteresisTracker {
     this.beyondSinceUs = state?.beyondSinceUs ?? NaN;
     this.withinSinceUs = state?.withinSinceUs ?? NaN;
     this.alarmed = state?.alarmed === true;
+    this.isLower = state?.isLower;
   }
 
   get hasAlarmed(): boolean {
@@ -101,8 +106,15 @@ export class MetricHysteresisTracker {
   }
 
   get state(): MetricHysteresisState {
-    const { newestUs, beyondSinceUs, withinSinceUs } = this;
+    const { newestUs, beyondSinceUs, withinSinceUs, isLower } = this;
     const alarmed = this.alarmed || undefined;
+    if (isLower !== undefined) {
+      return {
+        ...{ newestUs, alarmed, isLower },
+        ...(!Number.isNaN(beyondSinceUs) && { beyondSinceUs }),
+        ...(!Number.isNaN(withinSinceUs) && { withinSinceUs }),
+      };
+    }
     if (!Number.isNaN(beyondSinceUs)) return { newestUs, alarmed, beyondSinceUs };
     return Number.isNaN(withinSinceUs) ? { newestUs, alarmed } : { newestUs, alarmed, withinSinceUs };
   }
@@ -143,8 +155,15 @@ export class Hysteresis {
   add(tracker: MetricHysteresisTracker, timeUs: number, value: number): boolean {
     const side = classifyAgainstLimits(this.#limits, value);
     tracker.alarmed = this.raised && tracker.hasAlarmed;
+    const lower = this.#limits.or_below;
+    const isLower = lower === undefined || side !== 'beyond' ? undefined : value < lower.limit;
+    const raisedSide = lower !== undefined && tracker.alarmed ? tracker.isLower : undefined;
+    const isOpposite = isLower !== undefined && raisedSide === !isLower;
+    // Only a run beyond the opposite limit has both start times, so this is its first measure.
+    if (isOpposite && Number.isNaN(tracker.withinSinceUs)) tracker.beyondSinceUs = NaN;
+    tracker.isLower = raisedSide ?? isLower;
     tracker.beyondSinceUs = side === 'beyond' ? earlier(tracker.beyondSinceUs, timeUs) : NaN;
-    tracker.withinSinceUs = side === 'within' ? earlier(tracker.withinSinceUs, timeUs) : NaN;
+    tracker.withinSinceUs = side === 'within' || isOpposite ? earlier(tracker.withinSinceUs, timeUs) : NaN;
     tracker.newestUs = timeUs;
     tracker.value = value;
     tracker.isChanged = true;
@@ -152,6 +171,10 @@ export class Hysteresis {
       ? timeUs - tracker.withinSinceUs >= this.#clearAfterUs && this.#areAllClear(timeUs)
       : timeUs - tracker.beyondSinceUs >= this.#durationUs;
     if (hasChanged) this.raised = !this.raised;
+    if (hasChanged && isOpposite) {
+      tracker.isLower = isLower;
+      tracker.withinSinceUs = NaN;
+    }
     return hasChanged;
   }
 

@@ -75,7 +75,8 @@ export function withExtremeReading(
 }
 
 export function isPeriodAlerted({ spans, activeSinceUs = Infinity }: AlertedPeriods, [fromUs, toUs]: Span): boolean {
-  return toUs >= activeSinceUs || spans.some((span) => fromUs <= span[1] && toUs >= span[0]);
+  // The reading that ends an excursion on one side of a range can start one on the other side.
+  return toUs >= activeSinceUs || spans.some(([from, to]) => (fromUs < to || fromUs <= from) && toUs >= from);
 }
 
 export function addAlertedPeriod(reported: AlertedPeriods, span: Span): AlertedPeriods {

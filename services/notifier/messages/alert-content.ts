@@ -10,6 +10,7 @@ import type {
 } from './notification-details.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
 import { describeBoolean, isBooleanExcursion } from './describe-boolean.ts';
+import { describeCourse, describeEndGap } from './describe-course.ts';
 import { formatExpectedShakingLines, type MessageTimeContext } from './describe-shaking.ts';
 import {
   formatEndedAlertTimeline,
@@ -28,6 +29,7 @@ import {
   stripControlCharacters,
   type LanguageAndTimeZone,
   formatValue,
+  READING_DIGITS,
   unitSymbol,
 } from './format.ts';
 import { exerciseDisclaimer } from './notice.ts';
@@ -35,8 +37,6 @@ import { excursionOf, isFullAlert, type RecipientAlert } from './recipient-alert
 import { NOTIFICATION_TEXTS, type Language } from './texts.ts';
 import { urgencyOf, type Urgency } from './urgency.ts';
 
-/** Significant digits of a 32-bit float; further digits are noise from encoding or unit conversion. */
-const READING_DIGITS = 7;
 /** Significant digits for rates, scores and peak accelerations. */
 const COMPUTED_DIGITS = 3;
 const ALL_DIGITS = 17;
@@ -85,7 +85,7 @@ function describeEndingReading(alert: RecipientAlert, end: AlertEndDetails, lang
   if (isFullAlert(alert) && alert.rule.kind === 'absence') return ALERT_TEXTS[language].reportsAgain;
   if (!isFullAlert(alert) || alert.rule.kind !== 'threshold' || alert.strongest === null) return undefined;
   const { value, unit } = alert.strongest;
-  return ALERT_TEXTS[language][hasRecovered(end) ? 'recovered' : 'latest'](
+  return ALERT_TEXTS[language][hasRecovered(end) && end.isBeyondOtherLimit !== true ? 'recovered' : 'latest'](
     formatValue(value, unit, language, READING_DIGITS),
   );
 }
@@ -250,8 +250,11 @@ function describeEvidence(
   const evidence = measurement
     ? describeMeasurement(measurement, context, nowMs)
     : describeQuorum(alert, earthquake !== undefined, language);
+  if (end === undefined && evidence && measurement?.ruleKind === 'threshold' && isFollowUpReason(context.reason))
+    return stripControlCharacters(describeCourse(alert, measurement, evidence, context));
   const isPeakValue = end !== undefined && VALUE_RULE_KINDS.has(measurement?.ruleKind ?? '');
   const sentences = [
+    end?.cause === 'resolved' ? describeEndGap(alert, context) : undefined,
     end?.cause === 'resolved' ? describeEndingReading(alert, end, language) : undefined,
     isPeakValue && evidence !== undefined
       ? (describePeak(alert, language) ?? ALERT_TEXTS[language].atPeak(evidence))

@@ -8,11 +8,12 @@ import { exerciseOrTestLabel } from './notice.ts';
 import { excursionOf, isFullAlert, type RecipientAlert } from './recipient-alert.ts';
 import { NOTIFICATION_TEXTS, type Language } from './texts.ts';
 
-export type AlertEndOutcome = AlertEndCause | 'missed' | 'past' | 'rule-changed';
+export type AlertEndOutcome = AlertEndCause | 'missed' | 'past' | 'rule-changed' | 'other-limit';
 
 export function alertEndOutcomeOf(end: AlertEndDetails, reason: NotificationReason): AlertEndOutcome {
   if (end.isPast === true) return 'past';
   if (end.isByRuleChange === true) return 'rule-changed';
+  if (end.isBeyondOtherLimit === true) return 'other-limit';
   return end.cause === 'resolved' && reason === 'missed' ? 'missed' : end.cause;
 }
 
@@ -84,13 +85,15 @@ export function formatEndedAlertTimeline(
   if (end.cause === 'false-alarm') return texts.began(began);
   // A quorum starts and ends at the event times of its triggers, which says nothing about how long it was active.
   const isQuorum = !isFullAlert(alert) || alert.rule.kind === 'quorum';
-  const durationS = excursionOf(alert)?.duration_s;
+  const { duration_s: durationS, started_at: startedAt = '', ended_after: endedAfter } = excursionOf(alert) ?? {};
   const activeMs = Date.parse(alert.ended_at ?? '') - Date.parse(alert.began_at);
   const duration = (): string =>
     formatDuration(typeof durationS === 'number' ? durationS * 1000 : Math.max(0, activeMs));
+  const shortest = endedAfter && formatDuration(Date.parse(endedAfter) - Date.parse(startedAt));
+  const bounded = (): string => (shortest === undefined ? duration() : texts.between(shortest, duration()));
   const start =
     hasRecovered(end) && !isQuorum && alert.ended_at !== null
-      ? texts.lasted(isStartUncertain ? texts.atLeast(duration()) : duration(), began)
+      ? texts.lasted(isStartUncertain ? texts.atLeast(shortest ?? duration()) : bounded(), began)
       : texts.began(began);
   return `${start} ${texts.peak(NOTIFICATION_TEXTS[language].severities[end.peakSeverity])}`;
 }

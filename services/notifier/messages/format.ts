@@ -45,6 +45,7 @@ export function timeZoneAbbreviation(ms: number, timeZone: string): string {
 const UNIT_SYMBOLS: ReadonlyMap<string, string> = new Map([
   ['m/s2', 'm/s²'],
   ['Cel', '°C'],
+  ['degF', '°F'],
   ['%RH', '%'],
   // SenML's unit for a dimensionless ratio.
   ['/', ''],
@@ -64,3 +65,6 @@ export const stripControlCharacters = (text: string): string => text.replace(/\p
 
 export const joinNonEmpty = (parts: readonly (string | undefined)[], separator: string): string =>
   parts.filter((part) => part !== undefined && part !== '').join(separator);
+
+/** Significant digits of a 32-bit float; further digits are noise from encoding or unit conversion. */
+export const READING_DIGITS = 7;

@@ -8,6 +8,8 @@ export interface DeviceAlertEvidence {
   readonly device: string;
   readonly evidence: Evidence;
   readonly reading: Alert['strongest'];
+  /** The newest stored reading, in the excursion's unit. */
+  readonly latest?: { readonly value: number; readonly atMs: number } | undefined;
   /** Event time of the evidence, Unix milliseconds. */
   readonly atMs: number;
   /** The rule's comparison; undefined once the rule is deleted. */
@@ -55,6 +57,8 @@ export interface AlertEndDetails {
   readonly isPast?: boolean | undefined;
   /** True if new limits resolved the alert, although the value had not recovered under the original ones. */
   readonly isByRuleChange?: boolean | undefined;
+  /** The value left one side of a range for the other. */
+  readonly isBeyondOtherLimit?: boolean | undefined;
 }
 
 /** What a message says beyond the API's view of an alert, already limited to what its recipient may see. */

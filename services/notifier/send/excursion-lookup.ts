@@ -7,6 +7,8 @@ import {
 import type { MeasuredExcursion } from '../../../control/alerting/alerts/stored-alert.ts';
 import { ALERT_RULE_SQL } from '../../../control/alerting/rules/rule-extensions.ts';
 import { isMeasurable, measureExcursion } from '../../../control/alerting/excursions/measure-excursion.ts';
+import { findPrecedingReading } from '../../../control/alerting/excursions/preceding-reading.ts';
+import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
 import { listSeries, readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
 import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
 
@@ -32,6 +34,10 @@ export interface ExcursionRequest extends ExcursionSource {
 export interface FoundExcursion extends MeasuredExcursion {
   /** The definition that raised the alert, if the rule has changed since. */
   readonly rule?: unknown;
+  /** No readings are missing just before the start, so no backlog can move it. */
+  readonly isStartObserved?: boolean;
+  /** The newest reading of an active alert's metric, in the excursion's unit. */
+  readonly latest?: { readonly value: number; readonly atMs: number };
 }
 
 /** Measures excursions for notifications. Never fails: notifications must work while PostgreSQL is down. */
@@ -62,7 +68,8 @@ export class ExcursionLookup {
       if (outline === undefined) return undefined;
       for (;;) {
         const { measured, isPending } = await this.#attempt(alert, outline);
-        if (!isPending || performance.now() + RETRY_MS >= untilMs) return measured && { ...measured, rule };
+        if (!isPending || performance.now() + RETRY_MS >= untilMs)
+          return measured && { ...measured, rule, ...(await this.#readSurroundings(alert, outline, measured)) };
         await delay(RETRY_MS);
       }
     } catch {
@@ -70,6 +77,26 @@ export class ExcursionLookup {
     } finally {
       this.#pending -= 1;
     }
+  }
+
+  /** Only for an alert that is no longer new, so that a prompt first message does not wait for these queries. */
+  async #readSurroundings(
+    alert: ExcursionRequest,
+    { measure, metric, raise }: ExcursionOutline,
+    measured: MeasuredExcursion,
+  ): Promise<Pick<FoundExcursion, 'isStartObserved' | 'latest'>> {
+    if (alert.state !== 'active' || measure !== 'value' || measured.is_boolean || !isAged(alert)) return {};
+    const [series] = await listSeries(this.#database, [alert.subject], [metric ?? '']);
+    if (series === undefined) return {};
+    const [preceding, [newest]] = await Promise.all([
+      findPrecedingReading(this.#database, series, measured.started_ms),
+      readLatestReadings(this.#database, [series]),
+    ]);
+    const isStartObserved = preceding?.isBeforeGap === false;
+    if (typeof newest?.value !== 'number') return { isStartObserved };
+    const converter = converterBetween(series.unit ?? '', raise.unit ?? series.unit ?? '');
+    const value = converter?.convert(newest.value) ?? newest.value;
+    return { isStartObserved, latest: { value, atMs: newest.timeUs / 1000 } };
   }
 
   async #readOriginalRule(alertId: string): Promise<unknown> {
@@ -91,7 +118,7 @@ export class ExcursionLookup {
     const series = await listSeries(this.#database, [alert.subject], [outline.metric ?? '']);
     const [newest] = await readLatestReadings(this.#database, series);
     if (newest === undefined) return { isPending: mayBeBoolean(outline) };
-    if (typeof newest.value !== 'boolean') return { isPending: alert.state !== 'active' };
+    if (typeof newest.value !== 'boolean') return { isPending: alert.state !== 'active' || isAged(alert) };
     // A boolean has no peak, so any earlier reading tells all that is missing.
     const { startedMs, endedMs } = outline;
     return {
@@ -101,6 +128,8 @@ export class ExcursionLookup {
   }
 }
 
+const isAged = (alert: ExcursionRequest): boolean => Date.now() - alert.began_ms > REMEASURE_AFTER_MS;
+
 const isUrgent = ({ state, wasSuppressed }: ExcursionRequest): boolean => state === 'active' && !wasSuppressed;
 
 function mayBeBoolean({ measure, value, threshold, raise }: ExcursionOutline): boolean {
@@ -109,11 +138,9 @@ function mayBeBoolean({ measure, value, threshold, raise }: ExcursionOutline): b
 }
 
 /** An alert that was raised without delay starts at its own reading, so its first message need not wait. */
-function needsReadings(
-  { state, wasSuppressed, began_ms: beganMs }: ExcursionRequest,
-  outline: ExcursionOutline,
-): boolean {
+function needsReadings(alert: ExcursionRequest, outline: ExcursionOutline): boolean {
+  const { state, wasSuppressed } = alert;
   if (!isMeasurable(outline)) return false;
-  const mayStartEarlier = outline.isRaiseDelayed || wasSuppressed || Date.now() - beganMs > REMEASURE_AFTER_MS;
+  const mayStartEarlier = outline.isRaiseDelayed || wasSuppressed || isAged(alert);
   return state !== 'active' || (outline.measure === 'value' && mayStartEarlier) || mayBeBoolean(outline);
 }

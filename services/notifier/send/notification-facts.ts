@@ -18,7 +18,7 @@ export function mayHaveStartedEarlier(
   sources: Sources,
   reason: SendJobAlertItem['reason'],
 ): boolean {
-  if (reason === 'raised' && mayPrecedeBacklog(alert)) return true;
+  if (reason === 'raised' && mayPrecedeBacklog(alert) && sources.excursion?.isStartObserved !== true) return true;
   const isMeasured = alert.ruleKind === 'threshold' && sources.excursion !== undefined;
   return !isMeasured && wasRaiseSuppressed(alert, sources.parsedRule, sources.devices.get(alert.subject));
 }
@@ -36,6 +36,10 @@ export function findNotificationFacts(
   // An absence is dated by its first transition: an acknowledgement repeats the evidence with a later time.
   const measured = cause !== undefined || alert.ruleKind === 'absence' ? alert.peak : snapshot;
   const isPublic = zones === 'public';
+  const excursion =
+    cause === 'resolved' && !isPublic && alert.ruleKind === 'threshold'
+      ? toZoneRestrictedAlert(alert, snapshot, sources, zones).excursion
+      : undefined;
   return {
     end: cause && {
       cause,
@@ -43,22 +47,14 @@ export function findNotificationFacts(
       note: snapshot.note,
       change: isPublic ? 'changed' : findChange(alert, snapshot.decidedMs, sources),
       isPast: alert.isPast,
-      isByRuleChange: cause === 'resolved' && !isPublic && isEndedByRuleChange(alert, snapshot, sources, zones),
+      isByRuleChange: excursion?.ended_by_rule_change === true,
+      isBeyondOtherLimit: excursion?.ended_beyond_other_limit === true,
       peakSeverity: alert.peak.severity,
     },
     measurement: isPublic ? undefined : findMeasurement(alert, measured, sources, zones),
     instruction: isPublic ? undefined : sources.parsedRule?.cap?.instruction,
   };
 }
-
-const isEndedByRuleChange = (
-  alert: TrackedAlert,
-  snapshot: TrackedAlertVersion,
-  sources: Sources,
-  zones: ZoneScope,
-): boolean =>
-  alert.ruleKind === 'threshold' &&
-  toZoneRestrictedAlert(alert, snapshot, sources, zones).excursion?.ended_by_rule_change === true;
 
 /** The transition does not say why monitoring ended, so this reads it from the current registry. */
 function findChange(
@@ -91,6 +87,7 @@ function findMeasurement(
     device: device.name,
     evidence,
     reading: strongest,
+    latest: sources.excursion?.latest,
     atMs,
     when: rule?.kind === alert.ruleKind && 'when' in rule ? comparisonOf(rule, evidence.limit) : undefined,
     zoneName: zone !== undefined && overlapsZones(zones, [zone]) ? zoneNames.get(zone) : undefined,

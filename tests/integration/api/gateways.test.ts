@@ -155,6 +155,24 @@ test('revoking a gateway stops all its devices, and a replacement resumes them w
   assert.equal((await projected('r2')).disabled, false);
 });
 
+test('a new sensor replaces that of a device, which keeps its key', async () => {
+  const { gateway } = await setUp('pharmacy', 'fridge', 'freezer');
+  await gateway.announce(heardSensor('probe'), heardSensor('freezer'));
+  const replace = async (sensor: string, resume: boolean) =>
+    (await adopt('pharmacy', { sensor, device: 'fridge', resume })).body;
+  assert.equal((await replace('probe', false))['code'], 'device-exists');
+  assert.equal((await replace('freezer', true))['code'], 'device-exists');
+  assert.equal((await replace('typo', true))['code'], 'not-found');
+  const { revision } = gatewaySyncReplySchema.parse((await gateway.sync()).body);
+  assert.deepEqual(await replace('probe', true), { device: 'fridge' });
+  const reply = gatewaySyncReplySchema.parse((await gateway.sync()).body);
+  assert.ok(reply.revision > revision);
+  const fridge = reply.adopted?.find(({ device }) => device === 'fridge');
+  assert.deepEqual([fridge?.sensor, fridge?.key_id], ['probe', '1']);
+  const { rows } = await api.stores.database.query(`SELECT FROM audit_entries WHERE action = 'device.replace'`);
+  assert.equal(rows.length, 1);
+});
+
 test('the command line adds a gateway, adopts a sensor, and trusts and revokes only with confirmation', async () => {
   const settings = { REDIS_URL: api.stores.server.url, DATABASE_URL: api.stores.databaseUrl };
   const run = async (line: string) => await runTelltale(['gateways', ...line.split(' ')], settings);

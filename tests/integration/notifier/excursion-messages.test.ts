@@ -8,6 +8,7 @@ import { compose, track } from '../../support/composed-alert.ts';
 import { readTransitions, thresholdRule } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';
+import { deviceRegistration } from '../../support/registrations.ts';
 import { Registry } from '../../support/registry.ts';
 import { startStoringAlerts } from '../../support/storing-alerts.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
@@ -17,6 +18,12 @@ const agoMs = (seconds: number): number => NOW_MS - seconds * 1000;
 const clockOf = (seconds: number): string => `${new Date(agoMs(seconds)).toISOString().slice(11, 19)} UTC`;
 const WARM = { id: 'warm', status: 'Actual', scope: { metrics: ['temperature'] }, limit: 8, clear_limit: 7 } as const;
 const rule = thresholdRule(WARM);
+const range = thresholdRule({
+  ...WARM,
+  id: 'range',
+  scope: { metrics: ['probe'] },
+  or_below: { limit: 2, clear_limit: 3 },
+});
 
 let stores: WorkerStores;
 let region: ObservedRegion;
@@ -24,7 +31,11 @@ let storing: AsyncDisposable;
 
 before(async () => {
   stores = await openWorkerStores();
-  region = await ObservedRegion.open(stores, [rule]);
+  region = await ObservedRegion.open(stores, [rule, range]);
+  await new Registry(stores.database).registerDevices(
+    ['steady-1', 'sparse-1', 'gap-1', 'range-1'].map((id) => deviceRegistration(id)),
+  );
+  await region.project();
   storing = await startStoringAlerts(stores);
 });
 after(async () => {
@@ -90,4 +101,59 @@ test('a message judges the end of an alert by the rule that raised it', async ()
   const { tracked } = await alertOf('south-1');
   const setting = { rule: changed, reason: 'resolved', lookup: new ExcursionLookup(stores.database) } as const;
   await eventually(async () => assert.match((await compose(tracked, setting)).mail.subject, /^Ended by a rule change/));
+});
+
+const live = () => ({ rule, lookup: new ExcursionLookup(stores.database) });
+
+test('a start is exact although detection was late, unless readings are missing before it', async () => {
+  await send('steady-1', [27, 5], [22, 5], [17, 5], [12, 14]);
+  await send('sparse-1', [27, 5], [26, 5], [25, 5], [12, 14]);
+  const [steady, sparse] = [await alertOf('steady-1'), await alertOf('sparse-1')];
+  await eventually(async () => assert.doesNotMatch((await compose(steady.tracked, live())).content.began, /earlier/));
+  assert.match((await compose(sparse.tracked, live())).content.began, /or earlier/);
+});
+
+test('an escalation gives the latest value and the peak so far', async () => {
+  await send('steady-1', [7, 16], [2, 12]);
+  const { tracked } = await alertOf('steady-1');
+  await eventually(async () => {
+    const { evidenceText = '' } = (await compose(tracked, { ...live(), reason: 'escalation' })).content;
+    assert.match(evidenceText, /^Latest value: 12.* Peak so far: 16.* At .+ measured 14/);
+    assert.ok(evidenceText.includes(clockOf(2)), evidenceText);
+  });
+});
+
+test('a recovery that is first seen after a gap has no exact end', async () => {
+  await send('gap-1', [600, 5], [590, 14], [580, 14], [570, 14]);
+  await send('gap-1', [1, 14]);
+  await send('gap-1', [0, 4]);
+  const { tracked, stored } = await alertOf('gap-1');
+  assert.equal((await measureExcursion(stores.database, stored))?.ended_after_ms, undefined);
+  // As after a restore, which loses the readings since the backup.
+  await stores.database.query('DELETE FROM readings WHERE time = $1', [new Date(agoMs(1))]);
+  await eventually(async () => {
+    const { text } = (await compose(tracked, { ...live(), reason: 'resolved' })).content;
+    assert.match(text, /lasted between 20 s and 9 min 50 s/);
+    assert.ok(text.includes(`It ended between ${clockOf(570)}`), text);
+  });
+});
+
+test('a value that crosses a range ends one alert, without an all-clear, and raises another', async () => {
+  for (const [agoS, value] of [
+    [3, 1],
+    [2, 9],
+    [1, 12],
+  ] as const)
+    await region.send({ device: 'range-1', readings: [numberReading('probe', agoMs(agoS) * 1000, value, 'Cel')] });
+  const all = (await readTransitions(stores.redis)).map(({ transition }) => transition);
+  const own = all.filter(({ subject }) => subject === 'range-1');
+  assert.deepEqual(
+    own.map(({ kind }) => kind),
+    ['raised', 'cleared', 'raised'],
+  );
+  assert.equal(own[2]?.evidence.limit, 8);
+  assert.notEqual(own[2].alert_id, own[0]?.alert_id);
+  const { mail } = await compose(track(...own.slice(0, 2)), { ...live(), rule: range, reason: 'resolved' });
+  assert.match(mail.subject, /^Still out of range/);
+  assert.doesNotMatch(mail.text, /recovered|resolved/i);
 });

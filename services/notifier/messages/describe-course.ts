@@ -1,0 +1,33 @@
+/** Sentences on how an excursion has developed since its alert was raised. */
+import { ALERT_TEXTS } from './alert-texts.ts';
+import { formatTimestamp, formatValue, joinNonEmpty, READING_DIGITS, type LanguageAndTimeZone } from './format.ts';
+import type { DeviceAlertEvidence } from './notification-details.ts';
+import { excursionOf, type RecipientAlert } from './recipient-alert.ts';
+
+type Context = LanguageAndTimeZone & { readonly nowMs: number };
+
+/** For an escalation or reminder: dates the alert's own reading, and adds what the stored readings show since. */
+export function describeCourse(
+  alert: RecipientAlert,
+  { atMs, latest }: DeviceAlertEvidence,
+  evidenceText: string,
+  context: Context,
+): string {
+  const texts = ALERT_TEXTS[context.language];
+  const { peak, condition, unit = null } = excursionOf(alert) ?? {};
+  const format = (value: number): string => formatValue(value, unit, context.language, READING_DIGITS);
+  const time = (ms: number): string => formatTimestamp(ms, context, context.nowMs);
+  const sentences = [
+    latest && texts.latestAt(format(latest.value), time(latest.atMs)),
+    peak ? texts.extremeSoFar(format(peak.value), condition === 'below') : undefined,
+    texts.atTime(time(atMs), evidenceText),
+  ];
+  return joinNonEmpty(sentences, ' ');
+}
+
+export function describeEndGap(alert: RecipientAlert, context: Context): string | undefined {
+  const { ended_after: from, ended_at: to } = excursionOf(alert) ?? {};
+  if (!from || !to) return undefined;
+  const time = (at: string): string => formatTimestamp(Date.parse(at), context, context.nowMs);
+  return ALERT_TEXTS[context.language].endedInGap(time(from), time(to));
+}
