@@ -74,9 +74,32 @@ export function describeExpectedShaking(alert: EarthquakeAlert, place: WarnedPla
 export function selectSummaryPlace(alert: EarthquakeAlert, nowMs: number): WarnedPlace | undefined {
   if (alert.state === 'cancelled') return undefined;
   const places = alert.places ?? [];
-  const isCurrent = (place: WarnedPlace): boolean =>
-    place.intensity >= MIN_WARNING_INTENSITY && nowMs <= (shakingPeriod(alert, place)?.untilMs ?? Infinity);
-  return places.find(isCurrent) ?? places[0];
+  return places.find((place) => isShakingPending(alert, place, nowMs)) ?? places[0];
+}
+
+const isShakingPending = (alert: EarthquakeAlert, place: WarnedPlace, nowMs: number): boolean =>
+  place.intensity >= MIN_WARNING_INTENSITY && nowMs <= (shakingPeriod(alert, place)?.untilMs ?? Infinity);
+
+/**
+ * Sorts by the strongest shaking that has not passed: at the reader's own place, then at named places, then at any.
+ * An aftershock therefore leads once the main shock has passed those places.
+ */
+export function byPendingShaking<T extends EarthquakeAlert>(
+  nowMs: number,
+  ownPlacesOf: (alert: T) => readonly WarnedPlace[] = () => [],
+): (a: T, b: T) => number {
+  const strongest = (alert: T, places: readonly WarnedPlace[] = []): number =>
+    Math.max(
+      0,
+      ...places
+        .filter((place) => isShakingPending(alert, place, nowMs))
+        .map((place) => intensityClass(place.intensity)),
+    );
+  const namedPlacesOf = ({ places }: T) => places?.filter(({ named }) => named);
+  return (a, b) =>
+    strongest(b, ownPlacesOf(b)) - strongest(a, ownPlacesOf(a)) ||
+    strongest(b, namedPlacesOf(b)) - strongest(a, namedPlacesOf(a)) ||
+    strongest(b, b.places) - strongest(a, a.places);
 }
 
 /** One-line summary: `M6.8 (estimated). Light shaking expected in Puebla in 40 s.` Empty without an estimate. */
@@ -94,7 +117,7 @@ export function summariseEarthquake(
 
 type Ranked = Pick<Alert, 'severity' | 'began_at' | 'shaking'>;
 
-/** Most severe first, then the largest, then the newest: a small aftershock must not displace the main shock. */
+/** Most severe first, then the largest, then the newest. */
 export function compareAlertsByPriority(a: Ranked, b: Ranked): number {
   const rank = ({ severity }: Ranked): number => SEVERITIES.indexOf(severity);
   const size = ({ shaking }: Ranked): number => shaking?.magnitude ?? 0;

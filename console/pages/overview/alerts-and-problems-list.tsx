@@ -27,6 +27,7 @@ import { NoActiveAlerts } from './no-active-alerts.tsx';
 import { ProblemSummary } from './problem-summary.tsx';
 import { RemoveDemoRow } from './remove-demo.tsx';
 import { isChecklistShown, SetupChecklist } from './setup-checklist.tsx';
+import { byPendingShaking } from '../../components/earthquake.ts';
 import { byUrgency } from './urgency.ts';
 
 const ICONS = { problem: 'cross', unknown: 'silent', setup: 'plus', warning: 'minor', info: 'clock' } as const;
@@ -123,7 +124,7 @@ export function AlertsAndProblemsList(props: Props) {
   const { alerts, platform, devices, error, isStale, reload, onAlertChange, onSetupChange } = props;
   const t = texts.value.now;
   const active = alerts ?? [];
-  const unacknowledged = active.filter(needsAcknowledgement).sort(byUrgency);
+  const unacknowledged = active.filter(needsAcknowledgement).sort(byUrgency).sort(byPendingShaking(serverNowMs()));
   const actual = unacknowledged.filter(({ status }) => status === 'Actual');
   const practice = unacknowledged.filter(({ status }) => status !== 'Actual');
   // Exercises and tests get full cards only if there is no actual alert.

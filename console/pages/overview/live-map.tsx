@@ -8,7 +8,8 @@ import { callApi } from '../../api/api.ts';
 import { hasAccessToken } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { pointToPosition } from '../../components/arrivals.ts';
-import { compareAlertsByPriority, formatMagnitude } from '../../components/earthquake.ts';
+import { serverNowMs } from '../../api/clock.ts';
+import { byPendingShaking, compareAlertsByPriority, formatMagnitude } from '../../components/earthquake.ts';
 import { Icon, severityIcon } from '../../components/icon.tsx';
 import { userLocale, texts } from '../../i18n/texts.ts';
 import { toStationMarkers, toScenePlaces } from '../../map/alert-scene.ts';
@@ -191,7 +192,8 @@ export function LiveMap({ alerts, devices, places, notes, demo, sheet }: LiveMap
 function focusOf(alerts: readonly Alert[]): Alert | undefined {
   const located = alerts
     .filter(({ wave, shaking }) => wave !== null || shaking !== undefined)
-    .sort(compareAlertsByPriority);
+    .sort(compareAlertsByPriority)
+    .sort(byPendingShaking(serverNowMs()));
   return located.find(({ status }) => status === 'Actual') ?? located[0];
 }
 

@@ -24,7 +24,7 @@ import { MapView } from '../../map/map-view.tsx';
 import type { MapScene } from '../../map/scene.ts';
 import { formatPublicAlertTitle } from './alert-title.ts';
 import { toSubscriptionArea, type SubscriptionArea, type AreaSelection, warnedPlacesForSubscriber } from './area.ts';
-import { findRecentAlertCancellation } from './public-status.ts';
+import { findRecentAlertCancellation, rankActiveEarthquakes } from './public-status.ts';
 import { PublicStatusLine } from './status-line.tsx';
 import { SubscribeForm } from './subscribe-form.tsx';
 import { usePublicStatus } from './use-public-page.ts';
@@ -84,7 +84,12 @@ const EMBED = `<iframe src="${location.origin}/embed" width="320" height="40" ti
 export function PublicPage() {
   const t = texts.value;
   const { page, status } = usePublicStatus();
-  const { network, earthquake: current } = status;
+  const { network } = status;
+  const places = page?.places ?? [];
+  const [choice, choose] = useState<AreaSelection>({ radiusKm: 100 });
+  const area = toSubscriptionArea(choice, places, t.publicPage.distanceFrom);
+  const own = choice.townId === undefined && choice.spot === undefined ? undefined : area;
+  const [current, ...others] = rankActiveEarthquakes(page?.alerts ?? [], now.value, own);
   const cancelled = findRecentAlertCancellation(page?.alerts ?? [], now.value);
   const title =
     current === undefined
@@ -99,11 +104,6 @@ export function PublicPage() {
     unverified: t.publicPage.unverifiedHint,
     quiet: t.publicPage.sensorsOnline(page?.stations_online ?? 0),
   }[network];
-  const places = page?.places ?? [];
-  const [choice, choose] = useState<AreaSelection>({ radiusKm: 100 });
-  const area = toSubscriptionArea(choice, places, t.publicPage.distanceFrom);
-  const own = choice.townId === undefined && choice.spot === undefined ? undefined : area;
-  const others = page?.alerts.filter((alert) => alert.state === 'active' && alert !== current) ?? [];
   return (
     <>
       <header class="top">

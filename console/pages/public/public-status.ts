@@ -1,5 +1,6 @@
 import type { PublicAlert, PublicStatusPage } from '../../../contracts/api/public.ts';
-import { compareAlertsByPriority } from '../../components/earthquake.ts';
+import { byPendingShaking, compareAlertsByPriority } from '../../components/earthquake.ts';
+import { warnedPlacesForSubscriber, type SubscriptionArea } from './area.ts';
 
 /** Older data is treated as unavailable: a request is hanging, or the tab was in the background. */
 const STALE_AFTER_MS = 10_000;
@@ -16,13 +17,28 @@ export interface PublicStatus {
   readonly earthquake: PublicAlert | undefined;
 }
 
+/** The active earthquakes, the most urgent first. */
+export function rankActiveEarthquakes(
+  alerts: readonly PublicAlert[],
+  nowMs: number,
+  own?: SubscriptionArea,
+): readonly PublicAlert[] {
+  const ownPlacesOf = (alert: PublicAlert) =>
+    own === undefined ? [] : warnedPlacesForSubscriber(alert, own).filter(({ id }) => id === (own.townId ?? 'own'));
+  return alerts
+    .filter(({ state }) => state === 'active')
+    .sort(compareAlertsByPriority)
+    .sort(byPendingShaking(nowMs, ownPlacesOf));
+}
+
 /** @param ageMs time since the data was requested or, without data, since the page was opened */
 export function derivePublicStatus(
   page: PublicStatusPage | undefined,
   ageMs: number,
   hasFailed: boolean,
+  nowMs = Date.now(),
 ): PublicStatus {
-  const earthquake = page?.alerts.filter(({ state }) => state === 'active').sort(compareAlertsByPriority)[0];
+  const [earthquake] = rankActiveEarthquakes(page?.alerts ?? [], nowMs);
   if (hasFailed || ageMs > STALE_AFTER_MS) return { network: 'unavailable', earthquake };
   if (page === undefined) return { network: 'loading', earthquake };
   return { network: page.stations_online === 0 ? 'offline' : BY_DETECTION[page.detection], earthquake };

@@ -16,5 +16,5 @@ export function usePublicStatus(): { readonly page: PublicStatusPage | undefined
   const [openedAtMs] = useState(serverNowMs);
   const { data, error } = useResource('public', load, POLL_MS);
   const { page, requestedAtMs = openedAtMs } = data.value ?? {};
-  return { page, status: derivePublicStatus(page, now.value - requestedAtMs, error.value !== undefined) };
+  return { page, status: derivePublicStatus(page, now.value - requestedAtMs, error.value !== undefined, now.value) };
 }

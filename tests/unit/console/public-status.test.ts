@@ -1,7 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { derivePublicStatus, findRecentAlertCancellation } from '../../../console/pages/public/public-status.ts';
+import {
+  derivePublicStatus,
+  findRecentAlertCancellation,
+  rankActiveEarthquakes,
+} from '../../../console/pages/public/public-status.ts';
 import type { PublicAlert, PublicStatusPage } from '../../../contracts/api/public.ts';
+import { toApiShaking } from '../../../control/alerting/places/alert-places.ts';
+import { shakingOfMagnitude } from '../../support/shaking.ts';
 
 const page: PublicStatusPage = {
   alerts: [],
@@ -46,4 +52,27 @@ test('a cancellation is announced for 15 minutes, but never over a real earthqua
   for (const real of [alert('active', 90), alert('cleared', 60, 120), alert('cleared', 135, 200)]) {
     assert.equal(findRecentAlertCancellation([cancelled, real], 210_000), undefined);
   }
+});
+
+test('an aftershock leads once the main shock has passed the named places, unless it still threatens the resident', () => {
+  const epicentre = { lat: 35.77, lon: -117.6 };
+  const hospital = { id: 'hospital', name: 'Hospital', position: { lat: 35.64, lon: -117.67 } };
+  const earthquake = (id: string, severity: string, magnitude: number, atS: number) => {
+    const at = new Date(atS * 1000).toISOString();
+    const origin = { ...epicentre, depth_m: 8000, time_us: atS * 1e6 };
+    const point = { type: 'Point', coordinates: [epicentre.lon, epicentre.lat] };
+    return {
+      ...{ id, severity, state: 'active', began_at: at, wave: { at, origin: point, depth_m: 8000 } },
+      ...toApiShaking({ origin, shaking: shakingOfMagnitude(epicentre, magnitude) }, [hospital]),
+    } as PublicAlert;
+  };
+  const main = earthquake('main', 'Extreme', 7, 0);
+  const withAftershockAt = (atS: number) => [main, earthquake('aftershock', 'Moderate', 4.8, atS)];
+  const leadingAt = (atS: number) =>
+    derivePublicStatus({ ...page, alerts: withAftershockAt(atS) }, 0, false, (atS + 2) * 1000).earthquake?.id;
+  assert.equal(leadingAt(20), 'main');
+  assert.equal(leadingAt(100), 'aftershock');
+  const own = { name: 'Los Angeles', position: { lat: 34.05, lon: -118.24 }, townId: undefined, radiusKm: 100 };
+  assert.equal(rankActiveEarthquakes(withAftershockAt(100), 102_000, own)[0]?.id, 'main');
+  assert.equal(rankActiveEarthquakes(withAftershockAt(100), 600_000)[0]?.id, 'main');
 });
