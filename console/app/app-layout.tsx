@@ -8,11 +8,12 @@ import { PlaceAttribution } from '../components/place-credit.tsx';
 import { formatTimeOfDay, formatUtc, formatTimeZone, roundDuration } from '../format/times.ts';
 import { chartTexts } from '../i18n/charts.ts';
 import { healthTexts } from '../i18n/health.ts';
-import { language, languages, userLocale, setLanguage, setTemperatureUnit, texts } from '../i18n/texts.ts';
+import { language, languages, userLocale, setTemperatureUnit, texts } from '../i18n/texts.ts';
 import { capitalise, health, loadHealth } from '../live/health.ts';
 import { alertStreamStatus } from '../live/live-alerts.ts';
 import { fleetViews } from '../live/overview.ts';
 import { isPushSupported, enablePush, needsHomeScreenInstall } from '../live/push.ts';
+import { chooseAccountLanguage } from './account-language.ts';
 import { Logo } from './logo.tsx';
 import { findManualUrl } from './manual.ts';
 import { findPage, mayOpenPage, accessibleSections, PAGES, type NavSection } from './pages.tsx';
@@ -179,7 +180,11 @@ function Preferences() {
       <a href={findManualUrl(currentUrl.value.pathname)}>{t.manual}</a>
       <a href="/drills">{texts.value.drills.title}</a>
       <Field label={t.language}>
-        <select class="select" value={language.value} onChange={(event) => setLanguage(event.currentTarget.value)}>
+        <select
+          class="select"
+          value={language.value}
+          onChange={(event) => void chooseAccountLanguage(event.currentTarget.value).catch(showErrorToast)}
+        >
           {languages.map(({ id, name }) => (
             <option key={id} value={id} lang={id}>
               {name}

@@ -7,6 +7,7 @@ import { connectAlertStream, disconnectAlertStream, latestTransition } from '../
 import { renewPushSubscription } from '../live/push.ts';
 import { PasswordResetDialog } from '../pages/profile/reset-dialog.tsx';
 import { SignInPage } from '../pages/sign-in/sign-in-page.tsx';
+import { syncAccountLanguage } from './account-language.ts';
 import { AppLayout } from './app-layout.tsx';
 import { lazy } from './lazy.tsx';
 import { findPage, mayOpenPage } from './pages.tsx';
@@ -97,6 +98,7 @@ export function App() {
     finishSignIn();
     // Errors are ignored: the next page load retries.
     renewPushSubscription(user.handle).catch(() => undefined);
+    syncAccountLanguage(user).catch(() => undefined);
   }, [user?.id]);
   return (
     <>

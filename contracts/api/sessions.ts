@@ -70,6 +70,8 @@ export const accountSchema = z.object({
   disabled: z.boolean(),
   has_second_factor: z.boolean(),
   has_sso: z.boolean(),
+  /** Language of the console and of notifications. If null, the console follows the browser and notifications are in English. */
+  language: z.enum(['en', 'es']).nullable(),
   created_at: timestampSchema,
   last_seen_at: timestampSchema.nullable(),
 });
@@ -86,8 +88,6 @@ export const currentUserSchema = accountSchema.extend({
   reauthentication: z.enum(['none', 'password', 'sign-in']),
   /** The session has just been opened by a password reset link, and no password has been set since. */
   is_resetting_password: z.boolean(),
-  /** Console language; null follows the browser. */
-  language: z.enum(['en', 'es']).nullable(),
 });
 export type CurrentUser = z.infer<typeof currentUserSchema>;
 

@@ -16,6 +16,7 @@ export interface AccountOptions extends OutputOptions {
   readonly email?: string | false;
   readonly sso?: boolean;
   readonly role?: string;
+  readonly language?: string;
   readonly zone?: readonly string[];
   readonly everywhere?: boolean;
   /** False if `--no-second-factor` was given. */
@@ -28,6 +29,7 @@ function readAccountFields({
   name,
   email,
   role,
+  language,
   zone,
   everywhere = false,
   secondFactor = true,
@@ -35,7 +37,7 @@ function readAccountFields({
 }: AccountOptions): object {
   if (everywhere && zone !== undefined) throw new UsageFailure('--everywhere and --zone cannot be used together');
   const fields = {
-    ...{ name, email: email === false ? null : email, role, zones: everywhere ? null : zone },
+    ...{ name, email: email === false ? null : email, role, language, zones: everywhere ? null : zone },
     ...(!sso && { sso: false }),
     ...(!secondFactor && { second_factor: false }),
   };

@@ -17,14 +17,14 @@ import { showErrorToast } from '../../app/toast.tsx';
 import { EmptyState } from '../../components/async-content.tsx';
 import { CopyableCode } from '../../components/copyable-code.tsx';
 import { Dialog } from '../../components/dialog.tsx';
-import { Select, TextField, Checkbox } from '../../components/form.tsx';
+import { Field, Select, TextField, Checkbox } from '../../components/form.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Table } from '../../components/layout.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { useAction } from '../../components/use-action.ts';
 import { getFormText } from '../../format/form-data.ts';
 import { roundDuration } from '../../format/times.ts';
-import { texts } from '../../i18n/texts.ts';
+import { languages, texts } from '../../i18n/texts.ts';
 
 type Accounts = readonly Account[];
 
@@ -200,14 +200,16 @@ function AccountRow({ account, loaded }: { readonly account: Account; readonly l
   );
 }
 
-/** Lets an admin edit an account's name and email address, or reset its credentials. */
+/** Lets an admin edit an account's name, email address and language, or reset its credentials. */
 function AccountDialog({ account, onClose }: { readonly account: Account; readonly onClose: () => void }) {
-  const { people: t, signIn } = texts.value;
+  const { people: t, signIn, frame } = texts.value;
   const path = `/v1/accounts/${encodeURIComponent(account.handle)}`;
   const save = async (data: FormData): Promise<void> => {
     const email = getFormText(data, 'email').trim() || null;
+    const language = getFormText(data, 'language');
     const body = {
       name: getFormText(data, 'name'),
+      ...(language !== (account.language ?? 'en') && { language }),
       // Sending an unchanged address would discard the pending one.
       ...(email !== account.email && { email }),
       ...(data.has('reset-factor') && { second_factor: false }),
@@ -224,6 +226,15 @@ function AccountDialog({ account, onClose }: { readonly account: Account; readon
         {account.pending_email !== null && <small>{t.requestedEmail(account.pending_email)}</small>}
         <small>{t.emailHint}</small>
       </label>
+      <Field label={frame.language}>
+        <select class="select" name="language">
+          {languages.map(({ id, name }) => (
+            <option key={id} value={id} lang={id} selected={id === (account.language ?? 'en')}>
+              {name}
+            </option>
+          ))}
+        </select>
+      </Field>
       {account.has_second_factor && <Checkbox label={t.resetFactor} name="reset-factor" />}
       {account.has_sso && <Checkbox label={t.unlinkSso} name="unlink-sso" />}
       {!account.disabled && <ResetLink accountPath={path} />}

@@ -59,6 +59,7 @@ test('people change their own names and not their own rights', async () => {
   const changed = await api.ask('PATCH', '/v1/me', { token, body: { name: 'Özlem', language: 'es' } });
   assert.equal(changed.body['name'], 'Özlem');
   assert.equal(changed.body['language'], 'es');
+  assert.equal((await api.ask('GET', '/v1/accounts/own', { token: admin })).body['language'], 'es');
   assert.equal((await api.ask('PATCH', '/v1/me', { token, body: { role: 'admin' } })).status, 422);
   assert.equal((await api.ask('PATCH', '/v1/accounts/own', { token, body: { role: 'admin' } })).status, 403);
 });

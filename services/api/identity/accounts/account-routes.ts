@@ -99,6 +99,6 @@ function withVersion(reply: FastifyReply, found: Outcome<AccountRecord>): Outcom
 }
 
 function toAccount(account: AccountRecord): Account {
-  const { version: _version, has_password: _hasPassword, language: _language, zones, ...rest } = account;
+  const { version: _version, has_password: _hasPassword, zones, ...rest } = account;
   return { ...rest, zones: zones === null ? null : [...zones] };
 }

@@ -63,7 +63,7 @@ export function addProfileRoutes(
     ...own,
     method: 'PATCH',
     path: '/v1/me',
-    summary: 'Change your name or the language of the console',
+    summary: 'Change your name or language',
     body: updateProfileSchema,
     reply: currentUserSchema,
     handle: async ({ actor, session }, { body, request, reply }) => {

@@ -193,6 +193,7 @@ const account = {
   ...{ id: 'a', handle: 'ana', name: 'Ana', email: 'ana@example.org', role: 'operator', zones: [harbour] },
   pending_email: 'new@example.org',
   has_sso: true,
+  language: 'es',
   ...{ disabled: false, has_second_factor: true, created_at: AT, last_seen_at: AT },
 };
 const invitation = { id: 'i', role: 'viewer', zones: [harbour], by: 'ana', created_at: AT, expires_at: AT };
