@@ -10,6 +10,7 @@ import type { Stores } from '../../stores.ts';
 import { loadComments } from './comments.ts';
 import { withMeasuredExcursion } from '../excursions/measure-excursion.ts';
 import { listNamedPlaces } from '../places/list-places.ts';
+import { loadOwnZonePlaces } from '../places/own-zones.ts';
 import { toApiAlert } from './to-alert-response.ts';
 import { loadVisibleDevices, type VisibleDevices } from './visible-devices.ts';
 import { unixMsSql, alertNotFound, type StoredAlert } from './stored-alert.ts';
@@ -26,9 +27,11 @@ export async function findAlert(stores: Stores, actor: Actor, id: string): Promi
   const alert = await findReadableAlert(database, actor, id);
   if (alert === undefined) return alertNotFound(id);
   const transitions = (await loadTransitions(database, alert)).map((each) => limitTransition(each, actor));
+  const named = await listNamedPlaces(database, actor);
+  const ownZones = (await loadOwnZonePlaces(database, actor, [alert]))(alert);
   if (alert.is_outside === true) {
     return successResult({
-      ...toApiAlert(alert, new Map(), await listNamedPlaces(database, actor)),
+      ...toApiAlert(alert, new Map(), named, ownZones),
       transitions: transitions.flatMap(describePublicTransition),
       ...{ witnesses: [], comments: [], delay: null, spans_other_zones: true as const },
     });
@@ -37,7 +40,7 @@ export async function findAlert(stores: Stores, actor: Actor, id: string): Promi
   const visible = await loadVisibleDevices(database, actor, [alert.subject, ...devices]);
   const current = alert.is_excursion_final === true ? alert : await withMeasuredExcursion(database, alert);
   return successResult({
-    ...toApiAlert(current, visible, await listNamedPlaces(database, actor)),
+    ...toApiAlert(current, visible, named, ownZones),
     transitions: transitions.map((transition) => describeTransition(transition, visible)),
     witnesses: await loadStationEvidence(database, actor, alert),
     comments: await loadComments(database, id),

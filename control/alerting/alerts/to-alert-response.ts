@@ -6,6 +6,7 @@ import { toApiExcursion } from '../excursions/excursion.ts';
 import { withCurrentExcursions } from '../excursions/measure-excursion.ts';
 import { toApiNearbyPlace, toApiShaking } from '../places/alert-places.ts';
 import { listNamedPlaces } from '../places/list-places.ts';
+import { loadOwnZonePlaces } from '../places/own-zones.ts';
 import { toApiQuorumSummary, toApiSeismicWave } from './quorum-summary.ts';
 import { loadVisibleDevices, type VisibleDevices } from './visible-devices.ts';
 import type { StoredAlert } from './stored-alert.ts';
@@ -22,11 +23,22 @@ export async function toApiAlerts(
   const named = alerts.some(({ evidence }) => evidence.shaking ?? evidence.origin)
     ? await listNamedPlaces(database, actor)
     : [];
-  return (await withCurrentExcursions(database, alerts)).map((alert) => toApiAlert(alert, visible, named));
+  const ownZonesOf = await loadOwnZonePlaces(database, actor, alerts);
+  return (await withCurrentExcursions(database, alerts)).map((alert) =>
+    toApiAlert(alert, visible, named, ownZonesOf(alert)),
+  );
 }
 
-/** @param named the named places that the reader may see */
-export function toApiAlert(stored: StoredAlert, visible: VisibleDevices, named: readonly Place[]): Alert {
+/**
+ * @param named the named places that the reader may see
+ * @param ownZones listed with the named places, but never in the title
+ */
+export function toApiAlert(
+  stored: StoredAlert,
+  visible: VisibleDevices,
+  named: readonly Place[],
+  ownZones: readonly Place[] = [],
+): Alert {
   const { id, version, state, severity, status, headline, subject, evidence, zones, lat, lon } = stored;
   const { acknowledged_by: by, acknowledged_ms: acknowledgedMs, cause, cause_by: causeBy } = stored;
   const device = stored.rule_kind === 'quorum' ? undefined : visible.get(subject);
@@ -70,7 +82,7 @@ export function toApiAlert(stored: StoredAlert, visible: VisibleDevices, named: 
     wave,
     ...(stored.past === true && { past: true as const }),
     ...(stored.is_outside === true && { warned_only: true as const }),
-    ...toApiShaking(evidence, named),
+    ...toApiShaking(evidence, [...ownZones, ...named]),
   };
 }
 
