@@ -28,8 +28,11 @@ export function describeError(error: unknown): string {
   return error.status === 403 ? t.notAllowed : t.failed(error.message);
 }
 
+let errorToast: Toast | undefined;
+
 export function showErrorToast(error: unknown): void {
   showToast(describeError(error));
+  errorToast = currentToast.peek();
 }
 
 export function Toasts() {
@@ -61,6 +64,8 @@ export function withErrorToast<Args extends unknown[]>(
   action: (...args: Args) => Promise<void> | void,
 ): (...args: Args) => Promise<void> {
   return async (...args) => {
+    // The error of an earlier attempt would seem to belong to this one.
+    if (currentToast.peek() === errorToast) currentToast.value = undefined;
     try {
       await action(...args);
     } catch (error) {

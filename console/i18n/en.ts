@@ -143,6 +143,8 @@ export const en = {
     noAlertYet: 'None since Telltale was started',
     devicesOnline: (online: number, total: number) => `${online} of ${total} devices online`,
     noDevice: 'No devices yet',
+    noDeviceInZones: 'No devices in your zones',
+    noDeviceInZonesHint: 'Earthquakes detected elsewhere still appear here if they are expected to shake your zones.',
     noDeviceHint: 'Add a device to start receiving readings.',
     seeDevices: (count: number) => plural(count, 'View device', 'View devices'),
     offlineFor: (time: string) => `offline for ${time}`,

@@ -147,6 +147,8 @@ export const es: Texts = {
     noAlertYet: 'Ninguna desde que se inició Telltale',
     devicesOnline: (online, total) => `${online} de ${total} dispositivos en línea`,
     noDevice: 'Todavía no hay dispositivos',
+    noDeviceInZones: 'No hay dispositivos en sus zonas',
+    noDeviceInZonesHint: 'Los terremotos detectados en otros lugares aparecen aquí si se espera que sacudan sus zonas.',
     noDeviceHint: 'Añada un dispositivo para empezar a recibir lecturas.',
     seeDevices: (count) => plural(count, 'Ver dispositivo', 'Ver dispositivos'),
     offlineFor: (time) => `sin conexión desde hace ${time}`,

@@ -279,6 +279,8 @@ export const waveformsSchema = z.object({
     z.object({
       device: z.string(),
       unit: z.string().nullable(),
+      /** Added to the times below, as to the station's triggers, because its clock was this far behind. */
+      clock_correction_ms: z.number().optional(),
       /**
        * Envelope of the entire recording: minimum and maximum across all metrics per step; null for a step without
        * data.

@@ -16,6 +16,8 @@ export const sensorProblemSchema = z.union([
     metric: z.string().optional(),
     /** For `overdue`: false if the sensor may be sending only changes. */
     periodic: z.boolean().optional(),
+    /** For `clock`: true while the device's triggers are corrected by the measured offset. */
+    corrected: z.boolean().optional(),
     ...explained,
   }),
   z.object({ kind: z.literal('skipped'), ...skip, ...explained }),

@@ -18,6 +18,7 @@ const problemsSchema = z.array(
       limit: z.number().optional(),
       metric: z.string().optional(),
       periodic: z.boolean().optional(),
+      corrected: z.boolean().optional(),
     }),
     z.object({ kind: z.literal('skipped'), ...skip }),
   ]),

@@ -17,6 +17,8 @@ export interface DeviceStates {
   lastSeenMs(device: string): number | undefined;
   /** How far the device's clock is behind the platform's; undefined if not measured. */
   clockOffsetMs(device: string): number | undefined;
+  /** Whether the device's triggers are being corrected for its clock offset. */
+  isClockCorrected(device: string): boolean;
   /** Whether the device's sensor cannot measure ground motion, for example because it is stuck. */
   isFaulty(device: string): boolean;
   isInMaintenance(device: string): boolean;

@@ -86,7 +86,7 @@ export interface DetectionFindingParams {
   'voters-offline': QuorumVoteCount & TruncatedDeviceList;
   'voters-faulty': QuorumVoteCount & TruncatedDeviceList;
   'voters-quarantined': QuorumVoteCount & TruncatedDeviceList;
-  'voter-clocks': TruncatedDeviceList & { readonly toleranceS: number };
+  'voter-clocks': TruncatedDeviceList & { readonly toleranceS: number; readonly corrected?: number };
   'clocks-unknown': NoFacts;
   /** Replaces a quorum rule's findings for zone-limited users, as its stations span all zones. */
   'quorum-impaired': NoFacts;

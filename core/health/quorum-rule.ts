@@ -1,5 +1,6 @@
 import { adaptQuorumToDensity } from '../detection/quorum/adapt.ts';
 import { detectionTimeS, type EligibleStation } from '../detection/quorum/detection-time.ts';
+import { quorumClockToleranceS } from '../detection/engine/clock-tolerance.ts';
 import { arrivalToleranceS } from '../detection/quorum/quorum-event.ts';
 import { independentVoters } from '../detection/quorum/trigger.ts';
 import { ruleUnitOf } from '../detection/rules/rule-unit.ts';
@@ -203,7 +204,8 @@ function checkClocks(rule: QuorumRule, stations: readonly QuorumStation[], state
   const bad = new Set(measured.filter((each) => !isInSync(each)).map(({ station }) => station));
   // The majority can be wrong, so the clocks to correct are those that differ from the platform's.
   const wrong = measured.filter(({ offsetMs }) => Math.abs(offsetMs) > toleranceMs).map(({ station }) => station);
-  const facts = { ...sampleOfStations(wrong), toleranceS: arrivalToleranceS(rule) };
+  const corrected = wrong.filter(({ device }) => states.isClockCorrected(device)).length;
+  const facts = { ...sampleOfStations(wrong), toleranceS: quorumClockToleranceS(rule), corrected };
   if (bad.size > 0) {
     const others = stations.filter((station) => !bad.has(station));
     const share = independentVoters(others).length / independentVoters(stations).length;

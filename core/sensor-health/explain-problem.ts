@@ -51,7 +51,7 @@ export function explainSkippedReadings({
 
 const rounded = (value: number): string => String(Number(value.toPrecision(3)));
 
-function explainMeasured({ kind, value, limit = 0, metric = '' }: SensorFault): SensorProblemExplanation {
+function explainMeasured({ kind, value, limit = 0, metric = '', corrected }: SensorFault): SensorProblemExplanation {
   switch (kind) {
     case 'overdue':
       return {
@@ -70,7 +70,7 @@ function explainMeasured({ kind, value, limit = 0, metric = '' }: SensorFault): 
       };
     case 'clock':
       return {
-        cause: `The clock is ${rounded(Math.abs(value))} s ${value < 0 ? 'ahead' : 'behind, or messages take that long'}; the tolerance is ${rounded(limit)} s.`,
+        cause: `The clock is ${rounded(Math.abs(value))} s ${value < 0 ? 'ahead' : 'behind, or messages take that long'}; the tolerance is ${rounded(limit)} s.${corrected === true ? ' Its triggers are being corrected, but not its stored readings.' : ''}`,
         fix: 'Synchronise the clock with NTP or GNSS.',
       };
     case 'low_rate':

@@ -168,8 +168,12 @@ export class SensorHealthMonitor {
         (each) => checkMetricOverdue(each, this.#cadence?.lastUs ?? 0) ?? [],
       ),
     };
-    this.#problems = findSensorProblems(facts, role);
-    this.clock.updateCorrection(this.#isVoter && this.#problems.some(({ kind }) => kind === 'clock'));
+    const problems = findSensorProblems(facts, role);
+    this.clock.updateCorrection(this.#isVoter && problems.some(({ kind }) => kind === 'clock'));
+    this.#problems =
+      this.clock.correctionUs === 0
+        ? problems
+        : problems.map((problem) => (problem.kind === 'clock' ? { ...problem, corrected: true } : problem));
   }
 
   #addSamples(pack: ObservedPack): void {

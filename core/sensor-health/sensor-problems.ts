@@ -37,6 +37,8 @@ export interface SensorFault {
   readonly metric?: string | undefined;
   /** For `overdue`: false if the sensor may be sending only changes. */
   readonly periodic?: boolean | undefined;
+  /** For `clock`: true while the device's triggers are corrected by the measured offset. */
+  readonly corrected?: boolean | undefined;
 }
 
 export interface SkippedReadingsProblem {

@@ -88,7 +88,7 @@ function toFinding(finding: HealthFinding, isDatabaseDown: boolean): DoctorFindi
 }
 
 function describeHealthy(
-  { snapshot: { pipeline, routing }, rules }: HealthReport,
+  { snapshot: { pipeline, routing }, rules, findings }: HealthReport,
   hasDatabase: boolean,
 ): readonly DoctorFinding[] {
   if (pipeline === undefined) return [];
@@ -105,7 +105,7 @@ function describeHealthy(
       `${formatCountWithVerb(workers, 'worker')} running; all shards and quorum evaluation are assigned`,
     ),
     okFinding('backlog', storing.entries === 0 ? 'everything that was acknowledged is stored' : waiting),
-    ...(hasDatabase
+    ...(hasDatabase && !findings.some(({ code }) => code === 'voter-clocks')
       ? [okFinding('device-clocks', `no device clock is more than ${CLOCK_SKEW_WARNING_MS / 1000} s off`)]
       : []),
     ...(channels > 0

@@ -61,6 +61,9 @@ export const earthquake = {
   quorumReachedAfterOrigin: (needed: number, time: string) =>
     `The quorum of ${needed} was reached ${time} after the origin time.`,
   byStrongMotion: (sites: number) => `Raised by sustained strong motion at ${sites} sites.`,
+  triggersCorrected: 'Its triggers are being corrected, but not its stored readings.',
+  clockCorrected: (station: string, offset: string) =>
+    `The clock of ${station} was ${offset}. Its times are corrected on this page, but not in the downloaded waveforms.`,
   beforeOrigin: 'Earlier disturbance',
   triggeredBeforeOrigin: (device: string) => `${device} triggered on a disturbance before the earthquake`,
   alsoActive: 'Also active',

@@ -58,6 +58,9 @@ export const earthquake: typeof en.earthquake = {
   quorumReachedAfter: (needed, time) => `El quórum de ${needed} se alcanzó ${time} después de la primera activación.`,
   quorumReachedAfterOrigin: (needed, time) => `El quórum de ${needed} se alcanzó ${time} después de la hora de origen.`,
   byStrongMotion: (sites) => `Activada por movimiento fuerte sostenido en ${sites} emplazamientos.`,
+  triggersCorrected: 'Se corrige la hora de sus activaciones, pero no la de sus lecturas guardadas.',
+  clockCorrected: (station, offset) =>
+    `El reloj de ${station} iba ${offset}. Sus horas están corregidas en esta página, pero no en las formas de onda descargadas.`,
   beforeOrigin: 'Perturbación previa',
   triggeredBeforeOrigin: (device) => `${device} se activó por una perturbación anterior al terremoto`,
   alsoActive: 'También en curso',

@@ -79,6 +79,15 @@ export function RecordSection({ alert, waveforms }: SectionProps) {
           }}
         </ResponsiveSvg>
       </div>
+      {rows.map(
+        ({ witness, clockCorrectionMs: ms }) =>
+          ms !== undefined && (
+            <p key={witness.id} class="hint">
+              <Icon name="clock" />
+              <span>{t.earthquake.clockCorrected(witness.name ?? '', formatClockOffset(ms, t))}</span>
+            </p>
+          ),
+      )}
       {waveforms?.complete === false && (
         <p class="hint" role="status">
           <Icon name="clock" />
@@ -122,6 +131,9 @@ function ticksOf(endS: number, isSmall: boolean): readonly number[] {
   return Array.from({ length: Math.floor(endS / step) + 1 }, (_, index) => index * step);
 }
 
+const formatClockOffset = (behindMs: number, t: Texts): string =>
+  t.clockOffset(t.span(roundDuration(Math.abs(behindMs) / 1000)), behindMs > 0);
+
 /** Describes a station's trigger order, or why it did not count towards the quorum. */
 function reasonOf({ vote, no_vote: noVote }: StationEvidence, raisedMs: number, t: Texts): string {
   if (vote?.before_origin === true) return t.earthquake.beforeOrigin;
@@ -130,10 +142,7 @@ function reasonOf({ vote, no_vote: noVote }: StationEvidence, raisedMs: number, 
   if (noVote.maintenance === true) return t.lifeCycle.maintenance;
   const { reason, since, behind_ms: behindMs } = noVote;
   if (reason === 'clock' && behindMs !== null) {
-    return t.alertPage.notCountedReason(
-      reason,
-      t.clockOffset(t.span(roundDuration(Math.abs(behindMs) / 1000)), behindMs > 0),
-    );
+    return t.alertPage.notCountedReason(reason, formatClockOffset(behindMs, t));
   }
   return t.alertPage.notCountedReason(
     reason,

@@ -6,6 +6,7 @@ export interface RecordSectionRowData {
   readonly witness: StationEvidence;
   readonly whole: Waveform['whole'];
   readonly unit: string | null;
+  readonly clockCorrectionMs: number | undefined;
   readonly shakingS: number | undefined;
   /** End of the stored waveform. */
   readonly endS: number | undefined;
@@ -32,13 +33,14 @@ export function buildRecordSectionRows(
         : [toStationEvidence(device)];
   const shown = stations.filter(({ vote }, index) => vote !== null || index < MAX_ROWS);
   return shown.map((witness) => {
-    const { whole = null, unit = null } = stored.get(witness.id ?? '') ?? {};
+    const { whole = null, unit = null, clock_correction_ms: clockCorrectionMs } = stored.get(witness.id ?? '') ?? {};
     const shakingMs =
       wave === null || witness.position === null ? undefined : sWaveArrivalMs(wave, pointToPosition(witness.position));
     return {
       witness,
       whole,
       unit,
+      clockCorrectionMs,
       shakingS: shakingMs === undefined ? undefined : (shakingMs - beganMs) / 1000,
       endS: whole === null ? undefined : (Date.parse(whole.from) + whole.min.length * whole.step_ms - beganMs) / 1000,
     };

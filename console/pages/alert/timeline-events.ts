@@ -37,7 +37,7 @@ export function buildTimeline(
   if (wave !== null) addEvent(wave.at, t.alertPage.originTime);
   events.push(...excursionEventsOf(alert, t, locale));
   const votes = witnesses.flatMap(({ name, id, vote }) =>
-    vote === null || id === null ? [] : { ...vote, device: name ?? id },
+    vote === null || id === null ? [] : { ...vote, id, device: name ?? id },
   );
   // Stations that triggered on the same sample keep this order in the timeline.
   votes.sort((a, b) => a.order - b.order);
@@ -45,17 +45,22 @@ export function buildTimeline(
   const foreignVotes = witnesses.filter(({ id, vote }) => id === null && vote !== null).length;
   const needed = agreement?.needed ?? 0;
   const isByVotes = agreement?.strong_motion !== true && votes.every((vote) => vote.before_origin !== true);
-  const more = votes.filter((vote) => vote.order > needed && vote.before_origin !== true);
+  // Messages arrive out of onset order, so the quorum is that of the first version. Its hidden stations are not listed.
+  const first = transitions[0]?.evidence.readings.map(({ device }) => device) ?? [];
+  const raising = votes.filter(({ id }) => first.includes(id)).slice(0, needed);
+  const quorum = raising.length === needed ? raising : votes.filter(({ order }) => order <= needed);
+  const completing = raising.length === needed ? raising.at(-1) : votes.find(({ order }) => order === needed);
+  const more = votes.filter((vote) => !quorum.includes(vote) && vote.before_origin !== true);
   // In a dense network, a line per station would bury the other events.
   const isSummarised = more.length > MAX_EXTRA_STATIONS;
-  for (const { at, order, device, before_origin: isEarly } of isSummarised
+  for (const { at, id, device, before_origin: isEarly } of isSummarised
     ? votes.filter((vote) => !more.includes(vote))
     : votes) {
     if (isEarly) addEvent(at, t.earthquake.triggeredBeforeOrigin(device));
     else
       addEvent(
         at,
-        isByVotes && order === needed ? t.alertPage.quorumReached(device, order) : t.alertPage.triggered(device),
+        isByVotes && id === completing?.id ? t.alertPage.quorumReached(device, needed) : t.alertPage.triggered(device),
       );
   }
   if (isSummarised) addEvent(Math.max(...more.map(({ at }) => Date.parse(at))), t.alertPage.moreTriggered(more.length));

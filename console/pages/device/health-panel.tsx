@@ -44,6 +44,7 @@ function ProblemRow({ problem }: { readonly problem: Exclude<SensorProblemView, 
       <div>
         <h3>{label}</h3>
         <p>{cause(kind === 'dropped' ? String(value) : significant(value), significant(limit), value < 0, metric)}</p>
+        {problem.corrected === true && <p>{texts.value.earthquake.triggersCorrected}</p>}
         <p class="fix">{fix}</p>
       </div>
     </li>

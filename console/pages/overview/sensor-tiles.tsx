@@ -3,6 +3,7 @@ import { useEffect } from 'preact/hooks';
 import { sensorTilesSchema, type SensorTile, type SensorTilesQuery } from '../../../contracts/api/overview.ts';
 import { withQuery } from '../../api/api.ts';
 import { hasRole } from '../../api/permissions.ts';
+import { currentUser } from '../../api/session.ts';
 import { useApi } from '../../api/use-api.ts';
 import { AsyncList, EmptyState } from '../../components/async-content.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
@@ -89,8 +90,12 @@ function groupTiles(tiles: readonly SensorTile[], by: Grouping): ReadonlyMap<str
 
 function NoDevices() {
   const t = texts.value;
+  const isZoneLimited = (currentUser.value?.zones?.length ?? 0) > 0;
   return (
-    <EmptyState title={t.now.noDevice} hint={t.now.noDeviceHint}>
+    <EmptyState
+      title={isZoneLimited ? t.now.noDeviceInZones : t.now.noDevice}
+      hint={isZoneLimited ? t.now.noDeviceInZonesHint : t.now.noDeviceHint}
+    >
       {hasRole('operator') && (
         <a class="btn main" href="/devices#add">
           {t.devices.add}

@@ -57,6 +57,8 @@ export async function readDeviceStates(
       const clock = problems.get(device)?.find((problem) => problem.kind === 'clock');
       return clock?.kind === 'clock' ? clock.value * 1000 : storedOffsetsMs.get(device);
     },
+    isClockCorrected: (device) =>
+      problems.get(device)?.some((problem) => problem.kind === 'clock' && problem.corrected === true) ?? false,
     isFaulty: (device) => hasDisablingFault(problems.get(device)),
     isInMaintenance: (device) => nowUs < (maintenance.get(device)?.untilUs ?? 0),
     isQuarantined: (rule, device) =>

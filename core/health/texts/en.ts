@@ -301,7 +301,7 @@ export const englishFindingTexts: FindingTranslations = {
   ],
   'voter-clocks': (facts, { subject, isTotal }) => [
     `rule ${subject} ${isTotal ? 'would miss events' : 'is impaired'}`,
-    `clocks differ from the platform's by more than the ${Number(facts.toleranceS.toFixed(2))} s that it allows: ${names(facts)}`,
+    `clocks differ from the platform's by more than the ${Number(facts.toleranceS.toFixed(2))} s that it allows: ${names(facts)}${facts.corrected ? `; the triggers of ${facts.corrected} of them are being corrected` : ''}`,
     'set them by NTP; "telltale devices clocks" lists the offsets',
   ],
   'clocks-unknown': (_, { subject }) => [

@@ -307,7 +307,7 @@ export const spanishFindingTexts: FindingTranslations = {
   ],
   'voter-clocks': (facts, { subject, isTotal }) => [
     `la regla ${subject} ${isTotal ? 'pasaría por alto eventos' : 'está limitada'}`,
-    `hay relojes que difieren del de la plataforma más de los ${Number(facts.toleranceS.toFixed(2))} s que admite: ${names(facts)}`,
+    `hay relojes que difieren del de la plataforma más de los ${Number(facts.toleranceS.toFixed(2))} s que admite: ${names(facts)}${facts.corrected ? `; se corrigen las activaciones de ${facts.corrected} de ellos` : ''}`,
     'ajústelos por NTP; "telltale devices clocks" muestra los desfases',
   ],
   'clocks-unknown': (_, { subject }) => [

@@ -61,6 +61,8 @@ export function describeNotificationReason(
   return isFollowUpReason(reason) ? texts[reason] : undefined;
 }
 
+const asSentence = (text: string): string => (/[.!?…]$/.test(text) ? text : `${text}.`);
+
 export function describeAlertEnd(end: AlertEndDetails, reason: NotificationReason, language: Language): string {
   const texts = ALERT_TEXTS[language];
   const outcome = alertEndOutcomeOf(end, reason);
@@ -68,7 +70,7 @@ export function describeAlertEnd(end: AlertEndDetails, reason: NotificationReaso
   if (outcome !== 'false-alarm') return texts[outcome];
   if (!end.isByOperator) return texts.cancelledByRecount;
   return joinNonEmpty(
-    [texts.cancelledByOperator, end.note ? texts.reason(stripControlCharacters(end.note)) : undefined],
+    [texts.cancelledByOperator, end.note ? texts.reason(asSentence(stripControlCharacters(end.note))) : undefined],
     ' ',
   );
 }

@@ -21,6 +21,7 @@ const AFTER_TRIGGER_MS = 9000;
  * its trigger.
  * @param eventMs samples before this time define the baseline
  * @param triggerMs trigger time, if the station triggered
+ * @param correctionMs how far the device's clock is behind. All other times, and the result's, are by the server's clock.
  */
 export async function buildWaveform(
   reader: EvidenceReader,
@@ -29,25 +30,36 @@ export async function buildWaveform(
     span,
     eventMs,
     triggerMs,
-  }: { readonly span: TimeSpanMs; readonly eventMs: number; readonly triggerMs?: number | undefined },
+    correctionMs = 0,
+  }: {
+    readonly span: TimeSpanMs;
+    readonly eventMs: number;
+    readonly triggerMs?: number | undefined;
+    readonly correctionMs?: number | undefined;
+  },
 ): Promise<StoredWaveform | undefined> {
   const stepMs = Math.max(MIN_STEP_MS, Math.ceil((span.toMs - span.fromMs) / MAX_STEPS));
-  const steps = await reader.readSteps(device, metrics, span, stepMs);
+  const deviceSpan = { fromMs: span.fromMs - correctionMs, toMs: span.toMs - correctionMs };
+  const steps = await reader.readSteps(device, metrics, deviceSpan, stepMs);
   const levels = computeBaselines(steps, Math.floor((eventMs - span.fromMs) / stepMs));
   const length = Math.ceil((span.toMs - span.fromMs) / stepMs);
   const whole = computeMinMaxEnvelope(steps, levels, { length, stepMs });
   if (whole === undefined) return undefined;
-  const near = triggerMs === undefined ? undefined : await readAroundTrigger(reader, { device, metrics }, triggerMs);
+  const near =
+    triggerMs === undefined
+      ? undefined
+      : await readAroundTrigger(reader, { device, metrics }, triggerMs - correctionMs);
   const traces = near && computeTraces(near, levels);
   const toIso = (ms: number): string => new Date(ms).toISOString();
   return {
     unit,
+    ...(correctionMs !== 0 && { clock_correction_ms: correctionMs }),
     whole: { from: toIso(span.fromMs), step_ms: whole.stepMs, min: [...whole.min], max: [...whole.max] },
     near:
       traces === undefined
         ? null
         : {
-            from: toIso(traces.fromMs),
+            from: toIso(traces.fromMs + correctionMs),
             step_ms: traces.stepMs,
             traces: traces.traces.map(({ metric, values }) => ({ metric, values: [...values] })),
           },

@@ -2,6 +2,7 @@ import type { Pool } from 'pg';
 import { parseQuorumCheckpoint } from '../../../contracts/redis/quorum-checkpoint.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { StoredAlert } from '../../../control/alerting/alerts/stored-alert.ts';
+import { readSensorState } from '../../../control/fleet/devices/sensor-health.ts';
 import type { FalseTriggerTimesByDevice } from '../../../core/detection/quorum/quarantine.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { loadNearbyDevices } from './nearby-devices.ts';
@@ -75,6 +76,7 @@ export class EvidenceCollector {
         plotted.has(device) && isOnline
           ? await buildWaveform(this.#reader, await this.#selectPlottedMetrics(device, metrics), {
               ...{ span: event.span, eventMs, triggerMs: voters.get(device) },
+              correctionMs: Math.round((await readSensorState(this.#redis, device))?.clockCorrectionMs ?? 0),
             })
           : undefined;
       await this.#stations.save(alert.id, { device, position: { lat, lon }, distanceM, noVote, waveform });

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { AlertDetails, Waveforms } from '../../../contracts/api/alerts.ts';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { serialiseSensorState } from '../../../contracts/redis/sensor-health.ts';
+import { shardOf } from '../../../contracts/redis/shard.ts';
 import { findAlert } from '../../../control/alerting/alerts/find-alert.ts';
 import { waitUntilAlertsPersisted } from '../../../control/alerting/alerts/wait-for-stored-alerts.ts';
 import { loadWaveforms } from '../../../control/alerting/alerts/station-evidence.ts';
@@ -21,6 +23,7 @@ import { FENCE } from '../../support/held.ts';
 import { createReadingsStore } from '../../support/persisting.ts';
 import { deviceRegistration } from '../../support/registrations.ts';
 import { Registry } from '../../support/registry.ts';
+import { shakingOfMagnitude } from '../../support/shaking.ts';
 import { startStoringAlerts } from '../../support/storing-alerts.ts';
 import { unheardObservers } from '../../support/worker-observers.ts';
 import { openWorkerStores, SHARD_COUNT, type WorkerStores } from '../../support/worker-stores.ts';
@@ -324,4 +327,41 @@ test('of what a device has found by itself its own readings are kept, for longer
   // A step that is a little longer than a minute has two readings now and then.
   assert.ok(max.filter((value) => value === 0).length >= 20, max.join());
   assert.ok(max.filter((value) => value === 10).length >= 4, max.join());
+});
+
+test("the trace of a station with a corrected clock lines up with its trigger, and readers find their own zone's shaking", async () => {
+  await using shaken = await shake();
+  const { stores, id, log, quake: raised } = shaken;
+  const state = { atUs: 0, clockMs: [], clockCorrectionMs: 6000, skipped: [], problems: [] };
+  await stores.redis.set(redisKeys.shardCount, SHARD_COUNT);
+  await stores.redis.hset(redisKeys.sensors(shardOf('vote-1', SHARD_COUNT)), 'vote-1', serialiseSensorState(state));
+  assert.ok(raised.evidence?.origin);
+  const evidence = {
+    ...raised.evidence,
+    readings: raised.evidence.readings.map((each) =>
+      each.device === 'vote-1' ? { ...each, time_us: each.time_us + 6e6 } : each,
+    ),
+    origin: { ...raised.evidence.origin, ...northOf(-30) },
+    shaking: shakingOfMagnitude(northOf(-30), 6.5),
+  };
+  await log.append(transitionRequest('cleared', 2, { ...raised, evidence }), FENCE);
+  const { places } = await detailsOf(stores, id, actorWith({ role: 'viewer', zones: ['near'] }));
+  assert.equal(places?.[0]?.name, 'Near');
+  assert.deepEqual(
+    places[0].position.coordinates.map((degrees) => degrees.toFixed(2)),
+    ['19.50', '47.50'],
+  );
+
+  await createLoop(stores).pass();
+  const trace = (await waveformsOf(stores, id)).items.find(({ device }) => device === 'vote-1');
+  assert.ok(trace?.near && trace.whole);
+  assert.equal(trace.clock_correction_ms, 6000);
+  const triggerMs = onsetMs((raised.at_us ?? 0) / 1000, 'vote-1') + 6000;
+  for (const [{ from, step_ms: stepMs }, values] of [
+    [trace.near, trace.near.traces[0]?.values ?? []],
+    [trace.whole, trace.whole.max],
+  ] as const) {
+    const shakesFromMs = Date.parse(from) + stepMs * values.findIndex((value) => Math.abs(value ?? 0) > 6);
+    assert.ok(Math.abs(shakesFromMs - triggerMs) < 500, `${shakesFromMs - triggerMs} ms from the trigger`);
+  }
 });

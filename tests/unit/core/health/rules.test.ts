@@ -56,7 +56,7 @@ function townWith(rules: readonly Rule[]): RuleCoverageAnalyser {
 }
 
 const STATES: DeviceStates = {
-  ...{ connection: () => 'online', lastSeenMs: () => 0, clockOffsetMs: () => 100 },
+  ...{ connection: () => 'online', lastSeenMs: () => 0, clockOffsetMs: () => 100, isClockCorrected: () => false },
   ...{ isFaulty: () => false, isInMaintenance: () => false, isQuarantined: () => false, skipped: new Map() },
   ...{ overdue: new Map(), switches: new Map() },
 };
@@ -92,6 +92,19 @@ test('clocks are judged by their differences, and unmeasured ones are unknown', 
     'voter-clocks problem',
   ]);
   assert.deepEqual(codesOf({ clockOffsetMs: () => undefined }), ['clocks-unknown unknown']);
+});
+
+test('a clock warning states the tolerance of the device page, and that triggers are corrected', () => {
+  const model = townWith(
+    rulesOf('earthquake').map((rule) => (rule.kind === 'quorum' ? { ...rule, adaptive: false } : rule)),
+  );
+  const isFirst = (device: string): boolean => device === '0';
+  const clockOffsetMs = (device: string): number => (isFirst(device) ? 6000 : 0);
+  const states = { ...STATES, clockOffsetMs, isClockCorrected: isFirst };
+  const causes = model.alerting
+    .flatMap((rule) => model.check(rule, states, 0))
+    .map((each) => describeFinding(each).cause);
+  assert.match(causes.join(), /more than the 1\.25 s .*the triggers of 1 of them are being corrected/);
 });
 
 test('quarantined and late sensors have no vote', () => {

@@ -35,7 +35,13 @@ function assess(
     zones: new Map(),
   });
   const states: DeviceStates = {
-    ...{ connection: () => 'online', lastSeenMs: () => 0, clockOffsetMs: () => 0, isFaulty: () => false },
+    ...{
+      connection: () => 'online',
+      lastSeenMs: () => 0,
+      clockOffsetMs: () => 0,
+      isClockCorrected: () => false,
+      isFaulty: () => false,
+    },
     ...{
       isQuarantined: () => false,
       isInMaintenance: () => false,

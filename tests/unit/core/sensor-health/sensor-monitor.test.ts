@@ -203,3 +203,10 @@ test('a new count of dropped readings is a problem for 24 hours, also after a re
   assert.deepEqual(problemsAt(25, 'queue_dropped', 121), []);
   assert.deepEqual(problemsAt(26, 'queue_dropped', 5), [{ kind: 'dropped', value: 5 }]);
 });
+
+test('a clock problem says that triggers are being corrected', () => {
+  const { monitor } = send(healthy, 60, { aheadS: -6 });
+  const [problem] = parseSensorStates({ a: serialiseSensorState(monitor.state) }).get('a')?.problems ?? [];
+  assert.ok(problem?.kind === 'clock');
+  assert.equal(problem.corrected, true);
+});

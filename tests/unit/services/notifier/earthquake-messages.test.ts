@@ -181,7 +181,7 @@ test('an earthquake that is over, cancelled or late is quiet, with no arrival ti
       'missed',
       /began and ended.*\nM5\.0 \(estimated\)\. Light shaking estimated in Ometepec\./,
     ],
-    [track(quake(5), cancelled), 'cancelled', /Reason: Quarry blast\n(?!M5)/],
+    [track(quake(5), cancelled), 'cancelled', /Reason: Quarry blast\.\n(?!M5)/],
     [track(quake(5), { kind: 'cancelled' }), 'cancelled', /too few nearby stations/],
     [track(quake(5, 305, { agoS: 300 })), 'raised', /delayed by 5 min.*no longer an early warning/],
   ] as const) {
