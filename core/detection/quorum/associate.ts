@@ -28,7 +28,7 @@ import { buildQuorumTransition, eventCentreOf, triggeredFraction, type QuorumTra
 import type { AssociationResult, QuorumState } from './quorum-state.ts';
 import { raiseEventIfQuorumMet } from './raise-event.ts';
 import { independentVoters, type StationNetwork, type Trigger, type TriggerMessage } from './trigger.ts';
-import { triggerRetentionS } from './window.ts';
+import { MAX_TRIGGER_DELAY_S, triggerRetentionS } from './window.ts';
 
 /**
  * Limits on open triggers; the oldest are evicted. The per-owner limit stops one owner's flood from evicting other
@@ -70,7 +70,9 @@ export function associateTrigger(
       station &&
       result.state.events.length > 0 &&
       result.state.open.findLast(({ device }) => device === trigger.device);
-    if (grown)
+    // If the trigger that grew has joined an event, the station's open one is from an earlier arrival, maybe minutes ago.
+    const notBeforeUs = Math.max(trigger.onsetUs - SAME_ARRIVAL_US, nowUs - MAX_TRIGGER_DELAY_S * 1e6);
+    if (grown && grown.onsetUs >= notBeforeUs)
       apply(
         raiseEventIfQuorumMet(
           rule,

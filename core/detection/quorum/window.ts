@@ -1,7 +1,7 @@
 import type { QuorumRule } from '../rules/rule.ts';
 
 /** Maximum delay from a trigger's onset to its arrival, in seconds. Later readings do not count as live. */
-const MAX_TRIGGER_DELAY_S = 60;
+export const MAX_TRIGGER_DELAY_S = 60;
 
 /** How long a trigger stays relevant, in seconds: the widest coincidence window plus the maximum delay. */
 export function triggerRetentionS(rule: QuorumRule): number {

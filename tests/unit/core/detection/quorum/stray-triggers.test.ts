@@ -3,7 +3,18 @@ import { test } from 'node:test';
 import { advanceQuorum, associateTrigger } from '../../../../../core/detection/quorum/associate.ts';
 import type { QuorumTransition } from '../../../../../core/detection/quorum/quorum-event.ts';
 import { EMPTY_QUORUM_STATE } from '../../../../../core/detection/quorum/quorum-state.ts';
-import { networkOf, quakeRule, raised, START_US, type TestDevice } from './wave-triggers.ts';
+import { zeroPeakMotion } from '../../../../../core/seismology/motion.ts';
+import { shippedRules } from '../../../../support/shipped-rules.ts';
+import {
+  arrivalUs,
+  networkOf,
+  quakeRule,
+  raised,
+  square,
+  START_US,
+  triggerOf,
+  type TestDevice,
+} from './wave-triggers.ts';
 
 const gauge = (km: number): TestDevice => ({
   device: `at-${km}`,
@@ -53,4 +64,43 @@ test('a vote makes its quorum also when older triggers join an alert elsewhere i
 
 test('a trigger among silent devices that began earlier and comes late neither moves nor cancels the alert', () => {
   assert.deepEqual(told({ fraction: 0.6 }, [gauge(0), gauge(0.5), { ...gauge(-7.5), lateS: 5 }]), ['raised at-0']);
+});
+
+test('new motion at a station does not raise an earthquake from its old open trigger', () => {
+  const rule = shippedRules().quorum;
+  const stations = square(3, 10);
+  const source = { lat: 47.1, lon: 19.1, timeUs: START_US };
+  const open = stations.map((each) => triggerOf(each, arrivalUs(source, each.position)));
+  const trigger = open[0] ?? assert.fail();
+  // Open triggers are reconsidered only while another earthquake is active.
+  const elsewhere = stations.map((each) => ({
+    ...each,
+    device: `far-${each.device}`,
+    position: { ...each.position, lon: each.position.lon + 90 },
+  }));
+  const { events } = elsewhere.reduce(
+    (state, each) =>
+      associateTrigger(
+        rule,
+        state,
+        raised(each, arrivalUs({ ...source, lon: 109.1 }, each.position)),
+        networkOf(elsewhere, START_US),
+        START_US + 5e6,
+      ).state,
+    EMPTY_QUORUM_STATE,
+  );
+  const raisesAfter = (afterS: number, onsetUs: number): boolean => {
+    const nowUs = START_US + afterS * 1e6;
+    const peak = { acceleration: 0.2, velocity: 0.01, displacement: 0.001 };
+    const whole = { onsetUs, isSharp: true, peak, background: zeroPeakMotion() };
+    const motion = { ...whole, whole, untilUs: nowUs, isPick: false, recent: peak, intensity: 3, isFixed: true };
+    const grown = { ...trigger, onsetUs: whole.onsetUs, peak: 0.2 };
+    const network = { ...networkOf(stations, nowUs), moving: new Map([[grown.device, { ...motion, trigger: grown }]]) };
+    const state = { ...EMPTY_QUORUM_STATE, open, events };
+    const { transitions } = associateTrigger(rule, state, { kind: 'updated', trigger: grown, motion }, network, nowUs);
+    return transitions.some(({ kind }) => kind === 'raised');
+  };
+  assert.equal(raisesAfter(8, trigger.onsetUs), true);
+  assert.equal(raisesAfter(40, START_US + 38e6), false);
+  assert.equal(raisesAfter(100, trigger.onsetUs), false);
 });
