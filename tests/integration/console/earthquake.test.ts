@@ -154,3 +154,16 @@ test('the rule form edits the earthquake options and keeps the others', async ()
     [3, true, { intensity: 3 }, [{ severity: 'Severe', intensity: 6 }]],
   );
 });
+
+test('the language chosen in the account menu is saved for warnings, and follows the user to another browser', async () => {
+  await browser.load(page, '/');
+  await page.locator('header.top .user-menu summary').click();
+  const saved = page.waitForResponse((response) => response.request().method() === 'PATCH');
+  await page.select('header.top .user-menu select', 'es');
+  await saved;
+  const { rows } = await platform.stores.database.query(`SELECT language FROM accounts WHERE handle = 'ana'`);
+  assert.deepEqual(rows, [{ language: 'es' }]);
+  await page.evaluate(`localStorage.removeItem('telltale-language')`);
+  await browser.load(page, '/');
+  await page.waitForSelector('html[lang=es]');
+});
