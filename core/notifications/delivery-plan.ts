@@ -33,6 +33,7 @@ export const CHANNEL_FALLBACK_DELAY_MS = 5000;
 export class DeliveryPlan {
   readonly #idOf: DeliveryIdFactory;
   readonly #nowMs: number;
+  readonly #resumedMs: number;
   readonly #byId = new Map<string, Delivery>();
   /** Delivery ids by alert, route and recipient. */
   readonly #byRecipient = new Map<string, string[]>();
@@ -40,7 +41,8 @@ export class DeliveryPlan {
   readonly #covered = new Set<string>();
   #wakeMs = Infinity;
 
-  constructor(deliveries: readonly Delivery[], idOf: DeliveryIdFactory, nowMs: number) {
+  constructor(deliveries: readonly Delivery[], idOf: DeliveryIdFactory, nowMs: number, resumedMs: number) {
+    this.#resumedMs = resumedMs;
     this.#idOf = idOf;
     this.#nowMs = nowMs;
     for (const delivery of deliveries) this.#add(delivery);
@@ -109,10 +111,11 @@ export class DeliveryPlan {
   #needsFallback(delivery: Delivery, isBypassed: boolean, { alert, route }: DeliveryScope): boolean {
     const { dueMs, attempts, state, inFlightSinceMs = Infinity } = delivery;
     if (dueMs > this.#nowMs) return false;
-    // For an urgent alert, time spent in the channel's queue counts too.
+    // For an urgent alert, time spent in the channel's queue counts too, but not a notifier outage.
     const isUrgent =
       alert.end === null && (alert.ruleKind === 'quorum' || isSeverityAtLeast(alert.latest.severity, 'Severe'));
-    const overdueMs = (isUrgent && route !== null ? dueMs : inFlightSinceMs) + CHANNEL_FALLBACK_DELAY_MS;
+    const queuedMs = Math.min(inFlightSinceMs, Math.max(dueMs, this.#resumedMs));
+    const overdueMs = (isUrgent && route !== null ? queuedMs : inFlightSinceMs) + CHANNEL_FALLBACK_DELAY_MS;
     this.wakeAt(overdueMs);
     return isBypassed || attempts > 0 || state === 'failed' || overdueMs <= this.#nowMs;
   }

@@ -107,6 +107,8 @@ export interface NotificationReconcileInput {
   readonly storms: AlertStormWindows;
   /** Unix milliseconds. */
   readonly nowMs: number;
+  /** When this coordinator began to send. */
+  readonly resumedMs: number;
   readonly idOf: DeliveryIdFactory;
 }
 
@@ -133,9 +135,10 @@ export function reconcileNotifications({
   log,
   storms,
   nowMs,
+  resumedMs,
   idOf,
 }: NotificationReconcileInput): NotificationReconcileResult {
-  const plan = new DeliveryPlan(log.deliveries, idOf, nowMs);
+  const plan = new DeliveryPlan(log.deliveries, idOf, nowMs, resumedMs);
   const changedStorms = new Map<string, AlertStormWindow>();
   const context: DeliveryPlanContext = {
     plan,

@@ -43,6 +43,7 @@ export class NotificationReconciler {
   readonly #offered = new Map<NotificationLogPartition, readonly QueuedAlertMessage[]>();
   readonly #storms = new Map<string, AlertStormWindow>();
   #nextTimerMs = Infinity;
+  #resumedMs = Infinity;
 
   constructor(context: ReconcilerContext) {
     this.#context = context;
@@ -79,6 +80,7 @@ export class NotificationReconciler {
   }
 
   run(nowMs: number): void {
+    this.#resumedMs = Math.min(this.#resumedMs, nowMs);
     this.#followRouting(nowMs);
     this.#fireTimers(nowMs);
     for (const partition of this.#dirty) this.#reconcile(partition, nowMs);
@@ -155,6 +157,7 @@ export class NotificationReconciler {
       log: { deliveries: [...deliveries.values()], progress },
       storms: this.#storms,
       nowMs,
+      resumedMs: this.#resumedMs,
       idOf,
     });
     const remaining = new Set(log.deliveries.map(({ id }) => id));

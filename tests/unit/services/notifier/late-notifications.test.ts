@@ -123,3 +123,21 @@ test('a siren gets its end within 15 s of recovering', () => {
   world.replies.clear();
   assert.deepEqual(within(15), ['siren resolved']);
 });
+
+test('an escalation that fell due in a notifier outage uses only the preferred channel', () => {
+  const { world, within } = open();
+  world.setRoute('duty', { channels: ['mail', 'push'], escalation: [{ after_s: 45, to: { people: ['ben'] } }] });
+  world.report('Severe');
+  within(1);
+  world.restart({ downS: 84 });
+  assert.deepEqual(within(10), ['ben escalation']);
+});
+
+test('an earthquake that began and ended during a notifier outage is reported, and starts no siren', () => {
+  const { world, within } = openEarthquake();
+  world.setRoute('duty', {});
+  world.nowMs += 75_000;
+  world.act('clear', 'quake');
+  world.importFromDatabase('alert-1');
+  assert.deepEqual(within(1), ['ana missed', 'horn missed', 'siren missed']);
+});
