@@ -12,6 +12,17 @@ export function holdLateStart(alert: TrackedAlert, need: RequiredNotification): 
   return { ...need, dueMs: Math.max(need.dueMs ?? 0, alert.raisedMs + BACKLOG_HOLD_MS) };
 }
 
+/** A late quorum can be raised just before its first estimate, which `min_intensity` needs. */
+export function holdForEstimate(
+  { route }: RouteEntry,
+  alert: TrackedAlert,
+  need: RequiredNotification | undefined,
+): RequiredNotification | undefined {
+  const isLateQuorum = alert.ruleKind === 'quorum' && alert.detectionDelayMs !== undefined;
+  if (need?.kind !== 'raised' || !isLateQuorum || route.min_intensity === undefined) return need;
+  return { ...need, dueMs: alert.raisedMs + BACKLOG_HOLD_MS };
+}
+
 /**
  * Until when a route may start a machine for an active earthquake, in Unix milliseconds. Only a route with
  * `min_intensity` has a deadline: any other may feed a log, which needs every start. A fresh estimate is always sent,

@@ -7,7 +7,7 @@ import {
   shakingExposureOfZones,
   type ShakingExposure,
 } from './earthquake-notifications.ts';
-import { holdLateStart, machineStartDeadlineMs } from './late-warning.ts';
+import { holdForEstimate, holdLateStart, machineStartDeadlineMs } from './late-warning.ts';
 import {
   nextEscalationOrReminder,
   nextNotificationForIntegration,
@@ -230,7 +230,7 @@ class RoutePlanner {
     if (need !== undefined && need.version < alert.latest.version) {
       plan.wakeAt(alertVersionOrLatest(alert, need.version).decidedMs + MAX_RECEIVER_LAG_MS + 1);
     }
-    return isEndOwed ? need : this.#applyQuietHours(need);
+    return isEndOwed ? need : this.#applyQuietHours(holdForEstimate(this.#route, alert, need));
   }
 
   /** Applies the storm limit. Each version counts once per route, regardless of the number of recipients. */

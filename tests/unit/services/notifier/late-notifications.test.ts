@@ -141,3 +141,22 @@ test('an earthquake that began and ended during a notifier outage is reported, a
   world.importFromDatabase('alert-1');
   assert.deepEqual(within(1), ['ana missed', 'horn missed', 'siren missed']);
 });
+
+test('a siren waits briefly for the estimate of an earthquake that is raised late', () => {
+  for (const [intensity, expected] of [
+    [4, []],
+    [6, ['siren raised']],
+    [undefined, ['siren raised']],
+  ] as const) {
+    const { world, within } = open();
+    world.setRoute('siren', { zones: ['north'], min_intensity: 5, channels: ['siren'] });
+    world.detectionLagMs = 40_000;
+    world.report('Severe', 'quake', { rule: 'earthquake', rule_kind: 'quorum' });
+    assert.deepEqual(within(2), []);
+    if (intensity !== undefined) {
+      const shaking = { ...shakingOfMagnitude(ORIGIN, 6.5), warned_zones: [{ zone: 'north', intensity }] };
+      world.report('Severe', 'quake', { evidence: { rule_version: 1, shaking, readings: [] } });
+    }
+    assert.deepEqual(within(4), expected);
+  }
+});
