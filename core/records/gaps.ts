@@ -19,7 +19,10 @@ export function chooseGapMinutes(covered: readonly MinuteRange[], reportInterval
   return Math.min(GAP_MINUTES.max, Math.max(GAP_MINUTES.min, MISSED_REPORTS * median));
 }
 
-/** Returns the stretches of at least `gapMinutes` whole minutes without readings, also at the ends of the period. */
+/**
+ * Returns the whole minutes without readings in each gap, also at the ends of the period. Two readings that are
+ * `gapMinutes` apart have one whole minute less than that between them.
+ */
 export function findGaps(
   covered: readonly MinuteRange[],
   [start, end]: MinuteRange,
@@ -28,7 +31,9 @@ export function findGaps(
   const gaps: MinuteRange[] = [];
   let coveredTo = start;
   for (const [from, to] of [...covered, [end, end] as const]) {
-    if (Math.min(from, end) - coveredTo >= gapMinutes) gaps.push([coveredTo, Math.min(from, end)]);
+    const isBetweenReadings = coveredTo > start && from < end;
+    if (Math.min(from, end) - coveredTo >= gapMinutes - (isBetweenReadings ? 1 : 0))
+      gaps.push([coveredTo, Math.min(from, end)]);
     coveredTo = Math.max(coveredTo, to);
   }
   return gaps;

@@ -1,17 +1,21 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { DetectionReplay } from '../../../../../core/detection/engine/detection-replay.ts';
 import { fireTimersUntil } from '../../../../../core/detection/engine/evaluate-timer.ts';
 import { evaluateRule } from '../../../../../core/detection/engine/evaluate.ts';
 import { initialRuleState, type RuleEvaluation } from '../../../../../core/detection/engine/state.ts';
 import { deviceRuleSchema } from '../../../../../core/detection/rules/rule.ts';
 
-/** The transitions of a range of 2 to 8 for one value every 10 s, as `kind@seconds:limit`. */
-function transitionsOf(values: readonly number[], changes: object = {}): string[] {
-  const rule = deviceRuleSchema.parse({
+const rangeRule = (changes: object = {}) =>
+  deviceRuleSchema.parse({
     ...{ kind: 'threshold', id: 'range', version: 1, scope: { metrics: ['t'] }, severity: 'Minor', headline: 'Range' },
     ...{ when: 'above', limit: 8, clear_limit: 7.5, or_below: { limit: 2, clear_limit: 2.5 }, duration_s: 20 },
     ...changes,
   });
+
+/** The transitions of a range of 2 to 8 for one value every 10 s, as `kind@seconds:limit`. */
+function transitionsOf(values: readonly number[], changes: object = {}): string[] {
+  const rule = rangeRule(changes);
   assert.ok(rule.kind === 'threshold');
   let state = initialRuleState(rule, false);
   const found: string[] = [];
@@ -55,3 +59,27 @@ test('the clear delay applies to a change of side, and the new duration runs mea
 test('time on both sides adds up before an alert is raised', () => {
   assert.deepEqual(transitionsOf([1, 9, 9, 9]), ['raised@20:8']);
 });
+
+for (const isBehindLive of [false, true]) {
+  test(`a backlog ${isBehindLive ? 'behind' : 'before'} live readings has a past alert for each side`, () => {
+    const device = { device: 'd', tags: [], zones: [], site: null, owner: null, position: undefined };
+    const replay = new DetectionReplay([rangeRule()], [{ ...device, status: 'Actual' }]);
+    const toUs = (seconds: number): number => 1e15 + seconds * 1e6;
+    const send = (arrivedS: number, fromS: number, values: readonly number[]) =>
+      replay.receive({
+        ...{ device: 'd', arrivedUs: toUs(arrivedS) },
+        readings: values.map((value, index) => ({ device: 'd', metric: 't', timeUs: toUs(fromS + index * 10), value })),
+      });
+    send(0, 0, [5]);
+    if (isBehindLive) send(300, 300, [5]);
+    send(301, 10, [1, 0, 1, 1, 12, 16, 12, 12, 5]);
+    replay.advanceTo(toUs(600));
+    const past = replay
+      .takePastAlerts()
+      .map(({ sinceUs, raised, cleared }) => [sinceUs, cleared.atUs, raised.evidence.limit]);
+    assert.deepEqual(past, [
+      [toUs(10), toUs(50), 2],
+      [toUs(50), toUs(90), 8],
+    ]);
+  });
+}
