@@ -142,7 +142,7 @@ export function PublicPage() {
               ) : (
                 <ActiveEarthquakes leading={current} others={others} own={own} />
               )}
-              {(cancelled !== undefined || (current !== undefined && network !== 'quiet')) && (
+              {(cancelled !== undefined || (current !== undefined && network !== 'quiet' && network !== 'loading')) && (
                 <div class="state">
                   <p>
                     <b>{t.publicPage[network]}.</b> {hint}

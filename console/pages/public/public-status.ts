@@ -44,6 +44,14 @@ export function derivePublicStatus(
   return { network: page.stations_online === 0 ? 'offline' : BY_DETECTION[page.detection], earthquake };
 }
 
+/** After idle time the server answers the first request before its health check has finished. */
+const FIRST_CHECK_MS = 5000;
+
+/** Shows an unknown detection status as loading while the page has only just been opened. */
+export function awaitFirstHealthCheck(status: PublicStatus, openForMs: number): PublicStatus {
+  return status.network === 'unverified' && openForMs < FIRST_CHECK_MS ? { ...status, network: 'loading' } : status;
+}
+
 /** The alert that ended last, if it was cancelled recently and none is active. */
 export function findRecentAlertCancellation(
   alerts: readonly PublicAlert[],

@@ -3,7 +3,7 @@ import { publicStatusPageSchema, type PublicStatusPage } from '../../../contract
 import { now, serverNowMs } from '../../api/clock.ts';
 import { request } from '../../api/request.ts';
 import { useResource } from '../../api/use-resource.ts';
-import { derivePublicStatus, type PublicStatus } from './public-status.ts';
+import { awaitFirstHealthCheck, derivePublicStatus, type PublicStatus } from './public-status.ts';
 
 const POLL_MS = 2000;
 
@@ -16,5 +16,6 @@ export function usePublicStatus(): { readonly page: PublicStatusPage | undefined
   const [openedAtMs] = useState(serverNowMs);
   const { data, error } = useResource('public', load, POLL_MS);
   const { page, requestedAtMs = openedAtMs } = data.value ?? {};
-  return { page, status: derivePublicStatus(page, now.value - requestedAtMs, error.value !== undefined, now.value) };
+  const status = derivePublicStatus(page, now.value - requestedAtMs, error.value !== undefined, now.value);
+  return { page, status: awaitFirstHealthCheck(status, performance.now()) };
 }

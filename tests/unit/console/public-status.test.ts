@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
+  awaitFirstHealthCheck,
   derivePublicStatus,
   findRecentAlertCancellation,
   rankActiveEarthquakes,
@@ -75,4 +76,12 @@ test('an aftershock leads once the main shock has passed the named places, unles
   const own = { name: 'Los Angeles', position: { lat: 34.05, lon: -118.24 }, townId: undefined, radiusKm: 100 };
   assert.equal(rankActiveEarthquakes(withAftershockAt(100), 102_000, own)[0]?.id, 'main');
   assert.equal(rankActiveEarthquakes(withAftershockAt(100), 600_000)[0]?.id, 'main');
+});
+
+test('the first visitor waits for the health check before being told that the status is unknown', () => {
+  const networkAfter = (detection: PublicStatusPage['detection'], ms: number) =>
+    awaitFirstHealthCheck(derivePublicStatus({ ...page, detection }, 0, false), ms).network;
+  assert.equal(networkAfter('unknown', 500), 'loading');
+  assert.equal(networkAfter('unknown', 6000), 'unverified');
+  assert.equal(networkAfter('unavailable', 500), 'undetected');
 });
