@@ -64,15 +64,15 @@ export function associateTrigger(
     result = { state, transitions: [...result.transitions, ...transitions] };
   };
   if (kind === 'updated') {
-    apply(updateTriggerPeak(rule, result.state, trigger, network));
+    // If the trigger that grew has joined an event, the station's open one is from an earlier arrival, maybe minutes ago.
+    const sinceUs = station === undefined ? -Infinity : Math.min(trigger.onsetUs, station.onsetUs) - SAME_ARRIVAL_US;
+    apply(updateTriggerPeak(rule, result.state, trigger, network, sinceUs));
     // A trigger that a known earthquake explained at first may have become too strong for it.
     const grown =
       station &&
       result.state.events.length > 0 &&
       result.state.open.findLast(({ device }) => device === trigger.device);
-    // If the trigger that grew has joined an event, the station's open one is from an earlier arrival, maybe minutes ago.
-    const notBeforeUs = Math.max(trigger.onsetUs - SAME_ARRIVAL_US, nowUs - MAX_TRIGGER_DELAY_S * 1e6);
-    if (grown && grown.onsetUs >= notBeforeUs)
+    if (grown && grown.onsetUs >= Math.max(sinceUs, nowUs - MAX_TRIGGER_DELAY_S * 1e6))
       apply(
         raiseEventIfQuorumMet(
           rule,

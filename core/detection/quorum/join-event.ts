@@ -35,21 +35,24 @@ const BATCH_SHARE = 0.2;
 /**
  * Raises the peak of a known trigger, and publishes an update if that changes its event enough. A trigger that outgrows
  * its earthquake is reopened, because it may be the next one.
+ *
+ * @param sinceUs open triggers before this time belong to earlier arrivals, and do not grow
  */
 export function updateTriggerPeak(
   rule: QuorumRule,
   before: QuorumState,
   trigger: Trigger,
   network: StationNetwork,
+  sinceUs: number,
 ): AssociationResult {
   const { device, peak } = trigger;
-  const grow = (triggers: readonly Trigger[]): readonly Trigger[] => {
+  const grow = (triggers: readonly Trigger[], fromUs = -Infinity): readonly Trigger[] => {
     const newest = triggers.findLast((known) => known.device === device);
-    if (newest === undefined || newest.peak >= peak) return triggers;
+    if (newest === undefined || newest.peak >= peak || newest.onsetUs < fromUs) return triggers;
     return triggers.map((known) => (known === newest ? { ...known, peak } : known));
   };
   const transitions: QuorumTransition[] = [];
-  let open = grow(before.open);
+  let open = grow(before.open, sinceUs);
   const events = before.events.map((event) => {
     const members = grow(event.members);
     if (members === event.members) return event;

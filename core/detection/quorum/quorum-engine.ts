@@ -11,6 +11,12 @@ import {
   type StationNetwork,
   type TriggerMessage,
 } from './trigger.ts';
+import { MAX_TRIGGER_DELAY_S } from './window.ts';
+
+interface MovingStation extends ShakingStation {
+  /** Arrival of the station's newest report, Unix microseconds by the server's clock. */
+  readonly receivedUs: number;
+}
 
 export interface QuorumDecision {
   readonly rule: QuorumRule;
@@ -23,7 +29,7 @@ export type PresenceByRule = ReadonlyMap<string, ReadonlyMap<string, DevicePrese
 const MIN_CELL_M = 1000;
 /** Number of spatial index cells across the diameter of a rule's `within_m` circle. */
 const CELLS = 4;
-/** A station without a motion report for this long is considered at rest. Older reports raise nothing. */
+/** A station without a motion report for this long is considered at rest. */
 const MOTION_TTL_US = 30e6;
 /** A station has not come to rest while its motion exceeds this multiple of its noise before the earthquake. */
 const CODA_OVER_NOISE = 10;
@@ -33,7 +39,7 @@ export class QuorumEngine {
   readonly #states: Map<string, QuorumState>;
   readonly #changed = new Set<string>();
   /** Moving stations by rule and device. Not checkpointed: `restoreMotion` rebuilds it from the trigger stream. */
-  readonly #moving = new Map<string, Map<string, ShakingStation>>();
+  readonly #moving = new Map<string, Map<string, MovingStation>>();
   #indexes = new Map<string, PresenceIndex>();
   #presence: PresenceByRule = new Map();
 
@@ -72,7 +78,7 @@ export class QuorumEngine {
   /** Applies the passage of time, and cancels the alerts of disabled rules. */
   advance(rules: readonly QuorumRule[], nowUs: number): readonly QuorumDecision[] {
     for (const moving of this.#moving.values()) {
-      for (const [device, { untilUs }] of moving) if (nowUs - untilUs > MOTION_TTL_US) moving.delete(device);
+      for (const [device, { receivedUs }] of moving) if (nowUs - receivedUs > MOTION_TTL_US) moving.delete(device);
     }
     return rules.flatMap((rule) =>
       this.#update(rule, (before) =>
@@ -143,9 +149,13 @@ export class QuorumEngine {
     const trigger = isStillShaking(this.#states.get(id)?.events ?? [], message.trigger.device, motion)
       ? { ...message.trigger, isInCoda: true as const }
       : markIfInCoda(message.trigger, motion);
-    if (nowUs - motion.untilUs > MOTION_TTL_US) return { ...message, trigger, motion: undefined };
-    const moving = this.#moving.get(id) ?? new Map<string, ShakingStation>();
-    this.#moving.set(id, moving.set(trigger.device, { ...motion, trigger: triggerFromMotionReport(trigger, motion) }));
+    // Motion counts for as long as triggers do, or delayed triggers would raise an earthquake without an estimate.
+    if (nowUs - motion.untilUs > MAX_TRIGGER_DELAY_S * 1e6) return { ...message, trigger, motion: undefined };
+    const moving = this.#moving.get(id) ?? new Map<string, MovingStation>();
+    this.#moving.set(
+      id,
+      moving.set(trigger.device, { ...motion, trigger: triggerFromMotionReport(trigger, motion), receivedUs: nowUs }),
+    );
     return { ...message, trigger };
   }
 
