@@ -8,7 +8,7 @@ import { findPage } from './pages.tsx';
 import { navigate } from './router.ts';
 
 /** Why sign-in failed at startup; undefined if it did not fail. */
-export const startupSignInFailure = signal<'link-used' | 'unreachable' | undefined>(undefined);
+export const startupSignInFailure = signal<'link-used' | 'unreachable' | 'unavailable' | undefined>(undefined);
 
 /** The invitation code from a `#join=` link. */
 export const invitationCode = signal<string | undefined>(undefined);
@@ -71,7 +71,8 @@ export async function initSession(code = WELCOME.exec(location.hash)?.[1]): Prom
       // A used link is harmless if the browser already has a session.
       if (startupSignInFailure.value === 'link-used') await restoreSession().catch(() => undefined);
     } else {
-      startupSignInFailure.value = 'unreachable';
+      startupSignInFailure.value =
+        error instanceof ApiError && error.status !== undefined ? 'unavailable' : 'unreachable';
       setTimeout(() => void initSession(code), RETRY_DELAY_MS);
       return;
     }

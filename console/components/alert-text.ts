@@ -38,7 +38,10 @@ export function describeQuorum(
 ): string | undefined {
   if (agreement === null) return undefined;
   const { votes, needed, within_m: withinM, took_s: tookS } = agreement;
-  const others = witnesses.filter(({ no_vote: noVote }) => noVote !== null && !NOT_ONLINE_NEARBY.has(noVote.reason));
+  const others = witnesses.filter(
+    ({ no_vote: noVote, distance_m: awayM }) =>
+      noVote !== null && !NOT_ONLINE_NEARBY.has(noVote.reason) && (awayM ?? 0) <= withinM,
+  );
   const isCountable =
     others.length > 0 &&
     witnesses.length < MAX_STATIONS &&

@@ -85,6 +85,7 @@ export const en = {
   },
 
   problem: {
+    unavailable: 'The server or its database is unavailable. Retrying.',
     unreachable: 'Cannot reach the server. Check your connection and try again.',
     notFound: 'This does not exist, or is outside your zones.',
     failed: (detail: string) => `Request failed: ${detail}`,
@@ -142,6 +143,7 @@ export const en = {
     lastAlert: 'Last alert',
     noAlertYet: 'None since Telltale was started',
     devicesOnline: (online: number, total: number) => `${online} of ${total} devices online`,
+    deviceStatusUnknown: 'Device status unknown: a worker is down',
     noDevice: 'No devices yet',
     noDeviceInZones: 'No devices in your zones',
     noDeviceInZonesHint: 'Earthquakes detected elsewhere still appear here if they are expected to shake your zones.',

@@ -89,6 +89,7 @@ export const es: Texts = {
   },
 
   problem: {
+    unavailable: 'El servidor o su base de datos no están disponibles. Reintentando.',
     unreachable: 'No se puede conectar con el servidor. Compruebe la conexión e inténtelo de nuevo.',
     notFound: 'Esto no existe o está fuera de sus zonas.',
     failed: (detail) => `La solicitud falló: ${detail}`,
@@ -146,6 +147,7 @@ export const es: Texts = {
     lastAlert: 'Última alerta',
     noAlertYet: 'Ninguna desde que se inició Telltale',
     devicesOnline: (online, total) => `${online} de ${total} dispositivos en línea`,
+    deviceStatusUnknown: 'Estado de los dispositivos desconocido: un worker no funciona',
     noDevice: 'Todavía no hay dispositivos',
     noDeviceInZones: 'No hay dispositivos en sus zonas',
     noDeviceInZonesHint: 'Los terremotos detectados en otros lugares aparecen aquí si se espera que sacudan sus zonas.',

@@ -1,4 +1,5 @@
 import type { CapStatus, Evidence, Severity, TransitionKind } from '../alerts/alert.ts';
+import { isLateDetection } from '../alerts/detection-delay.ts';
 import type { ZonedAlert } from '../alerts/warned-area.ts';
 import type { Position } from '../geo/position.ts';
 import { isSeverityAtLeast } from './route-match.ts';
@@ -86,10 +87,6 @@ export interface TrackedAlert {
 /** A receiver that lags further behind than this gets only the latest version. */
 export const MAX_RECEIVER_LAG_MS = 10_000;
 const MAX_RECENT = 64;
-/** An alert is late if its newest reading was older than this. */
-const LATE_DETECTION_MS = { quorum: 10_000, device: 30_000 };
-/** Older readings are no worker's backlog, and messages show their date. */
-const MAX_DETECTION_DELAY_MS = 86_400_000;
 /** The actor that cancels the remaining alerts when a rule or the demo is removed. */
 const REMOVAL_ACTOR = 'operator:telltale';
 
@@ -187,9 +184,7 @@ function startTracking(change: AlertChange): TrackedAlert {
   const latest = toSnapshot(change, undefined);
   const newestUs = Math.max(change.at_us, ...change.evidence.readings.map(({ time_us: timeUs }) => timeUs));
   const delayMs = latest.decidedMs - newestUs / 1000;
-  const isLate =
-    delayMs > LATE_DETECTION_MS[change.rule_kind === 'quorum' ? 'quorum' : 'device'] &&
-    delayMs < MAX_DETECTION_DELAY_MS;
+  const isLate = isLateDetection(change.rule_kind, delayMs);
   return {
     id: change.alert_id,
     rule: change.rule,

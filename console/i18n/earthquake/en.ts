@@ -49,6 +49,7 @@ export const earthquake = {
     `${place} had ${time} of warning (initial estimate: ${className(intensityClass).toLowerCase()} shaking).`,
   raisedAt: 'Raised',
   beganAt: 'Started',
+  raisedLate: (delay: string) => `This alert was raised late, ${delay} after the time of its readings.`,
   hadNoWarning: (place: string) => `The S wave reached ${place} before the warning.`,
   sWaveReaches: (place: string) => `S wave reaches ${place}`,
   located: 'Epicentre located',

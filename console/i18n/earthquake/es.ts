@@ -48,6 +48,7 @@ export const earthquake: typeof en.earthquake = {
     `${place} tuvo ${time} de aviso (estimación inicial: ${shaking(intensityClass)}).`,
   raisedAt: 'Emitida',
   beganAt: 'Inicio',
+  raisedLate: (delay) => `Esta alerta se emitió tarde, ${delay} después de la hora de sus lecturas.`,
   hadNoWarning: (place) => `La onda S llegó a ${place} antes que el aviso.`,
   sWaveReaches: (place) => `La onda S llega a ${place}`,
   located: 'Epicentro localizado',

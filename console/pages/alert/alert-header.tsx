@@ -11,8 +11,9 @@ import { Dialog } from '../../components/dialog.tsx';
 import { describeMagnitude, summariseEarthquake } from '../../components/earthquake.ts';
 import { TextField } from '../../components/form.tsx';
 import { getFormText } from '../../format/form-data.ts';
+import { formatExactDuration } from '../../format/times.ts';
 import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
-import { findFirstWarningForPlace, formatWarningTime } from './warning-times.ts';
+import { findDetectionDelayS, findFirstWarningForPlace, formatWarningTime } from './warning-times.ts';
 
 interface CancelDialogProps {
   readonly alert: Alert;
@@ -62,7 +63,9 @@ export function AlertHeader({ alert, hasAllStations, onAlertChange }: AlertHeade
   const evidence = describeQuorum({ ...alert, witnesses }, t, locale) ?? describePeakReading(alert, t, locale);
   const summary =
     alert.state === 'active' ? summariseEarthquake(alert, now.value, t, locale) : describeMagnitude(alert, t, locale);
-  const [first, ...rest] = [summary, evidence, describeWarningTime(alert, t)].filter(Boolean);
+  const delayS = findDetectionDelayS(alert);
+  const late = delayS === undefined ? undefined : t.earthquake.raisedLate(formatExactDuration(delayS));
+  const [first, ...rest] = [summary, evidence, late, describeWarningTime(alert, t)].filter(Boolean);
   const isViewer = currentUser.value?.role === 'viewer';
   const mayAct = alert.state === 'active' && !isViewer && !alert.warned_only;
   const wantsAcknowledge = isAcknowledgeLink() && alert.state === 'active' && alert.acknowledged === null;

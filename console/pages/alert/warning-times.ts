@@ -1,4 +1,5 @@
 import type { AlertDetails, WarnedPlace } from '../../../contracts/api/alerts.ts';
+import { isLateDetection } from '../../../core/alerts/detection-delay.ts';
 import { intensityClass, MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { intensityAt } from '../../../core/seismology/shaking.ts';
 import { pointToPosition } from '../../components/arrivals.ts';
@@ -29,6 +30,24 @@ export function findFirstWarningForPlace(
     };
   }
   return undefined;
+}
+
+/** Seconds from the trigger that completed a quorum to the alert; undefined unless the alert was raised late. */
+export function findDetectionDelayS({
+  agreement,
+  wave,
+  past,
+  transitions: [first],
+}: Pick<AlertDetails, 'agreement' | 'wave' | 'past' | 'transitions'>): number | undefined {
+  const tookS = agreement?.took_s ?? undefined;
+  if (tookS === undefined || first === undefined || past === true) return undefined;
+  // The readings omit stations outside the user's zones; `took_s` covers them.
+  const quorumMs = Math.max(
+    Date.parse(wave?.at ?? first.at) + tookS * 1000,
+    ...first.evidence.readings.map(({ time_us: timeUs }) => timeUs / 1000),
+  );
+  const delayMs = Date.parse(first.decided_at) - quorumMs;
+  return isLateDetection('quorum', delayMs) ? delayMs / 1000 : undefined;
 }
 
 /** Rounds down, so that a warning time is never overstated. */

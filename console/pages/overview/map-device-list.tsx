@@ -4,6 +4,8 @@ import type { SystemStatus } from '../../../contracts/api/platform.ts';
 import { Icon } from '../../components/icon.tsx';
 import { DeviceStateBadge } from '../../components/badges.tsx';
 import { texts } from '../../i18n/texts.ts';
+import { health } from '../../live/health.ts';
+import { describeDevicesOnline } from './devices-online.ts';
 
 interface Props {
   readonly devices: readonly MapDevice[] | undefined;
@@ -11,14 +13,13 @@ interface Props {
 }
 
 export function MapDeviceList({ devices = [], platform }: Props) {
-  const t = texts.value.now;
   const [isOpen, open] = useState(false);
   if (platform === undefined) return <p class="foot" />;
-  const { online, total } = platform.devices;
+  const { text, isOnline } = describeDevicesOnline(platform.devices, health.value?.findings ?? [], texts.value);
   return (
     <details class="foot" onToggle={(event) => open(event.currentTarget.open)}>
-      <summary>
-        <Icon name={online > 0 ? 'online' : 'silent'} /> {t.devicesOnline(online, total)}
+      <summary data-online={isOnline ? '' : undefined}>
+        <Icon name={isOnline ? 'online' : 'silent'} /> {text}
       </summary>
       {isOpen && (
         <ul class="on-map">

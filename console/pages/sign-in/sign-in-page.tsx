@@ -50,6 +50,7 @@ function ForgotPasswordForm({ canSend }: { readonly canSend: boolean }) {
 }
 
 export function SignInPage() {
+  const failure = startupSignInFailure.value;
   const t = texts.value.signIn;
   return (
     <div class="sign-in">
@@ -60,7 +61,7 @@ export function SignInPage() {
         </span>
         {currentUser.value === undefined ? (
           <p role="status">
-            {startupSignInFailure.value === 'unreachable' ? texts.value.problem.unreachable : t.signingIn}
+            {failure === 'unreachable' || failure === 'unavailable' ? texts.value.problem[failure] : t.signingIn}
           </p>
         ) : (
           <Forms />

@@ -136,7 +136,7 @@ export async function createServer(log: Logger): Promise<FastifyInstance> {
     }
     if (isStoreUnavailable(error)) {
       log.warn({ err: error, route: request.routeOptions.url }, 'a data store is unavailable');
-      const detail = 'the database is unavailable; try again in a moment';
+      const detail = 'PostgreSQL or Redis is unavailable; try again in a moment';
       return await sendProblem(reply, problemOf(503, 'temporary-reduced-capacity', { detail, retry_after_s: 2 }));
     }
     log.error({ err: error, route: request.routeOptions.url }, 'a request failed');

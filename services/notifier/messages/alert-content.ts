@@ -194,7 +194,9 @@ export function buildAlertContent(
   const otherActive = earthquake && context.hasOtherEarthquake === true ? earthquakeTexts.otherActive : undefined;
   const describeEnd = (given: AlertEndDetails): string =>
     outcome === 'past' && !facts.measurement ? texts.pastEvent : describeAlertEnd(given, reason, language);
-  const detectionDelayMs = reason === 'raised' ? (context.detectionDelayMs ?? 0) : 0;
+  // An earthquake's update can replace the first message within a second, so it repeats the note.
+  const notesDelay = reason === 'raised' || (isWarning && !isFollowUpReason(reason));
+  const detectionDelayMs = notesDelay ? (context.detectionDelayMs ?? 0) : 0;
   const remarks = [
     detectionDelayMs > 0 ? texts.raisedLate(formatDuration(detectionDelayMs)) : undefined,
     lateByMs > 0 ? texts.late(formatDuration(lateByMs)) : undefined,

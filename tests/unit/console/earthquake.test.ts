@@ -5,7 +5,11 @@ import { BADGE_RADIUS, placeBadges } from '../../../console/map/badges.ts';
 import { earthquakeBounds } from '../../../console/map/bounds.ts';
 import { intensityAreas, intensityContours } from '../../../console/map/intensity-rings.ts';
 import { isDuplicateLabel } from '../../../console/map/duplicate-label.ts';
-import { findFirstWarningForPlace, formatWarningTime } from '../../../console/pages/alert/warning-times.ts';
+import {
+  findDetectionDelayS,
+  findFirstWarningForPlace,
+  formatWarningTime,
+} from '../../../console/pages/alert/warning-times.ts';
 import { coverageOutline } from '../../../console/pages/coverage/coverage-shapes.ts';
 import { summariseEarthquake, type EarthquakeAlert } from '../../../console/components/earthquake.ts';
 import { en } from '../../../console/i18n/en.ts';
@@ -122,4 +126,27 @@ test('a warning time is rounded down', () => {
     [0.6, 1, 2.9].map((seconds) => formatWarningTime(seconds, words)),
     ['<1 s', '1 s', '2 s'],
   );
+});
+
+test('the record says that an alert was raised late, but not that a slow quorum was', () => {
+  const delayOf = (tookS: number, raisedS: number) => {
+    const evidence = { rule_version: 1, readings: [] };
+    const first = { at: new Date(0).toISOString(), decided_at: new Date(raisedS * 1000).toISOString(), evidence };
+    return findDetectionDelayS({
+      wave: earthquake(5).wave,
+      agreement: { votes: 3, needed: 3, listening: 3, within_m: 300_000, took_s: tookS },
+      transitions: [
+        {
+          ...first,
+          version: 1,
+          kind: 'raised',
+          severity: 'Severe',
+          actor: { kind: 'detection' },
+          note: null,
+          acknowledges: false,
+        },
+      ],
+    });
+  };
+  assert.deepEqual([delayOf(4, 41), delayOf(4, 5), delayOf(25, 26)], [37, undefined, undefined]);
 });

@@ -4,6 +4,7 @@ import { formatMetricNames, formatReading } from '../../../console/format/measur
 import { describeQuorum, describePeakReading, formatAlertTitle } from '../../../console/components/alert-text.ts';
 import { en } from '../../../console/i18n/en.ts';
 import { es } from '../../../console/i18n/es.ts';
+import { describeDevicesOnline } from '../../../console/pages/overview/devices-online.ts';
 import type { NoTriggerReason, StationEvidence } from '../../../contracts/api/alerts.ts';
 import { PROBLEM_CODES } from '../../../contracts/protocol/problem.ts';
 
@@ -39,7 +40,12 @@ test('a quorum is a sentence', () => {
   );
   const town = {
     agreement: { votes: 9, needed: 4, listening: 9, within_m: 40_000, took_s: 3.1 },
-    witnesses: [witness('not-felt'), witness('silent'), witness('too-far')],
+    witnesses: [
+      witness('not-felt'),
+      witness('silent'),
+      witness('too-far'),
+      { ...witness('not-felt'), distance_m: 45_000 },
+    ],
   };
   assert.equal(
     said(describeQuorum(town, en, 'en-GB')),
@@ -49,6 +55,13 @@ test('a quorum is a sentence', () => {
     said(describeQuorum(QUAKE, es, 'es')),
     'Se activaron 3 estaciones. El quórum de 3 se alcanzó 11,4 s después de la primera activación.',
   );
+});
+
+test('devices are not reported offline while their worker is down', () => {
+  const describe = (online: number, code: string) => describeDevicesOnline({ online, total: 7 }, [{ code }], en).text;
+  assert.match(describe(0, 'no-worker'), /^Device status unknown/);
+  assert.match(describe(3, 'shards-unowned'), /^Device status unknown/);
+  assert.equal(describe(0, 'zone-offline'), '0 of 7 devices online');
 });
 
 test('an exercise says so before anything else', () => {

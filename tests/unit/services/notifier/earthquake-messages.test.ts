@@ -276,3 +276,9 @@ test('a named place stands for its town in the title and the list', async () => 
     assert.deepEqual(content.text.match(/Acapulco( de)?/g), ['Acapulco']);
   }
 });
+
+test('an update repeats that the earthquake was raised late', async () => {
+  const alert = { ...track(quake(5, 40), quake(5.5, 40)), detectionDelayMs: 37_000 };
+  const { content, mail } = await compose(alert, { rule, reason: 'worsened' });
+  for (const text of [content.text, mail.text, mail.html]) assert.match(text, /raised late, 37 s after/);
+});
