@@ -88,6 +88,8 @@ const en = {
   startedBy: (name: string) => `started by ${name}`,
   notFollowed: 'The excursion may have continued. For later values, see the daily minimum and maximum.',
   muted: 'Rule muted',
+  mutedHint:
+    'A muted rule raises no alerts, so an excursion within these periods is not listed. Its readings count in the daily minimum and maximum.',
   plannedEnd: 'planned end',
   replaced: 'Hardware replaced',
   currentLimits: (band: string) => `${band}, by the rules enabled at the time of this report.`,
@@ -187,6 +189,8 @@ const es: typeof en = {
   startedBy: (name) => `iniciado por ${name}`,
   notFollowed: 'La desviación pudo continuar. Para los valores posteriores, consulte el mínimo y el máximo diarios.',
   muted: 'Regla silenciada',
+  mutedHint:
+    'Una regla silenciada no emite alertas, por lo que no figura una desviación ocurrida dentro de estos periodos. Sus lecturas cuentan en el mínimo y el máximo diarios.',
   plannedEnd: 'fin previsto',
   replaced: 'Hardware sustituido',
   currentLimits: (band) => `${band}, según las reglas activas al generar este informe.`,

@@ -88,6 +88,7 @@ export function DeviceRecord({ device, report, clock }: DeviceRecordProps) {
                 </li>
               ))}
             </ul>
+            <p class="soft small">{t.mutedHint}</p>
           </>
         )}
         {device.replacements.length > 0 && (

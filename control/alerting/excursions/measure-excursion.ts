@@ -23,8 +23,6 @@ type Peak = MeasuredExcursion['peak'];
 const RUN_PAGES = [16, 1000, 10_000];
 /** A rate has no rollups, so its peak is left out if it takes more readings than this. */
 const MAX_RATE_READINGS = 20_000;
-/** A shorter gap before a recovery does not make the duration uncertain enough to say so. */
-const MIN_END_GAP_MS = 60_000;
 
 const toUs = (ms: number): number => Math.round(ms * 1000);
 
@@ -105,7 +103,7 @@ export async function measureExcursion(
 /** The start of the gap that ends with the recovery, if there is one. */
 async function findEndGapMs(database: Queryable, series: NamedSeries, endedMs: number): Promise<number | undefined> {
   const last = await findPrecedingReading(database, series, endedMs);
-  return last?.isBeforeGap === true && endedMs - last.timeMs > MIN_END_GAP_MS ? last.timeMs : undefined;
+  return last?.isBeforeLongGap === true ? last.timeMs : undefined;
 }
 
 export function isMeasurable(

@@ -124,7 +124,10 @@ async function chooseDevice(
   }
   // A sleeping sensor must be resumable unheard: its next message may be an alarm.
   if (heard === undefined && previous?.sensor !== sensor)
-    return errorOutcome('not-found', `the gateway ${gateway} has not heard a sensor ${sensor}`);
+    return errorOutcome(
+      'not-found',
+      `the gateway ${gateway} has not heard a sensor ${sensor}: check the id, or try again a few seconds after its next message`,
+    );
   // A retired device releases its sensor, which can then be adopted under another id.
   await client.query('DELETE FROM gateway_devices WHERE gateway_id = $1 AND sensor = $2', [gateway, sensor]);
   if (previous?.gateway === gateway) {

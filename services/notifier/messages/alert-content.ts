@@ -10,7 +10,7 @@ import type {
 } from './notification-details.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
 import { describeBoolean, isBooleanExcursion } from './describe-boolean.ts';
-import { describeCourse, describeEndGap } from './describe-course.ts';
+import { describeCourse, describeEarlierPeak, describeEndGap } from './describe-course.ts';
 import { formatExpectedShakingLines, type MessageTimeContext } from './describe-shaking.ts';
 import {
   formatEndedAlertTimeline,
@@ -183,17 +183,19 @@ export function buildAlertContent(
   context: AlertContentContext,
 ): AlertMessageContent {
   const { language, publicUrl, kind, reason, nowMs, lateByMs } = context;
-  const { end, earthquake, isStartUncertain = false } = facts;
+  const { end, earthquake, hiddenDevice, isStartUncertain = false } = facts;
   const texts = ALERT_TEXTS[language];
   const earthquakeTexts = EARTHQUAKE_TEXTS[language];
   const isStale = end === undefined && earthquake !== undefined && nowMs > warningEndsMs(earthquake);
   const isWarning = end === undefined && earthquake !== undefined && !isStale;
   const outcome = end && alertEndOutcomeOf(end, reason);
-  const started = formatTimestamp(Date.parse(alertStartedAt(alert)), context, nowMs);
+  const started = formatTimestamp(Date.parse(hiddenDevice?.times?.started_at ?? alertStartedAt(alert)), context, nowMs);
   const began = isStartUncertain ? texts.orEarlier(started) : started;
   const otherActive = earthquake && context.hasOtherEarthquake === true ? earthquakeTexts.otherActive : undefined;
   const describeEnd = (given: AlertEndDetails): string =>
-    outcome === 'past' && !facts.measurement ? texts.pastEvent : describeAlertEnd(given, reason, language);
+    outcome === 'past' && !facts.measurement && !hiddenDevice
+      ? texts.pastEvent
+      : describeAlertEnd(given, reason, language);
   // An earthquake's update can replace the first message within a second, so it repeats the note.
   const notesDelay = reason === 'raised' || (isWarning && !isFollowUpReason(reason));
   const detectionDelayMs = notesDelay ? (context.detectionDelayMs ?? 0) : 0;
@@ -202,6 +204,8 @@ export function buildAlertContent(
     lateByMs > 0 ? texts.late(formatDuration(lateByMs)) : undefined,
     isStale ? earthquakeTexts.stale(formatDuration(nowMs - earthquake.raisedMs)) : undefined,
     end ? describeEnd(end) : describeNotificationReason(alert, reason, language),
+    describeEarlierPeak(facts, context),
+    hiddenDevice && texts.hiddenDevice,
     otherActive,
     earthquake && end?.cause === 'resolved' ? earthquakeTexts.aftershocks : undefined,
   ];
@@ -217,7 +221,7 @@ export function buildAlertContent(
     outcome: outcome && texts.outcomes[outcome],
     remark: joinNonEmpty(remarks, ' ') || undefined,
     otherActive,
-    timeline: end && formatEndedAlertTimeline(alert, end, began, isStartUncertain, language),
+    timeline: end && formatEndedAlertTimeline(alert, end, began, facts, language),
     evidenceText: describeEvidence(alert, facts, context),
     instruction: end ? undefined : instruction,
     began,

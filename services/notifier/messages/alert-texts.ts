@@ -39,6 +39,9 @@ const en = {
   },
   lost: 'Telltale lost track of this alert and does not know whether it is resolved. Check the situation.',
   worsened: (severity: string) => `This alert has worsened. Its severity is now: ${severity}.`,
+  hiddenDevice: 'The device is now outside your zones, so its name and readings are not shown.',
+  earlierPeak: (severity: string, time: string, value: string | null) =>
+    `Its severity was higher earlier: ${severity} at ${time}${value === null ? '' : ` (${value})`}.`,
   escalation: 'Nobody has acknowledged it yet.',
   reminder: 'It is still active and unacknowledged.',
   raisedLate: (delay: string) => `This alert was raised late, ${delay} after the time of its readings.`,
@@ -122,6 +125,9 @@ const es: typeof en = {
   },
   lost: 'Telltale perdió el seguimiento de esta alerta y no sabe si ha terminado. Compruebe la situación.',
   worsened: (severity) => `Esta alerta ha empeorado. Su gravedad es ahora: ${severity}.`,
+  hiddenDevice: 'El dispositivo está ahora fuera de sus zonas, por lo que no se muestran su nombre ni sus lecturas.',
+  earlierPeak: (severity, time, value) =>
+    `Su gravedad fue mayor antes: ${severity} a las ${time}${value === null ? '' : ` (${value})`}.`,
   escalation: 'Nadie la ha reconocido todavía.',
   reminder: 'Sigue activa y sin reconocer.',
   raisedLate: (delay) => `Esta alerta se emitió tarde, ${delay} después de la hora de sus lecturas.`,

@@ -1,8 +1,9 @@
 /** Sentences on how an excursion has developed since its alert was raised. */
 import { ALERT_TEXTS } from './alert-texts.ts';
 import { formatTimestamp, formatValue, joinNonEmpty, READING_DIGITS, type LanguageAndTimeZone } from './format.ts';
-import type { DeviceAlertEvidence } from './notification-details.ts';
+import type { DeviceAlertEvidence, NotificationDetails } from './notification-details.ts';
 import { excursionOf, type RecipientAlert } from './recipient-alert.ts';
+import { NOTIFICATION_TEXTS } from './texts.ts';
 
 type Context = LanguageAndTimeZone & { readonly nowMs: number };
 
@@ -23,6 +24,19 @@ export function describeCourse(
     texts.atTime(time(atMs), evidenceText),
   ];
   return joinNonEmpty(sentences, ' ');
+}
+
+/** A higher severity that came and went during an outage has had no message of its own. */
+export function describeEarlierPeak({ earlierPeak }: NotificationDetails, context: Context): string | undefined {
+  if (earlierPeak === undefined) return undefined;
+  const { language, nowMs } = context;
+  const { atMs, reading } = earlierPeak.measurement;
+  const value = reading && formatValue(reading.value, reading.unit, language, READING_DIGITS);
+  return ALERT_TEXTS[language].earlierPeak(
+    NOTIFICATION_TEXTS[language].severities[earlierPeak.severity],
+    formatTimestamp(atMs, context, nowMs),
+    earlierPeak.measurement.ruleKind === 'threshold' ? value : null,
+  );
 }
 
 export function describeEndGap(alert: RecipientAlert, context: Context): string | undefined {

@@ -1,6 +1,6 @@
 import type { NotificationReason } from '../../../core/notifications/delivery.ts';
 import type { AlertEndCause } from '../../../core/notifications/tracked-alert.ts';
-import type { AlertEndDetails } from './notification-details.ts';
+import type { AlertEndDetails, NotificationDetails } from './notification-details.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
 import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
 import { formatDuration, joinNonEmpty, stripControlCharacters } from './format.ts';
@@ -80,14 +80,15 @@ export function formatEndedAlertTimeline(
   alert: RecipientAlert,
   end: AlertEndDetails,
   began: string,
-  isStartUncertain: boolean,
+  { isStartUncertain = false, hiddenDevice }: NotificationDetails,
   language: Language,
 ): string {
   const texts = ALERT_TEXTS[language];
   if (end.cause === 'false-alarm') return texts.began(began);
   // A quorum starts and ends at the event times of its triggers, which says nothing about how long it was active.
   const isQuorum = !isFullAlert(alert) || alert.rule.kind === 'quorum';
-  const { duration_s: durationS, started_at: startedAt = '', ended_after: endedAfter } = excursionOf(alert) ?? {};
+  const times = excursionOf(alert) ?? hiddenDevice?.times;
+  const { duration_s: durationS, started_at: startedAt = '', ended_after: endedAfter } = times ?? {};
   const activeMs = Date.parse(alert.ended_at ?? '') - Date.parse(alert.began_at);
   const duration = (): string =>
     formatDuration(typeof durationS === 'number' ? durationS * 1000 : Math.max(0, activeMs));

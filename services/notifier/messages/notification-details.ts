@@ -1,4 +1,4 @@
-import type { Alert } from '../../../contracts/api/alerts.ts';
+import type { Alert, Excursion } from '../../../contracts/api/alerts.ts';
 import type { Evidence, Severity } from '../../../core/alerts/alert.ts';
 import type { AlertEndCause } from '../../../core/notifications/tracked-alert.ts';
 
@@ -61,15 +61,21 @@ export interface AlertEndDetails {
   readonly isBeyondOtherLimit?: boolean | undefined;
 }
 
+export type ExcursionTimes = Pick<Excursion, 'started_at' | 'ended_after' | 'duration_s'>;
+
 /** What a message says beyond the API's view of an alert, already limited to what its recipient may see. */
 export interface NotificationDetails {
   /** How the alert ended; undefined while it is active. */
   readonly end: AlertEndDetails | undefined;
   /** The current measurement; for an ended alert, the one at its peak severity. */
   readonly measurement: DeviceAlertEvidence | undefined;
+  /** For an active single-device alert whose severity has fallen: the highest one, and its measurement. */
+  readonly earlierPeak?: { readonly severity: Severity; readonly measurement: DeviceAlertEvidence } | undefined;
   readonly instruction: string | undefined;
   /** True if the condition may have begun before the start that is known. */
   readonly isStartUncertain?: boolean | undefined;
+  /** Set if the device is outside the recipient's zones, as after a move. The API's view then has no excursion. */
+  readonly hiddenDevice?: { readonly times: ExcursionTimes | undefined } | undefined;
   /** For an active absence alert: the device's gateway, if that is offline. */
   readonly offlineGateway?: { readonly id: string; readonly lastSeenMs: number } | undefined;
   /** Undefined unless the alert is an earthquake. */

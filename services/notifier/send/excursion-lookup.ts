@@ -36,6 +36,8 @@ export interface FoundExcursion extends MeasuredExcursion {
   readonly rule?: unknown;
   /** No readings are missing just before the start, so no backlog can move it. */
   readonly isStartObserved?: boolean;
+  /** The first reading past the threshold follows a gap, in which the excursion may have begun. */
+  readonly isStartAfterGap?: boolean;
   /** The newest reading of an active alert's metric, in the excursion's unit. */
   readonly latest?: { readonly value: number; readonly atMs: number };
 }
@@ -53,50 +55,58 @@ export class ExcursionLookup {
     const outline = outlineExcursion(alert);
     if (outline === undefined || !needsReadings(alert, outline) || this.#pending >= MAX_PENDING) return undefined;
     const waitMs = isUrgent(alert) ? ACTIVE_WAIT_MS : LONG_WAIT_MS;
-    return await Promise.race([
-      this.#measure(alert, performance.now() + waitMs),
+    // A timeout keeps what has been found by then.
+    const result: { found?: FoundExcursion } = {};
+    await Promise.race([
+      this.#measure(alert, performance.now() + waitMs, result),
       delay(waitMs, undefined, { ref: false }),
     ]);
+    return result.found;
   }
 
-  async #measure(request: ExcursionRequest, untilMs: number): Promise<FoundExcursion | undefined> {
+  async #measure(request: ExcursionRequest, untilMs: number, result: { found?: FoundExcursion }): Promise<void> {
     this.#pending += 1;
     try {
       const rule = request.isRuleChanged ? await this.#readOriginalRule(request.id) : undefined;
       const alert = { ...request, rule: rule ?? request.rule };
       const outline = outlineExcursion(alert);
-      if (outline === undefined) return undefined;
+      if (outline === undefined) return;
       for (;;) {
         const { measured, isPending } = await this.#attempt(alert, outline);
-        if (!isPending || performance.now() + RETRY_MS >= untilMs)
-          return measured && { ...measured, rule, ...(await this.#readSurroundings(alert, outline, measured)) };
+        if (measured !== undefined) {
+          result.found = { ...measured, rule };
+          result.found = { ...measured, rule, ...(await this.#readSurroundings(alert, outline, measured)) };
+        }
+        if (!isPending || performance.now() + RETRY_MS >= untilMs) return;
         await delay(RETRY_MS);
       }
     } catch {
-      return undefined;
+      // The message is sent with what the alert itself contains.
     } finally {
       this.#pending -= 1;
     }
   }
 
-  /** Only for an alert that is no longer new, so that a prompt first message does not wait for these queries. */
   async #readSurroundings(
     alert: ExcursionRequest,
     { measure, metric, raise }: ExcursionOutline,
     measured: MeasuredExcursion,
-  ): Promise<Pick<FoundExcursion, 'isStartObserved' | 'latest'>> {
-    if (alert.state !== 'active' || measure !== 'value' || measured.is_boolean || !isAged(alert)) return {};
+  ): Promise<Pick<FoundExcursion, 'isStartObserved' | 'isStartAfterGap' | 'latest'>> {
+    if (measure !== 'value' || measured.is_boolean) return {};
     const [series] = await listSeries(this.#database, [alert.subject], [metric ?? '']);
     if (series === undefined) return {};
     const [preceding, [newest]] = await Promise.all([
       findPrecedingReading(this.#database, series, measured.started_ms),
-      readLatestReadings(this.#database, [series]),
+      alert.state === 'active' && isAged(alert) ? readLatestReadings(this.#database, [series]) : [],
     ]);
-    const isStartObserved = preceding?.isBeforeGap === false;
-    if (typeof newest?.value !== 'number') return { isStartObserved };
+    const start = {
+      isStartObserved: preceding?.isBeforeGap === false,
+      isStartAfterGap: preceding?.isBeforeLongGap === true,
+    };
+    if (typeof newest?.value !== 'number') return start;
     const converter = converterBetween(series.unit ?? '', raise.unit ?? series.unit ?? '');
     const value = converter?.convert(newest.value) ?? newest.value;
-    return { isStartObserved, latest: { value, atMs: newest.timeUs / 1000 } };
+    return { ...start, latest: { value, atMs: newest.timeUs / 1000 } };
   }
 
   async #readOriginalRule(alertId: string): Promise<unknown> {

@@ -1,7 +1,7 @@
 import type { ZoneScope } from '../../../control/zone-scope.ts';
 import { comparisonOf } from '../../../core/detection/rules/rule-limits.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
-import { overlapsZones } from '../../../core/notifications/route-match.ts';
+import { isSeverityAtLeast, overlapsZones } from '../../../core/notifications/route-match.ts';
 import type { TrackedAlert, TrackedAlertVersion } from '../../../core/notifications/tracked-alert.ts';
 import type { AlertEndDetails, DeviceAlertEvidence, NotificationDetails } from '../messages/notification-details.ts';
 import type { SendJobAlertItem } from '../send-job.ts';
@@ -18,6 +18,7 @@ export function mayHaveStartedEarlier(
   sources: Sources,
   reason: SendJobAlertItem['reason'],
 ): boolean {
+  if (sources.excursion?.isStartAfterGap === true) return true;
   if (reason === 'raised' && mayPrecedeBacklog(alert) && sources.excursion?.isStartObserved !== true) return true;
   const isMeasured = alert.ruleKind === 'threshold' && sources.excursion !== undefined;
   return !isMeasured && wasRaiseSuppressed(alert, sources.parsedRule, sources.devices.get(alert.subject));
@@ -36,19 +37,31 @@ export function findNotificationFacts(
   // An absence is dated by its first transition: an acknowledgement repeats the evidence with a later time.
   const measured = cause !== undefined || alert.ruleKind === 'absence' ? alert.peak : snapshot;
   const isPublic = zones === 'public';
+  const device = isPublic || alert.ruleKind === 'quorum' ? undefined : sources.devices.get(alert.subject);
+  const isHidden = !isPublic && device !== undefined && !overlapsZones(zones, device.zones);
+  const isResolved = cause === 'resolved' && !isPublic && alert.ruleKind === 'threshold';
+  // Unrestricted, because an alert's times and outcome are the same for every recipient. No value is passed on.
   const excursion =
-    cause === 'resolved' && !isPublic && alert.ruleKind === 'threshold'
-      ? toZoneRestrictedAlert(alert, snapshot, sources, zones).excursion
-      : undefined;
+    isHidden || isResolved ? toZoneRestrictedAlert(alert, snapshot, sources, null).excursion : undefined;
+  const times = excursion && {
+    started_at: excursion.started_at,
+    duration_s: excursion.duration_s,
+    ...(excursion.ended_after !== undefined && { ended_after: excursion.ended_after }),
+  };
+  const { peak } = alert;
+  const hasEased = !hasEnded && peak.version < snapshot.version && !isSeverityAtLeast(snapshot.severity, peak.severity);
+  const atPeak = hasEased && !isPublic ? findMeasurement(alert, peak, sources, zones) : undefined;
   return {
+    earlierPeak: atPeak && { severity: peak.severity, measurement: atPeak },
+    hiddenDevice: isHidden ? { times } : undefined,
     end: cause && {
       cause,
       isByOperator: snapshot.actor !== 'detection',
       note: snapshot.note,
       change: isPublic ? 'changed' : findChange(alert, snapshot.decidedMs, sources),
       isPast: alert.isPast,
-      isByRuleChange: excursion?.ended_by_rule_change === true,
-      isBeyondOtherLimit: excursion?.ended_beyond_other_limit === true,
+      isByRuleChange: isResolved && excursion?.ended_by_rule_change === true,
+      isBeyondOtherLimit: isResolved && excursion?.ended_beyond_other_limit === true,
       peakSeverity: alert.peak.severity,
     },
     measurement: isPublic ? undefined : findMeasurement(alert, measured, sources, zones),

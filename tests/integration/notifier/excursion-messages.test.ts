@@ -33,7 +33,7 @@ before(async () => {
   stores = await openWorkerStores();
   region = await ObservedRegion.open(stores, [rule, range]);
   await new Registry(stores.database).registerDevices(
-    ['steady-1', 'sparse-1', 'gap-1', 'range-1'].map((id) => deviceRegistration(id)),
+    ['steady-1', 'sparse-1', 'gap-1', 'cut-1', 'range-1'].map((id) => deviceRegistration(id)),
   );
   await region.project();
   storing = await startStoringAlerts(stores);
@@ -136,6 +136,24 @@ test('a recovery that is first seen after a gap has no exact end', async () => {
     assert.match(text, /lasted between 20 s and 9 min 50 s/);
     assert.ok(text.includes(`It ended between ${clockOf(570)}`), text);
   });
+});
+
+test('a live start that follows lost readings is the latest possible one', async () => {
+  const nowS = Math.ceil((NOW_MS - Date.now()) / 1000);
+  await send('cut-1', [320, 5], [310, 5], [300, 5]);
+  await send('cut-1', [nowS + 1, 14]);
+  const raised = await alertOf('cut-1');
+  // A new alert is measured only if its rule can delay it.
+  const held = { ...live(), rule: { ...rule, mutes: [{ until: new Date(agoMs(3600)).toISOString() }] } };
+  await eventually(async () => assert.match((await compose(raised.tracked, held)).content.began, /or earlier/));
+  await send('cut-1', [nowS, 4]);
+  const { tracked } = await alertOf('cut-1');
+  await eventually(async () =>
+    assert.match(
+      (await compose(tracked, { ...live(), reason: 'resolved' })).content.text,
+      /or earlier and lasted at least 1 s/,
+    ),
+  );
 });
 
 test('a value that crosses a range ends one alert, without an all-clear, and raises another', async () => {
