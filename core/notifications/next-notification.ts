@@ -1,5 +1,6 @@
 import type { RequiredNotification } from './delivery-plan.ts';
 import { isAlertEndNotification, isStateUpdate, isDeliverySettled, type Delivery } from './delivery.ts';
+import { isSeverityAtLeast } from './route-match.ts';
 import { isMoreSevere, MAX_RECEIVER_LAG_MS, type TrackedAlertVersion, type TrackedAlert } from './tracked-alert.ts';
 
 /** A machine receiver gets every transition only while the backlog delays the latest one by at most this long. */
@@ -68,7 +69,8 @@ export function nextNotificationForPerson(
   const { latest, levelVersion } = alert;
   const informed = deliveriesSinceLastAllClear(alert, history).filter(isDeliverySettled);
   if (alert.end === null) {
-    if (!informed.every((delivery) => isMoreSevere(latest, delivery))) return undefined;
+    const isWorse = informed.every((delivery) => isMoreSevere(latest, delivery));
+    if (!isWorse && !hasMissedPeak(alert, informed)) return undefined;
     const snapshot = { ...latest, version: Math.max(firstVersion, levelVersion) };
     return informed.length === 0
       ? alertStateNotification(snapshot, 'raised', 'raised')
@@ -80,6 +82,12 @@ export function nextNotificationForPerson(
   const isStarted = informed.length > 0 || history.some(({ arrived }) => arrived === 'yes');
   return !isStarted || wantsAllClear ? endNotification(alert, isStarted) : undefined;
 }
+
+/** Whether the severity rose and fell again since the last message, as when a backlog is evaluated at once. */
+const hasMissedPeak = ({ ruleKind, peak, latest }: TrackedAlert, informed: readonly Delivery[]): boolean =>
+  ruleKind !== 'quorum' &&
+  !isSeverityAtLeast(latest.severity, peak.severity) &&
+  informed.every((each) => isMoreSevere(peak, each) && Math.max(each.version, each.sentVersion ?? 0) < peak.version);
 
 /** The nth escalation or reminder since a version; undefined if it was already delivered. */
 export function nextEscalationOrReminder(

@@ -199,11 +199,12 @@ export function buildAlertContent(
   // An earthquake's update can replace the first message within a second, so it repeats the note.
   const notesDelay = reason === 'raised' || (isWarning && !isFollowUpReason(reason));
   const detectionDelayMs = notesDelay ? (context.detectionDelayMs ?? 0) : 0;
+  const hasEased = reason === 'worsened' && facts.earlierPeak !== undefined;
   const remarks = [
     detectionDelayMs > 0 ? texts.raisedLate(formatDuration(detectionDelayMs)) : undefined,
     lateByMs > 0 ? texts.late(formatDuration(lateByMs)) : undefined,
     isStale ? earthquakeTexts.stale(formatDuration(nowMs - earthquake.raisedMs)) : undefined,
-    end ? describeEnd(end) : describeNotificationReason(alert, reason, language),
+    end ? describeEnd(end) : hasEased ? undefined : describeNotificationReason(alert, reason, language),
     describeEarlierPeak(facts, context),
     hiddenDevice && texts.hiddenDevice,
     otherActive,

@@ -26,16 +26,16 @@ export function describeCourse(
   return joinNonEmpty(sentences, ' ');
 }
 
-/** A higher severity that came and went during an outage has had no message of its own. */
+/** The recipient may have missed a higher severity that came and went during an outage. */
 export function describeEarlierPeak({ earlierPeak }: NotificationDetails, context: Context): string | undefined {
   if (earlierPeak === undefined) return undefined;
   const { language, nowMs } = context;
-  const { atMs, reading } = earlierPeak.measurement;
+  const { atMs, reading } = earlierPeak;
   const value = reading && formatValue(reading.value, reading.unit, language, READING_DIGITS);
   return ALERT_TEXTS[language].earlierPeak(
     NOTIFICATION_TEXTS[language].severities[earlierPeak.severity],
     formatTimestamp(atMs, context, nowMs),
-    earlierPeak.measurement.ruleKind === 'threshold' ? value : null,
+    value,
   );
 }
 

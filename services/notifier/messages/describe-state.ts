@@ -93,9 +93,12 @@ export function formatEndedAlertTimeline(
   const duration = (): string =>
     formatDuration(typeof durationS === 'number' ? durationS * 1000 : Math.max(0, activeMs));
   const shortest = endedAfter && formatDuration(Date.parse(endedAfter) - Date.parse(startedAt));
-  const bounded = (): string => (shortest === undefined ? duration() : texts.between(shortest, duration()));
+  // A single reading before a gap, as from a sensor that reports on change, gives no lower bound.
+  const hasMinimum = endedAfter !== startedAt;
+  const bounded = (): string =>
+    shortest === undefined ? duration() : hasMinimum ? texts.between(shortest, duration()) : texts.upTo(duration());
   const start =
-    hasRecovered(end) && !isQuorum && alert.ended_at !== null
+    hasRecovered(end) && !isQuorum && alert.ended_at !== null && (hasMinimum || !isStartUncertain)
       ? texts.lasted(isStartUncertain ? texts.atLeast(shortest ?? duration()) : bounded(), began)
       : texts.began(began);
   return `${start} ${texts.peak(NOTIFICATION_TEXTS[language].severities[end.peakSeverity])}`;

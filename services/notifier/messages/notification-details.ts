@@ -69,8 +69,10 @@ export interface NotificationDetails {
   readonly end: AlertEndDetails | undefined;
   /** The current measurement; for an ended alert, the one at its peak severity. */
   readonly measurement: DeviceAlertEvidence | undefined;
-  /** For an active single-device alert whose severity has fallen: the highest one, and its measurement. */
-  readonly earlierPeak?: { readonly severity: Severity; readonly measurement: DeviceAlertEvidence } | undefined;
+  /** For an active single-device alert whose severity has fallen: the highest one, when it was reached, and its reading. */
+  readonly earlierPeak?:
+    | { readonly severity: Severity; readonly atMs: number; readonly reading: Alert['strongest'] }
+    | undefined;
   readonly instruction: string | undefined;
   /** True if the condition may have begun before the start that is known. */
   readonly isStartUncertain?: boolean | undefined;

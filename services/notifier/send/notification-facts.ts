@@ -50,9 +50,13 @@ export function findNotificationFacts(
   };
   const { peak } = alert;
   const hasEased = !hasEnded && peak.version < snapshot.version && !isSeverityAtLeast(snapshot.severity, peak.severity);
-  const atPeak = hasEased && !isPublic ? findMeasurement(alert, peak, sources, zones) : undefined;
+  const atPeak =
+    hasEased && !isPublic && alert.ruleKind === 'threshold' ? findMeasurement(alert, peak, sources, zones) : undefined;
   return {
-    earlierPeak: atPeak && { severity: peak.severity, measurement: atPeak },
+    earlierPeak:
+      hasEased && alert.ruleKind !== 'quorum'
+        ? { severity: peak.severity, atMs: peak.atMs, reading: atPeak?.reading ?? null }
+        : undefined,
     hiddenDevice: isHidden ? { times } : undefined,
     end: cause && {
       cause,

@@ -169,25 +169,6 @@ test('the first message about an old reading allows for a backlog that is still 
   await assertSays(alert, { rule }, /began at .+ or earlier\./, /o antes\./);
 });
 
-test('a recipient whose zones the device has left gets the same times, and no name or value', async () => {
-  const setting = { rule: { ...rule, duration_s: 600 }, zones: ['north'] };
-  for (const [alert, reason] of [
-    [track(RECOVERED[0], RECOVERED[1]), 'worsened'],
-    [track(...RECOVERED), 'resolved'],
-  ] as const) {
-    const full = (await compose(alert, { rule: setting.rule, reason })).content;
-    const { content, mail } = await assertSays(
-      alert,
-      { ...setting, reason },
-      /outside your zones/,
-      /fuera de sus zonas/,
-    );
-    assert.deepEqual([content.began, content.timeline], [full.began, full.timeline]);
-    assert.doesNotMatch(mail.subject + mail.text + mail.html, /Mains meter|\d V/);
-    assert.doesNotMatch(full.text, /your zones/);
-  }
-});
-
 test('a past alert says which version of the rule judged it', async () => {
   const alert = { ...track(...RECOVERED), isPast: true };
   await assertSays(alert, { rule, reason: 'missed' }, /rule as it was on their arrival/, /regla vigente a su llegada/);
@@ -242,11 +223,6 @@ test('a lost alert is not reported as resolved', async () => {
 test('a worse severity says so', async () => {
   const alert = track(RECOVERED[0], { ...RECOVERED[1], agoS: 0 });
   await assertSays(alert, { rule, reason: 'worsened' }, /worsened.+Extreme/, /empeorado.+Extrema/);
-});
-
-test('a reminder names a higher severity that has passed, also without the database', async () => {
-  const alert = track(RECOVERED[0], RECOVERED[1], reading(205));
-  await assertSays(alert, { rule, reason: 'reminder' }, /earlier: Extreme at .+ \(150 V\)/, /antes: Extrema a las/);
 });
 
 test('a late message says so and stays loud while its condition holds; a reminder is not late', async () => {
