@@ -1,6 +1,8 @@
 import type { Pool } from 'pg';
 import type { Alert, Excursion } from '../../../contracts/api/alerts.ts';
 import type { ReportAction, ReportExcursion } from '../../../contracts/api/records.ts';
+import type { Severity } from '../../../core/alerts/alert.ts';
+import { isSeverityAtLeast } from '../../../core/notifications/route-match.ts';
 import { successResult } from '../../../core/result.ts';
 import type { Actor } from '../../actor.ts';
 import { alertVisibleSql, SELECT_ALERT_SQL, type StoredAlert } from '../../alerting/alerts/stored-alert.ts';
@@ -46,8 +48,19 @@ export async function listExcursions(
 async function loadExcursions(database: Pool, actor: Actor, ids: readonly string[]): Promise<ReportExcursion[]> {
   const { rows } = await database.query<StoredAlert>(`${SELECT_ALERT_SQL} WHERE a.id = ANY($2)`, [actor.zones, ids]);
   const actions = await loadActions(database, ids);
+  const { rows: levels } = await database.query<{ alert_id: string; severity: Severity }>(
+    'SELECT DISTINCT alert_id, severity FROM alert_transitions WHERE alert_id = ANY($1) AND severity IS NOT NULL',
+    [ids],
+  );
   return (await toApiAlerts(database, actor, rows)).map((alert) => {
-    const { id, headline, severity, status, state, excursion = outlineUnknownKind(alert) } = alert;
+    const { id, headline, status, state, excursion = outlineUnknownKind(alert) } = alert;
+    // The highest severity: an alert's own is its last one, which falls as the value recovers.
+    const severity = levels
+      .filter((level) => level.alert_id === id)
+      .reduce(
+        (highest, level) => (isSeverityAtLeast(highest, level.severity) ? highest : level.severity),
+        alert.severity,
+      );
     return {
       ...{ alert: id, headline, severity, status, state, ...excursion },
       cancelled_at: state === 'cancelled' ? alert.ended_at : null,

@@ -165,6 +165,12 @@ test('a report has each local day, also one of 25 hours, its gaps and its excurs
   }
 });
 
+test('an excursion is reported with its highest severity, not its last', async () => {
+  await api.stores.database.query(`UPDATE alert_transitions SET severity = 'Extreme' WHERE kind = 'raised'`);
+  const { devices } = await report('device=fridge-1&from=2025-10-26&to=2025-10-26');
+  assert.equal(devices[0]?.excursions[0]?.severity, 'Extreme');
+});
+
 test('the time before a device was added and after it was retired is neither listed nor a gap', async (t) => {
   const setService = (added: string, retired: string | null) =>
     api.stores.database.query(
