@@ -208,6 +208,7 @@ function withoutQuarantined(
 ): StationNetwork {
   return {
     moving: network.moving,
+    strongest: network.strongest,
     isExcluded: (device) => isQuarantined(rule.quarantine, known, device, nowUs),
     *onlineStations(around, radiusM) {
       for (const station of network.onlineStations(around, radiusM)) {

@@ -29,6 +29,7 @@ const UPDATE_ERROR_FACTOR = 1;
 /** Intervals at which shaking is estimated and, unless its growth is urgent, published. */
 const ESTIMATE_INTERVAL_US = 250_000;
 const PUBLISH_INTERVAL_US = 1_000_000;
+const LATE_RAISE_US = 5_000_000;
 
 /** Adds a new event with what its stations have measured so far, and raises its alert. */
 export function addRaisedEvent(
@@ -40,7 +41,10 @@ export function addRaisedEvent(
 ): AssociationResult {
   let event: QuorumEvent = { ...found, told: { severity: rule.severity, voters: 0, position: eventCentreOf(found) } };
   if (isEarthquakeRule(rule)) {
-    for (const station of network.moving?.values() ?? []) {
+    // When the last vote was delayed, the other stations' newest reports are from after their strongest shaking.
+    const earlier = found.raisedUs - found.shookUs > LATE_RAISE_US ? [...(network.strongest?.values() ?? [])] : [];
+    const passing = earlier.filter(({ trigger, untilUs }) => areWavesPassing(rule, event, trigger.position, untilUs));
+    for (const station of [...passing, ...(network.moving?.values() ?? [])]) {
       const { position, device, status } = station.trigger;
       if (network.isExcluded?.(device) === true || filterEventsByDeviceStatus(rule, [event], status).length === 0)
         continue;

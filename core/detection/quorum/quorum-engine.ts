@@ -1,22 +1,12 @@
 import type { QuorumRule } from '../rules/rule.ts';
 import { advanceQuorum, associateTrigger } from './associate.ts';
+import { MotionReports } from './motion-reports.ts';
 import { PresenceIndex, type DevicePresence } from './presence.ts';
 import { buildQuorumTransition, triggeredFraction, type QuorumEvent, type QuorumTransition } from './quorum-event.ts';
 import { EMPTY_QUORUM_STATE, type AssociationResult, type QuorumState } from './quorum-state.ts';
 import { triggerFromMotionReport, markIfInCoda } from './trigger-messages.ts';
-import {
-  independentVoters,
-  type ShakingStation,
-  type StationMotion,
-  type StationNetwork,
-  type TriggerMessage,
-} from './trigger.ts';
+import { independentVoters, type StationMotion, type StationNetwork, type TriggerMessage } from './trigger.ts';
 import { MAX_TRIGGER_DELAY_S } from './window.ts';
-
-interface MovingStation extends ShakingStation {
-  /** Arrival of the station's newest report, Unix microseconds by the server's clock. */
-  readonly receivedUs: number;
-}
 
 export interface QuorumDecision {
   readonly rule: QuorumRule;
@@ -29,8 +19,6 @@ export type PresenceByRule = ReadonlyMap<string, ReadonlyMap<string, DevicePrese
 const MIN_CELL_M = 1000;
 /** Number of spatial index cells across the diameter of a rule's `within_m` circle. */
 const CELLS = 4;
-/** A station without a motion report for this long is considered at rest. */
-const MOTION_TTL_US = 30e6;
 /** A station has not come to rest while its motion exceeds this multiple of its noise before the earthquake. */
 const CODA_OVER_NOISE = 10;
 
@@ -38,8 +26,8 @@ const CODA_OVER_NOISE = 10;
 export class QuorumEngine {
   readonly #states: Map<string, QuorumState>;
   readonly #changed = new Set<string>();
-  /** Moving stations by rule and device. Not checkpointed: `restoreMotion` rebuilds it from the trigger stream. */
-  readonly #moving = new Map<string, Map<string, MovingStation>>();
+  /** By rule. Not checkpointed: `restoreMotion` rebuilds them from the trigger stream. */
+  readonly #motion = new Map<string, MotionReports>();
   #indexes = new Map<string, PresenceIndex>();
   #presence: PresenceByRule = new Map();
 
@@ -77,9 +65,7 @@ export class QuorumEngine {
 
   /** Applies the passage of time, and cancels the alerts of disabled rules. */
   advance(rules: readonly QuorumRule[], nowUs: number): readonly QuorumDecision[] {
-    for (const moving of this.#moving.values()) {
-      for (const [device, { receivedUs }] of moving) if (nowUs - receivedUs > MOTION_TTL_US) moving.delete(device);
-    }
+    for (const reports of this.#motion.values()) reports.expire(nowUs);
     return rules.flatMap((rule) =>
       this.#update(rule, (before) =>
         rule.enabled ? advanceQuorum(rule, before, this.#network(rule, nowUs), nowUs) : cancelAll(rule, before),
@@ -90,7 +76,7 @@ export class QuorumEngine {
   /** An independent copy. */
   fork(): QuorumEngine {
     const copy = new QuorumEngine(this.#states);
-    for (const [rule, moving] of this.#moving) copy.#moving.set(rule, new Map(moving));
+    for (const [rule, reports] of this.#motion) copy.#motion.set(rule, new MotionReports(reports));
     copy.#presence = this.#presence;
     copy.#indexes = this.#indexes;
     return copy;
@@ -151,16 +137,15 @@ export class QuorumEngine {
       : markIfInCoda(message.trigger, motion);
     // Motion counts for as long as triggers do, or delayed triggers would raise an earthquake without an estimate.
     if (nowUs - motion.untilUs > MAX_TRIGGER_DELAY_S * 1e6) return { ...message, trigger, motion: undefined };
-    const moving = this.#moving.get(id) ?? new Map<string, MovingStation>();
-    this.#moving.set(
-      id,
-      moving.set(trigger.device, { ...motion, trigger: triggerFromMotionReport(trigger, motion), receivedUs: nowUs }),
-    );
+    const reports = this.#motion.get(id) ?? new MotionReports();
+    this.#motion.set(id, reports);
+    reports.add({ ...motion, trigger: triggerFromMotionReport(trigger, motion), receivedUs: nowUs });
     return { ...message, trigger };
   }
 
   #network(rule: QuorumRule, nowUs: number): StationNetwork {
-    return { ...this.#index(rule).at(nowUs), moving: this.#moving.get(rule.id) };
+    const { moving, strongest } = this.#motion.get(rule.id) ?? {};
+    return { ...this.#index(rule).at(nowUs), moving, strongest };
   }
 
   #index(rule: QuorumRule): PresenceIndex {

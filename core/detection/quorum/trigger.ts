@@ -70,6 +70,8 @@ export interface StationNetwork {
   onlineStations(around: Position, radiusM: number): Iterable<OnlineStation>;
   /** Moving stations, by device. Empty unless the trigger rules read acceleration. */
   readonly moving?: ReadonlyMap<string, ShakingStation> | undefined;
+  /** Each station's most intense report of the last minute, by device. */
+  readonly strongest?: ReadonlyMap<string, ShakingStation> | undefined;
   /** Whether a device is quarantined. Such devices are not returned by `onlineStations`, but may be in `moving`. */
   readonly isExcluded?: ((device: string) => boolean) | undefined;
 }

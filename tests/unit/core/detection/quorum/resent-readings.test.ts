@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { peakIntensity } from '../../../../../core/seismology/warned-area.ts';
+import { sumVectors } from '../../../../../firmware-sim/scenarios/field/disturbance.ts';
 import {
   alertsOf,
   atKm,
@@ -8,6 +10,8 @@ import {
   quakeAt,
   SPARSE_NETWORK,
   START_US,
+  stationsAt,
+  type Motion,
 } from '../../../../support/simulated-stations.ts';
 
 test('an earthquake in readings that are resent after a 45 s outage has a magnitude from its first warning', () => {
@@ -26,4 +30,35 @@ test('an earthquake in readings that are resent after a 45 s outage has a magnit
   });
   assert.ok(Math.abs((late?.[0] ?? NaN) - 5.5) <= 0.5, `first magnitude ${late?.[0]}`);
   assert.equal(late?.[1], live?.[1]);
+});
+
+test('stations that reconnect one after another keep the intensity that they measured', () => {
+  const stations = stationsAt([
+    [0, 0],
+    [4, 2],
+    [40, 10],
+    [-55, 20],
+  ]);
+  // The town's ground amplifies the shaking beyond what the magnitude predicts.
+  const quake = quakeAt(atKm(2, 10), 5.3, 30);
+  const amplified: Motion = (station, elapsedS) =>
+    sumVectors(Array.from({ length: station.index < 2 ? 5 : 1 }, () => quake(station, elapsedS)));
+  const recording = { stations, motions: [amplified], untilS: 82 };
+  const packs = packsOf(recording);
+  const backAtS: Record<string, number> = { 'dev-0': 42, 'dev-1': 54, 'dev-2': 68, 'dev-3': 78 };
+  const staggered = packs
+    .map((pack) => {
+      const { arrivedUs, device } = pack;
+      const [downUs, upUs] = [START_US + 28e6, START_US + (backAtS[device] ?? 0) * 1e6];
+      const isHeld = arrivedUs > downUs && arrivedUs < upUs;
+      return isHeld ? { ...pack, createdUs: arrivedUs, arrivedUs: upUs - (upUs - arrivedUs) / 100 } : pack;
+    })
+    .sort((a, b) => a.arrivedUs - b.arrivedUs);
+  const [live = NaN, late = NaN] = [packs, staggered].map((sent) => {
+    const [alert = [], ...others] = alertsOf(recording, earthquakeRules(), sent);
+    assert.equal(others.length, 0);
+    return peakIntensity(alert.at(-1)?.evidence.shaking?.sites ?? []);
+  });
+  assert.ok(live >= 5, `live intensity ${live}`);
+  assert.equal(late, live);
 });
