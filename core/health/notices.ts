@@ -23,6 +23,8 @@ export interface HealthNoticeState {
   /** Checks since the last notice; null before the first. */
   readonly checksSinceNotice: number | null;
   readonly isRelapse: boolean;
+  /** Checks without an outage since the last one that admins know of. */
+  readonly checksSinceOutage?: number | undefined;
 }
 
 export const INITIAL_HEALTH_NOTICE_STATE: HealthNoticeState = {
@@ -46,6 +48,9 @@ function kindOf(key: string): string {
   return code === 'link-broken' || code === 'stream-unowned' ? key : code;
 }
 
+/** Whether the problem stops alerts. Unlike other problems, it is reported again if it returns during an incident. */
+const isOutage = (key: string): boolean => /^(no-worker|redis-down|link-broken)(\||$)/.test(key);
+
 /**
  * Advances the notice state by one health check.
  * @param isCertain false if part of the check could not run, which does not count as recovery
@@ -56,12 +61,16 @@ export function advanceHealthNoticeState(
   isCertain: boolean,
 ): HealthNoticeUpdate {
   const reported = new Set(before.reported);
-  const unreported = problems.filter((key) => !reported.has(key));
+  const { checksSinceOutage = 0 } = before;
+  const isOutageOver = checksSinceOutage >= HEALTHY_CHECKS_TO_RECOVER;
+  const hasOutage = problems.some(isOutage);
+  const unreported = problems.filter((key) => !reported.has(key) || (isOutageOver && isOutage(key)));
   const state: HealthNoticeState = {
     ...before,
     pending: Object.fromEntries(unreported.map((key) => [key, (before.pending[key] ?? 0) + 1])),
     clearChecks: problems.length > 0 || !isCertain ? 0 : before.clearChecks + 1,
     checksSinceNotice: before.checksSinceNotice === null ? null : before.checksSinceNotice + 1,
+    checksSinceOutage: hasOutage && !isOutageOver ? 0 : checksSinceOutage + 1,
   };
   const isOpen = reported.size > 0;
   const sinceNotice = state.checksSinceNotice ?? Infinity;
@@ -73,7 +82,14 @@ export function advanceHealthNoticeState(
   );
   if (isDue) {
     const isRelapse = isOpen ? state.isRelapse : sinceNotice <= RELAPSE_WITHIN_CHECKS;
-    const sent = { ...state, pending: {}, reported: [...reported, ...unreported], checksSinceNotice: 0, isRelapse };
+    const sent = {
+      ...state,
+      pending: {},
+      reported: [...new Set([...reported, ...unreported])],
+      checksSinceNotice: 0,
+      isRelapse,
+      ...(hasOutage && { checksSinceOutage: 0 }),
+    };
     return { state, notice: { kind: 'degraded', state: sent } };
   }
   if (isOpen && state.clearChecks >= (state.isRelapse ? HEALTHY_CHECKS_AFTER_FLAPPING : HEALTHY_CHECKS_TO_RECOVER)) {

@@ -27,6 +27,7 @@ const stateSchema = z.object({
   clearChecks: z.int(),
   checksSinceNotice: z.int().nullable(),
   isRelapse: z.boolean(),
+  checksSinceOutage: z.int().optional(),
 });
 
 export interface AdminHealthNotifierContext extends AdminSenderContext {

@@ -10,13 +10,13 @@ import {
 } from '../../../../core/health/notices.ts';
 import { buildHealthNotice } from '../../../../services/notifier/health/notice-text.ts';
 
-/** One character per check: `.` healthy, `?` unknown, a letter for a problem, its capital for the same about another rule. Returns each notice with its check. */
+/** One character per check: `.` healthy, `?` unknown, `w` no worker, another letter for a problem, its capital for the same about another rule. Returns each notice with its check. */
 function noticesOf(checks: string, reachableFrom = 0): string[] {
   let state = INITIAL_HEALTH_NOTICE_STATE;
   return checks.split('').flatMap((check, index) => {
     const step = advanceHealthNoticeState(
       state,
-      /[a-z]/i.test(check) ? [`${check.toLowerCase()}|${check}`] : [],
+      check === 'w' ? ['no-worker'] : /[a-z]/i.test(check) ? [`${check.toLowerCase()}|${check}`] : [],
       check !== '?',
     );
     const sent = index >= reachableFrom ? step.notice : undefined;
@@ -35,6 +35,11 @@ test('a blip is not reported; a lasting problem is reported once, and so is its 
 test('a fault that comes and goes all day is two incidents, not hundreds', () => {
   const kinds = noticesOf(`aaaa${clear(20)}`.repeat(360) + clear(200)).map((notice) => notice.split(' ')[0]);
   assert.deepEqual(kinds, ['degraded', 'recovered', 'degraded', 'recovered']);
+});
+
+test('a second outage is reported, although another problem has kept the incident open', () => {
+  assert.deepEqual(noticesOf(`www${'a'.repeat(60)}${'w'.repeat(100)}`), ['degraded 2', 'degraded 5', 'degraded 65']);
+  assert.deepEqual(noticesOf(`www${'aaaawwww'.repeat(20)}`), ['degraded 2', 'degraded 5']);
 });
 
 test('during an incident, a new kind of problem is reported once confirmed, and more of the same after five minutes', () => {
