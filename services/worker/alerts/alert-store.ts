@@ -1,6 +1,7 @@
 import type { Pool } from 'pg';
 import type { TransitionAuditContext, Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { auditAlertActions } from '../../../control/alerting/alerts/audit-alerts.ts';
+import { severitySchema } from '../../../core/alerts/alert.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 
 export interface StoredTransition {
@@ -79,6 +80,16 @@ export class AlertStore {
          ORDER BY alert_id, version
          ON CONFLICT DO NOTHING RETURNING cursor`,
         [rows],
+      );
+      // An alert that eased before its end is recorded, and found, under its highest severity.
+      await client.query(
+        `UPDATE alerts SET severity = peak.severity
+         FROM json_to_recordset($1) AS a (id uuid),
+              LATERAL (SELECT severity FROM alert_transitions WHERE alert_id = a.id AND severity IS NOT NULL
+                       ORDER BY array_position($2::text[], severity) LIMIT 1) AS peak
+         WHERE alerts.id = a.id AND alerts.state <> 'active'
+           AND array_position($2::text[], peak.severity) < array_position($2::text[], alerts.severity)`,
+        [alerts, severitySchema.options],
       );
       const cursors = new Set(added.map(({ cursor }) => cursor));
       await auditAlertActions(

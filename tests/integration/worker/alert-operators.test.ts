@@ -15,6 +15,7 @@ import {
   readTransitions,
   thresholdRule,
 } from '../../support/detecting.ts';
+import { eventually } from '../../support/eventually.ts';
 import { EVERY_SHARD, FENCE, TOKEN } from '../../support/held.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 import { shakingOfMagnitude } from '../../support/shaking.ts';
@@ -62,6 +63,33 @@ test('who acknowledges an alert is told with it until it ends, and the next one 
   ]);
   const notes = await stores.database.query('SELECT note FROM alert_transitions WHERE note IS NOT NULL');
   assert.deepEqual(notes.rows, [{ note: 'On my way.' }]);
+});
+
+test('an alert has its current severity while it is active, and its highest once it has ended', async () => {
+  await using stores = await openWorkerStores();
+  const log = new AlertLog(stores.redis);
+  await stores.redis.xgroup('CREATE', redisKeys.alerts, consumerGroups.storeAlerts, '0', 'MKSTREAM').catch(() => null);
+  const connections = { reader: stores.openRedis('test-alerts'), redis: stores.redis };
+  const loop = new StoreAlertsLoop(connections, new AlertStore(stores.database), unheardObservers());
+  const stored: unknown[] = [];
+  const course = [
+    ['raised', 'Moderate'],
+    ['updated', 'Severe'],
+    ['updated', 'Moderate'],
+    ['cleared', 'Moderate'],
+  ] as const;
+  for (const [index, [kind, severity]] of course.entries()) {
+    await log.append(transitionRequest(kind, index + 1, { severity }), FENCE);
+    await eventually(async () => {
+      await loop.pass(TOKEN);
+      const { rows } = await stores.database.query<{ severity: string }>(
+        'SELECT severity FROM alerts WHERE version = $1',
+        [index + 1],
+      );
+      stored[index] = rows[0]?.severity ?? assert.fail('not stored yet');
+    });
+  }
+  assert.deepEqual(stored, ['Moderate', 'Severe', 'Moderate', 'Severe']);
 });
 
 test('operators and detection that race leave one life of the alert, with each version once', async () => {
