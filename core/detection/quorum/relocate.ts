@@ -92,14 +92,18 @@ function timedMembersOf({ members, measurements = [] }: QuorumEvent): readonly T
   return untimed.size === 0 ? members : members.filter(({ device }) => !untimed.has(device));
 }
 
-/** Strong motion that was under way when its station's data resumed cannot come from a later earthquake. */
-function explainsMissedOnsets(rule: QuorumRule, { measurements = [] }: QuorumEvent, origin: EventOrigin): boolean {
-  const reached = measurements.flatMap(({ position, resumedUs, isStrong }) =>
+/**
+ * Strong motion that was under way when its station's data resumed cannot come from a later earthquake. A noisy station
+ * also seems to be moving from its start, so such stations must not outvote a larger number with onsets.
+ */
+function explainsMissedOnsets(rule: QuorumRule, event: QuorumEvent, origin: EventOrigin): boolean {
+  const reached = (event.measurements ?? []).flatMap(({ position, resumedUs, isStrong }) =>
     resumedUs === undefined || !isStrong
       ? []
       : [phaseResidualsS(rule, origin, { position, onsetUs: resumedUs }).fastS >= -arrivalToleranceS(rule)],
   );
-  return reached.filter(Boolean).length >= reached.length / 2;
+  const unexplained = reached.filter((isReached) => !isReached).length;
+  return unexplained <= reached.length / 2 || unexplained < timedMembersOf(event).length;
 }
 
 function laterOnsetsOf({ measurements = [] }: QuorumEvent, sites: readonly Trigger[]): readonly WaveArrival[] {
