@@ -199,7 +199,7 @@ test('a frozen worker stops the heartbeat, and admins are notified of it and of 
   running.kill('SIGSTOP');
   try {
     stage.causeEvents([FROZEN]);
-    await untilAdminReads(/Telltale needs attention: .*no worker.*Fix: /s);
+    await untilAdminReads(/Telltale needs attention: .*No worker.*Fix: /s);
     const beats = heartbeat.posts.length;
     assert.ok((await readHealth()).rules.every(({ can_fire: canFire }) => canFire === 'no'));
     await untilDetection('unavailable');

@@ -173,7 +173,7 @@ test('what a back-test says of stored readings is what detection said when they 
     const past = (await stores.redis.xrange(redisKeys.pastAlerts, '-', '+')).flatMap(
       ([, fields]) => parsePastAlert(fields) ?? [],
     );
-    assert.equal(past.length, 2);
+    assert.equal(past.filter(({ rule }) => rule === 'gathered').length, 2);
     const live = [...past, ...(await readTransitions(stores.redis)).map(({ transition }) => transition)];
     const describe = (
       kind: string,
@@ -183,7 +183,7 @@ test('what a back-test says of stored readings is what detection said when they 
       status: string,
       at: string,
     ): string => [at, kind, rule, rule === 'all' ? 'quorum' : subject, severity, status].join(' ');
-    // Association runs by the clock on the wall, and here long after the readings came.
+    // A quorum that is over when it is found becomes one past alert, without its updates.
     const isComparable = ({ rule }: { rule: string }): boolean => rule !== 'all';
     assert.ok(live.some(({ rule, kind }) => rule === 'all' && kind === 'raised'));
     assert.deepEqual(
