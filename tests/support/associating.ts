@@ -1,4 +1,6 @@
+import assert from 'node:assert/strict';
 import { Registry } from 'prom-client';
+import { QUORUM_CURSOR_FIELD } from '../../contracts/redis/quorum-checkpoint.ts';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { ruleSchema, type Rule } from '../../core/detection/rules/rule.ts';
 import { createLogger } from '../../platform/log/logger.ts';
@@ -8,6 +10,7 @@ import { TriggerAssociationLoop } from '../../services/worker/associate/associat
 import { DetectionRegistryCache } from '../../services/worker/detect/registry-cache.ts';
 import { createWorkerMetrics } from '../../services/worker/metrics.ts';
 import { projectDevice, projectRule, thresholdRule } from './detecting.ts';
+import { eventually } from './eventually.ts';
 import { SHARD_COUNT } from './worker-stores.ts';
 
 /** The associator of a worker of its own. */
@@ -62,4 +65,14 @@ export async function projectQuorum(
 
 export async function countTriggers(redis: Redis): Promise<number> {
   return await redis.xlen(redisKeys.triggers);
+}
+
+/** Triggers from a backlog are held and released over several passes. Call after detection has saved its checkpoint. */
+export async function associateBacklog(loop: TriggerAssociationLoop, redis: Redis): Promise<void> {
+  const [newest] = await redis.xrevrange(redisKeys.triggers, '+', '-', 'COUNT', 1);
+  await eventually(async () => {
+    await loop.pass(1);
+    await loop.checkpoint();
+    assert.equal(await redis.hget(redisKeys.associate, QUORUM_CURSOR_FIELD), newest?.[0]);
+  });
 }

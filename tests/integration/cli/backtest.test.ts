@@ -11,7 +11,7 @@ import { shardOf } from '../../../contracts/redis/shard.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 import { Registry } from '../../support/registry.ts';
 import { encodePack, numberReading, positionReadings, type DevicePack } from '../../support/admitted-packs.ts';
-import { createAssociating } from '../../support/associating.ts';
+import { associateBacklog, createAssociating } from '../../support/associating.ts';
 import { createDetecting, readTransitions } from '../../support/detecting.ts';
 import { EVERY_SHARD } from '../../support/held.ts';
 import { createPersistGroups, createPersisting, persistAll } from '../../support/persisting.ts';
@@ -153,7 +153,8 @@ test('what a back-test says of stored readings is what detection said when they 
       );
     }
     for (let pass = 0; pass < 10; pass += 1) await loop.pass(EVERY_SHARD);
-    for (let pass = 0; pass < 3; pass += 1) await associating.pass(1);
+    await loop.checkpoint();
+    await associateBacklog(associating, stores.redis);
     await persistAll(createPersisting(stores).loop, stores.redis);
 
     const file = join(folder, 'rules.json');

@@ -9,7 +9,7 @@ import { groundAccelerationAt } from '../../../firmware-sim/ground-motion/shakin
 import { ACCELERATION_METRICS } from '../../../firmware-sim/pack.ts';
 import { compressIntoChunks } from '../../../core/telemetry/chunk/pack-columns.ts';
 import { encodePack, numberReading, packOf, type DevicePack } from '../../support/admitted-packs.ts';
-import { createAssociating } from '../../support/associating.ts';
+import { associateBacklog, createAssociating } from '../../support/associating.ts';
 import { createDetecting, readTransitions } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
 import { EVERY_SHARD } from '../../support/held.ts';
@@ -96,6 +96,8 @@ test('a backtest finds the earthquakes and magnitudes that live detection did, a
     await loop.pass(EVERY_SHARD);
     await associating.pass(1);
   }
+  await loop.checkpoint();
+  await associateBacklog(associating, stores.redis);
   await persistAll(createPersisting(stores).loop, stores.redis);
 
   await using _jobs = await runJobs(api);
