@@ -1,7 +1,7 @@
 import { SignatureVerifyBenchmark } from './ingest/signature-verify-benchmark.ts';
 import { createBenchFleet } from './load/bench-fleet.ts';
 
-/** CPU time of one P-256 verification on the reference machine, the "fast" one of docs/benchmarks.md. */
+/** CPU time of one P-256 verification on the reference machine, for which the time limits were chosen. */
 const REFERENCE_SIGNATURE_US = 82;
 const SAMPLE_MS = 1000;
 

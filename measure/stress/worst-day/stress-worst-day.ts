@@ -23,6 +23,7 @@ import { ADMIN, valueOf } from '../../../tests/support/control.ts';
 import { EPICENTRE, quorumOf, storeQuorums } from '../../../tests/support/earthquakes.ts';
 import { shakingOfMagnitude } from '../../../tests/support/shaking.ts';
 import type { BenchContext } from '../../bench/bench.ts';
+import { Calibration, referenceSignatures } from '../../bench/calibration.ts';
 import { connectBenchDatabase } from '../../bench/private-database.ts';
 import { openTemporaryRedis } from '../../bench/private-redis.ts';
 import { startBenchService } from '../../bench/bench-service-process.ts';
@@ -82,6 +83,8 @@ export interface WorstCaseStressReport {
   readonly duplicates: number;
   /** Messages that arrived and are not recorded as delivered once PostgreSQL is back. */
   readonly history_missing: number;
+  /** The speed of this machine, by which the two time limits are scaled. */
+  readonly us_per_signature: number;
 }
 
 const MINOR_ALERTS = 200;
@@ -92,16 +95,23 @@ const KILL_BEFORE_MS = 10_000;
 const SERVED_MEANWHILE = 400;
 /** The run fails if nothing arrives for this long. Exceeds the delay of a storm summary. */
 const STALLED_MS = 70_000;
+const MAX_SIREN_SIGNATURES = referenceSignatures(250);
+const MAX_STAFF_EMAIL_SIGNATURES = referenceSignatures(2000);
 
-export const isWorstCaseStressPassed = (report: WorstCaseStressReport, queued: number): boolean =>
-  report.siren_ms <= 250 &&
-  report.staff_email_ms <= 2000 &&
-  report.subscriber_emails_queued >= queued &&
-  report.out_of_order + report.missed + report.history_missing === 0;
+export function isWorstCaseStressPassed(report: WorstCaseStressReport, queued: number): boolean {
+  const calibration = new Calibration(report.us_per_signature);
+  return (
+    report.siren_ms <= calibration.toMs(MAX_SIREN_SIGNATURES) &&
+    report.staff_email_ms <= calibration.toMs(MAX_STAFF_EMAIL_SIGNATURES) &&
+    report.subscriber_emails_queued >= queued &&
+    report.out_of_order + report.missed + report.history_missing === 0
+  );
+}
 
 /** An earthquake during a database outage, an alert storm, a mail backlog, a hanging webhook and a notifier crash. */
 export async function runWorstCaseStress(queued: number, context: BenchContext): Promise<WorstCaseStressReport> {
   const { folder, guard, progress, stop: signal } = context;
+  const calibration = Calibration.measure();
   await using server = await PostgresServer.prepare(guard);
   await using redis = await openTemporaryRedis(join(folder, 'redis'), 'always', guard);
   await using receivers = await new MockNotificationServers().start();
@@ -194,6 +204,7 @@ export async function runWorstCaseStress(queued: number, context: BenchContext):
       missed: sirenMissed.length + staffMissed + 2 * subscribers - toSubscribers(),
       duplicates: ids.length - new Set(ids).size,
       history_missing: historyMissing,
+      ...calibration.fields,
     };
   } finally {
     await closePostgresPool(database);
