@@ -12,7 +12,7 @@ const REQUEST_TIMEOUT_MS = 30_000;
 const RENEW_BEFORE_MS = 30_000;
 const MIN_RENEW_DELAY_MS = 1000;
 const MAX_TIMER_MS = 2_000_000_000;
-/** Replies of a fully public server, without and with keys. Both leave the subscription unaffected. */
+/** Error details from a public server that was sent a token. The subscription continues in both cases. */
 const TOKEN_NOT_NEEDED = 'no token is needed here';
 const TOKEN_IGNORED = 'it is ignored because this server is public';
 const TOKEN_REQUIRED = 'the server requires a token: set the option token';

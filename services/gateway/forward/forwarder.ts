@@ -13,7 +13,7 @@ const LIVE_WINDOW_US = LATE_READING_THRESHOLD_US - 10e6;
  * votes. Thresholds evaluate them, whereas they skip a recent reading that is out of order.
  */
 const BACKLOG_AGE_US = LATE_READING_THRESHOLD_US + 2e6;
-/** A binary value that has waited this long for the uplink is restated. */
+/** If an outage delays a binary reading (such as a smoke alarm's) this long, its current value is sent again afterwards. */
 const RESTATE_AFTER_US = 2e6;
 const LIVE_LIMITS: LaneLimits = { records: 20_000, readings: 300_000, retainedPerDevice: 1 };
 const ORDERED_LIMITS: LaneLimits = { records: 20_000, readings: 60_000, retainedPerDevice: 32 };

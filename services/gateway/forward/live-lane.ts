@@ -33,7 +33,7 @@ export interface LiveLaneOptions {
   readonly maxBulkRequests?: number;
   readonly senderOf: (device: string) => DeviceSender;
   readonly canSend: () => boolean;
-  /** Whether only devices with binary values or waveforms may send. */
+  /** While this returns true, only urgent devices (those with binary readings or waveforms) are forwarded. */
   readonly isUrgentOnly?: () => boolean;
   readonly onDelivered: (record: QueueRecord) => void;
   readonly onExpired: (record: QueueRecord) => void;
