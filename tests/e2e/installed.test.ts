@@ -5,12 +5,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { promisify } from 'node:util';
-import {
-  installPackage,
-  outsideEnvironment,
-  packRepository,
-  type InstalledPackage,
-} from '../support/installed-package.ts';
+import { installPackage, packRepository, type InstalledPackage } from '../support/installed-package.ts';
+import { outsideEnvironment } from '../support/outside-environment.ts';
 import { readStartedCpuMs } from '../support/processor-time.ts';
 
 const run = promisify(execFile);

@@ -5,10 +5,10 @@ import { mkdir, mkdtemp, readdir, readFile, rm, symlink, utimes, writeFile } fro
 import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { z } from 'zod';
-import { withoutTelltaleSettings } from '../../runtime/settings/environment.ts';
 import { startProcess } from '../../runtime/process/running-process.ts';
 import { endWithTests } from './end-with-tests.ts';
 import { eventually } from './eventually.ts';
+import { outsideEnvironment } from './outside-environment.ts';
 import { findPlatformPorts } from './platform-ports.ts';
 
 const run = promisify(execFile);
@@ -27,15 +27,7 @@ const manifestSchema = z.object({
 });
 const packedSchema = z.tuple([z.looseObject({ filename: z.string() })]);
 
-/** As somebody has it who is not in a clone: neither our settings nor those of the npm that runs the tests. */
-export function outsideEnvironment(settings: Readonly<Record<string, string>> = {}): NodeJS.ProcessEnv {
-  const outside = Object.entries(withoutTelltaleSettings(process.env)).filter(
-    ([name]) => !/^(npm_|INIT_CWD)/i.test(name),
-  );
-  return { ...Object.fromEntries(outside), ...settings };
-}
-
-/** An empty folder of somebody's into which the package is installed. */
+/** A folder outside the clone in which the package is installed. */
 export class InstalledPackage {
   readonly folder: string;
 

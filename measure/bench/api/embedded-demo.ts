@@ -6,8 +6,8 @@ import { compiledProgramPath } from '../../../runtime/settings/compiled.ts';
 import { withoutTelltaleSettings } from '../../../runtime/settings/environment.ts';
 import { scrapeMetricsText } from '../../../runtime/terminal/read-metrics.ts';
 import { startProcess, type RunningProcess } from '../../../runtime/process/running-process.ts';
+import { findPlatformPorts } from '../../../tests/support/platform-ports.ts';
 import type { BenchContext } from '../bench.ts';
-import { freePortSettings } from '../platform-ports.ts';
 import { runConcurrentRequests } from './concurrent-requests.ts';
 import type { Bucket } from './histogram-share.ts';
 
@@ -58,7 +58,7 @@ export async function measureEmbeddedDemo(context: BenchContext): Promise<Embedd
 async function measurePhase(tabs: number, { folder, guard, stop }: BenchContext): Promise<Phase> {
   const own = join(folder, `demo-${tabs}`);
   await mkdir(own);
-  const ports = await freePortSettings();
+  const ports = await findPlatformPorts();
   const port = (name: string): number => Number(ports[name]);
   const demo = await startProcess(
     {

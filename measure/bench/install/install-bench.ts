@@ -8,22 +8,16 @@ import { WebSocket } from 'ws';
 import { AlertClient } from '../../../clients/js/src/index.ts';
 import { startProcess } from '../../../runtime/process/running-process.ts';
 import { waitUntilReady } from '../../../runtime/process/wait-until-ready.ts';
-import { withoutTelltaleSettings } from '../../../runtime/settings/environment.ts';
+import { outsideEnvironment } from '../../../tests/support/outside-environment.ts';
+import { findPlatformPorts } from '../../../tests/support/platform-ports.ts';
 import { MockNotificationServers } from '../../stress/worst-day/receivers.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
-import { freePortSettings } from '../platform-ports.ts';
 
 const READY_WITHIN_MS = 120_000;
 /** Includes the demo's second earthquake, in case the route is added too late for the first. */
 const WARNED_WITHIN_MS = 240_000;
 const STOP_DEADLINE_MS = 60_000;
 const ROUTE = { name: 'Siren', kinds: ['quorum'], status: ['Exercise'], channels: ['siren'] };
-
-/** The environment of someone who is not in a clone: without Telltale's settings or those of `npm run`. */
-function outsideEnvironment(): NodeJS.ProcessEnv {
-  const variables = Object.entries(withoutTelltaleSettings(process.env));
-  return Object.fromEntries(variables.filter(([name]) => !/^(npm_|INIT_CWD)/i.test(name)));
-}
 
 async function run(
   cwd: string,
@@ -46,8 +40,8 @@ async function installAndWarn(source: string, folder: string, { guard, stop }: B
   const installS = secondsSince(installingMs);
 
   await using receivers = await new MockNotificationServers().start();
-  const ports = await freePortSettings();
-  const env = { ...outsideEnvironment(), ...ports, TELLTALE_NOTIFIER_ALLOWED_NETWORKS: '127.0.0.1/32' };
+  const ports = await findPlatformPorts();
+  const env = outsideEnvironment({ ...ports, TELLTALE_NOTIFIER_ALLOWED_NETWORKS: '127.0.0.1/32' });
   const command = join(folder, 'node_modules', '.bin', 'telltale');
   const startingMs = performance.now();
   const platform = await startProcess({ name: 'telltale start', command, args: ['start'], cwd: folder, env }, guard);
