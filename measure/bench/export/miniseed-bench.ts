@@ -8,6 +8,7 @@ import { Registry } from '../../../tests/support/registry.ts';
 import { chunkPack, noise } from '../../../tests/support/waveforms.ts';
 import { startBenchApi, type BenchApiProcess } from '../bench-api-process.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
+import { Calibration, referenceSignatures } from '../calibration.ts';
 import { findPostmasterPid } from '../load/find-postgres-server.ts';
 import { connectBenchDatabase, createBenchDatabase, openBenchPostgres } from '../private-database.ts';
 import { openTemporaryRedis } from '../private-redis.ts';
@@ -23,9 +24,10 @@ const WANDER = 20e-6;
 const HOUR_MS = 3_600_000;
 const MAX_MEMORY_RATIO = 1.15;
 /** Of the API and PostgreSQL together. */
-const MAX_CPU_S = 30;
+const MAX_CPU_SIGNATURES = referenceSignatures(30_000);
 
 async function runMiniseedBench({ folder: parent, guard, stop, progress }: BenchContext): Promise<BenchReport> {
+  const calibration = Calibration.measure();
   const folder = join(parent, 'miniseed');
   await mkdir(folder);
   await using redis = await openTemporaryRedis(join(folder, 'redis'), 'always', guard);
@@ -63,6 +65,7 @@ async function runMiniseedBench({ folder: parent, guard, stop, progress }: Bench
       fields: {
         ...{ samples, cpu_s: cpuS, api_cpu_s: apiS, postgres_cpu_s: postgresS },
         ...{ peak_mb_first_hour: firstHourMb, peak_mb_hourly: hourMb, peak_mb_day: dayMb, memory_ratio: memoryRatio },
+        ...calibration.fields,
       },
       lines: [
         `processor time  ${cpuS} s for ${samples} samples: API ${apiS} s, PostgreSQL ${postgresS} s`,
@@ -70,7 +73,7 @@ async function runMiniseedBench({ folder: parent, guard, stop, progress }: Bench
       ],
       problems: [
         samples !== stored && `the export has ${samples} of ${stored} samples`,
-        cpuS > MAX_CPU_S && `the export takes more than ${MAX_CPU_S} s of processor time`,
+        ...calibration.check('the processor time of the export', cpuS * 1000, MAX_CPU_SIGNATURES),
         memoryRatio > MAX_MEMORY_RATIO && `the memory ratio is above ${MAX_MEMORY_RATIO}`,
       ].filter((problem) => problem !== false),
     };
