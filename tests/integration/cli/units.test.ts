@@ -56,7 +56,8 @@ test('a limit counts in the unit in which people write it, live and in a dry run
   await writeFile(file, JSON.stringify(RULE));
   assert.match((await telltale('rules', 'apply', file)).stderr, /co2 is sent in ppm, .* give it "unit": "ppm"/);
   await writeFile(file, JSON.stringify({ ...RULE, unit: 'ppm' }));
-  assert.doesNotMatch((await telltale('rules', 'apply', file)).stderr, /warning/);
+  // The worker can store a device's first reading before it marks the device as online.
+  await eventually(async () => assert.doesNotMatch((await telltale('rules', 'apply', file)).stderr, /warning/));
 
   assert.equal(await send('co2', '1800', 'ppm'), '202');
   await eventually(async () => {

@@ -23,7 +23,9 @@ import { shippedRules } from '../../support/shipped-rules.ts';
 import { SHARD_COUNT, type WorkerStores } from '../../support/worker-stores.ts';
 
 const SAMPLES_PER_S = 25;
-const RECORDED_S = 18;
+/** Stations that start at the origin time have no baseline for the P wave, and may give no magnitude. */
+const QUIET_S = 8;
+const RECORDED_S = QUIET_S + 18;
 const OFFSETS = [
   [0.1, 0.05],
   [-0.15, 0.1],
@@ -33,7 +35,7 @@ const OFFSETS = [
 
 /** Stations of one class around their own earthquake, and what they send in each second. */
 function simulateNetwork(deviceClass: 'fixed' | 'mobile', stations: number, lon: number, startUs: number) {
-  const quake: Quake = { originMs: startUs / 1000, lat: 0, lon, depthKm: 10, magnitude: 6.2, seed: 1 };
+  const quake: Quake = { originMs: startUs / 1000 + QUIET_S * 1000, lat: 0, lon, depthKm: 10, magnitude: 6.2, seed: 1 };
   const sampleUs = 1e6 / SAMPLES_PER_S;
   const sites = OFFSETS.slice(0, stations).map(([north, east], index) => ({
     ...{ device: `at-${lon}-${index}`, index, sampleUs },
@@ -73,7 +75,7 @@ test('a backtest finds the earthquakes and magnitudes that live detection did, a
   await using api = await openApi();
   const { stores } = api;
   const { trigger, quorum } = shippedRules();
-  const startUs = (Date.now() - (RECORDED_S + 1) * 1000) * 1000;
+  const startUs = (Math.floor(Date.now() / 1000) - RECORDED_S - 1) * 1e6;
   // A pair is too few for a quorum of onsets: only strong motion at fixed devices raises its alert.
   const networks = [
     simulateNetwork('fixed', 4, 10, startUs),
