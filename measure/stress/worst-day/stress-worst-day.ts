@@ -83,7 +83,7 @@ export interface WorstCaseStressReport {
   readonly duplicates: number;
   /** Messages that arrived and are not recorded as delivered once PostgreSQL is back. */
   readonly history_missing: number;
-  /** The speed of this machine, by which the two time limits are scaled. */
+  /** CPU time of one signature verification on this machine. The siren and email limits scale with it. */
   readonly us_per_signature: number;
 }
 

@@ -23,7 +23,7 @@ import { shippedRules } from '../../support/shipped-rules.ts';
 import { SHARD_COUNT, type WorkerStores } from '../../support/worker-stores.ts';
 
 const SAMPLES_PER_S = 25;
-/** Stations that start at the origin time have no baseline for the P wave, and may give no magnitude. */
+/** Quiet data before the origin time. A station that has only just started misses the P wave and gives no magnitude. */
 const QUIET_S = 8;
 const RECORDED_S = QUIET_S + 18;
 const OFFSETS = [
