@@ -277,7 +277,12 @@ function closeSecond(state: MotionTrackerState, { noiseFloor }: PhasePickerSetti
 
 function updateNoise(state: MotionTrackerState, second: OneSecondMotion): NonNullable<MotionTrackerState['noise']> {
   const { acceleration, velocity, displacement, energy } = second;
-  const noise = (state.noise ??= { acceleration, velocity, displacement, energy });
+  // The data usually begin within a second. Those few samples can understate the noise several times, and the noise
+  // itself would then look like motion, so the level is set again from the first whole second.
+  if (state.noise === undefined || state.seconds.length === 2) {
+    state.noise = { acceleration, velocity, displacement, energy };
+  }
+  const { noise } = state;
   noise.acceleration = nextNoiseLevel(noise.acceleration, acceleration);
   noise.velocity = nextNoiseLevel(noise.velocity, velocity);
   noise.displacement = nextNoiseLevel(noise.displacement, displacement);

@@ -227,9 +227,9 @@ async function assertAlertPage(
   assertNear(Math.max(...shownPeaks) / sentPeak, 1, 0.3, 'peak acceleration, shown / sent');
   assertNear(numbers(/M(\d\.\d) \(estimated\)/)[0], quake.magnitude, 0.5, 'magnitude');
 
-  // The earthquake is 18 km from a network that is 5 km wide, so the noise moves its epicentre by 8 to 16 km.
+  // The earthquake is 18 km from a network that is 5 km wide, so its epicentre is found 6 to 10 km off.
   const [lat = NaN, lon = NaN, errorKm = NaN] = numbers(/Location ([\d.]+)° N ([\d.]+)° E, ± (\d+) km/);
-  assertBetween(distanceKm({ lat, lon }, quake), 0, Math.min(20, 2 * errorKm), 'epicentre error in km');
+  assertBetween(distanceKm({ lat, lon }, quake), 0, Math.min(15, 2 * errorKm), 'epicentre error in km');
 
   // The noisy station misses the P wave, but may trigger on the S wave.
   const triggered = (await visibleTexts(page, '[aria-labelledby=votes] h3')).map((row) =>

@@ -57,6 +57,21 @@ test('a quiet station reports nothing, also through an electrical spike', () => 
   assert.deepEqual(reportsOf(messagesOf((elapsedS) => (elapsedS === 12.5 ? 3 : 0))), []);
 });
 
+test('steady noise is not motion, wherever in a second the data begin', () => {
+  const moving = [];
+  for (let seed = 0; seed < 8; seed += 1) {
+    for (let skipped = 0; skipped < 25; skipped += 1) {
+      const noise: Signal = (elapsedS) => 0.01 * gaussianAt(seed, skipped, Math.round(elapsedS * 25));
+      const [first = [], ...rest] = messagesOf(noise, { hz: 25, seconds: 8 });
+      const partial = first.map(({ metric, timesUs, values }) => {
+        return { metric, timesUs: timesUs.slice(skipped), values: values.slice(skipped) };
+      });
+      if (reportsOf([partial, ...rest]).length > 0) moving.push({ seed, skipped });
+    }
+  }
+  assert.deepEqual(moving, []);
+});
+
 test('a step in the offset and a fill with zeros are not motion, also across checkpoints', () => {
   const restored = (state: MotionMonitorState) => motionMonitorStateSchema.parse(JSON.parse(JSON.stringify(state)));
   const messages = messagesOf((elapsedS) => (elapsedS < 9.95 ? 0 : 2));

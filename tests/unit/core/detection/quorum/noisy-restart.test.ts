@@ -8,16 +8,34 @@ import { alertsOf, atKm, START_US, stationsAt, type Motion } from '../../../../s
 const EAST_KM = [0, 2, -2, -1, 1, -2, 2, 0.5, -1.3, 1];
 const NORTH_KM = [0, 1, -1, 2, -2, 1, -1, 1.5, -0.6, 0.6];
 const [DEAD, NOISY] = [3, 6];
+const STATIONS = stationsAt(EAST_KM.map((east, index) => [east, NORTH_KM[index] ?? 0])).filter(
+  ({ index }) => index !== DEAD,
+);
+const QUAKE = { ...atKm(12, -14), depthKm: 9, magnitude: 6, originMs: START_US / 1000 + 25_000, seed: 7 };
+const SITES = new Map(STATIONS.map(({ index, position }) => [index, { index, position, sampleUs: 40_000 }]));
+
+/** The versions of the alert for an earthquake 25 s after the stations have started. */
+function alertWithNoise(seed: number) {
+  const motions: Motion[] = [
+    ({ index }, atS) => groundAccelerationAt(SITES.get(index)!, QUAKE, START_US + Math.round(atS * 1e6)),
+    ({ index }, atS) => sensorNoiseAt(seed, index, Math.round(atS * 1e6), index === NOISY ? 0.15 : 0.002),
+  ];
+  return alertsOf({ stations: STATIONS, motions, untilS: 40 })[0] ?? [];
+}
 
 test('a noisy station that has just started does not keep an epicentre from being revised', () => {
-  const all = stationsAt(EAST_KM.map((east, index) => [east, NORTH_KM[index] ?? 0]));
-  const quake = { ...atKm(12, -14), depthKm: 9, magnitude: 6, originMs: START_US / 1000 + 25_000, seed: 7 };
-  const motions: Motion[] = [
-    ({ index, position }, atS) =>
-      groundAccelerationAt({ index, position, sampleUs: 40_000 }, quake, START_US + Math.round(atS * 1e6)),
-    ({ index }, atS) => sensorNoiseAt(2, index, Math.round(atS * 1e6), index === NOISY ? 0.15 : 0.002),
-  ];
-  const [alert = []] = alertsOf({ stations: all.filter(({ index }) => index !== DEAD), motions, untilS: 40 });
-  const [firstM = NaN, lastM = NaN] = [alert[0], alert.at(-1)].map((each) => each && distanceM(each.position, quake));
+  const alert = alertWithNoise(2);
+  const [firstM = NaN, lastM = NaN] = [alert[0], alert.at(-1)].map((each) => each && distanceM(each.position, QUAKE));
   assert.ok(lastM < 0.75 * firstM, `${firstM} m off at first, and ${lastM} m in the end`);
+});
+
+test('every quiet station votes in the minute after its start, although its first samples understate its noise', () => {
+  for (const seed of [7, 11, 13]) {
+    const last = alertWithNoise(seed).at(-1);
+    assert.ok(last);
+    const voters = new Set(last.evidence.readings.map(({ device }) => device));
+    const missing = STATIONS.filter(({ index, device }) => index !== NOISY && !voters.has(device));
+    assert.deepEqual(missing, [], `seed ${seed}`);
+    assert.ok(distanceM(last.position, QUAKE) < 12_000, `seed ${seed}`);
+  }
 });
