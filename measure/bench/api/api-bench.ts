@@ -21,9 +21,9 @@ const TARGETS = {
   daySignatures: referenceSignatures(100),
   querySignatures: referenceSignatures(100),
   quickShare: 0.99,
-  storingS: 1,
-  detectingMoreS: 1,
-  alertMoreS: 0.25,
+  storingSignatures: referenceSignatures(1000),
+  extraDetectingSignatures: referenceSignatures(1000),
+  extraAlertSignatures: referenceSignatures(250),
   ratioToRelease: 3,
 } as const;
 
@@ -155,6 +155,7 @@ function reportEmbedded(
   calibration: Calibration,
 ): PartReport {
   const questions = queryBuckets.at(-1)?.count ?? 0;
+  const extraMs = (name: 'detecting_s' | 'alert_s'): number => (busy[name] - calm[name]) * 1000;
   const quickShare = shareWithin(queryBuckets, calibration.toMs(TARGETS.querySignatures) / 1000);
   return {
     fields: {
@@ -167,18 +168,22 @@ function reportEmbedded(
       },
     },
     lines: [
-      `embedded        ${(100 * quickShare).toFixed(2)} % of ${questions} queries within ${calibration.formatLimit(TARGETS.querySignatures)} (target 99 %); storing at most ${busy.storing_s} s behind (target ${TARGETS.storingS} s), rules ${busy.detecting_s} s, and ${calm.detecting_s} s without the console; an alert takes ${busy.alert_s} s, and ${calm.alert_s} s without`,
+      `embedded        ${(100 * quickShare).toFixed(2)} % of ${questions} queries within ${calibration.formatLimit(TARGETS.querySignatures)} (target 99 %); storing at most ${busy.storing_s} s behind (target ${calibration.formatLimit(TARGETS.storingSignatures)}), rules ${busy.detecting_s} s, and ${calm.detecting_s} s without the console; an alert takes ${busy.alert_s} s, and ${calm.alert_s} s without`,
     ],
     problems: [
       ...(quickShare >= TARGETS.quickShare ? [] : ['too many slow queries on the embedded database']),
-      ...(busy.storing_s <= TARGETS.storingS ? [] : [`storing was ${busy.storing_s} s behind`]),
-      ...(busy.detecting_s <= calm.detecting_s + TARGETS.detectingMoreS
-        ? []
-        : [`rules were ${busy.detecting_s} s behind, and ${calm.detecting_s} s without the console`]),
-      // NaN (no alert was raised) fails this comparison on purpose.
-      ...(busy.alert_s <= calm.alert_s + TARGETS.alertMoreS
-        ? []
-        : [`alerts took ${busy.alert_s} s, and ${calm.alert_s} s without the console`]),
+      ...calibration.check('the lag of storing', busy.storing_s * 1000, TARGETS.storingSignatures),
+      ...calibration.check(
+        "the rules' extra lag beside the console",
+        extraMs('detecting_s'),
+        TARGETS.extraDetectingSignatures,
+      ),
+      // NaN (no alert was raised) fails this check on purpose.
+      ...calibration.check(
+        "an alert's extra delay beside the console",
+        extraMs('alert_s'),
+        TARGETS.extraAlertSignatures,
+      ),
     ],
     failures,
   };

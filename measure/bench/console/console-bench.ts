@@ -107,7 +107,9 @@ const STORM_S = 15;
 const MAX_PAINT_SIGNATURES = referenceSignatures(2000);
 /** Longer frames are perceived as a freeze. */
 const MAX_FRAME_SIGNATURES = referenceSignatures(200);
-const TRACE_TARGET_MS = 2000;
+/** Age of a live trace, beyond the time for which a station collects its samples. */
+const MAX_TRACE_SIGNATURES = referenceSignatures(1000);
+const MESSAGE_INTERVAL_MS = 1000;
 const TIMES = 3;
 
 async function runConsole({ guard, folder, progress, stop, durable }: BenchContext): Promise<BenchReport> {
@@ -185,12 +187,12 @@ async function runConsole({ guard, folder, progress, stop, durable }: BenchConte
     lines: [
       `${DEVICES} devices: first useful paint after ${paintMs} ms (target ${calibration.formatLimit(MAX_PAINT_SIGNATURES)})`,
       `${ALERTS_PER_S} alerts a second: longest frame ${longestMs} ms (target ${calibration.formatLimit(MAX_FRAME_SIGNATURES)}), median ${medianMs} ms`,
-      `live traces: newest sample on screen ${traceAgeMs.median} ms old, at most ${traceAgeMs.max} ms (target ${TRACE_TARGET_MS})`,
+      `live traces: newest sample on screen ${traceAgeMs.median} ms old, at most ${traceAgeMs.max} ms (target ${MESSAGE_INTERVAL_MS} ms plus ${calibration.formatLimit(MAX_TRACE_SIGNATURES)})`,
     ],
     problems: [
       ...calibration.check('the time to the first useful paint', paintMs, MAX_PAINT_SIGNATURES),
       ...calibration.check('the longest frame', longestMs, MAX_FRAME_SIGNATURES),
-      ...(traceAgeMs.max <= TRACE_TARGET_MS ? [] : [`a trace was ${traceAgeMs.max} ms behind`]),
+      ...calibration.check('the delay of a live trace', traceAgeMs.max - MESSAGE_INTERVAL_MS, MAX_TRACE_SIGNATURES),
       ...browser.faults,
     ],
   };

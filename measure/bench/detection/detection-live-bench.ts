@@ -15,6 +15,7 @@ import { CommandFailure } from '../../../runtime/process/failure.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { runProcess, startProcess } from '../../../runtime/process/running-process.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
+import { Calibration, referenceSignatures } from '../calibration.ts';
 import { startBenchIngest } from '../load/bench-ingest-process.ts';
 import { waitForRegistryVersion } from '../load/until-projected.ts';
 import { createBenchDatabase, openBenchPostgres, connectBenchDatabase } from '../private-database.ts';
@@ -29,8 +30,9 @@ import {
   thirdDeviceTriggerUs,
 } from './replay-recording.ts';
 
-/** Maximum alert delay after the third device triggers. */
-const TARGET_S = 2;
+/** Maximum alert delay after the third device triggers, beyond the time for which that device collects its samples. */
+const MAX_DELAY_SIGNATURES = referenceSignatures(1000);
+const MESSAGE_INTERVAL_S = 1;
 /** Replay this long past the origin time, until the waves have crossed the network. */
 const AFTER_ORIGIN_S = 40;
 
@@ -49,6 +51,7 @@ type Summary = z.infer<typeof summarySchema>;
 async function runDetectionLive(context: BenchContext): Promise<BenchReport> {
   const { data, guard, folder, progress, stop, durable } = context;
   if (data === undefined) throw new CommandFailure('Name the folder of the recordings: --data <folder>');
+  const calibration = Calibration.measure();
   const network = readRecordedDataset(data);
   const rules = readRules(context.rules ?? EARTHQUAKE_RULES_PATH);
   const { quake, leadS } = await soonest(network.quakes);
@@ -116,7 +119,7 @@ async function runDetectionLive(context: BenchContext): Promise<BenchReport> {
   );
   await Promise.race([running.exited, ...(stop.aborted ? [] : [once(stop, 'abort')])]);
   stop.throwIfAborted();
-  return report(quake, thirdUs, received, summarySchema.parse(JSON.parse(running.result)));
+  return report({ quake, thirdUs, received, summary: summarySchema.parse(JSON.parse(running.result)) }, calibration);
 }
 
 /** Picks the recording with the shortest lead time before its earthquake. */
@@ -135,12 +138,14 @@ async function soonest(
   return found;
 }
 
-function report(
-  quake: RecordedQuake,
-  thirdUs: number,
-  received: readonly ReceivedAlert[],
-  summary: Summary,
-): BenchReport {
+interface LiveReplay {
+  readonly quake: RecordedQuake;
+  readonly thirdUs: number;
+  readonly received: readonly ReceivedAlert[];
+  readonly summary: Summary;
+}
+
+function report({ quake, thirdUs, received, summary }: LiveReplay, calibration: Calibration): BenchReport {
   const { origin_us: beginUs, start_us: startUs } = summary.replay;
   const recordedUs = (us: number): number => beginUs + (us - startUs);
   const raised = received.filter(({ frame }) => frame.kind === 'raised' && frame.rule_kind === 'quorum');
@@ -166,17 +171,18 @@ function report(
       epicentre_error_km_first: alert === undefined ? null : errorKmOf(alert, quake),
       packs_sent: summary.packs_sent,
       packs_accepted: summary.packs_accepted,
+      ...calibration.fields,
     },
     lines: [
-      `third device ${thirdS} s after the origin, alert at the subscriber ${alertS ?? '-'} s, ${afterThirdS ?? '-'} s later (target ${TARGET_S})`,
+      `third device ${thirdS} s after the origin, alert at the subscriber ${alertS ?? '-'} s, ${afterThirdS ?? '-'} s later (target ${MESSAGE_INTERVAL_S} s plus ${calibration.formatLimit(MAX_DELAY_SIGNATURES)})`,
       `${summary.packs_accepted} of ${summary.packs_sent} packs accepted, ${falseAlerts} false alerts`,
     ],
     problems: [
       ...(alert === undefined ? [`${quake.recording} was not detected`] : []),
       ...(falseAlerts === 0 ? [] : [`${falseAlerts} false alerts`]),
-      ...(afterThirdS !== null && afterThirdS > TARGET_S
-        ? [`the alert came ${afterThirdS} s after the third device`]
-        : []),
+      ...(afterThirdS === null
+        ? []
+        : calibration.check('the alert delay', (afterThirdS - MESSAGE_INTERVAL_S) * 1000, MAX_DELAY_SIGNATURES)),
       ...(summary.packs_accepted === summary.packs_sent ? [] : ['a pack was not accepted']),
     ],
   };

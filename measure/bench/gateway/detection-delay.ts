@@ -21,9 +21,10 @@ import {
   type RecordedStation,
 } from '../../../tests/support/shake-stations.ts';
 import type { BenchReport } from '../bench.ts';
+import { referenceSignatures } from '../calibration.ts';
 import { playFrames, type GatewayStage } from './gateway-stage.ts';
 
-const MAX_DELAY_MS = 500;
+const MAX_DELAY_SIGNATURES = referenceSignatures(500);
 /** Separates the two copies of the network, so that each has its own quorum. */
 const LONGITUDE_SHIFT = 60;
 const METRICS: Readonly<Record<string, string>> = { ENE: 'acc_x', ENN: 'acc_y', ENZ: 'acc_z' };
@@ -72,7 +73,7 @@ export async function measureDetectionDelay(stage: GatewayStage, recordings: str
     lines: [
       `Detection: the warning through the gateway came ${delayMs} ms after the direct one (${stations.length} stations)`,
     ],
-    problems: delayMs > MAX_DELAY_MS ? [`the gateway delays the warning by more than ${MAX_DELAY_MS} ms`] : [],
+    problems: stage.calibration.check("the gateway's delay of the warning", delayMs, MAX_DELAY_SIGNATURES),
   };
 }
 

@@ -7,7 +7,7 @@ import {
   ShakeSender,
 } from '../../../tests/support/shake-stations.ts';
 import type { BenchReport } from '../bench.ts';
-import { Calibration, referenceSignatures } from '../calibration.ts';
+import { referenceSignatures } from '../calibration.ts';
 import { readCpuMs } from '../process-cost.ts';
 import { MAX_MEMORY_MB, openBroker, playFrames, readPeakMemoryMb, type GatewayStage } from './gateway-stage.ts';
 
@@ -24,7 +24,7 @@ const noise = () => Array.from({ length: SAMPLES_PER_FRAME }, () => 16_000 + Mat
 
 /** Memory and CPU time under a steady load, while the console shows the gateway's page. */
 export async function measureFootprint(stage: GatewayStage): Promise<BenchReport> {
-  const calibration = Calibration.measure();
+  const { calibration } = stage;
   await using broker = await openBroker(stage, 'footprint-broker');
   const port = await findFreeUdpPort();
   const inputs = ['--mqtt', broker.url, '--shake-port', `${port}`, '--ingest-url', stage.ingestUrl];

@@ -9,6 +9,7 @@ import { SHAKE_RECORDINGS } from '../../../tests/support/shake-stations.ts';
 import { startBenchApi } from '../bench-api-process.ts';
 import { startBenchService } from '../bench-service-process.ts';
 import type { Bench, BenchContext, BenchReport } from '../bench.ts';
+import { Calibration } from '../calibration.ts';
 import { startBenchIngest } from '../load/bench-ingest-process.ts';
 import { waitForRegistryVersion } from '../load/until-projected.ts';
 import { connectBenchDatabase, createBenchDatabase, openBenchPostgres } from '../private-database.ts';
@@ -61,6 +62,7 @@ export const gatewayBench: Bench = {
 
 async function withStage(context: BenchContext, use: (stage: GatewayStage) => Promise<void>): Promise<void> {
   const { folder, guard, stop } = context;
+  const calibration = Calibration.measure();
   await using redis = await openTemporaryRedis(join(folder, 'redis'), 'always', guard);
   await using cluster = await openBenchPostgres(context);
   const urls = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'gateway') };
@@ -77,7 +79,7 @@ async function withStage(context: BenchContext, use: (stage: GatewayStage) => Pr
     await using api = await startBenchApi(urls, database, folder, guard);
     using alerts = await watchAlerts(redis.url);
     await use({
-      ...{ folder, guard, stop, redisUrl: redis.url, alerts: alerts.raised },
+      ...{ folder, guard, stop, calibration, redisUrl: redis.url, alerts: alerts.raised },
       stores: { database, redis: redis.client },
       consoleUrl: `http://127.0.0.1:${api.port}`,
       ingestUrl: `http://127.0.0.1:${ingest.port}`,

@@ -7,6 +7,7 @@ import type { OrphanProcessGuard } from '../../../runtime/process/guard.ts';
 import type { GatewayPlatform, RaisedAlert } from '../../../tests/support/gateway-site.ts';
 import { FRAMES_PER_S } from '../../../tests/support/shake-stations.ts';
 import type { BenchReport } from '../bench.ts';
+import type { Calibration } from '../calibration.ts';
 
 export const MAX_MEMORY_MB = 150;
 
@@ -14,6 +15,7 @@ export const MAX_MEMORY_MB = 150;
 export interface GatewayStage extends GatewayPlatform {
   readonly guard: OrphanProcessGuard;
   readonly stop: AbortSignal;
+  readonly calibration: Calibration;
   readonly ingestUrl: string;
   readonly alerts: readonly RaisedAlert[];
 }

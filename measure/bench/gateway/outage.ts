@@ -5,6 +5,7 @@ import { standBefore } from '../../../tests/support/cut-off-server.ts';
 import { eventually } from '../../../tests/support/eventually.ts';
 import { GatewaySite, publish } from '../../../tests/support/gateway-site.ts';
 import type { BenchReport } from '../bench.ts';
+import { referenceSignatures } from '../calibration.ts';
 import { countStored, MAX_MEMORY_MB, openBroker, readPeakMemoryMb, type GatewayStage } from './gateway-stage.ts';
 
 const SENSORS = 8;
@@ -12,7 +13,7 @@ const METRICS = ['m1', 'm2', 'm3', 'm4', 'm5'];
 const MINUTES_PER_DAY = 1440;
 /** Each of the three days also has messages without a timestamp, which a redelivery would store twice. */
 const UNTIMED_EVERY = 10;
-const MAX_ALARM_MS = 2000;
+const MAX_ALARM_SIGNATURES = referenceSignatures(2000);
 
 /** Three days of readings arrive while ingest is unreachable. The gateway is killed and the broker restarted meanwhile. */
 export async function measureOutage(stage: GatewayStage): Promise<BenchReport> {
@@ -88,7 +89,7 @@ export async function measureOutage(stage: GatewayStage): Promise<BenchReport> {
     ],
     problems: [
       ...(lost !== 0 || doubled !== 0 ? ['readings were lost or stored twice'] : []),
-      ...(alarmMs > MAX_ALARM_MS ? [`the alarm took more than ${MAX_ALARM_MS} ms`] : []),
+      ...stage.calibration.check('the time to the alarm', alarmMs, MAX_ALARM_SIGNATURES),
       ...(memoryMb > MAX_MEMORY_MB ? [`the backlog takes more than ${MAX_MEMORY_MB} MB`] : []),
     ],
   };
