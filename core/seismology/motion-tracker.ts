@@ -277,8 +277,8 @@ function closeSecond(state: MotionTrackerState, { noiseFloor }: PhasePickerSetti
 
 function updateNoise(state: MotionTrackerState, second: OneSecondMotion): NonNullable<MotionTrackerState['noise']> {
   const { acceleration, velocity, displacement, energy } = second;
-  // The data usually begin within a second. Those few samples can understate the noise several times, and the noise
-  // itself would then look like motion, so the level is set again from the first whole second.
+  // Data usually start partway through a second, so the first one may have only a few samples. A level taken from them
+  // can be several times too low, which makes noise look like motion. Replace it with that of the next, complete second.
   if (state.noise === undefined || state.seconds.length === 2) {
     state.noise = { acceleration, velocity, displacement, energy };
   }

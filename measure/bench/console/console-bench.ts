@@ -107,7 +107,7 @@ const STORM_S = 15;
 const MAX_PAINT_SIGNATURES = referenceSignatures(2000);
 /** Longer frames are perceived as a freeze. */
 const MAX_FRAME_SIGNATURES = referenceSignatures(200);
-/** Age of a live trace, beyond the time for which a station collects its samples. */
+/** Maximum age of the newest sample on screen, not counting the interval between a station's messages. */
 const MAX_TRACE_SIGNATURES = referenceSignatures(1000);
 const MESSAGE_INTERVAL_MS = 1000;
 const TIMES = 3;

@@ -30,7 +30,7 @@ import {
   thirdDeviceTriggerUs,
 } from './replay-recording.ts';
 
-/** Maximum alert delay after the third device triggers, beyond the time for which that device collects its samples. */
+/** Maximum time from the third device's trigger to the alert, not counting the interval between its messages. */
 const MAX_DELAY_SIGNATURES = referenceSignatures(1000);
 const MESSAGE_INTERVAL_S = 1;
 /** Replay this long past the origin time, until the waves have crossed the network. */
