@@ -7,6 +7,8 @@ export interface AsyncResource<T> {
   readonly data: ReadonlySignal<T | undefined>;
   /** The error of the last request; undefined if it succeeded. */
   readonly error: ReadonlySignal<unknown>;
+  /** The data for an action that depends on it. Sends its own request if the data has not arrived yet. */
+  readonly getOrLoad: () => Promise<T>;
   readonly reload: () => void;
   /**
    * Reloads after the running request instead of aborting it. An earthquake changes every second: aborting each time would
@@ -94,6 +96,7 @@ export function createResourceLoader<T>(): ResourceLoader<T> {
     data,
     error,
     load: () => Promise.reject(new Error('nothing to load')),
+    getOrLoad: async () => data.peek() ?? (await loader.load(new AbortController().signal)),
     reload: () => void run(),
     refresh: () => {
       if (abort.signal.aborted || performance.now() - runningSinceMs > STALLED_REQUEST_MS) void run();

@@ -23,6 +23,11 @@ const CHECKS: readonly (readonly ['light' | 'dark', RunOptions])[] = [
   ['dark', { resultTypes: ['violations'], runOnly: ['color-contrast', 'link-in-text-block'] }],
 ];
 
+/** The error responses that each page has received. A toast that reports one is gone by the time a wait fails. */
+const errorResponses = new WeakMap<Page, string[]>();
+
+const describePage = (page: Page): string => [page.url(), ...(errorResponses.get(page) ?? [])].join(', after ');
+
 /** Chromium with the console of a platform. Each page has a browser context of its own, as if it were somebody else's machine. */
 export class ConsoleBrowser implements AsyncDisposable {
   readonly #faults: string[] = [];
@@ -55,8 +60,11 @@ export class ConsoleBrowser implements AsyncDisposable {
     page.on('console', (message) => {
       if (message.type() === 'error' && !message.text().includes('status of 503')) note(message.text());
     });
+    const errors: string[] = [];
+    errorResponses.set(page, errors);
     page.on('response', (response) => {
       const { pathname } = new URL(response.url());
+      if (response.status() >= 400) errors.push(`${response.status()} for ${response.request().method()} ${pathname}`);
       if (response.status() === 503) this.#unanswered.add(pathname);
       else this.#unanswered.delete(pathname);
     });
@@ -101,6 +109,16 @@ export async function openConsoleBrowser(origin: string, detail: 'draft' | 'full
   return new ConsoleBrowser(await openChromium(), origin, detail === 'draft');
 }
 
+/** Leaves the page's next requests for this path without a response, as a stalled connection would. */
+export async function stallRequests(page: Page, path: string, count = 1): Promise<void> {
+  let stalled = 0;
+  page.on('request', (request) => {
+    if (stalled < count && new URL(request.url()).pathname === path) stalled += 1;
+    else void request.continue();
+  });
+  await page.setRequestInterception(true);
+}
+
 export async function says(page: Page, text: string): Promise<void> {
   await page.waitForFunction(`document.body.innerText.includes(${JSON.stringify(text)})`, LOOK_EVERY);
 }
@@ -141,7 +159,7 @@ async function actOn(page: Page, name: string, find: string, action: string): Pr
   try {
     await page.waitForFunction(`((element) => Boolean(element) && (${action}, true))(${find})`, LOOK_EVERY);
   } catch (cause) {
-    throw new Error(`no "${name}" at ${page.url()}:\n${await visibleText(page)}`, { cause });
+    throw new Error(`no "${name}" at ${describePage(page)}:\n${await visibleText(page)}`, { cause });
   }
 }
 
@@ -180,7 +198,7 @@ export async function shows(page: Page, expected: string | RegExp, selector = 'b
   return await eventually(async () => {
     const text = (await visibleTexts(page, selector)).join('\n');
     const found = typeof expected === 'string' ? text.includes(expected) && expected : expected.exec(text)?.[0];
-    assert.ok(found, `no "${String(expected)}" at ${page.url()}:\n${text}`);
+    assert.ok(found, `no "${String(expected)}" at ${describePage(page)}:\n${text}`);
     return found;
   }, DEADLINE_MS);
 }

@@ -68,11 +68,11 @@ function StartDrill() {
   const [participants, setParticipants] = useState<readonly string[]>(repeatFor);
   const start = async (form: FormData): Promise<void> => {
     const text = (name: string): string => getFormText(form, name).trim();
+    const { items } = await channels.getOrLoad();
     const body = {
       name: text('name'),
       to: toRecipients(participants),
-      channels:
-        channels.data.value?.items.filter(({ kind }) => kind === 'email' || kind === 'push').map(({ id }) => id) ?? [],
+      channels: items.filter(({ kind }) => kind === 'email' || kind === 'push').map(({ id }) => id),
       time_zone: userLocale.value.timeZone,
       ...(text('at') !== '' && { at: text('at') }),
       at_night: form.has('at_night'),

@@ -30,7 +30,7 @@ export function InvitePanel() {
   const [created, setCreated] = useState<{ readonly link: string; readonly until: string } | undefined>(undefined);
   const invite = async (): Promise<void> => {
     // If no zones exist, the invitation grants access to all zones.
-    const body = { role, zones: zones.data.value?.items.length === 0 ? null : chosen };
+    const body = { role, zones: (await zones.getOrLoad()).items.length === 0 ? null : chosen };
     const added = await callApi(addInvitationResponseSchema, '/v1/invitations', { method: 'POST', body });
     setCreated({ link: `${location.origin}/#join=${added.code}`, until: added.invitation.expires_at });
     sent.reload();

@@ -50,15 +50,16 @@ export function RuleEditor({ current: loaded }: { readonly current: RuleResponse
   const [period, setPeriod] = useState<BacktestPeriod>('day');
   const mayChange = currentUser.value?.role !== 'viewer';
   const allRules = useApi(rulesSchema, current.kind === 'quorum' ? '/v1/rules?limit=1000' : undefined);
+  const isDisabledTrigger = ({ id, enabled }: Pick<RuleResponse, 'id' | 'enabled'>): boolean =>
+    !current.enabled && !enabled && namesOf(definition['triggers']).includes(id);
   // A disabled quorum is checked as it would be once it is enabled together with its trigger rules.
-  const disabledTriggers = (allRules.data.value?.items ?? []).filter(
-    ({ id, enabled }) => !current.enabled && !enabled && namesOf(definition['triggers']).includes(id),
-  );
+  const disabledTriggers = (allRules.data.value?.items ?? []).filter(isDisabledTrigger);
   const check = useRuleChecks(
     mayChange ? [definition, ...disabledTriggers.map((trigger) => trigger.definition)] : [],
   )?.[0];
   const enable = withErrorToast(async () => {
-    for (const { id } of disabledTriggers) {
+    const rules = current.kind === 'quorum' ? (await allRules.getOrLoad()).items : [];
+    for (const { id } of rules.filter(isDisabledTrigger)) {
       await callApi(ruleResourceSchema, `/v1/rules/${encodeURIComponent(id)}`, {
         method: 'PATCH',
         body: { enabled: true },

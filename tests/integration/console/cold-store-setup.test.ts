@@ -3,6 +3,7 @@ import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
+import { setRuleEnabled } from '../../../control/alerting/rules/save-rule.ts';
 import { findVisibleRule } from '../../../control/alerting/rules/visible-rules.ts';
 import { loadRoutes } from '../../../control/notifications/routes/stored-route.ts';
 import {
@@ -10,6 +11,7 @@ import {
   openConsoleBrowser,
   press,
   says,
+  stallRequests,
   type,
   type ConsoleBrowser,
 } from '../../support/console-browser.ts';
@@ -121,6 +123,17 @@ test('one button enables earthquake detection, and the page says whether the quo
     { id: 'earthquake', enabled: true },
     { id: 'shaking', enabled: true },
   ]);
+});
+
+test('enabling a quorum enables its trigger rule, even before the page has loaded the other rules', async () => {
+  for (const id of ['earthquake', 'shaking'])
+    valueOf(await setRuleEnabled(platform.stores, ADMIN, id, { enabled: false }));
+  // The editor and its trigger picker each load the rules.
+  await stallRequests(page, '/v1/rules', 2);
+  await browser.load(page, '/rules/earthquake');
+  await press(page, 'Enable');
+  await says(page, 'is active');
+  assert.equal(valueOf(await findVisibleRule(platform.stores, ADMIN, 'shaking')).enabled, true);
 });
 
 test('two colleagues are emailed about the fridges, acknowledge from the email, and get the all-clear', async () => {

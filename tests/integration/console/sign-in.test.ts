@@ -7,8 +7,10 @@ import {
   openConsoleBrowser,
   press,
   says,
+  stallRequests,
   textOf,
   type,
+  untilLoaded,
   type ConsoleBrowser,
 } from '../../support/console-browser.ts';
 import { startIdentityProvider } from '../../support/identity-provider.ts';
@@ -112,6 +114,21 @@ test('an admin sets an address and creates a reset link', async () => {
   const session = await api.ask('POST', '/v1/sessions', { body: { method: 'link', code } });
   const { body } = await api.ask('GET', '/v1/me', { token: String(session.body['access_token']) });
   assert.deepEqual([body['email'], body['is_resetting_password']], ['pia@example.org', true]);
+  await page.close();
+});
+
+test('an invitation covers all zones if there are none, even before the page has loaded the zones', async () => {
+  const page = await browser.open(`${PROFILE}#welcome=${await api.createLink('root')}`);
+  await untilLoaded(page);
+  await stallRequests(page, '/v1/zones');
+  await browser.load(page, '/settings/people');
+  await press(page, 'Create invitation link');
+  await page.waitForSelector('[role=status] .command code');
+  const { body } = await api.ask('GET', '/v1/invitations', { token: admin });
+  assert.deepEqual(
+    (body['items'] as { zones: unknown }[]).map(({ zones }) => zones),
+    [null],
+  );
   await page.close();
 });
 

@@ -12,6 +12,8 @@ import {
   openConsoleBrowser,
   PHONE,
   says,
+  shows,
+  stallRequests,
   untilLoaded,
   wear,
   WIDE,
@@ -127,6 +129,22 @@ test('the next drill is on the page of the last one, and can be called off', asy
   await (await page.waitForSelector('dialog button.main'))?.click();
   await says(page, 'None scheduled');
   await says(page, 'Cancelled');
+  await page.close();
+});
+
+test('a drill can be scheduled before the page has loaded the channels', async () => {
+  const { code } = valueOf(await createSignInLink(platform.accounts, ADMIN, 'ana'));
+  const page = await browser.open(`/drills#welcome=${code}`);
+  await untilLoaded(page);
+  await stallRequests(page, '/v1/channels');
+  await browser.load(page, '/drills');
+  const tomorrow = new Date(Date.now() + 86_400_000).toISOString().slice(0, 10);
+  await page.evaluate(`document.querySelector('input[name=at]').value = '${tomorrow}T12:00'`);
+  await click(page, 'Start drill');
+  await click(page, 'Cancel drill');
+  await shows(page, 'Cancel this drill?');
+  await click(page, 'Cancel drill');
+  await shows(page, 'Cancelled');
   await page.close();
 });
 
