@@ -58,6 +58,7 @@ test('a town sets up earthquake warning in the browser, and is warned', async (t
   await emailWardens(page, mailServer);
   await findFaultyStations(page);
   await readWarningTime(page);
+  await nameSpoleto(page);
 
   await startDrill(page);
   const invitation = await emailTo(mailServer, 'ana', /^Exercise: Monthly drill/);
@@ -200,6 +201,19 @@ async function readWarningTime(page: Page): Promise<void> {
     assertNear(worst, expectedS(km), 1.5, `warning time at ${km} km`);
     assertNear(best, expectedS(2 * km), 1.5, `warning time at ${2 * km} km`);
   }
+}
+
+/** Named places are always listed with an alert. Which other towns are depends on the size of the warned area. */
+async function nameSpoleto(page: Page): Promise<void> {
+  await click(page, 'Settings');
+  await click(page, 'Places');
+  await shows(page, 'Norcia');
+  await click(page, 'Add a place');
+  await fill(page, 'Name', 'Spoleto');
+  await fill(page, 'Latitude', String(SPOLETO.lat));
+  await fill(page, 'Longitude', String(SPOLETO.lon));
+  await click(page, 'Save');
+  await shows(page, '42.741° N 12.739° E');
 }
 
 async function startDrill(page: Page): Promise<void> {
