@@ -74,7 +74,8 @@ export class Town implements AsyncDisposable {
         `${this.#name} has no failed attempt`,
       );
     });
-    const { id, raised_at } = await this.findEarthquake();
+    // The notifier does not wait for the worker to store the alert in PostgreSQL, where the API reads it.
+    const { id, raised_at } = await eventually(() => this.findEarthquake());
     this.#resources.set(`/alerts/${id}`, {
       id,
       raised_at,
@@ -119,7 +120,9 @@ export class Town implements AsyncDisposable {
     const bodies = this.#receiver.posts.map((post) => webhook.verify(post.body, headersOf(post)) as Body);
     const types = bodies.map(({ type }) => type);
     assert.deepEqual(types.filter((type) => type !== 'alert.updated').sort(), ['alert.escalation', 'alert.raised']);
-    assert.equal(bodies.at(-1)?.data.alert.version, (await this.findEarthquake()).version);
+    await eventually(async () =>
+      assert.equal(bodies.at(-1)?.data.alert.version, (await this.findEarthquake()).version),
+    );
     const ids = this.#receiver.posts.map(({ headers }) => String(headers['webhook-id']));
     assert.equal(new Set(ids).size, ids.length);
     assert.ok(ids.every((id) => planned.some((delivery) => delivery.id === id)));
