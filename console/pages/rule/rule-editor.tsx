@@ -50,7 +50,7 @@ export function RuleEditor({ current: loaded }: { readonly current: RuleResponse
   const [period, setPeriod] = useState<BacktestPeriod>('day');
   const mayChange = currentUser.value?.role !== 'viewer';
   const allRules = useApi(rulesSchema, current.kind === 'quorum' ? '/v1/rules?limit=1000' : undefined);
-  const isDisabledTrigger = ({ id, enabled }: Pick<RuleResponse, 'id' | 'enabled'>): boolean =>
+  const isDisabledTrigger = ({ id, enabled }: { readonly id: string; readonly enabled: boolean }): boolean =>
     !current.enabled && !enabled && namesOf(definition['triggers']).includes(id);
   // A disabled quorum is checked as it would be once it is enabled together with its trigger rules.
   const disabledTriggers = (allRules.data.value?.items ?? []).filter(isDisabledTrigger);
