@@ -28,14 +28,14 @@ module.exports = {
       name: 'platform-sees-contracts-and-core',
       severity: 'error',
       from: { path: '^platform/' },
-      to: { path: '^(control|services|cli|firmware-sim|clients|console|generate|measure|runtime|scripts|tests)/' },
+      to: { path: '^(control|services|cli|firmware-sim|clients|console|generate|measure|runtime|scripts|testbed|tests)/' },
     },
     {
       name: 'control-sees-platform',
       comment: 'Operator actions. Callers supply the store connections and format the output.',
       severity: 'error',
       from: { path: '^control/' },
-      to: { path: '^(services|cli|firmware-sim|clients|console|generate|measure|runtime|scripts|tests)/' },
+      to: { path: '^(services|cli|firmware-sim|clients|console|generate|measure|runtime|scripts|testbed|tests)/' },
     },
     {
       name: 'services-do-not-see-each-other',
@@ -47,13 +47,13 @@ module.exports = {
       name: 'services-do-not-see-tools',
       severity: 'error',
       from: { path: '^services/' },
-      to: { path: '^(cli|firmware-sim|clients|console|generate|measure|runtime|scripts|tests)/' },
+      to: { path: '^(cli|firmware-sim|clients|console|generate|measure|runtime|scripts|testbed|tests)/' },
     },
     {
       name: 'clients-see-contracts-and-core',
       severity: 'error',
       from: { path: '^(firmware-sim|clients|console)/' },
-      to: { path: '^(platform|control|services|cli|generate|measure|runtime|scripts|tests)/' },
+      to: { path: '^(platform|control|services|cli|generate|measure|runtime|scripts|testbed|tests)/' },
     },
     {
       name: 'cli-sees-settings-of-services-alone',
@@ -61,7 +61,7 @@ module.exports = {
       severity: 'error',
       from: { path: '^cli/' },
       to: {
-        path: '^(services|firmware-sim|console|generate|measure|runtime|scripts|tests)/',
+        path: '^(services|firmware-sim|console|generate|measure|runtime|scripts|testbed|tests)/',
         // The gateway runs inside the CLI's process.
         pathNot: ['^services/(configurations|[^/]+/config)\\.ts$', '^services/gateway/'],
       },
@@ -71,7 +71,7 @@ module.exports = {
       comment: 'The embedded runtime ships in the package. From scripts it may import only the build layout.',
       severity: 'error',
       from: { path: '^runtime/' },
-      to: { path: '^(console|generate|measure|scripts|tests)/', pathNot: '^scripts/bootstrap/sources\\.' },
+      to: { path: '^(console|generate|measure|scripts|testbed|tests)/', pathNot: '^scripts/bootstrap/sources\\.' },
     },
     {
       name: 'one-adapter-for-uwebsockets',

@@ -21,6 +21,7 @@ const CODE = [
   'generate',
   'measure',
   'scripts',
+  'testbed',
   'tests',
 ];
 

@@ -10,7 +10,7 @@ const IGNORED_FOLDERS = new Set(['dist', 'node_modules']);
 const CONSOLE_INPUTS = /^(?:console|contracts|core|clients|package-lock\.json)(?:\/|$)/;
 const CONFIGURATION = ['tsconfig.json', 'package-lock.json'];
 /** Inputs of the single-file bundles. */
-const BUNDLE_INPUTS = /^(?!console|generate|measure|sql|tests)/;
+const BUNDLE_INPUTS = /^(?!console|generate|measure|sql|testbed|tests)/;
 const COPIED = /^(?!console\/|.*tsconfig).*\.(lua|sql|json|mjs|tsv|br)$/;
 
 function listFiles(root, folder) {

@@ -17,6 +17,7 @@ export const SOURCES = [
   'measure',
   'scripts',
   'sql',
+  'testbed',
   'tests',
 ];
 
