@@ -19,7 +19,7 @@ x-hardened: &hardened
 
 x-telltale: &telltale
   <<: *hardened
-  image: &image telltale:${TELLTALE_VERSION:-0.1.0}
+  image: &image telltale:${TELLTALE_VERSION:-0.4.0}
   # Only init builds the image: parallel builds of one tag race.
   pull_policy: never
 

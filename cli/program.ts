@@ -1,4 +1,5 @@
 import { Command } from 'commander';
+import { VERSION } from '../platform/version.ts';
 import { addAccountCommands } from './identity/accounts/commands.ts';
 import { addAlertCommands } from './alerting/alerts/commands.ts';
 import { addApiKeyCommands } from './fleet/api-keys/commands.ts';
@@ -82,5 +83,6 @@ export function createProgram(): Command {
   addMoveCommand(program);
   addDoctorCommands(program);
   addCompletionCommands(program);
-  return program;
+  // Set last, so that subcommands do not inherit it: `--version` is the program's only before the command's name.
+  return program.version(VERSION, '--version', 'print the version').enablePositionalOptions();
 }

@@ -1,4 +1,5 @@
 import type { ComponentChildren } from 'preact';
+import { version } from '../../package.json';
 import { now } from '../api/clock.ts';
 import { currentUser, signOut } from '../api/session.ts';
 import { useResource } from '../api/use-resource.ts';
@@ -206,6 +207,7 @@ function Preferences() {
       <button class="btn" onClick={() => void signOut()}>
         {t.signOut}
       </button>
+      <p class="small soft">{t.version(version)}</p>
       <PlaceAttribution />
     </>
   );

@@ -77,6 +77,7 @@ export const en = {
     placeNames: 'Place names',
     manual: 'Help for this page',
     signOut: 'Sign out',
+    version: (version: string) => `Telltale version ${version}`,
     notFound: 'Page not found',
     noAccess: 'You do not have access to this page',
     noAccessHint: 'It needs a higher role or access to all zones. Ask a global admin.',

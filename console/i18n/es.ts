@@ -81,6 +81,7 @@ export const es: Texts = {
     placeNames: 'Topónimos',
     manual: 'Ayuda de esta página (en inglés)',
     signOut: 'Cerrar sesión',
+    version: (version) => `Telltale versión ${version}`,
     notFound: 'Página no encontrada',
     noAccess: 'Sin acceso a esta página',
     noAccessHint: 'Requiere un rol superior o acceso a todas las zonas. Un administrador global puede concederlo.',

@@ -3,6 +3,7 @@ import { collectDefaultMetrics, Registry } from 'prom-client';
 import { z } from 'zod';
 import { SERVICE_NAMES } from '../../contracts/services.ts';
 import { BrokerLoginMetrics } from '../../cli/fleet/broker-logins/logins-metrics.ts';
+import { registerBuildInfo } from '../../platform/metrics/registry.ts';
 import { RedisMetrics } from '../../platform/redis/redis-metrics.ts';
 import { GatewayMetrics } from '../../services/gateway/metrics.ts';
 
@@ -28,7 +29,7 @@ const SECTIONS: readonly Section[] = [
   ...SERVICE_SECTIONS,
   { title: 'Broker logins', register: (registry) => new BrokerLoginMetrics(registry) },
   { title: 'Gateway', register: (registry) => new GatewayMetrics(registry) },
-  { title: 'Every service', register: (registry) => new RedisMetrics(registry) },
+  { title: 'Every service', register: (registry) => [new RedisMetrics(registry), registerBuildInfo(registry)] },
   { title: 'Node.js', register: (registry) => collectDefaultMetrics({ register: registry }) },
 ];
 

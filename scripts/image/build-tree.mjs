@@ -69,7 +69,9 @@ async function buildTree(root, tree) {
   pruneModules(join(tree, 'node_modules'));
   for (const file of [...files.map((name) => join('dist', name)), 'dist/sql', ...OTHER_FILES]) copy(root, tree, file);
   const { name, version, license, type, engines } = manifest;
-  writeFileSync(join(tree, 'package.json'), `${JSON.stringify({ name, version, license, type, engines }, null, 2)}\n`);
+  // platform/version.ts needs this export.
+  const reduced = { name, version, license, type, engines, exports: { './package.json': './package.json' } };
+  writeFileSync(join(tree, 'package.json'), `${JSON.stringify(reduced, null, 2)}\n`);
   return {
     programs,
     dist_bytes: sizeOf(join(tree, 'dist')) - sizeOf(join(tree, SITE)),

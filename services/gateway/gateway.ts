@@ -4,6 +4,7 @@ import type { GatewayStatus } from '../../contracts/protocol/gateway.ts';
 import { AdminServer } from '../../platform/http/admin-server.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import { createMetricsRegistry } from '../../platform/metrics/registry.ts';
+import { VERSION } from '../../platform/version.ts';
 import { GatewayClock } from './clock.ts';
 import { Adoptions } from './control/adoptions.ts';
 import { ApiClient } from './control/api-client.ts';
@@ -288,7 +289,7 @@ class Gateway {
       current.push(discoveryNote.text);
     }
     return {
-      version: this.#setup.version,
+      version: VERSION,
       inputs: this.#inputs
         .map((input) => input.status())
         .map(({ address, error, ...input }) => ({

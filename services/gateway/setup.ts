@@ -1,5 +1,5 @@
 import { createHash, randomBytes } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import {
@@ -36,7 +36,6 @@ export interface GatewaySetup {
   readonly gateway: string;
   readonly secret: string;
   readonly clientId: string;
-  readonly version: string;
   ingestUrl(): string;
   saveIngestUrl(url: string): Promise<void>;
 }
@@ -97,20 +96,10 @@ export async function loadSetup(
     gateway: enrolment.gateway,
     secret: enrolment.secret,
     clientId: saved.clientId,
-    version: readVersion(),
     ingestUrl: () => settings.ingestUrl ?? content.enrolment.ingestUrl,
     saveIngestUrl: (url) => {
       content.enrolment.ingestUrl = url;
       return save(content);
     },
   };
-}
-
-function readVersion(): string {
-  try {
-    const manifest = readFileSync(new URL('../../../package.json', import.meta.url), 'utf8');
-    return z.object({ version: z.string() }).parse(JSON.parse(manifest)).version;
-  } catch {
-    return 'unknown';
-  }
 }

@@ -7,7 +7,7 @@ resources:
   - secrets.yaml
   - scaling.yaml
 images:
-  - { name: telltale, newTag: 0.1.0 }
+  - { name: telltale, newTag: 0.4.0 }
 patchesStrategicMerge:
   - sizes.yaml
   - secrets/token-keys.yaml

@@ -4,7 +4,7 @@ kind: Kustomization
 namespace: telltale
 bases: [../../base]
 images:
-  - { name: telltale, newTag: 0.1.0 }
+  - { name: telltale, newTag: 0.4.0 }
 patchesStrategicMerge: [secrets/token-keys.yaml]
 # Stable secret names let services pick up new keys without a restart.
 generatorOptions: { disableNameSuffixHash: true }

@@ -1,0 +1,38 @@
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { createMetricsRegistry } from '../../platform/metrics/registry.ts';
+import { runTelltale } from '../support/command-line.ts';
+
+const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { version: string };
+const manifests = readdirSync('deploy/kubernetes', { recursive: true, encoding: 'utf8' })
+  .filter((name) => name.endsWith('.yaml'))
+  .map((name) => `deploy/kubernetes/${name}`);
+
+/** Files that repeat the version of package.json, and where. */
+const COPIES: readonly (readonly [files: readonly string[], pattern: RegExp])[] = [
+  [['package-lock.json'], /"name": "telltale",\s+"version": "(.+)"/g],
+  [['clients/js/package.json', 'clients/c/library.json'], /^ {2}"version": "(.+)"/gm],
+  [['clients/c/idf_component.yml'], /^version: (.+)/gm],
+  [['docker-compose.yml', '.env.example'], /TELLTALE_VERSION(?::-|=)([^}\s]+)/g],
+  [manifests, /(?:image: telltale:|name: telltale, newTag: )(\S+)/g],
+  [['docs/get-started.md'], /telltale-(\S+)\.tgz/g],
+  [['CHANGELOG.md'], /^# Changelog\s+## (\S+)/g],
+];
+
+test('every copy of the version equals that of package.json', () => {
+  for (const [files, pattern] of COPIES) {
+    const found = files.flatMap((file) => [...readFileSync(file, 'utf8').matchAll(pattern)].map((match) => match[1]));
+    assert.deepEqual([...new Set(found)], [version], files.join());
+  }
+});
+
+test('--version prints the version, and belongs to the command once one is named', async () => {
+  assert.deepEqual(await runTelltale(['--version'], {}), { code: 0, stdout: `${version}\n`, stderr: '' });
+  assert.match((await runTelltale(['rules', 'list', '--version'], {})).stderr, /unknown option '--version'/);
+});
+
+test('the metrics of a service name the version', async () => {
+  const lines = (await createMetricsRegistry('ingest').getSingleMetricAsString('telltale_build_info')).split('\n');
+  assert.equal(lines.at(-1), `telltale_build_info{version="${version}",service="ingest"} 1`);
+});
