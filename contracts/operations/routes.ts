@@ -83,7 +83,7 @@ export const notificationRouteSchema = z.strictObject({
     .array(
       z.strictObject({
         after_s: z.int().min(1).max(604_800),
-        /** Defaults to nobody, for channels with a fixed destination. Always stored: release 38b2dba requires it. */
+        /** Defaults to nobody, for channels with a fixed destination. */
         to: routeRecipientsSchema.default(() => ({ people: [], roles: [] })),
         channels: routeChannelsSchema.optional(),
       }),

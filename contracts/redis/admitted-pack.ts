@@ -7,7 +7,7 @@ import { streamFieldValue } from './stream-fields.ts';
 
 /**
  * Field of a log entry that holds the pack as JSON; see time-offset.ts for the optional second field. The bytes of chunks
- * are base64. Release 38b2dba cannot read a pack with `chunks`, so ingest writes them only while they are enabled.
+ * are base64. Ingest writes `chunks` only while they are enabled.
  */
 export const ADMITTED_PACK_FIELD = 'pack';
 

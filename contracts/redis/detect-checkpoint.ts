@@ -31,7 +31,7 @@ const catchUpSchema = z.object({
 });
 
 /**
- * Schema of the fields that were added to a rule's state after release 38b2dba.
+ * Schema of the fields that were added to a rule's state after release 0.2.0.
  * @param thresholdState schema of a threshold rule's state
  */
 function ruleStateExtensionsSchema(thresholdState: z.ZodType<RuleState>) {

@@ -5,7 +5,7 @@ import { streamFieldValue } from './stream-fields.ts';
 
 /**
  * A past alert is an excursion that had ended before its readings arrived. Past alerts have their own stream, which
- * broadcasters and 38b2dba notifiers do not read, so they cannot trigger a siren. Each entry holds one alert's raise
+ * broadcasters do not read, so they cannot trigger a siren. Each entry holds one alert's raise
  * and clear transitions.
  */
 export const PAST_ALERT_FIELD = 'alert';

@@ -46,7 +46,7 @@ export const redisKeys = {
   sensorProblems: (shard: number) => `tt:{${shard}}:sensor-problems`,
   /** Hash: message and reading counts per 15 minutes and set of zones. See ingest-counts.ts. */
   ingestCounts: (shard: number) => `tt:{${shard}}:intake`,
-  /** Incremented on every change of the presence hash, except by version 0.1 workers. */
+  /** Incremented on every change of the presence hash. */
   presenceVersion: (shard: number) => `tt:{${shard}}:heard-version`,
 
   /** Hash: the lease's owner, expiry and fencing token. */
@@ -61,7 +61,7 @@ export const redisKeys = {
   shardCount: 'tt:{registry}:shards',
   /** Version of the registry projection; incremented on every change. */
   registryVersion: 'tt:{registry}:version',
-  /** The last version projected in full. Workers of release 38b2dba leave out device names, places and rule extensions. */
+  /** The last version projected in full. A projection that release 0.2.0 left lacks device names, places and rule extensions. */
   registryNamedVersion: 'tt:{registry}:named-version',
   /** Token of the worker that may write the projection: the one that started most recently. */
   registryWriter: 'tt:{registry}:writer',
@@ -77,7 +77,7 @@ export const redisKeys = {
   ingestHeartbeat: 'tt:{registry}:ingest-heartbeat',
   /** Hash: rule id to its newest version. */
   rules: 'tt:{registry}:rules',
-  /** Hash: rule id to the fields that release 38b2dba would reject. See contracts/redis/rule-extensions.ts. */
+  /** Hash: rule id to the fields that are stored beside its definition. See contracts/redis/rule-extensions.ts. */
   ruleExtensions: 'tt:{registry}:rule-extensions',
   /** Hash: device id to its latest maintenance period, for at least a week after its end. */
   maintenance: 'tt:{registry}:maintenance',

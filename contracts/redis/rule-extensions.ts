@@ -1,6 +1,6 @@
 /**
- * Release 38b2dba rejects a rule with an unknown field. Later fields are therefore stored and queued beside the definition,
- * as its extensions. Readers ignore extensions that they do not know, so a new field only has to be listed here.
+ * Release 0.3.0 rejects a definition with an unknown field. Fields added since 0.2.0 are stored and queued beside it, as
+ * its extensions. Readers ignore extensions that they do not know, so a new field only has to be listed here.
  */
 import { z } from 'zod';
 import type { QuorumRule, ThresholdRule } from '../../core/detection/rules/rule.ts';
@@ -37,8 +37,8 @@ const extensionsRecordSchema = z.object({ kind: z.string(), extensions: ruleFiel
 export type RuleExtensionsRecord = z.infer<typeof extensionsRecordSchema>;
 
 /**
- * Joins a rule's two projected records into its complete JSON. A 38b2dba worker updates only the definition, so the
- * extensions can briefly belong to an earlier version. They still apply, unless the rule's kind has changed.
+ * Joins a rule's two projected records into its complete JSON. They are not written atomically, so the
+ * extensions can briefly belong to another version. They still apply, unless the rule's kind has changed.
  */
 export function mergeRuleExtensionsJson(ruleJson: string, extensionsJson: string | null | undefined): string {
   if (extensionsJson === null || extensionsJson === undefined) return ruleJson;

@@ -17,7 +17,7 @@ export interface AlertState {
   readonly active: boolean;
   /** True if an operator cancelled the alert; its condition may still hold. */
   readonly cancelled?: boolean | undefined;
-  /** The severity at the cancellation. Release 38b2dba does not record it. */
+  /** The severity at the cancellation. Absent in states that release 0.2.0 wrote. */
   readonly cancelledSeverity?: Severity | undefined;
   readonly cause: ReadingLogPosition;
 }

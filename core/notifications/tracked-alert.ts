@@ -234,7 +234,7 @@ function toSnapshot(change: AlertChange, previous: TrackedAlertVersion | undefin
   };
 }
 
-/** Release 38b2dba drops `shaking` from transitions. Keeping the earlier value avoids withdrawing a warning. */
+/** Transitions that release 0.2.0 wrote lack `shaking`. Keeping the earlier value avoids withdrawing a warning. */
 function mergeEvidence(before: Evidence, next: Evidence): Evidence {
   if (next.shaking !== undefined && next.readings.length === 0) return { ...next, readings: before.readings };
   if (next.readings.length === 0) return before;

@@ -19,7 +19,7 @@ export class IngestDowntime {
     let downUs = 0;
     for (let index = this.#outages.length - 1; index >= 0; index -= 1) {
       const [fromUs, toUs] = this.#outages[index] ?? [0, 0];
-      // A message from well inside an outage disproves it: ingest of release 38b2dba writes no heartbeat.
+      // A message from well inside an outage disproves it: only the heartbeat was missing.
       if (seenUs > fromUs + OUTAGE_THRESHOLD_US) break;
       downUs += Math.max(0, Math.min(toUs, untilUs) - Math.max(fromUs, seenUs));
     }

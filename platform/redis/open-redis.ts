@@ -130,7 +130,7 @@ function commonOptions(
   'connectionName' | 'autoResendUnfulfilledCommands' | 'maxRetriesPerRequest' | 'socketTimeout' | 'commandTimeout'
 > {
   return {
-    // The prefix also tells this release's processes from older ones: see control/system/chunks/older-processes.ts.
+    // Without the prefix, release 0.3.0 takes the process for an older one and refuses to enable chunks.
     connectionName: `telltale-${name}`,
     socketTimeout: mode === 'persistent' ? PERSISTENT_SOCKET_TIMEOUT_MS : SOCKET_TIMEOUT_MS,
     ...(mode === 'fail-fast' && { commandTimeout: COMMAND_TIMEOUT_MS }),

@@ -12,7 +12,7 @@ export interface RegistryVersionWatcherOptions {
   /** Dedicated connection: a subscriber cannot run other commands. */
   readonly subscriber: RedisConnection;
   readonly onChange: () => void;
-  /** Called when a version is fully projected. A worker of release 38b2dba may announce a version before that. */
+  /** Called when a version is fully projected. A projection that release 0.2.0 left is completed under the same version. */
   readonly onCompleted?: () => void;
   readonly log: Logger;
 }

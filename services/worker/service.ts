@@ -1,5 +1,4 @@
 import { randomUUID } from 'node:crypto';
-import { CHUNK_CAPABLE_WORKER_PREFIX } from '../../control/system/chunks/older-processes.ts';
 import type { Registry } from 'prom-client';
 import { AdminServer } from '../../platform/http/admin-server.ts';
 import { LoopMetrics } from '../../platform/lifecycle/loop-metrics.ts';
@@ -159,7 +158,8 @@ async function openContext(
   const leases = new Leases(
     redis,
     {
-      worker: CHUNK_CAPABLE_WORKER_PREFIX + randomUUID(),
+      // Release 0.3.0 suspends chunks and range rules while a worker's id lacks this prefix.
+      worker: `chunks:${randomUUID()}`,
       tags: [...shards, 'alerts', 'registry', 'security', 'triggers'],
       durationMs: config.TELLTALE_WORKER_LEASE_MS,
     },
@@ -194,7 +194,7 @@ function createRegistryLoops(
   { databases, redis, log }: WorkerContext,
   projector: RegistryProjector,
 ): readonly WorkerLoop[] {
-  const chunkSwitch = new ChunkFeatureFlagPublisher(redis, databases.read, log);
+  const chunkSwitch = new ChunkFeatureFlagPublisher(redis, databases.read);
   const positions = new MobilePositionUpdater(databases.write);
   return [
     { name: 'project', pauseMs: PROJECTION_INTERVAL_MS, pass: () => projector.check() },

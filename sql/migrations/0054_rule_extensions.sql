@@ -1,13 +1,13 @@
 -- Up Migration
 
--- Release 38b2dba disables a rule whose definition has an unknown field, so later fields are stored beside it.
+-- Release 0.2.0 disables a rule whose definition has an unknown field, so later fields are stored beside it.
 ALTER TABLE rules ADD COLUMN extensions jsonb NOT NULL DEFAULT '{}';
 ALTER TABLE rules ALTER COLUMN extensions DROP DEFAULT;
 
--- Those of the definition in `rule`. Null if release 38b2dba stored the alert.
+-- Those of the definition in `rule`. Null if release 0.2.0 stored the alert.
 ALTER TABLE alerts ADD COLUMN rule_extensions jsonb;
 
--- Release 38b2dba writes no extensions. Its edits, mutes and switches keep those of the previous version, unless the rule
+-- Release 0.2.0 writes no extensions. Its edits, mutes and switches keep those of the previous version, unless the rule
 -- changes its kind or loses the wave that they depend on.
 CREATE FUNCTION inherit_rule_extensions() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN

@@ -8,7 +8,6 @@ import {
   loadChunkUsage,
 } from '../../../control/system/chunks/chunk-statistics.ts';
 import { expandStoredChunks } from '../../../control/system/chunks/expand-chunks.ts';
-import { countOutdatedWorkers, listOutdatedProcesses } from '../../../control/system/chunks/older-processes.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { createBacklogReader } from '../../../platform/redis/stream-backlog.ts';
@@ -41,15 +40,8 @@ export async function showChunkStatus(options: OutputOptions): Promise<void> {
   });
 }
 
-export async function enableChunks(options: OutputOptions & { readonly assumeUpgraded: boolean }): Promise<void> {
-  await withDatabaseAndRedis(async (database, redis) => {
-    const older = options.assumeUpgraded ? [] : await describeOlderProcesses(redis);
-    if (older.length === 0 && (await countOutdatedWorkers(redis)) > 0) older.push('worker, by its last heartbeat');
-    if (older.length > 0) {
-      throw new CommandFailure(
-        `processes of an older release are running, and cannot read chunks: ${older.join(', ')}. Upgrade or stop them, then try again`,
-      );
-    }
+export async function enableChunks(options: OutputOptions): Promise<void> {
+  await withCommandStores(async ({ database }) => {
     const { changed } = unwrapOutcome(await setChunksEnabled({ database }, localOperator(), true));
     const done = changed ? 'chunks are enabled: new waveforms are stored as chunks' : 'chunks are already enabled';
     printConfirmation(options, { enabled: true, changed }, done);
@@ -60,7 +52,7 @@ export async function disableChunks(options: OutputOptions): Promise<void> {
   await withDatabaseAndRedis(async (database, redis) => {
     const { changed } = unwrapOutcome(await setChunksEnabled({ database }, localOperator(), false));
     await waitUntilDrained(redis);
-    const done = 'chunks are disabled. Stored chunks stay readable; before a rollback, run "telltale chunks expand"';
+    const done = 'chunks are disabled. Stored chunks stay readable; "telltale chunks expand" converts them to rows';
     printConfirmation(options, { enabled: false, changed }, done);
   });
 }
@@ -100,17 +92,6 @@ async function withDatabaseAndRedis(use: (database: Pool, redis: Redis) => Promi
   await withCommandStores(
     async ({ database }) => await withRedis(await requireRedisUrl(), (redis) => use(database, redis)),
   );
-}
-
-async function describeOlderProcesses(redis: Redis): Promise<string[]> {
-  try {
-    return (await listOutdatedProcesses(redis)).map(({ service, host }) => `${service} at ${host}`);
-  } catch (error) {
-    if (!(error instanceof Error) || error.name !== 'ReplyError') throw error;
-    throw new CommandFailure(
-      `Redis does not list its clients (${error.message}). Check that every API and jobs process runs this release, then add --assume-upgraded`,
-    );
-  }
 }
 
 /** Waits until ingest has stopped writing chunks, and the workers have stored everything that it wrote before. */

@@ -16,17 +16,11 @@ export function addChunkCommands(program: Command): void {
   }).action(async (options: OutputOptions) => (await import('./actions.ts')).showChunkStatus(options));
   addCommand(chunks, {
     usage: 'enable',
-    description: 'store new waveforms as chunks; fails while a worker, API or jobs process of an older release runs',
+    description: 'store new waveforms as chunks',
     examples: ['chunks enable'],
   })
-    .option(
-      '--assume-upgraded',
-      'do not look for older API and jobs processes, which needs CLIENT LIST in Redis',
-      false,
-    )
-    .action(async (options: OutputOptions & { readonly assumeUpgraded: boolean }) =>
-      (await import('./actions.ts')).enableChunks(options),
-    );
+    .option('--assume-upgraded', 'has no effect; accepted for existing scripts')
+    .action(async (options: OutputOptions) => (await import('./actions.ts')).enableChunks(options));
   addCommand(chunks, {
     usage: 'disable',
     description: 'store new waveforms as rows, and wait until the log has no unstored chunks; existing chunks stay',
@@ -34,7 +28,7 @@ export function addChunkCommands(program: Command): void {
   }).action(async (options: OutputOptions) => (await import('./actions.ts')).disableChunks(options));
   addCommand(chunks, {
     usage: 'expand',
-    description: 'convert stored chunks to rows, for a rollback to a release without chunks; prompts for confirmation',
+    description: 'convert stored chunks to rows; prompts for confirmation',
     examples: ['chunks expand', 'chunks expand --yes'],
   })
     .option('--yes', 'do not ask for confirmation', false)

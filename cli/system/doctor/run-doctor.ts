@@ -39,7 +39,7 @@ async function checkExposure(redisUrl: string | undefined): Promise<readonly Doc
   const findings = exposures.map((exposure) => describe(exposure, earthquakes));
   if (!exposures.some(({ service }) => service === 'broadcaster')) {
     findings.push(
-      okFinding('exposure', 'public access to alerts is unknown: no broadcaster is running, or only an older version'),
+      okFinding('exposure', 'public access to alerts is unknown: no broadcaster is running'),
     );
   }
   // Replicas of a service report identical findings; deduplicate them.

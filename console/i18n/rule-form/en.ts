@@ -38,8 +38,6 @@ export const en = {
     levelAtMost: 'Must not be above the rule’s threshold.',
     unit: 'This unit does not fit the metric. Choose another one.',
     longWindow: 'Must be longer than the short window.',
-    outdatedWorkers:
-      'A worker of an older release is running and would ignore the lower limit. Upgrade all workers first.',
   },
 
   notSaved: 'Not saved yet',

@@ -39,8 +39,6 @@ export const es: RuleFormTexts = {
     levelAtMost: 'No puede ser mayor que el umbral de la regla.',
     unit: 'Esta unidad no corresponde a la métrica. Elija otra.',
     longWindow: 'Debe ser más larga que la ventana corta.',
-    outdatedWorkers:
-      'Hay un worker de una versión anterior que ignoraría el límite inferior. Actualice primero todos los workers.',
   },
 
   notSaved: 'Aún sin guardar',

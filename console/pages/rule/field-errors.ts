@@ -36,7 +36,6 @@ export function explainFieldError(
   const isBelow = draft['when'] === 'below';
   if (path === 'or_below/limit') return t.lowerLimit;
   if (path === 'or_below/clear_limit') return t.lowerRecovery;
-  if (path === 'or_below' && draft['when'] === 'above') return t.outdatedWorkers;
   if (path.endsWith('clear_limit')) return isBelow ? t.recoveryAtLeast : t.recoveryAtMost;
   if (/^levels\/\d+\/limit$/.test(path)) return isBelow ? t.levelAtMost : t.levelAtLeast;
   if (path === 'unit') return t.unit;

@@ -34,10 +34,9 @@ export function RuleForm({ title, draft, stored, errors, change }: RuleFormProps
   const isStoredBoolean = isBooleanOperator(operatorOf(stored, true)) && metric?.numeric !== true;
   const operator = operatorOf(draft, isBooleanChosen ?? isStoredBoolean);
   const isBoolean = kind === 'threshold' && isBooleanOperator(operator);
-  const explain = (error: RuleValidationError): string => explainFieldError(draft, error, ruleFormTexts.value.errors);
   const errorAt = (path: string): string | undefined => {
     const error = errors.find((each) => isErrorAt(each, path));
-    return error && explain(error);
+    return error && explainFieldError(draft, error, ruleFormTexts.value.errors);
   };
   const form: RuleFormState = { draft, stored, metricUnit: metric?.unit ?? undefined, errorAt, change };
 
@@ -107,7 +106,7 @@ export function RuleForm({ title, draft, stored, errors, change }: RuleFormProps
           .filter((error) => !isErrorAt(error, 'levels') || !hasLevelField(draft, error))
           .map((error) => (
             <small key={error.pointer} class="field-error" role="status">
-              {error.pointer === '/or_below' ? explain(error) : error.detail}
+              {error.detail}
             </small>
           ))}
       </div>

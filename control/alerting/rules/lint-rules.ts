@@ -8,7 +8,6 @@ import {
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { countOutdatedWorkers } from '../../system/chunks/older-processes.ts';
 import type { ZoneScope } from '../../zone-scope.ts';
 import { loadRegistryNames, readMetricsInScope } from './rule-references.ts';
 import { loadQuorumTriggerRules } from './trigger-sources.ts';
@@ -33,20 +32,9 @@ export async function lintRules(
       rule.kind === 'quorum'
         ? triggerCompatibilityErrors(rule, await loadQuorumTriggerRules(database, rule, rules, actorZones))
         : [];
-    found.set(rule.id, {
-      errors: [...misfits, ...triggerErrors, ...(await outdatedWorkerErrors(rule, redis))],
-      warnings: doubts,
-    });
+    found.set(rule.id, { errors: [...misfits, ...triggerErrors], warnings: doubts });
   }
   return found;
-}
-
-export const RANGE_NEEDS_CURRENT_WORKERS =
-  'a worker of an older release is running, and would ignore the lower limit: upgrade all workers before you enable a range';
-
-async function outdatedWorkerErrors(rule: Rule, redis: Redis | undefined): Promise<readonly string[]> {
-  if (rule.kind !== 'threshold' || rule.or_below === undefined || !rule.enabled || redis === undefined) return [];
-  return (await countOutdatedWorkers(redis)) > 0 ? [RANGE_NEEDS_CURRENT_WORKERS] : [];
 }
 
 async function readSentUnits(redis: Redis | undefined): Promise<KnownRuleReferences['sentUnits']> {

@@ -5,14 +5,13 @@ import { successResult } from '../../../core/result.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Actor } from '../../actor.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
-import { fieldErrorOutcome, type Outcome } from '../../outcome.ts';
+import type { Outcome } from '../../outcome.ts';
 import type { AuditEvent } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { countOutdatedWorkers } from '../../system/chunks/older-processes.ts';
 import { findRuleWarnings } from '../../system/health/save-warnings.ts';
 import { applyRules } from './apply-rules.ts';
 import { checkRuleScope, SCOPE_DEVICES_JSON_POINTER } from './check-scope.ts';
-import { lintRules, RANGE_NEEDS_CURRENT_WORKERS } from './lint-rules.ts';
+import { lintRules } from './lint-rules.ts';
 import { findEditableRule } from './stored-rule.ts';
 import { ruleAuditEvent } from './write-rules.ts';
 
@@ -70,7 +69,7 @@ export async function checkRules(
 
 /** A mismatch with existing metrics is attributed to a quorum's `triggers`, or otherwise to `unit`. */
 const toFieldError = ({ kind }: Rule, detail: string) => ({
-  pointer: detail === RANGE_NEEDS_CURRENT_WORKERS ? '/or_below' : kind === 'quorum' ? '/triggers' : '/unit',
+  pointer: kind === 'quorum' ? '/triggers' : '/unit',
   detail,
 });
 
@@ -82,7 +81,7 @@ interface RuleEnabledChange {
 
 /** Enables or disables a rule as a new version, without validating its definition. */
 export async function setRuleEnabled(
-  stores: DatabaseStore & { readonly redis?: Redis },
+  stores: DatabaseStore,
   actor: Actor,
   id: string,
   { enabled, expectedVersion }: RuleEnabledChange,
@@ -91,14 +90,6 @@ export async function setRuleEnabled(
     const rule = await findEditableRule(client, actor, id, expectedVersion);
     if (!rule.ok) return rule;
     if (rule.value.enabled === enabled) return successResult({ result: {}, audit: [] });
-    if (
-      enabled &&
-      'or_below' in rule.value.definition &&
-      stores.redis &&
-      (await countOutdatedWorkers(stores.redis)) > 0
-    ) {
-      return fieldErrorOutcome('enabled', RANGE_NEEDS_CURRENT_WORKERS);
-    }
     const next = { ...rule.value, version: rule.value.version + 1, enabled };
     await writeNext(client, next, registryVersion);
     const audit: readonly AuditEvent[] = [ruleAuditEvent(rule.value, next)];

@@ -15,14 +15,6 @@ export const IS_SHARED_EMAIL_CHANNEL_SQL = `kind = 'email' AND NOT disabled AND 
 export const IS_USED_BY_ROUTE = `(r.definition->'channels' ? c.id
   OR EXISTS (SELECT FROM jsonb_array_elements(r.definition->'escalation') step WHERE step->'channels' ? c.id))`;
 
-/**
- * SQL condition: the channel `c` is failing and should be reported. Disabling a channel manually clears
- * `failing_since`, so a disabled channel with it set was disabled by an HTTP 410 response. That is reported while a
- * route uses the channel.
- */
-export const IS_CHANNEL_FAILING_SQL = `c.failing_since IS NOT NULL
-  AND (NOT c.disabled OR EXISTS (SELECT FROM routes r WHERE ${IS_USED_BY_ROUTE}))`;
-
 /** Whether sign-in links may be sent through this channel. Rechecked at send time, as the channel may have changed. */
 export const mayCarrySignInLinks = ({ configuration, zones, needs_review: needsReview }: StoredChannel): boolean =>
   configuration.kind === 'email' && configuration.to.length === 0 && zones === null && !needsReview;

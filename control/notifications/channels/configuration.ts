@@ -74,12 +74,10 @@ export function isSealedField(kind: ChannelType, field: string): boolean {
 }
 
 /**
- * Release 38b2dba may run alongside this one. It stops all notifications if one row has an unknown kind or preset, but
- * ignores unknown keys. Newer channels are therefore stored under the key `extended` of this placeholder webhook, whose
- * host never resolves (RFC 6761).
+ * Provider channels and other presets are stored as a `webhook` row, under the key `extended` of both columns. Release
+ * 0.3.0 reads that layout, and SQL queries take `webhook` to mean a channel with a fixed destination.
  */
-const PLACEHOLDER = { url: 'https://needs-a-newer-release.invalid/', token: null, secrets: [] };
-const RELEASED_PRESETS: readonly string[] = ['standard', 'home-assistant', 'ntfy'];
+const PLAIN_PRESETS: readonly string[] = ['standard', 'home-assistant', 'ntfy'];
 
 export function toChannelColumns(configuration: ChannelConfiguration): Columns {
   const { kind, ...fields } = configuration;
@@ -92,13 +90,13 @@ export function toChannelColumns(configuration: ChannelConfiguration): Columns {
     const recipients = configuration.to.length;
     return { kind, settings: { ...settings, from: address, from_name: name, recipients }, secrets };
   }
-  if (kind === 'push' || (configuration.kind === 'webhook' && RELEASED_PRESETS.includes(configuration.preset))) {
+  if (kind === 'push' || (configuration.kind === 'webhook' && PLAIN_PRESETS.includes(configuration.preset))) {
     return { kind, settings, secrets };
   }
   return {
     kind: 'webhook',
-    settings: { preset: 'standard', extended: { kind, ...settings } },
-    secrets: { ...PLACEHOLDER, extended: secrets },
+    settings: { extended: { kind, ...settings } },
+    secrets: { extended: secrets },
   };
 }
 

@@ -16,7 +16,7 @@ export type RouteRow = Omit<StoredRoute, 'route'> & {
   readonly definition: unknown;
   readonly all_clear: boolean;
   readonly min_intensity: number | null;
-  /** Both are absent in a directory that a notifier of release 38b2dba wrote. */
+  /** Both are absent in a directory that a notifier of release 0.2.0 wrote. */
   readonly tag_filter?: Pick<NotificationRoute, 'tags' | 'rules'> | null;
   readonly acknowledge_by_link?: boolean;
 };
@@ -25,8 +25,8 @@ export const ROUTE_COLUMNS =
   'id, definition, all_clear, min_intensity, tag_filter, acknowledge_by_link, reach, disabled, version';
 
 /**
- * Stored as the `rules` of a route with tags. It is not a valid rule id, so release 38b2dba, which does not know tags,
- * notifies nobody instead of notifying the recipients of every device. If it is replaced there, the tags no longer apply.
+ * Stored as the `rules` of a route with tags. Release 0.3.0 applies `tag_filter` only with this marker, and an edit in
+ * release 0.2.0 may have replaced it.
  */
 const TAG_FILTER_PLACEHOLDER = '(device tags need a newer release)';
 
@@ -53,7 +53,7 @@ export function parseRouteRow({
 
 export const ROUTE_VALUE_COLUMNS = 'definition, all_clear, min_intensity, tag_filter, acknowledge_by_link';
 
-/** Release 38b2dba rejects a definition with an unknown field, so later fields have columns of their own. */
+/** Release 0.3.0 rejects a definition with an unknown field, so later fields have columns of their own. */
 export function serialiseRouteDefinition(route: NotificationRoute): string {
   const {
     all_clear: _allClear,

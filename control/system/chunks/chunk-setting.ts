@@ -10,7 +10,6 @@ export async function loadChunksEnabled({ database }: DatabaseStore): Promise<bo
   return rows[0]?.enabled === true;
 }
 
-/** Before enabling, check that no process of an older release is running: see older-processes.ts. */
 export async function setChunksEnabled(
   { database }: DatabaseStore,
   actor: Actor,

@@ -11,7 +11,7 @@ import type { AuditEvent } from '../../security/audit/audit-entry.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { listDemoRules, loadDemoInstallation, setDemoState } from './demo-manifest.ts';
 
-/** The demo's rules as release 38b2dba stores them, at every start and without a record. An upgrade recognises them by these values. */
+/** The demo's rules as release 0.2.0 stored them, without a record. An upgrade recognises them by these values. */
 const RELEASED_DEMO_RULES: readonly Rule[] = [
   {
     ...{ kind: 'deviation', id: 'demo-shaking', scope: { metrics: ['acc_x', 'acc_y', 'acc_z'] } },

@@ -17,7 +17,7 @@ export interface DatabaseHealthInputs {
   readonly routing: RoutingRows;
   /** Clock offset of each device seen in the last day. Undefined unless requested. */
   readonly clockOffsetsMs: ReadonlyMap<string, number> | undefined;
-  /** Probe results in PostgreSQL, the only place where notifiers of release 38b2dba write them. */
+  /** Probe results in PostgreSQL, which outlast a loss of Redis. */
   readonly probeLinks: readonly StoredProbeStage[];
   readonly stuckDeliveries: number;
   readonly gateways: readonly ActiveGateway[];

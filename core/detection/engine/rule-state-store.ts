@@ -6,7 +6,7 @@ import type { PendingAxisReadings } from '../signal/align-axes.ts';
 import type { RuleIndex, RuleTargetDevice } from './rule-index.ts';
 import type { RuleState } from './state.ts';
 
-/** A rule's state as it is checkpointed. Release 38b2dba ignores the three extra fields. */
+/** A rule's state as it is checkpointed. */
 export type SavedRuleState = RuleState & {
   readonly axes?: PendingAxisReadings | undefined;
   readonly late?: LateReadingState | undefined;

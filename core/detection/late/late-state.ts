@@ -35,7 +35,7 @@ export interface ReadingGap {
   readonly value: number;
 }
 
-/** Late-reading state of one rule and device. Release 38b2dba ignores it. */
+/** Late-reading state of one rule and device. */
 export interface LateReadingState {
   readonly catchUp?: CatchUpState | undefined;
   readonly backfill?: BackfillState | undefined;

@@ -22,7 +22,7 @@ const thresholdRuleSchema = withThresholdChecks(
     ...thresholdFields,
     /**
      * Makes a rule with `when: above` a range rule, which also alerts below this limit. `levels` apply only above. With
-     * another `when`, which an edit in release 38b2dba can leave behind, it is ignored.
+     * another `when`, which an edit in release 0.2.0 may have left, it is ignored.
      */
     or_below: z.strictObject(levelLimits).optional(),
   }),

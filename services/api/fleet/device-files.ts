@@ -27,7 +27,6 @@ export function addDeviceImportExportRoutes(
     reply: jobSchema,
     status: 202,
     handle: async ({ actor }, { body: { name, content, dry_run: isDryRun } }) => {
-      // A dry run has no `content`, so that the jobs service of an earlier release fails instead of importing it.
       const job = isDryRun
         ? { about: `${name} (dry run)`, input: { preview: content } }
         : { about: name, input: { content } };

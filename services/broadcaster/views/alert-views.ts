@@ -58,7 +58,7 @@ export class AlertViewsByAudience {
   }
 }
 
-/** An older release drops `shaking` when it acknowledges or cancels an alert. That must not withdraw the warning. */
+/** Acknowledgements and ends that release 0.2.0 wrote lack `shaking`. That must not withdraw the warning. */
 function inheritShaking(transition: Transition, previous: AlertFilterFields | undefined): Transition {
   if (transition.evidence.shaking !== undefined || previous?.shaking === undefined) return transition;
   return { ...transition, evidence: { ...transition.evidence, shaking: previous.shaking } };

@@ -133,7 +133,7 @@ function toHistory(
   return { alert, changes, isActive, deliveries, progress: { evaluated: last?.version ?? 0, routes: open } };
 }
 
-/** Rows from release 38b2dba lack details, so defaults match its behaviour. Imported retries are due now. */
+/** Rows from release 0.2.0 lack details, so defaults match its behaviour. Imported retries are due now. */
 function toDelivery(row: DeliveryRow, step: number, status: Delivery['status']): Delivery {
   const { about, createdMs: _createdMs, route = null, note = null, insteadOf = null, ...columns } = row;
   const { purpose, kind, state, attempts, version } = columns;

@@ -11,10 +11,7 @@ const ROW_BATCH_SIZE = 1000;
 
 const timeOf = (column: string): string => `to_timestamp(${column} / 1000)`;
 
-/**
- * A waiting row gets a future `queued_at`. A notifier of release 38b2dba then ignores it while this one runs, but sends
- * it after a rollback.
- */
+/** A waiting row gets a `queued_at`, because rows without one are imported as new deliveries. */
 const UPSERT_DELIVERIES = `
   INSERT INTO deliveries AS old (id, purpose, alert_id, alert_version, kind, severity, route_id, channel_id, recipient, about, state,
     reason, attempts, next_channels, instead_of, told_as, created_at, wanted_at, due_at, queued_at, done_at, repeated_at)

@@ -5,7 +5,6 @@ import { probeStatusPath } from '../../../contracts/redis/probe-device.ts';
 import { parseProbeRecord, type ProbeRecord } from '../../../contracts/redis/probe-record.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { AccountStores } from '../../../control/identity/accounts/stored-account.ts';
-import { IS_CHANNEL_FAILING_SQL } from '../../../control/notifications/channels/channel-scope.ts';
 import { openProbeIdentity, type ProbeCredentials } from '../../../control/system/health/probe-identity.ts';
 import { readRedisClockMs } from '../../../control/system/health/read-pipeline-state.ts';
 import { fetchServiceStatus } from '../../../platform/http/request-service.ts';
@@ -22,7 +21,7 @@ const UNWRITABLE = new Set(['53100', '25006', '58030']);
 /** Each probed link, with its failure or null. */
 type LinkResults = readonly (readonly [PipelineStage, string | null])[];
 
-/** Publishes probe results to Redis for the health model, and to PostgreSQL for release 38b2dba and as a write test. */
+/** Publishes probe results to Redis for the health model, and to PostgreSQL as a write test and a fallback. */
 class ProbeLog {
   readonly #database: Pool;
   readonly #redis: Redis;
@@ -58,10 +57,8 @@ class ProbeLog {
     try {
       await this.#database.query(
         `INSERT INTO proofs (link, proved_at, failure, looked_at)
-         SELECT link, CASE WHEN failure IS NULL THEN now() END, failure, now() FROM (
-           SELECT * FROM json_to_recordset($1) AS given (link text, failure text)
-           UNION ALL SELECT 'channels', (
-             SELECT concat(name, ': ', failure) FROM channels c WHERE ${IS_CHANNEL_FAILING_SQL} ORDER BY failing_since LIMIT 1)) f
+         SELECT link, CASE WHEN failure IS NULL THEN now() END, failure, now()
+         FROM json_to_recordset($1) AS given (link text, failure text)
          ON CONFLICT (link) DO UPDATE SET proved_at = coalesce(excluded.proved_at, proofs.proved_at), failure = excluded.failure,
            looked_at = excluded.looked_at`,
         [JSON.stringify(results.map(([link, failure]) => ({ link, failure })))],
@@ -149,8 +146,7 @@ export class HealthProbe {
 
   async #probeEndToEnd(ingestUrl: string): Promise<LinkResults> {
     const { stores, redis, broadcasterUrl } = this.#options;
-    // A worker of an earlier release may remove the probe's key from Redis, and nothing restores it, so issue a new
-    // one.
+    // The projector copies only changed records, so a key that is missing from Redis has to be replaced.
     const isLost = this.#keyMisses >= this.#renewAfter;
     if (isLost) this.#renewAfter *= 2;
     const opening = openProbeIdentity(stores, isLost).catch(() => undefined);

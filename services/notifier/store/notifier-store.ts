@@ -131,7 +131,7 @@ export class NotifierStore {
     return before?.[0] ?? FIRST_CURSOR;
   }
 
-  /** Lets the worker trim the alert stream up to here, and tells a rolled-back release where to continue. */
+  /** Lets the worker trim the alert stream up to here. */
   async markRecorded(cursor: string): Promise<boolean> {
     return (await this.#advanceGroup([redisKeys.alerts], [consumerGroups.notify, cursor])) === 1;
   }

@@ -7,7 +7,7 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 /** Presence records of devices that have not been seen for this long are deleted. */
 const PRESENCE_TTL_US = 86_400e6;
 
-/** A hash is reread after this time even if its version is unchanged, because earlier releases write no version. */
+/** A hash is reread after this time even if its version is unchanged, so that its expired records are deleted. */
 const MAX_CACHE_AGE_MS = 2000;
 
 interface Shard {

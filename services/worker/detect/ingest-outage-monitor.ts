@@ -29,7 +29,7 @@ export class IngestOutageMonitor {
   /** Records that a message was admitted at this log time. */
   recordArrival(atUs: number): void {
     const { lastBeatUs = Infinity } = this.#uptime;
-    // Ingest has just restarted, or is release 38b2dba, which writes no heartbeat.
+    // Ingest has just restarted, and its next heartbeat has not been read yet.
     if (atUs > lastBeatUs + OUTAGE_THRESHOLD_US && atUs < this.#resumedUs) this.#resumedUs = atUs;
   }
 

@@ -42,8 +42,7 @@ export function groupPacksByDevice(
 }
 
 /**
- * Sorts a batch's single readings by partition and primary key. That insert order is the cheapest, and it prevents
- * deadlocks with workers of older releases, which take no shard locks.
+ * Sorts a batch's single readings by partition and primary key. That insert order is the cheapest.
  *
  * @param packs in the order of `groupPacksByDevice`
  */

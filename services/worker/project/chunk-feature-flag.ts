@@ -1,29 +1,21 @@
 import type { Pool } from 'pg';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { loadChunksEnabled } from '../../../control/system/chunks/chunk-setting.ts';
-import { countOutdatedWorkers } from '../../../control/system/chunks/older-processes.ts';
-import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
 export const CHUNK_FLAG_REFRESH_INTERVAL_MS = 500;
 const KEY_TTL_MS = 5000;
 
-/**
- * Keeps the Redis key alive that lets ingest write chunks. An older worker would skip chunks in its rules, so the key
- * is deleted while one is running, and it expires when no current worker is left.
- */
+/** Keeps the Redis key alive that lets ingest write chunks. It expires when no worker is left. */
 export class ChunkFeatureFlagPublisher {
   readonly #redis: Redis;
   readonly #database: Pool;
-  readonly #log: Logger;
   /** The last value read, which stays in effect while PostgreSQL is down. Undefined until the first read. */
   #enabled: boolean | undefined;
-  #isSuspended = false;
 
-  constructor(redis: Redis, database: Pool, log: Logger) {
+  constructor(redis: Redis, database: Pool) {
     this.#redis = redis;
     this.#database = database;
-    this.#log = log;
   }
 
   /** Runs apart from `publish`, which must not wait for an unresponsive database. */
@@ -33,13 +25,8 @@ export class ChunkFeatureFlagPublisher {
 
   async publish(): Promise<void> {
     if (this.#enabled === undefined) return;
-    const isSuspended = this.#enabled && (await countOutdatedWorkers(this.#redis)) > 0;
-    if (isSuspended && !this.#isSuspended) {
-      this.#log.warn('a worker of an older release is running; waveforms are stored as rows until it stops');
-    }
-    this.#isSuspended = isSuspended;
     const key = redisKeys.chunksEnabled;
-    if (!this.#enabled || isSuspended) await this.#redis.del(key);
+    if (!this.#enabled) await this.#redis.del(key);
     // Unlike SET, PEXPIRE works while Redis is out of memory, which is when small log entries matter most.
     else if ((await this.#redis.pexpire(key, KEY_TTL_MS)) === 0) await this.#redis.set(key, '1', 'PX', KEY_TTL_MS);
   }

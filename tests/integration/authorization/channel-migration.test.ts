@@ -19,7 +19,7 @@ test('the migration finds channels whose destination a zone admin set', async ()
   const { database } = stores;
   await ObservedRegion.open(notifying.stores);
   await notifying.addPerson('bo', { role: 'admin', zones: ['north'] });
-  // Release 38b2dba ignored the zones of whoever changed a channel.
+  // Release 0.2.0 ignored the zones of whoever changed a channel.
   const zoneAdmin = actorWith({ role: 'admin', zones: null });
   const hook = { kind: 'webhook', url: 'https://siren.example.org' };
   for (const [actor, name, channel] of [

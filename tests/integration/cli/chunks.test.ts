@@ -1,13 +1,10 @@
 import assert from 'node:assert/strict';
-import { randomUUID } from 'node:crypto';
 import { test } from 'node:test';
-import { Redis } from 'ioredis';
 import { checkChunkStorage } from '../../../cli/system/doctor/storage-check.ts';
 import { serialiseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import { loadChunksEnabled } from '../../../control/system/chunks/chunk-setting.ts';
-import { CHUNK_CAPABLE_WORKER_PREFIX } from '../../../control/system/chunks/older-processes.ts';
 import { ChunkFeatureFlagPublisher } from '../../../services/worker/project/chunk-feature-flag.ts';
 import { appendEntry } from '../../support/admitted-packs.ts';
 import { runTelltale } from '../../support/command-line.ts';
@@ -23,42 +20,19 @@ const AXES = { x: noise, y: noise, z: noise };
 const telltale = ({ databaseUrl, server }: WorkerStores, ...args: readonly string[]) =>
   runTelltale(args, { DATABASE_URL: databaseUrl, REDIS_URL: server.url });
 
-test('chunks cannot be enabled while a process of an older release is connected', async () => {
+test('ingest may write chunks only once they are enabled', async () => {
   await using stores = await openWorkerStores();
-  await stores.database.query('UPDATE chunk_storage SET enabled = false');
-  await stores.openRedis('api').ping();
-  const older = new Redis(stores.server.url, { connectionName: 'jobs' });
-  await older.ping();
-  const refused = await telltale(stores, 'chunks', 'enable').finally(() => older.quit());
-  assert.equal(refused.code, 1);
-  assert.match(refused.stderr, /cannot read chunks: jobs at 127\.0\.0\.1\. Upgrade or stop them/);
-
-  await stores.redis.zadd(redisKeys.workers, Date.now(), 'older');
-  assert.match((await telltale(stores, 'chunks', 'enable', '--assume-upgraded')).stderr, /cannot read chunks: worker/);
-  assert.equal(await loadChunksEnabled(stores), false);
-  await stores.redis.del(redisKeys.workers);
-  assert.equal((await telltale(stores, 'chunks', 'enable')).code, 0);
-  assert.equal(await loadChunksEnabled(stores), true);
-});
-
-test('ingest may write chunks only while they are enabled and every worker can read them', async () => {
-  await using stores = await openWorkerStores();
-  const { redis } = stores;
-  const chunkSwitch = new ChunkFeatureFlagPublisher(redis, stores.database, stores.log);
+  const flag = new ChunkFeatureFlagPublisher(stores.redis, stores.database);
   const expiresInMs = async (): Promise<number> => {
-    await chunkSwitch.readSetting();
-    await chunkSwitch.publish();
-    return await redis.pttl(redisKeys.chunksEnabled);
+    await flag.readSetting();
+    await flag.publish();
+    return await stores.redis.pttl(redisKeys.chunksEnabled);
   };
-  await redis.zadd(redisKeys.workers, Date.now(), CHUNK_CAPABLE_WORKER_PREFIX + randomUUID());
-  assert.ok((await expiresInMs()) > 0);
-  const older = randomUUID();
-  await redis.zadd(redisKeys.workers, Date.now(), older);
-  assert.equal(await expiresInMs(), -2);
-  await redis.zrem(redisKeys.workers, older);
   assert.ok((await expiresInMs()) > 0);
   await stores.database.query('UPDATE chunk_storage SET enabled = false');
   assert.equal(await expiresInMs(), -2);
+  assert.equal((await telltale(stores, 'chunks', 'enable')).code, 0);
+  assert.ok((await expiresInMs()) > 0);
 });
 
 test('disabling waits for the log, and expanding leaves every reading as a row', async () => {

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
-import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
 import { setRuleEnabled } from '../../../control/alerting/rules/save-rule.ts';
 import { findVisibleRule } from '../../../control/alerting/rules/visible-rules.ts';
@@ -70,10 +69,6 @@ test('a range rule is one form, is stored only on saving, and needs current work
   await type(page, 'Lower limit', '9');
   await says(page, 'Must be less than the upper limit.');
   await assertForEverybody(page);
-  await platform.stores.redis.zadd(redisKeys.workers, Date.now(), 'worker-of-38b2dba');
-  await type(page, 'Lower limit', '-1');
-  await says(page, 'would ignore the lower limit');
-  await platform.stores.redis.del(redisKeys.workers);
   await type(page, 'Lower limit', '3');
   assert.deepEqual(await query('SELECT id FROM rules'), []);
   await press(page, 'Save and enable');
@@ -151,11 +146,6 @@ test('two colleagues are emailed about the fridges, acknowledge from the email, 
   assert.deepEqual(
     [route?.id, route?.route.rules, route?.route.tags],
     ['alerts-to-ana-and-ben', ['temperature-range'], ['fridge']],
-  );
-  // Release 38b2dba reads only the definition, which must parse there and match no alert.
-  assert.deepEqual(
-    await query(`SELECT definition->'rules' AS rules, definition ?| '{tags,acknowledge_by_link}' AS newer FROM routes`),
-    [{ rules: ['(device tags need a newer release)'], newer: false }],
   );
 
   const alert = { rule: 'temperature-range', headline: 'Temperature out of range', severity: 'Severe' } as const;

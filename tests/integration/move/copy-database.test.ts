@@ -11,7 +11,7 @@ import { copyDatabase } from '../../../runtime/move/copy-database.ts';
 import { openTargetDatabase } from '../../../runtime/move/targets.ts';
 import { createEmptyDatabase } from '../../support/postgres.ts';
 
-/** The first migration after release 38b2dba. */
+/** The first migration after release 0.2.0. */
 const UNRELEASED = '0041';
 /** More than one batch of readings, and values that COPY has to escape or could round. */
 const DATA = String.raw`
@@ -61,7 +61,7 @@ async function describeContent(database: Queryable): Promise<readonly unknown[]>
   return content;
 }
 
-test('a database of 38b2dba is copied with identical rows, partitions, foreign keys and sequences, and can be migrated', async () => {
+test('a database of 0.2.0 is copied with identical rows, partitions, foreign keys and sequences, and can be migrated', async () => {
   const original = await describeContent(source);
   await using database = await createEmptyDatabase();
   await using target = await openTargetDatabase(database.url);

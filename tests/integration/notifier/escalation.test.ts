@@ -107,14 +107,13 @@ test('in a storm the first alerts are sent at once, and the others in one email'
   assert.deepEqual(counts.toSorted(), [1, 1, 4]);
 });
 
-test('a new route sends all-clears, an existing one only when asked, and the stored definition stays readable by 38b2dba', async () => {
+test('a new route sends all-clears, and an existing one only when asked', async () => {
   const allClearOf = async (id: string) => valueOf(await findRoute(platform.stores, ADMIN, id)).all_clear;
   const { database } = platform.stores;
   await addRoute('fresh', { all_clear: undefined });
   await database.query(`INSERT INTO routes (id, definition) SELECT 'old', definition FROM routes WHERE id = 'fresh'`);
   await platform.changeRoute('old', { name: 'Old', all_clear: undefined });
   assert.deepEqual([await allClearOf('fresh'), await allClearOf('old')], [true, false]);
-  assert.equal((await database.query(`SELECT FROM routes WHERE definition ? 'all_clear'`)).rowCount, 0);
   const { alert_id: alert } = await platform.tell('raised', { rule: 'fresh' });
   await eventually(() => assert.equal(to('marta').length, 2));
   await platform.tell('cleared', { rule: 'fresh' });

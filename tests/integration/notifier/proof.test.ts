@@ -57,7 +57,7 @@ test('the first part that does not do its work is named', async () => {
 test('a notifier that has stopped probing is named, and one that starts waits for the services that start with it', async () => {
   await work(60_000);
   await prover().pass(go);
-  // A notifier of release 38b2dba reports only to PostgreSQL.
+  // PostgreSQL still has the results when Redis has lost them.
   await stores.redis.del(redisKeys.probe);
   assert.equal(await broken(), undefined);
   await stores.database.query(`UPDATE proofs SET looked_at = now() - interval '1 hour'`);

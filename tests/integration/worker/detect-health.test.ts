@@ -151,7 +151,7 @@ test('a device that stays silent after an outage is reported later by the length
   assert.deepEqual(await silentAfterS(stores, stage), [90]);
 });
 
-test('an ingest of release 38b2dba, which writes no heartbeat, does not suspend absence rules', async () => {
+test('a stale heartbeat does not suspend absence rules if messages arrived after it', async () => {
   await using stores = await openWorkerStores();
   const stage = (sentMs: number) => stores.redis.hset(redisKeys.ingestHeartbeat, 'last', sentMs - 3_600_000);
   assert.deepEqual(await silentAfterS(stores, stage), [30]);

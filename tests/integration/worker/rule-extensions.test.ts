@@ -35,17 +35,7 @@ async function storedExtensions(stores: WorkerStores): Promise<object> {
   return extensionsOf((await listRules(stores, ADMIN)).find(({ rule }) => rule === quorum.id)?.definition);
 }
 
-/** Writes the next version as release 38b2dba does, which does not know the column `extensions`. */
-async function editAsEarlierRelease(stores: WorkerStores, definitionSql: string): Promise<void> {
-  await changeRegistry(
-    stores,
-    `INSERT INTO rules (id, version, kind, definition, enabled, registry_version)
-     SELECT id, version + 1, kind, ${definitionSql}, enabled, $1 FROM rules WHERE id = $2 ORDER BY version DESC LIMIT 1`,
-    quorum.id,
-  );
-}
-
-test('new fields are stored beside the definition, and survive muting, switching and edits by an earlier release', async () => {
+test('new fields are stored beside the definition, and survive muting and switching', async () => {
   await using stores = await openWorkerStores();
   const registry = new Registry(stores.database);
   await registry.applyRules([trigger, PLAIN]);
@@ -54,12 +44,11 @@ test('new fields are stored beside the definition, and survive muting, switching
   await registry.applyRules([EXTENDED]);
   valueOf(await muteRule(stores, ADMIN, quorum.id, { for_s: 60 }));
   for (const enabled of [false, true]) valueOf(await setRuleEnabled(stores, ADMIN, quorum.id, { enabled }));
-  await editAsEarlierRelease(stores, `definition || '{"k": 5}'`);
 
   const { items } = valueOf(await listRuleVersions(stores, ADMIN, quorum.id, { limit: 10 }));
   assert.deepEqual(
     items.map(({ definition }) => extensionsOf(definition)),
-    [EXTENSIONS, EXTENSIONS, EXTENSIONS, EXTENSIONS, EXTENSIONS, {}],
+    [EXTENSIONS, EXTENSIONS, EXTENSIONS, EXTENSIONS, {}],
   );
   const inForce = (await loadActiveRules(stores.database)).find(({ kind }) => kind === 'quorum');
   assert.deepEqual(extensionsOf(inForce), EXTENSIONS);
@@ -68,9 +57,6 @@ test('new fields are stored beside the definition, and survive muting, switching
 
   await registry.applyRules([PLAIN]);
   assert.deepEqual(await storedExtensions(stores), {}, 'this release removes them');
-  await registry.applyRules([EXTENDED]);
-  await editAsEarlierRelease(stores, `definition - 'wave'`);
-  assert.deepEqual(await storedExtensions(stores), {}, 'they cannot work without a wave');
 });
 
 test('an extension of a later release is ignored, and kept through an edit', async () => {

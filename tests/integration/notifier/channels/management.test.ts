@@ -3,7 +3,6 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { z } from 'zod';
 import { checkHealth } from '../../../../cli/system/doctor/health-check.ts';
 import { channelUpdateSchema } from '../../../../contracts/operations/channels.ts';
 import { newDrillSchema } from '../../../../contracts/operations/drills.ts';
@@ -34,38 +33,6 @@ const change = (id: string, fields: object) =>
   changeChannel(platform.accounts, ADMIN, id, channelUpdateSchema.parse(fields));
 const find = async (id: string, actor = ADMIN) => valueOf(await findChannel(platform.accounts, actor, id));
 
-/** `configurationSchema` in control/notifications/channels/stored-channel.ts of release 38b2dba, which throws on any other row. */
-const releasedSchema = z.discriminatedUnion('kind', [
-  z.object({
-    kind: z.literal('email'),
-    host: z.string(),
-    port: z.int(),
-    security: z.enum(['tls', 'starttls', 'none']),
-    user: z.string().nullable(),
-    password: z.string().nullable(),
-    from: z.string(),
-    to: z.array(z.string()),
-  }),
-  z.object({
-    kind: z.literal('webhook'),
-    url: z.string(),
-    preset: z.enum(['standard', 'home-assistant', 'ntfy']),
-    token: z.string().nullable(),
-    secrets: z.array(z.object({ secret: z.string(), until_ms: z.number().nullable() })),
-  }),
-  z.object({ kind: z.literal('push'), contact: z.string(), public_key: z.string(), private_key: z.string() }),
-]);
-
-async function readAsRelease(id: string) {
-  const { rows } = await platform.stores.database.query<{ kind: string; settings: object; sealed: string }>(
-    'SELECT kind, settings, sealed FROM channels WHERE id = $1',
-    [id],
-  );
-  const { kind, settings, sealed } = rows[0] ?? assert.fail(id);
-  const secrets = JSON.parse(platform.keyRing.open(sealed, { table: 'channels', column: 'sealed', row: id })) as object;
-  return releasedSchema.parse({ kind, ...settings, ...secrets });
-}
-
 /** Everything about a channel that can be read without the key ring, or by an operator. */
 async function readable(id: string): Promise<string> {
   const { rows } = await platform.stores.database.query(
@@ -75,7 +42,7 @@ async function readable(id: string): Promise<string> {
 }
 
 for (const id of ['telegram', 'pushover', 'pagerduty', 'twilio', 'slack', 'discord', 'teams', 'apprise'] as const) {
-  test(`${id} is added, edited, tested and removed; its secrets stay sealed; release 38b2dba can read it`, async () => {
+  test(`${id} is added, edited, tested and removed, and its secrets stay sealed`, async () => {
     const provider = PROVIDERS[id];
     await using server = await startProvider(provider);
     await platform.addChannel({ name: id, ...provider.channel(server.url) });
@@ -90,8 +57,6 @@ for (const id of ['telegram', 'pushover', 'pagerduty', 'twilio', 'slack', 'disco
     assert.equal(server.posts.length, 1);
 
     assert.doesNotMatch(await readable(id), /sEcReT|u{30}|1001234567|525512345678/);
-    const placeholder = { url: 'https://needs-a-newer-release.invalid/', preset: 'standard', token: null, secrets: [] };
-    assert.deepEqual(await readAsRelease(id), { kind: 'webhook', ...placeholder });
     valueOf(await removeChannel(platform.accounts, ADMIN, id));
   });
 }

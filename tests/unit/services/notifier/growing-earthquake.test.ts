@@ -15,7 +15,7 @@ function open(route?: object) {
   if (route !== undefined) world.setRoute('duty', route);
   const origin = { ...ORIGIN, depth_m: 10_000, time_us: (world.nowMs - 10_000) * 1000, error_m: 1000 };
   let last: ShakingEstimate | undefined;
-  /** Publishes a version and returns what arrives within a second. Undefined is a version by release 38b2dba. */
+  /** Publishes a version and returns what arrives within a second. Undefined is a version by release 0.2.0. */
   const estimate = (magnitude: number | undefined, severity: Severity = 'Severe'): readonly string[] => {
     const next = magnitude === undefined ? undefined : shakingOfMagnitude(ORIGIN, magnitude, last);
     const warned_zones = Object.entries(ZONES)

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { splitRuleExtensions } from '../../../../../contracts/redis/rule-extensions.ts';
 import { RuleDryRunner } from '../../../../../control/alerting/backtest/dry-run-rules.ts';
 import { comparisonOf, ruleLimits } from '../../../../../core/detection/rules/rule-limits.ts';
 import { RULE_TEMPLATES } from '../../../../../core/detection/rules/rule-templates.ts';
@@ -9,11 +8,10 @@ import { ruleSchema } from '../../../../../core/detection/rules/rule.ts';
 const definition = RULE_TEMPLATES.find(({ id }) => id === 'cold-chain')?.rules[0] ?? {};
 const rule = ruleSchema.parse({ ...definition, version: 1 });
 
-test('a range has both limits, and release 38b2dba still sees the upper one', () => {
+test('a range has both limits', () => {
   const upper = { limit: 8, clearLimit: 7.5 };
   const common = { metrics: ['temperature'], unit: 'Cel', upper };
   assert.deepEqual(ruleLimits(rule), { ...common, lower: { limit: 2, clearLimit: 2.5 } });
-  assert.deepEqual(ruleLimits(splitRuleExtensions(rule).definition), { ...common, lower: undefined });
 });
 
 test('a range alerts on either side after its duration, and names the limit that was crossed', () => {
