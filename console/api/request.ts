@@ -1,5 +1,6 @@
 import type { z } from 'zod';
 import { apiProblemSchema } from '../../contracts/api/problems.ts';
+import { ignoringUnknownFields } from '../../core/unknown-fields.ts';
 import { ApiError } from './api-error.ts';
 
 export interface RequestOptions {
@@ -42,7 +43,7 @@ export async function request<Schema extends z.ZodType>(
   }
   if (!response.ok) throw new ApiError(await problemOf(response));
   const content: unknown = response.status === 204 ? undefined : await response.json();
-  return { data: schema.parse(content), etag: response.headers.get('etag') };
+  return { data: ignoringUnknownFields(schema).parse(content), etag: response.headers.get('etag') };
 }
 
 async function problemOf(response: Response): Promise<ApiError['problem']> {

@@ -117,11 +117,6 @@ function decodeChunk({ metrics, samples, first_us: firstUs, last_us: lastUs, dat
   return { metrics, samples, firstUs, lastUs, data: Buffer.from(data, 'base64'), jitter: jitterBytes };
 }
 
-const PACK_FIELDS: ReadonlySet<string> = new Set(
-  'device key nonce created_us received_us metrics units metric time_us value sum chunks'.split(' '),
-);
-const CHUNK_FIELDS: ReadonlySet<string> = new Set('metrics samples first_us last_us data jitter'.split(' '));
-
 /** Validated by hand: storage and detection each parse every entry, and a zod schema takes four times as long. */
 function isPackJson(input: unknown): input is PackJson {
   if (typeof input !== 'object' || input === null) return false;
@@ -143,8 +138,7 @@ function isPackJson(input: unknown): input is PackJson {
     timeUs.length === metric.length &&
     value.length === metric.length &&
     metric.every((index) => Number(index) >= 0 && Number(index) < metrics.length) &&
-    (chunks === undefined || isColumn(chunks, (chunk) => isChunkJson(chunk, metrics.length))) &&
-    Object.keys(input).every((field) => PACK_FIELDS.has(field))
+    (chunks === undefined || isColumn(chunks, (chunk) => isChunkJson(chunk, metrics.length)))
   );
 }
 
@@ -155,8 +149,7 @@ function isChunkJson(input: unknown, metricCount: number): boolean {
     isColumn(metrics, (index) => Number.isInteger(index) && Number(index) >= 0 && Number(index) < metricCount) &&
     new Set(metrics).size === metrics.length &&
     typeof data === 'string' &&
-    (jitter === undefined || typeof jitter === 'string') &&
-    Object.keys(input).every((field) => CHUNK_FIELDS.has(field))
+    (jitter === undefined || typeof jitter === 'string')
   );
 }
 

@@ -184,7 +184,7 @@ const geophoneSchema = z.object({
   accelerometerUs: z.number().optional(),
   last: z.array(z.tuple([z.number(), z.number()]).nullable()),
 });
-const clockSchema = z.tuple([z.string(), z.int(), z.int()]);
+const clockSchema = z.tuple([z.string(), z.int(), z.int()]).rest(z.unknown());
 
 /** Skips states of rule kinds from later versions. The alert log still records which alerts are active. */
 export function parseDetectionCheckpoint(hash: Readonly<Record<string, string>>): DetectionCheckpoint {

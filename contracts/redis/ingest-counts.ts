@@ -13,7 +13,7 @@ export const QUARTER_HOUR_S = 900;
 export const quarterHourStartS = (ms: number): number => Math.floor(ms / 1000 / QUARTER_HOUR_S) * QUARTER_HOUR_S;
 
 /** JSON value in a shard's `contacts` hash, keyed by device id. */
-const contactSchema = z.tuple([z.number(), z.number(), z.number().nullable(), z.int(), z.int()]);
+const contactSchema = z.tuple([z.number(), z.number(), z.number().nullable(), z.int(), z.int()]).rest(z.unknown());
 
 export function serialiseLastSeen({ atUs, newestUs, periodUs, packs, readings }: LastSeen): string {
   const columns: z.infer<typeof contactSchema> = [atUs, newestUs, periodUs ?? null, packs, readings];
@@ -46,7 +46,7 @@ export function ingestCountsField(fromS: number, zones: readonly string[]): stri
   return `${fromS}|${zones.length < 2 ? (zones[0] ?? '') : [...zones].sort().join(',')}`;
 }
 
-const intakeSchema = z.tuple([z.int(), z.int()]);
+const intakeSchema = z.tuple([z.int(), z.int()]).rest(z.unknown());
 
 export function serialiseIngestCounts({ packs, readings }: Pick<IngestCounts, 'packs' | 'readings'>): string {
   return `[${packs},${readings}]`;

@@ -10,7 +10,7 @@ const presenceSchema = z.tuple([
   z.int(),
   z.int(),
   z.int().nullable(),
-]);
+]).rest(z.unknown());
 
 export function presenceHashField(rule: string, device: string): string {
   return `${rule}|${device}`;

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { capStatusSchema } from '../../core/alerts/alert.ts';
 import { ruleSchema, type Rule } from '../../core/detection/rules/rule.ts';
+import { ignoringUnknownFields } from '../../core/unknown-fields.ts';
 
 /**
  * JSON records of the registry projection in Redis: see redis-keys.ts for their hashes. Times are Unix milliseconds.
@@ -101,7 +102,7 @@ const placeSchema = z.object({
 export type PlaceRecord = z.infer<typeof placeSchema>;
 
 function parseWith<T>(schema: z.ZodType<T>, json: string): T {
-  return schema.parse(JSON.parse(json));
+  return ignoringUnknownFields(schema).parse(JSON.parse(json));
 }
 
 export function parseZoneRecord(json: string | null): ZoneRecord | undefined {

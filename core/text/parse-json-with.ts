@@ -1,9 +1,10 @@
 import type { z } from 'zod';
+import { ignoringUnknownFields } from '../unknown-fields.ts';
 
-/** Returns undefined if the text is not valid JSON or does not match the schema. */
+/** Reads stored or shared JSON, ignoring unknown fields. Returns undefined if it is invalid or does not match the schema. */
 export function parseJsonWithSchema<T>(schema: z.ZodType<T>, json: string): T | undefined {
   try {
-    return schema.safeParse(JSON.parse(json)).data;
+    return ignoringUnknownFields(schema).safeParse(JSON.parse(json)).data;
   } catch {
     return undefined;
   }

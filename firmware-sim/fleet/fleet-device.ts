@@ -6,7 +6,7 @@ const FILE_VERSION = 1;
 
 const coordinate = z.string().regex(/^[A-Za-z0-9_-]{43}$/, 'not 32 bytes in base64url');
 
-const privateKeySchema = z.strictObject({
+const privateKeySchema = z.object({
   kty: z.literal('EC'),
   crv: z.literal('P-256'),
   x: coordinate,
@@ -15,12 +15,12 @@ const privateKeySchema = z.strictObject({
 });
 export type PrivateKeyJwk = z.infer<typeof privateKeySchema>;
 
-const deviceKeySchema = z.strictObject({
+const deviceKeySchema = z.object({
   id: z.string().refine((text) => parseDeviceKeyId(text) !== undefined, 'not a key id'),
   private_key: privateKeySchema,
 });
 
-const fleetDeviceSchema = z.strictObject({
+const fleetDeviceSchema = z.object({
   id: z.string().refine((text) => parseDeviceId(text) !== undefined, 'not a device id'),
   site: z.string(),
   owner: z.string(),
@@ -33,7 +33,7 @@ const fleetDeviceSchema = z.strictObject({
 });
 export type FleetDevice = z.infer<typeof fleetDeviceSchema>;
 
-const fleetSchema = z.strictObject({ version: z.literal(FILE_VERSION), devices: z.array(fleetDeviceSchema) });
+const fleetSchema = z.object({ version: z.literal(FILE_VERSION), devices: z.array(fleetDeviceSchema) });
 
 export function parseFleet(json: string): FleetDevice[] {
   return fleetSchema.parse(JSON.parse(json)).devices;

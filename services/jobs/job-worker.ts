@@ -14,6 +14,7 @@ import { findFleetWarnings } from '../../control/system/health/save-warnings.ts'
 import type { JobRunContext } from '../../control/system/jobs/job-context.ts';
 import { jobDataSchema, type JobData, type JobPayloadStore } from '../../control/system/jobs/job-payloads.ts';
 import { ruleSchema } from '../../core/detection/rules/rule.ts';
+import { ignoringUnknownFields } from '../../core/unknown-fields.ts';
 import type { Job } from '../../platform/jobs/job-queues.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import type { JobOutcome, JobsMetrics } from './metrics.ts';
@@ -53,7 +54,7 @@ const backtestSchema = z
     period: startBacktestSchema.shape.period,
   })
   .transform(({ rule, rule_extensions: extensions, period }) => ({
-    rule: ruleSchema.parse(mergeRuleExtensions(rule, extensions)),
+    rule: ignoringUnknownFields(ruleSchema).parse(mergeRuleExtensions(rule, extensions)),
     period,
   }));
 

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { listRules as list, type ListedRule } from '../../../control/alerting/rules/visible-rules.ts';
 import { muteWindowSchema } from '../../../core/detection/rules/active-hours.ts';
+import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
 import { printResult, type OutputOptions } from '../../output/print.ts';
@@ -23,7 +24,7 @@ export async function listRules(options: OutputOptions): Promise<void> {
 
 function stateOf({ enabled, definition }: ListedRule): string {
   if (!enabled) return 'disabled';
-  const mutes = z.array(muteWindowSchema).safeParse(definition['mutes']).data ?? [];
+  const mutes = z.array(ignoringUnknownFields(muteWindowSchema)).safeParse(definition['mutes']).data ?? [];
   return mutes.some(({ until }) => Date.parse(until) > Date.now()) ? 'muted' : 'enabled';
 }
 

@@ -6,6 +6,7 @@ import { loadQuorumTriggerRules } from '../../../control/alerting/rules/trigger-
 import { recommendEarthquakeFields } from '../../../core/detection/rules/earthquake-fields.ts';
 import { ruleValidationErrors } from '../../../core/detection/rules/rule-validation.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
+import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { migrationsDirectory } from '../../../platform/postgres/migrate.ts';
 import { closePostgresPool, openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
@@ -213,7 +214,7 @@ async function checkRules(database: Pool, redisUrl: string | undefined): Promise
     findings.push(warningFinding('rules', `rule ${id}: ${found}`, 'correct it and run "telltale rules apply"'));
   };
   for (const { id, definition } of rows) {
-    const parsed = ruleSchema.safeParse(definition);
+    const parsed = ignoringUnknownFields(ruleSchema).safeParse(definition);
     if (!parsed.success) warn(id, 'this version cannot read it, and does not evaluate it');
     else rules.push(parsed.data);
   }

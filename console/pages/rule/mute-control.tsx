@@ -2,6 +2,7 @@ import { useState } from 'preact/hooks';
 import { z } from 'zod';
 import { mutedRuleSchema, type RuleResource } from '../../../contracts/api/zones-and-rules.ts';
 import { mutesAt, muteWindowSchema } from '../../../core/detection/rules/active-hours.ts';
+import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { withErrorToast } from '../../app/toast.tsx';
@@ -20,7 +21,7 @@ const CLOCK_MARGIN_MS = 5000;
 
 /** When a rule's current mutes end, and how many devices they cover unless they cover all. */
 function currentMuteOf({ definition }: RuleResource, nowMs: number) {
-  const started = (z.array(muteWindowSchema).safeParse(definition['mutes']).data ?? []).flatMap(({ from, ...mute }) =>
+  const started = (z.array(ignoringUnknownFields(muteWindowSchema)).safeParse(definition['mutes']).data ?? []).flatMap(({ from, ...mute }) =>
     from === undefined || Date.parse(from) <= nowMs + CLOCK_MARGIN_MS ? [mute] : [],
   );
   const forAll = mutesAt(started, undefined, nowMs);

@@ -15,6 +15,7 @@ import { toPublicEvidence } from '../../../core/alerts/public-view.ts';
 import { type Rule, ruleSchema } from '../../../core/detection/rules/rule.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import { successResult } from '../../../core/result.ts';
+import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import type { Actor } from '../../actor.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
@@ -144,7 +145,7 @@ export async function loadAlertCapXml(
     zones: zones.map((zone) => zone.id),
   };
   // The rule may not parse if another release raised the alert.
-  const known = ruleSchema.safeParse(alert.rule).data;
+  const known = ignoringUnknownFields(ruleSchema).safeParse(alert.rule).data;
   return successResult(buildAlertCapXml({ transition, earlier: transitions.slice(0, -1) }, known, sender));
 }
 

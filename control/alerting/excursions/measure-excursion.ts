@@ -5,6 +5,7 @@
 import { evaluateRate, type RateState } from '../../../core/detection/kinds/rate.ts';
 import { deviceRuleSchema } from '../../../core/detection/rules/rule.ts';
 import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
+import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import { readExtremeReading } from '../../../platform/postgres/readings/extreme-reading.ts';
 import {
   listSeries,
@@ -165,7 +166,7 @@ async function findPeakRate(
   series: NamedSeries & { readonly fromUs: number },
   convert: (value: number) => number,
 ): Promise<Peak> {
-  const rule = deviceRuleSchema.safeParse({ ...Object(alert.rule), version: outline.raise.rule_version }).data;
+  const rule = ignoringUnknownFields(deviceRuleSchema).safeParse({ ...Object(alert.rule), version: outline.raise.rule_version }).data;
   if (rule?.kind !== 'rate') return null;
   const { name: metric, device } = series;
   const warmedUp = { ...series, fromUs: series.fromUs - 2 * rule.over_s * 1e6 };

@@ -2,6 +2,7 @@ import type { Pool } from 'pg';
 import { ruleSchema, type QuorumRule, type Rule } from '../../../core/detection/rules/rule.ts';
 import { inputMetricsOf, VERTICAL_VELOCITY } from '../../../core/detection/signal/geophone.ts';
 import { RuleIndex, type RuleTargetDevice } from '../../../core/detection/engine/rule-index.ts';
+import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import { TtlCache } from '../../ttl-cache.ts';
 import { RULES_WITH_EXTENSIONS_SQL } from './rule-extensions.ts';
 
@@ -60,7 +61,7 @@ export async function loadActiveRules(database: Pool): Promise<readonly Rule[]> 
        FROM ${RULES_WITH_EXTENSIONS_SQL} ORDER BY id, version DESC) newest WHERE enabled`,
   );
   return rows.flatMap(({ definition }) => {
-    const parsed = ruleSchema.safeParse(definition);
+    const parsed = ignoringUnknownFields(ruleSchema).safeParse(definition);
     return parsed.success ? [parsed.data] : [];
   });
 }

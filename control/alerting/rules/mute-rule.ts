@@ -4,6 +4,7 @@ import type { MuteRequest } from '../../../contracts/operations/rules.ts';
 import { muteWindowSchema, type MuteWindow } from '../../../core/detection/rules/active-hours.ts';
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import { successResult } from '../../../core/result.ts';
+import { keepingUnknownFields } from '../../../core/unknown-fields.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { changeRegistry, type RegistryWriteResult } from '../../change-registry.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
@@ -66,9 +67,9 @@ async function changeMutes(
     const rule = await findEditableRule(client, actor, id);
     if (!rule.ok) return rule;
     const { definition, version, enabled } = rule.value;
-    const before = z.array(muteWindowSchema).safeParse(definition['mutes'] ?? []).data ?? [];
+    const before = z.array(keepingUnknownFields(muteWindowSchema)).safeParse(definition['mutes'] ?? []).data ?? [];
     const { mutes, result } = await change(client, before);
-    const changed = ruleSchema.safeParse({ ...definition, version, enabled, mutes });
+    const changed = keepingUnknownFields(ruleSchema).safeParse({ ...definition, version, enabled, mutes });
     if (!changed.success) {
       return errorOutcome('schema-invalid', `the rule ${id} would become invalid: ${z.prettifyError(changed.error)}`);
     }

@@ -1,6 +1,7 @@
 import type { Pool } from 'pg';
 import type { TriggerRuleWithMetrics } from '../../../core/detection/rules/earthquake-fields.ts';
 import { ruleSchema, type QuorumRule, type Rule } from '../../../core/detection/rules/rule.ts';
+import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import type { ZoneScope } from '../../zone-scope.ts';
 import { readMetricsInScope } from './rule-references.ts';
 import { RULES_WITH_EXTENSIONS_SQL } from './rule-extensions.ts';
@@ -23,7 +24,7 @@ export async function loadQuorumTriggerRules(
      FROM ${RULES_WITH_EXTENSIONS_SQL} WHERE id = ANY($1) ORDER BY id, version DESC`,
     [triggers],
   );
-  const candidates = [...given, ...rows.flatMap(({ definition }) => ruleSchema.safeParse(definition).data ?? [])];
+  const candidates = [...given, ...rows.flatMap(({ definition }) => ignoringUnknownFields(ruleSchema).safeParse(definition).data ?? [])];
   const sources: TriggerRuleWithMetrics[] = [];
   for (const id of new Set(triggers)) {
     const rule = candidates.find((candidate) => candidate.id === id);

@@ -2,6 +2,7 @@ import type { Pool } from 'pg';
 import { z } from 'zod';
 import type { ReportDevice } from '../../../contracts/api/records.ts';
 import { muteWindowSchema } from '../../../core/detection/rules/active-hours.ts';
+import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 
 interface VersionRow {
   readonly id: string;
@@ -27,7 +28,7 @@ export async function listMutes(
 ): Promise<ReportDevice['mutes']> {
   const { rows } = await database.query<VersionRow>(MUTED_VERSIONS, [ruleIds]);
   const parts = rows.flatMap((row) =>
-    (z.array(muteWindowSchema).safeParse(row.mutes).data ?? [])
+    (z.array(ignoringUnknownFields(muteWindowSchema)).safeParse(row.mutes).data ?? [])
       .filter(({ devices }) => devices === undefined || devices.includes(device))
       .map(({ from, until }) => ({
         rule: row.id,

@@ -106,12 +106,13 @@ export async function changeChannel(
     ];
     const compared = diffFields<AuditedFields>(was, is);
     if (compared === undefined) return successResult({ result: { id, secret: null }, audit: [] });
-    const { settings, sealed } = encryptChannelConfiguration(keyRing, id, next);
+    // Unchanged settings stay as they are stored, with any fields of a later release.
+    const columns = next === old ? undefined : encryptChannelConfiguration(keyRing, id, next);
     // Clear the failure state: it described the old settings.
     await client.query(
-      `UPDATE channels SET name = $2, settings = $3, sealed = $4, disabled = $5, failing_since = NULL, failure = NULL,
-         zones = $6, needs_review = $7, version = version + 1 WHERE id = $1`,
-      [id, is.name, settings, sealed, is.disabled, is.zones, is.needs_review],
+      `UPDATE channels SET name = $2, settings = coalesce($3, settings), sealed = coalesce($4, sealed), disabled = $5,
+         failing_since = NULL, failure = NULL, zones = $6, needs_review = $7, version = version + 1 WHERE id = $1`,
+      [id, is.name, columns?.settings, columns?.sealed, is.disabled, is.zones, is.needs_review],
     );
     await client.query(
       `UPDATE deliveries SET due_at = least(due_at, now()) WHERE channel_id = $1 AND state = 'waiting' AND attempts > 0`,

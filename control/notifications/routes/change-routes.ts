@@ -75,10 +75,15 @@ export async function changeRoute(
     const was: AuditedFields = { ...before.route, disabled: before.disabled };
     const compared = diffFields<AuditedFields>(was, { ...withRemovedAsNull(was, route), disabled });
     if (compared === undefined) return successResult({ result: before, audit: [] });
-    await client.query(
-      `UPDATE routes SET (reach, disabled, ${ROUTE_VALUE_COLUMNS}) = ($2, $3, $4, $5, $6, $7, $8), version = version + 1 WHERE id = $1`,
-      [id, reach, disabled, ...serialiseRoute(route)],
-    );
+    await client.query('UPDATE routes SET disabled = $2, version = version + 1 WHERE id = $1', [id, disabled]);
+    // Disabling or enabling leaves the stored definition alone, with any fields of a later release.
+    if (change.route !== undefined) {
+      await client.query(`UPDATE routes SET (reach, ${ROUTE_VALUE_COLUMNS}) = ($2, $3, $4, $5, $6, $7) WHERE id = $1`, [
+        id,
+        reach,
+        ...serialiseRoute(route),
+      ]);
+    }
     return successResult({
       result: { id, route, reach, disabled, version: before.version + 1 },
       audit: [{ action: 'route.change', subject: routeAuditSubject(id), ...compared }],

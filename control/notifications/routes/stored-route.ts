@@ -1,5 +1,6 @@
 import type { Pool } from 'pg';
 import { notificationRouteSchema, type NotificationRoute } from '../../../contracts/operations/routes.ts';
+import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
 import { routeVisibleSql } from './route-scope.ts';
 
@@ -29,6 +30,7 @@ export const ROUTE_COLUMNS =
  * release 0.2.0 may have replaced it.
  */
 const TAG_FILTER_PLACEHOLDER = '(device tags need a newer release)';
+const tagFilterSchema = notificationRouteSchema.pick({ tags: true, rules: true }).strip();
 
 export function parseRouteRow({
   definition,
@@ -38,12 +40,13 @@ export function parseRouteRow({
   acknowledge_by_link,
   ...row
 }: RouteRow): StoredRoute {
-  const stored = notificationRouteSchema.parse(definition);
+  const stored = ignoringUnknownFields(notificationRouteSchema).parse(definition);
   const { rules, ...withoutRules } = stored;
+  const hasTags = tag_filter && rules?.join() === TAG_FILTER_PLACEHOLDER;
   return {
     ...row,
     route: {
-      ...(tag_filter && rules?.join() === TAG_FILTER_PLACEHOLDER ? { ...withoutRules, ...tag_filter } : stored),
+      ...(hasTags ? { ...withoutRules, ...tagFilterSchema.parse(tag_filter) } : stored),
       all_clear,
       ...(typeof min_intensity === 'number' && { min_intensity }),
       ...(acknowledge_by_link === true && { acknowledge_by_link }),

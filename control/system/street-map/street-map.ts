@@ -1,6 +1,7 @@
 import type { Pool } from 'pg';
 import { streetMapOrigins, streetMapSchema, type StreetMap } from '../../../contracts/api/street-map.ts';
 import { failureResult, successResult } from '../../../core/result.ts';
+import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import { checkAllZonesAccess, type Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import type { Outcome } from '../../outcome.ts';
@@ -9,7 +10,7 @@ import type { DatabaseStore } from '../../stores.ts';
 /** Null if no street map is set, or this release cannot read the setting. */
 export async function loadStreetMap(database: Pick<Pool, 'query'>): Promise<StreetMap | null> {
   const { rows } = await database.query<{ definition: unknown }>('SELECT definition FROM street_map');
-  return streetMapSchema.safeParse(rows[0]?.definition).data ?? null;
+  return ignoringUnknownFields(streetMapSchema).safeParse(rows[0]?.definition).data ?? null;
 }
 
 /** @param map null returns to the offline map */

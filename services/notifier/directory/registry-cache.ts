@@ -8,11 +8,12 @@ import type { ZoneArea } from '../../../core/geo/zone-area.ts';
 import { ZoneOutline } from '../../../core/geo/zone-outline.ts';
 import { GATEWAY_OFFLINE_AFTER_MS } from '../../../core/health/gateways.ts';
 import type { NamedPlace } from '../../../core/places/place.ts';
+import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readDevices, readNamedPlaces, readRuleRecords } from '../../../platform/redis/read-projection.ts';
 
-const mutesSchema = z.looseObject({ mutes: z.array(muteWindowSchema).min(1) });
+const mutesSchema = z.looseObject({ mutes: z.array(ignoringUnknownFields(muteWindowSchema)).min(1) });
 
 export interface CachedRule {
   readonly json: string;
@@ -131,6 +132,6 @@ export class NotifierRegistryCache {
     const known = this.rules.get(id);
     if (known?.json === json) return known;
     const definition: unknown = JSON.parse(json);
-    return { json, definition, rule: ruleSchema.safeParse(definition).data };
+    return { json, definition, rule: ignoringUnknownFields(ruleSchema).safeParse(definition).data };
   }
 }

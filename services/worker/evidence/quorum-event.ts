@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { Evidence } from '../../../core/alerts/alert.ts';
 import { quorumRuleSchema, type QuorumRule } from '../../../core/detection/rules/rule.ts';
 import type { Position } from '../../../core/geo/position.ts';
+import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import type { StoredAlert } from '../../../control/alerting/alerts/stored-alert.ts';
 import type { TimeSpanMs } from './evidence-reader.ts';
 
@@ -37,7 +38,7 @@ export function quorumEventOf({
   lon,
 }: StoredAlert): QuorumAlertEvent | undefined {
   if (kind !== 'quorum') return undefined;
-  const rule = quorumRuleSchema.safeParse({ ...Object(definition), version: evidence.rule_version }).data;
+  const rule = ignoringUnknownFields(quorumRuleSchema).safeParse({ ...Object(definition), version: evidence.rule_version }).data;
   const votes = evidence.readings
     .map(({ device, time_us: timeUs }) => ({ device, ms: timeUs / 1000 }))
     .sort((a, b) => a.ms - b.ms);

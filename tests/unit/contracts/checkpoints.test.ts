@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { serialiseDetectionCheckpoint, parseDetectionCheckpoint } from '../../../contracts/redis/detect-checkpoint.ts';
 import { serialiseQuorumStates, parseQuorumCheckpoint } from '../../../contracts/redis/quorum-checkpoint.ts';
 import { damageEach } from '../../support/damaged-records.ts';
+import { withUnknownFields } from '../../support/unknown-fields.ts';
 
 const US = 1_795_252_273_000_000;
 const metrics = { level: { newestUs: US, beyondSinceUs: US - 1, withinSinceUs: US - 2, alarmed: true } };
@@ -130,4 +131,14 @@ test('a kept trigger without a status is actual, and one of a change stays one',
 test('the clock of a device is found where it has been stored', () => {
   const { clocks } = parseDetectionCheckpoint({ 'clock:gauge-1': `["print",7,${US}]` });
   assert.deepEqual(clocks, new Map([['gauge-1', { key: 'print', nonce: 7, createdUs: US }]]));
+});
+
+test('unknown fields in a checkpoint are ignored at every level', () => {
+  for (const [state] of STATES) {
+    assert.deepEqual(readState(withUnknownFields(state, ['metrics', 'samples', 'values', 'inputs'])), readState(state));
+  }
+  const { clocks } = parseDetectionCheckpoint({ 'clock:gauge-1': `["print",7,${US},9]`, 'later:gauge-1': '{}' });
+  assert.equal(clocks?.get('gauge-1')?.nonce, 7);
+  const { states } = parseQuorumCheckpoint({ 'state:quake': JSON.stringify(withUnknownFields(QUORUM, ['falseTriggers'])) });
+  assert.deepEqual(states.get('quake'), QUORUM);
 });

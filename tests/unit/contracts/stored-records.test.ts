@@ -23,6 +23,7 @@ import { parseSecurityEvent } from '../../../contracts/redis/security-event.ts';
 import { parseSourceBlockChange, parseSourceBlockRecord } from '../../../contracts/redis/source-block.ts';
 import { serialiseTriggerLogEntry, parseTriggerLogEntry } from '../../../contracts/redis/trigger.ts';
 import { damageEach } from '../../support/damaged-records.ts';
+import { withUnknownFields } from '../../support/unknown-fields.ts';
 
 const US = 1_795_252_273_000_000;
 const MS = US / 1000;
@@ -206,6 +207,15 @@ for (const [name, parse, record, optional] of RECORDS) {
     );
   });
 }
+
+test('unknown fields in a record are ignored at every level', () => {
+  for (const [name, parse, record] of RECORDS) {
+    const later = Array.isArray(record) ? [...record, 9] : withUnknownFields(record, ['keys', 'metrics', 'detail']);
+    // A pack is not copied, so its unknown fields stay.
+    const { later: _kept, ...known } = read(parse, later) as { later?: unknown };
+    assert.deepEqual(known, read(parse, record), name);
+  }
+});
 
 test('a zone has a name and an area, which nobody reads before it is needed', () => {
   const zone = { id: 'harbour', name: 'The harbour', area: 7 };

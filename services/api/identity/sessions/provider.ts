@@ -62,7 +62,7 @@ export interface OidcProviderOptions {
 }
 
 /** Values that the provider's callback must match, stored in the browser that started the sign-in. */
-export const oidcChecksSchema = z.strictObject({
+export const oidcChecksSchema = z.object({
   state: z.string(),
   nonce: z.string(),
   verifier: z.string(),

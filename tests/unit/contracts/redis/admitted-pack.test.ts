@@ -74,7 +74,6 @@ test('an entry of the log without a pack is none, and who sent a pack is always 
     { value: [{}] },
     { sum: [1, 2] },
     { sum: ['1'] },
-    { more: 1 },
   ]) {
     const damaged = { ...(JSON.parse(good) as object), ...wrong };
     assert.equal(parseAdmittedPack(JSON.stringify(damaged)), undefined, JSON.stringify(wrong));
