@@ -55,7 +55,7 @@ export function parseTransition(json: string): Transition | undefined {
 
 /**
  * A transition as published over Redis Pub/Sub. `previous` is the cursor of the preceding entry, which lets subscribers
- * detect a missed message; workers of version 0.1 omit it.
+ * detect a missed message.
  */
 export const publishedTransitionSchema = transitionSchema.extend({
   type: z.literal('alert'),

@@ -6,8 +6,7 @@ import type { PackColumns } from '../../core/telemetry/chunk/pack-columns.ts';
  * device, and readers add that many microseconds to the relative readings: `17 all` shifts every reading, and `17
  * 0,2,5` only those indexes.
  *
- * The number is outside the pack because the pack is encoded before admission, and because version 0.1 workers ignore
- * unknown entry fields.
+ * The number is outside the pack because the pack is encoded before admission.
  */
 export const TIME_OFFSET_FIELD = 'own_times';
 

@@ -1,7 +1,15 @@
 import { existsSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { SERVICES } from '../../contracts/services.ts';
 import { CommandFailure } from '../../runtime/process/failure.ts';
+import { findCommit, buildRelease } from '../../testbed/releases/build-release.ts';
+
+/** Resolves `--release` to a built checkout. A release's name or a commit is built from the Git history. */
+export async function resolveReleaseOption(release: string): Promise<string> {
+  if (existsSync(release)) return release;
+  if ((await findCommit(release)) !== undefined) return dirname(await buildRelease(release));
+  throw new CommandFailure(`--release ${release} is not a folder, nor a release or commit in this clone's history.`);
+}
 
 /** Finds the compiled services in a built checkout of any release. */
 export function findCompiledTree(checkout: string): string {

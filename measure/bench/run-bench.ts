@@ -6,7 +6,7 @@ import { PROBLEM_PREFIX, type Bench } from './bench.ts';
 import { parseBenchOptions, type BenchOptions } from './bench-options.ts';
 import { openBenchFolder } from './bench-folder.ts';
 import { BENCHES, findBench } from './benches.ts';
-import { findCompiledTree } from './find-compiled-tree.ts';
+import { findCompiledTree, resolveReleaseOption } from './find-compiled-tree.ts';
 import { compiledProgramPath } from '../../runtime/settings/compiled.ts';
 import { parseStackSettings } from '../../runtime/settings/settings.ts';
 import { runMain } from '../../runtime/process/failure.ts';
@@ -34,7 +34,8 @@ function createAllBench(options: BenchOptions): Pick<Bench, 'run'> {
 
 /** Runs one benchmark, or all, and checks the pass thresholds. Only the result goes to stdout. */
 await runMain(async () => {
-  const options = parseBenchOptions(process.argv, BENCHES);
+  const given = parseBenchOptions(process.argv, BENCHES);
+  const options = { ...given, release: given.release && (await resolveReleaseOption(given.release)) };
   const bench = options.bench === 'all' ? createAllBench(options) : findBench(options.bench);
   const settings = parseStackSettings(process.env);
   const stop = createShutdownSignal();

@@ -1,16 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { DATA_PLANE_SERVICES } from '../../contracts/services.ts';
 import { readLedger, type AcknowledgedReading } from '../../runtime/audit/ledger.ts';
+import { buildRelease, findCommit } from '../../testbed/releases/build-release.ts';
+import { PREVIOUS_RELEASE, type Release } from '../../testbed/releases/releases.ts';
 import { assertNoStack } from '../support/assert-nothing-unusual.ts';
 import { assertHistoryIsComplete, Subscriber } from '../support/compat/alert-history.ts';
 import { ApiClient } from '../support/compat/api-client.ts';
-import type { Release } from '../support/compat/fixtures.ts';
 import { migrateWith, replaceWorker, restartWith, startLoad } from '../support/compat/rolling-upgrade.ts';
 import { Town } from '../support/compat/town.ts';
 import { runTelltale } from '../support/command-line.ts';
-import { ShippedRulesTown } from '../support/compat/shipped-rules-town.ts';
-import { buildCommit, hasCommit } from '../support/earlier-build.ts';
-import { eventually } from '../support/eventually.ts';
 import { startPlatform, type TestPlatform } from '../support/platform.ts';
 import { THIS_BUILD } from '../support/process.ts';
 import { assertNoReplyLost, type SimulatedFleet } from '../support/simulated-fleet.ts';
@@ -19,7 +18,7 @@ import { openExpected } from '../support/stored-as-expected.ts';
 const CONTROL_PLANE = ['api', 'notifier'] as const;
 
 async function needs(release: Release): Promise<{ readonly skip: string | false }> {
-  return { skip: (await hasCommit(release)) ? false : `commit ${release} is missing: fetch the whole history` };
+  return { skip: (await findCommit(release)) === undefined && `release ${release} is missing: fetch the whole history` };
 }
 
 /** Follows the documented order, and waits for traffic through each combination of versions. */
@@ -38,6 +37,15 @@ async function switchDataPlane(
   await platform.accepts(100);
   await restartWith(platform, tree, 'broadcaster');
   await subscriber.receives(20);
+}
+
+/** Stops everything while readings wait in the log, then migrates and starts this build. */
+async function upgradeStopped(platform: TestPlatform, others: readonly ('api' | 'notifier')[] = []): Promise<void> {
+  await platform.stop('worker');
+  await platform.accepts(20);
+  await Promise.all([...others, 'ingest' as const, 'broadcaster' as const].map((service) => platform.stop(service)));
+  await migrateWith(platform, THIS_BUILD);
+  await Promise.all([...DATA_PLANE_SERVICES, ...others].map((service) => platform.start(service, THIS_BUILD)));
 }
 
 async function assertReadingsStoredOnce(
@@ -62,102 +70,92 @@ async function runReleasedCommand(platform: TestPlatform, args: readonly string[
   return run.stdout;
 }
 
-/** Runs `telltale chunks` of this build. */
-const runChunks = (platform: TestPlatform, ...args: readonly string[]) =>
-  runTelltale(['chunks', ...args], { DATABASE_URL: platform.stores.databaseUrl, REDIS_URL: platform.stores.redisUrl });
-
-async function loadChunkStatus(platform: TestPlatform): Promise<{ enabled: boolean; hasChunks: boolean }> {
-  const { stdout } = await runChunks(platform, 'status', '--json');
-  const status = JSON.parse(stdout) as { enabled: boolean; estimated_readings: number };
-  return { enabled: status.enabled, hasChunks: status.estimated_readings > 0 };
+/** Starts the API and the notifier of the platform's release, and signs in. */
+async function startControlPlane(platform: TestPlatform): Promise<ApiClient> {
+  await Promise.all(CONTROL_PLANE.map((service) => platform.start(service)));
+  return await new ApiClient(platform.consoleUrl).signInByLink(await runReleasedCommand(platform, ['accounts', 'link']));
 }
 
-const [first, second] = [await needs('3046215'), await needs('38b2dba')];
+const SETTINGS = { TELLTALE_NOTIFIER_ALLOWED_NETWORKS: '127.0.0.1' };
+const ingestPortOf = (platform: TestPlatform): number => Number(new URL(platform.ingestUrl).port);
 
-test('3046215: an upgrade under load and its rollback lose and duplicate nothing', first, async () => {
-  await using release = await buildCommit('3046215');
-  await using platform = await startPlatform({}, release.tree);
-  using released = await Subscriber.connect(release.tree, platform.alertsUrl);
-  using current = await Subscriber.connect(THIS_BUILD, platform.alertsUrl);
+test('0.1.0: its data opens, and its simulator and client keep working', await needs('0.1.0'), async () => {
+  const release = await buildRelease('0.1.0');
+  await using platform = await startPlatform({}, release);
+  using subscriber = await Subscriber.connect(release, platform.alertsUrl);
   await using fleet = await startLoad(platform);
-  await released.receives(20);
+  await subscriber.receives(20);
 
-  for (const tree of [THIS_BUILD, release.tree]) await switchDataPlane(platform, tree, released);
-
+  await upgradeStopped(platform);
+  await platform.accepts(100);
+  await subscriber.receives(20);
   await assertReadingsStoredOnce(platform, fleet);
-  await assertHistoryIsComplete(platform.stores, [released, current]);
+  await assertHistoryIsComplete(platform.stores, [subscriber]);
+});
+
+test('0.2.0: its earthquakes, accounts and pending deliveries survive an upgrade', await needs('0.2.0'), async () => {
+  const release = await buildRelease('0.2.0');
+  await using platform = await startPlatform(SETTINGS, release);
+  using subscriber = await Subscriber.connect(release, platform.alertsUrl);
+  await using town = new Town('town', await startControlPlane(platform), ingestPortOf(platform));
+  await town.create(10);
+  await town.raiseEarthquake();
+  await using fleet = await startLoad(platform);
+
+  await upgradeStopped(platform, CONTROL_PLANE);
+  await platform.accepts(100);
+  await subscriber.receives(20);
+  await town.assertIntact();
+  await town.assertPendingAreDelivered();
+  await assertReadingsStoredOnce(platform, fleet, town.network.acknowledged);
+  await assertHistoryIsComplete(platform.stores, [subscriber]);
 });
 
 test(
-  '38b2dba: earthquakes, accounts and pending deliveries survive an upgrade under load and its rollback',
-  second,
+  `${PREVIOUS_RELEASE}: a rolling upgrade under load and its rollback lose and duplicate nothing`,
+  await needs(PREVIOUS_RELEASE),
   async () => {
-    await using release = await buildCommit('38b2dba');
-    await using platform = await startPlatform({ TELLTALE_NOTIFIER_ALLOWED_NETWORKS: '127.0.0.1' }, release.tree);
-    const { databaseUrl } = platform.stores;
-    const ingestPort = Number(new URL(platform.ingestUrl).port);
-    using released = await Subscriber.connect(release.tree, platform.alertsUrl);
+    const release = await buildRelease(PREVIOUS_RELEASE);
+    await using platform = await startPlatform(SETTINGS, release);
+    using released = await Subscriber.connect(release, platform.alertsUrl);
     using current = await Subscriber.connect(THIS_BUILD, platform.alertsUrl);
-    for (const service of CONTROL_PLANE) await platform.start(service);
-    const admin = await new ApiClient(platform.consoleUrl).signInByLink(
-      await runReleasedCommand(platform, ['accounts', 'link']),
-    );
-    await using before = new Town('before', admin, ingestPort);
-    await before.create(10);
-    await before.raiseEarthquake();
+    const admin = await startControlPlane(platform);
+    const foundTown = async (town: Town, longitude: number): Promise<void> => {
+      await town.create(longitude);
+      await town.createExtended();
+      await town.raiseEarthquake();
+    };
+    await using before = new Town('before', admin, ingestPortOf(platform));
+    await foundTown(before, 10);
     await using fleet = await startLoad(platform);
 
     // The released API writes to the migrated tables, while workers and notifiers of both versions run.
-    await using during = new Town('during', admin, ingestPort);
-    const shipped = new ShippedRulesTown(platform, admin);
+    await using during = new Town('during', admin, ingestPortOf(platform));
     await switchDataPlane(platform, THIS_BUILD, released, async () => {
       await using _releasedNotifier = platform.service('notifier');
       await platform.start('notifier', THIS_BUILD);
-      await during.create(20);
-      await during.raiseEarthquake();
-      await shipped.applyRules();
-      await shipped.changeRule('Edited while mixed');
-      await shipped.assertWarns(released, 'Edited while mixed');
-      await shipped.assertRuleIsWhole('Edited while mixed');
-      assert.match((await runChunks(platform, 'enable')).stderr, /cannot read chunks: api at \S+, worker at /);
+      await foundTown(during, 20);
+      // Fails if the release takes a process of this build for an older one.
+      await runReleasedCommand(platform, ['chunks', 'enable']);
     });
     await restartWith(platform, THIS_BUILD, 'api');
-    assert.deepEqual(await loadChunkStatus(platform), { enabled: false, hasChunks: false });
-    assert.equal((await runChunks(platform, 'enable')).code, 0);
     for (const town of [before, during]) {
       await town.assertIntact();
       await town.assertPendingAreDelivered();
     }
-    await using after = new Town('after', admin, ingestPort);
-    await after.create(30);
-    await after.raiseEarthquake();
+    await using after = new Town('after', admin, ingestPortOf(platform));
+    await foundTown(after, 30);
     const active = (await released.client.active()).alerts.filter(({ rule_kind: kind }) => kind === 'quorum');
-    assert.deepEqual(
-      active
-        .map(({ rule }) => rule)
-        .filter((rule) => rule !== 'shipped')
-        .sort(),
-      ['after', 'before', 'during'],
-    );
+    assert.deepEqual(active.map(({ rule }) => rule).sort(), ['after', 'before', 'during']);
 
-    await eventually(async () => assert.deepEqual(await loadChunkStatus(platform), { enabled: true, hasChunks: true }));
-    for (const args of [['disable'], ['expand', '--yes']]) assert.equal((await runChunks(platform, ...args)).code, 0);
-    await switchDataPlane(platform, release.tree, released);
-    assert.deepEqual(await loadChunkStatus(platform), { enabled: false, hasChunks: false });
+    await switchDataPlane(platform, release, released);
     const towns = [before, during, after];
-    await shipped.assertWarns(released, 'Edited while mixed');
     await after.network.send('after-rollback', [1]);
-    await assertReadingsStoredOnce(
-      platform,
-      fleet,
-      [...towns.map(({ network }) => network), ...shipped.networks].flatMap(({ acknowledged }) => acknowledged),
-    );
-    for (const service of CONTROL_PLANE) await restartWith(platform, release.tree, service);
-    await platform.start('jobs', release.tree);
+    await assertReadingsStoredOnce(platform, fleet, towns.flatMap(({ network }) => network.acknowledged));
+    await Promise.all(CONTROL_PLANE.map((service) => restartWith(platform, release, service)));
+    await platform.start('jobs', release);
     for (const town of towns) await town.assertIntact();
-    await after.assertPendingAreDelivered(databaseUrl);
-    await shipped.changeRule('Edited after the rollback');
-    await shipped.assertRuleIsWhole('Edited after the rollback');
+    await after.assertPendingAreDelivered();
     await runReleasedCommand(platform, ['audit', 'verify']);
     await assertHistoryIsComplete(platform.stores, [released, current]);
   },

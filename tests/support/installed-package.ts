@@ -5,6 +5,7 @@ import { mkdir, mkdtemp, readdir, readFile, rm, symlink, utimes, writeFile } fro
 import { dirname, join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { z } from 'zod';
+import { VERSION } from '../../platform/version.ts';
 import { startProcess } from '../../runtime/process/running-process.ts';
 import { endWithTests } from './end-with-tests.ts';
 import { eventually } from './eventually.ts';
@@ -46,6 +47,7 @@ export class InstalledPackage {
     const env = outsideEnvironment(await findPlatformPorts());
     const program = join(cwd, 'node_modules', '.bin', 'telltale');
     const telltale = async (...args: readonly string[]) => (await run(program, args, { cwd, env })).stdout.trim();
+    assert.equal(await telltale('--version'), VERSION);
     const platform = await startProcess({
       name: 'telltale start',
       // What npx runs, which would keep our signal to itself.

@@ -1,28 +1,35 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { cp, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { z } from 'zod';
+import { RELEASES } from '../../../testbed/releases/releases.ts';
 import { runAdmin, runDeadLetters, runTelltale } from '../../support/command-line.ts';
-import { fixturePath, loadFixture, RELEASES } from '../../support/compat/fixtures.ts';
+import { fixturePath, loadFixture, recordFixture, releasesSince } from '../../support/compat/fixtures.ts';
 import { eventually } from '../../support/eventually.ts';
 import { HookReceiver } from '../../support/hook-receiver.ts';
 import { openNotifying } from '../../support/notifying.ts';
 import { startWorkerProcess } from '../../support/worker-process.ts';
 
-const commandSchema = z.strictObject({
-  program: z.enum(['telltale', 'admin', 'dlq']),
-  /** `{api-key}` and `{id}` are the last ones printed; `{alert}` is an active alert. */
-  args: z.array(z.string()),
-  /** Left out where it depends on the machine. */
+const RESULTS = 'command-results.json.gz';
+const resultSchema = z.strictObject({
+  /** Left out where the result depends on the machine, or an earlier release has recorded it. */
   code: z.int().optional(),
   /** Paths of the fields in the printed JSON. */
   keys: z.array(z.string()).optional(),
 });
-/** Each release continues from the state that the one before has left. */
-const commands = RELEASES.flatMap(
-  (release) => z.object({ commands: z.array(commandSchema) }).parse(loadFixture(release, 'commands.json')).commands,
+type Result = z.infer<typeof resultSchema>;
+
+/**
+ * Each release continues from the state that the one before has left. `{api-key}` and `{id}` are the last ones printed;
+ * `{alert}` is an active alert.
+ */
+const lines = RELEASES.flatMap((release) => readFileSync(fixturePath(release, 'commands.txt'), 'utf8').trim().split('\n'));
+/** By index into `lines`. */
+const recordings = releasesSince('0.1.0').map((release) =>
+  z.record(z.string(), resultSchema).parse(loadFixture(release, RESULTS)),
 );
 const PROGRAMS = { telltale: runTelltale, admin: runAdmin, dlq: runDeadLetters } as const;
 
@@ -43,29 +50,33 @@ test('every released command and option exits as it did, and prints at least the
   const project = process.cwd();
   const folder = await mkdtemp(join(tmpdir(), 'telltale-earlier-'));
   const values: Record<string, string | undefined> = { '{alert}': alert };
+  const unrecorded: Record<number, Result> = {};
   try {
     for (const release of RELEASES) await cp(fixturePath(release, 'files'), folder, { recursive: true });
     process.chdir(folder);
     await writeFile('siren.json', (await readFile('siren.json', 'utf8')).replace('{receiver}', receiver.url));
-    for (const { program, args, code, keys } of commands) {
-      const line = `${program} ${args.join(' ')}`;
-      const run = await PROGRAMS[program](
-        args.map((word) => values[word] ?? word),
-        settings,
-      );
+    for (const [index, line] of lines.entries()) {
+      const [program, ...args] = line.split(' ').map((word) => values[word] ?? word);
+      const run = await PROGRAMS[z.enum(['telltale', 'admin', 'dlq']).parse(program)](args, settings);
+      const results = recordings.flatMap((recording) => recording[index] ?? []);
+      const code = results[0]?.code;
       if (code !== undefined) assert.equal(run.code, code, `${line}: ${run.stderr}`);
       values['{api-key}'] = /tt_([^_]+)_/.exec(run.stdout)?.[1] ?? values['{api-key}'];
       values['{id}'] = /"id":"([^"]+)"/.exec(run.stdout)?.[1] ?? values['{id}'];
-      if (keys === undefined) continue;
-      const printed = listKeys(JSON.parse(run.stdout));
+      const keys = results.flatMap((result) => result.keys ?? []);
+      const printed = args.includes('--json') && run.stdout !== '' ? listKeys(JSON.parse(run.stdout)) : [];
       assert.deepEqual(
         keys.filter((key) => !printed.includes(key)),
         [],
         line,
       );
+      const added = [...new Set(printed)].filter((key) => !keys.includes(key));
+      if (results.length === 0) unrecorded[index] = { code: run.code ?? undefined, keys: added };
+      else if (code !== undefined && added.length > 0) unrecorded[index] = { keys: added };
     }
   } finally {
     process.chdir(project);
     await rm(folder, { recursive: true });
   }
+  recordFixture(RESULTS, () => unrecorded);
 });

@@ -136,7 +136,7 @@ test('a rule that was stored before goes on, and doctor warns of it', async () =
   await stores.database.query(`DELETE FROM rules WHERE id = 'old'`);
 });
 
-const [SHAKING, RELEASED_QUORUM] = loadFixture('38b2dba', 'files/earthquake.json') as readonly [{ id: string }, object];
+const [SHAKING, RELEASED_QUORUM] = loadFixture('0.2.0', 'files/earthquake.json') as readonly [{ id: string }, object];
 
 test('doctor flags an earthquake rule of an earlier release without failing, and its fixes silence it', async () => {
   const runDoctor = async () => {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
+import { VERSION } from '../../../platform/version.ts';
 import { Authenticator } from '../../support/authenticator.ts';
 import {
   assertForEverybody,
@@ -51,6 +52,7 @@ async function fill(page: Page, fields: Readonly<Record<string, string>>, button
 
 async function signOut(page: Page): Promise<void> {
   await page.locator('header.top details.user-menu summary').click();
+  await says(page, `Telltale version ${VERSION}`);
   await press(page, 'Sign out');
   await says(page, 'Forgot password?');
 }

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { constants, readdir, readFile, readlink, stat } from 'node:fs/promises';
 import { after, before, test } from 'node:test';
 import { z } from 'zod';
+import { VERSION } from '../../../platform/version.ts';
 import { ALERT_STREAM_SUBPROTOCOL } from '../../../contracts/alerts/alert-stream.ts';
 import { SERVICE_NAMES, SERVICES } from '../../../contracts/services.ts';
 import { sumMetric } from '../../../runtime/terminal/read-metrics.ts';
@@ -91,6 +92,11 @@ test('programs that no service starts find their imports too', async () => {
   for (const program of readReport().programs.filter((path) => !started.includes(path))) {
     assert.match(await project.run('admin', ['node', `dist/${program}`, '--help']), /Usage/i, program);
   }
+});
+
+test('the command line and the metrics show the version', async () => {
+  assert.equal((await telltale('--version')).trim(), VERSION);
+  assert.ok((await readMetrics(9101)).includes(`telltale_build_info{version="${VERSION}"`));
 });
 
 test('doctor passes on a new installation, without a warning about its settings', async () => {

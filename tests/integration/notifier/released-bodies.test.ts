@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readRules } from '../../../cli/rules-file.ts';
 import { sendTestNotification } from '../../../control/notifications/channels/send-test.ts';
-import { compareJson } from '../../support/compat/compare-json.ts';
-import { fixturePath, loadFixture } from '../../support/compat/fixtures.ts';
+import { compareJson, unrecordedJson } from '../../support/compat/compare-json.ts';
+import { fixturePath, loadFixture, recordFixture, releasesSince } from '../../support/compat/fixtures.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { HookReceiver, jsonOf } from '../../support/hook-receiver.ts';
@@ -11,7 +11,10 @@ import { openNotifying } from '../../support/notifying.ts';
 import { Registry } from '../../support/registry.ts';
 import { SignedDevice } from '../../support/signed-device.ts';
 
-const PRESETS = ['standard', 'home-assistant', 'ntfy'];
+const PRESETS = ['standard', 'home-assistant', 'ntfy', 'slack', 'discord', 'teams', 'apprise'];
+const BODIES = 'webhooks.json.gz';
+/** Events that only the presets `standard` and `home-assistant` send. */
+const MACHINES_ONLY = ['exercise cleared'];
 const DEVICES = ['dev-1', 'dev-2', 'dev-3', 'dev-4'];
 const ORIGIN_US = 1_795_249_990_000_000;
 const EARTHQUAKE = {
@@ -32,12 +35,12 @@ const EARTHQUAKE = {
   },
 };
 
-test('every webhook preset sends the fields and values that 38b2dba sent, for every event', async () => {
+test('every webhook preset sends the fields and values that it sent in each release, for every event', async () => {
   await using receiver = await new HookReceiver().start();
   await using platform = await openNotifying();
   const { database } = platform.stores;
   await new Registry(database).registerDevices(DEVICES.map((id) => new SignedDevice(id).registration()));
-  await new Registry(database).applyRules(readRules(fixturePath('38b2dba', 'files/earthquake.json')));
+  await new Registry(database).applyRules(readRules(fixturePath('0.2.0', 'files/earthquake.json')));
   for (const preset of PRESETS) {
     await platform.addChannel({ kind: 'webhook', name: preset, preset, url: `${receiver.url}/${preset}/topic` });
   }
@@ -45,7 +48,7 @@ test('every webhook preset sends the fields and values that 38b2dba sent, for ev
     name: 'All',
     channels: PRESETS,
     every_channel: true,
-    // As on every route of that release.
+    // As on every route of release 0.2.0.
     all_clear: false,
     escalation: [{ after_s: 3600, to: {} }],
   });
@@ -64,12 +67,13 @@ test('every webhook preset sends the fields and values that 38b2dba sent, for ev
     'channel tested': () =>
       Promise.all(PRESETS.map(async (id) => valueOf(await sendTestNotification({ database }, ADMIN, id)))),
   };
-  const recorded = loadFixture('38b2dba', 'webhooks.json') as Readonly<Record<string, object>>;
-  assert.deepEqual(Object.keys(recorded), Object.keys(events));
+  const recordings = releasesSince('0.2.0').map((release) => loadFixture(release, BODIES));
+  const bodies: Record<string, object> = {};
   for (const [event, cause] of Object.entries(events)) {
     await cause();
-    await eventually(() => assert.equal(receiver.posts.length, Object.keys(recorded[event] ?? {}).length, event));
-    const bodies = Object.fromEntries(receiver.posts.splice(0).map((post) => [post.path, jsonOf(post)]));
-    assert.deepEqual(compareJson(recorded[event], bodies, event), []);
+    await eventually(() => assert.equal(receiver.posts.length, MACHINES_ONLY.includes(event) ? 2 : PRESETS.length, event));
+    bodies[event] = Object.fromEntries(receiver.posts.splice(0).map((post) => [post.path, jsonOf(post)]));
   }
+  for (const recorded of recordings) assert.deepEqual(compareJson(recorded, bodies, ''), []);
+  recordFixture(BODIES, () => unrecordedJson(recordings, bodies) ?? {});
 });

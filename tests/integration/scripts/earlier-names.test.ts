@@ -9,23 +9,26 @@ import { COMMANDS } from '../../../scripts/bootstrap/commands.mjs';
 import { programIn } from '../../../scripts/bootstrap/sources.mjs';
 import { parseStackSettings, stackSettingsShape } from '../../../runtime/settings/settings.ts';
 import { configurations } from '../../../services/configurations.ts';
-import { fixturePath, loadFixture, RELEASES } from '../../support/compat/fixtures.ts';
+import { RELEASES } from '../../../testbed/releases/releases.ts';
+import { fixturePath, loadFixture } from '../../support/compat/fixtures.ts';
 import { composeVariables } from '../../support/compose-file.ts';
 
 const run = promisify(execFile);
 const namesSchema = z.object({
-  npm_scripts: z.array(z.string()),
+  npm_scripts: z.array(z.string()).default([]),
   /** By npm script. */
   flags: z.record(z.string(), z.array(z.string())).default({}),
-  programs: z.array(z.string()),
+  programs: z.array(z.string()).default([]),
 });
 const releases = RELEASES.map((release) => ({ release, ...namesSchema.parse(loadFixture(release, 'names.json')) }));
 /** These ignore `--help` and start their work. */
 const WITHOUT_HELP = /^(build|check|migrate|test|dashboards|format|schema:dump|database:dump|docs:.*)$/;
 
-for (const { release, programs } of releases) {
+for (const [index, { release }] of releases.entries()) {
   test(`every setting of ${release} is known, and its example value is accepted`, () => {
-    const example = readFileSync(fixturePath(release, 'env-example.txt'), 'utf8');
+    const soFar = releases.slice(0, index + 1);
+    const programs = [...new Set(soFar.flatMap((each) => each.programs))];
+    const example = soFar.map((each) => readFileSync(fixturePath(each.release, 'env-example.txt'), 'utf8')).join('');
     const settings = parseEnv(example.replaceAll(/^#(?=[A-Z_]+=)/gm, '')) as Record<string, string>;
     const compose = composeVariables();
     const ours = Object.entries(settings).filter(([name]) => !compose.has(name));
@@ -33,7 +36,7 @@ for (const { release, programs } of releases) {
     const all = Object.fromEntries(ours);
     // A service that came later may require settings of its own.
     const services = configurations.filter(({ name }) => programs.includes(`dist/services/${name}/main.js`));
-    assert.equal(services.length, programs.filter((program) => program.startsWith('dist/services/')).length);
+    assert.equal(services.length, programs.filter((program) => /^dist\/services\/(?!gateway)/.test(program)).length);
     for (const { load } of services) load(all);
     parseStackSettings(all);
     const shapes = [...configurations.map((each) => each.settings), commandLineSettings, stackSettingsShape];

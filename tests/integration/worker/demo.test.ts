@@ -15,6 +15,7 @@ import { listPartitions } from '../../../platform/postgres/partitioned-tables.ts
 import { findReasonToSkipDemo } from '../../../runtime/demo/prepare-demo.ts';
 import { AlertStore } from '../../../services/worker/alerts/alert-store.ts';
 import { DemoDataCleaner } from '../../../services/worker/demo/demo-cleaner.ts';
+import { RELEASE_COMMITS } from '../../../testbed/releases/releases.ts';
 import { numberReading, packOf } from '../../support/admitted-packs.ts';
 import { TestAlertLog } from '../../support/alert-log.ts';
 import { runTelltale } from '../../support/command-line.ts';
@@ -37,7 +38,7 @@ const DEMO = {
 /** The user's own device, with the name and status of a simulated one. */
 const LOOKALIKE = deviceRegistration('sim-0003', { status: 'Exercise' });
 const RELEASED_RULES = valueOf(
-  parseRules(JSON.parse(execFileSync('git', ['show', '38b2dba:deploy/demo/rules.json'], { encoding: 'utf8' }))),
+  parseRules(JSON.parse(execFileSync('git', ['show', `${RELEASE_COMMITS['0.2.0']}:deploy/demo/rules.json`], { encoding: 'utf8' }))),
 );
 
 async function openStores(): Promise<WorkerStores> {

@@ -17,6 +17,23 @@ export function compareJson(recorded: unknown, current: unknown, path: string): 
   return [`${path}: ${JSON.stringify(recorded)} became ${JSON.stringify(current)}`];
 }
 
+/** What a new recording needs: the fields of `current` that no earlier one has, with placeholders for prose and times. */
+export function unrecordedJson(earlier: readonly unknown[], current: unknown): unknown {
+  const known = earlier.filter((each) => each !== undefined);
+  if (!isContainer(current)) return known.length > 0 ? undefined : toPlaceholder(current);
+  const fields = Object.entries(current).map(([name, value]) => {
+    const before = known.map((each) => (isContainer(each) ? each[name] : undefined));
+    return [name, unrecordedJson(before, value)] as const;
+  });
+  if (known.length > 0 && fields.every(([, value]) => value === undefined)) return undefined;
+  return Array.isArray(current) ? current.map((item) => unrecordedJson([], item)) : Object.fromEntries(fields);
+}
+
+function toPlaceholder(value: unknown): unknown {
+  if (PLACEHOLDERS['<time>']?.(value) === true) return '<time>';
+  return typeof value === 'string' && /\s/.test(value) ? '<text>' : value;
+}
+
 function isContainer(value: unknown): value is Readonly<Record<string, unknown>> {
   return typeof value === 'object' && value !== null;
 }

@@ -13,7 +13,7 @@ const STEP_S = 0.125;
 const QUIET_S = 15;
 const SHAKING_SAMPLES = 8;
 
-/** Stations in a ring around an epicentre, for the rules in tests/fixtures/38b2dba/files/earthquake.json. */
+/** Stations in a ring around an epicentre, for the rules in tests/fixtures/0.2.0/files/earthquake.json. */
 export class SeismicNetwork {
   readonly acknowledged: AcknowledgedReading[] = [];
   readonly #stations: { readonly device: SignedDevice; readonly apiKey: string }[] = [];
@@ -23,14 +23,14 @@ export class SeismicNetwork {
     this.#ingestPort = ingestPort;
   }
 
-  async register(api: ApiClient, name: string, longitude: number, tag = name): Promise<void> {
+  async register(api: ApiClient, name: string, longitude: number): Promise<void> {
     for (let index = 0; index < STATIONS; index += 1) {
       const device = new SignedDevice(`${name}-${index}`);
       const angle = (2 * Math.PI * index) / STATIONS;
       const coordinates = [longitude + RADIUS_DEGREES * Math.cos(angle), RADIUS_DEGREES * Math.sin(angle)];
       const { api_key: apiKey } = await api.call<{ api_key: string }>('POST', '/devices', {
         id: device.id,
-        tags: [tag],
+        tags: [name],
         position: { type: 'Point', coordinates },
         public_key: Buffer.from(device.key().publicKey).toString('base64url'),
       });
@@ -39,21 +39,19 @@ export class SeismicNetwork {
   }
 
   /** Sends enough background for the STA/LTA window, then a second of strong motion. */
-  shake(metrics = ['ground'], quietS = QUIET_S): Promise<void> {
-    const quietSamples = quietS / STEP_S;
+  shake(): Promise<void> {
+    const quietSamples = QUIET_S / STEP_S;
     const sample = (index: number): number => (index < quietSamples ? 0.001 : 0.2) * (index % 4 < 2 ? 1 : -1);
     return this.send(
-      metrics,
+      'ground',
       Array.from({ length: quietSamples + SHAKING_SAMPLES }, (_, index) => sample(index)),
     );
   }
 
   /** Every station sends these samples, ending now, and retries as a device does until they are accepted. */
-  async send(metrics: string | readonly string[], values: readonly number[]): Promise<void> {
+  async send(metric: string, values: readonly number[]): Promise<void> {
     const startS = Math.floor(Date.now() / 1000) - values.length * STEP_S;
-    const records = values.flatMap((v, index) =>
-      [metrics].flat().map((n) => ({ n, u: 'm/s2', t: startS + index * STEP_S, v })),
-    );
+    const records = values.map((v, index) => ({ n: metric, u: 'm/s2', t: startS + index * STEP_S, v }));
     const sent = this.#stations.map(async ({ device, apiKey }) => {
       await eventually(async () => {
         const reply = await send(this.#ingestPort, device.request({ apiKey, body: JSON.stringify(records) }));

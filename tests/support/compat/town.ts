@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import pg from 'pg';
 import { Webhook } from 'standardwebhooks';
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { eventually } from '../eventually.ts';
@@ -48,7 +47,7 @@ export class Town implements AsyncDisposable {
 
   async create(longitude: number): Promise<void> {
     const id = this.#name;
-    const [shaking, earthquake] = loadFixture('38b2dba', 'files/earthquake.json') as readonly object[];
+    const [shaking, earthquake] = loadFixture('0.2.0', 'files/earthquake.json') as readonly object[];
     const trigger = { ...shaking, id: `${id}-shaking`, scope: { metrics: ['ground'], tags: [id] } };
     for (const definition of [trigger, { ...earthquake, id, triggers: [trigger.id] }]) {
       await this.#admin.call('POST', '/rules', definition);
@@ -57,6 +56,21 @@ export class Town implements AsyncDisposable {
     await this.#createOperator();
     await this.#createRoute();
     await this.network.register(this.#admin, id, longitude);
+  }
+
+  /** Adds what release 0.2.0 lacks. All of it is stored beside a definition, where a strict reader does not look. */
+  async createExtended(): Promise<void> {
+    const id = `${this.#name}-cold`;
+    const definition = {
+      ...{ kind: 'threshold', id, severity: 'Minor', headline: 'Out of range', scope: { metrics: ['temperature'] } },
+      ...{ when: 'above', limit: 8, clear_limit: 7, or_below: { limit: 2, clear_limit: 3 } },
+    };
+    await this.#admin.call('POST', '/rules', definition);
+    await this.#admin.call('POST', '/channels', { id, kind: 'webhook', name: id, preset: 'slack', url: this.#receiver.url });
+    const route = { id, rules: [id], tags: ['fridge'], min_intensity: 4, acknowledge_by_link: true, channels: [id] };
+    await this.#admin.call('POST', '/routes', route);
+    this.#resources.set(`/rules/${id}`, { definition }).set(`/routes/${id}`, route);
+    this.#resources.set(`/channels/${id}`, { settings: { preset: 'slack' } });
   }
 
   /** Raises an earthquake while the webhook receiver is down, which leaves a retry and an escalation pending. */
@@ -104,10 +118,8 @@ export class Town implements AsyncDisposable {
   /**
    * Ends the outage and skips the waiting time. The earthquake's latest state and its escalation must each arrive once, with
    * the id that they were planned with and a valid signature.
-   *
-   * @param databaseUrl for release 38b2dba, which keeps its timers there
    */
-  async assertPendingAreDelivered(databaseUrl?: string): Promise<void> {
+  async assertPendingAreDelivered(): Promise<void> {
     const planned = await this.#listDeliveries();
     assert.ok(
       planned.every(({ state }) => state !== 'delivered' && state !== 'failed'),
@@ -115,7 +127,7 @@ export class Town implements AsyncDisposable {
     );
     this.#receiver.replies.length = 0;
     this.#receiver.posts.length = 0;
-    await (databaseUrl === undefined ? this.#skipWaitByEdits() : this.#skipWaitInDatabase(databaseUrl));
+    await this.#skipWaitByEdits();
     const webhook = new Webhook(this.#webhookSecret);
     const bodies = this.#receiver.posts.map((post) => webhook.verify(post.body, headersOf(post)) as Body);
     const types = bodies.map(({ type }) => type);
@@ -147,18 +159,6 @@ export class Town implements AsyncDisposable {
     await edit(1, 'Repaired');
     await eventually(async () => await this.#assertNothingWaits());
     await edit(3600, `Siren of ${id}`);
-  }
-
-  async #skipWaitInDatabase(databaseUrl: string): Promise<void> {
-    const database = new pg.Client({ connectionString: databaseUrl });
-    await database.connect();
-    await eventually(async () => {
-      await database.query(
-        `UPDATE deliveries SET due_at = now(), queued_at = queued_at - interval '2 hours' WHERE route_id = $1 AND due_at > now()`,
-        [this.#name],
-      );
-      await this.#assertNothingWaits();
-    }).finally(() => database.end());
   }
 
   async #assertNothingWaits(): Promise<void> {

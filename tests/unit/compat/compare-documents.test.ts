@@ -30,7 +30,7 @@ test('each kind of breaking change to the released OpenAPI document is detected'
   const alert = 'paths /v1/alerts/{id} get responses 200';
   const json = 'content application/json schema';
   const limit = 'paths /v1/deliveries get parameters 0';
-  assertDetected(compareOpenApi, loadFixture('38b2dba', 'openapi.json.gz'), [
+  assertDetected(compareOpenApi, loadFixture('0.2.0', 'openapi.json.gz'), [
     ['paths /v1/audit', undefined, 'GET /v1/audit: removed'],
     ['paths /v1/me patch', undefined, 'PATCH /v1/me: removed'],
     ['paths /v1/public get security', [{ bearer: [] }], 'GET /v1/public: now requires authentication'],
@@ -47,7 +47,7 @@ test('each kind of breaking change to the released OpenAPI document is detected'
 
 test('each kind of breaking change to the released AsyncAPI document is detected', () => {
   const alert = 'components messages alert payload properties';
-  assertDetected(compareAsyncApi, loadFixture('38b2dba', 'asyncapi.json.gz'), [
+  assertDetected(compareAsyncApi, loadFixture('0.2.0', 'asyncapi.json.gz'), [
     ['operations listen messages 0', undefined, '/ws/alerts send hello: removed'],
     [`${alert} evidence properties origin`, undefined, '/ws/alerts send alert.evidence.origin: removed'],
     [`${alert} kind enum 9`, 'merged', '/ws/alerts send alert.kind: value merged added'],

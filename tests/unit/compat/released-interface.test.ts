@@ -6,25 +6,25 @@ import { collectPublicApiSurface, type PublicApiSurface } from '../../../generat
 import { compareAsyncApi, listMessages } from '../../support/compat/compare-asyncapi.ts';
 import { compareNames } from '../../support/compat/compare-names.ts';
 import { compareOpenApi } from '../../support/compat/compare-openapi.ts';
-import { loadFixture } from '../../support/compat/fixtures.ts';
+import { loadFixture, releasesSince } from '../../support/compat/fixtures.ts';
 
 const openApi = await createOpenApiDocument();
 const isClosed = (schema: unknown): boolean => JSON.stringify(schema).includes('"additionalProperties":false');
 
-test('the OpenAPI document has no breaking change since 38b2dba', () => {
-  assert.deepEqual(compareOpenApi(loadFixture('38b2dba', 'openapi.json.gz'), openApi), []);
-});
+const releases = releasesSince('0.2.0');
+const names = releases.map((release) => loadFixture(release, 'public-names.json.gz') as PublicApiSurface);
 
-test('the AsyncAPI document has no breaking change since 38b2dba', () => {
-  assert.deepEqual(compareAsyncApi(loadFixture('38b2dba', 'asyncapi.json.gz'), createAsyncApiDocument()), []);
-});
+for (const [index, release] of releases.entries()) {
+  test(`the OpenAPI and AsyncAPI documents have no breaking change since ${release}`, () => {
+    assert.deepEqual(compareOpenApi(loadFixture(release, 'openapi.json.gz'), openApi), []);
+    assert.deepEqual(compareAsyncApi(loadFixture(release, 'asyncapi.json.gz'), createAsyncApiDocument()), []);
+  });
 
-test('every command, flag, setting, metric, npm script and client method of 38b2dba still exists', () => {
-  assert.deepEqual(
-    compareNames(loadFixture('38b2dba', 'public-names.json') as PublicApiSurface, collectPublicApiSurface()),
-    [],
-  );
-});
+  test(`every command, flag, setting, metric, npm script and client method of ${release} still exists`, () => {
+    const provided = names.slice(0, index + 1).flatMap((each) => each.provided);
+    assert.deepEqual(compareNames({ provided, required: names[index]?.required ?? [] }, collectPublicApiSurface()), []);
+  });
+}
 
 test('AsyncAPI allows unknown fields in server messages, and not in client messages', () => {
   for (const { id, direction, payload } of listMessages(createAsyncApiDocument())) {

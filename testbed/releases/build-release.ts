@@ -1,15 +1,18 @@
 import { execFile } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { cpSync, existsSync, lstatSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { mkdir, mkdtemp, readFile, rename, rm } from 'node:fs/promises';
+import { dirname, join, relative, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { build, type Plugin } from 'esbuild';
 import { z } from 'zod';
+import { RELEASE_COMMITS } from './releases.ts';
 
 const run = promisify(execFile);
 
-/** What is compiled: the services, and what registers devices and sends for them. */
+const CACHE = '.cache/releases';
+
+/** The folders that are compiled. */
 const PROGRAMS = [
   'core',
   'contracts',
@@ -30,42 +33,58 @@ const lockSchema = z.object({
   packages: z.record(z.string(), z.object({ version: z.string().optional(), dev: z.boolean().optional() })),
 });
 
-/** The compiled programs of an earlier commit. */
-export interface EarlierBuild extends AsyncDisposable {
-  readonly tree: string;
-}
-
-/** False in a shallow clone, or where there is no repository. */
-export async function hasCommit(commit: string): Promise<boolean> {
-  return await run('git', ['cat-file', '-e', `${commit}^{commit}`]).then(
-    () => true,
-    () => false,
+/** The full hash of a release or any Git revision. Undefined if the clone is shallow, or there is no repository. */
+export async function findCommit(release: string): Promise<string | undefined> {
+  const revision = new Map(Object.entries(RELEASE_COMMITS)).get(release) ?? release;
+  return await run('git', ['rev-parse', '--verify', '--end-of-options', `${revision}^{commit}`]).then(
+    ({ stdout }) => stdout.trim(),
+    () => undefined,
   );
 }
 
-export async function buildCommit(commit: string): Promise<EarlierBuild> {
-  const folder = await mkdtemp(join(tmpdir(), 'telltale-earlier-'));
-  const dispose = () => rm(folder, { recursive: true, force: true });
+/** Builds a release or a commit, unless its build is cached, and returns the folder of the compiled programs. */
+export async function buildRelease(release: string): Promise<string> {
+  const commit = await findCommit(release);
+  if (commit === undefined) throw new Error(`${release} is not in the Git history: run "git fetch --unshallow"`);
+  // A build links to the installed packages, so it is valid for one lock file.
+  const lockHash = createHash('sha256').update(await readFile('package-lock.json')).digest('hex');
+  const folder = resolve(CACHE, `${commit}-${lockHash.slice(0, 8)}`);
+  if (!existsSync(folder)) await buildCommit(commit, folder);
+  return join(folder, 'dist');
+}
+
+/** The folder appears only once it is complete, so interrupted and concurrent builds are harmless. */
+async function buildCommit(commit: string, folder: string): Promise<void> {
+  await mkdir(CACHE, { recursive: true });
+  const draft = await mkdtemp(`${folder}.`);
   try {
-    const archive = join(folder, 'tree.tar');
+    const archive = join(draft, 'tree.tar');
     const { stdout: present } = await run('git', ['ls-tree', '--name-only', commit]);
     const parts = present.split('\n').filter((name) => TREE.includes(name));
     await run('git', ['archive', '--output', archive, commit, ...parts]);
-    await run('tar', ['-xf', archive, '-C', folder]);
-    await linkModules(folder);
-    await compile(folder);
-    return { tree: join(folder, 'dist'), [Symbol.asyncDispose]: dispose };
-  } catch (error) {
-    await dispose();
-    throw error;
+    await run('tar', ['-xf', archive, '-C', draft]);
+    await rm(archive);
+    await linkModules(draft);
+    await compile(draft);
+    await rename(draft, folder).catch((error: unknown) => {
+      if (!existsSync(folder)) throw error;
+    });
+  } finally {
+    await rm(draft, { recursive: true, force: true });
   }
+}
+
+/** Relative, so that the link survives the renaming of its folder. */
+function link(target: string, path: string): void {
+  mkdirSync(dirname(path), { recursive: true });
+  symlinkSync(relative(dirname(path), target), path);
 }
 
 const NPM_OPTIONS = ['--omit=dev', '--no-audit', '--no-fund'];
 /** `node_modules/pg` and `node_modules/@fastify/cookie`, but no package within another one. */
 const TOP = /^node_modules\/((?:@[^/]+\/)?[^/]+)$/;
 
-/** Packages that are here in the same version are used from here: npm would take ten seconds of a processor for all of them. */
+/** Links the packages that are installed in the same version, which saves ten CPU seconds of npm. */
 async function linkModules(folder: string): Promise<void> {
   const [theirs, ours] = await Promise.all([loadPackages(folder), loadPackages('.')]);
   const needed = Object.entries(theirs).filter(([path, { dev }]) => path !== '' && dev !== true);
@@ -75,8 +94,7 @@ async function linkModules(folder: string): Promise<void> {
     return;
   }
   for (const [path] of needed.filter(([path]) => TOP.test(path) && existsSync(path))) {
-    mkdirSync(dirname(join(folder, path)), { recursive: true });
-    symlinkSync(resolve(path), join(folder, path));
+    link(path, join(folder, path));
   }
   if (others.length === 0) return;
   const apart = join(folder, 'apart');
@@ -86,8 +104,7 @@ async function linkModules(folder: string): Promise<void> {
   await run('npm', ['install', '--no-save', ...NPM_OPTIONS, ...specifiers], { cwd: apart });
   for (const [path] of others) {
     rmSync(join(folder, path), { force: true });
-    mkdirSync(dirname(join(folder, path)), { recursive: true });
-    symlinkSync(join(apart, path), join(folder, path));
+    link(join(apart, path), join(folder, path));
   }
 }
 
@@ -95,7 +112,7 @@ async function loadPackages(folder: string): Promise<z.infer<typeof lockSchema>[
   return lockSchema.parse(JSON.parse(await readFile(join(folder, 'package-lock.json'), 'utf8'))).packages;
 }
 
-/** Each source becomes a program of its own, which imports the others as they are called then. */
+/** Compiles each source on its own, with its relative imports pointing to the compiled files. */
 const asCompiled: Plugin = {
   name: 'as-compiled',
   setup: (builder) => {
@@ -105,7 +122,7 @@ const asCompiled: Plugin = {
   },
 };
 
-/** Without the checks of the compiler that builds dist/: the commit passed them in its time. That takes a twentieth of the time. */
+/** Skips the type check, which the commit has already passed. */
 async function compile(folder: string): Promise<void> {
   const isNeeded = (path: string) => path.endsWith('.ts') && !NOT_NEEDED.some((part) => path.startsWith(`${part}/`));
   const programs = PROGRAMS.filter((part) => existsSync(join(folder, part)));
