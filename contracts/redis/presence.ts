@@ -2,15 +2,9 @@ import { z } from 'zod';
 import type { DevicePresence } from '../../core/detection/quorum/presence.ts';
 
 /** JSON value in a shard's presence hash, keyed by `<rule>|<device>`. */
-const presenceSchema = z.tuple([
-  z.string().nullable(),
-  z.string().nullable(),
-  z.number(),
-  z.number(),
-  z.int(),
-  z.int(),
-  z.int().nullable(),
-]).rest(z.unknown());
+const presenceSchema = z
+  .tuple([z.string().nullable(), z.string().nullable(), z.number(), z.number(), z.int(), z.int(), z.int().nullable()])
+  .rest(z.unknown());
 
 export function presenceHashField(rule: string, device: string): string {
   return `${rule}|${device}`;

@@ -23,7 +23,10 @@ const { provided, required } = collectPublicApiSurface();
 const knownNames = readEarlier('public-names.json.gz').flatMap(
   (bytes) => (JSON.parse(gunzipSync(bytes).toString()) as PublicApiSurface).provided,
 );
-write('public-names.json.gz', JSON.stringify({ provided: provided.filter((name) => !knownNames.includes(name)), required }));
+write(
+  'public-names.json.gz',
+  JSON.stringify({ provided: provided.filter((name) => !knownNames.includes(name)), required }),
+);
 
 const knownSettings = readEarlier('env-example.txt').flatMap((bytes) => bytes.toString().split('\n'));
 const settings = readFileSync('.env.example', 'utf8').match(/^#?[A-Z_\d]+=.*$/gm) ?? [];

@@ -84,7 +84,10 @@ export function parseBenchOptions(argv: readonly string[], benches: readonly Ben
       ),
     )
     .addOption(
-      new Option('--release <release>', 'a release such as 0.3.0, a commit or a built checkout, for api and waveforms to compare with'),
+      new Option(
+        '--release <release>',
+        'a release such as 0.3.0, a commit or a built checkout, for api and waveforms to compare with',
+      ),
     )
     .addHelpText(
       'after',

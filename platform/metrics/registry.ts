@@ -13,5 +13,7 @@ export function createMetricsRegistry(service: string): Registry {
 
 export function registerBuildInfo(registry: Registry): void {
   const help = 'Always 1. The label is the version of Telltale that this process runs.';
-  new MetricFactory(registry).labelledGauge('telltale_build_info', help, ['version'], () => [[{ version: VERSION }, 1]]);
+  new MetricFactory(registry).labelledGauge('telltale_build_info', help, ['version'], () => [
+    [{ version: VERSION }, 1],
+  ]);
 }

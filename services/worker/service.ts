@@ -190,10 +190,7 @@ async function openRegistryView(
 }
 
 /** Creates the loops that copy the registry and the chunk setting to Redis, and update mobile devices' positions. */
-function createRegistryLoops(
-  { databases, redis, log }: WorkerContext,
-  projector: RegistryProjector,
-): readonly WorkerLoop[] {
+function createRegistryLoops({ databases, redis }: WorkerContext, projector: RegistryProjector): readonly WorkerLoop[] {
   const chunkSwitch = new ChunkFeatureFlagPublisher(redis, databases.read);
   const positions = new MobilePositionUpdater(databases.write);
   return [

@@ -47,7 +47,9 @@ export async function buildRelease(release: string): Promise<string> {
   const commit = await findCommit(release);
   if (commit === undefined) throw new Error(`${release} is not in the Git history: run "git fetch --unshallow"`);
   // A build links to the installed packages, so it is valid for one lock file.
-  const lockHash = createHash('sha256').update(await readFile('package-lock.json')).digest('hex');
+  const lockHash = createHash('sha256')
+    .update(await readFile('package-lock.json'))
+    .digest('hex');
   const folder = resolve(CACHE, `${commit}-${lockHash.slice(0, 8)}`);
   if (!existsSync(folder)) await buildCommit(commit, folder);
   return join(folder, 'dist');

@@ -18,7 +18,9 @@ import { openExpected } from '../support/stored-as-expected.ts';
 const CONTROL_PLANE = ['api', 'notifier'] as const;
 
 async function needs(release: Release): Promise<{ readonly skip: string | false }> {
-  return { skip: (await findCommit(release)) === undefined && `release ${release} is missing: fetch the whole history` };
+  return {
+    skip: (await findCommit(release)) === undefined && `release ${release} is missing: fetch the whole history`,
+  };
 }
 
 /** Follows the documented order, and waits for traffic through each combination of versions. */
@@ -73,7 +75,9 @@ async function runReleasedCommand(platform: TestPlatform, args: readonly string[
 /** Starts the API and the notifier of the platform's release, and signs in. */
 async function startControlPlane(platform: TestPlatform): Promise<ApiClient> {
   await Promise.all(CONTROL_PLANE.map((service) => platform.start(service)));
-  return await new ApiClient(platform.consoleUrl).signInByLink(await runReleasedCommand(platform, ['accounts', 'link']));
+  return await new ApiClient(platform.consoleUrl).signInByLink(
+    await runReleasedCommand(platform, ['accounts', 'link']),
+  );
 }
 
 const SETTINGS = { TELLTALE_NOTIFIER_ALLOWED_NETWORKS: '127.0.0.1' };
@@ -151,7 +155,11 @@ test(
     await switchDataPlane(platform, release, released);
     const towns = [before, during, after];
     await after.network.send('after-rollback', [1]);
-    await assertReadingsStoredOnce(platform, fleet, towns.flatMap(({ network }) => network.acknowledged));
+    await assertReadingsStoredOnce(
+      platform,
+      fleet,
+      towns.flatMap(({ network }) => network.acknowledged),
+    );
     await Promise.all(CONTROL_PLANE.map((service) => restartWith(platform, release, service)));
     await platform.start('jobs', release);
     for (const town of towns) await town.assertIntact();

@@ -38,9 +38,7 @@ async function checkExposure(redisUrl: string | undefined): Promise<readonly Doc
   const earthquakes = `earthquakes without device data (${ids.length === 0 ? 'no earthquake rule is enabled' : `rules: ${ids.join(', ')}`})`;
   const findings = exposures.map((exposure) => describe(exposure, earthquakes));
   if (!exposures.some(({ service }) => service === 'broadcaster')) {
-    findings.push(
-      okFinding('exposure', 'public access to alerts is unknown: no broadcaster is running'),
-    );
+    findings.push(okFinding('exposure', 'public access to alerts is unknown: no broadcaster is running'));
   }
   // Replicas of a service report identical findings; deduplicate them.
   return [...new Map(findings.map((finding) => [finding.found, finding])).values()];

@@ -21,8 +21,8 @@ const CLOCK_MARGIN_MS = 5000;
 
 /** When a rule's current mutes end, and how many devices they cover unless they cover all. */
 function currentMuteOf({ definition }: RuleResource, nowMs: number) {
-  const started = (z.array(ignoringUnknownFields(muteWindowSchema)).safeParse(definition['mutes']).data ?? []).flatMap(({ from, ...mute }) =>
-    from === undefined || Date.parse(from) <= nowMs + CLOCK_MARGIN_MS ? [mute] : [],
+  const started = (z.array(ignoringUnknownFields(muteWindowSchema)).safeParse(definition['mutes']).data ?? []).flatMap(
+    ({ from, ...mute }) => (from === undefined || Date.parse(from) <= nowMs + CLOCK_MARGIN_MS ? [mute] : []),
   );
   const forAll = mutesAt(started, undefined, nowMs);
   const current = forAll.length > 0 ? forAll : started.filter(({ until }) => Date.parse(until) > nowMs);

@@ -166,7 +166,10 @@ async function findPeakRate(
   series: NamedSeries & { readonly fromUs: number },
   convert: (value: number) => number,
 ): Promise<Peak> {
-  const rule = ignoringUnknownFields(deviceRuleSchema).safeParse({ ...Object(alert.rule), version: outline.raise.rule_version }).data;
+  const rule = ignoringUnknownFields(deviceRuleSchema).safeParse({
+    ...Object(alert.rule),
+    version: outline.raise.rule_version,
+  }).data;
   if (rule?.kind !== 'rate') return null;
   const { name: metric, device } = series;
   const warmedUp = { ...series, fromUs: series.fromUs - 2 * rule.over_s * 1e6 };

@@ -24,7 +24,10 @@ export async function loadQuorumTriggerRules(
      FROM ${RULES_WITH_EXTENSIONS_SQL} WHERE id = ANY($1) ORDER BY id, version DESC`,
     [triggers],
   );
-  const candidates = [...given, ...rows.flatMap(({ definition }) => ignoringUnknownFields(ruleSchema).safeParse(definition).data ?? [])];
+  const candidates = [
+    ...given,
+    ...rows.flatMap(({ definition }) => ignoringUnknownFields(ruleSchema).safeParse(definition).data ?? []),
+  ];
   const sources: TriggerRuleWithMetrics[] = [];
   for (const id of new Set(triggers)) {
     const rule = candidates.find((candidate) => candidate.id === id);

@@ -38,7 +38,10 @@ export function quorumEventOf({
   lon,
 }: StoredAlert): QuorumAlertEvent | undefined {
   if (kind !== 'quorum') return undefined;
-  const rule = ignoringUnknownFields(quorumRuleSchema).safeParse({ ...Object(definition), version: evidence.rule_version }).data;
+  const rule = ignoringUnknownFields(quorumRuleSchema).safeParse({
+    ...Object(definition),
+    version: evidence.rule_version,
+  }).data;
   const votes = evidence.readings
     .map(({ device, time_us: timeUs }) => ({ device, ms: timeUs / 1000 }))
     .sort((a, b) => a.ms - b.ms);

@@ -26,7 +26,9 @@ type Result = z.infer<typeof resultSchema>;
  * Each release continues from the state that the one before has left. `{api-key}` and `{id}` are the last ones printed;
  * `{alert}` is an active alert.
  */
-const lines = RELEASES.flatMap((release) => readFileSync(fixturePath(release, 'commands.txt'), 'utf8').trim().split('\n'));
+const lines = RELEASES.flatMap((release) =>
+  readFileSync(fixturePath(release, 'commands.txt'), 'utf8').trim().split('\n'),
+);
 /** By index into `lines`. */
 const recordings = releasesSince('0.1.0').map((release) =>
   z.record(z.string(), resultSchema).parse(loadFixture(release, RESULTS)),

@@ -37,12 +37,20 @@ const EARTHQUAKE = {
 
 test('every webhook preset sends the fields and values that it sent in each release, for every event', async () => {
   await using receiver = await new HookReceiver().start();
+  // Apprise reports a missing configuration with 204.
+  receiver.respond = () => ({ status: 200 });
   await using platform = await openNotifying();
   const { database } = platform.stores;
   await new Registry(database).registerDevices(DEVICES.map((id) => new SignedDevice(id).registration()));
   await new Registry(database).applyRules(readRules(fixturePath('0.2.0', 'files/earthquake.json')));
   for (const preset of PRESETS) {
-    await platform.addChannel({ kind: 'webhook', name: preset, preset, url: `${receiver.url}/${preset}/topic` });
+    await platform.addChannel({
+      kind: 'webhook',
+      name: preset,
+      preset,
+      url: `${receiver.url}/${preset}/topic`,
+      rate_per_minute: 6000,
+    });
   }
   await platform.addRoute({
     name: 'All',
@@ -71,7 +79,9 @@ test('every webhook preset sends the fields and values that it sent in each rele
   const bodies: Record<string, object> = {};
   for (const [event, cause] of Object.entries(events)) {
     await cause();
-    await eventually(() => assert.equal(receiver.posts.length, MACHINES_ONLY.includes(event) ? 2 : PRESETS.length, event));
+    await eventually(() =>
+      assert.equal(receiver.posts.length, MACHINES_ONLY.includes(event) ? 2 : PRESETS.length, event),
+    );
     bodies[event] = Object.fromEntries(receiver.posts.splice(0).map((post) => [post.path, jsonOf(post)]));
   }
   for (const recorded of recordings) assert.deepEqual(compareJson(recorded, bodies, ''), []);

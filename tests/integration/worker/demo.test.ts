@@ -38,7 +38,11 @@ const DEMO = {
 /** The user's own device, with the name and status of a simulated one. */
 const LOOKALIKE = deviceRegistration('sim-0003', { status: 'Exercise' });
 const RELEASED_RULES = valueOf(
-  parseRules(JSON.parse(execFileSync('git', ['show', `${RELEASE_COMMITS['0.2.0']}:deploy/demo/rules.json`], { encoding: 'utf8' }))),
+  parseRules(
+    JSON.parse(
+      execFileSync('git', ['show', `${RELEASE_COMMITS['0.2.0']}:deploy/demo/rules.json`], { encoding: 'utf8' }),
+    ),
+  ),
 );
 
 async function openStores(): Promise<WorkerStores> {

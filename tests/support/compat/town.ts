@@ -66,7 +66,13 @@ export class Town implements AsyncDisposable {
       ...{ when: 'above', limit: 8, clear_limit: 7, or_below: { limit: 2, clear_limit: 3 } },
     };
     await this.#admin.call('POST', '/rules', definition);
-    await this.#admin.call('POST', '/channels', { id, kind: 'webhook', name: id, preset: 'slack', url: this.#receiver.url });
+    await this.#admin.call('POST', '/channels', {
+      id,
+      kind: 'webhook',
+      name: id,
+      preset: 'slack',
+      url: this.#receiver.url,
+    });
     const route = { id, rules: [id], tags: ['fridge'], min_intensity: 4, acknowledge_by_link: true, channels: [id] };
     await this.#admin.call('POST', '/routes', route);
     this.#resources.set(`/rules/${id}`, { definition }).set(`/routes/${id}`, route);

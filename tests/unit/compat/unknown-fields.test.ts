@@ -115,7 +115,8 @@ test('stored formats read the same with unknown fields at every level', () => {
 test('state files may have unknown fields, but a file of mappings from the user may not', async (t) => {
   const folder = await mkdtemp(join(tmpdir(), 'telltale-unknown-'));
   t.after(() => rm(folder, { recursive: true }));
-  const write = (name: string, value: object) => writeFile(join(folder, name), JSON.stringify(withUnknownFields(value)));
+  const write = (name: string, value: object) =>
+    writeFile(join(folder, name), JSON.stringify(withUnknownFields(value)));
   const url = 'http://127.0.0.1:1';
   const run = { pid: 1, ingest_url: url, alerts_url: url, database_url: url, redis_url: url };
   await write('run.json', run);

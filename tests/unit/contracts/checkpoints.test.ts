@@ -139,6 +139,8 @@ test('unknown fields in a checkpoint are ignored at every level', () => {
   }
   const { clocks } = parseDetectionCheckpoint({ 'clock:gauge-1': `["print",7,${US},9]`, 'later:gauge-1': '{}' });
   assert.equal(clocks?.get('gauge-1')?.nonce, 7);
-  const { states } = parseQuorumCheckpoint({ 'state:quake': JSON.stringify(withUnknownFields(QUORUM, ['falseTriggers'])) });
+  const { states } = parseQuorumCheckpoint({
+    'state:quake': JSON.stringify(withUnknownFields(QUORUM, ['falseTriggers'])),
+  });
   assert.deepEqual(states.get('quake'), QUORUM);
 });

@@ -99,7 +99,6 @@ test('credentials do not follow a channel to another API, mail server or CA', as
   valueOf(await change('oauth', { ca, oauth }));
   assert.doesNotMatch(await readable('oauth'), /sEcReT/);
   assert.equal((await find('oauth')).settings.from, 'Town Hall <a@example.org>');
-  assert.equal(z.object({ from: z.string() }).parse(await readAsRelease('oauth')).from, 'a@example.org');
   for (const id of ['pager', 'oauth']) valueOf(await removeChannel(platform.accounts, ADMIN, id));
 });
 
