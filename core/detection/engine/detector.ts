@@ -12,8 +12,9 @@ import { freshReadingCutoffUs, readingStalenessOf } from './reading-age.ts';
 import type { ReadingColumns } from './reading-columns.ts';
 import { POSITION_METRIC } from './reading-evaluation.ts';
 import type { RuleIndex, RuleTargetDevice } from './rule-index.ts';
-import type { DeviceRuleEngine, TimerCausedTransition } from './device-rule-engine.ts';
+import type { DeviceRuleEngine } from './device-rule-engine.ts';
 import { trackSenderClock, type SenderClock } from './sender-clock.ts';
+import type { TimerCausedTransition } from './timer-caused-transition.ts';
 
 /** One message of a device as detection receives it. Times are Unix microseconds. */
 export interface IncomingPack {

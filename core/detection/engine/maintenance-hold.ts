@@ -1,0 +1,61 @@
+import { withActivePeriodClosed } from '../late/late-reading-evaluator.ts';
+import type { MaintenanceWindow } from '../rules/maintenance.ts';
+import type { DeviceRule } from '../rules/rule.ts';
+import { cancelAndReset } from './cancel-alerts.ts';
+import type { RuleTransition } from './reading-evaluation.ts';
+import type { RuleIndex } from './rule-index.ts';
+import type { RuleStateRecord } from './rule-state-store.ts';
+import type { RuleStateTracker } from './rule-state-tracker.ts';
+import type { RuleState } from './state.ts';
+import { cancellation, type TimerCausedTransition } from './timer-caused-transition.ts';
+
+/** Cancels the alerts of a device in maintenance. Their conditions are retained, and raised at its end if they hold. */
+export function suspendForMaintenance(
+  tracker: RuleStateTracker,
+  device: string,
+  rules: RuleIndex,
+  nowUs: number,
+): readonly TimerCausedTransition[] {
+  const raised = tracker.raised.get(device);
+  const window = raised && rules.maintenanceOf(device, nowUs);
+  if (raised === undefined || window === undefined) return [];
+  return [...raised].flatMap((record) => {
+    const rule = rules.find(record.rule);
+    if (rule === undefined || record.state?.held === true || record.late?.catchUp?.excursion !== undefined) return [];
+    if (record.state === undefined) return cancelAndReset(tracker, rule, device, nowUs);
+    hold(tracker, record, rule, record.state, window);
+    return [cancellation(rule, device, nowUs)];
+  });
+}
+
+/** Rules compare maintenance with reading times, so a backlog or a slow clock could raise an alert dated before it. */
+export function withholdEarlierRaise<T extends { readonly transition: RuleTransition }>(
+  tracker: RuleStateTracker,
+  record: RuleStateRecord,
+  rule: DeviceRule,
+  rules: RuleIndex,
+  nowUs: number,
+  transitions: readonly T[],
+): readonly T[] {
+  const window = rules.maintenanceOf(record.device, nowUs);
+  if (window === undefined) return transitions;
+  const first = transitions.findIndex(({ transition: { kind, atUs } }) => kind === 'raised' && atUs < window.fromUs);
+  if (first === -1) return transitions;
+  if (record.state?.raised === true) hold(tracker, record, rule, record.state, window);
+  return transitions.slice(0, first);
+}
+
+function hold(
+  tracker: RuleStateTracker,
+  record: RuleStateRecord,
+  rule: DeviceRule,
+  state: RuleState,
+  { fromUs }: MaintenanceWindow,
+): void {
+  const held: RuleState =
+    state.kind === 'absence'
+      ? { ...state, held: true, toldUs: fromUs }
+      : { ...state, held: true, untoldUs: fromUs, toldUs: undefined, toldSeverity: undefined };
+  record.late = record.late && withActivePeriodClosed(record.late, held);
+  tracker.save(record, rule, held);
+}

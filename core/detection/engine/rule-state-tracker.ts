@@ -1,0 +1,68 @@
+import { TimerWheel } from '../../time/timer-wheel.ts';
+import type { DeviceRule } from '../rules/rule.ts';
+import { recordTimerDueUs, type DevicePastAlert } from './evaluate-record.ts';
+import { RuleStateStore, parseRuleStateKey, type RuleStateRecord, type SavedRuleState } from './rule-state-store.ts';
+import type { RuleState } from './state.ts';
+
+/** Saves rule states, and keeps their timers and the index of raised alerts consistent with them. */
+export class RuleStateTracker {
+  readonly store: RuleStateStore;
+  /** Past alerts that evaluation has found and the engine's owner has not yet taken. */
+  readonly past: DevicePastAlert[] = [];
+  readonly #raised = new Map<string, Set<RuleStateRecord>>();
+  readonly #timers = new TimerWheel();
+
+  constructor(states: Iterable<readonly [string, SavedRuleState]>) {
+    this.store = new RuleStateStore(states);
+    for (const record of this.store.all()) if (record.state?.raised === true) this.#setRaised(record, true);
+  }
+
+  /** Records with a raised alert, by device. */
+  get raised(): ReadonlyMap<string, ReadonlySet<RuleStateRecord>> {
+    return this.#raised;
+  }
+
+  get hasTimers(): boolean {
+    return this.#timers.size > 0;
+  }
+
+  save(record: RuleStateRecord, rule: DeviceRule, state: RuleState): void {
+    if (record.state === undefined) record.isRaisedWithoutState = false;
+    if (record.state?.raised !== state.raised) this.#setRaised(record, state.raised);
+    record.state = state;
+    this.store.markChanged(record);
+    const due = recordTimerDueUs(record, rule, state);
+    // A timer is only ever moved earlier. One that fires early is harmless, and cheaper than rescheduling on every
+    // reading.
+    if (due !== undefined && record.timerUs > due) this.setTimer(record, due);
+  }
+
+  markRaisedWithoutState(record: RuleStateRecord): void {
+    record.isRaisedWithoutState = true;
+    this.#setRaised(record, true);
+  }
+
+  setTimer(record: RuleStateRecord, due: number | undefined): void {
+    if (due !== undefined) this.#timers.set(record.key, due);
+    else if (record.timerUs !== Infinity) this.#timers.delete(record.key);
+    record.timerUs = due ?? Infinity;
+  }
+
+  /** Clears the expired timers and returns their records in order. */
+  takeExpired(nowUs: number): readonly RuleStateRecord[] {
+    return this.#timers.advance(nowUs).map((key) => {
+      const { rule, device } = parseRuleStateKey(key);
+      const record = this.store.getOrCreate(rule, device);
+      record.timerUs = Infinity;
+      return record;
+    });
+  }
+
+  #setRaised(record: RuleStateRecord, isRaised: boolean): void {
+    const known = this.#raised.get(record.device);
+    if (isRaised) {
+      if (known === undefined) this.#raised.set(record.device, new Set([record]));
+      else known.add(record);
+    } else if (known?.delete(record) === true && known.size === 0) this.#raised.delete(record.device);
+  }
+}
