@@ -1,95 +1,52 @@
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { Command } from 'commander';
 import { z } from 'zod';
-import type { Bench } from './bench.ts';
-import { collectPlaceOption, namedPlaceSchema, type NamedPlace } from './detection/places.ts';
-
-export interface BenchOptions {
-  readonly bench: string | undefined;
-  readonly json: boolean;
-  readonly durable: boolean;
-  readonly data?: string | undefined;
-  readonly rules?: string | undefined;
-  readonly baseline?: string | undefined;
-  readonly place?: readonly NamedPlace[] | undefined;
-  readonly only?: string | undefined;
-  readonly rows?: number | undefined;
-  readonly seconds?: number | undefined;
-  readonly release?: string | undefined;
-}
+import { flag, oneOf, parseFlags, textFlag, wholeNumber, type FlagValues } from '../../testbed/report/flags.ts';
+import { collectPlaceOption, namedPlaceSchema } from './detection/places.ts';
 
 const ROWS = ['100000', '1000000', '10000000', '100000000'];
 
-const flagsSchema = z.object({
-  json: z.boolean(),
-  durable: z.boolean(),
-  data: z.string().optional(),
-  rules: z.string().optional(),
-  baseline: z.string().optional(),
+const FLAGS = {
+  data: textFlag('<folder>', 'recordings, for the benches that replay them; for "all", also a folder of such folders'),
+  rules: textFlag('<file>', 'rules for the detection benches (default: deploy/rules/earthquake.json)'),
+  baseline: textFlag('<file>', 'compare alert times with this --json output of detection-real'),
+  only: textFlag(
+    '<text>',
+    'only the cases of api, detection-degraded, false-alerts or gateway with this in their name',
+  ),
+  rows: flag(
+    '<count>',
+    `stored readings for the growth and export benches: ${ROWS.join(', ')} (default: 10 million)`,
+    oneOf(ROWS).transform(Number).optional(),
+  ),
+  // Requests are signed in advance, so a longer load would take too much memory.
+  seconds: flag('<count>', 'how long waveforms sustains each load (default: 60)', wholeNumber(5, 300).optional()),
+  release: textFlag('<folder>', 'a built checkout of an earlier release, for api and waveforms to compare with'),
+  durable: z.boolean().optional(),
   place: z.array(namedPlaceSchema).optional(),
-  only: z.string().optional(),
-  rows: z.coerce.number().optional(),
-  seconds: z.number().optional(),
-  release: z.string().optional(),
-});
+};
 
-/** Requests are signed in advance, so a longer load would take too much memory. */
-const SECONDS = { min: 5, max: 300 };
+export type BenchOptions = FlagValues<typeof FLAGS>;
 
-function parseSeconds(text: string): number {
-  const seconds = Number(text);
-  if (Number.isInteger(seconds) && seconds >= SECONDS.min && seconds <= SECONDS.max) return seconds;
-  throw new InvalidArgumentError(`Give a whole number from ${SECONDS.min} to ${SECONDS.max}.`);
-}
-
-export function parseBenchOptions(argv: readonly string[], benches: readonly Bench[]): BenchOptions {
+export function parseBenchOptions(
+  argv: readonly string[],
+  benches: readonly { readonly name: string; readonly description: string }[],
+) {
   const command = new Command('npm run bench --')
     .description('Benchmarks one part of the platform on private servers and fails if a target is missed.')
     .argument(
       '[bench]',
       'benchmark to run, or "all" for each in turn (takes --data, --release, --no-durable and --json)',
     )
-    .addOption(new Option('--json', 'print the result as one line of JSON').default(false))
-    .addOption(new Option('--durable', 'PostgreSQL and Redis sync every write, as in production').default(true))
-    .addOption(
-      new Option('--no-durable', 'skip the syncs that no device waits for, to compare CPU costs on a slow disk'),
-    )
-    .addOption(
-      new Option(
-        '--data <folder>',
-        'folder of recordings, for the benches that replay them; for "all", also a folder of such folders',
-      ),
-    )
-    .addOption(new Option('--rules <file>', 'rules for the detection benches (default: deploy/rules/earthquake.json)'))
-    .addOption(
-      new Option(
-        '--place <name=lat,lon>',
-        'report the warning time of this place; repeatable (default: Mexico City, for recordings near it)',
-      ).argParser(collectPlaceOption),
-    )
-    .addOption(new Option('--baseline <file>', 'compare alert times with this --json output of detection-real'))
-    .addOption(
-      new Option(
-        '--only <text>',
-        'run only the cases of api, detection-degraded, false-alerts or gateway whose name contains this',
-      ),
-    )
-    .addOption(
-      new Option('--rows <count>', 'stored readings for the growth and export benches (default: 10 million)').choices(
-        ROWS,
-      ),
-    )
-    .addOption(
-      new Option('--seconds <count>', 'how long the waveforms bench sustains each load (default: 60)').argParser(
-        parseSeconds,
-      ),
-    )
-    .addOption(
-      new Option('--release <folder>', 'a built checkout of an earlier release, for api and waveforms to compare with'),
+    .option('--durable', 'PostgreSQL and Redis sync every write, as in production', true)
+    .option('--no-durable', 'skip the syncs that no device waits for, to compare CPU costs on a slow disk')
+    .option(
+      '--place <name=lat,lon>',
+      'report the warning time of this place; repeatable (default: Mexico City, for recordings near it)',
+      collectPlaceOption,
     )
     .addHelpText(
       'after',
       ['', 'Benches:', ...benches.map(({ name, description }) => `  ${name.padEnd(18)} ${description}`)].join('\n'),
     );
-  command.parse(argv);
-  return { bench: command.args[0], ...flagsSchema.parse(command.opts()) };
+  return { ...parseFlags(command, FLAGS, argv), bench: command.args[0] };
 }

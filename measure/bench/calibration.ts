@@ -1,5 +1,4 @@
 import { SignatureVerifyBenchmark } from './ingest/signature-verify-benchmark.ts';
-import { createBenchFleet } from './load/bench-fleet.ts';
 
 /** CPU time of one P-256 verification on the reference machine, for which the time limits were chosen. */
 const REFERENCE_SIGNATURE_US = 82;
@@ -21,9 +20,7 @@ export class Calibration {
 
   /** Blocks the event loop for a second. Call it before starting any load. */
   static measure(): Calibration {
-    const [device] = createBenchFleet(1);
-    if (device === undefined) throw new Error('a fleet without a device');
-    const benchmark = new SignatureVerifyBenchmark(device, Date.now());
+    const benchmark = new SignatureVerifyBenchmark();
     benchmark.sample(SAMPLE_MS);
     return new Calibration(benchmark.usEach);
   }

@@ -1,3 +1,7 @@
+import { sum } from '../../testbed/report/statistics.ts';
+import { formatMarkdownRow, formatMarkdownTable } from '../../testbed/report/tables.ts';
+import { unless } from '../../testbed/report/thresholds.ts';
+
 /**
  * Result of one fault or pair in the `npm run chaos -- --json` output. Counts are readings, except in the `alerts`
  * fields.
@@ -23,72 +27,47 @@ export interface FaultReport {
   readonly problems: readonly string[];
 }
 
-export interface ChaosReport {
-  readonly faults: readonly FaultReport[];
-  readonly lost: number;
-  readonly duplicated: number;
-  readonly altered: number;
-  readonly alerts_missed: number;
-  readonly alerts_doubled: number;
-  readonly seed: number;
-  /** Problems found by the final audit after the last fault. */
-  readonly problems: readonly string[];
-  /** Faults that cannot be injected on this machine, with the reason. */
-  readonly skipped: Readonly<Record<string, string>>;
+const COLUMNS = [
+  ...(['fault', 'acknowledged', 'stored', 'lost', 'duplicated', 'altered'] as const),
+  ...(['alerts', 'alerts_missed', 'alerts_doubled', 'slowest_alert_s', 'unavailable_s', 'recovered_s'] as const),
+];
+
+export const FAULT_TABLE_HEADER = formatMarkdownTable(COLUMNS);
+
+export function formatFaultRow(report: FaultReport): string {
+  const row = formatMarkdownRow(COLUMNS.map((column) => report[column]));
+  return [row, ...report.problems.map((problem) => `  problem: ${problem}`)].join('\n');
 }
 
-const TOTALS = ['lost', 'duplicated', 'altered', 'alerts_missed', 'alerts_doubled'] as const;
-
+/**
+ * A run passes only if it had load, lost nothing and reported no problems.
+ * @param skipped faults that cannot be injected on this machine, with the reason
+ * @param problems found by the final audit after the last fault
+ */
 export function buildChaosReport(
   faults: readonly FaultReport[],
   seed: number,
   skipped: Readonly<Record<string, string>>,
   problems: readonly string[] = [],
-): ChaosReport {
-  const sum = (field: (typeof TOTALS)[number]): number => faults.reduce((total, fault) => total + fault[field], 0);
-  return {
-    faults,
-    lost: sum('lost'),
+) {
+  const totals = {
+    lost: sum(faults.map((fault) => fault.lost)),
     // Maximum, not sum: each audit covers the entire database, so later audits repeat earlier errors.
-    duplicated: Math.max(0, ...faults.map(({ duplicated }) => duplicated)),
-    altered: sum('altered'),
-    alerts_missed: sum('alerts_missed'),
-    alerts_doubled: sum('alerts_doubled'),
-    seed,
-    problems,
-    skipped,
+    duplicated: Math.max(0, ...faults.map((fault) => fault.duplicated)),
+    altered: sum(faults.map((fault) => fault.altered)),
+    alerts_missed: sum(faults.map((fault) => fault.alerts_missed)),
+    alerts_doubled: sum(faults.map((fault) => fault.alerts_doubled)),
   };
-}
-
-/** A run passes only if it had load, lost nothing and reported no problems. */
-export function isChaosRunPassed(report: ChaosReport): boolean {
-  return (
-    report.faults.length > 0 &&
-    report.problems.length === 0 &&
-    report.faults.every(
-      ({ acknowledged, alerts, problems }) => acknowledged > 0 && alerts > 0 && problems.length === 0,
-    ) &&
-    TOTALS.every((field) => report[field] === 0)
-  );
-}
-
-const COLUMNS = [
-  'acknowledged',
-  'stored',
-  'lost',
-  'duplicated',
-  'altered',
-  'alerts',
-  'alerts_missed',
-  'alerts_doubled',
-] as const;
-
-export function formatFaultTableHeader(): string {
-  return `| fault | ${COLUMNS.join(' | ')} | slowest alert s | unavailable s | recovered s |\n|${' --- |'.repeat(COLUMNS.length + 4)}`;
-}
-
-export function formatFaultRow(report: FaultReport): string {
-  const counts = COLUMNS.map((column) => report[column]).join(' | ');
-  const row = `| ${report.fault} | ${counts} | ${report.slowest_alert_s} | ${report.unavailable_s} | ${report.recovered_s} |`;
-  return [row, ...report.problems.map((problem) => `  problem: ${problem}`)].join('\n');
+  return {
+    fields: { faults, ...totals, seed, problems, skipped },
+    lines: [FAULT_TABLE_HEADER, ...faults.map(formatFaultRow)],
+    problems: [
+      ...problems,
+      ...unless(faults.length > 0, 'no fault was injected'),
+      ...faults.flatMap(({ fault, acknowledged, alerts, problems: own }) =>
+        [...own, ...unless(acknowledged > 0 && alerts > 0, 'no readings or alerts')].map((one) => `${fault}: ${one}`),
+      ),
+      ...Object.entries(totals).flatMap(([name, total]) => unless(total === 0, `${name} is ${total}`)),
+    ],
+  };
 }

@@ -1,23 +1,21 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { waitForProjection } from '../../cli/stores/with-stores.ts';
 import type { BenchContext } from '../bench/bench.ts';
-import { parseDeviceId } from '../../core/identity/ids.ts';
 import type { FleetDevice } from '../../firmware-sim/fleet/fleet-device.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { openPostgresPool } from '../../platform/postgres/open-postgres.ts';
-import type { DeviceRegistration } from '../../control/fleet/devices/register-devices.ts';
-import { apiKeyRegistration, keyRegistration } from '../../tests/support/registrations.ts';
 import { Registry } from '../../tests/support/registry.ts';
-import { countDeadLetters, describePendingWork } from './audit/backlog.ts';
+import { auditReadings } from '../../testbed/load/audit-readings.ts';
+import { toRegistrations } from '../../testbed/load/register-fleet.ts';
+import { round } from '../../testbed/report/statistics.ts';
 import { auditAlerts, auditAlertStream, readNewestAlertCursor } from './audit/compare-alerts.ts';
-import { auditReadings } from './audit/compare-readings.ts';
 import type { FaultReport } from './chaos-report.ts';
 import type { FaultDurations, Fault, FaultContext } from './faults/fault.ts';
 import { ChaosLoad } from './load/chaos-load.ts';
 import { HEAVY_RULES } from './load/heavy-rules.ts';
 import { PROBE_RULE } from './load/probe-rule.ts';
 import { ChaosStack, type ChaosStackOptions } from './stack/chaos-stack.ts';
-import { uncompressedPoint } from '../../firmware-sim/fleet/manifest.ts';
+import { countDeadLetters, waitForPendingWork } from './audit/backlog.ts';
 
 export const FAULT_DURATIONS: FaultDurations = {
   deadMs: 3000,
@@ -42,7 +40,6 @@ const SHARD_COUNT = 16;
 const BEFORE_MS = 1500;
 /** Longer than any timeout or backoff in the platform and its devices. */
 const DRAIN_DEADLINE_MS = 60_000;
-const POLL_MS = 100;
 /** Maximum delay of a pair's second fault, so that it overlaps the first. */
 const PAIR_SPREAD_MS = 3000;
 
@@ -107,7 +104,7 @@ export class ChaosRunner implements AsyncDisposable {
     const problems = [...(await this.drain())];
     const recoveredS = (performance.now() - overMs) / 1000;
 
-    const { readings, contradictions } = load.ledger;
+    const [{ readings }, { contradictions }] = [load.ledger.current, load.ledger.all];
     const [{ acknowledged, stored, lost, duplicated, altered }, alerts] = [
       await auditReadings(stack.databaseUrl, readings),
       await auditAlerts(stack.databaseUrl, readings),
@@ -120,7 +117,7 @@ export class ChaosRunner implements AsyncDisposable {
     if (stream.unexplained > 0) problems.push(`${stream.unexplained} transitions for no reading that was acknowledged`);
     const withinS = Math.min(...outcomes.map((outcome) => outcome?.alertsWithinS ?? Infinity));
     const afterS = alerts.slowestAfterAcknowledgementS;
-    if (afterS > withinS) problems.push(`an alert came ${round(afterS)} s after the acknowledgement of its cause`);
+    if (afterS > withinS) problems.push(`an alert came ${round(afterS, 1)} s after the acknowledgement of its cause`);
     const allowed = outcomes.flatMap((outcome) => outcome?.rejections ?? []);
     for (const [code, packs] of load.ledger.rejected) {
       if (!allowed.includes(code)) problems.push(`${packs} packs were permanently rejected: ${code}`);
@@ -129,12 +126,12 @@ export class ChaosRunner implements AsyncDisposable {
     return {
       fault: faults.map(({ name }) => name).join(' + '),
       ...{ acknowledged, stored, lost, duplicated, altered },
-      unavailable_s: round(unavailableS),
-      recovered_s: round(recoveredS),
+      unavailable_s: round(unavailableS, 1),
+      recovered_s: round(recoveredS, 1),
       alerts: alerts.expected,
       alerts_missed: alerts.missed,
       alerts_doubled: stream.doubled,
-      slowest_alert_s: round(alerts.slowestS),
+      slowest_alert_s: round(alerts.slowestS, 1),
       problems: [...problems, ...outcomes.flatMap((outcome) => outcome?.problems ?? []), ...stack.takeProblems()],
     };
   }
@@ -142,8 +139,8 @@ export class ChaosRunner implements AsyncDisposable {
   /** Audits everything acknowledged during the entire run; returns the problems found. */
   async finish(): Promise<readonly string[]> {
     const { stack, load } = this;
-    const { lost, altered, duplicated, chunks } = await auditReadings(stack.databaseUrl, load.ledger.all);
-    const { missed } = await auditAlerts(stack.databaseUrl, load.ledger.all);
+    const { lost, altered, duplicated, chunks } = await auditReadings(stack.databaseUrl, load.ledger.all.readings);
+    const { missed } = await auditAlerts(stack.databaseUrl, load.ledger.all.readings);
     const found = { lost, altered, duplicated, 'alerts missed': missed };
     return [
       ...Object.entries(found).flatMap(([what, count]) => (count > 0 ? [`${count} ${what} in the end`] : [])),
@@ -163,19 +160,10 @@ export class ChaosRunner implements AsyncDisposable {
     if (!(await load.drain(DRAIN_DEADLINE_MS))) {
       return [`${load.unacknowledged} readings have no outcome ${DRAIN_DEADLINE_MS / 1000} s after the fault`];
     }
-    return await this.stack.withRedis(async (redis) => {
-      for (;;) {
-        const unfinished = await describePendingWork(redis, SHARD_COUNT);
-        if (unfinished === undefined) return [];
-        if (performance.now() > deadlineMs) return [unfinished];
-        await delay(POLL_MS);
-      }
-    });
+    const withinMs = deadlineMs - performance.now();
+    const pending = await this.stack.withRedis((redis) => waitForPendingWork(redis, SHARD_COUNT, withinMs));
+    return pending === undefined ? [] : [pending];
   }
-}
-
-function round(seconds: number): number {
-  return Math.round(seconds * 10) / 10;
 }
 
 async function register(stack: ChaosStack, fleet: readonly FleetDevice[]): Promise<void> {
@@ -184,20 +172,11 @@ async function register(stack: ChaosStack, fleet: readonly FleetDevice[]): Promi
   try {
     const registry = new Registry(database);
     await registry.applyRules([PROBE_RULE, ...HEAVY_RULES]);
-    await waitForProjection(stack.redis.url, await registry.registerDevices(fleet.map(registrationOf)));
+    await waitForProjection(
+      stack.redis.url,
+      await registry.registerDevices(toRegistrations(fleet).map((device) => ({ ...device, status: 'Actual' }))),
+    );
   } finally {
     await database.end();
   }
-}
-
-function registrationOf({ id: text, site, owner, lat, lon, api_key: apiKey, key }: FleetDevice): DeviceRegistration {
-  const id = parseDeviceId(text);
-  if (id === undefined) throw new Error(`${text} is not a device id`);
-  const point = uncompressedPoint(key.private_key);
-  return {
-    ...{ id, class: 'fixed', site, owner },
-    position: { lat, lon },
-    keys: [keyRegistration(id, key.id, point)],
-    apiKeys: [apiKeyRegistration(apiKey)],
-  };
 }

@@ -1,12 +1,11 @@
 import { randomInt } from 'node:crypto';
 import { runMain } from '../../runtime/process/failure.ts';
 import { createShutdownSignal } from '../../platform/lifecycle/shutdown-signal.ts';
+import { printReport } from '../../testbed/report/report.ts';
 import { parseFuzzOptions } from './fuzz-options.ts';
 import { fuzzParsers } from './fuzz-parsers.ts';
-import { formatFinding, MAX_RSS_MB, buildFuzzReport } from './fuzz-report.ts';
+import { formatFinding, buildFuzzReport } from './fuzz-report.ts';
 import { FUZZ_TARGETS } from './targets.ts';
-
-const INTERRUPTED = 130;
 
 /** Fuzzes every parser. Only the result goes to stdout. */
 await runMain(async () => {
@@ -22,10 +21,5 @@ await runMain(async () => {
   const result = await fuzzParsers(targets, { cases, seed, stop, onDone });
   for (const finding of result.findings) console.error(formatFinding(finding));
   const report = buildFuzzReport(result, seed, Math.ceil(process.resourceUsage().maxRSS / 1024));
-  if (report.peak_rss_mb > MAX_RSS_MB)
-    console.error(`Problem: it took ${report.peak_rss_mb} MB, more than ${MAX_RSS_MB}.`);
-  const summary = `${report.cases} cases of ${targets.length} parsers, ${report.failures} failures, seed ${seed}, at most ${report.peak_rss_mb} MB`;
-  console.log(json ? JSON.stringify(report) : summary);
-  if (stop.aborted) return INTERRUPTED;
-  return report.failures === 0 ? 0 : 1;
+  return printReport(report, json, stop);
 });

@@ -3,68 +3,34 @@ import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Stryker } from '@stryker-mutator/core';
-import { Command, Option } from 'commander';
+import { Command } from 'commander';
 import { z } from 'zod';
-import { parseOptions } from '../../firmware-sim/commands/option-values.ts';
-import { UsageError } from '../../firmware-sim/usage-error.ts';
 import { CommandFailure, runMain } from '../../runtime/process/failure.ts';
+import { countFlag, flag, parseFlags, seedFlag } from '../../testbed/report/flags.ts';
+import { printReport } from '../../testbed/report/report.ts';
+import { atLeast } from '../../testbed/report/thresholds.ts';
 import { buildMutationReport } from './mutation-report.ts';
-import { isInSample, type MutantSamplingOptions } from './sample.ts';
+import { isInSample } from './sample.ts';
 
 /** Minimum mutation score. The remainder allows for message texts and equivalent mutants. */
-const DEFAULT_MIN_SCORE = '85';
+const DEFAULT_MIN_SCORE = 85;
 const PERCENT = 'must be a number from 0 to 100';
+const MAX_WORKERS = 64;
 
-interface MutationOptions {
-  /** Path substrings that select sources; empty selects all. */
-  readonly words: readonly string[];
-  /** Minimum mutation score, in per cent. */
-  readonly least: number;
-  readonly workers: number;
-  readonly sample: MutantSamplingOptions;
-  readonly json: boolean;
-}
-
-/** @throws CommandFailure listing all invalid options */
-function parseMutationOptions(argv: readonly string[], cores: number): MutationOptions {
-  const command = new Command('npm run mutation --')
-    .description('Mutation-tests core/ and contracts/, and lists the mutants that no unit test kills.')
-    .argument('[words...]', 'mutate only sources whose path contains one of these')
-    .option('--least <n>', `minimum mutation score in per cent; exits with 1 below it (default: ${DEFAULT_MIN_SCORE})`)
-    .option('--workers <n>', 'concurrent processes (default: one per core)')
-    .option('--sample <n>', 'test only this percentage of mutants, spread over all files')
-    .option('--seed <n>', 'random seed for --sample (default: 1)')
-    .addOption(new Option('--json', 'print the result as JSON on the last line'));
-  command.parse(argv);
+function percentFlag(help: string, fallback: number) {
   const percent = z
     .string()
     .regex(/^[0-9]{1,3}(\.[0-9]+)?$/, PERCENT)
-    .transform(Number)
-    .refine((value) => value <= 100, PERCENT);
-  const workers = 'must be a whole number from 1 to 64';
-  const schema = z.object({
-    least: percent.prefault(DEFAULT_MIN_SCORE),
-    sample: percent.prefault('100'),
-    seed: z
-      .string()
-      .regex(/^[0-9]{1,9}$/, 'must be a whole number')
-      .transform(Number)
-      .prefault('1'),
-    workers: z
-      .string()
-      .regex(/^[1-9][0-9]?$/, workers)
-      .transform(Number)
-      .refine((value) => value <= 64, workers)
-      .prefault(String(Math.min(64, cores))),
-    json: z.boolean().default(false),
-  });
-  try {
-    const { sample, seed, ...options } = parseOptions(schema, command.opts());
-    return { words: command.args, sample: { percent: sample, seed }, ...options };
-  } catch (error) {
-    throw error instanceof UsageError ? new CommandFailure(error.message, { cause: error }) : error;
-  }
+    .transform(Number);
+  return flag('<n>', `${help} (default: ${fallback})`, percent.pipe(z.number().max(100, PERCENT)).default(fallback));
 }
+
+const FLAGS = {
+  least: percentFlag('minimum mutation score in per cent; exits with 1 below it', DEFAULT_MIN_SCORE),
+  workers: countFlag('concurrent processes', Math.min(MAX_WORKERS, availableParallelism()), MAX_WORKERS),
+  sample: percentFlag('test only this percentage of mutants, spread over all files', 100),
+  seed: seedFlag('random seed for --sample'),
+};
 
 const MUTATED = ['core', 'contracts'];
 /** Folders that the unit tests import or read, directly or not. */
@@ -72,6 +38,7 @@ const COPIED = [
   ...MUTATED,
   ...['platform', 'control', 'services', 'cli', 'console', 'firmware-sim', 'generate', 'measure', 'scripts', 'tests'],
   'runtime',
+  'testbed',
   'deploy',
 ];
 const SCRATCH = join('.telltale', 'mutation');
@@ -92,7 +59,11 @@ function createScratchFolder(): string {
 }
 
 await runMain(async () => {
-  const { words, least, workers, sample, json } = parseMutationOptions(process.argv, availableParallelism());
+  const command = new Command('npm run mutation --')
+    .description('Mutation-tests core/ and contracts/, and lists the mutants that no unit test kills.')
+    .argument('[words...]', 'mutate only sources whose path contains one of these');
+  const { least, workers, sample: percent, seed, json } = parseFlags(command, FLAGS, process.argv);
+  const [words, sample] = [command.args, { percent, seed }];
   const sources = findSources(words);
   if (sources.length === 0)
     throw new CommandFailure(`No source in ${MUTATED.join('/ or ')}/ has ${words.join(' or ')} in its path.`);
@@ -112,11 +83,13 @@ await runMain(async () => {
   });
   const report = buildMutationReport(results.filter((result) => isInSample(sample, result)));
   if (report.changes === 0) throw new CommandFailure('No mutant was tested: use a larger sample.');
-  for (const [folder, { noticed, changes, score }] of Object.entries(report.folders)) {
-    const summary = `${folder}/: ${noticed} of ${changes} changes noticed: ${score} %, at least ${least} % wanted`;
-    if (json) console.error(summary);
-    else console.log(summary);
-  }
-  console.log(json ? JSON.stringify(report) : `${report.endless} were noticed because their tests did not end.`);
-  return Object.values(report.folders).every(({ score }) => score >= least) ? 0 : 1;
+  const folders = Object.entries(report.folders);
+  const lines = folders.map(
+    ([folder, { noticed, changes, score }]) =>
+      `${folder}/: ${noticed} of ${changes} changes noticed: ${score} %, at least ${least} % wanted`,
+  );
+  if (json) console.error(lines.join('\n'));
+  lines.push(`${report.endless} were noticed because their tests did not end.`);
+  const problems = folders.flatMap(([folder, { score }]) => atLeast(`the score of ${folder}/`, score, least));
+  return printReport({ fields: report, lines, problems }, json);
 });

@@ -1,3 +1,4 @@
+import { sum } from '../../testbed/report/statistics.ts';
 import type { ProcessStatistics } from './inspected-process.ts';
 
 /** One process's samples, oldest first. */
@@ -11,17 +12,6 @@ export interface ProcessLeakReport {
   readonly growth: number;
   /** Resource kinds whose minimum in the last quarter exceeds their maximum in the second, with the difference. */
   readonly leaks: Readonly<Record<string, number>>;
-}
-
-export interface SoakReport {
-  readonly minutes: number;
-  /** Packs per second: the machine's measured capacity, and the load applied. */
-  readonly machine_per_s: number;
-  readonly packs_per_s: number;
-  readonly acknowledged: number;
-  readonly highest_backlog: number;
-  readonly processes: Readonly<Record<string, ProcessLeakReport>>;
-  readonly problems: readonly string[];
 }
 
 export const MAX_HEAP_GROWTH = 1.05;
@@ -58,5 +48,5 @@ function quarter(series: ProcessSamples, index: number): ProcessSamples {
 }
 
 function mean(values: readonly number[]): number {
-  return values.reduce((sum, value) => sum + value, 0) / Math.max(1, values.length);
+  return sum(values) / Math.max(1, values.length);
 }

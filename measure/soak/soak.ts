@@ -1,16 +1,17 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { Command, Option } from 'commander';
+import { Command } from 'commander';
 import { DATA_PLANE_SERVICES } from '../../contracts/services.ts';
-import { openBenchFolder } from '../bench/bench-folder.ts';
-import { parseStackSettings } from '../../runtime/settings/settings.ts';
-import { CommandFailure, runMain } from '../../runtime/process/failure.ts';
-import { startOrphanProcessGuard } from '../../runtime/process/guard.ts';
-import { createShutdownSignal } from '../../platform/lifecycle/shutdown-signal.ts';
+import { runMain } from '../../runtime/process/failure.ts';
+import { countFlag, parseFlags } from '../../testbed/report/flags.ts';
+import type { Report } from '../../testbed/report/report.ts';
+import { runMeasurement, type MeasurementContext } from '../../testbed/report/run-measurement.ts';
+import { sum } from '../../testbed/report/statistics.ts';
+import { atMost, unless } from '../../testbed/report/thresholds.ts';
 import { countUnstoredPacks } from '../chaos/audit/backlog.ts';
 import type { ChaosComponentName } from '../chaos/stack/chaos-stack.ts';
 import { ChaosRunner } from '../chaos/chaos-runner.ts';
 import { InspectedProcess, type ProcessStatistics } from './inspected-process.ts';
-import { formatLeakFindings, buildProcessLeakReport, type SoakReport } from './soak-report.ts';
+import { formatLeakFindings, buildProcessLeakReport } from './soak-report.ts';
 
 const SHARD_COUNT = 16;
 const WARM_UP_MS = 15_000;
@@ -21,27 +22,17 @@ const MAX_BACKLOG_S = 5;
 const INSPECTED: readonly ChaosComponentName[] = [...DATA_PLANE_SERVICES, 'worker-2'];
 /** Raises the rate limits, because a few devices generate the load of many. */
 const WITHOUT_LIMITS = { TELLTALE_INGEST_LIMIT_DEVICE_PER_S: '100000', TELLTALE_INGEST_LIMIT_ADDRESS_PER_S: '100000' };
-const INTERRUPTED = 130;
 
-function parseOptions(argv: readonly string[]): { readonly minutes: number; readonly json: boolean } {
-  const command = new Command('npm run soak --')
-    .description('Runs the platform at half its capacity and checks for memory and resource leaks.')
-    .option('--minutes <n>', 'how long (default: 10)', '10')
-    .addOption(new Option('--json', 'print the result as JSON on the last line'));
-  command.parse(argv);
-  const { minutes, json } = command.opts<{ minutes: string; json?: boolean }>();
-  if (!/^[1-9][0-9]{0,3}$/.test(minutes)) throw new CommandFailure('--minutes must be a whole number from 1 to 9999');
-  return { minutes: Number(minutes), json: json === true };
-}
+await runMain(() => {
+  const command = new Command('npm run soak --').description(
+    'Runs the platform at half its capacity and checks for memory and resource leaks.',
+  );
+  const { minutes, json } = parseFlags(command, { minutes: countFlag('how long', 10, 9999) }, process.argv);
+  return runMeasurement(json, (context) => runSoak(minutes, context));
+});
 
-/** Runs a platform at half its capacity and checks its processes for leaks. Only the result goes to stdout. */
-await runMain(async () => {
-  const { minutes, json } = parseOptions(process.argv);
-  const settings = parseStackSettings(process.env);
-  const stop = createShutdownSignal();
-  await using guard = startOrphanProcessGuard();
-  await using folder = await openBenchFolder(settings.TELLTALE_DEV_DIR);
-  const context = { guard, folder: folder.path, stop, progress: console.error };
+async function runSoak(minutes: number, context: MeasurementContext): Promise<Report> {
+  const { stop } = context;
   await using matrix = await ChaosRunner.open(
     { random: Math.random, inspect: true, audited: false, ingest: WITHOUT_LIMITS },
     context,
@@ -51,9 +42,9 @@ await runMain(async () => {
   console.error('measuring the maximum throughput of this machine');
   load.startEager();
   await delay(WARM_UP_MS);
-  const before = load.ledger.packs;
+  const before = new Map(load.ledger.packs);
   await delay(MEASURE_MS);
-  const after = load.ledger.packs;
+  const after = new Map(load.ledger.packs);
   await load.stop();
   await matrix.drain();
 
@@ -81,45 +72,33 @@ await runMain(async () => {
   const tookS = (performance.now() - startedMs) / 1000;
   await load.stop();
   const unfinished = await matrix.drain();
-  if (stop.aborted) return INTERRUPTED;
+  stop.throwIfAborted();
 
   const processes = Object.fromEntries([...series].map(([name, samples]) => [name, buildProcessLeakReport(samples)]));
   const expected = Math.round(packsPerS * tookS);
-  const report: SoakReport = {
-    minutes,
-    machine_per_s: Math.round(2 * packsPerS),
-    packs_per_s: Math.round(packsPerS),
-    acknowledged,
-    highest_backlog: highestBacklog,
-    processes,
-    problems: [
-      ...Object.entries(processes).flatMap(([name, process]) => formatLeakFindings(name, process)),
-      ...(acknowledged < 0.98 * expected ? [`${acknowledged} packs acknowledged of ${expected} that were due`] : []),
-      ...(highestBacklog > packsPerS * MAX_BACKLOG_S ? [`${highestBacklog} packs waited to be stored`] : []),
-      ...unfinished,
-      ...stack.takeProblems(),
+  const problems = [
+    ...Object.entries(processes).flatMap(([name, process]) => formatLeakFindings(name, process)),
+    ...unless(acknowledged >= 0.98 * expected, `${acknowledged} packs acknowledged of ${expected} that were due`),
+    ...atMost('highest_backlog', highestBacklog, packsPerS * MAX_BACKLOG_S),
+    ...unfinished,
+    ...stack.takeProblems(),
+  ];
+  const rates = { machine_per_s: Math.round(2 * packsPerS), packs_per_s: Math.round(packsPerS) };
+  const mb = (bytes: number): string => (bytes / 1e6).toFixed(1);
+  return {
+    fields: { minutes, ...rates, acknowledged, highest_backlog: highestBacklog, processes, problems },
+    lines: [
+      `${rates.packs_per_s} packs/s for ${minutes} minutes, at most ${highestBacklog} packs waiting to be stored`,
+      ...Object.entries(processes).map(
+        ([name, { heap_second_quarter: second, heap_last_quarter: last, growth }]) =>
+          `${name.padEnd(12)} ${mb(second)} MB in the second quarter, ${mb(last)} MB in the last: ${growth}`,
+      ),
     ],
+    problems,
   };
-  for (const problem of report.problems) console.error(`Problem: ${problem}.`);
-  console.log(json ? JSON.stringify(report) : formatReport(report));
-  return report.problems.length === 0 ? 0 : 1;
-});
-
-function sum(values: Iterable<number>): number {
-  return [...values].reduce((total, value) => total + value, 0);
 }
 
 /** Inspectors must be closed, because a process with one attached does not exit. */
 function disposing(all: readonly Disposable[]): Disposable {
   return { [Symbol.dispose]: () => all.forEach((each) => each[Symbol.dispose]()) };
-}
-
-function formatReport({ minutes, packs_per_s: rate, highest_backlog: backlog, processes }: SoakReport): string {
-  const rows = Object.entries(processes).map(
-    ([name, { heap_second_quarter: before, heap_last_quarter: after, growth }]) => {
-      const mb = (bytes: number): string => (bytes / 1e6).toFixed(1);
-      return `${name.padEnd(12)} ${mb(before)} MB in the second quarter, ${mb(after)} MB in the last: ${growth}`;
-    },
-  );
-  return [`${rate} packs/s for ${minutes} minutes, at most ${backlog} packs waiting to be stored`, ...rows].join('\n');
 }

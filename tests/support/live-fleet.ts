@@ -1,14 +1,12 @@
 import assert from 'node:assert/strict';
 import { setMaxListeners } from 'node:events';
 import { join } from 'node:path';
-import { parseManifest } from '../../cli/fleet/manifests/register-fleet.ts';
 import type { AcknowledgementKind } from '../../firmware-sim/device/outbox-observer.ts';
 import { DeviceClock } from '../../firmware-sim/device/device-clock.ts';
 import { Outbox } from '../../firmware-sim/device/outbox.ts';
 import { SimulatedDevice } from '../../firmware-sim/device/simulated-device.ts';
 import { createSigner } from '../../firmware-sim/envelope/create-signer.ts';
 import { prepareScenarioFleet, type PreparedFleet } from '../../firmware-sim/prepare-fleet.ts';
-import { formatFleetManifest } from '../../firmware-sim/fleet/manifest.ts';
 import type { NonceCounter } from '../../firmware-sim/fleet/nonce-counter.ts';
 import { createNonceCounters } from '../../firmware-sim/fleet/reserve-nonces.ts';
 import type { Pack } from '../../firmware-sim/pack.ts';
@@ -18,7 +16,9 @@ import { createQuakeScenario } from '../../firmware-sim/scenarios/quake.ts';
 import { ScenarioSource } from '../../firmware-sim/scenarios/scenario-source.ts';
 import { createTransportFactory } from '../../firmware-sim/transport/open-transports.ts';
 import type { Transport } from '../../firmware-sim/transport/transport.ts';
-import type { AcknowledgedReading } from '../../runtime/audit/ledger.ts';
+import { ReadingLedger } from '../../testbed/load/ledger.ts';
+import { toRegistrations } from '../../testbed/load/register-fleet.ts';
+import { sum } from '../../testbed/report/statistics.ts';
 import { eventually } from './eventually.ts';
 import type { TestPlatform } from './platform.ts';
 import { openExpected, type ExpectedReadings } from './stored-as-expected.ts';
@@ -35,7 +35,7 @@ const REPLY_TIMEOUT_MS = 60_000;
 
 /** What became of the packs of one stretch, and what has to be stored of them. */
 class Account extends DeliveryCounters {
-  readonly readings: AcknowledgedReading[] = [];
+  readonly ledger = new ReadingLedger();
 
   constructor() {
     super(undefined);
@@ -43,8 +43,7 @@ class Account extends DeliveryCounters {
 
   override acknowledged(pack: Pack, nonce: number, as: AcknowledgementKind, latencyMs: number): void {
     super.acknowledged(pack, nonce, as, latencyMs);
-    for (const [metric, timeUs, value] of pack.readings)
-      this.readings.push({ device: pack.deviceId, metric: pack.metrics[metric] ?? '', timeUs, value });
+    this.ledger.add(pack);
   }
 }
 
@@ -83,9 +82,7 @@ export class LiveFleet implements AsyncDisposable {
   static async open(platform: TestPlatform): Promise<LiveFleet> {
     const options = { folder: join(platform.folder, 'live'), deviceCount: DEVICES, seed: SEED, scenario: 'calm' };
     const enlisted = prepareScenarioFleet({ ...options, attack: 'none' });
-    await platform.register((registry) =>
-      registry.registerDevices(parseManifest(formatFleetManifest(enlisted.devices))),
-    );
+    await platform.register((registry) => registry.registerDevices(toRegistrations(enlisted.devices)));
     const url = new URL(platform.ingestUrl);
     const open = await createTransportFactory({
       ...{ transport: 'http', url, mqttUrl: url },
@@ -149,7 +146,7 @@ export class LiveFleet implements AsyncDisposable {
     stop.abort();
     await measured;
     await eventually(() => {
-      const waiting = devices.reduce((sum, device) => sum + device.unacknowledgedReadings, 0);
+      const waiting = sum(devices.map((device) => device.unacknowledgedReadings));
       assert.equal(waiting, 0, `${waiting} readings have no outcome`);
     }, DRAINED_WITHIN_MS);
     this.#stretch = undefined;
@@ -166,8 +163,8 @@ export class LiveFleet implements AsyncDisposable {
   async assertStoredOnce(): Promise<void> {
     this.#expected ??= await openExpected(this.#databaseUrl);
     const accounts = this.#notAudited.splice(0);
-    for (const { readings } of accounts) await this.#expected.add(readings);
-    await this.#expected.assertStored(accounts.reduce((sum, { acceptedReadings }) => sum + acceptedReadings, 0));
+    for (const { ledger } of accounts) await this.#expected.add(ledger.readings);
+    await this.#expected.assertStored(sum(accounts.map(({ acceptedReadings }) => acceptedReadings)));
   }
 
   #current(): Stretch {

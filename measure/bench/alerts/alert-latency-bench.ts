@@ -1,27 +1,27 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { Redis } from 'ioredis';
-import type { Histogram } from 'hdr-histogram-js';
 import { publishedTransitionSchema } from '../../../contracts/alerts/alert-transition.ts';
 import { redisChannels } from '../../../contracts/redis/redis-keys.ts';
-import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
-import { Registry } from '../../../tests/support/registry.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
-import { formatFleetManifest } from '../../../firmware-sim/fleet/manifest.ts';
-import { parseManifest } from '../../../cli/fleet/manifests/register-fleet.ts';
-import type { Bench, BenchContext, BenchReport } from '../bench.ts';
+import { createBenchFleet, createBenchRule } from '../../../testbed/load/bench-fleet.ts';
+import { overHttp } from '../../../testbed/load/http-connection.ts';
+import { runPacedLoad } from '../../../testbed/load/paced-load.ts';
+import { registerFleet } from '../../../testbed/load/register-fleet.ts';
+import { poll } from '../../../testbed/load/timing.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import { Latencies } from '../../../testbed/report/statistics.ts';
+import { atMost } from '../../../testbed/report/thresholds.ts';
+import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
-import { BENCH_METRIC, createBenchFleet } from '../load/bench-fleet.ts';
 import { startBenchIngest } from '../load/bench-ingest-process.ts';
 import { waitForRegistryVersion } from '../load/until-projected.ts';
 import { createBenchDatabase, openBenchPostgres } from '../private-database.ts';
 import { openTemporaryRedis } from '../private-redis.ts';
 import { startBenchService } from '../bench-service-process.ts';
-import { AlertLoadGenerator, ALERT_THRESHOLD, READINGS_PER_PACK, type AlertTriggeringPack } from './alert-load.ts';
-import { createHistogram } from '../../../firmware-sim/report/tally.ts';
+import { createAlertRequests, ALERT_THRESHOLD, READINGS_PER_PACK, type AlertTriggeringPack } from './alert-load.ts';
 
 /** Each device sends one pack of ten readings per second. */
 const DEVICES = 200;
@@ -33,15 +33,9 @@ const MAX_P99_SIGNATURES = referenceSignatures(50);
 const MAX_P99_RATIO = 5;
 const LAST_ALERT_MS = 3000;
 
-interface LatencyRun {
-  readonly readingsPerS: number;
-  readonly latencyUs: Histogram;
-  readonly acknowledgedUs: Histogram;
-  readonly missing: number;
-  readonly rejected: ReadonlyMap<number, number>;
-}
+type LatencyRun = Awaited<ReturnType<typeof measureAlertLatency>>;
 
-async function runAlertLatency({ guard, folder, stop, progress, durable }: BenchContext): Promise<BenchReport> {
+async function runAlertLatency({ guard, folder, stop, progress, durable }: BenchContext): Promise<Report> {
   const calibration = Calibration.measure();
   const own = join(folder, 'alert-latency');
   await mkdir(own);
@@ -86,20 +80,7 @@ export async function registerAlertFleet(databaseUrl: string, fleet: readonly Fl
   const log = createLogger('bench', 'silent');
   const database = openPostgresPool({ url: databaseUrl, name: 'bench', maxConnections: 1 }, log);
   try {
-    const store = new Registry(database);
-    await store.registerDevices(parseManifest(formatFleetManifest(fleet)));
-    const rule = ruleSchema.parse({
-      kind: 'threshold',
-      id: 'loud',
-      version: 1,
-      scope: { metrics: [BENCH_METRIC] },
-      severity: 'Severe',
-      headline: 'Loud',
-      when: 'above',
-      limit: ALERT_THRESHOLD,
-      clear_limit: ALERT_THRESHOLD,
-    });
-    return await store.applyRules([rule]);
+    return await registerFleet(database, fleet, [createBenchRule(ALERT_THRESHOLD)]);
   } finally {
     await database.end();
   }
@@ -111,66 +92,60 @@ export async function measureAlertLatency(
   seconds: number,
   subscriber: Redis,
   stop: AbortSignal,
-): Promise<LatencyRun> {
-  const load = new AlertLoadGenerator({ port, devices, seconds, stop });
-  const latencyUs = createHistogram();
-  const receivedCounts = new Map<string, number>();
+) {
+  /** By device id, the packs whose transition has not arrived yet. */
+  const awaited = new Map(devices.map(({ id }): [string, AlertTriggeringPack[]] => [id, []]));
+  const requests = devices.map((device) => createAlertRequests(device, port, seconds, awaited.get(device.id) ?? []));
+  const latencies = new Latencies();
   const onMessage = (_channel: string, message: string): void => {
     const nowMs = performance.now();
     const { subject, kind } = publishedTransitionSchema.parse(JSON.parse(message));
-    const position = receivedCounts.get(subject) ?? 0;
-    const cause: AlertTriggeringPack | undefined = load.causes.get(subject)?.[position];
-    if (cause?.kind !== kind) return;
-    receivedCounts.set(subject, position + 1);
-    latencyUs.recordValue(Math.max(1, Math.round((nowMs - cause.sentAtMs) * 1000)));
+    const causes = awaited.get(subject);
+    if (causes?.[0]?.kind !== kind) return;
+    latencies.record(nowMs - causes[0].sentAtMs);
+    causes.shift();
   };
   subscriber.on('message', onMessage);
-  const count = (): number => [...load.causes.values()].reduce((sum, causes) => sum + causes.length, 0);
   try {
     const startedAtMs = performance.now();
-    await load.run();
+    const load = await runPacedLoad({ connect: overHttp(port), requests, perS: devices.length, afterMs: 500, stop });
     const tookS = Math.max(seconds, (performance.now() - startedAtMs) / 1000 - 1);
-    const deadlineMs = performance.now() + LAST_ALERT_MS;
-    while (latencyUs.totalCount < count() && performance.now() < deadlineMs) await delay(10);
-    return {
-      readingsPerS: load.accepted / tookS,
-      latencyUs,
-      acknowledgedUs: load.acknowledgedUs,
-      missing: count() - latencyUs.totalCount,
-      rejected: load.rejected,
-    };
+    const countMissing = () => [...awaited.values()].flat().length;
+    const missing = await poll(countMissing, (count) => count === 0, { withinMs: LAST_ALERT_MS, everyMs: 10 });
+    const readingsPerS = (load.accepted * READINGS_PER_PACK) / tookS;
+    // An acknowledgement includes the write to disk.
+    return { readingsPerS, latencies, acknowledgements: load.sinceSent, missing, rejected: load.rejected };
   } finally {
     subscriber.off('message', onMessage);
   }
 }
 
-const msAt = (timesUs: Histogram, part: number): number => timesUs.getValueAtPercentile(part) / 1000;
-const percentile = ({ latencyUs }: LatencyRun, part: number): number => msAt(latencyUs, part);
+const msAt = ({ latencies }: LatencyRun, percent: number): number => latencies.percentileMs(percent);
 
 function report(
   withPostgres: LatencyRun,
   withoutPostgres: LatencyRun,
   longestFsyncMs: number,
   calibration: Calibration,
-): BenchReport {
-  const baselineMs = percentile(withoutPostgres, 99);
-  const ratio = percentile(withPostgres, 99) / baselineMs;
+): Report {
+  const baselineMs = msAt(withoutPostgres, 99);
+  const ratio = msAt(withPostgres, 99) / baselineMs;
   const line = (name: string, run: LatencyRun): string =>
-    `${name}  p50 ${percentile(run, 50).toFixed(1)} ms, p99 ${percentile(run, 99).toFixed(1)} ms of ` +
-    `${run.latencyUs.totalCount} transitions at ${Math.round(run.readingsPerS)} readings/s`;
+    `${name}  p50 ${msAt(run, 50).toFixed(1)} ms, p99 ${msAt(run, 99).toFixed(1)} ms of ` +
+    `${run.latencies.count} transitions at ${Math.round(run.readingsPerS)} readings/s`;
   const problemsOf = (name: string, run: LatencyRun): string[] => [
     ...(run.missing === 0 ? [] : [`${name}: ${run.missing} alerts were not received`]),
-    ...(run.latencyUs.totalCount > 0 ? [] : [`${name}: nothing was measured`]),
+    ...(run.latencies.count > 0 ? [] : [`${name}: nothing was measured`]),
     ...[...run.rejected].map(([status, times]) => `${name}: ${times} packs got status ${status}`),
   ];
   return {
     fields: {
       readings_per_s: Math.round(Math.min(withPostgres.readingsPerS, withoutPostgres.readingsPerS)),
-      p50_ms: Number(percentile(withPostgres, 50).toFixed(3)),
-      p99_ms: Number(percentile(withPostgres, 99).toFixed(3)),
-      p99_ms_without_postgres: Number(percentile(withoutPostgres, 99).toFixed(3)),
-      acknowledged_p50_ms: Number(msAt(withPostgres.acknowledgedUs, 50).toFixed(3)),
-      acknowledged_p99_ms: Number(msAt(withPostgres.acknowledgedUs, 99).toFixed(3)),
+      p50_ms: Number(msAt(withPostgres, 50).toFixed(3)),
+      p99_ms: Number(msAt(withPostgres, 99).toFixed(3)),
+      p99_ms_without_postgres: Number(msAt(withoutPostgres, 99).toFixed(3)),
+      acknowledged_p50_ms: Number(withPostgres.acknowledgements.percentileMs(50).toFixed(3)),
+      acknowledged_p99_ms: Number(withPostgres.acknowledgements.percentileMs(99).toFixed(3)),
       fsync_longest_ms: longestFsyncMs,
       p99_ratio: Number(ratio.toFixed(2)),
       p99_signatures_without_postgres: calibration.toSignatures(baselineMs),
@@ -181,13 +156,11 @@ function report(
       line('with PostgreSQL   ', withPostgres),
       line('without PostgreSQL', withoutPostgres),
       `p99                 ${ratio.toFixed(2)} times as long with PostgreSQL (target ${MAX_P99_RATIO}); target without: ${calibration.formatLimit(MAX_P99_SIGNATURES)}`,
-      `acknowledgement     p50 ${msAt(withPostgres.acknowledgedUs, 50).toFixed(1)} ms, p99 ${msAt(withPostgres.acknowledgedUs, 99).toFixed(1)} ms, with PostgreSQL`,
+      `acknowledgement     p50 ${withPostgres.acknowledgements.percentileMs(50).toFixed(1)} ms, p99 ${withPostgres.acknowledgements.percentileMs(99).toFixed(1)} ms, with PostgreSQL`,
       `disk                longest AOF fsync: ${longestFsyncMs === 0 ? 'below 10' : longestFsyncMs} ms`,
     ],
     problems: [
-      ...(ratio <= MAX_P99_RATIO
-        ? []
-        : [`the p99 with PostgreSQL is ${ratio.toFixed(2)} times that without, above ${MAX_P99_RATIO}`]),
+      ...atMost('p99_ratio', ratio, MAX_P99_RATIO),
       ...calibration.check('the p99 without PostgreSQL', baselineMs, MAX_P99_SIGNATURES),
       ...problemsOf('with PostgreSQL', withPostgres),
       ...problemsOf('without PostgreSQL', withoutPostgres),

@@ -2,7 +2,8 @@ import { availableParallelism, cpus, release, totalmem, type } from 'node:os';
 import { describeExit } from '../../../runtime/process/exit-status.ts';
 import type { OrphanProcessGuard } from '../../../runtime/process/guard.ts';
 import { startProcess } from '../../../runtime/process/running-process.ts';
-import { PROBLEM_PREFIX, type BenchContext, type BenchReport } from '../bench.ts';
+import { PROBLEM_PREFIX, type Report } from '../../../testbed/report/report.ts';
+import type { BenchContext } from '../bench.ts';
 import { Calibration } from '../calibration.ts';
 import type { PlannedRun } from './plan-runs.ts';
 
@@ -27,7 +28,7 @@ const TIMEOUT_MS = 3_600_000;
 const STOP_DEADLINE_MS = 90_000;
 
 /** Runs the benches in turn, each in a new process, and continues after a miss or an error. */
-export async function runAll(runs: readonly PlannedRun[], context: RunAllContext): Promise<BenchReport> {
+export async function runAll(runs: readonly PlannedRun[], context: RunAllContext): Promise<Report> {
   const machine = describeMachine();
   const results: RunResult[] = [];
   for (const [index, run] of runs.entries()) {

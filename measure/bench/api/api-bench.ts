@@ -1,12 +1,14 @@
 import { mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
-import type { Bench, BenchContext, BenchReport } from '../bench.ts';
+import { createBenchFleet } from '../../../testbed/load/bench-fleet.ts';
+import { registerFleet } from '../../../testbed/load/register-fleet.ts';
+import { mergeReports, type Report } from '../../../testbed/report/report.ts';
+import { atLeast, unless } from '../../../testbed/report/thresholds.ts';
+import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
 import { startBenchApi } from '../bench-api-process.ts';
 import { findCompiledTree } from '../find-compiled-tree.ts';
-import { createBenchFleet } from '../load/bench-fleet.ts';
-import { registerFleet } from '../load/register-fleet.ts';
 import { createBenchDatabase, openBenchPostgres, connectBenchDatabase } from '../private-database.ts';
 import { openTemporaryRedis } from '../private-redis.ts';
 import { CONCURRENT, measureCrowd, type CrowdResult } from './crowd.ts';
@@ -28,9 +30,9 @@ const TARGETS = {
 } as const;
 
 /** The result of one part of the bench. */
-type PartReport = BenchReport & { readonly failures: readonly string[] };
+type PartReport = Report & { readonly failures: readonly string[] };
 
-async function runApiBench(context: BenchContext): Promise<BenchReport> {
+async function runApiBench(context: BenchContext): Promise<Report> {
   const { release, only = '' } = context;
   const tree = release === undefined ? undefined : findCompiledTree(release);
   if (!PARTS.some((part) => part.includes(only))) {
@@ -42,17 +44,11 @@ async function runApiBench(context: BenchContext): Promise<BenchReport> {
   if ('history'.includes(only) || 'crowd'.includes(only))
     parts.push(...(await runOnPostgres(context, tree, calibration)));
   const failures = parts.flatMap((part) => part.failures);
-  return {
-    fields: Object.assign(
-      { errors: failures.length, ...calibration.fields },
-      ...parts.map((part) => part.fields),
-    ) as BenchReport['fields'],
-    lines: parts.flatMap((part) => part.lines),
-    problems: [
-      ...parts.flatMap((part) => part.problems),
-      ...(failures.length === 0 ? [] : [`${failures.length} requests failed, such as ${failures[0] ?? ''}`]),
-    ],
-  };
+  return mergeReports([
+    { fields: { errors: failures.length, ...calibration.fields } },
+    ...parts,
+    { problems: unless(failures.length === 0, `${failures.length} requests failed, such as ${failures[0] ?? ''}`) },
+  ]);
 }
 
 async function runOnPostgres(
@@ -120,7 +116,7 @@ function reportCrowd({ first, again, distinct, earlier }: Crowds): PartReport {
       lineOf('distinct URLs', distinct),
       ...(earlier === undefined ? [] : [`${lineOf('earlier release', earlier)}; this one is ${ratio} times as fast`]),
     ],
-    problems: ratio === undefined || ratio >= TARGETS.ratioToRelease ? [] : [`only ${ratio} times the earlier release`],
+    problems: ratio === undefined ? [] : atLeast('ratio_to_release', ratio, TARGETS.ratioToRelease),
     failures: [...first.failures, ...again.failures, ...distinct.failures],
   };
 }

@@ -1,6 +1,5 @@
 import { Agent, request } from 'node:http';
-import type { Histogram } from 'hdr-histogram-js';
-import { createHistogram } from '../../../firmware-sim/report/tally.ts';
+import { Latencies } from '../../../testbed/report/statistics.ts';
 
 export interface ApiTarget {
   readonly port: number;
@@ -17,7 +16,7 @@ export interface ConcurrentRequestOptions {
 }
 
 export interface RequestStatistics {
-  readonly latencyUs: Histogram;
+  readonly latencies: Latencies;
   /** Path and status or error of each request that did not return 200. */
   readonly failures: readonly string[];
   readonly perS: number;
@@ -29,7 +28,7 @@ export async function runConcurrentRequests(
   { clients, requestsEach, paths, vary = (path) => path }: ConcurrentRequestOptions,
 ): Promise<RequestStatistics> {
   const agent = new Agent({ keepAlive: true, maxSockets: clients });
-  const latencyUs = createHistogram();
+  const latencies = new Latencies();
   const failures: string[] = [];
   const beganMs = performance.now();
   const runClient = async (client: number): Promise<void> => {
@@ -37,7 +36,7 @@ export async function runConcurrentRequests(
       const path = paths[(client + count) % paths.length] ?? '/v1/platform';
       const sentMs = performance.now();
       const status = await statusOf(target, vary(path, client), agent);
-      latencyUs.recordValue(Math.max(1, Math.round((performance.now() - sentMs) * 1000)));
+      latencies.record(performance.now() - sentMs);
       if (status !== '200') failures.push(`${path}: ${status}`);
     }
   };
@@ -46,7 +45,7 @@ export async function runConcurrentRequests(
   } finally {
     agent.destroy();
   }
-  return { latencyUs, failures, perS: (clients * requestsEach) / ((performance.now() - beganMs) / 1000) };
+  return { latencies, failures, perS: (clients * requestsEach) / ((performance.now() - beganMs) / 1000) };
 }
 
 async function statusOf({ port, token }: ApiTarget, path: string, agent: Agent): Promise<string> {

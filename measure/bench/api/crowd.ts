@@ -26,14 +26,14 @@ export async function measureCrowd(
 ): Promise<CrowdResult> {
   const requests = CONCURRENT * REQUESTS_EACH;
   const cpuBeforeMs = readCpuMs(api.pid);
-  const { latencyUs, failures, perS } = await runConcurrentRequests(api, {
+  const { latencies, failures, perS } = await runConcurrentRequests(api, {
     ...{ clients: CONCURRENT, requestsEach: REQUESTS_EACH, paths: PATHS },
     ...(isDistinct && { vary: (path, id) => `${path}${path.includes('?') ? '&' : '?'}${'&'.repeat(id)}` }),
   });
   return {
     ...{ requests, failures, perS },
-    p50Ms: latencyUs.getValueAtPercentile(50) / 1000,
-    p99Ms: latencyUs.getValueAtPercentile(99) / 1000,
+    p50Ms: latencies.percentileMs(50),
+    p99Ms: latencies.percentileMs(99),
     cpuUs: ((readCpuMs(api.pid) - cpuBeforeMs) * 1000) / requests,
   };
 }

@@ -20,8 +20,6 @@ export interface HistoryQueryResult {
 const range = (fromMs: number, toMs: number): string =>
   `from=${new Date(fromMs).toISOString()}&to=${new Date(toMs).toISOString()}`;
 
-const p99Ms = ({ latencyUs }: RequestStatistics): number => latencyUs.getValueAtPercentile(99) / 1000;
-
 /** Gives a device a long history and queries it, each time with another range to avoid cache hits. */
 export async function measureHistoryQueries(
   api: ApiTarget,
@@ -45,7 +43,7 @@ export async function measureHistoryQueries(
     return `/v1/devices/${device}/readings?${range(startMs, startMs + 86_400_000)}`;
   });
   return {
-    ...{ readings, statisticsMs: p99Ms(statistics), dayMs: p99Ms(day) },
+    ...{ readings, statisticsMs: statistics.latencies.percentileMs(99), dayMs: day.latencies.percentileMs(99) },
     failures: [...statistics.failures, ...day.failures],
   };
 }

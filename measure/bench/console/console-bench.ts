@@ -1,6 +1,5 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import type { Pool } from 'pg';
 import type { Page } from 'puppeteer-core';
@@ -10,19 +9,21 @@ import { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { loadOrCreateSigningKeys } from '../../../platform/crypto/signing-keys.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { closePostgresPool, openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
-import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
-import { openRedis, type Redis as ServiceRedis } from '../../../platform/redis/open-redis.ts';
+import { openRedis } from '../../../platform/redis/open-redis.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { createFirstAdminSignInUrl } from '../../../runtime/terminal/welcome-link.ts';
 import { openConsoleBrowser } from '../../../tests/support/console-browser.ts';
-import type { Bench, BenchContext, BenchReport } from '../bench.ts';
+import { AlertGenerator } from '../../../testbed/load/alert-source.ts';
+import { pace } from '../../../testbed/load/timing.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import { median, percentile } from '../../../testbed/report/statistics.ts';
+import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
 import { createBenchDatabase, openBenchPostgres } from '../private-database.ts';
 import { openTemporaryRedis } from '../private-redis.ts';
 import { startBenchService } from '../bench-service-process.ts';
 import { measureTraceAge } from './trace-age.ts';
 
-const FENCE = { lease: 'operator', token: 0 } as const;
 /** Reporting period longer than the bench, so that devices stay online without sending. */
 const PERIOD_US = 600_000_000;
 const OFFLINE_EVERY = 50;
@@ -56,48 +57,19 @@ async function registerConsoleFleet(database: Pool, redis: Redis, count: number)
   await redis.hset(redisKeys.contacts(0), online);
 }
 
-/** Appends alerts for the fleet's devices to the alert log, as the worker would. */
-class AlertStorm {
-  readonly #log: AlertLog;
-  #count = 0;
-
-  constructor(redis: ServiceRedis) {
-    this.#log = new AlertLog(redis);
-  }
-
-  get count(): number {
-    return this.#count;
-  }
-
-  async raise(): Promise<void> {
-    const alert = (this.#count += 1);
-    const device = alert * 7;
-    const nowUs = Date.now() * 1000;
-    await this.#log.append(
-      {
-        cause: { entryMs: Date.now(), entrySeq: alert, index: 0 },
-        transition: {
-          rule: 'strong-motion',
-          rule_kind: 'threshold',
-          subject: idOf(device),
-          kind: 'raised',
-          severity: SEVERITIES[alert % SEVERITIES.length] ?? 'Minor',
-          status: 'Actual',
-          headline: 'Strong ground motion',
-          at_us: nowUs,
-          actor: 'detection',
-          position: positionOf(device),
-          zones: [],
-          evidence: {
-            rule_version: 1,
-            limit: 0.3,
-            readings: [{ device: idOf(device), metric: 'acc_z', time_us: nowUs, value: 0.4 }],
-          },
-        },
-      },
-      FENCE,
-    );
-  }
+/** The nth alert of the storm, about one of the fleet's devices. */
+function stormAlert(alert: number): Parameters<AlertGenerator['raise']>[0] {
+  const device = alert * 7;
+  const reading = { device: idOf(device), metric: 'acc_z', time_us: Date.now() * 1000, value: 0.4 };
+  return {
+    subject: idOf(device),
+    severity: SEVERITIES[alert % SEVERITIES.length] ?? 'Minor',
+    status: 'Actual',
+    headline: 'Strong ground motion',
+    position: positionOf(device),
+    zones: [],
+    evidence: { rule_version: 1, limit: 0.3, readings: [reading] },
+  };
 }
 
 const DEVICES = 10_000;
@@ -112,7 +84,7 @@ const MAX_TRACE_SIGNATURES = referenceSignatures(1000);
 const MESSAGE_INTERVAL_MS = 1000;
 const TIMES = 3;
 
-async function runConsole({ guard, folder, progress, stop, durable }: BenchContext): Promise<BenchReport> {
+async function runConsole({ guard, folder, progress, stop, durable }: BenchContext): Promise<Report> {
   const calibration = Calibration.measure();
   const own = join(folder, 'console');
   await mkdir(own);
@@ -143,7 +115,7 @@ async function runConsole({ guard, folder, progress, stop, durable }: BenchConte
     await page.goto(origin);
     paints.push(await untilUseful(page));
   }
-  const paintMs = Math.round([...paints].sort((a, b) => a - b)[Math.floor(TIMES / 2)] ?? Infinity);
+  const paintMs = Math.round(median(paints));
   progress(`first useful paint after ${paints.map(Math.round).join(', ')} ms`);
 
   await page.waitForSelector('.status-indicator[data-state=live]');
@@ -154,18 +126,13 @@ async function runConsole({ guard, folder, progress, stop, durable }: BenchConte
     requestAnimationFrame(next);
   })()`);
   const alerts = openRedis({ url: redis.url, name: 'bench', mode: 'offline-queue' }, log);
-  const storm = new AlertStorm(alerts);
-  const startMs = performance.now();
-  while (performance.now() - startMs < STORM_S * 1000) {
-    const due = Math.floor(((performance.now() - startMs) / 1000) * ALERTS_PER_S);
-    while (storm.count < due) await storm.raise();
-    await delay(5);
-    stop.throwIfAborted();
+  const storm = new AlertGenerator(alerts, 'strong-motion');
+  for await (const index of pace({ count: STORM_S * ALERTS_PER_S, everyMs: 1000 / ALERTS_PER_S, stop })) {
+    await storm.raise(stormAlert(index + 1));
   }
   alerts.disconnect();
-  const frames = ((await page.evaluate('window.frames_ms')) as number[]).sort((a, b) => a - b);
-  const longestMs = Math.round(frames.at(-1) ?? Infinity);
-  const medianMs = Math.round(frames[Math.floor(frames.length / 2)] ?? Infinity);
+  const frames = (await page.evaluate('window.frames_ms')) as number[];
+  const [longestMs, medianMs] = [Math.round(percentile(frames, 100)), Math.round(median(frames))];
   // A hundred stations send, of which the page shows the first.
   await page.goto(`${origin}/?text=${idOf(0).slice(0, -2)}#traces`);
   const stations = Array.from({ length: 100 }, (_, device) => idOf(device));
@@ -174,7 +141,7 @@ async function runConsole({ guard, folder, progress, stop, durable }: BenchConte
     fields: {
       devices: DEVICES,
       first_useful_paint_ms: paintMs,
-      alerts: storm.count,
+      alerts: storm.raisedAtMs.size,
       alerts_per_s: ALERTS_PER_S,
       longest_frame_ms: longestMs,
       median_frame_ms: medianMs,

@@ -1,10 +1,11 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import type { Redis } from 'ioredis';
 import type { Page } from 'puppeteer-core';
 import { ADMITTED_PACK_FIELD } from '../../../contracts/redis/admitted-pack.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { DEFAULT_SHARD_COUNT, shardOf } from '../../../contracts/redis/shard.ts';
 import { encodePack, numberReading } from '../../../tests/support/admitted-packs.ts';
+import { pace } from '../../../testbed/load/timing.ts';
+import { median, percentile } from '../../../testbed/report/statistics.ts';
 
 const RATE_HZ = 25;
 const WARM_UP_S = 4;
@@ -24,11 +25,8 @@ const RECORD_AGES = `{
  */
 export async function measureTraceAge(page: Page, redis: Redis, stations: readonly string[], stop: AbortSignal) {
   await page.waitForSelector('.trace-row');
-  const startMs = Date.now();
-  for (let sent = 0; sent < (WARM_UP_S + MEASURED_S) * stations.length; sent += 1) {
-    stop.throwIfAborted();
-    const waitMs = startMs + (sent * 1000) / stations.length - Date.now();
-    if (waitMs > 0) await delay(waitMs);
+  const count = (WARM_UP_S + MEASURED_S) * stations.length;
+  for await (const sent of pace({ count, everyMs: 1000 / stations.length, stop })) {
     if (sent === WARM_UP_S * stations.length) await page.evaluate(RECORD_AGES);
     const [device = '', nowUs] = [stations[sent % stations.length], Date.now() * 1000];
     const readings = Array.from({ length: RATE_HZ }, (_, index) =>
@@ -37,6 +35,6 @@ export async function measureTraceAge(page: Page, redis: Redis, stations: readon
     const stream = redisKeys.readings(shardOf(device, DEFAULT_SHARD_COUNT));
     await redis.xadd(stream, '*', ADMITTED_PACK_FIELD, encodePack({ device, readings }));
   }
-  const ages = ((await page.evaluate('ages_ms')) as number[]).sort((a, b) => a - b);
-  return { median: ages[Math.floor(ages.length / 2)] ?? Infinity, max: ages.at(-1) ?? Infinity };
+  const ages = (await page.evaluate('ages_ms')) as number[];
+  return { median: median(ages), max: percentile(ages, 100) };
 }

@@ -1,12 +1,11 @@
-import { setImmediate } from 'node:timers/promises';
-import { readRules } from '../../../cli/rules-file.ts';
-import { CommandFailure } from '../../../runtime/process/failure.ts';
-import type { Bench, BenchContext, BenchReport } from '../bench.ts';
-import { readRecordedDataset } from './network-folder.ts';
-import { EARTHQUAKE_RULES_PATH, loadRecording, replayRecording, type Recording } from './replay-recording.ts';
-import { formatValue, meanAbsolute, median, roundOrNull, sum, withoutNulls } from './report-values.ts';
+import { yieldOrStop } from '../../../testbed/load/timing.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import { sum } from '../../../testbed/report/statistics.ts';
+import type { Bench, BenchContext } from '../bench.ts';
+import { formatValue, medianOrNull, meanAbsolute, roundOrNull, withoutNulls } from './report-values.ts';
 import { formatRecordingScore, scoreRecording, type RecordingScore } from './score-recording.ts';
 import { withAccelerometer, type Accelerometer } from './transform-recording.ts';
+import { loadRecording, readRecordingsAndRules, replayRecording, type Recording } from './replay-recording.ts';
 
 /** Typical noise densities. The steps are those at ±4 g, the range that the drivers in clients/c select. */
 const ACCELEROMETERS: Readonly<Record<string, Accelerometer>> = {
@@ -21,17 +20,14 @@ const SEEDS = [1, 2, 3];
 
 type Run = ReturnType<typeof toRun>;
 
-async function runAccelerometers({ data, rules: file, progress, stop }: BenchContext): Promise<BenchReport> {
-  if (data === undefined) throw new CommandFailure('Name the folder of the recordings: --data <folder>');
-  const { devices, quakes } = readRecordedDataset(data);
-  const rules = readRules(file ?? EARTHQUAKE_RULES_PATH);
+async function runAccelerometers(context: BenchContext): Promise<Report> {
+  const { progress, stop } = context;
+  const { devices, quakes, rules } = readRecordingsAndRules(context);
   const runs: Run[] = [];
   for (const quake of quakes) {
     const recording = await loadRecording(quake);
     const score = async (label: string, input: Recording): Promise<RecordingScore> => {
-      // Yield between replays so that a stop signal is handled.
-      await setImmediate();
-      stop.throwIfAborted();
+      await yieldOrStop(stop);
       const result = scoreRecording(quake, replayRecording(input, devices, rules), devices);
       progress(`${quake.recording} ${label}: ${formatRecordingScore(result)}`);
       return result;
@@ -70,14 +66,14 @@ function summarise(sensor: string, runs: readonly Run[]) {
     sensor,
     earthquake_runs: runs.filter((run) => run.catalogue_magnitude !== null).length,
     detected: runs.filter((run) => run.detected).length,
-    extra_delay_s_median: median(delays, 2),
+    extra_delay_s_median: medianOrNull(delays, 2),
     extra_delay_s_max: roundOrNull(Math.max(...withoutNulls(delays)), 2),
     magnitude_error_mean: meanAbsolute(runs.map((run) => run.magnitude_error)),
     false_alerts: sum(runs.map((run) => run.false_alerts)),
   };
 }
 
-function report(runs: readonly Run[]): BenchReport {
+function report(runs: readonly Run[]): Report {
   const sensors = [UNCHANGED, ...Object.keys(ACCELEROMETERS)].map((sensor) =>
     summarise(
       sensor,

@@ -4,11 +4,15 @@ import {
   type RealisticScenarioKind,
 } from '../../../firmware-sim/scenarios/field/field-scenario.ts';
 import { readRules } from '../../../cli/rules-file.ts';
-import type { Bench, BenchContext, BenchReport } from '../bench.ts';
+import { yieldOrStop } from '../../../testbed/load/timing.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import { interpolatedQuantile, sum } from '../../../testbed/report/statistics.ts';
+import { atMost } from '../../../testbed/report/thresholds.ts';
+import type { Bench, BenchContext } from '../bench.ts';
 import { createSensorGrid } from './field-network.ts';
 import { EARTHQUAKE_RULES_PATH } from './replay-recording.ts';
 import { fourthStationArrival, runDetectionOnScenario, SAMPLE_INTERVAL_US } from './run-field-scenario.ts';
-import { quantileOf, scoreAlerts } from './score-alerts.ts';
+import { scoreAlerts } from './score-alerts.ts';
 
 /** Arbitrary start time. */
 const START_US = 1_700_000_000e6;
@@ -50,18 +54,13 @@ interface Outcome {
   readonly errorKm: readonly number[];
 }
 
-async function runDetection({
-  progress,
-  stop,
-  rules: path = EARTHQUAKE_RULES_PATH,
-}: BenchContext): Promise<BenchReport> {
+async function runDetection(context: BenchContext): Promise<Report> {
+  const { progress, stop, rules: path = EARTHQUAKE_RULES_PATH } = context;
   const rules = readRules(path);
   const outcomes: Outcome[] = [];
   for (const [kind, count] of PLAN) {
     for (let number = 0; number < count; number += 1) {
-      // Yield between scenarios so that a stop signal is handled.
-      await new Promise((resolve) => setImmediate(resolve));
-      stop.throwIfAborted();
+      await yieldOrStop(stop);
       const outcome = measure(kind, outcomes.length + 1, rules);
       outcomes.push(outcome);
       progress(describe(outcome));
@@ -101,15 +100,15 @@ function describe({ name, expected, detected, falseAlerts, afterFourthS, errorKm
   return `${name.padEnd(38)} ${detections}${falseAlerts === 0 ? '' : `; ${falseAlerts} FALSE ALERTS`}`;
 }
 
-function report(outcomes: readonly Outcome[]): BenchReport {
-  const total = (value: (outcome: Outcome) => number): number => outcomes.reduce((sum, one) => sum + value(one), 0);
+function report(outcomes: readonly Outcome[]): Report {
+  const total = (value: (outcome: Outcome) => number): number => sum(outcomes.map(value));
   const afterS = outcomes.flatMap(({ afterFourthS }) => afterFourthS);
   const expected = total((one) => one.expected);
   const detected = total((one) => one.detected);
   const falseAlerts = total((one) => one.falseAlerts);
-  const medianS = quantileOf(afterS, 0.5);
-  const p95S = quantileOf(afterS, 0.95);
-  const errorKm = quantileOf(
+  const medianS = interpolatedQuantile(afterS, 0.5);
+  const p95S = interpolatedQuantile(afterS, 0.95);
+  const errorKm = interpolatedQuantile(
     outcomes.flatMap((one) => one.errorKm),
     0.5,
   );
@@ -132,11 +131,9 @@ function report(outcomes: readonly Outcome[]): BenchReport {
     problems: [
       ...(expected === detected ? [] : [`${expected - detected} quakes were missed`]),
       ...(falseAlerts === 0 ? [] : [`${falseAlerts} false alerts`]),
-      ...(medianS <= TARGETS.medianS ? [] : [`the median of ${medianS.toFixed(2)} s is above ${TARGETS.medianS} s`]),
-      ...(p95S <= TARGETS.p95S ? [] : [`the p95 of ${p95S.toFixed(2)} s is above ${TARGETS.p95S} s`]),
-      ...(errorKm <= TARGETS.errorKm
-        ? []
-        : [`the epicentre is ${errorKm.toFixed(1)} km off, more than ${TARGETS.errorKm}`]),
+      ...atMost('median_s_after_4th_p_arrival', medianS, TARGETS.medianS),
+      ...atMost('p95_s', p95S, TARGETS.p95S),
+      ...atMost('epicentre_error_km_median', errorKm, TARGETS.errorKm),
     ],
   };
 }

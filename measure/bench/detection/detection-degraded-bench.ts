@@ -1,13 +1,13 @@
-import { setImmediate } from 'node:timers/promises';
-import { readRules } from '../../../cli/rules-file.ts';
 import type { ReplayDevice } from '../../../core/detection/engine/detection-replay.ts';
 import { distanceM } from '../../../core/geo/position.ts';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
-import type { Bench, BenchContext, BenchReport } from '../bench.ts';
-import { readRecordedDataset, type RecordedQuake } from './network-folder.ts';
+import { yieldOrStop } from '../../../testbed/load/timing.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import { sum } from '../../../testbed/report/statistics.ts';
+import type { Bench, BenchContext } from '../bench.ts';
+import type { RecordedQuake } from './network-folder.ts';
 import { placesOrDefault } from './places.ts';
-import { loadRecording, replayRecording, EARTHQUAKE_RULES_PATH, type Recording } from './replay-recording.ts';
-import { roundOrNull, withoutNulls, formatValue, sum, type ReportValue } from './report-values.ts';
+import { roundOrNull, withoutNulls, formatValue, type ReportValue } from './report-values.ts';
 import { scoreRecording, formatRecordingScore, type RecordingScore } from './score-recording.ts';
 import {
   recordedDeviceIds,
@@ -19,6 +19,7 @@ import {
   withTippedDevice,
   withWrongUnit,
 } from './transform-recording.ts';
+import { loadRecording, readRecordingsAndRules, replayRecording, type Recording } from './replay-recording.ts';
 
 const MPU_6050_NOISE_GAL = 1.2;
 const NOISE_SEEDS = [1, 2, 3];
@@ -111,19 +112,15 @@ const TARGETS = { alertS: 40, magnitudeBelowCatalogue: 0.9, magnitudeChange: 0.5
 type CaseResult = ReturnType<typeof resultOf>;
 type FaultResult = CaseResult & { readonly magnitude_change: ReportValue; readonly lost: boolean };
 
-async function runDetectionDegraded(context: BenchContext): Promise<BenchReport> {
-  const { data, only = '', places, progress, stop } = context;
-  if (data === undefined) throw new CommandFailure('Name the folder of the recordings: --data <folder>');
-  const { devices, quakes } = readRecordedDataset(data);
-  const rules = readRules(context.rules ?? EARTHQUAKE_RULES_PATH);
+async function runDetectionDegraded(context: BenchContext): Promise<Report> {
+  const { only = '', place: places, progress, stop } = context;
+  const { devices, quakes, rules } = readRecordingsAndRules(context);
   const loaded: LoadedQuake[] = [];
   for (const quake of quakes) loaded.push({ quake, recording: await loadRecording(quake) });
 
   const isSelected = ({ name, quake }: DegradedCase): boolean => `${quake.recording} ${name}`.includes(only);
   const run = async ({ name, quake, build }: DegradedCase): Promise<CaseResult> => {
-    // Yield between replays so that a stop signal is handled.
-    await setImmediate();
-    stop.throwIfAborted();
+    await yieldOrStop(stop);
     const score = scoreRecording(
       quake,
       replayRecording(build(), devices, rules),
@@ -176,7 +173,7 @@ function comparedWith(unchanged: CaseResult, result: CaseResult): FaultResult {
   };
 }
 
-function report(conditions: readonly CaseResult[], faults: readonly FaultResult[]): BenchReport {
+function report(conditions: readonly CaseResult[], faults: readonly FaultResult[]): Report {
   const fields = {
     conditions: conditions.length,
     detected: conditions.filter(({ detected }) => detected).length,

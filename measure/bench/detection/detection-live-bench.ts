@@ -6,7 +6,6 @@ import { distanceM } from '../../../core/geo/position.ts';
 import { readRecording } from '../../../firmware-sim/replay/recording.ts';
 import { Registry } from '../../../tests/support/registry.ts';
 import { parseManifest } from '../../../cli/fleet/manifests/register-fleet.ts';
-import { readRules } from '../../../cli/rules-file.ts';
 import type { AlertMessage } from '../../../contracts/alerts/alert-stream.ts';
 import { AlertListener } from '../../../runtime/terminal/alert-listener.ts';
 import { compiledProgramPath } from '../../../runtime/settings/compiled.ts';
@@ -14,19 +13,20 @@ import { withoutTelltaleSettings } from '../../../runtime/settings/environment.t
 import { CommandFailure } from '../../../runtime/process/failure.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { runProcess, startProcess } from '../../../runtime/process/running-process.ts';
-import type { Bench, BenchContext, BenchReport } from '../bench.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
 import { startBenchIngest } from '../load/bench-ingest-process.ts';
 import { waitForRegistryVersion } from '../load/until-projected.ts';
 import { createBenchDatabase, openBenchPostgres, connectBenchDatabase } from '../private-database.ts';
 import { openTemporaryRedis } from '../private-redis.ts';
 import { startBenchService } from '../bench-service-process.ts';
-import { readRecordedDataset, type RecordedQuake } from './network-folder.ts';
+import type { RecordedQuake } from './network-folder.ts';
 import {
-  MATCH_WINDOW,
   loadRecording,
+  MATCH_WINDOW,
+  readRecordingsAndRules,
   replayRecording,
-  EARTHQUAKE_RULES_PATH,
   thirdDeviceTriggerUs,
 } from './replay-recording.ts';
 
@@ -48,12 +48,10 @@ const summarySchema = z.object({
 });
 type Summary = z.infer<typeof summarySchema>;
 
-async function runDetectionLive(context: BenchContext): Promise<BenchReport> {
-  const { data, guard, folder, progress, stop, durable } = context;
-  if (data === undefined) throw new CommandFailure('Name the folder of the recordings: --data <folder>');
+async function runDetectionLive(context: BenchContext): Promise<Report> {
+  const { guard, folder, progress, stop, durable } = context;
+  const { rules, ...network } = readRecordingsAndRules(context);
   const calibration = Calibration.measure();
-  const network = readRecordedDataset(data);
-  const rules = readRules(context.rules ?? EARTHQUAKE_RULES_PATH);
   const { quake, leadS } = await soonest(network.quakes);
   const thirdUs = thirdDeviceTriggerUs(replayRecording(await loadRecording(quake), network.devices, rules), quake);
   if (thirdUs === undefined) throw new CommandFailure(`${quake.recording}: fewer than three devices triggered`);
@@ -145,7 +143,7 @@ interface LiveReplay {
   readonly summary: Summary;
 }
 
-function report({ quake, thirdUs, received, summary }: LiveReplay, calibration: Calibration): BenchReport {
+function report({ quake, thirdUs, received, summary }: LiveReplay, calibration: Calibration): Report {
   const { origin_us: beginUs, start_us: startUs } = summary.replay;
   const recordedUs = (us: number): number => beginUs + (us - startUs);
   const raised = received.filter(({ frame }) => frame.kind === 'raised' && frame.rule_kind === 'quorum');

@@ -1,14 +1,14 @@
 import { z } from 'zod';
 import { readRules } from '../../../cli/rules-file.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
-import { CommandFailure } from '../../../runtime/process/failure.ts';
-import type { Bench, BenchContext, BenchReport } from '../bench.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import type { Bench, BenchContext } from '../bench.ts';
 import { roundOrNull } from './report-values.ts';
-import { readJson, readRecordedDataset } from './network-folder.ts';
+import { readJson } from './network-folder.ts';
 import { placesOrDefault } from './places.ts';
 import { buildRecordingsReport, type ScoreWithBaseline } from './recordings-report.ts';
-import { loadRecording, replayRecording, EARTHQUAKE_RULES_PATH } from './replay-recording.ts';
 import { scoreRecording, formatRecordingScore } from './score-recording.ts';
+import { loadRecording, readRecordingsAndRules, replayRecording } from './replay-recording.ts';
 
 const SPARSE_RULES = 'deploy/rules/earthquake-sparse.json';
 
@@ -16,11 +16,9 @@ const baselineSchema = z.object({
   per_recording: z.array(z.object({ recording: z.string(), alert_s_after_origin: z.number().nullable() })),
 });
 
-async function runDetectionReal(context: BenchContext): Promise<BenchReport> {
-  const { data, rules: file, places, progress, stop } = context;
-  if (data === undefined) throw new CommandFailure('Name the folder of the recordings: --data <folder>');
-  const { devices, quakes } = readRecordedDataset(data);
-  const rules = readRules(file ?? EARTHQUAKE_RULES_PATH);
+async function runDetectionReal(context: BenchContext): Promise<Report> {
+  const { place: places, progress, stop } = context;
+  const { devices, quakes, rules } = readRecordingsAndRules(context);
   const referenceRules = readRules(SPARSE_RULES).map(withOnsetsOnly);
   const baseline = context.baseline === undefined ? undefined : readJson(context.baseline, baselineSchema);
   const scores: ScoreWithBaseline[] = [];

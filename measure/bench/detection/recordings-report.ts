@@ -1,11 +1,11 @@
-import type { BenchReport } from '../bench.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import { sum } from '../../../testbed/report/statistics.ts';
 import {
   roundOrNull,
   meanAbsolute,
   withoutNulls,
-  median,
+  medianOrNull,
   formatValue,
-  sum,
   type ReportValue,
 } from './report-values.ts';
 import type { RecordingScore } from './score-recording.ts';
@@ -19,7 +19,7 @@ export interface ScoreWithBaseline extends RecordingScore {
 
 type Totals = ReturnType<typeof totalsOf>;
 
-export function buildRecordingsReport(scores: readonly ScoreWithBaseline[]): BenchReport {
+export function buildRecordingsReport(scores: readonly ScoreWithBaseline[]): Report {
   const totals = totalsOf(scores);
   return { fields: { ...totals, per_recording: scores }, lines: linesOf(totals), problems: problemsOf(totals, scores) };
 }
@@ -32,14 +32,14 @@ function totalsOf(scores: readonly ScoreWithBaseline[]) {
     earthquakes: scores.filter(({ expect }) => expect === 'alert').length,
     detected: scores.filter(({ detected }) => detected).length,
     false_alerts: sum(column('false_alerts')),
-    median_alert_s_after_origin: median(column('alert_s_after_origin'), 2),
+    median_alert_s_after_origin: medianOrNull(column('alert_s_after_origin'), 2),
     largest_delay_s_against_sparse_rules: roundOrNull(
       Math.max(...withoutNulls(column('delay_s_against_sparse_rules'))),
       2,
     ),
-    epicentre_error_km_median: median(column('epicentre_error_km_first'), 1),
-    epicentre_error_km_final_median: median(column('epicentre_error_km_final'), 1),
-    stated_error_km_final_median: median(column('stated_error_km_final'), 1),
+    epicentre_error_km_median: medianOrNull(column('epicentre_error_km_first'), 1),
+    epicentre_error_km_final_median: medianOrNull(column('epicentre_error_km_final'), 1),
+    stated_error_km_final_median: medianOrNull(column('stated_error_km_final'), 1),
     located: withoutNulls(column('epicentre_error_km_final')).length,
     within_twice_stated_error: scores.filter(
       (score) => (score.epicentre_error_km_final ?? Infinity) <= 2 * (score.stated_error_km_final ?? 0),

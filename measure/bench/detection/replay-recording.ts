@@ -7,7 +7,10 @@ import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { createAccelerationPack } from '../../../firmware-sim/pack.ts';
 import { readRecording, type RecordedSecond } from '../../../firmware-sim/replay/recording.ts';
 import { ReplayClock } from '../../../firmware-sim/replay/replay-clock.ts';
-import type { RecordedQuake } from './network-folder.ts';
+import { readRules } from '../../../cli/rules-file.ts';
+import { CommandFailure } from '../../../runtime/process/failure.ts';
+import type { BenchContext } from '../bench.ts';
+import { readRecordedDataset, type RecordedQuake } from './network-folder.ts';
 
 /** An alert matches a quake only within this time and distance of its origin. */
 export const MATCH_WINDOW = { withinS: 60, withinM: 200_000 };
@@ -16,6 +19,12 @@ const DEVICES_NEEDED = 3;
 
 /** The messages of all devices, in order of arrival. */
 export type Recording = readonly RecordedSecond[];
+
+/** Reads the recordings of `--data` and the rules of `--rules`. */
+export function readRecordingsAndRules({ data, rules = EARTHQUAKE_RULES_PATH }: BenchContext) {
+  if (data === undefined) throw new CommandFailure('Name the folder of the recordings: --data <folder>');
+  return { ...readRecordedDataset(data), rules: readRules(rules) };
+}
 
 export async function loadRecording({ path }: Pick<RecordedQuake, 'path'>): Promise<Recording> {
   const recording: RecordedSecond[] = [];

@@ -1,18 +1,14 @@
-import { quantileOf } from './score-alerts.ts';
+import { interpolatedQuantile, round, sum } from '../../../testbed/report/statistics.ts';
 
 /** A rounded report value; null if it could not be measured. */
 export type ReportValue = number | null;
 
 export function roundOrNull(value: number | null | undefined, digits: number): ReportValue {
-  return typeof value === 'number' && Number.isFinite(value) ? Number(value.toFixed(digits)) : null;
+  return typeof value === 'number' && Number.isFinite(value) ? round(value, digits) : null;
 }
 
 export function withoutNulls(values: readonly ReportValue[]): number[] {
   return values.filter((value) => value !== null);
-}
-
-export function sum(values: readonly number[]): number {
-  return values.reduce((total, value) => total + value, 0);
 }
 
 export function meanAbsolute(values: readonly ReportValue[]): ReportValue {
@@ -20,8 +16,8 @@ export function meanAbsolute(values: readonly ReportValue[]): ReportValue {
   return roundOrNull(sum(known.map(Math.abs)) / known.length, 2);
 }
 
-export function median(values: readonly ReportValue[], digits: number): ReportValue {
-  return roundOrNull(quantileOf(withoutNulls(values), 0.5), digits);
+export function medianOrNull(values: readonly ReportValue[], digits: number): ReportValue {
+  return roundOrNull(interpolatedQuantile(withoutNulls(values), 0.5), digits);
 }
 
 export function secondsAfter(originUs: number, timeUs: number | undefined): ReportValue {

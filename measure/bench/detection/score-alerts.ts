@@ -77,11 +77,3 @@ function groupByAlert(transitions: readonly ReplayTransition[]): readonly AlertV
   }
   return [...alerts.values()];
 }
-
-/** Linearly interpolated quantile; NaN for an empty list. */
-export function quantileOf(values: readonly number[], share: number): number {
-  const sorted = [...values].sort((a, b) => a - b);
-  const at = share * (sorted.length - 1);
-  const low = sorted[Math.floor(at)] ?? NaN;
-  return low + (at - Math.floor(at)) * ((sorted[Math.ceil(at)] ?? low) - low);
-}

@@ -1,8 +1,8 @@
 /** Degrades a recording in memory. Accelerations are in gal and times in Unix seconds, as in the files. */
 import { gaussianAt } from '../../../firmware-sim/random.ts';
 import type { RecordedSecond } from '../../../firmware-sim/replay/recording.ts';
+import { interpolatedQuantile } from '../../../testbed/report/statistics.ts';
 import { groupBy } from './group-by.ts';
-import { quantileOf } from './score-alerts.ts';
 import type { Recording } from './replay-recording.ts';
 
 const AXES = ['x', 'y', 'z'] as const;
@@ -121,7 +121,7 @@ function sampleTimeS({ device_t: lastS, x, sr }: RecordedSecond, index: number):
 }
 
 function clockCorrectionS(ofDevice: Recording): number {
-  const behindS = quantileOf(
+  const behindS = interpolatedQuantile(
     ofDevice.map((second) => second.cloud_t - second.device_t),
     0.5,
   );
@@ -133,7 +133,7 @@ function traceOf(ofDevice: Recording): (timeS: number, axis: Axis) => number {
   const seconds = ofDevice.toSorted((a, b) => a.device_t - b.device_t);
   const correctionS = clockCorrectionS(seconds);
   const offsetOf = (axis: Axis): number =>
-    quantileOf(
+    interpolatedQuantile(
       seconds.flatMap((second) => second[axis]),
       0.5,
     );

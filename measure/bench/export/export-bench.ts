@@ -7,11 +7,14 @@ import { ReadingsStore } from '../../../services/worker/persist/readings-store.t
 import { deviceRegistration } from '../../../tests/support/registrations.ts';
 import { Registry } from '../../../tests/support/registry.ts';
 import { chunkPack, evenTimes, noise, rowPack } from '../../../tests/support/waveforms.ts';
+import { createBenchFleet } from '../../../testbed/load/bench-fleet.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import { round } from '../../../testbed/report/statistics.ts';
+import { atMost, unless } from '../../../testbed/report/thresholds.ts';
 import { measureAlertLatency, registerAlertFleet } from '../alerts/alert-latency-bench.ts';
 import { startBenchApi, type BenchApiProcess } from '../bench-api-process.ts';
 import { startBenchService } from '../bench-service-process.ts';
-import type { Bench, BenchContext, BenchReport } from '../bench.ts';
-import { createBenchFleet } from '../load/bench-fleet.ts';
+import type { Bench, BenchContext } from '../bench.ts';
 import { startBenchIngest } from '../load/bench-ingest-process.ts';
 import { waitForRegistryVersion } from '../load/until-projected.ts';
 import { connectBenchDatabase, createBenchDatabase, openBenchPostgres } from '../private-database.ts';
@@ -33,7 +36,7 @@ const MAX_MEMORY_RATIO = 1.1;
 const MAX_ALERT_P99_RATIO = 3.57;
 const LINE_FEED = 0x0a;
 
-async function runExportBench(context: BenchContext): Promise<BenchReport> {
+async function runExportBench(context: BenchContext): Promise<Report> {
   const { guard, stop, progress, durable, rows = 10_000_000 } = context;
   const folder = join(context.folder, 'export');
   await mkdir(folder);
@@ -77,11 +80,11 @@ async function runExportBench(context: BenchContext): Promise<BenchReport> {
       })(),
     ]);
 
-    const [idleP50, idleP99, busyP50, busyP99] = [idle, busy].flatMap(({ latencyUs }) =>
-      [50, 99].map((percentile) => round(latencyUs.getValueAtPercentile(percentile) / 1000)),
+    const [idleP50, idleP99, busyP50, busyP99] = [idle, busy].flatMap(({ latencies }) =>
+      [50, 99].map((percent) => round(latencies.percentileMs(percent), 2)),
     ) as [number, number, number, number];
-    const memoryRatio = round(large.peakMb / small.peakMb);
-    const [p50Ratio, p99Ratio] = [round(busyP50 / idleP50), round(busyP99 / idleP99)];
+    const memoryRatio = round(large.peakMb / small.peakMb, 2);
+    const [p50Ratio, p99Ratio] = [round(busyP50 / idleP50, 2), round(busyP99 / idleP99, 2)];
     const readingsPerS = Math.round(large.readings / large.seconds);
     const missing = idle.missing + busy.missing;
     return {
@@ -98,19 +101,17 @@ async function runExportBench(context: BenchContext): Promise<BenchReport> {
         `speed        ${readingsPerS} readings/s`,
       ],
       problems: [
-        large.readings !== rows && `the export has ${large.readings} of ${rows} readings`,
-        memoryRatio > MAX_MEMORY_RATIO && `the memory ratio is above ${MAX_MEMORY_RATIO}`,
-        !(p99Ratio <= MAX_ALERT_P99_RATIO) && `the alert p99 ratio of ${p99Ratio} is above ${MAX_ALERT_P99_RATIO}`,
-        missing > 0 && `${missing} alerts were not received`,
-      ].filter((problem) => problem !== false),
+        ...unless(large.readings === rows, `the export has ${large.readings} of ${rows} readings`),
+        ...atMost('memory_ratio', memoryRatio, MAX_MEMORY_RATIO),
+        ...atMost('alert_p99_ratio', p99Ratio, MAX_ALERT_P99_RATIO),
+        ...unless(missing === 0, `${missing} alerts were not received`),
+      ],
     };
   } finally {
     subscriber.disconnect();
     await database.end();
   }
 }
-
-const round = (value: number): number => Number(value.toFixed(2));
 
 /** Returns the time of the first reading. */
 async function seedReadings(database: Pool, perDevice: number, stop: AbortSignal): Promise<string> {
@@ -159,7 +160,7 @@ async function download(
     const bytes = Buffer.from(part.buffer, part.byteOffset, part.length);
     for (let at = bytes.indexOf(LINE_FEED); at !== -1; at = bytes.indexOf(LINE_FEED, at + 1)) lines += 1;
   }
-  const peakMb = round(readPeakResidentBytes(pid) / 2 ** 20);
+  const peakMb = round(readPeakResidentBytes(pid) / 2 ** 20, 2);
   return { readings: lines - 1, seconds: (performance.now() - startedMs) / 1000, peakMb };
 }
 

@@ -6,8 +6,11 @@ import { ReadingsStore } from '../../../services/worker/persist/readings-store.t
 import { deviceRegistration } from '../../../tests/support/registrations.ts';
 import { Registry } from '../../../tests/support/registry.ts';
 import { chunkPack, noise } from '../../../tests/support/waveforms.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import { round } from '../../../testbed/report/statistics.ts';
+import { atMost, unless } from '../../../testbed/report/thresholds.ts';
 import { startBenchApi, type BenchApiProcess } from '../bench-api-process.ts';
-import type { Bench, BenchContext, BenchReport } from '../bench.ts';
+import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
 import { findPostmasterPid } from '../load/find-postgres-server.ts';
 import { connectBenchDatabase, createBenchDatabase, openBenchPostgres } from '../private-database.ts';
@@ -26,7 +29,7 @@ const MAX_MEMORY_RATIO = 1.15;
 /** Of the API and PostgreSQL together. */
 const MAX_CPU_SIGNATURES = referenceSignatures(30_000);
 
-async function runMiniseedBench({ folder: parent, guard, stop, progress }: BenchContext): Promise<BenchReport> {
+async function runMiniseedBench({ folder: parent, guard, stop, progress }: BenchContext): Promise<Report> {
   const calibration = Calibration.measure();
   const folder = join(parent, 'miniseed');
   await mkdir(folder);
@@ -39,7 +42,7 @@ async function runMiniseedBench({ folder: parent, guard, stop, progress }: Bench
     const fromMs = Date.now() - 25 * HOUR_MS;
     await seedDay(database, fromMs, stop);
     const postmaster = await findPostmasterPid(database);
-    const peakMbOf = ({ pid }: BenchApiProcess): number => round(readPeakResidentBytes(pid) / 2 ** 20);
+    const peakMbOf = ({ pid }: BenchApiProcess): number => round(readPeakResidentBytes(pid) / 2 ** 20, 2);
 
     // One hour is too short for V8's heap to reach its working size, so the baseline exports every hour in turn.
     progress('exporting the day hour by hour');
@@ -56,10 +59,10 @@ async function runMiniseedBench({ folder: parent, guard, stop, progress }: Bench
     await using api = await startBenchApi(stores, database, folder, guard);
     const [apiMs, postgresMs] = [readCpuMs(api.pid), readProcessTreeCpuMs(postmaster)];
     const samples = await download(api, fromMs, Date.now(), stop);
-    const apiS = round((readCpuMs(api.pid) - apiMs) / 1000);
-    const postgresS = round((readProcessTreeCpuMs(postmaster) - postgresMs) / 1000);
+    const apiS = round((readCpuMs(api.pid) - apiMs) / 1000, 2);
+    const postgresS = round((readProcessTreeCpuMs(postmaster) - postgresMs) / 1000, 2);
     const [firstHourMb = NaN, hourMb = NaN, dayMb] = [hourlyMb[0], hourlyMb.at(-1), peakMbOf(api)];
-    const [cpuS, memoryRatio] = [round(apiS + postgresS), round(dayMb / hourMb)];
+    const [cpuS, memoryRatio] = [round(apiS + postgresS, 2), round(dayMb / hourMb, 2)];
     const stored = MESSAGES * SAMPLES_PER_MESSAGE * Object.keys(AXES).length;
     return {
       fields: {
@@ -72,17 +75,15 @@ async function runMiniseedBench({ folder: parent, guard, stop, progress }: Bench
         `peak memory     ${dayMb} MB for a day, ${hourMb} MB hour by hour (${firstHourMb} MB after the first): ratio ${memoryRatio}`,
       ],
       problems: [
-        samples !== stored && `the export has ${samples} of ${stored} samples`,
+        ...unless(samples === stored, `the export has ${samples} of ${stored} samples`),
         ...calibration.check('the processor time of the export', cpuS * 1000, MAX_CPU_SIGNATURES),
-        memoryRatio > MAX_MEMORY_RATIO && `the memory ratio is above ${MAX_MEMORY_RATIO}`,
-      ].filter((problem) => problem !== false),
+        ...atMost('memory_ratio', memoryRatio, MAX_MEMORY_RATIO),
+      ],
     };
   } finally {
     await database.end();
   }
 }
-
-const round = (value: number): number => Number(value.toFixed(2));
 
 async function seedDay(database: Pool, fromMs: number, stop: AbortSignal): Promise<void> {
   await new Registry(database).registerDevices([deviceRegistration(DEVICE)]);

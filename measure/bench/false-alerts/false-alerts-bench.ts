@@ -4,7 +4,9 @@ import { groundAccelerationAt } from '../../../firmware-sim/ground-motion/shakin
 import type { Disturbance } from '../../../firmware-sim/scenarios/field/disturbance.ts';
 import type { LocalDisturbanceKind } from '../../../firmware-sim/scenarios/field/local-motions.ts';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
-import type { Bench, BenchContext, BenchReport } from '../bench.ts';
+import { yieldOrStop } from '../../../testbed/load/timing.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import type { Bench, BenchContext } from '../bench.ts';
 import { EARTHQUAKE_RULES_PATH } from '../detection/replay-recording.ts';
 import { listFalseAlertCases } from './cases.ts';
 import { jitteredGrid, offsetsToSites, createSitesWithPair, offsetToPosition } from './networks.ts';
@@ -65,18 +67,10 @@ interface CaseResult {
   readonly alerts: number;
 }
 
-async function runFalseAlerts({
-  progress,
-  stop,
-  rules: path = EARTHQUAKE_RULES_PATH,
-  only = '',
-}: BenchContext): Promise<BenchReport> {
+async function runFalseAlerts(context: BenchContext): Promise<Report> {
+  const { progress, stop, rules: path = EARTHQUAKE_RULES_PATH, only = '' } = context;
   const rules = readRules(path);
-  // Yields between runs so that a stop signal is handled.
-  const checkStop = async (): Promise<void> => {
-    await new Promise((resolve) => setImmediate(resolve));
-    stop.throwIfAborted();
-  };
+  const checkStop = () => yieldOrStop(stop);
   const cases: CaseResult[] = [];
   for (const run of listFalseAlertCases().filter(({ name }) => name.includes(only))) {
     await checkStop();
@@ -106,7 +100,7 @@ function report(
   cases: readonly CaseResult[],
   shifts: readonly MagnitudeShift[],
   days: readonly SimulatedDayResult[],
-): BenchReport {
+): Report {
   const falseAlerts = cases.reduce((sum, { alerts }) => sum + alerts, 0);
   return {
     fields: {

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type { AlertGenerator } from '../../../testbed/load/alert-source.ts';
+import { pace, waitUntil } from '../../../testbed/load/timing.ts';
 import { readCpuMs, readKernelCpuMs } from '../process-cost.ts';
-import type { AlertGenerator } from './alert-source.ts';
 import type { SubscriberThread } from './subscriber-thread.ts';
 
 export interface FanOutPlan {
@@ -18,7 +19,7 @@ export interface FanOutResult {
   readonly cpuUs: number;
   /** Share of that CPU time spent in the kernel. */
   readonly kernelShare: number;
-  /** Per alert, the time from raising it to its delivery on the last socket; sorted ascending. */
+  /** Per alert, the time from raising it to its delivery on the last socket. */
   readonly withinMs: readonly number[];
 }
 
@@ -35,26 +36,19 @@ export async function measureFanOut(
   { sockets, groups, size, everyMs }: FanOutPlan,
   stop: AbortSignal,
 ): Promise<FanOutResult> {
-  await subscribers.take();
+  await subscribers.call('take');
   const [cpuBeforeMs, kernelBeforeMs] = [readCpuMs(pid), readKernelCpuMs(pid)];
-  const raisedTimes: number[] = [];
-  const startedMs = performance.now();
-  for (let group = 0; group < groups; group += 1) {
-    await delay(Math.max(0, startedMs + group * everyMs - performance.now()), undefined, { signal: stop });
-    const raised = await Promise.all(Array.from({ length: size }, () => source.raise()));
-    raisedTimes.push(...raised.map(({ askedAtMs }) => askedAtMs));
+  for await (const _ of pace({ count: groups, everyMs, stop })) {
+    await Promise.all(Array.from({ length: size }, () => source.raise()));
   }
+  const raisedTimes = [...source.raisedAtMs.values()].slice(-groups * size);
   const expected = sockets * groups * size;
-  const deadline = performance.now() + DELIVERED_WITHIN_MS;
-  do await delay(everyMs, undefined, { signal: stop });
-  while ((await subscribers.delivered()) < expected && performance.now() < deadline);
-  const { delivered, alerts } = await subscribers.take();
+  await delay(everyMs, undefined, { signal: stop });
+  const isDelivered = async () => (await subscribers.call('delivered')) >= expected;
+  await waitUntil(isDelivered, { withinMs: DELIVERED_WITHIN_MS, everyMs, stop });
+  const { delivered, alerts } = await subscribers.call('take');
   const cpuMs = readCpuMs(pid) - cpuBeforeMs;
   const kernelShare = (readKernelCpuMs(pid) - kernelBeforeMs) / cpuMs;
   const withinMs = raisedTimes.map((askedAtMs, index) => (alerts[index]?.lastAtMs ?? Infinity) - askedAtMs);
-  return {
-    ...{ delivered, expected, kernelShare },
-    cpuUs: (cpuMs * 1000) / Math.max(1, delivered),
-    withinMs: withinMs.sort((a, b) => a - b),
-  };
+  return { delivered, expected, kernelShare, cpuUs: (cpuMs * 1000) / Math.max(1, delivered), withinMs };
 }

@@ -7,14 +7,17 @@ import { compiledProgramPath } from '../../../runtime/settings/compiled.ts';
 import { withoutTelltaleSettings } from '../../../runtime/settings/environment.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { startProcess } from '../../../runtime/process/running-process.ts';
-import type { Bench, BenchContext, BenchReport } from '../bench.ts';
+import { AlertGenerator, LOAD_TEST_FILTERS } from '../../../testbed/load/alert-source.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import { percentile } from '../../../testbed/report/statistics.ts';
+import { atMost } from '../../../testbed/report/thresholds.ts';
+import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
 import { openTemporaryRedis } from '../private-redis.ts';
 import { startBenchService } from '../bench-service-process.ts';
 import { readResidentBytes } from '../process-cost.ts';
 import { measureFanOut, type FanOutResult } from './alert-phase.ts';
-import { AlertGenerator, LOAD_TEST_FILTERS } from './alert-source.ts';
-import { SubscriberThread } from './subscriber-thread.ts';
+import { openSubscribers } from './subscriber-thread.ts';
 
 const SOCKETS = 10_000;
 const BURSTS = 40;
@@ -23,7 +26,6 @@ const BURST_INTERVAL_MS = 500;
 const SINGLES = 40;
 const SINGLE_INTERVAL_MS = 250;
 const SETTLE_MS = 2000;
-const LIVE_WITHIN_MS = 60_000;
 const TARGETS = { burst: 0.35, single: 0.85, withinSignatures: referenceSignatures(500) } as const;
 
 interface Server {
@@ -43,8 +45,7 @@ async function measure(server: Server, source: AlertGenerator, stop: AbortSignal
   const { port, pid, message } = server;
   await delay(SETTLE_MS, undefined, { signal: stop });
   const before = readResidentBytes(pid);
-  await using subscribers = await SubscriberThread.open({ port, sockets: SOCKETS, message });
-  if (message !== undefined) await subscribers.untilLive(SOCKETS, LIVE_WITHIN_MS);
+  await using subscribers = await openSubscribers({ port, sockets: SOCKETS, message });
   await delay(SETTLE_MS, undefined, { signal: stop });
   const bytesPerSocket = (readResidentBytes(pid) - before) / SOCKETS;
   // The first, short phase is a warm-up.
@@ -56,7 +57,7 @@ async function measure(server: Server, source: AlertGenerator, stop: AbortSignal
   return { bytesPerSocket, burst, single };
 }
 
-async function runFanOut({ guard, folder, stop, progress, durable }: BenchContext): Promise<BenchReport> {
+async function runFanOut({ guard, folder, stop, progress, durable }: BenchContext): Promise<Report> {
   const calibration = Calibration.measure();
   const own = join(folder, 'fan-out');
   await mkdir(own);
@@ -106,10 +107,10 @@ async function runFanOut({ guard, folder, stop, progress, durable }: BenchContex
   }
 }
 
-function report(actual: Measurement, baseline: Measurement, calibration: Calibration): BenchReport {
+function report(actual: Measurement, baseline: Measurement, calibration: Calibration): Report {
   const burstRatio = actual.burst.cpuUs / baseline.burst.cpuUs;
   const singleRatio = actual.single.cpuUs / baseline.single.cpuUs;
-  const p99Of = ({ withinMs }: FanOutResult): number => withinMs[Math.ceil(withinMs.length * 0.99) - 1] ?? Infinity;
+  const p99Of = ({ withinMs }: FanOutResult): number => percentile(withinMs, 99);
   const p99Ms = p99Of(actual.single);
   const delivered = actual.burst.delivered + actual.single.delivered;
   const expected = actual.burst.expected + actual.single.expected;
@@ -143,12 +144,8 @@ function report(actual: Measurement, baseline: Measurement, calibration: Calibra
     problems: [
       ...(delivered === expected ? [] : [`${delivered} alerts were delivered of ${expected}`]),
       ...(baselineMissing === 0 ? [] : [`the reference delivered ${baselineMissing} too few: the ratios are invalid`]),
-      ...(burstRatio <= TARGETS.burst
-        ? []
-        : [`the ratio of bursts ${burstRatio.toFixed(3)} is above ${TARGETS.burst}`]),
-      ...(singleRatio <= TARGETS.single
-        ? []
-        : [`the ratio of single alerts ${singleRatio.toFixed(3)} is above ${TARGETS.single}`]),
+      ...atMost('burst_cpu_ratio', burstRatio, TARGETS.burst),
+      ...atMost('single_cpu_ratio', singleRatio, TARGETS.single),
       ...calibration.check('the time of a single alert to the last client', p99Ms, TARGETS.withinSignatures),
     ],
   };

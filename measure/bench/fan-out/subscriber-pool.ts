@@ -1,7 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
-import { connect, type Socket } from 'node:net';
-import { setTimeout as delay } from 'node:timers/promises';
+import { connect } from 'node:net';
 
 const LENGTH_16 = 126;
 const LENGTH_64 = 127;
@@ -47,7 +46,6 @@ export interface DeliveryCounts {
   readonly delivered: number;
   /** Per alert, in arrival order: how many sockets received it and when the last did (Unix milliseconds). */
   readonly alerts: readonly { readonly sockets: number; readonly lastAtMs: number }[];
-  readonly closed: number;
 }
 
 /** Concurrent connection attempts; more would overflow the listen backlog. */
@@ -63,11 +61,9 @@ const nowMs = (): number => performance.timeOrigin + performance.now();
 /** Minimal WebSocket subscribers, cheap enough that the server is the bottleneck. */
 export class SubscriberPool {
   readonly #options: SubscriberPoolOptions;
-  readonly #sockets: Socket[] = [];
   #alerts: { sockets: number; lastAtMs: number }[] = [];
   #counts: Uint32Array;
   #lives = 0;
-  #closed = 0;
 
   constructor(options: SubscriberPoolOptions) {
     this.#options = options;
@@ -93,24 +89,17 @@ export class SubscriberPool {
 
   /** Returns and resets the delivery counts. */
   take(): DeliveryCounts {
-    const result = { delivered: this.delivered, alerts: this.#alerts, closed: this.#closed };
+    const result = { delivered: this.delivered, alerts: this.#alerts };
     this.#alerts = [];
     this.#counts = new Uint32Array(this.#options.sockets);
     return result;
-  }
-
-  async close(): Promise<void> {
-    for (const socket of this.#sockets) socket.destroy();
-    await delay(0);
   }
 
   async #connect(index: number): Promise<void> {
     const { port, message } = this.#options;
     const localAddress = `127.0.0.${2 + Math.floor(index / PER_ADDRESS)}`;
     const socket = connect({ port, host: '127.0.0.1', localAddress, noDelay: true });
-    this.#sockets.push(socket);
     socket.on('error', () => undefined);
-    socket.once('close', () => (this.#closed += 1));
     await once(socket, 'connect');
     socket.write(handshake(port));
     const reader = new FrameReader();

@@ -20,7 +20,7 @@ import {
   type Counts,
   type RecordedStation,
 } from '../../../tests/support/shake-stations.ts';
-import type { BenchReport } from '../bench.ts';
+import type { Report } from '../../../testbed/report/report.ts';
 import { referenceSignatures } from '../calibration.ts';
 import { playFrames, type GatewayStage } from './gateway-stage.ts';
 
@@ -30,7 +30,7 @@ const LONGITUDE_SHIFT = 60;
 const METRICS: Readonly<Record<string, string>> = { ENE: 'acc_x', ENN: 'acc_y', ENZ: 'acc_z' };
 
 /** Plays one recording in real time through a trusted gateway and, at the same moments, straight to ingest. */
-export async function measureDetectionDelay(stage: GatewayStage, recordings: string): Promise<BenchReport> {
+export async function measureDetectionDelay(stage: GatewayStage, recordings: string): Promise<Report> {
   const port = await findFreeUdpPort();
   const stations = await Promise.all(
     readRecordedStations(recordings).map(async (station, index) => ({

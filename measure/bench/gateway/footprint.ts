@@ -6,7 +6,7 @@ import {
   SAMPLES_PER_FRAME,
   ShakeSender,
 } from '../../../tests/support/shake-stations.ts';
-import type { BenchReport } from '../bench.ts';
+import type { Report } from '../../../testbed/report/report.ts';
 import { referenceSignatures } from '../calibration.ts';
 import { readCpuMs } from '../process-cost.ts';
 import { MAX_MEMORY_MB, openBroker, playFrames, readPeakMemoryMb, type GatewayStage } from './gateway-stage.ts';
@@ -23,7 +23,7 @@ const MAX_SIGNATURES_PER_S = referenceSignatures(250);
 const noise = () => Array.from({ length: SAMPLES_PER_FRAME }, () => 16_000 + Math.round(Math.random() * 800));
 
 /** Memory and CPU time under a steady load, while the console shows the gateway's page. */
-export async function measureFootprint(stage: GatewayStage): Promise<BenchReport> {
+export async function measureFootprint(stage: GatewayStage): Promise<Report> {
   const { calibration } = stage;
   await using broker = await openBroker(stage, 'footprint-broker');
   const port = await findFreeUdpPort();

@@ -6,9 +6,10 @@ import { readRules } from '../../../cli/rules-file.ts';
 import { watchAlerts } from '../../../tests/support/gateway-site.ts';
 import { Registry } from '../../../tests/support/registry.ts';
 import { SHAKE_RECORDINGS } from '../../../tests/support/shake-stations.ts';
+import { mergeReports, type Report } from '../../../testbed/report/report.ts';
 import { startBenchApi } from '../bench-api-process.ts';
 import { startBenchService } from '../bench-service-process.ts';
-import type { Bench, BenchContext, BenchReport } from '../bench.ts';
+import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration } from '../calibration.ts';
 import { startBenchIngest } from '../load/bench-ingest-process.ts';
 import { waitForRegistryVersion } from '../load/until-projected.ts';
@@ -36,7 +37,7 @@ export const gatewayBench: Bench = {
           Promise.resolve({ fields: {}, lines: [`Detection: skipped, no recordings in ${recordings}`], problems: [] });
     const scenarios = Object.entries({ detection, footprint: measureFootprint, outage: measureOutage });
     const loadBefore = loadavg()[0] ?? 0;
-    const reports: BenchReport[] = [];
+    const reports: Report[] = [];
     await withStage(context, async (stage) => {
       for (const [name, measure] of scenarios.filter(([each]) => each.includes(context.only ?? ''))) {
         context.progress(`Measuring ${name}…`);
@@ -45,18 +46,8 @@ export const gatewayBench: Bench = {
     });
     const load = [loadBefore, loadavg()[0] ?? 0].map((each) => Number(each.toFixed(1)));
     const cores = availableParallelism();
-    return {
-      fields: {
-        ...Object.fromEntries(reports.flatMap(({ fields }) => Object.entries(fields))),
-        cores,
-        load_average: load,
-      },
-      lines: [
-        ...reports.flatMap(({ lines }) => lines),
-        `Load average ${load.join(' before, ')} after, on ${cores} cores`,
-      ],
-      problems: reports.flatMap(({ problems }) => problems),
-    };
+    const line = `Load average ${load.join(' before, ')} after, on ${cores} cores`;
+    return mergeReports([...reports, { fields: { cores, load_average: load }, lines: [line] }]);
   },
 };
 

@@ -1,13 +1,13 @@
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { startMosquitto } from '../../../runtime/servers/start-mosquitto.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import type { OrphanProcessGuard } from '../../../runtime/process/guard.ts';
 import type { GatewayPlatform, RaisedAlert } from '../../../tests/support/gateway-site.ts';
 import { FRAMES_PER_S } from '../../../tests/support/shake-stations.ts';
-import type { BenchReport } from '../bench.ts';
+import { pace } from '../../../testbed/load/timing.ts';
+import type { Report } from '../../../testbed/report/report.ts';
 import type { Calibration } from '../calibration.ts';
+import { readPeakResidentBytes } from '../process-cost.ts';
 
 export const MAX_MEMORY_MB = 150;
 
@@ -20,11 +20,10 @@ export interface GatewayStage extends GatewayPlatform {
   readonly alerts: readonly RaisedAlert[];
 }
 
-export type GatewayScenario = (stage: GatewayStage) => Promise<BenchReport>;
+export type GatewayScenario = (stage: GatewayStage) => Promise<Report>;
 
 /** Peak resident memory since the process started. */
-export const readPeakMemoryMb = (pid: number): number =>
-  Math.round((Number(/^VmHWM:\s+(\d+) kB$/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) * 1024) / 1e6);
+export const readPeakMemoryMb = (pid: number): number => Math.round(readPeakResidentBytes(pid) / 1e6);
 
 export async function openBroker({ folder, guard }: GatewayStage, name: string) {
   const options = { port: await findFreePort(), folder: join(folder, name) };
@@ -45,9 +44,8 @@ export async function playFrames(
   stop: AbortSignal,
   send: (frame: number, timeS: number) => void,
 ): Promise<void> {
-  const startMs = Date.now();
-  for (let frame = 0; frame < frames; frame += 1) {
-    await delay(Math.max(0, startMs + ((frame + 1) * 1000) / FRAMES_PER_S - Date.now()), undefined, { signal: stop });
+  const [startMs, everyMs] = [Date.now(), 1000 / FRAMES_PER_S];
+  for await (const frame of pace({ count: frames, everyMs, afterMs: everyMs, stop })) {
     send(frame, startMs / 1000 + frame / FRAMES_PER_S);
   }
 }

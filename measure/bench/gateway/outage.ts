@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { standBefore } from '../../../tests/support/cut-off-server.ts';
 import { eventually } from '../../../tests/support/eventually.ts';
 import { GatewaySite, publish } from '../../../tests/support/gateway-site.ts';
-import type { BenchReport } from '../bench.ts';
+import type { Report } from '../../../testbed/report/report.ts';
 import { referenceSignatures } from '../calibration.ts';
 import { countStored, MAX_MEMORY_MB, openBroker, readPeakMemoryMb, type GatewayStage } from './gateway-stage.ts';
 
@@ -16,7 +16,7 @@ const UNTIMED_EVERY = 10;
 const MAX_ALARM_SIGNATURES = referenceSignatures(2000);
 
 /** Three days of readings arrive while ingest is unreachable. The gateway is killed and the broker restarted meanwhile. */
-export async function measureOutage(stage: GatewayStage): Promise<BenchReport> {
+export async function measureOutage(stage: GatewayStage): Promise<Report> {
   await using broker = await openBroker(stage, 'outage-broker');
   const uplink = await standBefore(stage.ingestUrl);
   await using link = uplink.server;

@@ -4,10 +4,11 @@ import { groundAccelerationAt } from '../../../firmware-sim/ground-motion/shakin
 import type { AccelerationSample } from '../../../firmware-sim/pack.ts';
 import { ReplayClock } from '../../../firmware-sim/replay/replay-clock.ts';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
-import type { Bench, BenchContext, BenchReport } from '../bench.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import type { Bench, BenchContext } from '../bench.ts';
 import { readRecordedDataset, type RecordedQuake } from '../detection/network-folder.ts';
 import { loadRecording } from '../detection/replay-recording.ts';
-import { quantileOf } from '../detection/score-alerts.ts';
+import { medianOrNull } from '../detection/report-values.ts';
 
 interface PeakMotion {
   /** Peak acceleration on any axis, in m/s2. */
@@ -61,7 +62,7 @@ const reachKm = (magnitude: number): number => (magnitude > 6 ? 320 : 110);
 /** A station with a lower peak has a wrong clock or no signal. */
 const MIN_PEAK_MS2 = 0.005;
 
-async function runGroundMotion({ data, stop }: BenchContext): Promise<BenchReport> {
+async function runGroundMotion({ data, stop }: BenchContext): Promise<Report> {
   if (data === undefined) throw new CommandFailure('This bench needs recordings: add --data <folder>.');
   const { devices, quakes } = readRecordedDataset(data);
   const results = [];
@@ -69,16 +70,14 @@ async function runGroundMotion({ data, stop }: BenchContext): Promise<BenchRepor
     stop.throwIfAborted();
     const ratios = await compare(quake, devices);
     if (ratios.length === 0) continue;
-    const median = (key: keyof PeakMotion): number =>
-      Number(
-        quantileOf(
-          ratios.map((ratio) => ratio[key]),
-          0.5,
-        ).toFixed(2),
+    const medianOf = (key: keyof PeakMotion) =>
+      medianOrNull(
+        ratios.map((ratio) => ratio[key]),
+        2,
       );
     results.push({
       ...{ recording: quake.recording, magnitude: quake.magnitude, stations: ratios.length },
-      ...{ acceleration_ratio: median('acceleration'), displacement_ratio: median('displacement') },
+      ...{ acceleration_ratio: medianOf('acceleration'), displacement_ratio: medianOf('displacement') },
     });
   }
   return {

@@ -2,28 +2,29 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Pool } from 'pg';
-import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis } from '../../../platform/redis/open-redis.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
-import type { Bench, BenchContext, BenchReport } from '../bench.ts';
+import { AlertGenerator, LOAD_TEST_FILTERS } from '../../../testbed/load/alert-source.ts';
+import { BENCH_METRIC, BENCH_UNIT, createBenchFleet, createBenchRule } from '../../../testbed/load/bench-fleet.ts';
+import { registerFleet } from '../../../testbed/load/register-fleet.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import { mapValues, median, sum } from '../../../testbed/report/statistics.ts';
+import { atMost } from '../../../testbed/report/thresholds.ts';
+import type { Bench, BenchContext } from '../bench.ts';
 import { measureFanOut, type FanOutPlan } from '../fan-out/alert-phase.ts';
-import { AlertGenerator, LOAD_TEST_FILTERS } from '../fan-out/alert-source.ts';
-import { SubscriberThread } from '../fan-out/subscriber-thread.ts';
-import { BENCH_METRIC, BENCH_UNIT, createBenchFleet } from '../load/bench-fleet.ts';
 import { findPostmasterPid } from '../load/find-postgres-server.ts';
 import { loadBenchIngestConfig, startBenchIngest } from '../load/bench-ingest-process.ts';
-import { registerFleet } from '../load/register-fleet.ts';
 import { waitForRegistryVersion } from '../load/until-projected.ts';
-import { median } from '../median.ts';
 import { createBenchDatabase, openBenchPostgres, connectBenchDatabase } from '../private-database.ts';
 import { openTemporaryRedis } from '../private-redis.ts';
 import { startBenchService } from '../bench-service-process.ts';
 import { measureRuleEvaluation } from '../rules/measure-rules.ts';
 import { FleetLoadRunner } from '../unit-cost/fleet-load-runner.ts';
-import { PIPELINE_COMPONENTS } from '../unit-cost/part-times.ts';
 import { readRedisInfoField } from '../unit-cost/stored-bytes.ts';
+import { formatCpuCost } from '../cost-by-part.ts';
+import { openSubscribers } from '../fan-out/subscriber-thread.ts';
 import { costGrowthFactor, type ScalingCurve, type CurvePoint } from './curve.ts';
 import { formatCost, formatPowerOfTen } from './draw-chart.ts';
 import { measureHistoryScaling } from './grow-history.ts';
@@ -36,7 +37,6 @@ const PLANS: readonly FanOutPlan[] = [
   { sockets: 10_000, groups: 30, size: 1, everyMs: 250 },
 ];
 const MAX_SOCKETS = Math.max(...PLANS.map(({ sockets }) => sockets));
-const LIVE_WITHIN_MS = 60_000;
 const SETTLE_MS = 1000;
 
 async function measureSubscriberScaling({
@@ -71,8 +71,7 @@ async function measureSubscriberScaling({
     for (const plan of PLANS) {
       const { sockets } = plan;
       progress(`${sockets} subscribers`);
-      await using subscribers = await SubscriberThread.open({ port, sockets, message });
-      await subscribers.untilLive(sockets, LIVE_WITHIN_MS);
+      await using subscribers = await openSubscribers({ port, sockets, message });
       await delay(SETTLE_MS, undefined, { signal: stop });
       // Warm-up.
       await measureFanOut(subscribers, broadcaster.pid, source, { ...plan, groups: Math.ceil(plan.groups / 10) }, stop);
@@ -105,11 +104,6 @@ const MINUTE = { readings: 10, spacingMs: 6000 } as const;
 /** A device's first message costs more, so it is sent unmeasured, with timestamps older than all measured ones. */
 const FIRST = { readings: 1, spacingMs: 60_000, perS: 3000, ageS: 3 * 3600 } as const;
 const WARM_UP_MESSAGES = 10_000;
-
-const RULE = ruleSchema.parse({
-  ...{ kind: 'threshold', id: 'loud', version: 1, scope: { metrics: [BENCH_METRIC] } },
-  ...{ severity: 'Severe', headline: 'Loud', when: 'above', limit: 1000, clear_limit: 1000 },
-});
 
 /** Measures CPU time per message, from ingest to storage and rule evaluation, for growing fleet sizes. */
 async function measureDeviceScaling({ folder, guard, stop, progress, durable }: BenchContext): Promise<ScalingCurve> {
@@ -149,8 +143,8 @@ async function measureDeviceScaling({ folder, guard, stop, progress, durable }: 
       const devices = added.filter((_, index) => index % every === 0);
       const packs = Math.floor(messages / devices.length);
       const { usPerPack } = await rounds.measureEndToEnd({ ...MINUTE, devices, packs, perS });
-      progress(PIPELINE_COMPONENTS.map((part) => `${part} ${usPerPack[part].toFixed(0)}`).join(', '));
-      points.push({ count, cost: PIPELINE_COMPONENTS.reduce((sum, part) => sum + usPerPack[part], 0) });
+      progress(formatCpuCost(mapValues(usPerPack, Math.round)));
+      points.push({ count, cost: sum(Object.values(usPerPack)) });
     }
     const common = { name: 'devices', costOf: 'a message of ten readings', by: 'devices', unit: 'µs' } as const;
     return { ...common, points, problems: rounds.problems };
@@ -166,7 +160,7 @@ async function register(database: Pool, devices: readonly FleetDevice[], stop: A
     `INSERT INTO metrics (device_id, metric_id, name, unit, is_number) SELECT id, 1, $2, $3, true FROM unnest($1::text[]) id`,
     [devices.map(({ id }) => id), BENCH_METRIC, BENCH_UNIT],
   );
-  return await registerFleet(database, devices, [RULE], stop);
+  return await registerFleet(database, devices, [createBenchRule()], stop);
 }
 
 const RULES = [10, 100, 1000] as const;
@@ -193,7 +187,7 @@ const MAX_ROWS = 10_000_000;
 /** Allowed cost ratio at the largest scale, with margin for cache misses and machine noise. */
 const MAX_COST_RATIO = 1.5;
 
-async function runGrowthBench(context: BenchContext): Promise<BenchReport> {
+async function runGrowthBench(context: BenchContext): Promise<Report> {
   const folder = join(context.folder, 'growth');
   await mkdir(folder);
   const own = { ...context, folder };
@@ -208,22 +202,23 @@ async function runGrowthBench(context: BenchContext): Promise<BenchReport> {
     fields: Object.fromEntries(
       curves.map(({ name, unit, points }) => [
         name,
-        Object.fromEntries(points.map(({ count, cost }) => [`${unit === 'µs' ? 'us' : unit}_${count}`, round(cost)])),
+        Object.fromEntries(
+          points.map(({ count, cost }) => [`${unit === 'µs' ? 'us' : unit}_${count}`, roundCost(cost)]),
+        ),
       ]),
     ),
     lines: curves.map(({ costOf, by, unit, points }) => {
       const costs = points.map(({ count, cost }) => `${formatCost(cost)} ${unit} with ${formatPowerOfTen(count)}`);
       return `${costOf}: ${costs.join(', ')} ${by}`;
     }),
-    problems: curves.flatMap((curve) => {
-      const growth = costGrowthFactor(curve);
-      const isLevel = growth <= MAX_COST_RATIO;
-      return [...curve.problems, ...(isLevel ? [] : [`${curve.costOf} costs ${growth.toFixed(2)} times as much`])];
-    }),
+    problems: curves.flatMap((curve) => [
+      ...curve.problems,
+      ...atMost(`the cost ratio of ${curve.costOf}`, costGrowthFactor(curve), MAX_COST_RATIO),
+    ]),
   };
 }
 
-function round(cost: number): number {
+function roundCost(cost: number): number {
   return Number(cost.toPrecision(4));
 }
 

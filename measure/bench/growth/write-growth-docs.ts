@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { projectFilePath } from '../../../runtime/settings/compiled.ts';
+import { formatMarkdownTable } from '../../../testbed/report/tables.ts';
 import type { ScalingCurve } from './curve.ts';
 import { renderScalingChartSvg, formatCost, formatPowerOfTen } from './draw-chart.ts';
 
@@ -24,7 +25,7 @@ export function withGrowthTable(page: string, curves: readonly ScalingCurve[]): 
 function tableOf(curves: readonly ScalingCurve[]): string {
   const rows = curves.map(({ costOf, by, unit, points }) => {
     const costs = points.map(({ count, cost }) => `${formatCost(cost)} (${formatPowerOfTen(count)})`);
-    return `| ${costOf} | ${unit} | ${by} | ${costs.join(', ')} |`;
+    return [costOf, unit, by, costs.join(', ')];
   });
-  return ['| cost of | in | by | figures |', '| --- | --- | --- | --- |', ...rows].join('\n');
+  return formatMarkdownTable(['cost of', 'in', 'by', 'figures'], rows);
 }

@@ -7,7 +7,9 @@ import { toHealthResponse } from '../../../control/system/health/present.ts';
 import { closePostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { HEALTH_CHECK_INTERVAL_MS } from '../../../services/notifier/service.ts';
-import type { Bench, BenchContext, BenchReport } from '../bench.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import { sum } from '../../../testbed/report/statistics.ts';
+import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
 import { createBenchDatabase, openBenchPostgres, connectBenchDatabase } from '../private-database.ts';
 import { openTemporaryRedis } from '../private-redis.ts';
@@ -30,12 +32,10 @@ async function readCostMs({ database, redis }: Stores): Promise<number> {
     Number(seconds),
   );
   const { user, system } = process.cpuUsage();
-  return (
-    (user + system) / 1000 + 1000 * redisS.reduce((sum, seconds) => sum + seconds, 0) + readCpuMs(rows[0]?.pid ?? 0)
-  );
+  return (user + system) / 1000 + 1000 * sum(redisS) + readCpuMs(rows[0]?.pid ?? 0);
 }
 
-async function runHealthBench(context: BenchContext): Promise<BenchReport> {
+async function runHealthBench(context: BenchContext): Promise<Report> {
   const calibration = Calibration.measure();
   const folder = join(context.folder, 'redis');
   await mkdir(folder);

@@ -1,22 +1,16 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { Histogram } from 'hdr-histogram-js';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
+import { runClosedLoop } from '../../../testbed/load/closed-loop.ts';
+import { overHttp } from '../../../testbed/load/http-connection.ts';
+import { countStreamEntries, initShardStreams, writeFleetProjection } from '../../../testbed/load/prepare-log.ts';
+import { createSignedRequests } from '../../../testbed/load/sign-requests.ts';
+import { Counts, Latencies, mapValues, median } from '../../../testbed/report/statistics.ts';
 import type { BenchContext } from '../bench.ts';
 import { openTemporaryRedis, type AppendFsyncPolicy, type TemporaryRedis } from '../private-redis.ts';
-import { ClosedLoopLoad } from '../load/closed-loop.ts';
-import { initShardStreams, countStreamEntries, writeFleetProjection } from '../load/prepare-log.ts';
 import { startBenchIngest, type BenchIngestProcess } from '../load/bench-ingest-process.ts';
-import { createSignedRequests } from '../load/sign-requests.ts';
 import { readRedisInfoField } from '../unit-cost/stored-bytes.ts';
-import {
-  cpuCostPerMessageBetween,
-  medianCost,
-  readIngestCpuMs,
-  type IngestPids,
-  type CpuCostPerMessage,
-} from './cpu-cost-per-message.ts';
-import { createHistogram } from '../../../firmware-sim/report/tally.ts';
+import { readIngestCpuMs, startCpuMeter } from '../cost-by-part.ts';
 
 export interface IngestLoadOptions {
   readonly devices: readonly FleetDevice[];
@@ -30,6 +24,9 @@ export interface LoadWindow {
   /** Upper bound on the request rate, used to pre-sign enough requests; running out fails the run. */
   readonly maxPerS: number;
 }
+
+/** In microseconds, by component. */
+type CpuCostPerMessage = ReturnType<typeof readIngestCpuMs>;
 
 export interface IngestMeasurement {
   /** Accepted requests, including warm-up. */
@@ -51,10 +48,10 @@ export class IngestUnderTest implements AsyncDisposable {
   readonly #stop: AbortSignal;
   readonly #redis: TemporaryRedis;
   readonly #ingest: BenchIngestProcess;
-  readonly #latencyUs: Histogram = createHistogram();
-  readonly #failures = new Map<string, number>();
+  readonly #latencies = new Latencies();
+  readonly #failures = new Counts<string>();
   readonly #windowsPerS: number[] = [];
-  readonly #pids: IngestPids;
+  readonly #pids: { readonly ingest: number; readonly redis: number };
   readonly #costs: CpuCostPerMessage[] = [];
   #accepted = 0;
   #measuredMs = 0;
@@ -95,37 +92,32 @@ export class IngestUnderTest implements AsyncDisposable {
   /** Pre-signs one window's requests. They carry the current time, so they must be sent soon. */
   sign({ warmUpMs, windowMs, maxPerS }: LoadWindow): Promise<Buffer[][]> {
     const { devices, connections } = this.#plan;
-    return createSignedRequests(devices, {
-      connections,
-      requests: Math.ceil((maxPerS * (warmUpMs + windowMs)) / 1000 / connections),
-      host: `127.0.0.1:${this.#ingest.port}`,
-      stop: this.#stop,
-    });
+    const requests = (maxPerS * (warmUpMs + windowMs)) / 1000;
+    return createSignedRequests(devices, { connections, requests, port: this.#ingest.port, stop: this.#stop });
   }
 
   async load(requests: readonly (readonly Buffer[])[], { warmUpMs, windowMs }: LoadWindow): Promise<void> {
-    const stop = this.#stop;
-    const before = readIngestCpuMs(this.#pids);
-    const result = await new ClosedLoopLoad({ port: this.#ingest.port, requests, warmUpMs, windowMs, stop }).run();
-    this.#costs.push(cpuCostPerMessageBetween(before, readIngestCpuMs(this.#pids), result.accepted));
-    this.#latencyUs.add(result.latencyUs);
+    const [connect, stop] = [overHttp(this.#ingest.port), this.#stop];
+    const costOf = startCpuMeter(() => readIngestCpuMs(this.#pids));
+    const result = await runClosedLoop({ connect, requests, warmUpMs, windowMs, stop });
+    this.#costs.push(costOf(result.accepted));
+    this.#latencies.add(result.latencies);
     this.#accepted += result.accepted;
     this.#measuredMs += windowMs;
     this.#windowsPerS.push(result.acceptedPerS);
-    for (const [reason, count] of result.failures) {
-      this.#failures.set(reason, (this.#failures.get(reason) ?? 0) + count);
-    }
+    for (const [reason, count] of result.failures) this.#failures.add(reason, count);
   }
 
   async measurement(): Promise<IngestMeasurement> {
     return {
       accepted: this.#accepted,
       entries: await countStreamEntries(this.#redis.client, this.#plan.shardCount),
-      acceptedPerS: (this.#latencyUs.totalCount * 1000) / this.#measuredMs,
+      acceptedPerS: (this.#latencies.count * 1000) / this.#measuredMs,
       windowsPerS: this.#windowsPerS,
-      p50Ms: this.#latencyUs.getValueAtPercentile(50) / 1000,
-      p99Ms: this.#latencyUs.getValueAtPercentile(99) / 1000,
-      cost: medianCost(this.#costs),
+      p50Ms: this.#latencies.percentileMs(50),
+      p99Ms: this.#latencies.percentileMs(99),
+      // The median, because JIT compilation inflates the first window.
+      cost: mapValues(readIngestCpuMs(this.#pids), (_, part) => median(this.#costs.map((cost) => cost[part]))),
       failures: this.#failures,
     };
   }

@@ -1,8 +1,9 @@
 import { availableParallelism } from 'node:os';
-import type { Bench, BenchContext, BenchReport } from '../bench.ts';
-import { createBenchFleet } from '../load/bench-fleet.ts';
+import { createBenchFleet } from '../../../testbed/load/bench-fleet.ts';
+import { INGEST_WARM_UP_MS } from '../../../testbed/load/closed-loop.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import type { Bench, BenchContext } from '../bench.ts';
 import { loadBenchIngestConfig } from '../load/bench-ingest-process.ts';
-import { WARM_UP_MS } from '../load/warm-up.ts';
 import { IngestUnderTest, type IngestLoadOptions } from './benched-ingest.ts';
 import { buildIngestBenchReport } from './ingest-report.ts';
 import { SignatureVerifyBenchmark } from './signature-verify-benchmark.ts';
@@ -24,13 +25,11 @@ const VERIFY_SAMPLE_MS = 500;
  */
 const MAX_PER_EVENT_LOOP = 45_000;
 
-async function runIngestBench(context: BenchContext): Promise<BenchReport> {
+async function runIngestBench(context: BenchContext): Promise<Report> {
   const { stop, progress } = context;
   const config = loadBenchIngestConfig();
   const devices = createBenchFleet(DEVICES);
-  const [first] = devices;
-  if (first === undefined) throw new Error('a fleet without a device');
-  const verifyRate = new SignatureVerifyBenchmark(first, Date.now());
+  const verifyRate = new SignatureVerifyBenchmark();
   verifyRate.sample(VERIFY_SAMPLE_MS);
   const plan: IngestLoadOptions = { devices, shardCount: config.shardCount, connections: CONNECTIONS };
   await using everysec = await IngestUnderTest.open('everysec', plan, context);
@@ -41,7 +40,7 @@ async function runIngestBench(context: BenchContext): Promise<BenchReport> {
     );
     for (const benched of round % 2 === 0 ? [always, everysec] : [everysec, always]) {
       const window = {
-        warmUpMs: round === 1 ? WARM_UP_MS : LATER_WARM_UP_MS,
+        warmUpMs: round === 1 ? INGEST_WARM_UP_MS : LATER_WARM_UP_MS,
         windowMs: WINDOW_MS,
         maxPerS: Math.min(MAX_PER_EVENT_LOOP, verifyRate.highestPerS * config.verify.threads),
       };

@@ -1,6 +1,7 @@
-import type { BenchReport } from '../bench.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import { mapValues, round, sum } from '../../../testbed/report/statistics.ts';
+import { alignColumns } from '../../../testbed/report/tables.ts';
 import type { IngestMeasurement } from './benched-ingest.ts';
-import { totalMessageCost } from './cpu-cost-per-message.ts';
 
 export interface IngestResults {
   readonly always: IngestMeasurement;
@@ -17,34 +18,31 @@ export interface IngestResults {
  */
 const TARGETS = { always: 0.5, everysec: 0.6 } as const;
 
-export function buildIngestBenchReport({
-  always,
-  everysec,
-  verifyPerS,
-  signatureUs,
-  cores,
-}: IngestResults): BenchReport {
+export function buildIngestBenchReport(results: IngestResults): Report {
+  const { always, everysec, verifyPerS, signatureUs, cores } = results;
   const { cost } = always;
   // Theoretical ratio if all cores were fully used by this bench.
-  const possible = (cores * signatureUs) / totalMessageCost(cost);
+  const possible = (cores * signatureUs) / sum(Object.values(cost));
   const ratios = { always: always.acceptedPerS / verifyPerS, everysec: everysec.acceptedPerS / verifyPerS };
   return {
     fields: {
       accepted_per_s: Math.round(always.acceptedPerS),
-      p50_ms: round(always.p50Ms),
-      p99_ms: round(always.p99Ms),
-      ratio: round(ratios.always),
+      p50_ms: round(always.p50Ms, 3),
+      p99_ms: round(always.p99Ms, 3),
+      ratio: round(ratios.always, 3),
       accepted_per_s_everysec: Math.round(everysec.acceptedPerS),
-      ratio_everysec: round(ratios.everysec),
+      ratio_everysec: round(ratios.everysec, 3),
       verify_per_s_one_core: Math.round(verifyPerS),
-      us_per_message: Object.fromEntries(Object.entries(cost).map(([part, us]) => [part, Math.round(us)])),
+      us_per_message: mapValues(cost, Math.round),
       us_per_signature: Math.round(signatureUs),
-      ratio_possible: round(possible),
+      ratio_possible: round(possible, 3),
     },
     lines: [
-      '                       accepted/s   p50 ms   p99 ms   ratio target',
-      describe('appendfsync always', always, ratios.always, TARGETS.always),
-      describe('appendfsync everysec', everysec, ratios.everysec, TARGETS.everysec),
+      ...alignColumns([
+        ['', 'accepted/s', 'p50 ms', 'p99 ms', 'ratio', 'target'],
+        rowOf('appendfsync always', always, ratios.always, TARGETS.always),
+        rowOf('appendfsync everysec', everysec, ratios.everysec, TARGETS.everysec),
+      ]),
       `always, window by window: ${always.windowsPerS.map(Math.round).join(', ')} a second`,
       `everysec, the same: ${everysec.windowsPerS.map(Math.round).join(', ')} a second`,
       `CPU time of a message, us: event loop ${us(cost.event_loop)}, verification ${us(cost.verification)} (the signature alone ${us(signatureUs)}), Redis ${us(cost.redis)}, load ${us(cost.load)}`,
@@ -58,15 +56,8 @@ export function buildIngestBenchReport({
   };
 }
 
-function describe(name: string, run: IngestMeasurement, ratio: number, target: number): string {
-  const columns = [
-    Math.round(run.acceptedPerS).toString().padStart(11),
-    run.p50Ms.toFixed(2).padStart(9),
-    run.p99Ms.toFixed(2).padStart(9),
-    ratio.toFixed(2).padStart(8),
-    target.toFixed(2).padStart(7),
-  ];
-  return name.padEnd(22) + columns.join('');
+function rowOf(name: string, run: IngestMeasurement, ratio: number, target: number): string[] {
+  return [name, run.acceptedPerS.toFixed(0), ...[run.p50Ms, run.p99Ms, ratio, target].map((cell) => cell.toFixed(2))];
 }
 
 function problemsOf(name: string, run: IngestMeasurement, ratio: number, target: number): string[] {
@@ -82,8 +73,4 @@ function problemsOf(name: string, run: IngestMeasurement, ratio: number, target:
 
 function us(value: number): string {
   return value.toFixed(0);
-}
-
-function round(value: number): number {
-  return Number(value.toFixed(3));
 }

@@ -1,7 +1,7 @@
 import { createPrivateKey, createPublicKey, sign, verify, type KeyObject } from 'node:crypto';
 import { SENML_JSON } from '../../../contracts/protocol/unverified-envelope.ts';
 import { formatSignatureParams, signatureBase } from '../../../contracts/protocol/http-signature.ts';
-import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
+import { createBenchFleet } from '../../../testbed/load/bench-fleet.ts';
 
 interface Signed {
   readonly message: Buffer;
@@ -20,12 +20,14 @@ export class SignatureVerifyBenchmark {
   #cpuUs = 0;
   #highestPerS = 0;
 
-  constructor(device: FleetDevice, nowMs: number) {
+  constructor() {
+    const [device] = createBenchFleet(1);
+    if (device === undefined) throw new Error('a fleet without a device');
     const privateKey = createPrivateKey({ key: device.key.private_key, format: 'jwk' });
     this.#key = createPublicKey(privateKey);
     this.#signed = Array.from({ length: MESSAGES }, (_, index) => {
       const keyId = `${device.id}/${device.key.id}`;
-      const createdS = Math.floor(nowMs / 1000);
+      const createdS = Math.floor(Date.now() / 1000);
       const params = formatSignatureParams({ createdS, keyId, nonce: createdS * 2 ** 20 + index });
       const message = Buffer.from(signatureBase(SENML_JSON, `sha-256=:${DIGEST_BASE64}:`, params));
       return { message, signature: sign('sha256', message, { key: privateKey, dsaEncoding: 'ieee-p1363' }) };

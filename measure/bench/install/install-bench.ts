@@ -10,8 +10,9 @@ import { startProcess } from '../../../runtime/process/running-process.ts';
 import { waitUntilReady } from '../../../runtime/process/wait-until-ready.ts';
 import { outsideEnvironment } from '../../../tests/support/outside-environment.ts';
 import { findPlatformPorts } from '../../../tests/support/platform-ports.ts';
+import type { Report } from '../../../testbed/report/report.ts';
 import { MockNotificationServers } from '../../stress/worst-day/receivers.ts';
-import type { Bench, BenchContext, BenchReport } from '../bench.ts';
+import type { Bench, BenchContext } from '../bench.ts';
 
 const READY_WITHIN_MS = 120_000;
 /** Includes the demo's second earthquake, in case the route is added too late for the first. */
@@ -71,7 +72,7 @@ async function installAndWarn(source: string, folder: string, { guard, stop }: B
   }
 }
 
-async function runInstall(context: BenchContext): Promise<BenchReport> {
+async function runInstall(context: BenchContext): Promise<Report> {
   // Outside the checkout, so that Node cannot find a missing dependency in its node_modules.
   const outside = await mkdtemp(join(tmpdir(), 'telltale-install-'));
   try {

@@ -1,23 +1,24 @@
 import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
 import { mkdir } from 'node:fs/promises';
-import { extname, join } from 'node:path';
-import { Worker } from 'node:worker_threads';
+import { join } from 'node:path';
 import { createApiKey } from '../../../core/identity/api-key.ts';
 import { localAddressOf } from '../../../firmware-sim/transport/local-address.ts';
-import type { Bench, BenchContext, BenchReport } from '../bench.ts';
+import { createBenchFleet } from '../../../testbed/load/bench-fleet.ts';
+import { INGEST_WARM_UP_MS, runClosedLoop } from '../../../testbed/load/closed-loop.ts';
+import { overHttp } from '../../../testbed/load/http-connection.ts';
+import { runPacedLoad } from '../../../testbed/load/paced-load.ts';
+import { initShardStreams, writeFleetProjection } from '../../../testbed/load/prepare-log.ts';
+import { createSignedRequests } from '../../../testbed/load/sign-requests.ts';
+import { startThread } from '../../../testbed/load/thread.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import { atLeast } from '../../../testbed/report/thresholds.ts';
+import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
-import { createBenchFleet } from '../load/bench-fleet.ts';
-import { ClosedLoopLoad } from '../load/closed-loop.ts';
-import { OpenLoopLoad } from '../load/paced-load.ts';
-import { initShardStreams, writeFleetProjection } from '../load/prepare-log.ts';
 import { loadBenchIngestConfig, startBenchIngest } from '../load/bench-ingest-process.ts';
-import { createSignedRequests } from '../load/sign-requests.ts';
-import { WARM_UP_MS } from '../load/warm-up.ts';
 import { openTemporaryRedis } from '../private-redis.ts';
 import { readCpuMs, readMachineCpuMs } from '../process-cost.ts';
 import { readRedisInfoField } from '../unit-cost/stored-bytes.ts';
-import type { FloodOptions, FloodResult, FloodSender } from './flood-generator.ts';
+import type { FloodCommands, FloodSender } from './flood-thread.ts';
 
 const DEVICES = 1000;
 const CONNECTIONS = 100;
@@ -45,24 +46,7 @@ function createFloodSender(valid: Buffer, index: number): FloodSender {
   };
 }
 
-/** Starts the flood in a worker thread, and resolves when it has connected. */
-async function startFlood(options: FloodOptions): Promise<AsyncDisposable & { stop: () => Promise<FloodResult> }> {
-  const file = new URL(`./flood-thread${extname(import.meta.url)}`, import.meta.url);
-  const thread = new Worker(file, { workerData: options });
-  await once(thread, 'message');
-  return {
-    stop: async () => {
-      const result = new Promise<FloodResult>((resolve) => thread.once('message', resolve));
-      thread.postMessage('stop');
-      return await result;
-    },
-    [Symbol.asyncDispose]: async () => {
-      await thread.terminate();
-    },
-  };
-}
-
-async function runLimitsBench({ guard, folder, stop, progress }: BenchContext): Promise<BenchReport> {
+async function runLimitsBench({ guard, folder, stop, progress }: BenchContext): Promise<Report> {
   const calibration = Calibration.measure();
   const config = loadBenchIngestConfig();
   const [compromised, ...devices] = createBenchFleet(DEVICES + 1);
@@ -74,48 +58,44 @@ async function runLimitsBench({ guard, folder, stop, progress }: BenchContext): 
   await writeFleetProjection(redis.client, [compromised, ...devices]);
   await using ingest = await startBenchIngest(redis.url, own, guard);
   const { port } = ingest;
-  const host = `127.0.0.1:${port}`;
-  const sign = (total: number): Promise<Buffer[][]> =>
-    createSignedRequests(devices, { connections: CONNECTIONS, requests: Math.ceil(total / CONNECTIONS), host, stop });
+  const connect = overHttp(port);
+  const sign = (requests: number) => createSignedRequests(devices, { connections: CONNECTIONS, requests, port, stop });
 
   progress('measuring the capacity without a flood');
   const maxPerS = Math.min(MAX_PER_S, config.verify.threads * calibration.toSignatures(1000));
-  const { acceptedPerS: capacityPerS } = await new ClosedLoopLoad({
-    ...{ port, warmUpMs: WARM_UP_MS, windowMs: CAPACITY_WINDOW_MS, stop },
-    requests: await sign((maxPerS * (WARM_UP_MS + CAPACITY_WINDOW_MS)) / 1000),
-  }).run();
+  const { acceptedPerS: capacityPerS } = await runClosedLoop({
+    ...{ connect, warmUpMs: INGEST_WARM_UP_MS, windowMs: CAPACITY_WINDOW_MS, stop },
+    requests: await sign((maxPerS * (INGEST_WARM_UP_MS + CAPACITY_WINDOW_MS)) / 1000),
+  });
 
   const perS = Math.round(capacityPerS / 2);
   progress(`${perS} legitimate requests a second for ${DURATION_S} s, and a flood on ${FLOOD_CONNECTIONS} connections`);
   const requests = await sign(perS * DURATION_S);
-  const [valid = []] = await createSignedRequests([compromised], {
-    connections: 1,
-    requests: FLOOD_CONNECTIONS,
-    host,
-    stop,
-  });
+  const supply = { connections: 1, requests: FLOOD_CONNECTIONS, port, stop };
+  const [valid = []] = await createSignedRequests([compromised], supply);
   const pids = [ingest.pid, await readRedisInfoField(redis.client, 'process_id'), process.pid];
   const readCpu = (): number[] => [readMachineCpuMs(), ...pids.map(readCpuMs)];
-  await using flood = await startFlood({ port, senders: valid.map(createFloodSender) });
+  const senders = valid.map(createFloodSender);
+  await using flood = await startThread<FloodCommands>('flood-thread', import.meta.url, { port, senders });
   const [startMs, cpuBefore] = [performance.now(), readCpu()];
   // Ingest is warm already, so the start of the flood counts towards the latency.
-  const load = await new OpenLoopLoad({ port, requests, perS, warmUpMs: 0, stop }).run();
+  const load = await runPacedLoad({ connect, requests, perS, stop });
   const [machine = 0, ingestCores = 0, redisCores = 0, generatorCores = 0] = readCpu().map(
     (ms, index) => (ms - (cpuBefore[index] ?? 0)) / (performance.now() - startMs),
   );
-  const flooded = await flood.stop();
+  const flooded = await flood.call('stop');
 
   const elsewhere = Math.max(0, machine - ingestCores - redisCores - generatorCores);
   const longestFsyncMs = await redis.longestFsyncMs();
-  const share = load.accepted / load.due;
+  const [share, p99Ms] = [load.accepted / load.due, load.sinceDue.percentileMs(99)];
   const statuses = [...flooded.statuses].map(([status, count]) => `${status}: ${count}`).join(', ');
   return {
     fields: {
       capacity_per_s: Math.round(capacityPerS),
       honest_per_s: perS,
       honest_accepted_share: Number(share.toFixed(4)),
-      honest_p99_ms: Number(load.p99Ms.toFixed(3)),
-      honest_p99_signatures: calibration.toSignatures(load.p99Ms),
+      honest_p99_ms: Number(p99Ms.toFixed(3)),
+      honest_p99_signatures: calibration.toSignatures(p99Ms),
       ...calibration.fields,
       flood_per_s: Math.round(flooded.perS),
       cores_ingest: Number(ingestCores.toFixed(2)),
@@ -125,14 +105,14 @@ async function runLimitsBench({ guard, folder, stop, progress }: BenchContext): 
     },
     lines: [
       `capacity    ${Math.round(capacityPerS)} requests/s without a flood`,
-      `legitimate  ${load.accepted} of ${load.due} accepted at ${perS}/s, p99 ${load.p99Ms.toFixed(1)} ms (target ${calibration.formatLimit(TARGETS.p99Signatures)})`,
+      `legitimate  ${load.accepted} of ${load.due} accepted at ${perS}/s, p99 ${p99Ms.toFixed(1)} ms (target ${calibration.formatLimit(TARGETS.p99Signatures)})`,
       `flood       ${Math.round(flooded.perS)} responses/s; ${statuses}`,
       `CPU cores   ingest ${ingestCores.toFixed(2)}, Redis ${redisCores.toFixed(2)}, legitimate load generator ${(generatorCores - flooded.cores).toFixed(2)}, flood generator ${flooded.cores.toFixed(2)}, other programs ${elsewhere.toFixed(2)}`,
       `disk        longest fsync: ${longestFsyncMs === 0 ? 'below 10' : longestFsyncMs} ms`,
     ],
     problems: [
-      ...(share >= TARGETS.share ? [] : [`the accepted share of ${share.toFixed(3)} is below ${TARGETS.share}`]),
-      ...calibration.check('the p99', load.p99Ms, TARGETS.p99Signatures),
+      ...atLeast('honest_accepted_share', share, TARGETS.share),
+      ...calibration.check('the p99', p99Ms, TARGETS.p99Signatures),
       ...(flooded.statuses.has(202) ? ['a request of the flood was accepted'] : []),
       ...[...load.rejected].map(([status, count]) =>
         status === 0 ? `${count} legitimate requests got no response` : `${count} legitimate requests got ${status}`,

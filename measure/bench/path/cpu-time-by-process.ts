@@ -1,7 +1,6 @@
 import { readCpuMs, readProcessTreeCpuMs, readMachineCpuMs } from '../process-cost.ts';
 
-export const PROCESSES = ['load', 'ingest', 'redis', 'worker', 'postgres'] as const;
-export type ProcessName = (typeof PROCESSES)[number];
+export type ProcessName = 'load' | 'ingest' | 'redis' | 'worker' | 'postgres';
 
 /** CPU time by process. */
 export type CpuTimeByProcess = Readonly<Record<ProcessName, number>>;
@@ -22,9 +21,4 @@ export function readCpuTimeByProcess(pids: Readonly<Record<Exclude<ProcessName, 
     postgres: readProcessTreeCpuMs(pids.postgres),
   };
   return { byProcess, all: readMachineCpuMs() };
-}
-
-export function buildCpuTimeByProcess(compute: (name: ProcessName) => number): CpuTimeByProcess {
-  const [load, ingest, redis, worker, postgres] = PROCESSES.map(compute) as [number, number, number, number, number];
-  return { load, ingest, redis, worker, postgres };
 }

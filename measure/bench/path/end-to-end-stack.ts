@@ -1,10 +1,10 @@
 import { join } from 'node:path';
 import type { Pool } from 'pg';
 import { readRules } from '../../../cli/rules-file.ts';
+import { registerFleet } from '../../../testbed/load/register-fleet.ts';
 import type { BenchContext } from '../bench.ts';
 import { findPostmasterPid } from '../load/find-postgres-server.ts';
 import { startBenchIngest } from '../load/bench-ingest-process.ts';
-import { registerFleet } from '../load/register-fleet.ts';
 import { waitForRegistryVersion } from '../load/until-projected.ts';
 import { createBenchDatabase, openBenchPostgres, connectBenchDatabase } from '../private-database.ts';
 import { openTemporaryRedis, type TemporaryRedis } from '../private-redis.ts';

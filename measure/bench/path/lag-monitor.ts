@@ -32,6 +32,12 @@ export class LagMonitor {
     return this.#lags.filter(({ atMs }) => atMs >= sinceMs);
   }
 
+  /** The lags that were never undercut during the last `ms`. */
+  lowest(ms: number): Omit<LagSample, 'atMs'> {
+    const end = this.since(performance.now() - ms);
+    return { detectS: Math.min(...end.map((lag) => lag.detectS)), storeS: Math.min(...end.map((lag) => lag.storeS)) };
+  }
+
   async run(stop: AbortSignal): Promise<void> {
     while (!stop.aborted) {
       const [detection] = await Promise.all([this.#detection.read(), this.#backlogs.refresh()]);

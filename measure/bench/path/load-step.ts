@@ -1,11 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { LagSample, LagMonitor } from './lag-monitor.ts';
-import {
-  buildCpuTimeByProcess,
-  PROCESSES,
-  type CpuTimeSnapshot,
-  type CpuTimeByProcess,
-} from './cpu-time-by-process.ts';
+import { mapValues, sum } from '../../../testbed/report/statistics.ts';
+import type { LagMonitor } from './lag-monitor.ts';
+import type { CpuTimeSnapshot, CpuTimeByProcess } from './cpu-time-by-process.ts';
 import type { SensorLoad } from './sensor-load.ts';
 
 /** The pipeline stage that falls behind first as load increases. */
@@ -44,6 +40,22 @@ const LOAD_BEHIND_MS = 1000;
 /** A stage is behind if its lag exceeded the threshold throughout this final period. */
 const END_MS = 3000;
 
+/** Starts measuring a period of load. The returned function takes the units of work done since. */
+export function startLoadMeter(lags: LagMonitor, times: () => CpuTimeSnapshot) {
+  const [sinceMs, before] = [performance.now(), times()];
+  return (units: number) => {
+    const [after, tookMs, seen] = [times(), performance.now() - sinceMs, lags.since(sinceMs)];
+    const usedMs = mapValues(after.byProcess, (ms, name) => ms - before.byProcess[name]);
+    return {
+      perS: (units * 1000) / tookMs,
+      usEach: mapValues(usedMs, (ms) => (ms * 1000) / units),
+      coresElsewhere: Math.max(0, after.all - before.all - sum(Object.values(usedMs))) / tookMs,
+      detectLagS: Math.max(0, ...seen.map(({ detectS }) => detectS)),
+      storeLagS: Math.max(0, ...seen.map(({ storeS }) => storeS)),
+    };
+  };
+}
+
 export async function runLoadStep(
   { load, lags, times, stop }: LoadStepContext,
   networks: number,
@@ -51,29 +63,16 @@ export async function runLoadStep(
 ): Promise<LoadStepResult> {
   load.networks = networks;
   load.takeLateness();
-  const [sinceMs, before, accepted] = [performance.now(), times(), load.accepted];
+  const [measure, accepted] = [startLoadMeter(lags, times), load.acceptedReadings];
   await delay(seconds * 1000, undefined, { signal: stop });
-  const after = times();
-  const tookMs = performance.now() - sinceMs;
-  const usedMs = buildCpuTimeByProcess((name) => after.byProcess[name] - before.byProcess[name]);
-  const ownMs = PROCESSES.reduce((sum, name) => sum + usedMs[name], 0);
-  const readings = load.accepted - accepted;
-  const seen = lags.since(sinceMs);
-  return {
-    networks,
-    readingsPerS: (readings * 1000) / tookMs,
-    usPerReading: buildCpuTimeByProcess((name) => (usedMs[name] * 1000) / readings),
-    coresElsewhere: Math.max(0, after.all - before.all - ownMs) / tookMs,
-    detectLagS: Math.max(...seen.map(({ detectS }) => detectS)),
-    storeLagS: Math.max(...seen.map(({ storeS }) => storeS)),
-    behind: findBehind(lags.since(performance.now() - END_MS), load),
-  };
+  const { perS, usEach, ...measured } = measure(load.acceptedReadings - accepted);
+  return { networks, readingsPerS: perS, usPerReading: usEach, ...measured, behind: findBehind(lags, load) };
 }
 
-function findBehind(end: readonly LagSample[], load: SensorLoad): Bottleneck | undefined {
-  const minOf = (lagOf: (lag: LagSample) => number): number => Math.min(...end.map(lagOf));
+function findBehind(lags: LagMonitor, load: SensorLoad): Bottleneck | undefined {
+  const { detectS, storeS } = lags.lowest(END_MS);
   if (load.takeLateness() > LOAD_BEHIND_MS) return 'load';
-  if (minOf(({ detectS }) => detectS) > DETECTION_BEHIND_S) return 'detection';
-  if (minOf(({ storeS }) => storeS) > STORING_BEHIND_S) return 'storing';
+  if (detectS > DETECTION_BEHIND_S) return 'detection';
+  if (storeS > STORING_BEHIND_S) return 'storing';
   return load.waiting > ADMISSION_BEHIND_S * load.sensors ? 'admission' : undefined;
 }

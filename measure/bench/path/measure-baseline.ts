@@ -64,7 +64,7 @@ export async function measureNaiveBaseline(
       const [stored, beganMs] = [await countStored(), performance.now()];
       await delay(MEASURED_MS, undefined, { signal: stop });
       const perS = (((await countStored()) - stored) * 1000) / (performance.now() - beganMs);
-      if (load.rejected.size > 0) throw server.failure('rejected packs that the platform accepts');
+      if (load.retried.size > 0) throw server.failure('rejected packs that the platform accepts');
       if (load.waiting > load.sensors || networks >= MAX_NETWORKS) return perS;
     }
   } finally {

@@ -1,7 +1,8 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
-import type { Bench, BenchContext, BenchReport } from '../bench.ts';
+import { poll } from '../../../testbed/load/timing.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import type { Bench, BenchContext } from '../bench.ts';
 import { AlertLatencyMonitor } from './alert-latency-monitor.ts';
 import { findMaxThroughput, type RampPlan } from './find-limit.ts';
 import { LagMonitor } from './lag-monitor.ts';
@@ -19,7 +20,7 @@ const OVERLOAD = { factor: 2, seconds: 60 };
 const STORED_WITHIN_MS = 60_000;
 const POLL_INTERVAL_MS = 500;
 
-async function runPathBench(context: BenchContext): Promise<BenchReport> {
+async function runPathBench(context: BenchContext): Promise<Report> {
   const { progress, stop } = context;
   const folder = join(context.folder, 'path');
   await mkdir(folder);
@@ -64,13 +65,9 @@ async function overloadFor(
   await load.settle();
   const latenciesMs = await alerts.latenciesMs(platform.redis.client, sinceMs, (id) => load.acknowledgementsOf(id));
   progress('waiting until everything that was acknowledged is stored');
-  const deadlineMs = performance.now() + STORED_WITHIN_MS;
-  let stored = await platform.countStored();
-  while (stored < load.accepted && performance.now() < deadlineMs) {
-    await delay(POLL_INTERVAL_MS, undefined, { signal: parts.stop });
-    stored = await platform.countStored();
-  }
-  return { stretch, latenciesMs, lost: load.accepted - stored, rejected: load.rejected };
+  const polling = { withinMs: STORED_WITHIN_MS, everyMs: POLL_INTERVAL_MS, stop: parts.stop };
+  const stored = await poll(platform.countStored, (count) => count >= load.acceptedReadings, polling);
+  return { stretch, latenciesMs, lost: load.acceptedReadings - stored, rejected: load.retried };
 }
 
 export const endToEndBench: Bench = {

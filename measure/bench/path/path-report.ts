@@ -1,6 +1,8 @@
-import type { BenchReport } from '../bench.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import { mapValues, percentile, round } from '../../../testbed/report/statistics.ts';
+import { atLeast } from '../../../testbed/report/thresholds.ts';
+import { formatCpuCost } from '../cost-by-part.ts';
 import type { MaxThroughput } from './find-limit.ts';
-import { buildCpuTimeByProcess, PROCESSES } from './cpu-time-by-process.ts';
 import type { LoadStepResult } from './load-step.ts';
 
 export interface OverloadResult {
@@ -24,11 +26,11 @@ export interface EndToEndResults extends MaxThroughput {
   readonly obviousPerS: number;
 }
 
-export function buildEndToEndReport({ held, firstLimit, overload, obviousPerS }: EndToEndResults): BenchReport {
+export function buildEndToEndReport({ held, firstLimit, overload, obviousPerS }: EndToEndResults): Report {
   const { stretch, latenciesMs, lost, rejected } = overload;
-  const p99Ms = percentile(latenciesMs, 0.99);
+  const p99Ms = latenciesMs.length === 0 ? null : Math.round(percentile(latenciesMs, 99));
   const ratio = held.readingsPerS / obviousPerS;
-  const us = buildCpuTimeByProcess((name) => round(held.usPerReading[name], 1));
+  const us = mapValues(held.usPerReading, (each) => round(each, 1));
   return {
     fields: {
       readings_per_s: Math.round(held.readingsPerS),
@@ -41,26 +43,24 @@ export function buildEndToEndReport({ held, firstLimit, overload, obviousPerS }:
       overload_detect_lag_s: round(stretch.detectLagS, 2),
       overload_store_lag_s: round(stretch.storeLagS, 2),
       overload_alerts: latenciesMs.length,
-      overload_alert_p99_ms: p99Ms === undefined ? null : Math.round(p99Ms),
+      overload_alert_p99_ms: p99Ms,
       overload_lost: lost,
       obvious_readings_per_s: Math.round(obviousPerS),
       ratio_to_obvious: round(ratio, 1),
     },
     lines: [
       `${Math.round(held.readingsPerS)} readings/s end to end; with more, ${firstLimit ?? 'the load'} falls behind first`,
-      `CPU microseconds per reading: ${PROCESSES.map((name) => `${name} ${us[name]}`).join(', ')}`,
+      `CPU microseconds per reading: ${formatCpuCost(us)}`,
       `other programs had ${held.coresElsewhere.toFixed(2)} processors meanwhile, and ${stretch.coresElsewhere.toFixed(2)} later: results are reliable only on an idle machine`,
       `detection ${held.detectLagS.toFixed(2)} s behind at most, storing ${held.storeLagS.toFixed(2)} s`,
       `twice as many: ${Math.round(stretch.readingsPerS)} accepted, detection ${stretch.detectLagS.toFixed(2)} s behind at most (target ${TARGETS.detectLagS}), storing ${stretch.storeLagS.toFixed(1)} s`,
-      `${latenciesMs.length} alerts meanwhile, p99 ${p99Ms?.toFixed(0) ?? '-'} ms after the acknowledgement of what caused them; ${lost} readings lost`,
+      `${latenciesMs.length} alerts meanwhile, p99 ${p99Ms ?? '-'} ms after the acknowledgement of what caused them; ${lost} readings lost`,
       `Fastify, @noble/curves and an INSERT for each reading store ${Math.round(obviousPerS)}/s: ${ratio.toFixed(1)} times less (target ${TARGETS.ratioToBaseline})`,
     ],
     problems: [
       ...(held.behind === undefined ? [] : [`nothing was found that ${held.behind} keeps up with`]),
       ...(obviousPerS > 0 ? [] : ['the naive baseline stored nothing']),
-      ...(ratio >= TARGETS.ratioToBaseline
-        ? []
-        : [`throughput is ${ratio.toFixed(2)} times the naive baseline, below ${TARGETS.ratioToBaseline}`]),
+      ...atLeast('ratio_to_obvious', ratio, TARGETS.ratioToBaseline),
       ...(stretch.detectLagS < TARGETS.detectLagS ? [] : [`detection was ${stretch.detectLagS.toFixed(2)} s behind`]),
       ...(lost === 0 ? [] : [`${lost} acknowledged readings are not stored, or others are`]),
       ...(latenciesMs.length > 0 ? [] : ['no earthquake alert was raised']),
@@ -71,12 +71,4 @@ export function buildEndToEndReport({ held, firstLimit, overload, obviousPerS }:
       ),
     ],
   };
-}
-
-function percentile(values: readonly number[], part: number): number | undefined {
-  return [...values].sort((a, b) => a - b)[Math.ceil(part * values.length) - 1];
-}
-
-function round(value: number, digits: number): number {
-  return Number(value.toFixed(digits));
 }

@@ -4,17 +4,17 @@ import { setTimeout as delay } from 'node:timers/promises';
 import pg from 'pg';
 import { scrapeMetricsText, sumMetric } from '../../../runtime/terminal/read-metrics.ts';
 import type { TemporaryPostgres } from '../../../scripts/postgres/private-cluster.ts';
+import { fillStreams, type StreamFillPlan } from '../../../testbed/load/fill-streams.ts';
+import { initShardStreams } from '../../../testbed/load/prepare-log.ts';
+import { median } from '../../../testbed/report/statistics.ts';
 import type { BenchContext } from '../bench.ts';
-import { startCpuMeter, type CpuCostByComponent } from '../cost-by-part.ts';
 import { findPostmasterPid } from '../load/find-postgres-server.ts';
-import { fillStreams, type StreamFillPlan } from '../load/fill-streams.ts';
-import { initShardStreams } from '../load/prepare-log.ts';
-import { median } from '../median.ts';
 import { createBenchDatabase, dropBenchDatabase } from '../private-database.ts';
 import { openTemporaryRedis } from '../private-redis.ts';
 import { startBenchService } from '../bench-service-process.ts';
 import { readCpuMs, readMainThreadCpuMs, readProcessTreeCpuMs } from '../process-cost.ts';
 import { readRedisInfoField } from '../unit-cost/stored-bytes.ts';
+import { roundCpuCost, startCpuMeter, type CpuCostByComponent } from '../cost-by-part.ts';
 
 export interface DrainMeasurement {
   readonly rows: number;
@@ -96,7 +96,7 @@ async function timeDrain(
     if (first === undefined && stored > 0) first = { rows: stored, atMs, costOf: startCpuMeter(readMs) };
     if (first === undefined || stored === first.rows) continue;
     const rowsPerS = ((stored - first.rows) * 1000) / (atMs - first.atMs);
-    if (stored >= rows) return { rowsPerS, cost: first.costOf(stored - first.rows) };
+    if (stored >= rows) return { rowsPerS, cost: roundCpuCost(first.costOf(stored - first.rows)) };
     // Each scrape costs the worker a few milliseconds, so poll frequently only near the end.
     const leftMs = ((rows - stored) * 1000) / rowsPerS;
     pauseMs = Math.max(POLL_MS, Math.min(MAX_POLL_MS, leftMs / 4));

@@ -1,5 +1,7 @@
 import { DEFAULT_SHARD_COUNT } from '../../../contracts/redis/shard.ts';
-import type { Bench, BenchContext, BenchReport } from '../bench.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import { atLeast } from '../../../testbed/report/thresholds.ts';
+import type { Bench, BenchContext } from '../bench.ts';
 import { openBenchPostgres } from '../private-database.ts';
 import { formatCpuCost } from '../cost-by-part.ts';
 import { measureDrain, type DrainMeasurement } from './measure-drain.ts';
@@ -9,7 +11,7 @@ const TARGET_RATIO = 0.3;
 /** Runs vary by a fifth, so the median counts, ranked by each run's ratio to the COPY that follows it. */
 const ROUNDS = 3;
 
-async function runPersistBench(context: BenchContext): Promise<BenchReport> {
+async function runPersistBench(context: BenchContext): Promise<Report> {
   await using cluster = await openBenchPostgres(context);
   const drain = async (readingsPerEntry: number, entriesPerDevice: number): Promise<DrainMeasurement[]> => {
     const plan = { devices: DEVICES, shardCount: DEFAULT_SHARD_COUNT, readingsPerEntry, entriesPerDevice };
@@ -46,7 +48,7 @@ async function runPersistBench(context: BenchContext): Promise<BenchReport> {
     problems: [
       ...rounds.flatMap((round) => problemsOf('10 readings an entry', round)),
       ...singleRounds.flatMap((round) => problemsOf('1 reading an entry', round)),
-      ...(ratio >= TARGET_RATIO ? [] : [`ratio ${ratio.toFixed(3)} is below ${TARGET_RATIO}`]),
+      ...atLeast('ratio', ratio, TARGET_RATIO),
     ],
   };
 }

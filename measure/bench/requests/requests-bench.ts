@@ -1,17 +1,17 @@
-import type { Histogram } from 'hdr-histogram-js';
 import type { Pool } from 'pg';
 import type { RequestLogFilter } from '../../../contracts/api/security.ts';
 import { createLocalOperator } from '../../../control/actor.ts';
 import type { Outcome } from '../../../control/outcome.ts';
 import { loadSecuritySummary } from '../../../control/security/traffic/load-security-summary.ts';
 import { listRequests } from '../../../control/security/traffic/list-requests.ts';
-import { createHistogram } from '../../../firmware-sim/report/tally.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { dropPartition, listPartitions } from '../../../platform/postgres/partitioned-tables.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { insertRequestLogEntries } from '../../../platform/postgres/request-store.ts';
-import type { Bench, BenchContext, BenchReport } from '../bench.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import { Latencies } from '../../../testbed/report/statistics.ts';
+import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
 import { createBenchDatabase, openBenchPostgres } from '../private-database.ts';
 
@@ -84,7 +84,7 @@ const SEARCHES: Readonly<Record<string, RequestLogFilter>> = {
   'an account and a rare route': { who: 'operator:person-7', route: '/v1/rare' },
 };
 
-async function runRequestsBench({ guard, stop, progress, durable }: BenchContext): Promise<BenchReport> {
+async function runRequestsBench({ guard, stop, progress, durable }: BenchContext): Promise<Report> {
   const calibration = Calibration.measure();
   await using cluster = await openBenchPostgres({ guard, durable });
   const url = await createBenchDatabase(cluster, 'requests');
@@ -121,14 +121,14 @@ async function measure(query: () => Promise<Outcome<unknown>>, stop: AbortSignal
 }
 
 /** Drops daily partitions and returns the latencies of concurrent reads and writes. */
-async function dropDays(database: Pool, stop: AbortSignal): Promise<Histogram> {
-  const waitsUs = createHistogram();
+async function dropDays(database: Pool, stop: AbortSignal): Promise<Latencies> {
+  const waits = new Latencies();
   let isDropping = true;
   const use = async (work: () => Promise<unknown>): Promise<void> => {
     while (isDropping) {
       const beganMs = performance.now();
       await work();
-      waitsUs.recordValue(Math.max(1, Math.round((performance.now() - beganMs) * 1000)));
+      waits.record(performance.now() - beganMs);
     }
   };
   const request = { address: '10.0.0.1', method: 'GET', route: '/v1/alerts', probe: null, status: 200, refused: false };
@@ -146,30 +146,30 @@ async function dropDays(database: Pool, stop: AbortSignal): Promise<Histogram> {
     use(() => insertRequestLogEntries(database, [{ atMs: Date.now(), id: 1, ...request, ...anonymous }])),
     use(() => listRequests({ database }, ACTOR, { limit: PAGE })),
   ]);
-  return waitsUs;
+  return waits;
 }
 
 function report(
   written: number,
   slowest: ReadonlyMap<string, number>,
-  waitsUs: Histogram,
+  waits: Latencies,
   calibration: Calibration,
-): BenchReport {
-  const longestMs = waitsUs.maxValue / 1000;
+): Report {
+  const longestMs = waits.maxMs;
   const rounded = [...slowest].map(([name, ms]) => [name, Number(ms.toFixed(1))]);
   return {
     fields: {
       requests: written,
       slowest_ms: Object.fromEntries(rounded) as object,
       longest_wait_ms: longestMs,
-      uses: waitsUs.totalCount,
+      uses: waits.count,
       slowest_signatures: calibration.toSignatures(Math.max(...slowest.values())),
       longest_wait_signatures: calibration.toSignatures(longestMs),
       ...calibration.fields,
     },
     lines: [
       ...[...slowest].map(([name, ms]) => `${name.padEnd(28)} at most ${ms.toFixed(1)} ms of ${RUNS}`),
-      `dropping ${DAYS / 2} days          ${waitsUs.totalCount} others waited at most ${longestMs.toFixed(1)} ms`,
+      `dropping ${DAYS / 2} days          ${waits.count} others waited at most ${longestMs.toFixed(1)} ms`,
       `target for each: ${calibration.formatLimit(MAX_SIGNATURES)}`,
     ],
     problems: [

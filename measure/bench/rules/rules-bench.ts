@@ -1,5 +1,7 @@
-import type { Bench, BenchContext, BenchReport } from '../bench.ts';
-import { median } from '../median.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import { median } from '../../../testbed/report/statistics.ts';
+import { atMost } from '../../../testbed/report/thresholds.ts';
+import type { Bench, BenchContext } from '../bench.ts';
 import { DEVICE_COUNT, measureRuleEvaluation } from './measure-rules.ts';
 
 const FEW = 10;
@@ -8,7 +10,7 @@ const MANY = 1000;
 const ROUNDS = 7;
 const MAX_COST_RATIO = 1.5;
 
-function runRulesBench({ stop, progress }: BenchContext): Promise<BenchReport> {
+function runRulesBench({ stop, progress }: BenchContext): Promise<Report> {
   const [few, many]: [number[], number[]] = [[], []];
   let problem: string | undefined;
   for (let round = 0; round < ROUNDS; round += 1) {
@@ -37,10 +39,7 @@ function runRulesBench({ stop, progress }: BenchContext): Promise<BenchReport> {
       `${FEW} rules     ${median(few).toFixed(2)} us a reading`,
       `${MANY} rules   ${median(many).toFixed(2)} us a reading, ${ratio.toFixed(2)} times as much (target ${MAX_COST_RATIO})`,
     ],
-    problems: [
-      ...(problem === undefined ? [] : [problem]),
-      ...(ratio <= MAX_COST_RATIO ? [] : [`the ratio ${ratio.toFixed(2)} is above ${MAX_COST_RATIO}`]),
-    ],
+    problems: [...(problem === undefined ? [] : [problem]), ...atMost('ratio', ratio, MAX_COST_RATIO)],
   });
 }
 

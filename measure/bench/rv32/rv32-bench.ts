@@ -3,8 +3,9 @@ import { join } from 'node:path';
 import type { Pool } from 'pg';
 import { eventually } from '../../../tests/support/eventually.ts';
 import { Registry } from '../../../tests/support/registry.ts';
+import { mergeReports, type Report } from '../../../testbed/report/report.ts';
 import { startBenchService } from '../bench-service-process.ts';
-import type { Bench, BenchContext, BenchReport } from '../bench.ts';
+import type { Bench, BenchContext } from '../bench.ts';
 import { startBenchIngest } from '../load/bench-ingest-process.ts';
 import { waitForRegistryVersion } from '../load/until-projected.ts';
 import { connectBenchDatabase, createBenchDatabase, openBenchPostgres } from '../private-database.ts';
@@ -30,23 +31,15 @@ export const rv32Bench: Bench = {
     const builds = await Promise.all(
       BUILDS.map(async (build) => ({ build, firmware: await buildFirmware(context, mbedtls, build.tables) })),
     );
-    const reports = await runOnPlatform(context, builds);
-    const problems = reports.flatMap((report) => report.problems);
-    return {
-      fields: {
-        mbedtls: mbedtls.version,
-        ...Object.fromEntries(reports.flatMap(({ fields }) => Object.entries(fields))),
-      },
-      lines: [`rv32imc, -Os, Mbed TLS ${mbedtls.version}`, ...reports.flatMap(({ lines }) => lines)],
-      problems,
-    };
+    const header = { fields: { mbedtls: mbedtls.version }, lines: [`rv32imc, -Os, Mbed TLS ${mbedtls.version}`] };
+    return mergeReports([header, ...(await runOnPlatform(context, builds))]);
   },
 };
 
 async function runOnPlatform(
   context: BenchContext,
   builds: readonly { readonly build: Build; readonly firmware: Firmware }[],
-): Promise<BenchReport[]> {
+): Promise<Report[]> {
   const { folder, guard, stop } = context;
   await using redis = await openTemporaryRedis(join(folder, 'redis'), 'always', guard);
   await using cluster = await openBenchPostgres(context);
@@ -56,7 +49,7 @@ async function runOnPlatform(
     await using worker = await startBenchService({ name: 'worker', stores, folder, guard });
     await worker.untilReady();
     await using ingest = await startBenchIngest(redis.url, folder, guard);
-    const reports: BenchReport[] = [];
+    const reports: Report[] = [];
     for (const { build, firmware } of builds) {
       context.progress(`${build.title}: running under QEMU…`);
       const device = { id: `rv32-${build.name}`, ...(await new Registry(database).makeEnrolmentToken()) };

@@ -1,4 +1,4 @@
-import type { BenchReport } from '../bench.ts';
+import type { Report } from '../../../testbed/report/report.ts';
 import type { Firmware } from './build-firmware.ts';
 import type { Phase, Scenario } from './scenario.ts';
 
@@ -28,7 +28,7 @@ export function reportBuild(
   { codeBytes, staticBytes }: Firmware,
   { messages, peak, faults }: Pick<Scenario, 'messages' | 'peak' | 'faults'>,
   { accepted, stored }: { readonly accepted: number; readonly stored: number },
-): BenchReport {
+): Report {
   const ramBytes = staticBytes + peak.mainStack + peak.samplingStack + peak.heap;
   const kinds = Object.entries(MESSAGE_KINDS).map(([phase, label]) => {
     const costs = messages.filter((message) => message.phase === phase).map(({ instructions }) => instructions);

@@ -4,17 +4,15 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { localAddressOf } from '../../../firmware-sim/transport/local-address.ts';
 import { scrapeMetricsText, sumMetric } from '../../../runtime/terminal/read-metrics.ts';
+import { overHttp } from '../../../testbed/load/http-connection.ts';
+import { runPacedLoad } from '../../../testbed/load/paced-load.ts';
+import { createSignedRequests } from '../../../testbed/load/sign-requests.ts';
+import { waitUntil } from '../../../testbed/load/timing.ts';
+import { mapValues, sum } from '../../../testbed/report/statistics.ts';
 import type { BenchIngestProcess } from '../load/bench-ingest-process.ts';
-import { OpenLoopLoad } from '../load/paced-load.ts';
-import { createSignedRequests } from '../load/sign-requests.ts';
 import type { BenchServiceProcess } from '../bench-service-process.ts';
 import { readResidentBytes } from '../process-cost.ts';
-import {
-  buildCpuTimeByComponent,
-  readCpuTimeByComponent,
-  type ComponentPids,
-  type CpuTimeByComponent,
-} from './part-times.ts';
+import { readCpuTimeByComponent, type ComponentPids, type CpuTimeByComponent } from './part-times.ts';
 
 const CONNECTIONS = 100;
 const IDLE_MS = 10_000;
@@ -35,7 +33,6 @@ export interface LoadRoundOptions {
 
 export interface LoadRoundResult {
   readonly accepted: number;
-  readonly readings: number;
   /** CPU time per pack in microseconds, excluding idle CPU use. */
   readonly usPerPack: CpuTimeByComponent;
 }
@@ -51,7 +48,7 @@ interface Parts {
 export class FleetLoadRunner {
   readonly problems: string[] = [];
   readonly #parts: Parts;
-  #idle: CpuTimeByComponent = buildCpuTimeByComponent(() => 0);
+  #idle: CpuTimeByComponent | undefined;
   /** Total readings acknowledged so far. */
   #acknowledged = 0;
 
@@ -65,27 +62,23 @@ export class FleetLoadRunner {
     const [before, beganMs] = [readCpuTimeByComponent(pids), performance.now()];
     await delay(IDLE_MS, undefined, { signal: stop });
     const [after, tookS] = [readCpuTimeByComponent(pids), (performance.now() - beganMs) / 1000];
-    this.#idle = buildCpuTimeByComponent((part) => (after[part] - before[part]) / tookS);
+    this.#idle = mapValues(after, (ms, part) => (ms - before[part]) / tookS);
     return this.#idle;
   }
 
   /** Measures a round until all of it is stored and evaluated. */
   async measureEndToEnd(plan: LoadRoundOptions): Promise<LoadRoundResult> {
-    return await this.#measure(plan, async (requests) => {
-      const accepted = await this.#send(requests, plan);
-      await this.#untilStored();
-      return accepted;
-    });
+    return await this.#measure(plan, () => this.#untilStored());
   }
 
   /** Measures ingest and Redis only; accepted packs stay in the streams. */
   async measureAdmission(plan: LoadRoundOptions): Promise<LoadRoundResult> {
-    return await this.#measure(plan, (requests) => this.#send(requests, plan));
+    return await this.#measure(plan);
   }
 
   /** Resumes the worker and measures it draining the packs of these rounds. */
   async measureStorage(rounds: readonly LoadRoundResult[]): Promise<CpuTimeByComponent> {
-    const accepted = rounds.reduce((sum, round) => sum + round.accepted, 0);
+    const accepted = sum(rounds.map((round) => round.accepted));
     const [before, beganMs] = [readCpuTimeByComponent(this.#parts.pids), performance.now()];
     this.resumeWorker();
     await this.#untilStored();
@@ -118,53 +111,36 @@ export class FleetLoadRunner {
     }
   }
 
-  async #measure(plan: LoadRoundOptions, run: (requests: Buffer[][]) => Promise<number>): Promise<LoadRoundResult> {
-    const { devices, packs, readings, spacingMs = 1, ageS = 0 } = plan;
-    const requests = await createSignedRequests(devices, {
-      connections: CONNECTIONS,
-      requests: (devices.length * packs) / CONNECTIONS,
-      host: `127.0.0.1:${this.#parts.ingest.port}`,
-      stop: this.#parts.stop,
-      ...{ readings, spacingMs, ageS },
-    });
-    const [before, beganMs] = [readCpuTimeByComponent(this.#parts.pids), performance.now()];
-    const accepted = await run(requests);
-    return { accepted, readings: plan.readings, usPerPack: this.#perPack(before, accepted, beganMs) };
-  }
-
-  async #send(requests: Buffer[][], { perS, readings }: LoadRoundOptions): Promise<number> {
-    const { ingest, stop } = this.#parts;
-    const { accepted, rejected } = await new OpenLoopLoad({
-      port: ingest.port,
-      requests,
-      perS,
-      warmUpMs: 0,
-      stop,
-    }).run();
+  async #measure(plan: LoadRoundOptions, finish?: () => Promise<void>): Promise<LoadRoundResult> {
+    const { devices, packs, readings, perS } = plan;
+    const [{ pids, stop }, { port }] = [this.#parts, this.#parts.ingest];
+    const supply = { connections: CONNECTIONS, requests: devices.length * packs, port, stop };
+    const requests = await createSignedRequests(devices, { ...plan, ...supply });
+    const [before, beganMs] = [readCpuTimeByComponent(pids), performance.now()];
+    const { accepted, rejected } = await runPacedLoad({ connect: overHttp(port), requests, perS, stop });
     // Status 0 is a request that a busy machine could not send in time; it costs nothing and is ignored.
     for (const [status, count] of rejected) if (status !== 0) this.problems.push(`${count} packs got status ${status}`);
     this.#acknowledged += accepted * readings;
-    return accepted;
+    await finish?.();
+    return { accepted, usPerPack: this.#perPack(before, accepted, beganMs) };
   }
 
   #perPack(before: CpuTimeByComponent, accepted: number, beganMs: number): CpuTimeByComponent {
     const [after, tookS] = [readCpuTimeByComponent(this.#parts.pids), (performance.now() - beganMs) / 1000];
-    return buildCpuTimeByComponent(
-      (part) => ((after[part] - before[part] - this.#idle[part] * tookS) * 1000) / accepted,
-    );
+    return mapValues(after, (ms, part) => ((ms - before[part] - (this.#idle?.[part] ?? 0) * tookS) * 1000) / accepted);
   }
 
   async #untilStored(): Promise<void> {
     const { worker, stop } = this.#parts;
-    const deadlineMs = performance.now() + STORED_WITHIN_MS;
-    for (;;) {
+    let stored = 0;
+    const isStored = async (): Promise<boolean> => {
       const metrics = await scrapeMetricsText(worker.adminPort).catch(() => '');
-      const stored = sumMetric(metrics, 'persist_rows_total');
+      stored = sumMetric(metrics, 'persist_rows_total');
       // The lag is summed over shards; a shard that has caught up lags less than one second.
-      if (stored >= this.#acknowledged && sumMetric(metrics, 'detect_lag_seconds') < this.#parts.shards) break;
-      if (performance.now() > deadlineMs) throw new Error(`${stored} of ${this.#acknowledged} readings are stored`);
-      await delay(100);
-      stop.throwIfAborted();
+      return stored >= this.#acknowledged && sumMetric(metrics, 'detect_lag_seconds') < this.#parts.shards;
+    };
+    if (!(await waitUntil(isStored, { withinMs: STORED_WITHIN_MS, everyMs: 100, stop }))) {
+      throw new Error(`${stored} of ${this.#acknowledged} readings are stored`);
     }
     await delay(SETTLE_MS);
   }

@@ -1,10 +1,6 @@
 import { readCpuMs, readMainThreadCpuMs, readProcessTreeCpuMs } from '../process-cost.ts';
 
-export const PIPELINE_COMPONENTS = ['ingest_event_loop', 'ingest_verification', 'redis', 'worker', 'postgres'] as const;
-export type PipelineComponent = (typeof PIPELINE_COMPONENTS)[number];
-
-/** CPU time by platform component, in milliseconds. */
-export type CpuTimeByComponent = Readonly<Record<PipelineComponent, number>>;
+export type CpuTimeByComponent = ReturnType<typeof readCpuTimeByComponent>;
 
 export interface ComponentPids {
   readonly ingest: number;
@@ -17,7 +13,7 @@ export interface ComponentPids {
 /**
  * Cumulative CPU times. `ingest_verification` is all of ingest's time off the event loop, including garbage collection.
  */
-export function readCpuTimeByComponent(pids: ComponentPids): CpuTimeByComponent {
+export function readCpuTimeByComponent(pids: ComponentPids) {
   const loopMs = readMainThreadCpuMs(pids.ingest);
   return {
     ingest_event_loop: loopMs,
@@ -26,15 +22,4 @@ export function readCpuTimeByComponent(pids: ComponentPids): CpuTimeByComponent 
     worker: readCpuMs(pids.worker),
     postgres: readProcessTreeCpuMs(pids.postgres),
   };
-}
-
-export function buildCpuTimeByComponent(compute: (part: PipelineComponent) => number): CpuTimeByComponent {
-  const [loop, verification, redis, worker, postgres] = PIPELINE_COMPONENTS.map(compute) as [
-    number,
-    number,
-    number,
-    number,
-    number,
-  ];
-  return { ingest_event_loop: loop, ingest_verification: verification, redis, worker, postgres };
 }

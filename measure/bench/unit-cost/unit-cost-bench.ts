@@ -2,18 +2,18 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Pool } from 'pg';
-import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { readRules } from '../../../cli/rules-file.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { PresenceCache } from '../../../services/worker/associate/presence-cache.ts';
-import type { Bench, BenchContext, BenchReport } from '../bench.ts';
-import { BENCH_METRIC, createBenchFleet } from '../load/bench-fleet.ts';
+import { createBenchFleet, createBenchRule } from '../../../testbed/load/bench-fleet.ts';
+import { registerFleet } from '../../../testbed/load/register-fleet.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import type { Bench, BenchContext } from '../bench.ts';
 import { loadBenchIngestConfig, startBenchIngest } from '../load/bench-ingest-process.ts';
 import { findPostmasterPid } from '../load/find-postgres-server.ts';
-import { registerFleet } from '../load/register-fleet.ts';
 import { waitForRegistryVersion } from '../load/until-projected.ts';
 import { createBenchDatabase, openBenchPostgres } from '../private-database.ts';
 import { SignatureVerifyBenchmark } from '../ingest/signature-verify-benchmark.ts';
@@ -42,7 +42,7 @@ const LISTEN = { times: 20, everyMs: 250 } as const;
 const REFERENCE_MS = 2000;
 const RULES = 'deploy/rules/earthquake-dense.json';
 
-async function runUnitCost(context: BenchContext): Promise<BenchReport> {
+async function runUnitCost(context: BenchContext): Promise<Report> {
   const { guard, folder, stop, progress, durable } = context;
   const own = join(folder, 'unit-cost');
   await mkdir(own);
@@ -57,7 +57,7 @@ async function runUnitCost(context: BenchContext): Promise<BenchReport> {
     progress(`${DEVICE_COUNT} devices: making their keys and registering them`);
     const all = createBenchFleet(DEVICE_COUNT + WARM_UP_DEVICES);
     const empty = await readSizes(redis.client, database);
-    const version = await registerFleet(database, all, rulesOfBench(), stop);
+    const version = await registerFleet(database, all, [createBenchRule(), ...readRules(RULES)], stop);
     const stores = { redisUrl: redis.url, databaseUrl };
     await using worker = await startBenchService({ name: 'worker', stores, folder: own, guard });
     await worker.untilReady();
@@ -73,9 +73,7 @@ async function runUnitCost(context: BenchContext): Promise<BenchReport> {
     const shards = loadBenchIngestConfig().shardCount;
     const rounds = new FleetLoadRunner({ ingest, worker, pids, shards, stop });
     const socketBytes = await rounds.measureSocket();
-    const [first] = all;
-    if (first === undefined) throw new Error('a fleet without a device');
-    const reference = new SignatureVerifyBenchmark(first, Date.now());
+    const reference = new SignatureVerifyBenchmark();
     reference.sample(REFERENCE_MS);
     const { costs, bytes } = await measure(rounds, all, { redis: redis.client, database, progress });
     reference.sample(REFERENCE_MS);
@@ -209,15 +207,6 @@ async function readSizes(redis: Redis, database: Pool): Promise<Sizes> {
     appended: await readRedisInfoField(redis, 'aof_current_size'),
     ...(await readDatabaseBytes(database)),
   };
-}
-
-/** A threshold rule that applies to every reading, plus the dense-network earthquake rules. */
-function rulesOfBench(): readonly Rule[] {
-  const loud = ruleSchema.parse({
-    ...{ kind: 'threshold', id: 'loud', version: 1, scope: { metrics: [BENCH_METRIC] } },
-    ...{ severity: 'Severe', headline: 'Loud', when: 'above', limit: 1000, clear_limit: 1000 },
-  });
-  return [loud, ...readRules(RULES)];
 }
 
 export const unitCostBench: Bench = {

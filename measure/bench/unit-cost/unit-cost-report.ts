@@ -1,5 +1,7 @@
-import type { BenchReport } from '../bench.ts';
-import { buildCpuTimeByComponent, PIPELINE_COMPONENTS, type CpuTimeByComponent } from './part-times.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import { mapValues, round } from '../../../testbed/report/statistics.ts';
+import { alignColumns } from '../../../testbed/report/tables.ts';
+import type { CpuTimeByComponent } from './part-times.ts';
 
 export const DEVICE_COUNT = 20_000;
 /** A rate low enough that packs are not batched. */
@@ -31,12 +33,9 @@ interface Measured {
   readonly problems: readonly string[];
 }
 
-export function buildUnitCostReport({ costs, verifyUs, listening, bytes, problems }: Measured): BenchReport {
-  const columns = (cells: readonly string[]): string => cells.map((cell) => cell.padStart(21)).join('');
-  const line = (name: string, times: CpuTimeByComponent): string =>
-    `${name.padEnd(48)}${columns(PIPELINE_COMPONENTS.map((part) => times[part].toFixed(0)))}`;
-  const rounded = (times: CpuTimeByComponent): CpuTimeByComponent =>
-    buildCpuTimeByComponent((part) => Number(times[part].toFixed(1)));
+export function buildUnitCostReport({ costs, verifyUs, listening, bytes, problems }: Measured): Report {
+  const line = (name: string, times: CpuTimeByComponent) => [name, ...Object.values(times).map((us) => us.toFixed(0))];
+  const rounded = (times: CpuTimeByComponent) => mapValues(times, (us) => round(us, 1));
   return {
     fields: {
       devices: DEVICE_COUNT,
@@ -53,18 +52,20 @@ export function buildUnitCostReport({ costs, verifyUs, listening, bytes, problem
         heard: rounded(costs.idleHeard),
       },
       listening_ms_per_s: Number(listening.toFixed(1)),
-      bytes: Object.fromEntries(Object.entries(bytes).map(([name, value]) => [name, Math.round(value)])),
+      bytes: mapValues(bytes, Math.round),
     },
     lines: [
       `one signature on one core                       ${verifyUs.toFixed(0)} us (reference for the current speed of this machine)`,
-      `${'CPU time'.padEnd(48)}${columns(PIPELINE_COMPONENTS)}`,
-      line(`us a pack of ${READINGS_PER_PACK}, ${LOW_LOAD_PACKS_PER_S} a second`, costs.quiet),
-      line(`us a pack of ${READINGS_PER_PACK}, ${HIGH_LOAD_PACKS_PER_S} a second, key unknown`, costs.busyUnknown),
-      line(`us a pack of ${READINGS_PER_PACK}, ${HIGH_LOAD_PACKS_PER_S} a second, key known`, costs.busyKnown),
-      line(`us catching up, a pack of ${READINGS_PER_PACK}`, costs.storing),
-      line('us catching up, a pack of 1', costs.storingSingle),
-      line('ms a second without packs, no device online', costs.idle),
-      line(`ms a second without packs, ${DEVICE_COUNT} online`, costs.idleHeard),
+      ...alignColumns([
+        ['CPU time', ...Object.keys(costs.idle)],
+        line(`us a pack of ${READINGS_PER_PACK}, ${LOW_LOAD_PACKS_PER_S} a second`, costs.quiet),
+        line(`us a pack of ${READINGS_PER_PACK}, ${HIGH_LOAD_PACKS_PER_S} a second, key unknown`, costs.busyUnknown),
+        line(`us a pack of ${READINGS_PER_PACK}, ${HIGH_LOAD_PACKS_PER_S} a second, key known`, costs.busyKnown),
+        line(`us catching up, a pack of ${READINGS_PER_PACK}`, costs.storing),
+        line('us catching up, a pack of 1', costs.storingSingle),
+        line('ms a second without packs, no device online', costs.idle),
+        line(`ms a second without packs, ${DEVICE_COUNT} online`, costs.idleHeard),
+      ]),
       `ms a second polling presence, of ${DEVICE_COUNT}    ${listening.toFixed(0)}`,
       ...Object.entries(bytes).map(([name, value]) => `${name.padEnd(48)}${Math.round(value)} bytes`),
     ],

@@ -1,6 +1,7 @@
 import type { Pool } from 'pg';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { listSeries, readSeries } from '../../../platform/postgres/readings/read-series.ts';
+import { upperQuantile } from '../../../testbed/report/statistics.ts';
 
 const MINUTE_US = 60e6;
 const SHORT_HISTORY_US = 10 * MINUTE_US;
@@ -53,7 +54,7 @@ export async function measureHistoryQueryTimes(
       if (count !== 18_000) throw new Error(`a minute of three axes at 100 Hz was read as ${count} samples`);
     }
     // The lower quartile leaves out the JIT compiler and other programs.
-    return timesMs.sort((a, b) => a - b)[READS / 4] ?? NaN;
+    return upperQuantile(timesMs, 0.25);
   };
   const copies = Math.ceil(SHORT_HISTORY_US / periodUs);
   const longMs = await measure(10 * copies);

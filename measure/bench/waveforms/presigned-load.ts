@@ -1,10 +1,10 @@
 import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
 import { firstNonceAfterBoot } from '../../../core/identity/nonce.ts';
 import { HttpSignatureSigner } from '../../../firmware-sim/envelope/http-signature-signer.ts';
-import { localAddressOf } from '../../../firmware-sim/transport/local-address.ts';
-import { encodeHttpRequest } from '../load/sign-requests.ts';
+import { QueuedLoad } from '../../../testbed/load/queued-load.ts';
+import { encodeHttpRequest } from '../../../testbed/load/sign-requests.ts';
+import { waitUntil } from '../../../testbed/load/timing.ts';
 import type { PlacedSensor } from '../path/sensor-networks.ts';
-import { LoadSensor } from '../path/sensor.ts';
 import { WaveformMessages } from './waveform-messages.ts';
 
 const TICK_MS = 2;
@@ -39,15 +39,11 @@ interface SignedMessage extends Message {
  * Open-loop load of accelerometers with a connection each. The generator shares the cores with the platform, so a whole
  * schedule is signed before it starts.
  */
-export class PresignedLoad implements Disposable {
-  /** Messages acknowledged so far. */
-  accepted = 0;
-  /** Retried messages by HTTP status; 0 is a broken connection. */
-  readonly retried = new Map<number, number>();
+export class PresignedLoad extends QueuedLoad {
   readonly #bodies = new WaveformMessages();
-  readonly #sensors: readonly LoadSensor[];
+  readonly #sensors: readonly PlacedSensor[];
   readonly #signers: readonly HttpSignatureSigner[];
-  readonly #host: string;
+  readonly #port: number;
   readonly #stop: AbortSignal;
   #schedule: readonly SignedMessage[] = [];
   #startMs = 0;
@@ -55,22 +51,11 @@ export class PresignedLoad implements Disposable {
   #signingMs = 0.1;
 
   constructor(port: number, placed: readonly PlacedSensor[], stop: AbortSignal) {
-    this.#host = `127.0.0.1:${port}`;
+    super(port, placed.length);
+    this.#port = port;
+    this.#sensors = placed;
     this.#stop = stop;
     this.#signers = placed.map(({ device }) => new HttpSignatureSigner(device));
-    const events = {
-      requestOf: (_: PlacedSensor, index: number) => this.#requestOf(index),
-      acknowledged: () => void (this.accepted += 1),
-      rejected: (status: number) => void this.retried.set(status, (this.retried.get(status) ?? 0) + 1),
-    };
-    this.#sensors = placed.map(
-      (sensor, index) => new LoadSensor(sensor, { port, localAddress: localAddressOf(index) }, events),
-    );
-  }
-
-  /** Messages that are due but not acknowledged. */
-  get waiting(): number {
-    return this.#sensors.reduce((sum, sensor) => sum + sensor.waiting, 0);
   }
 
   /** Signs the phases, and returns when the first is due. Then call `play` for their seconds, without a pause. */
@@ -102,7 +87,7 @@ export class PresignedLoad implements Disposable {
       this.#stop.throwIfAborted();
       nowMs = Math.min(Date.now() - this.#startMs, untilS * 1000);
       for (let due = this.#schedule[this.#next]; due !== undefined && due.dueMs < nowMs;) {
-        this.#sensors[due.sensor]?.measure(this.#next);
+        this.enqueue(due.sensor, this.#next);
         this.#next += 1;
         due = this.#schedule[this.#next];
       }
@@ -111,25 +96,17 @@ export class PresignedLoad implements Disposable {
 
   /** Waits until every message that was due is acknowledged. */
   async settle(): Promise<void> {
-    const deadlineMs = performance.now() + SETTLED_WITHIN_MS;
-    while (this.waiting > 0) {
-      if (performance.now() > deadlineMs) {
-        const statuses = [...this.retried.keys()].join(', ');
-        throw new Error(`${this.waiting} messages are not acknowledged; retried after status ${statuses}`);
-      }
-      await delay(20, undefined, { signal: this.#stop });
-    }
-  }
-
-  [Symbol.dispose](): void {
-    for (const sensor of this.#sensors) sensor.close();
+    if (await waitUntil(() => this.waiting === 0, { withinMs: SETTLED_WITHIN_MS, everyMs: 20, stop: this.#stop }))
+      return;
+    const statuses = [...this.retried.keys()].join(', ');
+    throw new Error(`${this.waiting} messages are not acknowledged; retried after status ${statuses}`);
   }
 
   #plan(phases: readonly LoadPhase[]): Message[] {
     const messages: Message[] = [];
     let fromS = 0;
     for (const { sensors, seconds, isShaking = false } of phases) {
-      for (const [sensor, { placed }] of this.#sensors.slice(0, sensors).entries()) {
+      for (const [sensor, placed] of this.#sensors.slice(0, sensors).entries()) {
         const [wrapS, phaseMs] = [Math.floor(placed.phaseS), Math.floor((placed.phaseS % 1) * 1000)];
         for (let second = 0; second < seconds; second += 1) {
           messages.push({ sensor, dueMs: (fromS + second) * 1000 + phaseMs, quakeS: isShaking ? second - wrapS : -1 });
@@ -141,17 +118,17 @@ export class PresignedLoad implements Disposable {
   }
 
   #sign({ sensor, dueMs, quakeS }: Message): SignedMessage {
-    const [signer, device] = [this.#signers[sensor], this.#sensors[sensor]?.placed.device];
+    const [signer, device] = [this.#signers[sensor], this.#sensors[sensor]?.device];
     if (signer === undefined || device === undefined) throw new Error(`there is no sensor ${sensor}`);
     const atMs = this.#startMs + dueMs;
     const { prefix, records } = this.#bodies.bodyOf(device.id, sensor, atMs * 1000, quakeS);
     const createdS = Math.floor(atMs / 1000);
     const envelope = signer.signContent(join(prefix, records), createdS, firstNonceAfterBoot(createdS) + (atMs % 1000));
-    const head = encodeHttpRequest({ ...envelope, content: Buffer.from(prefix) }, this.#host).toString('latin1');
+    const head = encodeHttpRequest({ ...envelope, content: Buffer.from(prefix) }, this.#port).toString('latin1');
     return { sensor, dueMs, quakeS, head, records };
   }
 
-  #requestOf(index: number): Buffer {
+  protected requestOf(_sensor: number, index: number): Buffer {
     const message = this.#schedule[index];
     if (message === undefined) throw new Error(`the schedule has no message ${index}`);
     return join(message.head, message.records);

@@ -12,8 +12,8 @@ import { compressIntoChunks } from '../../../core/telemetry/chunk/pack-columns.t
 import { parseMetricName } from '../../../core/telemetry/reading.ts';
 import { gaussianAt } from '../../../firmware-sim/random.ts';
 import { ShardDetector } from '../../../services/worker/detect/shard-detector.ts';
+import { median } from '../../../testbed/report/statistics.ts';
 import { EARTHQUAKE_RULES_PATH } from '../detection/replay-recording.ts';
-import { median } from '../median.ts';
 
 const SENSORS = 50;
 const RATE_HZ = 100;

@@ -1,12 +1,11 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import { DEFAULT_SHARD_COUNT } from '../../../contracts/redis/shard.ts';
-import { describePendingWork } from '../../chaos/audit/backlog.ts';
+import { median } from '../../../testbed/report/statistics.ts';
+import { waitForPendingWork } from '../../chaos/audit/backlog.ts';
 import type { BenchContext } from '../bench.ts';
-import { median } from '../median.ts';
-import type { LagSample, LagMonitor } from '../path/lag-monitor.ts';
-import type { Bottleneck } from '../path/load-step.ts';
+import type { LagMonitor } from '../path/lag-monitor.ts';
+import { startLoadMeter, type Bottleneck } from '../path/load-step.ts';
 import type { EndToEndStack } from '../path/end-to-end-stack.ts';
-import { buildCpuTimeByProcess, PROCESSES, type CpuTimeByProcess } from '../path/cpu-time-by-process.ts';
+import type { CpuTimeByProcess } from '../path/cpu-time-by-process.ts';
 import { MAX_NETWORKS, SITES_PER_NETWORK } from '../path/sensor-networks.ts';
 import { readResidentBytes } from '../process-cost.ts';
 import type { LoadPhase, PresignedLoad } from './presigned-load.ts';
@@ -52,13 +51,8 @@ const DRAINED_WITHIN_MS = 120_000;
 /** Waits until every message that was due is acknowledged, evaluated and stored. */
 export async function waitForPipelineDrain({ platform, load, stop }: WaveformLoadContext): Promise<void> {
   await load.settle();
-  const deadlineMs = performance.now() + DRAINED_WITHIN_MS;
-  for (;;) {
-    const pending = await describePendingWork(platform.redis.client, DEFAULT_SHARD_COUNT);
-    if (pending === undefined) return;
-    if (performance.now() > deadlineMs) throw new Error(`the pipeline does not drain: ${pending}`);
-    await delay(100, undefined, { signal: stop });
-  }
+  const pending = await waitForPendingWork(platform.redis.client, DEFAULT_SHARD_COUNT, DRAINED_WITHIN_MS, stop);
+  if (pending !== undefined) throw new Error(`the pipeline does not drain: ${pending}`);
 }
 
 /** Sends a short load, and returns the seconds from its end until rules and storage have caught up. */
@@ -122,13 +116,12 @@ async function hold(
   sensors: number,
   seconds: number,
 ): Promise<SustainedLoadResult> {
-  const [sinceMs, before, accepted] = [performance.now(), platform.times(), load.accepted];
+  const [measure, accepted] = [startLoadMeter(lags, platform.times), load.accepted];
   const findBehind = (tolerance: number): Bottleneck | undefined => {
-    const end = lags.since(performance.now() - END_MS);
-    const minOf = (lagOf: (lag: LagSample) => number): number => Math.min(...end.map(lagOf));
+    const { detectS, storeS } = lags.lowest(END_MS);
     if (load.waiting / sensors > tolerance * MAX_BACKLOG_S.admission) return 'admission';
-    if (minOf(({ detectS }) => detectS) > tolerance * MAX_BACKLOG_S.detection) return 'detection';
-    return minOf(({ storeS }) => storeS) > tolerance * MAX_BACKLOG_S.storing ? 'storing' : undefined;
+    if (detectS > tolerance * MAX_BACKLOG_S.detection) return 'detection';
+    return storeS > tolerance * MAX_BACKLOG_S.storing ? 'storing' : undefined;
   };
   const memory: ResidentBytesByService[] = [];
   let behind: Bottleneck | undefined;
@@ -137,18 +130,13 @@ async function hold(
     memory.push(mapServices((name) => readResidentBytes(platform.pids[name])));
     behind = findBehind(memory.length === seconds ? 1 : HOPELESS);
   }
-  const [tookMs, after, messages] = [performance.now() - sinceMs, platform.times(), load.accepted - accepted];
-  const usedMs = buildCpuTimeByProcess((name) => after.byProcess[name] - before.byProcess[name]);
-  const ownMs = PROCESSES.reduce((sum, name) => sum + usedMs[name], 0);
-  const seen = lags.since(sinceMs);
+  const { perS, usEach, ...measured } = measure(load.accepted - accepted);
   return {
     sensors,
     seconds: memory.length,
-    messagesPerS: (messages * 1000) / tookMs,
-    usPerMessage: buildCpuTimeByProcess((name) => (usedMs[name] * 1000) / messages),
-    coresElsewhere: Math.max(0, after.all - before.all - ownMs) / tookMs,
-    detectLagS: Math.max(0, ...seen.map(({ detectS }) => detectS)),
-    storeLagS: Math.max(0, ...seen.map(({ storeS }) => storeS)),
+    messagesPerS: perS,
+    usPerMessage: usEach,
+    ...measured,
     memory: [0, 1, 2, 3].map((quarter) => {
       const part = memory.slice((quarter * memory.length) / 4, Math.ceil(((quarter + 1) * memory.length) / 4));
       return mapServices((name) => median(part.map((sample) => sample[name])));

@@ -3,7 +3,9 @@ import { mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import type { Bench, BenchContext, BenchReport } from '../bench.ts';
+import { waitUntil } from '../../../testbed/load/timing.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import type { Bench, BenchContext } from '../bench.ts';
 import { readRecordedDataset } from '../detection/network-folder.ts';
 import { EARTHQUAKE_RULES_PATH } from '../detection/replay-recording.ts';
 import { findCompiledTree } from '../find-compiled-tree.ts';
@@ -35,7 +37,7 @@ const HISTORY_SENSORS = 10;
 /** Ingest reads the switch once a second. */
 const SWITCH_MS = { poll: 1200, deadline: 10_000 };
 
-async function runWaveformsBench(context: BenchContext): Promise<BenchReport> {
+async function runWaveformsBench(context: BenchContext): Promise<Report> {
   const { progress, data, release, seconds = DEFAULT_SECONDS } = context;
   const recordings = data === undefined ? undefined : readRecordedDataset(findOpenEew(data)).quakes;
   const tree = release === undefined ? undefined : findCompiledTree(release);
@@ -116,10 +118,9 @@ async function withLoad<T>(
 
 async function switchChunks({ platform, stop }: WaveformLoadContext, enabled: boolean): Promise<void> {
   await platform.database.query('UPDATE chunk_storage SET enabled = $1', [enabled]);
-  const deadlineMs = performance.now() + SWITCH_MS.deadline;
-  while ((await platform.redis.client.exists(redisKeys.chunksEnabled)) !== Number(enabled)) {
-    if (performance.now() > deadlineMs) throw new Error('the worker does not pass the chunk setting on to ingest');
-    await delay(100, undefined, { signal: stop });
+  const isSwitched = async () => (await platform.redis.client.exists(redisKeys.chunksEnabled)) === Number(enabled);
+  if (!(await waitUntil(isSwitched, { withinMs: SWITCH_MS.deadline, everyMs: 100, stop }))) {
+    throw new Error('the worker does not pass the chunk setting on to ingest');
   }
   await delay(SWITCH_MS.poll, undefined, { signal: stop });
 }

@@ -1,4 +1,6 @@
-import type { BenchReport } from '../bench.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import { mapValues, round, sum } from '../../../testbed/report/statistics.ts';
+import { atLeast, checkMaxima, unless } from '../../../testbed/report/thresholds.ts';
 import { formatCpuCost } from '../cost-by-part.ts';
 import type { QuakeLoadResult } from './all-shaking.ts';
 import type { HistoryQueryTimes } from './history-cost.ts';
@@ -32,21 +34,22 @@ export interface WaveformBenchResults {
 }
 
 const MIN_RATIO_TO_ROWS = 4;
-const MAXIMA = [
-  ['bytes_per_sample', 1.8],
-  ['bytes_per_sample_recorded', 3.2],
-  ['shaking_cost_ratio', 3],
-  ['all_shaking_detect_lag_s', 0.5],
-  ['memory_growth_ratio', 1.1],
-  ['history_read_ratio', 1.5],
-  ['lost', 0],
-] as const;
+const MAXIMA = {
+  bytes_per_sample: 1.8,
+  bytes_per_sample_recorded: 3.2,
+  shaking_cost_ratio: 3,
+  all_shaking_detect_lag_s: 0.5,
+  memory_growth_ratio: 1.1,
+  history_read_ratio: 1.5,
+  lost: 0,
+};
 /** Status with which ingest sheds load while the capacity is probed. */
 const OVERLOADED_STATUS = 503;
 
-export function buildWaveformsReport(measured: WaveformBenchResults): BenchReport {
+export function buildWaveformsReport(measured: WaveformBenchResults): Report {
   const fields = fieldsOf(measured);
   const { chunks, rows, release, shaking, retried } = measured;
+  const { triggered, sensors } = shaking ?? {};
   return {
     fields,
     lines: [
@@ -63,18 +66,13 @@ export function buildWaveformsReport(measured: WaveformBenchResults): BenchRepor
     problems: [
       ...(chunks.behind === undefined ? [] : [`with chunks on, ${chunks.behind} sustained none of the loads`]),
       ...(rows.behind === undefined ? [] : [`with chunks off, ${rows.behind} sustained none of the loads`]),
-      ...(release?.behind === undefined
-        ? []
-        : [`in the earlier release, ${release.behind} sustained none of the loads`]),
-      ...(fields.ratio_to_rows >= MIN_RATIO_TO_ROWS
-        ? []
-        : [`ratio_to_rows is ${fields.ratio_to_rows}, below ${MIN_RATIO_TO_ROWS}`]),
-      ...MAXIMA.flatMap(([name, maximum]) =>
-        (fields[name] ?? 0) <= maximum ? [] : [`${name} is ${fields[name]}, above ${maximum}`],
+      ...unless(
+        release?.behind === undefined,
+        `in the earlier release, ${release?.behind} sustained none of the loads`,
       ),
-      ...(shaking?.triggered === shaking?.sensors
-        ? []
-        : [`${shaking?.triggered} of ${shaking?.sensors} shaking sensors triggered`]),
+      ...atLeast('ratio_to_rows', fields.ratio_to_rows, MIN_RATIO_TO_ROWS),
+      ...checkMaxima(fields, MAXIMA),
+      ...unless(triggered === sensors, `${triggered} of ${sensors} shaking sensors triggered`),
       ...[...retried]
         .filter(([status]) => status !== OVERLOADED_STATUS)
         .map(([status, count]) => `${count} messages got ${status === 0 ? 'a broken connection' : `status ${status}`}`),
@@ -99,10 +97,7 @@ function fieldsOf(measured: WaveformBenchResults) {
     shaking_cost_ratio: round(ruleCost.ratio, 2),
     all_shaking_detect_lag_s: shaking === undefined ? null : round(shaking.detectLagS, 2),
     // A sample stored twice counts too.
-    lost: [chunkStorage, rowStorage].reduce(
-      (sum, { acknowledged, stored }) => sum + Math.abs(acknowledged - stored),
-      0,
-    ),
+    lost: sum([chunkStorage, rowStorage].map(({ acknowledged, stored }) => Math.abs(acknowledged - stored))),
     seconds: chunks.seconds,
     durable: measured.durable,
     detect_lag_s: round(chunks.detectLagS, 2),
@@ -126,11 +121,5 @@ function fieldsOf(measured: WaveformBenchResults) {
 }
 
 function cpuCostOf({ usPerMessage: { load, ...services } }: SustainedLoadResult): Record<string, number> {
-  return Object.fromEntries(
-    Object.entries({ ...services, generator: load }).map(([name, us]) => [name, Math.round(us)]),
-  );
-}
-
-function round(value: number, digits: number): number {
-  return Number(value.toFixed(digits));
+  return mapValues({ ...services, generator: load }, Math.round);
 }

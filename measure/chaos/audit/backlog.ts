@@ -2,6 +2,7 @@ import { CHECKPOINT_CURSOR_FIELD } from '../../../contracts/redis/detect-checkpo
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { readConsumerGroupBacklog } from '../../../platform/redis/group-backlog.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { poll } from '../../../testbed/load/timing.ts';
 
 /** Counts the packs that are not yet stored. */
 export async function countUnstoredPacks(redis: Redis, shardCount: number): Promise<number> {
@@ -23,6 +24,12 @@ export async function describePendingWork(redis: Redis, shardCount: number): Pro
   }
   const transitions = (await readConsumerGroupBacklog(redis, redisKeys.alerts, consumerGroups.storeAlerts)) ?? 0;
   return transitions > 0 ? `${transitions} transitions are not stored` : undefined;
+}
+
+/** Waits until the pipeline has drained; returns what is still pending at the deadline. */
+export function waitForPendingWork(redis: Redis, shardCount: number, withinMs: number, stop?: AbortSignal) {
+  const read = () => describePendingWork(redis, shardCount);
+  return poll(read, (pending) => pending === undefined, { withinMs, everyMs: 100, stop });
 }
 
 export async function countDeadLetters(redis: Redis, shardCount: number): Promise<number> {

@@ -2,7 +2,8 @@ import pg from 'pg';
 import { parseTransition, TRANSITION_FIELD } from '../../../contracts/alerts/alert-transition.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import type { LedgerReading } from '../load/chaos-load-ledger.ts';
+import type { LedgerReading } from '../../../testbed/load/ledger.ts';
+import { Counts, sum } from '../../../testbed/report/statistics.ts';
 import { PROBE_THRESHOLD, PROBE_METRIC, PROBE_RULE } from '../load/probe-rule.ts';
 
 export interface AlertAuditResult {
@@ -70,15 +71,15 @@ export async function auditAlertStream(
       .filter(({ metric }) => metric === PROBE_METRIC)
       .map(({ device, timeUs, value }) => `${value > PROBE_THRESHOLD ? 'raised' : 'cleared'} ${device} ${timeUs}`),
   );
-  const found = new Map<string, number>();
+  const found = new Counts<string>();
   for (const [, fields] of await redis.xrange(redisKeys.alerts, `(${after}`, '+')) {
     const transition = parseTransition(fields[fields.indexOf(TRANSITION_FIELD) + 1] ?? '');
     if (transition?.rule !== PROBE_RULE.id) continue;
     const key = `${transition.kind} ${transition.subject} ${transition.at_us}`;
-    found.set(key, (found.get(key) ?? 0) + 1);
+    found.add(key);
   }
   return {
-    doubled: [...found.values()].reduce((sum, count) => sum + count - 1, 0),
+    doubled: sum(found.values()) - found.size,
     unexplained: [...found.keys()].filter((key) => !expected.has(key)).length,
   };
 }

@@ -1,28 +1,13 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { auditReadings } from '../../../testbed/load/audit-readings.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import { atLeast, unless } from '../../../testbed/report/thresholds.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { auditAlerts } from '../audit/compare-alerts.ts';
-import { auditReadings } from '../audit/compare-readings.ts';
 import { ChaosRunner } from '../chaos-runner.ts';
 import { FaultTargetRedisCluster } from '../stack/cluster-redis.ts';
-
-/** Output of `npm run chaos -- --failover <replicas> --json`. Counts are readings. */
-export interface FailoverReport {
-  /** Replicas that ingest waited for before acknowledging. */
-  readonly wait_replicas: number;
-  readonly acknowledged: number;
-  readonly stored: number;
-  /** Readings lost when a master was killed. */
-  readonly lost: number;
-  /** Readings lost when a master was killed while its replica lagged by `behind_s`. */
-  readonly lost_behind: number;
-  readonly behind_s: number;
-  /** Acknowledged readings that did not cause their transition, over both scenarios. */
-  readonly alerts_missed: number;
-  /** Other violated invariants. */
-  readonly problems: readonly string[];
-}
 
 /** Failovers per scenario, one for each master. */
 const ROUNDS = 3;
@@ -38,7 +23,7 @@ export async function measureFailover(
   waitReplicas: number,
   random: () => number,
   context: BenchContext,
-): Promise<FailoverReport> {
+): Promise<Report> {
   let [acknowledged, stored, lost, lostBehind, alertsMissed] = [0, 0, 0, 0, 0];
   const problems: string[] = [];
   // A fresh platform per scenario, because losses would carry over into the next audit.
@@ -58,7 +43,7 @@ export async function measureFailover(
     await delay(AFTER_MS);
     await load.stop();
     problems.push(...(await matrix.drain()), ...stack.takeProblems());
-    const { readings, rejected } = load.ledger;
+    const [{ readings }, { rejected }] = [load.ledger.current, load.ledger];
     const verdict = await auditReadings(stack.databaseUrl, readings);
     const { missed } = await auditAlerts(stack.databaseUrl, readings);
     alertsMissed += missed;
@@ -71,23 +56,24 @@ export async function measureFailover(
     if (behindMs === 0) lost += verdict.lost;
     else lostBehind += verdict.lost;
   }
+  const behindS = BEHIND_MS / 1000;
   return {
-    ...{ wait_replicas: waitReplicas, acknowledged, stored, lost, lost_behind: lostBehind },
-    ...{ behind_s: BEHIND_MS / 1000, alerts_missed: alertsMissed, problems },
+    // Counts are readings. `lost_behind` is the loss while the replica lagged by `behind_s`.
+    fields: {
+      ...{ wait_replicas: waitReplicas, acknowledged, stored, lost, lost_behind: lostBehind },
+      ...{ behind_s: behindS, alerts_missed: alertsMissed, problems },
+    },
+    lines: [
+      `WAIT ${waitReplicas}: of ${acknowledged} acknowledged readings ${lost} lost when a master was killed, ` +
+        `${lostBehind} when its replica was ${behindS} s behind; ${alertsMissed} alerts missed`,
+    ],
+    problems: [
+      ...problems,
+      ...atLeast('acknowledged', acknowledged, 1),
+      ...unless(
+        waitReplicas === 0 || lost + lostBehind + alertsMissed === 0,
+        'readings or alerts were lost despite WAIT',
+      ),
+    ],
   };
-}
-
-/** With `WAIT` enabled, a failover must lose nothing. */
-export function isFailoverSafe(report: FailoverReport): boolean {
-  const { wait_replicas: replicas, acknowledged, lost, lost_behind: behind, alerts_missed: missed, problems } = report;
-  return acknowledged > 0 && problems.length === 0 && (replicas === 0 || lost + behind + missed === 0);
-}
-
-export function formatFailoverReport(report: FailoverReport): string {
-  const { wait_replicas: replicas, acknowledged, lost, lost_behind: behind, behind_s: behindS } = report;
-  return (
-    `WAIT ${replicas}: of ${acknowledged} acknowledged readings ${lost} lost when a master was killed, ` +
-    `${behind} when its replica was ${behindS} s behind; ${report.alerts_missed} alerts missed` +
-    report.problems.map((problem) => `\n  problem: ${problem}`).join('')
-  );
 }

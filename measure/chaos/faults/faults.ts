@@ -229,7 +229,7 @@ const twiceTheLoad: Fault = {
       await load.measureHeavily(packsPerS, 1000);
     }
     await load.measureHeavily(2 * packsPerS, durations.disturbedMs);
-    const [small, large] = [load.ledger.deferredCount('small'), load.ledger.deferredCount('large')];
+    const [small, large] = [load.ledger.deferred.get('small') ?? 0, load.ledger.deferred.get('large') ?? 0];
     return {
       alertsWithinS: 3,
       problems: [

@@ -10,6 +10,8 @@ import { NonceCounter } from '../../../firmware-sim/fleet/nonce-counter.ts';
 import { ACCELERATION_METRICS, ACCELERATION_UNIT, type Pack } from '../../../firmware-sim/pack.ts';
 import { createTransportFactory } from '../../../firmware-sim/transport/open-transports.ts';
 import type { Transport } from '../../../firmware-sim/transport/transport.ts';
+import { pace } from '../../../testbed/load/timing.ts';
+import { sum } from '../../../testbed/report/statistics.ts';
 import { HEAVY_METRIC } from './heavy-rules.ts';
 import { PROBE_THRESHOLD, PROBE_METRIC } from './probe-rule.ts';
 import { ChaosLoadLedger } from './chaos-load-ledger.ts';
@@ -33,6 +35,8 @@ const HEAVY_METRICS = [HEAVY_METRIC];
 interface LoadDevice {
   readonly id: string;
   readonly clock: DeviceClock;
+  /** Error of the device's time source. */
+  readonly offset: { ms: number };
   readonly outboxes: readonly Outbox[];
   readonly transports: readonly Transport[];
 }
@@ -46,7 +50,6 @@ export class ChaosLoad implements Disposable {
   readonly #probes: LoadDevice[] = [];
   readonly #large: LoadDevice[] = [];
   readonly #abandon = new AbortController();
-  readonly #clockOffsets = new Map<DeviceClock, { ms: number }>();
   #running: Promise<void> | undefined;
   #stopping = false;
   #impatient = false;
@@ -73,7 +76,6 @@ export class ChaosLoad implements Disposable {
       const transport = index % 2 === 1 && !isLarge ? 'mqtt' : 'http';
       const offset = { ms: 0 };
       const clock = new DeviceClock(() => Date.now() + offset.ms);
-      this.#clockOffsets.set(clock, offset);
       const nonces = new NonceCounter(Math.floor(Date.now() / 1000), -1, () => undefined);
       const signer = createSigner(transport === 'mqtt' ? 'jws' : 'http-signature', device);
       // The second HTTP connection simulates a client that resends without waiting for a response.
@@ -88,13 +90,19 @@ export class ChaosLoad implements Disposable {
           ),
       );
       const group = isLarge ? this.#large : index < DEVICES ? this.#devices : this.#probes;
-      group.push({ id: device.id, clock, outboxes, transports });
+      group.push({ id: device.id, clock, offset, outboxes, transports });
     }
   }
 
   /** Starts the default fixed-rate load. */
   start(): void {
-    this.#begin(() => [this.#run()]);
+    this.#begin(() => [
+      this.#repeat(PACKS_PER_S, (packs) => {
+        const device = this.#devices[packs % this.#devices.length];
+        if (device !== undefined) this.#post(device, this.#measure(device));
+        if (packs % (PACKS_PER_S / PROBES_PER_S) === 0) this.#probe();
+      }),
+    ]);
   }
 
   /** Starts a closed-loop load: each device sends again as soon as its last pack is acknowledged. */
@@ -146,9 +154,7 @@ export class ChaosLoad implements Disposable {
   }
 
   get unacknowledged(): number {
-    return this.#all()
-      .flatMap(({ outboxes }) => outboxes)
-      .reduce((sum, outbox) => sum + outbox.unacknowledgedReadings, 0);
+    return sum(this.#all().flatMap(({ outboxes }) => outboxes.map((outbox) => outbox.unacknowledgedReadings)));
   }
 
   /** While set, every HTTP pack is sent a second time, with a new nonce, before the first gets its response. */
@@ -158,10 +164,7 @@ export class ChaosLoad implements Disposable {
 
   /** Offsets the clocks of the first `devices` devices, as a bad time server would; 0 removes the offset. */
   jumpClocks(devices: number, ms: number): void {
-    for (const { clock } of this.#devices.slice(0, devices)) {
-      const offset = this.#clockOffsets.get(clock);
-      if (offset !== undefined) offset.ms = ms;
-    }
+    for (const { offset } of this.#devices.slice(0, devices)) offset.ms = ms;
   }
 
   [Symbol.dispose](): void {
@@ -186,24 +189,11 @@ export class ChaosLoad implements Disposable {
     }
   }
 
-  async #run(): Promise<void> {
-    let packs = 0;
-    await this.#repeat(PACKS_PER_S, () => {
-      const device = this.#devices[packs % this.#devices.length];
-      if (device !== undefined) this.#post(device, this.#measure(device));
-      if (packs % (PACKS_PER_S / PROBES_PER_S) === 0) this.#probe();
-      packs += 1;
-    });
-  }
-
-  async #repeat(perS: number, act: () => void): Promise<void> {
+  async #repeat(perS: number, act: (step: number) => void): Promise<void> {
     if (perS === 0) return;
-    const startedMs = performance.now();
-    for (let count = 1; !this.#stopping; count += 1) {
-      act();
-      // Timers have millisecond resolution, so catch up in batches when behind.
-      const waitMs = startedMs + (count * 1000) / perS - performance.now();
-      if (waitMs > 0 || count % 64 === 0) await delay(Math.max(0, waitMs));
+    for await (const step of pace({ everyMs: 1000 / perS })) {
+      if (this.#stopping) return;
+      act(step);
     }
   }
 

@@ -1,6 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { AlertGenerator } from '../../../testbed/load/alert-source.ts';
+import { waitUntil } from '../../../testbed/load/timing.ts';
+import { round } from '../../../testbed/report/statistics.ts';
 import type { BenchContext } from '../../bench/bench.ts';
-import { AlertGenerator } from '../../bench/fan-out/alert-source.ts';
 import type { FaultReport } from '../chaos-report.ts';
 import type { FaultDurations } from '../faults/fault.ts';
 import { openNotifierStack, NOTIFIER_RULE_ID, type NotifierStack } from './notifier-stack.ts';
@@ -75,11 +77,9 @@ export async function runNotifierFaults(
     const overMs = performance.now();
     raisingEnds.abort();
     await raising;
-    const deadlineMs = overMs + DELIVERY_DEADLINE_MS;
-    while ((await countDelivered(stack)).delivered < before.delivered + raised && performance.now() < deadlineMs) {
-      await delay(POLL_INTERVAL_MS);
-    }
-    const recoveredS = Math.round((performance.now() - overMs) / 100) / 10;
+    const isDelivered = async () => (await countDelivered(stack)).delivered >= before.delivered + raised;
+    await waitUntil(isDelivered, { withinMs: DELIVERY_DEADLINE_MS, everyMs: POLL_INTERVAL_MS });
+    const recoveredS = round((performance.now() - overMs) / 1000, 1);
     reports.push(await report(name, { stack, raised, before, recoveredS }));
   }
   return reports;

@@ -2,22 +2,13 @@ import { readdir, realpath, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { BenchContext } from '../../bench/bench.ts';
-import { auditReadings } from '../audit/compare-readings.ts';
 import { ChaosRunner } from '../chaos-runner.ts';
 import type { FsyncPolicy } from '../../../runtime/servers/start-redis.ts';
+import { auditReadings } from '../../../testbed/load/audit-readings.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import { round } from '../../../testbed/report/statistics.ts';
+import { atLeast, atMost } from '../../../testbed/report/thresholds.ts';
 import { PowerCutSimulator } from './power-cut-simulator.ts';
-
-/** Output of `npm run chaos -- --power-cut <fsync> --json`. Counts are readings. */
-export interface PowerCutReport {
-  readonly fsync: FsyncPolicy;
-  readonly acknowledged: number;
-  readonly stored: number;
-  readonly lost: number;
-  /** Seconds from the oldest lost reading to the power cut. */
-  readonly lost_s: number;
-  /** Bytes of Redis's append-only file that were not synced. */
-  readonly unsynced_bytes: number;
-}
 
 /** Duration of load before the power cut. */
 const BEFORE_MS = 8000;
@@ -28,7 +19,7 @@ export async function simulatePowerCut(
   { fsync, isQuick }: { readonly fsync: FsyncPolicy; readonly isQuick: boolean },
   random: () => number,
   context: BenchContext,
-): Promise<PowerCutReport> {
+): Promise<Report> {
   const files = new PowerCutSimulator(context.folder);
   const redis = { fsync, environment: files.environment };
   await using matrix = await ChaosRunner.open({ random, redis }, context);
@@ -48,11 +39,16 @@ export async function simulatePowerCut(
   for (const name of ['worker', 'worker-2'] as const) stack.member(name).resume();
   const problems = await matrix.drain();
   if (problems.length > 0) throw new Error(problems.join('; '));
-  const verdict = await auditReadings(stack.databaseUrl, load.ledger.readings);
+  const verdict = await auditReadings(stack.databaseUrl, load.ledger.current.readings);
   const { acknowledged, stored, lost, oldestLostUs } = verdict;
+  const lostS = oldestLostUs === null ? 0 : round((cutUs - oldestLostUs) / 1e6, 2);
   return {
-    ...{ fsync, acknowledged, stored, lost, unsynced_bytes: unsynced },
-    lost_s: oldestLostUs === null ? 0 : Math.round((cutUs - oldestLostUs) / 1e4) / 100,
+    // Counts are readings. `unsynced_bytes` is the part of Redis's append-only file that was not synced.
+    fields: { fsync, acknowledged, stored, lost, unsynced_bytes: unsynced, lost_s: lostS },
+    lines: [
+      `appendfsync ${fsync}: ${lost} of ${acknowledged} acknowledged readings lost, those of the last ${lostS} s`,
+    ],
+    problems: [...atLeast('acknowledged', acknowledged, 1), ...atMost('lost', lost, fsync === 'always' ? 0 : Infinity)],
   };
 }
 
@@ -61,8 +57,4 @@ async function findAppendOnlyFile(folder: string): Promise<string> {
   const file = files.find((path) => path.endsWith('.incr.aof'));
   if (file === undefined) throw new Error('Redis has no append-only file');
   return await realpath(join(folder, file));
-}
-
-export function formatPowerCutReport({ fsync, acknowledged, lost, lost_s: lostS }: PowerCutReport): string {
-  return `appendfsync ${fsync}: ${lost} of ${acknowledged} acknowledged readings lost, those of the last ${lostS} s`;
 }

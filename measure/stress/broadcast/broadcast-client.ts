@@ -5,14 +5,14 @@ import {
   streamServerMessageSchema,
   ALERT_STREAM_SUBPROTOCOL,
 } from '../../../contracts/alerts/alert-stream.ts';
-import { LOAD_TEST_FILTERS } from '../../bench/fan-out/alert-source.ts';
+import { LOAD_TEST_FILTERS, type AlertGenerator } from '../../../testbed/load/alert-source.ts';
 
 const LIVE_WITHIN_MS = 20_000;
 
 /** A raw WebSocket subscriber. Unlike the client library, it does not hide duplicates. */
 export class BroadcastClient implements Disposable {
   /** Receive times of each `raised` transition (Unix milliseconds), by alert subject. */
-  readonly raised = new Map<string, number[]>();
+  readonly #raised = new Map<string, number[]>();
   readonly #socket: WebSocket;
   readonly #receivedTypes = new Set<string>();
   readonly #events = new EventEmitter();
@@ -36,6 +36,11 @@ export class BroadcastClient implements Disposable {
     this.#isLive = true;
   }
 
+  /** For each of the generator's alerts, the latency of every copy that has arrived. */
+  latenciesMs({ raisedAtMs }: AlertGenerator): number[][] {
+    return [...raisedAtMs].map(([subject, sinceMs]) => (this.#raised.get(subject) ?? []).map((atMs) => atMs - sinceMs));
+  }
+
   /** Description of the connection's failure; empty if it is live. */
   get problem(): string {
     return this.#isLive && this.#problem === '' ? '' : this.#problem || 'not live';
@@ -56,8 +61,8 @@ export class BroadcastClient implements Disposable {
     }
     const { subject, kind } = alertMessageSchema.parse(JSON.parse(text));
     if (kind !== 'raised') return;
-    const times = this.raised.get(subject);
-    if (times === undefined) this.raised.set(subject, [nowMs]);
+    const times = this.#raised.get(subject);
+    if (times === undefined) this.#raised.set(subject, [nowMs]);
     else times.push(nowMs);
   }
 

@@ -3,35 +3,25 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import type { BenchContext } from '../../bench/bench.ts';
-import { AlertGenerator } from '../../bench/fan-out/alert-source.ts';
 import { openTemporaryRedis } from '../../bench/private-redis.ts';
 import { startBenchService } from '../../bench/bench-service-process.ts';
 import { loadLocalRuntimeInfo } from '../../../platform/config/run-file.ts';
 import { parseStackSettings } from '../../../runtime/settings/settings.ts';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
+import { AlertGenerator } from '../../../testbed/load/alert-source.ts';
+import { waitUntil } from '../../../testbed/load/timing.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import { percentile, round } from '../../../testbed/report/statistics.ts';
+import { checkExactlyOnce } from '../../../testbed/report/thresholds.ts';
 import { BroadcastClient } from './broadcast-client.ts';
 
 export interface BroadcastOptions {
   readonly clients: number;
   readonly alerts: number;
   /** URLs of running broadcasters (`ws://…/ws/alerts`); if empty, two private ones are started. */
-  readonly urls: readonly string[];
-  readonly token: string | undefined;
-}
-
-export interface BroadcastStressReport {
-  readonly clients: number;
-  readonly broadcasters: number;
-  /** Expected deliveries across all clients. */
-  readonly expected: number;
-  /** Expected deliveries that arrived. */
-  readonly delivered: number;
-  /** Duplicate deliveries. */
-  readonly doubled: number;
-  /** 99th percentile of the time from raising an alert to its delivery. */
-  readonly p99_ms: number;
-  readonly longest_ms: number;
+  readonly url: readonly string[];
+  readonly token?: string | undefined;
 }
 
 const INTERVAL_MS = 50;
@@ -40,20 +30,13 @@ const LATE_MS = 500;
 const CONNECT_BATCH = 50;
 const RULE = 'stress-broadcast';
 
-export async function runBroadcastStress(
-  options: BroadcastOptions,
-  context: BenchContext,
-): Promise<BroadcastStressReport> {
-  if (options.urls.length === 0) return await onPrivatePlatform(options, context);
+export async function runBroadcastStress(options: BroadcastOptions, context: BenchContext): Promise<Report> {
+  if (options.url.length === 0) return await onPrivatePlatform(options, context);
   const redisUrl = await findRedis();
-  return await withRedis(redisUrl, (redis) => broadcast(options.urls, redis, options, context));
+  return await withRedis(redisUrl, (redis) => broadcast(options.url, redis, options, context));
 }
 
-export function isBroadcastStressPassed({ expected, delivered, doubled }: BroadcastStressReport): boolean {
-  return expected > 0 && delivered === expected && doubled === 0;
-}
-
-async function onPrivatePlatform(options: BroadcastOptions, context: BenchContext): Promise<BroadcastStressReport> {
+async function onPrivatePlatform(options: BroadcastOptions, context: BenchContext): Promise<Report> {
   const { folder, guard } = context;
   await using redis = await openTemporaryRedis(join(folder, 'redis'), 'always', guard);
   const ports = [await findFreePort(), await findFreePort()];
@@ -82,7 +65,7 @@ async function broadcast(
   redis: Redis,
   { clients: count, alerts, token }: BroadcastOptions,
   { stop, progress }: BenchContext,
-): Promise<BroadcastStressReport> {
+): Promise<Report> {
   const source = new AlertGenerator(redis, RULE);
   const clients: BroadcastClient[] = [];
   try {
@@ -98,18 +81,13 @@ async function broadcast(
       });
     }
     progress(`${alerts} alerts`);
-    const raisedAt = new Map<string, number>();
-    for (let alert = 0; alert < alerts && !stop.aborted; alert += 1) {
-      const { subject, askedAtMs } = await source.raise();
-      raisedAt.set(subject, askedAtMs);
-      await delay(INTERVAL_MS);
-    }
-    const expected = raisedAt.size * clients.length;
-    const deadline = performance.now() + DELIVERED_WITHIN_MS;
-    while (countDelivered(clients, raisedAt) < expected && performance.now() < deadline) await delay(INTERVAL_MS);
+    await source.raisePaced(alerts, INTERVAL_MS, stop);
+    const readCopies = () => clients.flatMap((client) => client.latenciesMs(source));
+    const isDelivered = () => readCopies().every(({ length }) => length > 0);
+    await waitUntil(isDelivered, { withinMs: DELIVERED_WITHIN_MS, everyMs: INTERVAL_MS });
     // Allow time for duplicates to arrive.
     await delay(LATE_MS);
-    const report = reportOf(clients, raisedAt, urls.length);
+    const report = reportOf(readCopies(), count, urls.length);
     await source.clearAll();
     return report;
   } finally {
@@ -117,37 +95,18 @@ async function broadcast(
   }
 }
 
-function countDelivered(clients: readonly BroadcastClient[], raisedAt: ReadonlyMap<string, number>): number {
-  return clients.reduce(
-    (sum, { raised }) => sum + [...raisedAt.keys()].filter((subject) => raised.has(subject)).length,
-    0,
-  );
-}
-
-function reportOf(
-  clients: readonly BroadcastClient[],
-  raisedAt: ReadonlyMap<string, number>,
-  broadcasters: number,
-): BroadcastStressReport {
-  const latencies: number[] = [];
-  let doubled = 0;
-  for (const { raised } of clients) {
-    for (const [subject, askedAtMs] of raisedAt) {
-      const [first, ...again] = raised.get(subject) ?? [];
-      if (first !== undefined) latencies.push(first - askedAtMs);
-      doubled += again.length;
-    }
-  }
-  latencies.sort((a, b) => a - b);
-  const p99 = latencies[Math.ceil(latencies.length * 0.99) - 1] ?? 0;
+/** @param copies the latencies of each expected delivery, of which there must be exactly one */
+function reportOf(copies: readonly (readonly number[])[], clients: number, broadcasters: number): Report {
+  const latencies = copies.flatMap((each) => each.slice(0, 1));
+  const [expected, delivered] = [copies.length, latencies.length];
+  const doubled = copies.flat().length - delivered;
+  const [p99, longest] = [99, 100].map((percent) => round(percentile(latencies, percent) || 0, 1));
   return {
-    clients: clients.length,
-    broadcasters,
-    expected: clients.length * raisedAt.size,
-    delivered: latencies.length,
-    doubled,
-    p99_ms: Number(p99.toFixed(1)),
-    longest_ms: Number((latencies.at(-1) ?? 0).toFixed(1)),
+    fields: { clients, broadcasters, expected, delivered, doubled, p99_ms: p99, longest_ms: longest },
+    lines: [
+      `${delivered} of ${expected} alerts were delivered to ${clients} clients, ${doubled} of them again; p99 ${p99} ms, longest ${longest} ms`,
+    ],
+    problems: checkExactlyOnce({ expected, delivered, doubled }),
   };
 }
 

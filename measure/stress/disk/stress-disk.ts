@@ -7,6 +7,9 @@ import { scrapeMetricsText, sumMetric } from '../../../runtime/terminal/read-met
 import { startProcess, type RunningProcess } from '../../../runtime/process/running-process.ts';
 import { waitUntilReady } from '../../../runtime/process/wait-until-ready.ts';
 import { findPlatformPorts } from '../../../tests/support/platform-ports.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import { round } from '../../../testbed/report/statistics.ts';
+import { atLeast, checkMaxima, unless } from '../../../testbed/report/thresholds.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { findDescendants } from '../../process-tree.ts';
 
@@ -17,32 +20,8 @@ const MAX_PEAK_RATIO = 1.1;
 const MAX_FOLDER_MB = 2000;
 const MAX_RESTART_RATIO = 2;
 
-export interface DiskStressReport {
-  readonly cap_minutes: number;
-  readonly readings_stored: number;
-  /** Largest size of the data folder in each minute. */
-  readonly folder_mb: readonly number[];
-  /** Peak of the last third of the run over the peak of the middle third. */
-  readonly peak_ratio: number;
-  readonly start_after_kill_s: number;
-  readonly clean_start_s: number;
-}
-
-export function isDiskStressPassed(report: DiskStressReport): boolean {
-  return (
-    report.readings_stored > 0 &&
-    report.peak_ratio <= MAX_PEAK_RATIO &&
-    Math.max(...report.folder_mb) < MAX_FOLDER_MB &&
-    report.start_after_kill_s <= MAX_RESTART_RATIO * report.clean_start_s
-  );
-}
-
 /** Runs the demo on the embedded database, tracks its folder's size, and times a restart after a crash and after Ctrl-C. */
-export async function runDiskStress(
-  minutes: number,
-  capMinutes: number,
-  context: BenchContext,
-): Promise<DiskStressReport> {
+export async function runDiskStress(minutes: number, capMinutes: number, context: BenchContext): Promise<Report> {
   const folder = join(context.folder, 'data');
   const ports = await findPlatformPorts();
   const settings = { ...ports, TELLTALE_DEV_DIR: folder, TELLTALE_WORKER_KEEP_DEMO_MINUTES: String(capMinutes) };
@@ -64,13 +43,24 @@ export async function runDiskStress(
   const clean = await start(settings, context);
   await clean.running.stop(DEADLINE_MS);
   const third = Math.ceil(minutes / 3);
+  // The peak of the last third of the run over that of the middle third.
+  const peakRatio = round(Math.max(...sizes.slice(-third)) / Math.max(0, ...sizes.slice(-2 * third, -third)), 3);
+  const peakMb = Math.max(...sizes);
+  const fields = {
+    ...{ cap_minutes: capMinutes, readings_stored: stored, folder_mb: sizes, peak_ratio: peakRatio },
+    ...{ start_after_kill_s: afterKill.seconds, clean_start_s: clean.seconds },
+  };
   return {
-    cap_minutes: capMinutes,
-    readings_stored: stored,
-    folder_mb: sizes,
-    peak_ratio: Number((Math.max(...sizes.slice(-third)) / Math.max(0, ...sizes.slice(-2 * third, -third))).toFixed(3)),
-    start_after_kill_s: afterKill.seconds,
-    clean_start_s: clean.seconds,
+    fields,
+    lines: [
+      `the folder peaked at ${peakMb} MB; the last third's peak was ${peakRatio} times the middle third's; ` +
+        `a start took ${afterKill.seconds} s after kill -9 and ${clean.seconds} s after a clean stop`,
+    ],
+    problems: [
+      ...atLeast('readings_stored', stored, 1),
+      ...unless(peakMb < MAX_FOLDER_MB, `the folder reached ${MAX_FOLDER_MB} MB`),
+      ...checkMaxima(fields, { peak_ratio: MAX_PEAK_RATIO, start_after_kill_s: MAX_RESTART_RATIO * clean.seconds }),
+    ],
   };
 }
 

@@ -1,6 +1,5 @@
 import { setMaxListeners } from 'node:events';
 import { join } from 'node:path';
-import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
 import { AttackCounters } from '../../../firmware-sim/attack/attack-tally.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
@@ -15,15 +14,17 @@ import { createLogger } from '../../../platform/log/logger.ts';
 import { closePostgresPool, openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { choosePostgresInstallation } from '../../../scripts/postgres/find-postgres.ts';
 import { openTemporaryPostgres } from '../../../scripts/postgres/private-cluster.ts';
+import { registerFleet } from '../../../testbed/load/register-fleet.ts';
+import { poll } from '../../../testbed/load/timing.ts';
+import type { Report } from '../../../testbed/report/report.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { startBenchIngest } from '../../bench/load/bench-ingest-process.ts';
-import { registerFleet } from '../../bench/load/register-fleet.ts';
 import { waitForRegistryVersion } from '../../bench/load/until-projected.ts';
 import { startBenchApi } from '../../bench/bench-api-process.ts';
 import { createBenchDatabase } from '../../bench/private-database.ts';
 import { openTemporaryRedis } from '../../bench/private-redis.ts';
 import { startBenchService } from '../../bench/bench-service-process.ts';
-import type { IngestStressOptions } from '../stress-options.ts';
+import { judgeIngestStress } from './stress-report.ts';
 
 interface IngestTarget {
   readonly url: URL;
@@ -64,12 +65,12 @@ async function withIngestTarget<T>(
   }
 }
 
-export interface IngestStressResult {
-  readonly summary: RunSummary;
-  readonly text: string;
-  readonly problem: string | undefined;
-  /** Final pack count in the platform's statistics; undefined if no API was available. */
-  readonly statistics?: number;
+interface IngestStressOptions {
+  readonly sensors: number;
+  readonly seconds: number;
+  /** URL of a running platform, with the fleet in the folder `fleet` registered. */
+  readonly url?: URL | undefined;
+  readonly fleet: string;
 }
 
 /** Packs per second per sensor. Far below the rate limit, so any rejection of a legitimate pack is a bug. */
@@ -81,10 +82,7 @@ const COUNTED_WITHIN_MS = 60_000;
 const POLL_INTERVAL_MS = 500;
 
 /** Runs legitimate sensors and a mix of attackers against a private platform or the given URL. */
-export async function runIngestStress(
-  options: IngestStressOptions,
-  context: BenchContext,
-): Promise<IngestStressResult> {
+export async function runIngestStress(options: IngestStressOptions, context: BenchContext): Promise<Report> {
   const folder = options.url === undefined ? context.folder : options.fleet;
   const prepared = prepareScenarioFleet({
     folder,
@@ -96,21 +94,12 @@ export async function runIngestStress(
   using _fleet = prepared.fleet;
   const devices = [...prepared.devices, ...prepared.reserved];
   return await withIngestTarget(options.url, devices, context, async ({ url, countPacks }) => {
-    const outcome = await sendTo(url, prepared, options.seconds, context);
-    if (countPacks === undefined) return outcome;
-    context.progress('waiting for the statistics to include all accepted packs');
-    return { ...outcome, statistics: await untilCounted(countPacks, outcome.summary.honest_accepted, context.stop) };
+    const summary = await sendTo(url, prepared, options.seconds, context);
+    if (countPacks !== undefined) context.progress('waiting for the statistics to include all accepted packs');
+    const polling = { withinMs: COUNTED_WITHIN_MS, everyMs: POLL_INTERVAL_MS, stop: context.stop };
+    const statistics = countPacks && (await poll(countPacks, (packs) => packs >= summary.honest_accepted, polling));
+    return { ...judgeIngestStress(summary, statistics), lines: [formatRunSummary(summary).trimEnd()] };
   });
-}
-
-/** Polls until the statistics include all accepted packs or the deadline passes; returns the last count. */
-async function untilCounted(countPacks: () => Promise<number>, accepted: number, stop: AbortSignal): Promise<number> {
-  const deadlineMs = performance.now() + COUNTED_WITHIN_MS;
-  for (;;) {
-    const packs = await countPacks();
-    if (packs >= accepted || performance.now() > deadlineMs) return packs;
-    await delay(POLL_INTERVAL_MS, undefined, { signal: stop });
-  }
 }
 
 async function sendTo(
@@ -118,7 +107,7 @@ async function sendTo(
   { fleet, devices, attackers, reserved }: PreparedFleet<undefined>,
   seconds: number,
   { progress, stop }: BenchContext,
-): Promise<IngestStressResult> {
+): Promise<RunSummary> {
   progress(`${devices.length} sensors and ${attackers.length} attackers send for ${seconds} s to ${url.origin}`);
   const abandon = new AbortController();
   // Every waiting device adds an abort listener.
@@ -141,5 +130,6 @@ async function sendTo(
     abandon,
   });
   const problem = explainRunFailure(summary, { tally, attackTally, url });
-  return { summary, text: formatRunSummary(summary).trimEnd(), problem };
+  if (problem !== undefined) progress(`${problem}.`);
+  return summary;
 }

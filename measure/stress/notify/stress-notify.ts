@@ -13,12 +13,16 @@ import { addRoute } from '../../../control/notifications/routes/change-routes.ts
 import { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { closePostgresPool, openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
-import { openRedis, type Redis } from '../../../platform/redis/open-redis.ts';
+import { openRedis } from '../../../platform/redis/open-redis.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { choosePostgresInstallation } from '../../../scripts/postgres/find-postgres.ts';
 import { openTemporaryPostgres } from '../../../scripts/postgres/private-cluster.ts';
+import { AlertGenerator } from '../../../testbed/load/alert-source.ts';
+import { waitUntil } from '../../../testbed/load/timing.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import { percentile, round } from '../../../testbed/report/statistics.ts';
+import { checkExactlyOnce } from '../../../testbed/report/thresholds.ts';
 import type { BenchContext } from '../../bench/bench.ts';
-import { AlertGenerator } from '../../bench/fan-out/alert-source.ts';
 import { createBenchDatabase } from '../../bench/private-database.ts';
 import { openTemporaryRedis } from '../../bench/private-redis.ts';
 import { startBenchService } from '../../bench/bench-service-process.ts';
@@ -57,12 +61,11 @@ class WebhookCounter implements AsyncDisposable {
     return this.#doubled;
   }
 
-  /** Milliseconds from each alert's start to its notification, sorted ascending. */
+  /** Milliseconds from each alert's start to its notification. */
   latencies(): readonly number[] {
-    const latencies = [...this.#times.values()].map(
+    return [...this.#times.values()].map(
       ({ text, atMs }) => atMs - Date.parse(postSchema.parse(JSON.parse(text)).data.alert.began_at),
     );
-    return latencies.sort((a, b) => a - b);
   }
 
   async start(): Promise<this> {
@@ -85,22 +88,6 @@ export interface NotifyLoadOptions {
   readonly seconds: number;
 }
 
-export interface NotifyStressReport {
-  readonly alerts: number;
-  readonly routes: number;
-  /** Expected notifications: one per alert and route. */
-  readonly expected: number;
-  readonly delivered: number;
-  /** Duplicate notifications. */
-  readonly doubled: number;
-  /** 99th percentile of the time from raising an alert to its notification. */
-  readonly p99_s: number;
-  readonly longest_s: number;
-  /** 99th percentile of delivery time to a `/ws/alerts` subscriber, without routes and with all of them. */
-  readonly ws_p99_ms_without: number;
-  readonly ws_p99_ms_with: number;
-}
-
 const RULE = 'stress-notify';
 const DELIVERED_WITHIN_MS = 120_000;
 const POLL_INTERVAL_MS = 200;
@@ -109,11 +96,8 @@ const LATE_MS = 2000;
 const BASELINE_ALERTS = 200;
 const BASELINE_INTERVAL_MS = 25;
 
-export const isNotifyStressPassed = ({ expected, delivered, doubled }: NotifyStressReport): boolean =>
-  expected > 0 && delivered === expected && doubled === 0;
-
 /** Sends an alert storm through many routes, and measures whether it slows WebSocket delivery. */
-export async function runNotifyStress(options: NotifyLoadOptions, context: BenchContext): Promise<NotifyStressReport> {
+export async function runNotifyStress(options: NotifyLoadOptions, context: BenchContext): Promise<Report> {
   const { folder, guard, progress } = context;
   await using cluster = await openTemporaryPostgres(choosePostgresInstallation(), guard);
   await using redis = await openTemporaryRedis(join(folder, 'redis'), 'always', guard);
@@ -140,73 +124,35 @@ export async function runNotifyStress(options: NotifyLoadOptions, context: Bench
   try {
     await subscriber.untilLive(false);
     progress(`${BASELINE_ALERTS} alerts without routes`);
-    const without = await raise(
-      client,
-      { count: BASELINE_ALERTS, everyMs: BASELINE_INTERVAL_MS, rule: 'stress-alone' },
-      context,
-    );
+    const [without, routed] = [new AlertGenerator(client, 'stress-alone'), new AlertGenerator(client, RULE)];
+    await without.raisePaced(BASELINE_ALERTS, BASELINE_INTERVAL_MS, context.stop);
     await delay(LATE_MS);
     await addRoutes(database, KeyRing.parse(keyRing), counter.url, options.routes);
     progress(`${options.alerts} alerts in ${options.seconds} s to ${options.routes} routes`);
-    const everyMs = (options.seconds * 1000) / options.alerts;
-    const raisedAt = await raise(client, { count: options.alerts, everyMs, rule: RULE }, context);
-    const expected = raisedAt.size * options.routes;
-    const deadline = performance.now() + DELIVERED_WITHIN_MS;
-    while (counter.messages < expected && performance.now() < deadline && !context.stop.aborted)
-      await delay(POLL_INTERVAL_MS);
+    await routed.raisePaced(options.alerts, (options.seconds * 1000) / options.alerts, context.stop);
+    const [alerts, { routes }] = [routed.raisedAtMs.size, options];
+    const isOver = () => counter.messages >= alerts * routes || context.stop.aborted;
+    await waitUntil(isOver, { withinMs: DELIVERED_WITHIN_MS, everyMs: POLL_INTERVAL_MS });
     await delay(LATE_MS);
+    const counts = { expected: alerts * routes, delivered: counter.messages, doubled: counter.doubled };
     const latencies = counter.latencies();
+    const [p99, longest] = [99, 100].map((percent) => round((percentile(latencies, percent) || 0) / 1000, 2));
+    const [wsWithout, wsWith] = [without, routed].map((source) =>
+      round(percentile(subscriber.latenciesMs(source).flat(), 99) || 0, 2),
+    );
+    const times = { p99_s: p99, longest_s: longest, ws_p99_ms_without: wsWithout, ws_p99_ms_with: wsWith };
     return {
-      ...{
-        alerts: raisedAt.size,
-        routes: options.routes,
-        expected,
-        delivered: counter.messages,
-        doubled: counter.doubled,
-      },
-      ...{ p99_s: round(percentile(latencies, 0.99) / 1000), longest_s: round((latencies.at(-1) ?? 0) / 1000) },
-      ws_p99_ms_without: round(percentile(latenciesAt(subscriber, without), 0.99)),
-      ws_p99_ms_with: round(percentile(latenciesAt(subscriber, raisedAt), 0.99)),
+      fields: { alerts, routes, ...counts, ...times },
+      lines: [
+        `${counts.delivered} of ${counts.expected} messages of ${alerts} alerts came by ${routes} routes, ${counts.doubled} again; ` +
+          `p99 ${p99} s, longest ${longest} s; subscribers received them within ${wsWith} ms, without routes ${wsWithout} ms (p99)`,
+      ],
+      problems: checkExactlyOnce(counts),
     };
   } finally {
     client.disconnect();
     await closePostgresPool(database);
   }
-}
-
-const round = (value: number): number => Number(value.toFixed(2));
-const percentile = (sorted: readonly number[], share: number): number =>
-  sorted[Math.max(0, Math.ceil(sorted.length * share) - 1)] ?? 0;
-
-function latenciesAt({ raised }: BroadcastClient, raisedAt: ReadonlyMap<string, number>): readonly number[] {
-  const latencies = [...raisedAt].flatMap(([subject, askedAtMs]) =>
-    (raised.get(subject) ?? []).map((at) => at - askedAtMs),
-  );
-  return latencies.sort((a, b) => a - b);
-}
-
-interface Storm {
-  readonly count: number;
-  readonly everyMs: number;
-  readonly rule: string;
-}
-
-/** Raises the alerts; returns their raise times (Unix milliseconds) by subject. */
-async function raise(
-  redis: Redis,
-  { count, everyMs, rule }: Storm,
-  { stop }: BenchContext,
-): Promise<ReadonlyMap<string, number>> {
-  const source = new AlertGenerator(redis, rule);
-  const raisedAt = new Map<string, number>();
-  const startedMs = performance.now();
-  for (let alert = 0; alert < count && !stop.aborted; alert += 1) {
-    const waitMs = startedMs + alert * everyMs - performance.now();
-    if (waitMs > 0) await delay(waitMs);
-    const { subject, askedAtMs } = await source.raise();
-    raisedAt.set(subject, askedAtMs);
-  }
-  return raisedAt;
 }
 
 async function addRoutes(database: Pool, keyRing: KeyRing, url: string, count: number): Promise<void> {

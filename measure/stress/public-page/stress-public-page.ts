@@ -12,6 +12,9 @@ import { migrate } from '../../../platform/postgres/migrate.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import { openRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import { percentile } from '../../../testbed/report/statistics.ts';
+import { checkMaxima } from '../../../testbed/report/thresholds.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { openTemporaryRedis } from '../../bench/private-redis.ts';
 import { startBenchService } from '../../bench/bench-service-process.ts';
@@ -150,21 +153,13 @@ interface PhaseReport {
   readonly shown_within_ms: number;
 }
 
-interface PublicPageReport {
-  readonly viewers: number;
-  readonly phases: readonly PhaseReport[];
-  readonly passed: boolean;
-}
-
 /** The page polls every 2 s and the API caches for 0.5 s. */
 const SHOWN_WITHIN_MS = 4000;
+const LIMITS = { failed: 0, missed: 0, shown_within_ms: SHOWN_WITHIN_MS };
 const EMBED_EVERY = 5;
 
 /** In each state of PostgreSQL, viewers behind one address open the page with empty caches; then an earthquake begins. */
-export async function runPublicPageStress(
-  options: PublicPageOptions,
-  context: BenchContext,
-): Promise<PublicPageReport> {
+export async function runPublicPageStress(options: PublicPageOptions, context: BenchContext): Promise<Report> {
   const { folder, guard, progress } = context;
   await using database = await PostgresServer.prepare(guard);
   await using redis = await openTemporaryRedis(join(folder, 'redis'), 'always', guard);
@@ -193,10 +188,16 @@ export async function runPublicPageStress(
       progress(`${options.viewers} viewers, PostgreSQL ${state}`);
       phases.push({ postgres: state, ...(await runPhase(origin, client, options, context.stop)) });
     }
-    const passed = phases.every(
-      (phase) => phase.failed + phase.missed === 0 && phase.shown_within_ms <= SHOWN_WITHIN_MS,
+    const { viewers } = options;
+    const problems = phases.flatMap((phase) =>
+      checkMaxima(phase, LIMITS).map((problem) => `PostgreSQL ${phase.postgres}: ${problem}`),
     );
-    return { viewers: options.viewers, phases, passed };
+    const lines = phases.map(
+      (phase) =>
+        `PostgreSQL ${phase.postgres}: ${phase.failed} of ${phase.requests} requests failed, poll p99 ${phase.poll_p99_ms} ms; ` +
+        `${viewers - phase.missed} of ${viewers} viewers saw the earthquake, the last after ${phase.shown_within_ms} ms`,
+    );
+    return { fields: { viewers, phases, passed: problems.length === 0 }, lines, problems };
   } finally {
     client.disconnect();
     await postgres.stop('SIGINT');
@@ -226,11 +227,10 @@ async function runPhase(
     end.abort();
     await Promise.all(running);
     const seenAtMs = viewers.flatMap(({ sawAtMs }) => sawAtMs.get(id) ?? []);
-    const pollMs = tally.pollMs.sort((a, b) => a - b);
     return {
       requests: tally.requests,
       failed: tally.failed,
-      poll_p99_ms: Math.round(pollMs[Math.ceil(pollMs.length * 0.99) - 1] ?? 0),
+      poll_p99_ms: Math.round(percentile(tally.pollMs, 99) || 0),
       missed: viewers.length - seenAtMs.length,
       shown_within_ms: Math.round(Math.max(raisedAtMs, ...seenAtMs) - raisedAtMs),
     };

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { WebSocket } from 'ws';
 import { AlertClient } from '../../../clients/js/src/index.ts';
+import { waitUntil } from '../../../testbed/load/timing.ts';
 
 export interface ReconnectStormResult {
   /** Clients that reconnected before the deadline. */
@@ -44,7 +45,7 @@ export class ReconnectStorm implements Disposable {
 
   async #untilLive(deadlineMs: number): Promise<ReconnectStormResult> {
     const startedMs = performance.now();
-    while (this.#live() < this.#clients.length && performance.now() - startedMs < deadlineMs) await delay(POLL_MS);
+    await waitUntil(() => this.#live() === this.#clients.length, { withinMs: deadlineMs, everyMs: POLL_MS });
     return { back: this.#live(), lastBackS: (performance.now() - startedMs) / 1000, gaps: this.#gaps };
   }
 

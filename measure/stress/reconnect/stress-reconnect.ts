@@ -3,40 +3,15 @@ import type { BenchContext } from '../../bench/bench.ts';
 import { openTemporaryRedis } from '../../bench/private-redis.ts';
 import { startBenchService, type BenchServiceProcess } from '../../bench/bench-service-process.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import { checkMaxima, unless } from '../../../testbed/report/thresholds.ts';
 import { ReconnectStorm } from './reconnect-storm.ts';
-
-export interface ReconnectStressReport {
-  readonly clients: number;
-  /**
-   * Clients that reconnected after a graceful restart, which sends a retry delay, and after kill -9, which does not.
-   */
-  readonly back_after_restart: number;
-  readonly restart_s: number;
-  readonly back_after_kill: number;
-  readonly kill_s: number;
-  readonly gaps: number;
-}
 
 const CONNECT_WITHIN_MS = 120_000;
 const BACK_WITHIN_MS = 60_000;
 const TARGET_S = 30;
 
-export function isReconnectStressPassed({
-  clients,
-  back_after_restart,
-  restart_s,
-  back_after_kill,
-  kill_s,
-  gaps,
-}: ReconnectStressReport): boolean {
-  const areAllBack = back_after_restart === clients && back_after_kill === clients;
-  return areAllBack && restart_s <= TARGET_S && kill_s <= TARGET_S && gaps === 0;
-}
-
-export async function runReconnectStress(
-  clients: number,
-  { folder, guard, progress }: BenchContext,
-): Promise<ReconnectStressReport> {
+export async function runReconnectStress(clients: number, { folder, guard, progress }: BenchContext): Promise<Report> {
   await using redis = await openTemporaryRedis(join(folder, 'redis'), 'always', guard);
   const port = await findFreePort();
   let broadcaster: BenchServiceProcess | undefined;
@@ -70,13 +45,24 @@ export async function runReconnectStress(
       if (broadcaster !== undefined) process.kill(broadcaster.pid, 'SIGKILL');
       await start();
     }, BACK_WITHIN_MS);
-    return {
+    const fields = {
       clients,
       back_after_restart: restarted.back,
       restart_s: Number(restarted.lastBackS.toFixed(1)),
       back_after_kill: killed.back,
       kill_s: Number(killed.lastBackS.toFixed(1)),
       gaps: killed.gaps,
+    };
+    return {
+      fields,
+      lines: [
+        `after a restart ${restarted.back} of ${clients} clients were back, the last after ${fields.restart_s} s; ` +
+          `after a kill ${killed.back}, after ${fields.kill_s} s; ${killed.gaps} gaps`,
+      ],
+      problems: [
+        ...unless(restarted.back === clients && killed.back === clients, 'not all clients came back'),
+        ...checkMaxima(fields, { restart_s: TARGET_S, kill_s: TARGET_S, gaps: 0 }),
+      ],
     };
   } finally {
     await broadcaster?.[Symbol.asyncDispose]();

@@ -22,6 +22,10 @@ import { transitionRequest } from '../../../tests/support/alert-requests.ts';
 import { ADMIN, valueOf } from '../../../tests/support/control.ts';
 import { EPICENTRE, quorumOf, storeQuorums } from '../../../tests/support/earthquakes.ts';
 import { shakingOfMagnitude } from '../../../tests/support/shaking.ts';
+import { pace } from '../../../testbed/load/timing.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import { median } from '../../../testbed/report/statistics.ts';
+import { atLeast, checkMaxima, unless } from '../../../testbed/report/thresholds.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { Calibration, referenceSignatures } from '../../bench/calibration.ts';
 import { connectBenchDatabase } from '../../bench/private-database.ts';
@@ -67,26 +71,6 @@ async function addSubscribers({ database, keyRing }: ChannelStores, count: numbe
   );
 }
 
-/** Output of `npm run stress -- worst-day --json`. Times are measured from the call that appends the alert. */
-export interface WorstCaseStressReport {
-  /** Median siren latency over five earthquakes on the healthy platform. */
-  readonly siren_idle_ms: number;
-  readonly siren_ms: number;
-  /** Time until the SMTP server accepted the staff email. */
-  readonly staff_email_ms: number;
-  /** Emails about an earlier earthquake that were still waiting. */
-  readonly subscriber_emails_queued: number;
-  readonly out_of_order: number;
-  /** Alerts whose last state the siren or the staff did not get, and subscriber emails that never came. */
-  readonly missed: number;
-  /** Messages that came again with the same id, because the killed process had not reported them. */
-  readonly duplicates: number;
-  /** Messages that arrived and are not recorded as delivered once PostgreSQL is back. */
-  readonly history_missing: number;
-  /** CPU time of one signature verification on this machine. The siren and email limits scale with it. */
-  readonly us_per_signature: number;
-}
-
 const MINOR_ALERTS = 200;
 const STORM_MS = 20_000;
 const FIRST_EARTHQUAKE_BEFORE_MS = 12_000;
@@ -98,18 +82,8 @@ const STALLED_MS = 70_000;
 const MAX_SIREN_SIGNATURES = referenceSignatures(250);
 const MAX_STAFF_EMAIL_SIGNATURES = referenceSignatures(2000);
 
-export function isWorstCaseStressPassed(report: WorstCaseStressReport, queued: number): boolean {
-  const calibration = new Calibration(report.us_per_signature);
-  return (
-    report.siren_ms <= calibration.toMs(MAX_SIREN_SIGNATURES) &&
-    report.staff_email_ms <= calibration.toMs(MAX_STAFF_EMAIL_SIGNATURES) &&
-    report.subscriber_emails_queued >= queued &&
-    report.out_of_order + report.missed + report.history_missing === 0
-  );
-}
-
 /** An earthquake during a database outage, an alert storm, a mail backlog, a hanging webhook and a notifier crash. */
-export async function runWorstCaseStress(queued: number, context: BenchContext): Promise<WorstCaseStressReport> {
+export async function runWorstCaseStress(queued: number, context: BenchContext): Promise<Report> {
   const { folder, guard, progress, stop: signal } = context;
   const calibration = Calibration.measure();
   await using server = await PostgresServer.prepare(guard);
@@ -195,16 +169,33 @@ export async function runWorstCaseStress(queued: number, context: BenchContext):
       ([id, last]) => !siren.some(({ alert, version }) => alert === id && version === last),
     );
     const ids = [...siren, ...receivers.mails].map(({ id }) => id);
-    return {
-      siren_idle_ms: idle.sort((a, b) => a - b)[2] ?? 0,
+    // Times are measured from the call that appends the alert.
+    const fields = {
+      siren_idle_ms: median(idle),
       siren_ms: sirenMs,
       staff_email_ms: staffMs,
       subscriber_emails_queued: waiting,
       out_of_order: receivers.countOutOfOrder(),
       missed: sirenMissed.length + staffMissed + 2 * subscribers - toSubscribers(),
+      // Messages that came again with the same id, because the killed process had not reported them.
       duplicates: ids.length - new Set(ids).size,
       history_missing: historyMissing,
       ...calibration.fields,
+    };
+    return {
+      fields,
+      lines: [
+        `the siren had the earthquake after ${sirenMs} ms (${fields.siren_idle_ms} ms when idle) and the staff after ` +
+          `${staffMs} ms, with ${waiting} emails queued; ${fields.out_of_order} out of order, ` +
+          `${fields.missed} missed, ${fields.duplicates} duplicates, ${historyMissing} missing from the history`,
+      ],
+      problems: [
+        ...calibration.check('the time to the siren', sirenMs, MAX_SIREN_SIGNATURES),
+        ...calibration.check('the time to the staff email', staffMs, MAX_STAFF_EMAIL_SIGNATURES),
+        ...atLeast('subscriber_emails_queued', waiting, queued),
+        ...unless(fields.missed === 0, `missed is ${fields.missed}`),
+        ...checkMaxima(fields, { out_of_order: 0, history_missing: 0 }),
+      ],
     };
   } finally {
     await closePostgresPool(database);
@@ -266,10 +257,9 @@ class Alerts {
   }
 
   async storm(): Promise<void> {
-    const startedMs = performance.now();
-    for (let index = 1; index <= MINOR_ALERTS; index += 1) {
-      await delay(Math.max(0, startedMs + (index * STORM_MS) / MINOR_ALERTS - performance.now()));
-      await this.append('raised', { subject: `fridge-${index}`, severity: 'Minor' });
+    const everyMs = STORM_MS / MINOR_ALERTS;
+    for await (const index of pace({ count: MINOR_ALERTS, everyMs, afterMs: everyMs })) {
+      await this.append('raised', { subject: `fridge-${index + 1}`, severity: 'Minor' });
     }
   }
 

@@ -11,9 +11,9 @@ import { createReadingsStore } from '../../support/persisting.ts';
 import { startRedis } from '../../support/redis.ts';
 import { createTestDatabase, type TestDatabase } from '../../support/postgres.ts';
 import { auditAlerts, auditAlertStream, readNewestAlertCursor } from '../../../measure/chaos/audit/compare-alerts.ts';
-import { auditReadings } from '../../../measure/chaos/audit/compare-readings.ts';
-import type { LedgerReading } from '../../../measure/chaos/load/chaos-load-ledger.ts';
 import { PROBE_THRESHOLD, PROBE_METRIC, PROBE_RULE } from '../../../measure/chaos/load/probe-rule.ts';
+import { auditReadings } from '../../../testbed/load/audit-readings.ts';
+import type { LedgerReading } from '../../../testbed/load/ledger.ts';
 
 const START_US = Date.now() * 1000;
 const READINGS: readonly LedgerReading[] = [0, 1, 2, 3].map((index) => ({

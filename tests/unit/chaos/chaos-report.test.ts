@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isChaosRunPassed, buildChaosReport, type FaultReport } from '../../../measure/chaos/chaos-report.ts';
+import { buildChaosReport, type FaultReport } from '../../../measure/chaos/chaos-report.ts';
 
 const SOUND: FaultReport = {
   fault: 'kill-redis',
@@ -12,7 +12,7 @@ const SOUND: FaultReport = {
   recovered_s: 2,
   problems: [],
 };
-const proven = (...faults: readonly FaultReport[]) => isChaosRunPassed(buildChaosReport(faults, 1, {}));
+const proven = (...faults: readonly FaultReport[]) => buildChaosReport(faults, 1, {}).problems.length === 0;
 
 test('a run holds when nothing is lost, doubled, altered or missed under any fault', () => {
   assert.ok(proven(SOUND, SOUND));
@@ -23,7 +23,7 @@ test('a run holds when nothing is lost, doubled, altered or missed under any fau
 
 test('a run without faults, without load, without alerts or with something unexplained proves nothing', () => {
   assert.ok(!proven());
-  assert.ok(!isChaosRunPassed(buildChaosReport([SOUND], 1, {}, ['1 lost in the end'])));
+  assert.deepEqual(buildChaosReport([SOUND], 1, {}, ['1 lost in the end']).problems, ['1 lost in the end']);
   assert.ok(!proven(SOUND, { ...SOUND, acknowledged: 0 }));
   assert.ok(!proven(SOUND, { ...SOUND, alerts: 0 }));
   assert.ok(!proven(SOUND, { ...SOUND, problems: ['worker ended by itself'] }));
@@ -31,5 +31,5 @@ test('a run without faults, without load, without alerts or with something unexp
 
 test('what is counted twice stays in the store and is one defect, not one for each fault after it', () => {
   const report = buildChaosReport([SOUND, { ...SOUND, duplicated: 3 }, { ...SOUND, duplicated: 3 }], 1, {});
-  assert.equal(report.duplicated, 3);
+  assert.equal(report.fields.duplicated, 3);
 });

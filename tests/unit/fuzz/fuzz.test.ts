@@ -67,14 +67,14 @@ test('a parser that takes seconds of a processor for one input fails', (t) => {
 
 test('memory that grows beyond its bound is a failure', () => {
   const result = { parsers: { cbor: 10, jws: 5 }, findings: [] };
-  assert.deepEqual(buildFuzzReport(result, 1, MAX_RSS_MB), {
+  assert.deepEqual(buildFuzzReport(result, 1, MAX_RSS_MB).fields, {
     cases: 15,
     parsers: result.parsers,
     failures: 0,
     seed: 1,
     peak_rss_mb: MAX_RSS_MB,
   });
-  assert.equal(buildFuzzReport(result, 1, MAX_RSS_MB + 1).failures, 1);
+  assert.equal(buildFuzzReport(result, 1, MAX_RSS_MB + 1).fields.failures, 1);
 });
 
 function runFuzz(...args: readonly string[]) {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ReplayTransition } from '../../../../core/detection/engine/detection-replay.ts';
 import { quorumRuleSchema } from '../../../../core/detection/rules/rule.ts';
-import { quantileOf, scoreAlerts } from '../../../../measure/bench/detection/score-alerts.ts';
+import { scoreAlerts } from '../../../../measure/bench/detection/score-alerts.ts';
 
 const RULE = quorumRuleSchema.parse({
   kind: 'quorum',
@@ -79,11 +79,4 @@ test('two quakes need two alerts, each its own', () => {
     one.quakes.map(({ alert }) => alert !== undefined),
     [false, true],
   );
-});
-
-test('a quantile lies between the values around it', () => {
-  assert.equal(quantileOf([3, 1, 2], 0.5), 2);
-  assert.equal(quantileOf([1, 2], 0.5), 1.5);
-  assert.equal(quantileOf([5], 0.95), 5);
-  assert.ok(Number.isNaN(quantileOf([], 0.5)));
 });

@@ -2,12 +2,9 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer, type Server, type ServerResponse } from 'node:http';
 import { test, type TestContext } from 'node:test';
-import {
-  ClosedLoopLoad,
-  type ClosedLoopOptions,
-  type ClosedLoopResult,
-} from '../../../../measure/bench/load/closed-loop.ts';
-import { ManualClock } from '../../../support/manual-clock.ts';
+import { runClosedLoop, type ClosedLoopOptions } from '../../../testbed/load/closed-loop.ts';
+import { overHttp } from '../../../testbed/load/http-connection.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 
 type Answer = (response: ServerResponse, count: number) => void;
 
@@ -38,10 +35,10 @@ const requestsOf = (connection: number, count: number): Buffer[] =>
     Buffer.from(`GET /${connection}/${index} HTTP/1.1\r\nHost: localhost\r\n\r\n`),
   );
 
-function load(port: number, options: Partial<ClosedLoopOptions>): Promise<ClosedLoopResult> {
+function load(port: number, options: Partial<ClosedLoopOptions>) {
   const requests = [requestsOf(0, 300), requestsOf(1, 300)];
   const stop = new AbortController().signal;
-  return new ClosedLoopLoad({ port, requests, warmUpMs: 50, windowMs: 200, stop, ...options }).run();
+  return runClosedLoop({ connect: overHttp(port), requests, warmUpMs: 50, windowMs: 200, stop, ...options });
 }
 
 test('each request is sent once and in order, and only those of the window make the rate', async (t) => {
@@ -59,7 +56,7 @@ test('each request is sent once and in order, and only those of the window make 
   // The other connection may have one request in flight at each edge of the window.
   assert.ok([250, 251].includes(result.accepted), `${result.accepted} requests`);
   assert.ok(Math.abs(result.acceptedPerS - 1000) <= 5, `${result.acceptedPerS} per second`);
-  assert.ok(result.latencyUs.getValueAtPercentile(50) > 0);
+  assert.ok(result.latencies.percentileMs(50) > 0);
   assert.equal(result.failures.size, 0);
 });
 

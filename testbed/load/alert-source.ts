@@ -1,6 +1,7 @@
-import { alertFiltersSchema } from '../../../core/alerts/alert-filter.ts';
-import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { AlertLog, type TransitionRequest } from '../../../platform/redis/alert-log/alert-log.ts';
+import { alertFiltersSchema } from '../../core/alerts/alert-filter.ts';
+import type { Redis } from '../../platform/redis/open-redis.ts';
+import { AlertLog, type TransitionRequest } from '../../platform/redis/alert-log/alert-log.ts';
+import { pace } from './timing.ts';
 
 const FENCE = { lease: 'operator', token: 0 } as const;
 
@@ -9,6 +10,8 @@ export const LOAD_TEST_FILTERS = alertFiltersSchema.parse([{ status: ['Exercise'
 
 /** Appends unique alerts to the alert log, as the worker would. */
 export class AlertGenerator {
+  /** Time of each call of `raise`, in Unix milliseconds, by subject in order. */
+  readonly raisedAtMs = new Map<string, number>();
   readonly #log: AlertLog;
   readonly #rule: string;
   readonly #run = Date.now();
@@ -20,13 +23,19 @@ export class AlertGenerator {
     this.#rule = rule;
   }
 
-  /** Raises an alert; returns its subject and the time of the call in Unix milliseconds. */
-  async raise(): Promise<{ readonly subject: string; readonly askedAtMs: number }> {
-    const askedAtMs = performance.timeOrigin + performance.now();
-    this.#count += 1;
-    const subject = this.#subjectOf(this.#count);
-    await this.#append('raised', this.#count);
-    return { subject, askedAtMs };
+  /** @param changes differences from the default alert, whose subject is unique */
+  async raise(changes: Partial<TransitionRequest['transition']> = {}): Promise<void> {
+    const alert = (this.#count += 1);
+    this.raisedAtMs.set(changes.subject ?? this.#subjectOf(alert), performance.timeOrigin + performance.now());
+    await this.#append('raised', alert, changes);
+  }
+
+  /** Raises alerts on a fixed schedule. Ends early on a stop. */
+  async raisePaced(count: number, everyMs: number, stop: AbortSignal): Promise<void> {
+    for await (const _ of pace({ count, everyMs })) {
+      if (stop.aborted) return;
+      await this.raise();
+    }
   }
 
   /** Clears every raised alert, so that none stays active. */
@@ -38,7 +47,7 @@ export class AlertGenerator {
     return `${this.#rule}-${this.#run}-${alert}`;
   }
 
-  async #append(kind: 'raised' | 'cleared', alert: number): Promise<void> {
+  async #append(kind: 'raised' | 'cleared', alert: number, changes = {}): Promise<void> {
     const nowUs = Date.now() * 1000;
     const transition: TransitionRequest['transition'] = {
       rule: this.#rule,
@@ -62,6 +71,7 @@ export class AlertGenerator {
           value: 0.3 + index / 10,
         })),
       },
+      ...changes,
     };
     const order = kind === 'raised' ? 0 : 1;
     const cause = { entryMs: Date.now(), entrySeq: alert, index: order };

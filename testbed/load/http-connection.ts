@@ -1,5 +1,6 @@
 import { connect, type Socket } from 'node:net';
 import { once } from 'node:events';
+import { canBindLocalAddress, localAddressOf } from '../../firmware-sim/transport/local-address.ts';
 import { HttpResponseParser, type HttpReply } from './reply-reader.ts';
 
 export interface LoadConnectionCallbacks {
@@ -7,8 +8,24 @@ export interface LoadConnectionCallbacks {
   readonly next: () => Buffer | 'later' | undefined;
   readonly replied: (reply: HttpReply, sentAtMs: number, nowMs: number) => void;
   /** The connection ended with a request in flight. */
-  readonly broken: (reason: string) => void;
-  readonly ended: () => void;
+  readonly broken?: (reason: string) => void;
+  readonly ended?: () => void;
+}
+
+export interface LoadConnection {
+  open(): Promise<void>;
+  /** Sends the next request, if there is one and the connection is free. */
+  resume(): void;
+  abort(reason: string): void;
+}
+
+/** Creates the connection with this index. */
+export type Connect = (index: number, events: LoadConnectionCallbacks) => LoadConnection;
+
+export function overHttp(port: number) {
+  const canBind = canBindLocalAddress(new URL('http://127.0.0.1'), process.platform);
+  return (index: number, events: LoadConnectionCallbacks) =>
+    new HttpLoadConnection({ port, localAddress: canBind ? localAddressOf(index) : undefined }, events);
 }
 
 /** Larger than any ingest response, so that each arrives in one read. */
@@ -21,7 +38,7 @@ export interface LoadTarget {
 }
 
 /** Low-overhead keep-alive HTTP connection with one request in flight. */
-export class HttpLoadConnection {
+export class HttpLoadConnection implements LoadConnection {
   readonly #socket: Socket;
   readonly #events: LoadConnectionCallbacks;
   readonly #reader = new HttpResponseParser();
@@ -50,10 +67,6 @@ export class HttpLoadConnection {
     await once(this.#socket, 'connect');
     this.#socket.on('error', (error) => this.#end(error.message));
     this.#socket.on('close', () => this.#end('the connection was closed'));
-  }
-
-  start(): void {
-    this.#send();
   }
 
   get isIdle(): boolean {
@@ -103,7 +116,7 @@ export class HttpLoadConnection {
     if (this.#ended) return;
     this.#ended = true;
     this.#socket.destroy();
-    if (this.#waiting) this.#events.broken(reason);
-    this.#events.ended();
+    if (this.#waiting) this.#events.broken?.(reason);
+    this.#events.ended?.();
   }
 }

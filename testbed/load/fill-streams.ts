@@ -1,8 +1,8 @@
-import { ADMITTED_PACK_FIELD, serialiseReadingsAsPack } from '../../../contracts/redis/admitted-pack.ts';
-import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { shardOf } from '../../../contracts/redis/shard.ts';
-import { parseMetricName, type Reading } from '../../../core/telemetry/reading.ts';
-import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { ADMITTED_PACK_FIELD, serialiseReadingsAsPack } from '../../contracts/redis/admitted-pack.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
+import { shardOf } from '../../contracts/redis/shard.ts';
+import { parseMetricName, type Reading } from '../../core/telemetry/reading.ts';
+import type { Redis } from '../../platform/redis/open-redis.ts';
 
 export interface StreamFillPlan {
   readonly devices: number;

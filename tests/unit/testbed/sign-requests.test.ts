@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { createHash, createPrivateKey, createPublicKey, verify } from 'node:crypto';
 import { test } from 'node:test';
-import { parseSignatureHeaders, signatureBase } from '../../../../contracts/protocol/http-signature.ts';
-import { createBenchFleet } from '../../../../measure/bench/load/bench-fleet.ts';
-import { createSignedRequests } from '../../../../measure/bench/load/sign-requests.ts';
+import { parseSignatureHeaders, signatureBase } from '../../../contracts/protocol/http-signature.ts';
+import { createBenchFleet } from '../../../testbed/load/bench-fleet.ts';
+import { createSignedRequests } from '../../../testbed/load/sign-requests.ts';
 
 const devices = createBenchFleet(7);
 const keys = new Map(
@@ -25,7 +25,7 @@ function parseRequest(request: Buffer) {
 
 test('every request is signed, a device has one connection, and its nonces ascend by one', async () => {
   const stop = new AbortController().signal;
-  const byConnection = await createSignedRequests(devices, { connections: 3, requests: 10, host: 'localhost', stop });
+  const byConnection = await createSignedRequests(devices, { connections: 3, requests: 30, port: 80, stop });
   assert.equal(byConnection.length, 3);
   const lastNonce = new Map<string, number>();
   const connectionOf = new Map<string, number>();
@@ -55,7 +55,7 @@ test('every request is signed, a device has one connection, and its nonces ascen
 test('signing ends when it is asked to stop', async () => {
   const stop = AbortSignal.abort('SIGINT');
   await assert.rejects(
-    createSignedRequests(devices, { connections: 3, requests: 10, host: 'localhost', stop }),
+    createSignedRequests(devices, { connections: 3, requests: 30, port: 80, stop }),
     (reason) => reason === 'SIGINT',
   );
 });

@@ -1,0 +1,33 @@
+import { mkdir, mkdtemp, rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { createShutdownSignal } from '../../platform/lifecycle/shutdown-signal.ts';
+import { startOrphanProcessGuard, type OrphanProcessGuard } from '../../runtime/process/guard.ts';
+import { parseStackSettings } from '../../runtime/settings/settings.ts';
+import { INTERRUPTED, printReport, type Report } from './report.ts';
+
+export interface MeasurementContext {
+  readonly guard: OrphanProcessGuard;
+  /** Scratch folder on the development stack's disk. The system's may be tmpfs, where fsync is free. */
+  readonly folder: string;
+  readonly stop: AbortSignal;
+  readonly progress: (line: string) => void;
+}
+
+export type Measurement = (context: MeasurementContext) => Promise<Report<object>>;
+
+/** Runs a measurement that starts servers, prints its report and cleans up. Returns the exit code. */
+export async function runMeasurement(json: boolean, measure: Measurement): Promise<number> {
+  const { TELLTALE_DEV_DIR: parent } = parseStackSettings(process.env);
+  const stop = createShutdownSignal();
+  await using guard = startOrphanProcessGuard();
+  await mkdir(parent, { recursive: true, mode: 0o700 });
+  const folder = await mkdtemp(join(parent, 'bench-'));
+  try {
+    return printReport(await measure({ guard, folder, stop, progress: console.error }), json, stop);
+  } catch (error) {
+    if (stop.aborted) return INTERRUPTED;
+    throw error;
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+}
