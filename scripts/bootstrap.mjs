@@ -19,7 +19,7 @@ async function runCommandLine([name, ...args]) {
   process.chdir(root);
   await requireSystemPackages(command.packages);
   await installModules(root);
-  if (command.built) await build(root);
+  if (command.built) await build(root, { modulesOnly: command.modulesOnly });
   if (command.script === undefined) return 0;
   const script = command.built ? [programIn(join(root, 'dist'), command.script)] : ['--import', 'tsx', command.script];
   if (!existsSync(script.at(-1))) throw new BootstrapFailure(`${script.at(-1)} is missing.`);

@@ -1,16 +1,17 @@
-import { cpSync, existsSync, mkdirSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { BootstrapFailure } from './failure.mjs';
 import { runCommand } from './run-command.mjs';
-import { outputOf, SOURCES } from './sources.mjs';
+import { BUNDLES, outputOf, SOURCES } from './sources.mjs';
 
 /** Build output and dependencies of nested packages, such as the JavaScript client. */
 const IGNORED_FOLDERS = new Set(['dist', 'node_modules']);
-/** Inputs of the console build. */
-const CONSOLE_INPUTS = /^(?:console|contracts|core|clients|package-lock\.json)(?:\/|$)/;
 const CONFIGURATION = ['tsconfig.json', 'package-lock.json'];
-/** Inputs of the single-file bundles. */
-const BUNDLE_INPUTS = /^(?!console|generate|measure|sql|testbed|tests)/;
+/** The sources on which the slow parts of the build depend. */
+const INPUTS = {
+  console: /^(?:console|contracts|core|clients)\//,
+  bundles: /^(?!console|generate|measure|sql|testbed|tests)/,
+};
 const COPIED = /^(?!console\/|.*tsconfig).*\.(lua|sql|json|mjs|tsv|br)$/;
 
 function listFiles(root, folder) {
@@ -45,47 +46,46 @@ function readDescription(path) {
   }
 }
 
-/** Incremental build: compiles changed sources into dist/ and copies changed assets. */
-export async function build(root) {
+/**
+ * Incremental build: compiles changed sources into dist/ and copies changed assets. With `modulesOnly`, it leaves the
+ * console and the bundles, which take most of the time, to the next full build.
+ */
+export async function build(root, { modulesOnly = false } = {}) {
   const dist = join(root, 'dist');
   const descriptionPath = join(dist, '.telltale-build');
-  const built = readDescription(descriptionPath);
+  const { sources: built = {}, due = [] } = readDescription(descriptionPath);
   const sources = describeSources(root);
-  if (JSON.stringify(built) === JSON.stringify(sources)) return;
+  const changed = Object.keys({ ...built, ...sources }).filter((file) => built[file] !== sources[file]);
+  if (changed.length === 0 && (modulesOnly || due.length === 0)) return;
   console.error('Building...');
-  // Dynamic import: a fresh clone has no node_modules yet when this module loads.
-  const { compile } = await import('./compile.mjs');
   rmSync(descriptionPath, { force: true });
-  const isConfigChanged = CONFIGURATION.some((file) => built[file] !== sources[file]);
+  const isConfigChanged = changed.some((file) => CONFIGURATION.includes(file));
   if (isConfigChanged) rmSync(dist, { recursive: true, force: true });
-  const changed = Object.keys(sources).filter((file) => isConfigChanged || built[file] !== sources[file]);
-  for (const file of Object.keys(built).filter((name) => !(name in sources)))
+  const outdated = isConfigChanged ? Object.keys(sources) : changed;
+  const stale = Object.keys(INPUTS).filter(
+    (part) => due.includes(part) || outdated.some((file) => INPUTS[part].test(file)),
+  );
+  const rebuilt = modulesOnly ? [] : stale;
+  // Programs fall back to the compiled modules while there are no bundles.
+  if (modulesOnly && stale.includes('bundles')) rmSync(join(dist, BUNDLES), { recursive: true, force: true });
+  await Promise.all([buildModules(root, dist, outdated, sources), rebuilt.includes('console') && buildConsole(root)]);
+  // Dynamic imports: a fresh clone has no node_modules yet when this module loads.
+  if (rebuilt.includes('bundles')) await (await import('./bundle.mjs')).bundle(dist);
+  // Stop esbuild's service process, which would otherwise live as long as this one.
+  await (await import('esbuild')).stop();
+  writeFileSync(descriptionPath, JSON.stringify({ sources, due: modulesOnly ? stale : [] }));
+}
+
+async function buildModules(root, dist, outdated, sources) {
+  for (const file of outdated.filter((name) => !(name in sources)))
     rmSync(join(dist, outputOf(file) ?? file), { force: true });
-  const isConsoleChanged = isConfigChanged || isConsoleStale(dist, built, sources);
-  await Promise.all([
-    compile(
-      root,
-      dist,
-      changed.filter((file) => outputOf(file) !== undefined),
-    ),
-    isConsoleChanged && buildConsole(root),
-  ]);
-  for (const file of changed.filter((name) => COPIED.test(name) && !CONFIGURATION.includes(name))) {
+  const present = outdated.filter((file) => file in sources && !CONFIGURATION.includes(file));
+  for (const file of present.filter((name) => COPIED.test(name))) {
     mkdirSync(dirname(join(dist, file)), { recursive: true });
     cpSync(join(root, file), join(dist, file));
   }
-  if (isConfigChanged || changed.some((file) => BUNDLE_INPUTS.test(file))) {
-    const { bundle } = await import('./bundle.mjs');
-    await bundle(dist);
-  }
-  // Stop esbuild's service process, which would otherwise live as long as this one.
-  await (await import('esbuild')).stop();
-  writeFileSync(descriptionPath, JSON.stringify(sources));
-}
-
-function isConsoleStale(dist, built, sources) {
-  const describe = (files) => JSON.stringify(Object.entries(files).filter(([name]) => CONSOLE_INPUTS.test(name)));
-  return !existsSync(join(dist, 'site', 'index.html')) || describe(built) !== describe(sources);
+  const compiled = present.filter((file) => outputOf(file) !== undefined);
+  if (compiled.length > 0) await (await import('./compile.mjs')).compile(root, dist, compiled);
 }
 
 async function buildConsole(root) {

@@ -3,9 +3,16 @@ import { hasExternalRedis, systemPackages } from './system-packages.mjs';
 const { redis, pgbouncer, postgis, mosquitto, mosquittoClients, compiler, mbedtls, chromium, prometheus, nginx } =
   systemPackages;
 const RV32_TOOLS = [systemPackages.riscvCompiler, systemPackages.picolibc, systemPackages.qemuRiscv];
+const TEST_TOOLS = [
+  ...[redis, postgis, mosquitto, mosquittoClients, compiler, mbedtls, chromium, prometheus, nginx],
+  systemPackages.rtl433,
+  // Only one test uses PgBouncer and it can do without, so do not require it of non-root users.
+  ...(process.getuid?.() === 0 ? [pgbouncer] : []),
+];
 
 /**
  * Each npm script's entry point and system packages. `script` is relative to dist/ if `built`, else to the source tree.
+ * A script with `modulesOnly` builds the console and the bundles itself, if it needs them.
  */
 export const COMMANDS = {
   build: { built: true, packages: [] },
@@ -34,16 +41,8 @@ export const COMMANDS = {
   soak: { built: true, script: 'measure/soak/soak.js', packages: [redis, postgis, mosquitto] },
   fuzz: { built: true, script: 'measure/fuzz/fuzz.js', packages: [] },
   mutation: { built: false, script: 'measure/mutation/mutation.ts', packages: [] },
-  test: {
-    built: true,
-    script: 'scripts/test.js',
-    packages: [
-      ...[redis, postgis, mosquitto, mosquittoClients, compiler, mbedtls, chromium, prometheus, nginx],
-      systemPackages.rtl433,
-      // Only one test uses PgBouncer and it can do without, so do not require it of non-root users.
-      ...(process.getuid?.() === 0 ? [pgbouncer] : []),
-    ],
-  },
+  test: { built: true, modulesOnly: true, script: 'scripts/test.js', packages: TEST_TOOLS },
+  'test:release': { built: true, modulesOnly: true, script: 'scripts/test-release.js', packages: TEST_TOOLS },
   check: {
     built: false,
     script: 'scripts/check.ts',

@@ -23,6 +23,15 @@ function hasPostgis() {
   );
 }
 
+const HEADLESS_SHELL = 'chromium-headless-shell';
+
+/** The full browser is much slower than the headless shell, so it suffices only where the shell cannot be installed. */
+function hasChromium() {
+  if (hasProgram(HEADLESS_SHELL)) return true;
+  if (!['chromium', 'chromium-browser', 'google-chrome'].some(hasProgram)) return false;
+  return process.getuid?.() !== 0 || spawnSync('apt-cache', ['show', HEADLESS_SHELL]).status !== 0;
+}
+
 /** Whether `npm start` is given a Redis. Runs before the build, so it cannot use platform/config/settings-file.ts. */
 export function hasExternalRedis() {
   const { REDIS_URL: url, REDIS_URL_FILE: file, TELLTALE_DEV_DIR: folder } = process.env;
@@ -51,11 +60,7 @@ export const systemPackages = {
     isPresent: () => hasProgram('mosquitto_pub'),
   },
   compiler: { title: 'a C compiler', debian: 'build-essential', isPresent: () => hasProgram('cc') },
-  chromium: {
-    title: 'Chromium',
-    debian: 'chromium',
-    isPresent: () => ['chromium', 'chromium-browser', 'google-chrome'].some(hasProgram),
-  },
+  chromium: { title: 'Chromium', debian: HEADLESS_SHELL, isPresent: hasChromium },
   rtl433: { title: 'rtl_433', debian: 'rtl-433', isPresent: () => hasProgram('rtl_433') },
   nginx: { title: 'nginx', debian: 'nginx', isPresent: () => hasProgram('nginx') },
   pgbouncer: { title: 'PgBouncer', debian: 'pgbouncer', isPresent: () => hasProgram('pgbouncer') },

@@ -6,16 +6,18 @@ import type { AddressInfo } from 'node:net';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { launch, type Browser, type Page } from 'puppeteer-core';
-import { closeAfterTests } from './end-with-tests.ts';
+import { countCpuBeforeClosing } from './file-account.ts';
 
-const NAMES = ['chromium', 'chromium-browser', 'google-chrome'];
+/** Chromium without its user interface, which needs a fraction of the CPU time. */
+const SHELL = 'chromium-headless-shell';
+const NAMES = [SHELL, 'chromium', 'chromium-browser', 'google-chrome'];
 /** The compiled client, which a page loads as a browser does. */
 const CLIENT = fileURLToPath(new URL('../../clients/js/src/', import.meta.url));
 
 function findChromium(): string {
   const folders = (process.env['PATH'] ?? '').split(delimiter);
-  const found = folders.flatMap((folder) => NAMES.map((name) => join(folder, name))).find((path) => existsSync(path));
-  if (found === undefined) throw new Error('there is no Chromium: install the package chromium');
+  const found = NAMES.flatMap((name) => folders.map((folder) => join(folder, name))).find((path) => existsSync(path));
+  if (found === undefined) throw new Error(`Chromium is missing: install the package ${SHELL}`);
   return found;
 }
 
@@ -33,35 +35,12 @@ const ARGUMENTS = [
   '--no-proxy-server',
 ];
 
-async function launchChromium(): Promise<Browser> {
-  return await launch({ executablePath: findChromium(), headless: true, args: ARGUMENTS });
+export async function openChromium(): Promise<Browser> {
+  const executablePath = findChromium();
+  return await launch({ executablePath, headless: executablePath.endsWith(SHELL) ? 'shell' : true, args: ARGUMENTS });
 }
 
-/** The one of files that run together: to start it takes two seconds of a processor. */
-let shared: Promise<Browser> | undefined;
-
-async function shareChromium(): Promise<Browser> {
-  shared ??= launchChromium().then((browser) => {
-    closeAfterTests(() => {
-      shared = undefined;
-      return browser.close();
-    });
-    return browser;
-  });
-  return await shared;
-}
-
-/** A browser in which nobody has been: what is done there is done in contexts of their own, which end with it. */
-export async function openChromium(): Promise<AsyncDisposable & { readonly browser: Browser }> {
-  const isTest = process.env['TELLTALE_TEST_FOLDER'] !== undefined;
-  const browser = await (isTest ? shareChromium() : launchChromium());
-  const close = async (): Promise<void> => {
-    if (!isTest) return await browser.close();
-    const others = browser.browserContexts().filter((context) => context !== browser.defaultBrowserContext());
-    await Promise.all(others.map((context) => context.close()));
-  };
-  return { browser, [Symbol.asyncDispose]: close };
-}
+export const closeChromium = (browser: Browser): Promise<void> => countCpuBeforeClosing(() => browser.close());
 
 /** A page in a real browser that has loaded the client from a server of its own. */
 export interface ClientPage extends AsyncDisposable {
@@ -87,12 +66,12 @@ export async function openClientPage(): Promise<ClientPage> {
   const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const chromium = await openChromium();
   const close = async (): Promise<void> => {
-    await chromium[Symbol.asyncDispose]();
+    await closeChromium(chromium);
     server.closeAllConnections();
     server.close();
   };
   try {
-    const page = await (await chromium.browser.createBrowserContext()).newPage();
+    const page = await chromium.newPage();
     await page.goto(origin);
     return { page, origin, [Symbol.asyncDispose]: close };
   } catch (error) {

@@ -20,9 +20,20 @@ export async function countStart<T>(kind: string, start: () => Promise<T>): Prom
   }
 }
 
+/** CPU time of processes that ended without their parent collecting it. */
+let uncollectedCpuMs = 0;
+
+/** Counts the CPU time of processes that `close` orphans, such as a browser's renderers. */
+export async function countCpuBeforeClosing(close: () => Promise<void>): Promise<void> {
+  const beforeMs = readStartedCpuMs();
+  await close();
+  uncollectedCpuMs += Math.max(0, beforeMs - readStartedCpuMs());
+}
+
 /** From now on everything is of this file. The answer writes its account for the runner. */
 export function openFileAccount(file: string): () => void {
   starts = {};
+  uncollectedCpuMs = 0;
   const [beganMs, own, startedCpuMs] = [performance.now(), process.cpuUsage(), lastStartedCpuMs ?? readStartedCpuMs()];
   return () => {
     lastStartedCpuMs = readStartedCpuMs();
@@ -31,8 +42,7 @@ export function openFileAccount(file: string): () => void {
       file,
       tookMs: performance.now() - beganMs,
       ownCpuMs: (user + system) / 1000,
-      // The time of a browser's children is gone when it has ended.
-      startedCpuMs: Math.max(0, lastStartedCpuMs - startedCpuMs),
+      startedCpuMs: Math.max(0, lastStartedCpuMs - startedCpuMs + uncollectedCpuMs),
       starts,
     };
     appendFileSync(testTimingsPath(requireVariable('TELLTALE_TEST_FOLDER')), `${JSON.stringify(account)}\n`);

@@ -1,0 +1,48 @@
+import { spawnSync } from 'node:child_process';
+import { existsSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir, userInfo } from 'node:os';
+import { delimiter, join } from 'node:path';
+import { CommandFailure } from '../../runtime/process/failure.ts';
+import { runInForeground } from '../../runtime/process/run-attached.ts';
+
+/** conda-forge packages, by environment. */
+const ENVIRONMENTS = {
+  newest: ['redis-server=8', 'postgresql=18', 'postgis', 'kustomize', 'docker-compose'],
+  valkey: ['valkey-server'],
+  obspy: ['obspy'],
+  actionlint: ['actionlint', 'shellcheck'],
+};
+
+/** Outside the project, because PostgreSQL runs as an unprivileged user, who may not reach the project's folder. */
+const CACHE = join(tmpdir(), `telltale-other-servers-${userInfo().uid}`);
+
+/**
+ * Installs other servers and third-party tools with micromamba, unless TELLTALE_TEST_INSTALLATIONS already names some.
+ *
+ * @returns the value of that setting for the tests
+ */
+export async function installOtherServers(stop: AbortSignal): Promise<string> {
+  const given = process.env['TELLTALE_TEST_INSTALLATIONS'];
+  if (given !== undefined) return given;
+  if (spawnSync('micromamba', ['--version']).status !== 0) {
+    console.error('micromamba is not installed, so tests of other servers and tools are skipped: see tests/README.md.');
+    return '';
+  }
+  for (const [name, packages] of Object.entries(ENVIRONMENTS)) {
+    const folder = join(CACHE, name);
+    const marker = join(folder, `installed-${packages.join('+')}`);
+    if (existsSync(marker)) continue;
+    console.error(`Installing ${packages.join(', ')} from conda-forge into ${folder}...`);
+    rmSync(folder, { recursive: true, force: true });
+    const args = ['create', '-y', '-q', '-p', folder, '-c', 'conda-forge', ...packages];
+    if ((await runInForeground('micromamba', args, process.env, stop)) !== 0) {
+      throw new CommandFailure(
+        'micromamba failed: see its messages above. To skip the tests of other servers, set TELLTALE_TEST_INSTALLATIONS to an empty value.',
+      );
+    }
+    writeFileSync(marker, '');
+  }
+  return Object.keys(ENVIRONMENTS)
+    .map((name) => join(CACHE, name))
+    .join(delimiter);
+}

@@ -1,0 +1,109 @@
+import { randomInt } from 'node:crypto';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { availableParallelism, tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createShutdownSignal } from '../../platform/lifecycle/shutdown-signal.ts';
+import { CommandFailure } from '../../runtime/process/failure.ts';
+import { startOrphanProcessGuard } from '../../runtime/process/guard.ts';
+import { runInForeground } from '../../runtime/process/run-attached.ts';
+import { choosePostgresInstallation } from '../postgres/find-postgres.ts';
+import { openTemporaryPostgres } from '../postgres/private-cluster.ts';
+import { formatClosingTables } from './closing-tables.ts';
+import { openTestDataFolder } from './data-folder.ts';
+import { readTestFileTimings } from './file-timing.ts';
+import { groupOf, scheduleTestFiles, type Suite } from './groups.ts';
+import { installOtherServers } from './other-installations.ts';
+import { selectTestFiles, shuffleTestFiles } from './select-files.ts';
+import { createTemplateDatabase } from './template-database.ts';
+import { writeTestRunners } from './write-programs.ts';
+
+/** A test file that exceeds this is reported as hung. The slowest take one minute, or four on a slow, busy machine. */
+const FILE_DEADLINE_MS = 480_000;
+/**
+ * Backstop for a process with a blocked event loop, which cannot enforce the file deadline. Each process lives for the
+ * entire run.
+ */
+const PROCESS_TIMEOUT_MS = 3_600_000;
+/**
+ * More processes than cores, because tests wait two thirds of the time. Spare ones only run while a core is idle, to
+ * avoid overloading slow machines.
+ */
+const PROCESSES = { steady: availableParallelism() + 1, spare: 2 * availableParallelism() - 1 };
+const NODE_OPTIONS = [
+  '--enable-source-maps',
+  '--test',
+  `--test-concurrency=${PROCESSES.steady + PROCESSES.spare}`,
+  `--test-timeout=${PROCESS_TIMEOUT_MS}`,
+  '--test-reporter=spec',
+];
+
+const FILTER_OPTION = /^--test-(name-pattern|skip-pattern|only|shard)\b/;
+const SHUFFLE_OPTION = /^--shuffle(=|$)/;
+
+/** Autovacuum is wasted on about a hundred databases that each live for seconds. */
+const POSTGRES_SETTINGS = { autovacuum: 'off' };
+
+/**
+ * Runs the compiled tests, so that they exercise the production build and start twice as fast as from source.
+ *
+ * @param args words that select files, `--shuffle[=seed]`, and options for Node's test runner
+ * @returns the exit code
+ */
+export async function runSuite(suite: Suite, args: readonly string[]): Promise<number> {
+  const words = args.filter((argument) => !argument.startsWith('-'));
+  const options = args.filter((argument) => argument.startsWith('-') && !SHUFFLE_OPTION.test(argument));
+  const seed = args.find((argument) => SHUFFLE_OPTION.test(argument))?.replace(SHUFFLE_OPTION, '');
+  const files = orderFiles(selectTestFiles(suite, words), seed);
+  const stop = createShutdownSignal();
+  const run = (settings: NodeJS.ProcessEnv) => runFiles(files, options, settings, stop);
+  if (files.every((file) => file.startsWith('tests/unit/'))) return await run({});
+
+  const built = await runInForeground(process.execPath, ['scripts/bootstrap.mjs', 'build'], process.env, stop);
+  if (built !== 0) return built;
+  const hasReleaseTests = files.some((file) => groupOf(file).suite === 'release');
+  const installations = hasReleaseTests ? await installOtherServers(stop) : undefined;
+  await using guard = startOrphanProcessGuard();
+  await using data = await openTestDataFolder();
+  await using cluster = await openTemporaryPostgres(choosePostgresInstallation(), guard, POSTGRES_SETTINGS, data.path);
+  const template = await createTemplateDatabase(cluster);
+  if (stop.aborted) return 130;
+  return await run({
+    TELLTALE_TEST_DATA: data.path,
+    TELLTALE_TEST_INSTALLATIONS: installations,
+    TELLTALE_TEST_POSTGRES: cluster.url('postgres'),
+    TELLTALE_TEST_POSTGRES_BIN: cluster.installation.bin,
+    TELLTALE_TEST_TEMPLATE: template,
+  });
+}
+
+/** @param seed shuffles the files of each group; an empty one stands for a random seed */
+function orderFiles(files: readonly string[], seed: string | undefined): string[] {
+  if (seed === undefined) return scheduleTestFiles(files);
+  const chosen = seed === '' ? String(randomInt(1e6)) : seed;
+  console.log(`The files are shuffled. To repeat this order, use --shuffle=${chosen}`);
+  return scheduleTestFiles(shuffleTestFiles(files, chosen));
+}
+
+async function runFiles(
+  files: readonly string[],
+  options: readonly string[],
+  settings: NodeJS.ProcessEnv,
+  stop: AbortSignal,
+): Promise<number> {
+  const folder = await mkdtemp(join(tmpdir(), 'telltale-tests-'));
+  try {
+    const own = { TELLTALE_TEST_FILE_DEADLINE_MS: String(FILE_DEADLINE_MS), TELLTALE_TEST_FOLDER: folder };
+    const programs = await writeTestRunners(folder, files, PROCESSES);
+    const env = { ...process.env, ...settings, ...own };
+    const code = await runInForeground(process.execPath, [...NODE_OPTIONS, ...options, ...programs], env, stop);
+    const timings = await readTestFileTimings(folder);
+    console.log(formatClosingTables(timings));
+    if (code !== 0 || options.some((option) => FILTER_OPTION.test(option))) return code;
+    const unfinished = files.filter((file) => !timings.some((timing) => timing.file === file));
+    if (unfinished.length > 0)
+      throw new CommandFailure(`These files did not run to their end: ${unfinished.join(', ')}`);
+    return 0;
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+}
