@@ -8,6 +8,7 @@ import type { Page } from 'puppeteer-core';
 import {
   assertForEverybody,
   countColoursOfMap,
+  enableMaps,
   openConsoleBrowser,
   press,
   says,
@@ -121,6 +122,7 @@ async function dragLimitBelow(value: number): Promise<void> {
 }
 
 test('a zone is drawn on the map, and another one comes from a file', async () => {
+  await using _maps = await enableMaps(ana);
   await browser.go(ana, '/settings/zones/new');
   await type(ana, 'Name', 'Kitchen');
   const map = await (await ana.waitForSelector('.map[aria-busy=false]'))?.boundingBox();
@@ -197,7 +199,7 @@ test('whoever is invited for one zone sees that zone alone, in every page, searc
       '/settings/channels',
     ],
   ]) {
-    await browser.load(viewer, path);
+    await browser.go(viewer, path);
   }
   await browser.go(viewer, '/devices');
   const exported = viewer.waitForResponse((response) => response.url().endsWith('/v1/devices/export'));
@@ -246,12 +248,27 @@ test('blind spots are where the devices that are online cannot agree', async () 
   await says(ana, 'The network cannot reach the quorum yet.');
   await press(ana, 'Enable earthquake detection');
   await says(ana, 'Version 1 is active');
+  await using _maps = await enableMaps(ana);
   await browser.go(ana, '/devices/blind-spots');
   await says(ana, 'Earthquake: no coverage');
   await says(ana, 'The quorum requires 3 independent stations within 300');
   await ana.waitForSelector('.map[aria-busy=false]');
   await eventually(async () => assert.ok((await countColoursOfMap(ana)) > 1, 'the map is empty'));
   await assertForEverybody(ana);
+});
+
+test('one tap makes a phone a device', async () => {
+  await browser.go(ana, '/devices#add');
+  // What the sensor of a phone tells the ana.
+  await ana.evaluate(`setInterval(() => {
+    const accelerationIncludingGravity = { x: Math.random() / 100, y: 0, z: 9.81 };
+    dispatchEvent(new DeviceMotionEvent('devicemotion', { accelerationIncludingGravity }));
+  }, 16)`);
+  await ana.click('::-p-text(This phone)');
+  await ana.click('::-p-text(Use this phone as a sensor)');
+  await says(ana, 'Sending readings as my-sensor');
+  await says(ana, 'First reading received');
+  await ana.click('::-p-text(Stop sending readings)');
 });
 
 test('no page has asked another origin, made an error or met the policy', () => {

@@ -12,6 +12,7 @@ import {
   choose,
   click,
   fill,
+  enableMaps,
   openConsoleBrowser,
   shows,
   visibleText,
@@ -95,6 +96,7 @@ test('a town sets up earthquake warning in the browser, and is warned', async (t
 });
 
 async function placeStations(page: Page, ingestPort: number): Promise<Station[]> {
+  await using _maps = await enableMaps(page);
   await shows(page, '0 of 4 done');
   await click(page, 'Add a device');
   await choose(page, 'Measures', 'Ground motion');

@@ -5,8 +5,8 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { AxeResults, RunOptions } from 'axe-core';
-import type { Page } from 'puppeteer-core';
-import { openChromium } from './chromium.ts';
+import type { Browser, Page } from 'puppeteer-core';
+import { closeChromium, openChromium } from './chromium.ts';
 import { eventually } from './eventually.ts';
 
 const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
@@ -23,6 +23,17 @@ const CHECKS: readonly (readonly ['light' | 'dark', RunOptions])[] = [
   ['dark', { resultTypes: ['violations'], runOnly: ['color-contrast', 'link-in-text-block'] }],
 ];
 
+/**
+ * Browser code. Software WebGL takes seconds of CPU time for each map, so a draft page has none until `enableMaps`, and
+ * shows the console's fallback.
+ */
+const WITHOUT_WEBGL = `{
+  const { getContext } = HTMLCanvasElement.prototype;
+  HTMLCanvasElement.prototype.getContext = function (kind, ...options) {
+    return kind.startsWith('webgl') && window.name !== 'maps' ? null : getContext.call(this, kind, ...options);
+  };
+}`;
+
 /** The error responses that each page has received. A toast that reports one is gone by the time a wait fails. */
 const errorResponses = new WeakMap<Page, string[]>();
 
@@ -33,11 +44,11 @@ export class ConsoleBrowser implements AsyncDisposable {
   readonly #faults: string[] = [];
   /** Paths for which a busy API had no time, and which it has not answered since. */
   readonly #unanswered = new Set<string>();
-  readonly #chromium: Awaited<ReturnType<typeof openChromium>>;
+  readonly #chromium: Browser;
   readonly #origin: string;
   readonly #isDraft: boolean;
 
-  constructor(chromium: Awaited<ReturnType<typeof openChromium>>, origin: string, isDraft: boolean) {
+  constructor(chromium: Browser, origin: string, isDraft: boolean) {
     this.#chromium = chromium;
     this.#origin = origin;
     this.#isDraft = isDraft;
@@ -50,11 +61,11 @@ export class ConsoleBrowser implements AsyncDisposable {
 
   /** @param address a path, or a link that signs in */
   async open(address: string): Promise<Page> {
-    const context = await this.#chromium.browser.createBrowserContext();
+    const context = await this.#chromium.createBrowserContext();
     const page = await context.newPage();
     page.setDefaultTimeout(DEADLINE_MS);
     await page.setViewport(this.#isDraft ? DRAFT : WIDE);
-    if (this.#isDraft) await wear(page, 'light');
+    if (this.#isDraft) await Promise.all([wear(page, 'light'), page.evaluateOnNewDocument(WITHOUT_WEBGL)]);
     const note = (fault: string): void => void this.#faults.push(`${page.url()}: ${fault}`);
     page.on('pageerror', (error) => note(String(error)));
     page.on('console', (message) => {
@@ -100,13 +111,23 @@ export class ConsoleBrowser implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#chromium[Symbol.asyncDispose]();
+    await closeChromium(this.#chromium);
   }
 }
 
 /** @param detail full where pictures are taken or frames are measured; a draft does not move either */
 export async function openConsoleBrowser(origin: string, detail: 'draft' | 'full' = 'draft'): Promise<ConsoleBrowser> {
   return new ConsoleBrowser(await openChromium(), origin, detail === 'draft');
+}
+
+/** Maps that the page opens are drawn until the result is disposed of. The tab's name survives a reload. */
+export async function enableMaps(page: Page): Promise<AsyncDisposable> {
+  await page.evaluate(`window.name = 'maps'`);
+  return {
+    [Symbol.asyncDispose]: async () => {
+      if (!page.isClosed()) await page.evaluate(`window.name = ''`);
+    },
+  };
 }
 
 /** Leaves the page's next requests for this path without a response, as a stalled connection would. */

@@ -14,6 +14,7 @@ import { loadApiConfig } from '../../services/api/config.ts';
 import { startApi } from '../../services/api/service.ts';
 import { readRequestLog } from './kept-requests.ts';
 import type { ServiceSettings } from './process.ts';
+import { openScene, SCENE_KEY_RING, type Scene } from './scenes/open-scene.ts';
 import { assertNoSecrets, plantSecret } from './secrets.ts';
 import { openWorkerStores, type WorkerStores } from './worker-stores.ts';
 
@@ -122,12 +123,24 @@ export function expectOk<T>(outcome: { ok: true; value: T } | { ok: false; error
   return outcome;
 }
 
-/** @param pausesMs of its loops, where a test has no time for the usual ones */
+/** Starts the API on empty stores. @param pausesMs shorter pauses for its loops */
 export async function openApi(
   settings: ServiceSettings = {},
   pausesMs: Readonly<Record<string, number>> = {},
 ): Promise<RunningApi> {
-  const stores = await openWorkerStores();
+  return await startApiOn(await openWorkerStores(), settings, pausesMs);
+}
+
+/** Starts the API on a copy of a scene. */
+export async function openApiOnScene(scene: Scene, settings: ServiceSettings = {}): Promise<RunningApi> {
+  return await startApiOn(await openScene(scene), { TELLTALE_API_KEY_RING: SCENE_KEY_RING, ...settings }, {});
+}
+
+async function startApiOn(
+  stores: WorkerStores,
+  settings: ServiceSettings,
+  pausesMs: Readonly<Record<string, number>>,
+): Promise<RunningApi> {
   const [port, adminPort] = [settings['TELLTALE_API_PORT'] ?? (await findFreePort()), await findFreePort()];
   const log: string[] = [];
   const logger = createLogger('api', 'debug', { write: (line: string) => void log.push(line) });

@@ -6,12 +6,12 @@ import { downloadLinkSchema, reportSchema } from '../../../contracts/api/records
 import { parseCsv } from '../../../core/text/parse-csv.ts';
 import { publishRetentionSettings } from '../../../platform/redis/retention-report.ts';
 import { ReadingsStore } from '../../../services/worker/persist/readings-store.ts';
-import { seedColdStore, usOf } from '../../support/cold-store-history.ts';
 import { runTelltale } from '../../support/command-line.ts';
 import { eventually } from '../../support/eventually.ts';
 import { deviceRegistration } from '../../support/registrations.ts';
 import { Registry } from '../../support/registry.ts';
-import { openApi, type RunningApi } from '../../support/running-api.ts';
+import { openApiOnScene, type RunningApi } from '../../support/running-api.ts';
+import { COLD_STORE, usOf } from '../../support/scenes/cold-store.ts';
 import { chunkPack, evenTimes, rowPack } from '../../support/waveforms.ts';
 
 const WAVE_SAMPLES = 200_000;
@@ -20,9 +20,8 @@ const WAVE_EXPORT = '/v1/readings/export?device=wave&from=2025-10-29&to=2025-10-
 let api: RunningApi;
 let token: string;
 before(async () => {
-  api = await openApi();
-  token = await api.signInAs({ handle: 'ana', name: 'Ana Ruiz', role: 'operator' });
-  await seedColdStore(api, token);
+  api = await openApiOnScene(COLD_STORE);
+  token = String((await api.signInByLink('ana')).body['access_token']);
   await new Registry(api.stores.database).registerDevices([deviceRegistration('wave')]);
   const waveform = (firstUs: number, count: number) => ({
     ...{ device: 'wave', timesUs: evenTimes(firstUs, count) },

@@ -7,6 +7,7 @@ import { addKey } from '../../../control/fleet/credentials/change-keys.ts';
 import { numberReading } from '../../support/admitted-packs.ts';
 import {
   assertForEverybody,
+  enableMaps,
   openConsoleBrowser,
   PHONE,
   press,
@@ -103,6 +104,7 @@ test('devices are added by name in a row, with a position only if one is picked'
   await says(page, 'Cámara 1 added');
   assert.match(await textOf(page, '.add .shell code'), /enrol camara-1 te_.*post camara-1 temperature Cel/s);
   await press(page, 'Add another');
+  await using _maps = await enableMaps(page);
   await press(page, 'Pick on map');
   await (await page.waitForSelector('.position-field .map[aria-busy=false] .canvas'))?.click();
   await says(page, 'Clear position');

@@ -5,6 +5,7 @@ import { createSignInLink } from '../../../control/identity/accounts/create-sign
 import type { ShakingEstimate } from '../../../core/seismology/shaking.ts';
 import {
   download,
+  enableMaps,
   openConsoleBrowser,
   PHONE,
   press,
@@ -62,6 +63,7 @@ test('a growing earthquake: sites only, then an epicentre, with the named place 
   const { origin, ...unlocated } = quake.evidence;
   let shaking: ShakingEstimate = { ...shakingOfSites([SOUTH], 4), anchor: SOUTH };
   const { alert_id: id } = await platform.tell('raised', { ...quake, evidence: { ...unlocated, shaking } });
+  await using _maps = await enableMaps(page);
   await browser.load(page, '/public');
   await says(page, 'Shaking measured, epicentre unknown. Light shaking expected in Ometepec.');
   await says(page, 'Telltale is not an official warning service.');

@@ -10,6 +10,7 @@ import { appendPack, metricName, numberReading } from '../../support/admitted-pa
 import {
   assertForEverybody,
   countColoursOfMap,
+  enableMaps,
   openConsoleBrowser,
   PHONE,
   press,
@@ -251,6 +252,7 @@ test('a street map loads from the one allowed origin, and falls back to the offl
   assert.equal((await put(link)).body['code'], 'schema-invalid');
   assert.equal(await connectSources('/'), undefined);
 
+  await using _maps = await enableMaps(page);
   await browser.load(page, '/settings/map');
   await eventually(async () => assert.match(await textOf(page, '.scale-bar'), /^[\d,]+\skm$/));
   await page.waitForSelector('.map[aria-busy=false]');

@@ -4,7 +4,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
-import { seedColdStore } from '../../support/cold-store-history.ts';
 import {
   assertForEverybody,
   openConsoleBrowser,
@@ -15,15 +14,15 @@ import {
 } from '../../support/console-browser.ts';
 import { eventually } from '../../support/eventually.ts';
 import { Registry } from '../../support/registry.ts';
-import { openApi, type RunningApi } from '../../support/running-api.ts';
+import { openApiOnScene, type RunningApi } from '../../support/running-api.ts';
+import { COLD_STORE } from '../../support/scenes/cold-store.ts';
 
 let api: RunningApi;
 let browser: ConsoleBrowser;
 let page: Page;
 
 before(async () => {
-  api = await openApi();
-  await seedColdStore(api, await api.signInAs({ handle: 'ana', name: 'Ana Ruiz', role: 'admin' }));
+  api = await openApiOnScene(COLD_STORE);
   await new Registry(api.stores.database).retireDevice('fridge-1');
   browser = await openConsoleBrowser(api.url);
   const query = 'from=2025-10-25&to=2025-10-28&time_zone=Europe/Madrid';

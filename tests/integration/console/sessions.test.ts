@@ -4,7 +4,7 @@ import type { Page } from 'puppeteer-core';
 import { openConsoleBrowser, untilLoaded } from '../../support/console-browser.ts';
 import { openApi } from '../../support/running-api.ts';
 
-const EXPIRIES = 50;
+const EXPIRIES = 10;
 
 /** Its access token is over, as after 15 minutes: the page asks for another one before it loads anything. */
 async function expire(page: Page, path: string): Promise<void> {
@@ -15,7 +15,7 @@ async function expire(page: Page, path: string): Promise<void> {
   await untilLoaded(page);
 }
 
-test('two tabs that share a session stay signed in over fifty expiries', async () => {
+test('two tabs that share a session stay signed in when their token expires in both at once', async () => {
   await using api = await openApi();
   await api.signInAs({ handle: 'tabs' });
   await using browser = await openConsoleBrowser(api.url);

@@ -9,6 +9,7 @@ import { createSignInLink } from '../../../control/identity/accounts/create-sign
 import { startDrill } from '../../../control/notifications/drills/start-drill.ts';
 import {
   assertForEverybody,
+  enableMaps,
   openConsoleBrowser,
   PHONE,
   says,
@@ -199,7 +200,9 @@ test('what is broken on the way fits a phone', async () => {
 
 test('a stranger subscribes to an area, is told of an earthquake there and of none elsewhere, and leaves', async () => {
   server.mails.length = 0;
-  const page = await browser.open('/public');
+  const page = await browser.open('/sign-in');
+  await using _maps = await enableMaps(page);
+  await page.goto(`${origin}/public`);
   await says(page, 'Place names: GeoNames, CC BY 4.0');
   await page.waitForSelector('.area select');
   const place = await page.evaluate(

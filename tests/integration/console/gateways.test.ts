@@ -1,43 +1,36 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { assertForEverybody, openConsoleBrowser, press, says, textOf, type } from '../support/console-browser.ts';
-import { GatewayClient, heardSensor } from '../support/gateway-client.ts';
-import { startPlatform } from '../support/platform.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { assertForEverybody, openConsoleBrowser, press, says, textOf, type } from '../../support/console-browser.ts';
+import { GatewayClient, heardSensor } from '../../support/gateway-client.ts';
+import { startRegistryWorker } from '../../support/registry-worker.ts';
+import { openApi } from '../../support/running-api.ts';
+import { SHARD_COUNT } from '../../support/worker-stores.ts';
 
 const PAYLOAD = '{"Name":"<img src=x onerror=alert(1)>"}';
 
 test('an operator adds a gateway, adopts what it hears, trusts it and revokes it', async () => {
-  await using platform = await startPlatform();
-  await platform.start('api');
-  await using browser = await openConsoleBrowser(platform.consoleUrl);
-  const page = await browser.open(await platform.createWelcomeLink());
-  await page.waitForSelector('header.top');
+  await using api = await openApi();
+  await api.stores.redis.set(redisKeys.shardCount, SHARD_COUNT);
+  await using _worker = startRegistryWorker(api.stores);
+  await api.signInAs({ handle: 'ana', role: 'admin' });
+  await using browser = await openConsoleBrowser(api.url);
+  const page = await browser.open(`/gateways#welcome=${await api.createLink('ana')}`);
   const submit = async () => {
     await page.click('dialog[open] .btn.main');
     await page.waitForSelector('dialog[open]', { hidden: true });
   };
-  await browser.go(page, '/gateways');
   await press(page, 'Add a gateway');
   await page.waitForSelector('dialog[open]');
   await type(page, 'Name', 'town-hall');
   await page.keyboard.press('Enter');
   await says(page, 'Set up town-hall');
   const [, url, token = ''] = /--url (\S+) --token (\S+)/.exec(await textOf(page, '.command code')) ?? [];
-  assert.equal(url, platform.consoleUrl);
+  assert.equal(url, api.url);
   await submit();
   await says(page, 'Waiting for the gateway');
 
-  const gateway = new GatewayClient({
-    ask: async (method, path, { token: secret = '', body } = {}) => {
-      const headers = { 'content-type': 'application/json', authorization: `Bearer ${secret}` };
-      const response = await fetch(`${url}${path}`, { method, headers, body: JSON.stringify(body) });
-      return {
-        status: response.status,
-        headers: response.headers,
-        body: (await response.json()) as Record<string, unknown>,
-      };
-    },
-  });
+  const gateway = new GatewayClient(api);
   await gateway.enrol(token);
   const sensors = [
     heardSensor('ds18b20-0316a279', { name: 'Vaccine fridge', product: 'DS18B20' }),
@@ -81,5 +74,9 @@ test('an operator adds a gateway, adopts what it hears, trusts it and revokes it
   assert.equal((await gateway.sync()).status, 401);
   await browser.go(page, '/devices/ds18b20-0316a279');
   await says(page, 'Signed by gateway');
-  assert.deepEqual(browser.faults, []);
+  // No broadcaster runs here.
+  assert.deepEqual(
+    browser.faults.filter((fault) => !fault.includes('/ws/alerts')),
+    [],
+  );
 });

@@ -1,0 +1,137 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import type { Page } from 'puppeteer-core';
+import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
+import { transitionRequest } from '../../support/alert-requests.ts';
+import {
+  assertForEverybody,
+  countColoursOfMap,
+  enableMaps,
+  openConsoleBrowser,
+  pressByKeyboard,
+  says,
+  shows,
+  type ConsoleBrowser,
+} from '../../support/console-browser.ts';
+import { quorumOf } from '../../support/earthquakes.ts';
+import { FENCE } from '../../support/held.ts';
+import { openApiOnScene, type RunningApi } from '../../support/running-api.ts';
+import { startBroadcasterHere } from '../../support/running-broadcaster.ts';
+import { SHAKEN_TOWN } from '../../support/scenes/shaken-town.ts';
+import { SPARSE_NETWORK } from '../../support/simulated-stations.ts';
+import { startStoringAlerts } from '../../support/storing-alerts.ts';
+
+const DEVICES = SPARSE_NETWORK.length;
+const HEADLINE = 'Exercise: Earthquake near';
+
+let api: RunningApi;
+let browser: ConsoleBrowser;
+let link: string;
+let page: Page;
+const opened: AsyncDisposable[] = [];
+before(async () => {
+  const [port, tokens] = [String(await findFreePort()), mkdtempSync(join(tmpdir(), 'telltale-api-'))];
+  const alerts = { TELLTALE_API_TOKENS_DIR: tokens, TELLTALE_API_ALERTS_URL: `http://127.0.0.1:${port}` };
+  opened.push((api = await openApiOnScene(SHAKEN_TOWN, alerts)));
+  const stream = { TELLTALE_BROADCASTER_PORT: port, TELLTALE_BROADCASTER_JWKS_PATH: join(tokens, 'jwks.json') };
+  opened.push(await startBroadcasterHere(api.stores.server.url, stream), await startStoringAlerts(api.stores));
+  await api.signInAs({ handle: 'ana', role: 'admin' });
+  link = `/#welcome=${await api.createLink('ana')}`;
+  opened.push((browser = await openConsoleBrowser(api.url)));
+});
+after(async () => {
+  for (const each of opened.reverse()) await each[Symbol.asyncDispose]();
+});
+
+test('the sign-in link opens a map with all devices, which are also listed beside it', async () => {
+  page = await browser.open('/sign-in');
+  await using _maps = await enableMaps(page);
+  await page.goto(api.url + link);
+  await shows(page, `${DEVICES} of ${DEVICES} devices online`);
+  assert.equal(await page.evaluate('location.hash'), '', 'the code stays in the address');
+  await says(page, HEADLINE);
+  await page.locator('.foot summary').click();
+  await page.waitForSelector('.on-map li');
+  assert.equal(await page.$$eval('.on-map li', (items) => items.length), DEVICES);
+  await page.waitForFunction(`document.querySelectorAll('svg.overlay g').length >= ${DEVICES}`);
+  await page.waitForSelector('.map[aria-busy=false]');
+  assert.ok((await countColoursOfMap(page)) > 1, 'the map is empty');
+});
+
+test('an earthquake is acknowledged by keyboard alone, and another console sees that at once', async () => {
+  const other = await browser.open(`/#welcome=${await api.createLink('ana')}`);
+  await says(other, HEADLINE);
+  await other.waitForSelector('.status-indicator[data-state=live]');
+  // A hidden page does not poll, so only the alert stream can update it.
+  await other.evaluate(`void Object.defineProperty(document, 'visibilityState', { value: 'hidden' })`);
+  await pressByKeyboard(page, 'Acknowledge');
+  await says(other, 'Acknowledged by you');
+  await pressByKeyboard(page, 'Undo');
+  await Promise.all([page.waitForSelector('.alert-card'), other.waitForSelector('.alert-card')]);
+  await other.close();
+  await assertForEverybody(page);
+});
+
+test("an alert's page shows its votes and what each station measured", async () => {
+  await browser.go(page, String(await page.evaluate(`document.querySelector('.alert-card h2 a').pathname`)));
+  await page.waitForSelector('.votes li svg path.trace');
+  await page.waitForSelector('.section svg path.trace');
+  await assertForEverybody(page);
+});
+
+test('the other pages of a seismic network are accessible', async () => {
+  for (const path of ['/alerts', '/devices/dev-1', '/devices#add', '/statistics', '/settings/people']) {
+    await browser.go(page, path);
+    await assertForEverybody(page);
+  }
+});
+
+test('the wave of a new earthquake moves across the map', async () => {
+  await using _maps = await enableMaps(page);
+  await browser.go(page, '/');
+  await page.waitForSelector('.map[aria-busy=false]');
+  await new AlertLog(api.stores.redis).append(transitionRequest('raised', 1, quorumOf('earthquake', 'new')), FENCE);
+  await page.waitForSelector('.map path[fill="url(#wave)"]');
+  await assertWaveMovesSmoothly(page);
+  await page.close();
+});
+
+/** With reduced motion, the wave takes one step a second. A machine that draws few frames gets more time. */
+async function assertWaveMovesSmoothly(from: Page): Promise<void> {
+  // At this zoom the wave stays on the map, and moves by several pixels a second.
+  await from.click('.zoom button:last-child');
+  await from.emulateMediaFeatures([]);
+  const isSmooth = await from.evaluate(`new Promise((resolve) => {
+    const steps = new Set();
+    const times = [];
+    let frames = 0;
+    let inARow = 0;
+    const look = (nowMs) => {
+      frames += 1;
+      const step = document.querySelector('.map path[fill="url(#wave)"]')?.getAttribute('d');
+      inARow = steps.has(step) ? 0 : inARow + 1;
+      if (inARow > 0) times.push(nowMs);
+      steps.add(step);
+      // A step in each frame, or in some stretch more than one a second can make.
+      if (inARow > 6 || times.some((atMs, index) => times.length - index > 5 + (nowMs - atMs) / 1000)) resolve(true);
+      else if (nowMs - times[0] > 10_000 && frames > 100) resolve(false);
+      else requestAnimationFrame(look);
+    };
+    requestAnimationFrame(look);
+  })`);
+  assert.equal(isSmooth, true, 'the wave takes no more than a step a second');
+}
+
+test('no page has made a cross-origin request, logged an error or violated the content security policy', () => {
+  assert.deepEqual(browser.faults, []);
+});
+
+test('the sign-in link works once', async () => {
+  const late = await browser.open(link);
+  await says(late, 'This link has been used or has expired.');
+  await assertForEverybody(late);
+});
