@@ -105,6 +105,7 @@ test('0.2.0: its earthquakes, accounts and pending deliveries survive an upgrade
   await town.create(10);
   await town.raiseEarthquake();
   await using fleet = await startLoad(platform);
+  await subscriber.receives(20);
 
   await upgradeStopped(platform, CONTROL_PLANE);
   await platform.accepts(100);

@@ -210,7 +210,7 @@ for (const [name, parse, record, optional] of RECORDS) {
 
 test('unknown fields in a record are ignored at every level', () => {
   for (const [name, parse, record] of RECORDS) {
-    const later = Array.isArray(record) ? [...record, 9] : withUnknownFields(record, ['keys', 'metrics', 'detail']);
+    const later = Array.isArray(record) ? record.concat(9) : withUnknownFields(record, ['keys', 'metrics', 'detail']);
     // A pack is not copied, so its unknown fields stay.
     const { later: _kept, ...known } = read(parse, later) as { later?: unknown };
     assert.deepEqual(known, read(parse, record), name);

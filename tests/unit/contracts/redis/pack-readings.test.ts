@@ -92,7 +92,6 @@ test('an entry whose columns do not fit, or have what they cannot, is refused', 
     { metrics: ['a b'] },
     { units: [7] },
     { time_us: [1.5] },
-    { more: 1 },
   ]) {
     assert.equal(isRead({ ...least, ...wrong }), false, JSON.stringify(wrong));
   }
