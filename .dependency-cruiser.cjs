@@ -28,7 +28,9 @@ module.exports = {
       name: 'platform-sees-contracts-and-core',
       severity: 'error',
       from: { path: '^platform/' },
-      to: { path: '^(control|services|cli|firmware-sim|clients|console|generate|measure|runtime|scripts|testbed|tests)/' },
+      to: {
+        path: '^(control|services|cli|firmware-sim|clients|console|generate|measure|runtime|scripts|testbed|tests)/',
+      },
     },
     {
       name: 'control-sees-platform',
@@ -72,6 +74,12 @@ module.exports = {
       severity: 'error',
       from: { path: '^runtime/' },
       to: { path: '^(console|generate|measure|scripts|testbed|tests)/', pathNot: '^scripts/bootstrap/sources\\.' },
+    },
+    {
+      name: 'testbed-does-not-import-its-users',
+      severity: 'error',
+      from: { path: '^testbed/' },
+      to: { path: '^(generate|measure|tests)/' },
     },
     {
       name: 'one-adapter-for-uwebsockets',

@@ -4,8 +4,7 @@ import { parseManifest } from '../../cli/fleet/manifests/register-fleet.ts';
 import { readRules } from '../../cli/rules-file.ts';
 import { waitForProjection } from '../../cli/stores/with-stores.ts';
 import type { ParsedZone } from '../../core/geo/zone-collection.ts';
-import { createLogger } from '../../platform/log/logger.ts';
-import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
+import { openDatabase } from '../../testbed/stack/clients.ts';
 import { ADMIN, valueOf } from '../../tests/support/control.ts';
 import { deviceRegistration } from '../../tests/support/registrations.ts';
 import { Registry } from '../../tests/support/registry.ts';
@@ -69,25 +68,18 @@ export async function registerReplayDevices(
   { databaseUrl: url, redisUrl }: { readonly databaseUrl: string; readonly redisUrl: string },
   manifest: string,
 ): Promise<void> {
-  const database = openPostgresPool(
-    { url, name: 'screenshots', maxConnections: 1 },
-    createLogger('screenshots', 'silent'),
-  );
-  try {
-    const registry = new Registry(database);
-    valueOf(await importZones({ database }, ADMIN, drawZones()));
-    for (const place of PLACES) valueOf(await addPlace({ database }, ADMIN, place));
-    const recorded = parseManifest(manifest).map((device) => ({ ...device, status: 'Actual' as const }));
-    const isRecorded = (id: string): boolean => recorded.some((device) => device.id === id);
-    const offline = OFFLINE.filter(({ id }) => !isRecorded(id));
-    await registry.registerDevices([
-      ...recorded,
-      ...offline.map(({ id, lat, lon }) => deviceRegistration(id, { position: { lat, lon } })),
-    ]);
-    for (const { id, name } of offline) await registry.describeDevice(id, { name });
-    for (const [id, name] of Object.entries(NAMES)) if (isRecorded(id)) await registry.describeDevice(id, { name });
-    await waitForProjection(redisUrl, await registry.applyRules(readRules(RULES)));
-  } finally {
-    await closePostgresPool(database);
-  }
+  await using database = openDatabase(url);
+  const registry = new Registry(database);
+  valueOf(await importZones({ database }, ADMIN, drawZones()));
+  for (const place of PLACES) valueOf(await addPlace({ database }, ADMIN, place));
+  const recorded = parseManifest(manifest).map((device) => ({ ...device, status: 'Actual' as const }));
+  const isRecorded = (id: string): boolean => recorded.some((device) => device.id === id);
+  const offline = OFFLINE.filter(({ id }) => !isRecorded(id));
+  await registry.registerDevices([
+    ...recorded,
+    ...offline.map(({ id, lat, lon }) => deviceRegistration(id, { position: { lat, lon } })),
+  ]);
+  for (const { id, name } of offline) await registry.describeDevice(id, { name });
+  for (const [id, name] of Object.entries(NAMES)) if (isRecorded(id)) await registry.describeDevice(id, { name });
+  await waitForProjection(redisUrl, await registry.applyRules(readRules(RULES)));
 }

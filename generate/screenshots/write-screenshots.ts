@@ -5,9 +5,8 @@ import { parseArgs } from 'node:util';
 import type { Page } from 'puppeteer-core';
 import { CommandFailure, runMain } from '../../runtime/process/failure.ts';
 import { startOrphanProcessGuard, type OrphanProcessGuard } from '../../runtime/process/guard.ts';
-import { runProcess, startProcess } from '../../runtime/process/running-process.ts';
-import { compiledProgramPath } from '../../runtime/settings/compiled.ts';
-import { withoutTelltaleSettings } from '../../runtime/settings/environment.ts';
+import { runProcess } from '../../runtime/process/running-process.ts';
+import { startProgram, programSpec } from '../../testbed/stack/program.ts';
 import {
   openConsoleBrowser,
   says,
@@ -16,8 +15,10 @@ import {
   type ConsoleBrowser,
 } from '../../tests/support/console-browser.ts';
 import { simulateFreezer } from './freezer.ts';
-import { startPrivatePlatform, STOP_DEADLINE_MS, type RunningPlatform } from './private-platform.ts';
+import { startPrivatePlatform, type RunningPlatform } from './private-platform.ts';
 import { registerReplayDevices } from './recorded-network.ts';
+
+const SIMULATOR = 'firmware-sim/main.js';
 
 /**
  * Registers the devices of a recording and starts to replay it.
@@ -31,24 +32,13 @@ async function startReplay(
   guard: OrphanProcessGuard,
 ): Promise<AsyncDisposable> {
   const [fleet, manifest] = [join(folder, 'fleet'), join(folder, 'manifest.json')];
-  const simulator = { command: process.execPath, env: withoutTelltaleSettings(process.env), name: 'firmware-sim' };
-  const main = compiledProgramPath('firmware-sim/main.js');
-  await runProcess(
-    { ...simulator, args: [main, 'manifest', '--replay', recording, '--fleet', fleet, '--out', manifest] },
-    guard,
-  );
+  const replay = ['--replay', recording, '--fleet', fleet];
+  await runProcess(programSpec(SIMULATOR, ['manifest', ...replay, '--out', manifest]), guard);
   await registerReplayDevices(
     { databaseUrl: run.database_url, redisUrl: run.redis_url },
     await readFile(manifest, 'utf8'),
   );
-  const args = ['run', '--url', run.ingest_url, '--fleet', fleet, '--replay', recording, '--skip', String(skipS)];
-  const replay = await startProcess({ ...simulator, args: [main, ...args] }, guard);
-
-  return {
-    [Symbol.asyncDispose]: async () => {
-      await replay.stop(STOP_DEADLINE_MS);
-    },
-  };
+  return await startProgram(SIMULATOR, ['run', '--url', run.ingest_url, ...replay, '--skip', String(skipS)], { guard });
 }
 
 const VARIANTS = [

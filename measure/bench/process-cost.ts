@@ -56,10 +56,6 @@ export function readProcessTreeCpuMs(pid: number): number {
   return sum;
 }
 
-export function readParentPid(pid: number): number {
-  return readAccounting(`/proc/${pid}/stat`).parent;
-}
-
 function readMemoryBytes(pid: number, field: RegExp): number {
   return Number(field.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) * 1024;
 }

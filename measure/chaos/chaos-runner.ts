@@ -2,20 +2,19 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { waitForProjection } from '../../cli/stores/with-stores.ts';
 import type { BenchContext } from '../bench/bench.ts';
 import type { FleetDevice } from '../../firmware-sim/fleet/fleet-device.ts';
-import { createLogger } from '../../platform/log/logger.ts';
-import { openPostgresPool } from '../../platform/postgres/open-postgres.ts';
 import { Registry } from '../../tests/support/registry.ts';
 import { auditReadings } from '../../testbed/load/audit-readings.ts';
 import { toRegistrations } from '../../testbed/load/register-fleet.ts';
 import { round } from '../../testbed/report/statistics.ts';
+import { openDatabase } from '../../testbed/stack/clients.ts';
 import { auditAlerts, auditAlertStream, readNewestAlertCursor } from './audit/compare-alerts.ts';
 import type { FaultReport } from './chaos-report.ts';
 import type { FaultDurations, Fault, FaultContext } from './faults/fault.ts';
 import { ChaosLoad } from './load/chaos-load.ts';
 import { HEAVY_RULES } from './load/heavy-rules.ts';
 import { PROBE_RULE } from './load/probe-rule.ts';
-import { ChaosStack, type ChaosStackOptions } from './stack/chaos-stack.ts';
 import { countDeadLetters, waitForPendingWork } from './audit/backlog.ts';
+import { openChaosStack, type ChaosStack, type ChaosStackOptions } from './chaos-stack.ts';
 
 export const FAULT_DURATIONS: FaultDurations = {
   deadMs: 3000,
@@ -66,7 +65,7 @@ export class ChaosRunner implements AsyncDisposable {
     progress(
       `starting a platform with two workers, ${options.embedded === true ? 'PGlite' : 'PostgreSQL'}, ${options.cluster === undefined ? 'Redis' : 'a Redis Cluster'} and Mosquitto of its own`,
     );
-    const stack = await ChaosStack.open(folder, guard, options);
+    const stack = await openChaosStack(folder, guard, options);
     const load = new ChaosLoad(options.audited ?? true);
     try {
       await register(stack, load.fleet);
@@ -167,16 +166,11 @@ export class ChaosRunner implements AsyncDisposable {
 }
 
 async function register(stack: ChaosStack, fleet: readonly FleetDevice[]): Promise<void> {
-  const options = { url: stack.databaseUrl, name: 'chaos', maxConnections: 1 };
-  const database = openPostgresPool(options, createLogger('chaos', 'silent'));
-  try {
-    const registry = new Registry(database);
-    await registry.applyRules([PROBE_RULE, ...HEAVY_RULES]);
-    await waitForProjection(
-      stack.redis.url,
-      await registry.registerDevices(toRegistrations(fleet).map((device) => ({ ...device, status: 'Actual' }))),
-    );
-  } finally {
-    await database.end();
-  }
+  await using database = openDatabase(stack.databaseUrl);
+  const registry = new Registry(database);
+  await registry.applyRules([PROBE_RULE, ...HEAVY_RULES]);
+  await waitForProjection(
+    stack.redisUrl,
+    await registry.registerDevices(toRegistrations(fleet).map((device) => ({ ...device, status: 'Actual' }))),
+  );
 }

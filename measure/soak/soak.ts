@@ -8,8 +8,8 @@ import { runMeasurement, type MeasurementContext } from '../../testbed/report/ru
 import { sum } from '../../testbed/report/statistics.ts';
 import { atMost, unless } from '../../testbed/report/thresholds.ts';
 import { countUnstoredPacks } from '../chaos/audit/backlog.ts';
-import type { ChaosComponentName } from '../chaos/stack/chaos-stack.ts';
 import { ChaosRunner } from '../chaos/chaos-runner.ts';
+import type { ChaosComponentName } from '../chaos/chaos-stack.ts';
 import { InspectedProcess, type ProcessStatistics } from './inspected-process.ts';
 import { formatLeakFindings, buildProcessLeakReport } from './soak-report.ts';
 
@@ -55,7 +55,8 @@ async function runSoak(minutes: number, context: MeasurementContext): Promise<Re
   const packsPerS = sum(halfRates.values());
   console.error(`${Math.round(2 * packsPerS)} packs/s; half of it for ${minutes} minutes`);
   const inspected = new Map<string, InspectedProcess>();
-  for (const name of INSPECTED) inspected.set(name, await InspectedProcess.connect(stack.inspectorPort(name)));
+  for (const name of INSPECTED)
+    inspected.set(name, await InspectedProcess.connect(stack.inspectorPorts.get(name) ?? 0));
   using _inspectors = disposing([...inspected.values()]);
   const series = new Map<string, ProcessStatistics[]>(INSPECTED.map((name) => [name, []]));
   let highestBacklog = 0;

@@ -20,7 +20,7 @@ export interface PgliteOptions {
 
 export async function startPglite(
   options: PgliteOptions,
-  guard: OrphanProcessGuard,
+  guard?: OrphanProcessGuard,
 ): Promise<{ process: RunningProcess; url: string }> {
   await mkdir(dirname(options.folder), { recursive: true, mode: 0o700 });
   const segments = await readdir(join(options.folder, 'pg_wal')).catch(() => []);

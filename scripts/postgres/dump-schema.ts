@@ -1,27 +1,19 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import pg from 'pg';
-import { migrate } from '../../platform/postgres/migrate.ts';
 import type { OrphanProcessGuard } from '../../runtime/process/guard.ts';
+import { startPostgresServer } from '../../testbed/stack/postgres-server.ts';
 import { findPostgresInstallations } from './find-postgres.ts';
-import { openTemporaryPostgres } from './private-cluster.ts';
 
 /** Pinned, because pg_dump's output differs between major versions. */
 export const SCHEMA_DUMP_MAJOR = 15;
-
-const DATABASE = 'schema';
 
 /** Dumps the schema that the migrations produce; undefined if PostgreSQL 15 is not installed. */
 export async function dumpSchema(guard: OrphanProcessGuard): Promise<string | undefined> {
   const installation = findPostgresInstallations().find(({ major }) => major === SCHEMA_DUMP_MAJOR);
   if (installation === undefined) return undefined;
-  await using cluster = await openTemporaryPostgres(installation, guard);
-  const admin = new pg.Client({ connectionString: cluster.url('postgres') });
-  await admin.connect();
-  await admin.query(`CREATE DATABASE ${DATABASE}`);
-  await admin.end();
-  await migrate(cluster.url(DATABASE), () => undefined);
+  await using cluster = await startPostgresServer({ installation }, { guard });
+  const url = await cluster.createDatabase();
 
   const run = promisify(execFile);
   const pgDump = join(installation.bin, 'pg_dump');
@@ -41,7 +33,7 @@ export async function dumpSchema(guard: OrphanProcessGuard): Promise<string | un
       '--exclude-table=readings_hour_p*',
       '--exclude-table=device_positions_p*',
       ...restrict,
-      cluster.url(DATABASE),
+      url,
     ],
     { maxBuffer: 64 * 1024 * 1024 },
   );

@@ -1,8 +1,7 @@
-import { mkdir, mkdtemp, rm } from 'node:fs/promises';
-import { join } from 'node:path';
 import { createShutdownSignal } from '../../platform/lifecycle/shutdown-signal.ts';
 import { startOrphanProcessGuard, type OrphanProcessGuard } from '../../runtime/process/guard.ts';
 import { parseStackSettings } from '../../runtime/settings/settings.ts';
+import { openScratchFolder } from '../stack/scratch-folder.ts';
 import { INTERRUPTED, printReport, type Report } from './report.ts';
 
 export interface MeasurementContext {
@@ -20,14 +19,11 @@ export async function runMeasurement(json: boolean, measure: Measurement): Promi
   const { TELLTALE_DEV_DIR: parent } = parseStackSettings(process.env);
   const stop = createShutdownSignal();
   await using guard = startOrphanProcessGuard();
-  await mkdir(parent, { recursive: true, mode: 0o700 });
-  const folder = await mkdtemp(join(parent, 'bench-'));
+  await using folder = await openScratchFolder(parent);
   try {
-    return printReport(await measure({ guard, folder, stop, progress: console.error }), json, stop);
+    return printReport(await measure({ guard, folder: folder.path, stop, progress: console.error }), json, stop);
   } catch (error) {
     if (stop.aborted) return INTERRUPTED;
     throw error;
-  } finally {
-    await rm(folder, { recursive: true, force: true });
   }
 }

@@ -6,10 +6,8 @@ import { test } from 'node:test';
 import pg from 'pg';
 import type { AlertMessage } from '../../contracts/alerts/alert-stream.ts';
 import type { PipelineStage } from '../../contracts/api/probe.ts';
-import { migrate } from '../../platform/postgres/migrate.ts';
 import { AlertListener } from '../../runtime/terminal/alert-listener.ts';
-import { openTemporaryPostgres } from '../../scripts/postgres/private-cluster.ts';
-import { startOrphanProcessGuard } from '../../runtime/process/guard.ts';
+import { startPostgresServer } from '../../testbed/stack/postgres-server.ts';
 import { shakenDeviceRule } from '../support/detecting.ts';
 import { diagnose } from '../support/doctor.ts';
 import { eventually } from '../support/eventually.ts';
@@ -21,7 +19,6 @@ import { startFleet } from '../support/simulated-fleet.ts';
 import { openExpected } from '../support/stored-as-expected.ts';
 import { assertStoredOnce } from '../support/stored-once.ts';
 
-const DATABASE = 'telltale';
 /** The notifier gives services that start together some time before it says that one is broken. */
 const PROVED_WITHIN_MS = 40_000;
 const LINKS: readonly PipelineStage[] = ['broadcaster', 'channels', 'ingest', 'notifier', 'worker'];
@@ -47,23 +44,13 @@ function versionOf(program: string | undefined): string | undefined {
   return `${basename(program)} ${version}`;
 }
 
-/** Of another version of PostgreSQL, which runs for this test alone. */
+/** Starts another version of PostgreSQL for this test alone. */
 async function startDatabase(bin: string): Promise<TestDatabase> {
-  const guard = startOrphanProcessGuard();
-  const cluster = await openTemporaryPostgres({ major: 0, bin }, guard);
-  const client = new pg.Client({ connectionString: cluster.url('postgres') });
-  await client.connect();
-  await client.query(`CREATE DATABASE ${DATABASE}`);
-  await client.end();
-  const url = cluster.url(DATABASE);
-  await migrate(url, () => undefined);
+  const server = await startPostgresServer({ installation: { major: 0, bin } });
   return {
-    url,
-    wipe: () => Promise.reject(new Error('nobody empties this one')),
-    [Symbol.asyncDispose]: async () => {
-      await cluster[Symbol.asyncDispose]();
-      await guard[Symbol.asyncDispose]();
-    },
+    url: await server.createDatabase(),
+    wipe: () => Promise.reject(new Error('this database cannot be wiped')),
+    [Symbol.asyncDispose]: () => server[Symbol.asyncDispose](),
   };
 }
 

@@ -1,42 +1,23 @@
-import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { startMosquitto as startMosquittoServer } from '../../runtime/servers/start-mosquitto.ts';
-import { findFreePort } from '../../runtime/process/free-port.ts';
-import { endWithTests } from './end-with-tests.ts';
+import { startBroker } from '../../testbed/stack/broker.ts';
+import { openScratchFolder } from '../../testbed/stack/scratch-folder.ts';
 import { countStart } from './file-account.ts';
-
-const STOP_DEADLINE_MS = 5_000;
 
 export interface TestBroker extends AsyncDisposable {
   readonly url: string;
   stop(): Promise<void>;
-  /** After stop: the same port, and the sessions and messages that it had. */
+  /** Keeps the port, sessions and messages. */
   restart(): Promise<void>;
 }
 
-/** A private Mosquitto on a free port, without logins. */
+/** Starts a private Mosquitto that allows anonymous clients. */
 export async function startMosquitto(): Promise<TestBroker> {
-  const folder = await mkdtemp(join(tmpdir(), 'telltale-mosquitto-'));
-  const port = await findFreePort();
-  const start = async () => {
-    const running = await countStart('Mosquitto', () => startMosquittoServer({ port, folder }));
-    endWithTests(running.process);
-    return running;
-  };
-  let running = await start();
-  const stop = async () => {
-    await running.process.stop(STOP_DEADLINE_MS);
-  };
+  const folder = await openScratchFolder(tmpdir(), 'telltale-mosquitto-');
+  const broker = await countStart('Mosquitto', () => startBroker(folder.path));
   return {
-    url: running.url,
-    stop,
-    restart: async () => {
-      running = await start();
-    },
-    [Symbol.asyncDispose]: async () => {
-      await stop();
-      await rm(folder, { recursive: true, force: true });
-    },
+    url: broker.url,
+    stop: () => broker.stop(),
+    restart: () => broker.restart(),
+    [Symbol.asyncDispose]: () => broker.stop().then(() => folder[Symbol.asyncDispose]()),
   };
 }

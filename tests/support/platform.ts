@@ -1,24 +1,14 @@
 import assert from 'node:assert/strict';
-import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { readRules } from '../../cli/rules-file.ts';
 import { waitForProjection } from '../../cli/stores/with-stores.ts';
-import {
-  DATA_PLANE_SERVICES,
-  mapServices,
-  SERVICE_NAMES,
-  SERVICES,
-  type ServiceName,
-} from '../../contracts/services.ts';
-import { KeyRing } from '../../platform/crypto/key-ring.ts';
-import { createLogger } from '../../platform/log/logger.ts';
-import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
-import { serviceSettings, type StackAuthConfig, type StackConnections } from '../../runtime/settings/environment.ts';
-import { sumMetric } from '../../runtime/terminal/read-metrics.ts';
-import { createFirstAdminSignInUrl } from '../../runtime/terminal/welcome-link.ts';
-import { findFreePort } from '../../runtime/process/free-port.ts';
+import { DATA_PLANE_SERVICES, SERVICES, type ServiceName } from '../../contracts/services.ts';
+import type { KeyRing } from '../../platform/crypto/key-ring.ts';
 import type { ExitStatus } from '../../runtime/process/exit-status.ts';
+import type { StackConnections } from '../../runtime/settings/environment.ts';
+import { sumMetric } from '../../runtime/terminal/read-metrics.ts';
+import { openDatabase } from '../../testbed/stack/clients.ts';
+import { openStack, settleAll, type Stack } from '../../testbed/stack/stack.ts';
 import { eventually } from './eventually.ts';
 import { readRequestLog } from './kept-requests.ts';
 import { createEmptyDatabase, createTestDatabase, type TestDatabase } from './postgres.ts';
@@ -28,121 +18,95 @@ import { Registry } from './registry.ts';
 import { runProgram } from './run-program.ts';
 import { assertNoSecrets } from './secrets.ts';
 
-const STOP_DEADLINE_MS = 10_000;
-
 export interface Stopped {
   readonly status: ExitStatus;
   readonly tookMs: number;
-  /** What it wrote. */
   readonly lines: readonly string[];
 }
 
-/** As on a server: pages of elsewhere may not listen. */
+/** As in production, pages of other origins may not subscribe. */
 const ENVIRONMENT = { TELLTALE_BROADCASTER_ORIGINS: 'https://alerts.example.org' };
 
-/** The whole platform on private stores: each service is a process of its own, started as in production. */
+/** A stack on the tests' pooled stores. Disposing of it fails the test if a service has logged a secret. */
 export class TestPlatform {
-  /** For what a test writes: fleets, ledgers. */
+  /** For the test's own files, such as fleets and ledgers. */
   readonly folder: string;
   readonly stores: StackConnections;
   readonly redis: TestRedis;
   readonly ingestUrl: string;
   readonly alertsUrl: string;
-  /** Where the API and the console are, once `api` is started. */
+  /** Serves the API and the console once `api` is started. */
   readonly consoleUrl: string;
-  /** The build that runs, unless `start` is told another one. */
+  /** The build that `start` runs by default. */
   readonly tree: string;
+  readonly keyRing: KeyRing;
+  readonly #stack: Stack;
   readonly #database: TestDatabase;
-  readonly #people: StackAuthConfig;
-  readonly #settings: Readonly<Record<ServiceName, ServiceSettings>>;
+  readonly #common: ServiceSettings;
   readonly #running = new Map<ServiceName, TestService>();
 
-  constructor(
-    folder: string,
-    database: TestDatabase,
-    redis: TestRedis,
-    ports: Readonly<Record<ServiceName, number>>,
-    common: ServiceSettings,
-    tree: string,
-  ) {
-    this.tree = tree;
-    this.folder = folder;
+  constructor(stack: Stack, database: TestDatabase, redis: TestRedis, common: ServiceSettings, tree: string) {
+    this.#stack = stack;
     this.#database = database;
+    this.#common = common;
     this.redis = redis;
-    const people = { keyRing: KeyRing.createKey('test'), tokensFolder: join(folder, 'tokens'), hasOwnDatabase: true };
-    const others = {
-      ...ENVIRONMENT,
-      TELLTALE_BROADCASTER_PORT: String(ports.broadcaster),
-      TELLTALE_INGEST_PORT: String(ports.ingest),
-    };
+    this.tree = tree;
+    this.folder = stack.parts.folder;
+    this.keyRing = stack.keyRing;
     this.stores = { databaseUrl: database.url, redisUrl: redis.url };
-    this.#people = people;
-    this.consoleUrl = `http://127.0.0.1:${ports.api}`;
-    this.ingestUrl = `http://127.0.0.1:${ports.ingest}`;
-    this.alertsUrl = `ws://127.0.0.1:${ports.broadcaster}/ws/alerts`;
-    this.#settings = mapServices(({ name, port, settingsPrefix }) => ({
-      ...common,
-      ...serviceSettings(name, others, SERVICES[name].plane === 'people' ? { ...this.stores, people } : this.stores),
-      ...(port !== undefined && { [`${settingsPrefix}PORT`]: String(ports[name]) }),
-    }));
+    this.consoleUrl = `http://127.0.0.1:${stack.ports.api}`;
+    this.ingestUrl = `http://127.0.0.1:${stack.ports.ingest}`;
+    this.alertsUrl = `ws://127.0.0.1:${stack.ports.broadcaster}/ws/alerts`;
   }
 
-  /** Ready when it returns. After stop or kill9: on the same port. */
+  /** Starts a new instance on the service's port and waits until it is ready. An earlier instance keeps running. */
   async start(service: ServiceName, tree = this.tree): Promise<void> {
-    this.#running.set(service, await startService(service, this.#settings[service], tree));
+    this.#running.set(service, await startService(service, this.#common, tree, this.#stack.start.bind(this.#stack)));
   }
 
-  /** Asks with SIGTERM, as an orchestrator does. */
+  /** Sends SIGTERM, as an orchestrator does. */
   async stop(service: ServiceName): Promise<Stopped> {
-    const { running } = this.service(service);
-    const askedMs = performance.now();
-    const status = await running.stop(STOP_DEADLINE_MS);
-    return { status, tookMs: performance.now() - askedMs, lines: running.lastLines(Infinity) };
+    const child = this.#stack.service(service);
+    const startedMs = performance.now();
+    await child.stop();
+    const { running } = child;
+    return { status: await running.exited, tookMs: performance.now() - startedMs, lines: running.lastLines(Infinity) };
   }
 
   async kill9(service: ServiceName): Promise<void> {
-    const { running } = this.service(service);
-    running.kill('SIGKILL');
-    await running.exited;
+    await this.#stack.service(service).kill9();
   }
 
   service(service: ServiceName): TestService {
-    const started = this.#running.get(service);
-    if (started === undefined) throw new Error(`${service} was never started`);
-    return started;
+    return this.#running.get(service) ?? assert.fail(`${service} was never started`);
   }
 
-  /** With the settings of the one that runs, if one does, for another instance. */
+  /** Settings for another instance. They include the admin port of the running one, if any. */
   settingsOf(service: ServiceName): ServiceSettings {
-    const running = this.#running.get(service);
-    if (running === undefined) return this.#settings[service];
-    const { port } = new URL(running.adminUrl);
-    return { ...this.#settings[service], [`${SERVICES[service].settingsPrefix}ADMIN_PORT`]: port };
+    const settings = { ...this.#stack.settingsOf(service), ...this.#common };
+    if (!this.#running.has(service)) return settings;
+    const { adminPort } = this.#stack.service(service);
+    return { ...settings, [`${SERVICES[service].settingsPrefix}ADMIN_PORT`]: String(adminPort) };
   }
 
-  /** Of a machine that is lost: nothing of either store is left but the configuration of Redis, which is not running then. */
+  /** Simulates the loss of the machine: both stores are emptied, and Redis stays down. */
   async wipeStores(): Promise<void> {
     await this.redis.wipe();
     await this.#database.wipe();
   }
 
-  /** With which the services of people seal what they store. */
-  get keyRing(): KeyRing {
-    return KeyRing.parse(this.#people.keyRing);
+  /** Returns a one-time link that signs the first admin in to the console. */
+  createWelcomeLink(): Promise<string> {
+    return this.#stack.createSignInLink();
   }
 
-  /** Signs the first admin in to the console, once. */
-  async createWelcomeLink(): Promise<string> {
-    return await createFirstAdminSignInUrl({ ...this.stores, people: this.#people }, this.consoleUrl);
-  }
-
-  /** Sum over all labels. */
+  /** Sums a metric over all labels. */
   async metric(service: ServiceName, name: string): Promise<number> {
     const response = await fetch(`${this.service(service).adminUrl}/metrics`);
     return sumMetric(await response.text(), name);
   }
 
-  /** Resolves when so many readings more than now are acknowledged. */
+  /** Waits until ingest has acknowledged this many more readings. */
   async accepts(readings: number, deadlineMs?: number): Promise<void> {
     const count = () => this.metric('ingest', 'ingest_readings_total');
     const enough = (await count()) + readings;
@@ -151,76 +115,58 @@ export class TestPlatform {
     await eventually(areAccepted, deadlineMs);
   }
 
-  /** Answers when the services know what was written, whose version is the answer. */
+  /** Changes the registry and waits for the projection. `write` returns the new registry version. */
   async register(write: (registry: Registry) => Promise<string>): Promise<void> {
-    const { databaseUrl: url, redisUrl } = this.stores;
-    const database = openPostgresPool({ url, name: 'test', maxConnections: 1 }, createLogger('test', 'silent'));
-    try {
-      await waitForProjection(redisUrl, await write(new Registry(database)));
-    } finally {
-      await closePostgresPool(database);
-    }
+    await using database = openDatabase(this.stores.databaseUrl);
+    await waitForProjection(this.stores.redisUrl, await write(new Registry(database)));
   }
 
-  /** Of a file. */
   async applyRules(path: string): Promise<void> {
     await this.register((registry) => registry.applyRules(readRules(path)));
   }
 
-  async #assertRequestsHaveNoSecrets(): Promise<void> {
-    const database = openPostgresPool(
-      { url: this.stores.databaseUrl, name: 'test', maxConnections: 1 },
-      createLogger('test', 'silent'),
-    );
-    try {
-      assertNoSecrets('requests', await readRequestLog(database));
-    } finally {
-      await closePostgresPool(database);
-    }
-  }
-
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all([...this.#running.values()].map((service) => service[Symbol.asyncDispose]()));
-    if (this.#running.has('api')) await this.#assertRequestsHaveNoSecrets();
-    await this.redis[Symbol.asyncDispose]();
-    await this.#database[Symbol.asyncDispose]();
-    await rm(this.folder, { recursive: true, force: true });
+    await using _database = this.#database;
+    await using _redis = this.redis;
+    await using stack = this.#stack;
+    await settleAll([...this.#running.values()].map(async (service) => await service[Symbol.asyncDispose]()));
+    if (this.#running.has('api')) assertNoSecrets('requests', await readRequestLog(stack.database));
   }
 }
 
-/** Servers of the test's own, which end with the platform. The database is migrated. */
+/** Stores to use instead of pooled ones; the platform disposes of them. The database must be migrated. */
 export interface OwnServers {
   readonly database?: TestDatabase | undefined;
   readonly redis?: TestRedis | undefined;
 }
 
 /**
+ * Starts ingest, a worker and the broadcaster.
  * @param common settings of every service
- * @param tree the build that runs, and that has migrated the database
+ * @param tree the build that migrates the database and runs
  */
 export async function startPlatform(
   common: ServiceSettings = {},
   tree = THIS_BUILD,
   own: OwnServers = {},
 ): Promise<TestPlatform> {
-  const folder = await mkdtemp(join(tmpdir(), 'telltale-platform-'));
   const [database, redis] = await Promise.all([
     own.database ?? (tree === THIS_BUILD ? createTestDatabase() : createEmptyDatabase()),
     own.redis ?? startRedis(),
   ]);
-  const ports = await findServicePorts();
-  const platform = new TestPlatform(folder, database, redis, ports, common, tree);
+  const stack = await openStack({
+    parent: tmpdir(),
+    redis: { kind: 'given', url: redis.url },
+    database: { kind: 'given', url: database.url },
+    env: ENVIRONMENT,
+  });
+  const platform = new TestPlatform(stack, database, redis, common, tree);
   try {
     if (tree !== THIS_BUILD) await runProgram('scripts/migrate.js', [], { DATABASE_URL: database.url }, tree);
-    await Promise.all(DATA_PLANE_SERVICES.map((service) => platform.start(service)));
+    await settleAll(DATA_PLANE_SERVICES.map((service) => platform.start(service)));
     return platform;
   } catch (error) {
     await platform[Symbol.asyncDispose]();
     throw error;
   }
-}
-
-async function findServicePorts(): Promise<Readonly<Record<ServiceName, number>>> {
-  const entries = await Promise.all(SERVICE_NAMES.map(async (name) => [name, await findFreePort()] as const));
-  return Object.fromEntries(entries) as Record<ServiceName, number>;
 }

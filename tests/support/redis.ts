@@ -1,47 +1,35 @@
-import { randomBytes } from 'node:crypto';
 import { cp, mkdtemp, rename, rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { startRedis as startRedisServer } from '../../runtime/servers/start-redis.ts';
-import { findFreePort } from '../../runtime/process/free-port.ts';
-import type { RunningProcess } from '../../runtime/process/running-process.ts';
-import { endWithTests } from './end-with-tests.ts';
+import {
+  createPassword,
+  startRedisServer,
+  type RedisOptions,
+  type RedisServer,
+} from '../../testbed/stack/redis-server.ts';
 import { countStart } from './file-account.ts';
 import { renewRedis } from './renew-redis.ts';
 import { requireVariable } from './require-variable.ts';
 
-const STOP_DEADLINE_MS = 10_000;
+/** Running servers that earlier tests of this process have released. */
+const pool: RedisServer[] = [];
 
-interface Server {
-  readonly port: number;
-  /** Its configuration and its data. */
-  readonly folder: string;
-  readonly password: string;
-  /** Another one than `redis-server`. */
-  readonly program?: string;
-  readonly process: RunningProcess;
-}
-
-/** Servers that tests of this process have left. */
-const left: Server[] = [];
-
-/** A private redis-server: AOF always, noeviction, a free port and a folder that both survive restarts. */
+/** A test's exclusive lease of a Redis server. */
 export class TestRedis {
   readonly url: string;
-  #server: Server;
-  /** Nobody has stopped it, kept it waiting or touched its data: the next test may have it. */
-  #isWhole: boolean;
+  readonly folder: string;
+  readonly #server: RedisServer;
+  /** False once the server has been stopped or paused. */
+  #isReusable: boolean;
+  #isDisposed = false;
 
-  constructor(server: Server) {
+  constructor(server: RedisServer) {
     this.#server = server;
-    this.#isWhole = server.program === undefined;
-    this.url = `redis://:${server.password}@127.0.0.1:${server.port}`;
+    this.#isReusable = server.options.program === undefined;
+    this.url = server.url;
+    this.folder = server.options.folder;
   }
 
-  get folder(): string {
-    return this.#server.folder;
-  }
-
-  /** Remembers the data of a stopped server; the answer brings it back, as who restores a backup does. */
+  /** Copies the data of a stopped server. Returns a function that restores the copy. */
   async backUp(): Promise<() => Promise<void>> {
     const copy = `${this.folder}-backup`;
     await cp(this.folder, copy, { recursive: true });
@@ -51,81 +39,70 @@ export class TestRedis {
     };
   }
 
-  /** Killed, and its data is gone. */
+  /** Kills the server and deletes its data. */
   async wipe(): Promise<void> {
     await this.kill9();
     await rm(join(this.folder, 'appendonlydir'), { recursive: true });
   }
 
   async stop(): Promise<void> {
-    this.#isWhole = false;
-    await this.#server.process.stop(STOP_DEADLINE_MS);
+    this.#isReusable = false;
+    await this.#server.stop();
   }
 
   async kill9(): Promise<void> {
-    this.#isWhole = false;
-    this.#server.process.kill('SIGKILL');
-    await this.#server.process.exited;
+    this.#isReusable = false;
+    if (this.#server.isRunning) await this.#server.kill9();
   }
 
-  /** After stop or kill9: the same port and the same data. */
+  /** Starts a stopped or killed server with the same port and data. */
   async restart(): Promise<void> {
-    this.#server = await startServer(this.#server);
+    await countStart('Redis', () => this.#server.start());
   }
 
-  /** Alive and silent, as a frozen or unreachable server is. */
   pause(): void {
-    this.#isWhole = false;
-    process.kill(this.#server.process.pid, 'SIGSTOP');
+    this.#isReusable = false;
+    void this.#server.freeze();
   }
 
   resume(): void {
-    process.kill(this.#server.process.pid, 'SIGCONT');
+    this.#server.resume();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    if (this.#isWhole) {
-      this.#isWhole = false;
-      this.#server.process.keepAlive(false);
-      left.push(this.#server);
-    } else if (!left.includes(this.#server)) {
-      if (!this.#server.process.hasExited) this.resume();
-      await endServer(this.#server);
-    }
+    if (this.#isDisposed) return;
+    this.#isDisposed = true;
+    if (!this.#isReusable) return await discard(this.#server);
+    this.#server.running.keepAlive(false);
+    pool.push(this.#server);
   }
 }
 
-async function startServer(where: Omit<Server, 'process'>): Promise<Server> {
-  const running = await countStart('Redis', () => startRedisServer(where));
-  endWithTests(running.process);
-  return { ...where, process: running.process };
+async function discard(server: RedisServer): Promise<void> {
+  await server.stop();
+  await rm(server.options.folder, { recursive: true, force: true });
 }
 
-async function endServer(server: Server): Promise<void> {
-  await server.process.stop(STOP_DEADLINE_MS);
-  await rm(server.folder, { recursive: true, force: true });
-}
-
-/**
- * Empty and as configured, and no other test has it before it is disposed of. It may have served an earlier test, but for
- * one that stopped, paused or reconfigured it.
- */
+/** Returns an empty server. It may have served an earlier test, unless that test stopped, paused or reconfigured it. */
 export async function startRedis(): Promise<TestRedis> {
-  const password = randomBytes(18).toString('base64url');
-  for (let server = left.pop(); server !== undefined; server = left.pop()) {
-    server.process.keepAlive(true);
-    if (await renewRedis(server, password)) return new TestRedis({ ...server, password });
-    await endServer(server);
+  for (let server = pool.pop(); server !== undefined; server = pool.pop()) {
+    const password = createPassword();
+    server.running.keepAlive(true);
+    if (await renewRedis(server.options, password)) {
+      server.options.password = password;
+      return new TestRedis(server);
+    }
+    await discard(server);
   }
-  return await startNew({ password });
+  return await startNew({});
 }
 
-/** Another version, or another server that speaks the same: a test that asks for any does not get it afterwards. */
-export async function startOtherRedis(program: string): Promise<TestRedis> {
-  return await startNew({ password: randomBytes(18).toString('base64url'), program });
+/** Starts another version of Redis, or a compatible server. It is never pooled. */
+export function startOtherRedis(program: string): Promise<TestRedis> {
+  return startNew({ program });
 }
 
-async function startNew(own: Pick<Server, 'password' | 'program'>): Promise<TestRedis> {
+async function startNew(options: RedisOptions): Promise<TestRedis> {
   const folder = await mkdtemp(join(requireVariable('TELLTALE_TEST_DATA'), 'redis-'));
-  return new TestRedis(await startServer({ port: await findFreePort(), folder, ...own }));
+  return new TestRedis(await countStart('Redis', () => startRedisServer(folder, options)));
 }

@@ -1,10 +1,7 @@
-import { mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
-import { Redis } from 'ioredis';
+import type { Redis } from 'ioredis';
+import type { Pool } from 'pg';
 import { publishedTransitionSchema } from '../../../contracts/alerts/alert-transition.ts';
 import { redisChannels } from '../../../contracts/redis/redis-keys.ts';
-import { createLogger } from '../../../platform/log/logger.ts';
-import { openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { createBenchFleet, createBenchRule } from '../../../testbed/load/bench-fleet.ts';
 import { overHttp } from '../../../testbed/load/http-connection.ts';
@@ -14,13 +11,9 @@ import { poll } from '../../../testbed/load/timing.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { Latencies } from '../../../testbed/report/statistics.ts';
 import { atMost } from '../../../testbed/report/thresholds.ts';
+import { openBenchStack, startPipeline, readLongestFsyncMs } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
-import { startBenchIngest } from '../load/bench-ingest-process.ts';
-import { waitForRegistryVersion } from '../load/until-projected.ts';
-import { createBenchDatabase, openBenchPostgres } from '../private-database.ts';
-import { openTemporaryRedis } from '../private-redis.ts';
-import { startBenchService } from '../bench-service-process.ts';
 import { createAlertRequests, ALERT_THRESHOLD, READINGS_PER_PACK, type AlertTriggeringPack } from './alert-load.ts';
 
 /** Each device sends one pack of ten readings per second. */
@@ -35,55 +28,27 @@ const LAST_ALERT_MS = 3000;
 
 type LatencyRun = Awaited<ReturnType<typeof measureAlertLatency>>;
 
-async function runAlertLatency({ guard, folder, stop, progress, durable }: BenchContext): Promise<Report> {
+async function runAlertLatency(context: BenchContext): Promise<Report> {
+  const { stop, progress } = context;
   const calibration = Calibration.measure();
-  const own = join(folder, 'alert-latency');
-  await mkdir(own);
   const fleet = createBenchFleet(DEVICES);
-  await using redis = await openTemporaryRedis(join(own, 'redis'), 'always', guard);
-  const cluster = await openBenchPostgres({ guard, durable });
-  let isClusterUp = true;
-  const endCluster = async (): Promise<void> => {
-    if (isClusterUp) await cluster[Symbol.asyncDispose]();
-    isClusterUp = false;
-  };
-  const subscriber = new Redis(redis.url);
-  try {
-    const databaseUrl = await createBenchDatabase(cluster, 'alerts');
-    const version = await registerAlertFleet(databaseUrl, fleet);
-    await using worker = await startBenchService({
-      name: 'worker',
-      stores: { redisUrl: redis.url, databaseUrl },
-      folder: own,
-      guard,
-    });
-    await worker.untilReady();
-    await waitForRegistryVersion(redis.client, version, stop);
-    await using ingest = await startBenchIngest(redis.url, own, guard);
-    await subscriber.subscribe(redisChannels.alerts);
-    progress(`warming up for ${WARM_UP_S} s`);
-    await measureAlertLatency(ingest.port, fleet, WARM_UP_S, subscriber, stop);
-    progress(`${DEVICES * READINGS_PER_PACK} readings a second for ${SECONDS} s, with PostgreSQL`);
-    const withPostgres = await measureAlertLatency(ingest.port, fleet, SECONDS, subscriber, stop);
-    await endCluster();
-    progress(`the same for ${SECONDS} s, without PostgreSQL`);
-    const withoutPostgres = await measureAlertLatency(ingest.port, fleet, SECONDS, subscriber, stop);
-    return report(withPostgres, withoutPostgres, await redis.longestFsyncMs(), calibration);
-  } finally {
-    subscriber.disconnect();
-    await endCluster();
-  }
+  await using stack = await openBenchStack(context);
+  const { ingest } = await startPipeline(stack, await registerAlertFleet(stack.database, fleet), stop);
+  const subscriber = stack.connectRedis();
+  await subscriber.subscribe(redisChannels.alerts);
+  progress(`warming up for ${WARM_UP_S} s`);
+  await measureAlertLatency(ingest.port, fleet, WARM_UP_S, subscriber, stop);
+  progress(`${DEVICES * READINGS_PER_PACK} readings a second for ${SECONDS} s, with PostgreSQL`);
+  const withPostgres = await measureAlertLatency(ingest.port, fleet, SECONDS, subscriber, stop);
+  await stack.member('postgres').stop();
+  progress(`the same for ${SECONDS} s, without PostgreSQL`);
+  const withoutPostgres = await measureAlertLatency(ingest.port, fleet, SECONDS, subscriber, stop);
+  return report(withPostgres, withoutPostgres, await readLongestFsyncMs(stack.redis), calibration);
 }
 
 /** Registers the fleet and the rule; returns the registry version. */
-export async function registerAlertFleet(databaseUrl: string, fleet: readonly FleetDevice[]): Promise<string> {
-  const log = createLogger('bench', 'silent');
-  const database = openPostgresPool({ url: databaseUrl, name: 'bench', maxConnections: 1 }, log);
-  try {
-    return await registerFleet(database, fleet, [createBenchRule(ALERT_THRESHOLD)]);
-  } finally {
-    await database.end();
-  }
+export async function registerAlertFleet(database: Pool, fleet: readonly FleetDevice[]): Promise<string> {
+  return await registerFleet(database, fleet, [createBenchRule(ALERT_THRESHOLD)]);
 }
 
 export async function measureAlertLatency(

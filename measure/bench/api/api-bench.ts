@@ -1,16 +1,13 @@
-import { mkdtemp } from 'node:fs/promises';
-import { join } from 'node:path';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
 import { createBenchFleet } from '../../../testbed/load/bench-fleet.ts';
 import { registerFleet } from '../../../testbed/load/register-fleet.ts';
 import { mergeReports, type Report } from '../../../testbed/report/report.ts';
 import { atLeast, unless } from '../../../testbed/report/thresholds.ts';
+import { startBenchApi } from '../bench-api.ts';
+import { openBenchStack, fsyncOf } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
-import { startBenchApi } from '../bench-api-process.ts';
 import { findCompiledTree } from '../find-compiled-tree.ts';
-import { createBenchDatabase, openBenchPostgres, connectBenchDatabase } from '../private-database.ts';
-import { openTemporaryRedis } from '../private-redis.ts';
 import { CONCURRENT, measureCrowd, type CrowdResult } from './crowd.ts';
 import { measureEmbeddedDemo, type EmbeddedDemoResult } from './embedded-demo.ts';
 import { shareWithin } from './histogram-share.ts';
@@ -56,38 +53,31 @@ async function runOnPostgres(
   tree: string | undefined,
   calibration: Calibration,
 ): Promise<PartReport[]> {
-  const { guard, folder, stop, progress, durable, release, only = '' } = context;
+  const { stop, progress, release, only = '' } = context;
   const parts: PartReport[] = [];
-  const own = await mkdtemp(join(folder, 'api-'));
-  await using redis = await openTemporaryRedis(join(own, 'redis'), durable === true ? 'always' : 'everysec', guard);
-  await using cluster = await openBenchPostgres({ guard, durable });
-  const stores = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'api') };
-  const database = connectBenchDatabase(stores.databaseUrl);
-  try {
-    const fleet = createBenchFleet(DEVICES);
-    await registerFleet(database, fleet, [], stop);
-    await database.query('ANALYZE');
-    await using api = await startBenchApi(stores, database, own, guard);
-    if ('history'.includes(only)) {
-      parts.push(reportHistory(await measureHistoryQueries(api, database, fleet[0]?.id ?? '', context), calibration));
+  await using stack = await openBenchStack(context, { fsync: fsyncOf(context) });
+  const { database } = stack;
+  const fleet = createBenchFleet(DEVICES);
+  await registerFleet(database, fleet, [], stop);
+  await database.query('ANALYZE');
+  const api = await startBenchApi(stack);
+  if ('history'.includes(only)) {
+    parts.push(reportHistory(await measureHistoryQueries(api, database, fleet[0]?.id ?? '', context), calibration));
+  }
+  if ('crowd'.includes(only)) {
+    progress(`${CONCURRENT} requests at once`);
+    const first = await measureCrowd(api);
+    const again = await measureCrowd(api);
+    const distinct = await measureCrowd(api, true);
+    let earlier: CrowdResult | undefined;
+    if (tree !== undefined) {
+      progress(`the release in ${release}`);
+      const old = await startBenchApi(stack, { name: 'api-release', tree });
+      // The better of two runs, so that JIT compilation does not count against the release.
+      const [cold, warm] = [await measureCrowd(old), await measureCrowd(old)];
+      earlier = cold.perS > warm.perS ? cold : warm;
     }
-    if ('crowd'.includes(only)) {
-      progress(`${CONCURRENT} requests at once`);
-      const first = await measureCrowd(api);
-      const again = await measureCrowd(api);
-      const distinct = await measureCrowd(api, true);
-      let earlier: CrowdResult | undefined;
-      if (tree !== undefined) {
-        progress(`the release in ${release}`);
-        await using old = await startBenchApi(stores, database, await mkdtemp(join(own, 'release-')), guard, tree);
-        // The better of two runs, so that JIT compilation does not count against the release.
-        const [cold, warm] = [await measureCrowd(old), await measureCrowd(old)];
-        earlier = cold.perS > warm.perS ? cold : warm;
-      }
-      parts.push(reportCrowd({ first, again, distinct, earlier }));
-    }
-  } finally {
-    await database.end();
+    parts.push(reportCrowd({ first, again, distinct, earlier }));
   }
   return parts;
 }

@@ -1,22 +1,16 @@
-import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { sessionSchema } from '../../../contracts/api/sessions.ts';
-import { compiledProgramPath } from '../../../runtime/settings/compiled.ts';
-import { withoutTelltaleSettings } from '../../../runtime/settings/environment.ts';
 import { scrapeMetricsText } from '../../../runtime/terminal/read-metrics.ts';
-import { startProcess, type RunningProcess } from '../../../runtime/process/running-process.ts';
-import { findPlatformPorts } from '../../../tests/support/platform-ports.ts';
+import { startLocalRun } from '../../../testbed/stack/local-run.ts';
 import type { BenchContext } from '../bench.ts';
 import { runConcurrentRequests } from './concurrent-requests.ts';
 import type { Bucket } from './histogram-share.ts';
 
-const READY_WITHIN_MS = 120_000;
 /** The demo's first earthquake begins 15 s after it is ready, so it falls into the phase that follows. */
 const SETTLE_MS = 10_000;
 const PHASE_MS = 40_000;
 const POLL_INTERVAL_MS = 500;
-const STOP_DEADLINE_MS = 60_000;
 /** The bench saturates the machine on purpose, so a scrape can take seconds. */
 const SCRAPE_TIMEOUT_MS = 30_000;
 /** Concurrent browser tabs, each loading the heaviest queries. */
@@ -56,66 +50,32 @@ export async function measureEmbeddedDemo(context: BenchContext): Promise<Embedd
 }
 
 async function measurePhase(tabs: number, { folder, guard, stop }: BenchContext): Promise<Phase> {
-  const own = join(folder, `demo-${tabs}`);
-  await mkdir(own);
-  const ports = await findPlatformPorts();
-  const port = (name: string): number => Number(ports[name]);
-  const demo = await startProcess(
-    {
-      name: 'the demo',
-      command: process.execPath,
-      args: [compiledProgramPath('scripts/start.js')],
-      env: {
-        ...withoutTelltaleSettings(process.env),
-        ...ports,
-        TELLTALE_DEV_DIR: join(own, 'data'),
-      },
-      logPath: join(own, 'start.log'),
-    },
-    guard,
-  );
-  try {
-    const token = await signIn(await untilReady(demo, stop));
-    const target = { port: port('TELLTALE_API_PORT'), token };
-    const [worker, api] = [port('TELLTALE_WORKER_ADMIN_PORT'), port('TELLTALE_API_ADMIN_PORT')];
-    await delay(SETTLE_MS, undefined, { signal: stop });
-    const before = await readQueryBuckets(api);
-    const failures: string[] = [];
-    const over = new AbortController();
-    const loadConsole = async (): Promise<void> => {
-      while (!over.signal.aborted) {
-        const responses = await runConcurrentRequests(target, {
-          clients: tabs,
-          requestsEach: 10,
-          paths: heaviestPaths(),
-        });
-        failures.push(...responses.failures);
-      }
-    };
-    const [lags] = await Promise.all([watchLags(worker, stop).finally(() => over.abort()), tabs > 0 && loadConsole()]);
-    const after = await readQueryBuckets(api);
-    return {
-      lags: { ...lags, alert_s: await readMeanAlertS(worker) },
-      queryBuckets: after.map(({ upperS, count }, index) => ({ upperS, count: count - (before[index]?.count ?? 0) })),
-      failures,
-    };
-  } finally {
-    await demo.stop(STOP_DEADLINE_MS);
-  }
-}
-
-async function untilReady(demo: RunningProcess, stop: AbortSignal): Promise<URL> {
-  const deadlineMs = performance.now() + READY_WITHIN_MS;
-  for (;;) {
-    const [, link] =
-      demo
-        .lastLines(200)
-        .join('\n')
-        .match(/^Console {2}(http\S+)$/m) ?? [];
-    if (link !== undefined) return new URL(link);
-    if (demo.hasExited || performance.now() > deadlineMs) throw demo.failure('is not ready');
-    await delay(200, undefined, { signal: stop });
-  }
+  await using demo = await startLocalRun(join(folder, `demo-${tabs}`), { guard });
+  const port = (name: string): number => Number(demo.ports[name]);
+  const token = await signIn(new URL(demo.link));
+  const target = { port: port('TELLTALE_API_PORT'), token };
+  const [worker, api] = [port('TELLTALE_WORKER_ADMIN_PORT'), port('TELLTALE_API_ADMIN_PORT')];
+  await delay(SETTLE_MS, undefined, { signal: stop });
+  const before = await readQueryBuckets(api);
+  const failures: string[] = [];
+  const over = new AbortController();
+  const loadConsole = async (): Promise<void> => {
+    while (!over.signal.aborted) {
+      const responses = await runConcurrentRequests(target, {
+        clients: tabs,
+        requestsEach: 10,
+        paths: heaviestPaths(),
+      });
+      failures.push(...responses.failures);
+    }
+  };
+  const [lags] = await Promise.all([watchLags(worker, stop).finally(() => over.abort()), tabs > 0 && loadConsole()]);
+  const after = await readQueryBuckets(api);
+  return {
+    lags: { ...lags, alert_s: await readMeanAlertS(worker) },
+    queryBuckets: after.map(({ upperS, count }, index) => ({ upperS, count: count - (before[index]?.count ?? 0) })),
+    failures,
+  };
 }
 
 async function signIn(welcome: URL): Promise<string> {

@@ -1,27 +1,18 @@
-import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Redis } from 'ioredis';
 import type { Pool } from 'pg';
 import type { Page } from 'puppeteer-core';
 import { serialiseLastSeen } from '../../../contracts/redis/ingest-counts.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { loadOrCreateSigningKeys } from '../../../platform/crypto/signing-keys.ts';
-import { createLogger } from '../../../platform/log/logger.ts';
-import { closePostgresPool, openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
-import { openRedis } from '../../../platform/redis/open-redis.ts';
-import { findFreePort } from '../../../runtime/process/free-port.ts';
-import { createFirstAdminSignInUrl } from '../../../runtime/terminal/welcome-link.ts';
 import { openConsoleBrowser } from '../../../tests/support/console-browser.ts';
 import { AlertGenerator } from '../../../testbed/load/alert-source.ts';
 import { pace } from '../../../testbed/load/timing.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { median, percentile } from '../../../testbed/report/statistics.ts';
+import { openBenchStack } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
-import { createBenchDatabase, openBenchPostgres } from '../private-database.ts';
-import { openTemporaryRedis } from '../private-redis.ts';
-import { startBenchService } from '../bench-service-process.ts';
 import { measureTraceAge } from './trace-age.ts';
 
 /** Reporting period longer than the bench, so that devices stay online without sending. */
@@ -84,31 +75,18 @@ const MAX_TRACE_SIGNATURES = referenceSignatures(1000);
 const MESSAGE_INTERVAL_MS = 1000;
 const TIMES = 3;
 
-async function runConsole({ guard, folder, progress, stop, durable }: BenchContext): Promise<Report> {
+async function runConsole(context: BenchContext): Promise<Report> {
+  const { stop, progress } = context;
   const calibration = Calibration.measure();
-  const own = join(folder, 'console');
-  await mkdir(own);
-  await using redis = await openTemporaryRedis(join(own, 'redis'), 'always', guard);
-  await using cluster = await openBenchPostgres({ guard, durable });
-  const people = { keyRing: KeyRing.createKey('bench'), tokensFolder: join(own, 'tokens'), hasOwnDatabase: true };
-  await loadOrCreateSigningKeys(people.tokensFolder, false);
-  const stores = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'console'), people };
-  const [port, alertsPort] = [await findFreePort(), await findFreePort()];
-  const alertsUrl = { TELLTALE_API_ALERTS_URL: `http://127.0.0.1:${alertsPort}` };
-  await using worker = await startBenchService({ name: 'worker', stores, folder: own, guard });
-  await using broadcaster = await startBenchService({
-    ...{ name: 'broadcaster', stores, folder: own, guard, port: alertsPort },
-  });
-  await using api = await startBenchService({ name: 'api', stores, folder: own, guard, port, settings: alertsUrl });
-  await Promise.all([worker.untilReady(), broadcaster.untilReady(), api.untilReady()]);
-  const log = createLogger('bench', 'silent');
-  const database = openPostgresPool({ url: stores.databaseUrl, name: 'bench', maxConnections: 1 }, log);
-  await registerConsoleFleet(database, redis.client, DEVICES);
-  await closePostgresPool(database);
+  await using stack = await openBenchStack(context, { services: ['worker'] });
+  const { tokensFolder } = stack.auth;
+  await loadOrCreateSigningKeys(tokensFolder, false);
+  await stack.start('broadcaster', { settings: { TELLTALE_BROADCASTER_JWKS_PATH: join(tokensFolder, 'jwks.json') } });
+  const { url: origin } = await stack.start('api');
+  await registerConsoleFleet(stack.database, stack.redis, DEVICES);
 
-  const origin = `http://127.0.0.1:${port}`;
   await using browser = await openConsoleBrowser(origin, 'full');
-  const page = await browser.open(await createFirstAdminSignInUrl(stores, origin));
+  const page = await browser.open(await stack.createSignInLink());
   await untilUseful(page);
   const paints: number[] = [];
   for (let time = 0; time < TIMES; time += 1) {
@@ -125,18 +103,16 @@ async function runConsole({ guard, folder, progress, stop, durable }: BenchConte
     const next = (now) => { window.frames_ms.push(now - before); before = now; requestAnimationFrame(next); };
     requestAnimationFrame(next);
   })()`);
-  const alerts = openRedis({ url: redis.url, name: 'bench', mode: 'offline-queue' }, log);
-  const storm = new AlertGenerator(alerts, 'strong-motion');
+  const storm = new AlertGenerator(stack.redis, 'strong-motion');
   for await (const index of pace({ count: STORM_S * ALERTS_PER_S, everyMs: 1000 / ALERTS_PER_S, stop })) {
     await storm.raise(stormAlert(index + 1));
   }
-  alerts.disconnect();
   const frames = (await page.evaluate('window.frames_ms')) as number[];
   const [longestMs, medianMs] = [Math.round(percentile(frames, 100)), Math.round(median(frames))];
   // A hundred stations send, of which the page shows the first.
   await page.goto(`${origin}/?text=${idOf(0).slice(0, -2)}#traces`);
   const stations = Array.from({ length: 100 }, (_, device) => idOf(device));
-  const traceAgeMs = await measureTraceAge(page, redis.client, stations, stop);
+  const traceAgeMs = await measureTraceAge(page, stack.redis, stations, stop);
   return {
     fields: {
       devices: DEVICES,

@@ -1,4 +1,4 @@
-import { mkdir, readFile } from 'node:fs/promises';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { once } from 'node:events';
 import { z } from 'zod';
@@ -8,19 +8,13 @@ import { Registry } from '../../../tests/support/registry.ts';
 import { parseManifest } from '../../../cli/fleet/manifests/register-fleet.ts';
 import type { AlertMessage } from '../../../contracts/alerts/alert-stream.ts';
 import { AlertListener } from '../../../runtime/terminal/alert-listener.ts';
-import { compiledProgramPath } from '../../../runtime/settings/compiled.ts';
-import { withoutTelltaleSettings } from '../../../runtime/settings/environment.ts';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
-import { findFreePort } from '../../../runtime/process/free-port.ts';
-import { runProcess, startProcess } from '../../../runtime/process/running-process.ts';
+import { runProcess } from '../../../runtime/process/running-process.ts';
 import type { Report } from '../../../testbed/report/report.ts';
+import { startProgram, programSpec } from '../../../testbed/stack/program.ts';
+import { openBenchStack, startPipeline } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
-import { startBenchIngest } from '../load/bench-ingest-process.ts';
-import { waitForRegistryVersion } from '../load/until-projected.ts';
-import { createBenchDatabase, openBenchPostgres, connectBenchDatabase } from '../private-database.ts';
-import { openTemporaryRedis } from '../private-redis.ts';
-import { startBenchService } from '../bench-service-process.ts';
 import type { RecordedQuake } from './network-folder.ts';
 import {
   loadRecording,
@@ -35,6 +29,7 @@ const MAX_DELAY_SIGNATURES = referenceSignatures(1000);
 const MESSAGE_INTERVAL_S = 1;
 /** Replay this long past the origin time, until the waves have crossed the network. */
 const AFTER_ORIGIN_S = 40;
+const SIMULATOR = 'firmware-sim/main.js';
 
 interface ReceivedAlert {
   readonly frame: AlertMessage;
@@ -49,72 +44,31 @@ const summarySchema = z.object({
 type Summary = z.infer<typeof summarySchema>;
 
 async function runDetectionLive(context: BenchContext): Promise<Report> {
-  const { guard, folder, progress, stop, durable } = context;
+  const { guard, folder, progress, stop } = context;
   const { rules, ...network } = readRecordingsAndRules(context);
   const calibration = Calibration.measure();
   const { quake, leadS } = await soonest(network.quakes);
   const thirdUs = thirdDeviceTriggerUs(replayRecording(await loadRecording(quake), network.devices, rules), quake);
   if (thirdUs === undefined) throw new CommandFailure(`${quake.recording}: fewer than three devices triggered`);
 
-  const own = join(folder, 'detection-live');
-  await mkdir(own);
-  const env = withoutTelltaleSettings(process.env);
-  const [fleet, manifest] = [join(own, 'fleet'), join(own, 'manifest.json')];
-  const simulator = { command: process.execPath, env, name: 'firmware-sim' };
-  await runProcess(
-    {
-      ...simulator,
-      args: [
-        compiledProgramPath('firmware-sim/main.js'),
-        'manifest',
-        '--replay',
-        quake.path,
-        '--fleet',
-        fleet,
-        '--out',
-        manifest,
-      ],
-      logPath: join(own, 'manifest.log'),
-    },
-    guard,
-  );
-  await using redis = await openTemporaryRedis(join(own, 'redis'), 'always', guard);
-  await using cluster = await openBenchPostgres({ guard, durable });
-  const stores = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'live') };
-  const database = connectBenchDatabase(stores.databaseUrl);
-  const store = new Registry(database);
-  await store.registerDevices(parseManifest(await readFile(manifest, 'utf8')));
-  const version = await store.applyRules(rules);
-  await database.end();
-  const port = await findFreePort();
-  await using worker = await startBenchService({ name: 'worker', stores, folder: own, guard });
-  await using broadcaster = await startBenchService({ name: 'broadcaster', stores, folder: own, guard, port });
-  await Promise.all([
-    worker.untilReady(),
-    broadcaster.untilReady(),
-    waitForRegistryVersion(redis.client, version, stop),
-  ]);
-  await using ingest = await startBenchIngest(redis.url, own, guard);
+  const [fleet, manifest] = [join(folder, 'fleet'), join(folder, 'manifest.json')];
+  const replay = ['--replay', quake.path, '--fleet', fleet];
+  await runProcess(programSpec(SIMULATOR, ['manifest', ...replay, '--out', manifest]), guard);
+  await using stack = await openBenchStack(context, { services: ['broadcaster'] });
+  const registry = new Registry(stack.database);
+  await registry.registerDevices(parseManifest(await readFile(manifest, 'utf8')));
+  const { ingest } = await startPipeline(stack, await registry.applyRules(rules), stop);
   const received: ReceivedAlert[] = [];
-  await using client = new AlertListener(`ws://127.0.0.1:${port}/ws/alerts`, (frame) => {
+  await using client = new AlertListener(`ws://127.0.0.1:${stack.ports.broadcaster}/ws/alerts`, (frame) => {
     received.push({ frame, atUs: Date.now() * 1000 });
   });
   await client.open();
 
   const durationS = Math.ceil(leadS + AFTER_ORIGIN_S);
   progress(`replaying ${durationS} s of ${quake.recording}, M ${quake.magnitude}, in real time`);
-  const running = await startProcess(
-    {
-      ...simulator,
-      args: [
-        compiledProgramPath('firmware-sim/main.js'),
-        ...['run', '--json', '--url', `http://127.0.0.1:${ingest.port}`, '--fleet', fleet],
-        ...['--replay', quake.path, '--speed', '1', '--duration', String(durationS)],
-      ],
-      logPath: join(own, 'firmware-sim.log'),
-    },
-    guard,
-  );
+  const args = ['run', '--json', '--url', ingest.url, ...replay, '--speed', '1', '--duration', String(durationS)];
+  await using simulator = await startProgram(SIMULATOR, args, { guard });
+  const { running } = simulator;
   await Promise.race([running.exited, ...(stop.aborted ? [] : [once(stop, 'abort')])]);
   stop.throwIfAborted();
   return report({ quake, thirdUs, received, summary: summarySchema.parse(JSON.parse(running.result)) }, calibration);

@@ -1,6 +1,3 @@
-import { mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
-import { Redis } from 'ioredis';
 import type { Pool } from 'pg';
 import { redisChannels } from '../../../contracts/redis/redis-keys.ts';
 import { ReadingsStore } from '../../../services/worker/persist/readings-store.ts';
@@ -12,13 +9,9 @@ import type { Report } from '../../../testbed/report/report.ts';
 import { round } from '../../../testbed/report/statistics.ts';
 import { atMost, unless } from '../../../testbed/report/thresholds.ts';
 import { measureAlertLatency, registerAlertFleet } from '../alerts/alert-latency-bench.ts';
-import { startBenchApi, type BenchApiProcess } from '../bench-api-process.ts';
-import { startBenchService } from '../bench-service-process.ts';
+import { startBenchApi, type BenchApi } from '../bench-api.ts';
+import { openBenchStack, startPipeline } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
-import { startBenchIngest } from '../load/bench-ingest-process.ts';
-import { waitForRegistryVersion } from '../load/until-projected.ts';
-import { connectBenchDatabase, createBenchDatabase, openBenchPostgres } from '../private-database.ts';
-import { openTemporaryRedis } from '../private-redis.ts';
 import { readPeakResidentBytes } from '../process-cost.ts';
 
 /** The large export has all of these devices, and the small one only the first. */
@@ -37,80 +30,67 @@ const MAX_ALERT_P99_RATIO = 3.57;
 const LINE_FEED = 0x0a;
 
 async function runExportBench(context: BenchContext): Promise<Report> {
-  const { guard, stop, progress, durable, rows = 10_000_000 } = context;
-  const folder = join(context.folder, 'export');
-  await mkdir(folder);
-  await using redis = await openTemporaryRedis(join(folder, 'redis'), 'always', guard);
-  await using cluster = await openBenchPostgres({ guard, durable });
-  const stores = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'export') };
-  const database = connectBenchDatabase(stores.databaseUrl);
-  const subscriber = new Redis(redis.url);
-  try {
-    progress(`storing ${rows} readings`);
-    const from = await seedReadings(database, rows / DEVICES.length, stop);
-    const fleet = createBenchFleet(ALERT_DEVICES);
-    const version = await registerAlertFleet(stores.databaseUrl, fleet);
-    await using worker = await startBenchService({ name: 'worker', stores, folder, guard });
-    await worker.untilReady();
-    await waitForRegistryVersion(redis.client, version, stop);
-    await using ingest = await startBenchIngest(redis.url, folder, guard);
-    await subscriber.subscribe(redisChannels.alerts);
-    const measureAlerts = (seconds: number) => measureAlertLatency(ingest.port, fleet, seconds, subscriber, stop);
+  const { stop, progress, rows = 10_000_000 } = context;
+  await using stack = await openBenchStack(context);
+  const { database } = stack;
+  progress(`storing ${rows} readings`);
+  const from = await seedReadings(database, rows / DEVICES.length, stop);
+  const fleet = createBenchFleet(ALERT_DEVICES);
+  const { ingest } = await startPipeline(stack, await registerAlertFleet(database, fleet), stop);
+  const subscriber = stack.connectRedis();
+  await subscriber.subscribe(redisChannels.alerts);
+  const measureAlerts = (seconds: number) => measureAlertLatency(ingest.port, fleet, seconds, subscriber, stop);
 
-    // Each export gets a new process, because the peak memory of a process never falls.
-    progress(`exporting ${rows / DEVICES.length} readings`);
-    let small: ExportRun;
-    {
-      await using api = await startBenchApi(stores, database, folder, guard);
-      small = await download(api, DEVICES.slice(0, 1), from, stop);
-    }
-    await using api = await startBenchApi(stores, database, folder, guard);
-    progress('alerts without an export');
-    await measureAlerts(WARM_UP_S);
-    const idle = await measureAlerts(LATENCY_S);
-    progress(`alerts while exporting ${rows} readings`);
-    const measured = new AbortController();
-    const [busy, large] = await Promise.all([
-      measureAlerts(LATENCY_S).finally(() => measured.abort()),
-      (async () => {
-        const first = await download(api, DEVICES, from, stop);
-        // A short export is repeated, so that every measured alert competes with one.
-        while (!measured.signal.aborted) await download(api, DEVICES, from, stop);
-        return first;
-      })(),
-    ]);
-
-    const [idleP50, idleP99, busyP50, busyP99] = [idle, busy].flatMap(({ latencies }) =>
-      [50, 99].map((percent) => round(latencies.percentileMs(percent), 2)),
-    ) as [number, number, number, number];
-    const memoryRatio = round(large.peakMb / small.peakMb, 2);
-    const [p50Ratio, p99Ratio] = [round(busyP50 / idleP50, 2), round(busyP99 / idleP99, 2)];
-    const readingsPerS = Math.round(large.readings / large.seconds);
-    const missing = idle.missing + busy.missing;
-    return {
-      fields: {
-        ...{ readings: large.readings, readings_per_s: readingsPerS },
-        ...{ peak_mb_small: small.peakMb, peak_mb_large: large.peakMb, memory_ratio: memoryRatio },
-        ...{ alert_p50_ms_idle: idleP50, alert_p50_ms_exporting: busyP50, alert_p50_ratio: p50Ratio },
-        ...{ alert_p99_ms_idle: idleP99, alert_p99_ms_exporting: busyP99, alert_p99_ratio: p99Ratio },
-      },
-      lines: [
-        `peak memory  ${large.peakMb} MB for ${large.readings} readings, ${small.peakMb} MB for ${small.readings}: ratio ${memoryRatio}`,
-        `alert p50    ${busyP50} ms during the export, ${idleP50} ms without: ratio ${p50Ratio}`,
-        `alert p99    ${busyP99} ms during the export, ${idleP99} ms without: ratio ${p99Ratio} (target ${MAX_ALERT_P99_RATIO})`,
-        `speed        ${readingsPerS} readings/s`,
-      ],
-      problems: [
-        ...unless(large.readings === rows, `the export has ${large.readings} of ${rows} readings`),
-        ...atMost('memory_ratio', memoryRatio, MAX_MEMORY_RATIO),
-        ...atMost('alert_p99_ratio', p99Ratio, MAX_ALERT_P99_RATIO),
-        ...unless(missing === 0, `${missing} alerts were not received`),
-      ],
-    };
-  } finally {
-    subscriber.disconnect();
-    await database.end();
+  // Each export gets a new process, because the peak memory of a process never falls.
+  progress(`exporting ${rows / DEVICES.length} readings`);
+  let small: ExportRun;
+  {
+    await using api = await startBenchApi(stack);
+    small = await download(api, DEVICES.slice(0, 1), from, stop);
   }
+  await using api = await startBenchApi(stack);
+  progress('alerts without an export');
+  await measureAlerts(WARM_UP_S);
+  const idle = await measureAlerts(LATENCY_S);
+  progress(`alerts while exporting ${rows} readings`);
+  const measured = new AbortController();
+  const [busy, large] = await Promise.all([
+    measureAlerts(LATENCY_S).finally(() => measured.abort()),
+    (async () => {
+      const first = await download(api, DEVICES, from, stop);
+      // A short export is repeated, so that every measured alert competes with one.
+      while (!measured.signal.aborted) await download(api, DEVICES, from, stop);
+      return first;
+    })(),
+  ]);
+
+  const [idleP50, idleP99, busyP50, busyP99] = [idle, busy].flatMap(({ latencies }) =>
+    [50, 99].map((percent) => round(latencies.percentileMs(percent), 2)),
+  ) as [number, number, number, number];
+  const memoryRatio = round(large.peakMb / small.peakMb, 2);
+  const [p50Ratio, p99Ratio] = [round(busyP50 / idleP50, 2), round(busyP99 / idleP99, 2)];
+  const readingsPerS = Math.round(large.readings / large.seconds);
+  const missing = idle.missing + busy.missing;
+  return {
+    fields: {
+      ...{ readings: large.readings, readings_per_s: readingsPerS },
+      ...{ peak_mb_small: small.peakMb, peak_mb_large: large.peakMb, memory_ratio: memoryRatio },
+      ...{ alert_p50_ms_idle: idleP50, alert_p50_ms_exporting: busyP50, alert_p50_ratio: p50Ratio },
+      ...{ alert_p99_ms_idle: idleP99, alert_p99_ms_exporting: busyP99, alert_p99_ratio: p99Ratio },
+    },
+    lines: [
+      `peak memory  ${large.peakMb} MB for ${large.readings} readings, ${small.peakMb} MB for ${small.readings}: ratio ${memoryRatio}`,
+      `alert p50    ${busyP50} ms during the export, ${idleP50} ms without: ratio ${p50Ratio}`,
+      `alert p99    ${busyP99} ms during the export, ${idleP99} ms without: ratio ${p99Ratio} (target ${MAX_ALERT_P99_RATIO})`,
+      `speed        ${readingsPerS} readings/s`,
+    ],
+    problems: [
+      ...unless(large.readings === rows, `the export has ${large.readings} of ${rows} readings`),
+      ...atMost('memory_ratio', memoryRatio, MAX_MEMORY_RATIO),
+      ...atMost('alert_p99_ratio', p99Ratio, MAX_ALERT_P99_RATIO),
+      ...unless(missing === 0, `${missing} alerts were not received`),
+    ],
+  };
 }
 
 /** Returns the time of the first reading. */
@@ -143,7 +123,7 @@ interface ExportRun {
 }
 
 async function download(
-  { port, token, pid }: BenchApiProcess,
+  { port, token, pid }: BenchApi,
   devices: readonly string[],
   from: string,
   signal: AbortSignal,

@@ -1,5 +1,3 @@
-import { mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import type { Pool } from 'pg';
 import { RECORD_BYTES } from '../../../core/seismic-formats/miniseed/record.ts';
 import { ReadingsStore } from '../../../services/worker/persist/readings-store.ts';
@@ -9,12 +7,10 @@ import { chunkPack, noise } from '../../../tests/support/waveforms.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { round } from '../../../testbed/report/statistics.ts';
 import { atMost, unless } from '../../../testbed/report/thresholds.ts';
-import { startBenchApi, type BenchApiProcess } from '../bench-api-process.ts';
+import { startBenchApi, type BenchApi } from '../bench-api.ts';
+import { openBenchStack } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
-import { findPostmasterPid } from '../load/find-postgres-server.ts';
-import { connectBenchDatabase, createBenchDatabase, openBenchPostgres } from '../private-database.ts';
-import { openTemporaryRedis } from '../private-redis.ts';
 import { readCpuMs, readPeakResidentBytes, readProcessTreeCpuMs } from '../process-cost.ts';
 
 const DEVICE = 'station';
@@ -29,60 +25,52 @@ const MAX_MEMORY_RATIO = 1.15;
 /** Of the API and PostgreSQL together. */
 const MAX_CPU_SIGNATURES = referenceSignatures(30_000);
 
-async function runMiniseedBench({ folder: parent, guard, stop, progress }: BenchContext): Promise<Report> {
+async function runMiniseedBench(context: BenchContext): Promise<Report> {
+  const { stop, progress } = context;
   const calibration = Calibration.measure();
-  const folder = join(parent, 'miniseed');
-  await mkdir(folder);
-  await using redis = await openTemporaryRedis(join(folder, 'redis'), 'always', guard);
-  await using cluster = await openBenchPostgres({ guard });
-  const stores = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'miniseed') };
-  const database = connectBenchDatabase(stores.databaseUrl);
-  try {
-    progress('storing a day of three channels at 100 Hz');
-    const fromMs = Date.now() - 25 * HOUR_MS;
-    await seedDay(database, fromMs, stop);
-    const postmaster = await findPostmasterPid(database);
-    const peakMbOf = ({ pid }: BenchApiProcess): number => round(readPeakResidentBytes(pid) / 2 ** 20, 2);
+  await using stack = await openBenchStack(context, { database: { kind: 'postgres', durable: false } });
+  progress('storing a day of three channels at 100 Hz');
+  const fromMs = Date.now() - 25 * HOUR_MS;
+  await seedDay(stack.database, fromMs, stop);
+  const postmaster = stack.pidOf('postgres');
+  const peakMbOf = ({ pid }: BenchApi): number => round(readPeakResidentBytes(pid) / 2 ** 20, 2);
 
-    // One hour is too short for V8's heap to reach its working size, so the baseline exports every hour in turn.
-    progress('exporting the day hour by hour');
-    const hourlyMb: number[] = [];
-    {
-      await using api = await startBenchApi(stores, database, folder, guard);
-      for (let hour = 0; hour < 24; hour += 1) {
-        await download(api, fromMs + hour * HOUR_MS, fromMs + (hour + 1) * HOUR_MS, stop);
-        hourlyMb.push(peakMbOf(api));
-      }
+  // One hour is too short for V8's heap to reach its working size, so the baseline exports every hour in turn.
+  progress('exporting the day hour by hour');
+  const hourlyMb: number[] = [];
+  {
+    await using api = await startBenchApi(stack);
+    for (let hour = 0; hour < 24; hour += 1) {
+      await download(api, fromMs + hour * HOUR_MS, fromMs + (hour + 1) * HOUR_MS, stop);
+      hourlyMb.push(peakMbOf(api));
     }
-    // A new process, because the peak memory of a process never falls.
-    progress('exporting the day at once');
-    await using api = await startBenchApi(stores, database, folder, guard);
-    const [apiMs, postgresMs] = [readCpuMs(api.pid), readProcessTreeCpuMs(postmaster)];
-    const samples = await download(api, fromMs, Date.now(), stop);
-    const apiS = round((readCpuMs(api.pid) - apiMs) / 1000, 2);
-    const postgresS = round((readProcessTreeCpuMs(postmaster) - postgresMs) / 1000, 2);
-    const [firstHourMb = NaN, hourMb = NaN, dayMb] = [hourlyMb[0], hourlyMb.at(-1), peakMbOf(api)];
-    const [cpuS, memoryRatio] = [round(apiS + postgresS, 2), round(dayMb / hourMb, 2)];
-    const stored = MESSAGES * SAMPLES_PER_MESSAGE * Object.keys(AXES).length;
-    return {
-      fields: {
-        ...{ samples, cpu_s: cpuS, api_cpu_s: apiS, postgres_cpu_s: postgresS },
-        ...{ peak_mb_first_hour: firstHourMb, peak_mb_hourly: hourMb, peak_mb_day: dayMb, memory_ratio: memoryRatio },
-        ...calibration.fields,
-      },
-      lines: [
-        `processor time  ${cpuS} s for ${samples} samples: API ${apiS} s, PostgreSQL ${postgresS} s`,
-        `peak memory     ${dayMb} MB for a day, ${hourMb} MB hour by hour (${firstHourMb} MB after the first): ratio ${memoryRatio}`,
-      ],
-      problems: [
-        ...unless(samples === stored, `the export has ${samples} of ${stored} samples`),
-        ...calibration.check('the processor time of the export', cpuS * 1000, MAX_CPU_SIGNATURES),
-        ...atMost('memory_ratio', memoryRatio, MAX_MEMORY_RATIO),
-      ],
-    };
-  } finally {
-    await database.end();
   }
+  // A new process, because the peak memory of a process never falls.
+  progress('exporting the day at once');
+  await using api = await startBenchApi(stack);
+  const [apiMs, postgresMs] = [readCpuMs(api.pid), readProcessTreeCpuMs(postmaster)];
+  const samples = await download(api, fromMs, Date.now(), stop);
+  const apiS = round((readCpuMs(api.pid) - apiMs) / 1000, 2);
+  const postgresS = round((readProcessTreeCpuMs(postmaster) - postgresMs) / 1000, 2);
+  const [firstHourMb = NaN, hourMb = NaN, dayMb] = [hourlyMb[0], hourlyMb.at(-1), peakMbOf(api)];
+  const [cpuS, memoryRatio] = [round(apiS + postgresS, 2), round(dayMb / hourMb, 2)];
+  const stored = MESSAGES * SAMPLES_PER_MESSAGE * Object.keys(AXES).length;
+  return {
+    fields: {
+      ...{ samples, cpu_s: cpuS, api_cpu_s: apiS, postgres_cpu_s: postgresS },
+      ...{ peak_mb_first_hour: firstHourMb, peak_mb_hourly: hourMb, peak_mb_day: dayMb, memory_ratio: memoryRatio },
+      ...calibration.fields,
+    },
+    lines: [
+      `processor time  ${cpuS} s for ${samples} samples: API ${apiS} s, PostgreSQL ${postgresS} s`,
+      `peak memory     ${dayMb} MB for a day, ${hourMb} MB hour by hour (${firstHourMb} MB after the first): ratio ${memoryRatio}`,
+    ],
+    problems: [
+      ...unless(samples === stored, `the export has ${samples} of ${stored} samples`),
+      ...calibration.check('the processor time of the export', cpuS * 1000, MAX_CPU_SIGNATURES),
+      ...atMost('memory_ratio', memoryRatio, MAX_MEMORY_RATIO),
+    ],
+  };
 }
 
 async function seedDay(database: Pool, fromMs: number, stop: AbortSignal): Promise<void> {
@@ -106,7 +94,7 @@ async function seedDay(database: Pool, fromMs: number, stop: AbortSignal): Promi
 }
 
 /** Returns the number of samples that the record headers announce. */
-async function download({ port, token }: BenchApiProcess, fromMs: number, toMs: number, signal: AbortSignal) {
+async function download({ port, token }: BenchApi, fromMs: number, toMs: number, signal: AbortSignal) {
   const period = `start=${new Date(fromMs).toISOString()}&end=${new Date(toMs).toISOString()}`;
   const response = await fetch(`http://127.0.0.1:${port}/fdsnws/dataselect/1/query?${period}`, {
     headers: { authorization: `Bearer ${token}` },

@@ -1,20 +1,13 @@
-import { mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { createLogger } from '../../../platform/log/logger.ts';
-import { openRedis } from '../../../platform/redis/open-redis.ts';
-import { compiledProgramPath } from '../../../runtime/settings/compiled.ts';
-import { withoutTelltaleSettings } from '../../../runtime/settings/environment.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
-import { startProcess } from '../../../runtime/process/running-process.ts';
 import { AlertGenerator, LOAD_TEST_FILTERS } from '../../../testbed/load/alert-source.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { percentile } from '../../../testbed/report/statistics.ts';
 import { atMost } from '../../../testbed/report/thresholds.ts';
+import { startProgram } from '../../../testbed/stack/program.ts';
+import { openRedisStack, startOpenBroadcaster, fsyncOf } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
-import { openTemporaryRedis } from '../private-redis.ts';
-import { startBenchService } from '../bench-service-process.ts';
 import { readResidentBytes } from '../process-cost.ts';
 import { measureFanOut, type FanOutResult } from './alert-phase.ts';
 import { openSubscribers } from './subscriber-thread.ts';
@@ -57,54 +50,27 @@ async function measure(server: Server, source: AlertGenerator, stop: AbortSignal
   return { bytesPerSocket, burst, single };
 }
 
-async function runFanOut({ guard, folder, stop, progress, durable }: BenchContext): Promise<Report> {
+async function runFanOut(context: BenchContext): Promise<Report> {
+  const { guard, stop, progress } = context;
   const calibration = Calibration.measure();
-  const own = join(folder, 'fan-out');
-  await mkdir(own);
-  await using redis = await openTemporaryRedis(join(own, 'redis'), durable === true ? 'always' : 'everysec', guard);
-  const client = openRedis({ url: redis.url, name: 'bench', mode: 'offline-queue' }, createLogger('bench', 'silent'));
-  try {
-    const port = await findFreePort();
-    progress(`${SOCKETS} sockets on the broadcaster`);
-    let actual: Measurement;
-    {
-      await using broadcaster = await startBenchService({
-        name: 'broadcaster',
-        stores: { redisUrl: redis.url, databaseUrl: '' },
-        folder: own,
-        guard,
-        port,
-        settings: {
-          TELLTALE_BROADCASTER_MAX_PER_ADDRESS: String(SOCKETS),
-          TELLTALE_BROADCASTER_CONNECTS_PER_S: String(SOCKETS),
-        },
-      });
-      await broadcaster.untilReady();
-      const message = JSON.stringify({ type: 'subscribe', filters: LOAD_TEST_FILTERS });
-      actual = await measure({ port, pid: broadcaster.pid, message }, new AlertGenerator(client, 'fan-out'), stop);
-    }
-    progress(`${SOCKETS} sockets on a loop over ws`);
-    const wsPort = await findFreePort();
-    const running = await startProcess(
-      {
-        name: 'ws',
-        command: process.execPath,
-        args: [compiledProgramPath('measure/bench/fan-out/ws-server.js')],
-        env: { ...withoutTelltaleSettings(process.env), REDIS_URL: redis.url, PORT: String(wsPort) },
-        logPath: join(own, 'ws.log'),
-      },
-      guard,
-    );
-    try {
-      const server = { port: wsPort, pid: running.pid, message: undefined };
-      const baseline = await measure(server, new AlertGenerator(client, 'loop'), stop);
-      return report(actual, baseline, calibration);
-    } finally {
-      await running.stop(10_000);
-    }
-  } finally {
-    client.disconnect();
-  }
+  await using stack = await openRedisStack(context, { fsync: fsyncOf(context) });
+  progress(`${SOCKETS} sockets on the broadcaster`);
+  const broadcaster = await startOpenBroadcaster(stack, SOCKETS);
+  const message = JSON.stringify({ type: 'subscribe', filters: LOAD_TEST_FILTERS });
+  const server = { port: broadcaster.port, pid: broadcaster.pid, message };
+  const actual = await measure(server, new AlertGenerator(stack.redis, 'fan-out'), stop);
+  await broadcaster.stop();
+
+  progress(`${SOCKETS} sockets on a loop over ws`);
+  const port = await findFreePort();
+  const settings = { REDIS_URL: stack.urls.redisUrl, PORT: String(port) };
+  await using ws = await startProgram('measure/bench/fan-out/ws-server.js', [], { settings, guard });
+  const baseline = await measure(
+    { port, pid: ws.pid, message: undefined },
+    new AlertGenerator(stack.redis, 'loop'),
+    stop,
+  );
+  return report(actual, baseline, calibration);
 }
 
 function report(actual: Measurement, baseline: Measurement, calibration: Calibration): Report {

@@ -7,14 +7,9 @@ import { watchAlerts } from '../../../tests/support/gateway-site.ts';
 import { Registry } from '../../../tests/support/registry.ts';
 import { SHAKE_RECORDINGS } from '../../../tests/support/shake-stations.ts';
 import { mergeReports, type Report } from '../../../testbed/report/report.ts';
-import { startBenchApi } from '../bench-api-process.ts';
-import { startBenchService } from '../bench-service-process.ts';
+import { openBenchStack, startPipeline } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration } from '../calibration.ts';
-import { startBenchIngest } from '../load/bench-ingest-process.ts';
-import { waitForRegistryVersion } from '../load/until-projected.ts';
-import { connectBenchDatabase, createBenchDatabase, openBenchPostgres } from '../private-database.ts';
-import { openTemporaryRedis } from '../private-redis.ts';
 import { measureDetectionDelay } from './detection-delay.ts';
 import { measureFootprint } from './footprint.ts';
 import type { GatewayScenario, GatewayStage } from './gateway-stage.ts';
@@ -54,28 +49,18 @@ export const gatewayBench: Bench = {
 async function withStage(context: BenchContext, use: (stage: GatewayStage) => Promise<void>): Promise<void> {
   const { folder, guard, stop } = context;
   const calibration = Calibration.measure();
-  await using redis = await openTemporaryRedis(join(folder, 'redis'), 'always', guard);
-  await using cluster = await openBenchPostgres(context);
-  const urls = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'gateway') };
-  const database = connectBenchDatabase(urls.databaseUrl);
-  try {
-    const rulesPath = join(folder, 'rules.json');
-    await writeFile(rulesPath, JSON.stringify([SMOKE_RULE]));
-    const rules = [...readRules('deploy/rules/earthquake.json'), ...readRules(rulesPath)];
-    const version = await new Registry(database).applyRules(rules);
-    await using worker = await startBenchService({ name: 'worker', stores: urls, folder, guard });
-    await worker.untilReady();
-    await waitForRegistryVersion(redis.client, version, stop);
-    await using ingest = await startBenchIngest(redis.url, folder, guard);
-    await using api = await startBenchApi(urls, database, folder, guard);
-    using alerts = await watchAlerts(redis.url);
-    await use({
-      ...{ folder, guard, stop, calibration, redisUrl: redis.url, alerts: alerts.raised },
-      stores: { database, redis: redis.client },
-      consoleUrl: `http://127.0.0.1:${api.port}`,
-      ingestUrl: `http://127.0.0.1:${ingest.port}`,
-    });
-  } finally {
-    await database.end();
-  }
+  await using stack = await openBenchStack(context);
+  const { database, redis, urls } = stack;
+  const rulesPath = join(folder, 'rules.json');
+  await writeFile(rulesPath, JSON.stringify([SMOKE_RULE]));
+  const rules = [...readRules('deploy/rules/earthquake.json'), ...readRules(rulesPath)];
+  const { ingest } = await startPipeline(stack, await new Registry(database).applyRules(rules), stop);
+  const api = await stack.start('api');
+  using alerts = await watchAlerts(urls.redisUrl);
+  await use({
+    ...{ folder, guard, stop, calibration, redisUrl: urls.redisUrl, alerts: alerts.raised },
+    stores: { database, redis },
+    consoleUrl: api.url,
+    ingestUrl: ingest.url,
+  });
 }

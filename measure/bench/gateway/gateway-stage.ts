@@ -1,11 +1,10 @@
 import { join } from 'node:path';
-import { startMosquitto } from '../../../runtime/servers/start-mosquitto.ts';
-import { findFreePort } from '../../../runtime/process/free-port.ts';
 import type { OrphanProcessGuard } from '../../../runtime/process/guard.ts';
 import type { GatewayPlatform, RaisedAlert } from '../../../tests/support/gateway-site.ts';
 import { FRAMES_PER_S } from '../../../tests/support/shake-stations.ts';
 import { pace } from '../../../testbed/load/timing.ts';
 import type { Report } from '../../../testbed/report/report.ts';
+import { startBroker } from '../../../testbed/stack/broker.ts';
 import type { Calibration } from '../calibration.ts';
 import { readPeakResidentBytes } from '../process-cost.ts';
 
@@ -25,18 +24,7 @@ export type GatewayScenario = (stage: GatewayStage) => Promise<Report>;
 /** Peak resident memory since the process started. */
 export const readPeakMemoryMb = (pid: number): number => Math.round(readPeakResidentBytes(pid) / 1e6);
 
-export async function openBroker({ folder, guard }: GatewayStage, name: string) {
-  const options = { port: await findFreePort(), folder: join(folder, name) };
-  let broker = await startMosquitto(options, guard);
-  const stop = async () => {
-    await broker.process.stop(10_000);
-  };
-  const restart = async () => {
-    await stop();
-    broker = await startMosquitto(options, guard);
-  };
-  return { url: broker.url, restart, [Symbol.asyncDispose]: stop };
-}
+export const openBroker = ({ folder, guard }: GatewayStage, name: string) => startBroker(join(folder, name), { guard });
 
 /** Calls `send` in real time, when each frame's last sample has been measured. */
 export async function playFrames(

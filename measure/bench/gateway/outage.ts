@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { standBefore } from '../../../tests/support/cut-off-server.ts';
+import { standBefore } from '../../../testbed/stack/cut-off-server.ts';
 import { eventually } from '../../../tests/support/eventually.ts';
 import { GatewaySite, publish } from '../../../tests/support/gateway-site.ts';
 import type { Report } from '../../../testbed/report/report.ts';

@@ -1,20 +1,15 @@
-import { mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import type { Pool } from 'pg';
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { parseMetricName } from '../../../core/telemetry/reading.ts';
-import { createLogger } from '../../../platform/log/logger.ts';
-import { openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { ReadingsStore } from '../../../services/worker/persist/readings-store.ts';
 import { createBenchFleet } from '../../../testbed/load/bench-fleet.ts';
 import { registerFleet } from '../../../testbed/load/register-fleet.ts';
+import { openDatabase } from '../../../testbed/stack/clients.ts';
 import { runConcurrentRequests } from '../api/concurrent-requests.ts';
 import { seedReadingHistory, type SeededHistory } from '../api/seeded-history.ts';
+import { startBenchApi, type BenchApi } from '../bench-api.ts';
+import { openBenchStack, fsyncOf } from '../bench-stack.ts';
 import type { BenchContext } from '../bench.ts';
-import { findPostmasterPid } from '../load/find-postgres-server.ts';
-import { startBenchApi, type BenchApiProcess } from '../bench-api-process.ts';
-import { createBenchDatabase, openBenchPostgres } from '../private-database.ts';
-import { openTemporaryRedis } from '../private-redis.ts';
 import { readCpuMs, readProcessTreeCpuMs } from '../process-cost.ts';
 import type { ScalingCurve, CurvePoint } from './curve.ts';
 
@@ -32,55 +27,48 @@ const SPACING_MS = 2000;
 
 /** Measures the cost of reading one device-day and of storing a reading as the table grows. */
 export async function measureHistoryScaling(maxRows: number, context: BenchContext): Promise<readonly ScalingCurve[]> {
-  const { folder, guard, stop, progress, durable } = context;
-  const own = join(folder, 'history');
-  await mkdir(own);
-  await using redis = await openTemporaryRedis(join(own, 'redis'), durable === true ? 'always' : 'everysec', guard);
-  await using cluster = await openBenchPostgres({ guard, durable }, { autovacuum: 'off' });
-  const stores = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'history') };
-  const database = openPostgresPool(
-    { url: stores.databaseUrl, name: 'bench', maxConnections: 1, statementTimeoutMs: 600_000 },
-    createLogger('bench', 'silent'),
-  );
-  try {
-    const fleet = createBenchFleet(maxRows / MIN_ROWS);
-    await registerFleet(database, fleet, [], stop);
-    const devices = fleet.map(({ id }) => id);
-    await using api = await startBenchApi(stores, database, own, guard);
-    const reading: CurvePoint[] = [];
-    const storing: CurvePoint[] = [];
-    const failures: string[] = [];
-    for (let rows = MIN_ROWS, written = 0; rows <= maxRows; rows *= 10) {
-      progress(`${rows} stored readings`);
-      const known = devices.slice(0, rows / MIN_ROWS);
-      const history = await seedReadingHistory(database, known.slice(written), {
-        readings: READINGS_OF_DEVICE,
-        days: DAYS,
-      });
-      written = known.length;
-      // Flush pending writes so that they do not count towards the measurement.
-      await database.query('CHECKPOINT');
-      await readDays(api, known, { ...history, laterMs: 30_000 });
-      const server = await findPostmasterPid(database);
-      const beforeMs = readCpuMs(api.pid) + readProcessTreeCpuMs(server);
-      failures.push(...(await readDays(api, known, { ...history, laterMs: 0 })));
-      reading.push({ count: rows, cost: (readCpuMs(api.pid) + readProcessTreeCpuMs(server) - beforeMs) / QUERIES });
-      storing.push({ count: rows, cost: await storeAmong(database, known, { ...history, step: storing.length }) });
-      stop.throwIfAborted();
-    }
-    const common = { by: 'stored readings', problems: failures.slice(0, 1) };
-    return [
-      { name: 'day_of_history', costOf: 'reading a day of a device', unit: 'ms', points: reading, ...common },
-      { name: 'storing', costOf: 'storing a reading', unit: 'µs', points: storing, ...common },
-    ];
-  } finally {
-    await database.end();
+  const { stop, progress, durable } = context;
+  const postgres = { kind: 'postgres', durable, settings: { autovacuum: 'off' } } as const;
+  await using stack = await openBenchStack(context, { fsync: fsyncOf(context), database: postgres });
+  await using database = openDatabase(stack.urls.databaseUrl, { statementTimeoutMs: 600_000 });
+  const server = stack.pidOf('postgres');
+  const fleet = createBenchFleet(maxRows / MIN_ROWS);
+  await registerFleet(database, fleet, [], stop);
+  const devices = fleet.map(({ id }) => id);
+  const api = await startBenchApi(stack);
+  const reading: CurvePoint[] = [];
+  const storing: CurvePoint[] = [];
+  const failures: string[] = [];
+  for (let rows = MIN_ROWS, written = 0; rows <= maxRows; rows *= 10) {
+    progress(`${rows} stored readings`);
+    const known = devices.slice(0, rows / MIN_ROWS);
+    const history = await seedReadingHistory(database, known.slice(written), {
+      readings: READINGS_OF_DEVICE,
+      days: DAYS,
+    });
+    written = known.length;
+    // Flush pending writes so that they do not count towards the measurement.
+    await database.query('CHECKPOINT');
+    await readDays(api, known, { ...history, laterMs: 30_000 });
+    const beforeMs = readCpuMs(api.pid) + readProcessTreeCpuMs(server);
+    failures.push(...(await readDays(api, known, { ...history, laterMs: 0 })));
+    reading.push({ count: rows, cost: (readCpuMs(api.pid) + readProcessTreeCpuMs(server) - beforeMs) / QUERIES });
+    storing.push({
+      count: rows,
+      cost: await storeAmong(database, server, known, { ...history, step: storing.length }),
+    });
+    stop.throwIfAborted();
   }
+  const common = { by: 'stored readings', problems: failures.slice(0, 1) };
+  return [
+    { name: 'day_of_history', costOf: 'reading a day of a device', unit: 'ms', points: reading, ...common },
+    { name: 'storing', costOf: 'storing a reading', unit: 'µs', points: storing, ...common },
+  ];
 }
 
 /** Returns the failed requests. */
 async function readDays(
-  api: BenchApiProcess,
+  api: BenchApi,
   devices: readonly string[],
   { fromMs, laterMs }: SeededHistory & { readonly laterMs: number },
 ): Promise<readonly string[]> {
@@ -100,11 +88,11 @@ async function readDays(
  */
 async function storeAmong(
   database: Pool,
+  server: number,
   devices: readonly string[],
   { toMs, step }: SeededHistory & { readonly step: number },
 ): Promise<number> {
   const store = new ReadingsStore(database, 1);
-  const server = await findPostmasterPid(database);
   const packs = Array.from({ length: BATCHES * PACKS_OF_BATCH }, (_, index) =>
     // The offset by `step` keeps timestamps unique across steps.
     packOf(devices[index % devices.length] ?? '', toMs - DAY_MS + index * READINGS_OF_PACK * SPACING_MS + step + 1),

@@ -1,28 +1,25 @@
-import { mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Pool } from 'pg';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
-import { createLogger } from '../../../platform/log/logger.ts';
-import { openRedis } from '../../../platform/redis/open-redis.ts';
-import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { AlertGenerator, LOAD_TEST_FILTERS } from '../../../testbed/load/alert-source.ts';
 import { BENCH_METRIC, BENCH_UNIT, createBenchFleet, createBenchRule } from '../../../testbed/load/bench-fleet.ts';
 import { registerFleet } from '../../../testbed/load/register-fleet.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { mapValues, median, sum } from '../../../testbed/report/statistics.ts';
 import { atMost } from '../../../testbed/report/thresholds.ts';
+import {
+  openBenchStack,
+  openRedisStack,
+  startPipeline,
+  startOpenBroadcaster,
+  waitForRegistryVersion,
+  loadBenchIngestConfig,
+  fsyncOf,
+} from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { measureFanOut, type FanOutPlan } from '../fan-out/alert-phase.ts';
-import { findPostmasterPid } from '../load/find-postgres-server.ts';
-import { loadBenchIngestConfig, startBenchIngest } from '../load/bench-ingest-process.ts';
-import { waitForRegistryVersion } from '../load/until-projected.ts';
-import { createBenchDatabase, openBenchPostgres, connectBenchDatabase } from '../private-database.ts';
-import { openTemporaryRedis } from '../private-redis.ts';
-import { startBenchService } from '../bench-service-process.ts';
 import { measureRuleEvaluation } from '../rules/measure-rules.ts';
 import { FleetLoadRunner } from '../unit-cost/fleet-load-runner.ts';
-import { readRedisInfoField } from '../unit-cost/stored-bytes.ts';
 import { formatCpuCost } from '../cost-by-part.ts';
 import { openSubscribers } from '../fan-out/subscriber-thread.ts';
 import { costGrowthFactor, type ScalingCurve, type CurvePoint } from './curve.ts';
@@ -39,53 +36,29 @@ const PLANS: readonly FanOutPlan[] = [
 const MAX_SOCKETS = Math.max(...PLANS.map(({ sockets }) => sockets));
 const SETTLE_MS = 1000;
 
-async function measureSubscriberScaling({
-  folder,
-  guard,
-  stop,
-  progress,
-  durable,
-}: BenchContext): Promise<ScalingCurve> {
-  const own = join(folder, 'subscribers');
-  await mkdir(own);
-  await using redis = await openTemporaryRedis(join(own, 'redis'), durable === true ? 'always' : 'everysec', guard);
-  const client = openRedis({ url: redis.url, name: 'bench', mode: 'offline-queue' }, createLogger('bench', 'silent'));
-  try {
-    const port = await findFreePort();
-    await using broadcaster = await startBenchService({
-      name: 'broadcaster',
-      stores: { redisUrl: redis.url, databaseUrl: '' },
-      folder: own,
-      guard,
-      port,
-      settings: {
-        TELLTALE_BROADCASTER_MAX_PER_ADDRESS: String(MAX_SOCKETS),
-        TELLTALE_BROADCASTER_CONNECTS_PER_S: String(MAX_SOCKETS),
-      },
-    });
-    await broadcaster.untilReady();
-    const source = new AlertGenerator(client, 'growth');
-    const message = JSON.stringify({ type: 'subscribe', filters: LOAD_TEST_FILTERS });
-    const points: CurvePoint[] = [];
-    const problems: string[] = [];
-    for (const plan of PLANS) {
-      const { sockets } = plan;
-      progress(`${sockets} subscribers`);
-      await using subscribers = await openSubscribers({ port, sockets, message });
-      await delay(SETTLE_MS, undefined, { signal: stop });
-      // Warm-up.
-      await measureFanOut(subscribers, broadcaster.pid, source, { ...plan, groups: Math.ceil(plan.groups / 10) }, stop);
-      const { cpuUs, delivered, expected } = await measureFanOut(subscribers, broadcaster.pid, source, plan, stop);
-      points.push({ count: sockets, cost: cpuUs });
-      if (delivered !== expected) problems.push(`${delivered} alerts were delivered of ${expected}`);
-    }
-    return {
-      ...{ name: 'subscribers', costOf: 'sending an alert', by: 'subscribers', unit: 'µs' },
-      ...{ points, problems },
-    };
-  } finally {
-    client.disconnect();
+async function measureSubscriberScaling(context: BenchContext): Promise<ScalingCurve> {
+  const { stop, progress } = context;
+  await using stack = await openRedisStack(context, { fsync: fsyncOf(context) });
+  const broadcaster = await startOpenBroadcaster(stack, MAX_SOCKETS);
+  const source = new AlertGenerator(stack.redis, 'growth');
+  const message = JSON.stringify({ type: 'subscribe', filters: LOAD_TEST_FILTERS });
+  const points: CurvePoint[] = [];
+  const problems: string[] = [];
+  for (const plan of PLANS) {
+    const { sockets } = plan;
+    progress(`${sockets} subscribers`);
+    await using subscribers = await openSubscribers({ port: broadcaster.port, sockets, message });
+    await delay(SETTLE_MS, undefined, { signal: stop });
+    // Warm-up.
+    await measureFanOut(subscribers, broadcaster.pid, source, { ...plan, groups: Math.ceil(plan.groups / 10) }, stop);
+    const { cpuUs, delivered, expected } = await measureFanOut(subscribers, broadcaster.pid, source, plan, stop);
+    points.push({ count: sockets, cost: cpuUs });
+    if (delivered !== expected) problems.push(`${delivered} alerts were delivered of ${expected}`);
   }
+  return {
+    ...{ name: 'subscribers', costOf: 'sending an alert', by: 'subscribers', unit: 'µs' },
+    ...{ points, problems },
+  };
 }
 
 /**
@@ -106,51 +79,35 @@ const FIRST = { readings: 1, spacingMs: 60_000, perS: 3000, ageS: 3 * 3600 } as 
 const WARM_UP_MESSAGES = 10_000;
 
 /** Measures CPU time per message, from ingest to storage and rule evaluation, for growing fleet sizes. */
-async function measureDeviceScaling({ folder, guard, stop, progress, durable }: BenchContext): Promise<ScalingCurve> {
-  const own = join(folder, 'devices');
-  await mkdir(own);
-  await using redis = await openTemporaryRedis(join(own, 'redis'), 'always', guard);
-  await using cluster = await openBenchPostgres({ guard, durable });
-  const stores = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'devices') };
-  const database = connectBenchDatabase(stores.databaseUrl);
-  try {
-    const all = createBenchFleet(MAX_DEVICES);
-    await using worker = await startBenchService({ name: 'worker', stores, folder: own, guard });
-    await worker.untilReady();
-    await using ingest = await startBenchIngest(redis.url, own, guard);
-    const pids = {
-      ingest: ingest.pid,
-      redis: await readRedisInfoField(redis.client, 'process_id'),
-      worker: worker.pid,
-      postgres: await findPostmasterPid(database),
-    };
-    const { shardCount: shards } = loadBenchIngestConfig();
-    const rounds = new FleetLoadRunner({ ingest, worker, pids, shards, stop });
-    const points: CurvePoint[] = [];
-    let known = 0;
-    for (const { count, perS, messages } of FLEETS) {
-      progress(`${count} devices`);
-      const added = all.slice(known, count);
-      await waitForRegistryVersion(redis.client, await register(database, added, stop), stop);
-      await rounds.measureEndToEnd({
-        ...FIRST,
-        devices: added,
-        packs: known === 0 ? WARM_UP_MESSAGES / added.length : 1,
-      });
-      known = count;
-      await rounds.measureIdle();
-      const every = Math.ceil(added.length / messages);
-      const devices = added.filter((_, index) => index % every === 0);
-      const packs = Math.floor(messages / devices.length);
-      const { usPerPack } = await rounds.measureEndToEnd({ ...MINUTE, devices, packs, perS });
-      progress(formatCpuCost(mapValues(usPerPack, Math.round)));
-      points.push({ count, cost: sum(Object.values(usPerPack)) });
-    }
-    const common = { name: 'devices', costOf: 'a message of ten readings', by: 'devices', unit: 'µs' } as const;
-    return { ...common, points, problems: rounds.problems };
-  } finally {
-    await database.end();
+async function measureDeviceScaling(context: BenchContext): Promise<ScalingCurve> {
+  const { stop, progress } = context;
+  await using stack = await openBenchStack(context);
+  const all = createBenchFleet(MAX_DEVICES);
+  const pipeline = await startPipeline(stack, '0', stop);
+  const { shardCount: shards } = loadBenchIngestConfig();
+  const rounds = new FleetLoadRunner({ ...pipeline, shards, stop });
+  const points: CurvePoint[] = [];
+  let known = 0;
+  for (const { count, perS, messages } of FLEETS) {
+    progress(`${count} devices`);
+    const added = all.slice(known, count);
+    await waitForRegistryVersion(stack.redis, await register(stack.database, added, stop), stop);
+    await rounds.measureEndToEnd({
+      ...FIRST,
+      devices: added,
+      packs: known === 0 ? WARM_UP_MESSAGES / added.length : 1,
+    });
+    known = count;
+    await rounds.measureIdle();
+    const every = Math.ceil(added.length / messages);
+    const devices = added.filter((_, index) => index % every === 0);
+    const packs = Math.floor(messages / devices.length);
+    const { usPerPack } = await rounds.measureEndToEnd({ ...MINUTE, devices, packs, perS });
+    progress(formatCpuCost(mapValues(usPerPack, Math.round)));
+    points.push({ count, cost: sum(Object.values(usPerPack)) });
   }
+  const common = { name: 'devices', costOf: 'a message of ten readings', by: 'devices', unit: 'µs' } as const;
+  return { ...common, points, problems: rounds.problems };
 }
 
 async function register(database: Pool, devices: readonly FleetDevice[], stop: AbortSignal): Promise<string> {
@@ -188,14 +145,11 @@ const MAX_ROWS = 10_000_000;
 const MAX_COST_RATIO = 1.5;
 
 async function runGrowthBench(context: BenchContext): Promise<Report> {
-  const folder = join(context.folder, 'growth');
-  await mkdir(folder);
-  const own = { ...context, folder };
   const curves: readonly ScalingCurve[] = [
-    measureRuleScaling(own),
-    await measureSubscriberScaling(own),
-    ...(await measureHistoryScaling(context.rows ?? MAX_ROWS, own)),
-    await measureDeviceScaling(own),
+    measureRuleScaling(context),
+    await measureSubscriberScaling(context),
+    ...(await measureHistoryScaling(context.rows ?? MAX_ROWS, context)),
+    await measureDeviceScaling(context),
   ];
   writeGrowthDocs(curves);
   return {

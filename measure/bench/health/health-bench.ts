@@ -1,18 +1,14 @@
-import { mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import type { Pool } from 'pg';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { HealthMonitor } from '../../../control/system/health/monitor.ts';
 import { toHealthResponse } from '../../../control/system/health/present.ts';
-import { closePostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { HEALTH_CHECK_INTERVAL_MS } from '../../../services/notifier/service.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { sum } from '../../../testbed/report/statistics.ts';
+import { openBenchStack, fsyncOf } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
-import { createBenchDatabase, openBenchPostgres, connectBenchDatabase } from '../private-database.ts';
-import { openTemporaryRedis } from '../private-redis.ts';
 import { readCpuMs } from '../process-cost.ts';
 import { seedLargeInstallation, DEVICE_COUNT, seedRuntimeState, RULE_COUNT } from './large-installation.ts';
 
@@ -37,64 +33,51 @@ async function readCostMs({ database, redis }: Stores): Promise<number> {
 
 async function runHealthBench(context: BenchContext): Promise<Report> {
   const calibration = Calibration.measure();
-  const folder = join(context.folder, 'redis');
-  await mkdir(folder);
-  await using server = await openTemporaryRedis(
-    folder,
-    context.durable === true ? 'always' : 'everysec',
-    context.guard,
-  );
-  await using cluster = await openBenchPostgres(context);
-  const url = await createBenchDatabase(cluster, 'health');
-  const database = connectBenchDatabase(url);
-  const stores = { database, redis: server.client };
-  try {
-    await seedLargeInstallation(stores);
-    const monitor = new HealthMonitor(stores);
-    let working = 0;
-    const measure = async (checks: number, isChanging: boolean): Promise<number> => {
-      let costMs = 0;
-      for (let check = 0; check < checks; check += 1) {
-        context.stop.throwIfAborted();
-        await seedRuntimeState(stores.redis);
-        if (isChanging) await stores.redis.incr(redisKeys.registryVersion);
-        const beforeMs = await readCostMs(stores);
-        const { rules } = toHealthResponse(await monitor.invalidate().report(), 'en');
-        costMs += (await readCostMs(stores)) - beforeMs;
-        working = rules.filter((rule) => rule.can_fire === 'yes' && rule.notifies === 'yes').length;
-      }
-      return Math.round(costMs / checks);
-    };
-    const [firstMs, steadyMs, changedMs] = [
-      await measure(1, false),
-      await measure(CHECKS, false),
-      await measure(CHECKS, true),
-    ];
-    const percent = (100 * steadyMs) / HEALTH_CHECK_INTERVAL_MS;
-    return {
-      fields: {
-        devices: DEVICE_COUNT,
-        rules: RULE_COUNT,
-        first_ms: firstMs,
-        check_ms: steadyMs,
-        after_change_ms: changedMs,
-        percent,
-        check_signatures: calibration.toSignatures(steadyMs),
-        ...calibration.fields,
-      },
-      lines: [
-        `${DEVICE_COUNT} devices, ${RULE_COUNT} rules: a check costs ${steadyMs} ms of CPU time, ${percent.toFixed(2)} % of a core (target ${calibration.formatLimit(MAX_CHECK_SIGNATURES)})`,
-        `after a change of the registry ${changedMs} ms; the first check ${firstMs} ms`,
-      ],
-      problems: [
-        ...calibration.check('the CPU time of a check', steadyMs, MAX_CHECK_SIGNATURES),
-        // One rule only emits triggers.
-        ...(working === RULE_COUNT - 1 ? [] : [`only ${working} rules were found to work`]),
-      ],
-    };
-  } finally {
-    await closePostgresPool(database);
-  }
+  await using stack = await openBenchStack(context, { fsync: fsyncOf(context) });
+  const stores = { database: stack.database, redis: stack.redis };
+  await seedLargeInstallation(stores);
+  const monitor = new HealthMonitor(stores);
+  let working = 0;
+  const measure = async (checks: number, isChanging: boolean): Promise<number> => {
+    let costMs = 0;
+    for (let check = 0; check < checks; check += 1) {
+      context.stop.throwIfAborted();
+      await seedRuntimeState(stores.redis);
+      if (isChanging) await stores.redis.incr(redisKeys.registryVersion);
+      const beforeMs = await readCostMs(stores);
+      const { rules } = toHealthResponse(await monitor.invalidate().report(), 'en');
+      costMs += (await readCostMs(stores)) - beforeMs;
+      working = rules.filter((rule) => rule.can_fire === 'yes' && rule.notifies === 'yes').length;
+    }
+    return Math.round(costMs / checks);
+  };
+  const [firstMs, steadyMs, changedMs] = [
+    await measure(1, false),
+    await measure(CHECKS, false),
+    await measure(CHECKS, true),
+  ];
+  const percent = (100 * steadyMs) / HEALTH_CHECK_INTERVAL_MS;
+  return {
+    fields: {
+      devices: DEVICE_COUNT,
+      rules: RULE_COUNT,
+      first_ms: firstMs,
+      check_ms: steadyMs,
+      after_change_ms: changedMs,
+      percent,
+      check_signatures: calibration.toSignatures(steadyMs),
+      ...calibration.fields,
+    },
+    lines: [
+      `${DEVICE_COUNT} devices, ${RULE_COUNT} rules: a check costs ${steadyMs} ms of CPU time, ${percent.toFixed(2)} % of a core (target ${calibration.formatLimit(MAX_CHECK_SIGNATURES)})`,
+      `after a change of the registry ${changedMs} ms; the first check ${firstMs} ms`,
+    ],
+    problems: [
+      ...calibration.check('the CPU time of a check', steadyMs, MAX_CHECK_SIGNATURES),
+      // One rule only emits triggers.
+      ...(working === RULE_COUNT - 1 ? [] : [`only ${working} rules were found to work`]),
+    ],
+  };
 }
 
 export const healthBench: Bench = {

@@ -1,15 +1,13 @@
-import { mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
+import type { FsyncPolicy } from '../../../runtime/servers/start-redis.ts';
 import { runClosedLoop } from '../../../testbed/load/closed-loop.ts';
 import { overHttp } from '../../../testbed/load/http-connection.ts';
 import { countStreamEntries, initShardStreams, writeFleetProjection } from '../../../testbed/load/prepare-log.ts';
 import { createSignedRequests } from '../../../testbed/load/sign-requests.ts';
 import { Counts, Latencies, mapValues, median } from '../../../testbed/report/statistics.ts';
+import type { Stack } from '../../../testbed/stack/stack.ts';
+import { openRedisStack } from '../bench-stack.ts';
 import type { BenchContext } from '../bench.ts';
-import { openTemporaryRedis, type AppendFsyncPolicy, type TemporaryRedis } from '../private-redis.ts';
-import { startBenchIngest, type BenchIngestProcess } from '../load/bench-ingest-process.ts';
-import { readRedisInfoField } from '../unit-cost/stored-bytes.ts';
 import { readIngestCpuMs, startCpuMeter } from '../cost-by-part.ts';
 
 export interface IngestLoadOptions {
@@ -46,8 +44,7 @@ export interface IngestMeasurement {
 export class IngestUnderTest implements AsyncDisposable {
   readonly #plan: IngestLoadOptions;
   readonly #stop: AbortSignal;
-  readonly #redis: TemporaryRedis;
-  readonly #ingest: BenchIngestProcess;
+  readonly #stack: Stack;
   readonly #latencies = new Latencies();
   readonly #failures = new Counts<string>();
   readonly #windowsPerS: number[] = [];
@@ -56,35 +53,22 @@ export class IngestUnderTest implements AsyncDisposable {
   #accepted = 0;
   #measuredMs = 0;
 
-  private constructor(
-    plan: IngestLoadOptions,
-    stop: AbortSignal,
-    redis: TemporaryRedis,
-    redisPid: number,
-    ingest: BenchIngestProcess,
-  ) {
+  private constructor(plan: IngestLoadOptions, stop: AbortSignal, stack: Stack) {
     this.#plan = plan;
     this.#stop = stop;
-    this.#redis = redis;
-    this.#ingest = ingest;
-    this.#pids = { ingest: ingest.pid, redis: redisPid };
+    this.#stack = stack;
+    this.#pids = { ingest: stack.pidOf('ingest'), redis: stack.pidOf('redis') };
   }
 
-  static async open(
-    fsync: AppendFsyncPolicy,
-    plan: IngestLoadOptions,
-    { folder, guard, stop }: BenchContext,
-  ): Promise<IngestUnderTest> {
-    const own = join(folder, fsync);
-    await mkdir(own);
-    const redis = await openTemporaryRedis(join(own, 'redis'), fsync, guard);
+  static async open(fsync: FsyncPolicy, plan: IngestLoadOptions, context: BenchContext): Promise<IngestUnderTest> {
+    const stack = await openRedisStack(context, { fsync });
     try {
-      await initShardStreams(redis.client, plan.shardCount);
-      await writeFleetProjection(redis.client, plan.devices);
-      const redisPid = await readRedisInfoField(redis.client, 'process_id');
-      return new IngestUnderTest(plan, stop, redis, redisPid, await startBenchIngest(redis.url, own, guard));
+      await initShardStreams(stack.redis, plan.shardCount);
+      await writeFleetProjection(stack.redis, plan.devices);
+      await stack.start('ingest');
+      return new IngestUnderTest(plan, context.stop, stack);
     } catch (error) {
-      await redis[Symbol.asyncDispose]();
+      await stack[Symbol.asyncDispose]();
       throw error;
     }
   }
@@ -93,11 +77,11 @@ export class IngestUnderTest implements AsyncDisposable {
   sign({ warmUpMs, windowMs, maxPerS }: LoadWindow): Promise<Buffer[][]> {
     const { devices, connections } = this.#plan;
     const requests = (maxPerS * (warmUpMs + windowMs)) / 1000;
-    return createSignedRequests(devices, { connections, requests, port: this.#ingest.port, stop: this.#stop });
+    return createSignedRequests(devices, { connections, requests, port: this.#stack.ports.ingest, stop: this.#stop });
   }
 
   async load(requests: readonly (readonly Buffer[])[], { warmUpMs, windowMs }: LoadWindow): Promise<void> {
-    const [connect, stop] = [overHttp(this.#ingest.port), this.#stop];
+    const [connect, stop] = [overHttp(this.#stack.ports.ingest), this.#stop];
     const costOf = startCpuMeter(() => readIngestCpuMs(this.#pids));
     const result = await runClosedLoop({ connect, requests, warmUpMs, windowMs, stop });
     this.#costs.push(costOf(result.accepted));
@@ -111,7 +95,7 @@ export class IngestUnderTest implements AsyncDisposable {
   async measurement(): Promise<IngestMeasurement> {
     return {
       accepted: this.#accepted,
-      entries: await countStreamEntries(this.#redis.client, this.#plan.shardCount),
+      entries: await countStreamEntries(this.#stack.redis, this.#plan.shardCount),
       acceptedPerS: (this.#latencies.count * 1000) / this.#measuredMs,
       windowsPerS: this.#windowsPerS,
       p50Ms: this.#latencies.percentileMs(50),
@@ -123,7 +107,6 @@ export class IngestUnderTest implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#ingest[Symbol.asyncDispose]();
-    await this.#redis[Symbol.asyncDispose]();
+    await this.#stack[Symbol.asyncDispose]();
   }
 }

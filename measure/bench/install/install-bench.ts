@@ -9,12 +9,11 @@ import { AlertClient } from '../../../clients/js/src/index.ts';
 import { startProcess } from '../../../runtime/process/running-process.ts';
 import { waitUntilReady } from '../../../runtime/process/wait-until-ready.ts';
 import { outsideEnvironment } from '../../../tests/support/outside-environment.ts';
-import { findPlatformPorts } from '../../../tests/support/platform-ports.ts';
 import type { Report } from '../../../testbed/report/report.ts';
+import { findPlatformPorts, waitForSignInLink } from '../../../testbed/stack/local-run.ts';
 import { MockNotificationServers } from '../../stress/worst-day/receivers.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 
-const READY_WITHIN_MS = 120_000;
 /** Includes the demo's second earthquake, in case the route is added too late for the first. */
 const WARNED_WITHIN_MS = 240_000;
 const STOP_DEADLINE_MS = 60_000;
@@ -51,7 +50,7 @@ async function installAndWarn(source: string, folder: string, { guard, stop }: B
   const url = `ws://127.0.0.1:${ports['TELLTALE_BROADCASTER_PORT']}/ws/alerts`;
   let subscriber: AlertClient | undefined;
   try {
-    await until(() => platform.lastLines(200).some((line) => line.includes('Telltale is ready')), READY_WITHIN_MS);
+    await waitForSignInLink(platform);
     const readyS = secondsSince(startingMs);
     const streamed = new Set<string>();
     subscriber = new AlertClient({ url, WebSocket, filters: [{ status: ['Exercise'], kinds: ['quorum'] }] });

@@ -1,6 +1,4 @@
 import { randomBytes } from 'node:crypto';
-import { mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import { createApiKey } from '../../../core/identity/api-key.ts';
 import { localAddressOf } from '../../../firmware-sim/transport/local-address.ts';
 import { createBenchFleet } from '../../../testbed/load/bench-fleet.ts';
@@ -12,12 +10,10 @@ import { createSignedRequests } from '../../../testbed/load/sign-requests.ts';
 import { startThread } from '../../../testbed/load/thread.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { atLeast } from '../../../testbed/report/thresholds.ts';
+import { openRedisStack, loadBenchIngestConfig, readLongestFsyncMs } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
-import { loadBenchIngestConfig, startBenchIngest } from '../load/bench-ingest-process.ts';
-import { openTemporaryRedis } from '../private-redis.ts';
 import { readCpuMs, readMachineCpuMs } from '../process-cost.ts';
-import { readRedisInfoField } from '../unit-cost/stored-bytes.ts';
 import type { FloodCommands, FloodSender } from './flood-thread.ts';
 
 const DEVICES = 1000;
@@ -46,17 +42,16 @@ function createFloodSender(valid: Buffer, index: number): FloodSender {
   };
 }
 
-async function runLimitsBench({ guard, folder, stop, progress }: BenchContext): Promise<Report> {
+async function runLimitsBench(context: BenchContext): Promise<Report> {
+  const { stop, progress } = context;
   const calibration = Calibration.measure();
   const config = loadBenchIngestConfig();
   const [compromised, ...devices] = createBenchFleet(DEVICES + 1);
   if (compromised === undefined) throw new Error('a fleet without a device');
-  const own = join(folder, 'limits');
-  await mkdir(own);
-  await using redis = await openTemporaryRedis(join(own, 'redis'), 'always', guard);
-  await initShardStreams(redis.client, config.shardCount);
-  await writeFleetProjection(redis.client, [compromised, ...devices]);
-  await using ingest = await startBenchIngest(redis.url, own, guard);
+  await using stack = await openRedisStack(context);
+  await initShardStreams(stack.redis, config.shardCount);
+  await writeFleetProjection(stack.redis, [compromised, ...devices]);
+  const ingest = await stack.start('ingest');
   const { port } = ingest;
   const connect = overHttp(port);
   const sign = (requests: number) => createSignedRequests(devices, { connections: CONNECTIONS, requests, port, stop });
@@ -73,7 +68,7 @@ async function runLimitsBench({ guard, folder, stop, progress }: BenchContext): 
   const requests = await sign(perS * DURATION_S);
   const supply = { connections: 1, requests: FLOOD_CONNECTIONS, port, stop };
   const [valid = []] = await createSignedRequests([compromised], supply);
-  const pids = [ingest.pid, await readRedisInfoField(redis.client, 'process_id'), process.pid];
+  const pids = [ingest.pid, stack.pidOf('redis'), process.pid];
   const readCpu = (): number[] => [readMachineCpuMs(), ...pids.map(readCpuMs)];
   const senders = valid.map(createFloodSender);
   await using flood = await startThread<FloodCommands>('flood-thread', import.meta.url, { port, senders });
@@ -86,7 +81,7 @@ async function runLimitsBench({ guard, folder, stop, progress }: BenchContext): 
   const flooded = await flood.call('stop');
 
   const elsewhere = Math.max(0, machine - ingestCores - redisCores - generatorCores);
-  const longestFsyncMs = await redis.longestFsyncMs();
+  const longestFsyncMs = await readLongestFsyncMs(stack.redis);
   const [share, p99Ms] = [load.accepted / load.due, load.sinceDue.percentileMs(99)];
   const statuses = [...flooded.statuses].map(([status, count]) => `${status}: ${count}`).join(', ');
   return {

@@ -1,11 +1,7 @@
-import { mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import { mqttTopics } from '../../../contracts/protocol/mqtt-topics.ts';
 import { firstNonceAfterBoot } from '../../../core/identity/nonce.ts';
 import { JwsSigner } from '../../../firmware-sim/envelope/jws-signer.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
-import { findFreePort } from '../../../runtime/process/free-port.ts';
-import { startMosquitto } from '../../../runtime/servers/start-mosquitto.ts';
 import { createBenchFleet, createBenchPack } from '../../../testbed/load/bench-fleet.ts';
 import { INGEST_WARM_UP_MS, runClosedLoop, type ClosedLoopOptions } from '../../../testbed/load/closed-loop.ts';
 import { overHttp } from '../../../testbed/load/http-connection.ts';
@@ -19,11 +15,9 @@ import {
 } from '../../../testbed/load/sign-requests.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { atLeast } from '../../../testbed/report/thresholds.ts';
+import { openRedisStack, loadBenchIngestConfig } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
-import { loadBenchIngestConfig, startBenchIngest } from '../load/bench-ingest-process.ts';
-import { openTemporaryRedis } from '../private-redis.ts';
 import { readCpuMs } from '../process-cost.ts';
-import { readRedisInfoField } from '../unit-cost/stored-bytes.ts';
 import {
   formatCpuCost,
   readIngestCpuMs,
@@ -42,7 +36,6 @@ const WINDOW_MS = 8000;
 const MAX_PER_S = { http: 15_000, mqtt: 7000 } as const;
 /** Equals 3,000 messages a second on the reference machine, where 4,000 are 0.53 of HTTP. */
 const MIN_RATIO_TO_HTTP = 0.4;
-const STOP_DEADLINE_MS = 5000;
 
 function signForMqtt(devices: readonly FleetDevice[], supply: SupplyOptions): Promise<Buffer[][]> {
   const createdS = Math.floor(Date.now() / 1000);
@@ -57,23 +50,16 @@ function signForMqtt(devices: readonly FleetDevice[], supply: SupplyOptions): Pr
   });
 }
 
-async function runMqttBench({ guard, folder, stop, progress }: BenchContext): Promise<Report> {
+async function runMqttBench(context: BenchContext): Promise<Report> {
+  const { stop, progress } = context;
   const config = loadBenchIngestConfig();
   const devices = createBenchFleet(DEVICES);
-  const own = join(folder, 'mqtt');
-  await mkdir(own);
-  await using redis = await openTemporaryRedis(join(own, 'redis'), 'always', guard);
-  await initShardStreams(redis.client, config.shardCount);
-  await writeFleetProjection(redis.client, devices);
-  const broker = await startMosquitto({ port: await findFreePort(), folder: join(own, 'mosquitto') }, guard);
-  await using _broker = {
-    [Symbol.asyncDispose]: async () => {
-      await broker.process.stop(STOP_DEADLINE_MS);
-    },
-  };
-  await using ingest = await startBenchIngest(redis.url, own, guard, { mqttUrl: broker.url });
+  await using stack = await openRedisStack(context, { broker: true });
+  await initShardStreams(stack.redis, config.shardCount);
+  await writeFleetProjection(stack.redis, devices);
+  const ingest = await stack.start('ingest');
   const seconds = (INGEST_WARM_UP_MS + WINDOW_MS) / 1000;
-  const pids = { ingest: ingest.pid, redis: await readRedisInfoField(redis.client, 'process_id') };
+  const pids = { ingest: ingest.pid, redis: stack.pidOf('redis') };
 
   // The requests are not kept, so that those for HTTP can be garbage-collected before the MQTT packs are signed.
   const measure = async (
@@ -91,15 +77,15 @@ async function runMqttBench({ guard, folder, stop, progress }: BenchContext): Pr
   const http = await createSignedRequests(devices, supply).then((requests) =>
     measure('HTTP', { connect: overHttp(ingest.port), requests }, () => readIngestCpuMs(pids)),
   );
-  const entriesOfHttp = await countStreamEntries(redis.client, config.shardCount);
+  const entriesOfHttp = await countStreamEntries(stack.redis, config.shardCount);
 
   progress('signing packs for MQTT');
   const requests = await signForMqtt(devices, { connections: CLIENTS, requests: MAX_PER_S.mqtt * seconds, stop });
   const idsOf = (client: number) => devicesOfConnection(devices, client, CLIENTS).map(({ id }) => id);
-  const readMs = () => ({ ...readIngestCpuMs(pids), broker: readCpuMs(broker.process.pid) });
-  const connect = overMqtt(broker.url, idsOf, MAX_IN_FLIGHT);
+  const readMs = () => ({ ...readIngestCpuMs(pids), broker: readCpuMs(stack.pidOf('mosquitto')) });
+  const connect = overMqtt(stack.urls.mqttUrl, idsOf, MAX_IN_FLIGHT);
   const mqtt = await measure('MQTT', { connect, requests, mayRunOut: true }, readMs);
-  const entries = (await countStreamEntries(redis.client, config.shardCount)) - entriesOfHttp;
+  const entries = (await countStreamEntries(stack.redis, config.shardCount)) - entriesOfHttp;
 
   const ratio = mqtt.acceptedPerS / http.acceptedPerS;
   return {

@@ -1,5 +1,3 @@
-import { mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import { poll } from '../../../testbed/load/timing.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import type { Bench, BenchContext } from '../bench.ts';
@@ -22,15 +20,13 @@ const POLL_INTERVAL_MS = 500;
 
 async function runPathBench(context: BenchContext): Promise<Report> {
   const { progress, stop } = context;
-  const folder = join(context.folder, 'path');
-  await mkdir(folder);
   const sensors = placeSensors(MAX_NETWORKS);
   progress(`${sensors.length} accelerometers of 31 samples a second; registering them`);
-  const measured = await withEndToEndStack(sensors, { ...context, folder }, async (platform) => {
+  const measured = await withEndToEndStack(sensors, context, async (platform) => {
     const { redis, ingestPort, times } = platform;
     const load = new SensorLoad(ingestPort, sensors);
-    const lags = new LagMonitor(redis.client);
-    using alerts = await AlertLatencyMonitor.open(redis.url);
+    const lags = new LagMonitor(redis);
+    using alerts = await AlertLatencyMonitor.open(platform.redisUrl);
     const ended = new AbortController();
     const running = Promise.all([load.run(ended.signal), lags.run(ended.signal)]);
     try {
@@ -45,7 +41,7 @@ async function runPathBench(context: BenchContext): Promise<Report> {
     }
   });
   progress('the same load against the naive baseline');
-  return buildEndToEndReport({ ...measured, obviousPerS: await measureNaiveBaseline(sensors, { ...context, folder }) });
+  return buildEndToEndReport({ ...measured, obviousPerS: await measureNaiveBaseline(sensors, context) });
 }
 
 /** Overloads the platform while earthquakes occur, then checks that every acknowledged reading was stored. */
@@ -63,7 +59,7 @@ async function overloadFor(
   const sinceMs = Date.now();
   const stretch = await runLoadStep(parts, networks, OVERLOAD.seconds);
   await load.settle();
-  const latenciesMs = await alerts.latenciesMs(platform.redis.client, sinceMs, (id) => load.acknowledgementsOf(id));
+  const latenciesMs = await alerts.latenciesMs(platform.redis, sinceMs, (id) => load.acknowledgementsOf(id));
   progress('waiting until everything that was acknowledged is stored');
   const polling = { withinMs: STORED_WITHIN_MS, everyMs: POLL_INTERVAL_MS, stop: parts.stop };
   const stored = await poll(platform.countStored, (count) => count >= load.acceptedReadings, polling);

@@ -1,19 +1,13 @@
-import { mkdtemp } from 'node:fs/promises';
-import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import pg from 'pg';
 import { scrapeMetricsText, sumMetric } from '../../../runtime/terminal/read-metrics.ts';
-import type { TemporaryPostgres } from '../../../scripts/postgres/private-cluster.ts';
 import { fillStreams, type StreamFillPlan } from '../../../testbed/load/fill-streams.ts';
 import { initShardStreams } from '../../../testbed/load/prepare-log.ts';
 import { median } from '../../../testbed/report/statistics.ts';
+import type { PostgresServer } from '../../../testbed/stack/postgres-server.ts';
+import { openBenchStack, fsyncOf } from '../bench-stack.ts';
 import type { BenchContext } from '../bench.ts';
-import { findPostmasterPid } from '../load/find-postgres-server.ts';
-import { createBenchDatabase, dropBenchDatabase } from '../private-database.ts';
-import { openTemporaryRedis } from '../private-redis.ts';
-import { startBenchService } from '../bench-service-process.ts';
 import { readCpuMs, readMainThreadCpuMs, readProcessTreeCpuMs } from '../process-cost.ts';
-import { readRedisInfoField } from '../unit-cost/stored-bytes.ts';
 import { roundCpuCost, startCpuMeter, type CpuCostByComponent } from '../cost-by-part.ts';
 
 export interface DrainMeasurement {
@@ -39,40 +33,29 @@ const COPIES = 5;
 /** Fills the streams, times one worker draining them into a scratch database, then measures the COPY baseline. */
 export async function measureDrain(
   plan: StreamFillPlan,
-  cluster: TemporaryPostgres,
-  { folder, guard, stop, progress, durable }: BenchContext,
+  cluster: PostgresServer,
+  context: BenchContext,
 ): Promise<DrainMeasurement> {
-  const name = 'drain';
-  const own = await mkdtemp(join(folder, `${name}-`));
-  const databaseUrl = await createBenchDatabase(cluster, name);
+  const { stop, progress } = context;
+  const url = await cluster.createDatabase('drain');
   const rows = plan.devices * plan.entriesPerDevice * plan.readingsPerEntry;
-  await using redis = await openTemporaryRedis(join(own, 'redis'), durable === true ? 'always' : 'everysec', guard);
-  await initShardStreams(redis.client, plan.shardCount);
+  await using stack = await openBenchStack(context, { fsync: fsyncOf(context), database: { kind: 'given', url } });
+  await initShardStreams(stack.redis, plan.shardCount);
   progress(`${plan.readingsPerEntry} readings an entry: filling the log with ${rows}`);
-  await fillStreams(redis.client, plan);
+  await fillStreams(stack.redis, plan);
   stop.throwIfAborted();
-  const pool = new pg.Pool({ connectionString: databaseUrl });
-  const postgresPid = await findPostmasterPid(pool).finally(() => pool.end());
-  const redisPid = await readRedisInfoField(redis.client, 'process_id');
-  let drain: Drain;
-  {
-    await using worker = await startBenchService({
-      name: 'worker',
-      stores: { redisUrl: redis.url, databaseUrl },
-      folder: own,
-      guard,
-    });
-    drain = await timeDrain(rows, worker.adminPort, stop, () => ({
-      postgres: readProcessTreeCpuMs(postgresPid),
-      storing: readCpuMs(worker.pid) - readMainThreadCpuMs(worker.pid),
-      rules: readMainThreadCpuMs(worker.pid),
-      redis: readCpuMs(redisPid),
-      bench: readCpuMs(process.pid),
-    }));
-  }
+  const worker = await stack.start('worker', { until: 'spawned' });
+  const drain = await timeDrain(rows, worker.adminPort, stop, () => ({
+    postgres: readProcessTreeCpuMs(cluster.pid),
+    storing: readCpuMs(worker.pid) - readMainThreadCpuMs(worker.pid),
+    rules: readMainThreadCpuMs(worker.pid),
+    redis: readCpuMs(stack.pidOf('redis')),
+    bench: readCpuMs(process.pid),
+  }));
+  await worker.stop();
   progress(`${plan.readingsPerEntry} readings an entry: copying the same rows`);
-  const copied = await copySame(databaseUrl);
-  await dropBenchDatabase(cluster, name);
+  const copied = await copySame(url);
+  await cluster.administer('DROP DATABASE drain WITH (FORCE)');
   return { rows, ...drain, ...copied };
 }
 

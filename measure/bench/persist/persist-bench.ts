@@ -1,8 +1,8 @@
 import { DEFAULT_SHARD_COUNT } from '../../../contracts/redis/shard.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { atLeast } from '../../../testbed/report/thresholds.ts';
+import { startPostgresServer } from '../../../testbed/stack/postgres-server.ts';
 import type { Bench, BenchContext } from '../bench.ts';
-import { openBenchPostgres } from '../private-database.ts';
 import { formatCpuCost } from '../cost-by-part.ts';
 import { measureDrain, type DrainMeasurement } from './measure-drain.ts';
 
@@ -12,7 +12,7 @@ const TARGET_RATIO = 0.3;
 const ROUNDS = 3;
 
 async function runPersistBench(context: BenchContext): Promise<Report> {
-  await using cluster = await openBenchPostgres(context);
+  await using cluster = await startPostgresServer({ durable: context.durable }, { guard: context.guard });
   const drain = async (readingsPerEntry: number, entriesPerDevice: number): Promise<DrainMeasurement[]> => {
     const plan = { devices: DEVICES, shardCount: DEFAULT_SHARD_COUNT, readingsPerEntry, entriesPerDevice };
     const drains: DrainMeasurement[] = [];

@@ -4,16 +4,15 @@ import { createLocalOperator } from '../../../control/actor.ts';
 import type { Outcome } from '../../../control/outcome.ts';
 import { loadSecuritySummary } from '../../../control/security/traffic/load-security-summary.ts';
 import { listRequests } from '../../../control/security/traffic/list-requests.ts';
-import { createLogger } from '../../../platform/log/logger.ts';
-import { openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { dropPartition, listPartitions } from '../../../platform/postgres/partitioned-tables.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { insertRequestLogEntries } from '../../../platform/postgres/request-store.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { Latencies } from '../../../testbed/report/statistics.ts';
+import { openDatabase } from '../../../testbed/stack/clients.ts';
+import { startPostgresServer } from '../../../testbed/stack/postgres-server.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
-import { createBenchDatabase, openBenchPostgres } from '../private-database.ts';
 
 const DAY_MS = 86_400_000;
 
@@ -86,25 +85,20 @@ const SEARCHES: Readonly<Record<string, RequestLogFilter>> = {
 
 async function runRequestsBench({ guard, stop, progress, durable }: BenchContext): Promise<Report> {
   const calibration = Calibration.measure();
-  await using cluster = await openBenchPostgres({ guard, durable });
-  const url = await createBenchDatabase(cluster, 'requests');
-  const database = openPostgresPool({ url, name: 'bench', maxConnections: 3 }, createLogger('bench', 'silent'));
-  try {
-    progress(`writing ${REQUESTS} requests of ${DAYS} days`);
-    const written = await writeRequests(database, { requests: REQUESTS, days: DAYS }, stop);
-    const slowest = new Map<string, number>();
-    progress('the searches of the page');
-    for (const [name, choice] of Object.entries(SEARCHES)) {
-      const search = async () => await listRequests({ database }, ACTOR, { ...choice, limit: PAGE });
-      slowest.set(name, await measure(search, stop));
-    }
-    slowest.set('the page Security', await measure(async () => await loadSecuritySummary({ database }, ACTOR), stop));
-    progress('dropping days while requests are stored and searched');
-    const waits = await dropDays(database, stop);
-    return report(written, slowest, waits, calibration);
-  } finally {
-    await database.end();
+  await using cluster = await startPostgresServer({ durable }, { guard });
+  await using database = openDatabase(await cluster.createDatabase(), { maxConnections: 3 });
+  progress(`writing ${REQUESTS} requests of ${DAYS} days`);
+  const written = await writeRequests(database, { requests: REQUESTS, days: DAYS }, stop);
+  const slowest = new Map<string, number>();
+  progress('the searches of the page');
+  for (const [name, choice] of Object.entries(SEARCHES)) {
+    const search = async () => await listRequests({ database }, ACTOR, { ...choice, limit: PAGE });
+    slowest.set(name, await measure(search, stop));
   }
+  slowest.set('the page Security', await measure(async () => await loadSecuritySummary({ database }, ACTOR), stop));
+  progress('dropping days while requests are stored and searched');
+  const waits = await dropDays(database, stop);
+  return report(written, slowest, waits, calibration);
 }
 
 /** Returns the slowest of several runs, in milliseconds. */

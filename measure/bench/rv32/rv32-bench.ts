@@ -1,15 +1,10 @@
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import type { Pool } from 'pg';
 import { eventually } from '../../../tests/support/eventually.ts';
 import { Registry } from '../../../tests/support/registry.ts';
 import { mergeReports, type Report } from '../../../testbed/report/report.ts';
-import { startBenchService } from '../bench-service-process.ts';
+import { openBenchStack, waitForRegistryVersion } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
-import { startBenchIngest } from '../load/bench-ingest-process.ts';
-import { waitForRegistryVersion } from '../load/until-projected.ts';
-import { connectBenchDatabase, createBenchDatabase, openBenchPostgres } from '../private-database.ts';
-import { openTemporaryRedis } from '../private-redis.ts';
 import { Board } from './board.ts';
 import { buildFirmware, type Firmware } from './build-firmware.ts';
 import { Emulator } from './emulator.ts';
@@ -40,32 +35,22 @@ async function runOnPlatform(
   context: BenchContext,
   builds: readonly { readonly build: Build; readonly firmware: Firmware }[],
 ): Promise<Report[]> {
-  const { folder, guard, stop } = context;
-  await using redis = await openTemporaryRedis(join(folder, 'redis'), 'always', guard);
-  await using cluster = await openBenchPostgres(context);
-  const stores = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'rv32') };
-  const database = connectBenchDatabase(stores.databaseUrl);
-  try {
-    await using worker = await startBenchService({ name: 'worker', stores, folder, guard });
-    await worker.untilReady();
-    await using ingest = await startBenchIngest(redis.url, folder, guard);
-    const reports: Report[] = [];
-    for (const { build, firmware } of builds) {
-      context.progress(`${build.title}: running under QEMU…`);
-      const device = { id: `rv32-${build.name}`, ...(await new Registry(database).makeEnrolmentToken()) };
-      await waitForRegistryVersion(redis.client, device.version, stop);
-      using board = new Board(ingest.port, device.id, device.text);
-      await using emulator = new Emulator(firmware.image, board.calls, context);
-      const scenario = new Scenario(emulator, board);
-      await scenario.run();
-      const accepted = scenario.messages.reduce((sum, { readings }) => sum + readings, 0);
-      const stored = await waitUntilStored(database, device.id, accepted);
-      reports.push(reportBuild(build, firmware, scenario, { accepted, stored }));
-    }
-    return reports;
-  } finally {
-    await database.end();
+  await using stack = await openBenchStack(context, { services: ['worker', 'ingest'] });
+  const { database, redis, ports } = stack;
+  const reports: Report[] = [];
+  for (const { build, firmware } of builds) {
+    context.progress(`${build.title}: running under QEMU…`);
+    const device = { id: `rv32-${build.name}`, ...(await new Registry(database).makeEnrolmentToken()) };
+    await waitForRegistryVersion(redis, device.version, context.stop);
+    using board = new Board(ports.ingest, device.id, device.text);
+    await using emulator = new Emulator(firmware.image, board.calls, context);
+    const scenario = new Scenario(emulator, board);
+    await scenario.run();
+    const accepted = scenario.messages.reduce((sum, { readings }) => sum + readings, 0);
+    const stored = await waitUntilStored(database, device.id, accepted);
+    reports.push(reportBuild(build, firmware, scenario, { accepted, stored }));
   }
+  return reports;
 }
 
 /** Returns the number of stored readings, once it has reached `expected` or the wait has timed out. */

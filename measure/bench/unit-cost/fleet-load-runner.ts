@@ -9,8 +9,7 @@ import { runPacedLoad } from '../../../testbed/load/paced-load.ts';
 import { createSignedRequests } from '../../../testbed/load/sign-requests.ts';
 import { waitUntil } from '../../../testbed/load/timing.ts';
 import { mapValues, sum } from '../../../testbed/report/statistics.ts';
-import type { BenchIngestProcess } from '../load/bench-ingest-process.ts';
-import type { BenchServiceProcess } from '../bench-service-process.ts';
+import type { StackService } from '../../../testbed/stack/stack.ts';
 import { readResidentBytes } from '../process-cost.ts';
 import { readCpuTimeByComponent, type ComponentPids, type CpuTimeByComponent } from './part-times.ts';
 
@@ -38,8 +37,8 @@ export interface LoadRoundResult {
 }
 
 interface Parts {
-  readonly ingest: BenchIngestProcess;
-  readonly worker: BenchServiceProcess;
+  readonly ingest: StackService;
+  readonly worker: StackService;
   readonly pids: ComponentPids;
   readonly shards: number;
   readonly stop: AbortSignal;
@@ -87,11 +86,11 @@ export class FleetLoadRunner {
 
   /** Suspends the worker instead of stopping it, so that it stays JIT-warm. */
   pauseWorker(): void {
-    process.kill(this.#parts.pids.worker, 'SIGSTOP');
+    void this.#parts.worker.freeze();
   }
 
   resumeWorker(): void {
-    process.kill(this.#parts.pids.worker, 'SIGCONT');
+    this.#parts.worker.resume();
   }
 
   /** Measures ingest's memory per idle connection, in bytes. */

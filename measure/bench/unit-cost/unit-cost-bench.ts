@@ -1,27 +1,17 @@
-import { mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Pool } from 'pg';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { readRules } from '../../../cli/rules-file.ts';
-import { createLogger } from '../../../platform/log/logger.ts';
-import { openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { PresenceCache } from '../../../services/worker/associate/presence-cache.ts';
 import { createBenchFleet, createBenchRule } from '../../../testbed/load/bench-fleet.ts';
 import { registerFleet } from '../../../testbed/load/register-fleet.ts';
 import type { Report } from '../../../testbed/report/report.ts';
+import { openBenchStack, waitForRegistryVersion, loadBenchIngestConfig } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
-import { loadBenchIngestConfig, startBenchIngest } from '../load/bench-ingest-process.ts';
-import { findPostmasterPid } from '../load/find-postgres-server.ts';
-import { waitForRegistryVersion } from '../load/until-projected.ts';
-import { createBenchDatabase, openBenchPostgres } from '../private-database.ts';
 import { SignatureVerifyBenchmark } from '../ingest/signature-verify-benchmark.ts';
-import { openTemporaryRedis } from '../private-redis.ts';
-import { startBenchService } from '../bench-service-process.ts';
 import { readResidentBytes } from '../process-cost.ts';
 import { FleetLoadRunner, type LoadRoundResult } from './fleet-load-runner.ts';
-import type { ComponentPids } from './part-times.ts';
 import { countMinuteRollups, readDatabaseBytes, readRedisBytesByKeyType, readRedisInfoField } from './stored-bytes.ts';
 import {
   HIGH_LOAD_PACKS_PER_S,
@@ -43,58 +33,47 @@ const REFERENCE_MS = 2000;
 const RULES = 'deploy/rules/earthquake-dense.json';
 
 async function runUnitCost(context: BenchContext): Promise<Report> {
-  const { guard, folder, stop, progress, durable } = context;
-  const own = join(folder, 'unit-cost');
-  await mkdir(own);
-  await using redis = await openTemporaryRedis(join(own, 'redis'), 'always', guard);
+  const { stop, progress } = context;
+  await using stack = await openBenchStack(context);
+  const { redis, database } = stack;
   // An AOF rewrite would hide how many bytes are appended.
-  await redis.client.config('SET', 'auto-aof-rewrite-percentage', 0);
-  await using cluster = await openBenchPostgres({ guard, durable });
-  const databaseUrl = await createBenchDatabase(cluster, 'unitcost');
-  const log = createLogger('bench', 'silent');
-  const database = openPostgresPool({ url: databaseUrl, name: 'bench', maxConnections: 1 }, log);
-  try {
-    progress(`${DEVICE_COUNT} devices: making their keys and registering them`);
-    const all = createBenchFleet(DEVICE_COUNT + WARM_UP_DEVICES);
-    const empty = await readSizes(redis.client, database);
-    const version = await registerFleet(database, all, [createBenchRule(), ...readRules(RULES)], stop);
-    const stores = { redisUrl: redis.url, databaseUrl };
-    await using worker = await startBenchService({ name: 'worker', stores, folder: own, guard });
-    await worker.untilReady();
-    await waitForRegistryVersion(redis.client, version, stop);
-    const registered = await readSizes(redis.client, database);
-    await using ingest = await startBenchIngest(redis.url, own, guard);
-    const pids: ComponentPids = {
-      ingest: ingest.pid,
-      redis: await readRedisInfoField(redis.client, 'process_id'),
-      worker: worker.pid,
-      postgres: await findPostmasterPid(database),
-    };
-    const shards = loadBenchIngestConfig().shardCount;
-    const rounds = new FleetLoadRunner({ ingest, worker, pids, shards, stop });
-    const socketBytes = await rounds.measureSocket();
-    const reference = new SignatureVerifyBenchmark();
-    reference.sample(REFERENCE_MS);
-    const { costs, bytes } = await measure(rounds, all, { redis: redis.client, database, progress });
-    reference.sample(REFERENCE_MS);
-    const listening = await measureListening(redis.client, shards);
-    return buildUnitCostReport({
-      costs,
-      listening,
-      verifyUs: 1e6 / reference.perS,
-      bytes: {
-        redis_registry_device: (registered.memory - empty.memory) / all.length,
-        postgres_registry_device: (registered.registry - empty.registry) / all.length,
-        ...bytes,
-        ingest_idle_socket: socketBytes,
-        ingest_resident: readResidentBytes(pids.ingest),
-        worker_resident: readResidentBytes(pids.worker),
-      },
-      problems: rounds.problems,
-    });
-  } finally {
-    await database.end();
-  }
+  await redis.config('SET', 'auto-aof-rewrite-percentage', 0);
+  progress(`${DEVICE_COUNT} devices: making their keys and registering them`);
+  const all = createBenchFleet(DEVICE_COUNT + WARM_UP_DEVICES);
+  const empty = await readSizes(redis, database);
+  const version = await registerFleet(database, all, [createBenchRule(), ...readRules(RULES)], stop);
+  const worker = await stack.start('worker');
+  await waitForRegistryVersion(redis, version, stop);
+  const registered = await readSizes(redis, database);
+  const ingest = await stack.start('ingest');
+  const pids = {
+    ingest: ingest.pid,
+    worker: worker.pid,
+    redis: stack.pidOf('redis'),
+    postgres: stack.pidOf('postgres'),
+  };
+  const shards = loadBenchIngestConfig().shardCount;
+  const rounds = new FleetLoadRunner({ ingest, worker, pids, shards, stop });
+  const socketBytes = await rounds.measureSocket();
+  const reference = new SignatureVerifyBenchmark();
+  reference.sample(REFERENCE_MS);
+  const { costs, bytes } = await measure(rounds, all, { redis, database, progress });
+  reference.sample(REFERENCE_MS);
+  const listening = await measureListening(redis, shards);
+  return buildUnitCostReport({
+    costs,
+    listening,
+    verifyUs: 1e6 / reference.perS,
+    bytes: {
+      redis_registry_device: (registered.memory - empty.memory) / all.length,
+      postgres_registry_device: (registered.registry - empty.registry) / all.length,
+      ...bytes,
+      ingest_idle_socket: socketBytes,
+      ingest_resident: readResidentBytes(pids.ingest),
+      worker_resident: readResidentBytes(pids.worker),
+    },
+    problems: rounds.problems,
+  });
 }
 
 async function measureListening(redis: Redis, shards: number): Promise<number> {

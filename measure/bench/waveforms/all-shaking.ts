@@ -46,7 +46,7 @@ export async function measureQuakeLoad(
   // A blocked worker reports no lag, so each trigger's own delay counts too.
   let detectLagS = Math.max(0, ...lags.since(sinceMs).map(({ detectS }) => detectS));
   const triggered = new Set<string>();
-  for (const [id, fields] of await platform.redis.client.xrange(redisKeys.triggers, String(sinceUnixMs), '+')) {
+  for (const [id, fields] of await platform.redis.xrange(redisKeys.triggers, String(sinceUnixMs), '+')) {
     const logged = parseTriggerLogEntry(id, streamFieldValue(fields, TRIGGER_FIELD) ?? '');
     if (logged?.news.kind !== 'raised') continue;
     triggered.add(logged.news.trigger.device);

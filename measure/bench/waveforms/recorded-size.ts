@@ -29,7 +29,7 @@ export async function measureStoredBytesPerSample(
     const [originS, startUs] = [recording.at(-1)?.cloud_t ?? 0, Date.now() * 1000];
     const clock = new ReplayClock({ originS, startUs, speed: 1 });
     const devices = new Map([...new Set(recording.map(({ device_id: id }) => id))].map((id) => [id, unused.pop()]));
-    const pipeline = redis.client.pipeline();
+    const pipeline = redis.pipeline();
     for (const [nonce, second] of recording.entries()) {
       const device = devices.get(second.device_id);
       if (device === undefined) throw new Error(`the recordings have more than ${sensors.length} devices`);

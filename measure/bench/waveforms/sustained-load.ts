@@ -51,7 +51,7 @@ const DRAINED_WITHIN_MS = 120_000;
 /** Waits until every message that was due is acknowledged, evaluated and stored. */
 export async function waitForPipelineDrain({ platform, load, stop }: WaveformLoadContext): Promise<void> {
   await load.settle();
-  const pending = await waitForPendingWork(platform.redis.client, DEFAULT_SHARD_COUNT, DRAINED_WITHIN_MS, stop);
+  const pending = await waitForPendingWork(platform.redis, DEFAULT_SHARD_COUNT, DRAINED_WITHIN_MS, stop);
   if (pending !== undefined) throw new Error(`the pipeline does not drain: ${pending}`);
 }
 

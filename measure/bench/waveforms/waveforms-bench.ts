@@ -1,5 +1,4 @@
 import { existsSync } from 'node:fs';
-import { mkdtemp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
@@ -101,10 +100,9 @@ async function withLoad<T>(
   use: (parts: WaveformLoadContext) => Promise<T>,
 ): Promise<T> {
   const { progress, stop, rules = EARTHQUAKE_RULES_PATH } = context;
-  const folder = await mkdtemp(join(context.folder, 'waveforms-'));
-  return await withEndToEndStack(sensors, { ...context, folder, rules }, async (platform) => {
+  return await withEndToEndStack(sensors, { ...context, rules }, async (platform) => {
     using load = new PresignedLoad(platform.ingestPort, sensors, stop);
-    const lags = new LagMonitor(platform.redis.client);
+    const lags = new LagMonitor(platform.redis);
     const ended = new AbortController();
     const monitoring = lags.run(ended.signal);
     try {
@@ -118,7 +116,7 @@ async function withLoad<T>(
 
 async function switchChunks({ platform, stop }: WaveformLoadContext, enabled: boolean): Promise<void> {
   await platform.database.query('UPDATE chunk_storage SET enabled = $1', [enabled]);
-  const isSwitched = async () => (await platform.redis.client.exists(redisKeys.chunksEnabled)) === Number(enabled);
+  const isSwitched = async () => (await platform.redis.exists(redisKeys.chunksEnabled)) === Number(enabled);
   if (!(await waitUntil(isSwitched, { withinMs: SWITCH_MS.deadline, everyMs: 100, stop }))) {
     throw new Error('the worker does not pass the chunk setting on to ingest');
   }

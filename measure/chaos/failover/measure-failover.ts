@@ -1,13 +1,11 @@
-import { mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { auditReadings } from '../../../testbed/load/audit-readings.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { atLeast, unless } from '../../../testbed/report/thresholds.ts';
+import { RedisCluster } from '../../../testbed/stack/redis-cluster.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { auditAlerts } from '../audit/compare-alerts.ts';
 import { ChaosRunner } from '../chaos-runner.ts';
-import { FaultTargetRedisCluster } from '../stack/cluster-redis.ts';
 
 /** Failovers per scenario, one for each master. */
 const ROUNDS = 3;
@@ -28,16 +26,14 @@ export async function measureFailover(
   const problems: string[] = [];
   // A fresh platform per scenario, because losses would carry over into the next audit.
   for (const behindMs of [0, BEHIND_MS]) {
-    const folder = join(context.folder, `behind-${behindMs}`);
-    await mkdir(folder);
-    await using matrix = await ChaosRunner.open({ random, cluster: { waitReplicas } }, { ...context, folder });
+    await using matrix = await ChaosRunner.open({ random, cluster: { waitReplicas } }, context);
     const { stack, load } = matrix;
-    const { member } = stack.redis;
-    if (!(member instanceof FaultTargetRedisCluster)) throw new Error('the Redis of this platform is no cluster');
+    const member = stack.member('redis');
+    if (!(member instanceof RedisCluster)) throw new Error('the Redis of this platform is no cluster');
     load.start();
     for (let round = 0; round < ROUNDS; round += 1) {
       await delay(BEFORE_MS + random() * 1000);
-      await member.killBehind(behindMs);
+      await member.kill9(behindMs);
       await member.start();
     }
     await delay(AFTER_MS);

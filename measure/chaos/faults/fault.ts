@@ -1,5 +1,5 @@
+import type { ChaosStack, ChaosComponentName } from '../chaos-stack.ts';
 import type { ChaosLoad } from '../load/chaos-load.ts';
-import type { ChaosStack, ChaosComponentName } from '../stack/chaos-stack.ts';
 
 /** Duration of each kind of fault. */
 export interface FaultDurations {

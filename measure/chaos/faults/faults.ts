@@ -2,12 +2,12 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { ADMITTED_PACK_FIELD } from '../../../contracts/redis/admitted-pack.ts';
 import { DATA_PLANE_SERVICES } from '../../../contracts/services.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import type { ChaosComponentName } from '../stack/chaos-stack.ts';
-import { PROXIED_SERVICES } from '../stack/chaos-stack.ts';
 import { countUnstoredPacks } from '../audit/backlog.ts';
 import type { Fault } from './fault.ts';
 import { DetectionLagReader } from '../../../services/ingest/overload/detection-lags.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { openDatabase } from '../../../testbed/stack/clients.ts';
+import { PROXIED_SERVICES, type ChaosComponentName } from '../chaos-stack.ts';
 
 /** Detection lag at which ingest starts shedding load from high-volume devices. */
 const BEHIND_MS = 500;
@@ -60,7 +60,7 @@ const postgresDown: Fault = {
   name: 'postgres-away',
   touches: ['postgres', 'worker'],
   inject: async ({ stack, durations }) => {
-    await stack.member('postgres').stop('SIGINT');
+    await stack.member('postgres').stop();
     await delay(durations.postgresAwayMs / 3);
     await stack.member('worker').kill9();
     // Without its database the worker runs but is not ready, so do not wait for it yet.
@@ -83,22 +83,29 @@ const redisDown: Fault = {
   },
 };
 
+/** Whether creating a table of a few megabytes fails or crashes the database. */
+async function rejectsWrites(url: string): Promise<boolean> {
+  await using database = openDatabase(url);
+  return await database.query('BEGIN; CREATE TABLE filler AS SELECT generate_series(1, 200000); ROLLBACK').then(
+    () => false,
+    () => true,
+  );
+}
+
 /** Fills PostgreSQL's disk. When it cannot write its WAL, it crashes and recovers. */
 const diskFull: Fault = {
   name: 'postgres-disk-full',
   touches: ['postgres'],
   impossible: ({ stack }) =>
-    stack.database.disk === undefined
-      ? 'a small disk can be mounted by root only, and not in every container'
-      : undefined,
+    stack.disk === undefined ? 'a small disk can be mounted by root only, and not in every container' : undefined,
   inject: async ({ stack, durations }) => {
-    const { disk } = stack.database;
+    const { disk } = stack;
     if (disk === undefined) throw new Error('the disk is shared with others');
     const untilMs = performance.now() + durations.diskFullMs;
     let wasFull = false;
     while (performance.now() < untilMs) {
       await disk.fill();
-      wasFull ||= await disk.rejectsWrites();
+      wasFull ||= await rejectsWrites(stack.databaseUrl);
       await delay(200);
     }
     await disk.free();

@@ -58,7 +58,7 @@ export async function runNotifierFaults(
   if (faults.length === 0) return [];
   context.progress('starting a notifier with a mail server and a Redis of its own');
   await using stack = await openNotifierStack(context);
-  const source = new AlertGenerator(stack.redis.client, NOTIFIER_RULE_ID);
+  const source = new AlertGenerator(stack.redis, NOTIFIER_RULE_ID);
   const reports: FaultReport[] = [];
   for (const { name, inject } of faults) {
     if (context.stop.aborted) break;

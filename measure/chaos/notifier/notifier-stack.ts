@@ -1,39 +1,28 @@
-import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
+import type { Redis } from 'ioredis';
 import type { Pool } from 'pg';
 import { newChannelSchema } from '../../../contracts/operations/channels.ts';
 import { newRouteSchema } from '../../../contracts/operations/routes.ts';
 import { createLocalOperator } from '../../../control/actor.ts';
 import { addChannel } from '../../../control/notifications/channels/change-channels.ts';
 import { addRoute } from '../../../control/notifications/routes/change-routes.ts';
-import { KeyRing } from '../../../platform/crypto/key-ring.ts';
-import { ResourceStack } from '../../../platform/lifecycle/resource-stack.ts';
-import { createLogger } from '../../../platform/log/logger.ts';
-import { closePostgresPool } from '../../../platform/postgres/open-postgres.ts';
-import { serviceEnvironment } from '../../../runtime/settings/environment.ts';
-import { startRedis } from '../../../runtime/servers/start-redis.ts';
-import { startService } from '../../../runtime/servers/start-service.ts';
-import { choosePostgresInstallation } from '../../../scripts/postgres/find-postgres.ts';
-import { openTemporaryPostgres } from '../../../scripts/postgres/private-cluster.ts';
-import { findFreePort } from '../../../runtime/process/free-port.ts';
-import type { RunningProcess } from '../../../runtime/process/running-process.ts';
+import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
+import type { FaultTarget } from '../../../testbed/stack/child.ts';
+import { startRedisServer } from '../../../testbed/stack/redis-server.ts';
 import { MailServer } from '../../../tests/support/mail-server.ts';
+import { openBenchStack } from '../../bench/bench-stack.ts';
 import type { BenchContext } from '../../bench/bench.ts';
-import { createBenchDatabase, connectBenchDatabase } from '../../bench/private-database.ts';
-import { openTemporaryRedis, type TemporaryRedis } from '../../bench/private-redis.ts';
-import { startBenchService } from '../../bench/bench-service-process.ts';
-import { FaultTargetProcess } from '../stack/breakable-process.ts';
+import { START_ATTEMPTS } from '../chaos-stack.ts';
 
 export const NOTIFIER_RULE_ID = 'chaos-people';
-const READY_DEADLINE_MS = 60_000;
 
 /** The notification path, including an SMTP server, with each component breakable. */
 export interface NotifierStack extends AsyncDisposable {
-  readonly redis: TemporaryRedis;
+  readonly redis: Redis;
   readonly database: Pool;
-  readonly notifier: FaultTargetProcess;
+  readonly notifier: FaultTarget;
   /** Dedicated Redis for the job queues. */
-  readonly jobsRedis: FaultTargetProcess;
+  readonly jobsRedis: FaultTarget;
   readonly mail: RestartableMailServer;
   /** Unexpected process exits. */
   readonly problems: readonly string[];
@@ -66,60 +55,24 @@ export class RestartableMailServer implements AsyncDisposable {
 }
 
 export async function openNotifierStack(context: BenchContext): Promise<NotifierStack> {
-  const resources = new ResourceStack(createLogger('chaos', 'silent'));
+  const problems: string[] = [];
+  const onFailure = (problem: string): void => void problems.push(problem);
+  const stack = await openBenchStack(context, { services: ['worker'], startAttempts: START_ATTEMPTS, onFailure });
+  const { parts, redis, database } = stack;
+  const close = () => stack[Symbol.asyncDispose]();
   try {
-    return { ...(await start(context, resources)), [Symbol.asyncDispose]: async () => await resources.close() };
+    const jobsRedis = parts.use(
+      await startRedisServer(join(parts.folder, 'jobs'), {}, parts.supervision, 'jobs-redis'),
+    );
+    const mail = parts.use(new RestartableMailServer());
+    await mail.open();
+    await addEmailRoute(database, stack.keyRing, mail.port);
+    const notifier = await stack.start('notifier', { settings: { TELLTALE_JOBS_REDIS_URL: jobsRedis.url } });
+    return { redis, database, notifier, jobsRedis, mail, problems, [Symbol.asyncDispose]: close };
   } catch (error) {
-    await resources.close();
+    await close();
     throw error;
   }
-}
-
-async function start(
-  { folder, guard }: BenchContext,
-  resources: ResourceStack,
-): Promise<Omit<NotifierStack, typeof Symbol.asyncDispose>> {
-  const use = <T extends AsyncDisposable>(name: string, resource: T): T => {
-    resources.defer(name, async () => await resource[Symbol.asyncDispose]());
-    return resource;
-  };
-  const cluster = use('database', await openTemporaryPostgres(choosePostgresInstallation(), guard));
-  const redis = use('Redis', await openTemporaryRedis(join(folder, 'people-redis'), 'always', guard));
-  const databaseUrl = await createBenchDatabase(cluster, 'people');
-  const keyRing = KeyRing.createKey('chaos');
-  const people = { keyRing, tokensFolder: folder, hasOwnDatabase: true };
-  const stores = { redisUrl: redis.url, databaseUrl, people };
-  const problems: string[] = [];
-  const onEnd = (what: string): void => void problems.push(what);
-
-  const password = randomBytes(18).toString('base64url');
-  const jobs = { port: await findFreePort(), password, folder: join(folder, 'jobs-redis') };
-  const jobsRedis = new FaultTargetProcess('jobs-redis', async () => (await startRedis(jobs, guard)).process, onEnd);
-  resources.defer('Redis of jobs', async () => await jobsRedis.stop());
-  await jobsRedis.start();
-  const mail = use('mail server', new RestartableMailServer());
-  await mail.open();
-  const worker = use('worker', await startBenchService({ name: 'worker', stores, folder, guard }));
-  await worker.untilReady();
-  const database = connectBenchDatabase(databaseUrl);
-  resources.defer('connection', async () => await closePostgresPool(database));
-  await addEmailRoute(database, KeyRing.parse(keyRing), mail.port);
-
-  const adminPort = await findFreePort();
-  const env = {
-    ...serviceEnvironment('notifier', process.env, stores),
-    TELLTALE_JOBS_REDIS_URL: `redis://:${password}@127.0.0.1:${jobs.port}`,
-  };
-  const startNotifier = async (): Promise<RunningProcess> => {
-    const logPath = join(folder, `notifier-${Date.now()}.log`);
-    const { running, untilReady } = await startService({ service: 'notifier', adminPort, env, logPath }, guard);
-    await untilReady(READY_DEADLINE_MS);
-    return running;
-  };
-  const notifier = new FaultTargetProcess('notifier', startNotifier, onEnd);
-  resources.defer('notifier', async () => await notifier.stop());
-  await notifier.start();
-  return { redis, database, notifier, jobsRedis, mail, problems };
 }
 
 async function addEmailRoute(database: Pool, keyRing: KeyRing, port: number): Promise<void> {

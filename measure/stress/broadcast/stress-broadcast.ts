@@ -1,19 +1,16 @@
-import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { createLogger } from '../../../platform/log/logger.ts';
-import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { BenchContext } from '../../bench/bench.ts';
-import { openTemporaryRedis } from '../../bench/private-redis.ts';
-import { startBenchService } from '../../bench/bench-service-process.ts';
 import { loadLocalRuntimeInfo } from '../../../platform/config/run-file.ts';
 import { parseStackSettings } from '../../../runtime/settings/settings.ts';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
-import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { AlertGenerator } from '../../../testbed/load/alert-source.ts';
 import { waitUntil } from '../../../testbed/load/timing.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { percentile, round } from '../../../testbed/report/statistics.ts';
 import { checkExactlyOnce } from '../../../testbed/report/thresholds.ts';
+import { withRedis } from '../../../testbed/stack/clients.ts';
+import { openRedisStack } from '../../bench/bench-stack.ts';
 import { BroadcastClient } from './broadcast-client.ts';
 
 export interface BroadcastOptions {
@@ -37,27 +34,11 @@ export async function runBroadcastStress(options: BroadcastOptions, context: Ben
 }
 
 async function onPrivatePlatform(options: BroadcastOptions, context: BenchContext): Promise<Report> {
-  const { folder, guard } = context;
-  await using redis = await openTemporaryRedis(join(folder, 'redis'), 'always', guard);
-  const ports = [await findFreePort(), await findFreePort()];
-  const start = (port: number) =>
-    startBenchService({
-      name: 'broadcaster',
-      stores: { redisUrl: redis.url, databaseUrl: '' },
-      folder,
-      guard,
-      port,
-      settings: {
-        TELLTALE_BROADCASTER_PUBLIC: 'true',
-        TELLTALE_BROADCASTER_JWKS_PATH: '',
-        TELLTALE_BROADCASTER_MAX_PER_ADDRESS: String(options.clients),
-      },
-    });
-  await using first = await start(ports[0] ?? 0);
-  await using second = await start(ports[1] ?? 0);
-  await Promise.all([first.untilReady(), second.untilReady()]);
-  const urls = ports.map((port) => `ws://127.0.0.1:${port}/ws/alerts`);
-  return await withRedis(redis.url, (client) => broadcast(urls, client, { ...options, token: undefined }, context));
+  await using stack = await openRedisStack(context);
+  const settings = { TELLTALE_BROADCASTER_MAX_PER_ADDRESS: String(options.clients) };
+  const both = await Promise.all(['first', 'second'].map((name) => stack.start('broadcaster', { name, settings })));
+  const urls = both.map(({ port }) => `ws://127.0.0.1:${port}/ws/alerts`);
+  return await broadcast(urls, stack.redis, { ...options, token: undefined }, context);
 }
 
 async function broadcast(
@@ -118,14 +99,4 @@ async function findRedis(): Promise<string> {
   throw new CommandFailure(
     'With --url the alerts are raised in the Redis of that platform: set REDIS_URL, or start it here with "npm start".',
   );
-}
-
-async function withRedis<T>(url: string, use: (redis: Redis) => Promise<T>): Promise<T> {
-  const redis = openRedis({ url, name: 'stress', mode: 'offline-queue' }, createLogger('stress', 'silent'));
-  try {
-    await waitForRedis(redis, 10_000);
-    return await use(redis);
-  } finally {
-    redis.disconnect();
-  }
 }

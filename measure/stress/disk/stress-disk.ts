@@ -1,19 +1,16 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { compiledProgramPath } from '../../../runtime/settings/compiled.ts';
-import { withoutTelltaleSettings } from '../../../runtime/settings/environment.ts';
 import { scrapeMetricsText, sumMetric } from '../../../runtime/terminal/read-metrics.ts';
-import { startProcess, type RunningProcess } from '../../../runtime/process/running-process.ts';
-import { waitUntilReady } from '../../../runtime/process/wait-until-ready.ts';
-import { findPlatformPorts } from '../../../tests/support/platform-ports.ts';
+import type { RunningProcess } from '../../../runtime/process/running-process.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { round } from '../../../testbed/report/statistics.ts';
 import { atLeast, checkMaxima, unless } from '../../../testbed/report/thresholds.ts';
+import { signalAll } from '../../../testbed/stack/child.ts';
+import { startLocalRun, type LocalRun } from '../../../testbed/stack/local-run.ts';
+import { findDescendants } from '../../../testbed/stack/process-tree.ts';
 import type { BenchContext } from '../../bench/bench.ts';
-import { findDescendants } from '../../process-tree.ts';
 
-const DEADLINE_MS = 180_000;
 const SAMPLES_PER_MINUTE = 6;
 /** The folder's size is a sawtooth (vacuum, checkpoints, Redis rewrites), so peaks are compared, with this allowance. */
 const MAX_PEAK_RATIO = 1.1;
@@ -23,9 +20,9 @@ const MAX_RESTART_RATIO = 2;
 /** Runs the demo on the embedded database, tracks its folder's size, and times a restart after a crash and after Ctrl-C. */
 export async function runDiskStress(minutes: number, capMinutes: number, context: BenchContext): Promise<Report> {
   const folder = join(context.folder, 'data');
-  const ports = await findPlatformPorts();
-  const settings = { ...ports, TELLTALE_DEV_DIR: folder, TELLTALE_WORKER_KEEP_DEMO_MINUTES: String(capMinutes) };
-  const { running } = await start(settings, context);
+  const settings = { TELLTALE_WORKER_KEEP_DEMO_MINUTES: String(capMinutes) };
+  await using run = await startLocalRun(folder, { settings, guard: context.guard });
+  const { running, ports } = run;
   const sizes: number[] = [];
   while (sizes.length < minutes) {
     let peak = 0;
@@ -38,48 +35,36 @@ export async function runDiskStress(minutes: number, capMinutes: number, context
   }
   const stored = sumMetric(await scrapeMetricsText(Number(ports['TELLTALE_WORKER_ADMIN_PORT'])), 'persist_rows_total');
   await killWithChildren(running);
-  const afterKill = await start(settings, context);
-  await afterKill.running.stop(DEADLINE_MS);
-  const clean = await start(settings, context);
-  await clean.running.stop(DEADLINE_MS);
+  const [afterKillS, cleanS] = [await timeStart(run), await timeStart(run)];
   const third = Math.ceil(minutes / 3);
   // The peak of the last third of the run over that of the middle third.
   const peakRatio = round(Math.max(...sizes.slice(-third)) / Math.max(0, ...sizes.slice(-2 * third, -third)), 3);
   const peakMb = Math.max(...sizes);
   const fields = {
     ...{ cap_minutes: capMinutes, readings_stored: stored, folder_mb: sizes, peak_ratio: peakRatio },
-    ...{ start_after_kill_s: afterKill.seconds, clean_start_s: clean.seconds },
+    ...{ start_after_kill_s: afterKillS, clean_start_s: cleanS },
   };
   return {
     fields,
     lines: [
       `the folder peaked at ${peakMb} MB; the last third's peak was ${peakRatio} times the middle third's; ` +
-        `a start took ${afterKill.seconds} s after kill -9 and ${clean.seconds} s after a clean stop`,
+        `a start took ${afterKillS} s after kill -9 and ${cleanS} s after a clean stop`,
     ],
     problems: [
       ...atLeast('readings_stored', stored, 1),
       ...unless(peakMb < MAX_FOLDER_MB, `the folder reached ${MAX_FOLDER_MB} MB`),
-      ...checkMaxima(fields, { peak_ratio: MAX_PEAK_RATIO, start_after_kill_s: MAX_RESTART_RATIO * clean.seconds }),
+      ...checkMaxima(fields, { peak_ratio: MAX_PEAK_RATIO, start_after_kill_s: MAX_RESTART_RATIO * cleanS }),
     ],
   };
 }
 
-async function start(
-  settings: NodeJS.ProcessEnv,
-  { guard }: BenchContext,
-): Promise<{ readonly running: RunningProcess; readonly seconds: number }> {
+/** Starts the platform and stops it again. Returns the seconds until it was ready. */
+async function timeStart(run: LocalRun): Promise<number> {
   const startedMs = performance.now();
-  const env = { ...withoutTelltaleSettings(process.env), ...settings };
-  const running = await startProcess(
-    { name: 'npm start', command: process.execPath, args: [compiledProgramPath('scripts/start.js')], env },
-    guard,
-  );
-  await waitUntilReady(
-    running,
-    () => Promise.resolve(running.lastLines(Infinity).includes('Telltale is ready.')),
-    DEADLINE_MS,
-  );
-  return { running, seconds: Math.round((performance.now() - startedMs) / 100) / 10 };
+  await run.start();
+  const seconds = Math.round((performance.now() - startedMs) / 100) / 10;
+  await run.stop();
+  return seconds;
 }
 
 async function megabytesIn(folder: string): Promise<number> {
@@ -94,13 +79,7 @@ const RELEASE_PORTS_MS = 2000;
 /** SIGKILL for a process and its children. The parent is frozen first, so that it cannot shut any of them down cleanly. */
 async function killWithChildren(parent: RunningProcess): Promise<void> {
   parent.signal('SIGSTOP');
-  for (const pid of findDescendants(parent.pid)) {
-    try {
-      process.kill(pid, 'SIGKILL');
-    } catch {
-      // Already exited.
-    }
-  }
+  signalAll(findDescendants(parent.pid), 'SIGKILL');
   parent.kill('SIGKILL');
   await parent.exited;
   await delay(RELEASE_PORTS_MS);

@@ -1,5 +1,4 @@
 import { setMaxListeners } from 'node:events';
-import { join } from 'node:path';
 import { z } from 'zod';
 import { AttackCounters } from '../../../firmware-sim/attack/attack-tally.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
@@ -10,20 +9,12 @@ import { DeliveryCounters } from '../../../firmware-sim/report/tally.ts';
 import { runFleet } from '../../../firmware-sim/run-fleet.ts';
 import { createCalmScenario } from '../../../firmware-sim/scenarios/calm.ts';
 import { ScenarioSource } from '../../../firmware-sim/scenarios/scenario-source.ts';
-import { createLogger } from '../../../platform/log/logger.ts';
-import { closePostgresPool, openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
-import { choosePostgresInstallation } from '../../../scripts/postgres/find-postgres.ts';
-import { openTemporaryPostgres } from '../../../scripts/postgres/private-cluster.ts';
 import { registerFleet } from '../../../testbed/load/register-fleet.ts';
 import { poll } from '../../../testbed/load/timing.ts';
 import type { Report } from '../../../testbed/report/report.ts';
+import { startBenchApi } from '../../bench/bench-api.ts';
+import { openBenchStack, startPipeline } from '../../bench/bench-stack.ts';
 import type { BenchContext } from '../../bench/bench.ts';
-import { startBenchIngest } from '../../bench/load/bench-ingest-process.ts';
-import { waitForRegistryVersion } from '../../bench/load/until-projected.ts';
-import { startBenchApi } from '../../bench/bench-api-process.ts';
-import { createBenchDatabase } from '../../bench/private-database.ts';
-import { openTemporaryRedis } from '../../bench/private-redis.ts';
-import { startBenchService } from '../../bench/bench-service-process.ts';
 import { judgeIngestStress } from './stress-report.ts';
 
 interface IngestTarget {
@@ -38,31 +29,20 @@ const statisticsSchema = z.object({ totals: z.object({ packs: z.number() }) });
 async function withIngestTarget<T>(
   url: URL | undefined,
   devices: readonly FleetDevice[],
-  { guard, folder, stop }: BenchContext,
+  context: BenchContext,
   use: (target: IngestTarget) => Promise<T>,
 ): Promise<T> {
   if (url !== undefined) return await use({ url, countPacks: undefined });
-  await using redis = await openTemporaryRedis(join(folder, 'redis'), 'always', guard);
-  await using cluster = await openTemporaryPostgres(choosePostgresInstallation(), guard);
-  const stores = { redisUrl: redis.url, databaseUrl: await createBenchDatabase(cluster, 'stress') };
-  const log = createLogger('stress', 'silent');
-  const database = openPostgresPool({ url: stores.databaseUrl, name: 'stress', maxConnections: 1 }, log);
-  try {
-    const version = await registerFleet(database, devices, [], stop);
-    await using worker = await startBenchService({ name: 'worker', stores, folder, guard });
-    await worker.untilReady();
-    await waitForRegistryVersion(redis.client, version, stop);
-    await using ingest = await startBenchIngest(redis.url, folder, guard);
-    await using api = await startBenchApi(stores, database, folder, guard);
-    const from = new Date().toISOString();
-    const countPacks = async (): Promise<number> => {
-      const to = new Date(Date.now() + 1000).toISOString();
-      return statisticsSchema.parse(await api.get(`/v1/statistics?from=${from}&to=${to}`)).totals.packs;
-    };
-    return await use({ url: new URL(`http://127.0.0.1:${ingest.port}`), countPacks });
-  } finally {
-    await closePostgresPool(database);
-  }
+  await using stack = await openBenchStack(context);
+  const version = await registerFleet(stack.database, devices, [], context.stop);
+  const { ingest } = await startPipeline(stack, version, context.stop);
+  const api = await startBenchApi(stack);
+  const from = new Date().toISOString();
+  const countPacks = async (): Promise<number> => {
+    const to = new Date(Date.now() + 1000).toISOString();
+    return statisticsSchema.parse(await api.get(`/v1/statistics?from=${from}&to=${to}`)).totals.packs;
+  };
+  return await use({ url: new URL(ingest.url), countPacks });
 }
 
 interface IngestStressOptions {

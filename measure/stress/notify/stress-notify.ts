@@ -1,7 +1,6 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Pool } from 'pg';
 import { z } from 'zod';
@@ -10,22 +9,14 @@ import { newRouteSchema } from '../../../contracts/operations/routes.ts';
 import { createLocalOperator } from '../../../control/actor.ts';
 import { addChannel } from '../../../control/notifications/channels/change-channels.ts';
 import { addRoute } from '../../../control/notifications/routes/change-routes.ts';
-import { KeyRing } from '../../../platform/crypto/key-ring.ts';
-import { createLogger } from '../../../platform/log/logger.ts';
-import { closePostgresPool, openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
-import { openRedis } from '../../../platform/redis/open-redis.ts';
-import { findFreePort } from '../../../runtime/process/free-port.ts';
-import { choosePostgresInstallation } from '../../../scripts/postgres/find-postgres.ts';
-import { openTemporaryPostgres } from '../../../scripts/postgres/private-cluster.ts';
+import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { AlertGenerator } from '../../../testbed/load/alert-source.ts';
 import { waitUntil } from '../../../testbed/load/timing.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { percentile, round } from '../../../testbed/report/statistics.ts';
 import { checkExactlyOnce } from '../../../testbed/report/thresholds.ts';
+import { openBenchStack } from '../../bench/bench-stack.ts';
 import type { BenchContext } from '../../bench/bench.ts';
-import { createBenchDatabase } from '../../bench/private-database.ts';
-import { openTemporaryRedis } from '../../bench/private-redis.ts';
-import { startBenchService } from '../../bench/bench-service-process.ts';
 import { BroadcastClient } from '../broadcast/broadcast-client.ts';
 
 const postSchema = z.object({ data: z.object({ alert: z.object({ began_at: z.string() }) }) });
@@ -98,61 +89,39 @@ const BASELINE_INTERVAL_MS = 25;
 
 /** Sends an alert storm through many routes, and measures whether it slows WebSocket delivery. */
 export async function runNotifyStress(options: NotifyLoadOptions, context: BenchContext): Promise<Report> {
-  const { folder, guard, progress } = context;
-  await using cluster = await openTemporaryPostgres(choosePostgresInstallation(), guard);
-  await using redis = await openTemporaryRedis(join(folder, 'redis'), 'always', guard);
+  const { progress } = context;
   await using counter = await new WebhookCounter().start();
-  const databaseUrl = await createBenchDatabase(cluster, 'notify');
-  const keyRing = KeyRing.createKey('stress');
-  const people = { keyRing, tokensFolder: folder, hasOwnDatabase: true };
-  const stores = { redisUrl: redis.url, databaseUrl, people };
-  const port = await findFreePort();
-  const common = { stores, folder, guard };
-  const isPublic = { TELLTALE_BROADCASTER_PUBLIC: 'true', TELLTALE_BROADCASTER_JWKS_PATH: '' };
-  await using worker = await startBenchService({ name: 'worker', ...common });
-  await using broadcaster = await startBenchService({ name: 'broadcaster', ...common, port, settings: isPublic });
-  await using notifier = await startBenchService({
-    ...{ name: 'notifier', ...common },
-    settings: { TELLTALE_NOTIFIER_ALLOWED_NETWORKS: '127.0.0.1' },
-  });
-  await Promise.all([worker, broadcaster, notifier].map(async (service) => await service.untilReady()));
-
-  const log = createLogger('stress', 'silent');
-  const database = openPostgresPool({ url: databaseUrl, name: 'stress', maxConnections: 1 }, log);
-  const client = openRedis({ url: redis.url, name: 'stress', mode: 'offline-queue' }, log);
-  using subscriber = new BroadcastClient(`ws://127.0.0.1:${port}/ws/alerts`, undefined);
-  try {
-    await subscriber.untilLive(false);
-    progress(`${BASELINE_ALERTS} alerts without routes`);
-    const [without, routed] = [new AlertGenerator(client, 'stress-alone'), new AlertGenerator(client, RULE)];
-    await without.raisePaced(BASELINE_ALERTS, BASELINE_INTERVAL_MS, context.stop);
-    await delay(LATE_MS);
-    await addRoutes(database, KeyRing.parse(keyRing), counter.url, options.routes);
-    progress(`${options.alerts} alerts in ${options.seconds} s to ${options.routes} routes`);
-    await routed.raisePaced(options.alerts, (options.seconds * 1000) / options.alerts, context.stop);
-    const [alerts, { routes }] = [routed.raisedAtMs.size, options];
-    const isOver = () => counter.messages >= alerts * routes || context.stop.aborted;
-    await waitUntil(isOver, { withinMs: DELIVERED_WITHIN_MS, everyMs: POLL_INTERVAL_MS });
-    await delay(LATE_MS);
-    const counts = { expected: alerts * routes, delivered: counter.messages, doubled: counter.doubled };
-    const latencies = counter.latencies();
-    const [p99, longest] = [99, 100].map((percent) => round((percentile(latencies, percent) || 0) / 1000, 2));
-    const [wsWithout, wsWith] = [without, routed].map((source) =>
-      round(percentile(subscriber.latenciesMs(source).flat(), 99) || 0, 2),
-    );
-    const times = { p99_s: p99, longest_s: longest, ws_p99_ms_without: wsWithout, ws_p99_ms_with: wsWith };
-    return {
-      fields: { alerts, routes, ...counts, ...times },
-      lines: [
-        `${counts.delivered} of ${counts.expected} messages of ${alerts} alerts came by ${routes} routes, ${counts.doubled} again; ` +
-          `p99 ${p99} s, longest ${longest} s; subscribers received them within ${wsWith} ms, without routes ${wsWithout} ms (p99)`,
-      ],
-      problems: checkExactlyOnce(counts),
-    };
-  } finally {
-    client.disconnect();
-    await closePostgresPool(database);
-  }
+  await using stack = await openBenchStack(context, { services: ['worker', 'broadcaster'] });
+  await stack.start('notifier', { settings: { TELLTALE_NOTIFIER_ALLOWED_NETWORKS: '127.0.0.1' } });
+  const { redis: client, database, keyRing } = stack;
+  using subscriber = new BroadcastClient(`ws://127.0.0.1:${stack.ports.broadcaster}/ws/alerts`, undefined);
+  await subscriber.untilLive(false);
+  progress(`${BASELINE_ALERTS} alerts without routes`);
+  const [without, routed] = [new AlertGenerator(client, 'stress-alone'), new AlertGenerator(client, RULE)];
+  await without.raisePaced(BASELINE_ALERTS, BASELINE_INTERVAL_MS, context.stop);
+  await delay(LATE_MS);
+  await addRoutes(database, keyRing, counter.url, options.routes);
+  progress(`${options.alerts} alerts in ${options.seconds} s to ${options.routes} routes`);
+  await routed.raisePaced(options.alerts, (options.seconds * 1000) / options.alerts, context.stop);
+  const [alerts, { routes }] = [routed.raisedAtMs.size, options];
+  const isOver = () => counter.messages >= alerts * routes || context.stop.aborted;
+  await waitUntil(isOver, { withinMs: DELIVERED_WITHIN_MS, everyMs: POLL_INTERVAL_MS });
+  await delay(LATE_MS);
+  const counts = { expected: alerts * routes, delivered: counter.messages, doubled: counter.doubled };
+  const latencies = counter.latencies();
+  const [p99, longest] = [99, 100].map((percent) => round((percentile(latencies, percent) || 0) / 1000, 2));
+  const [wsWithout, wsWith] = [without, routed].map((source) =>
+    round(percentile(subscriber.latenciesMs(source).flat(), 99) || 0, 2),
+  );
+  const times = { p99_s: p99, longest_s: longest, ws_p99_ms_without: wsWithout, ws_p99_ms_with: wsWith };
+  return {
+    fields: { alerts, routes, ...counts, ...times },
+    lines: [
+      `${counts.delivered} of ${counts.expected} messages of ${alerts} alerts came by ${routes} routes, ${counts.doubled} again; ` +
+        `p99 ${p99} s, longest ${longest} s; subscribers received them within ${wsWith} ms, without routes ${wsWithout} ms (p99)`,
+    ],
+    problems: checkExactlyOnce(counts),
+  };
 }
 
 async function addRoutes(database: Pool, keyRing: KeyRing, url: string, count: number): Promise<void> {

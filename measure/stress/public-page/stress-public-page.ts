@@ -6,20 +6,13 @@ import { Client } from 'undici';
 import type { PublicStatusPage } from '../../../contracts/api/public.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { quorumRuleSchema } from '../../../core/detection/rules/rule.ts';
-import { KeyRing } from '../../../platform/crypto/key-ring.ts';
-import { createLogger } from '../../../platform/log/logger.ts';
-import { migrate } from '../../../platform/postgres/migrate.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
-import { openRedis, type Redis } from '../../../platform/redis/open-redis.ts';
-import { findFreePort } from '../../../runtime/process/free-port.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { percentile } from '../../../testbed/report/statistics.ts';
 import { checkMaxima } from '../../../testbed/report/thresholds.ts';
+import { openBenchStack } from '../../bench/bench-stack.ts';
 import type { BenchContext } from '../../bench/bench.ts';
-import { openTemporaryRedis } from '../../bench/private-redis.ts';
-import { startBenchService } from '../../bench/bench-service-process.ts';
-import { FaultTargetProcess } from '../../chaos/stack/breakable-process.ts';
-import { PostgresServer } from '../../chaos/stack/postgres-server.ts';
 
 const POLL_MS = 2000;
 const TIMEOUT_MS = 10_000;
@@ -160,48 +153,33 @@ const EMBED_EVERY = 5;
 
 /** In each state of PostgreSQL, viewers behind one address open the page with empty caches; then an earthquake begins. */
 export async function runPublicPageStress(options: PublicPageOptions, context: BenchContext): Promise<Report> {
-  const { folder, guard, progress } = context;
-  await using database = await PostgresServer.prepare(guard);
-  await using redis = await openTemporaryRedis(join(folder, 'redis'), 'always', guard);
-  const postgres = new FaultTargetProcess('postgres', database.start, progress);
-  const client = openRedis({ url: redis.url, name: 'stress', mode: 'offline-queue' }, createLogger('stress', 'silent'));
-  try {
-    await postgres.start();
-    await database.createDatabase();
-    await migrate(database.url, () => undefined);
-    const port = await findFreePort();
-    const origin = `http://127.0.0.1:${port}`;
-    const people = { keyRing: KeyRing.createKey('stress'), tokensFolder: folder, hasOwnDatabase: true };
-    await using api = await startBenchService({
-      ...{ name: 'api', stores: { redisUrl: redis.url, databaseUrl: database.url, people }, folder, guard, port },
-      settings: {
-        TELLTALE_API_PUBLIC_PAGE: 'true',
-        TELLTALE_API_PUBLIC_URL: origin,
-        TELLTALE_API_TRUSTED_PROXIES: '127.0.0.1',
-      },
-    });
-    await api.untilReady();
-    const phases: PhaseReport[] = [];
-    for (const state of ['up', 'hanging', 'down'] as const) {
-      if (state === 'hanging') await postgres.freeze();
-      if (state === 'down') await postgres.stop('SIGINT');
-      progress(`${options.viewers} viewers, PostgreSQL ${state}`);
-      phases.push({ postgres: state, ...(await runPhase(origin, client, options, context.stop)) });
-    }
-    const { viewers } = options;
-    const problems = phases.flatMap((phase) =>
-      checkMaxima(phase, LIMITS).map((problem) => `PostgreSQL ${phase.postgres}: ${problem}`),
-    );
-    const lines = phases.map(
-      (phase) =>
-        `PostgreSQL ${phase.postgres}: ${phase.failed} of ${phase.requests} requests failed, poll p99 ${phase.poll_p99_ms} ms; ` +
-        `${viewers - phase.missed} of ${viewers} viewers saw the earthquake, the last after ${phase.shown_within_ms} ms`,
-    );
-    return { fields: { viewers, phases, passed: problems.length === 0 }, lines, problems };
-  } finally {
-    client.disconnect();
-    await postgres.stop('SIGINT');
+  await using stack = await openBenchStack(context, { database: { kind: 'postgres', durable: true } });
+  const postgres = stack.member('postgres');
+  const origin = `http://127.0.0.1:${stack.ports.api}`;
+  await stack.start('api', {
+    settings: {
+      TELLTALE_API_PUBLIC_PAGE: 'true',
+      TELLTALE_API_PUBLIC_URL: origin,
+      TELLTALE_API_TRUSTED_PROXIES: '127.0.0.1',
+    },
+  });
+  const phases: PhaseReport[] = [];
+  for (const state of ['up', 'hanging', 'down'] as const) {
+    if (state === 'hanging') await postgres.freeze();
+    if (state === 'down') await postgres.stop();
+    context.progress(`${options.viewers} viewers, PostgreSQL ${state}`);
+    phases.push({ postgres: state, ...(await runPhase(origin, stack.redis, options, context.stop)) });
   }
+  const { viewers } = options;
+  const problems = phases.flatMap((phase) =>
+    checkMaxima(phase, LIMITS).map((problem) => `PostgreSQL ${phase.postgres}: ${problem}`),
+  );
+  const lines = phases.map(
+    (phase) =>
+      `PostgreSQL ${phase.postgres}: ${phase.failed} of ${phase.requests} requests failed, poll p99 ${phase.poll_p99_ms} ms; ` +
+      `${viewers - phase.missed} of ${viewers} viewers saw the earthquake, the last after ${phase.shown_within_ms} ms`,
+  );
+  return { fields: { viewers, phases, passed: problems.length === 0 }, lines, problems };
 }
 
 async function runPhase(

@@ -1,6 +1,4 @@
 import { randomUUID } from 'node:crypto';
-import { mkdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Pool } from 'pg';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
@@ -14,9 +12,6 @@ import { addChannel } from '../../../control/notifications/channels/change-chann
 import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
 import { addRoute } from '../../../control/notifications/routes/change-routes.ts';
 import { subscriberSealContext } from '../../../control/notifications/subscribers/subscriptions.ts';
-import { KeyRing } from '../../../platform/crypto/key-ring.ts';
-import { migrate } from '../../../platform/postgres/migrate.ts';
-import { closePostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { AlertLog, type TransitionRequest } from '../../../platform/redis/alert-log/alert-log.ts';
 import { transitionRequest } from '../../../tests/support/alert-requests.ts';
 import { ADMIN, valueOf } from '../../../tests/support/control.ts';
@@ -26,13 +21,9 @@ import { pace } from '../../../testbed/load/timing.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { median } from '../../../testbed/report/statistics.ts';
 import { atLeast, checkMaxima, unless } from '../../../testbed/report/thresholds.ts';
+import { openBenchStack } from '../../bench/bench-stack.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { Calibration, referenceSignatures } from '../../bench/calibration.ts';
-import { connectBenchDatabase } from '../../bench/private-database.ts';
-import { openTemporaryRedis } from '../../bench/private-redis.ts';
-import { startBenchService } from '../../bench/bench-service-process.ts';
-import { FaultTargetProcess } from '../../chaos/stack/breakable-process.ts';
-import { PostgresServer } from '../../chaos/stack/postgres-server.ts';
 import { MockNotificationServers } from './receivers.ts';
 
 const STAFF_EMAIL = 'duty@example.org';
@@ -84,123 +75,99 @@ const MAX_STAFF_EMAIL_SIGNATURES = referenceSignatures(2000);
 
 /** An earthquake during a database outage, an alert storm, a mail backlog, a hanging webhook and a notifier crash. */
 export async function runWorstCaseStress(queued: number, context: BenchContext): Promise<Report> {
-  const { folder, guard, progress, stop: signal } = context;
+  const { progress, stop: signal } = context;
   const calibration = Calibration.measure();
-  await using server = await PostgresServer.prepare(guard);
-  await using redis = await openTemporaryRedis(join(folder, 'redis'), 'always', guard);
   await using receivers = await new MockNotificationServers().start();
-  const postgres = new FaultTargetProcess('postgres', server.start, progress);
-  const database = connectBenchDatabase(server.url);
-  try {
-    await postgres.start();
-    await server.createDatabase();
-    await migrate(server.url, () => undefined);
-    const keyRing = KeyRing.createKey('stress');
-    const town = { database, keyRing: KeyRing.parse(keyRing) };
-    await addTown(town, receivers);
-    const stores = {
-      redisUrl: redis.url,
-      databaseUrl: server.url,
-      people: { keyRing, tokensFolder: folder, hasOwnDatabase: true },
-    };
-    const start = async (name: 'worker' | 'notifier', logs: string) => {
-      await mkdir(join(folder, logs));
-      const settings = name === 'notifier' ? { TELLTALE_NOTIFIER_ALLOWED_NETWORKS: '127.0.0.1' } : {};
-      const service = await startBenchService({ name, stores, folder: join(folder, logs), guard, settings });
-      await service.untilReady();
-      return service;
-    };
-    await using _worker = await start('worker', 'worker');
-    // The first notifier becomes the coordinator, so killing it is the worst case.
-    const doomed = await start('notifier', 'first');
-    await using _survivor = await start('notifier', 'second');
-    const alerts = new Alerts(new AlertLog(redis.client), receivers, signal);
+  await using stack = await openBenchStack(context, { database: { kind: 'postgres', durable: true } });
+  const { database, redis } = stack;
+  const postgres = stack.member('postgres');
+  const town = { database, keyRing: stack.keyRing };
+  await addTown(town, receivers);
+  await stack.start('worker');
+  const settings = { TELLTALE_NOTIFIER_ALLOWED_NETWORKS: '127.0.0.1' };
+  // The first notifier becomes the coordinator, so killing it is the worst case.
+  const doomed = await stack.start('notifier', { settings });
+  await stack.start('notifier', { name: 'notifier-2', settings });
+  const alerts = new Alerts(new AlertLog(redis), receivers, signal);
 
-    progress('five earthquakes on a healthy platform');
-    const idle: number[] = [];
-    for (let index = 0; index < 5; index += 1) {
-      await delay(1000, undefined, { signal });
-      idle.push((await alerts.shake(`idle-${index}`)).sirenMs);
-      await alerts.append('cleared', alerts.estimate(`idle-${index}`));
-    }
-    const subscribers = queued + SERVED_MEANWHILE;
-    await addSubscribers(town, subscribers);
-    const revision = await redis.client.hget(redisKeys.notifyDirectoryVersions, 'revision');
-    await until(
-      async () => (await redis.client.hget(redisKeys.notifyDirectoryVersions, 'revision')) !== revision,
-      signal,
-    );
-    await delay(6000, undefined, { signal });
-
-    progress(
-      `PostgreSQL stops; ${MINOR_ALERTS} Minor alerts, an earthquake for ${subscribers} subscribers, and a notifier is killed`,
-    );
-    await postgres.stop('SIGINT');
-    await Promise.all([
-      alerts.storm(),
-      delay(STORM_MS - FIRST_EARTHQUAKE_BEFORE_MS).then(
-        async () => await alerts.revise('first', FIRST_EARTHQUAKE_BEFORE_MS),
-      ),
-      delay(STORM_MS - KILL_BEFORE_MS).then(() => process.kill(doomed.pid, 'SIGKILL')),
-    ]);
-    const toSubscribers = (): number =>
-      new Set(receivers.mails.flatMap(({ id, to, isClosing }) => (to === STAFF_EMAIL || isClosing ? [] : [id]))).size;
-    const waiting = subscribers - toSubscribers();
-    // Just before the measured earthquake, so that every subscriber is being planned again.
-    await alerts.append('updated', alerts.estimate('first'));
-    const { sirenMs, staffMs } = await alerts.shake('main');
-    for (const kind of ['updated', 'updated', 'cleared'] as const) {
-      await alerts.append(kind, { ...alerts.estimate('main'), severity: 'Extreme' });
-    }
-    await alerts.append('cleared', alerts.estimate('first'));
-
-    progress(`the siren had it after ${sirenMs} ms; waiting for ${2 * subscribers} subscriber emails`);
-    await until(
-      () => toSubscribers() >= 2 * subscribers,
-      signal,
-      () => receivers.mails.length,
-    );
-    await postgres.start();
-    const check = async () => await checkHistory(database, receivers, alerts.last);
-    await until(async () => Object.values(await check()).every((count) => count === 0), signal);
-    const { historyMissing, staffMissed } = await check();
-    const siren = receivers.posts.filter(({ path }) => path === '/siren');
-    const sirenMissed = [...alerts.last].filter(
-      ([id, last]) => !siren.some(({ alert, version }) => alert === id && version === last),
-    );
-    const ids = [...siren, ...receivers.mails].map(({ id }) => id);
-    // Times are measured from the call that appends the alert.
-    const fields = {
-      siren_idle_ms: median(idle),
-      siren_ms: sirenMs,
-      staff_email_ms: staffMs,
-      subscriber_emails_queued: waiting,
-      out_of_order: receivers.countOutOfOrder(),
-      missed: sirenMissed.length + staffMissed + 2 * subscribers - toSubscribers(),
-      // Messages that came again with the same id, because the killed process had not reported them.
-      duplicates: ids.length - new Set(ids).size,
-      history_missing: historyMissing,
-      ...calibration.fields,
-    };
-    return {
-      fields,
-      lines: [
-        `the siren had the earthquake after ${sirenMs} ms (${fields.siren_idle_ms} ms when idle) and the staff after ` +
-          `${staffMs} ms, with ${waiting} emails queued; ${fields.out_of_order} out of order, ` +
-          `${fields.missed} missed, ${fields.duplicates} duplicates, ${historyMissing} missing from the history`,
-      ],
-      problems: [
-        ...calibration.check('the time to the siren', sirenMs, MAX_SIREN_SIGNATURES),
-        ...calibration.check('the time to the staff email', staffMs, MAX_STAFF_EMAIL_SIGNATURES),
-        ...atLeast('subscriber_emails_queued', waiting, queued),
-        ...unless(fields.missed === 0, `missed is ${fields.missed}`),
-        ...checkMaxima(fields, { out_of_order: 0, history_missing: 0 }),
-      ],
-    };
-  } finally {
-    await closePostgresPool(database);
-    await postgres.stop('SIGINT');
+  progress('five earthquakes on a healthy platform');
+  const idle: number[] = [];
+  for (let index = 0; index < 5; index += 1) {
+    await delay(1000, undefined, { signal });
+    idle.push((await alerts.shake(`idle-${index}`)).sirenMs);
+    await alerts.append('cleared', alerts.estimate(`idle-${index}`));
   }
+  const subscribers = queued + SERVED_MEANWHILE;
+  await addSubscribers(town, subscribers);
+  const revision = await redis.hget(redisKeys.notifyDirectoryVersions, 'revision');
+  await until(async () => (await redis.hget(redisKeys.notifyDirectoryVersions, 'revision')) !== revision, signal);
+  await delay(6000, undefined, { signal });
+
+  progress(
+    `PostgreSQL stops; ${MINOR_ALERTS} Minor alerts, an earthquake for ${subscribers} subscribers, and a notifier is killed`,
+  );
+  await postgres.stop();
+  await Promise.all([
+    alerts.storm(),
+    delay(STORM_MS - FIRST_EARTHQUAKE_BEFORE_MS).then(
+      async () => await alerts.revise('first', FIRST_EARTHQUAKE_BEFORE_MS),
+    ),
+    delay(STORM_MS - KILL_BEFORE_MS).then(() => doomed.kill9()),
+  ]);
+  const toSubscribers = (): number =>
+    new Set(receivers.mails.flatMap(({ id, to, isClosing }) => (to === STAFF_EMAIL || isClosing ? [] : [id]))).size;
+  const waiting = subscribers - toSubscribers();
+  // Just before the measured earthquake, so that every subscriber is being planned again.
+  await alerts.append('updated', alerts.estimate('first'));
+  const { sirenMs, staffMs } = await alerts.shake('main');
+  for (const kind of ['updated', 'updated', 'cleared'] as const) {
+    await alerts.append(kind, { ...alerts.estimate('main'), severity: 'Extreme' });
+  }
+  await alerts.append('cleared', alerts.estimate('first'));
+
+  progress(`the siren had it after ${sirenMs} ms; waiting for ${2 * subscribers} subscriber emails`);
+  await until(
+    () => toSubscribers() >= 2 * subscribers,
+    signal,
+    () => receivers.mails.length,
+  );
+  await postgres.start();
+  const check = async () => await checkHistory(database, receivers, alerts.last);
+  await until(async () => Object.values(await check()).every((count) => count === 0), signal);
+  const { historyMissing, staffMissed } = await check();
+  const siren = receivers.posts.filter(({ path }) => path === '/siren');
+  const sirenMissed = [...alerts.last].filter(
+    ([id, last]) => !siren.some(({ alert, version }) => alert === id && version === last),
+  );
+  const ids = [...siren, ...receivers.mails].map(({ id }) => id);
+  // Times are measured from the call that appends the alert.
+  const fields = {
+    siren_idle_ms: median(idle),
+    siren_ms: sirenMs,
+    staff_email_ms: staffMs,
+    subscriber_emails_queued: waiting,
+    out_of_order: receivers.countOutOfOrder(),
+    missed: sirenMissed.length + staffMissed + 2 * subscribers - toSubscribers(),
+    // Messages that came again with the same id, because the killed process had not reported them.
+    duplicates: ids.length - new Set(ids).size,
+    history_missing: historyMissing,
+    ...calibration.fields,
+  };
+  return {
+    fields,
+    lines: [
+      `the siren had the earthquake after ${sirenMs} ms (${fields.siren_idle_ms} ms when idle) and the staff after ` +
+        `${staffMs} ms, with ${waiting} emails queued; ${fields.out_of_order} out of order, ` +
+        `${fields.missed} missed, ${fields.duplicates} duplicates, ${historyMissing} missing from the history`,
+    ],
+    problems: [
+      ...calibration.check('the time to the siren', sirenMs, MAX_SIREN_SIGNATURES),
+      ...calibration.check('the time to the staff email', staffMs, MAX_STAFF_EMAIL_SIGNATURES),
+      ...atLeast('subscriber_emails_queued', waiting, queued),
+      ...unless(fields.missed === 0, `missed is ${fields.missed}`),
+      ...checkMaxima(fields, { out_of_order: 0, history_missing: 0 }),
+    ],
+  };
 }
 
 /** Appends transitions as a worker does. */

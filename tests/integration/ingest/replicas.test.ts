@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Redis } from 'ioredis';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { replicate } from '../../../testbed/stack/redis-server.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
@@ -24,10 +25,7 @@ async function openReplicated(waitMs: number): Promise<Replicated> {
   const replica = await startRedis();
   const client = new Redis(replica.url);
   client.on('error', () => undefined);
-  const { password, port } = new URL(platform.stores.server.url);
-  await client.config('SET', 'masterauth', password);
-  await client.replicaof('127.0.0.1', Number(port));
-  await eventually(async () => assert.match(await client.info('replication'), /master_link_status:up/));
+  await replicate(replica.url, platform.stores.server.url);
   return {
     platform,
     replica,

@@ -1,0 +1,52 @@
+import { SERVICE_PORTS } from '../../contracts/services.ts';
+import { findFreePort } from '../../runtime/process/free-port.ts';
+import { startProcess, type RunningProcess } from '../../runtime/process/running-process.ts';
+import { waitUntilReady } from '../../runtime/process/wait-until-ready.ts';
+import { Child, type Supervision } from './child.ts';
+import { programSpec } from './program.ts';
+import type { Settings } from './service.ts';
+
+const DEADLINE_MS = 180_000;
+
+/** The settings of all ports that `npm start` listens on. */
+export const PLATFORM_PORTS: readonly string[] = [
+  ...Object.keys(SERVICE_PORTS),
+  'TELLTALE_DEV_REDIS_PORT',
+  'TELLTALE_DEV_POSTGRES_PORT',
+  'TELLTALE_DEV_MQTT_PORT',
+];
+
+export async function findPlatformPorts(): Promise<Settings> {
+  const entries = await Promise.all(PLATFORM_PORTS.map(async (name) => [name, String(await findFreePort())] as const));
+  return Object.fromEntries(entries);
+}
+
+/** Waits for the last line of the ready message of `npm start`, and returns the first admin's sign-in link. */
+export async function waitForSignInLink(running: RunningProcess): Promise<string> {
+  let link = '';
+  const hasLink = (): Promise<boolean> => {
+    link = /^Console {2}(\S+)$/m.exec(running.lastLines(Infinity).join('\n'))?.[1] ?? '';
+    return Promise.resolve(link !== '');
+  };
+  await waitUntilReady(running, hasLink, DEADLINE_MS);
+  return link;
+}
+
+/** The product's own supervisor, with its embedded servers and demo. */
+export type LocalRun = Child & { readonly ports: Settings; readonly link: string };
+
+/** Runs `npm start` on free ports, with its data in `folder`. */
+export async function startLocalRun(
+  folder: string,
+  { args = [], settings, guard }: Pick<Supervision, 'guard'> & { args?: readonly string[]; settings?: Settings },
+): Promise<LocalRun> {
+  const ports = await findPlatformPorts();
+  const spec = programSpec('scripts/start.js', args, { settings: { ...ports, TELLTALE_DEV_DIR: folder, ...settings } });
+  const untilReady = async (running: RunningProcess): Promise<void> => {
+    run.link = await waitForSignInLink(running);
+  };
+  const spawn = () => startProcess(spec, guard);
+  const child = new Child({ name: 'npm start', spawn, untilReady, stopDeadlineMs: DEADLINE_MS }, {});
+  const run = Object.assign(child, { ports, link: '' });
+  return await run.start();
+}
