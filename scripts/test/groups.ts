@@ -19,20 +19,22 @@ export const TEST_GROUPS: readonly TestGroup[] = [
   {
     name: 'installation',
     suite: 'release',
-    paths: /^(e2e\/(demo-to-production|installed)|integration\/scripts\/(install-modules|unpack-programs))\./,
+    paths:
+      /^(e2e\/(demo-to-production|installed|leave-demo|move)\.|integration\/(move\/|scripts\/(install-modules|unpack-programs)\.))/,
     starts: [0, 0.5],
   },
   {
     name: 'packaging',
     suite: 'release',
-    paths: /^(e2e\/screenshots\.|integration\/(image\/|clients\/package\.|deploy\/(tools-of-others|workflows)\.))/,
+    paths:
+      /^(e2e\/screenshots\.|integration\/(image\/|clients\/package\.|deploy\/(install|tools-of-others|workflows)\.))/,
     starts: [0, 0.7],
   },
   { name: 'upgrades', suite: 'release', paths: /^e2e\/upgrade/, starts: [0, 0.3] },
   {
     name: 'other servers',
     suite: 'release',
-    paths: /^(e2e\/(other-servers|obspy)|integration\/worker\/pooler)\./,
+    paths: /^(e2e\/(other-servers|obspy)|integration\/(cluster|worker\/pooler))\./,
     starts: [0.3, 0.9],
   },
   { name: 'C sanitizers', suite: 'release', paths: /^\w+\/clients\/c\//, starts: [0.2, 1] },
@@ -43,7 +45,7 @@ export const TEST_GROUPS: readonly TestGroup[] = [
     paths: /^integration\/(console\/|(api\/other-pages|authorization\/console|clients\/network-loss)\.)/,
     starts: [0, 0.85],
   },
-  { name: 'end-to-end', suite: 'product', paths: /^(e2e\/|integration\/cluster\.)/, starts: [0, 0.75] },
+  { name: 'end-to-end', suite: 'product', paths: /^e2e\//, starts: [0, 0.75] },
   { name: 'integration', suite: 'product', paths: /^integration\//, starts: [0, 0.93] },
   UNIT,
 ];

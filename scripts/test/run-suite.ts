@@ -6,8 +6,7 @@ import { createShutdownSignal } from '../../platform/lifecycle/shutdown-signal.t
 import { CommandFailure } from '../../runtime/process/failure.ts';
 import { startOrphanProcessGuard } from '../../runtime/process/guard.ts';
 import { runInForeground } from '../../runtime/process/run-attached.ts';
-import { choosePostgresInstallation } from '../postgres/find-postgres.ts';
-import { openTemporaryPostgres } from '../postgres/private-cluster.ts';
+import { startPostgresServer } from '../../testbed/stack/postgres-server.ts';
 import { formatClosingTables } from './closing-tables.ts';
 import { openTestDataFolder } from './data-folder.ts';
 import { readTestFileTimings } from './file-timing.ts';
@@ -40,8 +39,11 @@ const NODE_OPTIONS = [
 const FILTER_OPTION = /^--test-(name-pattern|skip-pattern|only|shard)\b/;
 const SHUFFLE_OPTION = /^--shuffle(=|$)/;
 
-/** Autovacuum is wasted on about a hundred databases that each live for seconds. */
-const POSTGRES_SETTINGS = { autovacuum: 'off' };
+/**
+ * Autovacuum is wasted on databases that each live for seconds. Without preloading, each of thousands of connections
+ * would load PostGIS and its libraries.
+ */
+const POSTGRES_SETTINGS = { autovacuum: 'off', shared_preload_libraries: 'postgis-3' };
 
 /**
  * Runs the compiled tests, so that they exercise the production build and start twice as fast as from source.
@@ -64,7 +66,7 @@ export async function runSuite(suite: Suite, args: readonly string[]): Promise<n
   const installations = hasReleaseTests ? await installOtherServers(stop) : undefined;
   await using guard = startOrphanProcessGuard();
   await using data = await openTestDataFolder();
-  await using cluster = await openTemporaryPostgres(choosePostgresInstallation(), guard, POSTGRES_SETTINGS, data.path);
+  await using cluster = await startPostgresServer({ settings: POSTGRES_SETTINGS, parent: data.path }, { guard });
   const template = await createTemplateDatabase(cluster);
   if (stop.aborted) return 130;
   return await run({

@@ -15,7 +15,7 @@ import { readSettingValues } from '../../../platform/config/read-values.ts';
 import { initComposeInstallation } from '../../../cli/system/installation/prepare-installation.ts';
 import { CONTAINER_UIDS } from '../../../cli/system/installation/secret-files.ts';
 import { choosePostgresInstallation } from '../../../scripts/postgres/find-postgres.ts';
-import { openTemporaryPostgres } from '../../../scripts/postgres/private-cluster.ts';
+import { startPostgresServer } from '../../../testbed/stack/postgres-server.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { startOrphanProcessGuard } from '../../../runtime/process/guard.ts';
 import { startProcess, type RunningProcess } from '../../../runtime/process/running-process.ts';
@@ -329,7 +329,7 @@ async function documentedCommand(start: string, environment: Readonly<Record<str
 
 test('a new database belongs to Telltale, who is no superuser, and shows dashboards neither API keys nor tokens', async () => {
   await using guard = startOrphanProcessGuard();
-  await using cluster = await openTemporaryPostgres(choosePostgresInstallation(), guard);
+  await using cluster = await startPostgresServer({}, { guard });
   const superuser = new URL(cluster.url('telltale'));
   const as = (role: string, password: string): string => {
     const url = new URL(superuser);
