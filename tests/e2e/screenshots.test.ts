@@ -10,7 +10,7 @@ import { missingRecording } from '../support/recorded-quake.ts';
 /** The one in which devices agree soonest, without most of its quiet minutes. */
 const RECORDING = join('..', 'shared', 'data', 'openeew', '2020_1_29.jsonl.gz');
 const SKIPPED_S = 143;
-/** The README's page and one more; tests/e2e/console.test.ts visits them all. */
+/** The README's page and one more. */
 const PAGES = ['now', 'alert'];
 /** A page without its content has less. */
 const LEAST_BYTES = 15_000;

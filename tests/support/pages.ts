@@ -8,8 +8,8 @@ export function findPages(): readonly string[] {
   const docs = readdirSync('docs', { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.md'))
     .map((name) => join('docs', name));
-  const others = ['.', 'clients/js', 'console', 'control', 'tests'].map((folder) => join(folder, 'README.md'));
-  return [...others, 'CHANGELOG.md', ...docs];
+  const others = ['.', 'clients/js', 'console', 'control', 'testbed', 'tests'].map((folder) => join(folder, 'README.md'));
+  return [...others, 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', ...docs];
 }
 
 /** What GitHub makes of the headings of a page: `## A lost API key` is reached as `#a-lost-api-key`. */
