@@ -40,7 +40,7 @@ export async function reportAnonymousAccess(
     ]);
   };
   const timer = setInterval(() => void report().catch(onError), REPORT_INTERVAL_MS);
-  resources.defer('exposure report', async () => {
+  resources.deferBestEffort('exposure report', async () => {
     clearInterval(timer);
     await redis.zrem(redisKeys.exposure, member).catch(onError);
   });

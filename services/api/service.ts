@@ -108,9 +108,9 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
 
   const jobServer = { url: config.TELLTALE_JOBS_REDIS_URL ?? config.REDIS_URL, name: 'api-jobs' };
   const jobs = openJobQueue<JobData>('people', jobServer, JOB_OPTIONS, log);
-  resources.defer('jobs', async () => await jobs[Symbol.asyncDispose]());
+  resources.deferBestEffort('jobs', async () => await jobs[Symbol.asyncDispose]());
   const notifications = openJobQueue('notifications', jobServer, {}, log);
-  resources.defer('queue of notifications', async () => await notifications[Symbol.asyncDispose]());
+  resources.deferBestEffort('queue of notifications', async () => await notifications[Symbol.asyncDispose]());
   const jobService = new JobService(jobs.queue, new JobPayloadStore(jobs.redis, stores.keyRing));
 
   const tokens = new AccessTokens(
@@ -125,11 +125,14 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
     clients.sourceOf(socket.remoteAddress ?? '', String(headers['x-forwarded-for'] ?? '')) ?? null;
   // The API starts without Redis, but waits briefly so that a connection in progress is not treated as an outage.
   await waitForRedis(redis, REDIS_CONNECT_MS).catch(() => undefined);
+  const { TELLTALE_API_HOST: host, TELLTALE_API_PORT: port, TELLTALE_API_PUBLIC_URL: publicUrl } = config;
+  // Before the server, so that an unresponsive Redis does not delay draining it.
+  const exposure = { host, port, public_page: config.TELLTALE_API_PUBLIC_PAGE };
+  await reportAnonymousAccess(redis, { service: 'api', ...exposure }, { log, resources });
   const traffic = await startTrafficControl({
     ...{ config, stores, registry, resources, log, sourceOf },
     watchEveryMs: pausesMs?.['watch visitors'],
   });
-  const { TELLTALE_API_HOST: host, TELLTALE_API_PORT: port, TELLTALE_API_PUBLIC_URL: publicUrl } = config;
   const guard = new HostOriginGuard({ publicUrl: publicUrl === undefined ? undefined : new URL(publicUrl) });
   const origin = { port, isSecure: publicUrl?.startsWith('https:') ?? false };
   const cookie = createRefreshTokenCookie(origin);
@@ -237,9 +240,6 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
   resources.defer('subscribers', () => relay.close());
   relay.listenTo(server.server);
   registerApiGauges(registry, { sockets: () => relay.size });
-
-  const exposure = { host, port, public_page: config.TELLTALE_API_PUBLIC_PAGE };
-  await reportAnonymousAccess(redis, { service: 'api', ...exposure }, { log, resources });
 
   const admin = new AdminServer({
     host: config.TELLTALE_API_ADMIN_HOST,

@@ -6,6 +6,7 @@ import { StartupError } from '../../platform/lifecycle/startup-error.ts';
 import type { DurabilityRequirement } from '../../platform/redis/wait-for-durability.ts';
 import type { AdmitOptions } from './admit/admit-script.ts';
 import type { SourceBlockerOptions } from './blocking/source-blocker.ts';
+import type { TarpitOptions } from './http/tarpit.ts';
 import type { FreshnessWindow } from './identify/check-claim.ts';
 import type { RequestRatesPerS } from './limit/create-rate-limits.ts';
 import type { MqttConsumerOptions } from './mqtt/mqtt-consumer.ts';
@@ -28,7 +29,7 @@ export interface IngestConfig {
   readonly admission: AdmitOptions;
   readonly ratesPerS: RequestRatesPerS;
   readonly blocking: Pick<SourceBlockerOptions, 'failures' | 'terms'>;
-  readonly maxRejectionDelayMs: number;
+  readonly tarpit: Omit<TarpitOptions, 'observe'>;
   /** How long an enrolment or key request waits for the registry update before it gets 202. */
   readonly registryWaitMs: number;
   /** Undefined if MQTT is not configured. */
@@ -106,7 +107,7 @@ function configOf(settings: IngestSettings): IngestConfig {
         quietMs: OFFENCE_RESET_MS,
       },
     },
-    maxRejectionDelayMs: settings.TELLTALE_INGEST_MAX_REJECTION_DELAY_MS,
+    tarpit: { maxDelayMs: settings.TELLTALE_INGEST_MAX_REJECTION_DELAY_MS },
     registryWaitMs: settings.TELLTALE_INGEST_REQUEST_WAIT_S * 1000,
     broker: brokerOf(settings),
   };

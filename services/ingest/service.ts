@@ -106,7 +106,7 @@ export async function startIngest(context: Context): Promise<void> {
       : []),
   ];
   const rejections = new RejectionLog(redis, log);
-  resources.defer('rejection log', () => rejections.close());
+  resources.deferBestEffort('rejection log', () => rejections.close());
   rejections.start();
   const server = createServer(
     context,
@@ -136,7 +136,10 @@ export async function startIngest(context: Context): Promise<void> {
   resources.defer('admin server', () => admin.close());
   await admin.listen();
 
-  resources.defer('HTTP connections', () => server.close());
+  // Concurrently, because each transport may wait for a Redis command to time out.
+  resources.defer('connections', async () => {
+    await Promise.all([server.close(), mqtt?.close()]);
+  });
   // Closed before the server, which waits for all pending responses.
   resources.defer('registry requests', () => requests.close());
   await server.listen();
@@ -147,7 +150,6 @@ export async function startIngest(context: Context): Promise<void> {
   heartbeat.start();
   log.info({ host: config.public.host, port: config.public.port }, 'listening');
   if (mqtt === undefined || config.broker === undefined) return;
-  resources.defer('MQTT connections', () => mqtt.close());
   mqtt.start();
   const { createBrokerCheck, BROKER_CHECK_INTERVAL_MS: pauseMs } = await import('./mqtt/broker-check.ts');
   const brokerCheck = new RunLoop({
@@ -202,7 +204,7 @@ async function startSourceBlocker(
   const reporter = new SecurityEventReporter({ append, metrics, log });
   const parts = { blocks: new SourceBlockStore(redis), networks, reporter, metrics };
   const blocker = new SourceBlocker(parts, { ...config.blocking, log });
-  resources.defer('source blocker', () => blocker.close());
+  resources.deferBestEffort('source blocker', () => blocker.close());
   await blocker.start();
   return blocker;
 }
@@ -225,7 +227,7 @@ function createServer(
   const { host, port, tls } = config.public;
   const clientAddress = new ClientAddressResolver(config.trustedProxies);
   const tarpit = {
-    maxDelayMs: config.maxRejectionDelayMs,
+    ...config.tarpit,
     observe: (result: string) => floodRejections.inc({ result }),
   };
   return new HttpServer({

@@ -32,7 +32,7 @@ export async function startJobs({ config, log, resources }: ServiceContext<JobsC
 
   const server = { url: config.TELLTALE_JOBS_REDIS_URL ?? config.REDIS_URL, name: 'jobs-queue' };
   const jobQueue = openJobQueue<JobData>('people', server, JOB_OPTIONS, log);
-  resources.defer('queue', async () => await jobQueue[Symbol.asyncDispose]());
+  resources.deferBestEffort('queue', async () => await jobQueue[Symbol.asyncDispose]());
   await waitForRedis(jobQueue.redis, REDIS_START_TIMEOUT_MS);
   const jobs = new JobWorker({
     stores: { database, redis },
@@ -53,7 +53,7 @@ export async function startJobs({ config, log, resources }: ServiceContext<JobsC
       sizes.waiting = await jobQueue.queue.getWaitingCount();
     },
   });
-  resources.defer('measuring', () => measuring.close());
+  resources.deferBestEffort('measuring', () => measuring.close());
   registerJobsGauges(registry, { running: () => jobs.running, waiting: () => sizes.waiting });
 
   const admin = new AdminServer({
@@ -74,7 +74,8 @@ export async function startJobs({ config, log, resources }: ServiceContext<JobsC
     { concurrency: config.TELLTALE_JOBS_AT_ONCE, maxStalledCount: MAX_STALLED_COUNT },
     log,
   );
-  resources.defer('jobs', async () => {
+  // A job that cannot be handed back stalls, and the next worker takes it over.
+  resources.deferBestEffort('jobs', async () => {
     jobs.end();
     await worker[Symbol.asyncDispose]();
   });

@@ -1,6 +1,7 @@
 import { ADMITTED_PACK_FIELD, parseAdmittedPack, type AdmittedPack } from '../../contracts/redis/admitted-pack.ts';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../contracts/redis/shard.ts';
+import type { IngestConfig } from '../../services/ingest/config.ts';
 import { IngestRegistry } from './ingest-registry.ts';
 import type { ServiceSettings } from './process.ts';
 import { startIngestHere, type RunningIngest } from './running-ingest.ts';
@@ -50,12 +51,15 @@ export class IngestPlatform {
   }
 }
 
-export async function openIngestPlatform(settings: ServiceSettings = {}): Promise<IngestPlatform> {
+export async function openIngestPlatform(
+  settings: ServiceSettings = {},
+  overrides: Partial<IngestConfig> = {},
+): Promise<IngestPlatform> {
   const stores = await openWorkerStores();
   try {
     const registry = new IngestRegistry(stores);
     await registry.beginLogs();
-    return new IngestPlatform(stores, registry, await startIngestHere(stores.server.url, settings));
+    return new IngestPlatform(stores, registry, await startIngestHere(stores.server.url, settings, overrides));
   } catch (error) {
     await stores[Symbol.asyncDispose]();
     throw error;

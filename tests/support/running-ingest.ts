@@ -1,7 +1,7 @@
 import { ResourceStack } from '../../platform/lifecycle/resource-stack.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
-import { loadIngestConfig } from '../../services/ingest/config.ts';
+import { loadIngestConfig, type IngestConfig } from '../../services/ingest/config.ts';
 import { startIngest } from '../../services/ingest/service.ts';
 import type { ServiceSettings } from './process.ts';
 import { assertNoSecrets } from './secrets.ts';
@@ -15,7 +15,19 @@ export interface RunningIngest extends AsyncDisposable {
   readonly log: readonly string[];
 }
 
-export async function startIngestHere(redisUrl: string, settings: ServiceSettings = {}): Promise<RunningIngest> {
+/** Undoes the generous limits with which `startIngestHere` starts. */
+export const DEFAULT_LIMITS = {
+  TELLTALE_INGEST_BLOCK_AFTER: '',
+  TELLTALE_INGEST_LIMIT_DEVICE_PER_S: '',
+  TELLTALE_INGEST_LIMIT_ADDRESS_PER_S: '',
+};
+
+/** @param overrides configuration that has no setting */
+export async function startIngestHere(
+  redisUrl: string,
+  settings: ServiceSettings = {},
+  overrides: Partial<IngestConfig> = {},
+): Promise<RunningIngest> {
   const port = await findFreePort();
   const adminPort = await findFreePort();
   const log: string[] = [];
@@ -34,7 +46,7 @@ export async function startIngestHere(redisUrl: string, settings: ServiceSetting
   });
   try {
     await startIngest({
-      config,
+      config: { ...config, ...overrides },
       log: logger,
       resources,
       fail: (error) => {

@@ -26,6 +26,8 @@ export interface TarpitClient {
 export interface TarpitOptions {
   /** 0 disables the tarpit. */
   readonly maxDelayMs: number;
+  readonly overallBudget?: RateLimitPolicy;
+  readonly senderBudget?: RateLimitPolicy;
   /** Called for each rejection that deserves a delay; `overflow` if there was no room to hold it. */
   readonly observe: (result: 'delayed' | 'overflow') => void;
 }
@@ -86,12 +88,13 @@ export class Tarpit {
 
   /** Charges a rejection to the overall budget or else to the sender's; returns false if both are used up. */
   #tryBudgets(sender: string, nowUs: number): boolean {
-    const overall = checkRateLimit(OVERALL_BUDGET, this.#overallArrivalUs, nowUs);
+    const { overallBudget = OVERALL_BUDGET, senderBudget = SENDER_BUDGET } = this.#options;
+    const overall = checkRateLimit(overallBudget, this.#overallArrivalUs, nowUs);
     this.#overallArrivalUs = overall.arrivalUs;
     if (overall.allowed) return true;
     const previousUs = this.#senderArrivalsUs.get(sender);
     if (previousUs === undefined) evictOldest(this.#senderArrivalsUs, MAX_SENDERS);
-    const { allowed, arrivalUs } = checkRateLimit(SENDER_BUDGET, previousUs ?? 0, nowUs);
+    const { allowed, arrivalUs } = checkRateLimit(senderBudget, previousUs ?? 0, nowUs);
     this.#senderArrivalsUs.set(sender, arrivalUs);
     return allowed;
   }

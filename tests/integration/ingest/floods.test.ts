@@ -9,11 +9,19 @@ import { encodeRequest, openConnection, send, withField, type RawRequest } from 
 import { readSample } from '../../support/running-ingest.ts';
 
 const CONNECTIONS = 32;
+/** These do not refill during the test, so that a slow machine exhausts them too. */
+const BUDGETS = {
+  overallBudget: { name: 'overall', quota: 20, windowS: 86_400 },
+  senderBudget: { name: 'sender', quota: 2, windowS: 86_400 },
+};
 
 let platform: IngestPlatform;
 
 before(async () => {
-  platform = await openIngestPlatform({ TELLTALE_INGEST_TRUSTED_PROXIES: '127.0.0.1' });
+  platform = await openIngestPlatform(
+    { TELLTALE_INGEST_TRUSTED_PROXIES: '127.0.0.1' },
+    { tarpit: { maxDelayMs: 1000, ...BUDGETS } },
+  );
 });
 after(() => platform[Symbol.asyncDispose]());
 
@@ -25,7 +33,6 @@ test('a flood is slowed down, while a device at the same address and proxy is ac
   assertAccepted(await send(platform.port, proxied(device.request())), 1);
   const guess = encodeRequest(proxied(device.request({ apiKey: createApiKey(randomBytes).text })));
   const state = { responses: 0, isOver: false };
-  const startedMs = performance.now();
   const flood = Array.from({ length: CONNECTIONS }, async () => {
     using connection = await openConnection(platform.port);
     while (!state.isOver) {
@@ -44,9 +51,7 @@ test('a flood is slowed down, while a device at the same address and proxy is ac
     state.isOver = true;
     await Promise.all(flood);
   }
-  // A slow machine only loosens this bound: the burst, the refill of both budgets, and two a second per connection.
-  const allowed = 202 + ((201 + 2 * CONNECTIONS) * (performance.now() - startedMs)) / 1000;
-  assert.ok(state.responses <= allowed, `the flood got ${state.responses} responses, more than ${allowed}`);
+  assert.equal(state.responses - (await delayed()), BUDGETS.overallBudget.quota + BUDGETS.senderBudget.quota);
   assert.equal((await platform.admitted(device)).length, CONNECTIONS + 2);
 });
 

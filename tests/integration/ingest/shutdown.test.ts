@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
 import { after, before, test } from 'node:test';
-import { p256 } from '@noble/curves/nist.js';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { createApiKey } from '../../../core/identity/api-key.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { eventually } from '../../support/eventually.ts';
 import { IngestRegistry } from '../../support/ingest-registry.ts';
@@ -11,11 +13,9 @@ import { readSample } from '../../support/running-ingest.ts';
 import { SignedDevice } from '../../support/signed-device.ts';
 import { openWorkerStores, SHARD_COUNT, type WorkerStores } from '../../support/worker-stores.ts';
 
-const STOP_WITHIN_MS = 5000;
 const CLIENTS = 100;
-/** Longer than to ask the process to end, and much less than it has for that. */
-const SLOW_BATCH_MS = 300;
-const SLOW_BATCH = { least: 40, most: 120 };
+/** Requests for the slow verifier, which is still busy with them when the process is told to stop. */
+const SLOW_BATCH = 40;
 
 let stores: WorkerStores;
 const device = new SignedDevice('dev-1');
@@ -50,11 +50,9 @@ const inFlight = (ingest: Ingest) => readSample(ingest.adminUrl, 'ingest_in_flig
 const untilInFlight = (ingest: Ingest, count: number) =>
   eventually(async () => assert.equal(await inFlight(ingest), count));
 
-/** Ends in time, with 0, and with nothing in its log that an operator would have to look at. */
+/** Exit code 0 also means in time: a service that misses its drain deadline exits with 1. */
 async function assertStops(ingest: Ingest): Promise<void> {
-  const askedAtMs = performance.now();
-  assert.deepEqual(await ingest.running.stop(STOP_WITHIN_MS + 1000), { code: 0, signal: null });
-  assert.ok(performance.now() - askedAtMs < STOP_WITHIN_MS);
+  assert.deepEqual(await ingest.running.stop(30_000), { code: 0, signal: null });
   const unusual = ingest.running.lastLines(200).filter((line) => !line.includes('"level":30'));
   assert.deepEqual(unusual, []);
 }
@@ -97,25 +95,17 @@ test('SIGTERM with content on its way: it is waited for a little', async () => {
   await stopped;
 });
 
-/** How many signatures noble verifies in that time, on this machine as busy as it is. */
-function countSlowBatch(): number {
-  const { secretKey, publicKey } = p256.keygen();
-  const signature = p256.sign(publicKey, secretKey);
-  const endMs = performance.now() + SLOW_BATCH_MS;
-  let count = 0;
-  while (count < SLOW_BATCH.most && performance.now() < endMs)
-    count += Number(p256.verify(signature, publicKey, publicKey));
-  return Math.max(SLOW_BATCH.least, count);
-}
-
 test('SIGTERM after clients have gone: what they sent is finished, and nothing is logged about it', async () => {
   await using ingest = await start('noble');
-  const requests = Array.from({ length: countSlowBatch() }, () => device.request());
+  const requests = Array.from({ length: SLOW_BATCH }, () => device.request());
   const connections = await openConnections(ingest.port, requests.length);
+  stores.server.pause();
   await Promise.all(connections.map((connection, index) => connection.write(encodeRequest(requests[index]!))));
-  await eventually(async () => assert.ok((await inFlight(ingest)) > 0, 'nothing is in flight'));
+  await untilInFlight(ingest, SLOW_BATCH);
   for (const connection of connections) connection.abort();
-  await assertStops(ingest);
+  const stopped = assertStops(ingest);
+  stores.server.resume();
+  await stopped;
 
   await using next = await start('node');
   const statuses = await Promise.all(requests.map(async (request) => (await send(next.port, request)).status));
@@ -126,6 +116,11 @@ test('SIGTERM after clients have gone: what they sent is finished, and nothing i
 test('SIGTERM with Redis away: devices are told to come back, and the process ends with 0', async () => {
   await using ingest = await start('node');
   assertAccepted(await send(ingest.port, device.request()), 1);
+  // The rejections leave counts and a security event, which ingest tries to write before it exits.
+  const guess = device.request({ apiKey: createApiKey(randomBytes).text });
+  assert.equal((await send(ingest.port, guess)).status, 401);
+  await eventually(async () => assert.equal(await stores.redis.xlen(redisKeys.securityEvents), 1));
+  assert.equal((await send(ingest.port, guess)).status, 401);
   stores.server.pause();
   try {
     const [connection] = await openConnections(ingest.port, 1);

@@ -117,19 +117,23 @@ export async function startTrafficControl(parts: TrafficControlOptions): Promise
   registerTrafficGauges(registry, { blocks: () => blocks.size });
   const loopMetrics = new LoopMetrics(registry);
   await places.refresh();
+  const storing = new RunLoop({
+    ...{ name: 'store requests', pauseMs: FLUSH_INTERVAL_MS, pass: () => requests.store() },
+    ...{ log, metrics: loopMetrics },
+  });
   const loops = (
     [
-      { name: 'store requests', pauseMs: FLUSH_INTERVAL_MS, pass: () => requests.store() },
       { name: 'share limits', pauseMs: LIMITS_SYNC_INTERVAL_MS, pass: () => limits.share(limitScript) },
       { name: 'refresh blocks', pauseMs: BLOCKS_REFRESH_INTERVAL_MS, pass: () => blocks.refresh() },
       { name: 'refresh places', pauseMs: GEOIP_REFRESH_INTERVAL_MS, pass: () => places.refresh() },
       { name: 'watch visitors', pauseMs: watchEveryMs, pass: () => runSecurityChecks(parts, watchEveryMs) },
     ] satisfies Pick<LoopOptions, 'name' | 'pass' | 'pauseMs'>[]
   ).map((options) => new RunLoop({ ...options, log, metrics: loopMetrics }));
-  resources.defer('visitors', async () => {
-    await Promise.all(loops.map((loop) => loop.close()));
-    await requests.store();
+  resources.deferBestEffort('visitors', async () => {
+    // The request log must not wait for the loops that depend on Redis.
+    await Promise.all([storing.close().then(() => requests.store()), ...loops.map((loop) => loop.close())]);
   });
+  storing.start();
   for (const loop of loops) loop.start();
   return {
     ...{ guard, places },
