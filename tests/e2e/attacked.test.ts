@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { generateKeyPairSync, randomBytes } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
-import { setTimeout as delay } from 'node:timers/promises';
 import { SignJWT } from 'jose';
 import pg from 'pg';
 import { DATA_PLANE_SERVICES, SERVICE_NAMES } from '../../contracts/services.ts';
@@ -243,7 +242,10 @@ test('no log has a key, a token, a payload, a signature or a password, whatever 
   });
   await fleet.accepts(30);
   await platform.redis.kill9();
-  await delay(500);
+  for (const service of DATA_PLANE_SERVICES)
+    await eventually(() =>
+      assert.match(platform.service(service).running.lastLines(Infinity).join(''), /Redis connection lost/),
+    );
   await platform.redis.restart();
   await fleet.accepts(30);
   for (const service of DATA_PLANE_SERVICES) {

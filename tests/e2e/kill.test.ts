@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { setTimeout as delay } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { parseTransition, TRANSITION_FIELD, type Transition } from '../../contracts/alerts/alert-transition.ts';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
@@ -21,16 +20,14 @@ after(async () => {
   await platform[Symbol.asyncDispose]();
 });
 
-/** Of twenty envelopes on a machine that is busy with something else; a device is told to come back after 2 s. */
-const VERIFIED_AFTER_MS = 500;
-
 /** From here on Redis takes nothing. Returns when each device waits for its reply, and the first are on their way into the log. */
 async function pauseRedisUnderLoad(): Promise<void> {
   platform.redis.pause();
   await eventually(async () => {
     assert.equal(await platform.metric('ingest', 'ingest_in_flight_requests'), fleet.size, 'not every device waits');
   });
-  await delay(VERIFIED_AFTER_MS);
+  // Envelopes queue only behind a batch that has been sent.
+  await eventually(async () => assert.ok((await platform.metric('ingest', 'admit_queue_depth')) > 0, 'none is queued'));
 }
 
 async function loadTransitions(redisUrl: string): Promise<readonly Transition[]> {

@@ -79,7 +79,7 @@ test('a backlog reaches people as one message and no machine, and a late leak re
     await post(cellar, [{ n: 'leak', t: nowS - 90, vb: true }]);
 
     const subjects = (): readonly string[] => mail.mails.map((each) => headerOf(each, 'subject'));
-    await eventually(() => assert.equal(mail.mails.length, 2), 30_000);
+    await eventually(() => assert.equal(mail.mails.length, 2));
     assert.match(subjects().join('\n'), /Leak: cellar/);
     assert.match(mail.mails.map((each) => partOf(each, 'text/plain')).join('\n'), /cellar reports leak\./);
     const summary = mail.mails.find((each) => headerOf(each, 'subject').startsWith('Past alert: Too cold: fridge'));
@@ -114,7 +114,7 @@ test('a backlog reaches people as one message and no machine, and a late leak re
     const cellarState = async () => (await new PresenceReader(redis).read()).stateOf({ id: 'cellar', disabled: false });
     assert.equal(await cellarState(), 'late');
     await telltale('devices', 'describe', 'cellar', '--report-interval', '1s');
-    await eventually(async () => assert.equal(await cellarState(), 'silent'), 20_000);
+    await eventually(async () => assert.equal(await cellarState(), 'silent'));
   } finally {
     redis.disconnect();
     await closePostgresPool(database);

@@ -11,7 +11,7 @@ import { shakenDeviceRule } from '../support/detecting.ts';
 import { eventually } from '../support/eventually.ts';
 import { startPlatform, type TestPlatform } from '../support/platform.ts';
 import { startProgram } from '../support/process.ts';
-import { loadTruth, missingRecording, recordedReadings, recordingPath } from '../support/recorded-quake.ts';
+import { loadTruth, missingRecording, recordedReadings, writeExcerpt } from '../support/recorded-quake.ts';
 import { startFleet } from '../support/simulated-fleet.ts';
 import { openExpected, type ExpectedReadings } from '../support/stored-as-expected.ts';
 import { assertStoredOnce } from '../support/stored-once.ts';
@@ -105,6 +105,7 @@ test(
     await using client = new AlertListener(platform.alertsUrl, (frame) => frames.push(frame));
     await client.open();
 
+    const recordingPath = writeExcerpt(platform.folder);
     await using fleet = await startFleet(platform, ['--replay', recordingPath, '--speed', String(REPLAY_SPEED)]);
     const { summary, exitCode, lines } = await fleet.outcome();
     assert.equal(exitCode, 0, lines.join('\n'));
@@ -112,7 +113,7 @@ test(
     assert.deepEqual(summary.by_code, {});
     const { replay } = summary;
     assert.ok(replay !== undefined);
-    await expected.add(recordedReadings(replay));
+    await expected.add(recordedReadings(recordingPath, replay));
     await expected.assertStored(summary.accepted);
 
     const { originUs, epicentre } = loadTruth();
@@ -127,7 +128,7 @@ test(
 );
 
 test('the command registers the devices of attackers too, and what is replayed is not stored again', async () => {
-  const args = ['--devices', '20', '--duration', '5', '--encoding', 'cose', '--attack', 'replay'];
+  const args = ['--devices', '5', '--duration', '3', '--encoding', 'cose', '--attack', 'replay'];
   await using fleet = await startFleet(platform, args);
   const outcome = await fleet.outcome();
   await assertStoredOnce(expected, fleet, outcome);

@@ -6,7 +6,7 @@ import { IngestRegistry } from './ingest-registry.ts';
 import { startMosquitto, type TestBroker } from './mosquitto.ts';
 import { startService, type ServiceSettings, type TestService } from './process.ts';
 import { exchange, encodeRequest, type RawRequest } from './raw-http.ts';
-import { readSample, startIngestHere, type RunningIngest } from './running-ingest.ts';
+import { readSample, DEFAULT_LIMITS, startIngestHere, type RunningIngest } from './running-ingest.ts';
 import type { Sealed } from './sealed-envelopes.ts';
 import { SignedDevice } from './signed-device.ts';
 import { openWorkerStores, SHARD_COUNT, type WorkerStores } from './worker-stores.ts';
@@ -25,7 +25,7 @@ const RECEIPT_DEADLINE_MS = 30_000;
 type StartedIngest = TestService | RunningIngest;
 
 /** Ingest with both of its ways in: HTTP, and a broker that devices publish to. */
-export class IngestWithBroker<Ingest extends StartedIngest = TestService> {
+export class IngestWithBroker<Ingest extends StartedIngest = RunningIngest> {
   readonly stores: WorkerStores;
   readonly registry: IngestRegistry;
   readonly broker: TestBroker;
@@ -133,17 +133,23 @@ function payloadRequest(apiKey: string, sealed: Extract<Sealed, { kind: 'payload
   };
 }
 
-/** @param wayToBroker answers the URL by which ingest reaches the broker */
+/** Runs ingest as a child process, for tests of its exit and its memory. */
+export async function openIngestProcessWithBroker(
+  changes: ServiceSettings = {},
+): Promise<IngestWithBroker<TestService>> {
+  return await open((settings) => startService('ingest', settings), changes);
+}
+
+/** Runs ingest in the test's process, with its default limits. @param wayToBroker returns the URL by which it reaches the broker */
 export async function openIngestWithBroker(
   changes: ServiceSettings = {},
   wayToBroker?: (brokerUrl: string) => Promise<string>,
 ): Promise<IngestWithBroker> {
-  return await open((settings) => startService('ingest', settings), changes, wayToBroker);
-}
-
-/** Runs ingest in the test's process, where a ManualClock controls it. */
-export async function openInProcessIngestWithBroker(): Promise<IngestWithBroker<RunningIngest>> {
-  return await open((settings) => startIngestHere(settings.REDIS_URL, settings));
+  return await open(
+    (settings) => startIngestHere(settings.REDIS_URL, { ...DEFAULT_LIMITS, ...settings }),
+    changes,
+    wayToBroker,
+  );
 }
 
 async function open<Ingest extends StartedIngest>(

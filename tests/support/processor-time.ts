@@ -38,8 +38,3 @@ export function readStartedCpuMs(): number {
       .reduce((sum, child) => sum + child.own + child.ended + sumBelow(child.pid), 0);
   return itself.ended + sumBelow(process.pid);
 }
-
-/** Processor time of a process; undefined where there is no /proc. */
-export function readUsedMs(pid: number): number | undefined {
-  return readTimes(String(pid))?.own;
-}

@@ -1,22 +1,25 @@
 import { join } from 'node:path';
 import type { ReplayPack } from '../../core/detection/engine/detection-replay.ts';
 import { readRecording } from '../../firmware-sim/replay/recording.ts';
-import { ReplayClock } from '../../firmware-sim/replay/replay-clock.ts';
 
 /** One folder per network. Tests that need them are skipped where they are missing. */
 export const RECORDINGS = join('..', 'shared', 'data');
-const AXES = ['acc_x', 'acc_y', 'acc_z'];
+const GAL_PER_MS2 = 100;
 
 /** The messages of a recording in the order of their arrival, with the three axes of each sample together. */
 export async function* recordedPacks(path: string): AsyncGenerator<ReplayPack> {
-  const asRecorded = new ReplayClock({ originS: 0, startUs: 0, speed: 1 });
-  for await (const second of readRecording(path)) {
-    const device = second.device_id;
+  for await (const { device_id: device, device_t: lastS, cloud_t: arrivedS, sr: rate, x, y, z } of readRecording(
+    path,
+  )) {
     const readings = [];
-    for (const { timeUs, acceleration } of asRecorded.samplesOf(second)) {
-      for (const [axis, metric] of AXES.entries())
-        readings.push({ device, metric, timeUs, value: acceleration[axis] ?? 0 });
+    for (let index = 0; index < x.length; index += 1) {
+      const timeUs = Math.round(lastS * 1e6) - Math.round(((x.length - 1 - index) * 1e6) / rate);
+      readings.push(
+        { device, metric: 'acc_x', timeUs, value: (x[index] ?? 0) / GAL_PER_MS2 },
+        { device, metric: 'acc_y', timeUs, value: (y[index] ?? 0) / GAL_PER_MS2 },
+        { device, metric: 'acc_z', timeUs, value: (z[index] ?? 0) / GAL_PER_MS2 },
+      );
     }
-    yield { device, arrivedUs: Math.round(second.cloud_t * 1e6), readings };
+    yield { device, arrivedUs: Math.round(arrivedS * 1e6), readings };
   }
 }

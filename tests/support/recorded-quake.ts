@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
+import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { z } from 'zod';
@@ -9,10 +9,13 @@ import type { AcknowledgedReading } from '../../runtime/audit/ledger.ts';
 const FOLDER = join('..', 'shared', 'data', 'openeew');
 /** The one with the fewest samples. */
 const RECORDING = '2017_12_25';
+/** Quiet before the origin, and the shaking near the epicentre after it. */
+const EXCERPT_S = { before: 15, after: 25 };
 
 const recordSchema = z.object({
   device_id: z.string(),
   device_t: z.number(),
+  cloud_t: z.number(),
   sr: z.number(),
   x: z.array(z.number()),
   y: z.array(z.number()),
@@ -22,7 +25,6 @@ const eventsSchema = z.array(
   z.object({ recording: z.string(), origin: z.iso.datetime(), latitude: z.number(), longitude: z.number() }),
 );
 
-export const recordingPath = join(FOLDER, `${RECORDING}.jsonl.gz`);
 export const missingRecording = existsSync(FOLDER) ? false : `the recordings are not beside this folder, in ${FOLDER}`;
 
 /** When the simulator says that it replayed what. */
@@ -32,9 +34,26 @@ export interface Replay {
   readonly speed: number;
 }
 
+/** Writes the part of the recording around the origin into the folder, and returns its path. */
+export function writeExcerpt(folder: string): string {
+  const originS = loadTruth().originUs / 1e6;
+  const lines = gunzipSync(readFileSync(join(FOLDER, `${RECORDING}.jsonl.gz`)))
+    .toString('utf8')
+    .trim()
+    .split('\n');
+  const excerpt = lines.filter((line) => {
+    const sinceS = recordSchema.parse(JSON.parse(line)).cloud_t - originS;
+    return sinceS >= -EXCERPT_S.before && sinceS <= EXCERPT_S.after;
+  });
+  const path = join(folder, `${RECORDING}.jsonl`);
+  writeFileSync(path, excerpt.join('\n'));
+  copyFileSync(join(FOLDER, 'devices.json'), join(folder, 'devices.json'));
+  return path;
+}
+
 /** What the recording says, in m/s2, at the times of this replay. */
-export function* recordedReadings(replay: Replay): Generator<AcknowledgedReading> {
-  for (const line of gunzipSync(readFileSync(recordingPath)).toString('utf8').trim().split('\n')) {
+export function* recordedReadings(path: string, replay: Replay): Generator<AcknowledgedReading> {
+  for (const line of readFileSync(path, 'utf8').split('\n')) {
     const record = recordSchema.parse(JSON.parse(line));
     const lastUs = Math.round(record.device_t * 1e6);
     for (const axis of ['x', 'y', 'z'] as const) {

@@ -5,11 +5,11 @@ import { z } from 'zod';
 import { parseFleet } from '../../firmware-sim/fleet/fleet-device.ts';
 import { openRedis } from '../../platform/redis/open-redis.ts';
 import { createLogger } from '../../platform/log/logger.ts';
-import { findFreePort } from '../../runtime/process/free-port.ts';
 import { countStreamEntries, initShardStreams, writeFleetProjection } from '../../testbed/load/prepare-log.ts';
-import { startProgram, startService, type ServiceSettings } from './process.ts';
+import { startProgram, type ServiceSettings } from './process.ts';
 import { startRedis } from './redis.ts';
 import { runProgram } from './run-program.ts';
+import { DEFAULT_LIMITS, startIngestHere } from './running-ingest.ts';
 import { SHARD_COUNT } from './worker-stores.ts';
 
 const summarySchema = z.looseObject({
@@ -39,12 +39,8 @@ export async function runSimulator(
     await runProgram('firmware-sim/main.js', ['manifest', ...fleetArgs, '--out', join(folder, 'manifest.json')], {});
     await initShardStreams(redis, SHARD_COUNT);
     await writeFleetProjection(redis, parseFleet(await readFile(join(folder, 'sim.json'), 'utf8')));
-    const port = await findFreePort();
-    await using _ingest = await startService('ingest', {
-      ...{ REDIS_URL: server.url, TELLTALE_SHARDS: String(SHARD_COUNT), TELLTALE_INGEST_PORT: String(port) },
-      ...ingestSettings,
-    });
-    const target = ['--url', `http://127.0.0.1:${port}`, '--fleet', folder];
+    await using ingest = await startIngestHere(server.url, { ...DEFAULT_LIMITS, ...ingestSettings });
+    const target = ['--url', `http://127.0.0.1:${ingest.port}`, '--fleet', folder];
     await using started = await startProgram('firmware-sim/main.js', ['run', '--json', ...target, ...args], {});
     const { code } = await started.running.exited;
     return {

@@ -148,7 +148,7 @@ test('EventSource, which a refusal would end for good, is told when to come back
 test('a stop tells every client when to come back, and ends its stream', async () => {
   const streams = await Promise.all(Array.from({ length: 5 }, () => listen('')));
   for (const stream of streams) await stream.told('live');
-  const { code } = await broadcaster.running.stop(5000);
+  const { code } = await broadcaster.running.stop(30_000);
   assert.equal(code, 0);
   for (const stream of streams) await stream.ended;
   await broadcaster.start();

@@ -137,7 +137,7 @@ test('a Redis that answers nothing makes the broadcaster unready, until it answe
   await using broadcaster = await startBroadcasterHere(server.url);
   const subscriber = await broadcaster.connect();
   server.pause();
-  await eventually(async () => assert.equal(await broadcaster.isReady(), false), 15_000);
+  await eventually(async () => assert.equal(await broadcaster.isReady(), false));
   server.resume();
   await eventually(async () => assert.equal(await broadcaster.isReady(), true));
   const redis = connect(server.url);

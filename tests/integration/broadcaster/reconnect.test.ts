@@ -17,7 +17,7 @@ test('three hundred clients that a restart and then a kill cut off at once are l
   });
   using storm = new ReconnectStorm();
   await storm.connect(broadcaster.url, CLIENTS, BACK_WITHIN_MS);
-  for (const lose of [() => broadcaster.running.stop(5000), () => broadcaster.kill9()]) {
+  for (const lose of [() => broadcaster.running.stop(30_000), () => broadcaster.kill9()]) {
     const { back, gaps, lastBackS } = await storm.run(async () => {
       await lose();
       await broadcaster.start();

@@ -13,8 +13,6 @@ import { SignedDevice } from '../../support/signed-device.ts';
 import { startWorkerProcess } from '../../support/worker-process.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
-const EFFECTIVE_WITHIN_MS = 2000;
-
 /** Exit code and standard output. */
 async function admin(stores: WorkerStores, ...args: readonly string[]): Promise<readonly [number | null, string]> {
   const settings = { DATABASE_URL: stores.databaseUrl, REDIS_URL: stores.server.url };
@@ -53,7 +51,7 @@ test('operators block networks and end blocks, theirs and those of ingest, and e
   await eventually(async () => assertAccepted(await ask('198.51.100.7'), 1));
 
   assert.equal((await admin(stores, 'block', '198.51.100.0/24', '--for', '1h', '--reason', 'scans'))[0], 0);
-  await eventually(async () => assert.equal((await ask('198.51.100.7')).status, 403), EFFECTIVE_WITHIN_MS);
+  await eventually(async () => assert.equal((await ask('198.51.100.7')).status, 403));
   const refused = await ask('198.51.100.7');
   assertProblem(refused, 403, 'blocked');
   assert.ok(Number(refused.headers.get('retry-after')) > 3500);
@@ -66,11 +64,11 @@ test('operators block networks and end blocks, theirs and those of ingest, and e
 
   assert.equal((await admin(stores, 'unblock', '198.51.100.7'))[0], 1, 'a part of a blocked network');
   assert.equal((await admin(stores, 'unblock', '198.51.100.0/24'))[0], 0);
-  await eventually(async () => assertAccepted(await ask('198.51.100.7'), 1), EFFECTIVE_WITHIN_MS);
+  await eventually(async () => assertAccepted(await ask('198.51.100.7'), 1));
 
   assert.equal((await admin(stores, 'block', '198.51.100.7', '--for', '1s'))[0], 0);
   await eventually(async () => assert.deepEqual((await listBlocked(stores)).networks, []));
-  await eventually(async () => assertAccepted(await ask('198.51.100.7'), 1), EFFECTIVE_WITHIN_MS);
+  await eventually(async () => assertAccepted(await ask('198.51.100.7'), 1));
 
   const apiKeys: string[] = [];
   const guess = (): RawRequest => {
@@ -84,7 +82,7 @@ test('operators block networks and end blocks, theirs and those of ingest, and e
     [['203.0.113.5', null]],
   );
   assert.equal((await admin(stores, 'unblock', '203.0.113.0/24'))[0], 0);
-  await eventually(async () => assertAccepted(await ask('203.0.113.5'), 1), EFFECTIVE_WITHIN_MS);
+  await eventually(async () => assertAccepted(await ask('203.0.113.5'), 1));
   assert.deepEqual(await listBlocked(stores), { networks: [], sources: [] });
 
   for (const args of [
@@ -98,7 +96,7 @@ test('operators block networks and end blocks, theirs and those of ingest, and e
     assert.equal((await admin(stores, ...args))[0], 1, args.join(' '));
   }
   assert.equal((await admin(stores, 'block', '0.0.0.0/0', '--force'))[0], 0);
-  await eventually(async () => assert.equal((await ask('192.0.2.1')).status, 403), EFFECTIVE_WITHIN_MS);
+  await eventually(async () => assert.equal((await ask('192.0.2.1')).status, 403));
 
   await eventually(async () => {
     const { rows } = await stores.database.query<{ kind: string; address: string }>(

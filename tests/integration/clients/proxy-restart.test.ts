@@ -9,8 +9,6 @@ import { AlertClient } from '../../../clients/js/src/index.ts';
 import { startAlertStream } from '../../support/alert-stream.ts';
 import { eventually } from '../../support/eventually.ts';
 
-const COME_BACK_WITHIN_MS = 20_000;
-
 /** As nginx and others stand before a broadcaster: while it is away they answer 502. */
 class Proxy implements AsyncDisposable {
   readonly refused = { requests: 0, sockets: 0 };
@@ -113,14 +111,13 @@ test('after a 502 of a proxy the sample for EventSource and the client come back
     await raise('before');
     await eventually(() => assert.deepEqual(told, { sample: ['before'], client: ['before'] }));
     proxy.isAway = true;
-    await eventually(
-      () => assert.ok(Math.min(proxy.refused.requests, proxy.refused.sockets) > 0, 'not both have come back'),
-      COME_BACK_WITHIN_MS,
+    await eventually(() =>
+      assert.ok(Math.min(proxy.refused.requests, proxy.refused.sockets) > 0, 'not both have come back'),
     );
     await raise('meanwhile');
     proxy.isAway = false;
     const all = ['before', 'meanwhile'];
-    await eventually(() => assert.deepEqual(told, { sample: all, client: all }), COME_BACK_WITHIN_MS);
+    await eventually(() => assert.deepEqual(told, { sample: all, client: all }));
   } finally {
     client.close();
   }

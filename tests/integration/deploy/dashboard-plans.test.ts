@@ -5,32 +5,33 @@ import { z } from 'zod';
 import { DASHBOARDS } from '../../../generate/monitoring/grafana/dashboard-files.ts';
 import { dashboardSchema, fillStatement } from '../../support/panel-queries.ts';
 import { createTestDatabase, type TestDatabase } from '../../support/postgres.ts';
-import { readUsedMs } from '../../support/processor-time.ts';
 
 const DEVICES = 10_000;
 const ZONES = 100;
 const ALERTS = 50_000;
 const HOUR_MS = 3_600_000;
-const WITHIN_MS = 1000;
+/** A plan that compared every device with every zone would visit ten times as many rows. */
+const MAX_ROWS_PER_NODE = (DEVICES * ZONES) / 10;
 const ZONE_IDS = [...Array.from({ length: ZONES }, (_, index) => `zone-${index}`), 'none'];
 const RULE_IDS = Array.from({ length: 10 }, (_, index) => `rule-${index}`);
 
-const planSchema = z.tuple([
-  z.looseObject({ 'QUERY PLAN': z.tuple([z.looseObject({ 'Execution Time': z.number() })]) }),
-]);
+const nodeSchema = z.looseObject({
+  'Actual Rows': z.number(),
+  'Actual Loops': z.number(),
+  'Rows Removed by Filter': z.number().default(0),
+  'Rows Removed by Join Filter': z.number().default(0),
+  Plans: z.array(z.unknown()).default([]),
+});
+const planSchema = z.tuple([z.object({ 'QUERY PLAN': z.tuple([z.object({ Plan: z.unknown() })]) })]);
 
 let database: TestDatabase;
 let client: pg.Client;
-/** The process of PostgreSQL that answers us. */
-let backend: number;
 before(async () => {
   database = await createTestDatabase();
   // Alone, so that all of a statement is counted.
   const options = '-c TimeZone=UTC -c max_parallel_workers_per_gather=0';
   client = new pg.Client({ connectionString: database.url, options });
   await client.connect();
-  const { rows } = await client.query<{ pid: number }>('SELECT pg_backend_pid() AS pid');
-  backend = rows[0]?.pid ?? 0;
   await fill();
 });
 after(async () => {
@@ -100,14 +101,17 @@ function statementsOf(name: string, hours: number, values: Readonly<Record<strin
   );
 }
 
-/** Processor time, where it is counted: a clock also sees other tests. All that is read is in memory. */
-async function explain(sql: string): Promise<{ readonly ms: number; readonly plan: string }> {
-  const beforeMs = readUsedMs(backend);
-  const { rows } = await client.query(`EXPLAIN (ANALYZE, FORMAT JSON) ${sql}`);
-  const afterMs = readUsedMs(backend);
-  const [{ 'QUERY PLAN': plans }] = planSchema.parse(rows);
-  const isCounted = beforeMs !== undefined && afterMs !== undefined;
-  return { ms: isCounted ? afterMs - beforeMs : plans[0]['Execution Time'], plan: JSON.stringify(plans) };
+/** The most rows that any node of the plan has visited. */
+function mostRowsOf(plan: unknown): number {
+  const node = nodeSchema.parse(plan);
+  const perLoop = node['Actual Rows'] + node['Rows Removed by Filter'] + node['Rows Removed by Join Filter'];
+  return Math.max(Math.max(1, perLoop) * node['Actual Loops'], ...node.Plans.map(mostRowsOf));
+}
+
+async function explain(sql: string): Promise<{ readonly mostRows: number; readonly plan: string }> {
+  const { rows } = await client.query(`EXPLAIN (ANALYZE, TIMING OFF, FORMAT JSON) ${sql}`);
+  const { Plan: plan } = planSchema.parse(rows)[0]['QUERY PLAN'][0];
+  return { mostRows: mostRowsOf(plan), plan: JSON.stringify(plan) };
 }
 
 test('what panels ask of alerts by time is found by an index, and not by reading all there ever were', async () => {
@@ -119,16 +123,12 @@ test('what panels ask of alerts by time is found by an index, and not by reading
   }
 });
 
-test('the fleet of ten thousand devices in a hundred zones is shown within a second, whichever zones are chosen', async (context) => {
+test('the fleet of ten thousand devices in a hundred zones is shown without comparing all pairs, whichever zones are chosen', async () => {
   for (const zone of [ZONE_IDS, ZONE_IDS.slice(0, 3), ['none']]) {
     for (const { title, sql } of statementsOf('fleet', 1, { zone })) {
-      const { ms: first, plan } = await explain(sql);
-      let ms = first;
-      // Others also take its caches.
-      for (let again = 0; ms >= WITHIN_MS && again < 3; again += 1) ms = Math.min(ms, (await explain(sql)).ms);
+      const { mostRows, plan } = await explain(sql);
       assert.match(plan, /"Index Name":"(devices_place|zones_area)"/, title);
-      context.diagnostic(`${zone.length} zones, ${title}: ${Math.round(ms)} ms`);
-      assert.ok(ms < WITHIN_MS, `${title} takes ${ms} ms`);
+      assert.ok(mostRows <= MAX_ROWS_PER_NODE, `${title} visits ${mostRows} rows: ${plan}`);
     }
   }
 });

@@ -5,7 +5,8 @@ import { runSimulator } from '../../support/simulator-run.ts';
 test('a fleet delivers everything while attackers of every kind are refused, each as its kind requires', async () => {
   // Long enough for attackers to be blocked: five requests a second, twenty failures.
   const args = ['--devices', '6', '--rate', '2', '--duration', '8', '--attack', 'mix'];
-  const { exitCode, summary, admitted, lines } = await runSimulator(args);
+  // A limit that the flood exceeds on a slow machine too.
+  const { exitCode, summary, admitted, lines } = await runSimulator(args, { TELLTALE_INGEST_LIMIT_DEVICE_PER_S: '10' });
   assert.equal(exitCode, 0, lines.join('\n'));
   assert.equal(summary.attacks_accepted, 0);
   assert.equal(summary.unexpected, 0);
@@ -31,7 +32,7 @@ test('a fleet delivers everything while attackers of every kind are refused, eac
 for (const encoding of ['jws', 'cose']) {
   test(`envelopes by ${encoding} are accepted over HTTP, and attackers with such envelopes are not`, async () => {
     const args = ['--devices', '3', '--duration', '4', '--attack', 'mix', '--encoding', encoding, '--pack', '7'];
-    const { exitCode, summary, lines } = await runSimulator(args);
+    const { exitCode, summary, lines } = await runSimulator(args, { TELLTALE_INGEST_LIMIT_DEVICE_PER_S: '10' });
     assert.equal(exitCode, 0, lines.join('\n'));
     assert.ok(summary.attacks_sent > 0);
     assert.equal(summary.honest_accepted, summary.honest_sent);

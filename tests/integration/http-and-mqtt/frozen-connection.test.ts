@@ -11,11 +11,7 @@ import { SHARD_COUNT } from '../../support/worker-stores.ts';
 
 const FROZEN_MS = 6000;
 const DEVICES = 6;
-const PACKS_PER_DEVICE = 360;
-/** 40 packs a second of each device: several of them are on their way at once. */
-const PACK_EVERY_MS = 25;
-const FREEZE_AFTER_MS = 1000;
-const SEND_AGAIN_AFTER_MS = 2500;
+const PACKS_PER_DEVICE = 40;
 
 let between: CutOffServer;
 let platform: IngestWithBroker;
@@ -31,58 +27,37 @@ after(async () => {
   await between[Symbol.asyncDispose]();
 });
 
-interface Sent {
-  readonly nonce: number;
-  readonly payload: Uint8Array;
-  readonly atMs: number;
-  /** How often a receipt for it was looked for and not there. */
-  longestWaitMs: number;
-}
-
-/** A device that publishes whether or not there are receipts, as a sensor measures whether or not it is heard. */
+/** A device that publishes without waiting for receipts, as a sensor does. */
 class Publisher {
   readonly device: SignedDevice;
-  readonly sent: Sent[] = [];
-  readonly #sendsAgain: boolean;
+  /** Payloads by nonce. */
+  readonly sent = new Map<number, Uint8Array>();
 
-  constructor(device: SignedDevice, sendsAgain: boolean) {
+  constructor(device: SignedDevice) {
     this.device = device;
-    this.#sendsAgain = sendsAgain;
-  }
-
-  async run(): Promise<void> {
-    const startedMs = performance.now();
     for (let pack = 0; pack < PACKS_PER_DEVICE; pack += 1) {
-      await delay(Math.max(0, startedMs + pack * PACK_EVERY_MS - performance.now()));
-      const parts = partsOf(this.device);
+      const parts = partsOf(device);
       const sealed = ENVELOPE_KINDS[1 + (pack % 2)]!.seal(parts);
       assert.ok(sealed.kind === 'payload');
-      this.sent.push({ nonce: parts.nonce, payload: sealed.payload, atMs: performance.now(), longestWaitMs: 0 });
-      void platform.publish(this.device.id, sealed.payload);
+      this.sent.set(parts.nonce, sealed.payload);
     }
-  }
-
-  /** Every pack has its end: `accepted`, or `replay-detected` where it was sent again. */
-  async untilAnswered(): Promise<void> {
-    const sentAgain = new Set<number>();
-    await eventually(async () => {
-      const answered = new Set(this.receipts().map(({ nonce }) => Number(nonce)));
-      const missing = this.sent.filter(({ nonce }) => !answered.has(nonce));
-      for (const each of missing) {
-        each.longestWaitMs = performance.now() - each.atMs;
-        if (!this.#sendsAgain || each.longestWaitMs < SEND_AGAIN_AFTER_MS || sentAgain.has(each.nonce)) continue;
-        sentAgain.add(each.nonce);
-        await platform.publish(this.device.id, each.payload);
-      }
-      assert.equal(this.sent.length, PACKS_PER_DEVICE);
-      assert.equal(missing.length, 0);
-    }, 60_000);
   }
 
   receipts(): readonly Answer[] {
     return platform.receiptsOf(this.device.id);
   }
+
+  unanswered(): readonly Uint8Array[] {
+    const answered = new Set(this.receipts().map(({ nonce }) => Number(nonce)));
+    return [...this.sent].flatMap(([nonce, payload]) => (answered.has(nonce) ? [] : [payload]));
+  }
+
+  async publishUnanswered(): Promise<void> {
+    for (const payload of this.unanswered()) await platform.publish(this.device.id, payload);
+  }
 }
+
+const countUnanswered = (publishers: readonly Publisher[]) => publishers.flatMap((each) => each.unanswered()).length;
 
 /** `<device> <nonce>` of every entry of the log. */
 async function logged(): Promise<readonly string[]> {
@@ -98,31 +73,30 @@ async function logged(): Promise<readonly string[]> {
 
 test('one of four connections to the broker is frozen for 6 s: nothing is lost, doubled or refused for good', async () => {
   const publishers: Publisher[] = [];
-  // Not every other one: the broker deals messages out in turn, and a connection could get those of one kind alone.
-  for (let index = 0; index < DEVICES; index += 1) {
-    publishers.push(new Publisher(await platform.addDevice(), index >= DEVICES / 2));
-  }
+  for (let index = 0; index < DEVICES; index += 1) publishers.push(new Publisher(await platform.addDevice()));
+  const [patient, impatient] = [publishers.slice(0, DEVICES / 2), publishers.slice(DEVICES / 2)];
   // Ingest also opens a short-lived connection now and then, to check the broker.
   const connections = await eventually(() => {
     assert.equal(between.open.length, 4);
     return between.open;
   });
-  const freezing = (async () => {
-    await delay(FREEZE_AFTER_MS);
-    const thaw = between.freezeOne();
-    await delay(FROZEN_MS);
-    thaw();
-  })();
-  await Promise.all([freezing, ...publishers.flatMap((publisher) => [publisher.run(), publisher.untilAnswered()])]);
+  const thaw = between.freezeOne();
+  const frozen = delay(FROZEN_MS);
+  for (const publisher of publishers) await publisher.publishUnanswered();
+  // The broker deals messages out in turn, so the other connections get three quarters.
+  await eventually(() =>
+    assert.ok(countUnanswered(publishers) <= (DEVICES * PACKS_PER_DEVICE) / 4, 'too few receipts'),
+  );
+  for (const publisher of impatient) await publisher.publishUnanswered();
+  await frozen;
+  assert.ok(countUnanswered(patient) > 0, 'nothing waited for the connection');
+  thaw();
+  await eventually(() => assert.equal(countUnanswered(publishers), 0));
   assert.ok(
     connections.every((socket) => between.open.includes(socket)),
     'a connection was given up',
   );
 
-  const [patient, impatient] = [publishers.slice(0, DEVICES / 2), publishers.slice(DEVICES / 2)];
-  const longestMs = Math.max(...patient.flatMap(({ sent }) => sent.map(({ longestWaitMs }) => longestWaitMs)));
-  // A slow machine looks rarely, and a pack that comes late finds less of it.
-  assert.ok(longestMs > FROZEN_MS / 2, `nothing waited for the connection: ${longestMs} ms`);
   // What was sent again went another way, and the first one is a replay when it gets through; that takes until it does.
   await eventually(() => {
     const codes = new Set(impatient.flatMap((publisher) => publisher.receipts().map(({ code }) => code)));
@@ -131,6 +105,6 @@ test('one of four connections to the broker is frozen for 6 s: nothing is lost, 
   for (const publisher of patient) {
     assert.deepEqual(new Set(publisher.receipts().map(({ status }) => status)), new Set([202]));
   }
-  const expected = publishers.flatMap(({ device, sent }) => sent.map(({ nonce }) => `${device.id} ${nonce}`));
+  const expected = publishers.flatMap(({ device, sent }) => [...sent.keys()].map((nonce) => `${device.id} ${nonce}`));
   assert.deepEqual(await logged(), expected.sort());
 });

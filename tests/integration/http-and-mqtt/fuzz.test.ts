@@ -7,8 +7,9 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { mutatedBytes } from '../../../measure/fuzz/arbitraries/mutated.ts';
 import { assertNoStack } from '../../support/assert-nothing-unusual.ts';
 import { eventually } from '../../support/eventually.ts';
-import { openIngestWithBroker, type IngestWithBroker } from '../../support/ingest-with-broker.ts';
+import { openIngestProcessWithBroker, type IngestWithBroker } from '../../support/ingest-with-broker.ts';
 import { encodeRequest, exchange, withExtraField } from '../../support/raw-http.ts';
+import type { TestService } from '../../support/process.ts';
 import { readSample } from '../../support/running-ingest.ts';
 import { CONTENT, ENVELOPE_KINDS, partsOf } from '../../support/sealed-envelopes.ts';
 import type { SignedDevice } from '../../support/signed-device.ts';
@@ -23,9 +24,9 @@ const [httpSignature, jws, cose] = ENVELOPE_KINDS;
 const REPLY_WAIT_MS = 150;
 const MAX_GROWTH_MB = 96;
 
-let platform: IngestWithBroker;
+let platform: IngestWithBroker<TestService>;
 before(async () => {
-  platform = await openIngestWithBroker({
+  platform = await openIngestProcessWithBroker({
     TELLTALE_INGEST_LIMIT_DEVICE_PER_S: '100000',
     TELLTALE_INGEST_LIMIT_ADDRESS_PER_S: '100000',
   });
@@ -40,7 +41,7 @@ async function assertSound(device: SignedDevice, rssBeforeMb: number): Promise<v
   assert.equal(running.hasExited, false, running.failure('has ended').message);
   assert.equal((await platform.sendByHttp(device.apiKey.text, httpSignature!.seal(partsOf(device)))).status, 202);
   assert.equal((await platform.sendByMqtt(device.id, cose!.seal(partsOf(device)))).status, 202);
-  await eventually(async () => assert.equal(await readSample(adminUrl, 'ingest_in_flight_requests'), 0), 15_000);
+  await eventually(async () => assert.equal(await readSample(adminUrl, 'ingest_in_flight_requests'), 0));
   assertNoStack('ingest', running.lastLines(200));
   const growthMb = (await rssMb()) - rssBeforeMb;
   assert.ok(growthMb < MAX_GROWTH_MB, `${growthMb} MB more than before`);
@@ -172,7 +173,7 @@ test('every message that is damaged in any way has a receipt, and the process st
     numRuns: MESSAGES,
   });
   await Promise.all(payloads.map((payload) => platform.publish(device.id, payload)));
-  await eventually(() => assert.equal(platform.receiptsOf(device.id).length, MESSAGES), 30_000);
+  await eventually(() => assert.equal(platform.receiptsOf(device.id).length, MESSAGES));
   const codes = new Set(platform.receiptsOf(device.id).map(({ code = 'accepted' }) => code));
   assert.ok(['accepted', 'malformed-body', 'signature-invalid', 'replay-detected'].every((code) => codes.has(code)));
   await assertSound(device, before);
@@ -193,7 +194,7 @@ test('topics that name nobody, or name somebody oddly, have no receipt and harm 
 });
 
 test('after all of it the process ends in order', async () => {
-  const { code } = await platform.ingest.running.stop(8000);
+  const { code } = await platform.ingest.running.stop(30_000);
   assert.equal(code, 0);
   assertNoStack('ingest', platform.ingest.running.lastLines(200));
 });

@@ -3,16 +3,18 @@ import { after, before, test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import { eventually } from '../../support/eventually.ts';
-import { openIngestWithBroker, type IngestWithBroker } from '../../support/ingest-with-broker.ts';
+import { openIngestProcessWithBroker, type IngestWithBroker } from '../../support/ingest-with-broker.ts';
+import type { TestService } from '../../support/process.ts';
+import { readSample } from '../../support/running-ingest.ts';
 import { ENVELOPE_KINDS, partsOf, type Sealed } from '../../support/sealed-envelopes.ts';
 import type { SignedDevice } from '../../support/signed-device.ts';
 import { SHARD_COUNT } from '../../support/worker-stores.ts';
 
 const [, jws] = ENVELOPE_KINDS;
 
-let platform: IngestWithBroker;
+let platform: IngestWithBroker<TestService>;
 before(async () => {
-  platform = await openIngestWithBroker();
+  platform = await openIngestProcessWithBroker();
 });
 after(() => platform[Symbol.asyncDispose]());
 
@@ -57,7 +59,9 @@ test('while Redis is away no message is refused; when it is back each has its re
   await platform.sendByMqtt(device.id, { kind: 'payload', mediaType: '', payload: payloadOf(device) });
   await platform.stores.server.stop();
   for (let i = 0; i < 12; i += 1) await platform.publish(device.id, payloadOf(device));
-  await new Promise((resolve) => setTimeout(resolve, 1500));
+  await eventually(async () =>
+    assert.ok((await readSample(platform.ingest.adminUrl, 'ingest_mqtt_retries_total')) > 4, 'too few retries'),
+  );
   assert.equal(platform.receiptsOf(device.id).length, 1);
   await platform.stores.server.restart();
   await eventually(() => assert.equal(platform.receiptsOf(device.id).length, 13));
@@ -123,7 +127,7 @@ test('SIGTERM with messages on their way: the process ends with 0, and the next 
   const device = await platform.addDevice();
   const payloads = Array.from({ length: 100 }, () => payloadOf(device));
   const publishing = Promise.all(payloads.map((payload) => platform.publish(device.id, payload)));
-  const { code } = await platform.ingest.running.stop(8000);
+  const { code } = await platform.ingest.running.stop(30_000);
   assert.equal(code, 0);
   await publishing;
   await platform.restartIngest();

@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
-import { openInProcessIngestWithBroker, type IngestWithBroker } from '../../support/ingest-with-broker.ts';
+import { openIngestWithBroker, type IngestWithBroker } from '../../support/ingest-with-broker.ts';
 import { ENVELOPE_KINDS, partsOf } from '../../support/sealed-envelopes.ts';
 import type { SignedDevice } from '../../support/signed-device.ts';
-import { readSample, type RunningIngest } from '../../support/running-ingest.ts';
+import { readSample } from '../../support/running-ingest.ts';
 import { SHARD_COUNT } from '../../support/worker-stores.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
@@ -15,12 +15,15 @@ const EVERY_MS = 50;
 const LARGE_PACK = Array.from({ length: 300 }, (_, index) => ({ n: `pga`, u: 'm/s2', v: 0.1, t: -index / 100 }));
 
 let clock: ManualClock;
-let platform: IngestWithBroker<RunningIngest>;
+let platform: IngestWithBroker;
 let small: SignedDevice;
 let large: SignedDevice;
 before(async () => {
   clock = new ManualClock('performance.now', 'setInterval');
-  platform = await openInProcessIngestWithBroker();
+  platform = await openIngestWithBroker({
+    TELLTALE_INGEST_LIMIT_DEVICE_PER_S: '100000',
+    TELLTALE_INGEST_LIMIT_ADDRESS_PER_S: '100000',
+  });
   large = await platform.addDevice();
   do small = await platform.addDevice();
   while (shardOf(small.id, SHARD_COUNT) !== shardOf(large.id, SHARD_COUNT));

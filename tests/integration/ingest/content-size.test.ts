@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { assertRefusedAndServing } from '../../support/assert-refused.ts';
+import { eventually } from '../../support/eventually.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
 import {
   encodeChunked,
@@ -12,9 +14,11 @@ import {
   send,
   withField,
 } from '../../support/raw-http.ts';
+import { readSample } from '../../support/running-ingest.ts';
 import type { SignedDevice } from '../../support/signed-device.ts';
 
 const MAX_CONTENT_BYTES = 262_144;
+const BODY_TIMEOUT_S = 7;
 
 let platform: IngestPlatform;
 let device: SignedDevice;
@@ -50,21 +54,27 @@ test('2 MB are refused while they are being sent, with their length and in chunk
   await assertRefused(chunks.subarray(0, chunks.length / 2), 413, 'payload-too-large');
 });
 
-test('content that stops coming is a timeout, and the client is told', async () => {
-  const bytes = encodeRequest(device.request());
-  await assertRefused(bytes.subarray(0, bytes.length - 1), 408, 'request-timeout');
-});
-
-test('content that comes in drops is a timeout as well', { timeout: 20_000 }, async () => {
-  using connection = await openConnection(platform.port);
-  const bytes = encodeRequest(device.request({ body: Buffer.alloc(100_000, 0x20) }));
-  await connection.write(bytes.subarray(0, 2000));
-  const drip = setInterval(() => void connection.write(Buffer.from(' ')), 200);
-  try {
+for (const [how, drop] of [
+  ['stops coming', ''],
+  ['comes in drops', ' '],
+] as const) {
+  test(`content that ${how} is a timeout, and the client is told`, async () => {
+    using clock = new ManualClock('Date.now');
+    using connection = await openConnection(platform.port);
+    const bytes = encodeRequest(device.request({ body: Buffer.alloc(100_000, 0x20) }));
+    await connection.write(bytes.subarray(0, 2000));
+    await eventually(async () =>
+      assert.equal(await readSample(platform.ingest.adminUrl, 'ingest_in_flight_requests'), 1),
+    );
+    for (let second = 0; second < BODY_TIMEOUT_S; second += 1) {
+      await connection.write(Buffer.from(drop));
+      clock.advance(1000);
+    }
     const response = await connection.read();
     assert.ok(response, 'no response');
     assertProblem(response, 408, 'request-timeout');
-  } finally {
-    clearInterval(drip);
-  }
-});
+    assert.equal(response.headers.get('connection'), 'close');
+    assert.equal(await connection.read(), undefined, 'a second response');
+    assertAccepted(await send(platform.port, device.request()), 1);
+  });
+}

@@ -4,10 +4,12 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { waitForRedis } from '../../../platform/redis/open-redis.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
 import { send, type RawResponse } from '../../support/raw-http.ts';
+import { readSample } from '../../support/running-ingest.ts';
 
-const FROZEN_ANSWER_WITHIN_MS = 3900;
+const COMMAND_TIMEOUT_MS = 2000;
 
 let platform: IngestPlatform;
 
@@ -78,13 +80,25 @@ test('a Redis that hangs is not waited for, and what it took then is a replay an
   const device = await platform.addDevice();
   assertAccepted(await send(platform.port, device.request()), 1);
   const requests = Array.from({ length: 20 }, () => device.request());
+  const sample = (name: string) => readSample(platform.ingest.adminUrl, name);
   platform.stores.server.pause();
-  const startedMs = performance.now();
-  const responses = await Promise.all(requests.map((request) => send(platform.port, request)));
-  const tookMs = performance.now() - startedMs;
-  platform.stores.server.resume();
-  for (const response of responses) assertComeBack(response);
-  assert.ok(tookMs < FROZEN_ANSWER_WITHIN_MS, `${tookMs} ms`);
+  try {
+    using clock = new ManualClock('setTimeout');
+    const [first = assert.fail(), ...others] = requests;
+    const verified = await sample('signature_verify_duration_seconds_count');
+    const responses = [send(platform.port, first)];
+    await eventually(async () =>
+      assert.ok((await sample('signature_verify_duration_seconds_count')) > verified, 'not verified'),
+    );
+    await eventually(async () => assert.equal(await sample('admit_queue_depth'), 0));
+    responses.push(...others.map((request) => send(platform.port, request)));
+    await eventually(async () => assert.equal(await sample('admit_queue_depth'), others.length));
+    // One timeout also answers the requests that are queued behind the first.
+    clock.advance(COMMAND_TIMEOUT_MS);
+    for (const response of await Promise.all(responses)) assertComeBack(response);
+  } finally {
+    platform.stores.server.resume();
+  }
 
   for (const request of requests) {
     const response = await eventually(async () => {

@@ -58,7 +58,7 @@ test('a flood of refusals is a few writes, and names that nobody has are not kep
   const before = await writes();
   for (let index = 0; index < 60; index += 1) await send(platform.port, device.request({ createdS: 1 }));
   await send(platform.port, device.request({ apiKey: 'x', keyId: 'nobody/1' }));
-  await eventually(async () => assert.equal((await refusalsOf(device))[0]?.count, 60), 20_000);
+  await eventually(async () => assert.equal((await refusalsOf(device))[0]?.count, 60));
   assert.ok((await writes()) - before <= 4);
   assert.equal(await platform.stores.redis.hget(redisKeys.rejections, 'nobody'), null);
 });

@@ -120,6 +120,6 @@ test('the admin port is not where the public port is', async () => {
   await assert.rejects(fetch(ingest.adminUrl.replace('127.0.0.1', '127.0.0.2')));
 });
 
-test('a Redis that is not there is refused after a while, with what to check', { timeout: 60_000 }, async () => {
+test('a Redis that is not there is refused after a while, with what to check', async () => {
   await refusesAbsent;
 });

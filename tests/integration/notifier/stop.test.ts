@@ -26,7 +26,7 @@ test('a notifier stops in time although nobody answers it, and another one tells
     assert.equal(status.code, 0, running.lastLines(5).join('\n'));
 
     await using _next = await startService('notifier', platform.settings);
-    await eventually(() => assert.equal(receiver.posts.length, 2), 20_000);
+    await eventually(() => assert.equal(receiver.posts.length, 2));
     const [first, second] = receiver.posts.map(({ headers }) => headers['webhook-id']);
     assert.equal(first, second);
   } finally {
@@ -67,5 +67,5 @@ test('what somebody has taken who died before it was a job is told within second
     [id],
   );
   await platform.startNotifier();
-  await eventually(() => assert.equal(receiver.posts.length, 1), 15_000);
+  await eventually(() => assert.equal(receiver.posts.length, 1));
 });

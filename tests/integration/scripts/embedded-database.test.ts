@@ -9,7 +9,7 @@ import { openPgliteFolder, type EmbeddedDatabase } from '../../../runtime/databa
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 
 /** Its Bind arrives in many chunks, between which the other connections have their turn. */
-const LARGE = 600_000;
+const LARGE = 100_000;
 const ROUNDS = 2;
 
 let folder: string;

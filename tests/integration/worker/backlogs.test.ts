@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
-import { setTimeout as delay } from 'node:timers/promises';
 import { after, before, test } from 'node:test';
 import { consumerGroups, redisKeys, type LeaseName } from '../../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import { StreamBacklogMonitor } from '../../../services/worker/log/backlog-monitor.ts';
+import { eventually } from '../../support/eventually.ts';
 import { startRedis, type TestRedis } from '../../support/redis.ts';
 
 let server: TestRedis;
@@ -58,11 +58,12 @@ test('what waits is counted and has an age, read or not, until it is acknowledge
   assert.ok((samplesOf(backlogs.lagSeconds)['readings/0'] ?? 0) >= 60);
 
   await redis.xack(stream, consumerGroups.persist, old);
-  await delay(20);
-  await backlogs.refresh();
-  assert.deepEqual(samplesOf(backlogs.pendingEntries), { 'readings/0': 4 });
-  const rest = samplesOf(backlogs.lagSeconds)['readings/0'] ?? 0;
-  assert.ok(rest > 0 && rest <= elapsedS(), `${rest} s`);
+  await eventually(async () => {
+    await backlogs.refresh();
+    assert.deepEqual(samplesOf(backlogs.pendingEntries), { 'readings/0': 4 });
+    const rest = samplesOf(backlogs.lagSeconds)['readings/0'] ?? 0;
+    assert.ok(rest > 0 && rest <= elapsedS(), `${rest} s`);
+  });
 });
 
 test('the other streams and the dead letters are counted by whoever has them', async () => {

@@ -1,5 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import type { Pool } from 'pg';
+import { EMBEDDED_DATABASE_BUDGET } from '../../../control/alerting/backtest/database-budget.ts';
+import { streamStoredPacksThrottled } from '../../../control/alerting/backtest/stream-stored-packs-throttled.ts';
+import { importDevices } from '../../../control/fleet/device-files/import-devices.ts';
 import { runPgliteMaintenance } from '../../../runtime/database/database-maintenance.ts';
 import { Registry } from '../../support/registry.ts';
 import { ClockOffsetTracker } from '../../../services/worker/clocks/clock-offset-tracker.ts';
@@ -8,6 +12,7 @@ import { PositionsStore } from '../../../services/worker/persist/positions-store
 import { MobilePositionUpdater } from '../../../services/worker/project/position-follower.ts';
 import { loadRegistryRows } from '../../../services/worker/project/registry-source.ts';
 import { numberReading, packOf, positionReadings } from '../../support/admitted-packs.ts';
+import { ADMIN, valueOf } from '../../support/control.ts';
 import { openEmbeddedDatabase, type TestEmbeddedDatabase } from '../../support/embedded-database.ts';
 import { createReadingsStore } from '../../support/persisting.ts';
 import { deviceRegistration } from '../../support/registrations.ts';
@@ -20,7 +25,7 @@ const NOW_US = Date.now() * 1000;
 /** Three minutes before an hour ends, a while ago. */
 const START_US = Math.floor(Date.now() / 3_600_000) * 3_600_000_000 - 180_000_000;
 
-/** To open it takes four seconds of a core: all that it has to do as PostgreSQL does is tried on one. */
+/** Shared by all tests of the embedded database, because opening it costs ten seconds of CPU time. */
 let embedded: TestEmbeddedDatabase;
 before(async () => {
   embedded = await openEmbeddedDatabase();
@@ -91,3 +96,86 @@ test('it reads arrays that are sent in binary', async () => {
 });
 
 test('chunks are stored and read back bit for bit', () => assertChunksReadBackExactly(embedded.database));
+
+const DENSE_DEVICES = Array.from({ length: 15 }, (_, index) => `dense-${index}`);
+const METRICS = ['acc_x', 'acc_y', 'acc_z'];
+const SAMPLES = 300;
+/** A statement occupies the embedded database's only session, and the API's requests wait for it. */
+const MAX_ROWS_PER_STATEMENT = 4000;
+
+test('a backtest reads in small statements when dense readings follow an empty day, as in a new demo', async () => {
+  await new Registry(embedded.database).registerDevices(DENSE_DEVICES.map((id) => deviceRegistration(id)));
+  const store = createReadingsStore(embedded.database);
+  const nowUs = Date.now() * 1000;
+  for (const device of DENSE_DEVICES) {
+    const readings = METRICS.flatMap((metric) =>
+      Array.from({ length: SAMPLES }, (_, index) => numberReading(metric, nowUs - index * 100_000, index)),
+    );
+    await store.store([packOf({ device, readings })]);
+  }
+  const rowCounts: number[] = [];
+  const query = async (text: string, values: unknown[]) => {
+    const result = await embedded.database.query(text, values);
+    rowCounts.push(result.rows.length);
+    return result;
+  };
+  const packs = streamStoredPacksThrottled(
+    { database: { query } as unknown as Pool },
+    ADMIN,
+    { fromUs: nowUs - 86_400e6, toUs: nowUs + 3600e6 },
+    { metrics: METRICS, positions: false, oldestS: 0 },
+    EMBEDDED_DATABASE_BUDGET,
+  );
+  const sizes: number[] = [];
+  for await (const { readings } of packs) sizes.push(readings.length);
+  assert.deepEqual(
+    sizes,
+    DENSE_DEVICES.map(() => METRICS.length * SAMPLES),
+  );
+  assert.ok(Math.max(...rowCounts) <= MAX_ROWS_PER_STATEMENT, `rows per statement: ${rowCounts.join(' ')}`);
+});
+
+const IMPORTED_DEVICES = 500;
+/** A transaction occupies the embedded database's only session. */
+const MAX_PER_TRANSACTION = 50;
+
+test('a table of devices comes into the embedded database, and storing does not wait for it', async () => {
+  const { database } = embedded;
+  await new Registry(database).registerDevices([deviceRegistration('heard')]);
+  const store = createReadingsStore(database);
+  const progressSeen = new Set<number | null>();
+  const done = new AbortController();
+  const storing = (async () => {
+    while (!done.signal.aborted) {
+      const timeUs = Date.now() * 1000;
+      const readings = Array.from({ length: 100 }, (_, index) => numberReading('x', timeUs + index, index));
+      await store.store([packOf({ device: 'heard', readings })]);
+      progressSeen.add((await database.query(`SELECT FROM devices WHERE id LIKE 'table-%'`)).rowCount);
+    }
+  })();
+
+  const lines = Array.from(
+    { length: IMPORTED_DEVICES },
+    (_, index) => `table-${index},Roof ${index},${19 + index / 1e5},-99.1`,
+  );
+  const { signal } = new AbortController();
+  const imported = valueOf(
+    (await importDevices({ database }, ADMIN, Buffer.from(['id,name,lat,lon', ...lines].join('\n')), {
+      ...{ signal, shutdown: signal, pace: EMBEDDED_DATABASE_BUDGET, savedPlan: undefined },
+      reportProgress: () => Promise.resolve(),
+      savePlan: () => Promise.resolve(),
+    })) ?? assert.fail('it was stopped'),
+  );
+  done.abort();
+  await storing;
+  assert.equal(imported.added, IMPORTED_DEVICES);
+  const { rows } = await database.query<{ count: number }>(
+    `SELECT count(*)::int FROM devices WHERE id LIKE 'table-%' GROUP BY xmin::text`,
+  );
+  assert.ok(
+    rows.every(({ count }) => count <= MAX_PER_TRANSACTION),
+    JSON.stringify(rows),
+  );
+  const midway = [...progressSeen].filter((count) => count !== 0 && count !== IMPORTED_DEVICES);
+  assert.ok(midway.length >= 2, 'readings were not stored between the transactions');
+});

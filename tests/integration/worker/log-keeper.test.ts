@@ -82,9 +82,8 @@ test('with the database away logs begin carefully and at once, and are recorded 
   const database = stores.openDatabase(url);
   server.cutOff = true;
   const keeper = createKeeper(stores, database);
-  const startedAt = performance.now();
   await keeper.check();
-  assert.ok(performance.now() - startedAt < 10_000);
+  assert.ok(server.accepted <= 1, 'it waited for more than one attempt to connect');
   await assertEpochs(stores.redis, 'refuses what is older');
 
   await keeper.check();

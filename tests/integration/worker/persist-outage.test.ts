@@ -13,7 +13,6 @@ import { openWorkerStores, type WorkerStores } from '../../support/worker-stores
 import { EVERY_SHARD } from '../../support/held.ts';
 
 const NOW_US = Date.now() * 1000;
-const RECOVERY_DEADLINE_MS = 20_000;
 const STATEMENT_TIMEOUT_MS = 500;
 
 async function appendMany(stores: WorkerStores, from: number, count: number): Promise<readonly DevicePack[]> {
@@ -26,10 +25,7 @@ async function appendMany(stores: WorkerStores, from: number, count: number): Pr
 }
 
 async function assertAllStored(stores: WorkerStores, packs: readonly DevicePack[]): Promise<void> {
-  await eventually(
-    async () => assert.deepEqual(await readBacklog(stores.redis), { unacknowledged: 0, unread: 0 }),
-    RECOVERY_DEADLINE_MS,
-  );
+  await eventually(async () => assert.deepEqual(await readBacklog(stores.redis), { unacknowledged: 0, unread: 0 }));
   for (const device of new Set(packs.map((pack) => pack.device))) {
     const readings = packs.filter((pack) => pack.device === device).flatMap((pack) => pack.readings);
     // The connection that this is read on may be one that was cut a moment ago.

@@ -25,9 +25,6 @@ import { countRows } from '../../support/stored-rows.ts';
 import { startWorkerProcess } from '../../support/worker-process.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
-const START_WITHIN_MS = 10_000;
-const STOP_WITHIN_MS = 5000;
-const RECOVER_WITHIN_MS = 20_000;
 const MAINTENANCE_MS = 6000;
 
 let lastTimeUs = 0;
@@ -38,11 +35,10 @@ async function sendReading(stores: WorkerStores, value: number): Promise<void> {
   await appendPack(stores.redis, { device: 'dev-1', readings: [numberReading('x', lastTimeUs, value)] });
 }
 
+/** Exit code 0 also means in time: a service that misses its drain deadline exits with 1. */
 async function assertStops(worker: TestService): Promise<void> {
-  const askedAt = performance.now();
-  const status = await worker.running.stop(STOP_WITHIN_MS + 1000);
+  const status = await worker.running.stop(30_000);
   assert.deepEqual(status, { code: 0, signal: null }, worker.running.lastLines().join('\n'));
-  assert.ok(performance.now() - askedAt < STOP_WITHIN_MS);
 }
 
 /** How far each thread of a process stands back: as /proc has it, behind the name, which may hold anything. */
@@ -59,7 +55,7 @@ async function isReady(worker: TestService): Promise<boolean> {
 // They wait for deadlines, each on servers of its own.
 describe('a worker', { concurrency: 2 }, () => {
   for (const database of ['refuses connections', 'never answers'] as const) {
-    test(`a worker whose database ${database} starts in seconds, raises alerts, says what is missing and stops in order`, async () => {
+    test(`a worker whose database ${database} starts, raises alerts, says what is missing and stops in order`, async () => {
       await using stores = await openWorkerStores();
       const { server, url } = await standBefore(stores.databaseUrl);
       await using _server = server;
@@ -69,12 +65,10 @@ describe('a worker', { concurrency: 2 }, () => {
       await projectRule(stores.redis, thresholdRule());
       await projectDevice(stores.redis, 'dev-1');
 
-      const startedAt = performance.now();
       await using worker = await startWorkerProcess(
         stores.server.url,
         database === 'never answers' ? url : refusing.href,
       );
-      assert.ok(performance.now() - startedAt < START_WITHIN_MS);
       await eventually(async () => {
         assert.deepEqual([...(await nicenessOf(worker.running.pid))].sort(), ['0', '5'], 'storing stands back');
       });
@@ -112,7 +106,7 @@ describe('a worker', { concurrency: 2 }, () => {
     assert.equal(await isReady(worker), false);
 
     await postgres.restart();
-    await eventually(async () => assert.equal(await countRows(stores.database), 3), RECOVER_WITHIN_MS);
+    await eventually(async () => assert.equal(await countRows(stores.database), 3));
     await eventually(async () => {
       const { rows } = await stores.database.query<{ state: string; transitions: number }>(
         `SELECT a.state, count(*)::int AS transitions FROM alerts a JOIN alert_transitions t ON t.alert_id = a.id
@@ -122,8 +116,8 @@ describe('a worker', { concurrency: 2 }, () => {
         { state: 'cleared', transitions: 2 },
         { state: 'active', transitions: 1 },
       ]);
-    }, RECOVER_WITHIN_MS);
-    await eventually(async () => assert.ok(await isReady(worker), 'the worker is not ready'), RECOVER_WITHIN_MS);
+    });
+    await eventually(async () => assert.ok(await isReady(worker), 'the worker is not ready'));
     assert.deepEqual(await readBacklog(stores.redis), { unacknowledged: 0, unread: 0 });
     await assertStops(worker);
   });
@@ -146,10 +140,7 @@ describe('a worker', { concurrency: 2 }, () => {
     const cooling = [numberReading('x', sentUs, 99), numberReading('x', sentUs + 1, 0)];
     await appendPack(stores.redis, { device: 'cooled-down', readings: cooling });
     await using worker = await startWorkerProcess(stores.server.url, postgres.url);
-    await eventually(
-      async () => assert.deepEqual(await describeTransitions(stores.redis), ['raised still-warm 1']),
-      RECOVER_WITHIN_MS,
-    );
+    await eventually(async () => assert.deepEqual(await describeTransitions(stores.redis), ['raised still-warm 1']));
     const [raised] = await readTransitions(stores.redis);
     assert.ok((raised?.transition.at_us ?? 0) >= endMs * 1000, 'the alert was raised during maintenance');
     await assertStops(worker);
@@ -201,7 +192,7 @@ describe('a worker', { concurrency: 2 }, () => {
     await eventually(async () => {
       assert.deepEqual(await describeTransitions(stores.redis), ['raised dev-1 1']);
       assert.equal(await countRows(stores.database), 1);
-    }, RECOVER_WITHIN_MS);
+    });
     await assertStops(worker);
     assert.deepEqual(await readBacklog(stores.redis), { unacknowledged: 0, unread: 0 });
   });

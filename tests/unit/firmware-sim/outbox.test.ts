@@ -6,9 +6,9 @@ import { HttpSignatureSigner } from '../../../firmware-sim/envelope/http-signatu
 import { NonceCounter } from '../../../firmware-sim/fleet/nonce-counter.ts';
 import { DeliveryCounters } from '../../../firmware-sim/report/tally.ts';
 import { HttpTransport } from '../../../firmware-sim/transport/open-transports.ts';
-import { REPLY_TIMEOUT_MS } from '../../../firmware-sim/transport/transport.ts';
 import { device, packAt } from './device-fixture.ts';
 import { openIngestDouble, type Answer, type ReceivedEnvelope } from './ingest-double.ts';
+import { eventually } from '../../support/eventually.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
 const START_US = 1_734_567_890_123_456;
@@ -160,13 +160,13 @@ test('a reply that takes longer than a device waits for counts as none', async (
   const nonces = new NonceCounter(clock.nowS(), -1, () => undefined);
   const parts = { signer: new HttpSignatureSigner(device), transport, clock, nonces, observer: tally, random: () => 0 };
   const outbox = new Outbox(parts, new AbortController().signal);
-  const startedMs = performance.now();
+  using timers = new ManualClock('setTimeout');
   outbox.post(packAt(START_US));
+  await eventually(() => assert.equal(server.received.length, 1));
+  timers.advance(100);
   await outbox.idle();
-  assert.ok(performance.now() - startedMs < REPLY_TIMEOUT_MS);
   assert.equal(tally.packsAccepted, 1);
-  // A machine that pauses may miss the second one too.
-  assert.deepEqual([...tally.retriesByReason.keys()], ['timeout']);
+  assert.deepEqual([...tally.retriesByReason], [['timeout', 1]]);
 });
 
 test('what has no outcome when sending is abandoned stays unacknowledged', async () => {

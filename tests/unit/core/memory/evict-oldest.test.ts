@@ -20,18 +20,12 @@ test('of a few the oldest one goes, and of many the oldest 64th part', () => {
   assert.deepEqual([many.size, many.has(99), many.has(100)], [6300, false, true]);
 });
 
-test('ever new names take as long as names that are known, however many are kept', () => {
-  const usedUs = (add: (index: number) => void): number => {
-    const before = process.cpuUsage();
-    for (let index = 0; index < 50_000; index += 1) add(index);
-    const { user, system } = process.cpuUsage(before);
-    return user + system;
-  };
-  const known = numbers(100_000);
-  const newUs = usedUs((index) => {
-    evictOldest(known, 100_000);
+test('a stream of new keys searches for the oldest key once per batch, not once per key', (t) => {
+  const known = numbers(6400);
+  const keys = t.mock.method(known, 'keys');
+  for (let index = 0; index < 1000; index += 1) {
+    evictOldest(known, 6400);
     known.set(-1 - index, null);
-  });
-  // One by one from the front they took more than a second.
-  assert.ok(newUs < 500_000, `${newUs} us`);
+  }
+  assert.equal(keys.mock.callCount(), 10);
 });

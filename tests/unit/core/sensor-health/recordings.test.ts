@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { ReadingColumns } from '../../../../core/detection/engine/reading-columns.ts';
 import { SensorHealthMonitors } from '../../../../core/sensor-health/sensor-monitors.ts';
 import { readRecordedDataset } from '../../../../measure/bench/detection/network-folder.ts';
 import { recordedPacks, RECORDINGS } from '../../../support/recorded-packs.ts';
-import { columnsOf } from '../../../support/reading-columns.ts';
 
 /** That of the shipped rules for sparse networks. */
 const ROLE = { isMobile: false, clockToleranceS: 1.25 };
@@ -18,6 +18,7 @@ for (const network of ['openeew', 'california', 'new-zealand', 'taiwan', 'quiet'
     `no healthy sensor of ${network} is flagged before, during or after shaking`,
     { skip: !existsSync(folder) },
     async () => {
+      const columns = new ReadingColumns();
       const flagged = new Set<string>();
       for (const { path, recording } of readRecordedDataset(folder).quakes) {
         const monitors = new SensorHealthMonitors();
@@ -28,7 +29,7 @@ for (const network of ['openeew', 'california', 'new-zealand', 'taiwan', 'quiet'
             !monitor.observe({
               createdUs: Math.floor(sentUs / 1e6) * 1e6,
               receivedUs: arrivedUs,
-              readings: columnsOf(readings),
+              readings: columns.load(readings),
             })
           )
             continue;

@@ -42,9 +42,15 @@ test('no JSON that was written by JSON.stringify has a duplicate, and one that i
   );
 });
 
-test('an object with as many members as a message can hold is read in milliseconds, not seconds', () => {
+test('one object with as many members as a message can hold costs about as much as many small objects', () => {
   const members = Array.from({ length: 37_000 }, (_, index) => `"${index.toString(36)}":1`);
-  const before = process.cpuUsage();
-  assert.equal(hasDuplicateJsonKey(`{${members.join(',')}}`), false);
-  assert.ok(process.cpuUsage(before).user < 500_000);
+  const cpuUs = (text: string): number => {
+    const before = process.cpuUsage();
+    assert.equal(hasDuplicateJsonKey(text), false);
+    const { user, system } = process.cpuUsage(before);
+    return user + system;
+  };
+  const [small, large] = [cpuUs(`[{${members.join('},{')}}]`), cpuUs(`{${members.join(',')}}`)];
+  // Comparing each key with all earlier ones would cost hundreds of times as much.
+  assert.ok(large < 30 * small, `${large} and ${small} µs`);
 });
