@@ -1,20 +1,26 @@
-import type { z } from 'zod';
+import type { AccessPolicy, Endpoint } from '../../contracts/api/endpoint.ts';
 import { ApiError } from './api-error.ts';
-import { request, type ApiResponse, type RequestOptions } from './request.ts';
+import { request, type ApiResponse, type ReplyOf, type RequestInput } from './request.ts';
 import { getAccessToken, discardAccessToken, missingCredential, type MissingCredential } from './session.ts';
+import { urlOf, type UrlInput } from './url.ts';
+
+/** An endpoint that needs a signed-in user and responds with JSON, or with no content. */
+export type JsonEndpoint = Endpoint<AccessPolicy> & { readonly type?: never };
+
+/** Makes the input an optional argument if it has no required field. */
+export type InputArgument<Input> = object extends Input ? [input?: Input] : [input: Input];
 
 /**
  * Sends an authenticated request and returns the body with its ETag. After a 401, retries once with a new access token.
  */
-export async function callApiWithEtag<Schema extends z.ZodType>(
-  schema: Schema,
-  path: string,
-  options: RequestOptions = {},
-): Promise<ApiResponse<z.output<Schema>>> {
-  const attempt = async (): Promise<ApiResponse<z.output<Schema>>> => {
+export async function callApiWithEtag<Declared extends JsonEndpoint>(
+  endpoint: Declared,
+  input: NoInfer<RequestInput<Declared>>,
+): Promise<ApiResponse<ReplyOf<Declared>>> {
+  const attempt = async (): Promise<ApiResponse<ReplyOf<Declared>>> => {
     const authorization = `Bearer ${await getAccessToken()}`;
     try {
-      return await request(schema, path, { ...options, headers: { ...options.headers, authorization } });
+      return await request(endpoint, input, authorization);
     } catch (error) {
       if (isMissingCredentialError(error)) missingCredential.value = error.problem.code;
       throw error;
@@ -33,29 +39,20 @@ function isMissingCredentialError(error: unknown): error is { readonly problem: 
   return error instanceof ApiError && ['password-missing', 'second-factor-missing'].includes(error.problem?.code ?? '');
 }
 
-export async function callApi<Schema extends z.ZodType>(
-  schema: Schema,
-  path: string,
-  options?: RequestOptions,
-): Promise<z.output<Schema>> {
-  return (await callApiWithEtag(schema, path, options)).data;
+export async function callApi<Declared extends JsonEndpoint>(
+  endpoint: Declared,
+  ...[input]: InputArgument<RequestInput<Declared>>
+): Promise<ReplyOf<Declared>> {
+  return (await callApiWithEtag(endpoint, (input ?? {}) as RequestInput<Declared>)).data;
 }
 
-type QueryValue = string | number | boolean | undefined | readonly string[];
-
-/** Appends query parameters to a path, omitting undefined and empty values. */
-export function withQuery(path: string, parameters: Readonly<Record<string, QueryValue>>): string {
-  const query = new URLSearchParams();
-  for (const [name, value] of Object.entries(parameters)) {
-    if (value === undefined || value === '') continue;
-    for (const one of typeof value === 'object' ? value : [value]) query.append(name, String(one));
-  }
-  const text = query.toString();
-  return text === '' ? path : `${path}?${text}`;
-}
-
-export async function fetchApiText(path: string): Promise<string> {
-  const response = await fetch(path, { headers: { authorization: `Bearer ${await getAccessToken()}` } });
+/** Returns the body of a GET endpoint as it was sent, for saving it as a file. */
+export async function fetchApiText<Declared extends Endpoint<AccessPolicy>>(
+  endpoint: Declared,
+  input: NoInfer<UrlInput<Declared>>,
+): Promise<string> {
+  const headers = { authorization: `Bearer ${await getAccessToken()}` };
+  const response = await fetch(urlOf(endpoint, input), { headers });
   if (response.ok) return await response.text();
   const { status, statusText: title } = response;
   throw new ApiError({ type: 'about:blank', title, status, code: `http-${status}` });

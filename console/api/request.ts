@@ -1,14 +1,21 @@
 import type { z } from 'zod';
+import type { DeepReadonly, Endpoint } from '../../contracts/api/endpoint.ts';
 import { apiProblemSchema } from '../../contracts/api/problems.ts';
 import { ApiError } from './api-error.ts';
+import { urlOf, type UrlInput } from './url.ts';
 
-export interface RequestOptions {
-  readonly method?: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
-  readonly body?: unknown;
+export type BodyOf<Declared> = Declared extends { body: infer Schema } ? DeepReadonly<z.input<Schema>> : never;
+export type ReplyOf<Declared> = Declared extends { reply: infer Schema } ? z.output<Schema> : undefined;
+
+interface RequestOptions {
   readonly headers?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal | undefined;
   readonly timeoutMs?: number;
 }
+
+export type RequestInput<Declared> = UrlInput<Declared> &
+  (Declared extends { body: unknown } ? { readonly body: BodyOf<Declared> } : { readonly body?: never }) &
+  RequestOptions;
 
 export interface ApiResponse<T> {
   readonly data: T;
@@ -18,20 +25,24 @@ export interface ApiResponse<T> {
 const REQUEST_TIMEOUT_MS = 20_000;
 
 /**
- * Sends an unauthenticated request and validates the response against `schema`. Throws `ApiError` on HTTP and network
- * errors.
+ * Sends a request, which is anonymous without `authorization`, and validates the response. Throws `ApiError` on HTTP and network errors.
  */
-export async function request<Schema extends z.ZodType>(
-  schema: Schema,
-  path: string,
-  { method = 'GET', body, headers, signal, timeoutMs = REQUEST_TIMEOUT_MS }: RequestOptions = {},
-): Promise<ApiResponse<z.output<Schema>>> {
+export async function request<Declared extends Endpoint>(
+  endpoint: Declared,
+  input: NoInfer<RequestInput<Declared>>,
+  authorization?: string,
+): Promise<ApiResponse<ReplyOf<Declared>>> {
+  const { body, headers, signal, timeoutMs = REQUEST_TIMEOUT_MS }: RequestOptions & { body?: unknown } = input;
   const deadline = AbortSignal.timeout(timeoutMs);
   let response: Response;
   try {
-    response = await fetch(path, {
-      method,
-      headers: { ...headers, ...(body !== undefined && { 'content-type': 'application/json' }) },
+    response = await fetch(urlOf(endpoint, input), {
+      method: endpoint.method,
+      headers: {
+        ...headers,
+        ...(authorization !== undefined && { authorization }),
+        ...(body !== undefined && { 'content-type': 'application/json' }),
+      },
       ...(body !== undefined && { body: JSON.stringify(body) }),
       signal: signal === undefined ? deadline : AbortSignal.any([signal, deadline]),
       redirect: 'error',
@@ -41,8 +52,8 @@ export async function request<Schema extends z.ZodType>(
     throw new ApiError(undefined);
   }
   if (!response.ok) throw new ApiError(await problemOf(response));
-  const content: unknown = response.status === 204 ? undefined : await response.json();
-  return { data: schema.parse(content), etag: response.headers.get('etag') };
+  const data: unknown = endpoint.reply?.parse(await response.json());
+  return { data: data as ReplyOf<Declared>, etag: response.headers.get('etag') };
 }
 
 async function problemOf(response: Response): Promise<ApiError['problem']> {

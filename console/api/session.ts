@@ -1,13 +1,7 @@
 import { signal } from '@preact/signals';
-import { z } from 'zod';
-import {
-  currentUserSchema,
-  sessionSchema,
-  type SignUpRequest,
-  type CurrentUser,
-  type Session,
-  type SignInRequest,
-} from '../../contracts/api/sessions.ts';
+import { profileApi } from '../../contracts/api/endpoints/profile.ts';
+import { sessionsApi } from '../../contracts/api/endpoints/sessions.ts';
+import type { SignUpRequest, CurrentUser, Session, SignInRequest } from '../../contracts/api/sessions.ts';
 import { ApiError } from './api-error.ts';
 import { request } from './request.ts';
 
@@ -72,7 +66,7 @@ async function renew(): Promise<void> {
   const secret = localStorage.getItem(SECRET_STORAGE_KEY);
   try {
     if (secret === null) throw new ApiError({ type: '', title: 'signed out', status: 401, code: 'signed-out' });
-    const { data } = await request(sessionSchema, '/v1/sessions/refresh', { method: 'POST', body: { secret } });
+    const { data } = await request(sessionsApi.refresh, { body: { secret } });
     saveSession(data);
   } catch (error) {
     // Only a 401 or 403 ends the session: a user who is offline stays signed in.
@@ -83,20 +77,20 @@ async function renew(): Promise<void> {
 
 export async function loadCurrentUser(): Promise<void> {
   const token = await getAccessToken();
-  const { data } = await request(currentUserSchema, '/v1/me', { headers: { authorization: `Bearer ${token}` } });
+  const { data } = await request(profileApi.get, {}, `Bearer ${token}`);
   // The user may have signed out while the request was in flight.
   if (hasStoredSession()) currentUser.value = data;
 }
 
 export async function signIn(credentials: SignInRequest): Promise<void> {
   const body = { ...credentials, client: 'browser' } satisfies SignInRequest;
-  saveSession((await request(sessionSchema, '/v1/sessions', { method: 'POST', body })).data);
+  saveSession((await request(sessionsApi.signIn, { body })).data);
   await loadCurrentUser();
 }
 
 export async function signUp(person: SignUpRequest): Promise<void> {
   const body = { ...person, client: 'browser' } satisfies SignUpRequest;
-  saveSession((await request(sessionSchema, '/v1/accounts/join', { method: 'POST', body })).data);
+  saveSession((await request(sessionsApi.signUp, { body })).data);
   await loadCurrentUser();
 }
 
@@ -115,8 +109,7 @@ export async function signOut(): Promise<void> {
   const token = access?.token;
   clearSession();
   if (token === undefined) return;
-  const headers = { authorization: `Bearer ${token}` };
-  await request(z.unknown(), '/v1/sessions/current', { method: 'DELETE', headers }).catch(() => undefined);
+  await request(sessionsApi.signOut, {}, `Bearer ${token}`).catch(() => undefined);
 }
 
 /** Sign out when another tab does. */

@@ -1,15 +1,23 @@
-import type { z } from 'zod';
-import { callApi } from './api.ts';
-import { useResource, type AsyncResource } from './use-resource.ts';
+import { callApiWithEtag, type InputArgument, type JsonEndpoint } from './api.ts';
+import type { ReplyOf, RequestInput } from './request.ts';
+import { urlOf } from './url.ts';
+import { useResource, type AsyncResource, type PollInterval } from './use-resource.ts';
 
-/**
- * Loads an API path as the signed-in user, and polls it if given an interval.
- * @param path undefined disables loading
- */
-export function useApi<Schema extends z.ZodType>(
-  schema: Schema,
-  path: string | undefined,
-  intervalMs?: number,
-): AsyncResource<z.output<Schema>> {
-  return useResource(path, (signal) => callApi(schema, path ?? '', { signal }), intervalMs);
+type UseApiInput<Declared> = RequestInput<Declared> & {
+  /** False disables loading. */
+  readonly enabled?: boolean;
+  readonly intervalMs?: PollInterval<ReplyOf<Declared>>;
+};
+
+/** Loads a GET endpoint as the signed-in user, again when its URL changes, and polls it if given an interval. */
+export function useApi<Declared extends JsonEndpoint>(
+  endpoint: Declared,
+  ...[given]: InputArgument<UseApiInput<Declared>>
+): AsyncResource<ReplyOf<Declared>> {
+  const input = (given ?? {}) as UseApiInput<Declared>;
+  return useResource(
+    input.enabled === false ? undefined : urlOf(endpoint, input),
+    async (signal) => (await callApiWithEtag(endpoint, { ...input, signal })).data,
+    input.intervalMs,
+  );
 }

@@ -23,7 +23,7 @@ export interface AsyncResource<T> {
  * Polling interval in milliseconds, or a function of the loaded data. The function's identity must be stable across
  * renders.
  */
-type PollInterval<T> = number | ((data: T | undefined) => number);
+export type PollInterval<T> = number | ((data: T | undefined) => number);
 
 /**
  * Loads data, reloads it when `key` changes, and polls while the tab is visible.

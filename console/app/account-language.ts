@@ -1,11 +1,12 @@
-import { currentUserSchema, type CurrentUser } from '../../contracts/api/sessions.ts';
+import { profileApi } from '../../contracts/api/endpoints/profile.ts';
+import type { CurrentUser } from '../../contracts/api/sessions.ts';
 import { callApi } from '../api/api.ts';
 import { language, setLanguage } from '../i18n/texts.ts';
 
 /** Switches the console's language and saves it in the account, whose notifications use it. */
 export async function chooseAccountLanguage(chosen: string): Promise<void> {
   setLanguage(chosen);
-  await callApi(currentUserSchema, '/v1/me', { method: 'PATCH', body: { language: chosen } });
+  await callApi(profileApi.update, { body: { language: language.peek() } });
 }
 
 /** Applies the account's language. An account without one is notified in English, so it adopts any other in use here. */

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import { profileApi } from '../../contracts/api/endpoints/profile.ts';
 import { callApi } from '../api/api.ts';
 import { loadCurrentUser } from '../api/session.ts';
 import { texts } from '../i18n/texts.ts';
@@ -15,7 +15,7 @@ export async function confirmPendingEmail(): Promise<void> {
   if (code === null) return;
   sessionStorage.removeItem(KEY);
   try {
-    await callApi(z.unknown(), '/v1/me/email/confirmation', { method: 'POST', body: { code } });
+    await callApi(profileApi.confirmEmail, { body: { code } });
     await loadCurrentUser();
     showToast(texts.value.profile.confirmed);
   } catch (error) {

@@ -1,5 +1,5 @@
-import type { z } from 'zod';
-import { alertSchema, type acknowledgeAlertSchema, type Alert } from '../../contracts/api/alerts.ts';
+import type { Alert } from '../../contracts/api/alerts.ts';
+import { alertsApi } from '../../contracts/api/endpoints/alerts.ts';
 import { callApi } from '../api/api.ts';
 import { serverNowMs } from '../api/clock.ts';
 import { currentUser } from '../api/session.ts';
@@ -19,10 +19,9 @@ export async function acknowledgeAlert(
   const until = durationMs === undefined ? null : new Date(serverNowMs() + durationMs).toISOString();
   const at = new Date(serverNowMs()).toISOString();
   onAlertChange({ ...alert, acknowledged: { by: currentUser.value?.handle ?? '', at, until } });
-  const path = `/v1/alerts/${alert.id}/acknowledgement`;
-  const body: z.input<typeof acknowledgeAlertSchema> = until === null ? {} : { until };
+  const body = until === null ? {} : { until };
   try {
-    onAlertChange(await callApi(alertSchema, path, { method: 'PUT', body }));
+    onAlertChange(await callApi(alertsApi.acknowledge, { params: { id: alert.id }, body }));
   } catch (error) {
     onAlertChange(alert);
     showErrorToast(error);
@@ -37,8 +36,5 @@ export async function acknowledgeAlert(
 }
 
 export async function unacknowledgeAlert({ id }: Alert, onAlertChange: AlertListener): Promise<void> {
-  await callApi(alertSchema, `/v1/alerts/${id}/acknowledgement`, { method: 'DELETE' }).then(
-    onAlertChange,
-    showErrorToast,
-  );
+  await callApi(alertsApi.unacknowledge, { params: { id } }).then(onAlertChange, showErrorToast);
 }

@@ -1,8 +1,9 @@
 import { useEffect, useState } from 'preact/hooks';
-import { deviceScopeSummarySchema, MAX_SCOPE_QUERY_NAMES } from '../../contracts/api/device-scope.ts';
-import { deviceIdSchema, deviceListResponseSchema, deviceSchema } from '../../contracts/api/devices.ts';
+import { MAX_SCOPE_QUERY_NAMES } from '../../contracts/api/device-scope.ts';
+import { deviceIdSchema } from '../../contracts/api/devices.ts';
+import { devicesApi } from '../../contracts/api/endpoints/devices.ts';
 import { TAG_PATTERN } from '../../core/detection/rules/rule-parts.ts';
-import { callApi, withQuery } from '../api/api.ts';
+import { callApi } from '../api/api.ts';
 import { useApi } from '../api/use-api.ts';
 import { useResource } from '../api/use-resource.ts';
 import { unitSymbol } from '../format/measures.ts';
@@ -29,8 +30,10 @@ export function DevicePicker({ allowsNew = false, ...props }: FleetPickerProps) 
   }, [text]);
   const limit = Math.min(200, MAX_PICKER_OPTIONS + props.values.length + 1);
   const found = useResource(query, async (signal) => {
-    const path = withQuery('/v1/devices', { text: query?.slice(0, 100), limit });
-    return { query, items: (await callApi(deviceListResponseSchema, path, { signal })).items };
+    return {
+      query,
+      items: (await callApi(devicesApi.list, { query: { text: query?.slice(0, 100), limit }, signal })).items,
+    };
   });
   const items = found.data.value?.items;
   for (const { id, name } of items ?? []) names.set(id, name ?? id);
@@ -39,9 +42,7 @@ export function DevicePicker({ allowsNew = false, ...props }: FleetPickerProps) 
   const lookups = useResource(unnamed.length === 0 ? undefined : unnamed.join(' '), async (signal) => {
     const pairs: (readonly [string, string])[] = [];
     for (const id of unnamed) {
-      const device = await callApi(deviceSchema, `/v1/devices/${encodeURIComponent(id)}`, { signal }).catch(
-        () => undefined,
-      );
+      const device = await callApi(devicesApi.get, { params: { id }, signal }).catch(() => undefined);
       pairs.push([id, device?.name ?? id]);
     }
     return pairs;
@@ -77,7 +78,7 @@ export interface DeviceScope {
 export function useDeviceScope({ devices, tags, zones, metrics }: DeviceScope = {}) {
   const query = { device: devices, tag: tags, zone: zones, metric: metrics };
   const fits = Object.values(query).every((list = []) => list.length <= MAX_SCOPE_QUERY_NAMES);
-  const { data, error } = useApi(deviceScopeSummarySchema, fits ? withQuery('/v1/device-scope', query) : undefined);
+  const { data, error } = useApi(devicesApi.getScope, { query, enabled: fits });
   return { summary: fits ? data.value : undefined, hasFailed: !fits || error.value !== undefined };
 }
 

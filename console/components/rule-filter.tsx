@@ -1,4 +1,4 @@
-import { rulesSchema } from '../../contracts/api/zones-and-rules.ts';
+import { rulesApi } from '../../contracts/api/endpoints/rules.ts';
 import { useApi } from '../api/use-api.ts';
 import { updateQueryParams } from '../app/router.ts';
 import { texts } from '../i18n/texts.ts';
@@ -6,7 +6,7 @@ import { Select, type SelectOption } from './form.tsx';
 
 export function RuleFilter({ rule }: { readonly rule: string | undefined }) {
   const t = texts.value.alerts;
-  const rules = useApi(rulesSchema, '/v1/rules?limit=1000');
+  const rules = useApi(rulesApi.list, { query: { limit: 1000 } });
   // Trigger rules raise no alerts of their own.
   const items = rules.data.value?.items.filter(({ definition }) => definition['emits'] !== 'trigger') ?? [];
   if (items.length < 2 && rule === undefined) return null;

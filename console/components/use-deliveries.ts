@@ -1,5 +1,5 @@
-import { deliveriesSchema, type Delivery } from '../../contracts/api/notifications.ts';
-import { withQuery } from '../api/api.ts';
+import { deliveriesApi } from '../../contracts/api/endpoints/deliveries.ts';
+import type { Delivery } from '../../contracts/api/notifications.ts';
 import { serverNowMs } from '../api/clock.ts';
 import { useApi } from '../api/use-api.ts';
 import { formatNumber } from '../format/measures.ts';
@@ -12,8 +12,10 @@ const MAX_DELIVERIES = 2000;
 
 /** Polls an alert's notification deliveries; undefined while loading and after an error. */
 export function useAlertDeliveries(alert: string): readonly Delivery[] | undefined {
-  const path = withQuery('/v1/deliveries', { alert, limit: MAX_DELIVERIES });
-  const { data, error } = useApi(deliveriesSchema, path, REFRESH_INTERVAL_MS);
+  const { data, error } = useApi(deliveriesApi.list, {
+    query: { alert, limit: MAX_DELIVERIES },
+    intervalMs: REFRESH_INTERVAL_MS,
+  });
   // Notifications are still sent while the database is down, so a cached count would be wrong.
   return error.value === undefined ? data.value?.items : undefined;
 }

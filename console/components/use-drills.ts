@@ -1,4 +1,5 @@
-import { drillsSchema, type Drill } from '../../contracts/api/drills.ts';
+import type { Drill } from '../../contracts/api/drills.ts';
+import { drillsApi } from '../../contracts/api/endpoints/drills.ts';
 import { currentUser } from '../api/session.ts';
 import { useApi } from '../api/use-api.ts';
 
@@ -13,7 +14,7 @@ interface Drills {
 export function useCurrentAndNextDrill(): Drills | undefined {
   const role = currentUser.value?.role;
   const mayList = role !== undefined && role !== 'viewer';
-  const drills = useApi(drillsSchema, mayList ? '/v1/drills' : undefined, REFRESH_INTERVAL_MS);
+  const drills = useApi(drillsApi.list, { enabled: mayList, intervalMs: REFRESH_INTERVAL_MS });
   const items = drills.data.value?.items;
   if (items === undefined) return undefined;
   return {

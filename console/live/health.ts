@@ -1,5 +1,6 @@
 import { signal } from '@preact/signals';
-import { healthResponseSchema, type HealthResponse } from '../../contracts/api/health.ts';
+import { platformApi } from '../../contracts/api/endpoints/platform.ts';
+import type { HealthResponse } from '../../contracts/api/health.ts';
 import { callApi } from '../api/api.ts';
 import { language } from '../i18n/texts.ts';
 
@@ -8,7 +9,7 @@ export const health = signal<HealthResponse | undefined>(undefined);
 
 export async function loadHealth(abort: AbortSignal): Promise<void> {
   try {
-    health.value = await callApi(healthResponseSchema, `/v1/health?language=${language.value}`, { signal: abort });
+    health.value = await callApi(platformApi.getHealth, { query: { language: language.value }, signal: abort });
   } catch (error) {
     if (!abort.aborted) health.value = undefined;
     throw error;

@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import type { WebSocketConstructor, WebSocketLike } from '../../clients/js/src/globals.ts';
 import { AlertClient, type AlertMessage } from '../../clients/js/src/index.ts';
-import { alertStreamTokenSchema } from '../../contracts/api/sessions.ts';
+import { sessionsApi } from '../../contracts/api/endpoints/sessions.ts';
 import { evictOldest } from '../../core/memory/evict-oldest.ts';
 import { callApi } from '../api/api.ts';
 import { serverNowMs } from '../api/clock.ts';
@@ -32,8 +32,7 @@ const DISCONNECT_GRACE_MS = 2500;
 
 export function connectAlertStream(): void {
   if (client !== undefined) return;
-  const token = async (): Promise<string> =>
-    (await callApi(alertStreamTokenSchema, '/v1/sessions/alerts-token', { method: 'POST' })).token;
+  const token = async (): Promise<string> => (await callApi(sessionsApi.getAlertsToken)).token;
   const url = new URL('/ws/alerts', location.href);
   url.protocol = url.protocol === 'https:' ? 'wss:' : 'ws:';
   const stream = new AlertClient({

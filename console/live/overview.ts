@@ -1,5 +1,6 @@
 import { computed, signal } from '@preact/signals';
-import { overviewSchema, type Overview } from '../../contracts/api/overview.ts';
+import { overviewApi } from '../../contracts/api/endpoints/overview.ts';
+import type { Overview } from '../../contracts/api/overview.ts';
 import { callApi } from '../api/api.ts';
 
 export type OverviewView = 'map' | 'traces' | 'sensors';
@@ -25,6 +26,6 @@ function viewsOf({ stations, sensors, mobile, detects_earthquakes: detects }: Ov
 }
 
 export async function loadOverview(abort: AbortSignal): Promise<void> {
-  overview.value = await callApi(overviewSchema, '/v1/overview', { signal: abort });
+  overview.value = await callApi(overviewApi.get, { signal: abort });
   localStorage.setItem(STORAGE_KEY, viewsOf(overview.value).join(' '));
 }

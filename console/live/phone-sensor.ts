@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals';
-import { addDeviceResponseSchema } from '../../contracts/api/devices.ts';
-import { packIngestResultSchema } from '../../contracts/api/packs.ts';
+import { devicesApi } from '../../contracts/api/endpoints/devices.ts';
+import { packsApi } from '../../contracts/api/endpoints/packs.ts';
 import { callApi } from '../api/api.ts';
 import { serverNowMs } from '../api/clock.ts';
 import {
@@ -90,7 +90,7 @@ export function stopPhoneSensor(): void {
 async function register(description: { readonly id: string }): Promise<PhoneCredentials> {
   const { signer, publicKey } = await generatePhoneKeyPair();
   const body = { ...description, public_key: publicKey, key_id: PHONE_KEY_ID };
-  const { api_key: apiKey } = await callApi(addDeviceResponseSchema, '/v1/devices', { method: 'POST', body });
+  const { api_key: apiKey } = await callApi(devicesApi.add, { body });
   const phone = { device: description.id, signer, apiKey: apiKey ?? '' };
   await savePhoneCredentials(phone);
   return phone;
@@ -151,7 +151,7 @@ function startSending({ device, signer, apiKey }: PhoneCredentials): () => void 
     try {
       for (let [envelope] = queue; envelope !== undefined; [envelope] = queue) {
         const body = { api_key: apiKey, envelope };
-        const { refused } = await callApi(packIngestResultSchema, '/v1/packs', { method: 'POST', body });
+        const { refused } = await callApi(packsApi.send, { body });
         if (phoneSensorStatus.value !== undefined)
           phoneSensorStatus.value = { device, refused: refused?.detail ?? null };
         // Overload and rate limiting are temporary: keep the envelope for a retry.

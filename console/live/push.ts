@@ -1,4 +1,4 @@
-import { addedPushSubscriptionSchema, userPushSettingsSchema } from '../../contracts/api/notifications.ts';
+import { pushApi } from '../../contracts/api/endpoints/deliveries.ts';
 import { callApi } from '../api/api.ts';
 
 /** Must not change between builds: browsers identify a service worker by its URL. */
@@ -27,7 +27,7 @@ export async function renewPushSubscription(username: string): Promise<void> {
 }
 
 async function subscribe(username: string): Promise<boolean> {
-  const [channel] = (await callApi(userPushSettingsSchema, '/v1/me/push')).channels;
+  const [channel] = (await callApi(pushApi.list)).channels;
   if (channel === undefined) return false;
   const { pushManager } = await navigator.serviceWorker.register(WORKER);
   await navigator.serviceWorker.ready;
@@ -35,9 +35,9 @@ async function subscribe(username: string): Promise<boolean> {
     userVisibleOnly: true,
     applicationServerKey: channel.public_key,
   });
-  const { endpoint, keys } = subscription.toJSON();
+  const { p256dh = '', auth = '' } = subscription.toJSON().keys ?? {};
   const label = /\(([^;)]+)/.exec(navigator.userAgent)?.[1] ?? 'Browser';
-  await callApi(addedPushSubscriptionSchema, '/v1/me/push', { method: 'POST', body: { endpoint, keys, label } });
+  await callApi(pushApi.add, { body: { endpoint: subscription.endpoint, keys: { p256dh, auth }, label } });
   localStorage.setItem(endpointKey(username), subscription.endpoint);
   return true;
 }

@@ -1,5 +1,6 @@
-import { mapDevicesSchema, type MapDevice } from '../../contracts/api/devices.ts';
-import { callApi, withQuery } from '../api/api.ts';
+import type { MapDevice } from '../../contracts/api/devices.ts';
+import { devicesApi } from '../../contracts/api/endpoints/devices.ts';
+import { callApi } from '../api/api.ts';
 import { untilIdle } from '../app/idle.ts';
 
 const PAGE_SIZE = 2000;
@@ -35,7 +36,7 @@ export async function loadMapDevices(
   const devices: MapDevice[] = [];
   let after: string | undefined;
   do {
-    const page = await callApi(mapDevicesSchema, withQuery('/v1/devices/map', { limit: PAGE_SIZE, after }), { signal });
+    const page = await callApi(devicesApi.listOnMap, { query: { limit: PAGE_SIZE, after }, signal });
     devices.push(...page.items);
     if (after === undefined && page.next !== null) onFirstPage?.([...devices]);
     // Yield between pages to keep the map responsive.

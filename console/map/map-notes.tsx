@@ -1,6 +1,6 @@
 import type { Map as MapLibre } from 'maplibre-gl';
 import { useEffect, useState } from 'preact/hooks';
-import { streetMapResponseSchema } from '../../contracts/api/street-map.ts';
+import { streetMapApi } from '../../contracts/api/endpoints/street-map.ts';
 import { currentUser } from '../api/session.ts';
 import { useApi } from '../api/use-api.ts';
 import { formatKm, NBSP } from '../format/measures.ts';
@@ -15,7 +15,7 @@ const MAX_BAR_PX = 90;
 export function MapNotes({ map }: { readonly map: MapLibre }) {
   const t = streetMapTexts.value;
   const isAllowed = Boolean(currentUser.value) && !location.pathname.startsWith('/public');
-  const setting = useApi(streetMapResponseSchema, isAllowed ? '/v1/street-map' : undefined).data.value?.street_map;
+  const setting = useApi(streetMapApi.get, { enabled: isAllowed }).data.value?.street_map;
   const [failure, setFailure] = useState<StreetFailure>();
   const isShown = Boolean(setting) && failure === undefined;
   useEffect(() => (setting && isShown ? showStreetMap(map, setting, setFailure) : undefined), [isShown]);

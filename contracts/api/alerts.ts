@@ -309,13 +309,11 @@ export const waveformsSchema = z.object({
 export type Waveforms = z.infer<typeof waveformsSchema>;
 export type Waveform = Waveforms['items'][number];
 
-/** Body of `PUT /v1/alerts/{id}/acknowledgement`. */
 export const acknowledgeAlertSchema = z.strictObject({
   /** When the acknowledgement expires; defaults to the end of the alert. */
   until: timestampSchema.optional(),
   note: singleLineSchema(200).optional(),
 });
-/** Body of `POST /v1/alerts/{id}/comments`. */
 export const addCommentSchema = z.strictObject({ text: singleLineSchema(2000) });
 /** Body of `PUT /v1/alerts/{id}/cause`. Null clears the cause. */
 export const alertCauseSchema = z.strictObject({ text: singleLineSchema(100).nullable() });

@@ -214,7 +214,6 @@ export const readingsResponseSchema = z.object({
 });
 export type ReadingsResponse = z.infer<typeof readingsResponseSchema>;
 
-/** `GET /v1/devices/{id}/clock` */
 export const deviceClockSchema = z.object({
   /** How far the device clock is behind the server; null if unknown. */
   behind_ms: z.number().nullable(),

@@ -37,7 +37,6 @@ export const drillParticipantSchema = z.object({
 });
 export type DrillParticipant = z.infer<typeof drillParticipantSchema>;
 
-/** `GET /v1/drills/{id}` */
 export const drillReportSchema = drillSchema.extend({
   participants: z.array(drillParticipantSchema),
   /** Present if the drill also covers zones outside the caller's. */

@@ -28,7 +28,6 @@ export const healthFindingSchema = z.object({
 });
 export type HealthFinding = z.infer<typeof healthFindingSchema>;
 
-/** `GET /v1/health` */
 export const healthResponseSchema = z.object({
   /** The worst level among the findings; `ok` if all are `info`. */
   status: z.enum(['ok', ...levelSchema.exclude(['info']).options]),

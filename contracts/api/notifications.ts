@@ -83,7 +83,6 @@ export const channelTestResponseSchema = z.object({
   sent_to: z.string().optional(),
 });
 
-/** `POST /v1/recoveries` */
 export const accountRecoveryRequestSchema = z.strictObject({ email: emailSchema });
 
 /** Response of `GET /v1/me/push`: the push channels' public keys and the user's subscribed devices. */
@@ -117,7 +116,6 @@ export const savedRouteSchema = routeListItemSchema.extend(routeWarnings);
 export type NotificationRouteListItem = z.infer<typeof routeListItemSchema>;
 export const routesSchema = pageSchemaOf(routeListItemSchema);
 
-/** `PATCH /v1/routes/{id}` */
 export const updateRouteSchema = z.strictObject({
   route: notificationRouteSchema.optional(),
   disabled: z.boolean().optional(),

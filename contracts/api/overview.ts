@@ -22,7 +22,6 @@ const setupSchema = z.object({
 });
 export type SetupProgress = z.infer<typeof setupSchema>;
 
-/** `GET /v1/overview` */
 export const overviewSchema = z.object({
   /** Devices that stream ground motion. */
   stations: z.int(),

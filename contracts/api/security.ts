@@ -7,7 +7,6 @@ const countrySchema = z.string().regex(/^[A-Z]{2}$/, 'must be a two-letter count
 /** `operator:<handle>` or `token:<id>`. */
 const principalSchema = z.string().max(100);
 
-/** `GET /v1/requests` */
 export const requestLogQuerySchema = pageQuerySchema.extend({
   /** An IP address, or a network such as 192.0.2.0/24. */
   address: z.string().max(50).optional(),
@@ -44,7 +43,6 @@ export const loggedRequestSchema = z.object({
 export type LoggedRequest = z.infer<typeof loggedRequestSchema>;
 export const loggedRequestsSchema = pageSchemaOf(loggedRequestSchema);
 
-/** `POST /v1/blocks` */
 export const newClientBlockSchema = z.strictObject({
   /** An IP address, a network, or a two-letter country code. */
   whom: z.string().min(2).max(50),
@@ -74,7 +72,6 @@ export const clientBlockSchema = z.object({
 export type ClientBlock = z.infer<typeof clientBlockSchema>;
 export const clientBlocksSchema = z.object({ items: z.array(clientBlockSchema) });
 
-/** `GET /v1/security-events` */
 export const securityEventQuerySchema = pageQuerySchema.extend({
   kind: z
     .string()
@@ -96,7 +93,6 @@ export const securityEventListItemSchema = z.object({
 });
 export const securityEventPageSchema = pageSchemaOf(securityEventListItemSchema);
 
-/** `GET /v1/security/sessions` */
 export const activeSessionSchema = z.object({
   id: z.string(),
   handle: z.string(),
@@ -109,7 +105,6 @@ export const activeSessionSchema = z.object({
 });
 export type ActiveSession = z.infer<typeof activeSessionSchema>;
 export const activeSessionsSchema = z.object({ items: z.array(activeSessionSchema) });
-/** `DELETE /v1/accounts/{handle}/sessions` */
 export const revokedSessionsSchema = z.object({ ended: z.int() });
 
 /** Suspicious API activity of the last 24 hours. */

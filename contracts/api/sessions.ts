@@ -15,7 +15,6 @@ const password = z.string().min(1).max(1000);
  */
 const clientKind = z.enum(['browser', 'script']).default('script');
 
-/** `POST /v1/sessions` */
 export const signInSchema = z.discriminatedUnion('method', [
   z.strictObject({ method: z.literal('password'), client: clientKind, email: z.string().min(1).max(320), password }),
   /** Sign-in with the code of a one-time link, `/#welcome=<code>`. */
@@ -81,7 +80,6 @@ export const accountsSchema = pageSchemaOf(accountSchema);
 /** A one-time sign-in code, for the console's `/#welcome=<code>` or `POST /v1/sessions`. */
 export const signInLinkSchema = z.object({ handle: z.string(), code: z.string(), expires_at: timestampSchema });
 
-/** `GET /v1/me` */
 export const currentUserSchema = accountSchema.extend({
   has_password: z.boolean(),
   /** What this session needs to change the password, the address or single sign-on: nothing, `current`, or a new sign-in. */
@@ -118,7 +116,6 @@ export const sessionListSchema = z.object({
   ),
 });
 
-/** `POST /v1/invitations` */
 export const addInvitationSchema = z.strictObject({
   role: roleSchema.default('viewer'),
   /** Null grants all zones; an empty list grants none. */
@@ -155,7 +152,6 @@ export const previewInvitationSchema = z.strictObject({ code: signUpSchema.shape
 export const invitationPreviewSchema = invitationSchema.pick({ role: true, zones: true });
 export type InvitationPreview = z.infer<typeof invitationPreviewSchema>;
 
-/** `POST /v1/accounts/join/sso` */
 export const signUpWithSsoSchema = signUpSchema.pick({ code: true, handle: true, name: true });
 /** The provider's login page, to be opened in the browser that made the request. */
 export const ssoRedirectSchema = z.object({ url: z.string() });
@@ -186,7 +182,6 @@ export const changedEmailSchema = z.object({
 /** `POST /v1/me/email/confirmation`: the code of the link `/settings/profile#confirm-email=<code>`. */
 export const confirmEmailSchema = z.strictObject({ code: z.string().min(1).max(200) });
 
-/** `PUT /v1/me/password` */
 export const changePasswordSchema = reauthenticationSchema.extend({
   password: z.string().min(12, 'must have at least 12 characters').max(1000),
 });

@@ -2,7 +2,6 @@ import { z } from 'zod';
 import { severitySchema } from '../../core/alerts/alert.ts';
 import { timestampSchema, namedRefSchema } from './common.ts';
 
-/** `GET /v1/statistics` */
 export const statisticsQuerySchema = z
   .object({
     from: timestampSchema,

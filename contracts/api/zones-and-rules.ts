@@ -11,7 +11,6 @@ export const zoneSchema = z.object({
   devices: z.int(),
 });
 export type Zone = z.infer<typeof zoneSchema>;
-/** `GET /v1/zones` */
 export const zonesSchema = pageSchemaOf(zoneSchema);
 const ringsSchema = z.array(z.array(z.array(z.number())));
 export const zoneWithAreaSchema = zoneSchema.extend({
@@ -20,7 +19,6 @@ export const zoneWithAreaSchema = zoneSchema.extend({
 });
 export type ZoneWithArea = z.infer<typeof zoneWithAreaSchema>;
 
-/** Body of `PUT /v1/zones/{id}`. */
 export const saveZoneSchema = z.strictObject({
   name: z.string().min(1).max(200),
   area: z.discriminatedUnion('type', [
@@ -32,7 +30,6 @@ export const saveZoneSchema = z.strictObject({
 export const savedZoneSchema = zoneWithAreaSchema.extend({ changes: z.array(z.string()) });
 export const deletedZoneSchema = z.object({ zone: z.string() });
 
-/** `POST /v1/zones/imports` */
 export const importZonesSchema = z.strictObject({
   /** File name, also used as the name of a single unnamed area. */
   name: z.string().min(1).max(200),
@@ -77,9 +74,7 @@ export const ruleDefinitionSchema = z.record(z.string(), z.unknown());
 /** The saved rule. `warnings` lists references that match nothing yet. */
 export const savedRuleSchema = ruleResourceSchema.extend({ warnings: z.array(z.string()) });
 export type SavedRule = z.infer<typeof savedRuleSchema>;
-/** `PATCH /v1/rules/{id}` */
 export const ruleEnabledSchema = z.strictObject({ enabled: z.boolean() });
-/** `DELETE /v1/rules/{id}` */
 export const deletedRuleSchema = z.object({
   rule: z.string(),
   /** Number of active alerts that were cancelled by the deletion. */
@@ -93,7 +88,6 @@ export const ruleValidationResultSchema = z.object({
 });
 export type RuleValidationResult = z.infer<typeof ruleValidationResultSchema>;
 
-/** `POST /v1/rules/{id}/mutes`, `DELETE /v1/rules/{id}/mutes` */
 export const mutedRuleSchema = z.object({
   rule: z.string(),
   /** The muted devices; null for all devices. */

@@ -16,7 +16,6 @@ export type NewMaintenance = z.output<typeof newMaintenanceSchema>;
 
 const devices = z.array(z.string().max(128)).min(1).max(MAX_DEVICES_PER_ACTION);
 
-/** Body of `POST /v1/device-actions`. */
 export const deviceActionSchema = z.discriminatedUnion('action', [
   newMaintenanceSchema.extend({ action: z.literal('start-maintenance'), devices }),
   z.strictObject({ action: z.enum(['end-maintenance', 'enable', 'disable', 'retire']), devices }),

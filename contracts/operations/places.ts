@@ -11,7 +11,6 @@ const nameSchema = z.string().transform((text, context): string => {
   return z.NEVER;
 });
 
-/** `POST /v1/named-places`, `PUT /v1/named-places/{id}` */
 export const placeInputSchema = z.strictObject({
   name: nameSchema,
   lat: positionFields.lat.unwrap(),

@@ -10,9 +10,10 @@ export const RESERVED_DEVICE_IDS: ReadonlySet<string> = new Set([
   'map',
 ]);
 
-/** The URL path segment for a device. A leading `~` tells a device from the route of the same name. */
-export const devicePathSegment = (id: string): string =>
-  RESERVED_DEVICE_IDS.has(id) ? `~${id}` : encodeURIComponent(id);
+/** The path parameter for a device. A leading `~` tells a device from the route of the same name. */
+export const devicePathParam = (id: string): string => (RESERVED_DEVICE_IDS.has(id) ? `~${id}` : id);
+
+export const devicePathSegment = (id: string): string => encodeURIComponent(devicePathParam(id));
 
 const MAX_SLUG_LENGTH = 56;
 

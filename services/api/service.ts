@@ -26,52 +26,35 @@ import { AccessTokens } from './access/access-tokens.ts';
 import { AuthAttemptLimiter } from './access/auth-attempt-limiter.ts';
 import {
   createBearerAuthenticator,
+  createGatewayAuthenticator,
   createQueueDashboardAuthenticator,
   type AuthenticationOptions,
 } from './access/authenticate.ts';
 import { isNonLoopbackUrl, HostOriginGuard } from './access/host-origin-guard.ts';
 import { PermissionsCache } from './access/permissions-cache.ts';
 import { sendDenial } from './access/send-denial.ts';
-import { addAccountRoutes } from './identity/accounts/account-routes.ts';
-import { addProfileRoutes } from './identity/accounts/profile-routes.ts';
-import { addTwoFactorRoutes } from './identity/accounts/second-factor-routes.ts';
-import { addSsoRoutes } from './identity/accounts/sso-routes.ts';
-import { addAlertRoutes } from './alerting/alert-routes.ts';
 import { ALERTS_WEBSOCKET_PATH, AlertWebSocketProxy } from './alerting/alert-sockets/alert-relay.ts';
 import type { ApiConfig } from './config.ts';
 import { serveConsole } from './console/console-files.ts';
-import { addGatewayProtocolRoutes } from './fleet/gateway-protocol-routes.ts';
 import { StreetMapPolicy } from './console/street-map-policy.ts';
-import { addStreetMapRoutes } from './console/street-map-routes.ts';
-import { addIngestProxyRoutes } from './fleet/pack-routes.ts';
 import { acceptConnectionsFirst } from './http/accept-first.ts';
-import { addRecordRoutes } from './fleet/records/record-routes.ts';
 import { RunningExports } from './fleet/records/running-exports.ts';
-import { serveFdsnServices } from './fdsn/fdsn-routes.ts';
 import { serveOpenApi } from './http/api-document.ts';
 import { closeIdleConnectionsOnShutdown } from './http/close-connections.ts';
 import { createServer } from './http/create-server.ts';
 import { serveHealthChecks } from './http/health-checks.ts';
-import { OperationRouter } from './http/operation.ts';
+import { IdempotencyStore } from './http/idempotency.ts';
 import { addSecurityHeaders } from './http/security-headers.ts';
+import { addApiRoutes } from './routes.ts';
 import { BroadcasterAuthModeDetector } from './system/alert-access.ts';
-import {
-  createQueueDashboardCookie,
-  serveQueueDashboard,
-  addQueueDashboardCookieRoute,
-} from './system/jobs/queue-pages.ts';
+import { createQueueDashboardCookie, serveQueueDashboard } from './system/jobs/queue-pages.ts';
 import { createApiMetrics, observeConnectionHoldTime, observeRequests, registerApiGauges } from './metrics.ts';
-import { addUnsubscribeRoutes } from './notifications/unsubscribe-routes.ts';
-import { addNotificationRoutes } from './notifications/notification-routes.ts';
 import { PublicPageCache } from './notifications/public/page-cache.ts';
-import { addPublicPageRoutes } from './notifications/public/public-routes.ts';
-import { addResourceRoutes } from './resources.ts';
 import { OidcProvider } from './identity/sessions/provider.ts';
 import { OidcSignInFlow } from './identity/sessions/oidc-sign-in-flow.ts';
 import { addOidcRedirectRoutes } from './identity/sessions/provider-routes.ts';
-import { createRefreshTokenCookie, addSessionRoutes } from './identity/sessions/session-routes.ts';
+import { createRefreshTokenCookie } from './identity/sessions/session-routes.ts';
 import { startTrafficControl } from './security/traffic/traffic-control.ts';
-import { addTrafficRoutes } from './security/traffic/traffic-routes.ts';
 
 /** The built console: next to the compiled services, or in `dist` when running from source. */
 const CONSOLE_FOLDER =
@@ -155,19 +138,9 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
     ...{ stores, tokens, permissions, addressOf: ({ raw }) => addressOf(raw) },
     adminsNeedTwoFactors: isNonLoopbackUrl(publicUrl) && config.TELLTALE_API_ADMINS_NEED_TWO_FACTORS,
   };
-  const authenticate = traffic.guard.limited(createBearerAuthenticator(access));
-  const operations = new OperationRouter(server, authenticate);
   const attempts = new AuthAttemptLimiter({ ...stores, perMinute: config.TELLTALE_API_SIGN_INS_PER_MINUTE });
   const maySignUp = config.TELLTALE_API_SIGN_UP === 'open';
   const provider = openProvider(config, log);
-  const identityOptions = {
-    stores,
-    maySignUp,
-    provider,
-    addressOf: ({ raw }: Pick<FastifyRequest, 'raw'>) => addressOf(raw),
-  };
-  const providerMaxAgeS = config.TELLTALE_API_OIDC_SESSION_MAX_AGE_S;
-  addSessionRoutes(operations, { ...identityOptions, tokens, permissions, cookie, attempts, providerMaxAgeS });
   const flow =
     provider &&
     new OidcSignInFlow({
@@ -177,53 +150,34 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
       log,
       publicUrl: publicUrl === undefined ? undefined : new URL(publicUrl),
     });
-  if (flow !== undefined) addOidcRedirectRoutes(server, { ...identityOptions, flow, log });
-  addProfileRoutes(operations, stores, { attempts, permissions });
-  addSsoRoutes(operations, { ...identityOptions, flow, attempts });
-  addAccountRoutes(operations, stores);
-  addTrafficRoutes(operations, { stores, permissions, places: traffic.places });
-  addTwoFactorRoutes(operations, stores, { attempts, permissions });
-  addAlertRoutes(operations, stores, {
-    sender: config.TELLTALE_API_CAP_SENDER,
-    senderName: config.TELLTALE_API_CAP_SENDER_NAME,
-  });
-  const addressOfRequest = ({ raw }: FastifyRequest): string | null => addressOf(raw);
-  addNotificationRoutes(operations, stores, addressOfRequest);
-  addUnsubscribeRoutes(server, operations, stores, addressOfRequest);
+  if (flow !== undefined) addOidcRedirectRoutes(server, { stores, maySignUp, flow, log, addressOf: access.addressOf });
+  let publicPage: PublicPageCache | undefined;
   if (config.TELLTALE_API_PUBLIC_PAGE) {
-    const cache = new PublicPageCache({ ...stores, contacts: new PresenceReader(redis) }, log);
-    resources.defer('public page', () => cache.close());
-    await cache.start();
-    addPublicPageRoutes(operations, { ...stores, cache }, addressOfRequest);
+    publicPage = new PublicPageCache({ ...stores, contacts: new PresenceReader(redis) }, log);
+    resources.defer('public page', () => publicPage?.close());
+    await publicPage.start();
   }
   const broadcaster = new URL(config.TELLTALE_API_ALERTS_URL);
   const { keys, certificate } = loadServiceCredentials({ config, log, resources });
-  addResourceRoutes(
-    operations,
-    { ...stores, jobs: jobService },
-    new BroadcasterAuthModeDetector(broadcaster, certificate),
-  );
   const running = new RunningExports();
   resources.defer('exports', () => running.abortAll());
-  const seismicStores = { ...stores, network: config.TELLTALE_FDSN_NETWORK };
-  await publishFdsnNetwork(redis, seismicStores.network);
-  addRecordRoutes(operations, seismicStores, { log, running });
-  await serveFdsnServices({ server, authenticate, running, log }, seismicStores);
-  const ingestUrl = config.TELLTALE_API_INGEST_URL;
-  addIngestProxyRoutes(operations, {
-    ingest: ingestUrl === undefined ? undefined : new URL(ingestUrl),
-    addressOf: addressOfRequest,
-  });
-  addGatewayProtocolRoutes(operations, {
-    ...{ stores, config, addressOf: addressOfRequest },
-    limited: (authenticate) => traffic.guard.limited(authenticate),
-  });
+  await publishFdsnNetwork(redis, config.TELLTALE_FDSN_NETWORK);
   const queuesCookie = createQueueDashboardCookie(origin);
-  addQueueDashboardCookieRoute(operations, tokens, queuesCookie);
+  const streetMap = new StreetMapPolicy(stores);
+  await addApiRoutes(server, {
+    ...{ stores, config, log, running, streetMap, publicPage },
+    ...{ tokens, permissions, attempts, cookie, queuesCookie, maySignUp, provider, flow },
+    providerMaxAgeS: config.TELLTALE_API_OIDC_SESSION_MAX_AGE_S,
+    authenticate: traffic.guard.limited(createBearerAuthenticator(access)),
+    authenticateGateway: traffic.guard.limited(createGatewayAuthenticator(access)),
+    addressOf: access.addressOf,
+    idempotency: new IdempotencyStore(redis, stores.keyRing),
+    jobs: jobService,
+    places: traffic.places,
+    broadcasterAccess: new BroadcasterAuthModeDetector(broadcaster, certificate),
+  });
   const mayOpenQueues = traffic.guard.limited(createQueueDashboardAuthenticator(access, queuesCookie));
   await serveQueueDashboard(server, [jobs.queue, notifications.queue], mayOpenQueues);
-  const streetMap = new StreetMapPolicy(stores);
-  addStreetMapRoutes(operations, stores, streetMap);
   if (!(await serveConsole(server, CONSOLE_FOLDER, config.TELLTALE_API_PUBLIC_PAGE, streetMap)))
     log.warn({ folder: CONSOLE_FOLDER }, 'the console is not built');
 

@@ -1,4 +1,5 @@
-import { AUDIT_ACTIONS, type AuditedFields } from '../../../control/security/audit/audit-entry.ts';
+import { AUDIT_ACTIONS } from '../../../contracts/api/audit-actions.ts';
+import type { AuditedFields } from '../../../control/security/audit/audit-entry.ts';
 import { listAudit, type AuditLogEntry } from '../../../control/security/audit/list-audit.ts';
 import { verifyAudit } from '../../../control/security/audit/verify-audit.ts';
 import { UsageFailure, CommandFailure } from '../../../platform/lifecycle/command-failure.ts';

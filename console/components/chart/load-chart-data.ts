@@ -1,8 +1,10 @@
-import { alertsSchema, type Alert } from '../../../contracts/api/alerts.ts';
-import { readingsResponseSchema, type Device, type ReadingsResponse } from '../../../contracts/api/devices.ts';
-import { ruleResourceSchema } from '../../../contracts/api/zones-and-rules.ts';
+import type { Alert } from '../../../contracts/api/alerts.ts';
+import type { Device, ReadingsResponse } from '../../../contracts/api/devices.ts';
+import { alertsApi } from '../../../contracts/api/endpoints/alerts.ts';
+import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
+import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
 import { ruleLimits } from '../../../core/detection/rules/rule-limits.ts';
-import { callApi, withQuery } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import type { ChartThreshold, TimeRange } from './chart-model.ts';
 import type { ChartSpan } from './lane-plot.tsx';
@@ -21,10 +23,11 @@ export async function loadReadings(
   signal: AbortSignal,
 ): Promise<ReadingsResponse> {
   const query = { from: new Date(fromMs).toISOString(), to: new Date(toMs).toISOString(), metric, prefer_raw: 'true' };
-  const path = `/v1/devices/${encodeURIComponent(device)}/readings`;
-  const all = await callApi(readingsResponseSchema, withQuery(path, query), { signal });
+  const load = (after?: string) =>
+    callApi(devicesApi.getReadings, { params: { id: device }, query: { ...query, after }, signal });
+  const all = await load();
   for (let page = 1, after = all.next; page < MAX_PAGES && after !== null; page++) {
-    const more = await callApi(readingsResponseSchema, withQuery(path, { ...query, after }), { signal });
+    const more = await load(after);
     for (const series of more.series) {
       const known = all.series.find((each) => each.metric === series.metric);
       known?.at_ms.push(...series.at_ms);
@@ -49,7 +52,7 @@ export function spanOfAlert({ excursion, began_at: beganAt, ended_at: endedAt, s
 /** Loads the device's newest alerts that overlap a range. */
 export async function loadAlerts(device: string, [fromMs, toMs]: TimeRange, signal: AbortSignal): Promise<Alert[]> {
   const query = { device, to: new Date(toMs + MAX_HOLD_MS).toISOString(), limit: MAX_ALERTS };
-  const { items } = await callApi(alertsSchema, withQuery('/v1/alerts', query), { signal });
+  const { items } = await callApi(alertsApi.list, { query, signal });
   return items.filter((alert) => {
     const span = spanOfAlert(alert);
     return span.fromMs <= toMs && span.toMs >= fromMs;
@@ -65,7 +68,7 @@ export function useThresholds(devices: readonly Pick<Device, 'rules'>[]): readon
     const thresholds: MetricThreshold[] = [];
     for (const id of ids) {
       // The chart is useful without the limits of a rule that was just deleted, or that the user may not read.
-      const rule = await callApi(ruleResourceSchema, `/v1/rules/${id}`, { signal }).catch(() => undefined);
+      const rule = await callApi(rulesApi.get, { params: { id }, signal }).catch(() => undefined);
       const limits = rule?.enabled && rule.definition['emits'] !== 'trigger' ? ruleLimits(rule.definition) : undefined;
       for (const metric of limits?.metrics ?? []) {
         for (const bound of [limits?.lower, limits?.upper]) {

@@ -1,5 +1,6 @@
 import { useRef, useState } from 'preact/hooks';
-import { type Alert, type AlertDetails, alertSchema } from '../../../contracts/api/alerts.ts';
+import type { Alert, AlertDetails } from '../../../contracts/api/alerts.ts';
+import { alertsApi } from '../../../contracts/api/endpoints/alerts.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { currentUser } from '../../api/session.ts';
@@ -28,7 +29,7 @@ function CancelAlertDialog({ alert, onAlertChange, onClose }: CancelDialogProps)
   const t = texts.value.alertPage;
   const cancel = async (form: FormData): Promise<void> => {
     const body = { reason: getFormText(form, 'reason') };
-    onAlertChange(await callApi(alertSchema, `/v1/alerts/${alert.id}/cancellation`, { method: 'POST', body }));
+    onAlertChange(await callApi(alertsApi.cancel, { params: { id: alert.id }, body }));
   };
   return (
     <Dialog
@@ -145,10 +146,7 @@ function AcknowledgeDialog({ alert, onAlertChange }: Props) {
   const t = texts.value;
   const dropHash = (): void => navigate(location.pathname + location.search, 'replace');
   const acknowledge = async (): Promise<void> => {
-    const acknowledged = await callApi(alertSchema, `/v1/alerts/${alert.id}/acknowledgement`, {
-      method: 'PUT',
-      body: {},
-    });
+    const acknowledged = await callApi(alertsApi.acknowledge, { params: { id: alert.id }, body: {} });
     dropHash();
     onAlertChange(acknowledged);
   };

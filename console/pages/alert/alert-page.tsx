@@ -1,9 +1,10 @@
 import { useEffect, useMemo } from 'preact/hooks';
-import { alertDetailsSchema, waveformsSchema, type Alert, type AlertDetails } from '../../../contracts/api/alerts.ts';
+import type { Alert, AlertDetails } from '../../../contracts/api/alerts.ts';
+import { alertsApi } from '../../../contracts/api/endpoints/alerts.ts';
 import type { Delivery } from '../../../contracts/api/notifications.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { distanceM } from '../../../core/geo/position.ts';
-import { callApi, fetchApiText } from '../../api/api.ts';
+import { fetchApiText } from '../../api/api.ts';
 import { serverNowMs } from '../../api/clock.ts';
 import { useApi } from '../../api/use-api.ts';
 import { useResource } from '../../api/use-resource.ts';
@@ -140,10 +141,9 @@ function detailsIntervalMs(alert: AlertDetails | undefined): number {
 
 export function AlertPage({ id }: { readonly id: string }) {
   const t = texts.value;
-  const path = `/v1/alerts/${encodeURIComponent(id)}`;
-  const details = useResource(path, (signal) => callApi(alertDetailsSchema, path, { signal }), detailsIntervalMs);
-  const waveformsPath = details.data.value?.excursion === undefined ? `${path}/waveforms` : undefined;
-  const waveforms = useApi(waveformsSchema, waveformsPath, WAVEFORMS_INTERVAL_MS);
+  const details = useApi(alertsApi.get, { params: { id }, intervalMs: detailsIntervalMs });
+  const enabled = details.data.value?.excursion === undefined;
+  const waveforms = useApi(alertsApi.getWaveforms, { params: { id }, enabled, intervalMs: WAVEFORMS_INTERVAL_MS });
   const isComplete = waveforms.data.value?.complete === true;
   useEffect(() => {
     if (isComplete) details.refresh();
@@ -200,11 +200,17 @@ function AlertSourceLinks({ alert }: { readonly alert: AlertDetails }) {
       <span>
         {t.rule} <a href={`/rules/${encodeURIComponent(rule.id)}`}>{rule.id}</a>, {t.version(rule.version)}
       </span>
-      <button class="link" onClick={() => void save(`/v1/alerts/${id}`, `alert-${id}.json`)}>
+      <button
+        class="link"
+        onClick={() => void save(fetchApiText(alertsApi.get, { params: { id } }), `alert-${id}.json`)}
+      >
         {t.evidence}
       </button>
       {alert.past !== true && (
-        <button class="link" onClick={() => void save(`/v1/alerts/${id}/cap`, `alert-${id}.xml`)}>
+        <button
+          class="link"
+          onClick={() => void save(fetchApiText(alertsApi.getCap, { params: { id } }), `alert-${id}.xml`)}
+        >
           {t.cap}
         </button>
       )}
@@ -213,9 +219,9 @@ function AlertSourceLinks({ alert }: { readonly alert: AlertDetails }) {
   );
 }
 
-async function save(path: string, name: string): Promise<void> {
+async function save(text: Promise<string>, name: string): Promise<void> {
   try {
-    downloadFile(name, 'application/octet-stream', await fetchApiText(path));
+    downloadFile(name, 'application/octet-stream', await text);
   } catch (error) {
     showErrorToast(error);
   }

@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
-import { alertSchema, type Alert, type AlertDetails } from '../../../contracts/api/alerts.ts';
+import type { Alert, AlertDetails } from '../../../contracts/api/alerts.ts';
+import { alertsApi } from '../../../contracts/api/endpoints/alerts.ts';
 import { callApi } from '../../api/api.ts';
 import { currentUser } from '../../api/session.ts';
 import { showToast } from '../../app/toast.tsx';
@@ -25,7 +26,7 @@ export function CausePanel({ alert, onAlertChange }: CauseProps) {
   const save = async (): Promise<void> => {
     const trimmed = (text ?? saved).trim();
     const body = { text: trimmed === '' ? null : trimmed };
-    onAlertChange(await callApi(alertSchema, `/v1/alerts/${encodeURIComponent(id)}/cause`, { method: 'PUT', body }));
+    onAlertChange(await callApi(alertsApi.setCause, { params: { id }, body }));
     setText(undefined);
     showToast(t.causeSaved);
   };

@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
-import { commentSchema, type AlertDetails } from '../../../contracts/api/alerts.ts';
+import type { AlertDetails } from '../../../contracts/api/alerts.ts';
+import { alertsApi } from '../../../contracts/api/endpoints/alerts.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { currentUser } from '../../api/session.ts';
@@ -18,7 +19,7 @@ export function CommentsPanel({ alert, reload }: { readonly alert: AlertDetails;
   const [text, setText] = useState('');
   const { run, isBusy } = useAction();
   const send = withErrorToast(async () => {
-    await callApi(commentSchema, `/v1/alerts/${alert.id}/comments`, { method: 'POST', body: { text } });
+    await callApi(alertsApi.comment, { params: { id: alert.id }, body: { text } });
     setText('');
     reload();
   });

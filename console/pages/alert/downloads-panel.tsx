@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { AlertDetails } from '../../../contracts/api/alerts.ts';
-import { alertDownloadLinkSchema, SEISMIC_FORMATS, type SeismicFormat } from '../../../contracts/api/records.ts';
+import { recordsApi } from '../../../contracts/api/endpoints/records.ts';
+import { SEISMIC_FORMATS, type SeismicFormat } from '../../../contracts/api/records.ts';
 import { P_WAVE_SPEED_RANGE } from '../../../core/alerts/earthquake.ts';
 import { ApiError } from '../../api/api-error.ts';
 import { callApi } from '../../api/api.ts';
@@ -29,8 +30,7 @@ export function DownloadsPanel({ alert }: { readonly alert: AlertDetails }) {
   if (!isEarthquake(alert)) return null;
   const download = async (format: SeismicFormat): Promise<void> => {
     setStatus('');
-    const path = `/v1/alerts/${encodeURIComponent(alert.id)}/export`;
-    const link = await callApi(alertDownloadLinkSchema, path, { method: 'POST', body: { format } });
+    const link = await callApi(recordsApi.createAlertLink, { params: { id: alert.id }, body: { format } });
     downloadUrl(link.url);
     const until = link.recording_until && formatTimeOfDay(Date.parse(link.recording_until), userLocale.value, 'second');
     const notes = [

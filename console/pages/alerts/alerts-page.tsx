@@ -1,12 +1,8 @@
 import { useEffect } from 'preact/hooks';
-import {
-  dailyAlertCountsSchema,
-  alertsSchema,
-  type Alert,
-  type DailyAlertCounts,
-} from '../../../contracts/api/alerts.ts';
+import type { Alert, DailyAlertCounts } from '../../../contracts/api/alerts.ts';
+import { alertsApi } from '../../../contracts/api/endpoints/alerts.ts';
 import { severitySchema, type Severity } from '../../../core/alerts/alert.ts';
-import { callApi, withQuery } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import { serverNowMs } from '../../api/clock.ts';
 import { useApi } from '../../api/use-api.ts';
 import { useResource, type AsyncResource } from '../../api/use-resource.ts';
@@ -54,20 +50,21 @@ export function AlertsPage() {
   const endOfDay = (date: string): string => startOf(new Date(Date.parse(date) + DAY_MS).toISOString().slice(0, 10));
   const choice = {
     ...{ text: param('text'), zone: param('zone'), rule: param('rule') },
-    status: isPractice ? ['Exercise', 'Test'] : ['Actual'],
+    status: isPractice ? (['Exercise', 'Test'] as const) : (['Actual'] as const),
   };
 
   const filter = { ...choice, severity, from: startOf(day ?? days[0] ?? last), to: endOfDay(day ?? last) };
-  const path = withQuery('/v1/alerts', { ...filter, limit: PAGE_SIZE * pages });
-  const past = useApi(alertsSchema, path, REFRESH_INTERVAL_MS);
-  const daysPath = withQuery('/v1/alerts/days', {
-    ...{ ...choice, time_zone: timeZone, from: startOf(days[0] ?? last), to: endOfDay(last) },
+  const past = useApi(alertsApi.list, {
+    query: { ...filter, limit: PAGE_SIZE * pages },
+    intervalMs: REFRESH_INTERVAL_MS,
   });
-  const counted = useApi(dailyAlertCountsSchema, daysPath, REFRESH_INTERVAL_MS);
-  const activePath = withQuery('/v1/alerts', { state: 'active', limit: 200 });
+  const counted = useApi(alertsApi.countByDay, {
+    query: { ...choice, time_zone: timeZone, from: startOf(days[0] ?? last), to: endOfDay(last) },
+    intervalMs: REFRESH_INTERVAL_MS,
+  });
   const active = useResource<readonly Alert[]>(
-    activePath,
-    async (signal) => (await callApi(alertsSchema, activePath, { signal })).items,
+    'active',
+    async (signal) => (await callApi(alertsApi.list, { query: { state: 'active', limit: 200 }, signal })).items,
     REFRESH_INTERVAL_MS,
   );
   const changes = alertChangeCount.value;

@@ -1,5 +1,7 @@
-import { alertsSchema, type Alert, type Excursion } from '../../../contracts/api/alerts.ts';
-import { callApi, withQuery } from '../../api/api.ts';
+import type { Alert, Excursion } from '../../../contracts/api/alerts.ts';
+import { alertsApi } from '../../../contracts/api/endpoints/alerts.ts';
+import { callApi } from '../../api/api.ts';
+import type { QueryOf } from '../../api/url.ts';
 import { formatAlertTitle, summariseAlertEvidence } from '../../components/alert-text.ts';
 import { excursionDisplayOf } from '../../components/excursion-text.ts';
 import { downloadFile } from '../../components/files.ts';
@@ -27,11 +29,11 @@ const COLUMNS = [
 const OUTCOME_COLUMN = 'outcome';
 
 /** Downloads all alerts that match a filter, also those that the page has not loaded. */
-export async function exportAlerts(filter: Parameters<typeof withQuery>[1]): Promise<void> {
+export async function exportAlerts(filter: QueryOf<typeof alertsApi.list>): Promise<void> {
   const rows: (readonly (string | number)[])[] = [[...COLUMNS, OUTCOME_COLUMN]];
   let after: string | undefined;
   do {
-    const page = await callApi(alertsSchema, withQuery('/v1/alerts', { ...filter, limit: PAGE_SIZE, after }));
+    const page = await callApi(alertsApi.list, { query: { ...filter, limit: PAGE_SIZE, after } });
     rows.push(...page.items.map(toRow));
     after = page.next ?? undefined;
   } while (after !== undefined);

@@ -1,5 +1,5 @@
-import { auditPageSchema, type AuditEntry } from '../../../contracts/api/audit.ts';
-import { withQuery } from '../../api/api.ts';
+import type { AuditEntry } from '../../../contracts/api/audit.ts';
+import { auditApi } from '../../../contracts/api/endpoints/security.ts';
 import { useApi } from '../../api/use-api.ts';
 import { currentUrl, updateQueryParams } from '../../app/router.ts';
 import { DateTime } from '../../components/badges.tsx';
@@ -18,8 +18,7 @@ export function AuditPage() {
   const query = currentUrl.value.searchParams;
   const [actor, subject] = FILTERS.map((filter) => query.get(filter) ?? undefined);
   const before = query.get('before') ?? undefined;
-  const path = withQuery('/v1/audit', { actor, subject, after: before, limit: PAGE_SIZE });
-  const entries = useApi(auditPageSchema, path);
+  const entries = useApi(auditApi.list, { query: { actor, subject, after: before, limit: PAGE_SIZE } });
   const found = entries.data.value;
   return (
     <PageLayout class="audit" title={t.title} header={<span class="soft">{t.hint}</span>}>

@@ -1,9 +1,10 @@
 import { useState } from 'preact/hooks';
-import { z } from 'zod';
-import { channelSchema, channelWithSecretSchema, type Channel } from '../../../contracts/api/notifications.ts';
+import { channelsApi } from '../../../contracts/api/endpoints/channels.ts';
+import type { Channel } from '../../../contracts/api/notifications.ts';
 import type { ChannelType } from '../../../contracts/operations/channels.ts';
 import { callApi } from '../../api/api.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
+import type { BodyOf } from '../../api/request.ts';
 import { Dialog } from '../../components/dialog.tsx';
 import { TextField, SelectField, Checkbox } from '../../components/form.tsx';
 import { texts } from '../../i18n/texts.ts';
@@ -65,19 +66,19 @@ export function ChannelDialog({ channel, saved, onClose }: DialogProps) {
   const t = texts.value.channels;
   const [kind, setKind] = useState<ChannelType>(channel?.kind ?? 'email');
   const [isDeleting, setDeleting] = useState(false);
-  const path = `/v1/channels/${encodeURIComponent(channel?.id ?? '')}`;
   const save = async (body: object): Promise<void> => {
     if (channel === null) {
-      saved((await callApi(channelWithSecretSchema, '/v1/channels', { method: 'POST', body })).secret);
+      // The fields depend on the channel type, and the API validates them.
+      saved((await callApi(channelsApi.add, { body: body as BodyOf<typeof channelsApi.add> })).secret);
       return;
     }
-    await callApi(channelSchema, path, { method: 'PATCH', body });
+    await callApi(channelsApi.update, { params: { id: channel.id }, body });
     saved(null);
   };
   const isMachine = channel !== null && isIntegrationChannel(channel);
   if (isDeleting && channel !== null) {
     const remove = async (): Promise<void> => {
-      await callApi(z.unknown(), path, { method: 'DELETE' });
+      await callApi(channelsApi.remove, { params: { id: channel.id } });
       saved(null);
     };
     return (

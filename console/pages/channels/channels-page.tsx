@@ -1,7 +1,10 @@
 import { useState } from 'preact/hooks';
-import { channelsSchema, routesSchema, type Channel } from '../../../contracts/api/notifications.ts';
-import { accountsSchema } from '../../../contracts/api/sessions.ts';
-import { rulesSchema, zonesSchema } from '../../../contracts/api/zones-and-rules.ts';
+import { accountsApi } from '../../../contracts/api/endpoints/accounts.ts';
+import { channelsApi } from '../../../contracts/api/endpoints/channels.ts';
+import { routesApi } from '../../../contracts/api/endpoints/routes.ts';
+import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
+import { zonesApi } from '../../../contracts/api/endpoints/zones.ts';
+import type { Channel } from '../../../contracts/api/notifications.ts';
 import { currentUser } from '../../api/session.ts';
 import { useApi } from '../../api/use-api.ts';
 import { CopyableCode } from '../../components/copyable-code.tsx';
@@ -30,11 +33,11 @@ function summariseChannels(channels: readonly Channel[]): string {
 export function ChannelsPage() {
   const t = texts.value.channels;
   const isAdmin = currentUser.value?.role === 'admin';
-  const channels = useApi(channelsSchema, '/v1/channels?limit=2000', REFRESH_INTERVAL_MS);
-  const routes = useApi(routesSchema, '/v1/routes?limit=2000');
-  const zones = useApi(zonesSchema, '/v1/zones?limit=2000');
-  const rules = useApi(rulesSchema, '/v1/rules?limit=1000');
-  const people = useApi(accountsSchema, isAdmin ? '/v1/accounts?limit=2000' : undefined);
+  const channels = useApi(channelsApi.list, { query: { limit: 2000 }, intervalMs: REFRESH_INTERVAL_MS });
+  const routes = useApi(routesApi.list, { query: { limit: 2000 } });
+  const zones = useApi(zonesApi.list, { query: { limit: 2000 } });
+  const rules = useApi(rulesApi.list, { query: { limit: 1000 } });
+  const people = useApi(accountsApi.list, { query: { limit: 2000 }, enabled: isAdmin });
   /** The channel being edited: null for a new one, undefined while the dialog is closed. */
   const [edited, edit] = useState<Channel | null>();
   const [secret, setSecret] = useState<string | null>(null);

@@ -2,7 +2,8 @@
  * While a route is edited, its `to.people` can also hold email addresses. Saving replaces each by the username of an
  * account, so that addresses stay encrypted and every recipient can unsubscribe and is named in the audit log.
  */
-import { accountSchema, type Account } from '../../../contracts/api/sessions.ts';
+import { accountsApi } from '../../../contracts/api/endpoints/accounts.ts';
+import type { Account } from '../../../contracts/api/sessions.ts';
 import type { NotificationRoute } from '../../../contracts/operations/routes.ts';
 import { slugifyName } from '../../../core/text/slugify-name.ts';
 import { callApi } from '../../api/api.ts';
@@ -37,8 +38,8 @@ export async function withAccountsForAddresses(
       accounts.map((each) => each.handle),
     );
     const zones = currentUser.value?.zones?.map(({ id }) => id) ?? null;
-    const body = { handle, name: localPart, email, role: 'viewer', zones };
-    const account = await callApi(accountSchema, '/v1/accounts', { method: 'POST', body });
+    const body = { handle, name: localPart, email, role: 'viewer', zones } as const;
+    const account = await callApi(accountsApi.add, { body });
     accounts.push(account);
     return account;
   };

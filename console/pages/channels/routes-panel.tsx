@@ -1,10 +1,6 @@
 import { useState } from 'preact/hooks';
-import { z } from 'zod';
-import {
-  routeListItemSchema,
-  routePreviewSchema,
-  type NotificationRouteListItem,
-} from '../../../contracts/api/notifications.ts';
+import { routesApi } from '../../../contracts/api/endpoints/routes.ts';
+import type { NotificationRouteListItem } from '../../../contracts/api/notifications.ts';
 import { notificationRouteSchema, type NotificationRoute } from '../../../contracts/operations/routes.ts';
 import { slugifyName } from '../../../core/text/slugify-name.ts';
 import { callApi } from '../../api/api.ts';
@@ -112,7 +108,7 @@ function DraftRow({ takenIds, choices, reload, close }: DraftProps) {
     const id = unusedName(slugifyName(`${slugifyName(name).slice(0, 40)} ${zone}`), takenIds);
     try {
       const body = { id, ...(await withAccountsForAddresses(route, choices.people)), name };
-      await callApi(routeListItemSchema, '/v1/routes', { method: 'POST', body });
+      await callApi(routesApi.add, { body });
       close();
     } finally {
       reload();
@@ -162,12 +158,11 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
   const [route, setRoute] = useState<NotificationRoute>(saved);
   const [isEditing, setEditing] = useState(false);
   const isChanged = !isJsonEqual(route, saved);
-  const path = `/v1/routes/${encodeURIComponent(id)}`;
   const save = async (): Promise<void> => {
     try {
       const headers = { 'if-match': `"${version}"` };
-      await callApi(routeListItemSchema, path, {
-        method: 'PATCH',
+      await callApi(routesApi.update, {
+        params: { id },
         body: { route: notificationRouteSchema.parse(await withAccountsForAddresses(route, choices.people)) },
         headers,
       });
@@ -177,14 +172,14 @@ function RouteRow({ route: listed, choices, reload }: RowProps) {
     reload();
   };
   const toggle = withErrorToast(async () => {
-    await callApi(routeListItemSchema, path, { method: 'PATCH', body: { disabled: !isDisabled } });
+    await callApi(routesApi.update, { params: { id }, body: { disabled: !isDisabled } });
     reload();
   });
   const remove = async (): Promise<void> => {
     try {
-      await callApi(z.unknown(), path, { method: 'DELETE' });
+      await callApi(routesApi.delete, { params: { id } });
       const undo = (): void => {
-        void callApi(routeListItemSchema, '/v1/routes', { method: 'POST', body: { id, ...saved } })
+        void callApi(routesApi.add, { body: { id, ...saved } })
           .catch(showErrorToast)
           .finally(reload);
       };
@@ -262,11 +257,7 @@ function Preview({ route, before }: { readonly route: NotificationRoute; readonl
   const people = route.to.people.filter((person) => !isEmailAddress(person));
   const body = { ...withPeople(route, people), name: '' };
   const preview = useResource(JSON.stringify(body), (signal) =>
-    callApi(routePreviewSchema, `/v1/routes/preview?language=${language.value}`, {
-      method: 'POST',
-      body,
-      signal,
-    }),
+    callApi(routesApi.preview, { query: { language: language.value }, body, signal }),
   );
   const alerts = preview.data.value?.alerts;
   // The warnings are about recipients, and cannot take those into account who have no account yet.

@@ -1,6 +1,7 @@
 import { useMemo } from 'preact/hooks';
 import type { Alert } from '../../../contracts/api/alerts.ts';
-import { deviceSchema, type Device, type ReadingsResponse } from '../../../contracts/api/devices.ts';
+import type { Device, ReadingsResponse } from '../../../contracts/api/devices.ts';
+import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
 import { ApiError } from '../../api/api-error.ts';
 import { callApi } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
@@ -99,7 +100,7 @@ async function loadComparison(
   const unknown: string[] = [];
   for (const id of ids) {
     try {
-      devices.push(await callApi(deviceSchema, `/v1/devices/${encodeURIComponent(id)}`, { signal }));
+      devices.push(await callApi(devicesApi.get, { params: { id }, signal }));
     } catch (error) {
       if (!(error instanceof ApiError && (error.status === 404 || error.status === 400))) throw error;
       unknown.push(id);

@@ -1,6 +1,8 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { coverageReportSchema, type CoverageReport } from '../../../contracts/api/coverage.ts';
-import { mapDevicesSchema, type MapDevice } from '../../../contracts/api/devices.ts';
+import type { CoverageReport } from '../../../contracts/api/coverage.ts';
+import type { MapDevice } from '../../../contracts/api/devices.ts';
+import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
+import { overviewApi } from '../../../contracts/api/endpoints/overview.ts';
 import { ASSUMED_LATENCY_S, type WarningTimeBand } from '../../../core/places/warning-times.ts';
 import { callApi } from '../../api/api.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
@@ -28,9 +30,9 @@ const PADDING = { top: 32, right: 32, bottom: 32, left: 32 };
 /** Where an event would be detected, how much warning named places get, and which repair helps most. */
 export function CoveragePage() {
   const t = texts.value.coverage;
-  const report = useApi(coverageReportSchema, '/v1/blind-spots', REFRESH_INTERVAL_MS);
+  const report = useApi(overviewApi.getCoverage, { intervalMs: REFRESH_INTERVAL_MS });
   const devices = useResource('map', async (signal) => {
-    return (await callApi(mapDevicesSchema, '/v1/devices/map?limit=2000', { signal })).items;
+    return (await callApi(devicesApi.listOnMap, { query: { limit: 2000 }, signal })).items;
   });
   useDocumentTitle(t.title);
   const found = report.data.value;

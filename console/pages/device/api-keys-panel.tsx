@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { issuedApiKeySchema } from '../../../contracts/api/credentials.ts';
+import { credentialsApi } from '../../../contracts/api/endpoints/credentials.ts';
 import { callApi } from '../../api/api.ts';
 import { showErrorToast } from '../../app/toast.tsx';
 import { Form, FormActions, SelectField } from '../../components/form.tsx';
@@ -18,10 +18,9 @@ export function ApiKeysPanel({ device, mayChange, reload }: KeyPanelProps) {
   const [isRotating, setRotating] = useState(false);
   const [newKey, setNewKey] = useState<string | undefined>(undefined);
   const rotate = async (form: FormData): Promise<void> => {
-    const path = `/v1/devices/${encodeURIComponent(device.id)}/api-keys`;
     const body = { overlap_s: Number(getFormText(form, 'overlap')) };
     try {
-      setNewKey((await callApi(issuedApiKeySchema, path, { method: 'POST', body })).api_key);
+      setNewKey((await callApi(credentialsApi.rotateApiKey, { params: { id: device.id }, body })).api_key);
       setRotating(false);
     } catch (error) {
       showErrorToast(error);
@@ -67,7 +66,7 @@ export function ApiKeysPanel({ device, mayChange, reload }: KeyPanelProps) {
             key={key.id}
             item={key}
             validLabel={t.apiKeyValid}
-            path={mayChange ? `/v1/api-keys/${encodeURIComponent(key.id)}` : undefined}
+            onRevoke={mayChange ? () => callApi(credentialsApi.revokeApiKey, { params: { id: key.id } }) : undefined}
             reload={reload}
           />
         ))}

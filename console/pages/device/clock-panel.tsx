@@ -1,4 +1,5 @@
-import { deviceClockSchema, type DeviceClockStatus } from '../../../contracts/api/devices.ts';
+import type { DeviceClockStatus } from '../../../contracts/api/devices.ts';
+import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
 import { useApi } from '../../api/use-api.ts';
 import { Panel } from '../../components/layout.tsx';
 import { formatNumber } from '../../format/measures.ts';
@@ -18,8 +19,7 @@ const MIN_BAND_HEIGHT = 28;
 export function ClockPanel({ id }: { readonly id: string }) {
   const t = texts.value;
   const { locale } = userLocale.value;
-  const path = `/v1/devices/${encodeURIComponent(id)}/clock`;
-  const loaded = useApi(deviceClockSchema, path, REFRESH_INTERVAL_MS);
+  const loaded = useApi(devicesApi.getClock, { params: { id }, intervalMs: REFRESH_INTERVAL_MS });
   const clock = loaded.data.value;
   if (clock === undefined) return null;
   const { behind_ms: behindMs, samples, tolerance_ms: toleranceMs } = clock;

@@ -1,6 +1,4 @@
-import { z } from 'zod';
 import type { Device } from '../../../contracts/api/devices.ts';
-import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { showToast } from '../../app/toast.tsx';
 import { formatShortDate } from '../../format/times.ts';
@@ -14,19 +12,19 @@ type KeyStatus = 'signs' | 'notYet' | 'expired' | 'revoked';
 interface KeyRowProps {
   readonly item: Key;
   readonly validLabel: string;
-  /** API path for revoking the key; undefined if the user may not revoke it. */
-  readonly path: string | undefined;
+  /** Undefined if the user may not revoke the key. */
+  readonly onRevoke: (() => Promise<void>) | undefined;
   readonly reload: () => void;
 }
 
-export function DeviceKeyRow({ item, validLabel, path, reload }: KeyRowProps) {
+export function DeviceKeyRow({ item, validLabel, onRevoke, reload }: KeyRowProps) {
   const t = texts.value.device;
   const status = keyStatus(item, now.value);
   const day = (at: string): string => formatShortDate(Date.parse(at), userLocale.value, now.value);
   const end = item.revoked_at ?? item.not_after;
   const isRevocable = status === 'signs' || status === 'notYet';
   const revoke = async (): Promise<void> => {
-    await callApi(z.unknown(), path ?? '', { method: 'DELETE' });
+    await onRevoke?.();
     showToast(t.keyRevoked(item.id));
     reload();
   };
@@ -39,7 +37,7 @@ export function DeviceKeyRow({ item, validLabel, path, reload }: KeyRowProps) {
         </h3>
         <p>{status === 'signs' && end !== null ? t.keyExpires(day(end)) : t.keyCreated(day(item.created_at))}</p>
       </div>
-      {isRevocable && path !== undefined ? (
+      {isRevocable && onRevoke !== undefined ? (
         <ConfirmButton
           class="link act"
           aria-label={`${t.revoke} ${item.id}`}

@@ -1,7 +1,8 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import { deviceSchema, type Device } from '../../../contracts/api/devices.ts';
-import { devicePathSegment } from '../../../core/identity/derive-device-id.ts';
+import type { Device } from '../../../contracts/api/devices.ts';
+import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
+import { devicePathParam } from '../../../core/identity/derive-device-id.ts';
 import { callApi, callApiWithEtag } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { currentUser } from '../../api/session.ts';
@@ -43,7 +44,7 @@ export function DevicePage({ id: segment }: { readonly id: string }) {
   const [dialog, open] = useState<DialogName>();
   const loaded = useResource(
     id,
-    (signal) => callApiWithEtag(deviceSchema, `/v1/devices/${devicePathSegment(id)}`, { signal }),
+    (signal) => callApiWithEtag(devicesApi.get, { params: { id: devicePathParam(id) }, signal }),
     refreshIntervalMs,
   );
   const current = loaded.data.value;
@@ -103,7 +104,7 @@ function Actions({ current, loaded, dialog, open }: ActionsProps) {
   const { id, name: given, state, retired_at: retiredAt, maintenance } = current.data;
   const name = given ?? id;
   const retire = async (): Promise<void> => {
-    await callApi(deviceSchema, `/v1/devices/${devicePathSegment(id)}`, { method: 'DELETE' });
+    await callApi(devicesApi.retire, { params: { id: devicePathParam(id) } });
     showToast(t.isRetired(name));
     loaded.reload();
   };

@@ -1,7 +1,7 @@
 import { useMemo } from 'preact/hooks';
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { Device, ReadingsResponse } from '../../../contracts/api/devices.ts';
-import { withQuery } from '../../api/api.ts';
+import { withQuery } from '../../api/url.ts';
 import { serverNowMs } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { EmptyState, AsyncContent } from '../../components/async-content.tsx';

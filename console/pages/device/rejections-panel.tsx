@@ -1,4 +1,5 @@
-import { deviceRejectionsSchema, type DeviceRejections } from '../../../contracts/api/devices.ts';
+import type { DeviceRejections } from '../../../contracts/api/devices.ts';
+import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
 import { now } from '../../api/clock.ts';
 import { useApi } from '../../api/use-api.ts';
 import { Panel } from '../../components/layout.tsx';
@@ -15,8 +16,7 @@ const ICONS: Readonly<Record<string, IconName>> = { 'timestamp-skew': 'clock', '
 export function RejectionsPanel({ id }: { readonly id: string }) {
   const t = texts.value.device;
   const { locale } = userLocale.value;
-  const path = `/v1/devices/${encodeURIComponent(id)}/refusals`;
-  const loaded = useApi(deviceRejectionsSchema, path, REFRESH_INTERVAL_MS);
+  const loaded = useApi(devicesApi.listRejections, { params: { id }, intervalMs: REFRESH_INTERVAL_MS });
   const rejections = loaded.data.value;
   const rejected = rejections?.items.reduce((sum, { count }) => sum + count, 0) ?? 0;
   const packs = typeof rejections?.accepted === 'number' ? rejections.accepted + rejected : undefined;

@@ -1,6 +1,6 @@
 import { useRef, useState } from 'preact/hooks';
-import { issuedEnrolmentTokenSchema } from '../../../contracts/api/credentials.ts';
 import type { Device } from '../../../contracts/api/devices.ts';
+import { credentialsApi } from '../../../contracts/api/endpoints/credentials.ts';
 import { callApi } from '../../api/api.ts';
 import { serverNowMs } from '../../api/clock.ts';
 import { Dialog } from '../../components/dialog.tsx';
@@ -26,8 +26,7 @@ export function ReplaceDialog({ device, onChanged, onClose }: ReplaceDialogProps
   const [token, setToken] = useState<string>();
   const name = device.name ?? device.id;
   const issue = async (): Promise<void> => {
-    const path = `/v1/devices/${encodeURIComponent(device.id)}/replacements`;
-    issued.current = (await callApi(issuedEnrolmentTokenSchema, path, { method: 'POST', body: {} })).token;
+    issued.current = (await callApi(credentialsApi.replaceHardware, { params: { id: device.id }, body: {} })).token;
     onChanged();
   };
   if (token !== undefined) {

@@ -1,6 +1,6 @@
 import type { Device } from '../../../contracts/api/devices.ts';
-import { maintenancePeriodsSchema } from '../../../contracts/api/maintenance.ts';
-import { callApi, withQuery } from '../../api/api.ts';
+import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
+import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { ListRow, Panel } from '../../components/layout.tsx';
@@ -17,9 +17,7 @@ export function ServiceHistoryPanel({
 }) {
   const t = texts.value.lifeCycle;
   const periods = useResource(JSON.stringify([id, maintenance]), (signal) =>
-    callApi(maintenancePeriodsSchema, withQuery('/v1/maintenance-periods', { device: id, limit: MAX_PERIODS }), {
-      signal,
-    }),
+    callApi(devicesApi.listMaintenance, { query: { device: id, limit: MAX_PERIODS }, signal }),
   );
   const time = (at: string): string => formatDateTime(Date.parse(at), userLocale.value, now.value);
   const rows = [

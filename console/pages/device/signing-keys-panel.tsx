@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
-import { z } from 'zod';
 import type { Device } from '../../../contracts/api/devices.ts';
+import { credentialsApi } from '../../../contracts/api/endpoints/credentials.ts';
 import { callApi } from '../../api/api.ts';
 import { showToast } from '../../app/toast.tsx';
 import { Dialog } from '../../components/dialog.tsx';
@@ -29,7 +29,7 @@ function AddKeyDialog({ device, reload, onClose }: AddKeyDialogProps) {
       public_key: getFormText(form, 'key'),
       ...(overlap !== '' && { overlap_s: Number(overlap) }),
     };
-    await callApi(z.unknown(), `/v1/devices/${encodeURIComponent(device.id)}/keys`, { method: 'POST', body });
+    await callApi(credentialsApi.addKey, { params: { id: device.id }, body });
     showToast(t.keyAdded);
     reload();
   };
@@ -69,7 +69,7 @@ export function SigningKeysPanel({ device, mayChange, reload }: KeyPanelProps) {
   const [isAdding, setAdding] = useState(false);
   // An online device with a single key must be signing with that key.
   const isOnly = keys.length === 1 && device.state === 'online';
-  const pathOf = (id: string): string => `/v1/devices/${encodeURIComponent(deviceId)}/keys/${encodeURIComponent(id)}`;
+  const revoke = (key: string) => callApi(credentialsApi.revokeKey, { params: { id: deviceId, key } });
   return (
     <Panel
       id="keys"
@@ -91,7 +91,7 @@ export function SigningKeysPanel({ device, mayChange, reload }: KeyPanelProps) {
               key={key.id}
               item={key}
               validLabel={isOnly ? t.keyActive : t.keyValid}
-              path={mayChange ? pathOf(key.id) : undefined}
+              onRevoke={mayChange ? () => revoke(key.id) : undefined}
               reload={reload}
             />
           ))}

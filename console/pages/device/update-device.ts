@@ -1,5 +1,6 @@
-import { deviceSchema, type UpdateDeviceRequest, type Device } from '../../../contracts/api/devices.ts';
-import { devicePathSegment } from '../../../core/identity/derive-device-id.ts';
+import type { UpdateDeviceRequest, Device } from '../../../contracts/api/devices.ts';
+import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
+import { devicePathParam } from '../../../core/identity/derive-device-id.ts';
 import { callApiWithEtag } from '../../api/api.ts';
 import { ApiError } from '../../api/api-error.ts';
 import type { ApiResponse } from '../../api/request.ts';
@@ -21,9 +22,12 @@ export async function updateDevice(
   const state = disabled === undefined ? data.state : disabled ? 'disabled' : 'silent';
   loaded.mutate((shown) => ({ ...shown, data: { ...shown.data, ...described, state } as Device }));
   try {
-    const path = `/v1/devices/${devicePathSegment(data.id)}`;
     const headers = etag === null ? {} : { 'if-match': etag };
-    const changed = await callApiWithEtag(deviceSchema, path, { method: 'PATCH', body: change, headers });
+    const changed = await callApiWithEtag(devicesApi.update, {
+      params: { id: devicePathParam(data.id) },
+      body: change,
+      headers,
+    });
     loaded.mutate(() => changed);
     const name = changed.data.name ?? data.id;
     showToast(disabled === undefined ? t.saved : disabled ? t.disabled(name) : t.enabled(name));

@@ -1,12 +1,8 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import {
-  deviceIdSchema,
-  deviceListResponseSchema,
-  type DeviceListItem,
-  addDeviceResponseSchema,
-} from '../../../contracts/api/devices.ts';
+import { deviceIdSchema, type DeviceListItem } from '../../../contracts/api/devices.ts';
+import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
 import { deriveDeviceId, devicePathSegment, RESERVED_DEVICE_IDS } from '../../../core/identity/derive-device-id.ts';
-import { callApi, withQuery } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { navigate } from '../../app/router.ts';
 import { CopyableCode } from '../../components/copyable-code.tsx';
@@ -85,7 +81,7 @@ export function AddDeviceDrawer({ onAdded }: { readonly onAdded: () => void }) {
   const add = async (): Promise<void> => {
     // The server also knows the ids of retired devices and of other zones.
     const body = { ...device, id: isIdEdited && id !== '' ? id : undefined };
-    const reply = await callApi(addDeviceResponseSchema, '/v1/devices', { method: 'POST', body });
+    const reply = await callApi(devicesApi.add, { body });
     setTokens([{ device: reply.device.id, token: reply.enrolment_token ?? '' }, ...tokens]);
     setAdded(reply.device);
     onAdded();
@@ -247,8 +243,9 @@ function useSimilarDevices(text: string): readonly DeviceListItem[] {
 }
 
 async function searchDevices(text: string, signal: AbortSignal): Promise<readonly DeviceListItem[]> {
-  const path = withQuery('/v1/devices', { text: text.slice(0, MAX_TEXT_LENGTH), limit: SEARCH_LIMIT });
-  return (await callApi(deviceListResponseSchema, path, { signal })).items;
+  return (
+    await callApi(devicesApi.list, { query: { text: text.slice(0, MAX_TEXT_LENGTH), limit: SEARCH_LIMIT }, signal })
+  ).items;
 }
 
 function FirstReading({ id }: { readonly id: string }) {

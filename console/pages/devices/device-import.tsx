@@ -1,8 +1,10 @@
 import { useState } from 'preact/hooks';
 import { MAX_IMPORT_FILE_MB, type DeviceImportResult } from '../../../contracts/api/device-files.ts';
-import { jobDetailsSchema, jobSchema, type JobDetails } from '../../../contracts/api/jobs.ts';
+import { deviceFilesApi } from '../../../contracts/api/endpoints/device-files.ts';
+import { jobsApi } from '../../../contracts/api/endpoints/jobs.ts';
+import type { JobDetails } from '../../../contracts/api/jobs.ts';
 import { callApi } from '../../api/api.ts';
-import { useResource } from '../../api/use-resource.ts';
+import { useApi } from '../../api/use-api.ts';
 import { navigate } from '../../app/router.ts';
 import { describeError, showErrorToast, showToast } from '../../app/toast.tsx';
 import { Dialog } from '../../components/dialog.tsx';
@@ -20,7 +22,7 @@ interface ChosenFile {
 }
 
 const startImport = (file: ChosenFile, isDryRun: boolean) =>
-  callApi(jobSchema, '/v1/devices/imports', { method: 'POST', body: { ...file, dry_run: isDryRun } });
+  callApi(deviceFilesApi.import, { body: { ...file, dry_run: isDryRun } });
 
 const pollInterval = (job: JobDetails | undefined): number =>
   job === undefined || job.state === 'waiting' || job.state === 'running' ? 400 : Infinity;
@@ -56,7 +58,7 @@ interface PreviewDialogProps {
 
 function PreviewDialog({ file, job: id, onClose }: PreviewDialogProps) {
   const t = importTexts.value;
-  const loaded = useResource(id, (signal) => callApi(jobDetailsSchema, `/v1/jobs/${id}`, { signal }), pollInterval);
+  const loaded = useApi(jobsApi.get, { params: { id }, intervalMs: pollInterval });
   const job = loaded.data.value;
   const result = job?.result?.kind === 'device-import' ? job.result : undefined;
   const writes = result === undefined ? 0 : result.added + result.changed;

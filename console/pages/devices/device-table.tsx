@@ -1,6 +1,6 @@
-import { deviceActivitySchema, type DeviceActivity, type DeviceOverview } from '../../../contracts/api/devices.ts';
+import type { DeviceActivity, DeviceOverview } from '../../../contracts/api/devices.ts';
+import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
 import { devicePathSegment } from '../../../core/identity/derive-device-id.ts';
-import { withQuery } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { useApi } from '../../api/use-api.ts';
 import { Table } from '../../components/layout.tsx';
@@ -29,11 +29,11 @@ export function DeviceTable({ devices, selected, onSelect }: DeviceTableProps) {
     .filter(({ state }) => state === 'online')
     .map(({ id }) => id)
     .slice(0, MAX_PLOTTED);
-  const activity = useApi(
-    deviceActivitySchema,
-    ids.length === 0 ? undefined : withQuery('/v1/devices/activity', { device: ids }),
-    REFRESH_INTERVAL_MS,
-  );
+  const activity = useApi(devicesApi.getActivity, {
+    query: { device: ids },
+    enabled: ids.length > 0,
+    intervalMs: REFRESH_INTERVAL_MS,
+  });
   const items = activity.data.value?.items ?? [];
   const byDevice = new Map(items.map((item) => [item.device, item]));
   const [first] = items;

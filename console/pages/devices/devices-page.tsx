@@ -1,13 +1,11 @@
 import { useEffect, useState } from 'preact/hooks';
-import {
-  deviceListResponseSchema,
-  deviceStateSchema,
-  type DeviceState,
-  type DeviceListResponse,
-} from '../../../contracts/api/devices.ts';
+import { deviceStateSchema, type DeviceState, type DeviceListResponse } from '../../../contracts/api/devices.ts';
+import { deviceFilesApi } from '../../../contracts/api/endpoints/device-files.ts';
+import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
 import { MAX_DEVICES_PER_ACTION } from '../../../contracts/operations/device-action.ts';
-import { callApi, withQuery, fetchApiText } from '../../api/api.ts';
+import { callApi, fetchApiText } from '../../api/api.ts';
 import { currentUser } from '../../api/session.ts';
+import type { QueryOf } from '../../api/url.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { currentUrl, updateQueryParams } from '../../app/router.ts';
 import { showErrorToast } from '../../app/toast.tsx';
@@ -130,16 +128,14 @@ export function DevicesPage() {
   );
 }
 
-type Filter = Readonly<Record<'text' | 'zone' | 'state' | 'maintenance', string | undefined>>;
-
 async function loadPages(
-  filter: Filter,
+  filter: QueryOf<typeof devicesApi.list>,
   pages: number,
   limit: number,
   signal: AbortSignal,
 ): Promise<DeviceListResponse> {
   const load = (after: string | undefined): Promise<DeviceListResponse> =>
-    callApi(deviceListResponseSchema, withQuery('/v1/devices', { ...filter, limit, after }), { signal });
+    callApi(devicesApi.list, { query: { ...filter, limit, after }, signal });
   let found = await load(undefined);
   for (let page = 1; page < pages && found.next !== null; page++) {
     const next = await load(found.next);
@@ -216,7 +212,7 @@ function NoDevices({ devices, isSearch }: { readonly devices: DeviceListResponse
 function DeviceImportExport() {
   const t = texts.value.jobs;
   const save = async (): Promise<void> =>
-    downloadFile('devices.csv', 'text/csv', await fetchApiText('/v1/devices/export'));
+    downloadFile('devices.csv', 'text/csv', await fetchApiText(deviceFilesApi.export, {}));
   return (
     <span class="end">
       {currentUser.value?.role !== 'viewer' && <DeviceImportButton />}{' '}

@@ -1,7 +1,8 @@
 import type { Map as MapLibre } from 'maplibre-gl';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import type { GeoJsonPoint } from '../../../contracts/api/common.ts';
-import { mapDevicesSchema, type MapDevice } from '../../../contracts/api/devices.ts';
+import type { MapDevice } from '../../../contracts/api/devices.ts';
+import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
 import { wrapLongitude } from '../../../core/geo/position.ts';
 import { callApi } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
@@ -36,7 +37,7 @@ export function PositionMap({ device, point, onPick }: PositionMapProps) {
   const pick = useRef(onPick);
   pick.current = onPick;
   const loaded = useResource(device, (signal) =>
-    callApi(mapDevicesSchema, `/v1/devices/map?limit=${MAX_SHOWN}`, { signal }),
+    callApi(devicesApi.listOnMap, { query: { limit: MAX_SHOWN }, signal }),
   );
   const places = useResource('places', loadLandmarks).data.value;
   const others = loaded.data.value?.items;

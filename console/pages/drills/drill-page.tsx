@@ -1,5 +1,5 @@
-import { z } from 'zod';
-import { drillReportSchema, type DrillReport, type DrillParticipant } from '../../../contracts/api/drills.ts';
+import type { DrillReport, DrillParticipant } from '../../../contracts/api/drills.ts';
+import { drillsApi } from '../../../contracts/api/endpoints/drills.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { useApi } from '../../api/use-api.ts';
@@ -24,7 +24,7 @@ const REFRESH_INTERVAL_MS = 2000;
 /** A drill's report: who responded and how fast, and who was not reached and why. */
 export function DrillPage({ id }: { readonly id: string }) {
   const t = texts.value;
-  const report = useApi(drillReportSchema, `/v1/drills/${encodeURIComponent(id)}`, REFRESH_INTERVAL_MS);
+  const report = useApi(drillsApi.get, { params: { id }, intervalMs: REFRESH_INTERVAL_MS });
   const drill = report.data.value;
   useDocumentTitle(drill?.name ?? t.drills.title);
   if (drill === undefined) return <LoadingPage error={report.error.value} reload={report.reload} />;
@@ -136,7 +136,7 @@ function EndDrill({ drill, reload }: { readonly drill: DrillReport; readonly rel
   const isPlanned = drill.state === 'planned';
   const action = isPlanned ? t.cancel : t.end;
   const end = async (): Promise<void> => {
-    await callApi(z.unknown(), `/v1/drills/${drill.id}`, { method: 'DELETE' });
+    await callApi(drillsApi.end, { params: { id: drill.id } });
     reload();
   };
   return (

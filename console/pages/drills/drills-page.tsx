@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
-import { drillReportSchema, drillsSchema, type Drill } from '../../../contracts/api/drills.ts';
-import { channelsSchema } from '../../../contracts/api/notifications.ts';
+import type { Drill } from '../../../contracts/api/drills.ts';
+import { channelsApi } from '../../../contracts/api/endpoints/channels.ts';
+import { drillsApi } from '../../../contracts/api/endpoints/drills.ts';
 import { callApi } from '../../api/api.ts';
 import { useApi } from '../../api/use-api.ts';
 import { currentUrl, navigate } from '../../app/router.ts';
@@ -18,7 +19,7 @@ const REFRESH_INTERVAL_MS = 10_000;
 
 export function DrillsPage() {
   const t = texts.value.drills;
-  const drills = useApi(drillsSchema, '/v1/drills', REFRESH_INTERVAL_MS);
+  const drills = useApi(drillsApi.list, { intervalMs: REFRESH_INTERVAL_MS });
   useDocumentTitle(t.title);
   return (
     <main id="main" class="drill" tabIndex={-1}>
@@ -59,7 +60,7 @@ function outcomeOf(drill: Drill, t: Texts['drills']): string {
 
 function StartDrill() {
   const t = texts.value.drills;
-  const channels = useApi(channelsSchema, '/v1/channels?limit=2000');
+  const channels = useApi(channelsApi.list, { query: { limit: 2000 } });
   const repeatFor =
     currentUrl.value.searchParams
       .get('people')
@@ -77,7 +78,7 @@ function StartDrill() {
       ...(text('at') !== '' && { at: text('at') }),
       at_night: form.has('at_night'),
     };
-    const { id } = await callApi(drillReportSchema, '/v1/drills', { method: 'POST', body });
+    const { id } = await callApi(drillsApi.start, { body });
     navigate(`/drills/${id}`);
   };
   return (

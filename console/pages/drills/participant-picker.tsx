@@ -1,4 +1,4 @@
-import { accountsSchema } from '../../../contracts/api/sessions.ts';
+import { accountsApi } from '../../../contracts/api/endpoints/accounts.ts';
 import type { NewDrill } from '../../../contracts/operations/drills.ts';
 import { ROLES } from '../../../core/roles.ts';
 import { hasRole } from '../../api/permissions.ts';
@@ -21,7 +21,7 @@ export function toRecipients(values: readonly string[]): NewDrill['to'] {
 export function ParticipantPicker(props: Pick<PickerFieldProps, 'values' | 'onChange'>) {
   const { drills: t, routes } = texts.value;
   const isAdmin = hasRole('admin');
-  const accounts = useApi(accountsSchema, isAdmin ? '/v1/accounts?limit=2000' : undefined).data.value?.items;
+  const accounts = useApi(accountsApi.list, { query: { limit: 2000 }, enabled: isAdmin }).data.value?.items;
   return (
     <Picker
       {...props}

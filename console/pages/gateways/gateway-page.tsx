@@ -1,7 +1,7 @@
 import { Fragment } from 'preact';
 import { useState } from 'preact/hooks';
-import { z } from 'zod';
-import { gatewayDetailsSchema, type AddedGateway, type Gateway } from '../../../contracts/api/gateways.ts';
+import { gatewaysApi } from '../../../contracts/api/endpoints/gateways.ts';
+import type { AddedGateway, Gateway } from '../../../contracts/api/gateways.ts';
 import { GATEWAY_SYNC_INTERVAL_S } from '../../../contracts/protocol/gateway.ts';
 import { callApi } from '../../api/api.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
@@ -21,8 +21,10 @@ import './gateways.css';
 
 export function GatewayPage({ id }: { readonly id: string }) {
   const t = gatewayTexts.value;
-  const path = `/v1/gateways/${encodeURIComponent(id)}`;
-  const { data, error, reload } = useApi(gatewayDetailsSchema, path, GATEWAY_SYNC_INTERVAL_S * 1000);
+  const { data, error, reload } = useApi(gatewaysApi.get, {
+    params: { id },
+    intervalMs: GATEWAY_SYNC_INTERVAL_S * 1000,
+  });
   const [filter, setFilter] = useState('');
   const [added, setAdded] = useState<AddedGateway>();
   const gateway = data.value;
@@ -33,7 +35,7 @@ export function GatewayPage({ id }: { readonly id: string }) {
   const header = (
     <>
       <GatewayStateBadge state={state} />
-      {state !== 'revoked' && <Actions gateway={gateway} path={path} changed={reload} />}
+      {state !== 'revoked' && <Actions gateway={gateway} changed={reload} />}
     </>
   );
   return (
@@ -76,16 +78,12 @@ export function GatewayPage({ id }: { readonly id: string }) {
 
 interface ActionsProps {
   readonly gateway: Gateway;
-  readonly path: string;
   readonly changed: () => void;
 }
 
-function Actions({ gateway: { id, trusted, devices }, path, changed }: ActionsProps) {
+function Actions({ gateway: { id, trusted, devices }, changed }: ActionsProps) {
   const t = gatewayTexts.value;
-  const send = (method: 'PUT' | 'DELETE', suffix: string, body?: object) => async (): Promise<void> => {
-    await callApi(z.unknown(), `${path}${suffix}`, { method, ...(body && { body }) });
-    changed();
-  };
+  const params = { id };
   return (
     <div class="end">
       {hasGlobalRole('admin') &&
@@ -96,7 +94,7 @@ function Actions({ gateway: { id, trusted, devices }, path, changed }: ActionsPr
             title={t.untrust}
             hint={t.untrustHint}
             submitLabel={t.untrust}
-            onSubmit={send('DELETE', '/trust')}
+            onSubmit={() => callApi(gatewaysApi.untrust, { params }).then(changed)}
           />
         ) : (
           <ConfirmButton
@@ -105,7 +103,9 @@ function Actions({ gateway: { id, trusted, devices }, path, changed }: ActionsPr
             title={t.trustTitle(id)}
             hint={t.trustWarning}
             submitLabel={t.trust}
-            onSubmit={send('PUT', '/trust', { accept_unauthenticated_inputs: true })}
+            onSubmit={() =>
+              callApi(gatewaysApi.trust, { params, body: { accept_unauthenticated_inputs: true } }).then(changed)
+            }
           >
             <label>
               <input type="checkbox" required /> {t.trustConfirm}
@@ -117,7 +117,7 @@ function Actions({ gateway: { id, trusted, devices }, path, changed }: ActionsPr
         title={t.revokeTitle(id)}
         hint={t.revokeHint(devices)}
         submitLabel={t.revoke}
-        onSubmit={send('DELETE', '')}
+        onSubmit={() => callApi(gatewaysApi.revoke, { params }).then(changed)}
       />
     </div>
   );

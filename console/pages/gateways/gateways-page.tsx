@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
-import { gatewaysSchema, type AddedGateway } from '../../../contracts/api/gateways.ts';
+import { gatewaysApi } from '../../../contracts/api/endpoints/gateways.ts';
+import type { AddedGateway } from '../../../contracts/api/gateways.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
 import { useApi } from '../../api/use-api.ts';
 import { navigate } from '../../app/router.ts';
@@ -17,7 +18,7 @@ const REFRESH_INTERVAL_MS = 5000;
 
 export function GatewaysPage() {
   const t = gatewayTexts.value;
-  const gateways = useApi(gatewaysSchema, '/v1/gateways', REFRESH_INTERVAL_MS);
+  const gateways = useApi(gatewaysApi.list, { intervalMs: REFRESH_INTERVAL_MS });
   const [added, setAdded] = useState<AddedGateway>();
   const mayChange = hasGlobalRole('operator');
   const addButton = (

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { z } from 'zod';
+import { gatewaysApi } from '../../../contracts/api/endpoints/gateways.ts';
 import type { GatewayDetails } from '../../../contracts/api/gateways.ts';
 import { callApi } from '../../api/api.ts';
 import { showToast, withErrorToast } from '../../app/toast.tsx';
@@ -34,8 +34,7 @@ export function SensorsPanel({ gateway, matches, changed }: SensorsPanelProps) {
     matches(sensor, name, heard?.source, heard?.product),
   );
   const adopt = async ({ sensor, adoption }: SensorRow, settings: object = {}): Promise<void> => {
-    const options = { method: 'POST', body: { sensor, ...settings } } as const;
-    const { device } = await callApi(z.object({ device: z.string() }), `/v1/gateways/${gateway.id}/adoptions`, options);
+    const { device } = await callApi(gatewaysApi.adopt, { params: { id: gateway.id }, body: { sensor, ...settings } });
     showToast(adoption === undefined ? t.adopted(device) : t.saved(device));
     changed();
   };

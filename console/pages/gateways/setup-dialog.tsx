@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
-import { addedGatewaySchema, type AddedGateway } from '../../../contracts/api/gateways.ts';
+import { gatewaysApi } from '../../../contracts/api/endpoints/gateways.ts';
+import type { AddedGateway } from '../../../contracts/api/gateways.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { CopyableCode } from '../../components/copyable-code.tsx';
@@ -12,7 +13,7 @@ import { gatewayCommand } from './gateway-command.ts';
 
 /** Adds a gateway, or replaces the token of a pending one. */
 export const requestGatewayToken = async (id: string): Promise<AddedGateway> =>
-  await callApi(addedGatewaySchema, '/v1/gateways', { method: 'POST', body: { id } });
+  await callApi(gatewaysApi.add, { body: { id } });
 
 /** Shows the set-up command. The broker's address, which may have a password, never leaves the browser. */
 export function SetupDialog({ added, onClose }: { readonly added: AddedGateway; readonly onClose: () => void }) {

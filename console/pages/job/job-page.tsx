@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
 import type { DeviceImportResult } from '../../../contracts/api/device-files.ts';
-import { jobDetailsSchema } from '../../../contracts/api/jobs.ts';
+import { jobsApi } from '../../../contracts/api/endpoints/jobs.ts';
 import { formatCsv } from '../../../core/text/format-csv.ts';
 import { useApi } from '../../api/use-api.ts';
 import { useDocumentTitle, Panel } from '../../components/layout.tsx';
@@ -16,8 +16,7 @@ const REFRESH_INTERVAL_MS = 1000;
 
 export function JobPage({ id }: { readonly id: string }) {
   const t = texts.value.jobs;
-  const path = `/v1/jobs/${encodeURIComponent(id)}`;
-  const loaded = useApi(jobDetailsSchema, path, REFRESH_INTERVAL_MS);
+  const loaded = useApi(jobsApi.get, { params: { id }, intervalMs: REFRESH_INTERVAL_MS });
   useDocumentTitle(t.title);
   const job = loaded.data.value;
   if (job === undefined) return <LoadingPage error={loaded.error.value} reload={loaded.reload} />;

@@ -1,5 +1,5 @@
-import { z } from 'zod';
-import { jobSchema, jobsSchema, type Job } from '../../../contracts/api/jobs.ts';
+import { jobsApi } from '../../../contracts/api/endpoints/jobs.ts';
+import type { Job } from '../../../contracts/api/jobs.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { useApi } from '../../api/use-api.ts';
@@ -14,15 +14,15 @@ const REFRESH_INTERVAL_MS = 2000;
 
 /** Opens the queue dashboard, which admits a browser only after an authenticated request has granted it access. */
 async function openQueues(): Promise<void> {
-  await callApi(z.unknown(), '/v1/jobs/queues', { method: 'POST' });
+  await callApi(jobsApi.openQueues);
   location.assign('/admin/jobs');
 }
 
 export function JobsPage() {
   const t = texts.value.jobs;
-  const jobs = useApi(jobsSchema, '/v1/jobs', REFRESH_INTERVAL_MS);
+  const jobs = useApi(jobsApi.list, { intervalMs: REFRESH_INTERVAL_MS });
   const stop = async ({ id }: Job): Promise<void> => {
-    await callApi(jobSchema, `/v1/jobs/${id}/cancellation`, { method: 'POST' }).catch(showErrorToast);
+    await callApi(jobsApi.cancel, { params: { id } }).catch(showErrorToast);
     jobs.reload();
   };
   return (

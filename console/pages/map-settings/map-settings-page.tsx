@@ -1,7 +1,9 @@
 import { useMemo, useState } from 'preact/hooks';
-import { mapDevicesSchema } from '../../../contracts/api/devices.ts';
-import { streetMapResponseSchema, type StreetMap } from '../../../contracts/api/street-map.ts';
+import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
+import { streetMapApi } from '../../../contracts/api/endpoints/street-map.ts';
+import type { StreetMap } from '../../../contracts/api/street-map.ts';
 import { callApi } from '../../api/api.ts';
+import type { BodyOf } from '../../api/request.ts';
 import { useApi } from '../../api/use-api.ts';
 import { pointToPosition } from '../../components/arrivals.ts';
 import { AsyncContent } from '../../components/async-content.tsx';
@@ -15,12 +17,11 @@ import { MapView } from '../../map/map-view.tsx';
 import type { MapScene } from '../../map/scene.ts';
 import './map-settings.css';
 
-const PATH = '/v1/street-map';
 const KINDS = ['offline', 'raster', 'style'] as const;
 const PADDING = { top: 32, right: 32, bottom: 32, left: 32 };
 
 export function MapSettingsPage() {
-  const setting = useApi(streetMapResponseSchema, PATH);
+  const setting = useApi(streetMapApi.get);
   return (
     <PageLayout class="map-settings" title={texts.value.frame.map}>
       <p class="soft">{streetMapTexts.value.hint}</p>
@@ -32,28 +33,24 @@ export function MapSettingsPage() {
   );
 }
 
-function toRequestBody(kind: string, form: FormData): unknown {
+function toRequestBody(kind: string, form: FormData): BodyOf<typeof streetMapApi.set> {
   const field = (name: string): string => getFormText(form, name).trim();
-  return {
-    ...{ kind, url: field('url'), attribution: field('attribution') },
+  const source = {
+    url: field('url'),
+    attribution: field('attribution'),
     attribution_url: field('attribution_url') || null,
-    ...(kind === 'raster'
-      ? { max_zoom: Number(field('max_zoom')) }
-      : {
-          extra_origins: field('extra_origins')
-            .split(/[\s,]+/)
-            .filter(Boolean),
-        }),
   };
+  if (kind === 'raster') return { kind, ...source, max_zoom: Number(field('max_zoom')) };
+  const origins = field('extra_origins').split(/[\s,]+/);
+  return { kind: 'style', ...source, extra_origins: origins.filter(Boolean) };
 }
 
 function StreetMapForm({ saved }: { readonly saved: StreetMap | null }) {
   const t = streetMapTexts.value;
   const [kind, setKind] = useState<string>(saved?.kind ?? 'offline');
   const save = async (form: FormData): Promise<void> => {
-    const options =
-      kind === 'offline' ? { method: 'DELETE' as const } : { method: 'PUT' as const, body: toRequestBody(kind, form) };
-    await callApi(streetMapResponseSchema, PATH, options);
+    if (kind === 'offline') await callApi(streetMapApi.remove);
+    else await callApi(streetMapApi.set, { body: toRequestBody(kind, form) });
     // The Content Security Policy changes only with a new document.
     location.reload();
   };
@@ -122,7 +119,7 @@ function StreetMapForm({ saved }: { readonly saved: StreetMap | null }) {
 }
 
 function Preview() {
-  const devices = useApi(mapDevicesSchema, '/v1/devices/map?limit=200').data.value?.items;
+  const devices = useApi(devicesApi.listOnMap, { query: { limit: 200 } }).data.value?.items;
   const scene = useMemo((): MapScene => {
     const markers = (devices ?? []).flatMap(({ id, position, state }) =>
       position === null ? [] : { id, position: pointToPosition(position), name: undefined, note: undefined, state },

@@ -1,4 +1,5 @@
-import { demoQuakeSchema, type SystemStatus } from '../../../contracts/api/platform.ts';
+import { demoApi } from '../../../contracts/api/endpoints/demo.ts';
+import type { SystemStatus } from '../../../contracts/api/platform.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { showToast, showErrorToast } from '../../app/toast.tsx';
@@ -47,7 +48,7 @@ export function DemoRow({ demo }: { readonly demo: NonNullable<SystemStatus['dem
 
 async function startDemoQuake(): Promise<void> {
   try {
-    await callApi(demoQuakeSchema, '/v1/demo/quakes', { method: 'POST' });
+    await callApi(demoApi.startQuake);
     showToast(texts.value.now.quakeSimulated);
   } catch (error) {
     showErrorToast(error);

@@ -1,7 +1,8 @@
 import type { Map as MapLibre } from 'maplibre-gl';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
-import { alertDetailsSchema, type Alert } from '../../../contracts/api/alerts.ts';
+import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { MapDevice } from '../../../contracts/api/devices.ts';
+import { alertsApi } from '../../../contracts/api/endpoints/alerts.ts';
 import type { SystemStatus } from '../../../contracts/api/platform.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { callApi } from '../../api/api.ts';
@@ -135,7 +136,7 @@ export function LiveMap({ alerts, devices, places, notes, demo, sheet }: LiveMap
   const map = useRef<MapLibre | undefined>(undefined);
   const focus = focusOf(alerts ?? []);
   const details = useResource(focus?.id, (signal) =>
-    callApi(alertDetailsSchema, `/v1/alerts/${focus?.id ?? ''}`, { signal }),
+    callApi(alertsApi.get, { params: { id: focus?.id ?? '' }, signal }),
   );
   useEffect(() => {
     if (focus !== undefined) details.refresh();

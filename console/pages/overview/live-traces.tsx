@@ -1,7 +1,9 @@
 import { useEffect, useRef } from 'preact/hooks';
-import { stationTracesSchema, TRACE_STEP_MS, type StationTrace } from '../../../contracts/api/overview.ts';
-import { callApi, withQuery } from '../../api/api.ts';
+import { overviewApi } from '../../../contracts/api/endpoints/overview.ts';
+import { TRACE_STEP_MS, type StationTrace } from '../../../contracts/api/overview.ts';
+import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
+import { urlOf, type QueryOf } from '../../api/url.ts';
 import { useResource, type AsyncResource } from '../../api/use-resource.ts';
 import { resolveColour, theme } from '../../app/theme.ts';
 import { AsyncList, EmptyState } from '../../components/async-content.tsx';
@@ -41,10 +43,13 @@ interface Traces {
   readonly isComplete: boolean;
 }
 
-async function loadTraces(path: string, before: Traces | undefined, signal: AbortSignal): Promise<Traces> {
+async function loadTraces(
+  page: QueryOf<typeof overviewApi.listTraces>,
+  before: Traces | undefined,
+  signal: AbortSignal,
+): Promise<Traces> {
   const since = before?.isComplete === true ? before.asOf : undefined;
-  const query = since === undefined ? '' : `&since=${encodeURIComponent(since)}`;
-  const { items, total, as_of: asOf } = await callApi(stationTracesSchema, `${path}${query}`, { signal });
+  const { items, total, as_of: asOf } = await callApi(overviewApi.listTraces, { query: { ...page, since }, signal });
   const known = new Map(before?.items.map(({ id, metric, buckets }) => [`${id} ${metric}`, buckets]));
   return {
     ...{ total, asOf },
@@ -64,10 +69,10 @@ export function LiveTraces() {
   const t = overviewTexts.value;
   const paging = usePaging(PAGE_SIZE);
   const { text, limit, offset } = paging;
-  const path = withQuery('/v1/overview/traces', { limit, offset, text });
+  const query = { limit, offset, text };
   const traces: AsyncResource<Traces> = useResource(
-    path,
-    (signal) => loadTraces(path, traces.data.peek(), signal),
+    urlOf(overviewApi.listTraces, { query }),
+    (signal) => loadTraces(query, traces.data.peek(), signal),
     POLL_INTERVAL_MS,
   );
   const { items = [], total, asOf } = traces.data.value ?? {};

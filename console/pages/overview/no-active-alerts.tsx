@@ -1,6 +1,6 @@
 import type { ComponentChildren } from 'preact';
-import { alertsSchema } from '../../../contracts/api/alerts.ts';
 import type { Drill } from '../../../contracts/api/drills.ts';
+import { alertsApi } from '../../../contracts/api/endpoints/alerts.ts';
 import type { SystemStatus } from '../../../contracts/api/platform.ts';
 import { now } from '../../api/clock.ts';
 import { useApi } from '../../api/use-api.ts';
@@ -58,7 +58,7 @@ function Verified() {
 
 function LastAlert() {
   const t = texts.value;
-  const past = useApi(alertsSchema, '/v1/alerts?limit=1').data.value;
+  const past = useApi(alertsApi.list, { query: { limit: 1 } }).data.value;
   if (past === undefined) return null;
   const [last] = past.items;
   return (

@@ -1,10 +1,11 @@
 import { signal } from '@preact/signals';
 import { useEffect, useMemo, useState } from 'preact/hooks';
-import { alertsSchema, type Alert } from '../../../contracts/api/alerts.ts';
+import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { MapDevice } from '../../../contracts/api/devices.ts';
+import { alertsApi } from '../../../contracts/api/endpoints/alerts.ts';
 import type { HealthFinding } from '../../../contracts/api/health.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
-import { callApi, withQuery } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import { nowInMinutes, serverNowMs } from '../../api/clock.ts';
 import { loadSystemStatus } from '../../api/load-platform-status.ts';
 import { useResource, type AsyncResource } from '../../api/use-resource.ts';
@@ -34,8 +35,7 @@ const MAX_WAIT_MS = 1500;
 const CATCH_UP_MS = 2 * RELOAD_INTERVAL_MS;
 
 async function loadActive(signal: AbortSignal): Promise<readonly Alert[]> {
-  const path = withQuery('/v1/alerts', { state: 'active', limit: 200 });
-  return (await callApi(alertsSchema, path, { signal })).items;
+  return (await callApi(alertsApi.list, { query: { state: 'active', limit: 200 }, signal })).items;
 }
 
 /** Active alerts from the API, completed from the stream while the API fails or hangs. */

@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
-import { demoRemovalSchema, type DemoRemoval } from '../../../contracts/api/demo.ts';
+import type { DemoRemoval } from '../../../contracts/api/demo.ts';
+import { demoApi } from '../../../contracts/api/endpoints/demo.ts';
 import { callApi } from '../../api/api.ts';
 import { showErrorToast } from '../../app/toast.tsx';
 import { Dialog } from '../../components/dialog.tsx';
@@ -13,7 +14,7 @@ export function RemoveDemoRow({ state }: { readonly state: 'installed' | 'removi
   const [isRequested, setRequested] = useState(false);
   const isRemoving = isRequested || state === 'removing';
   const remove = async (): Promise<void> => {
-    await callApi(demoRemovalSchema, '/v1/demo', { method: 'DELETE' });
+    await callApi(demoApi.remove);
     setRequested(true);
   };
   return (
@@ -24,7 +25,7 @@ export function RemoveDemoRow({ state }: { readonly state: 'installed' | 'removi
         {!isRemoving && (
           <button
             class="act link"
-            onClick={() => void callApi(demoRemovalSchema, '/v1/demo').then(setPreview, showErrorToast)}
+            onClick={() => void callApi(demoApi.previewRemoval).then(setPreview, showErrorToast)}
           >
             {t.remove}
           </button>

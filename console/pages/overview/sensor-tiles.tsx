@@ -1,7 +1,7 @@
 import { signal } from '@preact/signals';
 import { useEffect } from 'preact/hooks';
-import { sensorTilesSchema, type SensorTile, type SensorTilesQuery } from '../../../contracts/api/overview.ts';
-import { withQuery } from '../../api/api.ts';
+import { overviewApi } from '../../../contracts/api/endpoints/overview.ts';
+import type { SensorTile, SensorTilesQuery } from '../../../contracts/api/overview.ts';
 import { hasRole } from '../../api/permissions.ts';
 import { currentUser } from '../../api/session.ts';
 import { useApi } from '../../api/use-api.ts';
@@ -32,8 +32,10 @@ export function SensorTiles() {
   const t = overviewTexts.value.tiles;
   const paging = usePaging(PAGE_SIZE);
   const { text, limit, offset } = paging;
-  const path = withQuery('/v1/overview/sensors', { group_by: grouping.value, text, limit, offset });
-  const tiles = useApi(sensorTilesSchema, path, POLL_INTERVAL_MS);
+  const tiles = useApi(overviewApi.listSensors, {
+    query: { group_by: grouping.value, text, limit, offset },
+    intervalMs: POLL_INTERVAL_MS,
+  });
   const changes = alertChangeCount.value;
   useEffect(() => {
     const timer = changes > 0 ? setTimeout(tiles.refresh, ALERT_RELOAD_MS) : undefined;

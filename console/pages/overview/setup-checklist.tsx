@@ -1,6 +1,6 @@
 import { computed, signal } from '@preact/signals';
 import { useEffect, useState } from 'preact/hooks';
-import { channelSchema } from '../../../contracts/api/notifications.ts';
+import { channelsApi } from '../../../contracts/api/endpoints/channels.ts';
 import type { SetupProgress } from '../../../contracts/api/overview.ts';
 import { callApi } from '../../api/api.ts';
 import { describeError, showToast } from '../../app/toast.tsx';
@@ -94,7 +94,7 @@ function TestStep({ setup, onSent }: { readonly setup: SetupProgress; readonly o
   const send = async (): Promise<void> => {
     setSending(true);
     const outcomes = await Promise.all(
-      channels.map(({ id }) => callApi(channelSchema, `/v1/channels/${id}`).then(sendChannelTest).catch(describeError)),
+      channels.map(({ id }) => callApi(channelsApi.get, { params: { id } }).then(sendChannelTest).catch(describeError)),
     );
     setOutcome(outcomes.join(' '));
     // The checklist disappears after a success, and the outcome with it.

@@ -1,15 +1,11 @@
 import { useState } from 'preact/hooks';
-import {
-  accountSchema,
-  roleSchema,
-  type Account,
-  type Role,
-  signInLinkSchema,
-} from '../../../contracts/api/sessions.ts';
-import { zonesSchema } from '../../../contracts/api/zones-and-rules.ts';
+import { accountsApi } from '../../../contracts/api/endpoints/accounts.ts';
+import { zonesApi } from '../../../contracts/api/endpoints/zones.ts';
+import { roleSchema, type Account, type Role } from '../../../contracts/api/sessions.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
+import type { BodyOf } from '../../api/request.ts';
 import { currentUser } from '../../api/session.ts';
 import { useApi } from '../../api/use-api.ts';
 import type { AsyncResource } from '../../api/use-resource.ts';
@@ -115,9 +111,9 @@ function AccountRow({ account, loaded }: { readonly account: Account; readonly l
   const isOwn = handle === currentUser.value?.handle;
   const [isChoosing, setChoosing] = useState(false);
   const [isEditing, setEditing] = useState(false);
-  const send = async (body: object): Promise<void> => {
+  const send = async (body: BodyOf<typeof accountsApi.update>): Promise<void> => {
     try {
-      await callApi(accountSchema, `/v1/accounts/${encodeURIComponent(handle)}`, { method: 'PATCH', body });
+      await callApi(accountsApi.update, { params: { handle }, body });
     } catch (error) {
       showErrorToast(error);
     }
@@ -203,19 +199,18 @@ function AccountRow({ account, loaded }: { readonly account: Account; readonly l
 /** Lets an admin edit an account's name, email address and language, or reset its credentials. */
 function AccountDialog({ account, onClose }: { readonly account: Account; readonly onClose: () => void }) {
   const { people: t, signIn, frame } = texts.value;
-  const path = `/v1/accounts/${encodeURIComponent(account.handle)}`;
   const save = async (data: FormData): Promise<void> => {
     const email = getFormText(data, 'email').trim() || null;
-    const language = getFormText(data, 'language');
+    const language = languages.find(({ id }) => id === data.get('language'))?.id;
     const body = {
       name: getFormText(data, 'name'),
       ...(language !== (account.language ?? 'en') && { language }),
       // Sending an unchanged address would discard the pending one.
       ...(email !== account.email && { email }),
-      ...(data.has('reset-factor') && { second_factor: false }),
-      ...(data.has('unlink-sso') && { sso: false }),
+      ...(data.has('reset-factor') && { second_factor: false as const }),
+      ...(data.has('unlink-sso') && { sso: false as const }),
     };
-    await callApi(accountSchema, path, { method: 'PATCH', body });
+    await callApi(accountsApi.update, { params: { handle: account.handle }, body });
   };
   return (
     <Dialog title={t.editAccount(account.name)} submitLabel={t.save} onSubmit={save} onClose={onClose}>
@@ -237,17 +232,17 @@ function AccountDialog({ account, onClose }: { readonly account: Account; readon
       </Field>
       {account.has_second_factor && <Checkbox label={t.resetFactor} name="reset-factor" />}
       {account.has_sso && <Checkbox label={t.unlinkSso} name="unlink-sso" />}
-      {!account.disabled && <ResetLink accountPath={path} />}
+      {!account.disabled && <ResetLink handle={account.handle} />}
     </Dialog>
   );
 }
 
-function ResetLink({ accountPath }: { readonly accountPath: string }) {
+function ResetLink({ handle }: { readonly handle: string }) {
   const t = texts.value.people;
   const [code, setCode] = useState<string>();
   const { run, error } = useAction();
   const create = async (): Promise<void> => {
-    setCode((await callApi(signInLinkSchema, `${accountPath}/links?purpose=reset`, { method: 'POST' })).code);
+    setCode((await callApi(accountsApi.createLink, { params: { handle }, query: { purpose: 'reset' } })).code);
   };
   return code === undefined ? (
     <>
@@ -274,7 +269,7 @@ interface ZonesDialogProps {
 
 function AccountZonesDialog({ account, change, onClose }: ZonesDialogProps) {
   const t = texts.value.people;
-  const zones = useApi(zonesSchema, '/v1/zones?limit=1000');
+  const zones = useApi(zonesApi.list, { query: { limit: 1000 } });
   const [chosen, setChosen] = useState(account.zones?.map(({ id }) => id) ?? null);
   const toggle = (id: string): void => {
     const known = chosen ?? [];

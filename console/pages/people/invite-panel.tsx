@@ -1,13 +1,7 @@
 import { useState } from 'preact/hooks';
-import { z } from 'zod';
-import {
-  addInvitationResponseSchema,
-  invitationsSchema,
-  roleSchema,
-  type Invitation,
-  type Role,
-} from '../../../contracts/api/sessions.ts';
-import { zonesSchema } from '../../../contracts/api/zones-and-rules.ts';
+import { invitationsApi } from '../../../contracts/api/endpoints/invitations.ts';
+import { zonesApi } from '../../../contracts/api/endpoints/zones.ts';
+import { roleSchema, type Invitation, type Role } from '../../../contracts/api/sessions.ts';
 import { callApi } from '../../api/api.ts';
 import { useApi } from '../../api/use-api.ts';
 import { showErrorToast } from '../../app/toast.tsx';
@@ -23,15 +17,15 @@ const REFRESH_INTERVAL_MS = 15_000;
 
 export function InvitePanel() {
   const t = texts.value.people;
-  const sent = useApi(invitationsSchema, '/v1/invitations?limit=100', REFRESH_INTERVAL_MS);
-  const zones = useApi(zonesSchema, '/v1/zones?limit=1000');
+  const sent = useApi(invitationsApi.list, { query: { limit: 100 }, intervalMs: REFRESH_INTERVAL_MS });
+  const zones = useApi(zonesApi.list, { query: { limit: 1000 } });
   const [role, setRole] = useState<Role>('viewer');
   const [chosen, setChosen] = useState<readonly string[]>([]);
   const [created, setCreated] = useState<{ readonly link: string; readonly until: string } | undefined>(undefined);
   const invite = async (): Promise<void> => {
     // If no zones exist, the invitation grants access to all zones.
     const body = { role, zones: (await zones.getOrLoad()).items.length === 0 ? null : chosen };
-    const added = await callApi(addInvitationResponseSchema, '/v1/invitations', { method: 'POST', body });
+    const added = await callApi(invitationsApi.add, { body });
     setCreated({ link: `${location.origin}/#join=${added.code}`, until: added.invitation.expires_at });
     sent.reload();
   };
@@ -96,7 +90,7 @@ function SentInvitation({ invitation, reload }: { readonly invitation: Invitatio
   const t = texts.value.people;
   const { id, role, zones, created_at: createdAt } = invitation;
   const revoke = async (): Promise<void> => {
-    await callApi(z.unknown(), `/v1/invitations/${id}`, { method: 'DELETE' }).catch(showErrorToast);
+    await callApi(invitationsApi.revoke, { params: { id } }).catch(showErrorToast);
     reload();
   };
   return (

@@ -1,5 +1,6 @@
-import { accountsSchema, type Account } from '../../../contracts/api/sessions.ts';
-import { callApi, withQuery } from '../../api/api.ts';
+import { accountsApi } from '../../../contracts/api/endpoints/accounts.ts';
+import type { Account } from '../../../contracts/api/sessions.ts';
+import { callApi } from '../../api/api.ts';
 import { currentUser } from '../../api/session.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { AsyncContent } from '../../components/async-content.tsx';
@@ -44,7 +45,7 @@ export function PeoplePage() {
 async function loadAccounts(signal: AbortSignal): Promise<readonly Account[]> {
   const accounts: Account[] = [];
   for (let after: string | undefined; ;) {
-    const page = await callApi(accountsSchema, withQuery('/v1/accounts', { limit: PAGE_SIZE, after }), { signal });
+    const page = await callApi(accountsApi.list, { query: { limit: PAGE_SIZE, after }, signal });
     accounts.push(...page.items);
     if (page.next === null) return accounts;
     after = page.next;

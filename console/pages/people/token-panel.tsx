@@ -1,10 +1,10 @@
+import { tokensApi } from '../../../contracts/api/endpoints/tokens.ts';
 import { useApi } from '../../api/use-api.ts';
 import { Form, FormActions, TextField, SelectField, type SelectOption } from '../../components/form.tsx';
 import { Panel, Table } from '../../components/layout.tsx';
 import { getFormText } from '../../format/form-data.ts';
 import { useState } from 'preact/hooks';
-import { z } from 'zod';
-import { createdApiTokenSchema, apiTokensSchema, type ApiToken } from '../../../contracts/api/tokens.ts';
+import type { ApiToken } from '../../../contracts/api/tokens.ts';
 import { API_TOKEN_SCOPES } from '../../../contracts/operations/tokens.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
@@ -24,12 +24,12 @@ const LIFETIMES_DAYS = [30, 90, 365];
 
 export function ApiTokenPanel() {
   const t = texts.value.people;
-  const tokens = useApi(apiTokensSchema, '/v1/tokens?limit=1000', REFRESH_INTERVAL_MS);
+  const tokens = useApi(tokensApi.list, { query: { limit: 1000 }, intervalMs: REFRESH_INTERVAL_MS });
   const [isAdding, setAdding] = useState(false);
   const revoke = async ({ id, name }: ApiToken): Promise<void> => {
     tokens.mutate((data) => ({ ...data, items: data.items.filter((each) => each.id !== id) }));
     try {
-      await callApi(z.unknown(), `/v1/tokens/${id}`, { method: 'DELETE' });
+      await callApi(tokensApi.revoke, { params: { id } });
       showToast(t.revoked(name));
     } catch (error) {
       showErrorToast(error);
@@ -106,10 +106,10 @@ function NewToken({ close }: { readonly close: () => void }) {
     const days = Number(form.get('days'));
     const body = {
       name: getFormText(form, 'name'),
-      scopes: [getFormText(form, 'scope')],
+      scopes: API_TOKEN_SCOPES.filter((scope) => scope === form.get('scope')),
       expires_at: days === 0 ? null : new Date(now.value + days * DAY_MS).toISOString(),
     };
-    setSecret((await callApi(createdApiTokenSchema, '/v1/tokens', { method: 'POST', body })).secret);
+    setSecret((await callApi(tokensApi.add, { body })).secret);
   };
   if (secret !== undefined) {
     return (

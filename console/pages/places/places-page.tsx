@@ -1,7 +1,9 @@
 import { useState } from 'preact/hooks';
-import { placeSchema, placesSchema, type Place } from '../../../contracts/api/zones-and-rules.ts';
+import { placesApi } from '../../../contracts/api/endpoints/places.ts';
+import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { callApi } from '../../api/api.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
+import type { BodyOf } from '../../api/request.ts';
 import { useApi } from '../../api/use-api.ts';
 import { showToast } from '../../app/toast.tsx';
 import { TextField } from '../../components/form.tsx';
@@ -12,11 +14,9 @@ import { Dialog } from '../../components/dialog.tsx';
 import { EmptyState, AsyncList } from '../../components/async-content.tsx';
 import { userLocale, texts } from '../../i18n/texts.ts';
 
-const PATH = '/v1/named-places';
-
 export function PlacesPage() {
   const t = texts.value.places;
-  const places = useApi(placesSchema, PATH);
+  const places = useApi(placesApi.listNamed);
   const [editing, setEditing] = useState<Place | 'new'>();
   const mayChange = hasGlobalRole('operator');
   return (
@@ -80,15 +80,18 @@ interface PlaceDialogProps {
 
 export function PlaceDialog({ place, suggested, changed, onClose }: PlaceDialogProps) {
   const t = texts.value.places;
-  const path = place === undefined ? PATH : `${PATH}/${place.id}`;
   const save = async (form: FormData): Promise<void> => {
     const [lat, lon] = ['lat', 'lon'].map((field) => degreesOf(getFormText(form, field)));
-    const body = { name: getFormText(form, 'name'), lat, lon };
-    showToast(t.saved((await callApi(placeSchema, path, { method: place === undefined ? 'POST' : 'PUT', body })).name));
+    // Text that is not a number is sent as it is, so that the API explains the error.
+    const body = { name: getFormText(form, 'name'), lat, lon } as BodyOf<typeof placesApi.add>;
+    const saved = await (place === undefined
+      ? callApi(placesApi.add, { body })
+      : callApi(placesApi.update, { params: { id: place.id }, body }));
+    showToast(t.saved(saved.name));
     changed();
   };
   const remove = async (): Promise<void> => {
-    showToast(t.deleted((await callApi(placeSchema, path, { method: 'DELETE' })).name));
+    showToast(t.deleted((await callApi(placesApi.delete, { params: { id: place?.id ?? '' } })).name));
     changed();
   };
   const [lon, lat] = place?.position.coordinates ?? suggested ?? [];

@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import { profileApi } from '../../../contracts/api/endpoints/profile.ts';
 import { callApi } from '../../api/api.ts';
 import { loadCurrentUser, currentUser } from '../../api/session.ts';
 import { showToast } from '../../app/toast.tsx';
@@ -31,18 +31,12 @@ export function ReauthenticationField() {
 }
 
 /** Sends a change with the value of `ReauthenticationField`. */
-export async function callApiWithReauthentication<Schema extends z.ZodType>(
-  schema: Schema,
-  method: 'POST' | 'PUT' | 'DELETE',
-  path: string,
+export async function withReauthentication<T>(
   data: FormData,
-  fields: object = {},
-): Promise<z.output<Schema>> {
+  send: (current: string | undefined) => Promise<T>,
+): Promise<T> {
   try {
-    return await callApi(schema, path, {
-      method,
-      body: { ...fields, current: getFormText(data, 'current') || undefined },
-    });
+    return await send(getFormText(data, 'current') || undefined);
   } finally {
     // Reload after a rejection too: the sign-in may no longer be recent, and the form must then ask for the password.
     await loadCurrentUser().catch(() => undefined);
@@ -50,8 +44,7 @@ export async function callApiWithReauthentication<Schema extends z.ZodType>(
 }
 
 export async function savePassword(data: FormData): Promise<void> {
-  await callApiWithReauthentication(z.unknown(), 'PUT', '/v1/me/password', data, {
-    password: getFormText(data, 'password'),
-  });
+  const password = getFormText(data, 'password');
+  await withReauthentication(data, (current) => callApi(profileApi.setPassword, { body: { password, current } }));
   showToast(texts.value.people.passwordSet);
 }

@@ -1,11 +1,7 @@
 import { useState } from 'preact/hooks';
-import { z } from 'zod';
-import {
-  changedEmailSchema,
-  type CurrentUser,
-  sessionListSchema,
-  ssoRedirectSchema,
-} from '../../../contracts/api/sessions.ts';
+import { profileApi } from '../../../contracts/api/endpoints/profile.ts';
+import { sessionsApi } from '../../../contracts/api/endpoints/sessions.ts';
+import type { CurrentUser } from '../../../contracts/api/sessions.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { loadCurrentUser, currentUser, signOut } from '../../api/session.ts';
@@ -21,12 +17,10 @@ import { getFormText } from '../../format/form-data.ts';
 import { roundDuration } from '../../format/times.ts';
 import { texts } from '../../i18n/texts.ts';
 import { describeSsoError } from '../sign-in/auth-errors.ts';
-import { callApiWithReauthentication, ReauthenticationField } from './credential-fields.tsx';
+import { withReauthentication, ReauthenticationField } from './credential-fields.tsx';
 import { PasswordPanel } from './password-panel.tsx';
 import { TwoFactorPanel } from './two-factor-panel.tsx';
 import '../people/people.css';
-
-const PATH = '/v1/me/sso';
 
 function SsoPanel({ provider, isLinked }: { readonly provider: string; readonly isLinked: boolean }) {
   const { profile: t, people } = texts.value;
@@ -34,8 +28,11 @@ function SsoPanel({ provider, isLinked }: { readonly provider: string; readonly 
   const action = isLinked ? t.unlink(provider) : t.link(provider);
   const rejection = describeSsoError();
   const run = async (data: FormData): Promise<void> => {
-    if (isLinked) await callApiWithReauthentication(z.unknown(), 'DELETE', PATH, data);
-    else location.assign((await callApiWithReauthentication(ssoRedirectSchema, 'POST', PATH, data)).url);
+    if (isLinked) await withReauthentication(data, (current) => callApi(profileApi.unlinkSso, { body: { current } }));
+    else {
+      const { url } = await withReauthentication(data, (current) => callApi(profileApi.linkSso, { body: { current } }));
+      location.assign(url);
+    }
   };
   return (
     <Panel id="sso" title={t.sso}>
@@ -67,13 +64,13 @@ const REFRESH_INTERVAL_MS = 15_000;
 
 function SessionPanel() {
   const t = texts.value;
-  const sessions = useApi(sessionListSchema, '/v1/sessions', REFRESH_INTERVAL_MS);
+  const sessions = useApi(sessionsApi.list, { intervalMs: REFRESH_INTERVAL_MS });
   const end = async (id: string): Promise<void> => {
-    await callApi(z.unknown(), `/v1/sessions/${id}`, { method: 'DELETE' }).catch(showErrorToast);
+    await callApi(sessionsApi.end, { params: { id } }).catch(showErrorToast);
     sessions.reload();
   };
   const endAll = withErrorToast(async () => {
-    await callApi(z.unknown(), '/v1/sessions', { method: 'DELETE' });
+    await callApi(sessionsApi.signOutEverywhere);
     await signOut();
   });
   return (
@@ -142,7 +139,9 @@ export function ProfilePage() {
 }
 
 async function saveEmail(email: string | null, data = new FormData()): Promise<void> {
-  const saved = await callApiWithReauthentication(changedEmailSchema, 'PUT', '/v1/me/email', data, { email });
+  const saved = await withReauthentication(data, (current) =>
+    callApi(profileApi.setEmail, { body: { email, current } }),
+  );
   if (saved.confirmation_sent) showToast(texts.value.profile.confirmationSent);
 }
 

@@ -1,7 +1,8 @@
 import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import { z } from 'zod';
-import { totpSecretSchema, recoveryCodesSchema } from '../../../contracts/api/sessions.ts';
+import type { z } from 'zod';
+import { twoFactorApi } from '../../../contracts/api/endpoints/two-factor.ts';
+import type { totpSecretSchema } from '../../../contracts/api/sessions.ts';
 import { callApi } from '../../api/api.ts';
 import { currentUser } from '../../api/session.ts';
 import { withErrorToast } from '../../app/toast.tsx';
@@ -9,8 +10,6 @@ import { FormActions, TextField, Form } from '../../components/form.tsx';
 import { Panel, ListRow } from '../../components/layout.tsx';
 import { QrCode } from '../../components/qr-code.tsx';
 import { texts } from '../../i18n/texts.ts';
-
-const PATH = '/v1/me/second-factor';
 
 type Secret = z.output<typeof totpSecretSchema>;
 type PendingAction = { readonly what: 'enable'; readonly secret: Secret } | { readonly what: 'renew' | 'remove' };
@@ -21,14 +20,14 @@ export function TwoFactorPanel() {
   const [codes, setCodes] = useState<readonly string[]>([]);
   const isEnabled = currentUser.value?.has_second_factor === true;
   const begin = withErrorToast(async () => {
-    setPending({ what: 'enable', secret: await callApi(totpSecretSchema, PATH, { method: 'POST' }) });
+    setPending({ what: 'enable', secret: await callApi(twoFactorApi.begin) });
   });
   const send = withErrorToast(async (code: string) => {
     const body = { code };
-    if (pending?.what === 'remove') await callApi(z.unknown(), PATH, { method: 'DELETE', body });
+    if (pending?.what === 'remove') await callApi(twoFactorApi.disable, { body });
     else if (pending?.what === 'renew') {
-      setCodes((await callApi(recoveryCodesSchema, '/v1/me/recovery-codes', { method: 'POST', body })).recovery_codes);
-    } else setCodes((await callApi(recoveryCodesSchema, PATH, { method: 'PUT', body })).recovery_codes);
+      setCodes((await callApi(twoFactorApi.renewCodes, { body })).recovery_codes);
+    } else setCodes((await callApi(twoFactorApi.enable, { body })).recovery_codes);
     if (currentUser.value) currentUser.value = { ...currentUser.value, has_second_factor: pending?.what !== 'remove' };
     setPending(undefined);
   });

@@ -1,9 +1,6 @@
 import { useState } from 'preact/hooks';
-import {
-  acknowledgedByLinkSchema,
-  acknowledgeLinkPreviewSchema,
-  type AcknowledgedByLink,
-} from '../../../contracts/api/acknowledge-link.ts';
+import type { AcknowledgedByLink } from '../../../contracts/api/acknowledge-link.ts';
+import { emailLinksApi } from '../../../contracts/api/endpoints/email-links.ts';
 import { ApiError } from '../../api/api-error.ts';
 import { request } from '../../api/request.ts';
 import { useResource } from '../../api/use-resource.ts';
@@ -21,10 +18,10 @@ export function AcknowledgePage({ token }: { readonly token: string }) {
   const [result, setResult] = useState<AcknowledgedByLink>();
   const [failure, setFailure] = useState<string>();
   useDocumentTitle(t.title);
-  const preview = useResource(token, async (signal) => {
-    const options = { method: 'POST', body: { token }, signal } as const;
-    return (await request(acknowledgeLinkPreviewSchema, '/v1/acknowledgements/preview', options)).data;
-  });
+  const preview = useResource(
+    token,
+    async (signal) => (await request(emailLinksApi.preview, { body: { token }, signal })).data,
+  );
   const alert = preview.data.value;
   const titleOf = (headline: string): string => (alert?.device ? t.atDevice(headline, alert.device) : headline);
   const describeRefusal = (error: unknown): string | undefined => {
@@ -37,7 +34,7 @@ export function AcknowledgePage({ token }: { readonly token: string }) {
     const note = getFormText(form, 'note').trim();
     const body = { token, ...(note !== '' && { note }) };
     try {
-      setResult((await request(acknowledgedByLinkSchema, '/v1/acknowledgements', { method: 'POST', body })).data);
+      setResult((await request(emailLinksApi.acknowledge, { body })).data);
     } catch (error) {
       setFailure(describeRefusal(error) ?? describeError(error));
     }

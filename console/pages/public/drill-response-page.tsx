@@ -1,6 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { z } from 'zod';
-import { acknowledgedDrillSchema } from '../../../contracts/api/drills.ts';
+import type { acknowledgedDrillSchema } from '../../../contracts/api/drills.ts';
+import { drillsApi } from '../../../contracts/api/endpoints/drills.ts';
 import { ApiError } from '../../api/api-error.ts';
 import { request } from '../../api/request.ts';
 import { currentUrl } from '../../app/router.ts';
@@ -23,9 +24,7 @@ export function DrillResponsePage() {
   }, [t]);
   const respond = async (): Promise<void> => {
     try {
-      setAnswer(
-        (await request(acknowledgedDrillSchema, '/v1/drills/answers', { method: 'POST', body: { receipt } })).data,
-      );
+      setAnswer((await request(drillsApi.confirmReceipt, { body: { receipt } })).data);
     } catch (error) {
       const status = error instanceof ApiError ? error.status : undefined;
       setFailure(

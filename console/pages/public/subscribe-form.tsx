@@ -1,8 +1,8 @@
 import { useEffect, useState } from 'preact/hooks';
-import { z } from 'zod';
+import { publicPageApi } from '../../../contracts/api/endpoints/public-page.ts';
 import type { PublicAlert } from '../../../contracts/api/public.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
-import { request } from '../../api/request.ts';
+import { request, type BodyOf } from '../../api/request.ts';
 import { describeError } from '../../app/toast.tsx';
 import { Form, Field, TextField, SelectField } from '../../components/form.tsx';
 import { MinIntensitySelect } from '../../components/min-intensity.tsx';
@@ -29,14 +29,15 @@ export function SubscribeForm({ places, area, alerts, choose }: SubscribeProps) 
   // The last message referred to a different area.
   useEffect(() => setMessage(undefined), [name, radiusKm, minIntensity]);
   const send = async (): Promise<void> => {
-    const body = {
-      ...{ email, position: { type: 'Point', coordinates: [position.lon, position.lat] } },
+    const body: BodyOf<typeof publicPageApi.subscribe> = {
+      email,
+      position: { type: 'Point', coordinates: [position.lon, position.lat] },
       radius_km: radiusKm,
       min_intensity: minIntensity,
       ...{ language: language.value, time_zone: userLocale.value.timeZone },
     };
     try {
-      await request(z.unknown(), '/v1/public/subscriptions', { method: 'POST', body });
+      await request(publicPageApi.subscribe, { body });
       setMessage(t.sent);
     } catch (error) {
       setMessage(describeError(error));

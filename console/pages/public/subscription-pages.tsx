@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
-import { z } from 'zod';
-import { confirmedSubscriptionSchema } from '../../../contracts/api/public.ts';
+import { emailLinksApi } from '../../../contracts/api/endpoints/email-links.ts';
+import { publicPageApi } from '../../../contracts/api/endpoints/public-page.ts';
 import { MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { ApiError } from '../../api/api-error.ts';
 import { request } from '../../api/request.ts';
@@ -44,9 +44,8 @@ function Step({ title, text, button, act }: StepProps) {
 
 export function ConfirmSubscriptionPage({ token }: { readonly token: string }) {
   const t = texts.value.publicPage;
-  const path = '/v1/public/subscriptions/confirmation';
   const act = async (): Promise<string> => {
-    const { data } = await request(confirmedSubscriptionSchema, path, { method: 'POST', body: { token } });
+    const { data } = await request(publicPageApi.confirm, { body: { token } });
     const { place, radius_km: radiusKm, min_intensity: minimum } = data;
     if (minimum === undefined) return t.confirmed(place, radiusKm);
     const { levels, other } = texts.value.routes.minIntensity;
@@ -58,16 +57,15 @@ export function ConfirmSubscriptionPage({ token }: { readonly token: string }) {
 export function UnsubscribePage({ token }: { readonly token: string }) {
   const t = texts.value.publicPage;
   const [hasLeft, setLeft] = useState(false);
-  const path = `/leave/${encodeURIComponent(token)}`;
   // Tokens with `~` belong to a route's recipient, who has an account and can resubscribe.
   const isRouteRecipient = token.includes('~');
   const unsubscribe = async (): Promise<string> => {
-    await request(z.unknown(), path, { method: 'POST' });
+    await request(emailLinksApi.unsubscribe, { params: { token } });
     setLeft(isRouteRecipient);
     return isRouteRecipient ? t.unsubscribedRoute : t.unsubscribed;
   };
   const resubscribe = async (): Promise<string> => {
-    await request(z.unknown(), path, { method: 'DELETE' });
+    await request(emailLinksApi.resubscribe, { params: { token } });
     return t.resubscribed;
   };
   return hasLeft ? (

@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
-import { publicStatusPageSchema, type PublicStatusPage } from '../../../contracts/api/public.ts';
+import { publicPageApi } from '../../../contracts/api/endpoints/public-page.ts';
+import type { PublicStatusPage } from '../../../contracts/api/public.ts';
 import { now, serverNowMs } from '../../api/clock.ts';
 import { request } from '../../api/request.ts';
 import { useResource } from '../../api/use-resource.ts';
@@ -9,7 +10,7 @@ const POLL_MS = 2000;
 
 async function load(signal: AbortSignal): Promise<{ readonly page: PublicStatusPage; readonly requestedAtMs: number }> {
   const requestedAtMs = serverNowMs();
-  return { page: (await request(publicStatusPageSchema, '/v1/public', { signal })).data, requestedAtMs };
+  return { page: (await request(publicPageApi.get, { signal })).data, requestedAtMs };
 }
 
 export function usePublicStatus(): { readonly page: PublicStatusPage | undefined; readonly status: PublicStatus } {

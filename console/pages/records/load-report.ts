@@ -1,7 +1,9 @@
-import { deviceListResponseSchema } from '../../../contracts/api/devices.ts';
-import { MAX_REPORT_DEVICES, reportSchema, type Report } from '../../../contracts/api/records.ts';
+import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
+import { recordsApi } from '../../../contracts/api/endpoints/records.ts';
+import { MAX_REPORT_DEVICES, type Report } from '../../../contracts/api/records.ts';
 import { ApiError } from '../../api/api-error.ts';
-import { callApi, withQuery } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
+import type { QueryOf } from '../../api/url.ts';
 import type { RecordSelection } from './selection.ts';
 
 /**
@@ -11,8 +13,9 @@ import type { RecordSelection } from './selection.ts';
 export async function listAllDeviceIds(signal: AbortSignal): Promise<readonly string[]> {
   const ids = new Set<string>();
   for (const retired of [false, true]) {
-    const path = withQuery('/v1/devices', { retired, limit: MAX_REPORT_DEVICES + 1 });
-    for (const { id } of (await callApi(deviceListResponseSchema, path, { signal })).items) ids.add(id);
+    for (const { id } of (await callApi(devicesApi.list, { query: { retired, limit: MAX_REPORT_DEVICES + 1 }, signal }))
+      .items)
+      ids.add(id);
   }
   return [...ids];
 }
@@ -33,8 +36,7 @@ export async function loadReport(
   const parts: Report[] = [];
   for (const device of devices) {
     onProgress(parts.length);
-    const path = withQuery('/v1/readings/report', { device, metric: metrics, from, to, time_zone: timeZone });
-    parts.push(await callWhenAdmitted(path, signal));
+    parts.push(await callWhenAdmitted({ device, metric: metrics, from, to, time_zone: timeZone }, signal));
   }
   const [first] = parts;
   if (first === undefined) throw new Error('a report needs a device');
@@ -57,10 +59,10 @@ const MAX_ATTEMPTS = 3;
 /** A year of one device is read in many short statements, with pauses on the embedded database. */
 const REPORT_TIMEOUT_MS = 180_000;
 
-async function callWhenAdmitted(path: string, signal: AbortSignal): Promise<Report> {
+async function callWhenAdmitted(query: QueryOf<typeof recordsApi.getReport>, signal: AbortSignal): Promise<Report> {
   for (let attempt = 1; ; attempt += 1) {
     try {
-      return await callApi(reportSchema, path, { signal, timeoutMs: REPORT_TIMEOUT_MS });
+      return await callApi(recordsApi.getReport, { query, signal, timeoutMs: REPORT_TIMEOUT_MS });
     } catch (error) {
       const retryAfterS = error instanceof ApiError ? error.problem?.retry_after_s : undefined;
       if (retryAfterS === undefined || attempt === MAX_ATTEMPTS) throw error;

@@ -1,10 +1,6 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import {
-  downloadLinkSchema,
-  MAX_REPORT_DAYS,
-  MAX_REPORT_DEVICES,
-  type Report,
-} from '../../../contracts/api/records.ts';
+import { recordsApi } from '../../../contracts/api/endpoints/records.ts';
+import { MAX_REPORT_DAYS, MAX_REPORT_DEVICES, type Report } from '../../../contracts/api/records.ts';
 import { callApi } from '../../api/api.ts';
 import { currentUrl, updateQueryParams } from '../../app/router.ts';
 import { describeError } from '../../app/toast.tsx';
@@ -49,11 +45,12 @@ export function RecordsPage() {
     checkPeriod(selection);
     const { devices, metrics, from, to, timeZone } = selection;
     const body = {
-      ...{ from, to, time_zone: timeZone, separator },
+      ...{ from, to, time_zone: timeZone },
+      separator: separator === 'semicolon' ? 'semicolon' : 'comma',
       ...(devices.length > 0 && { device: devices }),
       ...(metrics.length > 0 && { metric: metrics }),
-    };
-    const link = await callApi(downloadLinkSchema, '/v1/readings/export', { method: 'POST', body });
+    } as const;
+    const link = await callApi(recordsApi.createLink, { body });
     downloadUrl(link.url);
     const expired = link.retained_from && t.readingsExpired(createReportClock(timeZone).time(link.retained_from));
     setStatus(`${t.downloadStarted} ${expired ?? ''}`);

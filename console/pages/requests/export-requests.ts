@@ -1,6 +1,8 @@
-import { fetchApiText, withQuery } from '../../api/api.ts';
+import { securityApi } from '../../../contracts/api/endpoints/security.ts';
+import { fetchApiText } from '../../api/api.ts';
+import type { QueryOf } from '../../api/url.ts';
 import { downloadFile } from '../../components/files.ts';
 
-export async function downloadRequestLogCsv(query: Readonly<Record<string, string | undefined>>): Promise<void> {
-  downloadFile('requests.csv', 'text/csv', await fetchApiText(withQuery('/v1/requests/export', query)));
+export async function downloadRequestLogCsv(query: QueryOf<typeof securityApi.exportRequests>): Promise<void> {
+  downloadFile('requests.csv', 'text/csv', await fetchApiText(securityApi.exportRequests, { query }));
 }

@@ -1,5 +1,5 @@
-import { loggedRequestsSchema, type LoggedRequest } from '../../../contracts/api/security.ts';
-import { withQuery } from '../../api/api.ts';
+import { securityApi } from '../../../contracts/api/endpoints/security.ts';
+import type { LoggedRequest } from '../../../contracts/api/security.ts';
 import { useApi } from '../../api/use-api.ts';
 import { currentUrl, updateQueryParams } from '../../app/router.ts';
 import { showErrorToast } from '../../app/toast.tsx';
@@ -25,8 +25,9 @@ export function RequestLogPage() {
     ...Object.fromEntries(FILTERS.map((name) => [name, query.get(name) ?? undefined])),
     only: only === 'all' ? undefined : only,
   };
-  const path = withQuery('/v1/requests', { ...choice, after: query.get('after') ?? undefined, limit: PAGE_SIZE });
-  const loaded = useApi(loggedRequestsSchema, path);
+  const loaded = useApi(securityApi.listRequests, {
+    query: { ...choice, after: query.get('after') ?? undefined, limit: PAGE_SIZE },
+  });
   const found = loaded.data.value;
   return (
     <PageLayout

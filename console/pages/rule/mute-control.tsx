@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import { z } from 'zod';
-import { mutedRuleSchema, type RuleResource } from '../../../contracts/api/zones-and-rules.ts';
+import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
+import type { RuleResource } from '../../../contracts/api/zones-and-rules.ts';
 import { mutesAt, muteWindowSchema } from '../../../core/detection/rules/active-hours.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
@@ -51,17 +52,16 @@ interface Props {
 
 export function MuteButtons({ rule, onChanged }: Props) {
   const t = ruleFormTexts.value.mute;
-  const path = `/v1/rules/${encodeURIComponent(rule.id)}/mutes`;
   const current = currentMuteOf(rule, now.value);
   const mute = async (form: FormData): Promise<void> => {
     const length = getFormText(form, 'length');
     const forS = length === CUSTOM ? (Date.parse(getFormText(form, 'until')) - now.peek()) / 1000 : Number(length);
     if (!(forS > 0)) throw new Error(t.past);
-    await callApi(mutedRuleSchema, path, { method: 'POST', body: { for_s: forS } });
+    await callApi(rulesApi.mute, { params: { id: rule.id }, body: { for_s: forS } });
     await onChanged();
   };
   const unmute = withErrorToast(async () => {
-    await callApi(mutedRuleSchema, path, { method: 'DELETE' });
+    await callApi(rulesApi.unmute, { params: { id: rule.id } });
     await onChanged();
   });
   return (

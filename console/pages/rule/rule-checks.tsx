@@ -1,5 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
-import { ruleSetCheckSchema, type RuleSetCheck } from '../../../contracts/api/rule-sets.ts';
+import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
+import type { RuleSetCheck } from '../../../contracts/api/rule-sets.ts';
 import { callApi } from '../../api/api.ts';
 import { Icon } from '../../components/icon.tsx';
 import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
@@ -17,15 +18,15 @@ const DEBOUNCE_MS = 250;
  */
 export function useRuleChecks(rules: readonly RuleDraft[]): readonly RuleCheck[] | undefined {
   const [checked, setChecked] = useState<{ readonly key: string; readonly items: readonly RuleCheck[] }>();
-  const path = `/v1/rule-sets/checks?language=${language.value}`;
-  const key = JSON.stringify([path, rules]);
+  const query = { language: language.value };
+  const key = JSON.stringify([query, rules]);
   useEffect(() => {
     if (rules.length === 0) return undefined;
     const abort = new AbortController();
     const check = async (): Promise<void> => {
       const failed = { items: rules.map(() => ({ errors: [], warnings: [ruleFormTexts.value.checkFailed] })) };
-      const options = { method: 'POST', body: { rules }, signal: abort.signal } as const;
-      const { items } = await callApi(ruleSetCheckSchema, path, options).catch(() => failed);
+      const options = { query, body: { rules }, signal: abort.signal };
+      const { items } = await callApi(rulesApi.checkSet, options).catch(() => failed);
       if (!abort.signal.aborted) setChecked({ key, items });
     };
     const timer = setTimeout(() => void check(), DEBOUNCE_MS);

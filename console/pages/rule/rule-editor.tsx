@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
+import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
 import type { BacktestPeriod } from '../../../contracts/api/jobs.ts';
-import { deletedRuleSchema, ruleResourceSchema, rulesSchema } from '../../../contracts/api/zones-and-rules.ts';
 import { callApi } from '../../api/api.ts';
 import { currentUser } from '../../api/session.ts';
 import { useApi } from '../../api/use-api.ts';
@@ -49,7 +49,7 @@ export function RuleEditor({ current: loaded }: { readonly current: RuleResponse
   const { current, definition, isChanged, isSaving, conflict } = draft;
   const [period, setPeriod] = useState<BacktestPeriod>('day');
   const mayChange = currentUser.value?.role !== 'viewer';
-  const allRules = useApi(rulesSchema, current.kind === 'quorum' ? '/v1/rules?limit=1000' : undefined);
+  const allRules = useApi(rulesApi.list, { query: { limit: 1000 }, enabled: current.kind === 'quorum' });
   const isDisabledTrigger = ({ id, enabled }: { readonly id: string; readonly enabled: boolean }): boolean =>
     !current.enabled && !enabled && namesOf(definition['triggers']).includes(id);
   // A disabled quorum is checked as it would be once it is enabled together with its trigger rules.
@@ -60,10 +60,7 @@ export function RuleEditor({ current: loaded }: { readonly current: RuleResponse
   const enable = withErrorToast(async () => {
     const rules = current.kind === 'quorum' ? (await allRules.getOrLoad()).items : [];
     for (const { id } of rules.filter(isDisabledTrigger)) {
-      await callApi(ruleResourceSchema, `/v1/rules/${encodeURIComponent(id)}`, {
-        method: 'PATCH',
-        body: { enabled: true },
-      });
+      await callApi(rulesApi.setEnabled, { params: { id }, body: { enabled: true } });
     }
     await draft.save(true);
     allRules.reload();
@@ -72,7 +69,7 @@ export function RuleEditor({ current: loaded }: { readonly current: RuleResponse
   const isValid = check !== undefined && errors.length === 0;
   const backtest = useBacktest(isValid && mayChange ? definition : undefined, period);
   const remove = async (): Promise<void> => {
-    await callApi(deletedRuleSchema, `/v1/rules/${encodeURIComponent(current.id)}`, { method: 'DELETE' });
+    await callApi(rulesApi.delete, { params: { id: current.id } });
     navigate('/rules');
     showToast(t.deleted(current.headline));
   };

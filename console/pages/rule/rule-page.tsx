@@ -1,4 +1,4 @@
-import { ruleResourceSchema } from '../../../contracts/api/zones-and-rules.ts';
+import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
 import { callApiWithEtag } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { LoadingPage } from '../../components/async-content.tsx';
@@ -7,8 +7,7 @@ import { RuleEditor } from './rule-editor.tsx';
 import './rule.css';
 
 export function RulePage({ id }: { readonly id: string }) {
-  const path = `/v1/rules/${encodeURIComponent(id)}`;
-  const loaded = useResource(id, (signal) => callApiWithEtag(ruleResourceSchema, path, { signal }));
+  const loaded = useResource(id, (signal) => callApiWithEtag(rulesApi.get, { params: { id }, signal }));
   const current = loaded.data.value;
   const title = current?.data.headline ?? id;
   useDocumentTitle(title);

@@ -1,5 +1,6 @@
 import type { DeviceScopeSummary } from '../../../contracts/api/device-scope.ts';
-import { rulesSchema, zonesSchema } from '../../../contracts/api/zones-and-rules.ts';
+import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
+import { zonesApi } from '../../../contracts/api/endpoints/zones.ts';
 import { useApi } from '../../api/use-api.ts';
 import { CaseWarnings } from '../../components/case-warnings.tsx';
 import { DevicePicker, TagPicker, type DeviceScope } from '../../components/fleet-pickers.tsx';
@@ -35,7 +36,7 @@ export function ScopeFields({
 }) {
   const t = ruleFormTexts.value;
   const { fields } = texts.value.rule;
-  const zones = useApi(zonesSchema, '/v1/zones?limit=2000').data.value?.items ?? [];
+  const zones = useApi(zonesApi.list, { query: { limit: 2000 } }).data.value?.items ?? [];
   const chosenZones = bindList(form, 'scope/zones');
   const watched = form.draft['kind'] === 'geofence' ? summary?.devices : summary?.sending;
   return (
@@ -64,7 +65,7 @@ export function ScopeFields({
 }
 
 export function TriggerPicker({ form }: { readonly form: RuleFormState }) {
-  const rules = useApi(rulesSchema, '/v1/rules?limit=1000').data.value?.items;
+  const rules = useApi(rulesApi.list, { query: { limit: 1000 } }).data.value?.items;
   const options = rules
     ?.filter(({ definition }) => definition['emits'] === 'trigger')
     .map(({ id, headline }) => ({ value: id, label: id, detail: headline }));

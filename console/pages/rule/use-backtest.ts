@@ -1,11 +1,7 @@
 import { useEffect, useState } from 'preact/hooks';
-import {
-  jobDetailsSchema,
-  jobSchema,
-  type BacktestPeriod,
-  type BacktestResult,
-  type JobDetails,
-} from '../../../contracts/api/jobs.ts';
+import { jobsApi } from '../../../contracts/api/endpoints/jobs.ts';
+import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
+import type { BacktestPeriod, BacktestResult, JobDetails } from '../../../contracts/api/jobs.ts';
 import { callApi } from '../../api/api.ts';
 import type { RuleDraft } from './definition.ts';
 
@@ -62,13 +58,13 @@ async function runBacktestJob(
   signal: AbortSignal,
   update: (progress: number) => void,
 ): Promise<JobDetails | undefined> {
-  const { id } = await callApi(jobSchema, '/v1/rules/backtests', { method: 'POST', body: { rule, period } });
+  const { id } = await callApi(rulesApi.backtest, { body: { rule, period } });
   while (!signal.aborted) {
-    const job = await callApi(jobDetailsSchema, `/v1/jobs/${id}`);
+    const job = await callApi(jobsApi.get, { params: { id } });
     if (ENDED.has(job.state)) return job;
     update(job.progress);
     await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
   }
-  await callApi(jobSchema, `/v1/jobs/${id}/cancellation`, { method: 'POST' }).catch(() => undefined);
+  await callApi(jobsApi.cancel, { params: { id } }).catch(() => undefined);
   return undefined;
 }

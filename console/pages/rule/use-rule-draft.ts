@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
-import { ruleResourceSchema, savedRuleSchema, type RuleResource } from '../../../contracts/api/zones-and-rules.ts';
+import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
+import type { RuleResource } from '../../../contracts/api/zones-and-rules.ts';
 import { callApiWithEtag } from '../../api/api.ts';
 import { ApiError } from '../../api/api-error.ts';
 import type { ApiResponse } from '../../api/request.ts';
@@ -37,10 +38,9 @@ export function useRuleDraft(loaded: RuleResponse): RuleDraftState {
   const [definition, setDefinition] = useState<RuleDraft>(loaded.data.definition);
   const [conflict, setConflict] = useState<EditConflict | undefined>(undefined);
   const [isSaving, setSaving] = useState(false);
-  const path = `/v1/rules/${encodeURIComponent(loaded.data.id)}`;
 
   const loadLatestVersion = async (): Promise<RuleResponse> => {
-    const latest = await callApiWithEtag(ruleResourceSchema, path);
+    const latest = await callApiWithEtag(rulesApi.get, { params: { id: loaded.data.id } });
     setDefinition((mine) => mergeRuleDrafts(current.data.definition, mine, latest.data.definition));
     setCurrent(latest);
     return latest;
@@ -62,8 +62,8 @@ export function useRuleDraft(loaded: RuleResponse): RuleDraftState {
     setSaving(true);
     try {
       const headers = current.etag === null ? {} : { 'if-match': current.etag };
-      const saved = await callApiWithEtag(savedRuleSchema, path, {
-        method: 'PUT',
+      const saved = await callApiWithEtag(rulesApi.update, {
+        params: { id: loaded.data.id },
         body: { ...definition, enabled },
         headers,
       });

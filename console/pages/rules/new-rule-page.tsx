@@ -1,6 +1,6 @@
 import { useState } from 'preact/hooks';
+import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
 import type { BacktestPeriod } from '../../../contracts/api/jobs.ts';
-import { addedRuleSetSchema } from '../../../contracts/api/rule-sets.ts';
 import type { RuleResource, RuleTemplate } from '../../../contracts/api/zones-and-rules.ts';
 import { callApi } from '../../api/api.ts';
 import { navigate } from '../../app/router.ts';
@@ -58,7 +58,7 @@ export function NewRulePage(props: Props) {
 
   const save = withErrorToast(async (enabled: boolean) => {
     const rules = included.map((rule) => ({ ...rule, enabled }));
-    const { applied } = await callApi(addedRuleSetSchema, '/v1/rule-sets', { method: 'POST', body: { rules } });
+    const { applied } = await callApi(rulesApi.addSet, { body: { rules } });
     const shown = quorum?.['id'] ?? (applied.length === 1 ? applied[0] : undefined);
     navigate(typeof shown === 'string' ? `/rules/${shown}` : '/rules');
     showToast(enabled ? t.enabledRules(applied.length) : t.savedDisabled);

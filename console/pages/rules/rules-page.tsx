@@ -1,10 +1,6 @@
 import type { ComponentChildren } from 'preact';
-import {
-  rulesSchema,
-  type RuleResource,
-  ruleTemplatesSchema,
-  type RuleTemplate,
-} from '../../../contracts/api/zones-and-rules.ts';
+import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
+import type { RuleResource, RuleTemplate } from '../../../contracts/api/zones-and-rules.ts';
 import { now } from '../../api/clock.ts';
 import { currentUser } from '../../api/session.ts';
 import { useApi } from '../../api/use-api.ts';
@@ -69,7 +65,7 @@ const REFRESH_INTERVAL_MS = 30_000;
 export function RulesPage() {
   const { hash } = currentUrl.value;
   const mayChange = currentUser.value?.role !== 'viewer';
-  const loaded = useApi(ruleTemplatesSchema, mayChange ? '/v1/rule-templates' : undefined);
+  const loaded = useApi(rulesApi.listTemplates, { enabled: mayChange });
   const offered = (items: readonly RuleTemplate[]) =>
     restrictTemplatesToZones(
       items.filter(({ superseded_by: successor }) => successor === undefined),
@@ -84,7 +80,7 @@ export function RulesPage() {
 }
 
 function TemplateForm({ template }: { readonly template: RuleTemplate }) {
-  const rules = useApi(rulesSchema, '/v1/rules?limit=1000');
+  const rules = useApi(rulesApi.list, { query: { limit: 1000 } });
   const existing = rules.data.value?.items;
   if (existing === undefined) return <LoadingPage error={rules.error.value} reload={rules.reload} />;
   return <NewRulePage template={template} existingRules={existing} />;
@@ -92,7 +88,7 @@ function TemplateForm({ template }: { readonly template: RuleTemplate }) {
 
 function RuleList({ mayChange, picker }: { readonly mayChange: boolean; readonly picker: ComponentChildren }) {
   const t = texts.value.rules;
-  const rules = useApi(rulesSchema, '/v1/rules?limit=1000', REFRESH_INTERVAL_MS);
+  const rules = useApi(rulesApi.list, { query: { limit: 1000 }, intervalMs: REFRESH_INTERVAL_MS });
   const found = rules.data.value?.items;
   const isAdding = mayChange && (currentUrl.value.hash === '#add' || found?.length === 0);
   return (

@@ -1,4 +1,5 @@
-import { type SecurityAnomaly, revokedSessionsSchema } from '../../../contracts/api/security.ts';
+import { securityApi } from '../../../contracts/api/endpoints/security.ts';
+import type { SecurityAnomaly } from '../../../contracts/api/security.ts';
 import { callApi } from '../../api/api.ts';
 import { showToast, showErrorToast } from '../../app/toast.tsx';
 import { DateTime } from '../../components/badges.tsx';
@@ -46,8 +47,7 @@ function AnomalyRow({ anomaly }: { readonly anomaly: SecurityAnomaly }) {
 
 export async function revokeAccountSessions(handle: string): Promise<void> {
   try {
-    const path = `/v1/accounts/${encodeURIComponent(handle)}/sessions`;
-    const { ended } = await callApi(revokedSessionsSchema, path, { method: 'DELETE' });
+    const { ended } = await callApi(securityApi.endSessions, { params: { handle } });
     showToast(texts.value.security.signedOut(handle, ended));
   } catch (error) {
     showErrorToast(error);

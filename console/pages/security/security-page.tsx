@@ -1,13 +1,8 @@
 import { useState } from 'preact/hooks';
-import { auditPageSchema, type AuditEntry } from '../../../contracts/api/audit.ts';
-import {
-  securitySummarySchema,
-  type SecurityAnomaly,
-  type SecuritySummary,
-  clientBlockSchema,
-  type AuditIntegrity,
-} from '../../../contracts/api/security.ts';
-import { callApi, withQuery } from '../../api/api.ts';
+import type { AuditEntry } from '../../../contracts/api/audit.ts';
+import { auditApi, securityApi } from '../../../contracts/api/endpoints/security.ts';
+import type { SecurityAnomaly, SecuritySummary, AuditIntegrity } from '../../../contracts/api/security.ts';
+import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { useApi } from '../../api/use-api.ts';
 import { showErrorToast, showToast } from '../../app/toast.tsx';
@@ -40,8 +35,7 @@ const MAX_FIELDS = 4;
 
 function RecentChangesPanel({ proof }: { readonly proof: AuditIntegrity | null }) {
   const t = texts.value.security;
-  const path = withQuery('/v1/audit', { limit: FETCH_LIMIT });
-  const entries = useApi(auditPageSchema, path).data.value;
+  const entries = useApi(auditApi.list, { query: { limit: FETCH_LIMIT } }).data.value;
   return (
     <Panel id="changes" title={t.changes} aside={<a href="/security/audit">{t.allChanges}</a>}>
       <ol>
@@ -118,7 +112,7 @@ function BlockClientDialog({ reload, onClose }: BlockDialogProps) {
     const [whom = '', reason = ''] = ['whom', 'reason'].map((name) => getFormText(form, name).trim());
     const forS = Number(getFormText(form, 'for_s'));
     const body = { whom, reason: reason === '' ? null : reason, for_s: forS === 0 ? null : forS };
-    await callApi(clientBlockSchema, '/v1/blocks', { method: 'POST', body });
+    await callApi(securityApi.block, { body });
     showToast(t.blocked(whom));
     reload();
   };
@@ -140,7 +134,7 @@ const REFRESH_INTERVAL_MS = 15_000;
 export function SecurityPage() {
   const t = texts.value.security;
   const [isBlocking, setBlocking] = useState(false);
-  const loaded = useApi(securitySummarySchema, '/v1/security', REFRESH_INTERVAL_MS);
+  const loaded = useApi(securityApi.getSummary, { intervalMs: REFRESH_INTERVAL_MS });
   const security = loaded.data.value;
   return (
     <PageLayout

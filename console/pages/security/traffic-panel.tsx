@@ -1,4 +1,4 @@
-import { z } from 'zod';
+import { securityApi } from '../../../contracts/api/endpoints/security.ts';
 import type { SecuritySummary, ClientTraffic, ClientBlock } from '../../../contracts/api/security.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
@@ -156,7 +156,7 @@ export function BlockedUntil({ block: { expires_at: expiresAt } }: { readonly bl
 
 export async function removeClientBlock({ id, address, country }: ClientBlock): Promise<void> {
   try {
-    await callApi(z.unknown(), `/v1/blocks/${id}`, { method: 'DELETE' });
+    await callApi(securityApi.unblock, { params: { id } });
     showToast(texts.value.security.unblocked(address ?? country ?? ''));
   } catch (error) {
     showErrorToast(error);

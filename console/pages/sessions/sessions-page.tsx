@@ -1,4 +1,4 @@
-import { activeSessionsSchema } from '../../../contracts/api/security.ts';
+import { securityApi } from '../../../contracts/api/endpoints/security.ts';
 import { now } from '../../api/clock.ts';
 import { useApi } from '../../api/use-api.ts';
 import { PageLayout, Table } from '../../components/layout.tsx';
@@ -13,7 +13,7 @@ const REFRESH_INTERVAL_MS = 15_000;
 export function SessionsPage() {
   const t = texts.value.security;
   const localeSettings = userLocale.value;
-  const loaded = useApi(activeSessionsSchema, '/v1/security/sessions', REFRESH_INTERVAL_MS);
+  const loaded = useApi(securityApi.listSessions, { intervalMs: REFRESH_INTERVAL_MS });
   const found = loaded.data.value?.items;
   return (
     <PageLayout title={t.sessions}>

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { z } from 'zod';
+import { sessionsApi } from '../../../contracts/api/endpoints/sessions.ts';
 import { ApiError } from '../../api/api-error.ts';
 import { request } from '../../api/request.ts';
 import { currentUser, signIn } from '../../api/session.ts';
@@ -25,7 +25,7 @@ function ForgotPasswordForm({ canSend }: { readonly canSend: boolean }) {
   const [sentTo, setSentTo] = useState<string>();
   const submit = async (data: FormData): Promise<void> => {
     const email = getFormText(data, 'email');
-    await request(z.unknown(), '/v1/recoveries', { method: 'POST', body: { email } });
+    await request(sessionsApi.requestReset, { body: { email } });
     setSentTo(email);
   };
   return (

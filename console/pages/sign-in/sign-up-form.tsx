@@ -1,5 +1,6 @@
 import { useEffect, useState } from 'preact/hooks';
-import { invitationPreviewSchema, ssoRedirectSchema, type InvitationPreview } from '../../../contracts/api/sessions.ts';
+import { sessionsApi } from '../../../contracts/api/endpoints/sessions.ts';
+import type { InvitationPreview } from '../../../contracts/api/sessions.ts';
 import { request } from '../../api/request.ts';
 import { signUp } from '../../api/session.ts';
 import { showToast } from '../../app/toast.tsx';
@@ -39,7 +40,7 @@ export function SignUpForm({ code, provider, canSend }: SignUpFormProps) {
     if (![...required].every((input) => input.reportValidity())) return;
     try {
       const body = registrationOf(new FormData(form));
-      location.assign((await request(ssoRedirectSchema, '/v1/accounts/join/sso', { method: 'POST', body })).data.url);
+      location.assign((await request(sessionsApi.signUpWithSso, { body })).data.url);
     } catch (error) {
       setSsoProblem(describeAuthError(error, messages));
     }
@@ -76,7 +77,7 @@ function InvitationGrant({ code }: { readonly code: string }) {
   const { signIn: t, people } = texts.value;
   const [preview, setPreview] = useState<InvitationPreview>();
   useEffect(() => {
-    request(invitationPreviewSchema, '/v1/accounts/join/preview', { method: 'POST', body: { code } }).then(
+    request(sessionsApi.previewInvitation, { body: { code } }).then(
       ({ data }) => setPreview(data),
       // Submitting the form reports an invalid invitation.
       () => setPreview(undefined),

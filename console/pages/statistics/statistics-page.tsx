@@ -1,6 +1,7 @@
-import { statisticsResponseSchema, type StatisticsResponse } from '../../../contracts/api/statistics.ts';
+import { statisticsApi } from '../../../contracts/api/endpoints/statistics.ts';
+import type { StatisticsResponse } from '../../../contracts/api/statistics.ts';
 import { severitySchema } from '../../../core/alerts/alert.ts';
-import { callApi, withQuery } from '../../api/api.ts';
+import { callApi } from '../../api/api.ts';
 import { serverNowMs } from '../../api/clock.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { currentUrl, updateQueryParams } from '../../app/router.ts';
@@ -101,7 +102,7 @@ export function StatisticsPage() {
       const to = serverNowMs();
       const from = new Date(startOfRange(length, to, timeZone)).toISOString();
       const query = { from, to: new Date(to).toISOString(), time_zone: timeZone };
-      return callApi(statisticsResponseSchema, withQuery('/v1/statistics', query), { signal });
+      return callApi(statisticsApi.get, { query, signal });
     },
     REFRESH_INTERVAL_MS,
   );

@@ -1,13 +1,10 @@
 import type { FeatureCollection } from 'geojson';
 import type { Map as MapLibre } from 'maplibre-gl';
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
-import { mapDevicesSchema, type MapDevice } from '../../../contracts/api/devices.ts';
-import {
-  deletedZoneSchema,
-  savedZoneSchema,
-  zoneWithAreaSchema,
-  type ZoneWithArea,
-} from '../../../contracts/api/zones-and-rules.ts';
+import type { MapDevice } from '../../../contracts/api/devices.ts';
+import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
+import { zonesApi } from '../../../contracts/api/endpoints/zones.ts';
+import type { ZoneWithArea } from '../../../contracts/api/zones-and-rules.ts';
 import { callApi, callApiWithEtag } from '../../api/api.ts';
 import type { ApiResponse } from '../../api/request.ts';
 import { useResource } from '../../api/use-resource.ts';
@@ -57,10 +54,11 @@ const SHADE = 0.15;
 
 export function ZonePage({ id }: { readonly id: string }) {
   const isNew = id === 'new';
-  const path = `/v1/zones/${encodeURIComponent(id)}`;
-  const zone = useResource(isNew ? undefined : id, (signal) => callApiWithEtag(zoneWithAreaSchema, path, { signal }));
+  const zone = useResource(isNew ? undefined : id, (signal) =>
+    callApiWithEtag(zonesApi.get, { params: { id }, signal }),
+  );
   const devices = useResource('map', async (signal) => {
-    return (await callApi(mapDevicesSchema, '/v1/devices/map?limit=2000', { signal })).items;
+    return (await callApi(devicesApi.listOnMap, { query: { limit: 2000 }, signal })).items;
   });
   const current = zone.data.value;
   if (devices.data.value !== undefined && (isNew || current !== undefined)) {
@@ -95,19 +93,16 @@ function ZoneEditor({ current, devices }: ZoneEditorProps) {
     map.on('click', ({ lngLat }) => setCorners([...latest.current, [lngLat.lng, lngLat.lat]]));
   };
   const save = async (): Promise<void> => {
+    if (area === undefined) return;
     const id = current?.data.id ?? idOf(name);
     const precondition = current === undefined ? { 'if-none-match': '*' } : { 'if-match': current.etag ?? '*' };
     const body = { name: name.trim(), area };
-    const saved = await callApiWithEtag(savedZoneSchema, `/v1/zones/${id}`, {
-      method: 'PUT',
-      body,
-      headers: precondition,
-    });
+    const saved = await callApiWithEtag(zonesApi.save, { params: { id }, body, headers: precondition });
     navigate('/settings/zones');
     showToast([t.saved(saved.data.name), ...saved.data.changes].join(' '));
   };
   const remove = withErrorToast(async () => {
-    await callApi(deletedZoneSchema, `/v1/zones/${current?.data.id ?? ''}`, { method: 'DELETE' });
+    await callApi(zonesApi.delete, { params: { id: current?.data.id ?? '' } });
     navigate('/settings/zones');
   });
   const isReady = idOf(name) !== '' && (corners.length >= 3 || (corners.length === 0 && current !== undefined));

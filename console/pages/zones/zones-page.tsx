@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks';
-import { importedZonesSchema, zonesSchema } from '../../../contracts/api/zones-and-rules.ts';
+import { zonesApi } from '../../../contracts/api/endpoints/zones.ts';
 import { callApi } from '../../api/api.ts';
 import { ApiError } from '../../api/api-error.ts';
 import { currentUser } from '../../api/session.ts';
@@ -14,14 +14,14 @@ import { hasGlobalRole } from '../../api/permissions.ts';
 
 export function ZonesPage() {
   const t = texts.value.zones;
-  const zones = useApi(zonesSchema, '/v1/zones?limit=2000');
+  const zones = useApi(zonesApi.list, { query: { limit: 2000 } });
   /** Changes or validation errors reported for the last imported file. */
   const [notes, setNotes] = useState<readonly string[]>([]);
   const mayChange = currentUser.value?.role === 'admin';
   const load = async (file: File): Promise<void> => {
     const body = { name: file.name, content: await readFileAsBase64(file) };
     try {
-      const { imported, changes } = await callApi(importedZonesSchema, '/v1/zones/imports', { method: 'POST', body });
+      const { imported, changes } = await callApi(zonesApi.import, { body });
       setNotes(changes);
       showToast(t.imported(imported.length));
       zones.reload();

@@ -1,4 +1,5 @@
 import type { FastifyRequest } from 'fastify';
+import { authenticateGateway, gatewayActor } from '../../../control/fleet/gateways/serve-gateway.ts';
 import { errorOutcome, type Outcome } from '../../../control/outcome.ts';
 import {
   findSessionPermissions,
@@ -48,6 +49,15 @@ export function createQueueDashboardAuthenticator(
   return async (request) => {
     const session = await options.tokens.verifyForQueues(cookie.read(request) ?? '');
     return session.ok ? await admitSession(options, request, session.value) : session;
+  };
+}
+
+/** Accepts only a gateway's credential. */
+export function createGatewayAuthenticator({ stores, addressOf }: AuthenticationOptions): Authenticate {
+  return async (request) => {
+    const gateway = await authenticateGateway(stores, (request.headers.authorization ?? '').replace(/^Bearer /i, ''));
+    if (!gateway.ok) return gateway;
+    return { ok: true, value: { actor: gatewayActor(gateway.value, addressOf(request)), session: undefined } };
   };
 }
 

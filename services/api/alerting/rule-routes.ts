@@ -1,71 +1,72 @@
-import { pageQuerySchema } from '../../../contracts/api/common.ts';
-import { ruleResourceSchema, rulesSchema, ruleTemplatesSchema } from '../../../contracts/api/zones-and-rules.ts';
-import { findVisibleRule, listVisibleRules, listRuleVersions } from '../../../control/alerting/rules/visible-rules.ts';
-import type { DatabaseStore } from '../../../control/stores.ts';
+import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
+import { splitRuleExtensions } from '../../../contracts/redis/rule-extensions.ts';
+import type { Actor } from '../../../control/actor.ts';
+import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
+import { muteRule, unmuteRule } from '../../../control/alerting/rules/mute-rule.ts';
+import { parseRuleInput } from '../../../control/alerting/rules/parse-rules.ts';
+import { addRuleSet, checkRuleSet } from '../../../control/alerting/rules/rule-sets.ts';
+import { checkRules, saveRule, setRuleEnabled } from '../../../control/alerting/rules/save-rule.ts';
+import { findVisibleRule, listRuleVersions, listVisibleRules } from '../../../control/alerting/rules/visible-rules.ts';
+import { fieldErrorOutcome } from '../../../control/outcome.ts';
+import type { Stores } from '../../../control/stores.ts';
+import type { JobService } from '../../../control/system/jobs/job-service.ts';
 import { RULE_TEMPLATES } from '../../../core/detection/rules/rule-templates.ts';
+import { successResult } from '../../../core/result.ts';
 import type { OperationRouter } from '../http/operation.ts';
-import { withVersionEtag } from '../http/versions.ts';
-import { slugIdParamsSchema } from '../fleet/zone-routes.ts';
+import { andThen, mapOutcome, whenCommitted } from '../http/outcomes.ts';
 
-const TAG = 'Rules';
+export function addRuleRoutes(operations: OperationRouter, stores: Stores, jobs: JobService): void {
+  /** @param expectedVersion 0 for a new rule */
+  const save = async (actor: Actor, given: Readonly<Record<string, unknown>>, expectedVersion: number | undefined) => {
+    const rule = parseRuleInput(given);
+    if (!rule.ok) return rule;
+    const warnings = await saveRule(stores, actor, rule.value, expectedVersion);
+    if (!warnings.ok) return warnings;
+    return await mapOutcome(findVisibleRule(stores, actor, rule.value.id), (saved) => ({
+      ...saved,
+      warnings: warnings.value,
+    }));
+  };
 
-export function addRuleRoutes(operations: OperationRouter, stores: DatabaseStore): void {
-  operations.addShared({
-    method: 'GET',
-    path: '/v1/rules',
-    summary: 'List rules',
-    tag: TAG,
-    needs: 'viewer',
-    scope: 'zone',
-    query: pageQuerySchema,
-    reply: rulesSchema,
-    handle: async ({ actor }, { query }) => {
-      const page = await listVisibleRules(stores, actor, query);
-      return page.ok ? { ok: true, value: { items: [...page.value.items], next: page.value.next } } : page;
+  operations.bind(rulesApi, {
+    list: ({ actor, query }) => listVisibleRules(stores, actor, query),
+    add: async ({ actor, body, once, reply }) => {
+      const added = await once(() => save(actor, body, 0));
+      if (added.ok) void reply.header('location', `/v1/rules/${added.value.id}`);
+      return added;
     },
-  });
-
-  operations.add({
-    method: 'GET',
-    path: '/v1/rules/:id',
-    summary: 'Get a rule',
-    tag: TAG,
-    needs: 'viewer',
-    scope: 'zone',
-    params: slugIdParamsSchema,
-    reply: ruleResourceSchema,
-    handle: async ({ actor }, { params: { id }, reply }) => {
-      return withVersionEtag(reply, await findVisibleRule(stores, actor, id));
+    get: ({ actor, params }) => findVisibleRule(stores, actor, params.id),
+    update: async ({ actor, params: { id }, body, expectedVersion }) => {
+      const known = await findVisibleRule(stores, actor, id);
+      if (!known.ok) return known;
+      if ((body['id'] ?? id) !== id) return fieldErrorOutcome('id', `must be ${id}: a rule's id cannot be changed`);
+      return await save(actor, { ...body, id }, expectedVersion);
     },
-  });
-
-  operations.add({
-    method: 'GET',
-    path: '/v1/rules/:id/versions',
-    summary: 'List all versions of a rule, newest first',
-    tag: TAG,
-    needs: 'viewer',
-    scope: 'zone',
-    params: slugIdParamsSchema,
-    query: pageQuerySchema,
-    reply: rulesSchema,
-    handle: async ({ actor }, { params: { id }, query }) => {
-      const page = await listRuleVersions(stores, actor, id, query);
-      return page.ok ? { ok: true, value: { items: [...page.value.items], next: page.value.next } } : page;
+    setEnabled: ({ actor, params: { id }, body: { enabled }, expectedVersion }) =>
+      andThen(setRuleEnabled(stores, actor, id, { enabled, expectedVersion }), () =>
+        findVisibleRule(stores, actor, id),
+      ),
+    delete: ({ actor, params, expectedVersion }) =>
+      whenCommitted(deleteRule(stores, actor, params.id, expectedVersion)),
+    listVersions: ({ actor, params, query }) => listRuleVersions(stores, actor, params.id, query),
+    listTemplates: () => successResult({ items: RULE_TEMPLATES }),
+    check: async ({ actor, body }) => {
+      const rule = parseRuleInput(body);
+      if (!rule.ok) return successResult({ errors: rule.error.errors ?? [], warnings: [] });
+      const { errors = [], warnings = [] } = (await checkRules(stores, actor, [rule.value])).get(rule.value.id) ?? {};
+      return successResult({ errors, warnings });
     },
-  });
-
-  operations.add({
-    method: 'GET',
-    path: '/v1/rule-templates',
-    summary: 'List templates for new rules',
-    tag: TAG,
-    needs: 'viewer',
-    scope: 'zone',
-    reply: ruleTemplatesSchema,
-    handle: () => {
-      const items = RULE_TEMPLATES.map(({ rules, ...template }) => ({ ...template, rules: [...rules] }));
-      return Promise.resolve({ ok: true, value: { items } });
+    mute: ({ actor, params, body }) => whenCommitted(muteRule(stores, actor, params.id, body)),
+    unmute: ({ actor, params }) => whenCommitted(unmuteRule(stores, actor, params.id)),
+    addSet: ({ actor, body }) => addRuleSet(stores, actor, body.rules),
+    checkSet: async ({ actor, body, query }) =>
+      successResult(await checkRuleSet(stores, actor, body.rules, query.language)),
+    backtest: async ({ actor, body }) => {
+      const rule = parseRuleInput(body.rule, '/rule');
+      if (!rule.ok) return rule;
+      const { definition, extensions } = splitRuleExtensions(rule.value);
+      const input = { rule: definition, rule_extensions: extensions, period: body.period };
+      return await jobs.start(actor, { kind: 'rule-backtest', about: rule.value.id, input });
     },
   });
 }

@@ -1,13 +1,14 @@
 /** The frame of an FDSN web service: routes, parameter parsing, errors and streaming. */
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import { z } from 'zod';
+import { declareEndpoints } from '../../../contracts/api/endpoint.ts';
 import type { Actor } from '../../../control/actor.ts';
 import { errorOutcome, type Outcome } from '../../../control/outcome.ts';
 import { successResult } from '../../../core/result.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { RunningExports } from '../fleet/records/running-exports.ts';
 import { streamExport, type ExportParts } from '../fleet/records/stream-export.ts';
-import { OperationRouter, type Authenticate } from '../http/operation.ts';
+import { OperationRouter, type RouterOptions } from '../http/operation.ts';
 import { sendErrorsAsText } from './error-text.ts';
 import { NODATA_PARAMETER, type ParameterTable } from './parameters.ts';
 import { parseBulkRequest, parseQuery, type ParsedRequest } from './parse-request.ts';
@@ -43,21 +44,20 @@ export interface FdsnService<Table extends ParameterTable> {
   readonly documents?: Readonly<Record<string, string>>;
 }
 
-export interface FdsnContext {
+export interface FdsnContext extends RouterOptions {
   readonly server: FastifyInstance;
-  readonly authenticate: Authenticate;
   readonly running: RunningExports;
   readonly log: Logger;
 }
 
-const TAG = 'FDSN web services';
+const { viewer, anyone } = declareEndpoints('FDSN web services');
 
 export async function serveFdsnService<Table extends ParameterTable>(
-  { server, authenticate, running, log }: FdsnContext,
+  { server, running, log, ...options }: FdsnContext,
   service: FdsnService<Table>,
 ): Promise<void> {
   const { name, version, summary, mediaTypes } = service;
-  const base = `/fdsnws/${name}/1/`;
+  const base = `/fdsnws/${name}/1/` as const;
   const parameters = { ...service.parameters, nodata: NODATA_PARAMETER };
   const acceptsBulk = 'channel' in parameters;
   // Clients that have a user name request waveforms from `queryauth`.
@@ -86,30 +86,25 @@ export async function serveFdsnService<Table extends ParameterTable>(
     scope.removeAllContentTypeParsers();
     scope.addContentTypeParser('*', { parseAs: 'string' }, (_request, body, parsed) => parsed(null, body));
     sendErrorsAsText(scope, base, version);
-    const operations = new OperationRouter(scope, acceptTokenAsUserName(scope, authenticate));
-    const common = { tag: TAG, errorType: 'text/plain', reply: z.string() };
+    const authenticate = acceptTokenAsUserName(scope, options.authenticate);
+    const operations = new OperationRouter(scope, { ...options, authenticate });
+    const common = { errorType: 'text/plain', reply: z.string(), type: mediaTypes[0] };
     for (const path of queryPaths) {
-      const query = { ...common, path: `${base}${path}`, type: mediaTypes[0], needs: 'viewer', scope: 'zone' } as const;
-      operations.add({
-        ...{ ...query, method: 'GET', summary, query: describeParameters(parameters) },
-        handle: async ({ actor }, { request, reply }) =>
-          await respond(actor, parseQuery(parameters, new URL(request.url, 'http://api').searchParams), reply),
-      });
-      if (acceptsBulk) {
-        operations.add({
-          ...{ ...query, method: 'POST', summary: `${summary}, for lines of NET STA LOC CHA START END` },
-          handle: async ({ actor }, { request: { body }, reply }) =>
-            await respond(actor, parseBulkRequest(parameters, typeof body === 'string' ? body : ''), reply),
-        });
-      }
+      const get = viewer(`GET ${base}${path}`, summary, { ...common, query: describeParameters(parameters) });
+      operations.add(get, ({ actor, request, reply }) =>
+        respond(actor, parseQuery(parameters, new URL(request.url, 'http://api').searchParams), reply),
+      );
+      if (!acceptsBulk) continue;
+      const post = viewer(`POST ${base}${path}`, `${summary}, for lines of NET STA LOC CHA START END`, common);
+      operations.add(post, ({ actor, request: { body }, reply }) =>
+        respond(actor, parseBulkRequest(parameters, typeof body === 'string' ? body : ''), reply),
+      );
     }
     const wadl = renderWadl({ base, queryPaths, parameters, mediaTypes, acceptsBulk });
     for (const [path, text] of Object.entries({ version, 'application.wadl': wadl, ...service.documents })) {
-      operations.addOpen({
-        ...{ ...common, method: 'GET', path: `${base}${path}`, summary: `Get the ${path} of the ${name} service` },
-        type: path === 'version' ? 'text/plain' : 'application/xml',
-        handle: () => Promise.resolve(successResult(text)),
-      });
+      const type = path === 'version' ? 'text/plain' : 'application/xml';
+      const get = anyone(`GET ${base}${path}`, `Get the ${path} of the ${name} service`, { ...common, type });
+      operations.add(get, () => successResult(text));
     }
     done();
   });

@@ -1,158 +1,67 @@
 import { createHash } from 'node:crypto';
-import type { FastifyReply } from 'fastify';
-import { z } from 'zod';
-import { deviceScopeQuerySchema, deviceScopeSummarySchema } from '../../../contracts/api/device-scope.ts';
-import {
-  deviceActivityQuerySchema,
-  deviceActivitySchema,
-  deviceClockSchema,
-  deviceIdSchema,
-  deviceSchema,
-  devicesQuerySchema,
-  deviceListResponseSchema,
-  mapDevicesQuerySchema,
-  mapDevicesSchema,
-  readingsQuerySchema,
-  readingsResponseSchema,
-  deviceRejectionsSchema,
-  type Device,
-  type MapDevice,
-} from '../../../contracts/api/devices.ts';
-import { maintenancePeriodsQuerySchema, maintenancePeriodsSchema } from '../../../contracts/api/maintenance.ts';
-import { listMaintenancePeriods } from '../../../control/fleet/devices/maintenance-periods.ts';
-import { loadDeviceRejectionStats } from '../../../control/fleet/devices/device-rejections.ts';
-import {
-  loadDeviceDetails,
-  type VersionedDevice,
-  type DeviceDetailStores,
-} from '../../../control/fleet/devices/load-device-details.ts';
+import type { PageOf } from '../../../contracts/api/common.ts';
+import type { MapDevice } from '../../../contracts/api/devices.ts';
+import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
+import type { Actor } from '../../../control/actor.ts';
+import { retireDevice } from '../../../control/fleet/devices/change-device.ts';
+import { changeDevices } from '../../../control/fleet/devices/change-devices.ts';
 import { loadDeviceClockStatus } from '../../../control/fleet/devices/device-clock.ts';
+import { loadDeviceRejectionStats } from '../../../control/fleet/devices/device-rejections.ts';
 import { loadRecentDevicePeaks } from '../../../control/fleet/devices/load-activity.ts';
+import { loadDeviceDetails, type DeviceDetailStores } from '../../../control/fleet/devices/load-device-details.ts';
 import { loadSeries } from '../../../control/fleet/devices/load-series.ts';
+import { listMaintenancePeriods } from '../../../control/fleet/devices/maintenance-periods.ts';
 import { listMapDevices, searchDevices } from '../../../control/fleet/devices/search-devices.ts';
 import { summariseDeviceScope } from '../../../control/fleet/devices/summarise-scope.ts';
-import type { Outcome } from '../../../control/outcome.ts';
+import { successResult } from '../../../core/result.ts';
 import type { OperationRouter } from '../http/operation.ts';
+import { andThen, mapOutcome, whenProjected } from '../http/outcomes.ts';
 import { setVersionEtag } from '../http/versions.ts';
-
-const TAG = 'Devices';
-/** A leading `~` addresses a device whose id is also the name of a route, such as `map`. */
-export const deviceIdParamsSchema = z.object({
-  id: z
-    .string()
-    .overwrite((segment) => segment.replace(/^~/, ''))
-    .check(...(deviceIdSchema.def.checks ?? [])),
-});
+import { addRequestedDevice, applyDeviceUpdate } from './device-changes.ts';
 
 export function addDeviceRoutes(operations: OperationRouter, stores: DeviceDetailStores): void {
-  const common = { method: 'GET', tag: TAG, needs: 'viewer', scope: 'zone' } as const;
+  const find = (actor: Actor, id: string) =>
+    mapOutcome(loadDeviceDetails(stores, actor, id), ({ device, version }) => ({ ...device, version }));
 
-  operations.addShared({
-    ...common,
-    path: '/v1/devices',
-    summary: 'List devices, those with problems first',
-    query: devicesQuerySchema,
-    reply: deviceListResponseSchema,
-    handle: async ({ actor }, { query }) => await searchDevices(stores, actor, query),
-  });
-
-  operations.addShared({
-    ...common,
-    path: '/v1/devices/map',
-    summary: 'List the position and state of all devices',
-    query: mapDevicesQuerySchema,
-    reply: mapDevicesSchema,
-    etag: ({ items, next }) => mapEtag(items, next),
-    handle: async ({ actor }, { query }) => {
+  operations.bind(devicesApi, {
+    list: ({ actor, query }) => searchDevices(stores, actor, query),
+    add: ({ actor, body, once, reply }) =>
+      once(async () => {
+        const added = await addRequestedDevice(stores, actor, body);
+        if (!added.ok) return added;
+        const { id, secrets } = added.value;
+        return await mapOutcome(loadDeviceDetails(stores, actor, id), ({ device, version }) => {
+          setVersionEtag(reply, version);
+          void reply.header('location', `/v1/devices/${encodeURIComponent(id)}`);
+          return { device, ...secrets };
+        });
+      }),
+    listOnMap: async ({ actor, query }) => {
       const page = await listMapDevices(stores, actor, query);
-      if (!page.ok) return page;
-
-      return { ok: true, value: { items: [...page.value.items], next: page.value.next } };
+      return page.ok ? { ...page, etag: mapEtag(page.value) } : page;
     },
+    getActivity: async ({ actor, query }) =>
+      successResult({ items: await loadRecentDevicePeaks(stores, actor, query.device) }),
+    getScope: async ({ actor, query }) => successResult(await summariseDeviceScope(stores, actor, query)),
+    get: ({ actor, params }) => find(actor, params.id),
+    update: ({ actor, params: { id }, body, expectedVersion }) =>
+      andThen(applyDeviceUpdate(stores, actor, id, body, expectedVersion), () => find(actor, id)),
+    retire: ({ actor, params: { id } }) =>
+      andThen(whenProjected(stores, retireDevice(stores, actor, id)), () => find(actor, id)),
+    getReadings: ({ actor, params, query }) => loadSeries(stores, actor, params.id, query),
+    getClock: ({ actor, params }) => loadDeviceClockStatus(stores, actor, params.id),
+    listRejections: ({ actor, params }) => loadDeviceRejectionStats(stores, actor, params.id),
+    listMaintenance: ({ actor, query }) => listMaintenancePeriods(stores, actor, query),
+    applyAction: ({ actor, body: { devices, ...action } }) =>
+      whenProjected(stores, changeDevices(stores, actor, devices, action)),
   });
-
-  operations.addShared({
-    ...common,
-    path: '/v1/devices/activity',
-    summary: 'Get recent peak values of devices, for sparklines',
-    query: deviceActivityQuerySchema,
-    reply: deviceActivitySchema,
-    handle: async ({ actor }, { query }) => {
-      return { ok: true, value: { items: [...(await loadRecentDevicePeaks(stores, actor, query.device))] } };
-    },
-  });
-
-  operations.add({
-    ...common,
-    path: '/v1/device-scope',
-    summary: 'Count the devices that a scope selects, and list their metrics and tags',
-    query: deviceScopeQuerySchema,
-    reply: deviceScopeSummarySchema,
-    handle: async ({ actor }, { query }) => ({ ok: true, value: await summariseDeviceScope(stores, actor, query) }),
-  });
-
-  operations.add({
-    ...common,
-    path: '/v1/devices/:id',
-    summary: 'Get a device with its keys, metrics and rules',
-    params: deviceIdParamsSchema,
-    reply: deviceSchema,
-    handle: async ({ actor }, { params: { id }, reply }) =>
-      withDeviceEtag(reply, await loadDeviceDetails(stores, actor, id)),
-  });
-
-  operations.add({
-    ...common,
-    path: '/v1/devices/:id/readings',
-    summary: 'Get readings of a device, downsampled to fit the time range',
-    params: deviceIdParamsSchema,
-    query: readingsQuerySchema,
-    reply: readingsResponseSchema,
-    handle: async ({ actor }, { params: { id }, query }) => await loadSeries(stores, actor, id, query),
-  });
-
-  operations.add({
-    ...common,
-    path: '/v1/devices/:id/clock',
-    summary: 'Get the clock offset of a device',
-    params: deviceIdParamsSchema,
-    reply: deviceClockSchema,
-    handle: async ({ actor }, { params: { id } }) => await loadDeviceClockStatus(stores, actor, id),
-  });
-
-  operations.add({
-    ...common,
-    path: '/v1/devices/:id/refusals',
-    summary: 'List the recently rejected messages of a device',
-    params: deviceIdParamsSchema,
-    reply: deviceRejectionsSchema,
-    handle: async ({ actor }, { params: { id } }) => await loadDeviceRejectionStats(stores, actor, id),
-  });
-
-  operations.add({
-    ...common,
-    path: '/v1/maintenance-periods',
-    summary: 'List past and current maintenance periods of devices, newest first',
-    query: maintenancePeriodsQuerySchema,
-    reply: maintenancePeriodsSchema,
-    handle: async ({ actor }, { query }) => {
-      const page = await listMaintenancePeriods(stores, actor, query);
-      return page.ok ? { ok: true, value: { items: [...page.value.items], next: page.value.next } } : page;
-    },
-  });
-}
-
-export function withDeviceEtag(reply: FastifyReply, described: Outcome<VersionedDevice>): Outcome<Device> {
-  if (!described.ok) return described;
-  setVersionEtag(reply, described.value.version);
-  return { ok: true, value: described.value.device };
 }
 
 /**
  * Weak ETag that ignores the last-seen time of online devices, which changes constantly and is not shown on the map.
  */
-function mapEtag(devices: readonly MapDevice[], next: string | null): string {
-  const shown = devices.map((device) => (device.state === 'online' ? { ...device, heard_at: null } : device));
+function mapEtag({ items, next }: PageOf<MapDevice>): string {
+  const shown = items.map((device) => (device.state === 'online' ? { ...device, heard_at: null } : device));
   return `W/"${createHash('sha256')
     .update(JSON.stringify([shown, next]))
     .digest('base64url')

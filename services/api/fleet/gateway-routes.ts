@@ -1,119 +1,66 @@
-import { z } from 'zod';
-import { addedGatewaySchema, gatewayDetailsSchema, gatewaysSchema } from '../../../contracts/api/gateways.ts';
-import {
-  adoptSensorSchema,
-  gatewayIdSchema,
-  gatewayTrustSchema,
-  newGatewaySchema,
-} from '../../../contracts/operations/gateways.ts';
+import type { FastifyRequest } from 'fastify';
+import { gatewayProtocolApi, gatewaysApi } from '../../../contracts/api/endpoints/gateways.ts';
+import { SERVICES } from '../../../contracts/services.ts';
+import type { Actor } from '../../../control/actor.ts';
 import type { RegistryWriteResult } from '../../../control/change-registry.ts';
 import { adoptSensor } from '../../../control/fleet/gateways/adopt-sensor.ts';
 import { addGateway, revokeGateway, setGatewayTrust } from '../../../control/fleet/gateways/change-gateways.ts';
 import { listGateways, loadGatewayDetails } from '../../../control/fleet/gateways/list-gateways.ts';
+import { registerGatewayKeys } from '../../../control/fleet/gateways/register-gateway-keys.ts';
+import { enrolGateway, syncGateway } from '../../../control/fleet/gateways/serve-gateway.ts';
 import type { Outcome } from '../../../control/outcome.ts';
 import { waitForProjection } from '../../../control/projection.ts';
 import type { Stores } from '../../../control/stores.ts';
 import { successResult } from '../../../core/result.ts';
+import type { ApiConfig } from '../config.ts';
 import type { OperationRouter } from '../http/operation.ts';
-import { PROJECTION_TIMEOUT_MS } from './device-changes.ts';
+import { mapOutcome, PROJECTION_TIMEOUT_MS, whenCommitted, whenProjected } from '../http/outcomes.ts';
 
-const COMMON = { tag: 'Gateways', scope: 'global' } as const;
-const params = z.object({ id: gatewayIdSchema });
-const changedSchema = z.object({ id: z.string(), devices: z.int() });
+export type IngestUrls = Pick<
+  ApiConfig,
+  'TELLTALE_API_PUBLIC_URL' | 'TELLTALE_API_INGEST_URL' | 'TELLTALE_API_INGEST_PUBLIC_URL'
+>;
 
-export function addGatewayRoutes(operations: OperationRouter, stores: Stores): void {
+export function addGatewayRoutes(operations: OperationRouter, stores: Stores, config: IngestUrls): void {
   /** Responds once the services see the change. It is committed, so a Redis failure does not fail the request. */
-  const whenLive = async <T>(written: Outcome<RegistryWriteResult<T>>): Promise<Outcome<T>> => {
-    if (!written.ok) return written;
-    await waitForProjection(stores.redis, written.value.registryVersion, PROJECTION_TIMEOUT_MS).catch(() => false);
-    return successResult(written.value.result);
-  };
+  const whenLive = <T>(change: Promise<Outcome<RegistryWriteResult<T>>>): Promise<Outcome<T>> =>
+    mapOutcome(change, async ({ result, registryVersion }) => {
+      await waitForProjection(stores.redis, registryVersion, PROJECTION_TIMEOUT_MS).catch(() => false);
+      return result;
+    });
 
-  operations.add({
-    ...COMMON,
-    method: 'GET',
-    path: '/v1/gateways',
-    summary: 'List gateways with their status',
-    needs: 'viewer',
-    reply: gatewaysSchema,
-    handle: async ({ actor }) => {
-      const gateways = await listGateways(stores, actor);
-      return gateways.ok ? successResult({ items: gateways.value }) : gateways;
-    },
+  operations.bind(gatewaysApi, {
+    list: ({ actor }) => mapOutcome(listGateways(stores, actor), (items) => ({ items })),
+    add: ({ actor, body }) => addGateway(stores, actor, body),
+    get: ({ actor, params }) => loadGatewayDetails(stores, actor, params.id),
+    revoke: ({ actor, params }) => whenLive(revokeGateway(stores, actor, params.id)),
+    adopt: ({ actor, params, body }) => whenCommitted(adoptSensor(stores, actor, params.id, body)),
+    trust: ({ actor, params }) => whenLive(setGatewayTrust(stores, actor, params.id, true)),
+    untrust: ({ actor, params }) => whenLive(setGatewayTrust(stores, actor, params.id, false)),
   });
 
-  operations.add({
-    ...COMMON,
-    method: 'POST',
-    path: '/v1/gateways',
-    summary: 'Add a gateway, or replace the token of a pending one; the response has its one-time token',
-    needs: 'operator',
-    body: newGatewaySchema,
-    status: 201,
-    reply: addedGatewaySchema,
-    handle: async ({ actor }, { body, reply }) => {
-      void reply.header('cache-control', 'no-store');
-      return await addGateway(stores, actor, body);
-    },
+  operations.bind(gatewayProtocolApi, {
+    enrol: ({ body, request, address }) =>
+      mapOutcome(enrolGateway(stores, body, address()), (gateway) => ({
+        gateway,
+        ingest_url: ingestUrlFor(request, config),
+      })),
+    sync: async ({ actor, body, request }) =>
+      successResult({ ...(await syncGateway(stores, idOf(actor), body)), ingest_url: ingestUrlFor(request, config) }),
+    registerKeys: ({ actor, body }) => whenProjected(stores, registerGatewayKeys(stores, actor, idOf(actor), body)),
   });
+}
 
-  operations.add({
-    ...COMMON,
-    method: 'GET',
-    path: '/v1/gateways/:id',
-    summary: 'Get a gateway with the sensors it hears and the last message of each topic',
-    needs: 'operator',
-    params,
-    reply: gatewayDetailsSchema,
-    handle: async ({ actor }, { params: { id } }) => await loadGatewayDetails(stores, actor, id),
-  });
+const idOf = ({ name }: Actor): string => name.slice(name.indexOf(':') + 1);
 
-  operations.add({
-    ...COMMON,
-    method: 'POST',
-    path: '/v1/gateways/:id/adoptions',
-    summary: 'Adopt a sensor as a device, or change its model or field mapping',
-    needs: 'operator',
-    params,
-    body: adoptSensorSchema,
-    reply: z.object({ device: z.string() }),
-    handle: async ({ actor }, { params: { id }, body }) => {
-      const written = await adoptSensor(stores, actor, id, body);
-      return written.ok ? successResult(written.value.result) : written;
-    },
-  });
-
-  operations.add({
-    ...COMMON,
-    method: 'PUT',
-    path: '/v1/gateways/:id/trust',
-    summary: 'Trust a gateway, so that its devices vote separately',
-    needs: 'admin',
-    params,
-    body: gatewayTrustSchema,
-    reply: changedSchema,
-    handle: async ({ actor }, { params: { id } }) => await whenLive(await setGatewayTrust(stores, actor, id, true)),
-  });
-
-  operations.add({
-    ...COMMON,
-    method: 'DELETE',
-    path: '/v1/gateways/:id/trust',
-    summary: 'Stop trusting a gateway, so that its devices are one vote',
-    needs: 'admin',
-    params,
-    reply: changedSchema,
-    handle: async ({ actor }, { params: { id } }) => await whenLive(await setGatewayTrust(stores, actor, id, false)),
-  });
-
-  operations.add({
-    ...COMMON,
-    method: 'DELETE',
-    path: '/v1/gateways/:id',
-    summary: 'Revoke a gateway and the keys of all its devices',
-    needs: 'operator',
-    params,
-    reply: changedSchema,
-    handle: async ({ actor }, { params: { id } }) => await whenLive(await revokeGateway(stores, actor, id)),
-  });
+/** By default ingest is on its own port of the host that the gateway reached, with the same scheme: never a downgrade. */
+function ingestUrlFor({ headers }: FastifyRequest, config: IngestUrls): string {
+  const { TELLTALE_API_PUBLIC_URL: publicUrl, TELLTALE_API_INGEST_URL: internalUrl } = config;
+  if (config.TELLTALE_API_INGEST_PUBLIC_URL !== undefined) return config.TELLTALE_API_INGEST_PUBLIC_URL;
+  // The host guard admits only the public host and loopback names.
+  const reached = new URL(`http://${headers.host ?? '127.0.0.1'}`);
+  const url =
+    publicUrl !== undefined && new URL(publicUrl).hostname === reached.hostname ? new URL(publicUrl) : reached;
+  url.port = (internalUrl && new URL(internalUrl).port) || String(SERVICES.ingest.port);
+  return url.origin;
 }

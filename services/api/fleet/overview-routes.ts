@@ -1,10 +1,5 @@
-import {
-  overviewSchema,
-  sensorTilesQuerySchema,
-  sensorTilesSchema,
-  stationTracesQuerySchema,
-  stationTracesSchema,
-} from '../../../contracts/api/overview.ts';
+import { overviewApi } from '../../../contracts/api/endpoints/overview.ts';
+import type { CoverageService } from '../../../control/fleet/coverage/coverage-service.ts';
 import type { DeviceDetailStores } from '../../../control/fleet/devices/load-device-details.ts';
 import { FleetRoster } from '../../../control/fleet/overview/fleet-roster.ts';
 import { loadOverview } from '../../../control/fleet/overview/load-overview.ts';
@@ -13,36 +8,18 @@ import { StationTraceService } from '../../../control/fleet/overview/station-tra
 import { successResult } from '../../../core/result.ts';
 import type { OperationRouter } from '../http/operation.ts';
 
-const COMMON = { method: 'GET', tag: 'Devices', needs: 'viewer', scope: 'zone' } as const;
-
-export function addOverviewRoutes(operations: OperationRouter, given: DeviceDetailStores): void {
+export function addOverviewRoutes(
+  operations: OperationRouter,
+  given: DeviceDetailStores,
+  coverage: CoverageService,
+): void {
   const stores = { ...given, roster: new FleetRoster(given) };
   const tiles = new SensorTileService(stores);
   const traces = new StationTraceService(stores);
-
-  operations.addShared({
-    ...COMMON,
-    path: '/v1/overview',
-    summary: 'Count stations and slow sensors, and get the state of the setup checklist',
-    reply: overviewSchema,
-    handle: async ({ actor }) => successResult(await loadOverview(stores, actor)),
-  });
-
-  operations.addShared({
-    ...COMMON,
-    path: '/v1/overview/sensors',
-    summary: 'List slow sensors with latest values, allowed bands and 24 hours of history, worst first',
-    query: sensorTilesQuerySchema,
-    reply: sensorTilesSchema,
-    handle: async ({ actor }, { query }) => successResult(await tiles.list(actor, query)),
-  });
-
-  operations.addShared({
-    ...COMMON,
-    path: '/v1/overview/traces',
-    summary: 'Get the last minute of ground motion of each station, faulty stations first',
-    query: stationTracesQuerySchema,
-    reply: stationTracesSchema,
-    handle: async ({ actor }, { query }) => successResult(await traces.list(actor, query)),
+  operations.bind(overviewApi, {
+    getCoverage: async ({ actor }) => successResult(await coverage.find(actor)),
+    get: async ({ actor }) => successResult(await loadOverview(stores, actor)),
+    listSensors: async ({ actor, query }) => successResult(await tiles.list(actor, query)),
+    listTraces: async ({ actor, query }) => successResult(await traces.list(actor, query)),
   });
 }

@@ -1,8 +1,9 @@
-import type { FastifyRequest } from 'fastify';
 import { z } from 'zod';
-import { sendPackSchema, packIngestResultSchema, type PackIngestResult } from '../../../contracts/api/packs.ts';
+import { packsApi } from '../../../contracts/api/endpoints/packs.ts';
+import type { PackIngestResult } from '../../../contracts/api/packs.ts';
 import { TELEMETRY_PATH } from '../../../contracts/protocol/http-signature.ts';
 import { JWS_MEDIA_TYPE } from '../../../contracts/protocol/jws-envelope.ts';
+import { successResult } from '../../../core/result.ts';
 import type { OperationRouter } from '../http/operation.ts';
 
 const INGEST_TIMEOUT_MS = 5000;
@@ -10,36 +11,18 @@ const INGEST_TIMEOUT_MS = 5000;
 const acceptedSchema = z.object({ accepted: z.int() });
 const problemSchema = z.object({ code: z.string(), detail: z.string().default('') });
 
-export interface IngestProxyRouteOptions {
-  /** Undefined if `TELLTALE_API_INGEST_URL` is not set. */
-  readonly ingest: URL | undefined;
-  readonly addressOf: (request: FastifyRequest) => string | null;
-}
-
 /** Forwards messages to ingest for phones that measure in the console. */
-export function addIngestProxyRoutes(
-  operations: OperationRouter,
-  { ingest, addressOf }: IngestProxyRouteOptions,
-): void {
-  const url = ingest && new URL(TELEMETRY_PATH, ingest);
-  operations.add({
-    method: 'POST',
-    path: '/v1/packs',
-    summary: 'Send readings from a phone that measures in the browser',
-    tag: 'Devices',
-    needs: 'operator',
-    scope: 'zone',
-    body: sendPackSchema,
-    reply: packIngestResultSchema,
-    handle: async (_caller, { body: { api_key: apiKey, envelope }, request }) => {
-      if (url === undefined)
-        return { ok: true, value: unavailable('set TELLTALE_API_INGEST_URL to the address of ingest') };
+export function addIngestProxyRoutes(operations: OperationRouter, ingestUrl: string | undefined): void {
+  operations.bind(packsApi, {
+    send: async ({ actor, body }) => {
+      if (ingestUrl === undefined)
+        return successResult(unavailable('set TELLTALE_API_INGEST_URL to the address of ingest'));
       const headers = {
         'content-type': JWS_MEDIA_TYPE,
-        'x-api-key': apiKey,
-        'x-forwarded-for': addressOf(request) ?? 'unknown',
+        'x-api-key': body.api_key,
+        'x-forwarded-for': actor.from ?? 'unknown',
       };
-      return { ok: true, value: await post(url, headers, envelope) };
+      return successResult(await post(new URL(TELEMETRY_PATH, ingestUrl), headers, body.envelope));
     },
   });
 }

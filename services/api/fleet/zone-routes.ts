@@ -1,43 +1,46 @@
-import { z } from 'zod';
-import { pageQuerySchema } from '../../../contracts/api/common.ts';
-import { zonesSchema, zoneWithAreaSchema } from '../../../contracts/api/zones-and-rules.ts';
-import type { DatabaseStore } from '../../../control/stores.ts';
+import { zonesApi } from '../../../contracts/api/endpoints/zones.ts';
+import { deleteZone } from '../../../control/fleet/zones/delete-zone.ts';
+import { importZoneFile, importZones } from '../../../control/fleet/zones/import-zones.ts';
 import { findVisibleZone, listVisibleZones } from '../../../control/fleet/zones/visible-zones.ts';
+import { errorOutcome, type Outcome } from '../../../control/outcome.ts';
+import type { DatabaseStore } from '../../../control/stores.ts';
+import { parseZoneCollection } from '../../../core/geo/zone-collection.ts';
 import type { OperationRouter } from '../http/operation.ts';
-import { withVersionEtag } from '../http/versions.ts';
-
-const TAG = 'Zones';
-export const slugIdParamsSchema = z.object({
-  id: z.string().regex(/^[a-z0-9][a-z0-9-]{0,63}$/, 'lower case letters, digits and hyphens'),
-});
+import { andThen, mapOutcome, whenCommitted } from '../http/outcomes.ts';
 
 export function addZoneRoutes(operations: OperationRouter, stores: DatabaseStore): void {
-  operations.add({
-    method: 'GET',
-    path: '/v1/zones',
-    summary: 'List zones',
-    tag: TAG,
-    needs: 'viewer',
-    scope: 'zone',
-    query: pageQuerySchema,
-    reply: zonesSchema,
-    handle: async ({ actor }, { query }) => {
-      const page = await listVisibleZones(stores, actor, query);
-      return page.ok ? { ok: true, value: { items: [...page.value.items], next: page.value.next } } : page;
+  operations.bind(zonesApi, {
+    list: ({ actor, query }) => listVisibleZones(stores, actor, query),
+    get: ({ actor, params }) => findVisibleZone(stores, actor, params.id),
+    save: ({ actor, params: { id }, body: { name, area }, request, expectedVersion }) => {
+      const drawn = parseZoneCollection({ type: 'Feature', id, properties: { name }, geometry: area });
+      if (!drawn.ok) {
+        const errors = drawn.error.map((detail) => ({ pointer: '/area', detail }));
+        return errorOutcome('schema-invalid', drawn.error.join('; '), errors);
+      }
+      const version = request.headers['if-none-match'] === '*' ? 0 : expectedVersion;
+      const versions = version === undefined ? undefined : new Map([[id, version]]);
+      return andThen(whenCommitted(importZones(stores, actor, drawn.value, versions)), ({ changes }) =>
+        mapOutcome(findVisibleZone(stores, actor, id), (zone) => ({ ...zone, changes })),
+      );
+    },
+    delete: ({ actor, params, expectedVersion }) =>
+      whenCommitted(deleteZone(stores, actor, params.id, expectedVersion)),
+    import: async ({ actor, body: { name, content, id_property: idProperty } }) => {
+      const file = { name, content: Buffer.from(content, 'base64'), idProperty };
+      return withApiFieldNames(await whenCommitted(importZoneFile(stores, actor, file)));
     },
   });
+}
 
-  operations.add({
-    method: 'GET',
-    path: '/v1/zones/:id',
-    summary: 'Get a zone with its area',
-    tag: TAG,
-    needs: 'viewer',
-    scope: 'zone',
-    params: slugIdParamsSchema,
-    reply: zoneWithAreaSchema,
-    handle: async ({ actor }, { params: { id }, reply }) => {
-      return withVersionEtag(reply, await findVisibleZone(stores, actor, id));
-    },
-  });
+/** Replaces the CLI flag in error messages with the API's field name. */
+function withApiFieldNames<T>(outcome: Outcome<T>): Outcome<T> {
+  if (outcome.ok) return outcome;
+  const { detail, errors, ...rejection } = outcome.error;
+  const rewrite = (text: string): string => text.replaceAll('--id-property', 'id_property');
+  return errorOutcome(
+    rejection.code,
+    rewrite(detail),
+    errors?.map((error) => ({ ...error, detail: rewrite(error.detail) })),
+  );
 }

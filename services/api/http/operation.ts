@@ -1,12 +1,14 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import { z } from 'zod';
-import { apiProblemSchema } from '../../../contracts/api/problems.ts';
+import type { z } from 'zod';
+import type { Access, AccessPolicy, DeepReadonly, Endpoint } from '../../../contracts/api/endpoint.ts';
 import { SYSTEM_ACTOR, type Actor } from '../../../control/actor.ts';
 import type { Outcome } from '../../../control/outcome.ts';
-import { successResult } from '../../../core/result.ts';
-import { toOpenApiAccessFields, checkAccess, type RouteAccess, type RouteAccessPolicy } from './route-access-policy.ts';
+import type { IdempotencyStore } from './idempotency.ts';
 import { sendOperationError } from './problem-reply.ts';
 import { ReadBatcher } from './read-batcher.ts';
+import { checkAccess } from './route-access-policy.ts';
+import { successStatusOf, toRouteSchema } from './route-schema.ts';
+import { readIfMatchVersion, setVersionEtag } from './versions.ts';
 
 export interface AuthenticatedCaller {
   readonly actor: Actor;
@@ -16,188 +18,147 @@ export interface AuthenticatedCaller {
 
 export type Authenticate = (request: FastifyRequest) => Promise<Outcome<AuthenticatedCaller>>;
 
-type Parsed<Schema> = Schema extends z.ZodType ? z.output<Schema> : undefined;
+type Parsed<Declared, Part extends string> = Declared extends Record<Part, infer Schema> ? z.output<Schema> : undefined;
 
-export interface OperationRequest<Params, Query, Body> {
-  readonly params: Parsed<Params>;
-  readonly query: Parsed<Query>;
-  readonly body: Parsed<Body>;
+interface HandlerInput<Declared> {
+  readonly params: Parsed<Declared, 'params'>;
+  readonly query: Parsed<Declared, 'query'>;
+  readonly body: Parsed<Declared, 'body'>;
   readonly request: FastifyRequest;
   readonly reply: FastifyReply;
 }
 
-interface OperationSpec<Params, Query, Body, Reply extends z.ZodType> {
-  readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
-  readonly path: string;
-  readonly summary: string;
-  readonly tag: string;
-  readonly params?: Params;
-  readonly query?: Query;
-  readonly body?: Body;
-  readonly reply: Reply;
-  /** HTTP status on success; defaults to 200. */
-  readonly status?: number;
-  /** Media type of a non-JSON text response. */
-  readonly type?: string;
-  /** Media type of errors, if a hook rewrites the problem documents as text. */
-  readonly errorType?: string;
-  readonly maxBodyBytes?: number;
+interface AnonymousCaller {
+  /** Returns the client's address, as reported by trusted proxies. */
+  readonly address: () => string | null;
 }
 
-export interface Operation<Params, Query, Body, Reply extends z.ZodType>
-  extends OperationSpec<Params, Query, Body, Reply>, RouteAccessPolicy {
-  readonly handle: (
-    caller: AuthenticatedCaller,
-    input: OperationRequest<Params, Query, Body>,
-  ) => Promise<Outcome<z.input<Reply>>>;
+interface Preconditions {
+  /** From `If-Match`; undefined if any version is accepted. */
+  readonly expectedVersion: number | undefined;
+  /** Runs `create` once per `Idempotency-Key`; a retry gets the first result. */
+  readonly once: <T>(create: () => Promise<Outcome<T>>) => Promise<Outcome<T>>;
 }
 
-/** A GET whose response depends only on the URL and on the caller's role and zones. */
-export interface SharedRead<Params, Query, Reply extends z.ZodType>
-  extends OperationSpec<Params, Query, undefined, Reply>, RouteAccessPolicy {
-  readonly method: 'GET';
-  /** The actor has the caller's role and zones, but not their identity. */
-  readonly handle: (
-    caller: Pick<AuthenticatedCaller, 'actor'>,
-    input: Pick<OperationRequest<Params, Query, undefined>, 'params' | 'query'>,
-  ) => Promise<Outcome<z.input<Reply>>>;
-  readonly etag?: (value: z.input<Reply>) => string;
+/** The response schema removes the fields that it does not declare. A 204 response ignores the result. */
+type ResultOf<Declared> = (Declared extends { reply: infer Schema } ? DeepReadonly<z.input<Schema>> : unknown) &
+  (Declared extends { versioned: true } ? { readonly version: number } : unknown);
+
+/** The actor has the caller's role and zones, but not their identity. */
+type SharedHandler<Declared> = (
+  input: Pick<HandlerInput<Declared>, 'params' | 'query'> & { readonly actor: Actor },
+) => Promise<Outcome<ResultOf<Declared>> & { readonly etag?: string }>;
+
+type Handler<Declared> = Declared extends { shared: true }
+  ? SharedHandler<Declared>
+  : (
+      input: HandlerInput<Declared> &
+        (Declared extends { access: 'public' } ? AnonymousCaller : AuthenticatedCaller & Preconditions),
+    ) => Outcome<ResultOf<Declared>> | Promise<Outcome<ResultOf<Declared>>>;
+
+export interface RouterOptions {
+  readonly authenticate: Authenticate;
+  readonly authenticateGateway: Authenticate;
+  readonly idempotency: IdempotencyStore;
+  readonly addressOf: (request: FastifyRequest) => string | null;
 }
 
-interface SerializedReply {
-  readonly body: Buffer;
-  readonly etag: string | undefined;
-}
-
-export interface PublicOperation<Params, Query, Body, Reply extends z.ZodType> extends OperationSpec<
-  Params,
-  Query,
-  Body,
-  Reply
-> {
-  readonly handle: (input: OperationRequest<Params, Query, Body>) => Promise<Outcome<z.input<Reply>>>;
-}
-
-type Schema = z.ZodType | undefined;
-
-/** Registers routes with uniform access control, validation, serialisation and error responses. */
+/** Serves declared endpoints with uniform access control, validation, serialisation and error responses. */
 export class OperationRouter {
   readonly #server: FastifyInstance;
-  readonly #authenticate: Authenticate;
+  readonly #options: RouterOptions;
 
-  constructor(server: FastifyInstance, authenticate: Authenticate) {
+  constructor(server: FastifyInstance, options: RouterOptions) {
     this.#server = server;
-    this.#authenticate = authenticate;
+    this.#options = options;
   }
 
-  add<Params extends Schema, Query extends Schema, Body extends Schema, Reply extends z.ZodType>(
-    operation: Operation<Params, Query, Body, Reply>,
+  /** Serves a table of `contracts/api/endpoints`, with exactly one handler for each endpoint. */
+  bind<Table extends Readonly<Record<string, Endpoint>>>(
+    table: Table,
+    handlers: NoInfer<{ readonly [Name in keyof Table]: Handler<Table[Name]> }>,
   ): void {
-    const { needs, scope, handle } = operation;
-    this.#route(operation, { needs, scope }, async (input) => {
-      const caller = callerOf(input.request);
-      return await handle(caller, input);
-    });
+    for (const [name, endpoint] of Object.entries(table)) this.#route(endpoint, handlers[name]);
   }
 
-  /** Concurrent requests for the same URL with the same permissions share one query and one serialisation. */
-  addShared<Params extends Schema, Query extends Schema, Reply extends z.ZodType>(
-    operation: SharedRead<Params, Query, Reply>,
-  ): void {
-    const { needs, scope, handle, etag, reply: schema } = operation;
-    const batcher = new ReadBatcher<Outcome<SerializedReply>>();
-    this.#route(operation, { needs, scope }, async ({ params, query, request, reply }) => {
-      const { role, zones } = callerOf(request).actor;
-      const outcome = await batcher.read(JSON.stringify([role, zones, request.url]), async () => {
-        const found = await handle({ actor: { ...SYSTEM_ACTOR, via: 'api', role, zones } }, { params, query });
-        if (!found.ok) return found;
-        const body = Buffer.from(JSON.stringify(schema.parse(found.value)));
-        return successResult({ body, etag: etag?.(found.value) });
-      });
-      if (!outcome.ok) return outcome;
-      if (outcome.value.etag !== undefined) void reply.header('etag', outcome.value.etag);
-      void reply.type('application/json; charset=utf-8');
-      return successResult(outcome.value.body);
-    });
+  /** Serves an endpoint that is generated at start-up. */
+  add<Declared extends Endpoint>(endpoint: Declared, handler: NoInfer<Handler<Declared>>): void {
+    this.#route(endpoint, handler);
   }
 
-  /** Adds a route that accepts only a gateway's credential, which `authenticate` checks. */
-  addForGateway<Body extends Schema, Reply extends z.ZodType>(
-    authenticate: Authenticate,
-    operation: Omit<Operation<undefined, undefined, Body, Reply>, keyof RouteAccessPolicy>,
-  ): void {
-    const { handle } = operation;
-    this.#route(operation, 'gateway', async (input) => await handle(callerOf(input.request), input), authenticate);
-  }
-
-  addOpen<Params extends Schema, Query extends Schema, Body extends Schema, Reply extends z.ZodType>(
-    operation: PublicOperation<Params, Query, Body, Reply>,
-  ): void {
-    this.#route(operation, 'public', operation.handle);
-  }
-
-  #route<Params extends Schema, Query extends Schema, Body extends Schema, Reply extends z.ZodType>(
-    spec: OperationSpec<Params, Query, Body, Reply>,
-    access: RouteAccess,
-    handle: (input: OperationRequest<Params, Query, Body>) => Promise<Outcome<z.input<Reply> | Buffer>>,
-    authenticate = this.#authenticate,
-  ): void {
-    const { method, path, summary, tag, params, query, body, reply: replySchema, status = 200, type } = spec;
+  #route(endpoint: Endpoint, checkedHandler: unknown): void {
+    const handler = checkedHandler as UntypedHandler;
+    const { method, path, access, type, maxBodyBytes } = endpoint;
+    const handle = endpoint.shared ? shareReads(endpoint, handler) : handler;
+    const status = successStatusOf(endpoint);
     this.#server.route({
       method,
       url: path,
       config: { access },
-      ...(spec.maxBodyBytes !== undefined && { bodyLimit: spec.maxBodyBytes }),
+      schema: toRouteSchema(endpoint),
+      ...(maxBodyBytes !== undefined && { bodyLimit: maxBodyBytes }),
       // Authorise before parsing the body, so that unauthorised callers see no validation errors.
-      ...(access !== 'public' && {
-        onRequest: async (request, reply) => {
-          const caller = await authenticate(request);
-          if (!caller.ok) return await sendOperationError(reply, caller.error);
-          const forbidden = access === 'gateway' ? undefined : checkAccess(access, caller.value.actor);
-          if (forbidden !== undefined) return await sendOperationError(reply, forbidden);
-          callers.set(request, caller.value);
-        },
-      }),
-      schema: {
-        summary,
-        tags: [tag],
-        ...toOpenApiAccessFields(access),
-        ...(params !== undefined && { params }),
-        ...(query !== undefined && { querystring: query }),
-        ...(body !== undefined && { body }),
-        response: {
-          [status]: type === undefined ? replySchema : { content: { [type]: { schema: replySchema } } },
-          default:
-            spec.errorType === undefined
-              ? ERROR_RESPONSE
-              : { description: 'Error', content: { [spec.errorType]: { schema: z.string() } } },
-        },
-      },
+      ...(access !== 'public' && { onRequest: (request, reply) => this.#authorise(access, request, reply) }),
       handler: async (request, reply) => {
-        const outcome = await handle({
-          params: request.params as Parsed<Params>,
-          query: request.query as Parsed<Query>,
-          body: request.body as Parsed<Body>,
-          request,
-          reply,
-        });
+        const { params, query, body } = request;
+        const outcome = await handle({ params, query, body, request, reply, ...this.#callerOf(access, reply) });
         if (!outcome.ok) return await sendOperationError(reply, outcome.error);
+        if (endpoint.secret) void reply.header('cache-control', 'no-store');
+        if (endpoint.versioned) setVersionEtag(reply, (outcome.value as { version: number }).version);
         if (reply.statusCode === 204) return await reply.send();
         if (type !== undefined && !reply.hasHeader('content-type')) void reply.type(`${type}; charset=utf-8`);
         return await reply.status(status).send(status === 204 ? undefined : outcome.value);
       },
     });
   }
+
+  async #authorise(access: AccessPolicy | 'gateway', request: FastifyRequest, reply: FastifyReply): Promise<unknown> {
+    const { authenticate, authenticateGateway } = this.#options;
+    const caller = await (access === 'gateway' ? authenticateGateway : authenticate)(request);
+    if (!caller.ok) return await sendOperationError(reply, caller.error);
+    const forbidden = access === 'gateway' ? undefined : checkAccess(access, caller.value.actor);
+    if (forbidden !== undefined) return await sendOperationError(reply, forbidden);
+    callers.set(request, caller.value);
+    return undefined;
+  }
+
+  #callerOf(access: Access, reply: FastifyReply): AnonymousCaller | (AuthenticatedCaller & Preconditions) {
+    const { request } = reply;
+    if (access === 'public') return { address: () => this.#options.addressOf(request) };
+    const caller = authenticatedCallerOf(request);
+    return {
+      ...caller,
+      expectedVersion: readIfMatchVersion(request),
+      once: (create) => this.#options.idempotency.once(request, reply, caller.actor, create),
+    };
+  }
 }
 
-const ERROR_RESPONSE = {
-  description: 'Error, as problem details (RFC 9457)',
-  content: { 'application/problem+json': { schema: apiProblemSchema } },
-};
+/** `bind` has checked the handler against its endpoint, whose schemas validate the input and the result. */
+type UntypedHandler = (
+  input: Record<'params' | 'query' | 'body', unknown> & Pick<HandlerInput<unknown>, 'request' | 'reply'>,
+) => Promise<Outcome<unknown> & { readonly etag?: string }>;
+
+/** Concurrent requests for the same URL with the same permissions share one query and one serialisation. */
+function shareReads({ reply: schema }: Endpoint, handle: UntypedHandler): UntypedHandler {
+  const batcher = new ReadBatcher<Awaited<ReturnType<UntypedHandler>>>();
+  return async (input) => {
+    const { role, zones } = authenticatedCallerOf(input.request).actor;
+    const outcome = await batcher.read(JSON.stringify([role, zones, input.request.url]), async () => {
+      const anonymised = { ...input, session: undefined, actor: { ...SYSTEM_ACTOR, via: 'api', role, zones } };
+      const found = await handle(anonymised);
+      return found.ok ? { ...found, value: Buffer.from(JSON.stringify(schema?.parse(found.value))) } : found;
+    });
+    if (!outcome.ok) return outcome;
+    if (outcome.etag !== undefined) void input.reply.header('etag', outcome.etag);
+    void input.reply.type('application/json; charset=utf-8');
+    return outcome;
+  };
+}
 
 const callers = new WeakMap<FastifyRequest, AuthenticatedCaller>();
 
-function callerOf(request: FastifyRequest): AuthenticatedCaller {
+function authenticatedCallerOf(request: FastifyRequest): AuthenticatedCaller {
   const caller = callers.get(request);
   if (caller === undefined) throw new Error('the request was not authenticated');
   return caller;

@@ -1,5 +1,6 @@
 import type { FastifyInstance } from 'fastify';
-import { checkRole, checkAllZonesAccess, type Actor, type Role } from '../../../control/actor.ts';
+import type { Access, AccessPolicy } from '../../../contracts/api/endpoint.ts';
+import { checkRole, checkAllZonesAccess, type Actor } from '../../../control/actor.ts';
 import type { OperationError } from '../../../control/outcome.ts';
 import { problemOf, sendProblem } from './problem-reply.ts';
 
@@ -9,19 +10,10 @@ const SCOPES = {
   self: "concerns the caller's own account, sessions or jobs",
 } as const;
 
-export interface RouteAccessPolicy {
-  readonly needs: Role;
-  /** `global` is enforced before the handler runs. With `zone` and `self`, the handler filters by the actor. */
-  readonly scope: keyof typeof SCOPES;
-}
-
-/** `gateway`: only a gateway's credential, which has no role. */
-export type RouteAccess = RouteAccessPolicy | 'public' | 'gateway';
-
 declare module 'fastify' {
   interface FastifyContextConfig {
     /** Required; see `denyUndeclaredRoutes`. */
-    access?: RouteAccess;
+    access?: Access;
   }
 }
 
@@ -36,7 +28,7 @@ export function denyUndeclaredRoutes(server: FastifyInstance): void {
 /** Declares the access of all routes that `register` adds, such as those of a plugin. Unless it is public, `register` must enforce it. */
 export async function registerWithAccessPolicy(
   server: FastifyInstance,
-  access: RouteAccessPolicy | 'public',
+  access: AccessPolicy | 'public',
   register: (scope: FastifyInstance) => Promise<void>,
 ): Promise<void> {
   await server.register(async (scope) => {
@@ -48,14 +40,14 @@ export async function registerWithAccessPolicy(
 }
 
 export function checkAccess(
-  { needs, scope }: RouteAccessPolicy,
+  { needs, scope }: AccessPolicy,
   actor: Pick<Actor, 'name' | 'role' | 'zones'>,
 ): OperationError | undefined {
   return checkRole(needs, actor) ?? (scope === 'global' ? checkAllZonesAccess(actor) : undefined);
 }
 
 /** Converts an access declaration to fields of an OpenAPI operation. */
-export function toOpenApiAccessFields(access: RouteAccess): object {
+export function toOpenApiAccessFields(access: Access): object {
   if (access === 'gateway')
     return { security: [{ bearer: [] }], description: "Needs a gateway's credential.", 'x-scope': 'gateway' };
   if (access === 'public') return { 'x-scope': 'public' };

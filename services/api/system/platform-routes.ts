@@ -1,27 +1,22 @@
-import { systemStatusSchema } from '../../../contracts/api/platform.ts';
+import { platformApi } from '../../../contracts/api/endpoints/platform.ts';
 import type { DeviceDetailStores } from '../../../control/fleet/devices/load-device-details.ts';
 import { countDevicesByState } from '../../../control/system/count-devices.ts';
 import { loadDemoInstallation } from '../../../control/system/demo/demo-manifest.ts';
-import { readDemoSimulatorStatus, nextDemoQuakeMs } from '../../../control/system/demo/demo.ts';
+import { nextDemoQuakeMs, readDemoSimulatorStatus } from '../../../control/system/demo/demo.ts';
+import { getHealthMonitor } from '../../../control/system/health/monitor.ts';
+import { toHealthResponse, toPlatformProblems, toProbeStatus } from '../../../control/system/health/present.ts';
+import { successResult } from '../../../core/result.ts';
 import type { OperationRouter } from '../http/operation.ts';
 import type { BroadcasterAuthModeDetector } from './alert-access.ts';
 
-const TAG = 'Platform';
-
-export function addPlatformStatusRoutes(
+export function addPlatformRoutes(
   operations: OperationRouter,
   stores: DeviceDetailStores,
   access: Pick<BroadcasterAuthModeDetector, 'needsToken'>,
 ): void {
-  operations.addShared({
-    method: 'GET',
-    path: '/v1/platform',
-    summary: 'Get device counts and platform status',
-    tag: TAG,
-    needs: 'viewer',
-    scope: 'zone',
-    reply: systemStatusSchema,
-    handle: async ({ actor }) => {
+  const monitor = getHealthMonitor(stores);
+  operations.bind(platformApi, {
+    getStatus: async ({ actor }) => {
       const [devices, needsToken, demo, installed] = await Promise.all([
         countDevicesByState(stores, actor),
         access.needsToken(),
@@ -33,16 +28,16 @@ export function addPlatformStatusRoutes(
         devices: demo.devices,
         next_quake_at: new Date(nextDemoQuakeMs(demo, now.getTime())).toISOString(),
       };
-      return {
-        ok: true,
-        value: {
-          now: now.toISOString(),
-          devices,
-          alerts_need_token: needsToken,
-          demo: simulated ?? null,
-          demo_state: installed?.state,
-        },
-      };
+      return successResult({
+        now: now.toISOString(),
+        devices,
+        alerts_need_token: needsToken,
+        demo: simulated ?? null,
+        demo_state: installed?.state,
+      });
     },
+    getHealth: async ({ actor, query }) => successResult(toHealthResponse(await monitor.report(actor), query.language)),
+    listProblems: async ({ actor }) => successResult({ items: toPlatformProblems(await monitor.report(actor)) }),
+    getProbe: async ({ actor }) => successResult(toProbeStatus(await monitor.report(actor))),
   });
 }

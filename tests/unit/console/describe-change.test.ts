@@ -10,7 +10,7 @@ import {
   formatAuditSubject,
   formatAuditValue,
 } from '../../../console/pages/security/describe-change.ts';
-import { AUDIT_ACTIONS } from '../../../control/security/audit/audit-entry.ts';
+import { AUDIT_ACTIONS } from '../../../contracts/api/audit-actions.ts';
 
 const LABELS = { allZones: 'All zones', concealed: '(value not logged)' };
 

@@ -1,16 +1,25 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import type { Endpoint } from '../../../contracts/api/endpoint.ts';
+import { createOpenApiDocument } from '../../../generate/docs/api-document.ts';
 import { renderApiReferencePage } from '../../../generate/docs/api-page.ts';
 
 test('docs/api.md is what the routes of the API say; "npm run docs:api" writes it', async () => {
   assert.equal(readFileSync('docs/api.md', 'utf8'), await renderApiReferencePage());
 });
 
-test('the page describes every group of routes that the service adds', () => {
-  const added = (path: string) =>
-    new Set(readFileSync(path, 'utf8').match(/\badd\w+Routes(?=\(\s*(?:server, )?operations)/g) ?? []);
-  const described = added('generate/docs/api-document.ts');
-  assert.ok(described.size > 5);
-  assert.deepEqual(described, added('services/api/service.ts'));
+test('every declared endpoint is served, and nothing else but the FDSN services', async () => {
+  const folder = new URL('../../../contracts/api/endpoints/', import.meta.url);
+  const declared: string[] = [];
+  for (const file of readdirSync(folder)) {
+    const exported = (await import(new URL(file, folder).href)) as Record<string, Record<string, Endpoint>>;
+    const tables = Object.entries(exported).filter(([name]) => name.endsWith('Api'));
+    for (const { method, path } of tables.flatMap(([, table]) => Object.values(table)))
+      declared.push(`${method} ${path.replace(/:(\w+)/g, '{$1}')}`);
+  }
+  const served = Object.entries((await createOpenApiDocument()).paths)
+    .filter(([path]) => !path.startsWith('/fdsnws/'))
+    .flatMap(([path, methods]) => Object.keys(methods).map((method) => `${method.toUpperCase()} ${path}`));
+  assert.deepEqual(served.sort(), declared.sort());
 });

@@ -1,5 +1,6 @@
 import type { IncomingMessage, Server } from 'node:http';
 import type { Duplex } from 'node:stream';
+import type { AccessPolicy } from '../../../../contracts/api/endpoint.ts';
 import { authorNameOf } from '../../../../control/alerting/alerts/stored-alert.ts';
 import type { CallerPermissions } from '../../../../control/identity/sessions/find-permissions.ts';
 import type { Outcome } from '../../../../control/outcome.ts';
@@ -10,11 +11,11 @@ import type { Logger } from '../../../../platform/log/logger.ts';
 import type { AccessTokens, AlertStreamClaims } from '../../access/access-tokens.ts';
 import type { RequestDenial } from '../../access/host-origin-guard.ts';
 import { RelayedSocket } from './relayed-socket.ts';
-import { checkAccess, type RouteAccessPolicy } from '../../http/route-access-policy.ts';
+import { checkAccess } from '../../http/route-access-policy.ts';
 
 export const ALERTS_WEBSOCKET_PATH = '/ws/alerts';
 /** Upgrades bypass Fastify's hooks. The broadcaster filters by the zones in the token. */
-const ACCESS: RouteAccessPolicy = { needs: 'viewer', scope: 'zone' };
+const ACCESS: AccessPolicy = { needs: 'viewer', scope: 'zone' };
 
 /** A subscriber's role and zones at connection time. */
 type AdmittedBearer = AlertStreamClaims & Pick<CallerPermissions, 'role'>;

@@ -1,13 +1,11 @@
 import { createHash, randomBytes } from 'node:crypto';
+import { TICKET_TTL_S } from '../../../../contracts/api/endpoints/records.ts';
 import { redisKeys } from '../../../../contracts/redis/redis-keys.ts';
 import type { Actor } from '../../../../control/actor.ts';
 import type { ReadingsExport } from '../../../../control/fleet/records/export-readings.ts';
 import type { AlertExport } from '../../../../control/seismic/export-file.ts';
 import type { KeyRing } from '../../../../platform/crypto/key-ring.ts';
 import type { Redis } from '../../../../platform/redis/open-redis.ts';
-
-/** Short, because a ticket carries the permissions that its owner had when it was issued. */
-export const TICKET_TTL_S = 30;
 
 interface Download {
   readonly actor: Actor;

@@ -1,14 +1,5 @@
 import type { FastifyReply } from 'fastify';
-import { z } from 'zod';
-import {
-  alertDownloadLinkSchema,
-  alertExportSchema,
-  downloadLinkSchema,
-  downloadQuerySchema,
-  readingsExportSchema,
-  reportQuerySchema,
-  reportSchema,
-} from '../../../../contracts/api/records.ts';
+import { recordsApi, TICKET_TTL_S } from '../../../../contracts/api/endpoints/records.ts';
 import type { Actor } from '../../../../control/actor.ts';
 import { buildReport } from '../../../../control/fleet/records/build-report.ts';
 import {
@@ -30,11 +21,10 @@ import { successResult } from '../../../../core/result.ts';
 import type { KeyRing } from '../../../../platform/crypto/key-ring.ts';
 import type { Logger } from '../../../../platform/log/logger.ts';
 import type { OperationRouter } from '../../http/operation.ts';
-import { DownloadTickets, TICKET_TTL_S } from './download-tickets.ts';
+import { andThen } from '../../http/outcomes.ts';
+import { DownloadTickets } from './download-tickets.ts';
 import type { RunningExports } from './running-exports.ts';
 import { streamExport } from './stream-export.ts';
-
-const DOWNLOAD_PATH = '/v1/readings/download';
 
 export function addRecordRoutes(
   operations: OperationRouter,
@@ -42,8 +32,6 @@ export function addRecordRoutes(
   { log, running }: { readonly log: Logger; readonly running: RunningExports },
 ): void {
   const tickets = new DownloadTickets(stores.redis, stores.keyRing);
-  const common = { tag: 'Records', needs: 'viewer', scope: 'zone' } as const;
-  const csv = { method: 'GET', type: 'text/csv', reply: z.string() } as const;
 
   const sendExport = async (actor: Actor, plan: ReadingsExport, reply: FastifyReply): Promise<Outcome<string>> => {
     // Fastify would read the whole stream to answer a HEAD request.
@@ -67,46 +55,21 @@ export function addRecordRoutes(
   };
 
   const issueLink = async (actor: Actor, plan: ReadingsExport | AlertExport) => ({
-    url: `${DOWNLOAD_PATH}?ticket=${await tickets.issue({ actor, plan })}`,
+    url: `${recordsApi.download.path}?ticket=${await tickets.issue({ actor, plan })}`,
     expires_at: new Date(Date.now() + TICKET_TTL_S * 1000).toISOString(),
     retained_from: plan.retainedFrom,
   });
 
-  operations.add({
-    ...{ ...common, ...csv },
-    path: '/v1/readings/export',
-    summary: 'Export the readings of any devices and period as CSV',
-    query: readingsExportSchema,
-    handle: async ({ actor }, { query, reply }) => {
-      const plan = await planReadingsExport(stores, actor, query);
-      return plan.ok ? await sendExport(actor, plan.value, reply) : plan;
-    },
-  });
-
-  operations.add({
-    ...common,
-    method: 'POST',
-    path: '/v1/readings/export',
-    summary: `Get a link that downloads an export once, within ${TICKET_TTL_S} seconds`,
-    body: readingsExportSchema,
-    reply: downloadLinkSchema,
-    handle: async ({ actor }, { body }) => {
+  operations.bind(recordsApi, {
+    export: ({ actor, query, reply }) =>
+      andThen(planReadingsExport(stores, actor, query), (plan) => sendExport(actor, plan, reply)),
+    createLink: async ({ actor, body }) => {
       const plan = await planReadingsExport(stores, actor, body);
       if (!plan.ok) return plan;
       const free = running.check(actor);
       return free.ok ? successResult(await issueLink(actor, plan.value)) : free;
     },
-  });
-
-  operations.add({
-    ...common,
-    method: 'POST',
-    path: '/v1/alerts/:id/export',
-    summary: 'Get a link that downloads an earthquake as miniSEED, StationXML or QuakeML',
-    params: z.object({ id: z.string().max(64) }),
-    body: alertExportSchema,
-    reply: alertDownloadLinkSchema,
-    handle: async ({ actor }, { params, body }) => {
+    createAlertLink: async ({ actor, params, body }) => {
       const free = running.check(actor);
       if (!free.ok) return free;
       const plan = await planAlertExport(stores, actor, params.id, body.format);
@@ -120,15 +83,7 @@ export function addRecordRoutes(
         stations_pending: plan.value.areStationsPending,
       });
     },
-  });
-
-  operations.addOpen({
-    ...csv,
-    path: DOWNLOAD_PATH,
-    summary: 'Download an export by its single-use link',
-    tag: common.tag,
-    query: downloadQuerySchema,
-    handle: async ({ query: { ticket }, request, reply }) => {
+    download: async ({ query: { ticket }, request, reply }) => {
       // Download managers probe a link before they fetch it.
       if (request.method === 'HEAD') return successResult('');
       const download = await tickets.redeem(ticket);
@@ -137,18 +92,9 @@ export function addRecordRoutes(
       const { actor, plan } = download;
       return 'format' in plan ? await sendAlertExport(actor, plan, reply) : await sendExport(actor, plan, reply);
     },
-  });
-
-  operations.add({
-    ...common,
-    method: 'GET',
-    path: '/v1/readings/report',
-    summary: 'Get daily statistics, data gaps and excursions of devices for a period',
-    query: reportQuerySchema,
-    reply: reportSchema,
-    handle: async ({ actor }, { query, reply }) => {
+    getReport: ({ actor, query, reply }) => {
       const signal = running.admit(actor, reply);
-      return signal.ok ? await buildReport(stores, actor, query, signal.value) : signal;
+      return signal.ok ? buildReport(stores, actor, query, signal.value) : signal;
     },
   });
 }

@@ -85,3 +85,6 @@ export class OidcSignInFlow {
     return new URL(path, this.#options.publicUrl ?? `http://${headers.host ?? ''}`);
   }
 }
+
+export const ssoNotConfigured = () =>
+  errorOutcome('no-provider', 'single sign-on is not configured: set TELLTALE_API_OIDC_ISSUER');

@@ -1,65 +1,60 @@
-import type { FastifyReply, FastifyRequest } from 'fastify';
-import { z } from 'zod';
-import {
-  alertStreamTokenSchema,
-  invitationPreviewSchema,
-  signUpSchema,
-  previewInvitationSchema,
-  refreshSessionSchema,
-  sessionSchema,
-  sessionListSchema,
-  signInSchema,
-  signInOptionsSchema,
-  type Session,
-} from '../../../../contracts/api/sessions.ts';
-import { canSendAccountEmail } from '../../../../control/identity/accounts/account-email.ts';
-import type { PasswordStores } from '../../../../control/identity/accounts/password-stores.ts';
-import { errorOutcome, type Outcome } from '../../../../control/outcome.ts';
+import type { FastifyReply } from 'fastify';
+import type { z } from 'zod';
+import { sessionsApi } from '../../../../contracts/api/endpoints/sessions.ts';
+import type { Session, signInSchema } from '../../../../contracts/api/sessions.ts';
+import { canSendAccountEmail, sendPasswordResetEmail } from '../../../../control/identity/accounts/account-email.ts';
 import { signUp } from '../../../../control/identity/accounts/join.ts';
-import { previewInvitation } from '../../../../control/identity/accounts/register-account.ts';
+import type { PasswordStores } from '../../../../control/identity/accounts/password-stores.ts';
+import { checkRegistration, previewInvitation } from '../../../../control/identity/accounts/register-account.ts';
 import { endSessions, listSessions } from '../../../../control/identity/sessions/manage-sessions.ts';
 import type { OpenedSession, SignInClientInfo } from '../../../../control/identity/sessions/open-session.ts';
 import { refreshSession } from '../../../../control/identity/sessions/refresh-session.ts';
 import {
+  createTwoFactorChallenge,
   isValidBrowserSecret,
   makeBrowserSecret,
-  createTwoFactorChallenge,
   makeRefreshToken,
-  verifyTwoFactorChallenge,
   verifyRefreshToken,
+  verifyTwoFactorChallenge,
 } from '../../../../control/identity/sessions/session-secrets.ts';
 import {
-  signInByTwoFactorCode,
   signInByLink,
   signInByPassword,
+  signInByTwoFactorCode,
   type SignInResult,
 } from '../../../../control/identity/sessions/sign-in.ts';
+import { errorOutcome, type Outcome } from '../../../../control/outcome.ts';
+import { successResult } from '../../../../core/result.ts';
 import type { KeyRing } from '../../../../platform/crypto/key-ring.ts';
 import type { AccessTokens } from '../../access/access-tokens.ts';
 import type { AuthAttemptLimiter } from '../../access/auth-attempt-limiter.ts';
 import type { PermissionsCache } from '../../access/permissions-cache.ts';
-import type { OperationRouter } from '../../http/operation.ts';
 import { HttpOnlyCookie, type HttpOnlyCookieOptions } from '../../http/http-only-cookie.ts';
+import type { AuthenticatedCaller, OperationRouter } from '../../http/operation.ts';
+import { andThen, mapOutcome } from '../../http/outcomes.ts';
 import { getRequestMetadata } from '../../security/traffic/request-metadata.ts';
+import { ssoNotConfigured, type OidcSignInFlow } from './oidc-sign-in-flow.ts';
 
 export interface SessionRouteOptions {
-  readonly stores: PasswordStores;
   readonly tokens: AccessTokens;
   readonly permissions: PermissionsCache;
   readonly attempts: AuthAttemptLimiter;
   readonly cookie: HttpOnlyCookie;
-  readonly addressOf: (request: FastifyRequest) => string | null;
   readonly maySignUp: boolean;
   /** The OpenID Connect provider, if single sign-on is configured. */
   readonly provider: { readonly name: string } | undefined;
   readonly providerMaxAgeS: number;
+  readonly flow: OidcSignInFlow | undefined;
 }
 
-const TAG = 'Sessions';
-const emptySchema = z.null();
+const invitationNeeded = () => errorOutcome('forbidden', 'you need an invitation: ask an admin for one');
 
-export function addSessionRoutes(operations: OperationRouter, options: SessionRouteOptions): void {
-  const { stores, tokens, permissions, attempts, cookie, addressOf, maySignUp, provider, providerMaxAgeS } = options;
+export function addSessionRoutes(
+  operations: OperationRouter,
+  stores: PasswordStores,
+  options: SessionRouteOptions,
+): void {
+  const { tokens, permissions, attempts, cookie, maySignUp, provider, providerMaxAgeS, flow } = options;
 
   const openSession = async (
     body: z.output<typeof signInSchema>,
@@ -86,22 +81,22 @@ export function addSessionRoutes(operations: OperationRouter, options: SessionRo
     const access = await tokens.issue(opened.session);
     const refreshToken = makeRefreshToken(stores.keyRing, opened);
     const common = { access_token: access.token, expires_in_s: access.expiresInS };
-    void reply.header('cache-control', 'no-store');
     if (opened.client === 'script') return { ...common, refresh_token: refreshToken };
     cookie.set(reply, refreshToken);
     return { ...common, secret: makeBrowserSecret(stores.keyRing, opened.session) };
   };
 
-  operations.addOpen({
-    method: 'POST',
-    path: '/v1/sessions',
-    summary: 'Sign in with a password or a one-time link, then with a two-factor code if enabled',
-    tag: TAG,
-    body: signInSchema,
-    reply: sessionSchema,
-    status: 201,
-    handle: async ({ body, request, reply }) => {
-      const source = { client: body.client, address: addressOf(request), providerMaxAgeS };
+  const signOut = async ({ actor, session }: AuthenticatedCaller, reply: FastifyReply, which: 'one' | 'all') => {
+    if (session === undefined) return errorOutcome('forbidden', 'a token has no session: revoke it instead');
+    return await mapOutcome(endSessions(stores, actor, which === 'all' ? 'all' : { session }), () => {
+      permissions.invalidate(session);
+      cookie.clear(reply);
+    });
+  };
+
+  operations.bind(sessionsApi, {
+    signIn: async ({ body, request, reply, address }) => {
+      const source = { client: body.client, address: address(), providerMaxAgeS };
       const key = `${source.address ?? ''} ${attemptKeyOf(body, stores.keyRing)}`;
       const signedIn = await attempts.guard(key, async () => await openSession(body, source));
       if (!signedIn.ok) {
@@ -114,91 +109,31 @@ export function addSessionRoutes(operations: OperationRouter, options: SessionRo
       const needed = errorOutcome('second-factor-needed', 'send a code from your authenticator with this challenge');
       return { ok: false, error: { ...needed.error, challenge } };
     },
-  });
-
-  operations.addOpen({
-    method: 'POST',
-    path: '/v1/accounts/join',
-    summary: 'Create an account with an invitation, or without one if sign-up is open, and sign in',
-    tag: TAG,
-    body: signUpSchema,
-    reply: sessionSchema,
-    status: 201,
-    handle: async ({ body: { client, code, ...person }, request, reply }) => {
-      if (code === undefined && !maySignUp)
-        return errorOutcome('forbidden', 'you need an invitation: ask an admin for one');
-      const source = { client, address: addressOf(request) };
+    list: ({ actor, session }) => listSessions(stores, actor, session),
+    signOutEverywhere: ({ reply, ...caller }) => signOut(caller, reply, 'all'),
+    signUp: ({ body: { client, code, ...person }, reply, address }) => {
+      if (code === undefined && !maySignUp) return invitationNeeded();
+      const source = { client, address: address() };
       // Rate-limited, because password hashing is expensive.
-      const joined = await attempts.guard(`${source.address ?? ''} join`, async () =>
-        signUp(stores, person, code, source),
-      );
-      return joined.ok ? { ok: true, value: await issueTokens(joined.value, reply) } : joined;
+      const joined = attempts.guard(`${source.address ?? ''} join`, () => signUp(stores, person, code, source));
+      return mapOutcome(joined, (opened) => issueTokens(opened, reply));
     },
-  });
-
-  operations.addOpen({
-    method: 'POST',
-    path: '/v1/accounts/join/preview',
-    summary: 'Get the role and zones of an invitation without using it',
-    tag: TAG,
-    body: previewInvitationSchema,
-    reply: invitationPreviewSchema,
     // Uses a separate counter: a successful preview must not reset the limit on joining.
-    handle: async ({ body: { code }, request }) =>
-      await attempts.guard(`${addressOf(request) ?? ''} preview`, async () => await previewInvitation(stores, code)),
-  });
-
-  operations.addOpen({
-    method: 'GET',
-    path: '/v1/sessions/ways',
-    summary: 'List the available sign-in methods',
-    tag: TAG,
-    reply: signInOptionsSchema,
-    handle: async () => {
+    previewInvitation: ({ body, address }) =>
+      attempts.guard(`${address() ?? ''} preview`, () => previewInvitation(stores, body.code)),
+    listMethods: async () => {
       // No email can be queued while the database is down; the other fields do not depend on it.
       const canReset = await canSendAccountEmail(stores).catch(() => false);
-      return { ok: true, value: { sign_up: maySignUp, password_reset: canReset, provider: provider ?? null } };
+      return successResult({ sign_up: maySignUp, password_reset: canReset, provider: provider ?? null });
     },
-  });
-
-  operations.add({
-    method: 'GET',
-    path: '/v1/sessions',
-    summary: 'List your sessions, most recently used first',
-    tag: TAG,
-    needs: 'viewer',
-    scope: 'self',
-    reply: sessionListSchema,
-    handle: async ({ actor, session }) => await listSessions(stores, actor, session),
-  });
-
-  operations.add({
-    method: 'DELETE',
-    path: '/v1/sessions/:id',
-    summary: 'End one of your sessions',
-    tag: TAG,
-    needs: 'viewer',
-    scope: 'self',
-    params: z.object({ id: z.uuid() }),
-    reply: emptySchema,
-    status: 204,
-    handle: async ({ actor }, { params: { id } }) => {
+    end: async ({ actor, params: { id } }) => {
       const ended = await endSessions(stores, actor, { session: id });
       if (!ended.ok) return ended;
       if (ended.value === 0) return errorOutcome('not-found', `there is no session ${id}`);
       permissions.invalidate(id);
-      return { ok: true, value: null };
+      return ended;
     },
-  });
-
-  operations.addOpen({
-    method: 'POST',
-    path: '/v1/sessions/refresh',
-    summary: 'Get a new access token',
-    tag: TAG,
-    body: refreshSessionSchema,
-    reply: sessionSchema,
-    handle: async ({ body, request, reply }) => {
+    refresh: ({ body, request, reply, address }) => {
       const client = 'secret' in body ? 'browser' : 'script';
       const claim = verifyRefreshToken(
         stores.keyRing,
@@ -208,56 +143,32 @@ export function addSessionRoutes(operations: OperationRouter, options: SessionRo
       if (claim === undefined || !isVerified) {
         return errorOutcome('unauthorized', 'there is no session to refresh: sign in');
       }
-      const refreshed = await refreshSession(stores, claim, { client, address: addressOf(request) }, Date.now());
-      if (!refreshed.ok) return refreshed;
-      return { ok: true, value: await issueTokens(refreshed.value, reply) };
+      const refreshed = refreshSession(stores, claim, { client, address: address() }, Date.now());
+      return mapOutcome(refreshed, (opened) => issueTokens(opened, reply));
     },
-  });
-
-  operations.add({
-    method: 'POST',
-    path: '/v1/sessions/alerts-token',
-    summary: 'Get a token for /ws/alerts, valid for a minute',
-    tag: TAG,
-    needs: 'viewer',
-    scope: 'zone',
-    reply: alertStreamTokenSchema,
-    handle: async ({ actor, session }, { reply }) => {
+    getAlertsToken: async ({ actor, session }) => {
       if (session === undefined)
         return errorOutcome(
           'forbidden',
           'API tokens cannot be used here: connect to a broadcaster with a token from "telltale token"',
         );
-      void reply.header('cache-control', 'no-store');
       const bearer = { session, zones: actor.zones };
       const { token, expiresInS } = await tokens.issueForAlerts(actor.name.replace(/^operator:/, ''), bearer);
       return { ok: true, value: { token, expires_in_s: expiresInS } };
     },
+    signOut: ({ reply, ...caller }) => signOut(caller, reply, 'one'),
+    signUpWithSso: ({ body: registration, reply, address }) => {
+      if (flow === undefined) return ssoNotConfigured();
+      if (registration.code === undefined && !maySignUp) return invitationNeeded();
+      const checked = attempts.guard(`${address() ?? ''} join with sso`, () => checkRegistration(stores, registration));
+      return andThen(checked, () => flow.begin(reply, { registration }));
+    },
+    requestReset: ({ body }) => {
+      // Not awaited: the response time would reveal whether the account exists.
+      void sendPasswordResetEmail(stores, body.email).catch(() => undefined);
+      return successResult(null);
+    },
   });
-
-  for (const [path, summary, which] of [
-    ['/v1/sessions/current', 'Sign out', 'one'],
-    ['/v1/sessions', 'Sign out everywhere', 'all'],
-  ] as const) {
-    operations.add({
-      method: 'DELETE',
-      path,
-      summary,
-      tag: TAG,
-      needs: 'viewer',
-      scope: 'self',
-      reply: emptySchema,
-      status: 204,
-      handle: async ({ actor, session }, { reply }) => {
-        if (session === undefined) return errorOutcome('forbidden', 'a token has no session: revoke it instead');
-        const ended = await endSessions(stores, actor, which === 'all' ? 'all' : { session });
-        if (!ended.ok) return ended;
-        permissions.invalidate(session);
-        cookie.clear(reply);
-        return { ok: true, value: null };
-      },
-    });
-  }
 }
 
 /** Identifies the secret that a request may be guessing, for the attempt limit. */

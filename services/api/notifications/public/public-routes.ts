@@ -1,38 +1,24 @@
-import type { FastifyRequest } from 'fastify';
-import { z } from 'zod';
-import {
-  confirmedSubscriptionSchema,
-  publicStatusPageSchema,
-  subscriptionTokenSchema,
-} from '../../../../contracts/api/public.ts';
-import { newEmailSubscriptionSchema } from '../../../../contracts/operations/subscriptions.ts';
+import { publicPageApi } from '../../../../contracts/api/endpoints/public-page.ts';
 import type { ChannelStores } from '../../../../control/notifications/channels/stored-channel.ts';
-import { errorOutcome } from '../../../../control/outcome.ts';
 import {
   confirmSubscription,
   requestEmailSubscription,
 } from '../../../../control/notifications/subscribers/subscriptions.ts';
+import { errorOutcome } from '../../../../control/outcome.ts';
 import { successResult } from '../../../../core/result.ts';
 import type { OperationRouter } from '../../http/operation.ts';
 import type { PublicPageCache } from './page-cache.ts';
 
-const TAG = 'Public page';
 const ACCEPTS_GZIP = /\bgzip\b(?!\s*;\s*q=0(?:\.0*)?\s*(?:,|$))/i;
 
-/** Unauthenticated routes, registered only if the public page is enabled. */
 export function addPublicPageRoutes(
   operations: OperationRouter,
-  stores: ChannelStores & { readonly cache: Pick<PublicPageCache, 'read'> },
-  addressOf: (request: FastifyRequest) => string | null,
+  stores: ChannelStores,
+  cache: Pick<PublicPageCache, 'read'>,
 ): void {
-  operations.addOpen({
-    method: 'GET',
-    path: '/v1/public',
-    summary: 'Get earthquakes of the last 30 days and places nearby',
-    tag: TAG,
-    reply: publicStatusPageSchema,
-    handle: async ({ request, reply }) => {
-      const cached = await stores.cache.read();
+  operations.bind(publicPageApi, {
+    get: async ({ request, reply }) => {
+      const cached = await cache.read();
       if (cached === undefined) {
         const { error } = errorOutcome('temporary-reduced-capacity', 'the current earthquake status is unavailable');
         return { ok: false, error: { ...error, retryAfterS: 2 } };
@@ -46,26 +32,7 @@ export function addPublicPageRoutes(
         .serializer(() => (isGzip ? cached.gzip : cached.json) as unknown as string);
       return successResult(cached.page);
     },
-  });
-
-  operations.addOpen({
-    method: 'POST',
-    path: '/v1/public/subscriptions',
-    summary: 'Subscribe to earthquakes around a place by email; requires confirmation',
-    tag: TAG,
-    body: newEmailSubscriptionSchema,
-    reply: z.null(),
-    status: 204,
-    handle: async ({ body, request }) => await requestEmailSubscription(stores, body, addressOf(request)),
-  });
-
-  operations.addOpen({
-    method: 'POST',
-    path: '/v1/public/subscriptions/confirmation',
-    summary: 'Confirm a subscription with the token from the confirmation email',
-    tag: TAG,
-    body: subscriptionTokenSchema,
-    reply: confirmedSubscriptionSchema,
-    handle: async ({ body, request }) => await confirmSubscription(stores, body.token, addressOf(request)),
+    subscribe: ({ body, address }) => requestEmailSubscription(stores, body, address()),
+    confirm: ({ body, address }) => confirmSubscription(stores, body.token, address()),
   });
 }

@@ -1,23 +1,27 @@
-import { z } from 'zod';
-import { jobDetailsSchema, jobSchema, jobsSchema } from '../../../../contracts/api/jobs.ts';
-import type { JobService } from '../../../../control/system/jobs/job-service.ts';
-import type { OperationRouter } from '../../http/operation.ts';
+import { jobsApi } from '../../../../contracts/api/endpoints/jobs.ts';
 import { loadTokenNames } from '../../../../control/identity/tokens/token-names.ts';
+import { errorOutcome } from '../../../../control/outcome.ts';
 import type { DatabaseStore } from '../../../../control/stores.ts';
+import type { JobService } from '../../../../control/system/jobs/job-service.ts';
+import { successResult } from '../../../../core/result.ts';
+import type { AccessTokens } from '../../access/access-tokens.ts';
+import type { HttpOnlyCookie } from '../../http/http-only-cookie.ts';
+import type { OperationRouter } from '../../http/operation.ts';
 
-const TAG = 'Jobs';
-const params = z.object({ id: z.uuid('must be a job id') });
+interface JobRouteOptions {
+  readonly jobs: JobService;
+  readonly tokens: AccessTokens;
+  /** The queue dashboard cannot send an access token. */
+  readonly queuesCookie: HttpOnlyCookie;
+}
 
-export function addJobRoutes(operations: OperationRouter, jobs: JobService, { database }: DatabaseStore): void {
-  operations.add({
-    method: 'GET',
-    path: '/v1/jobs',
-    summary: 'List your jobs, newest first; global admins see all jobs',
-    tag: TAG,
-    needs: 'viewer',
-    scope: 'self',
-    reply: jobsSchema,
-    handle: async ({ actor }) => {
+export function addJobRoutes(
+  operations: OperationRouter,
+  { database }: DatabaseStore,
+  { jobs, tokens, queuesCookie }: JobRouteOptions,
+): void {
+  operations.bind(jobsApi, {
+    list: async ({ actor }) => {
       const listed = await jobs.list(actor);
       const names = await loadTokenNames(
         database,
@@ -26,29 +30,13 @@ export function addJobRoutes(operations: OperationRouter, jobs: JobService, { da
       const items = listed.map((job) => ({ ...job, token_name: names.get(`token:${job.by}`) }));
       return { ok: true, value: { items, next: null } };
     },
-  });
-
-  operations.add({
-    method: 'GET',
-    path: '/v1/jobs/:id',
-    summary: 'Get a job with its result, which is retained for a day',
-    tag: TAG,
-    needs: 'viewer',
-    scope: 'self',
-    params,
-    reply: jobDetailsSchema,
-    handle: async ({ actor }, { params: { id } }) => await jobs.find(actor, id),
-  });
-
-  operations.add({
-    method: 'POST',
-    path: '/v1/jobs/:id/cancellation',
-    summary: 'Stop a job',
-    tag: TAG,
-    needs: 'viewer',
-    scope: 'self',
-    params,
-    reply: jobSchema,
-    handle: async ({ actor }, { params: { id } }) => await jobs.stop(actor, id),
+    get: ({ actor, params }) => jobs.find(actor, params.id),
+    cancel: ({ actor, params }) => jobs.stop(actor, params.id),
+    openQueues: async ({ session, reply }) => {
+      if (session === undefined)
+        return errorOutcome('forbidden', 'the queue dashboard needs a session: sign in to the console');
+      queuesCookie.set(reply, await tokens.issueForQueues(session));
+      return successResult(null);
+    },
   });
 }

@@ -4,18 +4,17 @@ import { createBullBoard } from '@bull-board/api';
 import { BullMQAdapter } from '@bull-board/api/bullMQAdapter';
 import { FastifyAdapter } from '@bull-board/fastify';
 import type { FastifyInstance } from 'fastify';
+import { jobsApi } from '../../../../contracts/api/endpoints/jobs.ts';
 import type { Queue } from '../../../../platform/jobs/job-queues.ts';
-import { QUEUE_DASHBOARD_TOKEN_TTL_S, type AccessTokens } from '../../access/access-tokens.ts';
-import type { Authenticate, OperationRouter } from '../../http/operation.ts';
+import { QUEUE_DASHBOARD_TOKEN_TTL_S } from '../../access/access-tokens.ts';
+import type { Authenticate } from '../../http/operation.ts';
 import { HttpOnlyCookie, type HttpOnlyCookieOptions } from '../../http/http-only-cookie.ts';
-import { checkAccess, registerWithAccessPolicy, type RouteAccessPolicy } from '../../http/route-access-policy.ts';
-import { z } from 'zod';
-import { errorOutcome } from '../../../../control/outcome.ts';
-import { successResult } from '../../../../core/result.ts';
+import { checkAccess, registerWithAccessPolicy } from '../../http/route-access-policy.ts';
 
 const require = createRequire(import.meta.url);
 
 const PATH = '/admin/jobs';
+const QUEUE_DASHBOARD_POLICY = jobsApi.openQueues.access;
 /** The console page that issues the dashboard's cookie. */
 const JOBS_PAGE = '/settings/jobs';
 
@@ -92,31 +91,5 @@ export async function serveQueueDashboard(
       done(null, isPage && typeof payload === 'string' ? sanitisePage(payload) : payload);
     });
     await scope.register(pages.registerPlugin(), { prefix: PATH });
-  });
-}
-
-/** Queues contain the jobs of all users. */
-export const QUEUE_DASHBOARD_POLICY: RouteAccessPolicy = { needs: 'admin', scope: 'global' };
-
-/** Issues the cookie for the queue dashboard, which cannot send an access token. */
-export function addQueueDashboardCookieRoute(
-  operations: OperationRouter,
-  tokens: AccessTokens,
-  cookie: HttpOnlyCookie,
-): void {
-  operations.add({
-    method: 'POST',
-    path: '/v1/jobs/queues',
-    summary: 'Get a cookie for the queues at /admin/jobs, valid for ten minutes',
-    tag: 'Jobs',
-    ...QUEUE_DASHBOARD_POLICY,
-    reply: z.null(),
-    status: 204,
-    handle: async ({ session }, { reply }) => {
-      if (session === undefined)
-        return errorOutcome('forbidden', 'the queue dashboard needs a session: sign in to the console');
-      cookie.set(reply, await tokens.issueForQueues(session));
-      return successResult(null);
-    },
   });
 }

@@ -1,0 +1,45 @@
+import { channelUpdateSchema } from '../../operations/channels.ts';
+import { pageQuerySchema } from '../common.ts';
+import { declareEndpoints } from '../endpoint.ts';
+import {
+  addChannelSchema,
+  channelSchema,
+  channelsSchema,
+  channelTestResponseSchema,
+  channelWithSecretSchema,
+  rotateSecretSchema,
+} from '../notifications.ts';
+import { slugParams } from './params.ts';
+
+const { operator, admin } = declareEndpoints('Notifications');
+const params = slugParams;
+const channel = { params, reply: channelSchema, versioned: true } as const;
+const withSecret = { reply: channelWithSecretSchema, secret: true } as const;
+
+export const channelsApi = {
+  list: operator('GET /v1/channels', 'List channels with their status', {
+    query: pageQuerySchema,
+    reply: channelsSchema,
+  }),
+  add: admin('POST /v1/channels', 'Add a channel; the secret of a webhook is shown only once', {
+    ...withSecret,
+    body: addChannelSchema,
+    status: 201,
+  }),
+  get: operator('GET /v1/channels/:id', 'Get a channel', channel),
+  update: admin('PATCH /v1/channels/:id', 'Update, disable or enable a channel', {
+    ...channel,
+    body: channelUpdateSchema,
+  }),
+  remove: admin('DELETE /v1/channels/:id', 'Remove a channel that no route uses, with its deliveries', { params }),
+  rotateSecret: admin(
+    'POST /v1/channels/:id/secret',
+    'Rotate the secret of a webhook; requests carry both signatures until the overlap ends',
+    { ...withSecret, params, body: rotateSecretSchema },
+  ),
+  test: admin('POST /v1/channels/:id/test', 'Send a test message; its delivery shows the outcome', {
+    params,
+    reply: channelTestResponseSchema,
+    status: 202,
+  }),
+};

@@ -1,0 +1,99 @@
+import { z } from 'zod';
+import { deviceActionSchema } from '../../operations/device-action.ts';
+import { deviceScopeQuerySchema, deviceScopeSummarySchema } from '../device-scope.ts';
+import {
+  addDeviceResponseSchema,
+  addDeviceSchema,
+  deviceActionResultSchema,
+  deviceActivityQuerySchema,
+  deviceActivitySchema,
+  deviceClockSchema,
+  deviceIdSchema,
+  deviceListResponseSchema,
+  deviceRejectionsSchema,
+  deviceSchema,
+  devicesQuerySchema,
+  mapDevicesQuerySchema,
+  mapDevicesSchema,
+  readingsQuerySchema,
+  readingsResponseSchema,
+  updateDeviceSchema,
+} from '../devices.ts';
+import { declareEndpoints } from '../endpoint.ts';
+import { maintenancePeriodsQuerySchema, maintenancePeriodsSchema } from '../maintenance.ts';
+
+/** A leading `~` addresses a device whose id is also the name of a route, such as `map`. */
+export const deviceParams = z.object({
+  id: z
+    .string()
+    .overwrite((segment) => segment.replace(/^~/, ''))
+    .check(...(deviceIdSchema.def.checks ?? [])),
+});
+
+/** Fits the largest number of devices with the longest ids. */
+const MAX_ACTION_BYTES = 1_500_000;
+
+const { viewer, operator } = declareEndpoints('Devices');
+const params = deviceParams;
+const device = { params, reply: deviceSchema, versioned: true } as const;
+
+export const devicesApi = {
+  list: viewer('GET /v1/devices', 'List devices, those with problems first', {
+    query: devicesQuerySchema,
+    reply: deviceListResponseSchema,
+    shared: true,
+  }),
+  add: operator('POST /v1/devices', 'Add a device; without a public key, the response has an enrolment token', {
+    body: addDeviceSchema,
+    reply: addDeviceResponseSchema,
+    status: 201,
+    secret: true,
+  }),
+  listOnMap: viewer('GET /v1/devices/map', 'List the position and state of all devices', {
+    query: mapDevicesQuerySchema,
+    reply: mapDevicesSchema,
+    shared: true,
+  }),
+  getActivity: viewer('GET /v1/devices/activity', 'Get recent peak values of devices, for sparklines', {
+    query: deviceActivityQuerySchema,
+    reply: deviceActivitySchema,
+    shared: true,
+  }),
+  getScope: viewer('GET /v1/device-scope', 'Count the devices that a scope selects, and list their metrics and tags', {
+    query: deviceScopeQuerySchema,
+    reply: deviceScopeSummarySchema,
+  }),
+  get: viewer('GET /v1/devices/:id', 'Get a device with its keys, metrics and rules', device),
+  update: operator('PATCH /v1/devices/:id', 'Update, disable or enable a device', {
+    ...device,
+    body: updateDeviceSchema,
+  }),
+  retire: operator(
+    'DELETE /v1/devices/:id',
+    'Retire a device; its history is retained, and its id and keys cannot be reused',
+    device,
+  ),
+  getReadings: viewer('GET /v1/devices/:id/readings', 'Get readings of a device, downsampled to fit the time range', {
+    params,
+    query: readingsQuerySchema,
+    reply: readingsResponseSchema,
+  }),
+  getClock: viewer('GET /v1/devices/:id/clock', 'Get the clock offset of a device', {
+    params,
+    reply: deviceClockSchema,
+  }),
+  listRejections: viewer('GET /v1/devices/:id/refusals', 'List the recently rejected messages of a device', {
+    params,
+    reply: deviceRejectionsSchema,
+  }),
+  listMaintenance: viewer(
+    'GET /v1/maintenance-periods',
+    'List past and current maintenance periods of devices, newest first',
+    { query: maintenancePeriodsQuerySchema, reply: maintenancePeriodsSchema },
+  ),
+  applyAction: operator(
+    'POST /v1/device-actions',
+    'Start or end maintenance of devices, or update, enable, disable or retire them; all or nothing',
+    { body: deviceActionSchema, maxBodyBytes: MAX_ACTION_BYTES, reply: deviceActionResultSchema },
+  ),
+};

@@ -1,0 +1,33 @@
+import { coverageReportSchema } from '../coverage.ts';
+import { declareEndpoints } from '../endpoint.ts';
+import {
+  overviewSchema,
+  sensorTilesQuerySchema,
+  sensorTilesSchema,
+  stationTracesQuerySchema,
+  stationTracesSchema,
+} from '../overview.ts';
+
+const { viewer } = declareEndpoints('Devices');
+
+export const overviewApi = {
+  getCoverage: viewer(
+    'GET /v1/blind-spots',
+    'Get detection coverage, the warning time of named places, and the repairs that help most',
+    { reply: coverageReportSchema },
+  ),
+  get: viewer('GET /v1/overview', 'Count stations and slow sensors, and get the state of the setup checklist', {
+    reply: overviewSchema,
+    shared: true,
+  }),
+  listSensors: viewer(
+    'GET /v1/overview/sensors',
+    'List slow sensors with latest values, allowed bands and 24 hours of history, worst first',
+    { query: sensorTilesQuerySchema, reply: sensorTilesSchema, shared: true },
+  ),
+  listTraces: viewer(
+    'GET /v1/overview/traces',
+    'Get the last minute of ground motion of each station, faulty stations first',
+    { query: stationTracesQuerySchema, reply: stationTracesSchema, shared: true },
+  ),
+};

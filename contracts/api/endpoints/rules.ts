@@ -1,0 +1,67 @@
+import { muteRequestSchema } from '../../operations/rules.ts';
+import { pageQuerySchema } from '../common.ts';
+import { declareEndpoints } from '../endpoint.ts';
+import { healthQuerySchema } from '../health.ts';
+import { jobSchema, startBacktestSchema } from '../jobs.ts';
+import { addedRuleSetSchema, ruleSetCheckSchema, ruleSetSchema } from '../rule-sets.ts';
+import {
+  deletedRuleSchema,
+  mutedRuleSchema,
+  ruleDefinitionSchema,
+  ruleEnabledSchema,
+  ruleResourceSchema,
+  rulesSchema,
+  ruleTemplatesSchema,
+  ruleValidationResultSchema,
+  savedRuleSchema,
+} from '../zones-and-rules.ts';
+import { slugParams } from './params.ts';
+
+const { viewer, operator } = declareEndpoints('Rules');
+const params = slugParams;
+const rule = { params, reply: ruleResourceSchema, versioned: true } as const;
+const saved = { body: ruleDefinitionSchema, reply: savedRuleSchema, versioned: true } as const;
+
+export const rulesApi = {
+  list: viewer('GET /v1/rules', 'List rules', { query: pageQuerySchema, reply: rulesSchema, shared: true }),
+  add: operator('POST /v1/rules', 'Add a rule', { ...saved, status: 201 }),
+  get: viewer('GET /v1/rules/:id', 'Get a rule', rule),
+  update: operator('PUT /v1/rules/:id', 'Change a rule', { ...saved, params }),
+  setEnabled: operator('PATCH /v1/rules/:id', 'Enable or disable a rule; disabling cancels its active alerts', {
+    ...rule,
+    body: ruleEnabledSchema,
+  }),
+  delete: operator('DELETE /v1/rules/:id', 'Delete a rule and cancel its alerts', { params, reply: deletedRuleSchema }),
+  listVersions: viewer('GET /v1/rules/:id/versions', 'List all versions of a rule, newest first', {
+    params,
+    query: pageQuerySchema,
+    reply: rulesSchema,
+  }),
+  listTemplates: viewer('GET /v1/rule-templates', 'List templates for new rules', { reply: ruleTemplatesSchema }),
+  check: operator('POST /v1/rules/checks', 'Validate a rule without saving it', {
+    body: ruleDefinitionSchema,
+    reply: ruleValidationResultSchema,
+  }),
+  mute: operator('POST /v1/rules/:id/mutes', 'Mute a rule temporarily', {
+    params,
+    body: muteRequestSchema,
+    reply: mutedRuleSchema,
+    status: 201,
+  }),
+  unmute: operator('DELETE /v1/rules/:id/mutes', 'Unmute a rule', { params, reply: mutedRuleSchema }),
+  addSet: operator('POST /v1/rule-sets', 'Add several rules, such as those of a template: all or none', {
+    body: ruleSetSchema,
+    reply: addedRuleSetSchema,
+    status: 201,
+  }),
+  checkSet: operator(
+    'POST /v1/rule-sets/checks',
+    'Validate several rules together without saving them, and check whether the fleet can reach their quorums',
+    { query: healthQuerySchema, body: ruleSetSchema, reply: ruleSetCheckSchema },
+  ),
+  backtest: operator('POST /v1/rules/backtests', 'Backtest a rule against its active version; sends no notifications', {
+    body: startBacktestSchema,
+    reply: jobSchema,
+    status: 202,
+  }),
+};

@@ -1,0 +1,40 @@
+import type { FastifyInstance } from 'fastify';
+import { emailLinksApi } from '../../../contracts/api/endpoints/email-links.ts';
+import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
+import {
+  acknowledgeByLink,
+  previewAcknowledgeLink,
+} from '../../../control/notifications/routes/acknowledge-by-link.ts';
+import { isOptOutToken, setRouteEmailsEnabled } from '../../../control/notifications/routes/email-opt-out.ts';
+import { endSubscription } from '../../../control/notifications/subscribers/subscriptions.ts';
+import type { Stores } from '../../../control/stores.ts';
+import type { OperationRouter } from '../http/operation.ts';
+
+const UNSUBSCRIBE_PATH = emailLinksApi.unsubscribe.path.replace(':token', '');
+
+/** Accepts form bodies only for one-click unsubscribe (RFC 8058). */
+function acceptUnsubscribeForms(server: FastifyInstance): void {
+  const types = ['application/x-www-form-urlencoded', 'multipart/form-data'];
+  server.addContentTypeParser(types, { parseAs: 'buffer' }, ({ url }, _body, done) => {
+    if (url.startsWith(UNSUBSCRIBE_PATH)) done(null, undefined);
+    else done(Object.assign(new Error('send application/json'), { statusCode: 415 }), undefined);
+  });
+}
+
+export function addEmailLinkRoutes(
+  server: FastifyInstance,
+  operations: OperationRouter,
+  stores: ChannelStores & Stores,
+): void {
+  acceptUnsubscribeForms(server);
+  operations.bind(emailLinksApi, {
+    acknowledge: ({ body, address }) => acknowledgeByLink(stores, body, address()),
+    preview: ({ body }) => previewAcknowledgeLink(stores, body.token),
+    // Email clients post here for one-click unsubscribe (RFC 8058); the form body is ignored.
+    unsubscribe: ({ params: { token }, address }) =>
+      isOptOutToken(token)
+        ? setRouteEmailsEnabled(stores, token, false, address())
+        : endSubscription(stores, token, address()),
+    resubscribe: ({ params, address }) => setRouteEmailsEnabled(stores, params.token, true, address()),
+  });
+}
