@@ -20,7 +20,6 @@ import { assertNoSecrets } from './secrets.ts';
 
 export interface Stopped {
   readonly status: ExitStatus;
-  readonly tookMs: number;
   readonly lines: readonly string[];
 }
 
@@ -67,10 +66,9 @@ export class TestPlatform {
   /** Sends SIGTERM, as an orchestrator does. */
   async stop(service: ServiceName): Promise<Stopped> {
     const child = this.#stack.service(service);
-    const startedMs = performance.now();
     await child.stop();
     const { running } = child;
-    return { status: await running.exited, tookMs: performance.now() - startedMs, lines: running.lastLines(Infinity) };
+    return { status: await running.exited, lines: running.lastLines(Infinity) };
   }
 
   async kill9(service: ServiceName): Promise<void> {
