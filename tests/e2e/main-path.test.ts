@@ -113,7 +113,7 @@ test(
     assert.deepEqual(summary.by_code, {});
     const { replay } = summary;
     assert.ok(replay !== undefined);
-    await expected.add(recordedReadings(recordingPath, replay));
+    await expected.add(recordedReadings(replay, recordingPath));
     await expected.assertStored(summary.accepted);
 
     const { originUs, epicentre } = loadTruth();

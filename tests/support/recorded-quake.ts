@@ -9,6 +9,7 @@ import type { AcknowledgedReading } from '../../runtime/audit/ledger.ts';
 const FOLDER = join('..', 'shared', 'data', 'openeew');
 /** The one with the fewest samples. */
 const RECORDING = '2017_12_25';
+const RECORDING_PATH = join(FOLDER, `${RECORDING}.jsonl.gz`);
 /** Quiet before the origin, and the shaking near the epicentre after it. */
 const EXCERPT_S = { before: 15, after: 25 };
 
@@ -34,14 +35,15 @@ export interface Replay {
   readonly speed: number;
 }
 
+function linesOf(path: string): readonly string[] {
+  const bytes = readFileSync(path);
+  return (path.endsWith('.gz') ? gunzipSync(bytes) : bytes).toString('utf8').trim().split('\n');
+}
+
 /** Writes the part of the recording around the origin into the folder, and returns its path. */
 export function writeExcerpt(folder: string): string {
   const originS = loadTruth().originUs / 1e6;
-  const lines = gunzipSync(readFileSync(join(FOLDER, `${RECORDING}.jsonl.gz`)))
-    .toString('utf8')
-    .trim()
-    .split('\n');
-  const excerpt = lines.filter((line) => {
+  const excerpt = linesOf(RECORDING_PATH).filter((line) => {
     const sinceS = recordSchema.parse(JSON.parse(line)).cloud_t - originS;
     return sinceS >= -EXCERPT_S.before && sinceS <= EXCERPT_S.after;
   });
@@ -52,8 +54,8 @@ export function writeExcerpt(folder: string): string {
 }
 
 /** What the recording says, in m/s2, at the times of this replay. */
-export function* recordedReadings(path: string, replay: Replay): Generator<AcknowledgedReading> {
-  for (const line of readFileSync(path, 'utf8').split('\n')) {
+export function* recordedReadings(replay: Replay, path = RECORDING_PATH): Generator<AcknowledgedReading> {
+  for (const line of linesOf(path)) {
     const record = recordSchema.parse(JSON.parse(line));
     const lastUs = Math.round(record.device_t * 1e6);
     for (const axis of ['x', 'y', 'z'] as const) {
