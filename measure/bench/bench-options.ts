@@ -20,7 +20,10 @@ const FLAGS = {
   ),
   // Requests are signed in advance, so a longer load would take too much memory.
   seconds: flag('<count>', 'how long waveforms sustains each load (default: 60)', wholeNumber(5, 300).optional()),
-  release: textFlag('<release>', 'a release such as 0.3.0, a commit or a built checkout, for api and waveforms to compare with'),
+  release: textFlag(
+    '<release>',
+    'a release such as 0.3.0, a commit or a built checkout, for api and waveforms to compare with',
+  ),
   durable: z.boolean().optional(),
   place: z.array(namedPlaceSchema).optional(),
 };

@@ -6,7 +6,8 @@ import { test } from 'node:test';
 import { z } from 'zod';
 import { parseServerMessage } from '../../../clients/js/src/messages.ts';
 import { request } from '../../../console/api/request.ts';
-import { streetMapResponseSchema, streetMapSchema } from '../../../contracts/api/street-map.ts';
+import { streetMapApi } from '../../../contracts/api/endpoints/street-map.ts';
+import { streetMapSchema } from '../../../contracts/api/street-map.ts';
 import { notificationRouteSchema } from '../../../contracts/operations/routes.ts';
 import { parseAdmittedPack, serialiseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { parseDemoStatus } from '../../../contracts/redis/demo.ts';
@@ -129,9 +130,11 @@ test('state files may have unknown fields, but a file of mappings from the user 
   assert.throws(() => mergeSettings({ url }, { mappings: join(folder, 'mappings.json') }, {}), /later/);
 });
 
-test('the console and the JavaScript client accept replies with unknown fields', async () => {
-  const reply = JSON.stringify(withUnknownFields({ street_map: STREET_MAP }));
-  const { data } = await request(streetMapResponseSchema, `data:application/json,${encodeURIComponent(reply)}`);
+test('the console and the JavaScript client accept replies with unknown fields', async (t) => {
+  t.mock.method(globalThis, 'fetch', () =>
+    Promise.resolve(Response.json(withUnknownFields({ street_map: STREET_MAP }))),
+  );
+  const { data } = await request(streetMapApi.get, {});
   assert.deepEqual(data, { street_map: streetMapSchema.parse(STREET_MAP) });
   const message = withUnknownFields({ type: 'alert', epoch: 'e', cursor: '1-0', evidence: { readings: [{}] } });
   assert.deepEqual(parseServerMessage(JSON.stringify(message)), message);
