@@ -21,7 +21,7 @@ import { assertStoredOnce } from '../support/stored-once.ts';
 
 /** The notifier gives services that start together some time before it says that one is broken. */
 const PROVED_WITHIN_MS = 40_000;
-const LINKS: readonly PipelineStage[] = ['broadcaster', 'channels', 'ingest', 'notifier', 'worker'];
+const LINKS: readonly PipelineStage[] = ['broadcaster', 'ingest', 'notifier', 'worker'];
 
 const programsIn = (folder: string, ...names: readonly string[]): readonly string[] =>
   names
