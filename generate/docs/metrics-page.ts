@@ -3,7 +3,7 @@ import { collectDefaultMetrics, Registry } from 'prom-client';
 import { z } from 'zod';
 import { SERVICE_NAMES } from '../../contracts/services.ts';
 import { BrokerLoginMetrics } from '../../cli/fleet/broker-logins/logins-metrics.ts';
-import { registerBuildInfo } from '../../platform/metrics/registry.ts';
+import { registerBuildInfo } from '../../platform/metrics/build-metrics.ts';
 import { RedisMetrics } from '../../platform/redis/redis-metrics.ts';
 import { GatewayMetrics } from '../../services/gateway/metrics.ts';
 

@@ -16,7 +16,7 @@ export async function installWithBinding(source: string): Promise<InstalledTree>
     const filter = (file: string): boolean => !file.endsWith('.map');
     await cp(join('dist', part), join(folder, 'dist', part), { recursive: true, filter });
   }
-  await writeFile(join(folder, 'package.json'), '{"type": "module"}');
+  await cp('package.json', join(folder, 'package.json'));
   const modules = join(folder, 'node_modules');
   await mkdir(join(modules, 'uWebSockets.js'), { recursive: true });
   for (const name of await readdir('node_modules')) {

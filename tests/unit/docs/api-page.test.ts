@@ -12,7 +12,7 @@ test('docs/api.md is what the routes of the API say; "npm run docs:api" writes i
 test('every declared endpoint is served, and nothing else but the FDSN services', async () => {
   const folder = new URL('../../../contracts/api/endpoints/', import.meta.url);
   const declared: string[] = [];
-  for (const file of readdirSync(folder)) {
+  for (const file of readdirSync(folder).filter((name) => !name.endsWith('.map'))) {
     const exported = (await import(new URL(file, folder).href)) as Record<string, Record<string, Endpoint>>;
     const tables = Object.entries(exported).filter(([name]) => name.endsWith('Api'));
     for (const { method, path } of tables.flatMap(([, table]) => Object.values(table)))

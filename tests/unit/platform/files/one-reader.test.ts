@@ -25,7 +25,6 @@ const BY_THEMSELVES = [
   'services/api/console/console-files.ts', // comes with the build
   'services/gateway/data-directory.ts', // what it has written itself
   'services/gateway/queue/disk-queue.ts', // what it has written itself
-  'services/gateway/setup.ts', // package.json, for the version
   'services/notifier/map/fonts.ts',
   'services/notifier/map/land.ts',
   'services/notifier/map/paint.ts', // the rasterizer's WebAssembly
