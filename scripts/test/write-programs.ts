@@ -3,8 +3,11 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { compiledProgramPath } from '../../runtime/settings/compiled.ts';
 
-/** These files modify process-wide state, so each needs its own process. */
-const ISOLATED = /^tests\/integration\/portable-server\//;
+/**
+ * Files that need their own process. The portable server's tests modify process-wide state, and the socket opener's
+ * test depends on which freed native memory is reused.
+ */
+const ISOLATED = /^tests\/integration\/(portable-server\/|platform\/socket-opener\.)/;
 
 export interface TestConcurrency {
   /** Processes that run regardless of machine load. */
