@@ -118,8 +118,9 @@ test('SIGTERM with Redis away: devices are told to come back, and the process en
   assertAccepted(await send(ingest.port, device.request()), 1);
   // The rejections leave counts and a security event, which ingest tries to write before it exits.
   const guess = device.request({ apiKey: createApiKey(randomBytes).text });
+  const earlierEvents = await stores.redis.xlen(redisKeys.securityEvents);
   assert.equal((await send(ingest.port, guess)).status, 401);
-  await eventually(async () => assert.equal(await stores.redis.xlen(redisKeys.securityEvents), 1));
+  await eventually(async () => assert.ok((await stores.redis.xlen(redisKeys.securityEvents)) > earlierEvents));
   assert.equal((await send(ingest.port, guess)).status, 401);
   stores.server.pause();
   try {
