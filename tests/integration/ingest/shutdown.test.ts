@@ -120,7 +120,9 @@ test('SIGTERM with Redis away: devices are told to come back, and the process en
   const guess = device.request({ apiKey: createApiKey(randomBytes).text });
   const earlierEvents = await stores.redis.xlen(redisKeys.securityEvents);
   assert.equal((await send(ingest.port, guess)).status, 401);
-  await eventually(async () => assert.ok((await stores.redis.xlen(redisKeys.securityEvents)) > earlierEvents));
+  await eventually(async () =>
+    assert.ok((await stores.redis.xlen(redisKeys.securityEvents)) > earlierEvents, 'no new event'),
+  );
   assert.equal((await send(ingest.port, guess)).status, 401);
   stores.server.pause();
   try {
