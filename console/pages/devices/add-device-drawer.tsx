@@ -1,4 +1,4 @@
-import { useEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { deviceIdSchema, type DeviceListItem } from '../../../contracts/api/devices.ts';
 import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
 import { deriveDeviceId, devicePathSegment, RESERVED_DEVICE_IDS } from '../../../core/identity/derive-device-id.ts';
@@ -46,7 +46,8 @@ export function AddDeviceDrawer({ onAdded }: { readonly onAdded: () => void }) {
   const [added, setAdded] = useState<DeviceListItem>();
   const { run, isBusy, error } = useAction();
   const drawer = useRef<HTMLElement>(null);
-  useEffect(() => {
+  // A passive effect would run later, and could take the focus from a field that is being typed in.
+  useLayoutEffect(() => {
     drawer.current?.querySelector<HTMLElement>(added ? '.add-another' : '[name=name]')?.focus();
   }, [added]);
   const edit = (change: Partial<typeof draft>): void => setDraft((before) => ({ ...before, ...change }));
