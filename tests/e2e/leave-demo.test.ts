@@ -6,7 +6,7 @@ import { after, before, test } from 'node:test';
 import { connectAsync } from 'mqtt';
 import { openCertificates } from '../support/certificates.ts';
 import { runTelltale } from '../support/command-line.ts';
-import { assertForEverybody, openConsoleBrowser, press, says } from '../support/console-browser.ts';
+import { assertForEverybody, clickOn, openConsoleBrowser, press, says } from '../support/console-browser.ts';
 import { eventually } from '../support/eventually.ts';
 import { npmStart } from '../support/npm-start.ts';
 import { findPlatformPorts } from '../support/platform-ports.ts';
@@ -76,7 +76,7 @@ test('with a private alert stream and mutual TLS, npm start runs and one button 
     await says(page, '50 simulated devices and their readings');
     await assertForEverybody(page);
     assert.equal(await count('devices WHERE NOT disabled'), 50);
-    await page.click('dialog .btn.main');
+    await clickOn(page, 'dialog .btn.main');
     await page.waitForSelector('dialog', { hidden: true });
     assert.deepEqual(browser.faults, []);
   }

@@ -7,6 +7,7 @@ import { promisify } from 'node:util';
 import type { Page } from 'puppeteer-core';
 import {
   assertForEverybody,
+  click,
   countColoursOfMap,
   enableMaps,
   openConsoleBrowser,
@@ -169,7 +170,7 @@ test('a table of devices says which line is wrong, and once it is mended each de
 
 test('whoever is invited for one zone sees that zone alone, in every page, search, export and in what is heard', async () => {
   await browser.go(ana, '/settings/people');
-  await (await ana.waitForSelector('::-p-xpath(//label[normalize-space(.)="North"]//input)'))?.click();
+  await click(ana, 'North');
   await press(ana, 'Create invitation link');
   await ana.waitForSelector('[role=status] .command code');
   const invitation = await textOf(ana, '[role=status] .command code');
@@ -264,11 +265,11 @@ test('one tap makes a phone a device', async () => {
     const accelerationIncludingGravity = { x: Math.random() / 100, y: 0, z: 9.81 };
     dispatchEvent(new DeviceMotionEvent('devicemotion', { accelerationIncludingGravity }));
   }, 16)`);
-  await ana.click('::-p-text(This phone)');
-  await ana.click('::-p-text(Use this phone as a sensor)');
+  await click(ana, 'This phone');
+  await click(ana, 'Use this phone as a sensor');
   await says(ana, 'Sending readings as my-sensor');
   await says(ana, 'First reading received');
-  await ana.click('::-p-text(Stop sending readings)');
+  await click(ana, 'Stop sending readings');
 });
 
 test('no page has asked another origin, made an error or met the policy', () => {

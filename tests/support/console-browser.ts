@@ -15,8 +15,6 @@ export const PHONE = { width: 360, height: 740 };
 /** Laid out alike, with a quarter of the dots: a processor draws each one. */
 const DRAFT = { ...WIDE, deviceScaleFactor: 0.5 };
 const DEADLINE_MS = 60_000;
-/** The usual look at each frame makes the browser draw them all. */
-const LOOK_EVERY = { polling: 50 };
 /** Another theme changes colours alone. */
 const CHECKS: readonly (readonly ['light' | 'dark', RunOptions])[] = [
   ['light', { resultTypes: ['violations'] }],
@@ -137,38 +135,28 @@ export async function enableMaps(page: Page): Promise<AsyncDisposable> {
   };
 }
 
-/** Leaves the page's next requests for this path without a response, as a stalled connection would. */
-export async function stallRequests(page: Page, path: string, count = 1): Promise<void> {
-  let stalled = 0;
+/**
+ * Leaves the next document's first requests for this path without a response, as a stalled connection would. Returns a
+ * function that waits for them, since an earlier action would have its own request stalled instead.
+ */
+export async function stallRequests(page: Page, path: string, count = 1): Promise<() => Promise<void>> {
+  let [isNextDocument, stalled] = [false, 0];
   page.on('request', (request) => {
-    if (stalled < count && new URL(request.url()).pathname === path) stalled += 1;
+    isNextDocument ||= request.isNavigationRequest();
+    if (isNextDocument && stalled < count && new URL(request.url()).pathname === path) stalled += 1;
     else void request.continue();
   });
   await page.setRequestInterception(true);
+  return () => eventually(() => assert.equal(stalled, count, `too few requests for ${path}`), DEADLINE_MS);
 }
 
 export async function says(page: Page, text: string): Promise<void> {
-  await page.waitForFunction(`document.body.innerText.includes(${JSON.stringify(text)})`, LOOK_EVERY);
-}
-
-/** The first button whose text begins like this, once it can be pressed. */
-export async function press(page: Page, name: string): Promise<void> {
-  const named = `[...document.querySelectorAll('button:not([disabled])')].find((each) => each.innerText.trim().startsWith(${JSON.stringify(name)}))`;
-  await page.waitForFunction(named, LOOK_EVERY);
-  await page.evaluate(`${named}.click()`);
+  await untilTrue(page, text, `document.body.innerText.includes(${JSON.stringify(text)})`);
 }
 
 /** Of the first that fits; empty without one. */
 export async function textOf(page: Page, selector: string): Promise<string> {
   return String(await page.evaluate(`document.querySelector(${JSON.stringify(selector)})?.textContent ?? ''`));
-}
-
-/** In place of what is there. */
-export async function type(page: Page, label: string, text: string): Promise<void> {
-  const input = await page.waitForSelector(`::-p-xpath(//label[starts-with(normalize-space(.), "${label}")]//input)`);
-  assert.ok(input !== null);
-  await input.click({ count: 3 });
-  await input.type(text);
 }
 
 /** Browser code: the visible elements that a user can reach, which an open modal dialog limits to its own. */
@@ -182,19 +170,50 @@ const findByName = (selector: string, name: string): string => `((all, name) => 
   return all.find((each) => nameOf(each).split('\\n')[0].trim() === name) ?? all.find((each) => nameOf(each).startsWith(name));
 })(${reachable(selector)}, ${JSON.stringify(name)})`;
 
-/** Runs browser code once it finds its element. A failure includes the page's text. */
-async function actOn(page: Page, name: string, find: string, action: string): Promise<void> {
+/**
+ * Repeats browser code until it is true, across navigations. `waitForFunction` would run an action again in the
+ * document that the action has opened. A failure includes the page's text.
+ */
+async function untilTrue(page: Page, name: string, code: string): Promise<void> {
   try {
-    await page.waitForFunction(`((element) => Boolean(element) && (${action}, true))(${find})`, LOOK_EVERY);
+    await eventually(async () => assert.equal(await page.evaluate(code), true), DEADLINE_MS);
   } catch (cause) {
     throw new Error(`no "${name}" at ${describePage(page)}:\n${await visibleText(page)}`, { cause });
   }
 }
 
+/**
+ * Finds an element and acts on it in one step, so that no render or layout shift comes between. A dialog is mounted
+ * a frame before it opens and a frame after it closes, and would then take the focus or undo the action.
+ */
+async function actOn(page: Page, name: string, find: string, action: string): Promise<void> {
+  const act = `((element) => Boolean(element) && (${action}, true))(${find})`;
+  await untilTrue(page, name, `document.querySelector('dialog:not([open])') === null && ${act}`);
+}
+
+const CLICK = 'element.focus(), element.click()';
+const SELECT_TEXT = 'element.focus(), element.select()';
+
+/** Clicks the first button whose text starts with this. */
+export async function press(page: Page, name: string): Promise<void> {
+  const find = `${reachable('button')}.find((each) => each.innerText.trim().startsWith(${JSON.stringify(name)}))`;
+  await actOn(page, name, find, CLICK);
+}
+
+/** Clicks the first element that matches, once nothing covers it. */
+export async function clickOn(page: Page, selector: string): Promise<void> {
+  const find = `${reachable(selector)}.slice(0, 1).find((element) => {
+    element.scrollIntoView({ block: 'center' });
+    const [{ x, y, width, height }] = element.getClientRects();
+    return element.contains(document.elementFromPoint(x + width / 2, y + height / 2));
+  })`;
+  await actOn(page, selector, find, CLICK);
+}
+
 /** Clicks the link, button, checkbox or list option with this name. */
 export async function click(page: Page, name: string): Promise<void> {
   const clickable = 'a, button, summary, [role=option], [type=checkbox], label:has([type=checkbox], [type=radio])';
-  await actOn(page, name, findByName(clickable, name), 'element.focus(), element.click()');
+  await actOn(page, name, findByName(clickable, name), CLICK);
 }
 
 const findField = (label: string): string =>
@@ -202,8 +221,15 @@ const findField = (label: string): string =>
 
 /** Replaces the text of the field with this label. */
 export async function fill(page: Page, label: string, text: string): Promise<void> {
-  await actOn(page, label, findField(label), 'element.focus(), element.select()');
+  await actOn(page, label, findField(label), SELECT_TEXT);
   await page.keyboard.sendCharacter(text);
+}
+
+/** Replaces the text of the first input whose label starts with this, key by key. */
+export async function type(page: Page, label: string, text: string): Promise<void> {
+  const isLabelled = `(each) => each.closest('label').textContent.trim().startsWith(${JSON.stringify(label)})`;
+  await actOn(page, label, `${reachable('label input')}.find(${isLabelled})`, SELECT_TEXT);
+  await page.keyboard.type(text);
 }
 
 /** Selects the option that starts with this text in the `<select>` with this label. */
@@ -263,6 +289,7 @@ export async function untilLoaded(page: Page): Promise<void> {
 
 /** Tabs to what has this name, as somebody without a mouse. */
 export async function pressByKeyboard(page: Page, name: string): Promise<void> {
+  await untilTrue(page, name, `${findByName('a, button', name)} !== undefined`);
   for (let steps = 0; steps < 60; steps++) {
     await page.keyboard.press('Tab');
     const focused = await page.evaluate('document.activeElement.textContent.trim()');

@@ -182,6 +182,14 @@ export class Notifying implements AsyncDisposable {
     return transition;
   }
 
+  /** The API reads alerts from PostgreSQL, where transitions are stored in order, some time after `tell` returns. */
+  async untilStored({ alert_id: id, version }: Transition): Promise<void> {
+    await eventually(async () => {
+      const { rows } = await this.stores.database.query('SELECT version FROM alerts WHERE id = $1', [id]);
+      assert.deepEqual(rows, [{ version }]);
+    });
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     for (const service of this.#services) await service.close();
     await this.#storing[Symbol.asyncDispose]();

@@ -7,9 +7,12 @@ import { findVisibleRule } from '../../../control/alerting/rules/visible-rules.t
 import { loadRoutes } from '../../../control/notifications/routes/stored-route.ts';
 import {
   assertForEverybody,
+  clickOn,
+  fill,
   openConsoleBrowser,
   press,
   says,
+  shows,
   stallRequests,
   type,
   type ConsoleBrowser,
@@ -47,11 +50,10 @@ after(async () => {
 const query = async (sql: string): Promise<unknown[]> => (await platform.stores.database.query<object>(sql)).rows;
 const definitionOf = async (id: string) => valueOf(await findVisibleRule(platform.stores, ADMIN, id)).definition;
 
-/** Chooses the first match in a picker, by keyboard. */
-async function pick(label: string, text: string): Promise<void> {
-  const input = await page.waitForSelector(`::-p-aria([name="${label}"][role="combobox"])`);
-  await input?.type(text);
-  await page.waitForSelector('[role=option][aria-selected=true]');
+/** Chooses the first match in a picker, by keyboard. Until its options have loaded, a picker offers the text itself. */
+async function pick(label: string, text: string, option: string | RegExp = /^(?!Use “).+/): Promise<void> {
+  await fill(page, label, text);
+  await shows(page, option, '[role=option][aria-selected=true]');
   await page.keyboard.press('Enter');
 }
 
@@ -82,7 +84,7 @@ test('a range rule is one form, is stored only on saving, and needs current work
 
 test('a rule is muted on its page and unmuted in the list', async () => {
   await press(page, 'Mute…');
-  await page.locator('dialog .btn.main').click();
+  await clickOn(page, 'dialog .btn.main');
   await says(page, 'Muted until');
   await says(page, 'Version 2 is active');
   await browser.go(page, '/rules');
@@ -95,7 +97,7 @@ test('a rule is muted on its page and unmuted in the list', async () => {
 
 test('choosing a boolean metric turns the condition into "is true"', async () => {
   await browser.go(page, '/rules#new=cold-chain');
-  await page.locator('[aria-label="Remove temperature"]').click();
+  await clickOn(page, '[aria-label="Remove temperature"]');
   await pick('Metrics', 'door');
   await says(page, 'Watches 1 device.');
   await type(page, 'For', '5 min');
@@ -124,8 +126,9 @@ test('enabling a quorum enables its trigger rule, even before the page has loade
   for (const id of ['earthquake', 'shaking'])
     valueOf(await setRuleEnabled(platform.stores, ADMIN, id, { enabled: false }));
   // The editor and its trigger picker each load the rules.
-  await stallRequests(page, '/v1/rules', 2);
+  const untilStalled = await stallRequests(page, '/v1/rules', 2);
   await browser.load(page, '/rules/earthquake');
+  await untilStalled();
   await press(page, 'Enable');
   await says(page, 'is active');
   assert.equal(valueOf(await findVisibleRule(platform.stores, ADMIN, 'shaking')).enabled, true);
@@ -135,7 +138,8 @@ test('two colleagues are emailed about the fridges, acknowledge from the email, 
   await platform.addMailChannel(server.port);
   await browser.go(page, '/settings/channels');
   await press(page, 'Add a route');
-  for (const address of ['ana@example.org', 'ben@example.org']) await pick('People to notify', address);
+  for (const address of ['ana@example.org', 'ben@example.org'])
+    await pick('People to notify', address, `Use “${address}”`);
   await pick('Only these rules', 'Temperature');
   await pick('Only devices with these tags', 'fridge');
   await assertForEverybody(page);
@@ -150,7 +154,9 @@ test('two colleagues are emailed about the fridges, acknowledge from the email, 
 
   const alert = { rule: 'temperature-range', headline: 'Temperature out of range', severity: 'Severe' } as const;
   await platform.tell('raised', { ...alert, subject: 'oven' });
-  const { alert_id: alertId } = await platform.tell('raised', { ...alert, subject: 'f1' });
+  const raised = await platform.tell('raised', { ...alert, subject: 'f1' });
+  const alertId = raised.alert_id;
+  await platform.untilStored(raised);
   await eventually(() => assert.equal(server.mails.length, 2));
   const [ana = '', ben = ''] = server.mails
     .toSorted((a, b) => headerOf(a, 'to').localeCompare(headerOf(b, 'to')))
@@ -181,7 +187,7 @@ test('two colleagues are emailed about the fridges, acknowledge from the email, 
     already: true,
   });
 
-  await platform.tell('cleared', { ...alert, subject: 'f1' });
+  await platform.untilStored(await platform.tell('cleared', { ...alert, subject: 'f1' }));
   await eventually(() =>
     assert.deepEqual(
       server.mails.map((mail) => headerOf(mail, 'subject').startsWith('Resolved')),

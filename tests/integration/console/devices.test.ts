@@ -7,6 +7,7 @@ import { addKey } from '../../../control/fleet/credentials/change-keys.ts';
 import { numberReading } from '../../support/admitted-packs.ts';
 import {
   assertForEverybody,
+  clickOn,
   enableMaps,
   openConsoleBrowser,
   PHONE,
@@ -86,16 +87,14 @@ test('a device page in the browser cache shows a key that was added since', asyn
 });
 
 const query = async (sql: string): Promise<unknown[]> => (await api.stores.database.query<object>(sql)).rows;
-const submitDialog = async (): Promise<void> => {
-  await (await page.waitForSelector('dialog[open] .btn.main'))?.click();
-};
+const submitDialog = () => clickOn(page, 'dialog[open] .btn.main');
 
 test('devices are added by name in a row, with a position only if one is picked', async () => {
   await using _worker = startRegistryWorker(api.stores);
   await browser.go(page, '/devices#add');
   await type(page, 'Device ID', 'north-1');
   await says(page, 'A device with the ID north-1 already exists.');
-  await page.click('.add [aria-invalid=true]', { count: 3 });
+  await page.evaluate(`document.querySelector('.add [aria-invalid=true]').select()`);
   await page.keyboard.press('Backspace');
   await type(page, 'Name', 'Cámara 1');
   await type(page, 'Site', 'Cellar');
@@ -126,8 +125,7 @@ test('devices are added by name in a row, with a position only if one is picked'
 test('selected devices go into maintenance, which the device page shows and ends', async () => {
   await using _worker = startRegistryWorker(api.stores);
   await browser.load(page, '/devices');
-  for (const name of ['Cámara 1', 'Cámara 2'])
-    await (await page.waitForSelector(`[aria-label="Select ${name}"]`))?.click();
+  for (const name of ['Cámara 1', 'Cámara 2']) await clickOn(page, `[aria-label="Select ${name}"]`);
   await press(page, 'Maintenance…');
   await type(page, 'Note', 'Defrosting');
   await submitDialog();
@@ -178,7 +176,7 @@ test('the console credits GeoNames', async () => {
 
 test('the menu fits on a phone', async () => {
   await page.setViewport(PHONE);
-  await page.click('.tabs summary');
+  await clickOn(page, '.tabs summary');
   const box = await (await page.$('.tabs .menu'))?.boundingBox();
   assert.ok(box && box.y >= 0 && box.height > PHONE.height / 2, JSON.stringify(box));
 });

@@ -6,16 +6,17 @@ import type { ShakingEstimate } from '../../../core/seismology/shaking.ts';
 import {
   assertForEverybody,
   click,
-  shows,
-  visibleText,
+  clickOn,
   download,
   enableMaps,
   openConsoleBrowser,
   PHONE,
   press,
   says,
+  shows,
   textOf,
   type,
+  visibleText,
   WIDE,
   type ConsoleBrowser,
 } from '../../support/console-browser.ts';
@@ -78,7 +79,9 @@ test('a growing earthquake: sites only, then an epicentre, with the named place 
 
   for (let tenths = 55; tenths <= 72; tenths += 1) {
     shaking = shakingOfMagnitude(EPICENTRE, tenths / 10, shaking);
-    await platform.tell('updated', { ...quake, evidence: { ...unlocated, origin, shaking } });
+    await platform.untilStored(
+      await platform.tell('updated', { ...quake, evidence: { ...unlocated, origin, shaking } }),
+    );
   }
   // No broadcaster runs here, so the warning comes by polling.
   await shows(
@@ -109,7 +112,7 @@ test('an earthquake that has passed stays the headline, has its own page, and th
   const origin = { ...quake.evidence.origin, time_us: (Date.now() - 240_000) * 1000 };
   const passed = { ...quake, evidence: { ...quake.evidence, origin, shaking: shakingOfMagnitude(EPICENTRE, 7) } };
   const { alert_id: id } = await platform.tell('raised', passed);
-  await platform.tell('cleared', passed);
+  await platform.untilStored(await platform.tell('cleared', passed));
   const headline = /M7\.0 near Ometepec,? \d+ min ago/;
   const resident = await browser.open('/embed');
   await shows(resident, headline);
@@ -117,7 +120,7 @@ test('an earthquake that has passed stays the headline, has its own page, and th
   await resident.goto(new URL('/sign-in', resident.url()).href);
   await resident.browserContext().setPermission('*', { permission: { name: 'geolocation' }, state: 'granted' });
   await resident.setGeolocation({ latitude: 16.861, longitude: -99.884 });
-  await Promise.all([resident.waitForNavigation(), resident.locator('a[href="/public"]').click()]);
+  await Promise.all([resident.waitForNavigation(), clickOn(resident, 'a[href="/public"]')]);
   await shows(resident, headline, 'h1');
   await click(resident, 'Use my location');
   await shows(resident, /estimated in Acapulco.* The first alert went out about \d+ s after the shaking began here/);
@@ -144,7 +147,7 @@ test('an earthquake that has passed stays the headline, has its own page, and th
 test('on a phone, the earthquake precedes more severe alerts, and a problem is named above them', async () => {
   const quake = { ...quorumOf('earthquake', 'moderate'), severity: 'Moderate' } as const;
   const fridges = ['f1', 'f2', 'f3'].map((subject) => ({ subject, headline: 'Too warm', severity: 'Severe' }) as const);
-  for (const alert of [quake, ...fridges]) await platform.tell('raised', alert);
+  for (const alert of [quake, ...fridges]) await platform.untilStored(await platform.tell('raised', alert));
   await page.setViewport(PHONE);
   await browser.load(page, '/');
   await says(page, 'Too warm');
@@ -171,8 +174,9 @@ test("an exercise's page downloads its waveforms, stations and event, or says wh
   await storeStations(platform.stores.database);
   const open = async (subject: string, timeUs: number): Promise<void> => {
     const changes = { status: 'Exercise', at_us: timeUs, evidence: quakeEvidence(5.5, timeUs) } as const;
-    const { alert_id: id } = await platform.tell('raised', { ...quorumOf('earthquake', subject), ...changes });
-    await browser.load(page, `/alerts/${id}`);
+    const raised = await platform.tell('raised', { ...quorumOf('earthquake', subject), ...changes });
+    await platform.untilStored(raised);
+    await browser.load(page, `/alerts/${raised.alert_id}`);
   };
   await open('recorded', ORIGIN_US);
   assert.match(await download(page, 'Waveforms (miniSEED)'), /^\d{6}D EAST1 {2}BN1XX/);
@@ -185,8 +189,8 @@ test("an exercise's page downloads its waveforms, stations and event, or says wh
 
 test('the rule form edits the earthquake options and keeps the others', async () => {
   await browser.go(page, '/rules/earthquake');
-  await page.click('::-p-text(Adapt to the spacing)');
-  await page.click('::-p-text(Also detect sustained strong motion)');
+  await click(page, 'Adapt to the spacing');
+  await click(page, 'Also detect sustained strong motion');
   await type(page, 'Severe from intensity', '6');
   await press(page, 'Save as version 2');
   await says(page, 'Save as version 3');
@@ -207,7 +211,7 @@ test('the rule form edits the earthquake options and keeps the others', async ()
 
 test('the language chosen in the account menu is saved for warnings, and follows the user to another browser', async () => {
   await browser.load(page, '/');
-  await page.locator('header.top .user-menu summary').click();
+  await clickOn(page, 'header.top .user-menu summary');
   const saved = page.waitForResponse((response) => response.request().method() === 'PATCH');
   await page.select('header.top .user-menu select', 'es');
   await saved;

@@ -1,7 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { assertForEverybody, openConsoleBrowser, press, says, textOf, type } from '../../support/console-browser.ts';
+import {
+  assertForEverybody,
+  clickOn,
+  openConsoleBrowser,
+  press,
+  says,
+  textOf,
+  type,
+} from '../../support/console-browser.ts';
 import { GatewayClient, heardSensor } from '../../support/gateway-client.ts';
 import { startRegistryWorker } from '../../support/registry-worker.ts';
 import { openApi } from '../../support/running-api.ts';
@@ -18,7 +26,7 @@ test('an operator adds a gateway, adopts what it hears, trusts it and revokes it
   await using browser = await openConsoleBrowser(api.url);
   const page = await browser.open(`/gateways#welcome=${await api.createLink('ana')}`);
   const submit = async () => {
-    await page.click('dialog[open] .btn.main');
+    await clickOn(page, 'dialog[open] .btn.main');
     await page.waitForSelector('dialog[open]', { hidden: true });
   };
   await press(page, 'Add a gateway');
@@ -53,13 +61,13 @@ test('an operator adds a gateway, adopts what it hears, trusts it and revokes it
   await says(page, PAYLOAD);
   await assertForEverybody(page);
 
-  await page.click('[aria-label="Adopt Vaccine fridge"]');
+  await clickOn(page, '[aria-label="Adopt Vaccine fridge"]');
   await page.waitForSelector('[aria-label="Edit Vaccine fridge"]');
-  await page.click('[aria-label^="Adopt eui"]');
+  await clickOn(page, '[aria-label^="Adopt eui"]');
   await page.locator('dialog[open] [name=metric-0]').fill('temperature');
   await page.type('[name=unit-0]', 'Cel');
   await submit();
-  await page.click('[aria-label^="Adopt shake"]');
+  await clickOn(page, '[aria-label^="Adopt shake"]');
   await page.locator('dialog[open] [name=model]').fill('RS4D');
   await submit();
   const adopted = (await gateway.sync()).body['adopted'] as { model: unknown; fields: unknown }[];
@@ -73,7 +81,7 @@ test('an operator adds a gateway, adopts what it hears, trusts it and revokes it
   await browser.go(page, '/gateways/town-hall');
   await press(page, 'Trust');
   await says(page, 'inputs are unauthenticated');
-  await page.locator('dialog[open] [type=checkbox]').click();
+  await clickOn(page, 'dialog[open] [type=checkbox]');
   await submit();
   await says(page, 'Trusted: one per device');
   await press(page, 'Revoke');

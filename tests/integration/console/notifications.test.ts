@@ -3,7 +3,7 @@ import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
 import { PasswordHasher } from '../../../platform/crypto/password-hashes.ts';
-import { openConsoleBrowser, press, says, type ConsoleBrowser } from '../../support/console-browser.ts';
+import { clickOn, openConsoleBrowser, press, says, type ConsoleBrowser } from '../../support/console-browser.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { MailServer, partOf } from '../../support/mail-server.ts';
@@ -50,14 +50,14 @@ test('all-clears are on for a new route, can be turned off, and stay off through
     await eventually(async () => assert.deepEqual(await query('SELECT all_clear, version FROM routes'), [expected]));
     await page.waitForSelector('.route:not(.changed)');
   };
-  await page.locator('input[name=all_clear]:checked').click();
+  await clickOn(page, 'input[name=all_clear]:checked');
   await saved({ all_clear: false, version: 2 });
   await page.select('.route select', 'Minor');
   await saved({ all_clear: false, version: 3 });
 });
 
 test('the acknowledge link asks first; messages that are not due are not missing; a resolved alert shows its peak', async () => {
-  await platform.tell('raised', reading(12.25));
+  await platform.untilStored(await platform.tell('raised', reading(12.25)));
   const link = await eventually(() => {
     assert.ok(server.mails[0], 'no email has come');
     return /\/alerts\/[\w-]+#take/.exec(partOf(server.mails[0], 'text/plain'))?.[0] ?? '';
@@ -87,7 +87,7 @@ test('the acknowledge link asks first; messages that are not due are not missing
   await says(page, '1 of 1 notification delivered');
   await says(page, 'Escalation to 1 recipient scheduled for ');
   assert.deepEqual(await query('SELECT acknowledged_by FROM alerts'), [{ acknowledged_by: null }]);
-  await page.locator('dialog button.main').click();
+  await clickOn(page, 'dialog button.main');
   await eventually(async () => {
     assert.deepEqual(await query('SELECT acknowledged_by FROM alerts'), [{ acknowledged_by: 'ana' }]);
   });
@@ -114,6 +114,6 @@ test('a browser tab on an iPhone explains how to get notifications', async () =>
   await page.evaluateOnNewDocument(`delete window.PushManager;
     Object.defineProperties(navigator, { standalone: { value: false }, maxTouchPoints: { value: 5 } });`);
   await browser.load(page, '/alerts');
-  await page.locator('.user-menu summary').click();
+  await clickOn(page, '.user-menu summary');
   await says(page, 'Add to Home Screen');
 });

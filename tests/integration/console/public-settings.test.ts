@@ -3,7 +3,15 @@ import { test } from 'node:test';
 import { newEmailSubscriptionSchema } from '../../../contracts/operations/subscriptions.ts';
 import { requestEmailSubscription } from '../../../control/notifications/subscribers/subscriptions.ts';
 import { readResidentSettings } from '../../../platform/redis/resident-settings.ts';
-import { assertForEverybody, click, openConsoleBrowser, press, textOf, type } from '../../support/console-browser.ts';
+import {
+  assertForEverybody,
+  click,
+  clickOn,
+  openConsoleBrowser,
+  press,
+  textOf,
+  type,
+} from '../../support/console-browser.ts';
 import { valueOf } from '../../support/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { runTelltale } from '../../support/command-line.ts';
@@ -25,7 +33,7 @@ test('an admin switches the page on, names the town for the poster, and removes 
   const page = await browser.open(`/#welcome=${await api.createLink('ana')}`);
   const shows = (selector: string, text: RegExp) =>
     eventually(async () => assert.match(await textOf(page, selector), text));
-  const confirm = async () => await (await page.waitForSelector('dialog[open] .main'))?.click();
+  const confirm = () => clickOn(page, 'dialog[open] .main');
   await browser.go(page, '/settings/public-page');
   await shows('main', /The page is off[^]*only on this computer[^]*3 Email/);
 
@@ -43,7 +51,7 @@ test('an admin switches the page on, names the town for the poster, and removes 
   await type(page, 'Remove one email address', 'Eva@example.org');
   await click(page, 'Remove');
   await shows('main', /2 Email/);
-  await page.click('[aria-label="Remove all email subscribers"]');
+  await clickOn(page, '[aria-label="Remove all email subscribers"]');
   await confirm();
   await shows('main', /0 Email/);
 

@@ -4,7 +4,14 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
-import { assertForEverybody, openConsoleBrowser, says, type ConsoleBrowser } from '../../support/console-browser.ts';
+import {
+  assertForEverybody,
+  click,
+  openConsoleBrowser,
+  says,
+  type,
+  type ConsoleBrowser,
+} from '../../support/console-browser.ts';
 import { eventually } from '../../support/eventually.ts';
 import { writeMmdb } from '../../support/mmdb-file.ts';
 import { openVisitedApi, type VisitedApi } from '../../support/visited-api.ts';
@@ -54,12 +61,6 @@ after(async () => {
   await api[Symbol.asyncDispose]();
 });
 
-async function press(name: string): Promise<void> {
-  const named = `[...document.querySelectorAll('button')].find((each) => each.innerText.trim() === ${JSON.stringify(name)})`;
-  await page.waitForFunction(named);
-  await page.evaluate(`${named}.click()`);
-}
-
 test('the page says who tried to get in, and that they are refused', async () => {
   await says(page, 'Suspicious activity from 2 addresses today. All are blocked.');
   await says(page, `${GUESSES} failed sign-ins for luis`);
@@ -72,17 +73,15 @@ test('the page says who tried to get in, and that they are refused', async () =>
 });
 
 test('somebody is let in again, and somebody else refused, where that is read', async () => {
-  await press('Unblock');
+  await click(page, 'Unblock');
   await says(page, ' unblocked');
-  await press('Block an address');
-  const whom = await page.waitForSelector('input[name=whom]');
-  await whom?.type('the neighbours');
-  await press('Block');
+  await click(page, 'Block an address');
+  await type(page, 'Address or country', 'the neighbours');
+  await click(page, 'Block');
   // Where one can read it, and with what was typed.
   await page.waitForSelector('dialog[open] [role=alert]');
-  await whom?.click({ count: 3 });
-  await whom?.type('192.0.2.200');
-  await press('Block');
+  await type(page, 'Address or country', '192.0.2.200');
+  await click(page, 'Block');
   await says(page, '192.0.2.200 blocked');
   const { rows } = await api.running.stores.database.query('SELECT FROM api_blocks WHERE ended_at IS NULL');
   assert.equal(rows.length, 2);

@@ -25,7 +25,8 @@ test('two tabs that share a session stay signed in when their token expires in b
   await second.goto(`${api.url}/devices`);
   const tabs = [first, second];
   for (const tab of tabs) {
-    await tab.waitForSelector('header.top');
+    // The header appears before the first token, which would be valid if it arrived after the clock's jump.
+    await untilLoaded(tab);
     await tab.evaluate(`
       window.passed_ms = 0;
       const now = performance.now.bind(performance);

@@ -9,6 +9,7 @@ import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { transitionRequest } from '../../support/alert-requests.ts';
 import {
   assertForEverybody,
+  clickOn,
   countColoursOfMap,
   enableMaps,
   openConsoleBrowser,
@@ -19,6 +20,7 @@ import {
   type ConsoleBrowser,
 } from '../../support/console-browser.ts';
 import { quorumOf } from '../../support/earthquakes.ts';
+import { eventually } from '../../support/eventually.ts';
 import { FENCE } from '../../support/held.ts';
 import { openApiOnScene, type RunningApi } from '../../support/running-api.ts';
 import { startBroadcasterHere } from '../../support/running-broadcaster.ts';
@@ -55,7 +57,7 @@ test('the sign-in link opens a map with all devices, which are also listed besid
   await shows(page, `${DEVICES} of ${DEVICES} devices online`);
   assert.equal(await page.evaluate('location.hash'), '', 'the code stays in the address');
   await says(page, HEADLINE);
-  await page.locator('.foot summary').click();
+  await clickOn(page, '.foot summary');
   await page.waitForSelector('.on-map li');
   assert.equal(await page.$$eval('.on-map li', (items) => items.length), DEVICES);
   await page.waitForFunction(`document.querySelectorAll('svg.overlay g').length >= ${DEVICES}`);
@@ -69,9 +71,13 @@ test('an earthquake is acknowledged by keyboard alone, and another console sees 
   await other.waitForSelector('.status-indicator[data-state=live]');
   // A hidden page does not poll, so only the alert stream can update it.
   await other.evaluate(`void Object.defineProperty(document, 'visibilityState', { value: 'hidden' })`);
+  // Undo is in a toast, whose eight seconds a busy machine can spend on tabbing to it.
+  await page.evaluate(`window.realSetTimeout = setTimeout;
+    void (window.setTimeout = (run, ms, ...rest) => (ms === 8000 ? 0 : realSetTimeout(run, ms, ...rest)))`);
   await pressByKeyboard(page, 'Acknowledge');
   await says(other, 'Acknowledged by you');
   await pressByKeyboard(page, 'Undo');
+  await page.evaluate('void (window.setTimeout = realSetTimeout)');
   await Promise.all([page.waitForSelector('.alert-card'), other.waitForSelector('.alert-card')]);
   await other.close();
   await assertForEverybody(page);
@@ -94,22 +100,22 @@ test('the other pages of a seismic network are accessible', async () => {
 test('every page shows the active alert once, and an admin starts and ends a public drill', async () => {
   await browser.go(page, '/drills');
   await shows(page, HEADLINE, '.alert-strip');
-  assert.match(await page.title(), /^\(1 exercise\) Drills/);
+  await eventually(async () => assert.match(await page.title(), /^\(1 exercise\) Drills/));
   await page.waitForSelector('.nav a[href="/alerts"][data-count="1"]');
   await page.evaluate(`void (OscillatorNode.prototype.stop = () => void (window.sounds = (window.sounds ?? 0) + 1))`);
-  await page.click('.user-menu summary');
-  await page.click('.user-menu input[type=checkbox]:not(:checked)');
-  await page.click('.user-menu summary');
+  await clickOn(page, '.user-menu summary');
+  await clickOn(page, '.user-menu input[type=checkbox]:not(:checked)');
+  await clickOn(page, '.user-menu summary');
   await press(page, 'Start a public drill…');
   await shows(page, 'no siren will sound', 'dialog');
-  await page.click('dialog input[name=at_night]');
+  await clickOn(page, 'dialog input[name=at_night]');
   await press(page, 'Start public drill');
   await shows(page, /Exercise: Drill earthquake.*shaking expected in .* (in \d+\ss|now).*1 more/s, '.alert-strip');
   await page.waitForFunction('window.sounds === 2');
   await press(page, 'End public drill');
   await shows(page, 'Ended early');
   await shows(page, HEADLINE, '.alert-strip');
-  await page.click('.alert-strip a');
+  await clickOn(page, '.alert-strip a');
   await page.waitForSelector('.alert-strip', { hidden: true });
 });
 
@@ -126,7 +132,7 @@ test('the wave of a new earthquake moves across the map', async () => {
 /** With reduced motion, the wave takes one step a second. A machine that draws few frames gets more time. */
 async function assertWaveMovesSmoothly(from: Page): Promise<void> {
   // At this zoom the wave stays on the map, and moves by several pixels a second.
-  await from.click('.zoom button:last-child');
+  await clickOn(from, '.zoom button:last-child');
   await from.emulateMediaFeatures([]);
   const isSmooth = await from.evaluate(`new Promise((resolve) => {
     const steps = new Set();

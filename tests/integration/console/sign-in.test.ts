@@ -5,6 +5,7 @@ import { VERSION } from '../../../platform/version.ts';
 import { Authenticator } from '../../support/authenticator.ts';
 import {
   assertForEverybody,
+  clickOn,
   openConsoleBrowser,
   press,
   says,
@@ -51,7 +52,7 @@ async function fill(page: Page, fields: Readonly<Record<string, string>>, button
 }
 
 async function signOut(page: Page): Promise<void> {
-  await page.locator('header.top details.user-menu summary').click();
+  await clickOn(page, 'header.top details.user-menu summary');
   await says(page, `Telltale version ${VERSION}`);
   await press(page, 'Sign out');
   await says(page, 'Forgot password?');
@@ -107,7 +108,7 @@ test('a user joins, confirms the address, and resets the password by email with 
 test('an admin sets an address and creates a reset link', async () => {
   await api.signInAs({ handle: 'pia' });
   const page = await browser.open(`/settings/people#welcome=${await api.createLink('root')}`);
-  await page.locator('[aria-label="Edit pia"]').click();
+  await clickOn(page, '[aria-label="Edit pia"]');
   await press(page, 'Create password reset link');
   await page.waitForSelector('dialog[open] code');
   const [, code] = (await textOf(page, 'dialog code')).split('#welcome=');
@@ -122,8 +123,9 @@ test('an admin sets an address and creates a reset link', async () => {
 test('an invitation covers all zones if there are none, even before the page has loaded the zones', async () => {
   const page = await browser.open(`${PROFILE}#welcome=${await api.createLink('root')}`);
   await untilLoaded(page);
-  await stallRequests(page, '/v1/zones');
+  const untilStalled = await stallRequests(page, '/v1/zones');
   await browser.load(page, '/settings/people');
+  await untilStalled();
   await press(page, 'Create invitation link');
   await page.waitForSelector('[role=status] .command code');
   const { body } = await api.ask('GET', '/v1/invitations', { token: admin });
@@ -166,7 +168,7 @@ test('a user joins with single sign-on, and manages the link and the address in 
   await signOut(page);
   await page.goto(link);
   await says(page, 'Sign in to acknowledge the alert');
-  await page.locator('a[href="/v1/sessions/provider"]').click();
+  await clickOn(page, 'a[href="/v1/sessions/provider"]');
   await page.waitForSelector('header.top');
   await page.waitForFunction(`location.href === '${link}'`);
 });

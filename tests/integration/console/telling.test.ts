@@ -9,8 +9,13 @@ import { createSignInLink } from '../../../control/identity/accounts/create-sign
 import { startDrill } from '../../../control/notifications/drills/start-drill.ts';
 import {
   assertForEverybody,
+  choose,
+  click,
+  clickOn,
+  fill,
   openConsoleBrowser,
   PHONE,
+  press,
   says,
   shows,
   stallRequests,
@@ -18,9 +23,6 @@ import {
   wear,
   WIDE,
   type ConsoleBrowser,
-  choose,
-  click,
-  fill,
 } from '../../support/console-browser.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -61,11 +63,6 @@ after(async () => {
   await server[Symbol.asyncDispose]();
 });
 
-async function press(page: Page, text: string): Promise<void> {
-  const button = await page.waitForSelector(`button::-p-text(${text})`);
-  await button?.click();
-}
-
 async function mailTo(name: string): Promise<ReceivedMail> {
   return await eventually(() => {
     const index = server.mails.findIndex(({ recipients }) => recipients.includes(`${name}@example.org`));
@@ -89,7 +86,7 @@ test('of three people in a drill two answer, and the report says who, how fast a
     await fill(console, 'Participants', name);
     await click(console, name);
   }
-  await console.locator('input[name=at_night]').click();
+  await clickOn(console, 'input[name=at_night]');
   await press(console, 'Start drill');
   await says(console, '0 of 3 people responded');
 
@@ -123,11 +120,11 @@ test('the next drill is on the page of the last one, and can be called off', asy
   const { code } = valueOf(await createSignInLink(platform.accounts, ADMIN, 'ana'));
   const page = await browser.open(`/drills/${rows[0]?.id ?? ''}#welcome=${code}`);
   await says(page, '2 people, via Mail.');
-  await page.locator('[aria-labelledby=next] a::-p-text(View)').click();
+  await click(page, 'View');
   await says(page, '2 participants');
   await press(page, 'Cancel drill');
   await says(page, 'No notifications will be sent');
-  await (await page.waitForSelector('dialog button.main'))?.click();
+  await clickOn(page, 'dialog button.main');
   await says(page, 'None scheduled');
   await says(page, 'Cancelled');
   await page.close();
@@ -137,8 +134,9 @@ test('a drill can be scheduled before the page has loaded the channels', async (
   const { code } = valueOf(await createSignInLink(platform.accounts, ADMIN, 'ana'));
   const page = await browser.open(`/drills#welcome=${code}`);
   await untilLoaded(page);
-  await stallRequests(page, '/v1/channels');
+  const untilStalled = await stallRequests(page, '/v1/channels');
   await browser.load(page, '/drills');
+  await untilStalled();
   const tomorrow = new Date(Date.now() + 86_400_000).toISOString().slice(0, 10);
   await page.evaluate(`document.querySelector('input[name=at]').value = '${tomorrow}T12:00'`);
   await click(page, 'Start drill');
@@ -194,12 +192,13 @@ test('a mail server that dies shows in the console within a minute, and what did
   await platform.addChannel({ kind: 'webhook', id: 'siren', name: 'Siren', url: receiver.url });
   await platform.addRoute({ id: 'duty', to: { people: ['marta'] }, channels: ['dying', 'siren'], rules: ['doors'] });
   await dying[Symbol.asyncDispose]();
-  const { alert_id: alert } = await platform.tell('raised', { subject: 'door', rule: 'doors', headline: 'Door' });
+  const raised = await platform.tell('raised', { subject: 'door', rule: 'doors', headline: 'Door' });
+  await platform.untilStored(raised);
   await eventually(() => assert.equal(receiver.posts.length, 1));
   const { code } = valueOf(await createSignInLink(platform.accounts, ADMIN, 'ana'));
   const page = await browser.open(`/settings/channels#welcome=${code}`);
   await says(page, 'Failing since');
-  await page.goto(`${origin}/alerts/${alert}`);
+  await page.goto(`${origin}/alerts/${raised.alert_id}`);
   await says(page, 'does not answer');
   await page.close();
 });
