@@ -10,7 +10,7 @@ import { useApi } from '../../api/use-api.ts';
 import { CopyableCode } from '../../components/copyable-code.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { Icon } from '../../components/icon.tsx';
-import { EmptyState, AsyncList } from '../../components/async-content.tsx';
+import { EmptyState, AsyncContent, AsyncList } from '../../components/async-content.tsx';
 import { useDocumentTitle, Panel } from '../../components/layout.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { ChannelDialog } from './channel-dialog.tsx';
@@ -68,19 +68,24 @@ export function ChannelsPage() {
           </AsyncList>
         </Panel>
         {allChannels !== undefined && allChannels.length > 0 && (
-          <RoutesPanel
-            routes={routes.data.value?.items ?? []}
-            choices={{
-              channels: allChannels,
-              zones: zones.data.value?.items ?? [],
-              rules: rules.data.value?.items ?? [],
-              people: people.data.value?.items ?? [],
-            }}
-            reload={() => {
-              routes.reload();
-              if (isAdmin) people.reload();
-            }}
-          />
+          <AsyncContent from={routes}>
+            {({ items }) => (
+              <RoutesPanel
+                routes={items}
+                isLoadingPeople={people.data.value === undefined && people.error.value === undefined}
+                choices={{
+                  channels: allChannels,
+                  zones: zones.data.value?.items ?? [],
+                  rules: rules.data.value?.items ?? [],
+                  people: people.data.value?.items ?? [],
+                }}
+                reload={() => {
+                  routes.reload();
+                  if (isAdmin) people.reload();
+                }}
+              />
+            )}
+          </AsyncContent>
         )}
       </div>
       {edited !== undefined && (

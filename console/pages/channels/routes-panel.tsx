@@ -28,11 +28,13 @@ import { MinIntensitySelect } from '../../components/min-intensity.tsx';
 
 interface RoutesProps {
   readonly routes: readonly NotificationRouteListItem[];
+  /** The default recipients of a new route depend on the accounts. */
+  readonly isLoadingPeople: boolean;
   readonly choices: RouteEditorChoices;
   readonly reload: () => void;
 }
 
-export function RoutesPanel({ routes, choices, reload }: RoutesProps) {
+export function RoutesPanel({ routes, isLoadingPeople, choices, reload }: RoutesProps) {
   const t = texts.value.routes;
   const isAdmin = currentUser.value?.role === 'admin';
   const [isAdding, setAdding] = useState(false);
@@ -42,7 +44,7 @@ export function RoutesPanel({ routes, choices, reload }: RoutesProps) {
       title={t.heading}
       aside={
         isAdmin && (
-          <button class="btn" onClick={() => setAdding(true)}>
+          <button class="btn" disabled={isLoadingPeople} onClick={() => setAdding(true)}>
             <Icon name="plus" /> {t.add}
           </button>
         )

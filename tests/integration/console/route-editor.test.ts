@@ -8,6 +8,9 @@ import {
   openConsoleBrowser,
   press,
   says,
+  shows,
+  stallRequests,
+  visibleText,
   type ConsoleBrowser,
 } from '../../support/console-browser.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
@@ -115,4 +118,20 @@ test('stored routes are described accurately, with their name and a marker if di
   const expected = CASES.map(([, sentence]) => sentence).toSorted();
   await eventually(async () => assert.deepEqual(((await page.evaluate(SENTENCES)) as string[]).toSorted(), expected));
   await assertForEverybody(page);
+});
+
+test('a slow page neither says that there are no routes, nor starts one without knowing the accounts', async () => {
+  const openWithout = async (path: string): Promise<Page> => {
+    const slow = await page.browserContext().newPage();
+    const untilStalled = await stallRequests(slow, path);
+    await slow.goto(page.url());
+    await untilStalled();
+    await says(slow, 'Add a channel');
+    await says(slow, 'Siren');
+    return slow;
+  };
+  const withoutRoutes = await openWithout('/v1/routes');
+  assert.doesNotMatch(await visibleText(withoutRoutes), /No notification routes/);
+  const withoutAccounts = await openWithout('/v1/accounts');
+  await shows(withoutAccounts, 'Add a route', 'button:disabled');
 });
