@@ -277,11 +277,14 @@ export async function download(page: Page, name: string): Promise<string> {
   }
 }
 
-/** Nothing on the page waits for an answer. */
+/**
+ * Waits until the page has its data. A backtest's progress does not count: it begins after a delay, and never ends in a
+ * test without a job runner.
+ */
 export async function untilLoaded(page: Page): Promise<void> {
   await page.waitForSelector('#main h1');
   // Not at each frame, as is usual: a tab behind another one draws none.
-  const busy = `document.querySelector('[aria-busy=true]')`;
+  const busy = `document.querySelector('[aria-busy=true]:not(:has(progress))')`;
   await page.waitForFunction(`${busy} === null`, { polling: 'mutation' }).catch(async (cause: unknown) => {
     throw new Error(`still loading: ${String(await page.evaluate(`${busy}?.parentElement.outerHTML`))}`, { cause });
   });
