@@ -39,7 +39,7 @@ export async function listChannels(options: OutputOptions): Promise<void> {
 export async function addChannel(file: string, options: OutputOptions): Promise<void> {
   const channel = unwrapFileOutcome(parseInput(newChannelSchema, readJsonFile(file)), `${file} is not a valid channel`);
   await withSealed(async (stores) => {
-    printSecret(options, unwrapOutcome(await changes.addChannel(stores, localOperator(), channel)));
+    printSecret(options, unwrapOutcome(await changes.addChannel(stores, localOperator(), channel)), true);
   });
 }
 
@@ -106,8 +106,9 @@ async function apply(id: string, change: ChannelUpdate, options: OutputOptions, 
   });
 }
 
-function printSecret(options: OutputOptions, { id, secret }: changes.SavedChannel): void {
+function printSecret(options: OutputOptions, { id, secret }: changes.SavedChannel, isNew = false): void {
   printResult(options, { channel: id, secret }, secret === null ? [] : [secret]);
-  if (options.json !== true)
-    printNotice(secret === null ? `${id} is added` : `${id} signs with this secret from now on`);
+  if (options.json === true) return;
+  if (secret !== null) printNotice(`${id} signs with this secret from now on; it is shown only once`);
+  if (isNew) printNotice(`${id} is added`);
 }

@@ -40,7 +40,7 @@ export async function addRoute(file: string, options: OutputOptions): Promise<vo
       await changes.addRoute(stores, localOperator(), route),
       `${file}: no route was added`,
     );
-    printConfirmation(options, { route: added.id }, `${added.id} is added`);
+    printConfirmation(options, { route: added.id }, `${added.id} is added (route "${route.name}")`);
     printWarnings(await findRouteWarnings(stores, localOperator(), added));
   });
 }

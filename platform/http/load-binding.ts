@@ -58,5 +58,5 @@ function describePackage(folder: string): string {
   const where = `in ${folder} (${RUNTIME})`;
   return name === DEPENDENCY
     ? `the upstream release ${version} of uWebSockets.js, ${where}`
-    : `a third party's unverified copy of uWebSockets.js, ${name}@${version} from npm, ${where}; it returns HTTP 505 if a request line is split across TCP packets; see "The HTTP server" in docs/security.md`;
+    : `a third party's unverified copy of uWebSockets.js, ${name}@${version} from npm, ${where}; it returns HTTP 505 if a request line is split across TCP packets`;
 }

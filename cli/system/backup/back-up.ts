@@ -1,5 +1,5 @@
-import { mkdir, readdir, rm, stat } from 'node:fs/promises';
-import { join } from 'node:path';
+import { readdir, rm, stat } from 'node:fs/promises';
+import { join, resolve, sep } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseInstallationRecord } from '../../../contracts/redis/installation-record.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
@@ -10,16 +10,15 @@ import { VERSION } from '../../../platform/version.ts';
 import { explainFailure } from '../../explain-failure.ts';
 import { parseDurationMs } from '../../options/duration.ts';
 import { parseLimit } from '../../options/parse-limit.ts';
-import { printNotice, printResult, type OutputOptions } from '../../output/print.ts';
-import { readCommandLineSettings } from '../../stores/find-service-urls.ts';
+import { printNotice, printResult, printWarnings, type OutputOptions } from '../../output/print.ts';
 import { withRedis } from '../../stores/with-stores.ts';
 import { formatBytes } from '../retention/format-size.ts';
 import { writeArchive } from './archive.ts';
 import { dumpDatabase } from './database.ts';
 import { dumpRedis } from './dump-redis.ts';
 import type { BackupRecord } from './records.ts';
-import { readSecrets } from './secrets.ts';
-import { findDataFolder, openRunningStores, rethrowWithFix, type StoreOpener } from './stores.ts';
+import { readPassphrase, readSecrets } from './secrets.ts';
+import { createFolder, findDataFolder, openRunningStores, rethrowWithFix, type StoreOpener } from './stores.ts';
 
 export interface BackupOptions extends OutputOptions {
   readonly secrets?: string;
@@ -76,14 +75,17 @@ async function writeBackup(
   redis: Redis,
   databaseUrl: string,
 ): Promise<void> {
-  const { TELLTALE_BACKUP_PASSPHRASE: passphrase } = readCommandLineSettings();
+  const passphrase = readPassphrase();
   const shards = await redis.get(redisKeys.shardCount);
   if (shards !== null && !/^\d+$/.test(shards)) throw new CommandFailure(`Redis holds ${shards}: finish it first`);
   const createdMs = Date.now();
   const path = join(folder, `telltale-${new Date(createdMs).toISOString().replaceAll(/[-:]/g, '')}.backup`);
   const files = await readSecrets(options.secrets, findDataFolder());
   const from = options.secrets ?? findDataFolder();
-  await mkdir(folder, { recursive: true, mode: 0o700 });
+  const outer = [findDataFolder(), from].find((each) => each && resolve(path).startsWith(resolve(each) + sep));
+  if (outer)
+    printWarnings([`${folder} is inside ${outer}, and would be lost with it: choose a folder on another disk`]);
+  await createFolder(folder);
   for (const each of await listArchives(folder))
     if (each.isPartial && each.modifiedMs < createdMs - ABANDONED_MS) await rm(each.path);
   async function* records(): AsyncGenerator<BackupRecord> {

@@ -1,11 +1,13 @@
 import { existsSync } from 'node:fs';
-import { mkdir, readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
+import { readdir, readFile, rename, rm, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { readSettingValues } from '../../../platform/config/read-values.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { printWarnings } from '../../output/print.ts';
+import { readCommandLineSettings } from '../../stores/find-service-urls.ts';
 import { commandEnvironment } from '../../terminal.ts';
 import type { RecordOf } from './records.ts';
+import { createFolder } from './stores.ts';
 
 type SecretFile = RecordOf<'file'>;
 
@@ -16,6 +18,20 @@ const IN_DATA_FOLDER = [KEY_RING, SETTINGS, 'tokens', 'fleets'];
 /** Hidden files, files that a restore replaced, and server URLs, which differ on the machine that restores. */
 const LEFT_OUT = /^\.|\.replaced-\d+$|^(database|redis|redis-cluster)-url$/;
 const MAX_BYTES = 50_000_000;
+
+/** The passphrase for a new archive. An empty variable is only a warning, because Compose passes one for "none". */
+export function readPassphrase(): string | undefined {
+  const [name, environment] = ['TELLTALE_BACKUP_PASSPHRASE', commandEnvironment()] as const;
+  const unknown = Object.keys(environment).find((each) => /^TELLTALE_BACKUP(?!_PASSPHRASE(_FILE)?$)/.test(each));
+  if (unknown !== undefined) throw new CommandFailure(`${unknown}: no such setting; did you mean ${name}?`);
+  const passphrase = readCommandLineSettings()[name];
+  if (passphrase === undefined && environment[`${name}_FILE`])
+    throw new CommandFailure(`${name}_FILE names an empty file`);
+  if (passphrase === undefined) printWarnings([`${name} is empty or not set, so the archive is not encrypted`]);
+  else if (passphrase.length < 12)
+    printWarnings([`${name} is short, so it can be guessed: use at least 12 characters`]);
+  return passphrase;
+}
 
 /** Reads the files of `--secrets`, or else those of the data folder. A configured key ring takes precedence. */
 export async function readSecrets(given: string | undefined, dataFolder: string | undefined): Promise<SecretFile[]> {
@@ -81,9 +97,9 @@ export async function stageSecrets(files: readonly SecretFile[], folder: string)
   await discard();
   try {
     // A file's own mode may be open, because the original folder was private.
-    if (files.length > 0) await mkdir(folder, { recursive: true, mode: 0o700 });
+    if (files.length > 0) await createFolder(folder);
     for (const file of files) {
-      await mkdir(dirname(stagedPath(file)), { recursive: true });
+      await createFolder(dirname(stagedPath(file)), 0o777);
       await writeFile(stagedPath(file), file.content, { mode: file.mode & 0o644, flag: 'wx', flush: true });
     }
   } catch (error) {

@@ -1,4 +1,6 @@
 import { existsSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
+import { dirname } from 'node:path';
 import { dataFolderOf } from '../../../platform/config/settings-file.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { requireRedisUrl, requireStoreUrls } from '../../stores/find-stores.ts';
@@ -25,8 +27,15 @@ export function findDataFolder(): string | undefined {
   return existsSync(folder) ? folder : undefined;
 }
 
+/** Node's recursive mkdir never returns if an existing parent refuses new entries with ENOENT, as /proc does. */
+export async function createFolder(path: string, mode = 0o700): Promise<void> {
+  if (dirname(path) !== path && !existsSync(dirname(path))) await createFolder(dirname(path), mode);
+  if (!existsSync(path)) await mkdir(path, mode);
+}
+
 const FILE_FIXES: Readonly<Record<string, string>> = {
   ENOENT: 'check the path',
+  EEXIST: 'check the path',
   ENOTDIR: 'check the path',
   EISDIR: 'name an archive, not its folder',
   ENOSPC: 'free some space, or keep fewer archives',
@@ -37,5 +46,7 @@ const FILE_FIXES: Readonly<Record<string, string>> = {
 /** Adds the fix to a file system error. */
 export function rethrowWithFix(error: unknown): never {
   const fix = error instanceof Error && 'code' in error ? FILE_FIXES[String(error.code)] : undefined;
-  throw error instanceof Error && fix !== undefined ? new CommandFailure(`${error.message}: ${fix}`) : error;
+  if (!(error instanceof Error) || fix === undefined) throw error;
+  const reason = error.message.replace(/^\w+: ([^,]+),.*/s, '$1');
+  throw new CommandFailure(`${'path' in error ? `${String(error.path)}: ` : ''}${reason}; ${fix}`);
 }

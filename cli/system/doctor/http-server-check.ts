@@ -3,7 +3,7 @@ import { readSettingValues } from '../../../platform/config/read-values.ts';
 import { loadUwsBinding } from '../../../platform/http/load-binding.ts';
 import { withRedis } from '../../stores/with-stores.ts';
 import { commandEnvironment } from '../../terminal.ts';
-import { okFinding, type DoctorFinding } from './doctor-finding.ts';
+import { okFinding, warningFinding, type DoctorFinding } from './doctor-finding.ts';
 
 /** Reports the HTTP server of ingest and the broadcaster or, if neither has reported one, what they would use here. */
 export async function checkHttpServer(redisUrl: string | undefined): Promise<readonly DoctorFinding[]> {
@@ -12,12 +12,17 @@ export async function checkHttpServer(redisUrl: string | undefined): Promise<rea
     const { values } = readSettingValues(['TELLTALE_HTTP_SERVER'], commandEnvironment());
     // The settings check reports an invalid value.
     const { description } = loadUwsBinding(values['TELLTALE_HTTP_SERVER'] === 'node' ? 'node' : 'auto');
-    return [okFinding('binding', `on this machine, ingest and broadcaster would use ${description}`)];
+    return [assess(`on this machine, ingest and broadcaster would use ${description}`)];
   }
   return [...new Set(reports.map(([, description]) => description))].map((description) => {
     const services = reports.filter(([, each]) => each === description).map(([service]) => service);
-    return okFinding('binding', `${services.join(' and ')} last started with ${description}`);
+    return assess(`${services.join(' and ')} last started with ${description}`);
   });
+}
+
+function assess(found: string): DoctorFinding {
+  const fix = 'in production, install the upstream release or set TELLTALE_HTTP_SERVER=node; see docs/security.md';
+  return found.includes('unverified copy') ? warningFinding('binding', found, fix) : okFinding('binding', found);
 }
 
 async function readReports(redisUrl: string | undefined): Promise<Readonly<Record<string, string>>> {

@@ -39,7 +39,8 @@ const renewKeys = ({ adoption, total }: LockedOutDevices): string =>
 
 const START_WORKER = 'start a worker: node dist/services/worker/main.js, or "npm start" for all of it';
 const SEE_WORKERS = `check the worker logs, or ${START_WORKER}`;
-const CHECK_DEVICES = 'check the power and network of each device; its page lists rejected messages';
+const CHECK_DEVICES =
+  'check the power and network of each device, or set it up if it is new; its page lists rejected messages';
 const offlineFix = ({ isExercise }: FindingTextContext): string =>
   isExercise
     ? `if these are the simulated devices, the demo is stopped: start without --no-sim, or run "telltale demo remove"; otherwise ${CHECK_DEVICES}`

@@ -135,6 +135,24 @@ test('only a successful backup rotates, and a failed or overdue scheduled one is
   assert.equal(await readFindings(), '');
 });
 
+test('a slip in the passphrase or the folder is an error or a warning', async () => {
+  await using site = await openInstallation();
+  const [name, empty] = ['TELLTALE_BACKUP_PASSPHRASE', join(site.secrets, 'empty')];
+  await writeFile(empty, '\n');
+  const backUp = (settings: Record<string, string>, folder = site.backups) =>
+    runTelltale(['backup', folder], { ...site.settings, ...settings });
+  await fails(backUp({ TELLTALE_BACKUP_PASSWORD: 'abc' }), /PASSWORD: no such setting; did you mean \w+PASSPHRASE/);
+  await fails(backUp({ [`${name}_FILE`]: empty }), /names an empty file/);
+  await fails(backUp({}, empty), /empty: not a directory; check the path/);
+  await fails(backUp({}, '/proc/nope/x'), /telltale: \/proc/);
+  await assert.rejects(stat(site.backups));
+  assert.match((await backUp({ [name]: '' })).stderr, /warning: .* not encrypted/);
+  assert.match((await backUp({ [name]: 'a' })).stderr, /warning: .* is short/);
+  const inData = { [name]: 'kept in another building', TELLTALE_DEV_DIR: site.secrets };
+  assert.match((await backUp(inData, join(site.secrets, 'a/b'))).stderr, /warning: .* would be lost with it/);
+  assert.doesNotMatch((await backUp(inData, `${site.secrets}2`)).stderr, /PASSPHRASE|would be lost/);
+});
+
 test('--repeat goes on after a failure', async () => {
   await using site = await openInstallation();
   const late = join(site.secrets, 'late');

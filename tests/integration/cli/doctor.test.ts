@@ -45,7 +45,9 @@ test('a platform to which nothing is wrong is well, one line a check, and the ex
   assert.ok(ok, JSON.stringify(checks));
   // It has no notifier, channel or rule yet.
   assert.deepEqual(
-    checks.filter(({ level }) => level !== 'ok').map(({ level, found }) => `${level} ${found.split(':', 2).join(':')}`),
+    checks
+      .filter(({ check, level }) => level !== 'ok' && check !== 'binding')
+      .map(({ level, found }) => `${level} ${found.split(':', 2).join(':')}`),
     [
       'warning unknown: the alert path is not checked',
       'warning setup step: no notification channel yet',

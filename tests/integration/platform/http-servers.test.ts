@@ -79,6 +79,7 @@ for (const server of ['auto', 'node'] as const) {
       const [finding, ...others] = await checkHttpServer(stream.server.url);
       assert.deepEqual(others, []);
       assert.equal(finding?.found, `broadcaster and ingest last started with ${loadUwsBinding(server).description}`);
+      assert.equal(finding.level, /uwebsockets@.* from npm/.test(finding.found) ? 'warning' : 'ok');
     });
   });
 }

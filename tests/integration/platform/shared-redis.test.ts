@@ -70,7 +70,9 @@ test('a user with the rights that the documentation names runs workers and jobs'
   const { checks } = await diagnose({ ...settings, TELLTALE_BROADCASTER_PUBLIC: 'true' });
   assert.deepEqual(
     // It has no notifier, channel or rule, which health warns of.
-    checks.filter(({ check, level }) => level === 'problem' || (level === 'warning' && check !== 'health')),
+    checks.filter(
+      ({ check, level }) => level === 'problem' || (level === 'warning' && !['health', 'binding'].includes(check)),
+    ),
     [],
   );
   const server = { url, name: 'test' };
