@@ -44,7 +44,7 @@ export async function restore(
   const about = `the backup of ${createdAt} (Telltale ${start.version}; rows: ${rows}, secret files: ${files.length})`;
   if (options.check) return printResult(options, result, [`Verified ${about}.`]);
   if (options.secretsOnly) {
-    await using secrets = await confirmAndStage(files, options.secrets, [], options);
+    await using secrets = await confirmAndStage(archive, options.secrets, [], options);
     await secrets.commit();
     return printResult(options, result, [`Restored the secrets of ${about}.`]);
   }
@@ -58,6 +58,8 @@ export async function restore(
     (start.shards ?? DEFAULT_SHARD_COUNT) === DEFAULT_SHARD_COUNT
       ? 'Start Telltale now.'
       : `Start Telltale with TELLTALE_SHARDS=${start.shards}.`,
+    'For its first half minute, workers log lost shard logs and devices get nonce-too-old, which prevents replays.',
+    'Revoke again what was revoked since the backup, and reset sirens by hand: see "After a restore" in docs/backup.md.',
   ]);
 }
 
@@ -82,7 +84,7 @@ async function verifyArchive(path: string) {
 
 /** @param replaced the stores that already hold data */
 async function confirmAndStage(
-  files: Archive['files'],
+  { start, files }: Archive,
   folder: string | undefined,
   replaced: readonly string[],
   { yes }: RestoreOptions,
@@ -92,27 +94,34 @@ async function confirmAndStage(
   const changed = folder === undefined ? [] : await findChangedSecrets(files, folder);
   const all = [...replaced, ...changed.map(({ path }) => join(folder ?? '', path)).filter((path) => existsSync(path))];
   if (all.length > 0 && !yes)
-    await confirmOrThrow(`Replace ${new Intl.ListFormat('en-GB').format(all)} with the backup?`, 'nothing was changed');
+    await confirmOrThrow(
+      `Replace ${new Intl.ListFormat('en-GB').format(all)} with the backup of ${new Date(start.createdMs).toISOString()}?${replaced.length > 0 ? ' Newer data is lost for good.' : ''}`,
+      'nothing was changed',
+    );
   return await stageSecrets(changed, folder ?? '');
 }
 
 /** Returns the number of alerts that it ended. */
 async function restoreStores(
-  { start, schema, files, read }: Archive,
+  archive: Archive,
   stores: BackupStores,
   redis: Redis,
   options: RestoreOptions,
 ): Promise<number> {
+  const { start, schema, files, read } = archive;
   await assertSafeRedisConfig(redis, 'all');
   await requireStoppedServices(redis);
   await using database = await connectToDatabase(stores.databaseUrl);
+  const where = stores.isEmbedded
+    ? `the database of ${findDataFolder()}`
+    : `the database ${database.database} on ${database.host}`;
   const replaced = [
-    ...((await hasTelltaleTables(database)) ? ['the data in the database'] : []),
+    ...((await hasTelltaleTables(database)) ? [`the data in ${where}`] : []),
     ...((await scanTelltaleKeys(redis).next()).done === true ? [] : ['the data in Redis']),
   ];
   const folder = options.secrets ?? findDataFolder();
   await using secrets = await confirmAndStage(
-    stores.isEmbedded ? files.map(withoutServerUrls) : files,
+    stores.isEmbedded ? { ...archive, files: files.map(withoutServerUrls) } : archive,
     folder,
     replaced,
     options,
@@ -125,6 +134,8 @@ async function restoreStores(
     await database.query('COMMIT');
     await secrets.commit();
     await migrate(stores.databaseUrl, () => undefined);
+    // Old probe results would show a notifier that is just starting as stopped.
+    await pool.query('DELETE FROM proofs');
     await loadRedis(redis, pool, read());
     const ended = await endActiveAlerts(pool, start.createdMs);
     await (start.shards === null ? redis.del(redisKeys.shardCount) : redis.set(redisKeys.shardCount, start.shards));

@@ -7,7 +7,7 @@ import { printWarnings } from '../../output/print.ts';
 import { readCommandLineSettings } from '../../stores/find-service-urls.ts';
 import { commandEnvironment } from '../../terminal.ts';
 import type { RecordOf } from './records.ts';
-import { createFolder } from './stores.ts';
+import { createFolder, findDataFolder } from './stores.ts';
 
 type SecretFile = RecordOf<'file'>;
 
@@ -99,7 +99,7 @@ export async function stageSecrets(files: readonly SecretFile[], folder: string)
     // A file's own mode may be open, because the original folder was private.
     if (files.length > 0) await createFolder(folder);
     for (const file of files) {
-      await createFolder(dirname(stagedPath(file)), 0o777);
+      await createFolder(dirname(stagedPath(file)), folder === findDataFolder() ? 0o700 : 0o755);
       await writeFile(stagedPath(file), file.content, { mode: file.mode & 0o644, flag: 'wx', flush: true });
     }
   } catch (error) {

@@ -98,7 +98,9 @@ export const englishFindingTexts: FindingTranslations = {
     `the test reading stops at ${link}: ${failure}`,
     isClockFailure(failure)
       ? 'correct the clock of every server, for example with "timedatectl set-ntp true"; if they are right, correct the clocks of the devices'
-      : LINKS[link][1],
+      : failure.endsWith('nonce-too-old')
+        ? 'wait: after a restore or a loss of Redis data, ingest refuses readings for half a minute; if it lasts, check the clocks of the servers'
+        : LINKS[link][1],
   ],
   'not-probed': () => [
     'the alert path is not checked',

@@ -101,7 +101,9 @@ export const spanishFindingTexts: FindingTranslations = {
     `la lectura de prueba se detiene en ${link}: ${failure}`,
     isClockFailure(failure)
       ? 'corrija el reloj de cada servidor, por ejemplo con "timedatectl set-ntp true"; si están en hora, corrija los relojes de los dispositivos'
-      : LINKS[link][1],
+      : failure.endsWith('nonce-too-old')
+        ? 'espere: tras una restauración o una pérdida de datos de Redis, ingest rechaza lecturas durante medio minuto; si continúa, revise los relojes de los servidores'
+        : LINKS[link][1],
   ],
   'not-probed': () => [
     'el trayecto de las alertas no se ha comprobado',

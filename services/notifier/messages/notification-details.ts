@@ -55,7 +55,7 @@ export interface AlertEndDetails {
   readonly isByOperator: boolean;
   /** The operator's reason. */
   readonly note: string | null;
-  readonly change: 'rule-deleted' | 'rule-disabled' | 'device-disabled' | 'maintenance' | 'restored' | 'changed';
+  readonly change: 'rule-deleted' | 'rule-disabled' | 'device-disabled' | 'maintenance' | 'changed';
   readonly peakSeverity: Severity;
   /** True if the alert had already ended when its readings arrived. */
   readonly isPast?: boolean | undefined;

@@ -60,15 +60,10 @@ export function findNotificationFacts(
         : undefined,
     hiddenDevice: isHidden ? { times } : undefined,
     end: cause && {
-      cause,
+      cause: cause === 'unwatched' && snapshot.note === RESTORED_NOTE ? 'lost' : cause,
       isByOperator: snapshot.actor !== 'detection',
       note: snapshot.note,
-      change:
-        snapshot.note === RESTORED_NOTE
-          ? 'restored'
-          : isPublic
-            ? 'changed'
-            : findChange(alert, snapshot.decidedMs, sources),
+      change: isPublic ? 'changed' : findChange(alert, snapshot.decidedMs, sources),
       isPast: alert.isPast,
       isByRuleChange: isResolved && excursion?.ended_by_rule_change === true,
       isBeyondOtherLimit: isResolved && excursion?.ended_beyond_other_limit === true,

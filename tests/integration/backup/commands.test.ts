@@ -58,6 +58,11 @@ test('a restore changes nothing until the archive is sound and the user agrees, 
   await using site = await openInstallation();
   const [before, after] = [String.raw`Ana "(ñ)", \ {x}`, 'later'];
   await site.write(before);
+  await site.database.query(`INSERT INTO proofs (link, looked_at) VALUES ('ingest', now() - interval '1 day')`);
+  await site.redis.set(
+    redisKeys.probe,
+    JSON.stringify({ checked_ms: 1, links: [], write_failure: null, stream_only: false }),
+  );
   const [archive, truncated] = [await site.backUp(), await site.backUp()];
   await site.write(after);
   await site.redis.set(redisKeys.pushKey, after);
@@ -70,7 +75,10 @@ test('a restore changes nothing until the archive is sound and the user agrees, 
 
   await truncate(truncated, (await stat(truncated)).size - 1);
   await fails(restore(truncated, '--yes'), /is truncated/);
-  await fails(restore(archive), /Replace the data in the database, the data in Redis and .*key-ring .* Add --yes/);
+  await fails(
+    restore(archive),
+    /the database \w+ on .+, the data in Redis and .*key-ring with the backup of 2.* lost .* Add --yes/,
+  );
   async function* asNewer() {
     for await (const record of readArchive(archive))
       yield record.type === 'schema' ? { ...record, migrations: [...record.migrations, '9999_later'] } : record;
@@ -85,6 +93,11 @@ test('a restore changes nothing until the archive is sound and the user agrees, 
   await succeeds(restore(archive, '--yes'));
   assert.deepEqual(await site.read(), [before, before, before]);
   assert.equal(await site.redis.get(redisKeys.pushKey), null);
+  const codes = (await new HealthMonitor(site).report()).findings.map(({ code }) => code);
+  assert.deepEqual(
+    codes.filter((code) => /probed|link/.test(code)),
+    ['not-probed'],
+  );
   assert.match((await readdir(site.secrets)).join(), /^key-ring,key-ring\.replaced-\d+$/);
   await site.database.query('DROP TABLE my_notes');
   await initOrVerifyShardCount(site.redis, 16);
@@ -206,12 +219,15 @@ test('an archive of PostgreSQL goes into a stopped npm start installation, and c
   await using site = await openInstallation();
   await site.write('before');
   await writeFile(join(site.secrets, 'settings.env'), `DATABASE_URL=${site.settings.DATABASE_URL}\n`);
+  await mkdir(join(site.secrets, 'tokens'));
+  await writeFile(join(site.secrets, 'tokens', 'note'), '');
   const data = join(site.secrets, '..', 'data');
   const settings = { ...(await findPlatformPorts()), TELLTALE_DEV_DIR: data };
   const embedded = (...args: string[]) =>
     runTelltale(args, settings, { program: compiledProgramPath('scripts/backup.js') });
   await succeeds(embedded('restore', await site.backUp()));
   assert.match(await readFile(join(data, 'settings.env'), 'utf8'), /^# DATABASE_URL/);
+  assert.equal((await stat(join(data, 'tokens'))).mode & 0o777, 0o700);
   await site.write('after');
   const archive = await archiveOf(embedded('backup', site.backups, '--json'));
   await succeeds(site.telltale('restore', archive, '--secrets', site.secrets, '--yes'));

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { RESTORED_NOTE } from '../../../../contracts/alerts/alert-transition.ts';
 import { endLostAlert } from '../../../../core/notifications/tracked-alert.ts';
 import { summaryTitle } from '../../../../services/notifier/messages/summary-title.ts';
 import { formatTimestamp, formatValue } from '../../../../services/notifier/messages/format.ts';
@@ -206,6 +207,11 @@ test('an end through a configuration change says why, and is no false alarm', as
 test('deleting a rule while no worker runs is no false alarm either', async () => {
   const alert = track(reading(205.2), { kind: 'cancelled', actor: 'operator:telltale', note: 'Its rule was deleted.' });
   assert.match((await compose(alert, { reason: 'cancelled' })).mail.subject, /^No longer monitored: /);
+});
+
+test('an alert that a restore ended has an unknown status', async () => {
+  const alert = track(reading(205.2), { kind: 'cancelled', actor: 'operator:telltale', note: RESTORED_NOTE });
+  await assertSays(alert, { rule, reason: 'cancelled' }, /^Status unknown: .+lost track/s, /perdió/);
 });
 
 test('a cancellation gives the reason of the operator', async () => {
