@@ -80,20 +80,20 @@ export function serviceSettings(
 }
 
 /**
- * Alerts need no token unless the user configures a JWKS. Console users get tokens for their own zones. Other web sites
- * are admitted only if clients without a token get no private data.
+ * Alerts need no token unless the user configures a JWKS or a proxy. Console users get tokens for their own zones. Other
+ * web sites are admitted only if clients without a token get no private data.
  */
 function publicSettings(env: NodeJS.ProcessEnv, people: StackAuthConfig | undefined): Record<string, string> {
   const read = (name: string): string | undefined => readSettingValues([name], env).values[name];
   const hasOwnKeys = (env['TELLTALE_BROADCASTER_JWKS_PATH'] ?? '') !== '';
-  const isAllPublic =
-    z.stringbool().safeParse(read('TELLTALE_BROADCASTER_PUBLIC') ?? String(!hasOwnKeys)).data === true;
+  const mode = read('TELLTALE_BROADCASTER_TRUSTED_PROXIES') === undefined ? String(!hasOwnKeys) : 'earthquakes';
+  const isAllPublic = z.stringbool().safeParse(read('TELLTALE_BROADCASTER_PUBLIC') ?? mode).data === true;
   const pages = isAllPublic ? { TELLTALE_BROADCASTER_LOCAL_PAGES: 'true' } : undefined;
   if (hasOwnKeys) return { ...pages };
   const origins = isAllPublic ? URL.parse(read('TELLTALE_API_PUBLIC_URL') ?? '')?.origin : '*';
   return {
     ...pages,
-    TELLTALE_BROADCASTER_PUBLIC: 'true',
+    TELLTALE_BROADCASTER_PUBLIC: mode,
     ...(origins !== undefined && { TELLTALE_BROADCASTER_ORIGINS: origins }),
     ...(people !== undefined && { TELLTALE_BROADCASTER_JWKS_PATH: join(people.tokensFolder, 'jwks.json') }),
   };

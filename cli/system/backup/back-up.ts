@@ -13,11 +13,11 @@ import { parseLimit } from '../../options/parse-limit.ts';
 import { printNotice, printResult, printWarnings, type OutputOptions } from '../../output/print.ts';
 import { withRedis } from '../../stores/with-stores.ts';
 import { formatBytes } from '../retention/format-size.ts';
-import { writeArchive } from './archive.ts';
+import { readArchive, writeArchive } from './archive.ts';
 import { dumpDatabase } from './database.ts';
 import { dumpRedis } from './dump-redis.ts';
 import type { BackupRecord } from './records.ts';
-import { readPassphrase, readSecrets } from './secrets.ts';
+import { isSameInstallation, readPassphrase, readSecrets } from './secrets.ts';
 import { createFolder, findDataFolder, openRunningStores, rethrowWithFix, type StoreOpener } from './stores.ts';
 
 export interface BackupOptions extends OutputOptions {
@@ -97,7 +97,10 @@ async function writeBackup(
   }
   const bytes = await writeArchive(path, records(), passphrase);
   const others = (await listArchives(folder)).filter((each) => !each.isPartial && each.path !== path);
-  const deleted = others.slice(keep - 1).map((each) => each.path);
+  const deleted: string[] = [];
+  for (const { path: old } of others.slice(keep - 1))
+    if (await isSameInstallation(files, readArchive(old, passphrase)).catch(() => false)) deleted.push(old);
+    else printWarnings([`kept ${old}, which is unreadable or has another passphrase or key ring: delete it yourself`]);
   for (const each of deleted) await rm(each);
   const encrypted = passphrase !== undefined;
   printResult(options, { path, bytes, encrypted, secrets: files.map((file) => file.path), deleted }, [

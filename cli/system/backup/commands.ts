@@ -12,7 +12,10 @@ export function addBackupCommands(program: Command, openStores: StoreOpener | un
     examples: ['backup ~/backups', 'backup /var/backups/telltale --secrets /etc/telltale --keep 7 --every 1d'],
   })
     .option('--secrets <folder>', 'keys and settings to include; by default those of npm start')
-    .option('--keep <count>', 'after a successful backup, delete all but this many archives in the folder')
+    .option(
+      '--keep <count>',
+      "after a successful backup, delete all but this many of the installation's archives in the folder",
+    )
     .option(
       '--every <interval>',
       'interval of the schedule: a late or failed backup becomes a health finding; "off" ends that',

@@ -11,7 +11,7 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { scanTelltaleKeys } from '../../../platform/redis/scan-keys.ts';
 import { explainFailure } from '../../explain-failure.ts';
 import { confirmOrThrow } from '../../options/confirm.ts';
-import { printResult, printWarnings, type OutputOptions } from '../../output/print.ts';
+import { printNotice, printResult, printWarnings, type OutputOptions } from '../../output/print.ts';
 import { readCommandLineSettings } from '../../stores/find-service-urls.ts';
 import { withRedis } from '../../stores/with-stores.ts';
 import { readArchive } from './archive.ts';
@@ -93,6 +93,7 @@ async function confirmAndStage(
     printWarnings(["the backup's secrets are not restored without --secrets <folder>"]);
   const changed = folder === undefined ? [] : await findChangedSecrets(files, folder);
   const all = [...replaced, ...changed.map(({ path }) => join(folder ?? '', path)).filter((path) => existsSync(path))];
+  if (all.length > replaced.length) printNotice('Replaced files are kept as <name>.replaced-<Unix time in ms>.');
   if (all.length > 0 && !yes)
     await confirmOrThrow(
       `Replace ${new Intl.ListFormat('en-GB').format(all)} with the backup of ${new Date(start.createdMs).toISOString()}?${replaced.length > 0 ? ' Newer data is lost for good.' : ''}`,

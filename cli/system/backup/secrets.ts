@@ -6,7 +6,7 @@ import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { printWarnings } from '../../output/print.ts';
 import { readCommandLineSettings } from '../../stores/find-service-urls.ts';
 import { commandEnvironment } from '../../terminal.ts';
-import type { RecordOf } from './records.ts';
+import type { BackupRecord, RecordOf } from './records.ts';
 import { createFolder, findDataFolder } from './stores.ts';
 
 type SecretFile = RecordOf<'file'>;
@@ -62,19 +62,34 @@ export async function readSecrets(given: string | undefined, dataFolder: string 
   return [...files.values()];
 }
 
+/** Whether an archive shares a key with the key ring in `files`, or has no key ring to tell by. */
+export async function isSameInstallation(
+  files: readonly SecretFile[],
+  archive: AsyncIterable<BackupRecord>,
+): Promise<boolean> {
+  const ring = files.find(({ path }) => path === KEY_RING);
+  for await (const record of archive)
+    if (record.type === 'file' && record.path === KEY_RING)
+      return keysOf(record).some((key) => ring?.content.includes(key));
+    else if (record.type === 'redis') break;
+  return true;
+}
+
+const keysOf = ({ content }: SecretFile): string[] => String(content).match(/[^\s,]+/g) ?? [];
+
 /** Selects the files that `folder` lacks or has with other content. Its settings stay, as they name its servers. */
 export async function findChangedSecrets(files: readonly SecretFile[], folder: string): Promise<SecretFile[]> {
   const changed: SecretFile[] = [];
   for (const file of files) {
     const present = existsSync(join(folder, file.path)) ? await readFile(join(folder, file.path)) : undefined;
     // A key ring that was rotated since still opens the backup.
-    const isEnough =
-      file.path === KEY_RING &&
-      String(file.content)
-        .split(/[\s,]+/)
-        .every((key) => present?.includes(key));
+    const isEnough = file.path === KEY_RING && keysOf(file).every((key) => present?.includes(key));
     if (present === undefined || !(file.path === SETTINGS || isEnough || present.equals(file.content)))
       changed.push(file);
+    else if (file.path === SETTINGS && !present.equals(file.content))
+      printWarnings([
+        `${join(folder, SETTINGS)} stays, but differs from the backup's: to compare, restore with --secrets-only --secrets <new folder>`,
+      ]);
   }
   return changed;
 }

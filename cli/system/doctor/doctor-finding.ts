@@ -12,6 +12,7 @@ export type DoctorCheckName =
   | 'dead-letters'
   | 'database'
   | 'storage'
+  | 'backups'
   | 'chunks'
   | 'postgis'
   | 'migrations'

@@ -71,6 +71,7 @@ function toFindings(report: HealthReport, hasDatabase: boolean): readonly Doctor
 }
 
 function checkOf({ code, subject }: HealthFinding): DoctorCheckName {
+  if (code.startsWith('backup-')) return 'backups';
   return (
     CHECK_OF[code] ??
     (subject?.type === 'route' ? 'routes' : subject?.type === 'zone' || code === 'zone-offline' ? 'devices' : 'health')
@@ -89,7 +90,7 @@ function toFinding(finding: HealthFinding, isDatabaseDown: boolean): DoctorFindi
 }
 
 function describeHealthy(
-  { snapshot: { pipeline, routing }, rules, findings }: HealthReport,
+  { snapshot: { pipeline, routing, installation }, rules, findings }: HealthReport,
   hasDatabase: boolean,
 ): readonly DoctorFinding[] {
   if (pipeline === undefined) return [];
@@ -99,6 +100,7 @@ function describeHealthy(
     ({ canFire, notifies }) => canFire === 'yes' && (notifies === 'yes' || notifies === 'stream'),
   );
   const channels = routing?.channels.size ?? 0;
+  const backupMs = installation.backup?.lastMs;
   const waiting = `${formatCountWithVerb(storing.entries, 'message')} waiting to be stored, the oldest for ${Math.round(storing.ageS)} s`;
   return [
     okFinding(
@@ -109,6 +111,9 @@ function describeHealthy(
     ...(hasDatabase && !findings.some(({ code }) => code === 'voter-clocks')
       ? [okFinding('device-clocks', `no device clock is more than ${CLOCK_SKEW_WARNING_MS / 1000} s off`)]
       : []),
+    ...(backupMs === undefined
+      ? []
+      : [okFinding('backups', `the last scheduled backup finished at ${new Date(backupMs).toISOString()}`)]),
     ...(channels > 0
       ? [okFinding('channels', `${formatCountWithVerb(channels, 'channel')} enabled, and none is failing`)]
       : []),

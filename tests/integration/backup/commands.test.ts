@@ -4,6 +4,7 @@ import { basename, join } from 'node:path';
 import { test } from 'node:test';
 import { readArchive, writeArchive } from '../../../cli/system/backup/archive.ts';
 import { connectToDatabase } from '../../../cli/system/backup/database.ts';
+import { checkHealth } from '../../../cli/system/doctor/health-check.ts';
 import { createMissingSecretFiles } from '../../../cli/system/installation/secret-files.ts';
 import { parseInstallationRecord } from '../../../contracts/redis/installation-record.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
@@ -119,6 +120,8 @@ test('only a successful backup rotates, and a failed or overdue scheduled one is
   await writeFile(join(site.backups, 'notes.txt'), '');
   const kept = [await site.backUp(...scheduled), await site.backUp(...scheduled)].map((path) => basename(path));
   assert.equal(await readFindings(), '');
+  const checks = await checkHealth(site.database, site.settings.REDIS_URL, 0);
+  assert.equal(checks.find(({ check }) => check === 'backups')?.level, 'ok');
   await fails(site.telltale(...failing, '--keep', '1', '--every', '1d'), /missing/);
   assert.deepEqual((await readdir(site.backups)).sort(), ['notes.txt', ...kept]);
   await site.backUp();
@@ -164,6 +167,19 @@ test('a slip in the passphrase or the folder is an error or a warning', async ()
   const inData = { [name]: 'kept in another building', TELLTALE_DEV_DIR: site.secrets };
   assert.match((await backUp(inData, join(site.secrets, 'a/b'))).stderr, /warning: .* would be lost with it/);
   assert.doesNotMatch((await backUp(inData, `${site.secrets}2`)).stderr, /PASSPHRASE|would be lost/);
+});
+
+test('rotation spares archives with another passphrase or key ring', async () => {
+  await using site = await openInstallation();
+  const backUp = async (ring: string, passphrase = '') => {
+    await writeFile(join(site.secrets, 'key-ring'), ring);
+    const args = ['backup', site.backups, '--secrets', site.secrets, '--keep', '1', '--json'];
+    return basename(await archiveOf(runTelltale(args, { ...site.settings, TELLTALE_BACKUP_PASSPHRASE: passphrase })));
+  };
+  const spared = [await backUp('first\n', 'secret'), await backUp('first\n')];
+  await backUp('other\n');
+  const rotated = await backUp('newer\nother\n');
+  assert.deepEqual((await readdir(site.backups)).sort(), [...spared, rotated]);
 });
 
 test('--repeat goes on after a failure', async () => {
@@ -230,7 +246,8 @@ test('an archive of PostgreSQL goes into a stopped npm start installation, and c
   assert.equal((await stat(join(data, 'tokens'))).mode & 0o777, 0o700);
   await site.write('after');
   const archive = await archiveOf(embedded('backup', site.backups, '--json'));
-  await succeeds(site.telltale('restore', archive, '--secrets', site.secrets, '--yes'));
+  const { stderr } = await site.telltale('restore', archive, '--secrets', site.secrets, '--yes');
+  assert.match(stderr, /settings\.env stays, but differs/);
   assert.deepEqual(await site.read(), ['before', 'before', 'before']);
 });
 
