@@ -6,7 +6,6 @@ import type { LocalDisturbanceKind } from '../../../firmware-sim/scenarios/field
 import { CommandFailure } from '../../../runtime/process/failure.ts';
 import { yieldOrStop } from '../../../testbed/load/timing.ts';
 import type { Report } from '../../../testbed/report/report.ts';
-import { cpuSeconds } from '../association/simulated-network.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { EARTHQUAKE_RULES_PATH } from '../detection/replay-recording.ts';
 import { listFalseAlertCases } from './cases.ts';
@@ -55,10 +54,10 @@ function measureMagnitudeShifts(network: 'dense' | 'sparse', rules: readonly Rul
 }
 
 const MAX_MAGNITUDE_SHIFT = 0.5;
-/** A coast with sensors 30 km apart, and a region with sensors 10 km apart. */
+/** A coast with sensors 30 km apart, and a region with sensors 10 km apart. Three days without an alert bound the rate below one a day. */
 const DAYS = [
-  { offsets: jitteredGrid(15, 2, 30, 0.5), cpuBudgetS: 5 },
-  { offsets: jitteredGrid(40, 25, 10, 0.5), cpuBudgetS: 115 },
+  { offsets: jitteredGrid(15, 2, 30, 0.5), lastDay: 10 },
+  { offsets: jitteredGrid(40, 25, 10, 0.5), lastDay: 3.25 },
 ];
 
 interface CaseResult {
@@ -84,13 +83,12 @@ async function runFalseAlerts(context: BenchContext): Promise<Report> {
   }
   const days: SimulatedDays[] = [];
   let recordings;
-  for (const { offsets, cpuBudgetS } of DAYS) {
+  for (const { offsets, lastDay } of DAYS) {
     const name = `a day of ${offsets.length} sensors`;
     if (!name.includes(only)) continue;
     progress(`Simulating days of ${offsets.length} sensors...`);
     recordings ??= recordDisturbances(rules);
-    const endCpuS = cpuSeconds() + cpuBudgetS;
-    const isOver = () => checkStop().then(() => cpuSeconds() >= endCpuS);
+    const isOver = (done: number) => checkStop().then(() => done >= lastDay);
     days.push(await simulateDays(offsetsToSites(offsets), rules, recordings, { progress, isOver }));
   }
   if (cases.length + shifts.length + days.length === 0) {
