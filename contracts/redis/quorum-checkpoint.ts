@@ -36,7 +36,7 @@ const measurementSchema = triggerSchema
   .pick({ device: true, site: true, owner: true, position: true, status: true })
   .extend({
     isFixed: z.boolean(),
-    onset: z.object({ timeUs: z.int(), isSharp: z.boolean() }).optional(),
+    onset: z.object({ timeUs: z.int(), isSharp: z.boolean(), isInCoda: z.boolean().optional() }).optional(),
     resumedUs: z.number().optional(),
     laterOnsetUs: z.int().optional(),
     untilUs: z.int(),
@@ -53,11 +53,27 @@ const originSchema = z.object({
   errorM: z.number(),
 });
 
-const eventSchema = z.object({
+const sourceSchema = z.object({
+  ...{ x: z.number(), y: z.number(), depthM: z.number(), timeS: z.number(), magnitude: z.number() },
+  ...{ east: z.number(), north: z.number(), aheadM: z.number(), behindM: z.number() },
+});
+
+const eventFields = z.object({
   subject: z.string(),
   members: z.array(triggerSchema).min(1),
   pendingMembers: z.array(triggerSchema).optional(),
   origin: originSchema.optional(),
+  posterior: z
+    .object({
+      centre: positionSchema,
+      timeUs: z.number(),
+      gain: z.number(),
+      mainshock: z.object({ position: positionSchema, timeUs: z.number() }).optional(),
+      points: z.array(z.array(z.number())),
+      sources: z.array(sourceSchema).min(1),
+    })
+    .optional(),
+  news: z.number().optional(),
   locatedFrom: z.int(),
   raisedUs: z.int(),
   shookUs: z.int(),
@@ -75,10 +91,17 @@ const eventSchema = z.object({
   publishedUs: z.number().optional(),
 });
 
+/** 0.3.0 kept the newest votes of a large event apart, and may have had a station in both lists. */
+const eventSchema = eventFields.transform(({ pendingMembers = [], ...event }) => {
+  const all = [...event.members, ...pendingMembers];
+  return { ...event, members: all.filter(({ device }, at) => all.findIndex((one) => one.device === device) === at) };
+});
+
 const stateSchema = z.object({
   open: z.array(triggerSchema),
   events: z.array(eventSchema),
   falseTriggers: z.record(z.string(), z.array(z.int())),
+  unresponsive: z.array(z.string()).optional(),
   aftershockAreas: z.array(z.object({ position: positionSchema, untilUs: z.int() })).optional(),
 });
 

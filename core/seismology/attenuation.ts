@@ -1,53 +1,50 @@
 /**
- * Published ground-motion prediction equations. Distances are epicentral; amplitudes are SI.
- *
- * They were fitted to shallow earthquakes in California and Japan. Beyond about 300 km or M7.3 they are extrapolations.
+ * Published ground-motion prediction equations. They were fitted to shallow earthquakes in California and Japan. Beyond
+ * about 300 km or M7.3 they are extrapolations.
  */
 
-/** Assumed when the depth is unknown, because a few stations cannot resolve it. */
-const DEFAULT_DEPTH_M = 20_000;
-/** Cua and Heaton fitted epicentral distance with this fixed term in place of the depth. */
-const FITTED_DEPTH_TERM_M = 3000;
-/** Their earthquakes, in southern California, lie above about this depth. */
-const MAX_FITTED_DEPTH_M = 20_000;
-const M_PER_CM = 0.01;
+/** Intensities are predicted for at least this depth, because the equations are unreliable right above a source. */
+const MIN_DEPTH_M = 20_000;
 
 /** `log10 Y = a·M − b·X − d·log10 X + e`, with `X = R + c1·exp(c2·(M − 5))·(atan(M − 5) + 1.4)`, in cm and km. */
 type Coefficients = readonly [a: number, b: number, c1: number, c2: number, d: number, e: number];
 
-/** Cua and Heaton (2007). */
-const P_DISPLACEMENT_ROCK: Coefficients = [0.95, 1.7e-7, 2.16, 1.08, 1.27, -4.96];
-const S_DISPLACEMENT_ROCK: Coefficients = [1.03, 1.01e-7, 1.09, 1.13, 1.43, -4.34];
-const S_VELOCITY_SOIL: Coefficients = [0.88649, 8.4e-4, 1.39, 0.95, 1.4729, -2.2498];
+/** Cua and Heaton (2007), horizontal motion. Acceleration and velocity are for soil, where towns are; displacement is for rock. */
+const CUA_HEATON = {
+  pAcceleration: [0.74, 3.3e-3, 2.41, 0.95, 1.26, -1.05],
+  pDisplacement: [0.95, 1.7e-7, 2.16, 1.08, 1.27, -4.96],
+  sAcceleration: [0.709, 2.3878e-3, 1.722, 0.956, 1.4386, -0.024525],
+  sVelocity: [0.88649, 8.4e-4, 1.39, 0.95, 1.4729, -2.2498],
+  sDisplacement: [1.03, 1.01e-7, 1.09, 1.13, 1.43, -4.34],
+} as const satisfies Record<string, Coefficients>;
 
-export const pWaveDisplacementM = (magnitude: number, distanceM: number, depthM?: number): number =>
-  cuaHeaton(P_DISPLACEMENT_ROCK, magnitude, slantKm(distanceM, depthM));
+/** The peak in SI units, at a distance from the source. */
+export function cuaHeaton(peak: keyof typeof CUA_HEATON, magnitude: number, slantM: number): number {
+  const [a, b, c1, c2, d, e] = CUA_HEATON[peak];
+  const km = slantM / 1000 + c1 * Math.exp(c2 * (magnitude - 5)) * (Math.atan(magnitude - 5) + 1.4);
+  return Math.exp(Math.LN10 * (a * magnitude - b * km + e) - d * Math.log(km)) / 100;
+}
 
-export const sWaveDisplacementM = (magnitude: number, distanceM: number, depthM?: number): number =>
-  cuaHeaton(S_DISPLACEMENT_ROCK, magnitude, slantKm(distanceM, depthM));
+/** Seconds from a wave's arrival to its peak (Cua and Heaton 2007). */
+export function riseTimeS(wave: 'p' | 's', magnitude: number, slantM: number): number {
+  const km = slantM / 1000;
+  return wave === 'p'
+    ? 10 ** (0.05 * magnitude + 1.29e-3 * km - 0.34) * km ** 0.27
+    : 10 ** (0.064 * magnitude - 0.89) * km ** 0.48;
+}
 
-/**
- * The depth to pass to the displacement equations for an unbiased result. Their coefficients already account for
- * crustal depths, so the real depth would predict too little motion near the source.
- */
-export const fittedDepthTermM = (depthM = DEFAULT_DEPTH_M): number =>
-  FITTED_DEPTH_TERM_M + Math.max(0, depthM - MAX_FITTED_DEPTH_M);
+/** Cua and Heaton fitted earthquakes above 20 km by their epicentral distance, with 3 km in place of the depth. */
+export const fittedDepthM = (depthM: number): number => 3000 + Math.max(0, depthM - MIN_DEPTH_M);
 
-export const peakVelocityMS = (magnitude: number, distanceM: number): number =>
-  cuaHeaton(S_VELOCITY_SOIL, magnitude, slantKm(distanceM));
+export const peakVelocityMS = (magnitude: number, distanceM: number, depthM = 0): number =>
+  cuaHeaton('sVelocity', magnitude, slantOf(distanceM, depthM));
 
 /** Zhao et al. (2006), on rock. */
-export function peakAccelerationMS2(magnitude: number, distanceM: number): number {
-  const km = slantKm(distanceM);
+export function peakAccelerationMS2(magnitude: number, distanceM: number, depthM = 0): number {
+  const km = slantOf(distanceM, depthM) / 1000;
   const nearSourceKm = 0.0055 * Math.exp(1.08 * magnitude);
-  return M_PER_CM * Math.exp(1.101 * magnitude - 0.00564 * km - Math.log(km + nearSourceKm) + 1.182);
+  return Math.exp(1.101 * magnitude - 0.00564 * km + 1.182) / (km + nearSourceKm) / 100;
 }
 
-function cuaHeaton([a, b, c1, c2, d, e]: Coefficients, magnitude: number, slantDistanceKm: number): number {
-  const km = slantDistanceKm + c1 * Math.exp(c2 * (magnitude - 5)) * (Math.atan(magnitude - 5) + 1.4);
-  return M_PER_CM * 10 ** (a * magnitude - b * km - d * Math.log10(km) + e);
-}
-
-function slantKm(distanceM: number, depthM = DEFAULT_DEPTH_M): number {
-  return Math.sqrt(distanceM ** 2 + depthM ** 2) / 1000;
-}
+const slantOf = (distanceM: number, depthM: number): number =>
+  Math.sqrt(distanceM ** 2 + Math.max(depthM, MIN_DEPTH_M) ** 2);

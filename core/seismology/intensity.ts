@@ -23,8 +23,11 @@ export function intensityOfMotion(accelerationMS2: number, velocityMS: number): 
   return Math.min(MAX_INTENSITY, Math.max(MIN_INTENSITY, byAcceleration, byVelocity));
 }
 
-export function expectedIntensity(magnitude: number, distanceM: number): number {
-  return intensityOfMotion(peakAccelerationMS2(magnitude, distanceM), peakVelocityMS(magnitude, distanceM));
+export function expectedIntensity(magnitude: number, distanceM: number, depthM = 0): number {
+  return intensityOfMotion(
+    peakAccelerationMS2(magnitude, distanceM, depthM),
+    peakVelocityMS(magnitude, distanceM, depthM),
+  );
 }
 
 /** Distance from the epicentre up to which more than this intensity is expected; undefined if it is expected nowhere. */

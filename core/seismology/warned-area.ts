@@ -18,6 +18,10 @@ export interface MeasuredIntensity {
 
 export interface ShakingInput {
   readonly source: { readonly position: Position; readonly magnitude: number } | undefined;
+  /** From `predictFootprints`. Without them, the source is taken to be a point and to be known exactly. */
+  readonly predicted?: readonly ShakingFootprint[] | undefined;
+  /** So many sites that agree are believed, whatever the source predicts. */
+  readonly quorum?: number | undefined;
   /** One measurement per independent site. */
   readonly measured: readonly MeasuredIntensity[];
   readonly sWaveMS: number;
@@ -36,15 +40,16 @@ const MERGE_MARGIN = 1.02;
 
 /** @param before the alert's previous version, whose warned area is retained */
 export function estimateShaking(
-  { source, measured, sWaveMS }: ShakingInput,
+  { source, predicted = [], measured, quorum = Infinity, sWaveMS }: ShakingInput,
   before: ShakingEstimate | undefined,
 ): ShakingEstimate {
   const magnitude = source && Math.round(source.magnitude * 10) / 10;
-  const footprint = source && {
-    ...coarsenEpicentre(source.position),
-    rings: intensityRingsForMagnitude(magnitude ?? 0),
-  };
-  const estimate = { ...(footprint && { magnitude, source: footprint }), sites: siteFootprints(measured, footprint) };
+  const footprint =
+    source &&
+    (predicted[0] ?? { ...coarsenEpicentre(source.position), rings: intensityRingsForMagnitude(magnitude ?? 0) });
+  const modelled = footprint === undefined ? [] : [footprint, ...predicted.slice(1)];
+  const sites = [...modelled.slice(1), ...measuredFootprints(measured, modelled, quorum)];
+  const estimate = { ...(footprint && { magnitude, source: footprint }), sites };
   const [first] = expectedFootprints(estimate);
   const anchor = before?.anchor ?? (first && { lat: first.lat, lon: first.lon });
   const warned = extendWarnedArea(before?.warned ?? [], expectedFootprints(estimate));
@@ -77,27 +82,29 @@ export function extendWarnedArea(warned: ShakingFootprint[], added: readonly Sha
   return all;
 }
 
-function siteFootprints(
+/**
+ * No single device decides: a site counts for no more than the strongest other site nearby, or than the model expects
+ * with its scatter. Far more than the model expects takes a quorum of sites.
+ */
+function measuredFootprints(
   measured: readonly MeasuredIntensity[],
-  source: ShakingFootprint | undefined,
+  modelled: readonly ShakingFootprint[],
+  quorum: number,
 ): ShakingFootprint[] {
-  const strongestFirst = [...measured].sort((a, b) => b.intensity - a.intensity);
-  // No single device decides: the strongest site is capped at the second strongest.
-  const corroborated = strongestFirst[1]?.intensity ?? 0;
+  const strongestFirst = measured
+    .filter(({ intensity }) => intensity >= MIN_WARNING_INTENSITY)
+    .sort((a, b) => b.intensity - a.intensity);
   const footprints: ShakingFootprint[] = [];
   for (const { position, intensity: own } of strongestFirst) {
-    const expected = source === undefined ? Infinity : intensityAt([source], position);
-    const isNeighbour = (other: MeasuredIntensity): boolean =>
-      other.position !== position && distanceM(other.position, position) <= NEIGHBOUR_M;
-    // Far outside the estimated area, a measurement is credible only if a neighbour confirms it.
-    const support =
-      expected < MIN_WARNING_INTENSITY - 1 ? (strongestFirst.find(isNeighbour)?.intensity ?? 0) : corroborated;
-    const intensity = Math.floor(Math.min(own, support, expected + MAX_OVER_ESTIMATE) * 10) / 10;
-    const footprint = { ...coarsenDevicePosition(position), rings: [{ intensity, radius_m: SITE_RADIUS_M }] };
-    const known = source === undefined ? footprints : [source, ...footprints];
-    if (intensity >= MIN_WARNING_INTENSITY && !known.some((other) => covers(other, footprint)))
-      footprints.push(footprint);
     if (footprints.length === MAX_SITES) break;
+    const expected = modelled.length === 0 ? Infinity : intensityAt(modelled, position);
+    const nearby = strongestFirst.filter((other) => distanceM(other.position, position) <= NEIGHBOUR_M);
+    const second = (expected < MIN_WARNING_INTENSITY - 1 ? nearby : strongestFirst)[1]?.intensity ?? 0;
+    const credible = Math.max(Math.min(second, expected + MAX_OVER_ESTIMATE), nearby[quorum - 1]?.intensity ?? 0);
+    const intensity = Math.floor(Math.min(own, credible) * 10) / 10;
+    const footprint = { ...coarsenDevicePosition(position), rings: [{ intensity, radius_m: SITE_RADIUS_M }] };
+    const isCovered = [...modelled, ...footprints].some((other) => covers(other, footprint));
+    if (intensity >= MIN_WARNING_INTENSITY && !isCovered) footprints.push(footprint);
   }
   return footprints;
 }

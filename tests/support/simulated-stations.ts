@@ -6,6 +6,7 @@ import type { Rule } from '../../core/detection/rules/rule.ts';
 import { LocalPlaneProjection } from '../../core/geo/local-plane.ts';
 import type { Position } from '../../core/geo/position.ts';
 import { sensorNoiseAt } from '../../firmware-sim/ground-motion/noise.ts';
+import type { QuakeSource } from '../../firmware-sim/ground-motion/quake.ts';
 import { groundAccelerationAt } from '../../firmware-sim/ground-motion/shaking.ts';
 import type { Vector3 } from '../../firmware-sim/pack.ts';
 import { sumVectors } from '../../firmware-sim/scenarios/field/disturbance.ts';
@@ -40,7 +41,12 @@ export const SPARSE_NETWORK = stationsAt([
   [-55, 45],
 ]);
 
-export function quakeAt(position: Position, magnitude: number, atS: number, startUs = START_US): Motion {
+export function quakeAt(
+  position: Position & Pick<QuakeSource, 'rupture'>,
+  magnitude: number,
+  atS: number,
+  startUs = START_US,
+): Motion {
   const quake = { ...position, depthKm: 15, magnitude, originMs: startUs / 1000 + atS * 1000, seed: 7 };
   const sites = new Map<number, Parameters<typeof groundAccelerationAt>[0]>();
   return ({ index, position: at }, elapsedS) => {

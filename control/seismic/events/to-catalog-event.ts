@@ -1,6 +1,5 @@
 import { z } from 'zod';
 import type { Evidence } from '../../../core/alerts/alert.ts';
-import { RESOLVED_DEPTH_ERROR_M } from '../../../core/detection/quorum/earthquake/estimate.ts';
 import { distanceM } from '../../../core/geo/position.ts';
 import type { Place } from '../../../core/places/place.ts';
 import type {
@@ -13,6 +12,9 @@ import { overlaps, type SeismicChannel } from '../../../core/seismic-formats/cha
 import { precedesOrigin } from '../../alerting/alerts/quorum-summary.ts';
 import type { StoredAlert } from '../../alerting/alerts/stored-alert.ts';
 import { toApiNearbyPlace } from '../../alerting/places/alert-places.ts';
+
+/** The depth trades off against the distance, so it counts as estimated only where the epicentre is known this well. */
+const RESOLVED_DEPTH_ERROR_M = 10_000;
 
 const ruleSchema = z.object({
   wave: z.object({ fast_m_s: z.number(), slow_m_s: z.number(), depths_m: z.array(z.number()).default([]) }),

@@ -1,12 +1,11 @@
 /**
- * Adapts an `adaptive` quorum to the spacing and noise of its stations. The rule's values apply to stations tens of
+ * Adapts an `adaptive` quorum to the spacing of its stations. The rule's values apply to stations tens of
  * kilometres apart. Closer stations have more similar paths and more chance coincidences, so the quorum becomes
- * stricter; extra votes also cost little time there.
+ * stricter; an extra vote also costs little time there.
  */
 import { distanceM, type Position } from '../../geo/position.ts';
-import { predominantFrequencyHz } from '../../seismology/motion.ts';
 import type { QuorumRule } from '../rules/rule.ts';
-import { independentVoters, type OnlineStation, type StationNetwork, type Trigger } from './trigger.ts';
+import { independentVoters, type OnlineStation, type StationNetwork } from './trigger.ts';
 
 type Station = Omit<OnlineStation, 'heardUntilUs'>;
 
@@ -17,17 +16,6 @@ const DENSE_WINDOW_SHARE = 0.25;
 const DENSE_FRACTION = 0.7;
 /** Within this radius, the P wave reaches one more station in about half a second. */
 const EXTRA_VOTE_RADIUS_M = 3000;
-/** Each of these counts of disturbed neighbours, once reached, requires one more vote. */
-const DISTURBED_NEIGHBOURS = [1, 4];
-/**
- * Thunder and traffic lie above this frequency. So does part of a nearby earthquake's P wave, but rarely at every
- * station.
- */
-const NOISE_HZ = 7;
-/** Extra votes are required only if at least this many stations beyond `k` are within SPARSE_M. */
-const SPARE_STATIONS = 5;
-/** An onset this much before the first vote belongs to another signal. */
-const BEFORE_US = 1e6;
 
 /**
  * The rule with `k`, `window_s` and `fraction` adapted to the station spacing around a position.
@@ -56,46 +44,6 @@ export function adaptQuorumToOnlineStations(rule: QuorumRule, around: Position, 
     if (independentVoters(stations).length > rule.k + 1) return adaptQuorumToDensity(rule, around, stations);
   }
   return adaptQuorumToDensity(rule, around, network.onlineStations(around, SPARSE_M));
-}
-
-/** Whether there are enough stations around a position to require more evidence without losing much time. */
-export function isNetworkDense(rule: QuorumRule, around: Position, network: StationNetwork): boolean {
-  return (
-    rule.adaptive === true &&
-    independentVoters([...network.onlineStations(around, SPARSE_M)]).length >= rule.k + SPARE_STATIONS
-  );
-}
-
-/**
- * The number of votes that a group needs. If stations were already moving or triggering before it, as in a storm or in
- * traffic, a few of them may fit an origin by chance.
- *
- * @param group sorted by onset
- * @param open all triggers that belong to no event
- */
-export function requiredVotesUnderNoise(
-  rule: QuorumRule,
-  group: readonly Trigger[],
-  open: readonly Trigger[],
-  network: StationNetwork,
-): number {
-  const [first] = group;
-  if (first === undefined || !isNetworkDense(rule, first.position, network)) return rule.k;
-  const moving = [...(network.moving?.values() ?? [])].map(({ trigger, whole }) => ({
-    ...trigger,
-    onsetUs: whole.onsetUs,
-  }));
-  const disturbed = [...open, ...moving].filter(
-    ({ onsetUs, position }) => onsetUs < first.onsetUs - BEFORE_US && distanceM(position, first.position) <= SPARSE_M,
-  );
-  const count = independentVoters(disturbed).length;
-  const isHighFrequency = group.every(({ device }) => {
-    const peak = network.moving?.get(device)?.peak;
-    return peak !== undefined && predominantFrequencyHz(peak) >= NOISE_HZ;
-  });
-  return (
-    rule.k + Math.max(isHighFrequency ? 1 : 0, DISTURBED_NEIGHBOURS.filter((threshold) => count >= threshold).length)
-  );
 }
 
 function nearestVoters(around: Position, stations: Iterable<Station>) {

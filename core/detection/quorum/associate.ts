@@ -15,19 +15,26 @@ import type { QuorumRule } from '../rules/rule.ts';
 import { adaptQuorumToOnlineStations } from './adapt.ts';
 import { expectsAftershocks, addAftershockArea } from './earthquake/aftershock-areas.ts';
 import { applyMotionReport } from './earthquake/apply-motion-report.ts';
-import { shakingEndsUs } from './earthquake/estimate.ts';
-import { isConfirmedByMotion } from './earthquake/strong-motion-quorum.ts';
-import {
-  attachTriggersToEvents,
-  BATCH_MERGE_MIN_TRIGGERS,
-  mergePendingTriggers,
-  updateTriggerPeak,
-} from './join-event.ts';
-import { expireFalseTriggers, isQuarantined, withFalseTrigger, type FalseTriggerTimesByDevice } from './quarantine.ts';
-import { buildQuorumTransition, eventCentreOf, triggeredFraction, type QuorumTransition } from './quorum-event.ts';
+import { eventsForStatus } from './earthquake/explain.ts';
+import { isShakenBy } from './earthquake/measurement.ts';
+import { detectStrongMotionEvent, isConfirmedByMotion } from './earthquake/strong-motion-quorum.ts';
+import { withUnresponsiveStations } from './earthquake/unresponsive.ts';
+import { attachTriggersToEvents, updateTriggerPeak } from './join-event.ts';
+import { reviseEvent, startEvent } from './publish-event.ts';
+import { expireFalseTriggers, isQuarantined, withFalseTrigger } from './quarantine.ts';
+import { buildQuorumTransition, eventCentreOf, shakingEndsUs, type QuorumTransition } from './quorum-event.ts';
 import type { AssociationResult, QuorumState } from './quorum-state.ts';
-import { raiseEventIfQuorumMet } from './raise-event.ts';
-import { independentVoters, type StationNetwork, type Trigger, type TriggerMessage } from './trigger.ts';
+import { addEvent, raiseEventIfQuorumMet } from './raise-event.ts';
+import { isRedundant, isThinned } from './thinning.ts';
+import { triggeredFraction } from './triggered-fraction.ts';
+import {
+  independentVoters,
+  SAME_ARRIVAL_US,
+  type ShakingStation,
+  type StationNetwork,
+  type Trigger,
+  type TriggerMessage,
+} from './trigger.ts';
 import { MAX_TRIGGER_DELAY_S, triggerRetentionS } from './window.ts';
 
 /**
@@ -44,7 +51,6 @@ const CANCELLED_BELOW = 0.5;
  * the newest.
  */
 const MAX_OPEN_PER_STATION = 3;
-const SAME_ARRIVAL_US = 1.5e6;
 
 /**
  * Applies one trigger message to a quorum's state. Idempotent.
@@ -59,40 +65,72 @@ export function associateTrigger(
   nowUs: number,
 ): AssociationResult {
   const station = motion && isEarthquakeRule(rule) ? network.moving?.get(trigger.device) : undefined;
-  let result: AssociationResult = { state: before, transitions: [] };
-  const apply = ({ state, transitions }: AssociationResult): void => {
-    result = { state, transitions: [...result.transitions, ...transitions] };
-  };
-  if (kind === 'updated') {
-    // If the trigger that grew has joined an event, the station's open one is from an earlier arrival, maybe minutes ago.
-    const sinceUs = station === undefined ? -Infinity : Math.min(trigger.onsetUs, station.onsetUs) - SAME_ARRIVAL_US;
-    apply(updateTriggerPeak(rule, result.state, trigger, network, sinceUs));
-    // A trigger that a known earthquake explained at first may have become too strong for it.
-    const grown =
-      station &&
-      result.state.events.length > 0 &&
-      result.state.open.findLast(({ device }) => device === trigger.device);
-    if (grown && grown.onsetUs >= Math.max(sinceUs, nowUs - MAX_TRIGGER_DELAY_S * 1e6))
-      apply(
-        raiseEventIfQuorumMet(
-          rule,
-          result.state,
-          grown,
-          withoutQuarantined(rule, network, before.falseTriggers, nowUs),
-          nowUs,
-        ) ?? {
-          state: result.state,
-          transitions: [],
-        },
-      );
+  const isRepeat = (event: QuorumState['events'][number]): boolean =>
+    isRedundant(event, trigger) && station !== undefined && isShakenBy(rule, event, station);
+  if (eventsForStatus(rule, before.events, trigger.status).some(isRepeat)) return { state: before, transitions: [] };
+  const { device } = trigger;
+  const atUs = Math.min(station?.untilUs ?? nowUs, nowUs);
+  let state =
+    before.unresponsive?.includes(device) === true
+      ? { ...before, unresponsive: before.unresponsive.filter((other) => other !== device) }
+      : before;
+
+  // 1. The station's news becomes a vote, and a measurement of the earthquake that explains it.
+  // If the trigger that grew has joined an event, the station's open one is from an earlier arrival, maybe minutes ago.
+  const sinceUs = station === undefined ? -Infinity : Math.min(trigger.onsetUs, station.onsetUs) - SAME_ARRIVAL_US;
+  if (kind === 'updated') state = updateTriggerPeak(state, trigger, sinceUs);
+  if (kind === 'raised') state = addVote(rule, state, { trigger, isPick: false }, network, nowUs);
+  const isTrusted = !isQuarantined(rule.quarantine, state.falseTriggers, device, nowUs);
+  if (isTrusted && station?.isPick === true) state = addVote(rule, state, station, network, nowUs);
+  const healthy = healthyStations(rule, network, state, nowUs);
+  const hasVoted =
+    state.open.at(-1)?.device === device && !before.open.includes(state.open.at(-1) ?? trigger) && kind !== 'updated';
+  if (hasVoted && state.events.length > 0) {
+    // The locally adapted window separates a new event from a second one nearby.
+    const { window_s: windowS } =
+      station === undefined ? adaptQuorumToOnlineStations(rule, trigger.position, healthy) : rule;
+    state = attachTriggersToEvents({ ...rule, window_s: windowS }, state, healthy);
   }
-  if (kind === 'raised') apply(addVote(rule, result.state, { trigger, isPick: false }, network, nowUs));
-  if (station === undefined || isQuarantined(rule.quarantine, result.state.falseTriggers, trigger.device, nowUs))
-    return result;
-  if (station.isPick) apply(addVote(rule, result.state, station, network, nowUs));
-  const healthy = withoutQuarantined(rule, network, result.state.falseTriggers, nowUs);
-  apply(applyMotionReport(rule, result.state, station, healthy, nowUs));
-  return result;
+  if (isTrusted && station !== undefined) state = applyMotionReport(rule, state, station, atUs);
+
+  // 2. The events that have changed are estimated again, and publish what has changed enough.
+  const transitions: QuorumTransition[] = [];
+  const events = state.events.map((event) =>
+    before.events.includes(event) ? event : reviseEvent(rule, event, healthy, transitions, atUs),
+  );
+  if (events.some((event, index) => event !== state.events[index])) state = { ...state, events };
+
+  // 3. What they do not explain may be a new event. A vote is weighed again whenever its motion has grown.
+  const hasGrown = station !== undefined && station.recent.acceleration >= station.peak.acceleration;
+  const newest = hasVoted || hasGrown ? state.open.findLast((one) => one.device === device) : undefined;
+  const isLive =
+    newest !== undefined &&
+    (station === undefined
+      ? newest.onsetUs === trigger.onsetUs
+      : newest.onsetUs >= sinceUs && (hasVoted || newest.onsetUs >= nowUs - MAX_TRIGGER_DELAY_S * 1e6));
+  const raised =
+    (isLive ? raiseEventIfQuorumMet(rule, state, newest, healthy, nowUs) : undefined) ??
+    (isTrusted && station !== undefined ? raiseOnStrongMotion(rule, state, station, healthy, nowUs) : undefined);
+  return { state: raised?.state ?? state, transitions: [...transitions, ...(raised?.transitions ?? [])] };
+}
+
+function raiseOnStrongMotion(
+  rule: QuorumRule,
+  state: QuorumState,
+  station: ShakingStation,
+  network: StationNetwork,
+  nowUs: number,
+) {
+  const found = detectStrongMotionEvent(rule, state.events, station, network);
+  return (
+    found &&
+    addEvent(
+      rule,
+      state,
+      startEvent(rule, { ...found, locatedFrom: 0, raisedUs: nowUs, shookUs: station.untilUs }, state.events, network),
+      1,
+    )
+  );
 }
 
 /** Only the rule's own triggers count towards quarantine, because the motion monitor's picks largely repeat them. */
@@ -102,34 +140,21 @@ function addVote(
   { trigger, isPick }: { readonly trigger: Trigger; readonly isPick: boolean },
   network: StationNetwork,
   nowUs: number,
-): AssociationResult {
+): QuorumState {
   // Ignore stale triggers, such as the backlog after an hour without an associator.
   const isPast = nowUs - trigger.onsetUs > triggerRetentionS(rule) * 1e6;
-  if (isPast || isKnown(before, trigger, 0)) return { state: before, transitions: [] };
+  if (isPast || isKnown(before, trigger, 0)) return before;
   const isExcused = isPick || (isEarthquakeRule(rule) && expectsAftershocks(before, trigger.position));
   const falseTriggers = isExcused
     ? before.falseTriggers
     : withFalseTrigger(rule.quarantine, before.falseTriggers, trigger.device, nowUs);
   if (isQuarantined(rule.quarantine, falseTriggers, trigger.device, nowUs)) {
     const open = before.open.filter(({ device }) => device !== trigger.device);
-    return { state: { ...before, open, falseTriggers }, transitions: [] };
+    return { ...before, open, falseTriggers };
   }
   // The rule and the motion monitor may each pick the same arrival.
-  if (network.moving?.has(trigger.device) === true && isKnown(before, trigger, SAME_ARRIVAL_US)) {
-    return { state: { ...before, falseTriggers }, transitions: [] };
-  }
-  const healthy = withoutQuarantined(rule, network, falseTriggers, nowUs);
-  const state = { ...before, open: withOpen(rule, before.open, trigger), falseTriggers };
-  // The locally adapted window separates a new event from a second one nearby. Large events skip this expensive lookup.
-  const isYoung = state.events.some(({ members }) => members.length < BATCH_MERGE_MIN_TRIGGERS);
-  const { window_s: windowS } = isYoung ? adaptQuorumToOnlineStations(rule, trigger.position, healthy) : rule;
-  const joined = attachTriggersToEvents({ ...rule, window_s: windowS }, state, healthy) ?? { state, transitions: [] };
-  // The new trigger may still be open even if older ones have joined an event.
-  const newest = joined.state.open.findLast(
-    ({ device, onsetUs }) => device === trigger.device && onsetUs === trigger.onsetUs,
-  );
-  const raised = newest && raiseEventIfQuorumMet(rule, joined.state, newest, healthy, nowUs);
-  return raised === undefined ? joined : { ...raised, transitions: [...joined.transitions, ...raised.transitions] };
+  const isRepeated = network.moving?.has(trigger.device) === true && isKnown(before, trigger, SAME_ARRIVAL_US);
+  return { ...before, falseTriggers, open: isRepeated ? before.open : withOpen(rule, before.open, trigger) };
 }
 
 function withOpen(rule: QuorumRule, open: readonly Trigger[], trigger: Trigger): readonly Trigger[] {
@@ -152,21 +177,24 @@ export function advanceQuorum(
   nowUs: number,
 ): AssociationResult {
   let falseTriggers = expireFalseTriggers(rule.quarantine, before.falseTriggers, nowUs);
-  const healthy = withoutQuarantined(rule, network, falseTriggers, nowUs);
+  const healthy = healthyStations(rule, network, before, nowUs);
+  let { unresponsive } = before;
   const transitions: QuorumTransition[] = [];
   const areas = before.aftershockAreas ?? [];
   let aftershockAreas = areas.some(({ untilUs }) => untilUs < nowUs)
     ? areas.filter(({ untilUs }) => untilUs >= nowUs)
     : areas;
   const merged = before.events.map((event) =>
-    event.pendingMembers ? mergePendingTriggers(rule, event, healthy, transitions) : event,
+    event.measurements ? reviseEvent(rule, event, healthy, transitions, nowUs) : event,
   );
   const events = merged.filter((event) => {
     const voters = independentVoters(event.members);
     const hasEnded =
       nowUs - Math.max(event.raisedUs, event.shookUs) >= rule.clear_after_s * 1e6 && nowUs >= shakingEndsUs(event);
+    if (!hasEnded && (isConfirmedByMotion(event) || isThinned(event))) return true;
     const fraction = triggeredFraction(rule, voters, event.origin, healthy);
-    if (!hasEnded && (fraction >= rule.fraction * CANCELLED_BELOW || isConfirmedByMotion(event))) return true;
+    if (!hasEnded && fraction >= rule.fraction * CANCELLED_BELOW) return true;
+    if (hasEnded) unresponsive = withUnresponsiveStations(rule, unresponsive, event, healthy);
     transitions.push(buildQuorumTransition(rule, event, hasEnded ? 'cleared' : 'cancelled', fraction));
     if (hasEnded && event.shaking !== undefined) aftershockAreas = addAftershockArea(aftershockAreas, event);
     if (
@@ -181,38 +209,46 @@ export function advanceQuorum(
     return false;
   });
   const retentionUs = triggerRetentionS(rule) * 1e6;
-  const open = before.open.filter(({ onsetUs }) => nowUs - onsetUs <= retentionUs);
+  const isOfEnded = ({ codaOf }: Trigger): boolean =>
+    codaOf !== undefined && events.every(({ subject }) => subject !== codaOf);
+  const open = before.open.filter((trigger) => nowUs - trigger.onsetUs <= retentionUs && !isOfEnded(trigger));
   const isUnchanged =
     open.length === before.open.length &&
     transitions.length === 0 &&
     events.every((event, index) => event === before.events[index]) &&
     falseTriggers === before.falseTriggers &&
     aftershockAreas === areas;
-  const state = { open, events, falseTriggers, ...(aftershockAreas.length > 0 && { aftershockAreas }) };
+  const state = {
+    open,
+    events,
+    falseTriggers,
+    ...(unresponsive?.length && { unresponsive }),
+    ...(aftershockAreas.length > 0 && { aftershockAreas }),
+  };
   return { state: isUnchanged ? before : state, transitions };
 }
 
 function isKnown({ open, events }: QuorumState, { device, onsetUs }: Trigger, sameUs: number): boolean {
   const matches = (known: Trigger): boolean => known.device === device && known.onsetUs >= onsetUs - sameUs;
-  return (
-    open.some(matches) ||
-    events.some(({ members, pendingMembers = [] }) => members.some(matches) || pendingMembers.some(matches))
-  );
+  return open.some(matches) || events.some(({ members }) => members.some(matches));
 }
 
-function withoutQuarantined(
+/** The network without the stations that are quarantined, and without the silence of those that do not respond. */
+function healthyStations(
   rule: QuorumRule,
   network: StationNetwork,
-  known: FalseTriggerTimesByDevice,
+  { falseTriggers, unresponsive }: QuorumState,
   nowUs: number,
 ): StationNetwork {
+  const isExcluded = (device: string): boolean => isQuarantined(rule.quarantine, falseTriggers, device, nowUs);
   return {
     moving: network.moving,
     strongest: network.strongest,
-    isExcluded: (device) => isQuarantined(rule.quarantine, known, device, nowUs),
+    isExcluded,
     *onlineStations(around, radiusM) {
+      const dead = new Set(unresponsive);
       for (const station of network.onlineStations(around, radiusM)) {
-        if (!isQuarantined(rule.quarantine, known, station.device, nowUs)) yield station;
+        if (!isExcluded(station.device) && !dead.has(station.device)) yield station;
       }
     },
   };

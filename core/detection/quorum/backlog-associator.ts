@@ -7,9 +7,8 @@
  */
 import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import type { QuorumRule } from '../rules/rule.ts';
-import { shakingEndsUs } from './earthquake/estimate.ts';
 import type { PresenceByRule, QuorumDecision, QuorumEngine } from './quorum-engine.ts';
-import type { QuorumEvent } from './quorum-event.ts';
+import { shakingEndsUs, type QuorumEvent } from './quorum-event.ts';
 import { MAX_LIVE_DELAY_US, QuorumTimeline } from './quorum-timeline.ts';
 import { shareAnOnset } from './same-event.ts';
 import type { TriggerMessage } from './trigger.ts';

@@ -1,111 +1,106 @@
-/** Finds a group of open triggers that is consistent with the newest one. */
+/** Finds the open triggers that have one cause with the newest. */
+import { LocalPlaneProjection } from '../../geo/local-plane.ts';
 import { distanceM } from '../../geo/position.ts';
-import { isRuleScheduledAndUnmuted } from '../rules/active-hours.ts';
+import type { Posterior } from '../../seismology/source.ts';
+import { Wavefield } from '../../seismology/wavefield.ts';
 import type { QuorumRule } from '../rules/rule.ts';
-import type { EventOrigin } from './origin.ts';
-import { phaseResidualsS, triggeredFraction, locateOrigin, arrivalToleranceS } from './quorum-event.ts';
-import { independentVoters, type StationNetwork, type Trigger } from './trigger.ts';
-import { coincidenceWindowS } from './window.ts';
+import { locate, onsetOf, originOf, sourceModelOf, type StationRecord } from './locate.ts';
+import { arrivalToleranceS, type EventOrigin, type QuorumEvent } from './quorum-event.ts';
+import { triggeredFraction } from './triggered-fraction.ts';
+import { independentVoters, SAME_ARRIVAL_US, type StationNetwork, type Trigger } from './trigger.ts';
 
-/** The tolerance grows by 10 % for every 20 km of origin error, up to 25 %. */
-const SLACK_PER_M = 200_000;
-const MAX_SLACK = 0.25;
+export interface TriggerGroup {
+  /** Sorted by onset. */
+  readonly members: readonly Trigger[];
+  readonly fraction: number;
+  readonly origin?: EventOrigin | undefined;
+  readonly posterior?: Posterior | undefined;
+}
 
-/** @param triggers sorted by onset */
-export function findTriggerGroup(
+/**
+ * For rules without a wave: each trigger with the later ones near it. Earlier triggers may be unrelated.
+ *
+ * @param triggers sorted by onset
+ */
+export function* groupsByDistance(
   rule: QuorumRule,
   triggers: readonly Trigger[],
-  newest: Trigger,
-  needed: number,
   network: StationNetwork,
-): TriggerGroup | undefined {
-  const groups =
-    rule.wave === undefined
-      ? groupsByDistance(rule, triggers, needed)
-      : groupsByOrigin(rule, triggers, needed, network);
-  return firstSufficientGroup(rule, groups, newest, network);
-}
-
-/**
- * The `count` nearest triggers plus the `count` nearest independent ones, so that many devices at one site cannot hide
- * other sites.
- */
-export function nearestTriggers(triggers: readonly Trigger[], to: Trigger, count: number): readonly Trigger[] {
-  const byDistance = triggers.map((trigger) => ({ trigger, apartM: distanceM(trigger.position, to.position) }));
-  const sorted = byDistance.sort((a, b) => a.apartM - b.apartM).map(({ trigger }) => trigger);
-  return [...new Set([...sorted.slice(0, count), ...independentVoters(sorted).slice(0, count)])];
-}
-
-export function areTriggersCompatible(rule: QuorumRule, a: Trigger, b: Trigger): boolean {
-  const apartM = distanceM(a.position, b.position);
-  return apartM <= 2 * rule.within_m && Math.abs(a.onsetUs - b.onsetUs) / 1e6 <= coincidenceWindowS(rule, apartM);
-}
-
-interface LocatedTriggers {
-  readonly members: readonly Trigger[];
-  readonly origin: EventOrigin | undefined;
-}
-
-export interface TriggerGroup extends LocatedTriggers {
-  readonly fraction: number;
-}
-
-/**
- * The first group that contains the newest trigger, began while the rule was active, and reaches the rule's `fraction`.
- */
-function firstSufficientGroup(
-  rule: QuorumRule,
-  groups: Iterable<LocatedTriggers>,
-  newest: Trigger,
-  network: StationNetwork,
-): TriggerGroup | undefined {
-  for (const { members, origin } of groups) {
-    const [first = newest] = members;
-    if (!members.includes(newest) || !isRuleScheduledAndUnmuted(rule, undefined, first.onsetUs)) continue;
-    const fraction = triggeredFraction(rule, independentVoters(members), origin, network);
-    if (fraction >= rule.fraction) return { members, origin, fraction };
-  }
-  return undefined;
-}
-
-/**
- * For rules without a wave: yields each trigger with the later ones near it, if they are enough votes. Earlier triggers
- * may be unrelated.
- */
-function* groupsByDistance(rule: QuorumRule, triggers: readonly Trigger[], needed: number): Iterable<LocatedTriggers> {
+): Iterable<TriggerGroup> {
   for (const [index, first] of triggers.entries()) {
-    if (triggers.length - index < needed) return;
     const members = triggers
       .slice(index)
       .filter(({ position }) => distanceM(position, first.position) <= rule.within_m);
-    if (independentVoters(members).length >= needed) yield { members, origin: undefined };
+    yield { members, fraction: triggeredFraction(rule, independentVoters(members), undefined, network) };
   }
 }
 
 /**
- * Drops the worst-fitting trigger until one origin explains the rest. Returns that group if it still has enough votes.
+ * For rules with a wave: the triggers that fit the most probable source of the newest. Where motion is measured, that
+ * source must be more probable than noise and the known earthquakes.
+ *
+ * @param triggers sorted by onset
+ * @param otherRateOf how often, per second, a trigger like this one has another cause
  */
-function groupsByOrigin(
+export function* groupsBySource(
   rule: QuorumRule,
   triggers: readonly Trigger[],
-  needed: number,
+  newest: Trigger,
   network: StationNetwork,
-): Iterable<LocatedTriggers> {
-  let members = triggers;
-  for (;;) {
-    const voters = independentVoters(members);
-    if (voters.length < needed) return [];
-    const origin = locateOrigin(rule, voters, network);
-    if (origin === undefined) return [];
-    const residualS = (trigger: Trigger): number => {
-      const { fastS, slowS } = phaseResidualsS(rule, origin, trigger);
-      const isNear = distanceM(origin.position, trigger.position) <= rule.within_m;
-      return isNear ? Math.min(Math.abs(fastS), Math.abs(slowS)) : Infinity;
+  otherRateOf: (trigger: Trigger) => number,
+  events: readonly QuorumEvent[],
+): Iterable<TriggerGroup> {
+  const records = independentVoters([newest, ...triggers]).map(({ device, site, owner, position }): StationRecord => {
+    const own = triggers.filter((trigger) => trigger.device === device);
+    const onsets = own.map((trigger) => ({ ...onsetOf(trigger), otherRate: otherRateOf(trigger) }));
+    const report = network.moving?.get(device);
+    if (report === undefined) return { device, site, owner, position, onsets };
+    const { whole } = report;
+    const motion = own.some(({ onsetUs }) => Math.abs(onsetUs - whole.onsetUs) < 1e6)
+      ? { ...report, ...whole }
+      : report;
+    // The P wave of a distant or deep earthquake may move a station without triggering it.
+    const isPreceded =
+      events.length === 0 && !whole.isSharp && own.every(({ onsetUs }) => onsetUs - whole.onsetUs > SAME_ARRIVAL_US);
+    if (isPreceded)
+      return {
+        device,
+        site,
+        owner,
+        position,
+        onsets: [onsetOf({ onsetUs: whole.onsetUs, isEmergent: true }), ...onsets],
+        motion: { ...report, ...whole },
+      };
+    return { device, site, owner, position, onsets, motion };
+  });
+  const isMeasured = records.some(({ motion }) => motion !== undefined);
+  const [mainshock] = events
+    .flatMap(({ origin }) => (origin ? { position: origin.position, timeUs: origin.timeUs } : []))
+    .sort((a, b) => distanceM(a.position, newest.position) - distanceM(b.position, newest.position));
+  const { posterior, origin, best, logOdds } = locate(rule, newest, records, network, {
+    mainshock: isMeasured ? mainshock : undefined,
+  });
+  if (isMeasured && logOdds < 0) return;
+  const [model, plane] = [sourceModelOf(rule, isMeasured), new LocalPlaneProjection(newest.position)];
+  // Without amplitudes, a source that nearly fits a stray trigger too can be likelier than the one that fits the others exactly.
+  for (const source of isMeasured ? [best] : [best, ...posterior.sources]) {
+    const [field, exact] = [new Wavefield(source, model), originOf({ ...posterior, sources: [source] }, model)];
+    // An earthquake beyond `within_m` still shakes the stations, so for one the distance counts from the nearest of them.
+    const awayM = ({ position }: Trigger): number => distanceM(exact.position, position);
+    const nearestM = isMeasured ? Math.min(...triggers.map(awayM)) : 0;
+    const members = triggers.filter((trigger) => {
+      const timeS = (trigger.onsetUs - newest.onsetUs) / 1e6;
+      const { fastS, slowS } = field.at(plane.toPoint(trigger.position), timeS);
+      const offS = isMeasured
+        ? Math.max(fastS - timeS, timeS - slowS)
+        : Math.min(Math.abs(timeS - fastS), Math.abs(timeS - slowS));
+      return offS <= arrivalToleranceS(rule) && awayM(trigger) <= nearestM + rule.within_m;
+    });
+    yield {
+      members,
+      fraction: triggeredFraction(rule, independentVoters(members), exact, network),
+      origin,
+      ...(isMeasured && { posterior }),
     };
-    const worst = members.reduce((a, b) => (residualS(b) > residualS(a) ? b : a));
-    // The mean of a broad, curved posterior fits less well than the points that it averages.
-    const slack = 1 + Math.min(MAX_SLACK, origin.errorM / SLACK_PER_M);
-    if (residualS(worst) <= slack * arrivalToleranceS(rule)) return [{ members, origin }];
-    members = members.filter((trigger) => trigger !== worst);
   }
 }

@@ -1,6 +1,6 @@
 import { distanceM, type Position } from '../../geo/position.ts';
 import { independentVoters, type Trigger } from './trigger.ts';
-import type { WaveVelocityModel } from './wave.ts';
+import type { WaveVelocityModel } from '../../seismology/source.ts';
 
 type Vote = Pick<Trigger, 'device' | 'site' | 'owner' | 'position' | 'onsetUs'>;
 

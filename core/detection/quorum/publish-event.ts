@@ -1,121 +1,105 @@
-/** Decides when an event has changed enough for a new version of its alert. */
+/** Decides when an event is estimated again, and whether it has changed enough for a new version of its alert. */
 import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import { distanceM } from '../../geo/position.ts';
+import { intensityClass } from '../../seismology/intensity.ts';
+import { peakIntensity } from '../../seismology/warned-area.ts';
 import type { QuorumRule } from '../rules/rule.ts';
-import { estimateEventShaking, hasShakingChanged, hasIntensityClassRisen } from './earthquake/estimate.ts';
-import { withStationMotion } from './earthquake/measurement.ts';
-import { filterEventsByDeviceStatus, areWavesPassing, hasPWaveArrived } from './earthquake/wavefield.ts';
-import { withoutNewestFalseTrigger } from './quarantine.ts';
+import { eventsForStatus, isPassing } from './earthquake/explain.ts';
+import { isShakenBy, withoutMotionOf, withStationMotion } from './earthquake/measurement.ts';
+import { estimateEvent } from './estimate-event.ts';
 import {
   eventCentreOf,
   buildQuorumTransition,
-  triggeredFraction,
   severityOfEvent,
   eventStatusOf,
   type QuorumEvent,
   type QuorumTransition,
   type LastPublishedEventState,
 } from './quorum-event.ts';
-import type { AssociationResult, QuorumState } from './quorum-state.ts';
-import { relocateEvent } from './relocate.ts';
+import { triggeredFraction } from './triggered-fraction.ts';
 import { independentVoters, type StationNetwork } from './trigger.ts';
 
-/**
- * An update is published when the votes have grown by this factor, or the origin has moved by this multiple of its
- * error.
- */
-const UPDATE_VOTE_FACTOR = 2;
-const UPDATE_ERROR_FACTOR = 1;
-/** Intervals at which shaking is estimated and, unless its growth is urgent, published. */
+/** An earthquake is estimated at most this often, and less often when there is little news. */
 const ESTIMATE_INTERVAL_US = 250_000;
+/** Updates are published at most this often, unless a magnitude has grown by half a unit or an intensity by a class. */
 const PUBLISH_INTERVAL_US = 1_000_000;
-const LATE_RAISE_US = 5_000_000;
 
-/** Adds a new event with what its stations have measured so far, and raises its alert. */
-export function addRaisedEvent(
+/** Completes a new event with what its stations have measured so far. */
+export function startEvent(
   rule: QuorumRule,
-  before: QuorumState,
   found: Omit<QuorumEvent, 'told'>,
+  others: readonly QuorumEvent[],
   network: StationNetwork,
-  fraction: number,
-): AssociationResult {
+): QuorumEvent {
   let event: QuorumEvent = { ...found, told: { severity: rule.severity, voters: 0, position: eventCentreOf(found) } };
   if (isEarthquakeRule(rule)) {
-    // When the last vote was delayed, the other stations' newest reports are from after their strongest shaking.
-    const earlier = found.raisedUs - found.shookUs > LATE_RAISE_US ? [...(network.strongest?.values() ?? [])] : [];
-    const passing = earlier.filter(({ trigger, untilUs }) => areWavesPassing(rule, event, trigger.position, untilUs));
-    for (const station of [...passing, ...(network.moving?.values() ?? [])]) {
+    // When the last vote was delayed, the stations' newest reports are from after their strongest shaking.
+    for (const station of [...(network.strongest?.values() ?? []), ...(network.moving?.values() ?? [])]) {
       const { position, device, status } = station.trigger;
-      if (network.isExcluded?.(device) === true || filterEventsByDeviceStatus(rule, [event], status).length === 0)
-        continue;
-      if (
-        isMember(event, device) ||
-        (hasPWaveArrived(rule, event, position, station.onsetUs) &&
-          areWavesPassing(rule, event, position, station.untilUs))
-      ) {
-        event = withStationMotion(rule, event, before.events, station);
-      }
+      if (network.isExcluded?.(device) === true || eventsForStatus(rule, [event], status).length === 0) continue;
+      const isVote =
+        station === network.moving?.get(device) && event.members.some((member) => member.device === device);
+      const isOwn =
+        isVote ||
+        (isPassing(rule, event, position, station.untilUs) &&
+          !others.some((other) => isShakenBy(rule, other, station)));
+      if (isOwn) event = withStationMotion(rule, event, withoutMotionOf(others, station), true);
     }
-    if (event.origin === undefined) event = relocateEvent(rule, event, network);
-    const atUs = Math.min(event.raisedUs, Math.max(event.shookUs, ...(event.measurements ?? []).map((m) => m.untilUs)));
-    event = { ...event, shaking: estimateEventShaking(rule, event), estimatedUs: atUs, publishedUs: atUs };
   }
-  event = { ...event, told: summaryOf(rule, event) };
-  const devices = new Set(event.members.map(({ device }) => device));
-  return {
-    state: {
-      ...before,
-      events: [...before.events, event],
-      falseTriggers: withoutNewestFalseTrigger(before.falseTriggers, devices),
-    },
-    transitions: [buildQuorumTransition(rule, event, 'raised', fraction)],
-  };
+  if (event.measurements !== undefined) {
+    const atUs = Math.min(event.raisedUs, Math.max(event.shookUs, ...event.measurements.map(({ untilUs }) => untilUs)));
+    event = { ...estimateEvent(rule, event, network), estimatedUs: atUs, publishedUs: atUs };
+  }
+  return { ...event, told: summaryOf(rule, event) };
 }
 
 /**
  * Appends an update to `transitions` if the event has changed enough.
  *
- * @param atUs time of the motion report that changed the event; undefined for a trigger
+ * @param atUs the time of the news. For a motion report it is the station's, so that a replay publishes the same versions.
  */
-export function emitUpdateIfChanged(
+export function reviseEvent(
   rule: QuorumRule,
   before: QuorumEvent,
   network: StationNetwork,
   transitions: QuorumTransition[],
-  atUs?: number,
+  atUs: number,
 ): QuorumEvent {
-  const isEstimateDue = atUs !== undefined && atUs - (before.estimatedUs ?? -Infinity) >= ESTIMATE_INTERVAL_US;
-  const isOutdated = atUs === undefined || isEstimateDue ? needsUpdate(rule, before) : false;
-  if (!isOutdated && !isEstimateDue) return before;
-  const shaking = before.measurements && estimateEventShaking(rule, before);
-  const event = { ...before, shaking, estimatedUs: atUs ?? before.estimatedUs };
-  const isPublishDue = atUs !== undefined && atUs - (before.publishedUs ?? -Infinity) >= PUBLISH_INTERVAL_US;
-  const isUpdate =
-    isOutdated ||
-    hasIntensityClassRisen(before.shaking, shaking) ||
-    (isPublishDue && hasShakingChanged(before.shaking, shaking));
-  if (!isUpdate) return { ...event, shaking: before.shaking };
-  const updated = { ...event, told: summaryOf(rule, event), publishedUs: event.estimatedUs };
-  transitions.push(
-    buildQuorumTransition(
-      rule,
-      updated,
-      'updated',
-      triggeredFraction(rule, independentVoters(event.members), event.origin, network),
-    ),
-  );
+  const isDue = isEstimateDue(rule, before, atUs);
+  if (!isDue && before.measurements !== undefined) return before;
+  const event = isDue ? { ...estimateEvent(rule, before, network), estimatedUs: atUs } : before;
+  const [was, is] = [before.shaking, event.shaking];
+  const classOf = (shaking: typeof was): number => intensityClass(peakIntensity(shaking?.warned ?? []));
+  const isUrgent = classOf(is) > classOf(was) || (is?.magnitude ?? 0) >= (was?.magnitude ?? 0) + 0.5;
+  const hasChanged = is?.magnitude !== was?.magnitude || is?.warned !== was?.warned;
+  const told = summaryOf(rule, event);
+  if (!isUrgent && !isOutdated(rule, event, told)) {
+    if (!hasChanged) return { ...event, shaking: was };
+    if (atUs - (before.publishedUs ?? -Infinity) < PUBLISH_INTERVAL_US)
+      return { ...event, shaking: was, news: ESTIMATE_INTERVAL_US / PUBLISH_INTERVAL_US };
+  }
+  const updated = { ...event, told, publishedUs: atUs };
+  const fraction = triggeredFraction(rule, independentVoters(event.members), event.origin, network);
+  transitions.push(buildQuorumTransition(rule, updated, 'updated', fraction));
   return updated;
 }
 
-function needsUpdate(rule: QuorumRule, event: QuorumEvent): boolean {
-  const { told, origin } = event;
-  const now = summaryOf(rule, event);
+/** Without measurements only new votes matter, and one more changes little among many. */
+function isEstimateDue(rule: QuorumRule, event: QuorumEvent, atUs: number): boolean {
+  const { measurements, estimatedUs = -Infinity, news = 0, locatedFrom } = event;
+  if (measurements === undefined)
+    return rule.wave !== undefined && independentVoters(event.members).length > locatedFrom * 1.1;
+  return (atUs - estimatedUs) * Math.min(1, news) >= ESTIMATE_INTERVAL_US;
+}
+
+/** The votes have doubled, the severity or status has changed, or the origin has moved by more than its error. */
+function isOutdated(rule: QuorumRule, { told, origin }: QuorumEvent, now: LastPublishedEventState): boolean {
   const movedM = origin === undefined ? 0 : distanceM(origin.position, told.position);
   return (
     now.severity !== told.severity ||
     now.status !== (told.status ?? now.status) ||
-    now.voters >= told.voters * UPDATE_VOTE_FACTOR ||
-    (origin !== undefined && movedM > UPDATE_ERROR_FACTOR * origin.errorM && movedM > rule.within_m / 100)
+    now.voters >= 2 * told.voters ||
+    movedM > Math.max(origin?.errorM ?? 0, rule.within_m / 100)
   );
 }
 
@@ -128,5 +112,3 @@ function summaryOf(rule: QuorumRule, event: QuorumEvent): LastPublishedEventStat
     position: eventCentreOf(event),
   };
 }
-
-const isMember = ({ members }: QuorumEvent, id: string): boolean => members.some(({ device }) => device === id);

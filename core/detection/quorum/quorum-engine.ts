@@ -2,10 +2,11 @@ import type { QuorumRule } from '../rules/rule.ts';
 import { advanceQuorum, associateTrigger } from './associate.ts';
 import { MotionReports } from './motion-reports.ts';
 import { PresenceIndex, type DevicePresence } from './presence.ts';
-import { buildQuorumTransition, triggeredFraction, type QuorumEvent, type QuorumTransition } from './quorum-event.ts';
+import { buildQuorumTransition, type QuorumEvent, type QuorumTransition } from './quorum-event.ts';
 import { EMPTY_QUORUM_STATE, type AssociationResult, type QuorumState } from './quorum-state.ts';
 import { rewindQuorum } from './rewind-quorum.ts';
 import { triggerFromMotionReport, markIfInCoda } from './trigger-messages.ts';
+import { triggeredFraction } from './triggered-fraction.ts';
 import { independentVoters, type StationMotion, type StationNetwork, type TriggerMessage } from './trigger.ts';
 import { MAX_TRIGGER_DELAY_S } from './window.ts';
 

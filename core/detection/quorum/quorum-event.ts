@@ -11,17 +11,20 @@ import { distanceM, type Position } from '../../geo/position.ts';
 import type { PeakGroundMotion } from '../../seismology/motion.ts';
 import type { ShakingEstimate } from '../../seismology/shaking.ts';
 import { MIN_STRONG_MOTION_SITES } from '../../seismology/strong-motion.ts';
-import { peakIntensity } from '../../seismology/warned-area.ts';
+import type { Posterior } from '../../seismology/source.ts';
+import { maxWarnedDistanceM, peakIntensity } from '../../seismology/warned-area.ts';
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
 import type { QuorumRule } from '../rules/rule.ts';
-import { estimateOrigin, type WaveArrival, type EventOrigin } from './origin.ts';
-import {
-  independentVoters,
-  IndependentVoteCounter,
-  type OnlineStation,
-  type StationNetwork,
-  type Trigger,
-} from './trigger.ts';
+import { independentVoters, type Trigger } from './trigger.ts';
+
+export interface EventOrigin {
+  readonly position: Position;
+  /** Unix microseconds. */
+  readonly timeUs: number;
+  readonly depthM: number;
+  /** The epicentre lies within this many metres with a probability of three in four. */
+  readonly errorM: number;
+}
 
 /** An event on which enough stations agree. The field names are part of the checkpoint format. */
 export interface QuorumEvent {
@@ -29,10 +32,12 @@ export interface QuorumEvent {
   readonly subject: string;
   /** One trigger per device, sorted by onset. Without an origin, the first one at the time of raising stays first. */
   readonly members: readonly Trigger[];
-  /** Triggers that have joined a large event and are waiting to be merged into `members` in a batch. */
-  readonly pendingMembers?: readonly Trigger[] | undefined;
   readonly origin?: EventOrigin | undefined;
-  /** Number of arrivals from which the origin was estimated. */
+  /** Present once stations have measured the motion. */
+  readonly posterior?: Posterior | undefined;
+  /** How much the stations have reported since the last estimate: 1 is about a class of intensity. */
+  readonly news?: number | undefined;
+  /** Number of stations from which the origin was estimated. */
   readonly locatedFrom: number;
   /** When the alert was raised, Unix microseconds by the server's clock. */
   readonly raisedUs: number;
@@ -56,7 +61,9 @@ export interface QuorumEvent {
 export interface StationMeasurement extends Pick<Trigger, 'device' | 'site' | 'owner' | 'position' | 'status'> {
   readonly isFixed: boolean;
   /** Absent if the station was already moving when the earthquake reached it. */
-  readonly onset?: { readonly timeUs: number; readonly isSharp: boolean } | undefined;
+  readonly onset?:
+    | { readonly timeUs: number; readonly isSharp: boolean; readonly isInCoda?: boolean | undefined }
+    | undefined;
   /** The station's second sharp onset, usually the S wave. */
   readonly laterOnsetUs?: number | undefined;
   /** Set if the onset was lost in a gap in the station's data: the end of that gap. */
@@ -91,16 +98,9 @@ export interface QuorumTransition {
   readonly evidence: Evidence;
 }
 
-/** Seconds that a station is allowed for triggering after the wave arrives. */
-const TRIGGER_DELAY_S = 1;
-/** Standard deviation of a phase pick at a noisy site, in seconds. */
-const ONSET_ERROR_S = 0.4;
-/** Search radius for an origin, as a multiple of the rule's `within_m`. */
-const REACH_FACTOR = 1.5;
-const MAX_FIT_ERROR_M = 10_000;
 const MAX_EVIDENCE_READINGS = 64;
-/** The triggered fraction is computed within the radius that contains this share of the voters. */
-const VOTER_QUANTILE = 0.8;
+/** Shaking continues for this long after the S wave has arrived. */
+const AFTER_S_WAVE_S = 10;
 
 /** The epicentre, or the first member's position if there is no origin. */
 export function eventCentreOf({ members, origin }: Pick<QuorumEvent, 'members' | 'origin'>): Position {
@@ -109,61 +109,17 @@ export function eventCentreOf({ members, origin }: Pick<QuorumEvent, 'members' |
   return position;
 }
 
-/**
- * Estimates the origin from the voters' onsets.
- * @param later the voters' second onsets
- */
-export function locateOrigin(
-  rule: QuorumRule,
-  voters: readonly Trigger[],
-  network: StationNetwork,
-  later: readonly WaveArrival[] = [],
-): EventOrigin | undefined {
-  const [first] = voters;
-  if (rule.wave === undefined || first === undefined) return undefined;
-  const reachM = rule.within_m * REACH_FACTOR;
-  return estimateOrigin(
-    [
-      ...voters.map(({ position, onsetUs, isEmergent, isInCoda }): WaveArrival => ({
-        position,
-        timeUs: onsetUs,
-        kind: isEmergent ? 'emergent' : isInCoda ? 'coda' : 'first',
-      })),
-      ...later,
-    ],
-    untriggeredStations(voters, network.onlineStations(first.position, reachM), network),
-    { wave: rule.wave, arrivalErrorS: Math.hypot(ONSET_ERROR_S, rule.clock_uncertainty_s), reachM },
-  );
-}
-
-/**
- * The online stations that have not triggered, one per site and owner and independent of the voters: a hundred quiet
- * devices of one owner count once.
- */
-function untriggeredStations(
-  voters: readonly Trigger[],
-  stations: Iterable<OnlineStation>,
-  { moving }: StationNetwork,
-): readonly OnlineStation[] {
-  const votes = new IndependentVoteCounter();
-  for (const voter of voters) votes.add(voter);
-  // A station that began to move with the others does not count as quiet, even if the motion was too weak to trigger
-  // it.
-  const hasBegun = ({ device }: OnlineStation): boolean =>
-    moving?.get(device)?.resumedUs !== undefined ||
-    (moving?.get(device)?.onsetUs ?? -Infinity) >= (voters[0]?.onsetUs ?? 0);
-  return [...stations].filter((station) => votes.add(station) && !hasBegun(station));
+/** When the S wave has passed the farthest warned place, Unix microseconds; 0 without an origin. */
+export function shakingEndsUs({ origin, shaking }: QuorumEvent): number {
+  if (origin === undefined || shaking === undefined) return 0;
+  const travelS = Math.hypot(maxWarnedDistanceM(shaking, origin.position), origin.depthM) / shaking.s_wave_m_s;
+  return origin.timeUs + (travelS + AFTER_S_WAVE_S) * 1e6;
 }
 
 /** Maximum residual of a trigger from its predicted arrival, in seconds. */
 export function arrivalToleranceS(rule: QuorumRule, origin?: EventOrigin): number {
   const errorS = origin === undefined || rule.wave === undefined ? 0 : origin.errorM / rule.wave.fast_m_s;
   return rule.window_s + rule.clock_uncertainty_s + errorS;
-}
-
-/** Caps the origin's error for tests of fit, where a poorly located origin would otherwise explain any trigger. */
-export function capLocationError(origin: EventOrigin): EventOrigin {
-  return { ...origin, errorM: Math.min(origin.errorM, MAX_FIT_ERROR_M) };
 }
 
 /** The trigger's delay after the predicted fast and slow arrivals, in seconds. */
@@ -177,59 +133,6 @@ export function phaseResidualsS(
   if (wave === undefined) return { fastS: afterS, slowS: afterS };
   const slantM = Math.hypot(distanceM(origin.position, position), origin.depthM);
   return { fastS: afterS - slantM / wave.fast_m_s, slowS: afterS - slantM / wave.slow_m_s };
-}
-
-/**
- * Fraction of stations that triggered, among those no farther from the centre than most voters. Late or outlying voters
- * neither count nor widen the circle.
- */
-export function triggeredFraction(
-  rule: QuorumRule,
-  voters: readonly Trigger[],
-  origin: EventOrigin | undefined,
-  network: StationNetwork,
-): number {
-  const centre = origin?.position ?? voters[0]?.position;
-  if (centre === undefined) return 0;
-  const onTime = voters.filter((voter) => origin === undefined || matchesPredictedArrival(rule, origin, voter));
-  const distances = onTime.map(({ position }) => distanceM(centre, position)).sort((a, b) => a - b);
-  const radiusM = distances[Math.ceil(VOTER_QUANTILE * distances.length) - 1] ?? 0;
-  const triggered = distances.filter((distance) => distance <= radiusM).length;
-  const untriggered = untriggeredStations(
-    voters,
-    stationsReached(rule, onTime, { centre, radiusM, origin }, network),
-    network,
-  );
-  return triggered === 0 ? 0 : triggered / (triggered + untriggered.length);
-}
-
-/** Whether the onset matches the fast or the slow arrival, as opposed to the coda. */
-export function matchesPredictedArrival(rule: QuorumRule, origin: EventOrigin, trigger: Trigger): boolean {
-  const { fastS, slowS } = phaseResidualsS(rule, origin, trigger);
-  const withinS = arrivalToleranceS(rule, origin);
-  return Math.abs(fastS) <= withinS || Math.abs(slowS) <= withinS;
-}
-
-interface Circle {
-  readonly centre: Position;
-  readonly radiusM: number;
-  readonly origin: EventOrigin | undefined;
-}
-
-function* stationsReached(
-  rule: QuorumRule,
-  voters: readonly Trigger[],
-  { centre, radiusM, origin }: Circle,
-  network: StationNetwork,
-): Generator<OnlineStation> {
-  const lastUs = Math.max(...voters.map(({ onsetUs }) => onsetUs));
-  for (const station of network.onlineStations(centre, radiusM)) {
-    const observedS =
-      origin === undefined
-        ? (station.heardUntilUs - lastUs) / 1e6
-        : phaseResidualsS(rule, origin, { position: station.position, onsetUs: station.heardUntilUs }).fastS;
-    if (observedS >= TRIGGER_DELAY_S) yield station;
-  }
 }
 
 /**

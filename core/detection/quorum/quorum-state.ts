@@ -8,6 +8,8 @@ export interface QuorumState {
   readonly open: readonly Trigger[];
   readonly events: readonly QuorumEvent[];
   readonly falseTriggers: FalseTriggerTimesByDevice;
+  /** Stations that stayed silent in an earthquake that they must have felt. Their silence counts again once they move. */
+  readonly unresponsive?: readonly string[] | undefined;
   readonly aftershockAreas?: readonly AftershockArea[] | undefined;
 }
 

@@ -1,48 +1,26 @@
 /** Decides whether the newest trigger completes a quorum for a new event. */
-import { leastSeriousStatus, type CapStatus } from '../../alerts/alert.ts';
 import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import { distanceM } from '../../geo/position.ts';
+import { isRuleScheduledAndUnmuted } from '../rules/active-hours.ts';
 import type { QuorumRule } from '../rules/rule.ts';
-import { isNetworkDense, adaptQuorumToOnlineStations, requiredVotesUnderNoise } from './adapt.ts';
-import { findCommonSourceTriggers } from './earthquake/onsets-in-coda.ts';
-import { isRuledOut, isSameRupture, isTeleseism } from './earthquake/plausible.ts';
-import {
-  filterEventsByDeviceStatus,
-  isMotionTooStrongForEvent,
-  isTriggerMaskedByEvent,
-  areWavesPassing,
-  hasPWaveArrived,
-  canTriggerStationAt,
-} from './earthquake/wavefield.ts';
-import { findTriggerGroup, areTriggersCompatible, nearestTriggers, type TriggerGroup } from './find-group.ts';
-import { addRaisedEvent } from './publish-event.ts';
-import {
-  triggeredFraction,
-  matchesPredictedArrival,
-  locateOrigin,
-  eventCentreOf,
-  eventStatusOf,
-  capLocationError,
-  type QuorumEvent,
-} from './quorum-event.ts';
+import { adaptQuorumToOnlineStations } from './adapt.ts';
+import { eventsForStatus, EXPLAINING_RATE, isSameRupture, knownRate } from './earthquake/explain.ts';
+import { explainOtherwise, isShrill } from './earthquake/other-causes.ts';
+import { groupsByDistance, groupsBySource, type TriggerGroup } from './find-group.ts';
+import { onsetOf } from './locate.ts';
+import { startEvent } from './publish-event.ts';
+import { withoutNewestFalseTrigger } from './quarantine.ts';
+import { arrivalToleranceS, buildQuorumTransition, eventStatusOf, type QuorumEvent } from './quorum-event.ts';
 import type { AssociationResult, QuorumState } from './quorum-state.ts';
 import { sortedByOnset, independentVoters, type StationNetwork, type Trigger } from './trigger.ts';
+import { coincidenceWindowS } from './window.ts';
 
 /** A new trigger is grouped with its nearest candidates: the required number plus this many. */
 const EXTRA_CANDIDATES = 20;
-/** New votes belong to a known event if one origin explains this fraction of the votes of both. */
-const SAME_WAVE_FRACTION = 0.8;
-/** Factor on the required votes while another event is active nearby. */
+/** Factor on the required votes while another event is active nearby, unless amplitudes can tell the two apart. */
 const SECOND_EVENT_FACTOR = 1.5;
-/** Public warning systems start at this magnitude. Smaller aftershocks add nothing to the active alert. */
-const MIN_AFTERSHOCK_MAGNITUDE = 4.5;
-
-interface Quorum extends TriggerGroup {
-  /** The number of votes that was required. */
-  readonly required: number;
-  /** Earlier triggers that would become the centre of the alert if they stayed open. */
-  readonly passedOver?: readonly Trigger[];
-}
+/** One station's vote may be the P wave, and its neighbour's the S wave, of an earthquake 200 km away. */
+const S_AFTER_P_S = 25;
 
 /** Raises a new event if the newest trigger completes a quorum; otherwise returns undefined. */
 export function raiseEventIfQuorumMet(
@@ -52,159 +30,137 @@ export function raiseEventIfQuorumMet(
   network: StationNetwork,
   nowUs: number,
 ): AssociationResult | undefined {
-  const isEarthquake = isEarthquakeRule(rule);
-  const isMasked = (trigger: Trigger): boolean =>
-    isEarthquake &&
-    filterEventsByDeviceStatus(rule, before.events, trigger.status).some((event) =>
-      isTriggerMaskedByEvent(rule, event, trigger),
-    );
-  if (isMasked(newest)) return undefined;
-  const candidates = before.open.filter(
-    (trigger) => areTriggersCompatible(rule, trigger, newest) && !isMasked(trigger),
-  );
-  if (candidates.length < rule.k) return undefined;
-  const local = adaptQuorumToOnlineStations(rule, newest.position, network);
-  const explaining = (status: CapStatus) =>
-    isEarthquake ? filterEventsByDeviceStatus(rule, before.events, status) : before.events;
-  const around = explaining(newest.status);
-  const passed = around.filter(
-    (event) => isEarthquake && hasPWaveArrived(rule, event, newest.position, newest.onsetUs),
-  );
-  const isInCoda = passed.some((event) => isDisturbedBy(rule, event, newest));
-  // A coda makes stations insensitive, so untriggered stations get no extra weight in a dense network.
-  const search = (triggers: readonly Trigger[]): Quorum | undefined =>
-    isInCoda
-      ? findQuorumInCoda({ ...local, fraction: rule.fraction }, triggers, newest, network)
-      : findQuorum(local, { ...before, events: around }, triggers, newest, network);
-  // The aftershocks of an earthquake elsewhere keep triggering its stations, which would pull the origin towards them.
-  const nearby = isEarthquake ? withoutTriggersNearEvents(around, candidates, newest) : candidates;
-  const found = search(candidates) ?? (nearby.length < candidates.length && !isInCoda ? search(nearby) : undefined);
-  if (found === undefined) return undefined;
-  const { origin, fraction, required, passedOver = [] } = found;
-  const members = found.members.filter((one, at, all) => all.findIndex(({ device }) => device === one.device) === at);
-  const voters = independentVoters(members);
-  const [first] = members;
-  if (first === undefined) return undefined;
-  const status = eventStatusOf(rule, { subject: first.id, members });
-  const sources = explaining(status).filter((known) => !isEarthquake || !isRuledOut(rule, known, voters, network));
-  if (isPartOfKnown(local, sources, voters, network)) return undefined;
-  if (isEarthquake && origin !== undefined && isSameRupture(explaining(status), origin)) return undefined;
-  if (isEarthquake && isTeleseism(voters, network) && isNetworkDense(rule, newest.position, network)) return undefined;
-  const event = {
-    subject: first.id,
-    members,
-    origin,
-    locatedFrom: voters.length,
-    raisedUs: nowUs,
-    shookUs: Math.max(...members.map(({ onsetUs }) => onsetUs)),
-    ...(required !== rule.k && { required }),
-  };
-  // An Actual vote that is used in an exercise stays open for an Actual alert.
-  const isSpent = (trigger: Trigger): boolean =>
-    found.members.includes(trigger) &&
-    (!isEarthquake ||
-      leastSeriousStatus(rule.status, trigger.status, status) === leastSeriousStatus(rule.status, trigger.status));
-  const open = before.open.filter((trigger) => !isSpent(trigger) && !passedOver.includes(trigger));
-  const raised = addRaisedEvent(rule, { ...before, open }, event, network, fraction);
-  const magnitude = raised.state.events.at(-1)?.shaking?.magnitude ?? Infinity;
-  const isAftershock = passed.some((known) => sources.includes(known) && canTriggerStationAt(rule, known, newest));
-  return isAftershock && magnitude < MIN_AFTERSHOCK_MAGNITUDE ? undefined : raised;
-}
-
-/** The triggers that are nearer to the newest one than to any of the events. */
-function withoutTriggersNearEvents(
-  events: readonly QuorumEvent[],
-  triggers: readonly Trigger[],
-  newest: Trigger,
-): readonly Trigger[] {
-  return triggers.filter(({ position }) =>
-    events.every((event) => distanceM(position, newest.position) < distanceM(position, eventCentreOf(event))),
-  );
-}
-
-function findQuorum(
-  rule: QuorumRule,
-  { open, events }: QuorumState,
-  candidates: readonly Trigger[],
-  newest: Trigger,
-  network: StationNetwork,
-): Quorum | undefined {
-  // Two simultaneous events are rare, so a second one needs more votes. Where amplitudes are measured, they separate
-  // the events instead.
-  const isAround = ({ told, measurements }: QuorumEvent): boolean =>
-    measurements === undefined && distanceM(told.position, newest.position) <= 2 * rule.within_m;
-  const needed = events.some(isAround) ? Math.ceil(rule.k * SECOND_EVENT_FACTOR) : rule.k;
-  const around = sortedByOnset(nearestTriggers(candidates, newest, needed + EXTRA_CANDIDATES));
-  const group = findTriggerGroup(rule, around, newest, needed, network);
-  const [first] = group?.members ?? [];
-  if (group === undefined || first === undefined) return undefined;
-  const voters = independentVoters(group.members);
-  const required = requiredVotesUnderNoise(rule, voters, open, network);
-  const earlier = group.origin === undefined ? around.slice(0, around.indexOf(first)) : [];
-  const passedOver = earlier.filter(({ position }) => distanceM(position, first.position) <= rule.within_m);
-  return voters.length < required ? undefined : { ...group, required, passedOver };
-}
-
-/** Needs k + 1 stations and 1.5 k onsets; the P and the S wave of one station are two onsets. */
-function findQuorumInCoda(
-  rule: QuorumRule,
-  candidates: readonly Trigger[],
-  newest: Trigger,
-  network: StationNetwork,
-): Quorum | undefined {
-  const required = rule.k + 1;
-  const onsets = findCommonSourceTriggers(
-    rule,
-    sortedByOnset(nearestTriggers(candidates, newest, required + EXTRA_CANDIDATES)),
-    newest,
-  );
-  const group =
-    onsets.length < rule.k * SECOND_EVENT_FACTOR
-      ? undefined
-      : findTriggerGroup(rule, onsets, newest, required, network);
-  return group && { ...group, required };
-}
-
-/**
- * Whether the station is in the waves or the coda of an earthquake that has reached it. A station that was at rest and
- * now moves far more than that earthquake can explain is not.
- */
-function isDisturbedBy(rule: QuorumRule, event: QuorumEvent, trigger: Trigger): boolean {
-  if (trigger.isInCoda === true) return true;
-  return (
-    canTriggerStationAt(rule, event, trigger) &&
-    !isMotionTooStrongForEvent(rule, event, trigger) &&
-    (event.shaking === undefined || areWavesPassing(rule, event, trigger.position, trigger.onsetUs))
-  );
-}
-
-/** Whether one origin explains both a known event and these votes, which makes them late arrivals of that event. */
-function isPartOfKnown(
-  rule: QuorumRule,
-  events: readonly QuorumEvent[],
-  voters: readonly Trigger[],
-  network: StationNetwork,
-): boolean {
-  return events.some((event) => {
-    // A device that triggers again contributes only its later onset.
-    const known = independentVoters(event.members).filter(
-      (member) =>
-        voters.every(({ device }) => device !== member.device) &&
-        voters.some((voter) => distanceM(member.position, voter.position) <= 2 * rule.within_m),
-    );
-    if (known.length === 0) return false;
-    const origin = locateOrigin(rule, independentVoters(sortedByOnset([...known, ...voters])), network);
-    // Without a wave, only distance separates two events.
-    if (origin === undefined) {
-      return voters.some(({ position }) => distanceM(event.told.position, position) <= rule.within_m);
-    }
-    const explains = (triggers: readonly Trigger[]): boolean =>
-      triggers.filter((trigger) => matchesPredictedArrival(rule, capLocationError(origin), trigger)).length >=
-      SAME_WAVE_FRACTION * triggers.length;
+  const isMeasured = isEarthquakeRule(rule) && network.moving?.has(newest.device) === true;
+  const otherRateOf = isEarthquakeRule(rule)
+    ? explainOtherwise(rule, before, newest, network)
+    : (one: Trigger) => onsetOf(one).otherRate;
+  const isFree = (trigger: Trigger): boolean =>
+    !isEarthquakeRule(rule) || knownRate(rule, before.events, trigger, network) < EXPLAINING_RATE;
+  if (before.open.length < rule.k || !isFree(newest)) return undefined;
+  const candidates = before.open.filter((trigger) => {
+    const apartM = distanceM(trigger.position, newest.position);
+    const isFast = isMeasured && isShrill(newest, network) && isShrill(trigger, network);
+    const windowS = isFast
+      ? arrivalToleranceS(rule) + apartM / (rule.wave?.fast_m_s ?? Infinity)
+      : coincidenceWindowS(rule, apartM) + (isMeasured ? S_AFTER_P_S : 0);
     return (
-      explains(known) &&
-      explains(voters) &&
-      triggeredFraction(rule, [...known, ...voters], origin, network) >= rule.fraction
+      apartM <= 2 * rule.within_m && Math.abs(trigger.onsetUs - newest.onsetUs) / 1e6 <= windowS && isFree(trigger)
     );
   });
+  if (independentVoters(candidates).length < rule.k) return undefined;
+  const adapted = adaptQuorumToOnlineStations(rule, newest.position, network);
+  // The odds already weigh silence, and allow for dead sensors. A storm's triggers are not independent, so it can beat them.
+  const local = isMeasured && !isShrill(newest, network) ? { ...adapted, fraction: rule.fraction } : adapted;
+  const isAround = ({ told, measurements }: QuorumEvent): boolean =>
+    measurements === undefined && distanceM(told.position, newest.position) <= 2 * rule.within_m;
+  const explaining = (status: Trigger['status']) =>
+    isEarthquakeRule(rule) ? eventsForStatus(rule, before.events, status) : before.events;
+  const needed = explaining(newest.status).some(isAround) ? Math.ceil(local.k * SECOND_EVENT_FACTOR) : local.k;
+  const around = sortedByOnset(nearestTriggers(candidates, newest, needed + EXTRA_CANDIDATES));
+  if (isMeasured && isScattered(local, around, newest, needed, network)) return undefined;
+  const groups =
+    rule.wave === undefined
+      ? groupsByDistance(local, around, network)
+      : groupsBySource(local, around, newest, network, otherRateOf, before.events);
+  const group = firstSufficient(local, groups, newest, needed);
+  const members =
+    group?.members.filter((one, at, all) => all.findIndex(({ device }) => device === one.device) === at) ?? [];
+  const [first] = members;
+  if (group === undefined || first === undefined) return undefined;
+  const { origin, posterior } = group;
+  const isKnown = (event: QuorumEvent): boolean =>
+    origin === undefined
+      ? members.some(({ position }) => distanceM(event.told.position, position) <= rule.within_m)
+      : isEarthquakeRule(rule) && isSameRupture(rule, event, origin);
+  if (explaining(eventStatusOf(rule, { subject: first.id, members })).some(isKnown)) return undefined;
+  const shookUs = Math.max(...members.map(({ onsetUs }) => onsetUs));
+  // A trigger that has joined an earthquake may already be its subject.
+  const subject = first.codaOf === undefined ? first.id : `${first.id}-${Math.round(nowUs / 1000)}`;
+  const found = {
+    subject,
+    members,
+    origin,
+    posterior,
+    locatedFrom: independentVoters(members).length,
+    raisedUs: nowUs,
+    shookUs,
+  };
+  const event = startEvent(
+    rule,
+    { ...found, ...(local.k !== rule.k && { required: local.k }) },
+    before.events,
+    network,
+  );
+  // Earlier triggers would become the centre of an alert without an origin if they stayed open.
+  const passedOver =
+    origin === undefined
+      ? around
+          .slice(0, around.indexOf(first))
+          .filter(({ position }) => distanceM(position, first.position) <= rule.within_m)
+      : [];
+  // Joining spends the other votes. An Actual one that is used in an exercise stays open for an Actual alert.
+  const isSpent = (trigger: Trigger): boolean =>
+    group.members.includes(trigger) &&
+    network.moving?.has(trigger.device) !== true &&
+    (!isEarthquakeRule(rule) || eventsForStatus(rule, [event], trigger.status).length > 0);
+  const open = before.open.filter((trigger) => !isSpent(trigger) && !passedOver.includes(trigger));
+  return addEvent(
+    rule,
+    { ...before, open: open.map((one) => (group.members.includes(one) ? { ...one, codaOf: event.subject } : one)) },
+    event,
+    group.fraction,
+  );
+}
+
+export function addEvent(
+  rule: QuorumRule,
+  before: QuorumState,
+  event: QuorumEvent,
+  fraction: number,
+): AssociationResult {
+  const falseTriggers = withoutNewestFalseTrigger(
+    before.falseTriggers,
+    new Set(event.members.map(({ device }) => device)),
+  );
+  return {
+    state: { ...before, events: [...before.events, event], falseTriggers },
+    transitions: [buildQuorumTransition(rule, event, 'raised', fraction)],
+  };
+}
+
+/** Saves the search for a source when the triggers are so few among their neighbours that no group can reach `fraction`. */
+function isScattered(
+  rule: QuorumRule,
+  triggers: readonly Trigger[],
+  { position }: Trigger,
+  needed: number,
+  network: StationNetwork,
+): boolean {
+  const radiusM =
+    triggers.map((one) => distanceM(one.position, position)).sort((a, b) => a - b)[needed - 1] ?? Infinity;
+  // Every group lies within a circle of half this radius or more, which has a quarter of the area, or an eighth at a coast.
+  return independentVoters([...network.onlineStations(position, radiusM)]).length * rule.fraction > 8 * needed;
+}
+
+/** The first group that has the newest trigger and enough votes, began while the rule was active, and reaches its `fraction`. */
+function firstSufficient(
+  rule: QuorumRule,
+  groups: Iterable<TriggerGroup>,
+  newest: Trigger,
+  needed: number,
+): TriggerGroup | undefined {
+  for (const group of groups) {
+    const { members, fraction } = group;
+    const isEnough =
+      members.includes(newest) && independentVoters(members).length >= needed && fraction >= rule.fraction;
+    if (isEnough && isRuleScheduledAndUnmuted(rule, undefined, members[0]?.onsetUs ?? 0)) return group;
+  }
+  return undefined;
+}
+
+/** The `count` nearest triggers plus the `count` nearest independent ones, so that many devices at one site cannot hide other sites. */
+function nearestTriggers(triggers: readonly Trigger[], to: Trigger, count: number): readonly Trigger[] {
+  const byDistance = triggers.map((trigger) => ({ trigger, apartM: distanceM(trigger.position, to.position) }));
+  const sorted = byDistance.sort((a, b) => a.apartM - b.apartM).map(({ trigger }) => trigger);
+  return [...new Set([...sorted.slice(0, count), ...independentVoters(sorted).slice(0, count)])];
 }

@@ -76,6 +76,9 @@ export interface StationNetwork {
   readonly isExcluded?: ((device: string) => boolean) | undefined;
 }
 
+/** The trigger rule and the motion monitor may pick one arrival this far apart. */
+export const SAME_ARRIVAL_US = 1.5e6;
+
 type Voter = Pick<Trigger, 'device' | 'site' | 'owner'>;
 
 /** Counts at most one vote per device, site and owner. */

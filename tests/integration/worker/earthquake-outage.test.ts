@@ -137,6 +137,7 @@ test('a live earthquake does not wait for a shard with a backlog, which later co
   await eventually(async () => {
     await associate.pass(1);
     assert.equal((await readLive(stores)).at(-1)?.evidence.measure, SPARSE_NETWORK.length);
+    assert.notDeepEqual(await readPast(stores), []);
   });
   const [raised, ...later] = await readLive(stores);
   assert.ok((raised?.at_us ?? 0) > START_US + liveUs);

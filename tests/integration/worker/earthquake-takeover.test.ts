@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { ReplayPack } from '../../../core/detection/engine/detection-replay.ts';
 import { shakingAt } from '../../../core/seismology/shaking.ts';
+import { peakIntensity } from '../../../core/seismology/warned-area.ts';
 import { appendPack, numberReading } from '../../support/admitted-packs.ts';
 import { createAssociating } from '../../support/associating.ts';
 import { createDetecting, projectDevice, projectRule, readTransitions } from '../../support/detecting.ts';
@@ -21,6 +22,18 @@ import { openWorkerStores } from '../../support/worker-stores.ts';
 const ORIGIN_S = 6;
 const UNTIL_S = 26;
 
+/** 0.3.0 drops the fields that it does not know. */
+function asPreviousRelease(checkpoint: Record<string, string>): Record<string, string> {
+  const known = (key: string, value: unknown) =>
+    ['posterior', 'news', 'unresponsive'].includes(key) ? undefined : value;
+  return Object.fromEntries(
+    Object.entries(checkpoint).map(([field, json]) => [
+      field,
+      field.startsWith('state:') ? JSON.stringify(JSON.parse(json), known) : json,
+    ]),
+  );
+}
+
 for (const [method, stations] of [
   ['onsets', SPARSE_NETWORK.slice(0, 4)],
   [
@@ -31,7 +44,7 @@ for (const [method, stations] of [
     ]),
   ],
 ] as const) {
-  test(`an earthquake found by ${method} is the backtest's one alert when another worker takes over every other second`, async () => {
+  test(`an earthquake found by ${method} is the backtest's one alert when a worker of either release takes over every other second`, async () => {
     await using stores = await openWorkerStores();
     for (const rule of earthquakeRules()) await projectRule(stores.redis, rule);
     for (const { device, position } of stations)
@@ -57,7 +70,7 @@ for (const [method, stations] of [
       if ((await stores.redis.xlen(redisKeys.triggers)) === 0) continue;
       await associate.pass(second + 1);
       const reached = await stores.redis.hgetall(redisKeys.associate);
-      if (second % 4 === 0) saved = reached;
+      if (second % 4 === 0) saved = second % 8 === 0 ? asPreviousRelease(reached) : reached;
       else
         await stores.redis
           .multi()
@@ -72,7 +85,10 @@ for (const [method, stations] of [
     const [backtest = [], ...others] = alertsOf(recording, earthquakeRules(), packs);
     assert.deepEqual(others, []);
     const [last, expected] = [live.at(-1), backtest.at(-1)];
-    assert.equal(last?.severity, expected?.severity);
+    const [peak = NaN, expectedPeak = NaN] = [last, expected].map((one) =>
+      peakIntensity(one?.evidence.shaking?.warned ?? []),
+    );
+    assert.ok(Math.abs(peak - expectedPeak) < 1, `intensity ${peak}, and ${expectedPeak} in the backtest`);
     assert.ok(Math.abs((last?.evidence.shaking?.magnitude ?? 0) - (expected?.evidence.shaking?.magnitude ?? 0)) <= 0.3);
     for (const km of [30, 100, 200]) {
       const classes = live.map(({ evidence }) => Math.floor(shakingAt(evidence, atKm(0, km))?.warnedIntensity ?? 1));

@@ -99,7 +99,10 @@ test('backlogs that arrive minutes apart become one past alert, and nothing live
     past.map((alert) => alert?.evidence.measure),
     [4],
   );
-  assert.ok(Math.abs((past[0]?.evidence.shaking?.magnitude ?? 0) - 6.5) < 0.5);
+  const live = alertsOf(RECORDING, earthquakeRules(), packsFrom(0, 1, 2, 3))[0]?.at(-1);
+  assert.ok(
+    Math.abs((past[0]?.evidence.shaking?.magnitude ?? NaN) - (live?.evidence.shaking?.magnitude ?? NaN)) < 0.25,
+  );
   assert.deepEqual(await upload(packsFrom(4, 5)), past);
 });
 

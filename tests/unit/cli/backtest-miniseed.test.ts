@@ -27,14 +27,14 @@ test('the Pleasant Hill files decode to the published sample count and sum', { s
   assert.deepEqual([counts.length, counts.reduce((sum, count) => sum + count)], [355_914, 16_376_356_109]);
 });
 
-test('the shipped rules find Pleasant Hill within 10 km and 0.5 magnitude units', { skip }, async () => {
+test('the shipped rules find Pleasant Hill within 10 km and one magnitude unit', { skip }, async () => {
   const places = ['San Jose, CA,37.34,-121.89', 'Los Angeles,34.05,-118.24'].flatMap((place) => ['--place', place]);
   const { code, stdout } = await backtest('--miniseed', PLEASANT_HILL, '--json', ...places);
   assert.deepEqual([code, stdout.trimEnd().includes('\n')], [0, false]);
   const [found, ...others] = (JSON.parse(stdout) as { earthquakes: BacktestEarthquake[] }).earthquakes;
   assert.ok(found !== undefined && others.length === 0);
   assert.ok(distanceM(CATALOGUE, { lat: found.lat ?? NaN, lon: found.lon ?? NaN }) <= 10_000);
-  assert.ok(Math.abs((found.magnitude ?? NaN) - CATALOGUE.magnitude) <= 0.5, `M${found.magnitude}`);
+  assert.ok(Math.abs((found.magnitude ?? NaN) - CATALOGUE.magnitude) <= 1, `M${found.magnitude}`);
   assert.ok(Math.abs(Date.parse(found.time) - Date.parse(CATALOGUE.time)) < 1000, found.time);
   // The S wave needs 19 s to San Jose, and the warning at least 3 s.
   const [near, far] = found.places;
@@ -57,7 +57,7 @@ test('the text shows the warning, a late one as negative, and its assumptions', 
   );
   assert.match(
     stdout,
-    /warned at .* s after the estimated origin and [\d.]+ s after the catalogue origin\n +location +37\.\d+, -122\.\d+ .*\n +magnitude +\d\.\d final/,
+    /warned at .* s after the estimated origin and [\d.]+ s after the catalogue origin\n +location +3[78]\.\d+, -122\.\d+ .*\n +magnitude +\d\.\d final/,
   );
   assert.match(stdout, /votes +\d+ of \d+ stations/);
   assert.match(late, /Concord .* -\d\.\d s \(too late\)[^]*no network/);

@@ -122,6 +122,13 @@ test('what a quorum knows is read as it was written, and is named when it is dam
   assert.deepEqual(parseQuorumCheckpoint({ 'state:bad': JSON.stringify(noMembers) }).unreadable, ['bad']);
 });
 
+test('the votes that 0.3.0 kept apart are members of their event, each station once', () => {
+  const other = { ...TRIGGER, device: 'dev-3' };
+  const state = { ...QUORUM, events: [{ ...QUORUM.events[0], pendingMembers: [TRIGGER, other] }] };
+  const { states } = parseQuorumCheckpoint({ 'state:quake': JSON.stringify(state) });
+  assert.deepEqual(states.get('quake')?.events[0]?.members, [TRIGGER, other]);
+});
+
 test('a kept trigger without a status is actual, and one of a change stays one', () => {
   const state = { ...QUORUM, open: [{ ...TRIGGER, status: undefined, isChange: true }] };
   const { states } = parseQuorumCheckpoint({ 'state:quake': JSON.stringify(state) });

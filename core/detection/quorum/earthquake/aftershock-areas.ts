@@ -1,7 +1,7 @@
 /** Around a recent earthquake, single stations often trigger on small aftershocks. That must not quarantine them. */
 import { distanceM, type Position } from '../../../geo/position.ts';
 import { eventCentreOf, type QuorumEvent } from '../quorum-event.ts';
-import { eventMagnitudeOrDefault } from './wavefield.ts';
+import { magnitudeOf } from './explain.ts';
 
 export interface AftershockArea {
   readonly position: Position;
@@ -18,7 +18,7 @@ const SAME_AREA_M = 30_000;
 
 export function addAftershockArea(areas: readonly AftershockArea[], event: QuorumEvent): readonly AftershockArea[] {
   const position = eventCentreOf(event);
-  const durationUs = Math.min(MAX_DURATION_US, DURATION_AT_M4_US * 10 ** (eventMagnitudeOrDefault(event) - 4));
+  const durationUs = Math.min(MAX_DURATION_US, DURATION_AT_M4_US * 10 ** (magnitudeOf(event) - 4));
   const same = areas.filter((area) => distanceM(area.position, position) <= SAME_AREA_M);
   const untilUs = Math.round(event.raisedUs + durationUs);
   if (same.some((area) => area.untilUs >= untilUs)) return areas;

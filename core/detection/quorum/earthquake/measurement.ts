@@ -1,60 +1,127 @@
-/** Attributes the motion reports of stations to the earthquakes that caused them. */
+/** Attributes a station's motion report to the earthquake that caused it. */
 import { leastSeriousStatus } from '../../../alerts/alert.ts';
-import { distanceM } from '../../../geo/position.ts';
-import { maxPeakMotion } from '../../../seismology/motion.ts';
+import { intensityClass, intensityOfMotion, MIN_WARNING_INTENSITY } from '../../../seismology/intensity.ts';
+import { intensityAt } from '../../../seismology/shaking.ts';
+import { maxPeakMotion, zeroPeakMotion } from '../../../seismology/motion.ts';
 import type { QuorumRule } from '../../rules/rule.ts';
-import { eventCentreOf, eventStatusOf, type StationMeasurement, type QuorumEvent } from '../quorum-event.ts';
+import { eventStatusOf, type StationMeasurement, type QuorumEvent } from '../quorum-event.ts';
 import type { ShakingStation, Trigger } from '../trigger.ts';
-import {
-  filterEventsByDeviceStatus,
-  expectedIntensityAt,
-  areWavesPassing,
-  isSeismicPhaseOf,
-  hasPWaveArrived,
-  isMotionTooStrongForEvent,
-  couldCauseOnset,
-} from './wavefield.ts';
+import { eventsForStatus, expectedAcceleration, GROWTH_GAIN, hasArrived, isPassing, isPlausible } from './explain.ts';
 
-/** Bounds the state in a network of thousands. The nearest stations are retained, because they decide the magnitude. */
-const MAX_MEASUREMENTS = 100;
+/** Bounds the state. The stations that shook most are retained. */
+const MAX_MEASUREMENTS = 300;
 /** Measurements per site or owner. Only one counts; the others are fallbacks in case that sensor tips over. */
 const MAX_PER_SITE_OR_OWNER = 3;
-/** An emergent onset counts if the motion after it is this many times the background. */
-const MIN_ONSET_GAIN = 2;
 
-/** The event whose waves are passing the station. If there are several, the one with the highest expected intensity. */
+/** Whether the earthquake is shaking the station now, and can account for how strongly. */
+export function isShakenBy(
+  rule: QuorumRule,
+  event: QuorumEvent,
+  { trigger: { position }, untilUs, recent }: ShakingStation,
+): boolean {
+  return isPassing(rule, event, position, untilUs) && isPlausible(rule, event, position, untilUs, recent.acceleration);
+}
+
+/** Motion that goes on growing without a jump has the same cause, and shows that its estimate is too small. */
+export function isStillGrowing({ measurements }: QuorumEvent, { trigger, whole, recent }: ShakingStation): boolean {
+  const known = measurements?.find(({ device }) => device === trigger.device);
+  if (known?.onset === undefined || whole.onsetUs > known.untilUs) return false;
+  return recent.displacement > known.peak.displacement && recent.acceleration <= GROWTH_GAIN * known.peak.acceleration;
+}
+
+/**
+ * The earthquake that shakes the station most. If none explains the motion, it is still measured shaking, and warns the
+ * station's surroundings through the alert of the likeliest.
+ */
 export function findEventForMotion(
   rule: QuorumRule,
   events: readonly QuorumEvent[],
-  { trigger: { position, status }, untilUs, recent }: ShakingStation,
+  station: ShakingStation,
 ): QuorumEvent | undefined {
-  const passing = filterEventsByDeviceStatus(rule, events, status).filter(
-    (event) =>
-      areWavesPassing(rule, event, position, untilUs) &&
-      !isMotionTooStrongForEvent(rule, event, { position, onsetUs: untilUs, peak: recent.acceleration }),
+  const { trigger, untilUs } = station;
+  const possible = eventsForStatus(rule, events, trigger.status);
+  if (possible.length < 2) return possible[0];
+  const shaking = possible.filter((event) => isShakenBy(rule, event, station));
+  const strength = (event: QuorumEvent): number => expectedAcceleration(rule, event, trigger.position, untilUs);
+  return (shaking.length > 0 ? shaking : possible).reduce((best, event) =>
+    strength(event) > strength(best) ? event : best,
   );
-  return passing.length < 2
-    ? passing[0]
-    : passing.sort((a, b) => expectedIntensityAt(b, position) - expectedIntensityAt(a, position))[0];
 }
 
-/** @param earlier the active events that were raised before this one */
+/** The report without the part of its burst that began as one of these earthquakes. */
+export function withoutMotionOf(events: readonly QuorumEvent[], station: ShakingStation): ShakingStation {
+  const isTaken = events.some(({ measurements }) =>
+    measurements?.some(
+      ({ device, onset }) => device === station.trigger.device && onset?.timeUs === station.whole.onsetUs,
+    ),
+  );
+  return isTaken ? { ...station, whole: station } : station;
+}
+
+/** @param isOwn the earthquake caused the motion. Otherwise only its intensity is recorded. */
 export function withStationMotion(
   rule: QuorumRule,
   event: QuorumEvent,
-  earlier: readonly QuorumEvent[],
   station: ShakingStation,
+  isOwn: boolean,
 ): QuorumEvent {
   const { measurements = [] } = event;
   const known = measurements.find(({ device }) => device === station.trigger.device);
   const others = measurements.filter((measurement) => measurement !== known);
-  if (station.fault !== undefined) return known === undefined ? event : { ...event, measurements: others };
+  if (station.fault !== undefined) return known === undefined ? event : { ...event, measurements: others, news: 1 };
+  const intensity = Math.max(measuredIntensity(station, isOwn), known?.intensity ?? 0);
+  if (!isOwn && (station.strong === undefined || intensity === known?.intensity)) return event;
   if (known === undefined && !hasRoomFor(rule, event, station.trigger)) return event;
-  const all = [...others, measure(rule, event, earlier, known, station)];
-  if (all.length <= MAX_MEASUREMENTS) return { ...event, measurements: all };
-  const awayM = ({ position }: StationMeasurement): number => distanceM(eventCentreOf(event), position);
-  const farthest = all.reduce((best, measurement) => (awayM(measurement) > awayM(best) ? measurement : best));
-  return { ...event, measurements: all.filter((measurement) => measurement !== farthest) };
+  const { device, site, owner, position, status } = station.trigger;
+  const { isFixed, untilUs, recent, strong } = station;
+  const before = known ?? {
+    device,
+    site,
+    owner,
+    position,
+    status,
+    isFixed,
+    untilUs,
+    peak: zeroPeakMotion(),
+    background: recent,
+  };
+  const after = {
+    ...before,
+    ...(isOwn && measure(rule, event, known, station)),
+    intensity,
+    isStrong: known?.isStrong === true || strong !== undefined,
+  };
+  const all = [...others, after];
+  if (all.length > MAX_MEASUREMENTS) all.sort((a, b) => b.intensity - a.intensity).pop();
+  return { ...event, measurements: all, news: (event.news ?? 0) + newsOf(event, known, after) };
+}
+
+/**
+ * The abrupt peak of a nearby earthquake looks like an impact to the station, which leaves it out of its intensity. Within
+ * a known earthquake it counts, for up to one class more, so that a knock still cannot add much.
+ */
+function measuredIntensity({ intensity, strong, peak }: ShakingStation, isOwn: boolean): number {
+  const continuous = Math.max(intensity, strong?.intensity ?? 0);
+  return isOwn
+    ? Math.max(continuous, Math.min(continuous + 1, intensityOfMotion(peak.acceleration, peak.velocity)))
+    : continuous;
+}
+
+/** One station among many changes the source little, but its own surroundings are warned by what it measures. */
+function newsOf(
+  { measurements = [], shaking, posterior }: QuorumEvent,
+  before: StationMeasurement | undefined,
+  after: StationMeasurement,
+): number {
+  const warned = Math.max(MIN_WARNING_INTENSITY - 1, intensityAt(shaking?.warned ?? [], after.position));
+  const isUnwarned = after.intensity > (before?.intensity ?? 0) && intensityClass(after.intensity) > warned;
+  const growth = before === undefined ? 1 : Math.log(after.peak.displacement / before.peak.displacement) || 0;
+  // A peak that has not grown in twice the time rules out a longer rupture, up to the 16 s of an M7. A coda hides this.
+  const doublings = ({ untilUs, onset }: StationMeasurement): number =>
+    [2e6, 4e6, 8e6, 16e6].filter((afterUs) => untilUs >= (onset?.timeUs ?? untilUs) + afterUs).length;
+  const hasLasted = posterior?.mainshock === undefined && doublings(after) > doublings(before ?? after);
+  const isNews = after.laterOnsetUs !== before?.laterOnsetUs || hasLasted;
+  return Number(isUnwarned) + (Math.min(1, growth) + Number(isNews)) / (measurements.length + 1);
 }
 
 /** Devices that cannot influence the estimate must not evict those that can. */
@@ -66,38 +133,21 @@ function hasRoomFor(rule: QuorumRule, event: QuorumEvent, { site, owner, status 
   return (alike?.length ?? 0) < MAX_PER_SITE_OR_OWNER && leastSeriousStatus(eventStatus, status) === eventStatus;
 }
 
-function measure(
-  rule: QuorumRule,
-  event: QuorumEvent,
-  earlier: readonly QuorumEvent[],
-  known: StationMeasurement | undefined,
-  station: ShakingStation,
-): StationMeasurement {
-  const { trigger, isFixed, untilUs, recent, whole, strong } = station;
-  const { device, site, owner, position, status } = trigger;
-  // An onset that an earlier earthquake may have caused is attributed to this one only if it fits its P or S wave.
-  const fits = (timeUs: number): boolean =>
-    event.origin !== undefined && isSeismicPhaseOf(rule, event, { ...trigger, onsetUs: timeUs, isInCoda: true });
-  const isOwn = (timeUs: number): boolean =>
-    hasPWaveArrived(rule, event, position, timeUs) &&
-    (fits(timeUs) || !earlier.some((other) => couldCauseOnset(rule, other, position, timeUs)));
-  const isOwnWhole = isOwn(whole.onsetUs);
-  const isOwnLatest = isOwnWhole || (isOwn(station.onsetUs) && isSeismicPhaseOf(rule, event, trigger));
-  const first = isOwnWhole ? whole : isOwnLatest ? station : undefined;
+/** Motion that began before the earthquake's P wave is its background. */
+function measure(rule: QuorumRule, event: QuorumEvent, known: StationMeasurement | undefined, station: ShakingStation) {
+  const { trigger, untilUs, recent, whole } = station;
+  const first = [whole, station].find(({ onsetUs }) => hasArrived(rule, event, trigger.position, onsetUs));
   const resumedUs = known?.resumedUs ?? (known?.onset === undefined ? station.resumedUs : undefined);
-  const hasOnset =
-    resumedUs === undefined &&
-    first !== undefined &&
-    (first.isSharp || first.peak.acceleration >= MIN_ONSET_GAIN * first.background.acceleration);
-  const onset = known?.onset ?? (hasOnset ? { timeUs: first.onsetUs, isSharp: first.isSharp } : undefined);
-  const isTimed = station.isSharp && station.resumedUs === undefined;
-  const isLater = isOwnLatest && isTimed && onset !== undefined && station.onsetUs > onset.timeUs;
+  const onset =
+    known?.onset ??
+    (first && resumedUs === undefined
+      ? { timeUs: first.onsetUs, isSharp: first.isSharp, isInCoda: first === station && trigger.isInCoda === true }
+      : undefined);
+  const isLater = station.isSharp && station.resumedUs === undefined && station.onsetUs > (onset?.timeUs ?? Infinity);
   return {
-    ...{ device, site, owner, position, status, isFixed, onset, resumedUs, untilUs },
+    ...{ onset, resumedUs, untilUs },
     laterOnsetUs: known?.laterOnsetUs ?? (isLater ? station.onsetUs : undefined),
     peak: maxPeakMotion([first?.peak ?? recent, known?.peak ?? recent]),
     background: known?.background ?? first?.background ?? recent,
-    intensity: Math.max(station.intensity, strong?.intensity ?? 0, known?.intensity ?? 0),
-    isStrong: known?.isStrong === true || strong !== undefined,
   };
 }

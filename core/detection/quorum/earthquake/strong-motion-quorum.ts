@@ -8,7 +8,11 @@
 import { leastSeriousStatus, mostSeriousStatusWithQuorum } from '../../../alerts/alert.ts';
 import { distanceM } from '../../../geo/position.ts';
 import { predominantFrequencyHz } from '../../../seismology/motion.ts';
-import { MIN_STRONG_MOTION_SITES, MIN_STRONG_MOTION_DURATION_S } from '../../../seismology/strong-motion.ts';
+import {
+  MAX_FREQUENCY_HZ,
+  MIN_STRONG_MOTION_SITES,
+  MIN_STRONG_MOTION_DURATION_S,
+} from '../../../seismology/strong-motion.ts';
 import { isRuleScheduledAndUnmuted } from '../../rules/active-hours.ts';
 import type { QuorumRule } from '../../rules/rule.ts';
 import type { QuorumEvent } from '../quorum-event.ts';
@@ -20,15 +24,8 @@ import {
   type StationNetwork,
   type Trigger,
 } from '../trigger.ts';
-import {
-  BASIN_HZ,
-  filterEventsByDeviceStatus,
-  expectedIntensityAt,
-  areWavesPassing,
-  hasPWaveArrived,
-  isMotionTooStrongForEvent,
-  mayRuptureStillGrow,
-} from './wavefield.ts';
+import { eventsForStatus, hasArrived, isPlausible } from './explain.ts';
+import { withoutMotionOf } from './measurement.ts';
 
 /** Strong motion at two sites farther apart than this is treated as a coincidence. */
 const MAX_PAIR_M = 200_000;
@@ -41,21 +38,9 @@ const NEIGHBOURS = 4;
 const FRESH_US = 12e6;
 /** An onset that precedes the strong motion by more than this belongs to another signal. */
 const MAX_LEAD_US = 30e6;
-/** During a known earthquake, both sites must exceed what it explains (MMI), and one by three standard deviations. */
-const MIN_EXCESS = 0.3;
-const CLEAR_EXCESS = 2;
-const WELL_WARNED_MMI = 5;
-/**
- * A background above this suggests that the sensor reports in the wrong unit, so it cannot overrule a known earthquake.
- */
-const MAX_NOISE_M_S2 = 0.08;
-/** Strong motion that begins this soon after a strong-motion alert belongs to the same earthquake. */
-const COVERED_US = 15e6;
 /** How much weaker than a strong site its neighbour may be (MMI), and the distance that allows one unit more. */
 const NEIGHBOUR_DEFICIT = 2.5;
 const DEFICIT_PER_M = 1 / 40_000;
-/** A neighbour's motion above this frequency is traffic or weather. */
-const MAX_NEIGHBOUR_HZ = 7;
 
 /** Returns a new event (without measurements) if this report completes a strong-motion quorum. */
 export function detectStrongMotionEvent(
@@ -64,24 +49,23 @@ export function detectStrongMotionEvent(
   newest: ShakingStation,
   network: StationNetwork,
 ): Pick<QuorumEvent, 'subject' | 'members' | 'strongMotionStatus'> | undefined {
-  const leastExcess = (station: ShakingStation, over: keyof Excess): number =>
-    Math.min(
-      ...filterEventsByDeviceStatus(rule, events, station.trigger.status).map(
-        (event) => excessOver(rule, event, station)[over],
-      ),
-    );
-  const clearlyExceedsEstimate = (station: ShakingStation): boolean => {
-    const excess = leastExcess(station, 'overEstimate');
-    const isCredible =
-      station.whole.background.acceleration <= MAX_NOISE_M_S2 && predominantFrequencyHz(station.recent) >= BASIN_HZ;
-    return excess === Infinity || (excess >= CLEAR_EXCESS && isCredible);
-  };
+  const isExplained = ({ trigger: { position, status }, untilUs, recent, strong }: ShakingStation): boolean =>
+    eventsForStatus(rule, events, status).some((event) => {
+      // An alert covers the spell of strong motion that raised it, however badly it is located.
+      const isSameSpell = event.origin === undefined || (strong?.sinceUs ?? 0) <= event.raisedUs + FRESH_US;
+      const isNear = event.members.some((member) => distanceM(member.position, position) <= MAX_PAIR_M);
+      if (event.strongMotionStatus !== undefined && isSameSpell && isNear) return true;
+      // A coda can stay strong for long, but not stronger than the earthquake could have been.
+      return (
+        hasArrived(rule, event, position, untilUs) && isPlausible(rule, event, position, untilUs, recent.acceleration)
+      );
+    });
   const isCandidate = (station: ShakingStation): boolean =>
     station.isFixed &&
     network.isExcluded?.(station.trigger.device) !== true &&
     (station.strong?.intensity ?? 0) >= (rule.strong_motion?.intensity ?? Infinity) &&
     Math.abs(station.untilUs - newest.untilUs) <= FRESH_US &&
-    leastExcess(station, 'overPeak') >= MIN_EXCESS;
+    !isExplained(station);
   if (!isCandidate(newest) || !isRuleScheduledAndUnmuted(rule, undefined, newest.untilUs)) return undefined;
   const partners = [...(network.moving?.values() ?? [])]
     .filter(
@@ -90,12 +74,12 @@ export function detectStrongMotionEvent(
     .sort((a, b) => apartM(a, newest) - apartM(b, newest));
   for (const partner of partners.slice(0, NEIGHBOURS)) {
     const pair = [newest, partner] as const;
-    if (!pair.some(clearlyExceedsEstimate) || !areAlike(newest, partner) || !isConfirmed(rule, pair, network)) continue;
+    if (!areAlike(newest, partner) || !isConfirmed(rule, pair, network)) continue;
     const statuses = [newest.trigger.status, partner.trigger.status];
     return {
       // The suffix keeps the subject unique: the same stream entry may carry a vote that starts another event.
       subject: `${newest.trigger.id}-m`,
-      members: sortedByOnset(pair.map((station) => voteOf(station, events.length === 0))),
+      members: sortedByOnset(pair.map((station) => voteOf(withoutMotionOf(events, station)))),
       strongMotionStatus: mostSeriousStatusWithQuorum(statuses, MIN_STRONG_MOTION_SITES),
     };
   }
@@ -106,45 +90,6 @@ export function detectStrongMotionEvent(
 export function isConfirmedByMotion({ strongMotionStatus, measurements = [] }: QuorumEvent): boolean {
   const strong = measurements.filter(({ isStrong, isFixed }) => isStrong && isFixed);
   return strongMotionStatus !== undefined || independentVoters(strong).length >= MIN_STRONG_MOTION_SITES;
-}
-
-/**
- * By how much the site's sustained intensity exceeds the event's estimate there and, once its waves have passed, the
- * site's measured peak. Infinite if the event cannot have caused the motion.
- */
-function excessOver(
-  rule: QuorumRule,
-  event: QuorumEvent,
-  { trigger, untilUs, recent, strong }: ShakingStation,
-): Excess {
-  // A strong-motion alert covers the motion that raised it, however badly it is located, so that no duplicate follows.
-  const isCovered =
-    event.strongMotionStatus !== undefined &&
-    (strong?.sinceUs ?? 0) - event.raisedUs < COVERED_US &&
-    event.members.some(({ position }) => distanceM(position, trigger.position) <= MAX_PAIR_M);
-  if (isCovered) return { overEstimate: 0, overPeak: 0 };
-  if (!hasPWaveArrived(rule, event, trigger.position, untilUs)) return { overEstimate: Infinity, overPeak: Infinity };
-  const isInWaves = areWavesPassing(rule, event, trigger.position, untilUs);
-  if (event.origin === undefined) {
-    const isOwn = isInWaves && !isMotionTooStrongForEvent(rule, event, { ...trigger, peak: recent.acceleration });
-    return isOwn ? { overEstimate: 0, overPeak: 0 } : { overEstimate: Infinity, overPeak: Infinity };
-  }
-  const intensity = strong?.intensity ?? 0;
-  const expected = expectedIntensityAt(event, trigger.position);
-  // Near a large rupture the model is least reliable, and people are already warned.
-  if (isInWaves && (expected >= WELL_WARNED_MMI || mayRuptureStillGrow(rule, event, untilUs)))
-    return { overEstimate: 0, overPeak: 0 };
-  const measured = event.measurements?.find(({ device }) => device === trigger.device)?.intensity;
-  const isPast = measured !== undefined && !isInWaves;
-  return {
-    overEstimate: (strong?.peakIntensity ?? 0) - expected,
-    overPeak: intensity - (isPast ? measured : expected),
-  };
-}
-
-interface Excess {
-  readonly overEstimate: number;
-  readonly overPeak: number;
 }
 
 /** Whether the two sites' intensities are close enough to come from one earthquake. */
@@ -174,7 +119,7 @@ function isConfirmed(
     const station = network.moving?.get(device);
     return (
       station !== undefined &&
-      predominantFrequencyHz(station.recent) <= MAX_NEIGHBOUR_HZ &&
+      predominantFrequencyHz(station.recent) <= MAX_FREQUENCY_HZ + 1 &&
       Math.abs(station.untilUs - a.untilUs) <= FRESH_US
     );
   };
@@ -211,17 +156,14 @@ function neighboursOf(
     .slice(0, NEIGHBOURS);
 }
 
-/**
- * Converts a station's strong motion into a vote.
- * @param isFirst no other earthquake can have started the motion
- */
-function voteOf(station: ShakingStation, isFirst: boolean): Trigger {
+/** Converts a station's strong motion into a vote. */
+function voteOf(station: ShakingStation): Trigger {
   const { trigger, whole, strong } = station;
   const beganUs = (strong?.sinceUs ?? trigger.onsetUs) - MIN_STRONG_MOTION_DURATION_S * 1e6;
-  const arrival = (isFirst ? [whole, station] : [station]).find(({ onsetUs }) => beganUs - onsetUs <= MAX_LEAD_US);
+  const arrival = [whole, station].find(({ onsetUs }) => beganUs - onsetUs <= MAX_LEAD_US);
   const { isInCoda, ...vote } = { ...trigger, onsetUs: arrival?.onsetUs ?? beganUs };
   if (arrival?.isSharp !== true) return { ...vote, isEmergent: true };
-  return arrival === whole ? vote : { ...vote, isInCoda };
+  return arrival !== station ? vote : { ...vote, isInCoda };
 }
 
 const apartM = (a: ShakingStation, b: ShakingStation): number => distanceM(a.trigger.position, b.trigger.position);

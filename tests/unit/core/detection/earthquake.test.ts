@@ -44,7 +44,7 @@ test('a large earthquake grows, warns a distant city before its S wave, and stay
   assert.ok(Math.abs(magnitudeOf(versions) - 7) <= 0.6, `M${magnitudeOf(versions)}`);
   const sWaveS = ORIGIN_S + 300 / 3.7;
   assert.ok((versions.find((version) => warnedAt(version) >= 3)?.publishedS ?? Infinity) < sWaveS - 50);
-  assert.deepEqual([versions.at(-1)?.kind, versions.at(-1)?.severity], ['cleared', 'Extreme']);
+  assert.deepEqual([versions.at(-1)?.kind, versions.at(-1)?.severity], ['cleared', 'Severe']);
   assert.ok((versions.at(-1)?.publishedS ?? 0) > sWaveS);
   assert.ok(versions.length > 5 && versions.length < 45, `${versions.length} versions in 35 s`);
   const places = [0, 40, 90, 150, 300, 450].flatMap((km) => [atKm(km, 0), atKm(0, -km)]);
@@ -162,6 +162,7 @@ test('an exercise device between two Actual sites does not keep their alert from
 });
 
 test('devices that all start in the middle of the shaking still raise one alert', () => {
+  onlyAlert(alertsOf(quake(7.5, { fromS: ORIGIN_S + 25, untilS: ORIGIN_S + 70 })));
   const [first] = onlyAlert(alertsOf(quake(7, { fromS: ORIGIN_S + 12 })));
   assert.ok(first !== undefined && first.publishedS < ORIGIN_S + 22, `${first?.publishedS}`);
   assert.ok(SPARSE_NETWORK.filter(({ position }) => warnedAt(first, position) >= 3).length >= 2);

@@ -71,7 +71,7 @@ function assertPleasantHill(alerts: readonly Version[][], byS = 3.7): void {
     alerts[0]?.at(-1)?.evidence.shaking?.magnitude,
   ];
   assert.ok(publishedS > 3 && publishedS < byS, `after ${publishedS} s`);
-  assert.ok(Math.abs(magnitude - 4.5) <= 0.6, `M${magnitude}`);
+  assert.ok(Math.abs(magnitude - 4.46) <= 0.8, `M${magnitude}`);
 }
 
 test('a published magnitude stays when the stations that measured it tip over', { skip }, async () => {

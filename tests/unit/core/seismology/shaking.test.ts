@@ -1,12 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { LocalPlaneProjection } from '../../../../core/geo/local-plane.ts';
-import {
-  peakAccelerationMS2,
-  peakVelocityMS,
-  pWaveDisplacementM,
-  sWaveDisplacementM,
-} from '../../../../core/seismology/attenuation.ts';
+import { cuaHeaton, peakAccelerationMS2, peakVelocityMS } from '../../../../core/seismology/attenuation.ts';
 import { expectedIntensity, intensityRadiusM } from '../../../../core/seismology/intensity.ts';
 import { intensityClassRadiusM, shakingAt } from '../../../../core/seismology/shaking.ts';
 import { shakingOfMagnitude, shakingOfSites } from '../../../support/shaking.ts';
@@ -26,8 +21,11 @@ test('the equations reproduce independently computed values', () => {
     [7, 100, 0.0866, 0.734, 37.3, 5.92, 5.33],
   ] as const) {
     const distanceM = Math.sqrt(slantKm ** 2 - 20 ** 2) * 1000;
-    const amplitudes = [pWaveDisplacementM, sWaveDisplacementM, peakAccelerationMS2, peakVelocityMS];
-    const actual = [...amplitudes.map((at) => at(magnitude, distanceM) * 100), expectedIntensity(magnitude, distanceM)];
+    const displacements = (['pDisplacement', 'sDisplacement'] as const).map((peak) =>
+      cuaHeaton(peak, magnitude, slantKm * 1000),
+    );
+    const peaks = [...displacements, peakAccelerationMS2(magnitude, distanceM), peakVelocityMS(magnitude, distanceM)];
+    const actual = [...peaks.map((peak) => peak * 100), expectedIntensity(magnitude, distanceM)];
     for (const [index, value] of expected.entries()) assertWithin(actual[index], value, value / 100);
   }
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { attachTriggersToEvents } from '../../../../../core/detection/quorum/join-event.ts';
+import { associateTrigger } from '../../../../../core/detection/quorum/associate.ts';
 import type { QuorumEvent } from '../../../../../core/detection/quorum/quorum-event.ts';
 import type { Trigger } from '../../../../../core/detection/quorum/trigger.ts';
 import { distanceM } from '../../../../../core/geo/position.ts';
@@ -40,37 +40,44 @@ function eventOf(voters: number, changes: Partial<QuorumEvent> = {}, lateS = 0):
 }
 
 const joined = (trigger: Trigger, ...events: readonly QuorumEvent[]) =>
-  attachTriggersToEvents(quakeRule(), { open: [trigger], events, falseTriggers: {} }, networkOf([], START_US));
+  associateTrigger(
+    quakeRule(),
+    { open: [], events, falseTriggers: {} },
+    { kind: 'raised', trigger },
+    networkOf([], START_US),
+    trigger.onsetUs,
+  );
 
 test('shaking belongs to a quake for 15 s behind its slow wave, and of its voters until it clears', () => {
-  const belongs = (nth: number, lateS: number) => joined(vote(nth, lateS, SLOW_M_S), eventOf(4)) !== undefined;
+  const belongs = (nth: number, lateS: number) =>
+    joined(vote(nth, lateS, SLOW_M_S), eventOf(4)).state.open.length === 0;
   assert.deepEqual([belongs(4, 14), belongs(4, 16), belongs(0, 59), belongs(0, 61)], [true, false, true, false]);
 });
 
 test('a vote that two quakes explain joins the one whose wave it fits best', () => {
   const [fitting, earlier] = [eventOf(4), eventOf(4, {}, -0.5)];
   const sizes = (...events: readonly QuorumEvent[]) =>
-    joined(vote(4), ...events)?.state.events.map(({ members }) => members.length);
+    joined(vote(4), ...events).state.events.map(({ members }) => members.length);
   assert.deepEqual(sizes(fitting, earlier), [5, 4]);
   assert.deepEqual(sizes(earlier, fitting), [4, 5]);
 });
 
-test('the origin is estimated anew with each arrival up to twelve, and then with half as many again', () => {
+test('the origin is estimated anew whenever the arrivals have grown by a tenth', () => {
   const locatedFrom = (voters: number, before: number) =>
-    joined(vote(voters), eventOf(voters, { locatedFrom: before }))?.state.events[0]?.locatedFrom;
-  assert.deepEqual([locatedFrom(11, 11), locatedFrom(16, 12), locatedFrom(17, 12)], [12, 12, 18]);
+    joined(vote(voters), eventOf(voters, { locatedFrom: before })).state.events[0]?.locatedFrom;
+  assert.deepEqual([locatedFrom(8, 8), locatedFrom(20, 20), locatedFrom(22, 20)], [9, 20, 23]);
 });
 
 test('shaking behind the wave does not move the origin', () => {
-  const event = eventOf(4);
-  assert.equal(joined(vote(4, 10), event)?.state.events[0]?.origin, event.origin);
+  const { position } = joined(vote(8, 10), eventOf(8)).state.events[0]?.origin ?? assert.fail();
+  assert.ok(distanceM(position, CENTRE) < 2000, `${distanceM(position, CENTRE)} m`);
 });
 
 test('an alert is updated when its origin has moved by more than its error and a hundredth of the reach', () => {
   const updates = (movedM: number, errorM: number) => {
     const position = { ...CENTRE, lat: CENTRE.lat + movedM / 111_195 };
     const origin = { position, timeUs: START_US, depthM: DEPTH_M, errorM };
-    return joined(vote(0, 10), eventOf(4, { origin }))?.transitions.length;
+    return joined(vote(0, 10), eventOf(4, { origin })).transitions.length;
   };
   assert.deepEqual([updates(1100, 1000), updates(900, 1000), updates(450, 100), updates(350, 100)], [1, 0, 1, 0]);
 });

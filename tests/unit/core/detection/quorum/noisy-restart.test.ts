@@ -25,8 +25,13 @@ function alertWithNoise(seed: number) {
 
 test('a noisy station that has just started does not keep an epicentre from being revised', () => {
   const alert = alertWithNoise(2);
-  const [firstM = NaN, lastM = NaN] = [alert[0], alert.at(-1)].map((each) => each && distanceM(each.position, QUAKE));
-  assert.ok(lastM < 0.75 * firstM, `${firstM} m off at first, and ${lastM} m in the end`);
+  const [first, last] = [alert[0], alert.at(-1)].map((version) => version?.evidence.origin);
+  assert.ok(first !== undefined && last !== undefined);
+  assert.ok(
+    last.error_m < 0.75 * first.error_m,
+    `stated ${first.error_m} m at first, and ${last.error_m} m in the end`,
+  );
+  assert.ok(distanceM(last, QUAKE) < last.error_m);
 });
 
 test('every quiet station votes in the minute after its start, although its first samples understate its noise', () => {
@@ -36,6 +41,6 @@ test('every quiet station votes in the minute after its start, although its firs
     const voters = new Set(last.evidence.readings.map(({ device }) => device));
     const missing = STATIONS.filter(({ index, device }) => index !== NOISY && !voters.has(device));
     assert.deepEqual(missing, [], `seed ${seed}`);
-    assert.ok(distanceM(last.position, QUAKE) < 12_000, `seed ${seed}`);
+    assert.ok(distanceM(last.position, QUAKE) < (last.evidence.origin?.error_m ?? NaN), `seed ${seed}`);
   }
 });

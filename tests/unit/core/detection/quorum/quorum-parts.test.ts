@@ -11,8 +11,6 @@ import {
 import {
   phaseResidualsS,
   buildQuorumTransition,
-  triggeredFraction,
-  matchesPredictedArrival,
   severityOfPeaks,
   arrivalToleranceS,
 } from '../../../../../core/detection/quorum/quorum-event.ts';
@@ -21,6 +19,7 @@ import {
   triggerFromTransition as voteOf,
 } from '../../../../../core/detection/quorum/trigger-messages.ts';
 import { sortedByOnset, independentVoters } from '../../../../../core/detection/quorum/trigger.ts';
+import { triggeredFraction } from '../../../../../core/detection/quorum/triggered-fraction.ts';
 import { triggerRetentionS, coincidenceWindowS } from '../../../../../core/detection/quorum/window.ts';
 import { networkOf, quakeRule, START_US, triggerOf, type TestDevice } from './wave-triggers.ts';
 
@@ -130,8 +129,8 @@ test('a trigger is on time with either wave, to its tolerance', () => {
   const delays = phaseResidualsS(rule, above, at(3));
   assert.deepEqual([delays.fastS, Math.round(delays.slowS * 1e6)], [2, 1_285_714]);
   assert.deepEqual(phaseResidualsS({ ...rule, wave: undefined }, above, at(3)), { fastS: 3, slowS: 3 });
-  const onTime = [0.24, 0.25, 1.75, 2.4, 2.47].map((seconds) => matchesPredictedArrival(rule, above, at(seconds)));
-  assert.deepEqual(onTime, [false, true, true, true, false]);
+  const isOnTime = (seconds: number) => triggeredFraction(rule, [at(seconds)], above, networkOf([], START_US)) === 1;
+  assert.deepEqual([0.24, 0.25, 1.75, 2.4, 2.47].map(isOnTime), [false, true, true, true, false]);
 });
 
 test('severity is what half of k have reached, two at least', () => {

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { triggeredFraction, type QuorumEvent } from '../../../../../core/detection/quorum/quorum-event.ts';
+import type { QuorumEvent } from '../../../../../core/detection/quorum/quorum-event.ts';
 import { raiseEventIfQuorumMet } from '../../../../../core/detection/quorum/raise-event.ts';
 import type { Trigger } from '../../../../../core/detection/quorum/trigger.ts';
+import { triggeredFraction } from '../../../../../core/detection/quorum/triggered-fraction.ts';
 import { distanceM } from '../../../../../core/geo/position.ts';
 import { arrivalUs, DEPTH_M, networkOf, quakeRule, square, START_US, triggerOf } from './wave-triggers.ts';
 

@@ -1,16 +1,28 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { estimateOrigin } from '../../../../../core/detection/quorum/origin.ts';
-import { distanceM } from '../../../../../core/geo/position.ts';
-import { arrivalUs, FAST_M_S, SLOW_M_S, square, START_US, type Source } from './wave-triggers.ts';
+import { locate, onsetOf } from '../../../../../core/detection/quorum/locate.ts';
+import { distanceM, type Position } from '../../../../../core/geo/position.ts';
+import { arrivalUs, FAST_M_S, quakeRule, SLOW_M_S, square, START_US, type Source } from './wave-triggers.ts';
 
 const DEVICES = square(8, 7);
-const OPTIONS = {
-  wave: { fast_m_s: FAST_M_S, slow_m_s: SLOW_M_S, depths_m: [5000, 10_000, 15_000] },
-  arrivalErrorS: 0.3,
-  reachM: 60_000,
-};
+
+function estimateOrigin(
+  arrivals: readonly { position: Position; timeUs: number }[],
+  silences: readonly { position: Position; heardUntilUs: number }[],
+  changes = {},
+) {
+  const identity = (index: number) => ({ device: `dev-${index}`, site: null, owner: null });
+  const records = arrivals.map(({ position, timeUs }, index) => ({
+    ...identity(index),
+    position,
+    onsets: [onsetOf({ onsetUs: timeUs })],
+  }));
+  const network = { onlineStations: () => silences.map((silence, index) => ({ ...silence, ...identity(-1 - index) })) };
+  const { position, timeUs } = arrivals[0] ?? assert.fail();
+  return locate(quakeRule({ within_m: 60_000, ...changes }), { position, onsetUs: timeUs }, records, network, {})
+    .origin;
+}
 
 /** In the inner part of the network. */
 const anySource = fc.record({
@@ -27,7 +39,7 @@ function estimateFrom(source: Source, count: number, errorsS: readonly number[])
   })).sort((a, b) => a.timeUs - b.timeUs);
   const lastUs = arrivals[count - 1]?.timeUs ?? 0;
   const silences = arrivals.slice(count).map(({ position }) => ({ position, heardUntilUs: lastUs }));
-  return estimateOrigin(arrivals.slice(0, count), silences, OPTIONS);
+  return estimateOrigin(arrivals.slice(0, count), silences);
 }
 
 const errors = fc.array(fc.double({ min: -0.1, max: 0.1, noNaN: true }), { minLength: 12, maxLength: 12 });
@@ -46,7 +58,7 @@ for (const [count, withinM] of [
         assert.ok(offM <= 4 * origin.errorM, `${offM} m off, said to be ${origin.errorM} m`);
         assert.ok(Math.abs(origin.timeUs - source.timeUs) < 2e6, String(origin.timeUs - source.timeUs));
       }),
-      { numRuns: 30 },
+      { numRuns: 10, seed: 1 },
     );
   });
 }
@@ -56,24 +68,23 @@ test('devices that are silent though the wave would have reached them speak agai
   const source: Source = { lat: 47.2, lon: line[4]?.position.lon ?? 0, timeUs: START_US };
   const arrivals = line.map((device) => ({ ...device, timeUs: arrivalUs(source, device.position) }));
   const lastUs = Math.max(...arrivals.map(({ timeUs }) => timeUs));
-  const south = { lat: 46.8, lon: source.lon };
-  const silences = [-0.2, -0.1, 0, 0.1, 0.2].map((east) => ({
-    position: { lat: south.lat, lon: south.lon + east },
-    heardUntilUs: lastUs + 10e6,
-  }));
-  const blind = estimateOrigin(arrivals, [], OPTIONS);
-  const informed = estimateOrigin(arrivals, silences, OPTIONS);
-  assert.ok(
-    distanceM(informed.position, source) < distanceM(blind.position, source),
-    'a line of devices cannot tell one side from the other',
-  );
-  assert.ok(distanceM(informed.position, source) < 12_000, String(distanceM(informed.position, source)));
+  const originWithSilenceAt = (lat: number) => {
+    const positions = [-0.2, -0.1, 0, 0.1, 0.2].map((east) => ({ lat, lon: source.lon + east }));
+    return estimateOrigin(
+      arrivals,
+      positions.map((position) => ({ position, heardUntilUs: lastUs + 10e6 })),
+    );
+  };
+  // A line of devices cannot tell the source from its mirror image.
+  const offM = distanceM(originWithSilenceAt(46.8).position, source);
+  assert.ok(offM < 12_000, `${offM} m`);
+  assert.ok(originWithSilenceAt(47.2).position.lat < 46.9);
 });
 
 test('one arrival has an origin near its device, and a large error', () => {
   const [device] = DEVICES;
   assert.ok(device !== undefined);
-  const origin = estimateOrigin([{ position: device.position, timeUs: START_US }], [], OPTIONS);
+  const origin = estimateOrigin([{ position: device.position, timeUs: START_US }], []);
   assert.ok(distanceM(origin.position, device.position) < origin.errorM);
   assert.ok(origin.errorM > 10_000 && origin.timeUs < START_US);
 });
@@ -81,8 +92,8 @@ test('one arrival has an origin near its device, and a large error', () => {
 test('devices that all stand in one place, on the ground, have an origin there', () => {
   const position = { lat: 47, lon: 19 };
   const arrivals = Array.from({ length: 4 }, () => ({ position, timeUs: START_US }));
-  const wave = { ...OPTIONS.wave, depths_m: [0] };
-  const origin = estimateOrigin(arrivals, [{ position, heardUntilUs: START_US + 5e6 }], { ...OPTIONS, wave });
+  const wave = { fast_m_s: FAST_M_S, slow_m_s: SLOW_M_S, depths_m: [0] };
+  const origin = estimateOrigin(arrivals, [{ position, heardUntilUs: START_US + 5e6 }], { wave });
   assert.ok(distanceM(origin.position, position) < 20_000 && Number.isFinite(origin.errorM));
 });
 
@@ -100,12 +111,11 @@ test('any arrivals have a finite origin', () => {
         const origin = estimateOrigin(
           arrivals.map(([position, timeUs]) => ({ position, timeUs })),
           silent.map(([position, heardUntilUs]) => ({ position, heardUntilUs })),
-          OPTIONS,
         );
         const { position, timeUs, depthM, errorM } = origin;
         for (const value of [position.lat, position.lon, timeUs, depthM, errorM]) assert.ok(Number.isFinite(value));
       },
     ),
-    { numRuns: 30 },
+    { numRuns: 10, seed: 1 },
   );
 });

@@ -1,0 +1,175 @@
+/** How well a known earthquake, over all the sources of its posterior, explains what a station reports. */
+import { leastSeriousStatus, type CapStatus } from '../../../alerts/alert.ts';
+import { LocalPlaneProjection } from '../../../geo/local-plane.ts';
+import type { Position } from '../../../geo/position.ts';
+import { exceedance, onsetDensity } from '../../../seismology/likelihood.ts';
+import { faultDistanceM, RUPTURE_SPEED_M_S, ruptureDurationS, type Posterior } from '../../../seismology/source.ts';
+import { Wavefield } from '../../../seismology/wavefield.ts';
+import type { QuorumRule } from '../../rules/rule.ts';
+import { onsetOf, sourceModelOf } from '../locate.ts';
+import {
+  arrivalToleranceS,
+  eventCentreOf,
+  eventStatusOf,
+  type EventOrigin,
+  type QuorumEvent,
+} from '../quorum-event.ts';
+import type { StationNetwork, Trigger } from '../trigger.ts';
+
+/** Assumed until a magnitude has been estimated. */
+const DEFAULT_MAGNITUDE = 5;
+/** Soft ground amplifies motion by up to about this factor. */
+const SITE_GAIN = 3;
+/** A rupture that is still running grows by about this factor before the next estimate shows it. */
+export const GROWTH_GAIN = 3;
+/** From this magnitude, a rupture may run on towards a station, so that no shaking with its S wave is too strong. */
+const LONG_RUPTURE_MAGNITUDE = 6;
+/** Onsets per second while the waves of an earthquake pass, apart from those of the P and the S wave. */
+export const SCATTERED_RATE = 0.05;
+/** Below this probability, motion is taken to have another cause. */
+const IMPLAUSIBLE = 0.05;
+/** An earthquake explains a trigger if it causes such triggers at least this often, per second. */
+export const EXPLAINING_RATE = IMPLAUSIBLE * SCATTERED_RATE;
+
+export const magnitudeOf = ({ shaking }: QuorumEvent): number => shaking?.magnitude ?? DEFAULT_MAGNITUDE;
+
+/** The events that may explain a device with this status. An exercise never explains an Actual device. */
+export function eventsForStatus(
+  rule: QuorumRule,
+  events: readonly QuorumEvent[],
+  status: CapStatus,
+): readonly QuorumEvent[] {
+  const own = leastSeriousStatus(rule.status, status);
+  return events.filter((event) => leastSeriousStatus(event.told.status ?? eventStatusOf(rule, event), own) === own);
+}
+
+/** An event without measurements, or from the checkpoint of an earlier release, has only its origin. */
+function posteriorOf(event: QuorumEvent): Posterior {
+  if (event.posterior !== undefined) return event.posterior;
+  const point = { x: 0, y: 0, timeS: 0, east: 0, north: 1, aheadM: 0, behindM: 0 };
+  const { timeUs = event.members[0]?.onsetUs ?? 0, depthM = 0 } = event.origin ?? {};
+  return {
+    centre: eventCentreOf(event),
+    timeUs,
+    gain: 1,
+    points: [],
+    sources: [{ ...point, depthM, magnitude: magnitudeOf(event) }],
+  };
+}
+
+const wavefields = new WeakMap<Posterior, readonly Wavefield[]>();
+
+/** The mean over the sources of a value at one place and time, without the highest: one stray source explains nothing. */
+function expect(
+  rule: QuorumRule,
+  event: QuorumEvent,
+  position: Position,
+  untilUs: number,
+  valueOf: (field: Wavefield, untilS: number) => number,
+): number {
+  const posterior = posteriorOf(event);
+  const fields =
+    wavefields.get(posterior) ?? posterior.sources.map((source) => new Wavefield(source, sourceModelOf(rule, true)));
+  wavefields.set(posterior, fields);
+  const place = new LocalPlaneProjection(posterior.centre).toPoint(position);
+  const untilS = (untilUs - posterior.timeUs) / 1e6;
+  const values = fields.map((field) => valueOf(field.at(place, untilS), untilS));
+  const stray = values.length > 1 ? Math.max(...values) : 0;
+  return (values.reduce((sum, value) => sum + value, 0) - stray) / Math.max(1, values.length - 1);
+}
+
+function plausibilityOf(rule: QuorumRule, event: QuorumEvent, untilUs: number, acceleration: number) {
+  const gain =
+    SITE_GAIN * Math.max(1, event.posterior?.gain ?? 1) * (mayStillGrow(rule, event, untilUs) ? GROWTH_GAIN : 1);
+  const isLong = magnitudeOf(event) >= LONG_RUPTURE_MAGNITUDE;
+  return (field: Wavefield, untilS: number): number =>
+    isLong && untilS >= field.slowS && untilS <= field.endS
+      ? 1
+      : exceedance((gain * Math.max(field.acceleration, field.fastAcceleration)) / acceleration);
+}
+
+/** Whether the earthquake can have shaken a place this strongly by then, if its waves have arrived. */
+export const isPlausible = (
+  rule: QuorumRule,
+  event: QuorumEvent,
+  position: Position,
+  untilUs: number,
+  acceleration: number,
+): boolean => expect(rule, event, position, untilUs, plausibilityOf(rule, event, untilUs, acceleration)) > IMPLAUSIBLE;
+
+export const expectedAcceleration = (
+  rule: QuorumRule,
+  event: QuorumEvent,
+  position: Position,
+  untilUs: number,
+): number => expect(rule, event, position, untilUs, (field) => field.acceleration);
+
+export const hasArrived = (rule: QuorumRule, event: QuorumEvent, position: Position, timeUs: number): boolean =>
+  expect(rule, event, position, timeUs, ({ fastS }, timeS) => Number(timeS >= fastS - arrivalToleranceS(rule))) >
+  IMPLAUSIBLE;
+
+const passingProbability = (rule: QuorumRule, event: QuorumEvent, position: Position, timeUs: number): number =>
+  expect(rule, event, position, timeUs, ({ fastS, endS }, timeS) =>
+    Number(timeS >= fastS - arrivalToleranceS(rule) && timeS <= endS),
+  );
+
+/** Whether the time may lie between the P wave and the end of strong shaking. */
+export const isPassing = (rule: QuorumRule, event: QuorumEvent, position: Position, timeUs: number): boolean =>
+  passingProbability(rule, event, position, timeUs) > IMPLAUSIBLE;
+
+/** A large earthquake begins like a small one. Its size is open until its waves have passed the first station. */
+function mayStillGrow(rule: QuorumRule, event: QuorumEvent, timeUs: number): boolean {
+  const [first] = event.members;
+  return first === undefined || timeUs < first.onsetUs || passingProbability(rule, event, first.position, timeUs) > 0.5;
+}
+
+/** How often, per second, the earthquake causes a trigger like this one: as its P or S wave, or in its shaking. */
+export function triggerRate(
+  rule: QuorumRule,
+  event: QuorumEvent,
+  trigger: Trigger,
+  { moving }: StationNetwork,
+): number {
+  const report = moving?.get(trigger.device);
+  // Only the station's latest arrival is still being measured.
+  const isLatest = report !== undefined && report.onsetUs - trigger.onsetUs < 1e6;
+  const [untilUs, acceleration] = isLatest
+    ? [report.untilUs, report.peak.acceleration]
+    : [trigger.onsetUs + 1e6, trigger.peak];
+  const [{ onsetErrorS }, { kind }] = [sourceModelOf(rule, true), onsetOf(trigger)];
+  const plausibility = plausibilityOf(rule, event, untilUs, acceleration);
+  return expect(rule, event, trigger.position, untilUs, (field, untilS) => {
+    const timeS = untilS - (untilUs - trigger.onsetUs) / 1e6;
+    const scattered = timeS > field.fastS && timeS < field.endS ? SCATTERED_RATE : 0;
+    return plausibility(field, untilS) * (onsetDensity(field, { timeS, kind }, 0.5, onsetErrorS) + scattered);
+  });
+}
+
+export const knownRate = (
+  rule: QuorumRule,
+  events: readonly QuorumEvent[],
+  trigger: Trigger,
+  network: StationNetwork,
+): number =>
+  eventsForStatus(rule, events, trigger.status).reduce(
+    (sum, event) => sum + triggerRate(rule, event, trigger, network),
+    0,
+  );
+
+/** Whether a source lies on the earthquake's fault or just beyond its end, at the time when the rupture passed there. */
+export function isSameRupture(
+  rule: QuorumRule,
+  event: QuorumEvent,
+  { position, timeUs, errorM }: EventOrigin,
+): boolean {
+  const { centre, timeUs: fromUs, sources } = posteriorOf(event);
+  const place = new LocalPlaneProjection(centre).toPoint(position);
+  const alike = sources.filter((source) => {
+    const marginM = source.depthM + errorM + (source.aheadM + source.behindM) / 2;
+    const lateS = (timeUs - fromUs) / 1e6 - source.timeS - faultDistanceM(source, place, 0) / RUPTURE_SPEED_M_S;
+    return (
+      faultDistanceM(source, place) <= marginM && lateS <= arrivalToleranceS(rule) + ruptureDurationS(source.magnitude)
+    );
+  });
+  return alike.length > sources.length / 4;
+}

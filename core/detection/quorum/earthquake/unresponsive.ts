@@ -1,0 +1,28 @@
+/** A dead sensor may go on reporting noise. Only an earthquake shows that it does not respond. */
+import { shakingAt } from '../../../seismology/shaking.ts';
+import { maxWarnedDistanceM } from '../../../seismology/warned-area.ts';
+import type { QuorumRule } from '../../rules/rule.ts';
+import { eventStatusOf, type QuorumEvent } from '../quorum-event.ts';
+import { isThinned } from '../thinning.ts';
+import type { StationNetwork } from '../trigger.ts';
+
+/** Intensity IV is about ten times the noise of the noisiest usable sensor. */
+const UNMISSABLE_INTENSITY = 4;
+
+/** Adds the stations that reported nothing during an earthquake that has ended. An exercise says nothing about real sensors. */
+export function withUnresponsiveStations(
+  rule: QuorumRule,
+  known: readonly string[] | undefined,
+  event: QuorumEvent,
+  network: StationNetwork,
+): readonly string[] | undefined {
+  const { origin, shaking, members, measurements = [] } = event;
+  if (origin === undefined || shaking === undefined || isThinned(event) || eventStatusOf(rule, event) !== 'Actual')
+    return known;
+  const heard = new Set([...members, ...measurements].map(({ device }) => device));
+  const silent = [...network.onlineStations(origin.position, maxWarnedDistanceM(shaking, origin.position))].filter(
+    ({ device, position }) =>
+      !heard.has(device) && (shakingAt({ shaking }, position)?.intensity ?? 0) >= UNMISSABLE_INTENSITY,
+  );
+  return [...(known ?? []), ...silent.map(({ device }) => device)];
+}

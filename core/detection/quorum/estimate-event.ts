@@ -1,0 +1,129 @@
+/** Estimates an event's origin, and an earthquake's magnitude and shaking, from all that its stations have reported. */
+import { leastSeriousStatus } from '../../alerts/alert.ts';
+import { isEarthquakeRule } from '../../alerts/earthquake.ts';
+import { distanceM } from '../../geo/position.ts';
+import { AFTERSHOCKS } from '../../seismology/infer-source.ts';
+import { predictFootprints } from '../../seismology/predict-shaking.ts';
+import { expectedFootprints } from '../../seismology/shaking.ts';
+import { estimateShaking } from '../../seismology/warned-area.ts';
+import type { QuorumRule } from '../rules/rule.ts';
+import { SCATTERED_RATE } from './earthquake/explain.ts';
+import { locate, onsetOf, type StationRecord } from './locate.ts';
+import { eventStatusOf, phaseResidualsS, type QuorumEvent, type StationMeasurement } from './quorum-event.ts';
+import { isThinned } from './thinning.ts';
+import { independentVoters, SAME_ARRIVAL_US, sortedByOnset, type StationNetwork, type Trigger } from './trigger.ts';
+
+/** The earliest stations decide the hypocentre. As many of the later ones, evenly chosen, show the size and the fault. */
+const EARLIEST = 10;
+/** Three onsets are the fewest that say where a source is. */
+const ONSETS_TO_LOCATE = 3;
+
+export function estimateEvent(rule: QuorumRule, event: QuorumEvent, network: StationNetwork): QuorumEvent {
+  const status = eventStatusOf(rule, event);
+  // Exercise devices never influence an Actual earthquake.
+  const trusted = <T extends Pick<Trigger, 'status'>>(all: readonly T[] = []): T[] =>
+    all.filter((one) => !isEarthquakeRule(rule) || leastSeriousStatus(one.status, status) === status);
+  const [members, measurements] = [sortedByOnset(trusted(event.members)), trusted(event.measurements)];
+  const records = independentVoters(recordsOf(rule, event, members, measurements));
+  const [anchor] = members;
+  if (anchor === undefined || records.length < 2) return event;
+  const stride = Math.ceil((records.length - EARLIEST) / EARLIEST);
+  const used = records.filter((_, index) => index < EARLIEST || (index - EARLIEST) % stride === stride - 1);
+  const heard = new Set([...event.members, ...(event.measurements ?? [])].map(({ device }) => device));
+  // An onset among the first can move the source anywhere, so the search starts afresh each time they have grown by a fifth.
+  const onsets = used.reduce((sum, record) => sum + record.onsets.length, 0);
+  const isSettled = event.measurements !== undefined && onsets < 1.2 * event.locatedFrom;
+  const isSilent = (device: string): boolean => !isThinned(event) && !heard.has(device);
+  const { posterior } = event;
+  const options = { isSilent, earlier: isSettled ? posterior : undefined, mainshock: posterior?.mainshock };
+  const found = locate(rule, anchor, used, network, options);
+  const isLocated =
+    event.origin !== undefined || records.filter((record) => record.onsets.length > 0).length >= ONSETS_TO_LOCATE;
+  const located = {
+    ...event,
+    origin: isLocated ? found.origin : undefined,
+    locatedFrom: isSettled ? event.locatedFrom : event.measurements ? onsets : records.length,
+    news: 0,
+  };
+  if (event.measurements === undefined) return located;
+  const fixed = measurements.filter(({ isFixed }) => isFixed);
+  const measured = independentVoters(fixed.sort((a, b) => b.intensity - a.intensity));
+  // No single device decides the magnitude. If the others turn out to be faulty, the published one stays.
+  const hasMagnitude = isLocated && used.filter(({ motion }) => motion !== undefined).length >= 2;
+  const { source: kept, magnitude: keptMagnitude } = event.shaking ?? {};
+  const { position } = found.origin;
+  const modelled = hasMagnitude
+    ? {
+        source: { position, magnitude: found.magnitude },
+        predicted: predictFootprints(found.posterior, position, measured),
+      }
+    : {
+        source: kept && keptMagnitude !== undefined ? { position: kept, magnitude: keptMagnitude } : undefined,
+        predicted: kept && [kept],
+      };
+  const shaking = estimateShaking(
+    { ...modelled, measured, quorum: rule.k, sWaveMS: rule.wave?.slow_m_s ?? Infinity },
+    event.shaking,
+  );
+  return {
+    ...located,
+    posterior: used.some(({ motion }) => motion !== undefined) ? found.posterior : posterior,
+    shaking: expectedFootprints(shaking).length === 0 ? event.shaking : shaking,
+  };
+}
+
+/** One for each station, earliest first. */
+function recordsOf(
+  rule: QuorumRule,
+  event: QuorumEvent,
+  members: readonly Trigger[],
+  measurements: readonly StationMeasurement[],
+): StationRecord[] {
+  const votes = new Map(members.map((member) => [member.device, member]));
+  const measured = new Map(measurements.map((measurement) => [measurement.device, measurement]));
+  const stations = new Map<string, Trigger | StationMeasurement>([...votes, ...measured]);
+  const { mainshock } = event.posterior ?? {};
+  const records = [...stations.values()].map(({ device, site, owner, position }) => {
+    const measurement = measured.get(device);
+    const motion = measurement && hasPeak(rule, event, measurement) ? measurement : undefined;
+    // Among aftershocks, even a station that has come to rest triggers often.
+    const isAftershock = mainshock !== undefined && distanceM(mainshock.position, position) <= AFTERSHOCKS.withinM;
+    const own = onsetsOf(votes.get(device), measurement);
+    const onsets = isAftershock ? own.map((one) => ({ ...one, otherRate: SCATTERED_RATE })) : own;
+    return { device, site, owner, position, motion, onsets };
+  });
+  const firstUs = ({ onsets, motion }: StationRecord): number => onsets[0]?.timeUs ?? motion?.untilUs ?? Infinity;
+  return records.filter((record) => firstUs(record) < Infinity).sort((a, b) => firstUs(a) - firstUs(b));
+}
+
+/** A station whose data resumed after the S wave may have missed the peak. */
+function hasPeak(
+  rule: QuorumRule,
+  { origin }: QuorumEvent,
+  { position, peak, resumedUs }: StationMeasurement,
+): boolean {
+  const isLate =
+    origin !== undefined &&
+    resumedUs !== undefined &&
+    phaseResidualsS(rule, origin, { position, onsetUs: resumedUs }).slowS > 0;
+  return peak.acceleration > 0 && !isLate;
+}
+
+/** What a station picks after a gap in the shaking is not its onset. */
+function onsetsOf(vote: Trigger | undefined, measurement: StationMeasurement | undefined): StationRecord['onsets'] {
+  const { onset, laterOnsetUs, resumedUs } = measurement ?? {};
+  if (resumedUs !== undefined) return [];
+  const first = onset && {
+    onsetUs: onset.timeUs,
+    isEmergent: !onset.isSharp || undefined,
+    isInCoda: onset.isInCoda === true || undefined,
+  };
+  const later = laterOnsetUs === undefined ? undefined : { onsetUs: laterOnsetUs };
+  const all = [vote, first, later].filter((one) => one !== undefined);
+  const distinct = all.filter((one, index) =>
+    all.slice(0, index).every((other) => Math.abs(other.onsetUs - one.onsetUs) > SAME_ARRIVAL_US),
+  );
+  return distinct
+    .sort((a, b) => a.onsetUs - b.onsetUs)
+    .map((one, index) => onsetOf(index === 0 ? one : { ...one, isInCoda: true }));
+}

@@ -1,0 +1,179 @@
+/** Turns what stations have reported, and the silence of the others, into the posterior of a source. */
+import { isEarthquakeRule } from '../../alerts/earthquake.ts';
+import { LocalPlaneProjection } from '../../geo/local-plane.ts';
+import { distanceM, type Position } from '../../geo/position.ts';
+import { inferSource } from '../../seismology/infer-source.ts';
+import type { Observation, Onset, SourceModel } from '../../seismology/likelihood.ts';
+import { zeroPeakMotion, type PeakGroundMotion } from '../../seismology/motion.ts';
+import { quantileOf } from '../../seismology/predict-shaking.ts';
+import { lengthOf, slowTravelS, type Posterior, type Source } from '../../seismology/source.ts';
+import type { QuorumRule } from '../rules/rule.ts';
+import type { EventOrigin } from './quorum-event.ts';
+import { IndependentVoteCounter, type OnlineStation, type StationNetwork, type Trigger } from './trigger.ts';
+
+/** What one station says about an event. Times are Unix microseconds by its clock. */
+export interface StationRecord extends Omit<OnlineStation, 'heardUntilUs'> {
+  readonly onsets: readonly (Omit<Onset, 'timeS'> & { readonly timeUs: number })[];
+  readonly motion?:
+    | { readonly untilUs: number; readonly peak: PeakGroundMotion; readonly background: PeakGroundMotion }
+    | undefined;
+}
+
+export interface Location {
+  readonly posterior: Posterior;
+  readonly origin: EventOrigin;
+  /** Meaningless unless stations have measured motion. */
+  readonly magnitude: number;
+  /** The source that fits best, in the coordinates of the posterior. */
+  readonly best: Source;
+  /** Logarithm of the odds that there is a source at all. */
+  readonly logOdds: number;
+}
+
+/** Triggers per second at a station at rest, from doors, traffic and machines: about ten a day. */
+const NOISE_RATE = 1e-4;
+/** The same in the coda of an earthquake, where small aftershocks and scattered waves trigger it. */
+const CODA_RATE = 0.01;
+/** Standard deviation of a phase pick at a noisy site, in seconds. */
+const PICK_ERROR_S = 0.4;
+/** An earthquake is sought at least this far from the stations, whatever the rule's `within_m`. */
+const EARTHQUAKE_REACH_M = 300_000;
+/** Peak noise of a good MEMS sensor, in m/s² and m. The shipped trigger ignores anything quieter. */
+const MIN_BACKGROUND = { acceleration: 0.003, displacement: 1e-5 };
+/** More silent stations, and more stored sources, cost time and change little. */
+const SAMPLE_SIZE = 24;
+
+export function sourceModelOf(rule: QuorumRule, hasAmplitudes: boolean): SourceModel {
+  if (rule.wave === undefined) throw new Error(`${rule.id} has no wave`);
+  return {
+    fast_m_s: rule.wave.fast_m_s,
+    slow_m_s: rule.wave.slow_m_s,
+    depths_m: rule.wave.depths_m,
+    isEarth: isEarthquakeRule(rule),
+    onsetErrorS: Math.hypot(PICK_ERROR_S, rule.clock_uncertainty_s),
+    reachM: hasAmplitudes ? Math.max(rule.within_m, EARTHQUAKE_REACH_M) : rule.within_m,
+    hasAmplitudes,
+  };
+}
+
+export function onsetOf({
+  onsetUs,
+  isEmergent,
+  isInCoda,
+}: Pick<Trigger, 'onsetUs' | 'isEmergent' | 'isInCoda'>): StationRecord['onsets'][number] {
+  const kind = isEmergent ? 'emergent' : isInCoda ? 'later' : 'first';
+  return { timeUs: onsetUs, kind, otherRate: kind === 'first' ? NOISE_RATE : CODA_RATE };
+}
+
+interface LocateOptions {
+  /** Whether a station without a record has shown no sign of the event. By default, none has. */
+  readonly isSilent?: (device: string) => boolean;
+  /** The posterior of nearly the same records. */
+  readonly earlier?: Posterior | undefined;
+  readonly mainshock?: Posterior['mainshock'];
+}
+
+/**
+ * @param anchor an onset that belongs to the event
+ * @param records of independent stations
+ */
+export function locate(
+  rule: QuorumRule,
+  anchor: Pick<Trigger, 'position' | 'onsetUs'>,
+  records: readonly StationRecord[],
+  network: StationNetwork,
+  { isSilent = () => true, earlier, mainshock }: LocateOptions,
+): Location {
+  const plane = new LocalPlaneProjection(anchor.position);
+  const secondsOf = (timeUs: number): number => (timeUs - anchor.onsetUs) / 1e6;
+  const motions = records.flatMap(({ motion }) => motion ?? []);
+  const model = {
+    ...sourceModelOf(rule, motions.length > 0),
+    mainshock: mainshock && { ...plane.toPoint(mainshock.position), timeS: secondsOf(mainshock.timeUs) },
+  };
+  const observe = (
+    { position, onsets, motion }: StationRecord,
+    untilUs: number,
+    background: PeakGroundMotion,
+  ): Observation => {
+    const { x, y } = plane.toPoint(position);
+    return {
+      x,
+      y,
+      untilS: secondsOf(untilUs),
+      peak: motion && { ...motion.peak },
+      background: {
+        acceleration: Math.max(MIN_BACKGROUND.acceleration, background.acceleration),
+        displacement: Math.max(MIN_BACKGROUND.displacement, background.displacement),
+      },
+      onsets: onsets.map(({ timeUs, kind, otherRate }) => ({ timeS: secondsOf(timeUs), kind, otherRate })),
+    };
+  };
+  const atRest = {
+    ...zeroPeakMotion(),
+    acceleration: quantileOf(motions, 0.5, (one) => one.background.acceleration) || 0,
+  };
+  const observations = [
+    ...records.map((one) =>
+      observe(one, one.motion?.untilUs ?? one.onsets.at(-1)?.timeUs ?? 0, one.motion?.background ?? atRest),
+    ),
+    // A station that is moving anyway could only show a source that is stronger still.
+    ...silentStations(anchor.position, records, network, model.reachM, isSilent).map((one) =>
+      observe({ ...one, onsets: [] }, one.heardUntilUs, network.moving?.get(one.device)?.peak ?? atRest),
+    ),
+  ];
+  const start = earlier?.timeUs === anchor.onsetUs ? earlier.points : undefined;
+  const { sources, points, best, gain, logOdds } = inferSource(observations, model, start);
+  // A refined posterior lists each particle several times, and its last states are the least alike.
+  const sample = <T>(all: readonly T[]): T[] =>
+    start ? all.slice(-SAMPLE_SIZE) : all.filter((_, index) => index % (all.length / SAMPLE_SIZE) === 0);
+  const posterior = {
+    centre: anchor.position,
+    timeUs: anchor.onsetUs,
+    sources: sample(sources),
+    points: sample(points),
+    gain,
+    mainshock,
+  };
+  const magnitude = quantileOf(sources, 0.5, (one) => one.magnitude);
+  return { posterior, origin: originOf({ ...posterior, sources }, model), magnitude, best, logOdds };
+}
+
+/** The nearest ones. A hundred quiet devices of one owner count once. */
+function silentStations(
+  around: Position,
+  records: readonly StationRecord[],
+  network: StationNetwork,
+  reachM: number,
+  isSilent: (device: string) => boolean,
+): readonly OnlineStation[] {
+  const votes = new IndependentVoteCounter();
+  for (const record of records) votes.add(record);
+  const byDistance = [...network.onlineStations(around, reachM)]
+    .filter(({ device }) => isSilent(device))
+    .map((station) => ({ station, awayM: distanceM(around, station.position) }))
+    .sort((a, b) => a.awayM - b.awayM);
+  const silent: OnlineStation[] = [];
+  for (const { station } of byDistance) if (votes.add(station) && silent.push(station) === SAMPLE_SIZE / 2) break;
+  return silent;
+}
+
+/**
+ * The median epicentre, and the radius that contains three quarters of the posterior. Countdowns follow from the origin,
+ * so its time is the one that puts the slow wave at the anchor on the early side of the posterior.
+ */
+export function originOf({ centre, timeUs, sources }: Posterior, model: SourceModel): EventOrigin {
+  const median = (key: keyof Source): number => quantileOf(sources, 0.5, (one) => one[key]);
+  const [x, y, depthM] = [median('x'), median('y'), median('depthM')];
+  const arrivalS = quantileOf(
+    sources,
+    0.25,
+    (one) => one.timeS + slowTravelS(model, one.depthM, lengthOf(one.x, one.y)),
+  );
+  return {
+    position: new LocalPlaneProjection(centre).toPosition({ x, y }),
+    timeUs: Math.round(timeUs + (arrivalS - Math.hypot(x, y, depthM) / model.slow_m_s) * 1e6),
+    depthM,
+    errorM: quantileOf(sources, 0.75, (one) => lengthOf(one.x - x, one.y - y)),
+  };
+}

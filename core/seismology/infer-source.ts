@@ -1,0 +1,124 @@
+/** The posterior of an event's source: the prior below, times the likelihood of what the stations observed. */
+import { fittedDepthM } from './attenuation.ts';
+import { Likelihood, type Observation, type SourceModel } from './likelihood.ts';
+import { refinePosterior, samplePosterior, type Point } from './sample-posterior.ts';
+import { fastTravelS, lengthOf, ruptureLengthM, slowTravelS, type Source } from './source.ts';
+
+const MAGNITUDES = { min: 3, max: 8.5 };
+/**
+ * Earthquakes become ten times rarer with each unit of magnitude (Gutenberg and Richter 1944), a slope of 1. The prior is
+ * flatter, because underrating a large one costs more. The value was chosen on recordings, with each region left out.
+ */
+const B_VALUE = 0.75;
+/** Earthquakes above M4 per second and square metre in an active region: about 300 a year in a million km². */
+const RATE_ABOVE_M4 = 1e-17;
+/** In the first minutes, earthquakes near another are this many times more frequent (Reasenberg and Jones 1989, for M5). */
+export const AFTERSHOCKS = { withinM: 60_000, gain: 1e4 };
+/** One in ten lies deeper than the rule's depths, in a subducting plate. */
+const DEEP = { share: 0.1, maxM: 150_000 };
+/** Ruptures are up to this many times longer or shorter than usual: two standard deviations (Wells and Coppersmith 1994). */
+const LENGTH_SPREAD = 2.1;
+const DIMENSIONS = 8;
+
+export interface Inference {
+  /** Equally probable sources, and their coordinates for the sampler. */
+  readonly sources: readonly Source[];
+  readonly points: readonly Point[];
+  /** The one that fits best. */
+  readonly best: Source;
+  /** Its accelerations, as a multiple of the usual ones. */
+  readonly gain: number;
+  /** Logarithm of the odds that there is a source, as opposed to none. NaN for a refined posterior. */
+  readonly logOdds: number;
+}
+
+/**
+ * @param observations with a station at (0, 0) whose onset at time 0 belongs to the event
+ * @param earlier points of a posterior of nearly the same observations, which is then only refined
+ */
+export function inferSource(
+  observations: readonly Observation[],
+  model: SourceModel,
+  earlier?: readonly Point[],
+): Inference {
+  const depthsM = depthQuantilesM(model);
+  const likelihood = new Likelihood(observations, model);
+  const logAt = (point: Point): number => {
+    const { source, logPrior } = sourceAt(point, model, depthsM);
+    return logPrior + likelihood.logRatio(source);
+  };
+  const density = { dimensions: DIMENSIONS, terms: observations.length, logAt };
+  const { particles, logIntegral } = earlier
+    ? { particles: refinePosterior(density, earlier), logIntegral: NaN }
+    : samplePosterior(density);
+  const best = particles.reduce((a, b) => (b.logDensity > a.logDensity ? b : a));
+  const sources = particles.map(({ point }) => sourceAt(point, model, depthsM).source);
+  const { source } = sourceAt(best.point, model, depthsM);
+  likelihood.logRatio(source);
+  return {
+    sources,
+    points: particles.map(({ point }) => point),
+    best: source,
+    gain: likelihood.gain,
+    logOdds: logIntegral,
+  };
+}
+
+/** A single depth is a fixed one. Among several, an earthquake may also be half as deep as the shallowest. */
+function depthQuantilesM({ depths_m: given, isEarth }: SourceModel): readonly number[] {
+  const sorted = given.toSorted((a, b) => a - b);
+  return isEarth && sorted.length > 1 ? [(sorted[0] ?? 0) / 2, ...sorted] : sorted;
+}
+
+/**
+ * Maps the unit cube to sources. Distances are spaced logarithmically, and times follow the onset at the centre, so that
+ * few sources are hopeless; `logPrior` corrects for both. The other coordinates are quantiles of their priors.
+ */
+function sourceAt(point: Point, model: SourceModel, depthsM: readonly number[]) {
+  const [distance = 0, azimuth = 0, depth = 0, time = 0, size = 0, strike = 0, length = 0, behind = 0] = point;
+  const steps = Math.log(64);
+  const unitM = model.reachM / Math.expm1(steps);
+  const awayM = unitM * Math.expm1(steps * distance);
+  const areaM2 = 2 * Math.PI * awayM * (awayM + unitM) * steps;
+  const depthM = depthAt(depth, depthsM, model);
+  // A source that moves away grows, so that it shakes the centre about as much.
+  const range = MAGNITUDES.max - MAGNITUDES.min;
+  const magnitude =
+    MAGNITUDES.min + ((size * range + 0.7 * Math.log(1 + lengthOf(awayM, fittedDepthM(depthM)) / 10_000)) % range);
+  const rate = RATE_ABOVE_M4 * B_VALUE * Math.LN10 * Math.exp(Math.LN10 * B_VALUE * (4 - magnitude)) * range;
+  // Half of the cube has the onset at the P wave, and half has it later, up to the S wave.
+  const [fastS, marginS] = [fastTravelS(model, depthM, awayM), 3 * model.onsetErrorS];
+  const spanS = time < 0.5 ? 2 * marginS : slowTravelS(model, depthM, awayM) - fastS + 2 * marginS;
+  const lengthM = model.hasAmplitudes
+    ? ruptureLengthM(magnitude) * Math.exp(Math.log(LENGTH_SPREAD) * (2 * length - 1))
+    : 0;
+  // Most large ruptures run mainly one way (McGuire et al. 2002).
+  const behindM = (lengthM * behind * behind) / 2;
+  const source: Source = {
+    x: awayM * Math.sin(2 * Math.PI * azimuth),
+    y: awayM * Math.cos(2 * Math.PI * azimuth),
+    depthM,
+    timeS: -fastS - marginS - (2 * time - 1) * spanS,
+    magnitude,
+    east: Math.sin(2 * Math.PI * strike),
+    north: Math.cos(2 * Math.PI * strike),
+    aheadM: lengthM - behindM,
+    behindM,
+  };
+  const { mainshock } = model;
+  // A source that began before the mainshock's waves had crossed the area would only be that earthquake again.
+  const isAftershock =
+    mainshock &&
+    source.timeS > mainshock.timeS + AFTERSHOCKS.withinM / model.fast_m_s &&
+    lengthOf(source.x - mainshock.x, source.y - mainshock.y) + depthM <= AFTERSHOCKS.withinM;
+  return { source, logPrior: Math.log((isAftershock ? AFTERSHOCKS.gain : 1) * rate * areaM2 * 2 * spanS) };
+}
+
+function depthAt(quantile: number, depthsM: readonly number[], { isEarth }: SourceModel): number {
+  const deepestM = depthsM.at(-1) ?? 0;
+  const usual = isEarth && depthsM.length > 1 && deepestM < DEEP.maxM ? 1 - DEEP.share : 1;
+  if (quantile > usual) return deepestM + ((quantile - usual) / DEEP.share) * (DEEP.maxM - deepestM);
+  const rank = (quantile / usual) * (depthsM.length - 1);
+  const [below = 0, above = below] = [depthsM[Math.floor(rank)], depthsM[Math.ceil(rank)]];
+  return below + (rank % 1) * (above - below);
+}
