@@ -166,7 +166,8 @@ test('readings come as fine as fits: each, by steps, by minutes, by hours', asyn
   assert.deepEqual([raw.resolution, raw.series[0]?.at_ms.length, raw.series[0]?.at_ms.at(-1)], ['raw', 90, 60_000]);
   const minutes = await read(nowMs - 86_400_000, nowMs + 60_000);
   assert.equal(minutes.resolution, 'minute');
-  assert.ok((minutes.series[0]?.max[0] ?? 0) > 0.9);
+  // The readings may span two minutes.
+  assert.ok(Math.max(...(minutes.series[0]?.max ?? []).map(Number)) > 0.99);
   assert.equal((await read(nowMs - 30 * 86_400_000, nowMs)).resolution, 'hour');
   assert.deepEqual((await read(nowMs - 60_000, nowMs, '&metric=acc_y')).series, []);
 
