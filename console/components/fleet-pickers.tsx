@@ -82,22 +82,28 @@ export function useDeviceScope({ devices, tags, zones, metrics }: DeviceScope = 
   return { summary: fits ? data.value : undefined, hasFailed: !fits || error.value !== undefined };
 }
 
+export type ScopeMetric = NonNullable<ReturnType<typeof useDeviceScope>['summary']>['metrics'][number];
+
+interface MetricPickerProps extends Omit<FleetPickerProps, 'onChange'> {
+  readonly scope?: DeviceScope;
+  /** `first` describes the first of the chosen metrics, unless no device has sent it. */
+  readonly onChange: (names: readonly string[], first: ScopeMetric | undefined) => void;
+}
+
 /** Chooses among the metrics that the devices in `scope`, or all devices, have sent. */
-export function MetricPicker({
-  scope,
-  allowsNew = false,
-  ...props
-}: FleetPickerProps & { readonly scope?: DeviceScope }) {
+export function MetricPicker({ scope, allowsNew = false, onChange, ...props }: MetricPickerProps) {
   const { summary, hasFailed } = useDeviceScope({ ...scope, metrics: undefined });
   const options = summary?.metrics.map(({ name, unit, devices }) => ({
     value: name,
     label: name,
     detail: [unitSymbol(unit), pickerTexts.value.devices(devices)].filter((part) => part !== '').join(' · '),
   }));
+  const findMetric = (name: string | undefined) => summary?.metrics.find((each) => each.name === name);
   // Metric names have the same form as tags.
   return (
     <Picker
       {...props}
+      onChange={(names) => onChange(names, findMetric(names[0]))}
       options={options}
       hasFailed={hasFailed}
       acceptsText={(name) => allowsNew && TAG_PATTERN.test(name)}

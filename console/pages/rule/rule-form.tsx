@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import { capStatusSchema, severitySchema } from '../../../core/alerts/alert.ts';
 import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
-import { MetricPicker, useDeviceScope } from '../../components/fleet-pickers.tsx';
+import { MetricPicker, useDeviceScope, type ScopeMetric } from '../../components/fleet-pickers.tsx';
 import { Form } from '../../components/form.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
@@ -27,8 +27,7 @@ export function RuleForm({ title, draft, stored, errors, change }: RuleFormProps
   const kind = String(draft['kind']);
   const scope = scopeOf(draft);
   const { summary } = useDeviceScope(scope);
-  const findMetric = (name: string | undefined) => summary?.metrics.find((each) => each.name === name);
-  const metric = findMetric(scope.metrics?.[0]);
+  const metric = summary?.metrics.find(({ name }) => name === scope.metrics?.[0]);
   // A typed limit of 0.5 must not turn the condition into "is true".
   const [isBooleanChosen, setBooleanChosen] = useState<boolean>();
   const isStoredBoolean = isBooleanOperator(operatorOf(stored, true)) && metric?.numeric !== true;
@@ -45,9 +44,9 @@ export function RuleForm({ title, draft, stored, errors, change }: RuleFormProps
     change(withOperator(rule, operator, next));
   };
   /** Adapts the operator and the unit to a newly chosen first metric. */
-  const setMetrics = (names: readonly string[]): void => {
+  const setMetrics = (names: readonly string[], first: ScopeMetric | undefined): void => {
     let next = withValueAtPath(draft, 'scope/metrics', names);
-    const chosen = names[0] === metric?.name ? undefined : findMetric(names[0]);
+    const chosen = names[0] === scope.metrics?.[0] ? undefined : first;
     const unit = next['unit'];
     if (chosen?.unit && typeof unit === 'string' && converterBetween(chosen.unit, unit) === undefined) {
       next = { ...next, unit: chosen.unit };

@@ -96,9 +96,20 @@ test('a rule is muted on its page and unmuted in the list', async () => {
 });
 
 test('choosing a boolean metric turns the condition into "is true"', async () => {
+  // A slow link: the picker has its options, but the form's own summary arrives after the metric has been chosen.
+  await page.evaluate(`{
+    const [send, held] = [fetch, Promise.withResolvers()];
+    window.heldUrls = /scope.*metric=/;
+    window.fetch = async (url, init) => (heldUrls.test(url) && (await held.promise), send(url, init));
+    window.releaseRequests = () => ((window.fetch = send), held.resolve());
+  }`);
   await browser.go(page, '/rules#new=cold-chain');
+  await fill(page, 'Metrics', 'doo');
+  await shows(page, /^door/, '[role=option]');
+  await page.evaluate('heldUrls = /scope/');
   await clickOn(page, '[aria-label="Remove temperature"]');
   await pick('Metrics', 'door');
+  await page.evaluate('releaseRequests()');
   await says(page, 'Watches 1 device.');
   await type(page, 'For', '5 min');
   await press(page, 'Save and enable');
