@@ -73,7 +73,7 @@ const eventFields = z.object({
       sources: z.array(sourceSchema).min(1),
     })
     .optional(),
-  news: z.number().optional(),
+  staleness: z.number().optional(),
   locatedFrom: z.int(),
   raisedUs: z.int(),
   shookUs: z.int(),

@@ -1,6 +1,6 @@
 /**
  * Draws from a distribution over the unit cube by sequential Monte Carlo (Del Moral et al. 2006). Particles start
- * anywhere. The density is then switched on step by step; after each step they are resampled, and moved along the
+ * anywhere. The density's exponent then rises from 0 to 1 (tempering); after each step they are resampled, and moved along the
  * differences between each other (ter Braak 2006), which follows narrow peaks and long ridges alike.
  *
  * The same input always gives the same particles, so that a replay publishes the same alert.
@@ -15,7 +15,7 @@ export interface Particle {
 
 export interface Density {
   readonly dimensions: number;
-  /** The cost of one evaluation, in stations. Few stations leave more doubt, so they get more moves. */
+  /** Number of stations, a measure of cost. Fewer stations give a wider posterior, which gets more moves. */
   readonly terms: number;
   logAt(point: Point): number;
 }
@@ -23,7 +23,7 @@ export interface Density {
 const PARTICLES = 192;
 /** Moves per particle and step, times the terms of the density. */
 const WORK_PER_STEP = 32;
-/** Bounds the time. The last step switches on whatever remains. */
+/** Limit on tempering steps, which bounds CPU time. The last step raises the density's exponent straight to 1. */
 const MAX_STEPS = 16;
 
 export function samplePosterior(density: Density) {

@@ -35,13 +35,13 @@ export interface Source extends PlanePoint {
   readonly behindM: number;
 }
 
-/** Equally probable sources. Their spread is the uncertainty. */
+/** The posterior distribution of an event's source, as equally weighted samples. */
 export interface Posterior {
   /** The reference position and time (Unix microseconds) of the sources. */
   readonly centre: Position;
   readonly timeUs: number;
   readonly sources: readonly Source[];
-  /** The sources as the sampler sees them, from which the next estimate starts. */
+  /** The samples in the sampler's unit-cube coordinates, to warm-start the next estimate. */
   readonly points: readonly (readonly number[])[];
   /** An earlier earthquake that was still active when this one began. */
   readonly mainshock?: { readonly position: Position; readonly timeUs: number } | undefined;

@@ -18,9 +18,9 @@ export interface MeasuredIntensity {
 
 export interface ShakingInput {
   readonly source: { readonly position: Position; readonly magnitude: number } | undefined;
-  /** From `predictFootprints`. Without them, the source is taken to be a point and to be known exactly. */
+  /** Footprints from `predictFootprints`. If omitted, as in drills, rings are computed for a point source at `source`. */
   readonly predicted?: readonly ShakingFootprint[] | undefined;
-  /** So many sites that agree are believed, whatever the source predicts. */
+  /** Number of nearby sites whose measured intensity is accepted, however far it exceeds the prediction. */
   readonly quorum?: number | undefined;
   /** One measurement per independent site. */
   readonly measured: readonly MeasuredIntensity[];

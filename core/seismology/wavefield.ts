@@ -53,7 +53,7 @@ function lookUp(table: Float32Array, row: number, column: number): number {
 
 /** `at` sets the fields for one station. They are reused, because a posterior needs tens of thousands of predictions. */
 export class Wavefield {
-  /** Arrival of the P and the S wave, and the end of strong shaking, in the time of the source. */
+  /** P arrival, S arrival and end of strong shaking, in seconds after the posterior's reference time. */
   fastS = 0;
   slowS = 0;
   endS = 0;

@@ -75,7 +75,7 @@ export function associateTrigger(
       ? { ...before, unresponsive: before.unresponsive.filter((other) => other !== device) }
       : before;
 
-  // 1. The station's news becomes a vote, and a measurement of the earthquake that explains it.
+  // 1. Apply the message: as a vote, and as a measurement of the earthquake that explains its motion.
   // If the trigger that grew has joined an event, the station's open one is from an earlier arrival, maybe minutes ago.
   const sinceUs = station === undefined ? -Infinity : Math.min(trigger.onsetUs, station.onsetUs) - SAME_ARRIVAL_US;
   if (kind === 'updated') state = updateTriggerPeak(state, trigger, sinceUs);
@@ -233,7 +233,7 @@ function isKnown({ open, events }: QuorumState, { device, onsetUs }: Trigger, sa
   return open.some(matches) || events.some(({ members }) => members.some(matches));
 }
 
-/** The network without the stations that are quarantined, and without the silence of those that do not respond. */
+/** Hides quarantined and unresponsive stations, so that their silence is no evidence against an event. */
 function healthyStations(
   rule: QuorumRule,
   network: StationNetwork,

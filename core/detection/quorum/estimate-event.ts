@@ -43,7 +43,7 @@ export function estimateEvent(rule: QuorumRule, event: QuorumEvent, network: Sta
     ...event,
     origin: isLocated ? found.origin : undefined,
     locatedFrom: isSettled ? event.locatedFrom : event.measurements ? onsets : records.length,
-    news: 0,
+    staleness: 0,
   };
   if (event.measurements === undefined) return located;
   const fixed = measurements.filter(({ isFixed }) => isFixed);

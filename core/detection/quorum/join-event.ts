@@ -25,7 +25,9 @@ export function updateTriggerPeak(before: QuorumState, { device, peak }: Trigger
   };
   const events = before.events.map((event) => {
     const members = grow(event.members);
-    return members === event.members ? event : { ...event, members, news: (event.news ?? 0) + 1 / members.length ** 2 };
+    return members === event.members
+      ? event
+      : { ...event, members, staleness: (event.staleness ?? 0) + 1 / members.length ** 2 };
   });
   return { ...before, open: grow(before.open, sinceUs), events };
 }
@@ -85,5 +87,5 @@ function withMembers(rule: QuorumRule, before: QuorumEvent, joined: readonly Tri
   const fixed = rule.wave === undefined ? 1 : 0;
   const members = [...all.slice(0, fixed), ...sortedByOnset(all.slice(fixed))];
   const shookUs = Math.max(before.shookUs, ...joined.map(({ onsetUs }) => onsetUs));
-  return { ...before, shookUs, members, news: (before.news ?? 0) + 1 / members.length };
+  return { ...before, shookUs, members, staleness: (before.staleness ?? 0) + 1 / members.length };
 }

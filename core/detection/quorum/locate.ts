@@ -139,7 +139,7 @@ export function locate(
   return { posterior, origin: originOf({ ...posterior, sources }, model), magnitude, best, logOdds };
 }
 
-/** The nearest ones. A hundred quiet devices of one owner count once. */
+/** The nearest silent stations, at most one per site and owner. */
 function silentStations(
   around: Position,
   records: readonly StationRecord[],

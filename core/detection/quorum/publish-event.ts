@@ -19,7 +19,7 @@ import {
 import { triggeredFraction } from './triggered-fraction.ts';
 import { independentVoters, type StationNetwork } from './trigger.ts';
 
-/** An earthquake is estimated at most this often, and less often when there is little news. */
+/** Minimum interval between an earthquake's estimates. It is longer while `staleness` is below 1. */
 const ESTIMATE_INTERVAL_US = 250_000;
 /** Updates are published at most this often, unless a magnitude has grown by half a unit or an intensity by a class. */
 const PUBLISH_INTERVAL_US = 1_000_000;
@@ -56,7 +56,7 @@ export function startEvent(
 /**
  * Appends an update to `transitions` if the event has changed enough.
  *
- * @param atUs the time of the news. For a motion report it is the station's, so that a replay publishes the same versions.
+ * @param atUs time of the change. For a motion report it is by the station's clock, so that replays are repeatable.
  */
 export function reviseEvent(
   rule: QuorumRule,
@@ -76,7 +76,7 @@ export function reviseEvent(
   if (!isUrgent && !isOutdated(rule, event, told)) {
     if (!hasChanged) return { ...event, shaking: was };
     if (atUs - (before.publishedUs ?? -Infinity) < PUBLISH_INTERVAL_US)
-      return { ...event, shaking: was, news: ESTIMATE_INTERVAL_US / PUBLISH_INTERVAL_US };
+      return { ...event, shaking: was, staleness: ESTIMATE_INTERVAL_US / PUBLISH_INTERVAL_US };
   }
   const updated = { ...event, told, publishedUs: atUs };
   const fraction = triggeredFraction(rule, independentVoters(event.members), event.origin, network);
@@ -86,10 +86,10 @@ export function reviseEvent(
 
 /** Without measurements only new votes matter, and one more changes little among many. */
 function isEstimateDue(rule: QuorumRule, event: QuorumEvent, atUs: number): boolean {
-  const { measurements, estimatedUs = -Infinity, news = 0, locatedFrom } = event;
+  const { measurements, estimatedUs = -Infinity, staleness = 0, locatedFrom } = event;
   if (measurements === undefined)
     return rule.wave !== undefined && independentVoters(event.members).length > locatedFrom * 1.1;
-  return (atUs - estimatedUs) * Math.min(1, news) >= ESTIMATE_INTERVAL_US;
+  return (atUs - estimatedUs) * Math.min(1, staleness) >= ESTIMATE_INTERVAL_US;
 }
 
 /** The votes have doubled, the severity or status has changed, or the origin has moved by more than its error. */

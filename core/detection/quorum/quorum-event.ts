@@ -35,9 +35,9 @@ export interface QuorumEvent {
   readonly origin?: EventOrigin | undefined;
   /** Present once stations have measured the motion. */
   readonly posterior?: Posterior | undefined;
-  /** How much the stations have reported since the last estimate: 1 is about a class of intensity. */
-  readonly news?: number | undefined;
-  /** Number of stations from which the origin was estimated. */
+  /** New evidence since the last estimate. From 1, estimates run at the full rate; below, proportionally less often. */
+  readonly staleness?: number | undefined;
+  /** Independent stations, or onsets if motion is measured, at the last full search for the source. */
   readonly locatedFrom: number;
   /** When the alert was raised, Unix microseconds by the server's clock. */
   readonly raisedUs: number;

@@ -5,7 +5,7 @@ import { isRuleScheduledAndUnmuted } from '../rules/active-hours.ts';
 import type { QuorumRule } from '../rules/rule.ts';
 import { adaptQuorumToOnlineStations } from './adapt.ts';
 import { eventsForStatus, EXPLAINING_RATE, isSameRupture, knownRate } from './earthquake/explain.ts';
-import { explainOtherwise, isShrill } from './earthquake/other-causes.ts';
+import { explainOtherwise, isHighFrequency } from './earthquake/other-causes.ts';
 import { groupsByDistance, groupsBySource, type TriggerGroup } from './find-group.ts';
 import { onsetOf } from './locate.ts';
 import { startEvent } from './publish-event.ts';
@@ -19,7 +19,7 @@ import { coincidenceWindowS } from './window.ts';
 const EXTRA_CANDIDATES = 20;
 /** Factor on the required votes while another event is active nearby, unless amplitudes can tell the two apart. */
 const SECOND_EVENT_FACTOR = 1.5;
-/** One station's vote may be the P wave, and its neighbour's the S wave, of an earthquake 200 km away. */
+/** Widens the coincidence window by the S-P time at 200 km: neighbours may trigger on different phases. */
 const S_AFTER_P_S = 25;
 
 /** Raises a new event if the newest trigger completes a quorum; otherwise returns undefined. */
@@ -39,7 +39,7 @@ export function raiseEventIfQuorumMet(
   if (before.open.length < rule.k || !isFree(newest)) return undefined;
   const candidates = before.open.filter((trigger) => {
     const apartM = distanceM(trigger.position, newest.position);
-    const isFast = isMeasured && isShrill(newest, network) && isShrill(trigger, network);
+    const isFast = isMeasured && isHighFrequency(newest, network) && isHighFrequency(trigger, network);
     const windowS = isFast
       ? arrivalToleranceS(rule) + apartM / (rule.wave?.fast_m_s ?? Infinity)
       : coincidenceWindowS(rule, apartM) + (isMeasured ? S_AFTER_P_S : 0);
@@ -49,8 +49,8 @@ export function raiseEventIfQuorumMet(
   });
   if (independentVoters(candidates).length < rule.k) return undefined;
   const adapted = adaptQuorumToOnlineStations(rule, newest.position, network);
-  // The odds already weigh silence, and allow for dead sensors. A storm's triggers are not independent, so it can beat them.
-  const local = isMeasured && !isShrill(newest, network) ? { ...adapted, fraction: rule.fraction } : adapted;
+  // The odds already weigh silence. Only high-frequency triggers, correlated in a storm, need the stricter fraction.
+  const local = isMeasured && !isHighFrequency(newest, network) ? { ...adapted, fraction: rule.fraction } : adapted;
   const isAround = ({ told, measurements }: QuorumEvent): boolean =>
     measurements === undefined && distanceM(told.position, newest.position) <= 2 * rule.within_m;
   const explaining = (status: Trigger['status']) =>
@@ -98,7 +98,7 @@ export function raiseEventIfQuorumMet(
           .slice(0, around.indexOf(first))
           .filter(({ position }) => distanceM(position, first.position) <= rule.within_m)
       : [];
-  // Joining spends the other votes. An Actual one that is used in an exercise stays open for an Actual alert.
+  // Measured votes are consumed later, on joining. An Actual vote used in an exercise stays open for an Actual alert.
   const isSpent = (trigger: Trigger): boolean =>
     group.members.includes(trigger) &&
     network.moving?.has(trigger.device) !== true &&

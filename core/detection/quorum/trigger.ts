@@ -76,7 +76,7 @@ export interface StationNetwork {
   readonly isExcluded?: ((device: string) => boolean) | undefined;
 }
 
-/** The trigger rule and the motion monitor may pick one arrival this far apart. */
+/** Onsets of one station within this time are one arrival, picked by both the trigger rule and the motion monitor. */
 export const SAME_ARRIVAL_US = 1.5e6;
 
 type Voter = Pick<Trigger, 'device' | 'site' | 'owner'>;

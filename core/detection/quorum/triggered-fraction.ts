@@ -35,7 +35,7 @@ export function triggeredFraction(
     const { resumedUs, onsetUs = -Infinity } = network.moving?.get(device) ?? {};
     return resumedUs !== undefined || onsetUs >= (voters[0]?.onsetUs ?? 0);
   };
-  // A hundred quiet devices of one owner count once.
+  // Like votes, silent stations count once per site and owner.
   const votes = new IndependentVoteCounter();
   for (const voter of voters) votes.add(voter);
   const quiet = [...network.onlineStations(centre, radiusM)].filter(

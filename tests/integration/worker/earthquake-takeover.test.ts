@@ -25,7 +25,7 @@ const UNTIL_S = 26;
 /** 0.3.0 drops the fields that it does not know. */
 function asPreviousRelease(checkpoint: Record<string, string>): Record<string, string> {
   const known = (key: string, value: unknown) =>
-    ['posterior', 'news', 'unresponsive'].includes(key) ? undefined : value;
+    ['posterior', 'staleness', 'unresponsive'].includes(key) ? undefined : value;
   return Object.fromEntries(
     Object.entries(checkpoint).map(([field, json]) => [
       field,

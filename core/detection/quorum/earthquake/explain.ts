@@ -33,7 +33,7 @@ export const EXPLAINING_RATE = IMPLAUSIBLE * SCATTERED_RATE;
 
 export const magnitudeOf = ({ shaking }: QuorumEvent): number => shaking?.magnitude ?? DEFAULT_MAGNITUDE;
 
-/** The events that may explain a device with this status. An exercise never explains an Actual device. */
+/** The events to which a device with this CAP status can be attributed. An Actual device never joins an exercise. */
 export function eventsForStatus(
   rule: QuorumRule,
   events: readonly QuorumEvent[],
@@ -43,7 +43,7 @@ export function eventsForStatus(
   return events.filter((event) => leastSeriousStatus(event.told.status ?? eventStatusOf(rule, event), own) === own);
 }
 
-/** An event without measurements, or from the checkpoint of an earlier release, has only its origin. */
+/** Falls back to one point source at the origin if the event has no measured motion or was checkpointed by 0.3.0. */
 function posteriorOf(event: QuorumEvent): Posterior {
   if (event.posterior !== undefined) return event.posterior;
   const point = { x: 0, y: 0, timeS: 0, east: 0, north: 1, aheadM: 0, behindM: 0 };
@@ -113,7 +113,7 @@ const passingProbability = (rule: QuorumRule, event: QuorumEvent, position: Posi
     Number(timeS >= fastS - arrivalToleranceS(rule) && timeS <= endS),
   );
 
-/** Whether the time may lie between the P wave and the end of strong shaking. */
+/** Whether `timeUs` plausibly lies between the P arrival at `position` and the end of strong shaking there. */
 export const isPassing = (rule: QuorumRule, event: QuorumEvent, position: Position, timeUs: number): boolean =>
   passingProbability(rule, event, position, timeUs) > IMPLAUSIBLE;
 

@@ -68,7 +68,8 @@ export function withStationMotion(
   const { measurements = [] } = event;
   const known = measurements.find(({ device }) => device === station.trigger.device);
   const others = measurements.filter((measurement) => measurement !== known);
-  if (station.fault !== undefined) return known === undefined ? event : { ...event, measurements: others, news: 1 };
+  if (station.fault !== undefined)
+    return known === undefined ? event : { ...event, measurements: others, staleness: 1 };
   const intensity = Math.max(measuredIntensity(station, isOwn), known?.intensity ?? 0);
   if (!isOwn && (station.strong === undefined || intensity === known?.intensity)) return event;
   if (known === undefined && !hasRoomFor(rule, event, station.trigger)) return event;
@@ -93,7 +94,7 @@ export function withStationMotion(
   };
   const all = [...others, after];
   if (all.length > MAX_MEASUREMENTS) all.sort((a, b) => b.intensity - a.intensity).pop();
-  return { ...event, measurements: all, news: (event.news ?? 0) + newsOf(event, known, after) };
+  return { ...event, measurements: all, staleness: (event.staleness ?? 0) + stalenessAdded(event, known, after) };
 }
 
 /**
@@ -107,8 +108,8 @@ function measuredIntensity({ intensity, strong, peak }: ShakingStation, isOwn: b
     : continuous;
 }
 
-/** One station among many changes the source little, but its own surroundings are warned by what it measures. */
-function newsOf(
+/** A station's weight falls with the number of stations, unless it measures more than its place was warned of. */
+function stalenessAdded(
   { measurements = [], shaking, posterior }: QuorumEvent,
   before: StationMeasurement | undefined,
   after: StationMeasurement,
@@ -116,12 +117,12 @@ function newsOf(
   const warned = Math.max(MIN_WARNING_INTENSITY - 1, intensityAt(shaking?.warned ?? [], after.position));
   const isUnwarned = after.intensity > (before?.intensity ?? 0) && intensityClass(after.intensity) > warned;
   const growth = before === undefined ? 1 : Math.log(after.peak.displacement / before.peak.displacement) || 0;
-  // A peak that has not grown in twice the time rules out a longer rupture, up to the 16 s of an M7. A coda hides this.
+  // Re-estimate 2, 4, 8 and 16 s after the onset: a flat peak rules out a longer rupture, except in a coda.
   const doublings = ({ untilUs, onset }: StationMeasurement): number =>
     [2e6, 4e6, 8e6, 16e6].filter((afterUs) => untilUs >= (onset?.timeUs ?? untilUs) + afterUs).length;
   const hasLasted = posterior?.mainshock === undefined && doublings(after) > doublings(before ?? after);
-  const isNews = after.laterOnsetUs !== before?.laterOnsetUs || hasLasted;
-  return Number(isUnwarned) + (Math.min(1, growth) + Number(isNews)) / (measurements.length + 1);
+  const hasNewTiming = after.laterOnsetUs !== before?.laterOnsetUs || hasLasted;
+  return Number(isUnwarned) + (Math.min(1, growth) + Number(hasNewTiming)) / (measurements.length + 1);
 }
 
 /** Devices that cannot influence the estimate must not evict those that can. */

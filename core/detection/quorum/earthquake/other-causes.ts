@@ -32,7 +32,7 @@ export function explainOtherwise(
     disturbance ??= disturbanceRate(rule, open, newest, network);
     const noise =
       (onsetOf(trigger).otherRate + disturbance) *
-      (isShrill(trigger, network) && isDense(rule, newest, network) ? HIGH_FREQUENCY_ODDS : 1);
+      (isHighFrequency(trigger, network) && isDense(rule, newest, network) ? HIGH_FREQUENCY_ODDS : 1);
     return known + noise + (isTeleseism && isDense(rule, newest, network) ? TELESEISM.rate : 0);
   };
   return (trigger) => rates.get(trigger) ?? rates.set(trigger, rateOf(trigger)).get(trigger) ?? 0;
@@ -43,7 +43,7 @@ function isDense(rule: QuorumRule, { position }: Trigger, network: StationNetwor
 }
 
 /** Whether the motion has only the high frequencies of thunder, traffic or a very near source. */
-export function isShrill({ device, isInCoda }: Trigger, { moving }: StationNetwork): boolean {
+export function isHighFrequency({ device, isInCoda }: Trigger, { moving }: StationNetwork): boolean {
   const peak = moving?.get(device)?.peak;
   return peak !== undefined && isInCoda !== true && predominantFrequencyHz(peak) > MAX_FREQUENCY_HZ;
 }
@@ -54,7 +54,7 @@ export function isShrill({ device, isInCoda }: Trigger, { moving }: StationNetwo
  */
 function disturbanceRate(rule: QuorumRule, open: readonly Trigger[], newest: Trigger, network: StationNetwork): number {
   const { fast_m_s: fastMS = Infinity, slow_m_s: slowMS = Infinity } = rule.wave ?? {};
-  const isFast = isShrill(newest, network);
+  const isFast = isHighFrequency(newest, network);
   const others = open.filter(({ position, onsetUs, codaOf }) => {
     const [apartM, agoS] = [distanceM(position, newest.position), (newest.onsetUs - onsetUs) / 1e6];
     const isOtherWave = isFast ? Math.abs(agoS) > 1 + apartM / fastMS : agoS > 2 + apartM / slowMS;
