@@ -1,4 +1,3 @@
-import { Cluster } from 'ioredis';
 import type { Redis } from './open-redis.ts';
 
 interface QueuedItem<Item, Reply> {
@@ -70,16 +69,14 @@ export class RedisCallBatcher<Item, Reply> {
   #flush(slot: Slot<Item, Reply>): void {
     const { waiting } = slot;
     slot.waiting = [];
-    const { redis, maxBatch } = this.#options;
-    inOneWrite(redis, () => {
-      for (let start = 0; start < waiting.length; start += maxBatch) {
-        slot.callsInFlight += 1;
-        void this.#call(slot, waiting.slice(start, start + maxBatch)).finally(() => {
-          slot.callsInFlight -= 1;
-          this.#schedule(slot);
-        });
-      }
-    });
+    const { maxBatch } = this.#options;
+    for (let start = 0; start < waiting.length; start += maxBatch) {
+      slot.callsInFlight += 1;
+      void this.#call(slot, waiting.slice(start, start + maxBatch)).finally(() => {
+        slot.callsInFlight -= 1;
+        this.#schedule(slot);
+      });
+    }
   }
 
   async #call(slot: Slot<Item, Reply>, batch: readonly QueuedItem<Item, Reply>[]): Promise<void> {
@@ -96,20 +93,5 @@ export class RedisCallBatcher<Item, Reply> {
       slot.waiting = [];
       for (const waiting of [...batch, ...others]) waiting.fail(error);
     }
-  }
-}
-
-/** Corks the socket, so that the commands `send` issues synchronously share one system call. No effect in a cluster. */
-function inOneWrite(redis: Redis, send: () => void): void {
-  if (redis instanceof Cluster || redis.status !== 'ready') {
-    send();
-    return;
-  }
-  const { stream } = redis;
-  stream.cork();
-  try {
-    send();
-  } finally {
-    stream.uncork();
   }
 }

@@ -59,8 +59,23 @@ function urlsOf(text: string): readonly string[] {
   return text.split(/,(?=rediss?:)/);
 }
 
+/**
+ * Sends commands that are issued together, such as one for each shard, in one system call. Redis then wakes and syncs
+ * once for all of them. A lone command is written at once.
+ */
+class CoalescingConnection extends RedisConnection {
+  override sendCommand(...args: Parameters<RedisConnection['sendCommand']>): unknown {
+    const { stream } = this;
+    if (this.status === 'ready' && this.commandQueue.length > 0 && stream.writableCorked === 0) {
+      stream.cork();
+      queueMicrotask(() => stream.uncork());
+    }
+    return super.sendCommand(...args);
+  }
+}
+
 function openConnection({ url, name, mode }: RedisOptions): RedisConnection {
-  return new RedisConnection(url, {
+  return new CoalescingConnection(url, {
     ...commonOptions(name, mode),
     enableOfflineQueue: mode !== 'fail-fast',
     retryStrategy: reconnectDelayMs,
