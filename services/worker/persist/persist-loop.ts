@@ -24,7 +24,7 @@ export interface PersistOptions {
   readonly readCount: number;
   /** Maximum number of readings stored in one statement. */
   readonly batchReadings: number;
-  /** How long to wait after a small batch for more entries to accumulate. */
+  /** Maximum wait after a small batch for more entries to accumulate. */
   readonly batchMs: number;
 }
 
@@ -39,6 +39,8 @@ interface Entry {
 const CONSUMER = 'shard';
 /** A pass that fills this fraction of a batch suggests a backlog, so the next one starts at once. */
 const BACKLOG_FRACTION = 1 / 4;
+/** Sparse messages are stored soon. The wait grows with the last batch, so only above 25 messages a second. */
+const WAIT_MS = { least: 200, perEntry: 40 };
 const INITIAL_MEAN_WEIGHT = 100;
 /** Generous size of one reading in the log; used to weigh packs with long strings. */
 const BYTES_PER_READING = 400;
@@ -82,23 +84,28 @@ export class PersistLoop {
   }
 
   /**
-   * Reads and stores one round of entries.
+   * Reads and stores one round of entries. Returns whether it found a backlog.
    * @param shards fencing token by shard; not empty
    * @param stop skips all batches after the first, leaving them pending for the next owner. The first is always stored,
    * since a new owner sees these entries only when it rescans the pending list.
    */
-  async pass(shards: ReadonlyMap<number, number>, stop?: AbortSignal): Promise<void> {
+  async pass(shards: ReadonlyMap<number, number>, stop?: AbortSignal): Promise<boolean> {
     const startedMs = performance.now();
-    let weight = 0;
+    const { batchReadings, batchMs } = this.#options;
+    const found = { entries: 0, isBacklog: false };
     this.#shards = shards.size;
+    const count = this.#readCount();
     const readable = new Map([...shards].map(([shard, token]) => [redisKeys.readings(shard), token]));
     await this.#reader.pass(readable, async (streams) => {
       const letters: ShardDeadLetter[] = [];
       const entries = parseEntries(shards.keys(), streams, letters);
-      weight = entries.reduce((sum, entry) => sum + weightOf(entry), 0);
+      const weight = entries.reduce((sum, entry) => sum + weightOf(entry), 0);
+      found.entries = entries.length;
+      found.isBacklog =
+        weight >= batchReadings * BACKLOG_FRACTION || [...streams.values()].some(({ length }) => length >= count);
       if (entries.length > 0) this.#meanWeight = weight / entries.length;
       let isFirst = true;
-      for (const batch of batchesOf(entries, this.#options.batchReadings)) {
+      for (const batch of batchesOf(entries, batchReadings)) {
         if (!isFirst && stop?.aborted === true) break;
         isFirst = false;
         await this.#persist(batch, letters, stop);
@@ -106,12 +113,12 @@ export class PersistLoop {
       // Done last, so that a failure here cannot keep readings from being stored.
       await this.#deadLetters.write(letters);
     });
+    if (found.isBacklog) return true;
     // Let entries accumulate, so that they share one statement and one fsync.
-    const { batchReadings, batchMs } = this.#options;
-    if (weight >= batchReadings * BACKLOG_FRACTION || stop?.aborted === true) return;
-    await delay(Math.max(0, startedMs + batchMs - performance.now()), undefined, { signal: stop }).catch(
-      () => undefined,
-    );
+    const waitMs =
+      startedMs + Math.min(batchMs, Math.max(WAIT_MS.least, found.entries * WAIT_MS.perEntry)) - performance.now();
+    if (waitMs > 0) await delay(waitMs, undefined, { signal: stop }).catch(() => undefined);
+    return false;
   }
 
   /** Returns how many entries to read per shard to fill about one batch. */

@@ -1,6 +1,7 @@
 import { withHeldShards } from '../lease/leased-pass.ts';
 import type { WorkerContext, WorkerLoop } from '../worker-context.ts';
 import { throttleWhileDetectionLags, type WorkerLagGetters } from './throttle.ts';
+import { StorageLanes } from './storage-lanes.ts';
 import type { StorageThread } from './storage-thread.ts';
 
 /** Each flush stores one clock sample per device, so the 15 retained samples cover 2.5 minutes. */
@@ -13,13 +14,13 @@ export function createPersistLoops(
   lags: WorkerLagGetters,
 ): readonly WorkerLoop[] {
   const { config, leases, shards } = context;
-  const lanes = Array.from({ length: config.TELLTALE_WORKER_PERSIST_LANES }, (_, lane) => {
-    const own = shards.filter((shard) => shard % config.TELLTALE_WORKER_PERSIST_LANES === lane);
-    const pass = throttleWhileDetectionLags(
-      (held: ReadonlyMap<number, number>, stop) => storage.pass(lane, held, stop),
-      lags,
-    );
-    return { name: `persist ${lane}`, pass: withHeldShards(leases, own, pass) };
-  });
+  const count = config.TELLTALE_WORKER_PERSIST_LANES;
+  const shared = new StorageLanes(count, (lane, held, stop) =>
+    throttleWhileDetectionLags(() => storage.pass(lane, held, stop), lags, stop),
+  );
+  const lanes = Array.from({ length: count }, (_, lane) => ({
+    name: `persist ${lane}`,
+    pass: withHeldShards(leases, shards, (held, stop) => shared.pass(lane, held, stop)),
+  }));
   return [...lanes, { name: 'clocks', pauseMs: FLUSH_CLOCKS_INTERVAL_MS, pass: () => storage.flushClocks() }];
 }

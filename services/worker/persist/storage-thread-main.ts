@@ -49,27 +49,27 @@ const loops = Array.from({ length: lanes }, (_, lane) =>
 
 const passes = new Map<number, AbortController>();
 
-async function run(request: Extract<StorageThreadRequest, { readonly id: number }>): Promise<void> {
-  if (request.kind === 'flush-clocks') return clocks.flush();
-  if (request.kind === 'stop') return;
+/** Returns whether a pass found a backlog. */
+async function run(request: Extract<StorageThreadRequest, { readonly id: number }>): Promise<boolean> {
+  if (request.kind === 'flush-clocks') await clocks.flush();
+  if (request.kind !== 'pass') return false;
   const stop = new AbortController();
   passes.set(request.id, stop);
   try {
-    await loops[request.lane]?.pass(request.shards, stop.signal);
+    return (await loops[request.lane]?.pass(request.shards, stop.signal)) ?? false;
   } finally {
     passes.delete(request.id);
   }
 }
 
 async function handle(request: Extract<StorageThreadRequest, { readonly id: number }>): Promise<void> {
-  const { id } = request;
-  const error: unknown = await run(request).then(
-    () => undefined,
-    (reason: unknown) => reason,
+  const outcome = await run(request).then(
+    (isBacklog) => ({ isBacklog }),
+    (error: unknown) => ({ error }),
   );
   const { idleCount, totalCount, waitingCount } = pool;
   post({ kind: 'pool', idleCount, totalCount, waitingCount });
-  post({ kind: 'done', id, ...(error !== undefined && { error }) });
+  post({ kind: 'done', id: request.id, ...outcome });
 }
 
 async function close(): Promise<void> {

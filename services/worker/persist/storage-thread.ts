@@ -15,7 +15,7 @@ export interface StorageThreadOptions {
 }
 
 interface Settle {
-  readonly resolve: () => void;
+  readonly resolve: (isBacklog: boolean) => void;
   readonly reject: (error: unknown) => void;
 }
 
@@ -46,15 +46,15 @@ export class StorageThread {
   }
 
   /** Runs one pass of a lane's `PersistLoop` in the thread. */
-  pass(lane: number, shards: ReadonlyMap<number, number>, stop: AbortSignal): Promise<void> {
+  pass(lane: number, shards: ReadonlyMap<number, number>, stop: AbortSignal): Promise<boolean> {
     const id = (this.#lastId += 1);
     const onStop = (): void => this.#thread.postMessage({ kind: 'stop', id } satisfies StorageThreadRequest);
     stop.addEventListener('abort', onStop, { once: true });
     return this.#request({ kind: 'pass', id, lane, shards }).finally(() => stop.removeEventListener('abort', onStop));
   }
 
-  flushClocks(): Promise<void> {
-    return this.#request({ kind: 'flush-clocks', id: (this.#lastId += 1) });
+  async flushClocks(): Promise<void> {
+    await this.#request({ kind: 'flush-clocks', id: (this.#lastId += 1) });
   }
 
   /** Stops the thread. Call only when no pass is running. */
@@ -65,7 +65,7 @@ export class StorageThread {
     await ended;
   }
 
-  #request(request: Extract<StorageThreadRequest, { readonly id: number }>): Promise<void> {
+  #request(request: Extract<StorageThreadRequest, { readonly id: number }>): Promise<boolean> {
     return new Promise((resolve, reject) => {
       this.#pending.set(request.id, { resolve, reject });
       this.#thread.postMessage(request);
@@ -86,7 +86,7 @@ export class StorageThread {
         const settle = this.#pending.get(message.id);
         this.#pending.delete(message.id);
         if ('error' in message) settle?.reject(message.error);
-        else settle?.resolve();
+        else settle?.resolve(message.isBacklog === true);
         return;
       }
       case 'stored':

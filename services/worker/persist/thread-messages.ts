@@ -18,6 +18,8 @@ export type StorageMetricsUpdate =
 export interface StorageThreadReply {
   readonly kind: 'done';
   readonly id: number;
+  /** Whether a pass found a backlog. */
+  readonly isBacklog?: boolean;
   /** Set if the request failed. */
   readonly error?: unknown;
 }

@@ -21,18 +21,15 @@ export function throttlePauseMs(workedMs: number, detectLagMs: number, storeLagS
   return Math.min(MAX_PAUSE_MS, workedMs * Math.min(MAX_PAUSE_FACTOR, detectLagMs / DETECT_LAG_THRESHOLD_MS));
 }
 
-/**
- * Wraps a storage pass so that it yields CPU and disk while detection is lagging: a late alert is worse than a late
- * row.
- */
-export function throttleWhileDetectionLags<Work>(
-  pass: (work: Work, stop: AbortSignal) => Promise<void>,
+/** Runs a storage pass, then yields CPU and disk while detection is lagging: a late alert is worse than a late row. */
+export async function throttleWhileDetectionLags<Result>(
+  pass: () => Promise<Result>,
   { detectLagMs, storeLagS }: WorkerLagGetters,
-): (work: Work, stop: AbortSignal) => Promise<void> {
-  return async (work, stop) => {
-    const startedMs = performance.now();
-    await pass(work, stop);
-    const waitMs = throttlePauseMs(performance.now() - startedMs, detectLagMs(), storeLagS());
-    if (waitMs > 0) await delay(waitMs, undefined, { signal: stop }).catch(() => undefined);
-  };
+  stop: AbortSignal,
+): Promise<Result> {
+  const startedMs = performance.now();
+  const result = await pass();
+  const waitMs = throttlePauseMs(performance.now() - startedMs, detectLagMs(), storeLagS());
+  if (waitMs > 0) await delay(waitMs, undefined, { signal: stop }).catch(() => undefined);
+  return result;
 }

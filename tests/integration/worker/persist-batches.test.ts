@@ -116,7 +116,11 @@ test('what comes in drops is stored in few statements, and what waits in one', a
   assert.ok(counts.plain <= 3, String(counts.plain));
 
   counts.plain = 0;
-  const running = new RunLoop({ name: 'persist', log: stores.log, pass: () => loop.pass(EVERY_SHARD) });
+  const running = new RunLoop({
+    name: 'persist',
+    log: stores.log,
+    pass: () => loop.pass(EVERY_SHARD).then(() => undefined),
+  });
   running.start();
   const beganMs = performance.now();
   for (let at = 300; at < 350; at += 1) {

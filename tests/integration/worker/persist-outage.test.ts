@@ -40,7 +40,11 @@ test('while PostgreSQL is stopped nothing is acknowledged, and when it is back e
   await using stores = await openWorkerStores(postgres.url);
   await createPersistGroups(stores.redis);
   const { loop } = createPersisting(stores);
-  const running = new RunLoop({ name: 'persist', log: stores.log, pass: () => loop.pass(EVERY_SHARD) });
+  const running = new RunLoop({
+    name: 'persist',
+    log: stores.log,
+    pass: () => loop.pass(EVERY_SHARD).then(() => undefined),
+  });
   running.start();
   try {
     const before = await appendMany(stores, 0, 50);
@@ -62,7 +66,11 @@ test('a database connection that is terminated again and again in the middle of 
   await using stores = await openWorkerStores();
   await createPersistGroups(stores.redis);
   const { loop } = createPersisting(stores, { readCount: 2 });
-  const running = new RunLoop({ name: 'persist', log: stores.log, pass: () => loop.pass(EVERY_SHARD) });
+  const running = new RunLoop({
+    name: 'persist',
+    log: stores.log,
+    pass: () => loop.pass(EVERY_SHARD).then(() => undefined),
+  });
   const killer = new pg.Client({ connectionString: stores.databaseUrl });
   await killer.connect();
   running.start();
@@ -119,7 +127,11 @@ test('a network that parts in the middle of a batch holds nothing up for good', 
   await using stores = await openWorkerStores(database.url);
   await createPersistGroups(stores.redis);
   const { loop } = createPersisting(stores, {}, stores.openDatabase(url, STATEMENT_TIMEOUT_MS));
-  const running = new RunLoop({ name: 'persist', log: stores.log, pass: () => loop.pass(EVERY_SHARD) });
+  const running = new RunLoop({
+    name: 'persist',
+    log: stores.log,
+    pass: () => loop.pass(EVERY_SHARD).then(() => undefined),
+  });
   running.start();
   try {
     const before = await appendMany(stores, 0, 5);
