@@ -81,7 +81,11 @@ export function createDetectionLoops(context: WorkerContext, registry: Detection
         name: isCluster ? `detect ${among.join()}` : 'detect',
         pass: withHeldShards(leases, among, (owned, stop) => loop.pass(owned, stop)),
       })),
-      { name: 'report lag', pauseMs: LAG_REPORT_INTERVAL_MS, pass: () => reports.send() },
+      {
+        name: 'report lag',
+        pauseMs: LAG_REPORT_INTERVAL_MS,
+        pass: (stop) => reports.send().then(() => reports.untilDue(stop)),
+      },
       { name: 'associate', pass: whileLeaseHeld(leases, 'triggers', (token, stop) => associate.pass(token, stop)) },
     ],
     checkpoint: async () => {

@@ -57,6 +57,7 @@ export class VerifierThreadPool {
       minThreads: options.threads,
       maxThreads: options.threads,
       idleTimeout: Infinity,
+      recordTiming: false,
       concurrentTasksPerWorker: BATCHES_PER_LANE,
       workerData: { ...options, maxCachedKeys: Math.ceil(MAX_CACHED_KEYS / options.threads) },
       // Workers are numbered as they start. A replacement gets a higher number, so the lanes shift once.

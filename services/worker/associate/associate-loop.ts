@@ -53,6 +53,8 @@ interface AssociationState {
   readonly associator: BacklogAssociator;
   readonly progress: DetectionProgress;
   position: string;
+  /** The position in the last checkpoint that this worker wrote. */
+  savedPosition?: string;
   /** Whether the last pass left held triggers that could have been applied. */
   hasWork: boolean;
   /** Value of `AlertLog.losses` when this state was loaded. */
@@ -104,7 +106,8 @@ export class TriggerAssociationLoop {
       const association = await this.#loadState(token);
       const { associator, quorums, fence } = association;
       // Progress is read first, so that the stream has every trigger that it covers.
-      const completeUs = await association.progress.completeUs();
+      const hasRules = (await this.#options.registry.rules()).quorums.length > 0;
+      const completeUs = hasRules ? await association.progress.completeUs() : Infinity;
       const readAtMs = performance.now();
       const entries = await this.#read(association);
       const { quorums: rules } = await this.#options.registry.rules();
@@ -147,16 +150,14 @@ export class TriggerAssociationLoop {
     if (association.losses !== alerts.losses)
       throw new Error('alerts were lost since the association state was loaded');
     const { fence, position, quorums } = association;
+    const changed = Object.entries(serialiseQuorumStates(quorums.takeChanged())).flat();
+    this.#checkpointDueMs = performance.now() + CHECKPOINT_INTERVAL_MS;
+    if (position === association.savedPosition && changed.length === 0) return;
+    association.savedPosition = position;
     const saved = await this.#saveCheckpoint(
       [redisKeys.associate, redisKeys.lease(LEASE)],
-      [
-        fence.token,
-        QUORUM_CURSOR_FIELD,
-        position,
-        ...Object.entries(serialiseQuorumStates(quorums.takeChanged())).flat(),
-      ],
+      [fence.token, QUORUM_CURSOR_FIELD, position, ...changed],
     );
-    this.#checkpointDueMs = performance.now() + CHECKPOINT_INTERVAL_MS;
     if (saved === 0) {
       this.#association = undefined;
       return;

@@ -1,6 +1,7 @@
 import { ADMITTED_PACK_FIELD } from '../../../contracts/redis/admitted-pack.ts';
 import { PROBE_DEVICE_ID } from '../../../contracts/redis/probe-device.ts';
 import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import type { DevicePastAlert } from '../../../core/detection/engine/evaluate-record.ts';
 import type { GaugeSamples } from '../../../platform/metrics/metric-factory.ts';
 import { databaseScopedChannel } from '../../../platform/redis/scoped-channel.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -29,6 +30,8 @@ const MAX_SHARD_WORK_MS = 50;
 const CHECKPOINT_INTERVAL_MS = 1000;
 /** Shards are checkpointed a few at a time at this interval: serialising all at once would stall rules for 100 ms. */
 const CHECKPOINT_STEP_MS = 100;
+/** Fewer entries are not worth a step and its fsync, unless they changed the presence, which association needs. */
+const CHECKPOINT_STEP_ENTRIES = 100;
 const PROBE_TTL_S = 3600;
 
 export interface DetectionRedisConnections {
@@ -53,6 +56,7 @@ interface ShardWork {
   readonly shard: number;
   readonly detection: OwnedShard;
   readonly publisher: TransitionPublisher;
+  readonly entries: readonly StreamEntry[];
 }
 
 /**
@@ -75,6 +79,8 @@ export class DetectionLoop {
   /** Monotonic time at which each shard's lease was acquired. */
   readonly #ownedSinceMs = new Map<number, number>();
   #checkpointedAtMs = performance.now();
+  #unsavedEntries = 0;
+  #hasUnsavedPresence = false;
 
   constructor(
     connections: DetectionRedisConnections,
@@ -114,29 +120,33 @@ export class DetectionLoop {
    */
   async pass(shards: ReadonlyMap<number, number>, stop?: AbortSignal): Promise<void> {
     try {
-      await this.#syncShards(shards);
-      await this.#downtime.refresh();
+      if (!this.#shards.isCurrent(shards)) await this.#syncShards(shards);
+      if (this.#downtime.isDue) await this.#downtime.refresh();
       const readAtMs = performance.now();
       const { readAtUs, streams } = await this.#read();
       const publisher = new TransitionPublisher(this.#outputs);
-      let results: readonly (readonly [shard: number, isWhole: boolean])[];
+      const works: ShardWork[] = [];
+      for (const [shard, detection] of this.#shards.all) {
+        const entries = streams.get(detection.stream);
+        if (entries === undefined && readAtUs === undefined) this.#caughtUpAtMs.set(shard, readAtMs);
+        else works.push({ shard, detection, publisher, entries: entries ?? [] });
+      }
+      let areCaughtUp: readonly boolean[];
       try {
         // Shards run concurrently, so that a device lookup in one does not delay the others.
-        results = await settleAllOrThrow(
-          [...this.#shards.all].map(async ([shard, detection]) => {
-            const entries = streams.get(redisKeys.readings(shard)) ?? [];
-            return [shard, await this.#evaluateAll({ shard, detection, publisher }, entries, readAtUs, stop)] as const;
-          }),
-        );
+        areCaughtUp = await settleAllOrThrow(works.map((work) => this.#evaluateAll(work, readAtUs, stop)));
       } finally {
-        await publisher.settle();
+        if (!publisher.isEmpty) await publisher.settle();
       }
-      await this.#appendPastAlerts();
-      for (const [shard, { detector }] of this.#shards.all) {
-        const minutes = detector.takeLateMinutes();
+      const past = works.flatMap(({ detection }) => detection.detector.states.takePastAlerts());
+      if (past.length > 0) await this.#appendPastAlerts(past);
+      for (const [index, { shard, detection, entries }] of works.entries()) {
+        const minutes = detection.detector.takeLateMinutes();
         if (minutes.length > 0) await this.#lateMinutes.add(shard, minutes);
+        if (areCaughtUp[index] === true) this.#caughtUpAtMs.set(shard, readAtMs);
+        this.#unsavedEntries += entries.length;
+        this.#hasUnsavedPresence ||= detection.detector.hasChangedPresence;
       }
-      for (const [shard, isCaughtUp] of results) if (isCaughtUp) this.#caughtUpAtMs.set(shard, readAtMs);
       this.#checkpointDueShards();
     } catch (error) {
       // The in-memory state may be ahead of what was published, so reload it from the checkpoints.
@@ -168,9 +178,7 @@ export class DetectionLoop {
   }
 
   /** Runs after the pass has published its live alerts, and before its checkpoint. */
-  async #appendPastAlerts(): Promise<void> {
-    const found = [...this.#shards.all.values()].flatMap(({ detector }) => detector.states.takePastAlerts());
-    if (found.length === 0) return;
+  async #appendPastAlerts(found: readonly DevicePastAlert[]): Promise<void> {
     const devices = await Promise.all(found.map(async ({ device }) => await this.#registry.device(device)));
     const nowUs = Date.now() * 1000;
     await this.#pastAlerts.append(
@@ -183,37 +191,38 @@ export class DetectionLoop {
   #checkpointDueShards(): void {
     const nowMs = performance.now();
     const sinceMs = nowMs - this.#checkpointedAtMs;
-    if (sinceMs < CHECKPOINT_STEP_MS || this.#shards.isWriting) return;
+    const isBusy = this.#hasUnsavedPresence || this.#unsavedEntries >= CHECKPOINT_STEP_ENTRIES;
+    if (sinceMs < (isBusy ? CHECKPOINT_STEP_MS : CHECKPOINT_INTERVAL_MS) || this.#shards.isWriting) return;
+    this.#unsavedEntries = 0;
+    this.#hasUnsavedPresence = false;
     this.#checkpointedAtMs = nowMs;
     this.#shards.checkpointInBackground(sinceMs / CHECKPOINT_INTERVAL_MS);
   }
 
   /** Reads new entries, and the log time (Unix microseconds) up to which they are complete. */
   async #read(): Promise<LogBatch> {
-    const rules = await this.#registry.rules();
+    const known = this.#registry.rules();
+    const rules = known instanceof Promise ? await known : known;
+    const from = new Map<string, string>();
     // Read the log time only if a timer or a registry change needs it, because it delays the entries.
-    const isNeeded = ({ detector, absences, checkedRegistryVersion: lookedUpAt }: OwnedShard): boolean =>
-      detector.hasPendingWork(rules) || lookedUpAt !== this.#registry.changes || absences.isPending;
+    let needsTime = false;
+    for (const { stream, detector, absences, checkedRegistryVersion } of this.#shards.all.values()) {
+      from.set(stream, detector.position);
+      needsTime ||=
+        detector.hasPendingWork(rules) || checkedRegistryVersion !== this.#registry.changes || absences.isPending;
+    }
     const { reader } = this.#connections;
+    const read = () => readStreams({ reader, count: READ_COUNT, field: ADMITTED_PACK_FIELD }, from);
+    if (!needsTime) return { readAtUs: undefined, streams: await read() };
     // All shards of this loop are on one node, which replies in order: first the time, then the entries.
     const [shard = 0] = this.#shards.all.keys();
-    const [readAtUs, streams] = await Promise.all([
-      [...this.#shards.all.values()].some(isNeeded) ? readShardRedisTime(reader, shard) : undefined,
-      readStreams(
-        { reader, count: READ_COUNT, field: ADMITTED_PACK_FIELD },
-        new Map([...this.#shards.all].map(([shard, { detector }]) => [redisKeys.readings(shard), detector.position])),
-      ),
-    ]);
+    const [readAtUs, streams] = await Promise.all([readShardRedisTime(reader, shard), read()]);
     return { readAtUs, streams };
   }
 
   /** Returns whether the shard's log was read to its end. */
-  async #evaluateAll(
-    work: ShardWork,
-    entries: readonly StreamEntry[],
-    readAtUs: number | undefined,
-    stop: AbortSignal | undefined,
-  ): Promise<boolean> {
+  async #evaluateAll(work: ShardWork, readAtUs: number | undefined, stop: AbortSignal | undefined): Promise<boolean> {
+    const { entries } = work;
     const { detector } = work.detection;
     const { clockSteps } = detector;
     const packs = new Map<string, number>();

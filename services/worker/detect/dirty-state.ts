@@ -3,17 +3,27 @@ import { serialiseSensorProblems, serialiseSensorState } from '../../../contract
 import type { ShardDetector } from './shard-detector.ts';
 import type { ShardIngestStats } from './shard-ingest-stats.ts';
 
+/** An unchanged position is still written at this interval, in case Redis has lost it. */
+const REWRITE_INTERVAL_MS = 10_000;
+
 /**
  * The hash fields of a shard that have changed since its last checkpoint. They are held until the transitions that
  * caused them are durable.
  */
 export class DirtyShardState {
   #position = '0';
+  #drained = { position: '', atMs: 0 };
   readonly #states = new Map<string, string>();
   readonly #contacts = new Map<string, string>();
   readonly #statistics = new Map<string, string>();
   readonly #sensors = new Map<string, string>();
   readonly #sensorProblems = new Map<string, string>();
+
+  /** Whether a checkpoint is worth writing. Only rule states change without a new entry. */
+  get isDue(): boolean {
+    const { position, atMs } = this.#drained;
+    return position !== this.#position || this.#states.size > 0 || performance.now() - atMs >= REWRITE_INTERVAL_MS;
+  }
 
   /** Takes a consistent snapshot of the changes. Call only between passes. */
   collect(detector: ShardDetector, intake: ShardIngestStats): void {
@@ -31,6 +41,7 @@ export class DirtyShardState {
 
   /** Returns the arguments for checkpoint.lua, and clears the changes. */
   drain(): readonly string[] {
+    this.#drained = { position: this.#position, atMs: performance.now() };
     const others = [this.#contacts, this.#statistics, this.#sensors, this.#sensorProblems];
     return [CHECKPOINT_CURSOR_FIELD, this.#position].concat(
       drainFields(this.#states),

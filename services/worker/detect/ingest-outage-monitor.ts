@@ -17,9 +17,12 @@ export class IngestOutageMonitor {
     this.#redis = redis;
   }
 
+  get isDue(): boolean {
+    return !this.#isLoaded || performance.now() - this.#refreshedAtMs >= REFRESH_INTERVAL_MS;
+  }
+
   /** Only the first call waits. Stale data is safe: it looks like an ongoing outage, which postpones absence alerts. */
   async refresh(): Promise<void> {
-    if (this.#isLoaded && performance.now() - this.#refreshedAtMs < REFRESH_INTERVAL_MS) return;
     this.#refreshedAtMs = performance.now();
     const reading = this.#read();
     if (this.#isLoaded) reading.catch(() => undefined);

@@ -20,6 +20,9 @@ const TAKEOVER_GRACE_MS = 10_000;
 /** Reports expire, so that a dead worker's report disappears. The TTL allows for a brief event-loop stall. */
 const REPORT_TTL_MS = 2000;
 
+/** While the lag is below this and rules have little to do, reports only need to be renewed. */
+const CALM = { lagMs: 50, pauseMs: 900 };
+
 const lagsSchema = z.array(z.number());
 
 /** Reports detection lag to ingest, so that ingest accepts no more than the rules can evaluate. */
@@ -27,10 +30,10 @@ export class DetectionLagReporter {
   readonly #redis: Redis;
   readonly #report: RedisScript;
   readonly #positions: () => Iterable<DetectionCursor>;
-  readonly #times: Pick<RuleCostTracker, 'sample' | 'of'>;
+  readonly #times: RuleCostTracker;
   #maxLagMs = 0;
 
-  constructor(redis: Redis, positions: () => Iterable<DetectionCursor>, times: Pick<RuleCostTracker, 'sample' | 'of'>) {
+  constructor(redis: Redis, positions: () => Iterable<DetectionCursor>, times: RuleCostTracker) {
     this.#redis = redis;
     this.#report = defineLuaScript(redis, 'ttReportLag', 'report-lag.lua', import.meta.url);
     this.#positions = positions;
@@ -40,6 +43,22 @@ export class DetectionLagReporter {
   /** Largest lag among this worker's shards at the last report, in milliseconds. */
   get maxLagMs(): number {
     return this.#maxLagMs;
+  }
+
+  /** Waits until the next report is needed. */
+  async untilDue(stop: AbortSignal): Promise<void> {
+    if (this.#maxLagMs >= CALM.lagMs || stop.aborted) return;
+    await new Promise<void>((resolve) => {
+      const wake = (): void => {
+        clearTimeout(timer);
+        stop.removeEventListener('abort', wake);
+        this.#times.onBusy = undefined;
+        resolve();
+      };
+      const timer = setTimeout(wake, CALM.pauseMs);
+      stop.addEventListener('abort', wake);
+      this.#times.onBusy = wake;
+    });
   }
 
   async send(): Promise<void> {

@@ -27,6 +27,8 @@ export interface DetectDependencies {
 }
 
 export interface OwnedShard {
+  /** Key of the shard's log. */
+  readonly stream: string;
   readonly detector: ShardDetector;
   readonly intake: ShardIngestStats;
   readonly absences: AbsenceSweep;
@@ -79,16 +81,20 @@ export class OwnedShards {
     this.#shards.clear();
   }
 
+  /** Whether exactly these shards are loaded, under these fencing tokens, and their state is valid. */
+  isCurrent(shards: ReadonlyMap<number, number>): boolean {
+    this.#writer.throwFailure();
+    for (const [shard, token] of shards) if (this.#shards.get(shard)?.token !== token) return false;
+    return shards.size === this.#shards.size && this.#losses === this.#alerts.losses;
+  }
+
   /**
    * Loads newly acquired shards, and checkpoints and drops lost ones.
    *
    * @param shards fencing token of each owned shard
    */
   async sync(shards: ReadonlyMap<number, number>): Promise<void> {
-    this.#writer.throwFailure();
     const isLost = ([shard, { token }]: readonly [number, OwnedShard]): boolean => shards.get(shard) !== token;
-    const isUnchanged = shards.size === this.#shards.size && ![...this.#shards].some(isLost);
-    if (isUnchanged && this.#losses === this.#alerts.losses) return;
     await this.#writer.settle();
     // Another loop found that transitions were lost. Ours may be among them, so replay from the checkpoints.
     if (this.#losses !== this.#alerts.losses) this.#shards.clear();
@@ -143,8 +149,9 @@ export class OwnedShards {
     // Entries before a checkpoint are not replayed, so every transition that they caused must be durable first.
     if (!(await this.#alerts.confirm())) return;
     if (this.#losses !== this.#alerts.losses) throw new Error('alerts were lost since these shards were loaded');
+    const due = detections.filter(([, { dirty }]) => dirty.isDue);
     const saved = await Promise.all(
-      detections.map(([shard, { dirty, token }]) =>
+      due.map(([shard, { dirty, token }]) =>
         this.#checkpointScript(
           [
             redisKeys.detect(shard),
@@ -159,7 +166,7 @@ export class OwnedShards {
       ),
     );
     // Another worker owns the shard or is further ahead, so its checkpoint is authoritative.
-    for (const [index, [shard]] of detections.entries()) if (saved[index] === 0) this.#shards.delete(shard);
+    for (const [index, [shard]] of due.entries()) if (saved[index] === 0) this.#shards.delete(shard);
   }
 
   /** Writes the presence of all owned shards, which association needs promptly. */
@@ -211,7 +218,14 @@ export class OwnedShards {
           parseIngestCounts(await this.#redis.hgetall(redisKeys.ingestCounts(shard))),
         );
         const absences = new AbsenceSweep(this.#registry, detector.states, intake.lastSeen);
-        this.#shards.set(shard, { detector, intake, absences, dirty: new DirtyShardState(), token });
+        this.#shards.set(shard, {
+          stream: redisKeys.readings(shard),
+          detector,
+          intake,
+          absences,
+          dirty: new DirtyShardState(),
+          token,
+        });
       }),
     );
   }

@@ -9,6 +9,9 @@ const SMOOTHING = 0.3;
 /** Time constant of the moving average of rule utilisation. */
 const UTILISATION_WINDOW_MS = 500;
 
+/** Rule time between two samples from which a backlog may build up. */
+const BUSY_MS = 50;
+
 interface Cost {
   /** Moving average of the rule time; undefined until the second message. */
   readonly us: number | undefined;
@@ -21,12 +24,15 @@ interface Cost {
  */
 export class RuleCostTracker {
   readonly #costs = new Map<number, Map<string, Cost>>();
+  /** Called once rules have been busy since the last sample. */
+  onBusy: (() => void) | undefined;
   #workedMs = 0;
   #busy = 0;
   #sampledAtMs = performance.now();
 
   record(shard: number, device: string, ms: number): void {
     this.#workedMs += ms;
+    if (this.#workedMs >= BUSY_MS) this.onBusy?.();
     const costs = this.#costs.get(shard) ?? new Map<string, Cost>();
     this.#costs.set(shard, costs);
     const newestUs = ms * 1000;

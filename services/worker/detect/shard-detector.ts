@@ -268,6 +268,10 @@ export class ShardDetector {
     return this.#lateMinutes.splice(0);
   }
 
+  get hasChangedPresence(): boolean {
+    return this.#changedPresence.size > 0;
+  }
+
   /** Returns the presence fields that have changed since the last call: see contracts/redis/presence.ts. */
   takeChangedPresence(): Record<string, string> {
     const fields: Record<string, string> = {};

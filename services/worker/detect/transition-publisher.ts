@@ -21,6 +21,10 @@ export class TransitionPublisher {
     this.#outputs = outputs;
   }
 
+  get isEmpty(): boolean {
+    return this.#last.size === 0;
+  }
+
   /** @param receivedUs when the causing message was received, Unix microseconds */
   publish(fence: LeaseFence, { transitions, triggers }: DetectionOutput, receivedUs: number | undefined): void {
     const { alerts, triggers: triggerLog, metrics } = this.#outputs;
