@@ -2,8 +2,20 @@ import { Command } from 'commander';
 import { z } from 'zod';
 import { flag, oneOf, parseFlags, textFlag, wholeNumber, type FlagValues } from '../../testbed/report/flags.ts';
 import { collectPlaceOption, namedPlaceSchema } from './detection/places.ts';
+import { LOAD_NAMES, SIDE_NAMES } from './peers/peers-options.ts';
 
 const ROWS = ['100000', '1000000', '10000000', '100000000'];
+
+const listFlag = <Name extends string>(help: string, names: readonly Name[]) =>
+  flag(
+    '<a,b>',
+    `${help}: ${names.join(', ')}`,
+    z
+      .string()
+      .transform((text) => text.split(','))
+      .pipe(z.array(oneOf(names)))
+      .optional(),
+  );
 
 const FLAGS = {
   data: textFlag('<folder>', 'recordings, for the benches that replay them; for "all", also a folder of such folders'),
@@ -19,11 +31,17 @@ const FLAGS = {
     oneOf(ROWS).transform(Number).optional(),
   ),
   // Requests are signed in advance, so a longer load would take too much memory.
-  seconds: flag('<count>', 'how long waveforms sustains each load (default: 60)', wholeNumber(5, 300).optional()),
+  seconds: flag(
+    '<count>',
+    'how long waveforms sustains each load (default: 60), or peers measures it',
+    wholeNumber(5, 300).optional(),
+  ),
   release: textFlag(
     '<release>',
-    'a release such as 0.3.0, a commit or a built checkout, for api and waveforms to compare with',
+    'a release such as 0.3.0, a commit or a built checkout, for api, peers and waveforms to compare with',
   ),
+  side: listFlag('only these sides of peers', SIDE_NAMES),
+  load: listFlag('only these loads of peers', LOAD_NAMES),
   towns: z.boolean().optional(),
   durable: z.boolean().optional(),
   place: z.array(namedPlaceSchema).optional(),

@@ -23,6 +23,7 @@ import { installBench } from './install/install-bench.ts';
 import { mqttBench } from './mqtt/mqtt-bench.ts';
 import { limitsBench } from './limits/limits-bench.ts';
 import { endToEndBench } from './path/path-bench.ts';
+import { peersBench } from './peers/peers-bench.ts';
 import { persistBench } from './persist/persist-bench.ts';
 import { requestsBench } from './requests/requests-bench.ts';
 import { rulesBench } from './rules/rules-bench.ts';
@@ -50,6 +51,7 @@ export const BENCHES: readonly Bench[] = [
   unitCostBench,
   endToEndBench,
   waveformsBench,
+  peersBench,
   growthBench,
   consoleBench,
   apiBench,

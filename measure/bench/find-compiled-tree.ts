@@ -2,12 +2,16 @@ import { existsSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { SERVICES } from '../../contracts/services.ts';
 import { CommandFailure } from '../../runtime/process/failure.ts';
-import { findCommit, buildRelease } from '../../testbed/releases/build-release.ts';
+import { buildCheckout, findCommit, buildRelease } from '../../testbed/releases/build-release.ts';
 
-/** Resolves `--release` to a built checkout. A release's name or a commit is built from the Git history. */
-export async function resolveReleaseOption(release: string): Promise<string> {
+/**
+ * Resolves `--release` to a built checkout. A release's name or a commit is built from the Git history.
+ * @param isWhole whether `telltale start` must run there, and not only single services
+ */
+export async function resolveReleaseOption(release: string, isWhole = false): Promise<string> {
   if (existsSync(release)) return release;
-  if ((await findCommit(release)) !== undefined) return dirname(await buildRelease(release));
+  const commit = await findCommit(release);
+  if (commit !== undefined) return isWhole ? await buildCheckout(commit) : dirname(await buildRelease(release));
   throw new CommandFailure(`--release ${release} is not a folder, nor a release or commit in this clone's history.`);
 }
 

@@ -1,4 +1,5 @@
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { findDescendants } from '../../testbed/stack/process-tree.ts';
 
 /** Clock tick of /proc CPU accounting (USER_HZ is 100 on Linux). */
 const MS_PER_TICK = 10;
@@ -54,6 +55,38 @@ export function readProcessTreeCpuMs(pid: number): number {
     }
   }
   return sum;
+}
+
+/** Reads each of these processes and their descendants, except those that exit meanwhile. */
+function readFamily<T>(pids: readonly number[], read: (pid: number) => T): T[] {
+  return [...pids, ...pids.flatMap(findDescendants)].flatMap((pid) => {
+    try {
+      return [read(pid)];
+    } catch {
+      return [];
+    }
+  });
+}
+
+/** Cumulative CPU time of these processes and all their descendants, running or terminated, in milliseconds. */
+export function readFamilyCpuMs(pids: readonly number[]): number {
+  const all = readFamily(pids, (pid) => readAccounting(`/proc/${pid}/stat`));
+  return all.reduce((sum, { ownMs, childrenMs }) => sum + ownMs + childrenMs, 0);
+}
+
+/**
+ * Resident memory of these processes and their descendants, with shared pages counted once. Unlike the sum of their
+ * proportional set sizes, it does not shrink when unrelated processes run the same executable.
+ */
+export function readFamilyMemoryBytes(pids: readonly number[]): number {
+  const fileBytes = new Map<string, number>();
+  const ownBytes = readFamily(pids, (pid) => {
+    const program = readlinkSync(`/proc/${pid}/exe`);
+    fileBytes.set(program, Math.max(fileBytes.get(program) ?? 0, readMemoryBytes(pid, /^RssFile:\s+(\d+) kB$/m)));
+    const shares = readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8').matchAll(/^Pss_(?:Anon|Shmem):\s+(\d+) kB$/gm);
+    return [...shares].map(([, kilobytes]) => Number(kilobytes) * 1024);
+  });
+  return [...ownBytes.flat(), ...fileBytes.values()].reduce((sum, bytes) => sum + bytes, 0);
 }
 
 function readMemoryBytes(pid: number, field: RegExp): number {

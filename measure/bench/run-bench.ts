@@ -21,18 +21,21 @@ async function flushDiskCache(): Promise<void> {
   await promisify(execFile)('sync', { timeout: TIMEOUT_MS }).catch(() => undefined);
 }
 
-function createAllBench(options: BenchOptions): Pick<Bench, 'run'> {
+function createAllBench(options: BenchOptions, release: string | undefined): Pick<Bench, 'run'> {
   // Reject a wrong --release now, not an hour into the run.
   if (options.release !== undefined) findCompiledTree(options.release);
   const names = BENCHES.map(({ name }) => name);
-  const runs = planRuns(names, options);
+  const runs = planRuns(names, { ...options, release });
   return { run: (context) => runAll(runs, { ...context, program: compiledProgramPath('measure/bench/run-bench.js') }) };
 }
 
 await runMain(async () => {
   const given = parseBenchOptions(process.argv, BENCHES);
-  const options = { ...given, release: given.release && (await resolveReleaseOption(given.release)) };
-  const bench = options.bench === 'all' ? createAllBench(options) : findBench(options.bench);
+  const options = {
+    ...given,
+    release: given.release && (await resolveReleaseOption(given.release, given.bench === 'peers')),
+  };
+  const bench = options.bench === 'all' ? createAllBench(options, given.release) : findBench(options.bench);
   return await runMeasurement(options.json, async (context) => {
     await flushDiskCache();
     return await bench.run({ ...options, ...context });

@@ -28,7 +28,7 @@ export function createBenchPack(
 }
 
 /** A threshold rule that applies to every reading of the fleet. The default limit is never reached. */
-export function createBenchRule(limit = 1000): Rule {
-  const rule = { kind: 'threshold', id: 'loud', version: 1, scope: { metrics: [BENCH_METRIC] }, severity: 'Severe' };
+export function createBenchRule(limit = 1000, metrics = [BENCH_METRIC]): Rule {
+  const rule = { kind: 'threshold', id: 'loud', version: 1, scope: { metrics }, severity: 'Severe' };
   return ruleSchema.parse({ ...rule, headline: 'Loud', when: 'above', limit, clear_limit: limit });
 }

@@ -19,7 +19,7 @@ export class HttpResponseParser {
     const headEnd = this.#text.indexOf(HEAD_END);
     if (headEnd < 0) return undefined;
     const status = STATUS.exec(this.#text)?.[1];
-    const length = CONTENT_LENGTH.exec(this.#text.slice(0, headEnd + 2))?.[1];
+    const length = status === '204' ? '0' : CONTENT_LENGTH.exec(this.#text.slice(0, headEnd + 2))?.[1];
     if (status === undefined || length === undefined) throw new Error('not an HTTP/1.1 reply with a Content-Length');
     const bodyStart = headEnd + HEAD_END.length;
     const end = bodyStart + Number(length);

@@ -51,23 +51,44 @@ export async function buildRelease(release: string): Promise<string> {
     .update(await readFile('package-lock.json'))
     .digest('hex');
   const folder = resolve(CACHE, `${commit}-${lockHash.slice(0, 8)}`);
-  if (!existsSync(folder)) await buildCommit(commit, folder);
+  if (!existsSync(folder))
+    await buildAtomically(folder, async (draft) => {
+      const { stdout: present } = await run('git', ['ls-tree', '--name-only', commit]);
+      await extract(
+        commit,
+        draft,
+        present.split('\n').filter((name) => TREE.includes(name)),
+      );
+      await linkModules(draft);
+      await compile(draft);
+    });
   return join(folder, 'dist');
 }
 
+/** Builds a whole commit with its own tools and packages, as its users do, and returns the checkout. */
+export async function buildCheckout(commit: string): Promise<string> {
+  const folder = resolve(CACHE, `${commit}-whole`);
+  if (!existsSync(folder))
+    await buildAtomically(folder, async (draft) => {
+      await extract(commit, draft, []);
+      await run('npm', ['run', 'build'], { cwd: draft });
+    });
+  return folder;
+}
+
+async function extract(commit: string, folder: string, parts: readonly string[]): Promise<void> {
+  const archive = join(folder, 'tree.tar');
+  await run('git', ['archive', '--output', archive, commit, ...parts]);
+  await run('tar', ['-xf', archive, '-C', folder]);
+  await rm(archive);
+}
+
 /** The folder appears only once it is complete, so interrupted and concurrent builds are harmless. */
-async function buildCommit(commit: string, folder: string): Promise<void> {
+async function buildAtomically(folder: string, fill: (draft: string) => Promise<void>): Promise<void> {
   await mkdir(CACHE, { recursive: true });
   const draft = await mkdtemp(`${folder}.`);
   try {
-    const archive = join(draft, 'tree.tar');
-    const { stdout: present } = await run('git', ['ls-tree', '--name-only', commit]);
-    const parts = present.split('\n').filter((name) => TREE.includes(name));
-    await run('git', ['archive', '--output', archive, commit, ...parts]);
-    await run('tar', ['-xf', archive, '-C', draft]);
-    await rm(archive);
-    await linkModules(draft);
-    await compile(draft);
+    await fill(draft);
     await rename(draft, folder).catch((error: unknown) => {
       if (!existsSync(folder)) throw error;
     });

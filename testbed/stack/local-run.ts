@@ -35,17 +35,24 @@ export async function waitForSignInLink(running: RunningProcess): Promise<string
 /** The product's own supervisor, with its embedded servers and demo. */
 export type LocalRun = Child & { readonly ports: Settings; readonly link: string };
 
+export interface LocalRunOptions extends Pick<Supervision, 'guard'> {
+  /** Node's arguments instead of this build's supervisor, such as another checkout's `telltale start`. */
+  readonly command?: readonly string[];
+  readonly args?: readonly string[];
+  readonly settings?: Settings;
+}
+
 /** Runs `npm start` on free ports, with its data in `folder`. */
 export async function startLocalRun(
   folder: string,
-  { args = [], settings, guard }: Pick<Supervision, 'guard'> & { args?: readonly string[]; settings?: Settings },
+  { command, args = [], settings, guard }: LocalRunOptions,
 ): Promise<LocalRun> {
   const ports = await findPlatformPorts();
   const spec = programSpec('scripts/start.js', args, { settings: { ...ports, TELLTALE_DEV_DIR: folder, ...settings } });
   const untilReady = async (running: RunningProcess): Promise<void> => {
     run.link = await waitForSignInLink(running);
   };
-  const spawn = () => startProcess(spec, guard);
+  const spawn = () => startProcess({ ...spec, ...(command && { args: [...command, ...args] }) }, guard);
   const child = new Child({ name: 'npm start', spawn, untilReady, stopDeadlineMs: DEADLINE_MS }, {});
   const run = Object.assign(child, { ports, link: '' });
   return await run.start();

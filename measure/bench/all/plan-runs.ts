@@ -14,8 +14,8 @@ export interface PlannedRun {
 }
 
 const NEED_DATA = ['detection-real', 'detection-degraded', 'accelerometers', 'detection-live', 'ground-motion'];
-const TAKE_RELEASE = ['api', 'waveforms'];
-const SINGLE_BENCH_OPTIONS = ['rules', 'baseline', 'place', 'only', 'rows', 'seconds'] as const;
+const TAKE_RELEASE = ['api', 'peers', 'waveforms'];
+const SINGLE_BENCH_OPTIONS = ['rules', 'baseline', 'place', 'only', 'rows', 'seconds', 'side', 'load'] as const;
 
 /** Plans the runs of `all`. `--data` is one dataset, or a folder of datasets. */
 export function planRuns(benches: readonly string[], options: BenchOptions): PlannedRun[] {

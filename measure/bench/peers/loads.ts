@@ -1,0 +1,179 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
+import { uniformAt } from '../../../firmware-sim/random.ts';
+import { createBenchFleet } from '../../../testbed/load/bench-fleet.ts';
+import { runClosedLoop } from '../../../testbed/load/closed-loop.ts';
+import type { Connect } from '../../../testbed/load/http-connection.ts';
+import { runPacedLoad } from '../../../testbed/load/paced-load.ts';
+import { poll, waitUntil } from '../../../testbed/load/timing.ts';
+import { median, round, sum } from '../../../testbed/report/statistics.ts';
+import { unless } from '../../../testbed/report/thresholds.ts';
+import { readFamilyCpuMs } from '../process-cost.ts';
+import { createPack, SHAPES, type Shape } from './messages.ts';
+import type { LoadName } from './peers-options.ts';
+import type { Side } from './side.ts';
+
+/** Each sends one message a second. */
+const DEVICES = 100;
+/** About two alerts a second; coprime to the number of devices, so that each device alerts once at most. */
+const ALERT_EVERY = 51;
+/** VictoriaMetrics hides a new series from a repeated query for up to ten seconds. */
+const FIRST_ALERT_S = 11;
+const RETRY_MS = 100;
+const DEADLINE_MS = 120_000;
+const DAY_MS = 86_400_000;
+
+export type Figures = Readonly<Record<string, number>>;
+
+export interface LoadContext {
+  readonly side: Side;
+  readonly devices: readonly FleetDevice[];
+  /** When the first alert of each device arrived. */
+  readonly alertedAtMs: ReadonlyMap<string, number>;
+  /** The length of the measured window. */
+  readonly seconds: number | undefined;
+  readonly stop: AbortSignal;
+}
+
+type Load = (context: LoadContext) => Promise<{ readonly figures: Figures; readonly problems: readonly string[] }>;
+
+export const LOADS = {
+  readings: (context) => sendPaced(context, SHAPES.readings, 15, context.seconds ?? 20),
+  waveforms: (context) => sendPaced(context, SHAPES.waveforms, FIRST_ALERT_S, context.seconds ?? 10),
+  'readings-burst': (context) => sendBurst(context, SHAPES.readings, 100),
+  'waveforms-burst': (context) => sendBurst(context, SHAPES.waveforms, 40),
+  storage: storeClosedDay,
+} satisfies Record<Exclude<LoadName, 'idle'>, Load>;
+
+/** Each load has its own devices, so that its timestamps and alerts are independent of the others. */
+export const createFleet = (): FleetDevice[] => createBenchFleet(DEVICES * Object.keys(LOADS).length);
+
+export function devicesOfLoad(fleet: readonly FleetDevice[], load: LoadName): readonly FleetDevice[] {
+  const from = DEVICES * Object.keys(LOADS).indexOf(load);
+  return fleet.slice(from, from + DEVICES);
+}
+
+/** Returns a function that waits until the side has stored this many more readings. */
+async function expectStored({ side, stop }: LoadContext) {
+  const before = await side.countStored();
+  return async (readings: number): Promise<string[]> => {
+    const count = async () => (await side.countStored()) - before;
+    const stored = await poll(count, (now) => now >= readings, { withinMs: DEADLINE_MS, everyMs: 250, stop });
+    return unless(stored === readings, `${stored} of ${readings} readings were stored`);
+  };
+}
+
+async function sendPaced(context: LoadContext, shape: Shape, warmUpS: number, windowS: number) {
+  const { side, devices, alertedAtMs, stop } = context;
+  const untilStored = await expectStored(context);
+  const sentAtMs = new Map<string, number>();
+  const startMs = Date.now() + 500;
+  // The load continues for a second after the window, so that the window sees only the steady state.
+  const length = warmUpS + windowS + 1;
+  const requests = devices.map((device, index) => {
+    const encode = side.encoderOf(device);
+    const at = (second: number): Buffer => {
+      const isDue = second >= FIRST_ALERT_S && (second * DEVICES + index) % ALERT_EVERY === 0;
+      const alerts = isDue && !sentAtMs.has(device.id);
+      const timeMs = startMs + second * 1000 + (index * 1000) / DEVICES;
+      const request = encode(createPack(device.id, shape, shape.readingsAt(index, timeMs), alerts));
+      if (alerts) sentAtMs.set(device.id, performance.now());
+      return request;
+    };
+    return { length, at };
+  });
+  const readCpuAfter = async (seconds: number) => {
+    await delay(500 + seconds * 1000, undefined, { signal: stop });
+    return { cpuMs: readFamilyCpuMs(side.pids), atMs: performance.now() };
+  };
+  const [load, from, to] = await Promise.all([
+    runPacedLoad({ connect: side.connect, requests, perS: DEVICES, afterMs: 500, stop }),
+    readCpuAfter(warmUpS),
+    readCpuAfter(warmUpS + windowS),
+  ]);
+  const countAlerts = () => [...sentAtMs.keys()].filter((id) => alertedAtMs.has(id)).length;
+  await waitUntil(() => countAlerts() === sentAtMs.size, { withinMs: 10_000, everyMs: 50, stop });
+  const unfounded = devices.filter(({ id }) => alertedAtMs.has(id) && !sentAtMs.has(id));
+  const measured = [...sentAtMs].filter(([, atMs]) => atMs >= from.atMs);
+  return {
+    figures: {
+      cpu_us: Math.round((1e6 * (to.cpuMs - from.cpuMs)) / (to.atMs - from.atMs) / DEVICES),
+      alert_p50_ms: round(median(measured.map(([id, atMs]) => (alertedAtMs.get(id) ?? Infinity) - atMs)), 2),
+      alerts: countAlerts(),
+    },
+    problems: [
+      ...unless(load.accepted === load.due, `${load.accepted} of ${load.due} messages were accepted`),
+      ...unless(countAlerts() === sentAtMs.size, `${countAlerts()} of ${sentAtMs.size} alerts were raised`),
+      ...unless(unfounded.length === 0, `${unfounded.length} alerts had no cause`),
+      ...(await untilStored(load.accepted * shape.readingsAt(0, 0).length)),
+    ],
+  };
+}
+
+/** Repeats a message that an overloaded side has deferred. */
+function withRetries(connect: Connect): Connect {
+  return (index, events) => {
+    let request: ReturnType<typeof events.next>;
+    let state: 'new' | 'waiting' | 'due' = 'new';
+    const connection = connect(index, {
+      ...events,
+      next: () => (state === 'waiting' ? 'later' : state === 'due' ? request : (request = events.next())),
+      replied: (reply, ...times) => {
+        state = reply.status === 503 ? 'waiting' : 'new';
+        if (state === 'new') return events.replied(reply, ...times);
+        setTimeout(() => {
+          state = 'due';
+          connection.resume();
+        }, RETRY_MS);
+      },
+    });
+    return connection;
+  };
+}
+
+/** Sends prepared messages as fast as the side accepts them, and waits until all are stored. */
+async function sendAll(context: LoadContext, requests: readonly Buffer[][], readings: number) {
+  const { side, stop } = context;
+  const untilStored = await expectStored(context);
+  const startMs = performance.now();
+  const limits = { warmUpMs: 0, windowMs: DEADLINE_MS, mayRunOut: true, stop };
+  const { failures } = await runClosedLoop({ connect: withRetries(side.connect), requests, ...limits });
+  const refused = [...failures].map(([reason, count]) => `${count} messages failed: ${reason}`);
+  const problems = refused.length > 0 ? refused : await untilStored(readings);
+  return { problems, seconds: (performance.now() - startMs) / 1000 };
+}
+
+async function sendBurst(context: LoadContext, shape: Shape, rounds: number) {
+  const startMs = Date.now() - rounds * 1000;
+  const requests = context.devices.map((device, index) => {
+    const encode = context.side.encoderOf(device);
+    const readingsOf = (second: number) => shape.readingsAt(index, startMs + second * 1000);
+    return Array.from({ length: rounds }, (_, second) => encode(createPack(device.id, shape, readingsOf(second))));
+  });
+  const messages = sum(requests.map(({ length }) => length));
+  const { problems, seconds } = await sendAll(context, requests, messages * shape.readingsAt(0, 0).length);
+  return { figures: { messages_per_s: Math.round(messages / seconds) }, problems };
+}
+
+/** Twenty stations report every minute, up to half a second late. Their day is uploaded in half hours. */
+async function storeClosedDay(context: LoadContext) {
+  const { side } = context;
+  const [shape, devices] = [SHAPES.readings, context.devices.slice(0, 20)];
+  const dayMs = (Math.floor(Date.now() / DAY_MS) - 4) * DAY_MS;
+  const requests = devices.map((device, index) => {
+    const encode = side.encoderOf(device);
+    const timeOf = (minute: number) =>
+      dayMs + minute * 60_000 + index * 1000 + Math.floor(500 * uniformAt(index, minute));
+    const readingsOf = (half: number) =>
+      Array.from({ length: 30 }, (_, minute) => shape.readingsAt(index, timeOf(30 * half + minute))).flat();
+    return Array.from({ length: 48 }, (_, half) => encode(createPack(device.id, shape, readingsOf(half))));
+  });
+  const readings = devices.length * 1440 * shape.metrics.length;
+  const { problems } = await sendAll(context, requests, readings);
+  const bytes = await side.compact?.();
+  const kept = await side.countStored();
+  return {
+    figures: bytes === undefined ? {} : { bytes_per_reading: round(bytes / readings, 2) },
+    problems: [...problems, ...unless(kept === readings, `${kept} of ${readings} readings remain after compaction`)],
+  };
+}

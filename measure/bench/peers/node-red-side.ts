@@ -1,0 +1,127 @@
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { connectAsync, type MqttClient } from 'mqtt';
+import { z } from 'zod';
+import { findFreePort } from '../../../runtime/process/free-port.ts';
+import { findMosquitto } from '../../../runtime/servers/start-mosquitto.ts';
+import type { Connect } from '../../../testbed/load/http-connection.ts';
+import { waitUntil } from '../../../testbed/load/timing.ts';
+import { sum } from '../../../testbed/report/statistics.ts';
+import type { StackParts } from '../../../testbed/stack/stack-parts.ts';
+import { createFlow } from './node-red-flow.ts';
+import { installNpmPackages, readFileBytes, responds, startPeer, unpackDebianPackage } from './peer-programs.ts';
+import { toRows, type Side, type SideContext } from './side.ts';
+
+const PACKAGES = ['node-red@4.1.18', 'node-red-contrib-influxdb@0.7.0'];
+/** Without a limit, a burst opens a connection to InfluxDB for each message. */
+const MAX_SOCKETS = 32;
+
+const countsSchema = z.object({
+  results: z.tuple([z.object({ series: z.array(z.object({ values: z.array(z.array(z.unknown())) })).default([]) })]),
+});
+
+export async function startNodeRed({ parts, onAlert }: SideContext, isBatched: boolean): Promise<Side> {
+  const modules = await installNpmPackages(...PACKAGES);
+  const [influx, broker] = [await startInflux(parts), await startMosquitto(parts)];
+  const settings = {
+    ...{ uiHost: '127.0.0.1', uiPort: await findFreePort(), flowFile: 'flows.json', credentialSecret: false },
+    ...{ telemetry: { enabled: false, updateNotification: false }, diagnostics: { enabled: false } },
+    nodesDir: join(modules, 'node-red-contrib-influxdb'),
+  };
+  const flow = createFlow({ mqtt: broker.port, influx: influx.port }, isBatched);
+  await writeFile(join(parts.folder, 'flows.json'), JSON.stringify(flow));
+  await writeFile(
+    join(parts.folder, 'settings.cjs'),
+    `require('node:http').globalAgent.maxSockets = ${MAX_SOCKETS}; module.exports = ${JSON.stringify(settings)};`,
+  );
+  const program = join(modules, 'node-red/red.js');
+  const nodeRed = await startPeer(parts, {
+    name: 'node-red',
+    command: [process.execPath, program, '--userDir', parts.folder, '--settings', join(parts.folder, 'settings.cjs')],
+    isReady: (output) => Promise.resolve(output.includes('Connected to broker')),
+  });
+  const subscriber = await connectAsync(broker.url);
+  parts.use({ [Symbol.asyncDispose]: () => subscriber.endAsync(true) });
+  await subscriber.on('message', (_, device) => onAlert(device.toString())).subscribeAsync('raised', { qos: 1 });
+  return {
+    ...influx,
+    pids: [nodeRed.pid, broker.pid, influx.pid],
+    connect: overPlainMqtt(broker.url),
+    encoderOf: () => (pack) => Buffer.from(JSON.stringify({ device: pack.deviceId, rows: toRows(pack) })),
+  };
+}
+
+/** Mosquitto's defaults, except that it neither drops a burst nor delays small packets. */
+async function startMosquitto(parts: StackParts) {
+  const [port, path] = [await findFreePort(), join(parts.folder, 'mosquitto.conf')];
+  const lines = [`listener ${port} 127.0.0.1`, 'allow_anonymous true', 'max_queued_messages 0', 'set_tcp_nodelay true'];
+  await writeFile(path, `${lines.join('\n')}\n`);
+  const isReady = (output: string) => Promise.resolve(output.includes(' running'));
+  const command = [findMosquitto() ?? 'mosquitto', '-c', path];
+  const { pid } = await startPeer(parts, { name: 'mosquitto', command, isReady });
+  return { pid, port, url: `mqtt://127.0.0.1:${port}` };
+}
+
+async function startInflux(parts: StackParts) {
+  const [port, path] = [await findFreePort(), join(parts.folder, 'influxdb.conf')];
+  const url = `http://127.0.0.1:${port}`;
+  // Debian renames the upstream setting `reporting-disabled`.
+  const lines = [
+    ...['reporting-enabled = false', 'reporting-disabled = true', `bind-address = "127.0.0.1:${await findFreePort()}"`],
+    ...['[http]', `bind-address = "127.0.0.1:${port}"`, 'log-enabled = false', '[monitor]', 'store-enabled = false'],
+    ...['[meta]', `dir = "${parts.folder}/meta"`],
+    ...['[data]', `dir = "${parts.folder}/data"`, `wal-dir = "${parts.folder}/wal"`],
+  ];
+  await writeFile(path, lines.join('\n'));
+  const command = [join(await unpackDebianPackage('influxdb'), 'influxd'), '-config', path];
+  const influx = await startPeer(parts, { name: 'influxdb', command, isReady: responds(`${url}/ping`) });
+  const query = async (q: string) =>
+    await (await fetch(`${url}/query`, { method: 'POST', body: new URLSearchParams({ db: 'bench', q }) })).json();
+  await query('CREATE DATABASE bench');
+  return {
+    pid: influx.pid,
+    port,
+    countStored: async () => {
+      const [{ series }] = countsSchema.parse(await query('SELECT count(*) FROM readings')).results;
+      return sum(series[0]?.values[0]?.slice(1).map(Number) ?? []);
+    },
+    compact: async () => {
+      // By default, InfluxDB moves its log into compressed files after ten minutes without a write.
+      await writeFile(path, [...lines, 'cache-snapshot-memory-size = 1'].join('\n'));
+      await influx.restart();
+      const isLogEmpty = async () => (await readFileBytes(parts.folder, /\.wal$/)) === 0;
+      const isCompact = await waitUntil(isLogEmpty, { withinMs: 60_000, everyMs: 200 });
+      if (!isCompact) throw influx.running.failure('did not compact its log');
+      return await readFileBytes(parts.folder, /\.tsm$/);
+    },
+  };
+}
+
+/** Publishes with QoS 1, and takes the broker's acknowledgement as the reply. */
+function overPlainMqtt(url: string): Connect {
+  return (_, events) => {
+    let client: MqttClient | undefined;
+    let isWaiting = false;
+    const abort = (reason: string): void => {
+      if (client === undefined) return;
+      client.end(true);
+      client = undefined;
+      if (isWaiting) events.broken?.(reason);
+      events.ended?.();
+    };
+    const resume = (): void => {
+      const request = isWaiting || client === undefined ? 'later' : events.next();
+      if (request === 'later') return;
+      if (request === undefined) return abort('');
+      const sentAtMs = performance.now();
+      isWaiting = true;
+      client?.publish('readings', request, { qos: 1 }, (error) => {
+        if (error) return abort(error.message);
+        isWaiting = false;
+        events.replied({ status: 202, body: '' }, sentAtMs, performance.now());
+        resume();
+      });
+    };
+    return { open: async () => void (client = await connectAsync(url)), resume, abort };
+  };
+}

@@ -1,0 +1,120 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { CommandFailure } from '../../../runtime/process/failure.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import { round } from '../../../testbed/report/statistics.ts';
+import { openScratchFolder } from '../../../testbed/stack/scratch-folder.ts';
+import { StackParts } from '../../../testbed/stack/stack-parts.ts';
+import type { Bench, BenchContext } from '../bench.ts';
+import { readFamilyCpuMs, readFamilyMemoryBytes } from '../process-cost.ts';
+import { createFleet, devicesOfLoad, LOADS, type Figures } from './loads.ts';
+import { startNodeRed } from './node-red-side.ts';
+import { LOAD_NAMES, SIDE_NAMES, type LoadName, type SideName } from './peers-options.ts';
+import { reportPeers, type Results } from './peers-report.ts';
+import type { Side, SideContext } from './side.ts';
+import { startTelltale } from './telltale-side.ts';
+import { startVictoriaMetrics } from './victoria-side.ts';
+
+/** V8 returns the memory of its start within this time. */
+const SETTLE_S = 30;
+const IDLE_S = 30;
+/** The loads that these sides get unless --load is given. */
+const DEFAULT_LOADS: Partial<Record<SideName, readonly LoadName[]>> = {
+  embedded: ['idle', 'readings'],
+  release: ['idle', 'readings'],
+  'release-embedded': ['idle'],
+  'node-red-batched': LOAD_NAMES.filter((load) => load !== 'storage'),
+};
+
+function startSide(name: SideName, context: SideContext, { release, stop }: BenchContext): Promise<Side> {
+  if (name === 'victoria-metrics') return startVictoriaMetrics(context);
+  if (name.startsWith('node-red')) return startNodeRed(context, name === 'node-red-batched');
+  const checkout = name.startsWith('release') ? release : '.';
+  if (checkout === undefined) throw new CommandFailure(`The side "${name}" needs --release.`);
+  return startTelltale(context, { checkout, database: name.endsWith('embedded') ? 'embedded' : 'postgres', stop });
+}
+
+class PeersRun {
+  readonly results: Results = {};
+  readonly problems: string[] = [];
+  readonly #fleet = createFleet();
+  readonly #context: BenchContext;
+
+  constructor(context: BenchContext) {
+    this.#context = context;
+  }
+
+  /** The sides idle side by side, under the same conditions. */
+  async measureIdle(names: readonly SideName[]): Promise<void> {
+    const { seconds = IDLE_S, stop, progress } = this.#context;
+    if (names.length === 0) return;
+    await using all = new StackParts(this.#context.folder, {});
+    const sides: (Side & { readonly name: SideName })[] = [];
+    for (const name of names) sides.push({ ...(await this.#start(name, all, () => undefined)), name });
+    progress(`idling for ${SETTLE_S + seconds} s`);
+    await delay(SETTLE_S * 1000, undefined, { signal: stop });
+    const [before, startMs] = [sides.map(({ pids }) => readFamilyCpuMs(pids)), performance.now()];
+    await delay(seconds * 1000, undefined, { signal: stop });
+    for (const [index, { name, pids }] of sides.entries()) {
+      const share = (readFamilyCpuMs(pids) - (before[index] ?? NaN)) / (performance.now() - startMs);
+      const megabytes = Math.round(readFamilyMemoryBytes(pids) / 1e6);
+      this.#record(name, 'idle', { cpu_percent: round(100 * share, 2), memory_mb: megabytes });
+    }
+  }
+
+  /** Runs the loads in turn on a new installation. */
+  async measureLoads(name: SideName, loads: readonly (keyof typeof LOADS)[]): Promise<void> {
+    const { seconds, stop } = this.#context;
+    if (loads.length === 0) return;
+    await using owner = new StackParts(this.#context.folder, {});
+    const alertedAtMs = new Map<string, number>();
+    const side = await this.#start(name, owner, (id) => alertedAtMs.has(id) || alertedAtMs.set(id, performance.now()));
+    for (const load of loads) {
+      const devices = devicesOfLoad(this.#fleet, load);
+      const { figures, problems } = await LOADS[load]({ side, devices, alertedAtMs, seconds, stop });
+      this.problems.push(...problems.map((problem) => `${name}, ${load}: ${problem}`));
+      // The cost of incomplete work is not comparable.
+      if (problems.length === 0) this.#record(name, load, figures);
+    }
+  }
+
+  async #start(name: SideName, owner: StackParts, onAlert: SideContext['onAlert']): Promise<Side> {
+    const { guard, progress } = this.#context;
+    progress(`starting ${name}`);
+    const folder = owner.use(await openScratchFolder(owner.folder));
+    const onFailure = (problem: string, lines: readonly string[]) => progress([problem, ...lines].join('\n  '));
+    const parts = owner.use(new StackParts(folder.path, { guard, onFailure }));
+    return await startSide(name, { parts, devices: this.#fleet, onAlert }, this.#context);
+  }
+
+  #record(name: SideName, load: LoadName, figures: Figures): void {
+    this.#context.progress(`${name}, ${load}: ${JSON.stringify(figures)}`);
+    this.results[name] = { ...this.results[name], [load]: figures };
+  }
+}
+
+async function runPeers(context: BenchContext): Promise<Report> {
+  const names =
+    context.side ?? SIDE_NAMES.filter((name) => context.release !== undefined || !name.startsWith('release'));
+  const loadsOf = (name: SideName) => context.load ?? DEFAULT_LOADS[name] ?? LOAD_NAMES;
+  const run = new PeersRun(context);
+  await run.measureIdle(names.filter((name) => loadsOf(name).includes('idle')));
+  for (const name of names) {
+    await run.measureLoads(
+      name,
+      loadsOf(name).filter((load) => load !== 'idle' && load !== 'storage'),
+    );
+  }
+  // Storage is measured on an empty installation.
+  for (const name of names)
+    await run.measureLoads(
+      name,
+      loadsOf(name).filter((load) => load === 'storage'),
+    );
+  return reportPeers(run.results, run.problems);
+}
+
+export const peersBench: Bench = {
+  name: 'peers',
+  description: "a town's load on Telltale, on Node-RED with InfluxDB, and on VictoriaMetrics",
+  run: runPeers,
+};

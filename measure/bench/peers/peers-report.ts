@@ -1,0 +1,60 @@
+import type { Report } from '../../../testbed/report/report.ts';
+import { round } from '../../../testbed/report/statistics.ts';
+import { formatMarkdownTable } from '../../../testbed/report/tables.ts';
+import { checkMaxima } from '../../../testbed/report/thresholds.ts';
+import type { Figures } from './loads.ts';
+import { SIDE_NAMES, type LoadName, type SideName } from './peers-options.ts';
+
+export type Results = Partial<Record<SideName, Partial<Record<LoadName, Figures>>>>;
+
+const MAXIMA = {
+  cpu_ratio_to_node_red: 0.7,
+  idle_cpu_ratio: 0.25,
+  idle_memory_ratio: 0.6,
+  alert_p50_ratio: 1.1,
+  bytes_per_reading: 10,
+};
+
+const ROWS: readonly (readonly [title: string, load: LoadName, figure: string])[] = [
+  ['idle: % of a core', 'idle', 'cpu_percent'],
+  ['idle: MB', 'idle', 'memory_mb'],
+  ['10 readings: CPU µs a message', 'readings', 'cpu_us'],
+  ['10 readings: median ms to the alert', 'readings', 'alert_p50_ms'],
+  ['10 readings: messages a second in a burst', 'readings-burst', 'messages_per_s'],
+  ['300 samples: CPU µs a message', 'waveforms', 'cpu_us'],
+  ['300 samples: median ms to the alert', 'waveforms', 'alert_p50_ms'],
+  ['300 samples: messages a second in a burst', 'waveforms-burst', 'messages_per_s'],
+  ['bytes a reading of a closed day', 'storage', 'bytes_per_reading'],
+];
+
+const formatFigure = (value: number | undefined): string =>
+  value?.toLocaleString('en', { maximumSignificantDigits: 3 }) ?? '–';
+
+export function reportPeers(results: Results, problems: readonly string[]): Report {
+  const ratio = (side: SideName, other: SideName, load: LoadName, figure: string): number | null => {
+    const [ours, theirs] = [results[side]?.[load]?.[figure], results[other]?.[load]?.[figure]];
+    return ours === undefined || theirs === undefined ? null : round(ours / theirs, 3);
+  };
+  const fields = {
+    cpu_ratio_to_node_red: ratio('telltale', 'node-red', 'readings', 'cpu_us'),
+    idle_cpu_ratio: ratio('embedded', 'release-embedded', 'idle', 'cpu_percent'),
+    idle_memory_ratio: ratio('embedded', 'release-embedded', 'idle', 'memory_mb'),
+    alert_p50_ratio: ratio('telltale', 'release', 'readings', 'alert_p50_ms'),
+    bytes_per_reading: results.telltale?.storage?.['bytes_per_reading'] ?? null,
+  };
+  const names = Object.keys(MAXIMA) as (keyof typeof MAXIMA)[];
+  const sides = SIDE_NAMES.filter((side) => side in results);
+  const table = formatMarkdownTable(
+    ['', ...sides.map((side) => `\`${side}\``)],
+    ROWS.map(([title, load, figure]) => [title, ...sides.map((side) => formatFigure(results[side]?.[load]?.[figure]))]),
+  );
+  const thresholds = formatMarkdownTable(
+    ['field', 'result', 'threshold'],
+    names.map((name) => [`\`${name}\``, fields[name] ?? 'not measured', MAXIMA[name]]),
+  );
+  return {
+    fields: { ...fields, not_measured: names.filter((name) => fields[name] === null), sides: results },
+    lines: [table, '', thresholds],
+    problems: [...problems, ...checkMaxima(fields, MAXIMA)],
+  };
+}

@@ -1,0 +1,36 @@
+import type { Pack } from '../../../firmware-sim/pack.ts';
+import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
+import type { Connect } from '../../../testbed/load/http-connection.ts';
+import type { StackParts } from '../../../testbed/stack/stack-parts.ts';
+
+/** A running system that stores readings and raises threshold alerts. */
+export interface Side {
+  /** Each stands for its descendants too. */
+  readonly pids: readonly number[];
+  /** Its connections report an accepted message as status 202. */
+  readonly connect: Connect;
+  /** Returns a function that encodes this device's packs, in send order. */
+  readonly encoderOf: (device: FleetDevice) => (pack: Pack) => Buffer;
+  readonly countStored: () => Promise<number>;
+  /** Brings closed days into their long-term form, and returns the bytes that readings take, with indexes. */
+  readonly compact?: () => Promise<number>;
+}
+
+export interface SideContext {
+  /** Owns the side's folder and processes. */
+  readonly parts: StackParts;
+  readonly devices: readonly FleetDevice[];
+  /** Called when a subscriber receives a raised alert. */
+  readonly onAlert: (deviceId: string) => void;
+}
+
+export type StartSide = (context: SideContext) => Promise<Side>;
+
+/** The values that share a time, as the peers store them: `[Unix milliseconds, value by metric]`. */
+export function toRows({ metrics, readings }: Pack): [number, Record<string, number>][] {
+  const rows = new Map<number, Record<string, number>>();
+  for (const [metric, timeUs, value] of readings) {
+    rows.set(timeUs / 1000, Object.assign(rows.get(timeUs / 1000) ?? {}, { [metrics[metric] ?? '']: value }));
+  }
+  return [...rows];
+}

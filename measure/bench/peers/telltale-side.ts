@@ -1,0 +1,66 @@
+import { join } from 'node:path';
+import { Redis } from 'ioredis';
+import { firstNonceAfterBoot } from '../../../core/identity/nonce.ts';
+import { HttpSignatureSigner } from '../../../firmware-sim/envelope/http-signature-signer.ts';
+import { loadLocalRuntimeInfo } from '../../../platform/config/run-file.ts';
+import { AlertListener } from '../../../runtime/terminal/alert-listener.ts';
+import { createBenchRule } from '../../../testbed/load/bench-fleet.ts';
+import { overHttp } from '../../../testbed/load/http-connection.ts';
+import { registerFleet } from '../../../testbed/load/register-fleet.ts';
+import { encodeHttpRequest } from '../../../testbed/load/sign-requests.ts';
+import { openDatabase } from '../../../testbed/stack/clients.ts';
+import { startLocalRun } from '../../../testbed/stack/local-run.ts';
+import { startPostgresServer } from '../../../testbed/stack/postgres-server.ts';
+import { waitForRegistryVersion } from '../bench-stack.ts';
+import { ALERT_LIMIT, ALERT_METRICS } from './messages.ts';
+import type { Side, SideContext } from './side.ts';
+
+export interface TelltaleOptions {
+  /** A built checkout of any release. */
+  readonly checkout: string;
+  readonly database: 'postgres' | 'embedded';
+  readonly stop: AbortSignal;
+}
+
+/** The health probe stores readings too. */
+const COUNT = `
+  SELECT (SELECT count(*) FROM readings WHERE device_id LIKE 'bench-%')
+       + (SELECT coalesce(sum(samples * length(metrics)), 0) FROM chunks WHERE device_id LIKE 'bench-%') AS count`;
+
+/** All of `telltale start`: the supervisor, six services, Redis, Mosquitto and the database. */
+export async function startTelltale(context: SideContext, options: TelltaleOptions): Promise<Side> {
+  const { parts, devices, onAlert } = context;
+  const { folder, supervision } = parts;
+  const postgres =
+    options.database === 'postgres' ? parts.use(await startPostgresServer({ durable: true }, supervision)) : undefined;
+  const settings = {
+    // A burst exceeds what one device may send.
+    TELLTALE_INGEST_LIMIT_DEVICE_PER_S: '1000',
+    TELLTALE_BROADCASTER_PUBLIC: 'true',
+    ...(postgres && { DATABASE_URL: await postgres.createDatabase() }),
+  };
+  const command = [join(options.checkout, 'scripts/telltale.mjs'), 'start'];
+  const run = parts.use(await startLocalRun(folder, { ...supervision, command, args: ['--no-sim'], settings }));
+  const info = await loadLocalRuntimeInfo(folder);
+  if (info === undefined) throw new Error('telltale start wrote no run file');
+  const database = parts.use(openDatabase(info.database_url));
+  const rule = createBenchRule(ALERT_LIMIT, ALERT_METRICS);
+  const version = await registerFleet(database, devices, [rule]);
+  const redis = new Redis(info.redis_url);
+  await waitForRegistryVersion(redis, version, options.stop).finally(() => redis.disconnect());
+  const listener = new AlertListener(info.alerts_url, (alert) => {
+    if (alert.kind === 'raised' && alert.rule === rule.id) onAlert(alert.subject);
+  });
+  await parts.use(listener).open();
+  const port = Number(new URL(info.ingest_url).port);
+  return {
+    pids: [run.pid, ...(postgres ? [postgres.pid] : [])],
+    connect: overHttp(port),
+    encoderOf: (device) => {
+      const signer = new HttpSignatureSigner(device);
+      let nonce = firstNonceAfterBoot(Math.floor(Date.now() / 1000));
+      return (pack) => encodeHttpRequest(signer.sign(pack, Math.floor(Date.now() / 1000), nonce++), port);
+    },
+    countStored: async () => Number((await database.query<{ count: string }>(COUNT)).rows[0]?.count),
+  };
+}
