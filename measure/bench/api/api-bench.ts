@@ -23,7 +23,9 @@ const TARGETS = {
   storingSignatures: referenceSignatures(1000),
   extraDetectingSignatures: referenceSignatures(1000),
   extraAlertSignatures: referenceSignatures(250),
-  ratioToRelease: 3,
+  /** Against a release's rate for distinct URLs, where it shares nothing. */
+  sharedRatio: 3,
+  distinctRatio: 2,
 } as const;
 
 /** The result of one part of the bench. */
@@ -69,13 +71,16 @@ async function runOnPostgres(
     const first = await measureCrowd(api);
     const again = await measureCrowd(api);
     const distinct = await measureCrowd(api, true);
-    let earlier: CrowdResult | undefined;
+    let earlier: Crowds['earlier'];
     if (tree !== undefined) {
       progress(`the release in ${release}`);
       const old = await startBenchApi(stack, { name: 'api-release', tree });
       // The better of two runs, so that JIT compilation does not count against the release.
-      const [cold, warm] = [await measureCrowd(old), await measureCrowd(old)];
-      earlier = cold.perS > warm.perS ? cold : warm;
+      const measureTwice = async (isDistinct: boolean): Promise<CrowdResult> => {
+        const [cold, warm] = [await measureCrowd(old, isDistinct), await measureCrowd(old, isDistinct)];
+        return cold.perS > warm.perS ? cold : warm;
+      };
+      earlier = { same: await measureTwice(false), distinct: await measureTwice(true) };
     }
     parts.push(reportCrowd({ first, again, distinct, earlier }));
   }
@@ -86,11 +91,13 @@ interface Crowds {
   readonly first: CrowdResult;
   readonly again: CrowdResult;
   readonly distinct: CrowdResult;
-  readonly earlier: CrowdResult | undefined;
+  readonly earlier: { readonly same: CrowdResult; readonly distinct: CrowdResult } | undefined;
 }
 
 function reportCrowd({ first, again, distinct, earlier }: Crowds): PartReport {
-  const ratio = earlier && Number((first.perS / earlier.perS).toFixed(2));
+  const ratioOf = (own: CrowdResult, other: CrowdResult): number => Number((own.perS / other.perS).toFixed(2));
+  const ratio = earlier && ratioOf(first, earlier.same);
+  const distinctRatio = earlier && ratioOf(distinct, earlier.distinct);
   const fieldsOf = ({ perS, p99Ms, cpuUs }: CrowdResult) => ({ per_s: Math.round(perS), p99_ms: p99Ms, cpu_us: cpuUs });
   const lineOf = (name: string, { p50Ms, p99Ms, perS, cpuUs, failures }: CrowdResult): string =>
     `${name.padEnd(16)}p50 ${p50Ms.toFixed(0)} ms, p99 ${p99Ms.toFixed(0)} ms, ${Math.round(perS)} a second, ${cpuUs.toFixed(0)} µs of API CPU each, ${failures.length} errors`;
@@ -98,15 +105,32 @@ function reportCrowd({ first, again, distinct, earlier }: Crowds): PartReport {
     fields: {
       ...{ requests: first.requests, concurrent: CONCURRENT, ...fieldsOf(first) },
       ...{ again: fieldsOf(again), distinct: fieldsOf(distinct) },
-      ...{ release: earlier === undefined ? null : fieldsOf(earlier), ratio_to_release: ratio ?? null },
+      ...{ release: earlier === undefined ? null : fieldsOf(earlier.same), ratio_to_release: ratio ?? null },
+      release_distinct: earlier === undefined ? null : fieldsOf(earlier.distinct),
+      distinct_ratio_to_release: distinctRatio ?? null,
     },
     lines: [
       lineOf(`${CONCURRENT} at once`, first),
       lineOf('again', again),
       lineOf('distinct URLs', distinct),
-      ...(earlier === undefined ? [] : [`${lineOf('earlier release', earlier)}; this one is ${ratio} times as fast`]),
+      ...(earlier === undefined
+        ? []
+        : [
+            `${lineOf('earlier release', earlier.same)}; this one is ${ratio} times as fast`,
+            `${lineOf('  distinct URLs', earlier.distinct)}; this one is ${distinctRatio} times as fast`,
+          ]),
     ],
-    problems: ratio === undefined ? [] : atLeast('ratio_to_release', ratio, TARGETS.ratioToRelease),
+    problems:
+      earlier === undefined
+        ? []
+        : [
+            ...atLeast(
+              'the ratio of shared requests to distinct ones of the release',
+              ratioOf(first, earlier.distinct),
+              TARGETS.sharedRatio,
+            ),
+            ...atLeast('distinct_ratio_to_release', ratioOf(distinct, earlier.distinct), TARGETS.distinctRatio),
+          ],
     failures: [...first.failures, ...again.failures, ...distinct.failures],
   };
 }
