@@ -28,16 +28,20 @@ export interface Partition {
   readonly rows: number;
 }
 
-/** Lists a table's partitions, oldest first. Ignores partitions that do not follow Telltale's naming scheme. */
+/**
+ * Lists a table's partitions, oldest first. Ignores partitions that do not follow Telltale's naming scheme.
+ * @param since leaves out earlier months, whose sizes take long to read
+ */
 export async function listPartitions(
   database: Pool,
   table: PartitionedTable | 'audit_entries',
+  since?: Date,
 ): Promise<readonly Partition[]> {
   const { rows } = await database.query<Omit<Partition, 'endMs'>>(
     `SELECT c.relname AS name, pg_total_relation_size(c.oid)::float8 AS bytes, greatest(0, c.reltuples)::float8 AS rows
      FROM pg_inherits i JOIN pg_class c ON c.oid = i.inhrelid
-     WHERE i.inhparent = $1::regclass ORDER BY c.relname`,
-    [table],
+     WHERE i.inhparent = $1::regclass AND c.relname >= $2 ORDER BY c.relname`,
+    [table, `${table}_p${since?.toISOString().slice(0, 7).replace('-', '') ?? ''}`],
   );
   return rows.flatMap((row) => {
     const endMs = endOfPartition(table, row.name);

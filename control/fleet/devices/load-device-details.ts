@@ -31,12 +31,15 @@ interface DetailRow extends DeviceListRow {
   readonly per_s: Readonly<Record<string, number>> | null;
 }
 
-/** Readings per second over the last ten complete minutes. The first minute with readings may be partial, so it is left out. */
+const MINUTE_MS = 60_000;
+const AVAILABILITY_MS = 30 * 86_400_000;
+
+/** Readings per second from $3 to $4. The first minute with readings may be partial, so it is left out. */
 const RATES = `(SELECT jsonb_object_agg(name, readings / minutes / 60) FROM (
     SELECT m.name, sum(r.readings)::float8 - (array_agg(r.readings ORDER BY r.time))[1] AS readings,
-           (extract(epoch FROM date_trunc('minute', now()) - min(r.time)) / 60 - 1)::float8 AS minutes
+           (extract(epoch FROM $4::timestamptz - min(r.time)) / 60 - 1)::float8 AS minutes
     FROM metrics m JOIN readings_minute r ON r.device_id = m.device_id AND r.metric_id = m.metric_id
-      AND r.time >= date_trunc('minute', now()) - interval '11 minutes' AND r.time < date_trunc('minute', now())
+      AND r.time >= $3 AND r.time < $4
     WHERE m.device_id = d.id GROUP BY m.name) rates WHERE readings > 0)`;
 
 export async function loadDeviceDetails(
@@ -47,13 +50,14 @@ export async function loadDeviceDetails(
   const { database, redis, contacts, rules } = stores;
   const known = await findDeviceRecord(stores, actor, id);
   if (!known.ok) return known;
+  const minuteMs = Math.floor(Date.now() / MINUTE_MS) * MINUTE_MS;
   const { rows } = await database.query<DetailRow>(
     `SELECT ${DEVICE_LIST_COLUMNS}, d.created_at, d.replaced_at, ${RATES} AS per_s,
        ARRAY(SELECT z.id FROM zones z WHERE ST_Covers(z.area, d.position::geometry)) AS all_zones,
        (SELECT sum(heard)::float8 / nullif(sum(samples), 0) FROM device_hours
-        WHERE device_id = d.id AND time > now() - interval '30 days') AS availability
+        WHERE device_id = d.id AND time > $5) AS availability
      FROM devices d LEFT JOIN device_clocks c ON c.device_id = d.id WHERE d.id = $2`,
-    [actor.zones, id],
+    [actor.zones, id, new Date(minuteMs - 11 * MINUTE_MS), new Date(minuteMs), new Date(Date.now() - AVAILABILITY_MS)],
   );
   const [fleet, sensor] = await Promise.all([contacts.read(), readSensorState(redis, id)]);
   const [listed] = await toDeviceListItems(redis, fleet, rows);

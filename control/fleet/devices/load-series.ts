@@ -5,6 +5,7 @@ import { successResult } from '../../../core/result.ts';
 import { readSeriesBuckets } from '../../../platform/postgres/readings/aggregate-series.ts';
 import { readBooleanChanges } from '../../../platform/postgres/readings/boolean-changes.ts';
 import { readLatestReadings, readSeries } from '../../../platform/postgres/readings/read-series.ts';
+import { formatTimestamptz } from '../../../platform/postgres/readings/series-query.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { encodePageCursor, decodePageCursor } from '../../cursor.ts';
 import { type Outcome, fieldErrorOutcome } from '../../outcome.ts';
@@ -183,7 +184,7 @@ async function selectResolution(
   const size = { lengthMs, metrics: metrics.length, counts: [] };
   const isLong = lengthMs > MAX_RAW_RANGE_MS;
   if (isLong && !prefersRaw) return chooseResolution(size);
-  const [rollup, widthS] = isLong ? ['hour', 3600] : ['minute', 60];
+  const [rollup, widthS] = isLong ? (['hour', 3600] as const) : (['minute', 60] as const);
   // A bucket at either end counts by its share of the range, or a few seconds of a waveform would never be raw.
   const { rows } = await database.query<{ id: number; count: number; first_ms: number | null }>(
     `SELECT m.id, coalesce(sum(r.readings * (least($4::float8, r.start_s + ${widthS}) - greatest($3::float8, r.start_s)) / ${widthS}), 0)::float8 AS count,
@@ -191,9 +192,9 @@ async function selectResolution(
      FROM unnest($2::smallint[]) AS m (id) LEFT JOIN LATERAL (
        SELECT readings, extract(epoch FROM time)::float8 AS start_s FROM readings_${rollup}
        WHERE device_id = $1 AND metric_id = m.id
-         AND time >= date_trunc('${rollup}', to_timestamp($3::float8), 'UTC') AND time < to_timestamp($4::float8)) r ON true
+         AND time >= $5 AND time < to_timestamp($4::float8)) r ON true
      GROUP BY m.id`,
-    [device, metrics.map(({ id }) => id), fromMs / 1000, toMs / 1000],
+    [device, metrics.map(({ id }) => id), fromMs / 1000, toMs / 1000, startOfRollup(rollup, fromMs)],
   );
   const counts = rows.map(({ count }) => count);
   if (!prefersRaw) return chooseResolution({ ...size, counts });
@@ -204,6 +205,11 @@ async function selectResolution(
   if ((await readLatestReadings(database, firstBuckets)).includes(undefined))
     return lengthMs > MAX_MINUTE_RANGE_MS ? 'hour' : 'minute';
   return Math.max(...counts) <= MAX_PREFERRED_RAW ? 'raw' : chooseResolution({ ...size, counts });
+}
+
+function startOfRollup(rollup: 'minute' | 'hour', atMs: number): string {
+  const widthMs = rollup === 'hour' ? 60 * MINUTE_MS : MINUTE_MS;
+  return formatTimestamptz(Math.floor(atMs / widthMs) * widthMs * 1000);
 }
 
 const toPoint = (timeUs: number, value: number): Point => ({
@@ -233,9 +239,9 @@ async function loadPoints(
     const { rows } = await database.query<Point>(
       `SELECT (extract(epoch FROM time) * 1000)::float8 AS at_ms, min, max, sum / nullif(numbers, 0) AS mean
        FROM readings_${resolution} WHERE device_id = $1 AND metric_id = $2 AND numbers > 0
-         AND time >= date_trunc('${resolution}', to_timestamp($3::float8), 'UTC') AND time < to_timestamp($4::float8)
+         AND time >= $3 AND time < to_timestamp($4::float8)
        ORDER BY time LIMIT $5`,
-      [device, metricId, fromMs / 1000, toMs / 1000, limit],
+      [device, metricId, startOfRollup(resolution, fromMs), toMs / 1000, limit],
     );
     return rows;
   }

@@ -29,7 +29,7 @@ interface Suspect extends ClientRejections {
 
 const HOUR_MS = 3_600_000;
 /** An address counts as shared if an authenticated user was served from it within this interval. */
-const SHARED_ADDRESS_WINDOW = '10 minutes';
+const SHARED_ADDRESS_WINDOW_MS = 600_000;
 
 /**
  * Blocks clients that exceeded a rejection limit in the last hour; the duration doubles with each offence. A block
@@ -81,20 +81,25 @@ async function findSuspects(client: PoolClient, limits: AnomalyThresholds, nowMs
          coalesce(sum(times) FILTER (WHERE probe IS NOT NULL), 0)::float8 AS probes,
          max(b.offence) AS offence, max(b.until) AS until
        FROM api_requests r LEFT JOIN blocked b ON b.address = r.address AND b.who IS NOT DISTINCT FROM r.who
-       WHERE refused AND r.time > to_timestamp($1::float8 / 1000) - interval '1 hour' AND r.time > coalesce(b.until, '-infinity')
+       WHERE refused AND r.time > $3 AND r.time > coalesce(b.until, '-infinity')
          AND NOT r.address <<= '127.0.0.0/8' AND r.address <> '::/64'
        GROUP BY r.address, r.who HAVING sum(times) > $2)
      SELECT address::text AS address, who, refused, missing, probes, wrong_passwords, offence, CASE WHEN isfinite(until) THEN until END AS until,
        guessed.wrong_passwords, guessed.accounts,
        EXISTS (SELECT FROM api_requests a WHERE a.address = s.address AND a.who IS NOT NULL AND NOT a.refused
-         AND a.time > to_timestamp($1::float8 / 1000) - interval '${SHARED_ADDRESS_WINDOW}') AS is_shared
+         AND a.time > $4) AS is_shared
      FROM suspects s CROSS JOIN LATERAL (
        SELECT coalesce(sum(times), 0)::float8 AS wrong_passwords, count(DISTINCT tried) FILTER (WHERE tried <> '')::int AS accounts
        FROM api_requests r WHERE r.address = s.address AND s.who IS NULL AND r.tried IS NOT NULL
-         AND r.time > greatest(s.until, to_timestamp($1::float8 / 1000) - interval '1 hour')
+         AND r.time > $3 AND r.time > coalesce(s.until, '-infinity')
          AND NOT EXISTS (SELECT FROM api_requests a WHERE a.address = s.address AND a.who = 'operator:' || r.tried AND NOT a.refused
-           AND a.time > to_timestamp($1::float8 / 1000) - interval '1 hour')) guessed`,
-    [nowMs, Math.min(...Object.values<number>({ ...limits }))],
+           AND a.time > $3)) guessed`,
+    [
+      nowMs,
+      Math.min(...Object.values<number>({ ...limits })),
+      new Date(nowMs - 3_600_000),
+      new Date(nowMs - SHARED_ADDRESS_WINDOW_MS),
+    ],
   );
   return rows.map(({ who, wrong_passwords: wrongPasswords, is_shared: isShared, offence, until, ...row }) => ({
     ...{ ...row, who: who ?? undefined, wrongPasswords, isShared: who === null && isShared },

@@ -57,7 +57,7 @@ async function loadDeviceIntake(
      heard AS (
        SELECT ${bucketNumberSql('time')} AS step, sum(samples) AS samples, sum(heard) AS heard, sum(packs - before) AS packs
        FROM (SELECT time, samples, heard, packs, coalesce(lag(packs) OVER (ORDER BY time), 0) AS before FROM device_hours
-             WHERE device_id = $3 AND time >= to_timestamp(($1::float8[])[1]) - interval '1 day' AND time < to_timestamp($2::float8)) h
+             WHERE device_id = $3 AND time >= to_timestamp(($1::float8[])[1] - ${24 * HOUR_S}) AND time < to_timestamp($2::float8)) h
        WHERE ${inTimeRangeSql('time')} GROUP BY 1)
      SELECT step, coalesce(readings, 0)::float8 AS readings, coalesce(packs, 0)::float8 AS packs,
             coalesce(samples, 0)::float8 AS samples, coalesce(samples, 0)::float8 AS devices, coalesce(heard, 0)::float8 AS heard

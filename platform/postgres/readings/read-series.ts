@@ -1,4 +1,6 @@
 import {
+  formatTimestamptz,
+  intersectRanges,
   unixMicrosecondsSql,
   querySeries,
   type Queryable,
@@ -60,13 +62,75 @@ export async function readSeries(
   });
 }
 
-/** Returns the newest reading of each series, or undefined for a series that has none in the range. */
+const HOUR_US = 3600e6;
+const DAY_US = 24 * HOUR_US;
+/** Series that fell silent in the same week share a statement, which costs about as much as planning its partitions. */
+const GROUP_US = 7 * DAY_US;
+
+interface Search extends SeriesKey {
+  /** The position in the result. */
+  readonly index: number;
+  readonly fromUs: number;
+  readonly toUs: number;
+}
+
+/**
+ * Returns the newest reading of each series, or undefined for a series that has none in the range. Planning takes longer
+ * with every partition in the range, so it searches the last day first, and then the last hour that has a rollup.
+ */
 export async function readLatestReadings(
   database: Queryable,
   series: readonly SeriesKey[],
   range: TimeRange = {},
 ): Promise<(SeriesReading | undefined)[]> {
-  return (await readSeries(database, series, { ...range, limit: 1, newest: true })).map(([reading]) => reading);
+  const latest = series.map((): SeriesReading | undefined => undefined);
+  /** Searches each series from its given time on, and returns what remains to be searched. */
+  const searchFrom = async (searches: readonly (readonly [Search, number])[]): Promise<Search[]> => {
+    const keys = searches.map(([search, fromUs]) => ({ ...search, fromUs: Math.max(search.fromUs, fromUs) }));
+    const found = await readSeries(database, keys, { limit: 1, newest: true });
+    return searches.flatMap(([search, toUs], place) => {
+      latest[search.index] = found[place]?.[0];
+      return latest[search.index] === undefined && search.fromUs < toUs ? { ...search, toUs } : [];
+    });
+  };
+  const nowUs = Date.now() * 1000;
+  const silent = await searchFrom(
+    series.map((key, index) => {
+      const { fromUs, toUs } = intersectRanges(key, range);
+      const search = { device: key.device, metricId: key.metricId, index, fromUs, toUs };
+      return [search, Math.floor((Math.min(toUs, nowUs) - DAY_US) / HOUR_US) * HOUR_US];
+    }),
+  );
+  const hoursUs = await findLastHours(database, silent);
+  const groups = new Map<number, (readonly [Search, number])[]>();
+  for (const [place, search] of silent.entries()) {
+    // Rollups may have a shorter retention than readings.
+    const hourUs = hoursUs[place] ?? -Infinity;
+    const toUs = hourUs === -Infinity ? search.toUs : hourUs + HOUR_US;
+    const group = Math.floor(hourUs / GROUP_US);
+    groups.set(group, [...(groups.get(group) ?? []), [{ ...search, toUs }, hourUs]]);
+  }
+  const deleted: Search[] = [];
+  for (const group of groups.values()) deleted.push(...(await searchFrom(group)));
+  await searchFrom(deleted.map((search) => [search, -Infinity]));
+  return latest;
+}
+
+/** The start of each series' last hour with readings; null if there is no rollup before the end of its range. */
+async function findLastHours(database: Queryable, searches: readonly Search[]): Promise<(number | null)[]> {
+  if (searches.length === 0) return [];
+  const { rows } = await database.query<{ us: number | null }>(
+    `SELECT (SELECT ${unixMicrosecondsSql('time')} FROM readings_hour
+             WHERE device_id = s.device_id AND metric_id = s.metric_id AND time < s.to_at ORDER BY time DESC LIMIT 1) AS us
+     FROM unnest($1::text[], $2::smallint[], $3::timestamptz[]) WITH ORDINALITY AS s (device_id, metric_id, to_at, place)
+     ORDER BY place`,
+    [
+      searches.map(({ device }) => device),
+      searches.map(({ metricId }) => metricId),
+      searches.map(({ toUs }) => formatTimestamptz(toUs)),
+    ],
+  );
+  return rows.map(({ us }) => us);
 }
 
 export interface NamedSeries extends SeriesKey {

@@ -13,6 +13,11 @@ export interface TimeRange {
   readonly toUs?: number | undefined;
 }
 
+export const intersectRanges = (a: TimeRange, b: TimeRange): { readonly fromUs: number; readonly toUs: number } => ({
+  fromUs: Math.max(a.fromUs ?? -Infinity, b.fromUs ?? -Infinity),
+  toUs: Math.min(a.toUs ?? Infinity, b.toUs ?? Infinity),
+});
+
 /** One metric of one device, optionally with its own time range, which narrows the query's. */
 export interface SeriesKey extends TimeRange {
   readonly device: string;
@@ -91,10 +96,7 @@ export async function querySeries<Row extends object>(
   parameters: readonly unknown[] = [],
 ): Promise<SeriesRowsAndSamples<Row>[]> {
   if (series.length === 0) return [];
-  const ranges = series.map((key) => ({
-    fromUs: Math.max(key.fromUs ?? -Infinity, filter.fromUs ?? -Infinity),
-    toUs: Math.min(key.toUs ?? Infinity, filter.toUs ?? Infinity),
-  }));
+  const ranges = series.map((key) => intersectRanges(key, filter));
   const fromUs = ranges.reduce((min, range) => Math.min(min, range.fromUs), Infinity);
   const toUs = ranges.reduce((max, range) => Math.max(max, range.toUs), -Infinity);
   const { arrival = {} } = filter;

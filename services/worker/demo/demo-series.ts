@@ -30,7 +30,7 @@ export async function trimDemoSeries(database: Pool, from: Date, to: Date, signa
   for (const series of SERIES) {
     const end = new Date(to.getTime() - series.spanMs);
     const periodMs = PARTITION_PERIODS[series.table] === 'day' ? DAY_MS : 31 * DAY_MS;
-    for (const partition of await listPartitions(database, series.table)) {
+    for (const partition of await listPartitions(database, series.table, from)) {
       if (partition.endMs <= from.getTime() || partition.endMs - periodMs >= end.getTime()) continue;
       const deleted = await deleteRows(database, series, partition, [from, end], signal);
       if (signal.aborted) return;

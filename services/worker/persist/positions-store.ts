@@ -3,6 +3,7 @@ import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { reportedPositionsOf } from '../../../contracts/redis/pack-positions.ts';
 import type { MovedDevicePosition } from '../security/moved-device-reporter.ts';
 import type { PartitionCreator } from '../../../platform/postgres/partitions.ts';
+import { formatTimestamptz } from '../../../platform/postgres/readings/series-query.ts';
 
 /** Distance at which a fixed device counts as moved. GNSS errors reach tens of metres, or hundreds indoors. */
 const MOVED_THRESHOLD_M = 1000;
@@ -70,17 +71,20 @@ export class PositionsStore {
     for (const [index, device] of columns.device.entries()) {
       newest.set(device, Math.max(newest.get(device) ?? -Infinity, columns.timeUs[index] ?? 0));
     }
+    // The constant bound keeps older partitions out of the plan.
+    const fromUs = [...newest.values()].reduce((min, timeUs) => Math.min(min, timeUs), Infinity);
     await this.#database.query(
       `INSERT INTO newest_positions (device_id, time, position, altitude_m)
        SELECT p.device_id, p.time, p.position, p.altitude_m
        FROM unnest($1::text[], $2::bigint[]) AS n (device_id, time_us)
        JOIN device_positions p ON p.device_id = n.device_id
          AND p.time = timestamptz 'epoch' + n.time_us * interval '1 microsecond'
+       WHERE p.time >= $3
        ORDER BY p.device_id
        ON CONFLICT (device_id) DO UPDATE
          SET time = excluded.time, position = excluded.position, altitude_m = excluded.altitude_m
          WHERE newest_positions.time < excluded.time`,
-      [[...newest.keys()], [...newest.values()]],
+      [[...newest.keys()], [...newest.values()], formatTimestamptz(fromUs)],
     );
   }
 
