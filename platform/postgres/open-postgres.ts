@@ -24,8 +24,8 @@ const CLOSE_GRACE_MS = 500;
 const socketsOf = new WeakMap<Pool, Set<Socket>>();
 
 /**
- * Opens a connection pool whose sessions use UTC. Do not use named prepared statements: the embedded database shares
- * one session between all clients, so names would collide.
+ * Opens a connection pool whose sessions use UTC. Prepare statements only with `queryPrepared`: poolers and the embedded
+ * database share sessions between clients, so names would collide.
  */
 export function openPostgresPool(options: PostgresOptions, log: Logger): Pool {
   const statementTimeoutMs = options.statementTimeoutMs ?? STATEMENT_TIMEOUT_MS;

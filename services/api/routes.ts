@@ -1,6 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import { ActiveRuleCache } from '../../control/alerting/rules/active-rules.ts';
 import { CoverageService } from '../../control/fleet/coverage/coverage-service.ts';
+import { FleetSnapshots } from '../../control/fleet/devices/fleet-snapshots.ts';
 import { PresenceReader } from '../../control/fleet/devices/presence.ts';
 import { ZoneMembershipCache } from '../../control/fleet/zones/zone-membership.ts';
 import type { PasswordStores } from '../../control/identity/accounts/password-stores.ts';
@@ -93,7 +94,13 @@ export async function addApiRoutes(server: FastifyInstance, parts: ApiParts): Pr
   addPublicPageSettingsRoutes(operations, stores, parts);
   addPublicPushRoutes(publicOperations, stores, config);
 
-  const fleet = { database, redis, contacts: new PresenceReader(redis), rules: new ActiveRuleCache(database) };
+  const fleet = {
+    database,
+    redis,
+    contacts: new PresenceReader(redis),
+    rules: new ActiveRuleCache(database),
+    snapshots: new FleetSnapshots(database),
+  };
   const coverage = new CoverageService(fleet);
   addDeviceFileRoutes(operations, fleet, jobs);
   addDeviceRoutes(operations, fleet);

@@ -4,6 +4,7 @@ import type { Alert, DailyAlertCounts, alertsQuerySchema } from '../../../contra
 import type { Severity } from '../../../core/alerts/alert.ts';
 import { successResult } from '../../../core/result.ts';
 import { createZonedCalendar } from '../../../core/time/zoned-calendar.ts';
+import { queryPrepared } from '../../../platform/postgres/prepared-query.ts';
 import { type Actor, deviceVisibleSql } from '../../actor.ts';
 import { pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import { type Outcome, fieldErrorOutcome } from '../../outcome.ts';
@@ -97,13 +98,16 @@ export async function listAlerts(
   if (!cursor.ok) return cursor;
   await waitUntilAlertsPersisted(stores);
   const { database } = stores;
-  const { rows } = await database.query<StoredAlert>(
-    `${SELECT_ALERT_SQL}
+  const text = `${SELECT_ALERT_SQL}
      WHERE ${ALERT_FILTER_SQL}
        AND ($14::bigint IS NULL OR (a.raised_at, a.id) < (timestamptz 'epoch' + $14 * interval '1 microsecond', $15::uuid))
-     ORDER BY a.raised_at DESC, a.id DESC LIMIT $16`,
-    [...(await alertFilterParams(database, actor, filter)), ...(cursor.value ?? [null, null]), limit + 1],
-  );
+     ORDER BY a.raised_at DESC, a.id DESC LIMIT $16`;
+  const values = [...(await alertFilterParams(database, actor, filter)), ...(cursor.value ?? [null, null]), limit + 1];
+  // The best plan depends on a filter's value: few alerts are active, and most are cleared.
+  const isFiltered = Object.values(filter).some((value) => value !== undefined);
+  const { rows } = await (isFiltered
+    ? database.query<StoredAlert>(text, values)
+    : queryPrepared<StoredAlert>(database, text, values));
   const page = pageOfRows(rows, limit, {
     map: redactOutsideAlert,
     sortKey: ({ began_us: beganUs, id }) => [beganUs, id],

@@ -47,7 +47,9 @@ export function toApiAlert(
   const position = wave?.origin ?? (lat === null || lon === null ? null : toPoint({ lat, lon }));
   const excursion = device && toApiExcursion(stored, device.units);
   return {
-    ...{ id, version, state, severity, status, headline },
+    // V8 is many times slower to add properties after a leading spread.
+    id,
+    ...{ version, state, severity, status, headline },
     ...(stored.is_unmonitored === true && { unmonitored: true as const }),
     rule: { id: stored.rule_id, kind: stored.rule_kind, version: evidence.rule_version },
     device: device === undefined ? null : { id: device.id, name: device.name },

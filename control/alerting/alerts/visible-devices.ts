@@ -1,5 +1,6 @@
 import type { Pool } from 'pg';
 import type { NamedRef } from '../../../contracts/api/common.ts';
+import { queryPrepared } from '../../../platform/postgres/prepared-query.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 
 interface VisibleDevice extends NamedRef {
@@ -15,7 +16,8 @@ export async function loadVisibleDevices(
   { zones }: Actor,
   ids: Iterable<string>,
 ): Promise<VisibleDevices> {
-  const { rows } = await database.query<VisibleDevice>(
+  const { rows } = await queryPrepared<VisibleDevice>(
+    database,
     `SELECT d.id, coalesce(d.name, d.id) AS name,
        (SELECT coalesce(json_object_agg(m.name, m.unit), '{}') FROM metrics m WHERE m.device_id = d.id) AS units
      FROM devices d WHERE d.id = ANY($2) AND ${deviceVisibleSql('$1')}`,

@@ -90,8 +90,8 @@ export function outlineExcursion(alert: ExcursionSource): ExcursionOutline | und
   const recovered = isEndClamped && rule.scope.metrics.length <= 1 ? alert.evidence.readings.at(-1) : undefined;
   const recoveredMs = (recovered?.time_us ?? Infinity) / 1000;
   return {
-    ...{ measure, condition, raise, startedMs },
     metric: reading?.metric ?? null,
+    ...{ measure, condition, raise, startedMs },
     metrics: rule.scope.metrics,
     threshold: (isLevel ? rule.limit : limit) ?? null,
     value: value ?? null,

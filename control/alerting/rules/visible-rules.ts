@@ -2,6 +2,7 @@ import { z } from 'zod';
 import type { PageOf } from '../../../contracts/api/common.ts';
 import type { RuleResource } from '../../../contracts/api/zones-and-rules.ts';
 import { successResult } from '../../../core/result.ts';
+import { queryPrepared } from '../../../platform/postgres/prepared-query.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { idCursorSchema, pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
@@ -42,7 +43,7 @@ const selectVisible = (rules: string): string => `
       (SELECT jsonb_agg(d.id) FROM jsonb_array_elements_text(r.definition->'scope'->'devices') device
        JOIN devices d ON d.id = device WHERE ${deviceVisibleSql('$1')}) AS devices) named
   WHERE $1::text[] IS NULL
-    OR (cardinality($1) > 0 AND (r.definition->'scope'->'zones' IS NULL OR named.zones IS NOT NULL)
+    OR (cardinality($1::text[]) > 0 AND (r.definition->'scope'->'zones' IS NULL OR named.zones IS NOT NULL)
       AND (r.definition->'scope'->'devices' IS NULL OR named.devices IS NOT NULL)
       AND (r.definition->>'zone' IS NULL OR r.definition->>'zone' = ANY($1)))`;
 
@@ -58,7 +59,8 @@ export async function listVisibleRules(
 ): Promise<Outcome<PageOf<RuleResource>>> {
   const cursor = decodePageCursor(idCursorSchema, after);
   if (!cursor.ok) return cursor;
-  const { rows } = await database.query<RuleRow>(
+  const { rows } = await queryPrepared<RuleRow>(
+    database,
     `SELECT * FROM (${VISIBLE_RULES}) seen WHERE $2::text IS NULL OR id > $2 ORDER BY id LIMIT $3`,
     [actor.zones, cursor.value?.[0] ?? null, limit + 1],
   );

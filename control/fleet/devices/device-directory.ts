@@ -3,6 +3,7 @@ import { successResult } from '../../../core/result.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
+import { queryPrepared } from '../../../platform/postgres/prepared-query.ts';
 import { listSeries, readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
 import { formatTimestamptz } from '../../../platform/postgres/readings/series-query.ts';
 import { CURRENT_MAINTENANCE_SQL, isoTimeSql as iso } from './maintenance-periods.ts';
@@ -115,9 +116,10 @@ export async function findDeviceRecord(
   actor: Actor,
   id: string,
 ): Promise<Outcome<DeviceRecord>> {
-  const devices = await database.query<
+  const devices = await queryPrepared<
     Omit<DeviceRecord, 'keys' | 'api_keys' | 'metrics' | 'maintenance'> & { readonly maintenance: Maintenance | null }
   >(
+    database,
     `SELECT ${DEVICE}, d.report_interval_s, ${CURRENT_MAINTENANCE_SQL} AS maintenance,
        (SELECT code FROM station_codes WHERE device_id = d.id) AS station_code,
        (SELECT gateway_id FROM gateway_devices WHERE device_id = d.id) AS gateway
@@ -126,11 +128,13 @@ export async function findDeviceRecord(
   );
   if (devices.rows[0] === undefined) return deviceNotFound(id);
   const { maintenance, ...device } = devices.rows[0];
-  const keys = await database.query<DeviceRecord['keys'][number]>(
+  const keys = await queryPrepared<DeviceRecord['keys'][number]>(
+    database,
     `SELECT key_id AS id, thumbprint, ${VALIDITY} FROM device_keys WHERE device_id = $1 ORDER BY created_at, key_id`,
     [id],
   );
-  const apiKeys = await database.query<KeyValidity>(
+  const apiKeys = await queryPrepared<KeyValidity>(
+    database,
     `SELECT id, ${VALIDITY} FROM api_keys WHERE device_id = $1 ORDER BY created_at, id`,
     [id],
   );

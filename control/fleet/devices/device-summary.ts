@@ -79,15 +79,16 @@ export async function toDeviceListItems(
     const isLate = summary.state === 'late' && contact !== undefined;
     const { problems: faults, ...battery } = toApiSensorProblems(problems.get(row.id) ?? []);
     return {
-      ...summary,
       class: row.class,
       status: row.status,
       zones: [...row.zones],
       tags: [...row.tags],
       behind_ms: row.offset_ms,
       refused: isRejected ? newest.code : null,
-      ...(isRejected && { refused_detail: newest.detail }),
       late_by_s: isLate ? (contact.atUs - contact.newestUs) / 1e6 : null,
+      // V8 is many times slower to add properties after a leading spread.
+      ...summary,
+      ...(isRejected && { refused_detail: newest.detail }),
       ...(faults.length > 0 && { problems: faults }),
       ...battery,
     };

@@ -77,17 +77,4 @@ export class FleetPresence {
   stateOf({ id, disabled }: { readonly id: string; readonly disabled: boolean }): DeviceState {
     return disabled ? 'disabled' : connectionStatusOf(this.#contacts.get(id), this.#nowUs, this.#expected(id));
   }
-
-  seenSince(ms: number): readonly string[] {
-    return [...this.#contacts].flatMap(([device, { atUs }]) => (atUs >= ms * 1000 ? [device] : []));
-  }
 }
-
-/**
- * SQL expression for a device's sort rank, which is also its index in `DEVICE_STATES_BY_RANK`: offline, late, online, disabled.
- * @param online placeholder of the array of online device ids, such as `$2`
- */
-export function deviceStateRankSql(online: string, late: string): string {
-  return `CASE WHEN d.disabled THEN 3 WHEN d.id = ANY(${online}::text[]) THEN 2 WHEN d.id = ANY(${late}::text[]) THEN 1 ELSE 0 END`;
-}
-export const DEVICE_STATES_BY_RANK = ['silent', 'late', 'online', 'disabled'] as const satisfies readonly DeviceState[];

@@ -11,11 +11,13 @@ import type {
 import { severitySchema } from '../../../core/alerts/alert.ts';
 import { successResult } from '../../../core/result.ts';
 import { withFirstContact } from './first-contact.ts';
+import { queryPrepared } from '../../../platform/postgres/prepared-query.ts';
 import { readLatestReadings, type NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { alertVisibleSql } from '../../alerting/alerts/stored-alert.ts';
 import { pageOfRows, decodePageCursor } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';
+import { intersectZones } from '../../zone-scope.ts';
 import {
   toDeviceListItems,
   DEVICE_LIST_COLUMNS,
@@ -24,8 +26,8 @@ import {
   type DeviceListRow,
   type DeviceSummaryRow,
 } from './device-summary.ts';
-import { IN_MAINTENANCE_SQL } from './maintenance-periods.ts';
-import { DEVICE_STATES_BY_RANK, deviceStateRankSql, type DeviceStores } from './presence.ts';
+import type { SnapshotDevice, SnapshotStores } from './fleet-snapshots.ts';
+import type { DeviceStores, FleetPresence } from './presence.ts';
 
 type AlertRow = NonNullable<DeviceOverview['alert']> & { readonly device: string };
 
@@ -47,7 +49,7 @@ type LatestReading = NonNullable<DeviceOverview['latest']>;
 async function loadLatest(database: Pool, query: string, ids: readonly string[]): Promise<Map<string, LatestReading>> {
   const latest = new Map<string, LatestReading>();
   if (ids.length === 0) return latest;
-  const { rows: series } = await database.query<NamedSeries>(query, [ids]);
+  const { rows: series } = await queryPrepared<NamedSeries>(database, query, [ids]);
   const newest = await readLatestReadings(database, series);
   for (const [index, { device, name: metric, unit }] of series.entries()) {
     const { value, timeUs = 0 } = newest[index] ?? {};
@@ -76,14 +78,14 @@ async function loadDeviceOverviews(
     Date.parse(seenAt ?? '') - Date.parse(first.get(id)?.at ?? '') > STALE_AFTER_MS ? [id] : [],
   );
   const latestByDevice = new Map([...first, ...(await loadLatest(database, NUMERIC_METRICS, stale))]);
-  const alerts = await database.query<AlertRow>(ACTIVE_ALERTS, [ids, zones, severitySchema.options]);
+  const alerts = await queryPrepared<AlertRow>(database, ACTIVE_ALERTS, [ids, zones, severitySchema.options]);
   const alertByDevice = new Map(alerts.rows.map(({ device, ...alert }) => [device, alert]));
   return devices.map((device) => {
     const latest = latestByDevice.get(device.id);
     return {
-      ...withFirstContact(device, latest === undefined ? [] : [latest.at]),
       latest,
       alert: alertByDevice.get(device.id),
+      ...withFirstContact(device, latest === undefined ? [] : [latest.at]),
     };
   });
 }
@@ -100,71 +102,68 @@ export interface DeviceSearchQuery {
   readonly maintenance?: boolean | undefined;
 }
 
-interface FoundRow extends DeviceListRow {
-  readonly rank: number;
-  readonly sorted: string;
-}
-
-type CountedRow = (FoundRow | { readonly id: null }) & {
-  readonly counts: Readonly<Record<string, number>> | null;
-  readonly in_maintenance: number;
-  readonly silent_in_maintenance: number;
-};
+/** Offline and late devices come first. A state's index is part of the cursor. */
+const STATES_BY_RANK = ['silent', 'late', 'online', 'disabled'] as const satisfies readonly DeviceState[];
 
 const cursorSchema = z.tuple([z.number(), z.string(), z.string()]);
 
-/** Searches devices. Offline and late devices are sorted first. */
+/** The order of `COLLATE "C"`, which differs from JavaScript's for some characters. */
+const compareBytes = (a: string, b: string): number => Buffer.compare(Buffer.from(a), Buffer.from(b));
+
+/** Searches devices. The snapshot selects a page, whose rows are then read and checked against the actor's zones again. */
 export async function searchDevices(
-  { database, redis, contacts }: DeviceStores,
+  { database, redis, contacts, snapshots }: SnapshotStores,
   actor: Actor,
-  { limit, after, zone, tag, text, state, silent_since: silentSince, retired = false, maintenance }: DeviceSearchQuery,
+  query: DeviceSearchQuery,
 ): Promise<Outcome<DeviceListResponse>> {
+  const { limit, after, zone, state, maintenance } = query;
   const cursor = decodePageCursor(cursorSchema, after);
   if (!cursor.ok) return cursor;
-  const fleet = await contacts.read();
-  const [rank, sorted, id] = cursor.value ?? [null, null, null];
-  const { rows } = await database.query<CountedRow>(
-    `WITH chosen AS MATERIALIZED (
-       SELECT d.id, ${deviceStateRankSql('$2', '$3')} AS rank, lower(coalesce(d.name, d.id)) COLLATE "C" AS sorted, d.id COLLATE "C" AS key,
-              ${IN_MAINTENANCE_SQL} AS in_maintenance
-       FROM devices d
-       WHERE ${deviceVisibleSql('$1')} AND (d.retired_at IS NOT NULL) = $4
-         AND ($5::text IS NULL OR EXISTS (
-           SELECT 1 FROM zones z WHERE z.id = $5 AND ST_Covers(z.area, d.position::geometry) AND ($1::text[] IS NULL OR z.id = ANY($1))))
-         AND ($6::text IS NULL OR $6 = ANY(d.tags))
-         AND ($7::text IS NULL OR strpos(lower(d.id), $7) > 0 OR strpos(lower(d.name), $7) > 0
-              OR EXISTS (SELECT 1 FROM unnest(d.tags) t WHERE strpos(lower(t), $7) > 0))
-         AND ($8::text[] IS NULL OR d.id <> ALL($8))),
-     page AS (
-       SELECT * FROM chosen
-       WHERE ($9::integer IS NULL OR rank = $9) AND ($10::integer IS NULL OR (rank, sorted, key) > ($10, $11::text, $12::text))
-         AND ($14::boolean IS NULL OR in_maintenance = $14)
-       ORDER BY rank, sorted, key LIMIT $13)
-     SELECT counts, (SELECT count(*)::int FROM chosen WHERE in_maintenance) AS in_maintenance,
-       (SELECT count(*)::int FROM chosen WHERE in_maintenance AND rank = 0) AS silent_in_maintenance, found.*
-     FROM (SELECT jsonb_object_agg(rank, devices) AS counts FROM (SELECT rank, count(*) AS devices FROM chosen GROUP BY rank) c) counted
-     LEFT JOIN (
-       SELECT ${DEVICE_LIST_COLUMNS}, page.rank, page.sorted, page.key
-       FROM page JOIN devices d ON d.id = page.id LEFT JOIN device_clocks c ON c.device_id = d.id) found ON true
-     ORDER BY found.rank, found.sorted, found.key`,
-    [
-      ...[actor.zones, fleet.online, fleet.late, retired, zone ?? null, tag ?? null, text?.toLowerCase() ?? null],
-      silentSince === undefined ? null : fleet.seenSince(Date.parse(silentSince)),
-      state === undefined ? null : DEVICE_STATES_BY_RANK.indexOf(state),
-      ...[rank, sorted, id, limit + 1, maintenance ?? null],
-    ],
+  const scope = intersectZones(actor.zones, zone === undefined ? null : [zone]);
+  const [devices, fleet] = await Promise.all([snapshots.read(scope), contacts.read()]);
+  const byState: Record<DeviceState, SnapshotDevice[]> = { silent: [], late: [], online: [], disabled: [] };
+  const matching = devices.filter(createMatcher(query, fleet));
+  for (const device of matching) byState[fleet.stateOf(device)].push(device);
+
+  const [afterRank = -1, afterSorted = '', afterId = ''] = cursor.value ?? [];
+  const found = STATES_BY_RANK.flatMap((each, rank) =>
+    (rank < afterRank || (state ?? each) !== each ? [] : byState[each])
+      .filter(({ in_maintenance: is }) => is === (maintenance ?? is))
+      .filter(
+        ({ sorted, id }) => rank > afterRank || (compareBytes(sorted, afterSorted) || compareBytes(id, afterId)) > 0,
+      )
+      .slice(0, limit + 1)
+      .map(({ sorted, id }) => [rank, sorted, id] as const),
   );
-  const found = rows.filter((row): row is FoundRow & CountedRow => row.id !== null);
-  const page = pageOfRows(found, limit, { map: (row) => row, sortKey: (row) => [row.rank, row.sorted, row.id] });
-  const counts = rows[0]?.counts ?? {};
-  const inMaintenance = rows[0]?.in_maintenance ?? 0;
-  const count = (counted: DeviceState): number => counts[DEVICE_STATES_BY_RANK.indexOf(counted)] ?? 0;
+  const page = pageOfRows(found, limit, { map: ([, , id]) => id, sortKey: (key) => key });
+  const { rows } = await queryPrepared<DeviceListRow>(database, SELECT_PAGE, [actor.zones, page.items]);
+  const { online, late, silent, disabled } = byState;
+  const inMaintenance = countInMaintenance(matching);
   return successResult({
-    items: await loadDeviceOverviews(database, actor, await toDeviceListItems(redis, fleet, page.items)),
+    items: await loadDeviceOverviews(database, actor, await toDeviceListItems(redis, fleet, rows)),
     next: page.next,
-    counts: { online: count('online'), late: count('late'), silent: count('silent'), disabled: count('disabled') },
-    ...(inMaintenance > 0 && { in_maintenance: inMaintenance, silent_in_maintenance: rows[0]?.silent_in_maintenance }),
+    counts: { online: online.length, late: late.length, silent: silent.length, disabled: disabled.length },
+    ...(inMaintenance > 0 && { in_maintenance: inMaintenance, silent_in_maintenance: countInMaintenance(silent) }),
   });
+}
+
+const SELECT_PAGE = `
+  SELECT ${DEVICE_LIST_COLUMNS} FROM unnest($2::text[]) WITH ORDINALITY AS page (id, place)
+  JOIN devices d ON d.id = page.id LEFT JOIN device_clocks c ON c.device_id = d.id
+  WHERE ${deviceVisibleSql('$1')} ORDER BY page.place`;
+
+const countInMaintenance = (devices: readonly SnapshotDevice[]): number =>
+  devices.filter((device) => device.in_maintenance).length;
+
+/** The filters that also apply to the counts. */
+function createMatcher({ tag, text, silent_since: since, retired = false }: DeviceSearchQuery, fleet: FleetPresence) {
+  const wanted = text?.toLowerCase();
+  const sinceUs = since === undefined ? undefined : Date.parse(since) * 1000;
+  return (device: SnapshotDevice): boolean =>
+    device.retired === retired &&
+    (tag === undefined || device.tags.includes(tag)) &&
+    (wanted === undefined || device.sorted.includes(wanted) || device.terms.some((term) => term.includes(wanted))) &&
+    (sinceUs === undefined || (fleet.find(device.id)?.atUs ?? -Infinity) < sinceUs);
 }
 
 /** Lists non-retired devices by id, with only the fields that the map needs. */
@@ -175,7 +174,8 @@ export async function listMapDevices(
 ): Promise<Outcome<PageOf<MapDevice>>> {
   const cursor = decodePageCursor(z.tuple([z.string()]), after);
   if (!cursor.ok) return cursor;
-  const { rows } = await database.query<DeviceSummaryRow>(
+  const { rows } = await queryPrepared<DeviceSummaryRow>(
+    database,
     `SELECT ${DEVICE_SUMMARY_COLUMNS} FROM devices d LEFT JOIN device_clocks c ON c.device_id = d.id
      WHERE ${deviceVisibleSql('$1')} AND d.retired_at IS NULL AND ($2::text IS NULL OR d.id > $2) ORDER BY d.id LIMIT $3`,
     [actor.zones, cursor.value?.[0] ?? null, limit + 1],

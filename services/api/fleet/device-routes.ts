@@ -7,6 +7,7 @@ import { retireDevice } from '../../../control/fleet/devices/change-device.ts';
 import { changeDevices } from '../../../control/fleet/devices/change-devices.ts';
 import { loadDeviceClockStatus } from '../../../control/fleet/devices/device-clock.ts';
 import { loadDeviceRejectionStats } from '../../../control/fleet/devices/device-rejections.ts';
+import type { SnapshotStores } from '../../../control/fleet/devices/fleet-snapshots.ts';
 import { loadRecentDevicePeaks } from '../../../control/fleet/devices/load-activity.ts';
 import { loadDeviceDetails, type DeviceDetailStores } from '../../../control/fleet/devices/load-device-details.ts';
 import { loadSeries } from '../../../control/fleet/devices/load-series.ts';
@@ -19,7 +20,7 @@ import { andThen, mapOutcome, whenProjected } from '../http/outcomes.ts';
 import { setVersionEtag } from '../http/versions.ts';
 import { addRequestedDevice, applyDeviceUpdate } from './device-changes.ts';
 
-export function addDeviceRoutes(operations: OperationRouter, stores: DeviceDetailStores): void {
+export function addDeviceRoutes(operations: OperationRouter, stores: DeviceDetailStores & SnapshotStores): void {
   const find = (actor: Actor, id: string) =>
     mapOutcome(loadDeviceDetails(stores, actor, id), ({ device, version }) => ({ ...device, version }));
 

@@ -1,5 +1,5 @@
 import { platformApi } from '../../../contracts/api/endpoints/platform.ts';
-import type { DeviceDetailStores } from '../../../control/fleet/devices/load-device-details.ts';
+import type { SnapshotStores } from '../../../control/fleet/devices/fleet-snapshots.ts';
 import { countDevicesByState } from '../../../control/system/count-devices.ts';
 import { loadDemoInstallation } from '../../../control/system/demo/demo-manifest.ts';
 import { nextDemoQuakeMs, readDemoSimulatorStatus } from '../../../control/system/demo/demo.ts';
@@ -11,7 +11,7 @@ import type { BroadcasterAuthModeDetector } from './alert-access.ts';
 
 export function addPlatformRoutes(
   operations: OperationRouter,
-  stores: DeviceDetailStores,
+  stores: SnapshotStores,
   access: Pick<BroadcasterAuthModeDetector, 'needsToken'>,
 ): void {
   const monitor = getHealthMonitor(stores);

@@ -8,6 +8,7 @@ import { runPgliteMaintenance } from '../../../runtime/database/database-mainten
 import { Registry } from '../../support/registry.ts';
 import { ClockOffsetTracker } from '../../../services/worker/clocks/clock-offset-tracker.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
+import { queryPrepared } from '../../../platform/postgres/prepared-query.ts';
 import { PositionsStore } from '../../../services/worker/persist/positions-store.ts';
 import { MobilePositionUpdater } from '../../../services/worker/project/position-follower.ts';
 import { loadRegistryRows } from '../../../services/worker/project/registry-source.ts';
@@ -42,6 +43,12 @@ test('maintenance vacuums, analyzes and checkpoints the embedded database', asyn
   assert.deepEqual((await database.query(state)).rows, [{ vacuumed: false, analyzed: false, checkpointed: false }]);
   await runPgliteMaintenance(database, new AbortController().signal);
   assert.deepEqual((await database.query(state)).rows, [{ vacuumed: true, analyzed: true, checkpointed: true }]);
+});
+
+test('connections that share the embedded session prepare no statement', async () => {
+  const text = 'SELECT count(*)::int AS prepared FROM pg_prepared_statements WHERE $1';
+  const results = await Promise.all([1, 2, 3].map(() => queryPrepared(embedded.database, text, [true])));
+  for (const { rows } of results) assert.deepEqual(rows, [{ prepared: 0 }]);
 });
 
 test('the embedded database keeps positions and clocks as PostgreSQL does', async () => {

@@ -6,7 +6,7 @@ import { RESIDENT_ACTIVE_PATH } from '../../../../contracts/residents/relay.ts';
 import { startServiceRequest } from '../../../../platform/http/request-service.ts';
 import type { ServiceCertificate } from '../../../../platform/http/service-certificate.ts';
 import { problemOf, sendProblem } from '../../http/problem-reply.ts';
-import { ReadBatcher } from '../../http/read-batcher.ts';
+import { ReadBatcher } from '../../../../control/read-batcher.ts';
 import type { PublicPageSwitch } from './page-switch.ts';
 
 const PATH = '/v1/alerts/active';

@@ -49,7 +49,8 @@ function logRequests(server: FastifyInstance, { log, places, sourceOf }: LogOpti
       const address = sourceOf(request);
       const { who = null, tried = null } = getRequestMetadata(request);
       log.note({
-        ...{ atMs: Date.now(), address, method: request.method, route, who, tried, status: reply.statusCode },
+        atMs: Date.now(),
+        ...{ address, method: request.method, route, who, tried, status: reply.statusCode },
         probe,
         refused: isRejected(reply, route),
         ...places.find(address),

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { ReadBatcher } from '../../../../services/api/http/read-batcher.ts';
+import { ReadBatcher } from '../../../control/read-batcher.ts';
 
 test('simultaneous reads of one key share an execution, and other keys have their own', async () => {
   const batcher = new ReadBatcher<number>();
