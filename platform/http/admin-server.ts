@@ -12,7 +12,7 @@ export interface AdminServerOptions extends ListenAddress {
 /** Longer than the scrape interval, so that a scrape never races with the closing of an idle connection. */
 const KEEP_ALIVE_MS = 75_000;
 
-/** Serves `/metrics`, `/healthz` (liveness) and `/readyz` (readiness) on a private port. */
+/** Serves `/metrics`, `/metrics/<name>`, `/healthz` (liveness) and `/readyz` (readiness) on a private port. */
 export class AdminServer {
   readonly #options: AdminServerOptions;
   readonly #server: Server;
@@ -32,9 +32,13 @@ export class AdminServer {
 
   async #respond(path: string): Promise<{ status: number; type: string; body: string }> {
     const text = 'text/plain; charset=utf-8';
+    const { registry } = this.#options;
+    const name = /^\/metrics\/(\w+)$/.exec(path)?.[1] ?? '';
+    if (registry.getSingleMetric(name) !== undefined)
+      return { status: 200, type: registry.contentType, body: `${await registry.getSingleMetricAsString(name)}\n` };
     switch (path) {
       case '/metrics':
-        return { status: 200, type: this.#options.registry.contentType, body: await this.#options.registry.metrics() };
+        return { status: 200, type: registry.contentType, body: await registry.metrics() };
       case '/healthz':
         return { status: 200, type: text, body: 'ok\n' };
       case '/readyz': {

@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from '../log/logger.ts';
 import type { LoopMetrics } from './loop-metrics.ts';
+import { afterPause, type Pace } from './ticks.ts';
 
 const FIRST_WAIT_MS = 50;
 const MAX_WAIT_MS = 2000;
@@ -24,10 +25,11 @@ class Backoff {
 export interface LoopOptions {
   readonly name: string;
   readonly log: Logger;
-  /** One iteration. A failure is logged once per outage and retried with backoff. */
-  readonly pass: (signal: AbortSignal) => Promise<void>;
+  /** One iteration. A failure is logged once per outage and retried with backoff. `true` counts as activity. */
+  readonly pass: (signal: AbortSignal) => Promise<unknown>;
   /** Pause after a successful pass; none by default. */
   readonly pauseMs?: number | undefined;
+  readonly idle?: Pace['idle'];
   readonly metrics?: LoopMetrics;
 }
 
@@ -37,6 +39,7 @@ export class RunLoop {
   readonly #abort = new AbortController();
   #running: Promise<void> | undefined;
   #failing = false;
+  #endPause: (() => void) | undefined;
 
   constructor(options: LoopOptions) {
     this.#options = options;
@@ -54,22 +57,23 @@ export class RunLoop {
   /** Resolves when the current pass has finished. */
   async close(): Promise<void> {
     this.#abort.abort();
+    this.#endPause?.();
     await this.#running;
   }
 
   async #run(): Promise<void> {
-    const { log, name, pass, pauseMs, metrics } = this.#options;
+    const { log, name, pass, pauseMs, idle, metrics } = this.#options;
     const { signal } = this.#abort;
     const backoff = new Backoff();
     while (!signal.aborted) {
       try {
         const startedMs = performance.now();
-        await pass(signal);
+        if ((await pass(signal)) === true) idle?.until.note();
         metrics?.passSeconds.observe({ loop: name }, (performance.now() - startedMs) / 1000);
         if (this.#failing) log.info({ loop: name }, 'works again');
         this.#failing = false;
         backoff.reset();
-        if (pauseMs !== undefined) await delay(pauseMs, undefined, { signal }).catch(() => undefined);
+        if (pauseMs !== undefined && !isAborted(signal)) await this.#pause({ pauseMs, idle }, startedMs);
       } catch (error) {
         if (isAborted(signal)) return;
         if (!this.#failing) log.error({ err: error, loop: name }, 'failed, trying again');
@@ -78,6 +82,12 @@ export class RunLoop {
         await backoff.wait(signal);
       }
     }
+  }
+
+  async #pause(pace: Pace, startedMs: number): Promise<void> {
+    let cancel: (() => void) | undefined;
+    await new Promise<void>((resolve) => (cancel = afterPause(pace, startedMs, (this.#endPause = resolve))));
+    cancel?.();
   }
 }
 

@@ -2,6 +2,7 @@ import { ServiceHmacKeyStore } from '../crypto/service-keys.ts';
 import { ServiceCertificate } from '../http/service-certificate.ts';
 import type { Logger } from '../log/logger.ts';
 import type { ResourceStack } from './resource-stack.ts';
+import { repeat } from './ticks.ts';
 
 const RELOAD_INTERVAL_MS = 5000;
 
@@ -25,10 +26,10 @@ export function loadServiceCredentials({ config, log, resources }: TrustContext)
   const { TELLTALE_API_SERVICE_KEYS_DIR: keysFolder, TELLTALE_API_SERVICE_TLS_DIR: tlsFolder } = config;
   const keys = keysFolder === undefined ? undefined : new ServiceHmacKeyStore(keysFolder, log);
   const certificate = tlsFolder === undefined ? undefined : new ServiceCertificate(tlsFolder, log);
-  const timer = setInterval(() => {
+  const stop = repeat({ pauseMs: RELOAD_INTERVAL_MS }, () => {
     keys?.reload();
     certificate?.reload();
-  }, RELOAD_INTERVAL_MS);
-  resources.defer('service keys', () => clearInterval(timer));
+  });
+  resources.defer('service keys', stop);
   return { keys, certificate };
 }

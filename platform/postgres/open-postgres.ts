@@ -18,6 +18,8 @@ const CONNECT_TIMEOUT_MS = 3000;
 /** A batch takes well under a second; a statement this slow is waiting on a lock or a network partition. */
 const STATEMENT_TIMEOUT_MS = 20_000;
 const READ_TIMEOUT_MARGIN_MS = 2000;
+/** Longer than the pauses of the periodic queries, which would otherwise log in again each time. */
+const IDLE_TIMEOUT_MS = 65_000;
 /** Grace period for closing connections before their sockets are destroyed. */
 const CLOSE_GRACE_MS = 500;
 
@@ -43,6 +45,7 @@ export function openPostgresPool(options: PostgresOptions, log: Logger): Pool {
     max: options.maxConnections,
     connectionTimeoutMillis: options.connectTimeoutMs ?? CONNECT_TIMEOUT_MS,
     query_timeout: statementTimeoutMs + READ_TIMEOUT_MARGIN_MS,
+    idleTimeoutMillis: IDLE_TIMEOUT_MS,
     keepAlive: true,
   });
   socketsOf.set(pool, sockets);

@@ -7,6 +7,7 @@ const PENDING_CHECK_INTERVAL_MS = 10_000;
 export interface ConsumerGroupReaderOptions {
   /** Dedicated connection, because reads block. */
   readonly reader: Redis;
+  readonly blockMs?: number | undefined;
   readonly group: string;
   /** Consumer name. The same in every process, so that a successor inherits the pending entries. */
   readonly consumer: string;
@@ -59,10 +60,10 @@ export class ConsumerGroupReader {
   }
 
   async #read(streams: readonly string[]): Promise<ReadonlyMap<string, readonly StreamEntry[]>> {
-    const { reader, group, consumer, field, count } = this.#options;
+    const { reader, group, consumer, field, count, blockMs } = this.#options;
     const from = this.#unacknowledgedFirst ? '0' : '>';
     return await readStreams(
-      { reader, count: count(), field, group: { name: group, consumer } },
+      { reader, count: count(), field, blockMs, group: { name: group, consumer } },
       new Map(streams.map((stream) => [stream, from])),
     );
   }

@@ -1,6 +1,7 @@
 import { Cluster, Redis as RedisConnection, type CommonRedisOptions } from 'ioredis';
 import { StartupError } from '../lifecycle/startup-error.ts';
 import type { Logger } from '../log/logger.ts';
+import { corkDuringTick } from '../lifecycle/ticks.ts';
 
 /** A single server or a cluster. The keys of each command must share one hash tag. */
 export type Redis = RedisConnection | Cluster;
@@ -61,11 +62,12 @@ function urlsOf(text: string): readonly string[] {
 
 /**
  * Sends commands that are issued together, such as one for each shard, in one system call. Redis then wakes and syncs
- * once for all of them. A lone command is written at once.
+ * once for all of them. A lone command is written at once, except during a tick of periodic work.
  */
 class CoalescingConnection extends RedisConnection {
   override sendCommand(...args: Parameters<RedisConnection['sendCommand']>): unknown {
     const { stream } = this;
+    if (this.status === 'ready') corkDuringTick(stream);
     if (this.status === 'ready' && this.commandQueue.length > 0 && stream.writableCorked === 0) {
       stream.cork();
       queueMicrotask(() => stream.uncork());

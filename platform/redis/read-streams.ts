@@ -9,6 +9,8 @@ export interface StreamReadOptions {
   readonly count: number;
   /** Name of the entry field to read. */
   readonly field: string;
+  /** How long to wait for an entry, if the caller has nothing else to do. Well below the socket timeout. */
+  readonly blockMs?: number | undefined;
   /** Reads as a consumer of this group. */
   readonly group?: { readonly name: string; readonly consumer: string };
 }
@@ -25,8 +27,8 @@ export async function readStreams(
   options: StreamReadOptions,
   from: ReadonlyMap<string, string>,
 ): Promise<ReadonlyMap<string, readonly StreamEntry[]>> {
-  const { reader, field } = options;
-  if (!(reader instanceof Cluster)) return parseStreamReply(await read(options, from, BLOCK_MS), field);
+  const { reader, field, blockMs = BLOCK_MS } = options;
+  if (!(reader instanceof Cluster)) return parseStreamReply(await read(options, from, blockMs), field);
   const replies = await Promise.allSettled([...from].map((each) => read(options, new Map([each]))));
   const streams = replies.flatMap((reply) =>
     reply.status === 'fulfilled' ? [...parseStreamReply(reply.value, field)] : [],

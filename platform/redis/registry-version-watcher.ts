@@ -3,6 +3,7 @@ import type { Logger } from '../log/logger.ts';
 import { databaseScopedChannel } from './scoped-channel.ts';
 import { keepSubscribed } from './keep-subscribed.ts';
 import type { Redis, RedisConnection } from './open-redis.ts';
+import { repeat } from '../lifecycle/ticks.ts';
 
 /** Poll interval for changes whose Pub/Sub announcement was lost. */
 const POLL_INTERVAL_MS = 1000;
@@ -22,7 +23,7 @@ export class RegistryVersionWatcher {
   readonly #options: RegistryVersionWatcherOptions;
   #version: number | undefined;
   #completed: string | null = null;
-  #timer: NodeJS.Timeout | undefined;
+  #stop: (() => void) | undefined;
 
   constructor(options: RegistryVersionWatcherOptions) {
     this.#options = options;
@@ -46,31 +47,27 @@ export class RegistryVersionWatcher {
     });
     await keepSubscribed(subscriber, registryChanged, log);
     await this.check();
-    this.#timer = setInterval(() => void this.check(), POLL_INTERVAL_MS);
+    this.#stop = repeat({ pauseMs: POLL_INTERVAL_MS }, () => void this.check());
   }
 
   close(): void {
-    clearInterval(this.#timer);
+    this.#stop?.();
   }
 
   /** Reads the version from Redis now. */
   async check(): Promise<void> {
     try {
-      const version = await this.#options.redis.get(redisKeys.registryVersion);
+      const [version = null, completed = null] = await this.#options.redis.mget(
+        redisKeys.registryVersion,
+        redisKeys.registryNamedVersion,
+      );
       this.#setVersion(version === null ? undefined : Number(version));
-      await this.#checkCompleted();
+      if (completed === this.#completed) return;
+      this.#completed = completed;
+      this.#options.onCompleted?.();
     } catch (error) {
       this.#options.log.debug({ err: error }, 'the version of the registry could not be read');
     }
-  }
-
-  async #checkCompleted(): Promise<void> {
-    const { redis, onCompleted } = this.#options;
-    if (onCompleted === undefined) return;
-    const completed = await redis.get(redisKeys.registryNamedVersion);
-    if (completed === this.#completed) return;
-    this.#completed = completed;
-    onCompleted();
   }
 
   #setVersion(version: number | undefined): void {

@@ -7,7 +7,9 @@ export function sumMetric(text: string, name: string): number {
     .reduce((sum, value) => sum + value, 0);
 }
 
-export async function scrapeMetricsText(adminPort: number, timeoutMs = 1000): Promise<string> {
-  const response = await fetch(`http://127.0.0.1:${adminPort}/metrics`, { signal: AbortSignal.timeout(timeoutMs) });
+/** @param name reads only this metric */
+export async function scrapeMetricsText(adminPort: number, timeoutMs = 1000, name?: string): Promise<string> {
+  const url = `http://127.0.0.1:${adminPort}/metrics${name === undefined ? '' : `/${name}`}`;
+  const response = await fetch(url, { signal: AbortSignal.timeout(timeoutMs) });
   return response.text();
 }

@@ -35,13 +35,13 @@ export class StatusLine {
   }
 
   async #show(): Promise<void> {
-    const [ingest, worker] = await Promise.all([
-      scrapeMetricsText(this.#settings.services.ingest.adminPort),
-      scrapeMetricsText(this.#settings.services.worker.adminPort),
+    const { ingest, worker } = this.#settings.services;
+    const read = async (port: number, name: string) => sumMetric(await scrapeMetricsText(port, undefined, name), name);
+    const [accepted, stored] = await Promise.all([
+      read(ingest.adminPort, 'ingest_readings_total'),
+      read(worker.adminPort, 'persist_rows_total'),
     ]);
     if (this.#timer === undefined) return;
-    const accepted = sumMetric(ingest, 'ingest_readings_total');
-    const stored = sumMetric(worker, 'persist_rows_total');
     const line = [
       `accepted ${this.#rateOf(accepted).toFixed(0)}/s`,
       `stored ${stored.toLocaleString('en')}`,

@@ -14,6 +14,7 @@ import { reportAnonymousAccess } from '../../platform/redis/anonymous-access.ts'
 import { reportHttpServer } from '../../platform/redis/http-server-report.ts';
 import { openRedis, openSubscriber, waitForRedis } from '../../platform/redis/open-redis.ts';
 import { RedisMetrics } from '../../platform/redis/redis-metrics.ts';
+import { repeat } from '../../platform/lifecycle/ticks.ts';
 import { ConnectQueue } from './access/connect-queue.ts';
 import { ConnectionLimiter } from './access/connection-limits.ts';
 import { ConnectionAdmission } from './access/connection-admission.ts';
@@ -76,13 +77,15 @@ function startSubscriberLoops({ stream, sets, targets, policy, heartbeatS }: Sub
     if (stream.alive !== wasAlive) sendHeartbeats(sets.idleSince(Infinity));
     wasAlive = stream.alive;
   };
-  const timers = [
+  const stops = [
     // Alerts also count as heartbeats. The longest silence is therefore 1.5 intervals.
-    setInterval(() => sendHeartbeats(sets.idleSince(performance.now() - (heartbeatS * 1000) / 2)), heartbeatS * 1000),
-    setInterval(check, TIMEOUT_CHECK_INTERVAL_MS),
-    setInterval(() => policy.tokens?.reload(), JWKS_RELOAD_INTERVAL_MS),
+    repeat({ pauseMs: heartbeatS * 1000 }, () =>
+      sendHeartbeats(sets.idleSince(performance.now() - (heartbeatS * 1000) / 2)),
+    ),
+    repeat({ pauseMs: TIMEOUT_CHECK_INTERVAL_MS }, check),
+    repeat({ pauseMs: JWKS_RELOAD_INTERVAL_MS }, () => policy.tokens?.reload()),
   ];
-  return { close: () => timers.forEach((timer) => clearInterval(timer)) };
+  return { close: () => stops.forEach((stop) => stop()) };
 }
 
 const REDIS_START_TIMEOUT_MS = 20_000;

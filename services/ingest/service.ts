@@ -179,6 +179,8 @@ async function watchRegistry(
   const onChange = (): void => {
     identities.clear();
     networks.invalidate();
+    // The source blocker retries.
+    networks.refresh().catch(() => undefined);
   };
   const watch = new RegistryVersionWatcher({ redis, subscriber, onChange, log });
   resources.defer('registry watch', () => watch.close());

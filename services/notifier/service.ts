@@ -12,6 +12,7 @@ import { createMetricsRegistry } from '../../platform/metrics/registry.ts';
 import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
 import { openRedis } from '../../platform/redis/open-redis.ts';
 import { awaitWithTimeout } from '../../platform/lifecycle/await-with-timeout.ts';
+import { Activity } from '../../platform/lifecycle/ticks.ts';
 import { BacklogMetrics } from './backlog.ts';
 import { createTopicLedger } from './channels/fcm/topic-ledger.ts';
 import { createChannelSenders } from './channels/open-senders.ts';
@@ -46,9 +47,11 @@ const INSTALLATION_PROBE_TIMEOUT_MS = 1000;
 export const CHANNEL_CHECK_INTERVAL_MS = 20_000;
 /** Shorter than the Prometheus scrape interval. */
 const BACKLOG_INTERVAL_MS = 5000;
-const HEARTBEAT_INTERVAL_MS = 400;
+const HEARTBEAT_INTERVAL_MS = 1000 / 3;
 const PROJECTION_INTERVAL_MS = 250;
 const SYNC_INTERVAL_MS = 100;
+/** Pause of the loops above while there is nothing to send. */
+const IDLE_INTERVAL_MS = 1000;
 const PUSH_SYNC_INTERVAL_MS = 2000;
 /** Timeout for each shutdown phase. A send without a response by then is retried later with the same id. */
 const STOP_TIMEOUT_MS = 1000;
@@ -100,8 +103,10 @@ export async function startNotifier({
     runner,
     log,
   );
+  const activity = new Activity();
   const coordinator = new Coordinator({
     ...shared,
+    activity,
     database,
     redis,
     reader,
@@ -156,11 +161,13 @@ export async function startNotifier({
   const backlog = new BacklogMetrics(stores, redis);
   const residents = new ResidentPush({ stores: { ...stores, redis }, config, attempts: metrics.residentPushes, fail });
   resources.defer('pushes to residents', () => residents.close());
+  const withoutResidents = (pauseMs: number) => ({ pauseMs, until: residents.activity });
+  const idle = { pauseMs: IDLE_INTERVAL_MS, until: activity, lingerMs: 2000 };
   const loops = (
     [
-      { name: 'plan deliveries', pauseMs: HEARTBEAT_INTERVAL_MS, pass: () => coordinator.heartbeat() },
-      { name: 'queue deliveries', pauseMs: SYNC_INTERVAL_MS, pass: () => coordinator.syncDatabase() },
-      { name: 'project directory', pauseMs: PROJECTION_INTERVAL_MS, pass: () => coordinator.project() },
+      { name: 'plan deliveries', pauseMs: HEARTBEAT_INTERVAL_MS, idle: idle, pass: () => coordinator.heartbeat() },
+      { name: 'queue deliveries', pauseMs: SYNC_INTERVAL_MS, idle, pass: () => coordinator.syncDatabase() },
+      { name: 'project directory', pauseMs: PROJECTION_INTERVAL_MS, idle, pass: () => coordinator.project() },
       {
         name: 'check channels',
         pauseMs: CHANNEL_CHECK_INTERVAL_MS,
@@ -181,10 +188,20 @@ export async function startNotifier({
           await health.pass();
         },
       },
-      { name: 'lead pushes', pauseMs: PUSH_LEASE_RENEWAL_MS, pass: () => residents.renewLease() },
-      { name: 'save push subscribers', pauseMs: PUSH_SYNC_INTERVAL_MS, pass: () => residents.syncDatabase() },
+      {
+        name: 'lead pushes',
+        pauseMs: PUSH_LEASE_RENEWAL_MS,
+        idle: withoutResidents(IDLE_INTERVAL_MS),
+        pass: () => residents.renewLease(),
+      },
+      {
+        name: 'save push subscribers',
+        pauseMs: PUSH_SYNC_INTERVAL_MS,
+        idle: withoutResidents(10_000),
+        pass: () => residents.syncDatabase(),
+      },
       { name: 'measure deliveries', pauseMs: BACKLOG_INTERVAL_MS, pass: () => backlog.refresh() },
-    ] satisfies Pick<LoopOptions, 'name' | 'pass' | 'pauseMs'>[]
+    ] satisfies Pick<LoopOptions, 'name' | 'pass' | 'pauseMs' | 'idle'>[]
   ).map(
     (options: Pick<LoopOptions, 'name' | 'pass' | 'pauseMs'>) =>
       new RunLoop({ ...options, pauseMs: pausesMs?.[options.name] ?? options.pauseMs, log, metrics: loopMetrics }),

@@ -37,12 +37,12 @@ export interface DetectionLoops {
  * Redis Cluster.
  */
 export function createDetectionLoops(context: WorkerContext, registry: DetectionRegistryCache): DetectionLoops {
-  const { config, log, metrics, redis, openRedis, leases, shards } = context;
+  const { config, log, metrics, redis, openRedis, leases, shards, activity } = context;
   const connections = { reader: openRedis('worker-detect'), redis };
   const wait = safetyWaitOf(config);
   const alerts = new AlertLog(redis, wait && { redis: openRedis('worker-confirm'), wait });
   const triggers = new TriggerLog(redis);
-  const times = new RuleCostTracker();
+  const times = new RuleCostTracker(activity.messages.note);
   // On a cluster, an unresponsive node must not stall the shards on other nodes.
   const isCluster = redis instanceof Cluster;
   const parts = (isCluster ? shards.map((shard) => [shard]) : [shards]).map((among) => ({
@@ -73,6 +73,7 @@ export function createDetectionLoops(context: WorkerContext, registry: Detection
       {
         name: 'find late earthquakes',
         pauseMs: LATE_EARTHQUAKES_INTERVAL_MS,
+        idle: { pauseMs: 10_000, until: activity.messages, lingerMs: 30_000 },
         pass: whileLeaseHeld(leases, 'triggers', (_token, stop) => late.pass(stop)),
       },
     ],
@@ -84,7 +85,8 @@ export function createDetectionLoops(context: WorkerContext, registry: Detection
       {
         name: 'report lag',
         pauseMs: LAG_REPORT_INTERVAL_MS,
-        pass: (stop) => reports.send().then(() => reports.untilDue(stop)),
+        idle: { pauseMs: 1000, until: times.load },
+        pass: () => reports.send(),
       },
       { name: 'associate', pass: whileLeaseHeld(leases, 'triggers', (token, stop) => associate.pass(token, stop)) },
     ],

@@ -32,6 +32,7 @@ import { StreamBacklogMonitor } from './log/backlog-monitor.ts';
 import { startShardLogMaintenance } from './log/log-loops.ts';
 import { createWorkerMetrics, registerWorkerGauges } from './metrics.ts';
 import { PartitionCreator } from '../../platform/postgres/partitions.ts';
+import { Activity } from '../../platform/lifecycle/ticks.ts';
 import { createPersistLoops } from './persist/persist-loops.ts';
 import { StorageThread } from './persist/storage-thread.ts';
 import { CHUNK_FLAG_REFRESH_INTERVAL_MS, ChunkFeatureFlagPublisher } from './project/chunk-feature-flag.ts';
@@ -43,16 +44,19 @@ import { StoreSecurityEventsLoop } from './security/store-security-events-loop.t
 import type { WorkerContext, WorkerLoop } from './worker-context.ts';
 
 const REDIS_START_TIMEOUT_MS = 20_000;
-/** Upper bound on the delay before a registry change reaches Redis. */
 const PROJECTION_INTERVAL_MS = 250;
+/** Upper bound on the delay before a registry change reaches Redis. */
+const IDLE_PROJECTION_INTERVAL_MS = 500;
+const STREAM_BLOCK_MS = 4000;
 const PRUNE_ALERTS_INTERVAL_MS = 60_000;
 const PAST_ALERTS_INTERVAL_MS = 500;
 const EVIDENCE_INTERVAL_MS = 2000;
 const CLOCK_CHECK_INTERVAL_MS = 60_000;
 /** Upper bound on how stale the fleet statistics are. */
 const STATISTICS_INTERVAL_MS = 5000;
-/** Shorter than the Prometheus scrape interval. */
 const BACKLOG_INTERVAL_MS = 2000;
+/** Shorter than the Prometheus scrape interval. */
+const IDLE_BACKLOG_INTERVAL_MS = 10_000;
 /**
  * How stale a mobile device's registry position may be. Each update makes ingest and detection reload their device
  * caches.
@@ -78,11 +82,17 @@ export async function startWorker(service: ServiceContext<WorkerConfig>): Promis
   const backlogs = new StreamBacklogMonitor(redis, leases, shards);
   const clocks = new ClockSkewMonitor(context.databases.read);
   const loopMetrics = new LoopMetrics(registry);
+  const stopping = new AbortController();
   const loops = [
     ...(await startShardLogMaintenance(context)),
     ...createRegistryLoops(context, projector),
     ...createAuditLoops(context),
-    { name: 'measure backlogs', pauseMs: BACKLOG_INTERVAL_MS, pass: () => backlogs.refresh() },
+    {
+      name: 'measure backlogs',
+      pauseMs: BACKLOG_INTERVAL_MS,
+      idle: { pauseMs: IDLE_BACKLOG_INTERVAL_MS, until: context.activity.messages },
+      pass: () => backlogs.refresh(),
+    },
     { name: 'watch clocks', pauseMs: CLOCK_CHECK_INTERVAL_MS, pass: () => clocks.refresh() },
     { name: 'leases', pauseMs: leases.checkIntervalMs, pass: () => leases.check() },
     ...createPersistLoops(context, storage, {
@@ -92,7 +102,7 @@ export async function startWorker(service: ServiceContext<WorkerConfig>): Promis
     ...createRetentionLoops(context),
     ...detection.loops,
     ...detection.backgroundLoops,
-    ...createStreamLoops(context),
+    ...createStreamLoops(context, stopping.signal),
   ].map((options) => ({ name: options.name, loop: new RunLoop({ ...options, log, metrics: loopMetrics }) }));
   registerWorkerGauges(registry, {
     leases: () => leases.held,
@@ -109,6 +119,7 @@ export async function startWorker(service: ServiceContext<WorkerConfig>): Promis
   const open = new Set(loops.map(({ name }) => name));
   const finish = async (): Promise<void> => {
     const closed = new Map(loops.map(({ name, loop }) => [name, loop.close().finally(() => open.delete(name))]));
+    stopping.abort();
     // Hand over the shards as soon as detection has stopped; database writes may take longer.
     try {
       await Promise.all([...detection.loops.map(({ name }) => closed.get(name)), closed.get('leases')]);
@@ -166,7 +177,8 @@ async function openContext(
     },
     { metrics, log },
   );
-  return { config, log, metrics, connections, pools, redis, openRedis: open, databases, leases, shards };
+  const activity = { messages: new Activity(), alerts: new Activity(), changes: new Activity() };
+  return { config, log, metrics, connections, pools, redis, openRedis: open, databases, leases, activity, shards };
 }
 
 async function openRegistryView(
@@ -191,29 +203,50 @@ async function openRegistryView(
 }
 
 /** Creates the loops that copy the registry and the chunk setting to Redis, and update mobile devices' positions. */
-function createRegistryLoops({ databases, redis }: WorkerContext, projector: RegistryProjector): readonly WorkerLoop[] {
+function createRegistryLoops(context: WorkerContext, projector: RegistryProjector): readonly WorkerLoop[] {
+  const { databases, redis } = context;
+  const idle = (pauseMs: number) => ({ pauseMs, until: context.activity.changes, lingerMs: 2000 });
   const chunkSwitch = new ChunkFeatureFlagPublisher(redis, databases.read);
   const positions = new MobilePositionUpdater(databases.write);
   return [
-    { name: 'project', pauseMs: PROJECTION_INTERVAL_MS, pass: () => projector.check() },
-    { name: 'read chunk setting', pauseMs: CHUNK_FLAG_REFRESH_INTERVAL_MS, pass: () => chunkSwitch.readSetting() },
-    { name: 'publish chunk setting', pauseMs: CHUNK_FLAG_REFRESH_INTERVAL_MS, pass: () => chunkSwitch.publish() },
+    {
+      name: 'project',
+      pauseMs: PROJECTION_INTERVAL_MS,
+      idle: idle(IDLE_PROJECTION_INTERVAL_MS),
+      pass: () => projector.check(),
+    },
+    {
+      name: 'read chunk setting',
+      pauseMs: CHUNK_FLAG_REFRESH_INTERVAL_MS,
+      idle: idle(5000),
+      pass: () => chunkSwitch.readSetting(),
+    },
+    {
+      name: 'publish chunk setting',
+      pauseMs: CHUNK_FLAG_REFRESH_INTERVAL_MS,
+      idle: idle(1000),
+      pass: () => chunkSwitch.publish(),
+    },
     { name: 'follow positions', pauseMs: MOBILE_POSITIONS_INTERVAL_MS, pass: () => positions.check() },
   ];
 }
 
 /** Creates the loops for the global (unsharded) streams, each run by the worker that holds its lease. */
-function createStreamLoops(context: WorkerContext): readonly WorkerLoop[] {
-  const { redis, openRedis: open, databases, leases } = context;
+function createStreamLoops(context: WorkerContext, stopping: AbortSignal): readonly WorkerLoop[] {
+  const { redis, openRedis: open, databases, leases, activity } = context;
   const { write } = databases;
-  const alertStore = new AlertStore(write);
-  const alerts = new StoreAlertsLoop({ reader: open('worker-alerts'), redis }, alertStore, context);
-  const requests = new RegistryRequestLoop({ reader: open('worker-requests'), redis }, { database: write }, context);
-  const events = new StoreSecurityEventsLoop(
-    { reader: open('worker-security'), redis },
-    new SecurityEventStore(write),
-    context,
-  );
+  const connect = (name: string) => {
+    const reader = open(name);
+    // Ends the blocking read. The next owner begins with any entries that were not acknowledged.
+    stopping.addEventListener('abort', () => reader.disconnect());
+    return { reader, redis, blockMs: STREAM_BLOCK_MS };
+  };
+  const stored = new AlertStore(write);
+  const alertStore: Pick<AlertStore, 'store'> = { store: (all) => stored.store(all).then(activity.alerts.note) };
+  const afterAlerts = { pauseMs: 15_000, until: activity.alerts, lingerMs: 70_000 };
+  const alerts = new StoreAlertsLoop(connect('worker-alerts'), alertStore, context);
+  const requests = new RegistryRequestLoop(connect('worker-requests'), { database: write }, context);
+  const events = new StoreSecurityEventsLoop(connect('worker-security'), new SecurityEventStore(write), context);
   const prune = new AlertStatePruner(redis);
   const statistics = new StatisticsLoop(redis, context.shards, new StatisticsStore(write), new PartitionCreator(write));
   const excursions = new ExcursionLoop({ redis, ...databases }, context.shards);
@@ -228,16 +261,19 @@ function createStreamLoops(context: WorkerContext): readonly WorkerLoop[] {
     {
       name: 'store past alerts',
       pauseMs: PAST_ALERTS_INTERVAL_MS,
+      idle: { pauseMs: 2000, until: activity.messages, lingerMs: 30_000 },
       pass: whileLeaseHeld(leases, 'alerts', () => storePastAlerts(redis, alertStore, context.log)),
     },
     {
       name: 'keep evidence',
       pauseMs: EVIDENCE_INTERVAL_MS,
+      idle: afterAlerts,
       pass: whileLeaseHeld(leases, 'alerts', (_token, stop) => evidence.pass(stop)),
     },
     {
       name: 'measure excursions',
       pauseMs: EVIDENCE_INTERVAL_MS,
+      idle: afterAlerts,
       pass: whileLeaseHeld(leases, 'alerts', (_token, stop) => excursions.pass(stop)),
     },
     {

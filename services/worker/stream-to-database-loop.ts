@@ -9,6 +9,7 @@ export interface StreamConnections {
   /** Dedicated connection for blocking reads. */
   readonly reader: Redis;
   readonly redis: Redis;
+  readonly blockMs?: number;
 }
 
 interface StoredStream<Item> {
@@ -27,11 +28,11 @@ export class StreamToDatabaseLoop<Item> {
   readonly #stream: StoredStream<Item>;
   readonly #reader: ConsumerGroupReader;
 
-  constructor({ reader, redis }: StreamConnections, stream: StoredStream<Item>) {
+  constructor({ redis, ...reading }: StreamConnections, stream: StoredStream<Item>) {
     this.#redis = redis;
     this.#stream = stream;
     const { group, field } = stream;
-    this.#reader = new ConsumerGroupReader({ reader, group, consumer: CONSUMER, field, count: () => READ_COUNT });
+    this.#reader = new ConsumerGroupReader({ ...reading, group, consumer: CONSUMER, field, count: () => READ_COUNT });
   }
 
   /** @param token this worker's fencing token for the stream */

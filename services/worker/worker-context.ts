@@ -3,6 +3,7 @@ import type { Logger } from '../../platform/log/logger.ts';
 import type { PoolMetrics } from '../../platform/postgres/pool-metrics.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import type { RedisMetrics } from '../../platform/redis/redis-metrics.ts';
+import type { Activity } from '../../platform/lifecycle/ticks.ts';
 import type { WorkerConfig } from './config.ts';
 import type { WorkerDatabasePools } from './databases.ts';
 import type { Leases } from './lease/leases.ts';
@@ -23,9 +24,11 @@ export interface WorkerContext {
   readonly openRedis: (name: string) => Redis;
   readonly databases: WorkerDatabasePools;
   readonly leases: Leases;
+  /** What this worker has seen lately: messages in the log, alerts to store, and changes that operators made. */
+  readonly activity: Readonly<Record<'messages' | 'alerts' | 'changes', Activity>>;
   /** All shard numbers, including those held by other workers. */
   readonly shards: readonly number[];
 }
 
 /** A named task that the worker runs repeatedly. */
-export type WorkerLoop = Pick<LoopOptions, 'name' | 'pass' | 'pauseMs'>;
+export type WorkerLoop = Pick<LoopOptions, 'name' | 'pass' | 'pauseMs' | 'idle'>;

@@ -11,6 +11,7 @@ import type { Logger } from '../../../platform/log/logger.ts';
 import { databaseScopedChannel } from '../../../platform/redis/scoped-channel.ts';
 import { keepSubscribed } from '../../../platform/redis/keep-subscribed.ts';
 import type { RedisConnection } from '../../../platform/redis/open-redis.ts';
+import { repeat } from '../../../platform/lifecycle/ticks.ts';
 import type { BroadcasterMetrics } from '../metrics.ts';
 import { alertFilterFieldsOf } from '../views/alert-filter-fields.ts';
 import { AlertViewsByAudience } from '../views/alert-views.ts';
@@ -59,7 +60,7 @@ export class AlertStream {
   #active = new ActiveAlerts();
   #respondedAtMs = -Infinity;
   #caughtUpAtMs = -Infinity;
-  #timer: NodeJS.Timeout | undefined;
+  #stop: (() => void) | undefined;
   /** Pub/Sub messages waiting to be processed as one batch. */
   #batch: string[] = [];
   #batchTimer: NodeJS.Timeout | undefined;
@@ -98,11 +99,11 @@ export class AlertStream {
     this.#respondedAtMs = performance.now();
     await this.refresh();
     if (this.#window.epoch === '') throw new StartupError('The alerts cannot be read. Check the Redis of REDIS_URL.');
-    this.#timer = setInterval(() => void this.#poll(), POLL_INTERVAL_MS);
+    this.#stop = repeat({ pauseMs: POLL_INTERVAL_MS }, () => void this.#poll());
   }
 
   close(): void {
-    clearInterval(this.#timer);
+    this.#stop?.();
     clearTimeout(this.#batchTimer);
   }
 

@@ -9,6 +9,7 @@ import type { FailureScorePolicy } from '../../../core/limits/failure-score.ts';
 import { nameBasedUuid } from '../../../platform/crypto/name-based-uuid.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { SourceBlockStore } from '../../../platform/redis/source-blocks.ts';
+import { Activity, repeat } from '../../../platform/lifecycle/ticks.ts';
 import { rejectedOutcome, type RejectedOutcome } from '../outcome.ts';
 import { SourceBlockCache, type ExpiredBlock } from './source-block-cache.ts';
 import type { AuthFailure } from './failure.ts';
@@ -33,6 +34,8 @@ export interface SourceBlockerOptions {
 
 /** Maximum delay until a block by another process or an operator takes effect here. */
 const SYNC_INTERVAL_MS = 250;
+/** The same while no request arrives. */
+const IDLE_SYNC_INTERVAL_MS = 1000;
 const REPORT_INTERVAL_MS = 1000;
 const SWEEP_INTERVAL_MS = 10_000;
 /** Grace period after a block; capped at the length of a first block. */
@@ -49,7 +52,8 @@ export class SourceBlocker {
   readonly #suspects: AuthFailureTracker;
   readonly #active: SourceBlockCache;
   readonly #pendingBlocks = new Set<string>();
-  readonly #timers: NodeJS.Timeout[] = [];
+  readonly #stops: (() => void)[] = [];
+  readonly #requests = new Activity();
   #syncing = false;
   #loaded = false;
 
@@ -71,21 +75,25 @@ export class SourceBlocker {
   /** Resolves after the first attempt to load existing blocks. A failed load is retried in the background. */
   async start(): Promise<void> {
     await this.#trySync();
-    this.#timers.push(
-      setInterval(() => void this.#trySync(), SYNC_INTERVAL_MS),
-      setInterval(() => this.#report(), REPORT_INTERVAL_MS),
-      setInterval(() => this.#sweep(Date.now()), SWEEP_INTERVAL_MS),
+    this.#stops.push(
+      repeat(
+        { pauseMs: SYNC_INTERVAL_MS, idle: { pauseMs: IDLE_SYNC_INTERVAL_MS, until: this.#requests } },
+        () => void this.#trySync(),
+      ),
+      repeat({ pauseMs: REPORT_INTERVAL_MS }, () => this.#report()),
+      repeat({ pauseMs: SWEEP_INTERVAL_MS }, () => this.#sweep(Date.now())),
     );
   }
 
   async close(): Promise<void> {
-    for (const timer of this.#timers) clearInterval(timer);
+    for (const stop of this.#stops) stop();
     await this.#parts.reporter.flush(Date.now(), true);
   }
 
   /** Runs before any lookup, so that a blocked address cannot learn which API keys are valid. */
   checkAddress(source: string | undefined, nowMs: number): RejectedOutcome | undefined {
     if (source === undefined) return undefined;
+    this.#requests.note();
     const byOperatorUntilMs = this.#parts.networks.blockedUntil(source, nowMs);
     if (byOperatorUntilMs !== undefined)
       return blockedOutcome('an operator has blocked this network', byOperatorUntilMs, nowMs);

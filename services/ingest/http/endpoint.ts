@@ -5,6 +5,7 @@ import type { IngestOutcomeRecorder } from '../outcome-recorder.ts';
 import { serviceUnavailable, rejectedOutcome, type HttpOutcome, type RejectedOutcome } from '../outcome.ts';
 import { BodyCollector } from './body-collector.ts';
 import type { ClientAddressResolver } from '../../../platform/http/client-address.ts';
+import { Activity, repeat } from '../../../platform/lifecycle/ticks.ts';
 import { readHeaders } from './read-headers.ts';
 import type { RequestArrival, RequestHeaders } from '../http-request.ts';
 import { writeResponse } from './reply.ts';
@@ -40,7 +41,8 @@ export class HttpEndpoint {
   readonly #tarpit: Tarpit;
   /** Exchanges whose body is still being received. */
   readonly #receiving = new Set<Exchange>();
-  readonly #sweeper: NodeJS.Timeout;
+  readonly #bodies = new Activity();
+  readonly #stopSweeping: () => void;
   #inFlight = 0;
   #draining = false;
   #whenIdle: (() => void) | undefined;
@@ -55,7 +57,8 @@ export class HttpEndpoint {
     this.#findResource = findResource;
     this.#clientAddress = clientAddress;
     this.#observer = observer;
-    this.#sweeper = setInterval(() => this.#sweep(), SWEEP_INTERVAL_MS);
+    const idle = { pauseMs: BODY_TIMEOUT_MS, until: this.#bodies };
+    this.#stopSweeping = repeat({ pauseMs: SWEEP_INTERVAL_MS, idle }, () => this.#sweep());
   }
 
   get inFlight(): number {
@@ -94,7 +97,7 @@ export class HttpEndpoint {
         this.#whenIdle = resolve;
       });
     }
-    clearInterval(this.#sweeper);
+    this.#stopSweeping();
   }
 
   /**
@@ -109,6 +112,7 @@ export class HttpEndpoint {
   #receive(exchange: Exchange, { headers, resource }: FramedRequest, decide: BodyHandler): void {
     const body = new BodyCollector(resource.maxContentBytes);
     this.#receiving.add(exchange);
+    this.#bodies.note();
     exchange.response.onData((chunk, isLast) => {
       if (!this.#receiving.has(exchange)) return;
       const fits = body.add(chunk);
@@ -166,6 +170,7 @@ export class HttpEndpoint {
   }
 
   #sweep(): void {
+    if (this.#receiving.size > 0) this.#bodies.note();
     const startedBeforeMs = Date.now() - (this.#draining ? DRAINING_BODY_TIMEOUT_MS : BODY_TIMEOUT_MS);
     for (const exchange of this.#receiving) {
       if (exchange.startedMs > startedBeforeMs) continue;

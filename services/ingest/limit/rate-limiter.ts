@@ -4,6 +4,7 @@ import type { RateLimitPolicy } from '../../../core/limits/gcra.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { RateLimitScript } from '../../../platform/redis/limit-script.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { Activity, repeat } from '../../../platform/lifecycle/ticks.ts';
 import { RateLimitQuota, consumeQuotas, type RateLimitVerdict } from '../../../core/limits/rate-limit-quota.ts';
 import { RateLimitQuotaCache } from './quota-cache.ts';
 
@@ -46,8 +47,9 @@ export class RateLimiter {
   readonly #unreported = new Set<RateLimitQuota>();
   /** The unreported allowances that are heavily used and so are synchronised sooner. */
   readonly #urgent = new Set<RateLimitQuota>();
+  readonly #heavyUse = new Activity();
   readonly #overall: RateLimitQuota;
-  readonly #timers: NodeJS.Timeout[] = [];
+  readonly #stops: (() => void)[] = [];
   #reporting = false;
   #reportedAllMs = 0;
 
@@ -68,14 +70,18 @@ export class RateLimiter {
   }
 
   start(): void {
-    this.#timers.push(
-      setInterval(() => void this.report(), REPORT_INTERVAL_MS),
-      setInterval(() => this.#evictFull(Date.now() * 1000), SWEEP_INTERVAL_MS),
+    const sweeper = setInterval(() => this.#evictFull(Date.now() * 1000), SWEEP_INTERVAL_MS);
+    this.#stops.push(
+      repeat(
+        { pauseMs: REPORT_INTERVAL_MS, idle: { pauseMs: REPORT_ALL_INTERVAL_MS, until: this.#heavyUse } },
+        () => void this.report(),
+      ),
+      () => clearInterval(sweeper),
     );
   }
 
   close(): void {
-    for (const timer of this.#timers) clearInterval(timer);
+    for (const stop of this.#stops) stop();
   }
 
   /** Number of devices and addresses with a partly used allowance. */
@@ -101,7 +107,7 @@ export class RateLimiter {
 
   /** Reports the usage that is due to Redis. Only one report runs at a time, and a failed one is not retried. */
   async report(): Promise<void> {
-    if (this.#reporting) return;
+    if (this.#reporting) return this.#heavyUse.note();
     const allowances = this.#takeDue(Date.now());
     if (allowances.length === 0) return;
     this.#reporting = true;
@@ -115,7 +121,7 @@ export class RateLimiter {
   }
 
   #takeDue(nowMs: number): RateLimitQuota[] {
-    const isTimeForAll = Math.abs(nowMs - this.#reportedAllMs) >= REPORT_ALL_INTERVAL_MS;
+    const isTimeForAll = Math.abs(nowMs - this.#reportedAllMs) >= REPORT_ALL_INTERVAL_MS - REPORT_INTERVAL_MS;
     const due = [...(isTimeForAll ? this.#unreported : this.#urgent)];
     if (isTimeForAll) {
       this.#reportedAllMs = nowMs;
@@ -135,6 +141,7 @@ export class RateLimiter {
         this.#unreported.add(allowance);
         if (allowance.isHeavilyUsed(nowUs)) this.#urgent.add(allowance);
       }
+      if (this.#urgent.size > 0) this.#heavyUse.note();
     }
     return verdict;
   }

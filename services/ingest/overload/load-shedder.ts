@@ -2,11 +2,14 @@ import type { DetectionLag } from '../../../contracts/redis/detection-lag.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import { FairShareAllocator } from '../../../core/limits/fair-share-allocator.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
+import { Activity, repeat } from '../../../platform/lifecycle/ticks.ts';
 import type { DetectionLagReader } from './detection-lags.ts';
 
 /** Above this detection lag, alerts would arrive too late. */
 const MAX_LAG_MS = 500;
 const POLL_INTERVAL_MS = 100;
+/** While no message arrives and no shard lags. */
+const IDLE_POLL_INTERVAL_MS = 2000;
 const STALL_MS = 400;
 const NO_LAG: DetectionLag = { ms: 0, oldest: undefined, busy: 0, packUs: new Map() };
 /** Fixed cost of a pack, in equivalent payload bytes. */
@@ -28,9 +31,10 @@ export class LoadShedder {
   readonly #shares: readonly FairShareAllocator[];
   /** Latest lag report by shard, with the time since which its oldest entry has not changed. */
   readonly #reports = new Map<number, DetectionLag & { readonly sinceMs: number }>();
+  readonly #load = new Activity();
   #behind = 0;
   #isShedding = false;
-  #timer: NodeJS.Timeout | undefined;
+  #stop: (() => void) | undefined;
   #isPolling = false;
 
   constructor(lags: Pick<DetectionLagReader, 'read'>, shardCount: number, log: Logger) {
@@ -45,11 +49,14 @@ export class LoadShedder {
   }
 
   start(): void {
-    this.#timer = setInterval(() => void this.poll(), POLL_INTERVAL_MS);
+    this.#stop = repeat(
+      { pauseMs: POLL_INTERVAL_MS, idle: { pauseMs: IDLE_POLL_INTERVAL_MS, until: this.#load } },
+      () => void this.poll(),
+    );
   }
 
   close(): void {
-    clearInterval(this.#timer);
+    this.#stop?.();
   }
 
   /**
@@ -57,6 +64,7 @@ export class LoadShedder {
    * @param nowMs monotonic time
    */
   admits(deviceId: string, bytes: number, nowMs = performance.now()): boolean {
+    this.#load.note();
     const shard = shardOf(deviceId, this.#shares.length);
     const packUs = this.#reports.get(shard)?.packUs.get(deviceId) ?? 0;
     const weight = Math.max(bytes + BYTES_PER_PACK, packUs * BYTES_PER_US);
@@ -82,6 +90,7 @@ export class LoadShedder {
     this.#behind = 0;
     for (const [shard, shares] of this.#shares.entries()) {
       const lag = lags.get(shard) ?? NO_LAG;
+      if (lag.ms > 0) this.#load.note();
       const isBehind = lag.ms > MAX_LAG_MS;
       if (isBehind) this.#behind += 1;
       const progress = this.#progressOf(shard, lag, nowMs);

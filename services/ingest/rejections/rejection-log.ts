@@ -5,6 +5,7 @@ import type { ApiKeyRecord } from '../../../contracts/redis/registry.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
+import { repeat } from '../../../platform/lifecycle/ticks.ts';
 import type { RejectedOutcome } from '../outcome.ts';
 import { RejectionCounter } from './rejection-counts.ts';
 import { resolveSenderDevices, rejectedSenderOf, type RejectedSender, type SenderHints } from './rejected-sender.ts';
@@ -38,7 +39,7 @@ export class RejectionLog {
   readonly #counts: RejectionCounter;
   readonly #series = new Map<string, Series>();
   #unauthenticatedSeries = 0;
-  #timer: NodeJS.Timeout | undefined;
+  #stop: (() => void) | undefined;
   #writing: Promise<void> = Promise.resolve();
 
   constructor(redis: Redis, log: Logger) {
@@ -49,13 +50,13 @@ export class RejectionLog {
   }
 
   start(): void {
-    this.#timer = setInterval(() => {
+    this.#stop = repeat({ pauseMs: WRITE_INTERVAL_MS }, () => {
       this.#writing = this.#writing.then(() => this.#write(false));
-    }, WRITE_INTERVAL_MS);
+    });
   }
 
   async close(): Promise<void> {
-    clearInterval(this.#timer);
+    this.#stop?.();
     await this.#writing;
     await this.#write(true);
   }

@@ -30,12 +30,15 @@ export class RoutingDirectoryReplicator {
     this.#write = defineLuaScript(redis, 'ttWriteDirectory', 'write-directory.lua', import.meta.url);
   }
 
-  async pass(): Promise<void> {
-    const { rows } = await this.#database.query<{ hash: string }>('SELECT hash FROM audit_head');
+  /** Returns whether anything has changed. */
+  async pass(): Promise<boolean> {
+    const [{ rows }, projected] = await Promise.all([
+      this.#database.query<{ hash: string }>('SELECT hash FROM audit_head'),
+      this.#redis.hget(redisKeys.notifyDirectoryVersions, LAST_AUDIT_ENTRY_FIELD),
+    ]);
     const auditHead = rows[0]?.hash ?? 'none';
-    const isProjected =
-      auditHead === (await this.#redis.hget(redisKeys.notifyDirectoryVersions, LAST_AUDIT_ENTRY_FIELD));
-    if (isProjected && performance.now() - this.#comparedMs < COMPARE_INTERVAL_MS) return;
+    const isProjected = auditHead === projected;
+    if (isProjected && performance.now() - this.#comparedMs < COMPARE_INTERVAL_MS) return false;
     const stored = new Map(Object.entries(await this.#redis.hgetall(redisKeys.notifyDirectoryVersions)));
     const writes = [...(await this.#changedSubscribers(stored)), ...(await this.#changedParts(stored))];
     if (writes.length > 0) writes.push([DIRECTORY_REVISION_FIELD, randomUUID(), '']);
@@ -43,6 +46,7 @@ export class RoutingDirectoryReplicator {
     const keys = [redisKeys.notifyDirectory, redisKeys.notifyDirectoryVersions];
     if (writes.length > 0) await this.#write(keys, writes.flat());
     this.#comparedMs = performance.now();
+    return writes.length > 0;
   }
 
   /** Uses one statement, so that all parts come from one snapshot. */

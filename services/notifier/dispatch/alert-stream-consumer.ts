@@ -19,6 +19,7 @@ import type { JobMessageResult } from '../send-job.ts';
 import type { Dispatcher, ClassifiedAlertChange } from './dispatcher.ts';
 
 const READ_COUNT = 500;
+const IDLE_BLOCK_MS = 4000;
 
 export interface AlertConsumerContext {
   readonly redis: Redis;
@@ -60,19 +61,24 @@ export class AlertStreamConsumer {
     await work().finally(() => (this.#pauses -= 1));
   }
 
-  /** Waits briefly for new entries. Returns whether there were any. */
-  async read(): Promise<boolean> {
-    const from = new Map([
+  /**
+   * Waits for new entries, and returns the streams that had any.
+   * @param pastCursor also waits for a past alert after this one. Without it, the wait is brief
+   */
+  async read(pastCursor: string | undefined): Promise<ReadonlyMap<string, unknown>> {
+    const from = new Map<string, string>([
       [redisKeys.alerts, this.cursor],
       [redisKeys.notifyResults, this.resultsCursor],
     ]);
+    if (pastCursor !== undefined) from.set(redisKeys.pastAlerts, pastCursor);
+    const blockMs = pastCursor === undefined ? undefined : IDLE_BLOCK_MS;
     const streams = await readStreams(
-      { reader: this.#context.reader, count: READ_COUNT, field: TRANSITION_FIELD },
+      { reader: this.#context.reader, count: READ_COUNT, field: TRANSITION_FIELD, blockMs },
       from,
     );
     await this.#applyTransitions(streams.get(redisKeys.alerts) ?? []);
     this.#applyResults(streams.get(redisKeys.notifyResults) ?? []);
-    return streams.size > 0;
+    return streams;
   }
 
   /** Applies everything that the streams hold now. */

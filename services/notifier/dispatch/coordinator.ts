@@ -45,18 +45,23 @@ export class Coordinator {
     const isCandidate =
       this.#term === undefined && !this.#stop.signal.aborted && performance.now() > this.#abstainUntilMs;
     const id = isCandidate ? randomUUID() : undefined;
+    const refreshing = Promise.all([directory.refresh(), registry.refresh()]);
+    refreshing.catch(() => undefined);
     const heartbeat = await store.heartbeat(id);
     if (heartbeat.term !== this.#heartbeat?.term) this.#context.onNewTerm();
     this.#heartbeat = heartbeat;
+    // A standby keeps watching closely.
+    if (this.#term === undefined) this.#context.activity.note();
     if (id !== undefined && heartbeat.lease !== undefined) this.#begin(id, heartbeat.lease);
-    await Promise.all([directory.refresh(), registry.refresh()]);
+    await refreshing;
     await this.#term?.watchJobs(heartbeat);
   }
 
   /** Copies the configuration from PostgreSQL to Redis, while this process coordinates. */
   async project(): Promise<void> {
     if (this.#term === undefined) return;
-    await this.#projector.pass();
+    if (!(await this.#projector.pass())) return;
+    this.#context.activity.note();
     await this.#context.directory.refresh();
     this.#term.wake();
   }

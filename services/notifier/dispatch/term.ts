@@ -4,6 +4,7 @@ import { FIRST_CURSOR } from '../../../contracts/alerts/cursor.ts';
 import { parsePastAlert } from '../../../contracts/redis/past-alert.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
+import type { Activity } from '../../../platform/lifecycle/ticks.ts';
 import type { SendJob } from '../send-job.ts';
 import { findSirenDemands } from './siren-demands.ts';
 import type { Sirens } from '../sirens/sirens.ts';
@@ -25,6 +26,8 @@ const READ_COUNT = 100;
 const READ_INTERVAL_MS = 400;
 
 class PastAlertFeed {
+  /** The cursor, if the last read found nothing after it. */
+  endCursor: string | undefined;
   readonly #context: AlertConsumerContext;
   readonly #dispatcher: Dispatcher;
   #cursor = FIRST_CURSOR;
@@ -42,11 +45,15 @@ class PastAlertFeed {
 
   /** Returns whether there were new entries. */
   async read(): Promise<boolean> {
+    this.endCursor = undefined;
     if (performance.now() - this.#readMs < READ_INTERVAL_MS) return false;
     this.#readMs = performance.now();
     const { redis, directory, registry, log } = this.#context;
     const entries = await redis.xrange(redisKeys.pastAlerts, `(${this.#cursor}`, '+', 'COUNT', READ_COUNT);
-    if (entries.length === 0) return false;
+    if (entries.length === 0) {
+      this.endCursor = this.#cursor;
+      return false;
+    }
     await Promise.all([directory.refresh(), registry.refresh()]);
     const nowMs = Date.now();
     for (const [id, fields] of entries) {
@@ -116,11 +123,15 @@ export interface CoordinatorTermContext extends DispatcherContext, AlertConsumer
   /** Hands a job to the queue, or runs it in this process. */
   readonly submit: (job: SendJob, isLocal: boolean) => void;
   readonly sirens: Sirens;
+  /** Noted whenever there is something to send or to record. */
+  readonly activity: Activity;
 }
 
 const RENEW_INTERVAL_MS = 500;
-/** Timers are wall-clock times, so the clock is read at least this often. */
+/** Timers are wall-clock times, so while there is one, or a siren, the clock is read at least this often. */
 const MAX_SLEEP_MS = 250;
+/** Otherwise the heartbeat wakes the coordinator first. */
+const IDLE_SLEEP_MS = 1250;
 /** If nobody held the lease for longer than this, the log is stale: it may come from a backup or a rollback. */
 const STALE_AFTER_MS = 10_000;
 /** How long a new term waits for PostgreSQL before it sends from Redis alone. */
@@ -244,8 +255,10 @@ export class CoordinatorTerm {
 
   async #read(feed: AlertStreamConsumer, signal: AbortSignal): Promise<void> {
     while (!signal.aborted) {
-      if (await feed.read()) this.wake();
-      if (await this.#past.read()) this.wake();
+      const streams = await feed.read(this.#past.endCursor);
+      if (streams.size > 0) this.wake();
+      const isPastDue = this.#past.endCursor === undefined || streams.has(redisKeys.pastAlerts);
+      if (isPastDue && (await this.#past.read())) this.wake();
     }
   }
 
@@ -257,7 +270,7 @@ export class CoordinatorTerm {
     const { revision } = directory;
     if (feed.isIncomplete || revision === undefined) {
       if (performance.now() - this.#committed.atMs >= RENEW_INTERVAL_MS) await this.#write({ fields: new Map() });
-      return Infinity;
+      return Date.now() + MAX_SLEEP_MS;
     }
     const { jobs, sirenJobs, wakeMs, isBehind } = this.dispatcher.step(Date.now());
     // Before the commit: transitions that arrive during it are not planned yet, which could leave a gap between alerts.
@@ -268,7 +281,9 @@ export class CoordinatorTerm {
     for (const job of jobs) submit({ ...job, term: this.#id, directory: revision }, isQueueStuck);
     sirens.update(await demands);
     for (const job of sirenJobs) submit({ ...job, term: this.#id, directory: revision }, true);
-    return wakeMs;
+    if (this.dispatcher.jobs.all.length > 0) this.#context.activity.note();
+    const isTiming = wakeMs < Infinity || (await demands).length > 0;
+    return Math.min(wakeMs, Date.now() + (isTiming ? MAX_SLEEP_MS : IDLE_SLEEP_MS));
   }
 
   async #commit({ cursor, resultsCursor: results }: AlertStreamConsumer, isLast: boolean): Promise<void> {
@@ -277,6 +292,7 @@ export class CoordinatorTerm {
     const { fields, history } = this.dispatcher.changes.take(Date.now());
     const isIdle = fields.size === 0 && history === undefined && results === before.results;
     if (isIdle && !isLast && performance.now() - before.atMs < RENEW_INTERVAL_MS) return;
+    if (!isIdle) this.#context.activity.note();
     await this.#write({ fields, history, isLast, resultsUpTo: results === before.results ? undefined : results });
     this.#committed = { ...this.#committed, cursor, results };
   }
@@ -292,7 +308,7 @@ export class CoordinatorTerm {
   }
 
   async #sleepUntil(atMs: number): Promise<void> {
-    const sleepMs = Math.min(MAX_SLEEP_MS, atMs - Date.now());
+    const sleepMs = Math.min(IDLE_SLEEP_MS, atMs - Date.now());
     if (this.#isWoken || sleepMs <= 0) return await nextTurn();
     await awaitWithTimeout(sleepMs, new Promise<void>((resolve) => (this.#onWake = resolve)));
   }

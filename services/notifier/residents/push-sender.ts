@@ -69,8 +69,8 @@ export class PushSender {
     if (!isLeader) this.#dispatcher.plan(this.#mode, []);
   }
 
-  /** Waits briefly for new transitions. */
-  async follow(): Promise<void> {
+  /** Waits briefly for new transitions. Returns whether any earthquake is still followed. */
+  async follow(): Promise<boolean> {
     const streams = await readStreams(
       { reader: this.#options.reader, count: READ_COUNT, field: TRANSITION_FIELD },
       new Map([[redisKeys.alerts, this.#cursor]]),
@@ -82,6 +82,7 @@ export class PushSender {
     this.#cursor = entries.at(-1)?.id ?? this.#cursor;
     this.#isBehind = entries.length === READ_COUNT;
     if (earthquakes.length > 0) await this.dispatch();
+    return this.#dispatcher.alertIds.length > 0;
   }
 
   /** While Redis is down, it goes on with what it knows: a repeated warning is better than none. */

@@ -12,6 +12,7 @@ import { openRedis } from '../../../platform/redis/open-redis.ts';
 import { OutboundProxy } from '../../../platform/sending/outbound-proxy.ts';
 import { SsrfGuard } from '../../../platform/sending/web/ssrf-guard.ts';
 import { SsrfSafeHttpClient } from '../../../platform/sending/web/ssrf-safe-http-client.ts';
+import { Activity } from '../../../platform/lifecycle/ticks.ts';
 import { PushSender } from './push-sender.ts';
 import type { PushCounts, PushThreadCommand, PushThreadData } from './thread-messages.ts';
 
@@ -28,6 +29,8 @@ const reader = openRedis({ url, name: 'notifier residents alerts', mode: 'offlin
 const guard = new SsrfGuard(data.allowedNetworks.flatMap((text) => [parseCidr(text)].filter((range) => !!range)));
 const proxy = data.proxy === undefined ? undefined : new OutboundProxy(data.proxy, data.noProxy);
 const counts: PushCounts = { delivered: 0, failed: 0, gone: 0 };
+const activity = new Activity();
+const idle = { pauseMs: 1000, until: activity, lingerMs: 2000 };
 const sender = new PushSender({
   ...{ redis, reader },
   keyRing: parseKeyRingSetting(data.keyRing),
@@ -45,10 +48,10 @@ async function record(): Promise<void> {
 
 const loops = [
   { name: 'load push subscribers', pauseMs: 1000, pass: () => sender.refresh() },
-  { name: 'follow earthquakes', pass: () => sender.follow() },
-  { name: 'plan pushes', pauseMs: 250, pass: () => sender.dispatch() },
-  { name: 'send test pushes', pauseMs: 250, pass: () => sender.sendTests() },
-  { name: 'record pushes', pauseMs: 50, pass: record },
+  { name: 'follow earthquakes', idle, pass: () => sender.follow() },
+  { name: 'plan pushes', pauseMs: 250, idle, pass: () => sender.dispatch() },
+  { name: 'send test pushes', pauseMs: 250, idle, pass: () => sender.sendTests() },
+  { name: 'record pushes', pauseMs: 50, idle, pass: record },
 ];
 for (const loop of loops) new RunLoop({ ...loop, log }).start();
 

@@ -7,13 +7,14 @@ import type { PushStores } from '../../../control/residents/push-key.ts';
 import { countPushSubscribers } from '../../../control/residents/push-subscribers.ts';
 import { PushSubscriberSync } from '../../../control/residents/push-sync.ts';
 import type { RedisScript } from '../../../platform/redis/script.ts';
+import { Activity } from '../../../platform/lifecycle/ticks.ts';
 import type { NotifierConfig } from '../config.ts';
 import { defineLeadScript } from './lead-script.ts';
 import { PUSH_OUTCOMES, type PushCounts, type PushThreadCommand, type PushThreadData } from './thread-messages.ts';
 
 /** Bounds the pause in sending after the leader crashes. */
 const LEASE_MS = 2000;
-export const PUSH_LEASE_RENEWAL_MS = 400;
+export const PUSH_LEASE_RENEWAL_MS = 1000 / 3;
 
 export interface ResidentPushOptions {
   readonly stores: PushStores;
@@ -29,6 +30,8 @@ export interface ResidentPushOptions {
  */
 export class ResidentPush {
   subscribers = 0;
+  /** Noted while there are subscribers. */
+  readonly activity = new Activity();
   readonly #options: ResidentPushOptions;
   readonly #process = randomUUID();
   readonly #lead: RedisScript;
@@ -45,8 +48,12 @@ export class ResidentPush {
   }
 
   async renewLease(): Promise<void> {
-    this.#isLeader = (await this.#lead([redisKeys.pushLease], [this.#process, LEASE_MS])) === 1;
-    this.subscribers = await countPushSubscribers(this.#options.stores);
+    const [isLeader, subscribers] = await Promise.all([
+      this.#lead([redisKeys.pushLease], [this.#process, LEASE_MS]),
+      countPushSubscribers(this.#options.stores),
+    ]);
+    if (subscribers > 0 || this.subscribers > 0) this.activity.note();
+    [this.#isLeader, this.subscribers] = [isLeader === 1, subscribers];
     if (this.#isClosed) return;
     if (this.subscribers > 0) this.#thread ??= this.#startThread();
     this.#command(this.#isLeader ? 'lead' : 'stand-by');

@@ -12,7 +12,7 @@ import type { AlertStore, StoredTransition } from '../../../control/alerting/ale
 
 /** Copies transitions from the alert stream to the database. Alert delivery never waits for this loop. */
 export class StoreAlertsLoop extends StreamToDatabaseLoop<StoredTransition> {
-  constructor(connections: StreamConnections, store: AlertStore, { metrics, log }: WorkerObservability) {
+  constructor(connections: StreamConnections, store: Pick<AlertStore, 'store'>, { metrics, log }: WorkerObservability) {
     super(connections, {
       name: redisKeys.alerts,
       group: consumerGroups.storeAlerts,

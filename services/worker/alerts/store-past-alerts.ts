@@ -9,7 +9,7 @@ import type { AlertStore } from '../../../control/alerting/alerts/alert-store.ts
 const READ_COUNT = 500;
 
 /** Copies new past alerts to the database, and trims those that are stored and too old to notify anyone of. */
-export async function storePastAlerts(redis: Redis, store: AlertStore, log: Logger): Promise<void> {
+export async function storePastAlerts(redis: Redis, store: Pick<AlertStore, 'store'>, log: Logger): Promise<void> {
   const after = (await redis.get(redisKeys.pastAlertsStored)) ?? FIRST_CURSOR;
   const entries = await redis.xrange(redisKeys.pastAlerts, `(${after}`, '+', 'COUNT', READ_COUNT);
   const [last] = entries.at(-1) ?? [];

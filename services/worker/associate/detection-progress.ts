@@ -7,6 +7,8 @@ import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
 const POLL_INTERVAL_MS = 1000;
+/** While no shard has an unevaluated entry. Well below the delay at which triggers are held. */
+const IDLE_POLL_INTERVAL_MS = 3000;
 /** Replies that take longer, as from a failed cluster node, are used by a later pass. */
 const POLL_WAIT_MS = 50;
 const FIRST_POLL_WAIT_MS = 1000;
@@ -40,7 +42,7 @@ export class DetectionProgress {
   async completeUs(): Promise<number> {
     if (performance.now() >= this.#dueMs || this.#completeUs() !== Infinity) {
       const waitMs = this.#dueMs === 0 ? FIRST_POLL_WAIT_MS : POLL_WAIT_MS;
-      this.#dueMs = performance.now() + POLL_INTERVAL_MS;
+      this.#dueMs = performance.now() + IDLE_POLL_INTERVAL_MS;
       const polls = Promise.allSettled(this.#shards.map((shard, number) => this.#poll(shard, number)));
       await awaitWithTimeout(waitMs, polls).catch(() => undefined);
     }
@@ -60,6 +62,7 @@ export class DetectionProgress {
       const polledMs = Date.now();
       const position = (await this.#redis.hget(redisKeys.detect(number), CHECKPOINT_CURSOR_FIELD)) ?? '0';
       const [next] = await this.#redis.xrange(redisKeys.readings(number), `(${position}`, '+', 'COUNT', 1);
+      if (next !== undefined) this.#dueMs = Math.min(this.#dueMs, performance.now() + POLL_INTERVAL_MS);
       const evaluatedUs = (next === undefined ? polledMs : entryTimeMs(...next)) * 1000;
       if (evaluatedUs !== shard.evaluatedUs) shard.movedAtMs = performance.now();
       shard.evaluatedUs = evaluatedUs;

@@ -4,12 +4,12 @@ import { dropPartition, listOldPartitions } from '../../../control/system/retent
 import type { WorkerContext, WorkerLoop } from '../worker-context.ts';
 
 /** Truncation of audit entries newer than this interval cannot be detected. */
-const SAVE_HASH_INTERVAL_MS = 2000;
+const SAVE_HASH_INTERVAL_MS = 1000;
 const RETENTION_INTERVAL_MS = 3_600_000;
 const DAY_MS = 86_400_000;
 
 /** Creates the loops that copy the audit log's newest hash to Redis and drop audit partitions past their retention. */
-export function createAuditLoops({ config, databases, redis, log }: WorkerContext): readonly WorkerLoop[] {
+export function createAuditLoops({ config, databases, redis, log, activity }: WorkerContext): readonly WorkerLoop[] {
   const retentionDays = config.TELLTALE_WORKER_KEEP_AUDIT_DAYS;
   const stores = { database: databases.write };
   const dropExpired = async (): Promise<void> => {
@@ -23,6 +23,7 @@ export function createAuditLoops({ config, databases, redis, log }: WorkerContex
     {
       name: 'newest hash',
       pauseMs: SAVE_HASH_INTERVAL_MS,
+      idle: { pauseMs: 10_000, until: activity.changes },
       pass: () => saveAuditCheckpoint({ database: databases.read, redis }),
     },
     { name: 'audit retention', pauseMs: RETENTION_INTERVAL_MS, pass: dropExpired },

@@ -45,10 +45,12 @@ export class DemoDataCleaner {
     this.#capMs = capMinutes * 60_000;
   }
 
-  async pass(nowMs: number, signal: AbortSignal): Promise<void> {
+  /** Returns whether a removal was in progress. */
+  async pass(nowMs: number, signal: AbortSignal): Promise<boolean> {
     const demo = await loadDemoInstallation(this.#stores.database);
     if (demo?.state === 'installed' && demo.devices.length > 0) await this.#trim(demo, nowMs - this.#capMs, signal);
     if (demo?.state === 'removing') await this.#remove(demo, nowMs, signal);
+    return demo?.state === 'removing';
   }
 
   async #trim({ stateChangedAt: installedAt }: DemoInstallation, toMs: number, signal: AbortSignal): Promise<void> {

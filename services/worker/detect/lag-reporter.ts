@@ -21,7 +21,7 @@ const TAKEOVER_GRACE_MS = 10_000;
 const REPORT_TTL_MS = 2000;
 
 /** While the lag is below this and rules have little to do, reports only need to be renewed. */
-const CALM = { lagMs: 50, pauseMs: 900 };
+const CALM_LAG_MS = 50;
 
 const lagsSchema = z.array(z.number());
 
@@ -45,28 +45,14 @@ export class DetectionLagReporter {
     return this.#maxLagMs;
   }
 
-  /** Waits until the next report is needed. */
-  async untilDue(stop: AbortSignal): Promise<void> {
-    if (this.#maxLagMs >= CALM.lagMs || stop.aborted) return;
-    await new Promise<void>((resolve) => {
-      const wake = (): void => {
-        clearTimeout(timer);
-        stop.removeEventListener('abort', wake);
-        this.#times.onBusy = undefined;
-        resolve();
-      };
-      const timer = setTimeout(wake, CALM.pauseMs);
-      stop.addEventListener('abort', wake);
-      this.#times.onBusy = wake;
-    });
-  }
-
-  async send(): Promise<void> {
+  /** Returns whether any shard lags. */
+  async send(): Promise<boolean> {
     const ownedBeforeMs = performance.now() - TAKEOVER_GRACE_MS;
     this.#times.sample();
     const positions = [...this.#positions()].filter(({ sinceMs }) => sinceMs <= ownedBeforeMs);
     const lags = await Promise.all(groupShardsBySlot(this.#redis, positions).map((part) => this.#reportBatch(part)));
     this.#maxLagMs = Math.max(0, ...lags.flat());
+    return this.#maxLagMs >= CALM_LAG_MS;
   }
 
   async #reportBatch(positions: readonly DetectionCursor[]): Promise<readonly number[]> {

@@ -1,4 +1,5 @@
 import type { RuleEngineLoad } from '../../../contracts/redis/detection-lag.ts';
+import { Activity } from '../../../platform/lifecycle/ticks.ts';
 
 /** Messages that take less rule time than this are not tracked; ingest estimates their cost from their size. */
 const MIN_TRACKED_US = 1000;
@@ -24,15 +25,21 @@ interface Cost {
  */
 export class RuleCostTracker {
   readonly #costs = new Map<number, Map<string, Cost>>();
-  /** Called once rules have been busy since the last sample. */
-  onBusy: (() => void) | undefined;
+  /** Noted once rules have been busy since the last sample. */
+  readonly load = new Activity();
   #workedMs = 0;
   #busy = 0;
   #sampledAtMs = performance.now();
+  readonly #onRecord: (() => void) | undefined;
+
+  constructor(onRecord?: () => void) {
+    this.#onRecord = onRecord;
+  }
 
   record(shard: number, device: string, ms: number): void {
+    this.#onRecord?.();
     this.#workedMs += ms;
-    if (this.#workedMs >= BUSY_MS) this.onBusy?.();
+    if (this.#workedMs >= BUSY_MS) this.load.note();
     const costs = this.#costs.get(shard) ?? new Map<string, Cost>();
     this.#costs.set(shard, costs);
     const newestUs = ms * 1000;

@@ -26,20 +26,22 @@ export class EvidenceLoop {
     this.#collector = new EvidenceCollector(stores);
   }
 
-  async pass(stop?: AbortSignal): Promise<void> {
+  /** Returns whether any alert was due. */
+  async pass(stop?: AbortSignal): Promise<boolean> {
     const { rows } = await this.#stores.read.query<StoredAlert>(
       `${SELECT_ALERT_SQL} WHERE a.evidence IN ('due', 'begun') AND ${alertVisibleSql('$1')} ORDER BY a.raised_at LIMIT ${BATCH_SIZE}`,
       [null],
     );
-    if (rows.length === 0) return;
+    if (rows.length === 0) return false;
     const storedMs = (await this.#watermark.readMs()) - DEVICE_BUFFER_MS;
     let firstError: unknown;
     for (const alert of rows) {
-      if (stop?.aborted === true) return;
+      if (stop?.aborted === true) break;
       // An alert that keeps failing must not block the others.
       await this.#process(alert, storedMs).catch((error: unknown) => (firstError ??= error));
     }
     if (firstError !== undefined) throw new Error('failed to save the evidence of an alert', { cause: firstError });
+    return true;
   }
 
   async #process(alert: StoredAlert, storedMs: number): Promise<void> {

@@ -22,18 +22,19 @@ export class ExcursionLoop {
     this.#watermark = new StorageWatermark(stores.redis, shards);
   }
 
-  async pass(stop?: AbortSignal): Promise<void> {
+  /** Returns whether any alert was due. */
+  async pass(stop?: AbortSignal): Promise<boolean> {
     // Newest first, so that the alerts of earlier releases do not hold up current ones.
     const { rows } = await this.#stores.read.query<StoredAlert>(
       `${SELECT_ALERT_SQL} WHERE a.id IN (
          SELECT id FROM alerts WHERE excursion_due_at <= now() ORDER BY excursion_due_at DESC LIMIT ${BATCH_SIZE})`,
       [null],
     );
-    if (rows.length === 0) return;
+    if (rows.length === 0) return false;
     const storedMs = await this.#watermark.readMs();
     let firstError: unknown;
     for (const alert of rows) {
-      if (stop?.aborted === true) return;
+      if (stop?.aborted === true) break;
       const startedMs = performance.now();
       // An alert that keeps failing must not block the others.
       await this.#save(alert, storedMs).catch((error: unknown) => (firstError ??= error));
@@ -41,6 +42,7 @@ export class ExcursionLoop {
       await delay(performance.now() - startedMs);
     }
     if (firstError !== undefined) throw new Error('failed to save the excursion of an alert', { cause: firstError });
+    return true;
   }
 
   async #save(alert: StoredAlert, storedMs: number): Promise<void> {

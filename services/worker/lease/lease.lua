@@ -2,51 +2,60 @@
 -- Acquires, renews or releases a lease: one worker's exclusive right to process the keys under a hash tag. Runs even
 -- when Redis is out of memory, because without leases the log is never stored and trimmed.
 --
--- KEYS[1]  lease hash: owner, token, until and written (Unix milliseconds, Redis clock)
+-- KEYS     lease hashes: owner, token, until and written (Unix milliseconds, Redis clock)
 -- ARGV[1]  worker id
 -- ARGV[2]  lease duration in milliseconds; 0 releases the lease
 -- ARGV[3]  to acquire: milliseconds for which the lease must have been free; to renew: "";
 -- to release: the holder's token, so that a delayed request cannot end a later lease
 --
--- Returns the fencing token if the worker now holds the lease, else 0. Tokens increase even after data loss, because a
--- token is never less than the current time. An expired lease always gets a new token, even for its previous owner.
+-- Returns for each lease the fencing token if the worker now holds it, else 0. Tokens increase even after data loss,
+-- because none is less than the current time. An expired lease always gets a new token, even for its previous owner.
 
 -- The maximum of TELLTALE_WORKER_LEASE_MS.
 local MAX_LEASE_MS = 60000
 
 local time = redis.call('TIME')
 local now = time[1] * 1000 + math.floor(time[2] / 1000)
-local owner, token, ends, written = unpack(redis.call('HMGET', KEYS[1], 'owner', 'token', 'until', 'written'))
-token, ends, written = tonumber(token or '0'), tonumber(ends or '0'), tonumber(written or '0')
 local lasts = tonumber(ARGV[2])
 
-local function expire_at(ms)
-  redis.call('HSET', KEYS[1], 'until', string.format('%.0f', ms), 'written', string.format('%.0f', now))
-end
+local function request(key)
+  local owner, token, ends, written = unpack(redis.call('HMGET', key, 'owner', 'token', 'until', 'written'))
+  token, ends, written = tonumber(token or '0'), tonumber(ends or '0'), tonumber(written or '0')
 
--- The expiry moves back with the clock.
-if written > now then
-  ends = ends - (written - now)
-  expire_at(ends)
-end
--- Release 0.3.0 does not date its writes. An expiry beyond the maximum duration shows that the clock was set back.
-if ends - now > MAX_LEASE_MS then
-  ends = 0
-end
+  local function expire_at(ms)
+    redis.call('HSET', key, 'until', string.format('%.0f', ms), 'written', string.format('%.0f', now))
+  end
 
-if ends > now then
-  if owner ~= ARGV[1] or (lasts == 0 and tonumber(ARGV[3]) ~= token) then
+  -- The expiry moves back with the clock.
+  if written > now then
+    ends = ends - (written - now)
+    expire_at(ends)
+  end
+  -- Release 0.3.0 does not date its writes. An expiry beyond the maximum duration shows that the clock was set back.
+  if ends - now > MAX_LEASE_MS then
+    ends = 0
+  end
+
+  if ends > now then
+    if owner ~= ARGV[1] or (lasts == 0 and tonumber(ARGV[3]) ~= token) then
+      return 0
+    end
+    if lasts == 0 or ARGV[3] == '' then
+      expire_at(now + lasts)
+      return lasts > 0 and token or 0
+    end
+    -- The owner has lost track of its lease: fall through and issue a new token.
+  elseif lasts == 0 or ARGV[3] == '' or now - ends < tonumber(ARGV[3]) then
     return 0
   end
-  if lasts == 0 or ARGV[3] == '' then
-    expire_at(now + lasts)
-    return lasts > 0 and token or 0
-  end
-  -- The owner has lost track of its lease: fall through and issue a new token.
-elseif lasts == 0 or ARGV[3] == '' or now - ends < tonumber(ARGV[3]) then
-  return 0
+  token = math.max(token + 1, now)
+  redis.call('HSET', key, 'owner', ARGV[1], 'token', string.format('%.0f', token))
+  expire_at(now + lasts)
+  return token
 end
-token = math.max(token + 1, now)
-redis.call('HSET', KEYS[1], 'owner', ARGV[1], 'token', string.format('%.0f', token))
-expire_at(now + lasts)
-return token
+
+local tokens = {}
+for at, key in ipairs(KEYS) do
+  tokens[at] = request(key)
+end
+return tokens

@@ -31,10 +31,10 @@ export function withHeldShards(
 export function whileLeaseHeld(
   held: HeldLeases,
   tag: LeaseName,
-  pass: (token: number, stop: AbortSignal) => Promise<void>,
-): (stop: AbortSignal) => Promise<void> {
+  pass: (token: number, stop: AbortSignal) => Promise<unknown>,
+): (stop: AbortSignal) => Promise<unknown> {
   return async (stop) => {
     const token = held.tokenOf(tag);
-    await (token !== undefined ? pass(token, stop) : delay(IDLE_POLL_MS));
+    return await (token !== undefined ? pass(token, stop) : delay(IDLE_POLL_MS));
   };
 }

@@ -5,6 +5,8 @@ import type { Logger } from '../../../platform/log/logger.ts';
 import type { GaugeSamples } from '../../../platform/metrics/metric-factory.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
+import { Activity } from '../../../platform/lifecycle/ticks.ts';
+import { groupShardsBySlot } from '../../../platform/redis/shard-batches.ts';
 import type { WorkerMetrics } from '../metrics.ts';
 import type { WorkerObservability } from '../observers.ts';
 
@@ -43,6 +45,9 @@ const STEP_TIMEOUT_DIVISOR = 5;
  * rejected by their fencing token.
  */
 export class Leases implements HeldLeases {
+  /** Leases gained or lost. Redis cannot lose its data without that. */
+  readonly changes = new Activity();
+  readonly #redis: Redis;
   readonly #options: LeasesOptions;
   readonly #metrics: WorkerMetrics;
   readonly #log: Logger;
@@ -57,6 +62,7 @@ export class Leases implements HeldLeases {
   #draining: ReadonlyMap<LeaseName, number> = new Map();
 
   constructor(redis: Redis, options: LeasesOptions, observers: WorkerObservability) {
+    this.#redis = redis;
     this.#options = options;
     this.#metrics = observers.metrics;
     this.#log = observers.log;
@@ -69,6 +75,11 @@ export class Leases implements HeldLeases {
   /** The interval at which `check` must be called. */
   get checkIntervalMs(): number {
     return this.#options.durationMs / CHECKS_PER_LEASE;
+  }
+
+  /** Workers on one machine check on the same ticks, so a lease ends just before one instead of just after it. */
+  get #termMs(): number {
+    return Math.round(this.#options.durationMs * 0.98);
   }
 
   tokenOf(tag: LeaseName): number | undefined {
@@ -93,7 +104,7 @@ export class Leases implements HeldLeases {
    */
   async check(): Promise<void> {
     const { tags } = this.#options;
-    const failures = [...(await this.#renew()), ...(await this.#heartbeat())];
+    const failures = (await Promise.all([this.#renew(), this.#heartbeat()])).flat();
     if (failures.length > 0 && this.#stepTimeoutMs === Infinity) throw failures[0];
     const share = Math.ceil(tags.length / Math.max(1, this.#workers));
     const surplus = [...this.#leases.keys()].filter((tag) => !this.#inFlight.has(tag)).slice(share);
@@ -111,15 +122,15 @@ export class Leases implements HeldLeases {
   }
 
   async #heartbeat(): Promise<readonly unknown[]> {
-    const { worker, durationMs } = this.#options;
-    const counting = this.#announce([redisKeys.workers], [worker, durationMs]).then((count) => {
+    const counting = this.#announce([redisKeys.workers], [this.#options.worker, this.#termMs]).then((count) => {
       this.#workers = Number(count);
     });
     return await this.#waitFor([counting]);
   }
 
   async #renew(): Promise<readonly unknown[]> {
-    return await this.#waitFor([...this.#leases.keys()].map((tag) => this.#request(tag, '')));
+    const groups = groupShardsBySlot(this.#redis, [...this.#leases.keys()]);
+    return await this.#waitFor(groups.map((tags) => this.#request(tags, '')));
   }
 
   async #acquire(share: number): Promise<readonly unknown[]> {
@@ -133,7 +144,7 @@ export class Leases implements HeldLeases {
     const failures: unknown[] = [];
     for (const tag of shuffled(free)) {
       if (performance.now() >= untilMs || (failures.length > 0 && this.#stepTimeoutMs === Infinity)) break;
-      failures.push(...(await this.#waitFor([this.#request(tag, this.#leases.size < share ? 0 : abandonedAfterMs)])));
+      failures.push(...(await this.#waitFor([this.#request([tag], this.#leases.size < share ? 0 : abandonedAfterMs)])));
     }
     const taken = this.#leases.size - before;
     if (taken > 0) this.#log.info({ taken, held: this.#leases.size }, 'acquired leases');
@@ -166,24 +177,28 @@ export class Leases implements HeldLeases {
     return failures;
   }
 
-  /** Requests a lease, or joins the request already in flight for the tag. */
-  #request(tag: LeaseName, freeForMs: number | ''): Promise<void> {
-    const pending = this.#inFlight.get(tag);
+  /** Requests leases in one slot, or joins a request that is already in flight for them. */
+  #request(tags: readonly LeaseName[], freeForMs: number | ''): Promise<void> {
+    const pending = tags.map((tag) => this.#inFlight.get(tag)).find((request) => request !== undefined);
     if (pending !== undefined) return pending;
-    const request = this.#send(tag, freeForMs).finally(() => this.#inFlight.delete(tag));
-    this.#inFlight.set(tag, request);
+    const request = this.#send(tags, freeForMs).finally(() => tags.forEach((tag) => this.#inFlight.delete(tag)));
+    for (const tag of tags) this.#inFlight.set(tag, request);
     return request;
   }
 
-  async #send(tag: LeaseName, freeForMs: number | ''): Promise<void> {
-    const { worker, durationMs } = this.#options;
+  async #send(tags: readonly LeaseName[], freeForMs: number | ''): Promise<void> {
     // Measured from before the request, minus the clock margins, so that the lease expires locally first.
-    const untilMs = performance.now() + durationMs * (1 - CLOCK_DRIFT) - CLOCK_RESOLUTION_MS;
-    const token = Number(await this.#lease([redisKeys.lease(tag)], [worker, durationMs, freeForMs]));
-    if (token > 0) this.#leases.set(tag, { token, untilMs });
-    else if (this.#leases.delete(tag)) {
-      this.#metrics.leasesLost.inc();
-      this.#log.warn({ lease: tag }, 'a lease expired before it was renewed');
+    const untilMs = performance.now() + this.#termMs * (1 - CLOCK_DRIFT) - CLOCK_RESOLUTION_MS;
+    const values = [this.#options.worker, this.#termMs, freeForMs];
+    const tokens = (await this.#lease(tags.map(redisKeys.lease), values)) as readonly number[];
+    for (const [index, tag] of tags.entries()) {
+      const token = tokens[index] ?? 0;
+      if (token !== (this.#leases.get(tag)?.token ?? 0)) this.changes.note();
+      if (token > 0) this.#leases.set(tag, { token, untilMs });
+      else if (this.#leases.delete(tag)) {
+        this.#metrics.leasesLost.inc();
+        this.#log.warn({ lease: tag }, 'a lease expired before it was renewed');
+      }
     }
   }
 }

@@ -52,7 +52,8 @@ export class StreamBacklogMonitor {
     return this.#deadLetters;
   }
 
-  async refresh(): Promise<void> {
+  /** Returns whether a stream is behind. */
+  async refresh(): Promise<boolean> {
     const owned = this.#streams.filter(({ lease }) => this.#held.tokenOf(lease) !== undefined);
     const backlogs = await Promise.all(
       owned.map(async ({ labels, key, group }) => {
@@ -67,6 +68,7 @@ export class StreamBacklogMonitor {
       ),
     );
     this.#backlogs = backlogs.flat();
+    return this.#backlogs.some(([, { ageS }]) => ageS > 1);
   }
 }
 

@@ -5,8 +5,10 @@ import { ShardLogInitialiser } from './log-initialiser.ts';
 import { ShardLogTrimmer } from './log-trimmer.ts';
 import { ShardLogLossDetector } from './log-loss-detector.ts';
 
-const INIT_INTERVAL_MS = 1000;
-const TRIM_INTERVAL_MS = 1000;
+const INIT_INTERVAL_MS = 250;
+const TRIM_INTERVAL_MS = 2000;
+/** Longer than the age at which entries are trimmed. */
+const TRIM_LINGER_MS = 40_000;
 const TRIM_ALERTS_INTERVAL_MS = 10_000;
 /** Messages accepted since the last check are missing from the reported loss count. */
 const LOSS_CHECK_INTERVAL_MS = 250;
@@ -20,6 +22,7 @@ export async function startShardLogMaintenance({
   leases,
   shards,
   config,
+  activity,
 }: WorkerContext): Promise<readonly WorkerLoop[]> {
   const initialiser = new ShardLogInitialiser(redis, databases.write, shards.length, log);
   const trimmer = new ShardLogTrimmer(redis, { metrics, log });
@@ -29,11 +32,18 @@ export async function startShardLogMaintenance({
     if (!(redis instanceof Cluster)) throw error;
     log.warn({ err: error }, 'some logs could not be initialised');
   });
+  const trimming = { pauseMs: 20_000, until: activity.messages, lingerMs: TRIM_LINGER_MS };
   return [
-    { name: 'log', pauseMs: INIT_INTERVAL_MS, pass: () => initialiser.check() },
+    {
+      name: 'log',
+      pauseMs: INIT_INTERVAL_MS,
+      idle: { pauseMs: 5000, until: leases.changes },
+      pass: () => initialiser.check(),
+    },
     {
       name: 'trim log',
       pauseMs: TRIM_INTERVAL_MS,
+      idle: trimming,
       pass: () => trimmer.trim(fencingTokensOfHeldShards(leases, shards).keys()),
     },
     {
@@ -44,8 +54,9 @@ export async function startShardLogMaintenance({
     {
       name: 'watch logs',
       pauseMs: LOSS_CHECK_INTERVAL_MS,
+      idle: { pauseMs: 2000, until: activity.messages, lingerMs: 1000 },
       pass: () => losses.check(fencingTokensOfHeldShards(leases, shards).keys()),
     },
-    { name: 'correct lags', pauseMs: TRIM_INTERVAL_MS, pass: () => trimmer.correctGlobalLags() },
+    { name: 'correct lags', pauseMs: TRIM_INTERVAL_MS, idle: trimming, pass: () => trimmer.correctGlobalLags() },
   ];
 }

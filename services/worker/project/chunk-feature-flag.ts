@@ -3,7 +3,7 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { loadChunksEnabled } from '../../../control/system/chunks/chunk-setting.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
-export const CHUNK_FLAG_REFRESH_INTERVAL_MS = 500;
+export const CHUNK_FLAG_REFRESH_INTERVAL_MS = 250;
 const KEY_TTL_MS = 5000;
 
 /** Keeps the Redis key alive that lets ingest write chunks. It expires when no worker is left. */

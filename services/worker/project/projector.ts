@@ -34,6 +34,7 @@ export class RegistryProjector {
   #trust: string | undefined;
   #currentAtMs = performance.now();
   #version = 0;
+  #audit: string | null = null;
 
   constructor(redis: Redis, database: Pool, shardCount: number, observers: WorkerObservability) {
     this.#redis = redis;
@@ -55,18 +56,21 @@ export class RegistryProjector {
     return (performance.now() - this.#currentAtMs) / 1000;
   }
 
-  async check(): Promise<void> {
-    const startedMs = performance.now();
+  /** Returns whether the registry or the audit log has changed since the last check. */
+  async check(): Promise<boolean> {
+    const [startedMs, version, audit] = [performance.now(), this.#version, this.#audit];
     if (await this.#bringUpToDate()) this.#currentAtMs = startedMs;
+    return version !== this.#version || audit !== this.#audit;
   }
 
   /** Returns false if another projector interfered. */
   async #bringUpToDate(): Promise<boolean> {
-    const [{ version, trust }, [projected = null, named = null]] = await Promise.all([
+    const [{ version, trust, audit }, [projected = null, named = null]] = await Promise.all([
       loadRegistryVersions(this.#database),
       this.#redis.mget(redisKeys.registryVersion, redisKeys.registryNamedVersion),
     ]);
     this.#version = Number(version);
+    this.#audit = audit;
     if (projected === version && named === version && trust === this.#trust) return true;
     const channel = databaseScopedChannel(this.#redis, redisChannels.registryChanged);
     const write = new ProjectionWriter(this.#script, channel, randomUUID(), projected ?? '');

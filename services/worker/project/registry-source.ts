@@ -33,11 +33,13 @@ export interface RegistryVersions {
   readonly version: string;
   /** The registry version of the last change to device permissions. */
   readonly trust: string;
+  /** Hash of the newest audit entry, which changes with anything that an operator does. */
+  readonly audit: string | null;
 }
 
 export async function loadRegistryVersions(database: Pool): Promise<RegistryVersions> {
   const { rows } = await database.query<RegistryVersions>(
-    'SELECT version::text, trust_version::text AS trust FROM registry_state',
+    'SELECT version::text, trust_version::text AS trust, (SELECT hash FROM audit_head) AS audit FROM registry_state',
   );
   const [versions] = rows;
   if (versions === undefined) throw new Error('the table registry_state is empty; apply the migrations');

@@ -16,6 +16,7 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { StreamEntry } from '../../../platform/redis/stream-reply.ts';
 import type { WorkerMetrics } from '../metrics.ts';
 import type { WorkerObservability } from '../observers.ts';
+import type { StreamConnections } from '../stream-to-database-loop.ts';
 
 const READ_COUNT = 50;
 const CONSUMER = 'worker';
@@ -31,13 +32,9 @@ export class RegistryRequestLoop {
   readonly #metrics: WorkerMetrics;
   readonly #log: Logger;
 
-  constructor(
-    connections: { readonly reader: Redis; readonly redis: Redis },
-    stores: DatabaseStore,
-    observers: WorkerObservability,
-  ) {
+  constructor(connections: StreamConnections, stores: DatabaseStore, observers: WorkerObservability) {
     this.#reader = new ConsumerGroupReader({
-      reader: connections.reader,
+      ...connections,
       group: consumerGroups.executeRequests,
       consumer: CONSUMER,
       field: REGISTRY_REQUEST_FIELD,

@@ -33,6 +33,7 @@ export function createRetentionLoops(context: WorkerContext): readonly WorkerLoo
     {
       name: 'clean up demo',
       pauseMs: DEMO_INTERVAL_MS,
+      idle: { pauseMs: 15_000, until: context.activity.changes, lingerMs: 10_000 },
       pass: whileLeaseHeld(leases, 'registry', (_token, signal) => demo.pass(Date.now(), signal)),
     },
     {

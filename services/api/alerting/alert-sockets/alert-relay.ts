@@ -10,6 +10,7 @@ import { startServiceRequest } from '../../../../platform/http/request-service.t
 import type { ServiceCertificate } from '../../../../platform/http/service-certificate.ts';
 import { SERVICE_SIGNATURE_HEADER } from '../../../../platform/http/service-signature.ts';
 import type { Logger } from '../../../../platform/log/logger.ts';
+import { repeat } from '../../../../platform/lifecycle/ticks.ts';
 import type { AccessTokens, AlertStreamClaims } from '../../access/access-tokens.ts';
 import type { RequestDenial } from '../../access/host-origin-guard.ts';
 import type { PublicPageSwitch } from '../../notifications/public/page-switch.ts';
@@ -85,11 +86,11 @@ export class AlertWebSocketProxy {
   readonly #sockets = new Map<RelayedSocket, Subscriber>();
   /** Anonymous connections, with the mode that they were admitted in. */
   readonly #pages = new Map<RelayedSocket, PublicPageMode>();
-  readonly #timer: NodeJS.Timeout;
+  readonly #stop: () => void;
 
   constructor(options: AlertWebSocketProxyOptions) {
     this.#options = options;
-    this.#timer = setInterval(() => {
+    this.#stop = repeat({ pauseMs: RECHECK_INTERVAL_MS }, () => {
       for (const [socket, mode] of this.#pages) {
         if (mode !== options.pageSwitch.mode) socket.close('the public page was switched on or off', GOING_AWAY);
       }
@@ -97,7 +98,7 @@ export class AlertWebSocketProxy {
       this.#renewUnconfirmed().catch((error: unknown) =>
         options.log.warn({ err: error }, 'a token could not be renewed'),
       );
-    }, RECHECK_INTERVAL_MS);
+    });
   }
 
   get size(): number {
@@ -115,7 +116,7 @@ export class AlertWebSocketProxy {
   }
 
   close(): void {
-    clearInterval(this.#timer);
+    this.#stop();
     for (const socket of [...this.#sockets.keys(), ...this.#pages.keys()]) socket.destroy();
   }
 

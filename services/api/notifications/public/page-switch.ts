@@ -10,6 +10,7 @@ import { RunLoop } from '../../../../platform/lifecycle/run-loop.ts';
 import type { Logger } from '../../../../platform/log/logger.ts';
 import { readAnonymousAccessReports } from '../../../../platform/redis/anonymous-access.ts';
 import { readPageSettings, writePageSettings } from '../../../../platform/redis/resident-settings.ts';
+import { Activity } from '../../../../platform/lifecycle/ticks.ts';
 
 const FOLLOW_INTERVAL_MS = 500;
 const PUBLISH_INTERVAL_MS = 2000;
@@ -21,6 +22,7 @@ export class PublicPageSwitch {
   readonly #stores: Stores;
   readonly #isForced: boolean;
   readonly #loops: readonly RunLoop[];
+  readonly #use = new Activity();
   #known: PageSettingsInForce | undefined;
   #relayKey = randomBytes(32).toString('base64url');
 
@@ -28,14 +30,28 @@ export class PublicPageSwitch {
   constructor(stores: Stores, isForced: boolean, log: Logger) {
     this.#stores = stores;
     this.#isForced = isForced;
+    const idle = (pauseMs: number) => ({ pauseMs, until: this.#use });
     this.#loops = [
-      new RunLoop({ name: 'follow page settings', pauseMs: FOLLOW_INTERVAL_MS, pass: () => this.#follow(), log }),
-      new RunLoop({ name: 'publish page settings', pauseMs: PUBLISH_INTERVAL_MS, pass: () => this.#publish(), log }),
+      new RunLoop({
+        name: 'follow page settings',
+        pauseMs: FOLLOW_INTERVAL_MS,
+        idle: idle(1000),
+        pass: () => this.#follow(),
+        log,
+      }),
+      new RunLoop({
+        name: 'publish page settings',
+        pauseMs: PUBLISH_INTERVAL_MS,
+        idle: idle(10_000),
+        pass: () => this.#publish(),
+        log,
+      }),
     ];
   }
 
   /** `TELLTALE_API_PUBLIC_PAGE` opens only the replicas that have it. */
   get mode(): PublicPageMode {
+    this.#use.note();
     if (this.#isForced) return 'on';
     const { mode = 'off', enabled = false } = this.#known ?? {};
     return mode === 'on' && !enabled ? 'off' : mode;

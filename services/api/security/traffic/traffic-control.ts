@@ -14,6 +14,7 @@ import type { ResourceStack } from '../../../../platform/lifecycle/resource-stac
 import { RunLoop, type LoopOptions } from '../../../../platform/lifecycle/run-loop.ts';
 import type { Logger } from '../../../../platform/log/logger.ts';
 import { RateLimitScript } from '../../../../platform/redis/limit-script.ts';
+import { Activity } from '../../../../platform/lifecycle/ticks.ts';
 import type { ApiConfig } from '../../config.ts';
 import { isHealthCheck } from '../../http/health-checks.ts';
 import { createTrafficMetrics, registerTrafficGauges } from '../../metrics.ts';
@@ -116,6 +117,7 @@ export async function startTrafficControl(parts: TrafficControlOptions): Promise
     },
   });
   registerTrafficGauges(registry, { blocks: () => blocks.size });
+  const idle = { pauseMs: 10_000, until: new Activity(), lingerMs: 1000 };
   const loopMetrics = new LoopMetrics(registry);
   await places.refresh();
   const storing = new RunLoop({
@@ -124,11 +126,11 @@ export async function startTrafficControl(parts: TrafficControlOptions): Promise
   });
   const loops = (
     [
-      { name: 'share limits', pauseMs: LIMITS_SYNC_INTERVAL_MS, pass: () => limits.share(limitScript) },
+      { name: 'share limits', pauseMs: LIMITS_SYNC_INTERVAL_MS, idle, pass: () => limits.share(limitScript) },
       { name: 'refresh blocks', pauseMs: BLOCKS_REFRESH_INTERVAL_MS, pass: () => blocks.refresh() },
       { name: 'refresh places', pauseMs: GEOIP_REFRESH_INTERVAL_MS, pass: () => places.refresh() },
       { name: 'watch visitors', pauseMs: watchEveryMs, pass: () => runSecurityChecks(parts, watchEveryMs) },
-    ] satisfies Pick<LoopOptions, 'name' | 'pass' | 'pauseMs'>[]
+    ] satisfies Pick<LoopOptions, 'name' | 'pass' | 'pauseMs' | 'idle'>[]
   ).map((options) => new RunLoop({ ...options, log, metrics: loopMetrics }));
   resources.deferBestEffort('visitors', async () => {
     // The request log must not wait for the loops that depend on Redis.
@@ -140,6 +142,7 @@ export async function startTrafficControl(parts: TrafficControlOptions): Promise
     ...{ guard, places },
     watch: (server) => {
       server.addHook('onRequest', (request, _reply, done) => {
+        idle.until.note();
         sourceOf(request);
         done();
       });
