@@ -5,11 +5,10 @@ import { z } from 'zod';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { findMosquitto } from '../../../runtime/servers/start-mosquitto.ts';
 import type { Connect } from '../../../testbed/load/http-connection.ts';
-import { waitUntil } from '../../../testbed/load/timing.ts';
 import { sum } from '../../../testbed/report/statistics.ts';
 import type { StackParts } from '../../../testbed/stack/stack-parts.ts';
 import { createFlow } from './node-red-flow.ts';
-import { installNpmPackages, readFileBytes, responds, startPeer, unpackDebianPackage } from './peer-programs.ts';
+import { installNpmPackages, readFileBytes, startPeer, unpackDebianPackage, waitForOutput } from './peer-programs.ts';
 import { toRows, type Side, type SideContext } from './side.ts';
 
 const PACKAGES = ['node-red@4.1.18', 'node-red-contrib-influxdb@0.7.0'];
@@ -38,7 +37,7 @@ export async function startNodeRed({ parts, onAlert }: SideContext, isBatched: b
   const nodeRed = await startPeer(parts, {
     name: 'node-red',
     command: [process.execPath, program, '--userDir', parts.folder, '--settings', join(parts.folder, 'settings.cjs')],
-    isReady: (output) => Promise.resolve(output.includes('Connected to broker')),
+    ready: /Connected to broker/,
   });
   const subscriber = await connectAsync(broker.url);
   parts.use({ [Symbol.asyncDispose]: () => subscriber.endAsync(true) });
@@ -56,9 +55,8 @@ async function startMosquitto(parts: StackParts) {
   const [port, path] = [await findFreePort(), join(parts.folder, 'mosquitto.conf')];
   const lines = [`listener ${port} 127.0.0.1`, 'allow_anonymous true', 'max_queued_messages 0', 'set_tcp_nodelay true'];
   await writeFile(path, `${lines.join('\n')}\n`);
-  const isReady = (output: string) => Promise.resolve(output.includes(' running'));
   const command = [findMosquitto() ?? 'mosquitto', '-c', path];
-  const { pid } = await startPeer(parts, { name: 'mosquitto', command, isReady });
+  const { pid } = await startPeer(parts, { name: 'mosquitto', command, ready: / running/ });
   return { pid, port, url: `mqtt://127.0.0.1:${port}` };
 }
 
@@ -74,7 +72,7 @@ async function startInflux(parts: StackParts) {
   ];
   await writeFile(path, lines.join('\n'));
   const command = [join(await unpackDebianPackage('influxdb'), 'influxd'), '-config', path];
-  const influx = await startPeer(parts, { name: 'influxdb', command, isReady: responds(`${url}/ping`) });
+  const influx = await startPeer(parts, { name: 'influxdb', command, ready: `${url}/ping` });
   const query = async (q: string) =>
     await (await fetch(`${url}/query`, { method: 'POST', body: new URLSearchParams({ db: 'bench', q }) })).json();
   await query('CREATE DATABASE bench');
@@ -89,9 +87,7 @@ async function startInflux(parts: StackParts) {
       // By default, InfluxDB moves its log into compressed files after ten minutes without a write.
       await writeFile(path, [...lines, 'cache-snapshot-memory-size = 1'].join('\n'));
       await influx.restart();
-      const isLogEmpty = async () => (await readFileBytes(parts.folder, /\.wal$/)) === 0;
-      const isCompact = await waitUntil(isLogEmpty, { withinMs: 60_000, everyMs: 200 });
-      if (!isCompact) throw influx.running.failure('did not compact its log');
+      await waitForOutput(influx, /Cache snapshot \(end\)/);
       return await readFileBytes(parts.folder, /\.tsm$/);
     },
   };

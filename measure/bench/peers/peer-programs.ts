@@ -44,18 +44,24 @@ export async function installNpmPackages(...packages: readonly string[]): Promis
 export interface PeerProgram {
   readonly name: string;
   readonly command: readonly string[];
-  readonly isReady: (output: string) => Promise<boolean>;
+  /** A URL that responds, or a line that is printed, once the program is ready. */
+  readonly ready: string | RegExp;
 }
 
 /** Starts a program with its home in the side's folder. */
-export function startPeer(parts: StackParts, { name, command: [command = '', ...args], isReady }: PeerProgram) {
+export function startPeer(parts: StackParts, { name, command: [command = '', ...args], ready }: PeerProgram) {
   const spawn = () => startProcess({ name, command, args, env: { HOME: parts.folder } }, parts.supervision.guard);
   const untilReady = (running: Child['running']) =>
-    waitUntilReady(running, () => isReady(running.lastLines(Infinity).join('\n')), READY_DEADLINE_MS);
+    typeof ready === 'string'
+      ? waitUntilReady(running, async () => (await fetch(ready)).ok, READY_DEADLINE_MS)
+      : waitForOutput({ running }, ready);
   return parts.add(name, new Child({ name, spawn, untilReady }, parts.supervision)).start();
 }
 
-export const responds = (url: string) => async (): Promise<boolean> => (await fetch(url)).ok;
+export function waitForOutput({ running }: Pick<Child, 'running'>, line: RegExp): Promise<void> {
+  const isPrinted = () => Promise.resolve(line.test(running.lastLines(Infinity).join('\n')));
+  return waitUntilReady(running, isPrinted, READY_DEADLINE_MS);
+}
 
 /** The size of the matching files below a folder. */
 export async function readFileBytes(folder: string, pattern: RegExp): Promise<number> {

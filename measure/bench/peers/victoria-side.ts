@@ -5,10 +5,9 @@ import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { z } from 'zod';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
-import { waitUntilReady } from '../../../runtime/process/wait-until-ready.ts';
 import { overHttp } from '../../../testbed/load/http-connection.ts';
 import { ALERT_LIMIT, ALERT_METRICS } from './messages.ts';
-import { readFileBytes, responds, startPeer, unpackDebianPackage } from './peer-programs.ts';
+import { readFileBytes, startPeer, unpackDebianPackage, waitForOutput } from './peer-programs.ts';
 import { toRows, type Side, type SideContext } from './side.ts';
 
 const alertsSchema = z.array(z.object({ labels: z.object({ device: z.string() }), endsAt: z.string() }));
@@ -37,7 +36,7 @@ export async function startVictoriaMetrics({ parts, onAlert }: SideContext): Pro
       ...[join(programs, 'victoria-metrics'), `-httpListenAddr=127.0.0.1:${port}`, `-storageDataPath=${data}`],
       ...['-influxSkipMeasurement', '-search.latencyOffset=0s', '-search.disableCache'],
     ],
-    isReady: responds(`${url}/health`),
+    ready: `${url}/health`,
   });
   await writeFile(rules, JSON.stringify({ groups: [{ name: 'bench', rules: [{ alert: 'above', expr: RULE }] }] }));
   const vmalert = await startPeer(parts, {
@@ -47,7 +46,7 @@ export async function startVictoriaMetrics({ parts, onAlert }: SideContext): Pro
       ...[`-datasource.url=${url}`, `-notifier.url=http://127.0.0.1:${receiverPort}`],
       ...['-evaluationInterval=1s', '-datasource.queryTimeAlignment=false'],
     ],
-    isReady: responds(`http://127.0.0.1:${alertPort}/health`),
+    ready: `http://127.0.0.1:${alertPort}/health`,
   });
   return {
     pids: [store.pid, vmalert.pid],
@@ -77,9 +76,7 @@ export async function startVictoriaMetrics({ parts, onAlert }: SideContext): Pro
     },
     compact: async () => {
       await fetch(`${url}/internal/force_merge`);
-      const isMerged = () =>
-        Promise.resolve(store.running.lastLines().some((line) => /forced merge.*finished/.test(line)));
-      await waitUntilReady(store.running, isMerged, 60_000);
+      await waitForOutput(store, /forced merge.*finished/);
       await store.restart();
       return await readFileBytes(data, /^(data|indexdb)\//);
     },
