@@ -136,6 +136,34 @@ BEGIN
   RETURN NEW;
 END $$;
 
+--
+-- Name: packed_samples(timestamp with time zone, integer, integer, bytea, bytea, integer); Type: FUNCTION; Schema: public; Owner: -
+--
+
+CREATE FUNCTION public.packed_samples(first_at timestamp with time zone, step_ms integer, samples integer, data bytea, timing bytea, metric_index integer) RETURNS TABLE("time" timestamp with time zone, value double precision, received_at timestamp with time zone, late boolean, held boolean)
+    LANGUAGE sql STABLE ROWS 500 PARALLEL SAFE
+    BEGIN ATOMIC
+ SELECT (t.whole_ms + (decoded.fields[2] * '00:00:00.000001'::interval)),
+     decoded.fields[6] AS fields,
+     ((t.whole_ms + (decoded.fields[3] * '00:00:00.001'::interval)) + (decoded.fields[4] * '00:00:00.000001'::interval)),
+     (decoded.fields[5] = ANY (ARRAY[(1)::double precision, (3)::double precision])),
+     (decoded.fields[5] >= (2)::double precision)
+    FROM (( SELECT s.sample,
+             array_agg(s.value ORDER BY field.field) AS fields
+            FROM (generate_series(0, 5) field(field)
+              CROSS JOIN LATERAL public.chunk_samples(packed_samples.first_at, packed_samples.first_at, packed_samples.samples,
+                 CASE field.field
+                     WHEN 5 THEN packed_samples.data
+                     ELSE packed_samples.timing
+                 END, '\x'::bytea,
+                 CASE field.field
+                     WHEN 5 THEN packed_samples.metric_index
+                     ELSE field.field
+                 END) s(sample, "time", value))
+           GROUP BY s.sample) decoded
+      CROSS JOIN LATERAL ( SELECT (date_trunc('milliseconds'::text, packed_samples.first_at, 'UTC'::text) + ((((decoded.sample * packed_samples.step_ms))::double precision + decoded.fields[1]) * '00:00:00.001'::interval)) AS "?column?") t(whole_ms));
+END;
+
 SET default_tablespace = '';
 
 SET default_table_access_method = heap;
@@ -184,6 +212,25 @@ CREATE TABLE public.metrics (
     CONSTRAINT metrics_metric_id_check CHECK (((metric_id >= 1) AND (metric_id <= 64))),
     CONSTRAINT metrics_name_check CHECK ((name ~ '^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}$'::text))
 );
+
+--
+-- Name: packed_readings; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.packed_readings (
+    first_at timestamp with time zone NOT NULL,
+    last_at timestamp with time zone NOT NULL,
+    min_received_at timestamp with time zone NOT NULL,
+    max_received_at timestamp with time zone NOT NULL,
+    step_ms integer NOT NULL,
+    samples smallint NOT NULL,
+    late_samples smallint NOT NULL,
+    device_id text NOT NULL,
+    metrics bytea NOT NULL,
+    data bytea NOT NULL,
+    timing bytea NOT NULL
+)
+PARTITION BY RANGE (last_at);
 
 --
 -- Name: readings; Type: TABLE; Schema: public; Owner: -
@@ -250,6 +297,33 @@ CREATE FUNCTION public.readings_between(device text, metric text, from_time time
            WHERE ((m.device_id = readings_between.device) AND (m.name = readings_between.metric) AND (c_1.device_id = readings_between.device) AND (c_1.last_at >= readings_between.from_time) AND (c_1.last_at < (readings_between.to_time + '00:01:00'::interval)) AND (c_1.first_at < readings_between.to_time) AND (POSITION((set_byte('\x00'::bytea, 0, (m.metric_id)::integer)) IN (c_1.metrics)) > 0))
           OFFSET 0) c
       CROSS JOIN LATERAL public.chunk_samples(c.first_at, c.last_at, (c.samples)::integer, c.data, c.jitter, c.metric_index) s(sample, "time", value))
+   WHERE ((s."time" >= readings_between.from_time) AND (s."time" < readings_between.to_time))
+ UNION ALL
+  SELECT s."time",
+     s.value,
+     NULL::text,
+     NULL::boolean,
+     NULL::double precision,
+     s.received_at,
+     s.late,
+     s.held
+    FROM (( SELECT p_1.first_at,
+             p_1.last_at,
+             p_1.min_received_at,
+             p_1.max_received_at,
+             p_1.step_ms,
+             p_1.samples,
+             p_1.late_samples,
+             p_1.device_id,
+             p_1.metrics,
+             p_1.data,
+             p_1.timing,
+             (POSITION((set_byte('\x00'::bytea, 0, (m.metric_id)::integer)) IN (p_1.metrics)) - 1) AS metric_index
+            FROM (public.metrics m
+              CROSS JOIN public.packed_readings p_1)
+           WHERE ((m.device_id = readings_between.device) AND (m.name = readings_between.metric) AND (p_1.device_id = readings_between.device) AND (p_1.last_at >= readings_between.from_time) AND (p_1.last_at < (readings_between.to_time + '24:00:00'::interval)) AND (p_1.first_at < readings_between.to_time) AND (POSITION((set_byte('\x00'::bytea, 0, (m.metric_id)::integer)) IN (p_1.metrics)) > 0))
+          OFFSET 0) p
+      CROSS JOIN LATERAL public.packed_samples(p.first_at, p.step_ms, (p.samples)::integer, p.data, p.timing, p.metric_index) s("time", value, received_at, late, held))
    WHERE ((s."time" >= readings_between.from_time) AND (s."time" < readings_between.to_time))
   ORDER BY 1;
 END;
@@ -462,7 +536,22 @@ UNION ALL
     c.last_at
    FROM ((public.chunks c
      CROSS JOIN LATERAL unnest(ARRAY( SELECT generate_series(0, (length(c.metrics) - 1)) AS generate_series)) metric_index(metric_index))
-     CROSS JOIN LATERAL public.chunk_samples(c.first_at, c.last_at, (c.samples)::integer, c.data, c.jitter, metric_index.metric_index) s(sample, "time", value));
+     CROSS JOIN LATERAL public.chunk_samples(c.first_at, c.last_at, (c.samples)::integer, c.data, c.jitter, metric_index.metric_index) s(sample, "time", value))
+UNION ALL
+ SELECT p.device_id,
+    (get_byte(p.metrics, metric_index.metric_index))::smallint AS metric_id,
+    s."time",
+    s.value,
+    NULL::text AS value_string,
+    NULL::boolean AS value_bool,
+    NULL::double precision AS value_sum,
+    s.received_at,
+    s.late,
+    s.held,
+    s."time" AS last_at
+   FROM ((public.packed_readings p
+     CROSS JOIN LATERAL unnest(ARRAY( SELECT generate_series(0, (length(p.metrics) - 1)) AS generate_series)) metric_index(metric_index))
+     CROSS JOIN LATERAL public.packed_samples(p.first_at, p.step_ms, (p.samples)::integer, p.data, p.timing, metric_index.metric_index) s("time", value, received_at, late, held));
 
 --
 -- Name: api_blocks; Type: TABLE; Schema: public; Owner: -
@@ -597,6 +686,7 @@ CREATE TABLE public.channels (
 CREATE TABLE public.chunk_storage (
     singleton boolean DEFAULT true NOT NULL,
     enabled boolean NOT NULL,
+    pack_days boolean DEFAULT false NOT NULL,
     CONSTRAINT chunk_storage_singleton_check CHECK (singleton)
 );
 
@@ -953,6 +1043,17 @@ CREATE TABLE public.newest_positions (
     "time" timestamp with time zone NOT NULL,
     "position" public.geography(Point,4326) NOT NULL,
     altitude_m double precision
+);
+
+--
+-- Name: packed_ranges; Type: TABLE; Schema: public; Owner: -
+--
+
+CREATE TABLE public.packed_ranges (
+    device_id text NOT NULL,
+    metric_id smallint NOT NULL,
+    from_at timestamp with time zone NOT NULL,
+    to_at timestamp with time zone NOT NULL
 );
 
 --
@@ -1675,6 +1776,20 @@ ALTER TABLE ONLY public.metrics
 
 ALTER TABLE ONLY public.newest_positions
     ADD CONSTRAINT newest_positions_pkey PRIMARY KEY (device_id);
+
+--
+-- Name: packed_ranges packed_ranges_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.packed_ranges
+    ADD CONSTRAINT packed_ranges_pkey PRIMARY KEY (device_id, metric_id);
+
+--
+-- Name: packed_readings packed_readings_pkey; Type: CONSTRAINT; Schema: public; Owner: -
+--
+
+ALTER TABLE ONLY public.packed_readings
+    ADD CONSTRAINT packed_readings_pkey PRIMARY KEY (device_id, last_at, metrics);
 
 --
 -- Name: places places_pkey; Type: CONSTRAINT; Schema: public; Owner: -

@@ -40,6 +40,10 @@ export function writeTimestamptz(view: DataView, value: number, at: number): voi
   view.setUint32(at + 4, us - high * TWO_TO_32);
 }
 
+/** Returns Unix microseconds. */
+export const readTimestamptz = (bytes: Buffer, at: number): number =>
+  bytes.readInt32BE(at) * TWO_TO_32 + bytes.readUInt32BE(at + 4) + EPOCH_US;
+
 /** Repeated consecutive strings, as in a sorted column, are copied instead of encoded again. */
 export function encodeTextArray(values: readonly (string | null)[]): Buffer {
   let bytes = HEADER_BYTES;

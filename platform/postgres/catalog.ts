@@ -45,3 +45,8 @@ export async function countRows(database: Queryable, { name }: Table): Promise<n
   const [row] = await selectRows<{ count: number }>(database, `SELECT count(*)::float8 AS count FROM ${name}`);
   return row?.count ?? 0;
 }
+
+export async function isEmbeddedDatabase(database: Queryable): Promise<boolean> {
+  const [row] = await selectRows<{ version: string }>(database, 'SELECT version()');
+  return row?.version.includes('emscripten') === true;
+}

@@ -15,6 +15,7 @@ const READABLE_TABLES = [
   'devices',
   'metrics',
   'newest_positions',
+  'packed_readings',
   'readings',
   'readings_hour',
   'readings_minute',

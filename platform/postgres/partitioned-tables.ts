@@ -5,6 +5,7 @@ import { inTransaction } from './transaction.ts';
 export const PARTITION_PERIODS = {
   readings: 'day',
   chunks: 'day',
+  packed_readings: 'day',
   device_positions: 'day',
   readings_minute: 'day',
   readings_hour: 'month',

@@ -2,6 +2,7 @@ import { Cluster, Redis as RedisConnection, type CommonRedisOptions } from 'iore
 import { StartupError } from '../lifecycle/startup-error.ts';
 import type { Logger } from '../log/logger.ts';
 import { corkDuringTick } from '../lifecycle/ticks.ts';
+import { markConnectionName } from './outdated-readers.ts';
 
 /** A single server or a cluster. The keys of each command must share one hash tag. */
 export type Redis = RedisConnection | Cluster;
@@ -148,7 +149,7 @@ function commonOptions(
 > {
   return {
     // Without the prefix, release 0.3.0 takes the process for an older one and refuses to enable chunks.
-    connectionName: `telltale-${name}`,
+    connectionName: `telltale-${markConnectionName(name)}`,
     socketTimeout: mode === 'persistent' ? PERSISTENT_SOCKET_TIMEOUT_MS : SOCKET_TIMEOUT_MS,
     ...(mode === 'fail-fast' && { commandTimeout: COMMAND_TIMEOUT_MS }),
     ...(mode === 'persistent' ? RESEND : NO_RESEND),

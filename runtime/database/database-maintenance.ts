@@ -9,7 +9,8 @@ const DUE_TABLES = `
     SELECT s.relid::regclass::text AS name,
            s.n_dead_tup > 500 + 0.2 * greatest(c.reltuples, 0) AS vacuum,
            s.n_mod_since_analyze > 500 + 0.5 * greatest(c.reltuples, 0) AND c.relkind = 'r' AND c.relname <> 'pg_statistic' AS analyze
-    FROM pg_stat_all_tables s JOIN pg_class c ON c.oid = s.relid WHERE c.relkind IN ('r', 't')) tables
+    FROM pg_stat_all_tables s JOIN pg_class c ON c.oid = s.relid
+    WHERE c.relkind IN ('r', 't') AND 'autovacuum_enabled=false' <> ALL(coalesce(c.reloptions, '{}'))) tables
   WHERE tables.vacuum OR tables.analyze`;
 
 /**

@@ -37,6 +37,11 @@ export const workerSettings = {
     .default(1000)
     .describe('maximum messages read from a shard at once; fewer if they are large'),
   ...retentionSettings,
+  TELLTALE_WORKER_PACK_AFTER_DAYS: integerSetting(0, 3650)
+    .default(1)
+    .describe(
+      'days from the end of a UTC day until its readings are [packed](storage.md#packed-days), if that is enabled',
+    ),
   TELLTALE_WORKER_KEEP_DEMO_MINUTES: integerSetting(2, 525_600)
     .default(30)
     .describe("minutes to keep the readings and alerts of the [demo](get-started.md#the-demo)'s simulated devices"),

@@ -1,13 +1,18 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Pool } from 'pg';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { loadChunksEnabled, setChunksEnabled } from '../../../control/system/chunks/chunk-setting.ts';
+import {
+  loadChunksEnabled,
+  loadPackingEnabled,
+  setChunksEnabled,
+} from '../../../control/system/chunks/chunk-setting.ts';
 import {
   BYTES_PER_READING_ROW,
   estimateChunkSavings,
   loadChunkUsage,
+  loadPackedUsage,
 } from '../../../control/system/chunks/chunk-statistics.ts';
-import { expandStoredChunks } from '../../../control/system/chunks/expand-chunks.ts';
+import { expandPackedDays, expandStoredChunks } from '../../../control/system/chunks/expand-chunks.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { createBacklogReader } from '../../../platform/redis/stream-backlog.ts';
@@ -26,30 +31,41 @@ const POLL_MS = 100;
 const INGEST_DELAY_MS = 2000;
 const DRAIN_TIMEOUT_MS = 60_000;
 
+export interface ChunkOptions extends OutputOptions {
+  /** The command is about packed days. */
+  readonly days: boolean;
+}
+
 export async function showChunkStatus(options: OutputOptions): Promise<void> {
   await withCommandStores(async (stores) => {
     const enabled = await loadChunksEnabled(stores);
     const { bytes, readings } = await loadChunkUsage(stores);
     const savings = enabled ? undefined : await estimateChunkSavings(stores);
     const estimate = savings && { as_rows: savings.rowBytes, with_chunks: savings.chunkBytes };
-    printResult(options, { enabled, bytes, estimated_readings: readings, last_day_bytes: estimate ?? null }, [
+    const days = { enabled: await loadPackingEnabled(stores), ...(await loadPackedUsage(stores)) };
+    printResult(options, { enabled, bytes, estimated_readings: readings, last_day_bytes: estimate ?? null, days }, [
       `chunks are ${enabled ? 'enabled' : 'disabled'}`,
       readings === 0 ? 'no chunks are stored' : `they hold about ${readings} readings in ${formatBytes(bytes)}`,
       ...(savings === undefined ? [] : [formatChunkSavings(savings)]),
+      `packing of closed days is ${days.enabled ? 'enabled' : 'disabled'}`,
+      ...(days.readings === 0 ? [] : [`packed days hold ${days.readings} readings in ${formatBytes(days.bytes)}`]),
     ]);
   });
 }
 
-export async function enableChunks(options: OutputOptions): Promise<void> {
+export async function enableChunks(options: ChunkOptions): Promise<void> {
   await withCommandStores(async ({ database }) => {
     const { changed } = unwrapOutcome(await setChunksEnabled({ database }, localOperator(), true));
+    if (options.days) return await switchPacking(options, database, true);
     const done = changed ? 'chunks are enabled: new waveforms are stored as chunks' : 'chunks are already enabled';
     printConfirmation(options, { enabled: true, changed }, done);
   });
 }
 
-export async function disableChunks(options: OutputOptions): Promise<void> {
+export async function disableChunks(options: ChunkOptions): Promise<void> {
   await withDatabaseAndRedis(async (database, redis) => {
+    if (options.days) return await switchPacking(options, database, false);
+    unwrapOutcome(await setChunksEnabled({ database }, localOperator(), false, 'pack_days'));
     const { changed } = unwrapOutcome(await setChunksEnabled({ database }, localOperator(), false));
     await waitUntilDrained(redis);
     const done = 'chunks are disabled. Stored chunks stay readable; "telltale chunks expand" converts them to rows';
@@ -57,13 +73,25 @@ export async function disableChunks(options: OutputOptions): Promise<void> {
   });
 }
 
-export async function expandChunksToRows(options: OutputOptions & { readonly yes: boolean }): Promise<void> {
+async function switchPacking(options: OutputOptions, database: Pool, enabled: boolean): Promise<void> {
+  const { changed } = unwrapOutcome(await setChunksEnabled({ database }, localOperator(), enabled, 'pack_days'));
+  const done = enabled
+    ? 'closed days will be packed once no service of release 0.3.0 is running'
+    : 'packing is disabled. Packed days stay readable; "telltale chunks expand --days" converts them to rows';
+  printConfirmation(options, { enabled, changed }, done);
+}
+
+export async function expandChunksToRows(options: ChunkOptions & { readonly yes: boolean }): Promise<void> {
   await withDatabaseAndRedis(async (database, redis) => {
-    if (await loadChunksEnabled({ database })) {
-      throw new CommandFailure('chunks are still being written: run "telltale chunks disable" first');
+    const isEnabled = options.days ? loadPackingEnabled : loadChunksEnabled;
+    if (await isEnabled({ database })) {
+      const command = `telltale chunks disable${options.days ? ' --days' : ''}`;
+      throw new CommandFailure(`chunks are still being written: run "${command}" first`);
     }
-    await waitUntilDrained(redis);
-    const usage = await loadChunkUsage({ database });
+    if (!options.days) await waitUntilDrained(redis);
+    const packed = await loadPackedUsage({ database });
+    const chunks = options.days ? { bytes: 0, readings: 0 } : await loadChunkUsage({ database });
+    const usage = { bytes: packed.bytes + chunks.bytes, readings: packed.readings + chunks.readings };
     if (usage.readings > 0 && !options.yes) {
       const size = formatBytes(usage.readings * BYTES_PER_READING_ROW);
       await confirmOrThrow(
@@ -74,12 +102,14 @@ export async function expandChunksToRows(options: OutputOptions & { readonly yes
     let readings = 0;
     {
       using progress = openProgressBar('readings', usage.readings);
-      for await (const expanded of expandStoredChunks({ database })) {
-        readings += expanded;
-        await progress.advance(Math.min(readings, usage.readings));
+      for (const expand of options.days ? [expandPackedDays] : [expandPackedDays, expandStoredChunks]) {
+        for await (const expanded of expand({ database })) {
+          readings += expanded;
+          await progress.advance(Math.min(readings, usage.readings));
+        }
       }
     }
-    if (await loadChunksEnabled({ database })) {
+    if (await isEnabled({ database })) {
       throw new CommandFailure(
         'chunks were enabled during the conversion, so new ones remain: disable them and run this command again',
       );

@@ -1,12 +1,13 @@
 import type { Command } from 'commander';
 import { addCommand, addCommandGroup } from '../../command.ts';
 import type { OutputOptions } from '../../output/print.ts';
+import type { ChunkOptions } from './actions.ts';
 
 export function addChunkCommands(program: Command): void {
   const chunks = addCommandGroup(
     program,
     'chunks',
-    'compact storage for waveforms: one row per message instead of per sample',
+    'compact storage for waveforms, and for the slow readings of closed days',
   );
   addCommand(chunks, {
     usage: 'status',
@@ -17,22 +18,27 @@ export function addChunkCommands(program: Command): void {
   addCommand(chunks, {
     usage: 'enable',
     description: 'store new waveforms as chunks',
-    examples: ['chunks enable'],
+    examples: ['chunks enable', 'chunks enable --days'],
   })
+    .option('--days', 'also pack closed days, which release 0.3.0 cannot read', false)
     .option('--assume-upgraded', 'has no effect; accepted for existing scripts')
-    .action(async (options: OutputOptions) => (await import('./actions.ts')).enableChunks(options));
+    .action(async (options: ChunkOptions) => (await import('./actions.ts')).enableChunks(options));
   addCommand(chunks, {
     usage: 'disable',
-    description: 'store new waveforms as rows, and wait until the log has no unstored chunks; existing chunks stay',
-    examples: ['chunks disable'],
-  }).action(async (options: OutputOptions) => (await import('./actions.ts')).disableChunks(options));
+    description:
+      'stop packing days, store new waveforms as rows, and wait until the log has no unstored chunks; existing chunks stay',
+    examples: ['chunks disable', 'chunks disable --days'],
+  })
+    .option('--days', 'only stop packing closed days', false)
+    .action(async (options: ChunkOptions) => (await import('./actions.ts')).disableChunks(options));
   addCommand(chunks, {
     usage: 'expand',
-    description: 'convert stored chunks to rows; prompts for confirmation',
-    examples: ['chunks expand', 'chunks expand --yes'],
+    description: 'convert stored chunks and packed days to rows; prompts for confirmation',
+    examples: ['chunks expand', 'chunks expand --days --yes'],
   })
+    .option('--days', 'convert only packed days', false)
     .option('--yes', 'do not ask for confirmation', false)
-    .action(async (options: OutputOptions & { readonly yes: boolean }) =>
+    .action(async (options: ChunkOptions & { readonly yes: boolean }) =>
       (await import('./actions.ts')).expandChunksToRows(options),
     );
 }

@@ -53,9 +53,9 @@ function parseDay(text: string): number {
   return ms;
 }
 
-/** `readings` includes `chunks`: a reading can be in either table. */
+/** `readings` includes the other tables in which a reading can be. */
 function parseTable(text: string): ExpiredPartition['table'][] {
   const table = TABLES.find((known) => known === text);
   if (table === undefined) throw new UsageFailure(`--table is one of ${TABLES.join(', ')}`);
-  return table === 'readings' ? [table, 'chunks'] : [table];
+  return table === 'readings' ? [table, 'chunks', 'packed_readings'] : [table];
 }

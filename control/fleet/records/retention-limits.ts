@@ -34,7 +34,7 @@ export async function loadRetentionLimits(
   const minutesFromMs = (await findPartitionSpan(database, ['readings_minute']))?.fromMs;
   return {
     readings: Math.max(
-      ...[dayOf(bySetting('readings')), byHand('readings'), byHand('chunks')],
+      ...[dayOf(bySetting('readings')), ...['readings', 'chunks', 'packed_readings'].map(byHand)],
       await findEndOfHours(database, devices, rawFromMs),
     ),
     minutes: Math.max(

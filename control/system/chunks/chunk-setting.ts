@@ -10,15 +10,22 @@ export async function loadChunksEnabled({ database }: DatabaseStore): Promise<bo
   return rows[0]?.enabled === true;
 }
 
+/** Whether workers are to pack closed days. Release 0.3.0 can disable chunks without clearing `pack_days`. */
+export async function loadPackingEnabled({ database }: DatabaseStore): Promise<boolean> {
+  return (await database.query('SELECT FROM chunk_storage WHERE enabled AND pack_days')).rowCount !== 0;
+}
+
+/** @param column `pack_days` switches the packing of closed days instead of the chunks of waveforms */
 export async function setChunksEnabled(
   { database }: DatabaseStore,
   actor: Actor,
   enabled: boolean,
+  column: 'enabled' | 'pack_days' = 'enabled',
 ): Promise<Outcome<{ readonly changed: boolean }>> {
   return await changeWithAudit(database, actor, 'admin', async (client) => {
-    const { rowCount } = await client.query('UPDATE chunk_storage SET enabled = $1 WHERE enabled <> $1', [enabled]);
-    const changed = rowCount !== 0;
-    const change = { subject: 'storage:chunks', before: { enabled: !enabled }, after: { enabled } };
+    const update = `UPDATE chunk_storage SET ${column} = $1 WHERE ${column} <> $1`;
+    const changed = (await client.query(update, [enabled])).rowCount !== 0;
+    const change = { subject: 'storage:chunks', before: { [column]: !enabled }, after: { [column]: enabled } };
     return successResult({ result: { changed }, audit: changed ? [{ action: 'storage.change', ...change }] : [] });
   });
 }

@@ -35,6 +35,16 @@ export async function loadChunkUsage({ database }: DatabaseStore): Promise<Chunk
   return { bytes, readings };
 }
 
+export async function loadPackedUsage({ database }: DatabaseStore): Promise<ChunkUsage> {
+  let [bytes, readings] = [0, 0];
+  for (const partition of await listPartitions(database, 'packed_readings')) {
+    const count = `SELECT coalesce(sum(samples * length(metrics)), 0)::float8 AS readings FROM ${partition.name}`;
+    readings += (await database.query<{ readings: number }>(count)).rows[0]?.readings ?? 0;
+    bytes += partition.bytes;
+  }
+  return { bytes, readings };
+}
+
 export interface ChunkSavings {
   /** What the readings of the last 24 hours take as rows. */
   readonly rowBytes: number;

@@ -17,6 +17,33 @@ const moveToRows = (partition: string): string => `
   CROSS JOIN LATERAL chunk_samples(c.first_at, c.last_at, c.samples, c.data, c.jitter, metric_index) s
   ON CONFLICT DO NOTHING`;
 
+/** Like `moveToRows`, for a few packed rows after a key. Pages would not bound it, because large values are stored apart. */
+const unpackToRows = (partition: string): string => `
+  WITH moved AS (
+    DELETE FROM ${partition} WHERE ctid = ANY(ARRAY(
+      SELECT ctid FROM ${partition} WHERE device_id >= $1 ORDER BY device_id LIMIT 2)) RETURNING *),
+  inserted AS (
+    INSERT INTO readings (device_id, metric_id, time, value, received_at, late, held)
+    SELECT p.device_id, get_byte(p.metrics, metric_index), s.* FROM moved p
+    CROSS JOIN LATERAL unnest(ARRAY(SELECT generate_series(0, length(p.metrics) - 1))) AS metric_index
+    CROSS JOIN LATERAL packed_samples(p.first_at, p.step_ms, p.samples, p.data, p.timing, metric_index) s
+    ON CONFLICT DO NOTHING RETURNING 1)
+  SELECT max(device_id) AS device, (SELECT count(*)::integer FROM inserted) AS readings FROM moved HAVING count(*) > 0`;
+
+/** Converts packed days as `expandStoredChunks` converts chunks. Disable packing first. */
+export async function* expandPackedDays({ database }: DatabaseStore): AsyncGenerator<number> {
+  for (const { name, endMs } of await listPartitions(database, 'packed_readings')) {
+    await new PartitionCreator(database).ensureFor('readings', [endMs * 1000 - DAY_US]);
+    for (let device = ''; ;) {
+      const [moved] = (await database.query<{ device: string; readings: number }>(unpackToRows(name), [device])).rows;
+      if (moved === undefined) break;
+      device = moved.device;
+      yield moved.readings;
+    }
+    await database.query(`VACUUM ${name}`);
+  }
+}
+
 /**
  * Converts all chunks to rows of `readings`, and yields the number of readings after each batch. It can be interrupted
  * and run again, and services can keep running. Chunks that are stored meanwhile may be missed, so disable them first.

@@ -7,6 +7,7 @@ export type RetentionConfig = Readonly<Record<Setting, number>>;
 const RETENTION = {
   readings: 'TELLTALE_WORKER_KEEP_READINGS_DAYS',
   chunks: 'TELLTALE_WORKER_KEEP_READINGS_DAYS',
+  packed_readings: 'TELLTALE_WORKER_KEEP_READINGS_DAYS',
   device_positions: 'TELLTALE_WORKER_KEEP_POSITIONS_DAYS',
   readings_minute: 'TELLTALE_WORKER_KEEP_MINUTES_DAYS',
   readings_hour: 'TELLTALE_WORKER_KEEP_HOURS_DAYS',

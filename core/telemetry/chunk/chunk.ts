@@ -74,7 +74,7 @@ export function decodeChunkTimestamps(
  * @param position index of the metric within the chunk
  */
 export function decodeChunkValues(
-  { data, samples }: SampleChunk,
+  { data, samples }: Pick<SampleChunk, 'data' | 'samples'>,
   position: number,
   out: Float64Array = new Float64Array(samples),
 ): Float64Array {

@@ -10,10 +10,12 @@ import {
 } from './chunk.ts';
 
 const MAX_INT32 = 2 ** 31 - 1;
+/** Offsets in `data` have 16 bits. */
+const MAX_DATA_BYTES = 2 ** 16;
 
 // Reused between calls: allocating a typed array costs as much as packing it.
 const integers = new Float64Array(MAX_READINGS_PER_PACK);
-const packed = new Uint8Array(MAX_READINGS_PER_PACK * (8 + METRIC_HEADER_BYTES));
+const packed = new Uint8Array(MAX_DATA_BYTES);
 const packedView = new DataView(packed.buffer);
 
 /**
@@ -24,10 +26,15 @@ const packedView = new DataView(packed.buffer);
  */
 export function encodeChunk(timesUs: ArrayLike<number>, series: readonly ArrayLike<number>[]): SampleChunk {
   const samples = timesUs.length;
+  const data = encodeColumns(series);
+  return { samples, firstUs: timesUs[0] ?? 0, lastUs: timesUs[samples - 1] ?? 0, data, jitter: packJitter(timesUs) };
+}
+
+/** Packs the `data` of a chunk: columns of at most `MAX_READINGS_PER_PACK` finite values each, and 8,000 in total. */
+export function encodeColumns(series: readonly ArrayLike<number>[]): Uint8Array {
   let end = series.length * METRIC_HEADER_BYTES;
   for (const [position, values] of series.entries()) end = packMetric(values, position * METRIC_HEADER_BYTES, end);
-  const data = packed.slice(0, end);
-  return { samples, firstUs: timesUs[0] ?? 0, lastUs: timesUs[samples - 1] ?? 0, data, jitter: packJitter(timesUs) };
+  return packed.slice(0, end);
 }
 
 /** Returns the offset after the metric's samples. */

@@ -38,7 +38,7 @@ export interface DatabaseBytes {
 }
 
 const GROUPS = {
-  readings: ['readings', 'chunks'],
+  readings: ['readings', 'chunks', 'packed_readings'],
   rollups: ['readings_minute', 'readings_hour'],
   registry: ['devices', 'device_keys', 'api_keys', 'metrics', 'device_clocks'],
 } as const;

@@ -1,9 +1,10 @@
 /**
- * A reading is stored either as a row of `readings` or as a sample in a row of `chunks`. This folder is the only code
- * that reads the two tables. Each query covers both in one statement, and so in one snapshot.
+ * A reading is stored as a row of `readings`, or as a sample in a row of `chunks` or `packed_readings`. This folder is
+ * the only code that reads these tables. Each query covers all three in one statement, and so in one snapshot.
  */
 import type { ClientBase } from 'pg';
 import { MAX_CHUNK_SPAN_US, decodeChunkTimestamps, decodeChunkValues } from '../../../core/telemetry/chunk/chunk.ts';
+import { decodePackedBlocks, type SampleBlock } from './sample-blocks.ts';
 
 export type Queryable = Pick<ClientBase, 'query'>;
 
@@ -35,18 +36,6 @@ export interface SeriesFilter extends TimeRange {
   readonly newest?: boolean;
 }
 
-/** The samples of one metric in one chunk, restricted to the filter's time range. */
-export interface SampleBlock {
-  readonly timesUs: Float64Array;
-  readonly values: Float64Array;
-  /** The chunk's first timestamp, which may be before the range. */
-  readonly chunkFirstUs: number;
-  /** This many of the first samples are late. */
-  readonly lateSamples: number;
-  readonly receivedUs: number;
-  readonly held: boolean;
-}
-
 export interface SeriesRowsAndSamples<Row> {
   readonly rows: Row[];
   /** Unordered. With a `limit`, they contain at least the samples within it. */
@@ -57,7 +46,10 @@ interface ChunkColumns {
   readonly series: number;
   /** Null in a result row that comes from `readings`. */
   readonly data: Buffer | null;
+  /** `timing` in a result row that comes from `packed_readings`. */
   readonly jitter: Buffer;
+  /** Null unless the result row comes from `packed_readings`. */
+  readonly step_ms: number | null;
   readonly samples: number;
   readonly late_samples: number;
   readonly first_us: number;
@@ -68,6 +60,10 @@ interface ChunkColumns {
 
 /** SQL for a timestamp in Unix microseconds. */
 export const unixMicrosecondsSql = (column: string): string => `(extract(epoch FROM ${column}) * 1000000)::float8`;
+
+const DAY_US = 86_400_000_000;
+/** The first midnight at or after a time. Packed readings that start before the time end before it. */
+export const nextMidnightUs = (unixUs: number): number => Math.ceil(unixUs / DAY_US) * DAY_US;
 
 /** The years 1 to 9999, which JavaScript and PostgreSQL write alike. */
 const [MIN_TIMESTAMP_US, MAX_TIMESTAMP_US] = [-62_135_596_800e6, 253_402_300_799e6];
@@ -83,7 +79,7 @@ export function formatTimestamptz(unixUs: number): string {
 }
 
 /**
- * Reads several series from both tables. Returns their parts in the order of `series`.
+ * Reads several series from all tables. Returns their parts in the order of `series`.
  *
  * @param selectRows SQL that selects or aggregates from `scanned`, the matching rows of one series in `readings`
  * @param parameters for `selectRows`, from $12 on
@@ -100,7 +96,8 @@ export async function querySeries<Row extends object>(
   const fromUs = ranges.reduce((min, range) => Math.min(min, range.fromUs), Infinity);
   const toUs = ranges.reduce((max, range) => Math.max(max, range.toUs), -Infinity);
   const { arrival = {} } = filter;
-  const { rows } = await database.query<Row & ChunkColumns>(buildQuery(filter, selectRows), [
+  const sql = buildQuery(filter, selectRows, `$${12 + parameters.length}`);
+  const { rows } = await database.query<Row & ChunkColumns>(sql, [
     series.map(({ device }) => device),
     series.map(({ metricId }) => metricId),
     ranges.map((range) => formatTimestamptz(range.fromUs)),
@@ -111,13 +108,16 @@ export async function querySeries<Row extends object>(
     filter.excludeLate === true,
     filter.limit ?? null,
     ...parameters,
+    formatTimestamptz(nextMidnightUs(toUs)),
   ]);
   const parts = series.map((): SeriesRowsAndSamples<Row> => ({ rows: [], blocks: [] }));
   for (const row of rows) {
     const [own, range] = [parts[row.series], ranges[row.series]];
     if (own === undefined || range === undefined) continue;
-    if (row.data === null) own.rows.push(row);
-    else own.blocks.push(decodeBlock(row, row.data, range, filter.excludeLate === true));
+    const { data, samples, first_us: firstUs, step_ms: stepMs, jitter: timing } = row;
+    if (data === null) own.rows.push(row);
+    else if (stepMs === null) own.blocks.push(decodeBlock(row, data, range, filter.excludeLate === true));
+    else own.blocks.push(...decodePackedBlocks({ data, samples, firstUs, stepMs, timing }, { ...filter, ...range }));
   }
   return parts;
 }
@@ -152,6 +152,12 @@ const MATCHING_CHUNKS = `
   chunks WHERE device_id = s.device_id AND last_at >= $5::timestamptz AND last_at < $7::timestamptz
     AND last_at >= greatest(s.from_at, g.from_at) AND last_at < least(s.to_at + g.max_span, g.to_at) AND first_at < s.to_at
     AND ${HEADER} >= 0 AND ${ARRIVED} AND (late_samples < samples OR NOT $10::boolean)`;
+const matchingPacked = (midnight: string): string => `
+  packed_readings WHERE device_id = s.device_id AND last_at >= $5::timestamptz AND last_at < ${midnight}::timestamptz
+    AND last_at >= greatest(s.from_at, g.from_at) AND last_at < least(s.to_at + g.max_span, g.to_at) AND first_at < s.to_at
+    AND ${HEADER} >= 0 AND max_received_at >= $8::timestamptz AND min_received_at < $9::timestamptz
+    AND (late_samples < samples OR NOT $10::boolean)`;
+const ALL_ARRIVED = 'AND min_received_at >= $8::timestamptz AND max_received_at < $9::timestamptz';
 /** `data` as if the chunk had only this metric: its header with a new offset, and its samples. */
 const SERIES_DATA = `
   substring(data FROM header + 1 FOR 6) || '\\x0008'::bytea || substring(data
@@ -162,40 +168,56 @@ const SERIES_DATA = `
  * Restricts chunks to those that a limit needs. It counts the samples of chunks that lie entirely in the range until
  * the limit is reached. Any chunk that overlaps those is needed too, since chunks may interleave.
  */
-function limitChunks(newest: boolean): string {
+function limitChunks(matching: string, newest: boolean): string {
   const order = `ORDER BY last_at ${newest ? 'DESC' : ''}`;
   const edge = `(
     SELECT edge FROM (
       SELECT ${newest ? 'min(first_at) OVER so_far' : 'last_at'} AS edge,
              sum(samples - CASE WHEN $10 THEN late_samples ELSE 0 END) OVER so_far AS total
-      FROM (SELECT first_at, last_at, samples, late_samples FROM ${MATCHING_CHUNKS}
+      FROM (SELECT first_at, last_at, samples, late_samples FROM ${matching}
               AND first_at >= s.from_at AND last_at < s.to_at ${order} LIMIT $11) whole
       WINDOW so_far AS (${order} ROWS UNBOUNDED PRECEDING)) counted
     WHERE total >= $11 LIMIT 1)`;
   return `CROSS JOIN LATERAL (SELECT coalesce(${edge}, '${newest ? '-' : ''}infinity') AS edge OFFSET 0) e`;
 }
 
-function buildQuery({ limit, newest = false, numbersOnly = false }: SeriesFilter, selectRows: string): string {
+/** The days in which the series has packed readings, less those beyond the rows if these reach the limit. */
+function packedRange(isLimited: boolean, newest: boolean): string {
+  const edge = (aggregate: string): string => `(SELECT ${aggregate} FROM scanned HAVING count(*) = $11)`;
+  return `(
+    SELECT ${isLimited && newest ? `greatest(from_at, ${edge('min(time)')})` : 'from_at'} AS from_at,
+      ${isLimited && !newest ? `least(to_at, ${edge(`max(time) + interval '24 hours'`)})` : 'to_at'} AS to_at,
+      interval '24 hours' AS max_span
+    FROM packed_ranges WHERE device_id = s.device_id AND metric_id = s.metric_id OFFSET 0)`;
+}
+
+/** @param midnight the parameter that holds the first midnight after the range */
+function buildQuery(filter: SeriesFilter, selectRows: string, midnight: string): string {
+  const { limit, newest = false, numbersOnly = false } = filter;
   const withinEdge = newest ? 'AND last_at >= e.edge' : `AND last_at <= e.edge + g.max_span AND first_at <= e.edge`;
+  const join = (matching: string, whole = ''): string => `
+    ${limit === undefined ? '' : limitChunks(`${matching} ${whole}`, newest)} CROSS JOIN LATERAL (
+      SELECT *, ${HEADER} AS header FROM ${matching} ${limit === undefined ? '' : withinEdge} OFFSET 0) c`;
   // LATERAL with LIMIT or OFFSET forces one index scan per series. FULL JOIN ON false is a union of unlike columns.
   return `
     SELECT s.ordinal::integer - 1 AS series, found.*
     FROM unnest($1::text[], $2::smallint[], $3::timestamptz[], $4::timestamptz[])
       WITH ORDINALITY AS s (device_id, metric_id, from_at, to_at, ordinal)
     CROSS JOIN LATERAL (
-      SELECT * FROM (
-        WITH scanned AS (
-          SELECT * FROM readings WHERE device_id = s.device_id AND metric_id = s.metric_id
-            AND time >= $5::timestamptz AND time < $6::timestamptz AND time >= s.from_at AND time < s.to_at
-            AND ${ARRIVED} AND NOT (late AND $10::boolean) ${numbersOnly ? 'AND value IS NOT NULL' : ''}
-          ORDER BY time ${newest ? 'DESC' : ''} LIMIT $11::integer)
-        ${selectRows}) from_rows
+      WITH scanned AS (
+        SELECT * FROM readings WHERE device_id = s.device_id AND metric_id = s.metric_id
+          AND time >= $5::timestamptz AND time < $6::timestamptz AND time >= s.from_at AND time < s.to_at
+          AND ${ARRIVED} AND NOT (late AND $10::boolean) ${numbersOnly ? 'AND value IS NOT NULL' : ''}
+        ORDER BY time ${newest ? 'DESC' : ''} LIMIT $11::integer)
+      SELECT * FROM (${selectRows}) from_rows
       FULL JOIN (
         SELECT ${SERIES_DATA} AS data, jitter, samples, late_samples, held AS chunk_held,
           ${unixMicrosecondsSql('first_at')} AS first_us, ${unixMicrosecondsSql('last_at')} AS last_us,
-          ${unixMicrosecondsSql('received_at')} AS chunk_received_us
-        FROM chunk_ranges g ${limit === undefined ? '' : limitChunks(newest)}
-        CROSS JOIN LATERAL (
-          SELECT *, ${HEADER} AS header FROM ${MATCHING_CHUNKS} ${limit === undefined ? '' : withinEdge} OFFSET 0) c
-        WHERE g.device_id = s.device_id AND g.metric_id = s.metric_id) from_chunks ON false) found`;
+          ${unixMicrosecondsSql('received_at')} AS chunk_received_us, NULL::integer AS step_ms
+        FROM chunk_ranges g ${join(MATCHING_CHUNKS)}
+        WHERE g.device_id = s.device_id AND g.metric_id = s.metric_id
+        UNION ALL
+        SELECT ${SERIES_DATA}, timing, samples, NULL, NULL, ${unixMicrosecondsSql('first_at')}, NULL, NULL, step_ms
+        FROM ${packedRange(limit !== undefined, newest)} g ${join(matchingPacked(midnight), ALL_ARRIVED)}
+      ) from_chunks ON false) found`;
 }

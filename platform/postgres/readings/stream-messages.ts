@@ -1,4 +1,5 @@
-import { querySeries, unixMicrosecondsSql, type Queryable, type SampleBlock, type SeriesKey } from './series-query.ts';
+import type { SampleBlock } from './sample-blocks.ts';
+import { querySeries, unixMicrosecondsSql, type Queryable, type SeriesKey } from './series-query.ts';
 
 const DEFAULT_PAGE_SAMPLES = 10_000;
 
@@ -49,10 +50,11 @@ function endOfRows(rows: readonly NumberRow[], limit: number): number {
   return start === 0 ? last.time_us + 1 : (rows[start] ?? last).time_us;
 }
 
-/** The time before which a page has the start of every chunk. */
+/** The time before which a page has the start of every chunk and packed message. */
 function endOfBlocks(blocks: readonly SampleBlock[], limit: number): number {
-  if (blocks.reduce((samples, { timesUs }) => samples + timesUs.length, 0) < limit) return Infinity;
-  return blocks.reduce((latestUs, { chunkFirstUs }) => Math.max(latestUs, chunkFirstUs), -Infinity) + 1;
+  let samples = 0;
+  const inOrder = blocks.toSorted((a, b) => a.chunkFirstUs - b.chunkFirstUs);
+  return (inOrder.find(({ timesUs }) => (samples += timesUs.length) >= limit)?.chunkFirstUs ?? Infinity) + 1;
 }
 
 function groupRows(rows: readonly NumberRow[]): StoredMessage[] {

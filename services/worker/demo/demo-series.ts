@@ -7,12 +7,14 @@ import { inTransaction } from '../../../platform/postgres/transaction.ts';
 const SERIES = [
   { table: 'readings', spanMs: 0, byMetric: true },
   { table: 'chunks', spanMs: 0, byMetric: false },
+  { table: 'packed_readings', spanMs: 0, byMetric: false },
   { table: 'readings_minute', spanMs: 60_000, byMetric: true },
   { table: 'readings_hour', spanMs: 3_600_000, byMetric: true },
   { table: 'device_hours', spanMs: 3_600_000, byMetric: false },
   { table: 'device_positions', spanMs: 0, byMetric: false },
 ] as const;
 type Series = (typeof SERIES)[number];
+const holdsMany = (table: Series['table']): boolean => table === 'chunks' || table === 'packed_readings';
 
 /** The embedded database runs one statement at a time, so each has to be short. */
 const ROWS_PER_BATCH = 10_000;
@@ -22,7 +24,7 @@ const DAY_MS = 86_400_000;
 /** Rewriting locks the partition, so it is done only when few rows remain to be copied. */
 const MAX_REWRITTEN_ROWS = 500_000;
 /** Several times the size of a row with its index entry: above this, a partition is mostly free space. */
-const bloatedRowBytes = ({ table }: Series): number => (table === 'chunks' ? 10_000 : 500);
+const bloatedRowBytes = ({ table }: Series): number => (holdsMany(table) ? 10_000 : 500);
 const MIN_BLOAT_BYTES = 1_000_000;
 
 /** Deletes the demo's rows between two times, and returns the space of finished days to the file system. */
@@ -62,7 +64,7 @@ async function deleteRows(
   [from, to]: readonly [Date | string, Date | string],
   signal: AbortSignal,
 ): Promise<number> {
-  const time = table === 'chunks' ? 'r.last_at' : 'r.time';
+  const time = holdsMany(table) ? 'r.last_at' : 'r.time';
   // LATERAL with ORDER BY makes this one primary key range scan per series, whatever the planner's statistics say.
   const statement = `
     DELETE FROM ${name} WHERE ctid = ANY(ARRAY(

@@ -1,7 +1,12 @@
 import type { PoolClient } from 'pg';
 import { MAX_CHUNK_SPAN_US, decodeChunkTimestamps, decodeChunkValues } from '../../../core/telemetry/chunk/chunk.ts';
+import { decodePackedTiming } from '../../../core/telemetry/chunk/packed-readings.ts';
 import { encodeInt2Array, encodeTextArray, encodeTimestamptzArray } from '../../../platform/postgres/binary-array.ts';
-import { formatTimestamptz, unixMicrosecondsSql } from '../../../platform/postgres/readings/series-query.ts';
+import {
+  formatTimestamptz,
+  nextMidnightUs,
+  unixMicrosecondsSql,
+} from '../../../platform/postgres/readings/series-query.ts';
 import type { PackWithMetricIds } from './key-order.ts';
 
 /** Values by metric id and time. NaN stands for a reading that no chunk sample equals: a string, boolean or sum. */
@@ -22,6 +27,7 @@ export class SampleIndex {
 
 /** The readings of one device that a batch could collide with, by the table that holds them. */
 export interface OverlappingReadings {
+  /** Includes packed readings. */
   readonly inChunks: SampleIndex;
   readonly inRows: SampleIndex;
 }
@@ -50,6 +56,15 @@ class Probes {
     }
   }
 
+  /** The intervals of each device, whatever the metric. */
+  byDevice(): Map<string, readonly Interval[]> {
+    const all = new Map<string, Interval[]>();
+    for (const [index, device] of this.devices.entries()) {
+      append(all, device, { fromUs: this.fromUs[index] ?? 0, toUs: this.toUs[index] ?? 0 });
+    }
+    return new Map([...all].map(([device, intervals]) => [device, merge(intervals)]));
+  }
+
   parameters(): Buffer[] {
     const times = [this.fromUs, this.toUs].map(encodeTimestamptzArray);
     return [encodeTextArray(this.devices), encodeInt2Array(this.metricIds), ...times];
@@ -60,12 +75,13 @@ class Probes {
 const ANY_METRIC = 0;
 
 /**
- * One statement, so that it sees chunks that are being expanded into rows in exactly one of the tables. OFFSET 0 forces
- * an index scan per probe; the constant bounds keep other partitions out of the plan.
+ * One statement, so that it sees readings that are being expanded into rows in exactly one of the tables. OFFSET 0
+ * forces an index scan per probe; the constant bounds keep other partitions out of the plan.
  */
 const SEARCH = `
   SELECT p.device_id, c.metrics, c.samples, c.data, c.jitter, ${unixMicrosecondsSql('c.first_at')} AS first_us,
-    ${unixMicrosecondsSql('c.last_at')} AS last_us, NULL AS metric_id, NULL AS value
+    ${unixMicrosecondsSql('c.last_at')} AS last_us, NULL::smallint AS metric_id, NULL::float8 AS value,
+    NULL::integer AS step_ms
   FROM unnest($1::text[], $2::smallint[], $3::timestamptz[], $4::timestamptz[]) AS p (device_id, metric_id, from_at, to_at)
   CROSS JOIN LATERAL (
     SELECT * FROM chunks WHERE device_id = p.device_id AND last_at BETWEEN $9::timestamptz AND $10::timestamptz
@@ -73,11 +89,19 @@ const SEARCH = `
       AND (p.metric_id = ${ANY_METRIC} OR position(set_byte('\\x00'::bytea, 0, p.metric_id) IN metrics) > 0) OFFSET 0) c
   UNION ALL
   SELECT p.device_id, NULL, NULL, NULL, NULL, NULL, ${unixMicrosecondsSql('r.time')}, p.metric_id,
-    CASE WHEN r.value_sum IS NULL THEN r.value END
+    CASE WHEN r.value_sum IS NULL THEN r.value END, NULL
   FROM unnest($5::text[], $6::smallint[], $7::timestamptz[], $8::timestamptz[]) AS p (device_id, metric_id, from_at, to_at)
   CROSS JOIN LATERAL (
     SELECT time, value, value_sum FROM readings WHERE device_id = p.device_id AND metric_id = p.metric_id
-      AND time BETWEEN $9::timestamptz AND $10::timestamptz AND time BETWEEN p.from_at AND p.to_at OFFSET 0) r`;
+      AND time BETWEEN $9::timestamptz AND $10::timestamptz AND time BETWEEN p.from_at AND p.to_at OFFSET 0) r
+  UNION ALL
+  SELECT DISTINCT ON (c.device_id, c.last_at, c.metrics) c.device_id, c.metrics, c.samples, c.data, c.timing,
+    ${unixMicrosecondsSql('c.first_at')}, 0::float8, NULL::smallint, NULL::float8, c.step_ms
+  FROM unnest($1::text[], $2::smallint[], $3::timestamptz[], $4::timestamptz[]) AS p (device_id, metric_id, from_at, to_at)
+  CROSS JOIN LATERAL (
+    SELECT * FROM packed_readings WHERE device_id = p.device_id AND last_at >= $9::timestamptz AND last_at < $11::timestamptz
+      AND last_at BETWEEN p.from_at AND p.to_at + interval '24 hours' AND first_at <= p.to_at
+      AND (p.metric_id = ${ANY_METRIC} OR position(set_byte('\\x00'::bytea, 0, p.metric_id) IN metrics) > 0) OFFSET 0) c`;
 
 type FoundRow = { readonly device_id: string; readonly last_us: number } & (
   | { readonly metrics: null; readonly metric_id: number; readonly value: number | null }
@@ -86,7 +110,10 @@ type FoundRow = { readonly device_id: string; readonly last_us: number } & (
       readonly samples: number;
       readonly first_us: number;
       readonly data: Buffer;
+      /** `timing` if the row is packed. */
       readonly jitter: Buffer;
+      /** Null for a chunk. */
+      readonly step_ms: number | null;
     }
 );
 
@@ -109,12 +136,14 @@ export async function findOverlappingReadings(
   for (const [device, packs] of byDevice) {
     if (addProbes(device, packs, inChunks, inRows)) overlapsOf(device);
   }
+  const toUs = inChunks.toUs.reduce((max, us) => Math.max(max, us), -Infinity);
   const { rows } = await client.query<FoundRow>(SEARCH, [
     ...inChunks.parameters(),
     ...inRows.parameters(),
     formatTimestamptz(inChunks.fromUs.reduce((min, us) => Math.min(min, us), Infinity)),
-    formatTimestamptz(inChunks.toUs.reduce((max, us) => Math.max(max, us), -Infinity) + MAX_CHUNK_SPAN_US),
+    ...[toUs + MAX_CHUNK_SPAN_US, nextMidnightUs(toUs + 1)].map(formatTimestamptz),
   ]);
+  let probed: ReadonlyMap<string, readonly Interval[]> | undefined;
   for (const row of rows) {
     const found = overlapsOf(row.device_id);
     if (row.metrics === null) {
@@ -123,13 +152,28 @@ export async function findOverlappingReadings(
     }
     const jitter = row.jitter.length === 0 ? undefined : row.jitter;
     const chunk = { samples: row.samples, firstUs: row.first_us, lastUs: row.last_us, data: row.data, jitter };
-    const timesUs = decodeChunkTimestamps(chunk);
+    const { step_ms: stepMs, jitter: timing } = row;
+    const timesUs =
+      stepMs === null ? decodeChunkTimestamps(chunk) : decodePackedTiming({ ...chunk, stepMs, timing }).timesUs;
+    // A packed row holds hours of readings, which must not all be indexed for one late message.
+    const wanted = indexesWithin(timesUs, (probed ??= inChunks.byDevice()).get(row.device_id) ?? []);
     for (const [position, metricId] of row.metrics.entries()) {
       const values = decodeChunkValues(chunk, position);
-      for (const [index, timeUs] of timesUs.entries()) found.inChunks.add(metricId, timeUs, values[index] ?? 0);
+      for (const index of wanted) found.inChunks.add(metricId, timesUs[index] ?? 0, values[index] ?? 0);
     }
   }
   return overlaps;
+}
+
+/** Both arguments are in ascending order. */
+function indexesWithin(timesUs: Float64Array, intervals: readonly Interval[]): number[] {
+  const indexes: number[] = [];
+  let at = 0;
+  for (const [index, timeUs] of timesUs.entries()) {
+    while ((intervals[at]?.toUs ?? Infinity) < timeUs) at += 1;
+    if ((intervals[at]?.fromUs ?? Infinity) <= timeUs) indexes.push(index);
+  }
+  return indexes;
 }
 
 /** Adds the probes for one device. Returns whether its chunks might collide with each other or with its new rows. */
@@ -166,7 +210,7 @@ function addProbes(device: string, packs: readonly PackWithMetricIds[], inChunks
   return mayCollide;
 }
 
-function append<Item>(lists: Map<number, Item[]>, key: number, item: Item): void {
+function append<Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item): void {
   const list = lists.get(key);
   if (list === undefined) lists.set(key, [item]);
   else list.push(item);

@@ -1,9 +1,10 @@
 import { DatabaseError, type Pool, type PoolClient } from 'pg';
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import type { DeadLetterReason } from '../../../contracts/redis/dead-letter.ts';
-import { shardOf } from '../../../contracts/redis/shard.ts';
 import { countReadings } from '../../../core/telemetry/chunk/pack-columns.ts';
+import { isEmbeddedDatabase } from '../../../platform/postgres/catalog.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
+import { lockShardsOf } from '../../../platform/postgres/readings/shard-locks.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 import { deduplicateReadings, type ReadingConflictHandler } from './deduplicate.ts';
 import { findOverlappingReadings } from './find-overlaps.ts';
@@ -33,10 +34,6 @@ export interface StoreReadingsResult {
 
 /** Batches that use ON CONFLICT after a duplicate key. Limits the dead rows left by failed optimistic inserts. */
 const DEDUPLICATING_BATCHES = 64;
-/** First key of the shards' advisory locks: "shrd" in ASCII. */
-const SHARD_LOCKS = 0x73687264;
-/** Ends the transaction of a frozen or disconnected worker before the next owner's statement times out on its locks. */
-const IDLE_IN_TRANSACTION_TIMEOUT = '15s';
 
 /**
  * Stores a batch of packs in one transaction: single readings as rows of `readings`, waveforms as rows of `chunks`, and
@@ -88,7 +85,7 @@ export class ReadingsStore {
     }
     if (offered === 0) return { stored: 0, offered, unstorable, conflicts: new Map() };
     await this.#createPartitions(storable);
-    this.#isEmbedded ??= await isEmbedded(this.#database);
+    this.#isEmbedded ??= await isEmbeddedDatabase(this.#database);
     return { ...(await this.#writeOptimistically(groupPacksByDevice(storable))), offered, unstorable };
   }
 
@@ -129,7 +126,8 @@ export class ReadingsStore {
       else known.push(reading);
     };
     return await inTransaction(this.#database, async (client) => {
-      await this.#lockShards(client, byDevice.keys());
+      // The embedded database runs one transaction at a time.
+      if (this.#isEmbedded !== true) await lockShardsOf(client, byDevice.keys(), this.#shardCount);
       // A separate statement, so that its snapshot includes what the previous lock holder committed.
       const overlaps = await findOverlappingReadings(client, byDevice);
       const packs = [...byDevice].flatMap(([device, own]) => {
@@ -141,21 +139,4 @@ export class ReadingsStore {
       return { stored: storedRows + (await this.#chunks.insert(client, packs)), conflicts };
     });
   }
-
-  /** In ascending order, so that workers cannot deadlock. The embedded database runs one transaction at a time. */
-  async #lockShards(client: PoolClient, devices: Iterable<string>): Promise<void> {
-    if (this.#isEmbedded === true) return;
-    const shards = new Set<number>();
-    for (const device of devices) shards.add(shardOf(device, this.#shardCount));
-    await client.query(
-      `SELECT set_config('idle_in_transaction_session_timeout', $3, true), pg_advisory_xact_lock($1, shard)
-       FROM unnest($2::integer[]) AS shard`,
-      [SHARD_LOCKS, [...shards].sort((a, b) => a - b), IDLE_IN_TRANSACTION_TIMEOUT],
-    );
-  }
-}
-
-async function isEmbedded(database: Pool): Promise<boolean> {
-  const { rows } = await database.query<{ version: string }>('SELECT version()');
-  return rows[0]?.version.includes('emscripten') === true;
 }

@@ -39,7 +39,7 @@ export class PartitionRetention {
   async check(nowMs: number): Promise<void> {
     const ahead = Array.from({ length: DAYS_AHEAD + 1 }, (_, days) => (nowMs + days * DAY_MS) * 1000);
     for (const table of PARTITIONED_TABLES) {
-      await this.#partitions.ensureFor(table, ahead);
+      if (table !== 'packed_readings') await this.#partitions.ensureFor(table, ahead);
       const retentionDays = this.#retentionDays[table];
       if (retentionDays !== undefined) await this.#drop(table, nowMs - retentionDays * DAY_MS);
     }

@@ -5,6 +5,7 @@ import { publishRetentionSettings, RETENTION_REPORT_INTERVAL_MS } from '../../..
 import { DemoDataCleaner } from '../demo/demo-cleaner.ts';
 import { whileLeaseHeld } from '../lease/leased-pass.ts';
 import type { WorkerContext, WorkerLoop } from '../worker-context.ts';
+import { createPackingLoop } from './packing-loop.ts';
 import { RowRetention } from './row-retention.ts';
 import { PartitionRetention } from './partition-retention.ts';
 import { recordDatabaseSize } from './record-database-size.ts';
@@ -30,6 +31,7 @@ export function createRetentionLoops(context: WorkerContext): readonly WorkerLoo
       pass: () => publishRetentionSettings(redis, retentionDays),
     },
     { name: 'aged rows', pauseMs: RETENTION_INTERVAL_MS, pass: (signal) => rows.check(Date.now(), signal) },
+    createPackingLoop(context),
     {
       name: 'clean up demo',
       pauseMs: DEMO_INTERVAL_MS,

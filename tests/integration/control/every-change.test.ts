@@ -533,13 +533,14 @@ const ONLY_READ = [
   ...['listAudit', 'listClientBlocks', 'listDeliveries', 'listInvitations', 'listOpenSessions', 'listRequests'],
   ...['listSessions', 'loadClientBlocks'],
   'loadChunksEnabled',
+  'loadPackingEnabled',
   'loadPushTargets',
   'previewDemoRemoval',
 ];
 /** Goes on with what was written down when it began; a theft is: see tests/integration/api/sessions.test.ts. */
 const GOES_ON = ['findPermissionsByActorName', 'findSessionPermissions', 'findTokenPermissions', 'refreshSession'];
-/** The platform creates its push key by itself, once: nobody makes this change. */
-const AUTOMATIC = ['loadPushKey', 'syncPushKey'];
+/** The platform creates its push key and packs closed days by itself: nobody makes these changes. */
+const AUTOMATIC = ['loadPushKey', 'syncPushKey', 'packClosedDays'];
 /** These write only through a function in `CHANGES`. */
 const WRAPPERS = ['importZoneFile', 'saveRule'];
 const WRITES = /\b(changeRegistry|changeWithAudit|inTransaction|appendByOperator)\(/;

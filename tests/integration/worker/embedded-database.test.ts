@@ -5,6 +5,7 @@ import { EMBEDDED_DATABASE_BUDGET } from '../../../control/alerting/backtest/dat
 import { streamStoredPacksThrottled } from '../../../control/alerting/backtest/stream-stored-packs-throttled.ts';
 import { importDevices } from '../../../control/fleet/device-files/import-devices.ts';
 import { runPgliteMaintenance } from '../../../runtime/database/database-maintenance.ts';
+import { assertPackedDayReadsBack } from '../../support/packed-days.ts';
 import { Registry } from '../../support/registry.ts';
 import { ClockOffsetTracker } from '../../../services/worker/clocks/clock-offset-tracker.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
@@ -185,4 +186,8 @@ test('a table of devices comes into the embedded database, and storing does not 
   );
   const midway = [...progressSeen].filter((count) => count !== 0 && count !== IMPORTED_DEVICES);
   assert.ok(midway.length >= 2, 'readings were not stored between the transactions');
+});
+
+test('the embedded database packs a closed day and returns its space', async () => {
+  await assertPackedDayReadsBack(embedded.database);
 });

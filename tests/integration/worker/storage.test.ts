@@ -13,7 +13,7 @@ import { openWorkerStores } from '../../support/worker-stores.ts';
 const BOUNDED =
   `account_countries account_identities accounts api_keys audit_head channels chunk_ranges chunk_storage demo demo_devices demo_rules device_clocks
   device_keys device_maintenance devices enrolment_tokens gateway_devices gateways
-  invitations ip_blocks log_epochs machine_tokens metrics newest_positions places proofs prover
+  invitations ip_blocks log_epochs machine_tokens metrics newest_positions packed_ranges places proofs prover
   push_subscriptions recovery_codes registry_state resident_push_key resident_push_subscribers
   routes rules schema_migrations sessions sign_in_links spatial_ref_sys stopped_mails
   former_positions former_statuses public_page sample_rates station_codes street_map subscribers zones`.split(/\s+/);

@@ -1,0 +1,48 @@
+import { packClosedDays } from '../../../control/system/chunks/pack-closed-days.ts';
+import { retentionDaysOf } from '../../../control/system/retention/policies.ts';
+import { closePostgresPool, openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
+import { findOutdatedReader } from '../../../platform/redis/outdated-readers.ts';
+import type { WorkerContext, WorkerLoop } from '../worker-context.ts';
+
+const INTERVAL_MS = 120_000;
+const DAY_MS = 86_400_000;
+/** Packing takes at most a quarter of the time of one connection, which is all that the embedded database has. */
+const PAUSE_RATIO = 3;
+/** Vacuuming a large day takes longer than the other pools allow. */
+const STATEMENT_TIMEOUT_MS = 1_800_000;
+
+/** Packs closed days, in the worker that holds the registry's lease. */
+export function createPackingLoop({ config, redis, leases, log }: WorkerContext): WorkerLoop {
+  const mayPack = async (): Promise<boolean> => {
+    const service = await findOutdatedReader(redis);
+    if (service !== undefined) log.warn({ service }, 'days are not packed while a service of release 0.3.0 is running');
+    return service === undefined;
+  };
+  let passes = 0;
+  const pass = async (signal: AbortSignal): Promise<void> => {
+    const shouldStop = (): boolean => signal.aborted || leases.tokenOf('registry') === undefined;
+    // Not at the start, when the log has a backlog and outdated services may not have connected yet.
+    if (passes++ === 0 || shouldStop()) return;
+    const pool = { url: config.DATABASE_URL, name: 'telltale-worker-pack', maxConnections: 1 };
+    const database = openPostgresPool({ ...pool, statementTimeoutMs: STATEMENT_TIMEOUT_MS }, log);
+    let closed: Promise<void> | undefined;
+    const close = (): void => void (closed ??= closePostgresPool(database));
+    signal.addEventListener('abort', close);
+    try {
+      const endedByMs = Date.now() - config.TELLTALE_WORKER_PACK_AFTER_DAYS * DAY_MS;
+      // Dropping a partition that is being vacuumed would make storing wait.
+      const expiringByMs = Date.now() - ((retentionDaysOf(config).readings ?? Infinity) - 1) * DAY_MS;
+      const options = { shardCount: config.TELLTALE_SHARDS, pauseRatio: PAUSE_RATIO, mayPack, shouldStop };
+      const readings = await packClosedDays({ database }, { endedByMs, expiringByMs, ...options });
+      if (readings > 0) log.info({ readings }, 'packed closed days');
+    } catch (error) {
+      // Nothing depends on packing, so a failure neither makes the worker unhealthy nor is retried at once.
+      if (!signal.aborted) log.warn({ err: error }, 'could not pack closed days');
+    } finally {
+      signal.removeEventListener('abort', close);
+      close();
+      await closed;
+    }
+  };
+  return { name: 'pack closed days', pauseMs: INTERVAL_MS, pass };
+}
