@@ -9,6 +9,7 @@ import { describeExit } from './process/exit-status.ts';
 import { startOrphanProcessGuard, type OrphanProcessGuard } from './process/guard.ts';
 import { runProcess, type RunningProcess } from './process/running-process.ts';
 import { lowerPriority } from './process/lower-priority.ts';
+import { SMALL_SERVICE_OPTIONS } from './process/small-memory.ts';
 import { hasBrokerLoginFiles, startBroker } from './servers/broker.ts';
 import { requireFreePorts } from './servers/check-ports.ts';
 import { compiledProgramPath } from './settings/compiled.ts';
@@ -226,7 +227,8 @@ export class LocalStack {
     for (const service of [...SERVICE_NAMES].reverse()) {
       const env = serviceEnvironment(service, process.env, stores);
       const logPath = this.logPath(service);
-      const each = await startService({ service, env, logPath, onLine: createWarningLogForwarder(service) }, guard);
+      const onLine = createWarningLogForwarder(service);
+      const each = await startService({ service, env, logPath, onLine, nodeOptions: SMALL_SERVICE_OPTIONS }, guard);
       this.#supervise(each.running);
       started.push({ ...each, service });
     }

@@ -4,39 +4,9 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { setFlagsFromString } from 'node:v8';
 import { brotliDecompress } from 'node:zlib';
-import { PGlite, type ExecProtocolOptionsStream, type PGliteOptions, type Extension } from '@electric-sql/pglite';
-import { postgis } from '@electric-sql/pglite-postgis';
-import { readTarGzEntries, type TarEntry } from '../settings/bundled-files.ts';
-
-/** PostgreSQL's installation prefix in PGlite's virtual file system. */
-const INSTALLATION = '/pglite';
-
-interface FileTarget {
-  readonly copyToFS: (path: string, content: Uint8Array) => void;
-}
-
-/**
- * Loads PostGIS so that its library is compiled on first use. By default PGlite compiles all three of the package's
- * libraries at every start, including raster and topology, which costs 3 s of CPU time.
- */
-class PostgisOnDemand {
-  #files: Promise<readonly TarEntry[]> = Promise.resolve([]);
-
-  /** The extension to pass in PGlite's options. */
-  readonly extension: Extension = {
-    name: postgis.name,
-    setup: async (db, settings) => {
-      const { bundlePath, ...result } = await postgis.setup(db, settings);
-      this.#files = readTarGzEntries(bundlePath);
-      return result;
-    },
-  };
-
-  /** Copies the extension's files into the database. Must run before the first query. */
-  async installInto(target: FileTarget): Promise<void> {
-    for (const { name, content } of await this.#files) target.copyToFS(`${INSTALLATION}/${name}`, content);
-  }
-}
+import { PGlite, type ExecProtocolOptionsStream, type PGliteOptions } from '@electric-sql/pglite';
+import { LARGE_CHUNK_BYTES } from '../settings/bundled-files.ts';
+import { PostgisFiles } from './postgis-files.ts';
 
 // By default V8 optimises WebAssembly functions that have barely run, which costs a third of the startup CPU time.
 setFlagsFromString('--wasm-tiering-budget=18000000');
@@ -76,11 +46,11 @@ export const INITIALISED_MARKER_FILE = 'PG_VERSION';
  */
 const EMPTY_DATABASE = new URL('empty-database.tar.br', import.meta.url);
 
-export async function openWithPostgis(options: PGliteOptions): Promise<EmbeddedDatabase> {
-  const postgis = new PostgisOnDemand();
+export async function openWithPostgis(options: PGliteOptions & { dataDir: string }): Promise<EmbeddedDatabase> {
+  const postgis = new PostgisFiles(`${options.dataDir}-postgis`);
   const db = new EmbeddedDatabase({ ...options, extensions: { postgis: postgis.extension } });
   await db.waitReady;
-  await postgis.installInto(db);
+  await postgis.linkInto(db);
   return db;
 }
 
@@ -90,11 +60,13 @@ const START_PARAMS = [
   ...['-c', 'min_wal_size=32MB', '-c', 'max_wal_size=64MB'],
   // A tenth of the default sample, because ANALYZE blocks all clients.
   ...['-c', 'default_statistics_target=10'],
+  // PGlite touches all of it at the start. The system's file cache holds whatever does not fit.
+  ...['-c', 'shared_buffers=32MB'],
 ];
 
 export async function openPgliteFolder(dataDir: string): Promise<EmbeddedDatabase> {
   if (existsSync(join(dataDir, INITIALISED_MARKER_FILE)))
     return openWithPostgis({ dataDir, startParams: START_PARAMS });
-  const empty = await promisify(brotliDecompress)(await readFile(EMPTY_DATABASE));
+  const empty = await promisify(brotliDecompress)(await readFile(EMPTY_DATABASE), { chunkSize: LARGE_CHUNK_BYTES });
   return openWithPostgis({ dataDir, startParams: START_PARAMS, loadDataDir: new Blob([empty]) });
 }

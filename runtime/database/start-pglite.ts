@@ -3,6 +3,7 @@ import { dirname, join } from 'node:path';
 import { canConnect } from './can-connect.ts';
 import type { OrphanProcessGuard } from '../process/guard.ts';
 import { startProcess, type RunningProcess } from '../process/running-process.ts';
+import { SMALL_DATABASE_ENVIRONMENT, SMALL_DATABASE_OPTIONS } from '../process/small-memory.ts';
 import { waitUntilReady } from '../process/wait-until-ready.ts';
 import { compiledProgramPath } from '../settings/compiled.ts';
 import { withoutTelltaleSettings } from '../settings/environment.ts';
@@ -28,8 +29,13 @@ export async function startPglite(
     {
       name: 'pglite',
       command: process.execPath,
-      args: [compiledProgramPath('runtime/database/pglite-server.js'), options.folder, String(options.port)],
-      env: withoutTelltaleSettings(process.env),
+      args: [
+        ...SMALL_DATABASE_OPTIONS,
+        compiledProgramPath('runtime/database/pglite-server.js'),
+        options.folder,
+        String(options.port),
+      ],
+      env: { ...SMALL_DATABASE_ENVIRONMENT, ...withoutTelltaleSettings(process.env) },
       logPath: options.logPath,
     },
     guard,

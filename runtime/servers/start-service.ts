@@ -40,11 +40,7 @@ export async function startService(options: ServiceOptions, guard?: OrphanProces
     {
       name,
       command: process.execPath,
-      args: [
-        ...nodeOptions,
-        '--enable-source-maps',
-        tree === undefined ? compiledProgramPath(program) : join(tree, program),
-      ],
+      args: [...nodeOptions, tree === undefined ? compiledProgramPath(program) : join(tree, program)],
       env: { ...env, [setting]: String(adminPort) },
       ...(logPath !== undefined && { logPath }),
       ...(onLine !== undefined && { onLine }),

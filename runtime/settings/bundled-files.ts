@@ -8,6 +8,9 @@ const SIZE = { from: 124, to: 136 };
 const TYPE = 156;
 const IS_FILE = '0';
 
+/** Output buffers of this size are mapped on their own, and so return to the system. Small ones fragment the heap. */
+export const LARGE_CHUNK_BYTES = 4 * 2 ** 20;
+
 export interface TarEntry {
   readonly name: string;
   readonly content: Uint8Array;
@@ -20,7 +23,7 @@ function readField(header: Buffer, { from, to }: { readonly from: number; readon
 
 /** Reads the files of a .tar.gz archive. Names longer than 100 bytes are not supported. */
 export async function readTarGzEntries(path: URL): Promise<readonly TarEntry[]> {
-  const tar = await promisify(gunzip)(await readFile(path));
+  const tar = await promisify(gunzip)(await readFile(path), { chunkSize: LARGE_CHUNK_BYTES });
   const files: TarEntry[] = [];
   // A tar archive ends with zero blocks.
   for (let at = 0; at < tar.length && tar[at] !== 0;) {

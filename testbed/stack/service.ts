@@ -36,7 +36,8 @@ export type Service = Child & {
 
 /** Starts a compiled service as a child process, with a free admin port. */
 export async function startService(service: ServiceName, options: ServiceOptions): Promise<Service> {
-  const { name = service, tree, nodeOptions = [], logFolder, onLine, until = 'ready' } = options;
+  const { name = service, tree, logFolder, onLine, until = 'ready' } = options;
+  const nodeOptions = ['--enable-source-maps', ...(options.nodeOptions ?? [])];
   const adminPort = await findFreePort();
   const adminUrl = `http://127.0.0.1:${adminPort}`;
   const spawn = async (): Promise<RunningProcess> => {

@@ -12,6 +12,7 @@ import { findFreePort } from '../../../runtime/process/free-port.ts';
 const LARGE = 100_000;
 const ROUNDS = 2;
 
+let parent: string;
 let folder: string;
 let db: EmbeddedDatabase;
 let server: PGLiteSocketServer;
@@ -31,16 +32,19 @@ async function stop(): Promise<void> {
 }
 
 before(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'telltale-embedded-'));
+  parent = await mkdtemp(join(tmpdir(), 'telltale-embedded-'));
+  folder = join(parent, 'pglite');
   // As a first start leaves it that was killed.
   await mkdir(join(folder, 'base/5'), { recursive: true });
   await writeFile(join(folder, 'base/5/1255'), 'begun');
+  await mkdir(`${folder}-postgis/draft/lib/postgresql`, { recursive: true });
+  await writeFile(`${folder}-postgis/draft/lib/postgresql/postgis-3.so`, 'begun');
   await serve();
 });
 
 after(async () => {
   await stop();
-  await rm(folder, { recursive: true });
+  await rm(parent, { recursive: true });
 });
 
 async function withClient<T>(use: (client: pg.Client) => Promise<T>): Promise<T> {
@@ -106,6 +110,15 @@ test('a new one has the PostGIS that is installed here', async () => {
     '"npm run database:dump" writes runtime/database/empty-database.tar.br',
   );
   assert.equal(found?.metres, 110_574);
+});
+
+test('PostGIS finds its projections and its optional extensions', async () => {
+  const { rows } = await withClient((client) =>
+    client.query(`
+      SELECT round(ST_X(ST_Transform('SRID=4326;POINT(1 0)'::geometry, 3857))) AS metres
+      FROM pg_available_extensions WHERE name = 'postgis_raster'`),
+  );
+  assert.deepEqual(rows, [{ metres: 111_319 }]);
 });
 
 test('what was stored is there after the next start', async () => {
