@@ -9,7 +9,7 @@ import { poll, waitUntil } from '../../../testbed/load/timing.ts';
 import { median, round, sum } from '../../../testbed/report/statistics.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
 import { readFamilyCpuMs } from '../process-cost.ts';
-import { createPack, SHAPES, type Shape } from './messages.ts';
+import { createPack, DAY_MS, SHAPES, type Shape } from './messages.ts';
 import type { LoadName } from './peers-options.ts';
 import type { Side } from './side.ts';
 
@@ -19,9 +19,9 @@ const DEVICES = 100;
 const ALERT_EVERY = 51;
 /** VictoriaMetrics hides a new series from a repeated query for up to ten seconds. */
 const FIRST_ALERT_S = 11;
+const CALM_MS = 100;
 const RETRY_MS = 100;
 const DEADLINE_MS = 120_000;
-const DAY_MS = 86_400_000;
 
 export type Figures = Readonly<Record<string, number>>;
 
@@ -56,10 +56,17 @@ export function devicesOfLoad(fleet: readonly FleetDevice[], load: LoadName): re
 /** Returns a function that waits until the side has stored this many more readings. */
 async function expectStored({ side, stop }: LoadContext) {
   const before = await side.countStored();
-  return async (readings: number): Promise<string[]> => {
-    const count = async () => (await side.countStored()) - before;
-    const stored = await poll(count, (now) => now >= readings, { withinMs: DEADLINE_MS, everyMs: 250, stop });
-    return unless(stored === readings, `${stored} of ${readings} readings were stored`);
+  // Counting is expensive, so it waits while the side is busy.
+  const countWhenCalm = async () => {
+    const cpuMs = readFamilyCpuMs(side.pids);
+    await delay(CALM_MS, undefined, { signal: stop });
+    if (readFamilyCpuMs(side.pids) - cpuMs > CALM_MS / 2) return { stored: 0, atMs: NaN };
+    return { atMs: performance.now(), stored: (await side.countStored()) - before };
+  };
+  return async (readings: number) => {
+    const limits = { withinMs: DEADLINE_MS, everyMs: 0, stop };
+    const { stored, atMs } = await poll(countWhenCalm, (now) => now.stored >= readings, limits);
+    return { atMs, problems: unless(stored === readings, `${stored} of ${readings} readings were stored`) };
   };
 }
 
@@ -105,7 +112,7 @@ async function sendPaced(context: LoadContext, shape: Shape, warmUpS: number, wi
       ...unless(load.accepted === load.due, `${load.accepted} of ${load.due} messages were accepted`),
       ...unless(countAlerts() === sentAtMs.size, `${countAlerts()} of ${sentAtMs.size} alerts were raised`),
       ...unless(unfounded.length === 0, `${unfounded.length} alerts had no cause`),
-      ...(await untilStored(load.accepted * shape.readingsAt(0, 0).length)),
+      ...(await untilStored(load.accepted * shape.readingsAt(0, 0).length)).problems,
     ],
   };
 }
@@ -139,8 +146,8 @@ async function sendAll(context: LoadContext, requests: readonly Buffer[][], read
   const limits = { warmUpMs: 0, windowMs: DEADLINE_MS, mayRunOut: true, stop };
   const { failures } = await runClosedLoop({ connect: withRetries(side.connect), requests, ...limits });
   const refused = [...failures].map(([reason, count]) => `${count} messages failed: ${reason}`);
-  const problems = refused.length > 0 ? refused : await untilStored(readings);
-  return { problems, seconds: (performance.now() - startMs) / 1000 };
+  const { problems, atMs } = refused.length > 0 ? { problems: refused, atMs: NaN } : await untilStored(readings);
+  return { problems, seconds: (atMs - startMs) / 1000 };
 }
 
 async function sendBurst(context: LoadContext, shape: Shape, rounds: number) {
@@ -155,25 +162,35 @@ async function sendBurst(context: LoadContext, shape: Shape, rounds: number) {
   return { figures: { messages_per_s: Math.round(messages / seconds) }, problems };
 }
 
-/** Twenty stations report every minute, up to half a second late. Their day is uploaded in half hours. */
+/**
+ * Every tenth device is a station, and the others measure one of its metrics. Each measures every minute, up to half a
+ * second late, and uploads its day in half hours.
+ */
 async function storeClosedDay(context: LoadContext) {
-  const { side } = context;
-  const [shape, devices] = [SHAPES.readings, context.devices.slice(0, 20)];
+  const { side, devices } = context;
+  const shape = SHAPES.readings;
   const dayMs = (Math.floor(Date.now() / DAY_MS) - 4) * DAY_MS;
+  let readings = 0;
   const requests = devices.map((device, index) => {
     const encode = side.encoderOf(device);
-    const timeOf = (minute: number) =>
-      dayMs + minute * 60_000 + index * 1000 + Math.floor(500 * uniformAt(index, minute));
-    const readingsOf = (half: number) =>
-      Array.from({ length: 30 }, (_, minute) => shape.readingsAt(index, timeOf(30 * half + minute))).flat();
-    return Array.from({ length: 48 }, (_, half) => encode(createPack(device.id, shape, readingsOf(half))));
+    const readingsAt = (minute: number) =>
+      shape
+        .readingsAt(index, dayMs + minute * 60_000 + index * 500 + Math.floor(500 * uniformAt(index, minute)))
+        .filter(([metric]) => index % 10 === 0 || metric === Math.floor(index / 10));
+    return Array.from({ length: 48 }, (_, half) => {
+      const own = Array.from({ length: 30 }, (__, minute) => readingsAt(30 * half + minute)).flat();
+      readings += own.length;
+      return encode(createPack(device.id, shape, own));
+    });
   });
-  const readings = devices.length * 1440 * shape.metrics.length;
   const { problems } = await sendAll(context, requests, readings);
-  const bytes = await side.compact?.();
+  const bytes = await side.compact();
   const kept = await side.countStored();
   return {
-    figures: bytes === undefined ? {} : { bytes_per_reading: round(bytes / readings, 2) },
+    figures: {
+      bytes_per_reading: round(bytes.readings / readings, 2),
+      bytes_with_rollups: round((bytes.readings + bytes.rollups) / readings, 2),
+    },
     problems: [...problems, ...unless(kept === readings, `${kept} of ${readings} readings remain after compaction`)],
   };
 }

@@ -19,7 +19,7 @@ const STATION = {
   water_level: [1.8, 0.1, 0.004, 2],
   battery: [3.9, 0.1, 0.003, 2],
 } as const;
-const DAY_MS = 86_400_000;
+export const DAY_MS = 86_400_000;
 /** An ADXL355 at 100 Hz. */
 const NOISE_MS2 = 0.0011;
 

@@ -88,7 +88,7 @@ async function startInflux(parts: StackParts) {
       await writeFile(path, [...lines, 'cache-snapshot-memory-size = 1'].join('\n'));
       await influx.restart();
       await waitForOutput(influx, /Cache snapshot \(end\)/);
-      return await readFileBytes(parts.folder, /\.tsm$/);
+      return { readings: await readFileBytes(parts.folder, /\.tsm$/), rollups: 0 };
     },
   };
 }

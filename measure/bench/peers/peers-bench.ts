@@ -16,10 +16,10 @@ import { startVictoriaMetrics } from './victoria-side.ts';
 
 /** V8 returns the memory of its start within this time. */
 const SETTLE_S = 30;
-const IDLE_S = 30;
+const IDLE_S = 20;
 /** The loads that these sides get unless --load is given. */
 const DEFAULT_LOADS: Partial<Record<SideName, readonly LoadName[]>> = {
-  embedded: ['idle', 'readings'],
+  embedded: ['idle'],
   release: ['idle', 'readings'],
   'release-embedded': ['idle'],
   'node-red-batched': LOAD_NAMES.filter((load) => load !== 'storage'),

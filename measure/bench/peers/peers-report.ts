@@ -25,6 +25,7 @@ const ROWS: readonly (readonly [title: string, load: LoadName, figure: string])[
   ['300 samples: median ms to the alert', 'waveforms', 'alert_p50_ms'],
   ['300 samples: messages a second in a burst', 'waveforms-burst', 'messages_per_s'],
   ['bytes a reading of a closed day', 'storage', 'bytes_per_reading'],
+  ['the same with rollups', 'storage', 'bytes_with_rollups'],
 ];
 
 const formatFigure = (value: number | undefined): string =>

@@ -12,8 +12,8 @@ export interface Side {
   /** Returns a function that encodes this device's packs, in send order. */
   readonly encoderOf: (device: FleetDevice) => (pack: Pack) => Buffer;
   readonly countStored: () => Promise<number>;
-  /** Brings closed days into their long-term form, and returns the bytes that readings take, with indexes. */
-  readonly compact?: () => Promise<number>;
+  /** Brings closed days into their long-term form, and returns their bytes on disk, with indexes. */
+  readonly compact: () => Promise<{ readonly readings: number; readonly rollups: number }>;
 }
 
 export interface SideContext {

@@ -1,6 +1,8 @@
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
+import { packClosedDays } from '../../../control/system/chunks/pack-closed-days.ts';
 import { firstNonceAfterBoot } from '../../../core/identity/nonce.ts';
+import { DEFAULT_SHARD_COUNT } from '../../../contracts/redis/shard.ts';
 import { HttpSignatureSigner } from '../../../firmware-sim/envelope/http-signature-signer.ts';
 import { loadLocalRuntimeInfo } from '../../../platform/config/run-file.ts';
 import { AlertListener } from '../../../runtime/terminal/alert-listener.ts';
@@ -12,7 +14,8 @@ import { openDatabase } from '../../../testbed/stack/clients.ts';
 import { startLocalRun } from '../../../testbed/stack/local-run.ts';
 import { startPostgresServer } from '../../../testbed/stack/postgres-server.ts';
 import { waitForRegistryVersion } from '../bench-stack.ts';
-import { ALERT_LIMIT, ALERT_METRICS } from './messages.ts';
+import { readDatabaseBytes } from '../unit-cost/stored-bytes.ts';
+import { ALERT_LIMIT, ALERT_METRICS, DAY_MS } from './messages.ts';
 import type { Side, SideContext } from './side.ts';
 
 export interface TelltaleOptions {
@@ -25,7 +28,8 @@ export interface TelltaleOptions {
 /** The health probe stores readings too. */
 const COUNT = `
   SELECT (SELECT count(*) FROM readings WHERE device_id LIKE 'bench-%')
-       + (SELECT coalesce(sum(samples * length(metrics)), 0) FROM chunks WHERE device_id LIKE 'bench-%') AS count`;
+       + (SELECT coalesce(sum(samples * length(metrics)), 0) FROM chunks WHERE device_id LIKE 'bench-%') 
+       + (SELECT coalesce(sum(samples * length(metrics)), 0) FROM packed_readings) AS count`;
 
 /** All of `telltale start`: the supervisor, six services, Redis, Mosquitto and the database. */
 export async function startTelltale(context: SideContext, options: TelltaleOptions): Promise<Side> {
@@ -62,5 +66,10 @@ export async function startTelltale(context: SideContext, options: TelltaleOptio
       return (pack) => encodeHttpRequest(signer.sign(pack, Math.floor(Date.now() / 1000), nonce++), port);
     },
     countStored: async () => Number((await database.query<{ count: string }>(COUNT)).rows[0]?.count),
+    compact: async () => {
+      // The worker would run the same operation, but only minutes after its start.
+      await packClosedDays({ database }, { endedByMs: Date.now() - DAY_MS, shardCount: DEFAULT_SHARD_COUNT });
+      return await readDatabaseBytes(database);
+    },
   };
 }

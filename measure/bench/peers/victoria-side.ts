@@ -78,7 +78,7 @@ export async function startVictoriaMetrics({ parts, onAlert }: SideContext): Pro
       await fetch(`${url}/internal/force_merge`);
       await waitForOutput(store, /forced merge.*finished/);
       await store.restart();
-      return await readFileBytes(data, /^(data|indexdb)\//);
+      return { readings: await readFileBytes(data, /^(data|indexdb)\//), rollups: 0 };
     },
   };
 }
