@@ -20,6 +20,9 @@ const ZERO = 0x30;
 const COLON = 0x3a;
 const OPEN_BRACKET = 0x5b;
 const CLOSE_BRACKET = 0x5d;
+const LETTER_N = 0x6e;
+const LETTER_T = 0x74;
+const LETTER_V = 0x76;
 const OPEN_BRACE = 0x7b;
 const CLOSE_BRACE = 0x7d;
 
@@ -32,7 +35,11 @@ export function scanSenmlJson(bytes: Uint8Array, text: string, sink: SenmlRecord
   if (!consume(cursor, OPEN_BRACKET)) return false;
   let count = 0;
   do {
-    if (count++ === MAX_READINGS_PER_PACK || !consume(cursor, OPEN_BRACE)) return false;
+    if (count++ === MAX_READINGS_PER_PACK) return false;
+    const start = cursor.at;
+    if (readSample(cursor, sink)) continue;
+    cursor.at = start;
+    if (!consume(cursor, OPEN_BRACE)) return false;
     const record = new SenmlRecord();
     do {
       const label = readLabel(cursor);
@@ -45,6 +52,29 @@ export function scanSenmlJson(bytes: Uint8Array, text: string, sink: SenmlRecord
   if (!consume(cursor, CLOSE_BRACKET)) return false;
   skipSpace(cursor);
   return cursor.at === bytes.length;
+}
+
+/** A shortcut for the record that waveforms repeat for each sample: `{"n":…,"v":…,"t":…}`. */
+function readSample(cursor: ScannerCursor, sink: SenmlRecordSink): boolean {
+  const n = consumeLabel(cursor, OPEN_BRACE, LETTER_N) ? readString(cursor) : undefined;
+  if (n === undefined || !consumeLabel(cursor, COMMA, LETTER_V)) return false;
+  const v = readNumber(cursor);
+  if (v === undefined || !consumeLabel(cursor, COMMA, LETTER_T)) return false;
+  const t = readNumber(cursor);
+  return t !== undefined && cursor.bytes[cursor.at++] === CLOSE_BRACE && sink.addSample(n, v, t);
+}
+
+/** Advances by a separator, a one-letter label and a colon, and returns whether that is what it passed. */
+function consumeLabel(cursor: ScannerCursor, separator: number, letter: number): boolean {
+  const { bytes, at } = cursor;
+  cursor.at = at + 5;
+  return (
+    bytes[at] === separator &&
+    bytes[at + 1] === QUOTE &&
+    bytes[at + 2] === letter &&
+    bytes[at + 3] === QUOTE &&
+    bytes[at + 4] === COLON
+  );
 }
 
 function skipSpace(cursor: ScannerCursor): number {
@@ -68,7 +98,15 @@ function readLabel(cursor: ScannerCursor): SupportedSenmlLabel | undefined {
   if (bytes[at + 1] === QUOTE) {
     cursor.at += 2;
     const letter = bytes[at];
-    return letter === 0x6e ? 'n' : letter === 0x76 ? 'v' : letter === 0x74 ? 't' : letter === 0x75 ? 'u' : undefined;
+    return letter === LETTER_N
+      ? 'n'
+      : letter === LETTER_V
+        ? 'v'
+        : letter === LETTER_T
+          ? 't'
+          : letter === 0x75
+            ? 'u'
+            : undefined;
   }
   for (const label of LONG_LABELS) {
     if (bytes[at + label.length] !== QUOTE || !text.startsWith(label, at)) continue;

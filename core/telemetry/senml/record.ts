@@ -39,4 +39,6 @@ export function hasOnlyBaseFields(record: SenmlRecord): boolean {
 /** Receives a pack's records in order. A record is only valid during the call. */
 export interface SenmlRecordSink {
   add(record: SenmlRecord): void;
+  /** A shortcut for a record with only these fields. If it returns false, the record must be passed to `add`. */
+  addSample(n: string, v: number, t: number): boolean;
 }

@@ -77,6 +77,8 @@ export class SenmlResolver implements SenmlRecordSink {
   readonly #absolutePositionTimes = new Set<number>();
   /** Cache by a record's `n`, valid for the current base name. */
   readonly #metrics = new Map<string | undefined, PackMetricEntry>();
+  /** By `n`, the metrics that have had a number without a mistake or coordinate under the current base fields. */
+  readonly #sampled = new Map<string | undefined, { metric: PackMetricEntry; unit: PrimaryUnit | undefined }>();
   #lastUnit: { readonly name: string; readonly primary: PrimaryUnit } | undefined;
   #recordIndex = -1;
   // Base fields apply from their record onward (RFC 8428 section 4.1).
@@ -97,6 +99,7 @@ export class SenmlResolver implements SenmlRecordSink {
     if (errorsBefore >= MAX_REPORTED_PACK_ERRORS) return;
     if (record.unknownLabels !== undefined) this.#checkUnknownLabels(record.unknownLabels);
     this.#applyBase(record);
+    if ((record.bn ?? record.bu ?? record.bs ?? record.u) !== undefined) this.#sampled.clear();
     if (record.v === undefined && hasOnlyBaseFields(record)) return;
     const isCompact = (record.vi_ ?? record.e_ ?? record.dt_) !== undefined;
     const compactError = isCompact ? validateCompactRecord(record, this.#columns.count) : undefined;
@@ -125,6 +128,25 @@ export class SenmlResolver implements SenmlRecordSink {
       const value = decodeCompactSample(Number(samples[index]), exponent, this.#baseValue);
       this.#addReading(record, metric, unit, timeUs + compactSampleOffsetUs(index, intervalS), value, isRelative);
     }
+  }
+
+  /** Takes only a sample that `add` would append without further effect, as it did the metric's previous one. */
+  addSample(n: string, v: number, t: number): boolean {
+    const known = this.#sampled.get(n);
+    if (known === undefined) return false;
+    const { createdUs, maxAgeUs, maxAheadUs } = this.#context;
+    const givenUs = Math.round(this.#baseTimeS * 1e6) + Math.round(t * 1e6);
+    const isRelative = givenUs < RELATIVE_BELOW_US;
+    const timeUs = isRelative ? createdUs + givenUs : givenUs;
+    const value = known.unit === undefined ? v + this.#baseValue : known.unit.toPrimary(v + this.#baseValue);
+    const isInTime = Number.isSafeInteger(timeUs) && timeUs - createdUs <= maxAheadUs && createdUs - timeUs <= maxAgeUs;
+    const { count } = this.#columns;
+    if (!isInTime || timeUs <= known.metric.newestUs || !Number.isFinite(value) || count === MAX_READINGS_PER_PACK)
+      return false;
+    this.#recordIndex += 1;
+    if (isRelative) this.#relative.push(count);
+    this.#columns.add(known.metric, timeUs, value + 0, undefined);
+    return true;
   }
 
   finish(): Result<ResolvedSenmlPack, readonly PackValidationError[]> {
@@ -255,6 +277,9 @@ export class SenmlResolver implements SenmlRecordSink {
     if (part === 'lat' || part === 'lon') this.#checkCoordinate(part, timeUs, value);
     if (isRelative) this.#relative.push(columns.count);
     columns.add(metric, timeUs, value, sum);
+    const isPlain = (record.u ?? sum ?? part) === undefined && this.#warnings.size + this.#errors.length === 0;
+    if (isPlain && record.v !== undefined && !this.#sampled.has(record.n))
+      this.#sampled.set(record.n, { metric, unit });
   }
 
   #resolveNumber(number: number, unit: PrimaryUnit | undefined): number {
