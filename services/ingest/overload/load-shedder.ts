@@ -10,6 +10,8 @@ const MAX_LAG_MS = 500;
 const POLL_INTERVAL_MS = 100;
 /** While no message arrives and no shard lags. */
 const IDLE_POLL_INTERVAL_MS = 2000;
+/** Below this lag and load, which is 40 ms of rule time a second, the lag is read only at this interval. */
+const CALM = { lagMs: 50, bytesPerMs: 200, pollIntervalMs: 1000 };
 const STALL_MS = 400;
 const NO_LAG: DetectionLag = { ms: 0, oldest: undefined, busy: 0, packUs: new Map() };
 /** Fixed cost of a pack, in equivalent payload bytes. */
@@ -36,6 +38,7 @@ export class LoadShedder {
   #isShedding = false;
   #stop: (() => void) | undefined;
   #isPolling = false;
+  #lastPoll = { atMs: -Infinity, bytesSince: 0 };
 
   constructor(lags: Pick<DetectionLagReader, 'read'>, shardCount: number, log: Logger) {
     this.#lags = lags;
@@ -64,16 +67,20 @@ export class LoadShedder {
    * @param nowMs monotonic time
    */
   admits(deviceId: string, bytes: number, nowMs = performance.now()): boolean {
-    this.#load.note();
     const shard = shardOf(deviceId, this.#shares.length);
     const packUs = this.#reports.get(shard)?.packUs.get(deviceId) ?? 0;
     const weight = Math.max(bytes + BYTES_PER_PACK, packUs * BYTES_PER_US);
+    const sinceMs = nowMs - this.#lastPoll.atMs;
+    this.#lastPoll.bytesSince += weight;
+    const isHeavy = this.#lastPoll.bytesSince >= CALM.bytesPerMs * Math.max(POLL_INTERVAL_MS, sinceMs);
+    if (isHeavy || this.#isShedding || sinceMs >= CALM.pollIntervalMs) this.#load.note();
     return this.#shares[shard]?.tryAdmit(deviceId, weight, nowMs) ?? true;
   }
 
   async poll(nowMs = performance.now()): Promise<void> {
     if (this.#isPolling) return;
     this.#isPolling = true;
+    this.#lastPoll = { atMs: nowMs, bytesSince: 0 };
     try {
       this.#adjustShares(await this.#lags.read(), nowMs);
     } catch (error) {
@@ -90,7 +97,7 @@ export class LoadShedder {
     this.#behind = 0;
     for (const [shard, shares] of this.#shares.entries()) {
       const lag = lags.get(shard) ?? NO_LAG;
-      if (lag.ms > 0) this.#load.note();
+      if (lag.ms >= CALM.lagMs) this.#load.note();
       const isBehind = lag.ms > MAX_LAG_MS;
       if (isBehind) this.#behind += 1;
       const progress = this.#progressOf(shard, lag, nowMs);
