@@ -32,6 +32,13 @@ const CHECKPOINT_INTERVAL_MS = 1000;
 const CHECKPOINT_STEP_MS = 100;
 /** Fewer entries are not worth a step and its fsync, unless they changed the presence, which association needs. */
 const CHECKPOINT_STEP_ENTRIES = 100;
+/**
+ * A heavy load that detection has kept up with for a while is checkpointed less often. Association and the health check
+ * take a checkpoint that is 5 s old for a backlog.
+ */
+const HEAVY_LOAD = { entriesPerMs: 0.5, keptUpMs: 10_000, checkpointIntervalMs: 2000 };
+/** While entries arrive, the timers of shards without any are checked at this interval instead of for each entry. */
+const TIMERS_INTERVAL_MS = 50;
 const PROBE_TTL_S = 3600;
 
 export interface DetectionRedisConnections {
@@ -79,6 +86,9 @@ export class DetectionLoop {
   /** Monotonic time at which each shard's lease was acquired. */
   readonly #ownedSinceMs = new Map<number, number>();
   #checkpointedAtMs = performance.now();
+  /** Monotonic time of the last backlog or change of shards. */
+  #behindAtMs = performance.now();
+  #timersDueMs = 0;
   #unsavedEntries = 0;
   #hasUnsavedPresence = false;
 
@@ -144,9 +154,12 @@ export class DetectionLoop {
         const minutes = detection.detector.takeLateMinutes();
         if (minutes.length > 0) await this.#lateMinutes.add(shard, minutes);
         if (areCaughtUp[index] === true) this.#caughtUpAtMs.set(shard, readAtMs);
+        else this.#behindAtMs = readAtMs;
         this.#unsavedEntries += entries.length;
         this.#hasUnsavedPresence ||= detection.detector.hasChangedPresence;
       }
+      const isFlowing = streams.size > 0 && areCaughtUp.every(Boolean);
+      if (readAtUs !== undefined) this.#timersDueMs = isFlowing ? readAtMs + TIMERS_INTERVAL_MS : 0;
       this.#checkpointDueShards();
     } catch (error) {
       // The in-memory state may be ahead of what was published, so reload it from the checkpoints.
@@ -174,6 +187,7 @@ export class DetectionLoop {
       this.#ownedSinceMs.set(shard, performance.now());
       this.#caughtUpAtMs.set(shard, performance.now());
     }
+    this.#behindAtMs = performance.now();
     await this.#shards.sync(shards);
   }
 
@@ -193,10 +207,12 @@ export class DetectionLoop {
     const sinceMs = nowMs - this.#checkpointedAtMs;
     const isBusy = this.#hasUnsavedPresence || this.#unsavedEntries >= CHECKPOINT_STEP_ENTRIES;
     if (sinceMs < (isBusy ? CHECKPOINT_STEP_MS : CHECKPOINT_INTERVAL_MS) || this.#shards.isWriting) return;
+    const isHeavy =
+      this.#unsavedEntries >= HEAVY_LOAD.entriesPerMs * sinceMs && nowMs - this.#behindAtMs >= HEAVY_LOAD.keptUpMs;
     this.#unsavedEntries = 0;
     this.#hasUnsavedPresence = false;
     this.#checkpointedAtMs = nowMs;
-    this.#shards.checkpointInBackground(sinceMs / CHECKPOINT_INTERVAL_MS);
+    this.#shards.checkpointInBackground(sinceMs / (isHeavy ? HEAVY_LOAD.checkpointIntervalMs : CHECKPOINT_INTERVAL_MS));
   }
 
   /** Reads new entries, and the log time (Unix microseconds) up to which they are complete. */
@@ -206,10 +222,13 @@ export class DetectionLoop {
     const from = new Map<string, string>();
     // Read the log time only if a timer or a registry change needs it, because it delays the entries.
     let needsTime = false;
+    const areTimersDue = performance.now() >= this.#timersDueMs;
     for (const { stream, detector, absences, checkedRegistryVersion } of this.#shards.all.values()) {
       from.set(stream, detector.position);
       needsTime ||=
-        detector.hasPendingWork(rules) || checkedRegistryVersion !== this.#registry.changes || absences.isPending;
+        (areTimersDue && detector.hasPendingWork(rules)) ||
+        checkedRegistryVersion !== this.#registry.changes ||
+        absences.isPending;
     }
     const { reader } = this.#connections;
     const read = () => readStreams({ reader, count: READ_COUNT, field: ADMITTED_PACK_FIELD }, from);

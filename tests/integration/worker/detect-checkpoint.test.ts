@@ -2,9 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CHECKPOINT_CURSOR_FIELD } from '../../../contracts/redis/detect-checkpoint.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { shardOf } from '../../../contracts/redis/shard.ts';
 import { defineLuaScript } from '../../../platform/redis/script.ts';
-import { openWorkerStores } from '../../support/worker-stores.ts';
-import { TOKEN } from '../../support/held.ts';
+import { openWorkerStores, SHARD_COUNT } from '../../support/worker-stores.ts';
+import { appendPack, numberReading } from '../../support/admitted-packs.ts';
+import { createDetecting, projectDevice } from '../../support/detecting.ts';
+import { EVERY_SHARD, TOKEN } from '../../support/held.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 
 const FOLDER = new URL('../../../services/worker/detect/', import.meta.url).href;
 
@@ -40,4 +44,22 @@ test('a worker that has lost a shard leaves its checkpoint as it is', async () =
   assert.equal(await keep(keys, ['1790000000001', CHECKPOINT_CURSOR_FIELD, '1790000000000-9']), 1);
   assert.equal(await keep(keys, ['1790000000000', CHECKPOINT_CURSOR_FIELD, '1790000000000-10', 'state:a', 'stale']), 0);
   assert.deepEqual(await stores.redis.hgetall(redisKeys.detect(0)), { [CHECKPOINT_CURSOR_FIELD]: '1790000000000-9' });
+});
+
+test('a shard is checkpointed after a new entry, and otherwise only every ten seconds', async () => {
+  await using stores = await openWorkerStores();
+  using clock = new ManualClock('performance.now');
+  await projectDevice(stores.redis, 'dev-1');
+  const { loop } = createDetecting({ reader: stores.openRedis('test-detect'), redis: stores.redis });
+  const isWritten = async (): Promise<boolean> => {
+    await loop.checkpoint();
+    return (await stores.redis.hdel(redisKeys.detect(shardOf('dev-1', SHARD_COUNT)), CHECKPOINT_CURSOR_FIELD)) === 1;
+  };
+  for (const value of [1, 2]) {
+    await appendPack(stores.redis, { device: 'dev-1', readings: [numberReading('x', Date.now() * 1000, value)] });
+    await loop.pass(EVERY_SHARD);
+    assert.deepEqual([await isWritten(), await isWritten()], [true, false]);
+  }
+  clock.advance(10_001);
+  assert.equal(await isWritten(), true);
 });
