@@ -11,6 +11,9 @@ import type { PersistMetrics } from './persist-metrics.ts';
 import { PositionsStore } from './positions-store.ts';
 import { ReadingsStore } from './readings-store.ts';
 
+/** Bounds how long an idle lane takes to notice newly acquired shards. */
+const BLOCK_MS = 2000;
+
 export interface PersistLoopDependencies {
   readonly config: WorkerConfig;
   readonly log: Logger;
@@ -45,6 +48,7 @@ export function createPersistLoop({
       readCount: config.TELLTALE_WORKER_READ_COUNT,
       batchReadings: config.TELLTALE_WORKER_BATCH_READINGS,
       batchMs: config.TELLTALE_WORKER_BATCH_MS,
+      blockMs: BLOCK_MS,
     },
     { metrics, log },
   );

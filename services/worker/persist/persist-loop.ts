@@ -26,6 +26,8 @@ export interface PersistOptions {
   readonly batchReadings: number;
   /** Maximum wait after a small batch for more entries to accumulate. */
   readonly batchMs: number;
+  /** How long a pass waits for the first entry. */
+  readonly blockMs?: number;
 }
 
 interface Entry {
@@ -56,6 +58,7 @@ export class PersistLoop {
   readonly #metrics: PersistMetrics;
   readonly #deadLetters: DeadLetterWriter;
   #shards = 1;
+  #isStoring = false;
   /** Mean weight of an entry in the last non-empty pass. */
   #meanWeight = INITIAL_MEAN_WEIGHT;
 
@@ -75,12 +78,18 @@ export class PersistLoop {
       consumer: CONSUMER,
       field: ADMITTED_PACK_FIELD,
       count: () => this.#readCount(),
+      blockMs: options.blockMs,
     });
     this.#redis = redis;
     this.#store = store;
     this.#options = options;
     this.#metrics = observers.metrics;
     this.#deadLetters = new DeadLetterWriter(redis, observers);
+  }
+
+  /** Ends a blocking read by closing the connection for good. A batch that is being stored is still acknowledged. */
+  stopReading(): void {
+    if (!this.#isStoring) this.#redis.disconnect();
   }
 
   /**
@@ -94,9 +103,11 @@ export class PersistLoop {
     const { batchReadings, batchMs } = this.#options;
     const found = { entries: 0, isBacklog: false };
     this.#shards = shards.size;
+    this.#isStoring = false;
     const count = this.#readCount();
     const readable = new Map([...shards].map(([shard, token]) => [redisKeys.readings(shard), token]));
     await this.#reader.pass(readable, async (streams) => {
+      this.#isStoring = true;
       const letters: ShardDeadLetter[] = [];
       const entries = parseEntries(shards.keys(), streams, letters);
       const weight = entries.reduce((sum, entry) => sum + weightOf(entry), 0);

@@ -4,7 +4,7 @@ import type { DeadLetterReason } from '../../../contracts/redis/dead-letter.ts';
 export type StorageThreadRequest =
   | { readonly kind: 'pass'; readonly id: number; readonly lane: number; readonly shards: ReadonlyMap<number, number> }
   | { readonly kind: 'flush-clocks'; readonly id: number }
-  /** Aborts a running pass before its next batch. */
+  /** Aborts a running pass before its next batch, at shutdown. */
   | { readonly kind: 'stop'; readonly id: number }
   | { readonly kind: 'close' };
 

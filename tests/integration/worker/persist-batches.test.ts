@@ -171,3 +171,16 @@ test('a batch that the database does not store in time is stored in halves, and 
   assert.equal(await countRows(stores.database), 40);
   assert.deepEqual(await readDeadLetters(stores.redis), []);
 });
+
+test('a pass reports a backlog when a shard fills its read, and a stop ends the wait for entries', async () => {
+  await using stores = await openWorkerStores();
+  await createPersistGroups(stores.redis);
+  const { loop } = createPersisting(stores, { readCount: 2, blockMs: 0 });
+  for (const at of [1, 2, 3])
+    await appendPack(stores.redis, { device: 'dev-1', readings: [numberReading('x', START_US + at, at)] });
+  // The first pass looks for pending entries.
+  for (const isBacklog of [false, true, false]) assert.equal(await loop.pass(EVERY_SHARD), isBacklog);
+  const waiting = loop.pass(EVERY_SHARD);
+  loop.stopReading();
+  await assert.rejects(waiting, /Connection is closed/);
+});
