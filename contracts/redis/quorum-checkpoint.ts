@@ -41,6 +41,7 @@ const measurementSchema = triggerSchema
     laterOnsetUs: z.int().optional(),
     untilUs: z.int(),
     peak: peakGroundMotionSchema,
+    peakUs: z.int().optional(),
     background: peakGroundMotionSchema,
     intensity: z.number(),
     isStrong: z.boolean(),

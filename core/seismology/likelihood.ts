@@ -24,6 +24,8 @@ export interface Observation extends PlanePoint {
   readonly background: Pick<PeakGroundMotion, 'acceleration' | 'displacement'>;
   readonly onsets: readonly Onset[];
   readonly peak?: PeakGroundMotion | undefined;
+  /** When the acceleration peaked; NaN if that is unknown. */
+  readonly peakS: number;
 }
 
 export interface SourceModel extends Medium {
@@ -45,6 +47,8 @@ const PATH_ERROR = 0.05;
 const STATION_SIGMA = 0.25 * Math.LN10;
 /** The same for a whole earthquake. Acceleration depends more on its stress drop. The first was chosen like the b-value. */
 const EVENT_SIGMA = { displacement: 0.15 * Math.LN10, acceleration: 0.25 * Math.LN10 };
+/** Scale of the logarithm of the time from the P wave to the peak. Assumed: with heavy tails, a scatter of a factor of 1.7. */
+const PEAK_TIME_SIGMA = 0.3;
 /** The equations end at 200 km. Their error is taken to grow beyond. */
 const FITTED_M = 200_000;
 /** Pickers fire at seven to nine times the mean energy of the background, which is about twice its peak. */
@@ -184,10 +188,18 @@ export class Likelihood {
 
   logRatio(source: Source): number {
     const field = new Wavefield(source, this.#model);
-    let index = 0;
-    for (const station of this.#observations)
+    let [index, late, timed] = [0, 0, 0];
+    for (const station of this.#observations) {
       this.#predict(source, field.at(station, station.untilS), station, index++);
-    let [product, logs] = [1, this.#accelerations.fit() + this.#displacements.fit()];
+      if (!(station.peakS > field.fastS)) continue;
+      // A long rupture can peak at any time after its S wave has arrived.
+      const dueS = Math.min(field.peakS, Math.max(field.slowS, station.peakS));
+      late += Math.log((1 + station.peakS - field.fastS) / (1 + dueS - field.fastS));
+      timed += 1;
+    }
+    // The stations share the source and much of the path, so their times to the peak count as one observation.
+    let product = timed === 0 ? 1 : heavyTailed(late / timed, PEAK_TIME_SIGMA) / heavyTailed(0, PEAK_TIME_SIGMA);
+    let logs = this.#accelerations.fit() + this.#displacements.fit();
     const { gain } = this;
     index = 0;
     for (const station of this.#observations) {

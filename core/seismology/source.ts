@@ -86,6 +86,16 @@ export function slowTravelS(medium: Medium, depthM: number, awayM: number): numb
   return crustalPathM(medium, depthM, awayM) / medium.slow_m_s;
 }
 
+/**
+ * The source with the magnitude that its P wave can have shown at the reference position by then. Large and small earthquakes
+ * begin alike, and differ only from half the smaller one's duration, or a quarter if it is abrupt. Anything more is a guess.
+ */
+export function grownUntil(source: Source, medium: Medium, untilS: number): Source {
+  const seenS = untilS - source.timeS - fastTravelS(medium, source.depthM, lengthOf(source.x, source.y));
+  const share = Math.max(ruptureDurationS(4), 4 * seenS) / ruptureDurationS(source.magnitude);
+  return { ...source, magnitude: source.magnitude + 2 * Math.log10(Math.min(1, share)) };
+}
+
 /** How far along the fault its nearest point to a place lies; negative behind the hypocentre. */
 export function nearestAlongM(source: Source, { x, y }: PlanePoint): number {
   const alongM = (x - source.x) * source.east + (y - source.y) * source.north;

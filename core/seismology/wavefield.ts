@@ -31,17 +31,13 @@ const tables: Float32Array[] = [];
 
 function tabulate(magnitude: number): Float32Array {
   return Float32Array.from({ length: WIDTH * (TABLE.distances + 1) }, (_, index) => {
-    const [slantM, column] = [
-      Math.max(1000, (Math.floor(index / WIDTH) / TABLE.perRootM) ** 2),
-      COLUMNS[index % WIDTH] ?? 'p',
-    ];
+    const slantM = Math.max(1000, (Math.floor(index / WIDTH) / TABLE.perRootM) ** 2);
+    const column = COLUMNS[index % WIDTH] ?? 'p';
     if (column === 'p' || column === 's')
       return lengthOf(riseTimeS(column, magnitude, slantM), ruptureDurationS(magnitude) / 2);
     const excess = column.endsWith('Displacement') ? Math.max(0, magnitude - SATURATION.from) : 0;
-    return (
-      cuaHeaton(column, magnitude - excess * (1 - SATURATION.slope), slantM) *
-      (column.startsWith('p') ? VECTOR_GAIN.p : VECTOR_GAIN.s)
-    );
+    const gain = column.startsWith('p') ? VECTOR_GAIN.p : VECTOR_GAIN.s;
+    return gain * cuaHeaton(column, magnitude - excess * (1 - SATURATION.slope), slantM);
   });
 }
 
@@ -62,6 +58,8 @@ export class Wavefield {
   /** Peaks until the given time, in m/s² and m. */
   acceleration = 0;
   displacement = 0;
+  /** The latest time at which that acceleration is expected. */
+  peakS = 0;
   /** The peak acceleration of the whole P wave. */
   fastAcceleration = 0;
   /** Seconds that the P wave takes to reach it. */
@@ -82,18 +80,20 @@ export class Wavefield {
 
   at(place: PlanePoint, untilS: number): this {
     const table = this.#table;
-    this.#arrive(place, untilS);
+    const delayS = this.#arrive(place, untilS);
     const row = Math.min(TABLE.distances - 1, Math.sqrt(this.slantM) * TABLE.perRootM);
     this.riseS = lookUp(table, row, 4);
     const fast = Math.min(1, Math.max(0, untilS - this.fastS) / this.riseS);
-    const slow = Math.min(1, Math.max(0, untilS - this.slowS) / lookUp(table, row, 5));
+    const slowRiseS = lookUp(table, row, 5);
+    const slow = Math.min(1, Math.max(0, untilS - this.slowS) / slowRiseS);
     this.fastAcceleration = lookUp(table, row, 0);
     this.acceleration = Math.max(Math.sqrt(fast) * this.fastAcceleration, Math.sqrt(slow) * lookUp(table, row, 1));
+    this.peakS = Math.min(untilS, slow > 0 ? this.slowS + delayS + slowRiseS : this.fastS + this.riseS);
     this.displacement = Math.max(fast * lookUp(table, row, 2), slow * lookUp(table, row, 3));
     return this;
   }
 
-  #arrive(place: PlanePoint, untilS: number): void {
+  #arrive(place: PlanePoint, untilS: number): number {
     const source = this.#source;
     const awayM = lengthOf(place.x - source.x, place.y - source.y);
     this.fastS = source.timeS + fastTravelS(this.#medium, source.depthM, awayM);
@@ -108,5 +108,6 @@ export class Wavefield {
       fittedDepthM(source.depthM),
     );
     this.endS = this.slowS + delayS + SHAKING_S.least + this.#durationS + awayM * SHAKING_S.perM;
+    return delayS;
   }
 }

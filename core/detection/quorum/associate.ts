@@ -122,15 +122,9 @@ function raiseOnStrongMotion(
   nowUs: number,
 ) {
   const found = detectStrongMotionEvent(rule, state.events, station, network);
-  return (
-    found &&
-    addEvent(
-      rule,
-      state,
-      startEvent(rule, { ...found, locatedFrom: 0, raisedUs: nowUs, shookUs: station.untilUs }, state.events, network),
-      1,
-    )
-  );
+  if (found === undefined) return undefined;
+  const raised = { ...found, locatedFrom: 0, raisedUs: nowUs, shookUs: station.untilUs };
+  return addEvent(rule, state, startEvent(rule, raised, state.events, network), 1);
 }
 
 /** Only the rule's own triggers count towards quarantine, because the motion monitor's picks largely repeat them. */

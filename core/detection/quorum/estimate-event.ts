@@ -12,6 +12,7 @@ import { locate, onsetOf, type StationRecord } from './locate.ts';
 import { eventStatusOf, phaseResidualsS, type QuorumEvent, type StationMeasurement } from './quorum-event.ts';
 import { isThinned } from './thinning.ts';
 import { independentVoters, SAME_ARRIVAL_US, sortedByOnset, type StationNetwork, type Trigger } from './trigger.ts';
+import { coincidenceWindowS } from './window.ts';
 
 /** The earliest stations decide the hypocentre. As many of the later ones, evenly chosen, show the size and the fault. */
 const EARLIEST = 10;
@@ -37,8 +38,11 @@ export function estimateEvent(rule: QuorumRule, event: QuorumEvent, network: Sta
   const { posterior } = event;
   const options = { isSilent, earlier: isSettled ? posterior : undefined, mainshock: posterior?.mainshock };
   const found = locate(rule, anchor, used, network, options);
-  const isLocated =
-    event.origin !== undefined || records.filter((record) => record.onsets.length > 0).length >= ONSETS_TO_LOCATE;
+  // The waves had reached the anchor when the alert was raised, so a much later onset belongs to an aftershock.
+  const isTimely = ({ onsets: [first], position }: StationRecord): boolean =>
+    (first?.timeUs ?? Infinity) - event.raisedUs <=
+    coincidenceWindowS(rule, distanceM(position, anchor.position)) * 1e6;
+  const isLocated = event.origin !== undefined || records.filter(isTimely).length >= ONSETS_TO_LOCATE;
   const located = {
     ...event,
     origin: isLocated ? found.origin : undefined,
@@ -55,7 +59,7 @@ export function estimateEvent(rule: QuorumRule, event: QuorumEvent, network: Sta
   const modelled = hasMagnitude
     ? {
         source: { position, magnitude: found.magnitude },
-        predicted: predictFootprints(found.posterior, position, measured),
+        predicted: predictFootprints(found.soFar, position, measured),
       }
     : {
         source: kept && keptMagnitude !== undefined ? { position: kept, magnitude: keptMagnitude } : undefined,

@@ -56,22 +56,12 @@ export function* groupsBySource(
     const report = network.moving?.get(device);
     if (report === undefined) return { device, site, owner, position, onsets };
     const { whole } = report;
-    const motion = own.some(({ onsetUs }) => Math.abs(onsetUs - whole.onsetUs) < 1e6)
-      ? { ...report, ...whole }
-      : report;
     // The P wave of a distant or deep earthquake may move a station without triggering it.
     const isPreceded =
       events.length === 0 && !whole.isSharp && own.every(({ onsetUs }) => onsetUs - whole.onsetUs > SAME_ARRIVAL_US);
-    if (isPreceded)
-      return {
-        device,
-        site,
-        owner,
-        position,
-        onsets: [onsetOf({ onsetUs: whole.onsetUs, isEmergent: true }), ...onsets],
-        motion: { ...report, ...whole },
-      };
-    return { device, site, owner, position, onsets, motion };
+    if (isPreceded) onsets.unshift(onsetOf({ onsetUs: whole.onsetUs, isEmergent: true }));
+    const isWhole = isPreceded || own.some(({ onsetUs }) => Math.abs(onsetUs - whole.onsetUs) < 1e6);
+    return { device, site, owner, position, onsets, motion: isWhole ? { ...report, ...whole } : report };
   });
   const isMeasured = records.some(({ motion }) => motion !== undefined);
   const [mainshock] = events

@@ -6,23 +6,22 @@ import { inferSource } from '../../seismology/infer-source.ts';
 import type { Observation, Onset, SourceModel } from '../../seismology/likelihood.ts';
 import { zeroPeakMotion, type PeakGroundMotion } from '../../seismology/motion.ts';
 import { quantileOf } from '../../seismology/predict-shaking.ts';
-import { lengthOf, slowTravelS, type Posterior, type Source } from '../../seismology/source.ts';
+import { grownUntil, lengthOf, slowTravelS, type Posterior, type Source } from '../../seismology/source.ts';
 import type { QuorumRule } from '../rules/rule.ts';
-import type { EventOrigin } from './quorum-event.ts';
+import type { EventOrigin, StationMeasurement } from './quorum-event.ts';
 import { IndependentVoteCounter, type OnlineStation, type StationNetwork, type Trigger } from './trigger.ts';
 
 /** What one station says about an event. Times are Unix microseconds by its clock. */
 export interface StationRecord extends Omit<OnlineStation, 'heardUntilUs'> {
   readonly onsets: readonly (Omit<Onset, 'timeS'> & { readonly timeUs: number })[];
-  readonly motion?:
-    | { readonly untilUs: number; readonly peak: PeakGroundMotion; readonly background: PeakGroundMotion }
-    | undefined;
+  readonly motion?: Pick<StationMeasurement, 'untilUs' | 'peak' | 'peakUs' | 'background'> | undefined;
 }
 
 export interface Location {
   readonly posterior: Posterior;
   readonly origin: EventOrigin;
-  /** Meaningless unless stations have measured motion. */
+  /** The posterior with the magnitudes reached so far, and their median. Meaningless unless stations have measured motion. */
+  readonly soFar: Posterior;
   readonly magnitude: number;
   /** The source that fits best, in the coordinates of the posterior. */
   readonly best: Source;
@@ -102,6 +101,7 @@ export function locate(
       y,
       untilS: secondsOf(untilUs),
       peak: motion && { ...motion.peak },
+      peakS: secondsOf(motion?.peakUs ?? NaN),
       background: {
         acceleration: Math.max(MIN_BACKGROUND.acceleration, background.acceleration),
         displacement: Math.max(MIN_BACKGROUND.displacement, background.displacement),
@@ -135,8 +135,11 @@ export function locate(
     gain,
     mainshock,
   };
-  const magnitude = quantileOf(sources, 0.5, (one) => one.magnitude);
-  return { posterior, origin: originOf({ ...posterior, sources }, model), magnitude, best, logOdds };
+  const untilS = secondsOf(Math.max(...motions.map(({ untilUs }) => untilUs)));
+  const grown = sources.map((one) => grownUntil(one, model, untilS));
+  const magnitude = quantileOf(grown, 0.5, (one) => one.magnitude);
+  const soFar = { ...posterior, sources: sample(grown) };
+  return { posterior, origin: originOf({ ...posterior, sources }, model), soFar, magnitude, best, logOdds };
 }
 
 /** The nearest silent stations, at most one per site and owner. */

@@ -47,7 +47,7 @@ export function startEvent(
     }
   }
   if (event.measurements !== undefined) {
-    const atUs = Math.min(event.raisedUs, Math.max(event.shookUs, ...event.measurements.map(({ untilUs }) => untilUs)));
+    const atUs = measuredUntilUs(event, event.raisedUs);
     event = { ...estimateEvent(rule, event, network), estimatedUs: atUs, publishedUs: atUs };
   }
   return { ...event, told: summaryOf(rule, event) };
@@ -67,7 +67,9 @@ export function reviseEvent(
 ): QuorumEvent {
   const isDue = isEstimateDue(rule, before, atUs);
   if (!isDue && before.measurements !== undefined) return before;
-  const event = isDue ? { ...estimateEvent(rule, before, network), estimatedUs: atUs } : before;
+  const event = isDue
+    ? { ...estimateEvent(rule, before, network), estimatedUs: measuredUntilUs(before, atUs) }
+    : before;
   const [was, is] = [before.shaking, event.shaking];
   const classOf = (shaking: typeof was): number => intensityClass(peakIntensity(shaking?.warned ?? []));
   const isUrgent = classOf(is) > classOf(was) || (is?.magnitude ?? 0) >= (was?.magnitude ?? 0) + 0.5;
@@ -83,6 +85,10 @@ export function reviseEvent(
   transitions.push(buildQuorumTransition(rule, updated, 'updated', fraction));
   return updated;
 }
+
+/** The end of an event's data. Dated by the server's clock instead, an estimate would hold back the reports of slow links. */
+const measuredUntilUs = ({ shookUs, measurements = [] }: Omit<QuorumEvent, 'told'>, nowUs: number): number =>
+  Math.min(nowUs, Math.max(shookUs, ...measurements.map(({ untilUs }) => untilUs)));
 
 /** Without measurements only new votes matter, and one more changes little among many. */
 function isEstimateDue(rule: QuorumRule, event: QuorumEvent, atUs: number): boolean {
@@ -105,10 +111,6 @@ function isOutdated(rule: QuorumRule, { told, origin }: QuorumEvent, now: LastPu
 
 function summaryOf(rule: QuorumRule, event: QuorumEvent): LastPublishedEventState {
   const voters = independentVoters(event.members).length;
-  return {
-    severity: severityOfEvent(rule, event),
-    status: eventStatusOf(rule, event),
-    voters,
-    position: eventCentreOf(event),
-  };
+  const [severity, status] = [severityOfEvent(rule, event), eventStatusOf(rule, event)];
+  return { severity, status, voters, position: eventCentreOf(event) };
 }

@@ -105,12 +105,8 @@ export class QuorumEngine {
 
   /** Builds a transition from the event's current state. */
   describe(rule: QuorumRule, event: QuorumEvent, kind: QuorumTransition['kind'], nowUs: number): QuorumDecision {
-    const fraction = triggeredFraction(
-      rule,
-      independentVoters(event.members),
-      event.origin,
-      this.#network(rule, nowUs),
-    );
+    const network = this.#network(rule, nowUs);
+    const fraction = triggeredFraction(rule, independentVoters(event.members), event.origin, network);
     return { rule, transition: buildQuorumTransition(rule, event, kind, fraction) };
   }
 

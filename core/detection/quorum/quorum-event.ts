@@ -70,6 +70,8 @@ export interface StationMeasurement extends Pick<Trigger, 'device' | 'site' | 'o
   readonly resumedUs?: number | undefined;
   readonly untilUs: number;
   readonly peak: PeakGroundMotion;
+  /** End of the report with the highest acceleration. */
+  readonly peakUs?: number | undefined;
   readonly background: PeakGroundMotion;
   /** Highest intensity (MMI) of any second of continuous motion. */
   readonly intensity: number;

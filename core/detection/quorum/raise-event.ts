@@ -104,12 +104,8 @@ export function raiseEventIfQuorumMet(
     network.moving?.has(trigger.device) !== true &&
     (!isEarthquakeRule(rule) || eventsForStatus(rule, [event], trigger.status).length > 0);
   const open = before.open.filter((trigger) => !isSpent(trigger) && !passedOver.includes(trigger));
-  return addEvent(
-    rule,
-    { ...before, open: open.map((one) => (group.members.includes(one) ? { ...one, codaOf: event.subject } : one)) },
-    event,
-    group.fraction,
-  );
+  const marked = open.map((one) => (group.members.includes(one) ? { ...one, codaOf: event.subject } : one));
+  return addEvent(rule, { ...before, open: marked }, event, group.fraction);
 }
 
 export function addEvent(
@@ -118,10 +114,8 @@ export function addEvent(
   event: QuorumEvent,
   fraction: number,
 ): AssociationResult {
-  const falseTriggers = withoutNewestFalseTrigger(
-    before.falseTriggers,
-    new Set(event.members.map(({ device }) => device)),
-  );
+  const voters = new Set(event.members.map(({ device }) => device));
+  const falseTriggers = withoutNewestFalseTrigger(before.falseTriggers, voters);
   return {
     state: { ...before, events: [...before.events, event], falseTriggers },
     transitions: [buildQuorumTransition(rule, event, 'raised', fraction)],

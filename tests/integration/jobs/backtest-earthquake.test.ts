@@ -71,7 +71,7 @@ async function appendAsReceived({ redis }: WorkerStores, pack: DevicePack): Prom
   await redis.xadd(key, `${receivedMs}-*`, ADMITTED_PACK_FIELD, json);
 }
 
-test('a backtest finds the earthquakes and magnitudes that live detection did, and none from mobile devices', async () => {
+test('a backtest finds the earthquakes and magnitudes that live detection did, and none from mobile devices', async (t) => {
   await using api = await openApi();
   const { stores } = api;
   const { trigger, quorum } = shippedRules();
@@ -91,13 +91,17 @@ test('a backtest finds the earthquakes and magnitudes that live detection did, a
 
   const { loop } = createDetecting({ reader: stores.openRedis('test-detect'), redis: stores.redis });
   const associating = createAssociating({ reader: stores.openRedis('test-associate'), redis: stores.redis });
+  // Estimates are paced by the worker's clock, so it follows the recording.
+  t.mock.timers.enable({ apis: ['Date'], now: startUs / 1000 + 100 });
   for (let second = 0; second < RECORDED_S; second += 1) {
+    t.mock.timers.tick(1000);
     const packs = networks.flatMap(({ packsOf }) => packsOf(second));
     for (const pack of packs.sort((a, b) => (a.receivedUs ?? 0) - (b.receivedUs ?? 0)))
       await appendAsReceived(stores, pack);
     await loop.pass(EVERY_SHARD);
     await associating.pass(1);
   }
+  t.mock.timers.reset();
   await loop.checkpoint();
   await associateBacklog(associating, stores.redis);
   await persistAll(createPersisting(stores).loop, stores.redis);

@@ -25,7 +25,7 @@ const UNTIL_S = 26;
 /** 0.3.0 drops the fields that it does not know. */
 function asPreviousRelease(checkpoint: Record<string, string>): Record<string, string> {
   const known = (key: string, value: unknown) =>
-    ['posterior', 'staleness', 'unresponsive'].includes(key) ? undefined : value;
+    ['posterior', 'staleness', 'unresponsive', 'peakUs'].includes(key) ? undefined : value;
   return Object.fromEntries(
     Object.entries(checkpoint).map(([field, json]) => [
       field,
@@ -44,13 +44,15 @@ for (const [method, stations] of [
     ]),
   ],
 ] as const) {
-  test(`an earthquake found by ${method} is the backtest's one alert when a worker of either release takes over every other second`, async () => {
+  test(`an earthquake found by ${method} is the backtest's one alert when a worker of either release takes over every other second`, async (t) => {
     await using stores = await openWorkerStores();
     for (const rule of earthquakeRules()) await projectRule(stores.redis, rule);
     for (const { device, position } of stations)
       await projectDevice(stores.redis, device, { position: { ...position, alt_m: null } });
     const [detectReader, associateReader] = [stores.openRedis('test-detect'), stores.openRedis('test-associate')];
-    const startUs = (Math.floor(Date.now() / 1000) - UNTIL_S + 8) * 1e6;
+    const startUs = (Math.floor(Date.now() / 1000) - UNTIL_S) * 1e6;
+    // Estimates are paced by the worker's clock, so it follows the recording.
+    t.mock.timers.enable({ apis: ['Date'], now: startUs / 1000 });
     const recording = { stations, startUs, motions: [quakeAt(atKm(0, 0), 6.5, ORIGIN_S, startUs)], untilS: UNTIL_S };
     const packs = packsOf(recording);
     const append = ({ device, arrivedUs, readings }: ReplayPack) =>
@@ -63,6 +65,7 @@ for (const [method, stations] of [
 
     let saved: Record<string, string> = {};
     for (let second = 0; second < UNTIL_S; second += 2) {
+      t.mock.timers.tick(2000);
       for (const pack of packs.slice(second * stations.length, (second + 2) * stations.length)) await append(pack);
       await loop.pass(EVERY_SHARD);
       // Each associator dies before its checkpoint is written, so the next one replays its work.
@@ -88,7 +91,7 @@ for (const [method, stations] of [
     const [peak = NaN, expectedPeak = NaN] = [last, expected].map((one) =>
       peakIntensity(one?.evidence.shaking?.warned ?? []),
     );
-    assert.ok(Math.abs(peak - expectedPeak) < 1, `intensity ${peak}, and ${expectedPeak} in the backtest`);
+    assert.ok(Math.abs(peak - expectedPeak) < 0.5, `intensity ${peak}, and ${expectedPeak} in the backtest`);
     assert.ok(Math.abs((last?.evidence.shaking?.magnitude ?? 0) - (expected?.evidence.shaking?.magnitude ?? 0)) <= 0.3);
     for (const km of [30, 100, 200]) {
       const classes = live.map(({ evidence }) => Math.floor(shakingAt(evidence, atKm(0, km))?.warnedIntensity ?? 1));

@@ -75,19 +75,9 @@ export function withStationMotion(
   if (known === undefined && !hasRoomFor(rule, event, station.trigger)) return event;
   const { device, site, owner, position, status } = station.trigger;
   const { isFixed, untilUs, recent, strong } = station;
-  const before = known ?? {
-    device,
-    site,
-    owner,
-    position,
-    status,
-    isFixed,
-    untilUs,
-    peak: zeroPeakMotion(),
-    background: recent,
-  };
   const after = {
-    ...before,
+    ...{ device, site, owner, position, status, isFixed, untilUs, peak: zeroPeakMotion(), background: recent },
+    ...known,
     ...(isOwn && measure(rule, event, known, station)),
     intensity,
     isStrong: known?.isStrong === true || strong !== undefined,
@@ -145,10 +135,11 @@ function measure(rule: QuorumRule, event: QuorumEvent, known: StationMeasurement
       ? { timeUs: first.onsetUs, isSharp: first.isSharp, isInCoda: first === station && trigger.isInCoda === true }
       : undefined);
   const isLater = station.isSharp && station.resumedUs === undefined && station.onsetUs > (onset?.timeUs ?? Infinity);
+  const peak = maxPeakMotion([first?.peak ?? recent, known?.peak ?? recent]);
   return {
-    ...{ onset, resumedUs, untilUs },
+    ...{ onset, resumedUs, untilUs, peak },
     laterOnsetUs: known?.laterOnsetUs ?? (isLater ? station.onsetUs : undefined),
-    peak: maxPeakMotion([first?.peak ?? recent, known?.peak ?? recent]),
+    peakUs: recent.acceleration >= peak.acceleration ? untilUs : known?.peakUs,
     background: known?.background ?? first?.background ?? recent,
   };
 }

@@ -42,6 +42,13 @@ test('six stations in one town do not pull a distant earthquake towards them', (
   assert.ok((warned?.publishedS ?? Infinity) < 22 + 120 / 3.7 - 5, `warned at ${warned?.publishedS} s`);
 });
 
+test('shaking that peaks at once is a small earthquake nearby, and shaking that grows for a minute a great one', () => {
+  const finalMagnitude = (motion: Motion, untilS: number): number =>
+    alertsOf({ stations: TOWN, motions: [motion], untilS })[0]?.at(-1)?.evidence.shaking?.magnitude ?? NaN;
+  assert.ok(finalMagnitude(quakeAt(atKm(5, 5), 3.6, 22), 40) < 4);
+  assert.ok(finalMagnitude(quakeAt(atKm(0, -260), 8.4, 22), 140) > 6.7);
+});
+
 test('a rupture of 200 km is one alert, which warns the far end of the fault in time', () => {
   const stations = stationsAt(Array.from({ length: 12 }, (_, index) => [20 * index - 15, index % 2 === 0 ? 12 : -14]));
   const rupture = { strikeDeg: 90, aheadKm: 200, behindKm: 0 };

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { inferSource } from '../../../../core/seismology/infer-source.ts';
 import type { Observation } from '../../../../core/seismology/likelihood.ts';
 import { quantileOf } from '../../../../core/seismology/predict-shaking.ts';
+import { grownUntil } from '../../../../core/seismology/source.ts';
 import { Wavefield } from '../../../../core/seismology/wavefield.ts';
 
 const MODEL = {
@@ -30,7 +31,7 @@ function observe(magnitude: number, { depthM = 12_000, untilS = 60 } = {}): Obse
       { timeS: slowS - firstS, kind: 'later', otherRate: 0.01 },
     ] as const;
     const background = { acceleration: 0.001, displacement: 1e-6 };
-    return { ...place, untilS, background, onsets, peak: { acceleration, velocity: 0, displacement } };
+    return { ...place, untilS, background, onsets, peakS: NaN, peak: { acceleration, velocity: 0, displacement } };
   });
 }
 
@@ -43,6 +44,12 @@ test('the magnitude is recovered, and the same observations always give the same
     assert.ok(Math.abs(estimate - magnitude) <= 0.3, `M${estimate} for M${magnitude}`);
   }
   assert.deepEqual(inferSource(observe(5), MODEL), inferSource(observe(5), MODEL));
+});
+
+test('one second of the P wave shows no more than M5.6, and a few seconds all of an M6.5', () => {
+  const source = { x: 0, y: 0, depthM: 6400, timeS: -1, magnitude: 6.5, east: 0, north: 1, aheadM: 0, behindM: 0 };
+  const reached = [1, 2, 3].map((untilS) => grownUntil(source, MODEL, untilS).magnitude.toFixed(1));
+  assert.deepEqual(reached, ['5.6', '6.2', '6.5']);
 });
 
 test('a source in a subducting plate is found below the depths of the rule', () => {
