@@ -70,13 +70,18 @@ const readLive = async ({ redis }: WorkerStores) => (await readTransitions(redis
 const readPast = async ({ redis }: WorkerStores) =>
   (await redis.xrange(redisKeys.pastAlerts, '-', '+')).map(([, fields]) => parsePastAlert(fields)?.[1]);
 
+/** A worker's ticks fall between other reports than the replay's, so it draws other samples of the posterior. */
+function assertFullMagnitude(evidence: Evidence | undefined): void {
+  const [magnitude = NaN, expected = NaN] = [evidence?.shaking?.magnitude, EXPECTED?.shaking?.magnitude];
+  assert.ok(Math.abs(magnitude - expected) < 0.25, `M${magnitude}, and M${expected} without an outage`);
+}
+
 function assertAsWithoutOutage(evidence: Evidence | undefined, shiftUs: number): void {
-  const summaryOf = (given: Evidence | undefined, byUs: number) => ({
-    magnitude: given?.shaking?.magnitude,
-    votes: given?.readings.map(({ device, time_us: timeUs }) => [device, timeUs - byUs]),
-  });
+  const votesOf = (given: Evidence | undefined, byUs: number) =>
+    given?.readings.map(({ device, time_us: timeUs }) => [device, timeUs - byUs]);
+  assertFullMagnitude(evidence);
   assert.equal(EXPECTED?.readings.length, SPARSE_NETWORK.length);
-  assert.deepEqual(summaryOf(evidence, shiftUs), summaryOf(EXPECTED, 0));
+  assert.deepEqual(votesOf(evidence, shiftUs), votesOf(EXPECTED, 0));
   assert.ok(Math.abs((evidence?.origin?.time_us ?? 0) - shiftUs - (EXPECTED.origin?.time_us ?? 0)) < 0.5e6);
 }
 
@@ -115,7 +120,7 @@ test('an earthquake whose waves are still travelling after an outage is one warn
     assertAsWithoutOutage((await readLive(stores)).at(-1)?.evidence, shiftUs);
   });
   const [raised, ...later] = await readLive(stores);
-  assert.equal(raised?.evidence.shaking?.magnitude, EXPECTED?.shaking?.magnitude);
+  assertFullMagnitude(raised?.evidence);
   assert.ok(later.every(({ kind }) => kind === 'updated'));
   assert.deepEqual(await readPast(stores), []);
 });
