@@ -3,6 +3,9 @@ import type { Pool } from 'pg';
 /** Bounds both the write-ahead log on disk and the time to replay it after a crash. */
 const CHECKPOINT_AFTER_BYTES = 16 * 2 ** 20;
 
+/** Less than the 500 changes that make a table due. */
+const IDLE_BYTES = 16_384;
+
 /** Autovacuum's criteria, with higher thresholds because each command blocks all clients. */
 const DUE_TABLES = `
   SELECT * FROM (
@@ -16,11 +19,15 @@ const DUE_TABLES = `
 /**
  * Does the work of PostgreSQL's checkpointer and autovacuum, which single-process PGlite lacks. Uses an ordinary
  * connection, so that no command lands inside another client's transaction.
+ * @param doneAt the position in the write-ahead log that the previous run returned
  */
-export async function runPgliteMaintenance(database: Pool, signal: AbortSignal): Promise<void> {
+export async function runPgliteMaintenance(database: Pool, signal: AbortSignal, doneAt = -Infinity): Promise<number> {
+  const { rows } = await database.query<{ at: number }>(`SELECT (pg_current_wal_insert_lsn() - '0/0')::float8 AS at`);
+  const at = rows[0]?.at ?? 0;
+  if (at - doneAt < IDLE_BYTES) return doneAt;
   const due = await database.query<{ name: string; vacuum: boolean; analyze: boolean }>(DUE_TABLES);
   for (const { name, vacuum, analyze } of due.rows) {
-    if (signal.aborted) return;
+    if (signal.aborted) return doneAt;
     if (vacuum) await database.query(`VACUUM ${name}`);
     if (analyze) await database.query(`ANALYZE ${name}`);
   }
@@ -29,4 +36,5 @@ export async function runPgliteMaintenance(database: Pool, signal: AbortSignal):
     [CHECKPOINT_AFTER_BYTES],
   );
   if (rowCount !== 0) await database.query('CHECKPOINT');
+  return at;
 }

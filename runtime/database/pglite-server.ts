@@ -27,7 +27,8 @@ await runMain(async () => {
     { url, name: 'maintenance', maxConnections: 1, statementTimeoutMs: MAINTENANCE_TIMEOUT_MS },
     log,
   );
-  const pass = (signal: AbortSignal): Promise<void> => runPgliteMaintenance(pool, signal);
+  let doneAt: number | undefined;
+  const pass = async (signal: AbortSignal) => (doneAt = await runPgliteMaintenance(pool, signal, doneAt));
   const maintenance = new RunLoop({ name: 'maintenance', log, pauseMs: MAINTENANCE_INTERVAL_MS, pass });
   maintenance.start();
   await stop;
