@@ -1,8 +1,9 @@
-import { setTimeout as delay } from 'node:timers/promises';
+import type { Pool } from 'pg';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { RunLoop } from '../../../platform/lifecycle/run-loop.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { loadMqttCredentials } from '../../../platform/postgres/mqtt-credentials.ts';
-import { openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
+import { closePostgresPool, openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { openRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import type { RedisMetrics } from '../../../platform/redis/redis-metrics.ts';
 import type { BrokerLoginMetrics } from './logins-metrics.ts';
@@ -23,19 +24,18 @@ interface RefreshedLogins {
 }
 
 /** Regenerates the broker's password and ACL files from the registry. */
-export async function refreshBrokerLogins({
-  databaseUrl,
-  folder,
-  ingestHash,
-}: BrokerLoginsTarget): Promise<RefreshedLogins> {
-  const log = createLogger('broker-logins', 'silent');
-  const database = openPostgresPool({ url: databaseUrl, name: 'telltale-broker-logins', maxConnections: 1 }, log);
-  try {
-    const devices = await loadMqttCredentials(database);
-    return { devices: devices.length, changed: await writeBrokerLoginFiles(folder, { ingestHash, devices }) };
-  } finally {
-    await database.end();
-  }
+export async function refreshBrokerLogins(target: BrokerLoginsTarget): Promise<RefreshedLogins> {
+  const database = openDatabase(target);
+  return await writeLogins(database, target).finally(() => database.end());
+}
+
+const log = createLogger('broker-logins', 'silent');
+const openDatabase = ({ databaseUrl }: BrokerLoginsTarget): Pool =>
+  openPostgresPool({ url: databaseUrl, name: 'telltale-broker-logins', maxConnections: 1 }, log);
+
+async function writeLogins(database: Pool, { folder, ingestHash }: BrokerLoginsTarget): Promise<RefreshedLogins> {
+  const devices = await loadMqttCredentials(database);
+  return { devices: devices.length, changed: await writeBrokerLoginFiles(folder, { ingestHash, devices }) };
 }
 
 /** Polling interval for the registry version. Bounds how long a newly enrolled device waits for its login. */
@@ -56,8 +56,9 @@ interface BrokerLoginSyncOptions {
 export class BrokerLoginSync {
   readonly #options: BrokerLoginSyncOptions;
   readonly #redis: Redis;
-  readonly #stop = new AbortController();
-  readonly #finished: Promise<void>;
+  readonly #database: Pool;
+  readonly #loop: RunLoop;
+  #isClosed = false;
   #version: string | null = null;
   #refreshedAtMs = -Infinity;
   #failing = false;
@@ -66,34 +67,25 @@ export class BrokerLoginSync {
 
   constructor(options: BrokerLoginSyncOptions) {
     this.#options = options;
-    const log = createLogger('broker-logins', 'silent');
+    this.#database = openDatabase(options.target);
     this.#redis = openRedis({ url: options.redisUrl, name: 'broker-logins', mode: 'offline-queue' }, log);
     options.metrics?.redis.watch('broker-logins', this.#redis);
-    this.#finished = this.#run(this.#stop.signal);
+    const pass = () => this.#refresh().catch((error: unknown) => this.#report(error));
+    this.#loop = new RunLoop({ name: 'broker logins', log, pauseMs: POLL_MS, pass });
+    this.#loop.start();
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#stop.abort();
+    this.#isClosed = true;
     // Disconnect first: while Redis is down, queued commands would keep the loop from finishing.
     this.#redis.disconnect();
-    await this.#finished;
-  }
-
-  async #run(signal: AbortSignal): Promise<void> {
-    while (!signal.aborted) {
-      try {
-        await this.#refresh();
-        this.#failing = false;
-      } catch (error) {
-        this.#report(error);
-      }
-      await delay(POLL_MS, undefined, { signal }).catch(() => undefined);
-    }
+    await this.#loop.close();
+    await closePostgresPool(this.#database);
   }
 
   /** Counts every failure but logs only the first of a series. Errors caused by shutdown are ignored. */
   #report(error: unknown): void {
-    if (this.#stop.signal.aborted) return;
+    if (this.#isClosed) return;
     this.#options.metrics?.logins.failures.inc();
     if (this.#failing) return;
     this.#failing = true;
@@ -104,7 +96,7 @@ export class BrokerLoginSync {
     const version = await this.#redis.get(redisKeys.registryVersion);
     const isDue = performance.now() - this.#refreshedAtMs >= MAX_REFRESH_INTERVAL_MS;
     if (version !== this.#version || isDue) {
-      const { devices, changed } = await refreshBrokerLogins(this.#options.target);
+      const { devices, changed } = await writeLogins(this.#database, this.#options.target);
       this.#needsReload ||= changed;
       this.#version = version;
       this.#refreshedAtMs = performance.now();
@@ -112,5 +104,6 @@ export class BrokerLoginSync {
     }
     // Retry until the signal is delivered: a broker that is just starting may have read the old files.
     if (this.#needsReload && this.#options.reload()) this.#needsReload = false;
+    this.#failing = false;
   }
 }
