@@ -47,6 +47,11 @@ export class NotificationLogCache {
     this.#changes = changes;
   }
 
+  get hasActiveAlert(): boolean {
+    for (const { alerts } of this.series) if (alerts.at(-1)?.end === null) return true;
+    return false;
+  }
+
   get series(): Iterable<RuleSubjectAlerts> {
     return this.#series.values();
   }

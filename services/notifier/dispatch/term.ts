@@ -128,8 +128,8 @@ export interface CoordinatorTermContext extends DispatcherContext, AlertConsumer
 }
 
 const RENEW_INTERVAL_MS = 500;
-/** Timers are wall-clock times, so while there is one, or a siren, the clock is read at least this often. */
-const MAX_SLEEP_MS = 250;
+/** While there is a timer, a siren or an active alert, the wall clock is read at least this often. */
+const MAX_SLEEP_MS = 100;
 /** Otherwise the heartbeat wakes the coordinator first. */
 const IDLE_SLEEP_MS = 1250;
 /** If nobody held the lease for longer than this, the log is stale: it may come from a backup or a rollback. */
@@ -282,7 +282,7 @@ export class CoordinatorTerm {
     sirens.update(await demands);
     for (const job of sirenJobs) submit({ ...job, term: this.#id, directory: revision }, true);
     if (this.dispatcher.jobs.all.length > 0) this.#context.activity.note();
-    const isTiming = wakeMs < Infinity || (await demands).length > 0;
+    const isTiming = wakeMs < Infinity || (await demands).length > 0 || this.dispatcher.logs.hasActiveAlert;
     return Math.min(wakeMs, Date.now() + (isTiming ? MAX_SLEEP_MS : IDLE_SLEEP_MS));
   }
 
