@@ -41,6 +41,7 @@ export class ConsumerGroupReader {
   async pass(
     streams: FencingTokensByStream,
     handle: (entries: ReadonlyMap<string, readonly StreamEntry[]>) => Promise<void>,
+    stop?: AbortSignal,
   ): Promise<void> {
     const nowMs = performance.now();
     const pendingCheckIntervalMs = this.#options.pendingCheckIntervalMs ?? PENDING_CHECK_INTERVAL_MS;
@@ -50,7 +51,7 @@ export class ConsumerGroupReader {
     }
     this.#last = streams;
     try {
-      const entries = await this.#read([...streams.keys()]);
+      const entries = await this.#read([...streams.keys()], stop);
       if ([...entries.values()].every((inStream) => inStream.length === 0)) this.#unacknowledgedFirst = false;
       else await handle(entries);
     } catch (error) {
@@ -59,11 +60,14 @@ export class ConsumerGroupReader {
     }
   }
 
-  async #read(streams: readonly string[]): Promise<ReadonlyMap<string, readonly StreamEntry[]>> {
+  async #read(
+    streams: readonly string[],
+    stop: AbortSignal | undefined,
+  ): Promise<ReadonlyMap<string, readonly StreamEntry[]>> {
     const { reader, group, consumer, field, count, blockMs } = this.#options;
     const from = this.#unacknowledgedFirst ? '0' : '>';
     return await readStreams(
-      { reader, count: count(), field, blockMs, group: { name: group, consumer } },
+      { reader, count: count(), field, blockMs, stop, group: { name: group, consumer } },
       new Map(streams.map((stream) => [stream, from])),
     );
   }

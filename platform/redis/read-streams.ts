@@ -9,8 +9,10 @@ export interface StreamReadOptions {
   readonly count: number;
   /** Name of the entry field to read. */
   readonly field: string;
-  /** How long to wait for an entry, if the caller has nothing else to do. Well below the socket timeout. */
+  /** A longer wait for an entry, for a caller that has nothing else to do. Well below the socket timeout. */
   readonly blockMs?: number | undefined;
+  /** Ends that wait by closing the connection. A group's next consumer begins with what was not acknowledged. */
+  readonly stop?: AbortSignal | undefined;
   /** Reads as a consumer of this group. */
   readonly group?: { readonly name: string; readonly consumer: string };
 }
@@ -27,8 +29,13 @@ export async function readStreams(
   options: StreamReadOptions,
   from: ReadonlyMap<string, string>,
 ): Promise<ReadonlyMap<string, readonly StreamEntry[]>> {
-  const { reader, field, blockMs = BLOCK_MS } = options;
-  if (!(reader instanceof Cluster)) return parseStreamReply(await read(options, from, blockMs), field);
+  const { reader, field, blockMs, stop } = options;
+  if (!(reader instanceof Cluster)) {
+    const close = (): void => reader.disconnect();
+    if (blockMs !== undefined) stop?.addEventListener('abort', close);
+    const reading = read(options, from, stop?.aborted === true ? BLOCK_MS : (blockMs ?? BLOCK_MS));
+    return parseStreamReply(await reading.finally(() => stop?.removeEventListener('abort', close)), field);
+  }
   const replies = await Promise.allSettled([...from].map((each) => read(options, new Map([each]))));
   const streams = replies.flatMap((reply) =>
     reply.status === 'fulfilled' ? [...parseStreamReply(reply.value, field)] : [],

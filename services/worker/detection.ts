@@ -54,6 +54,7 @@ export function createDetectionLoops(context: WorkerContext, registry: Detection
     reader: openRedis('worker-associate'),
     redis,
     shardCount: shards.length,
+    idleBlockMs: 1500,
     registry,
     alerts,
     metrics,
@@ -73,7 +74,7 @@ export function createDetectionLoops(context: WorkerContext, registry: Detection
       {
         name: 'find late earthquakes',
         pauseMs: LATE_EARTHQUAKES_INTERVAL_MS,
-        idle: { pauseMs: 10_000, until: activity.messages, lingerMs: 30_000 },
+        idle: { pauseMs: 30_000, until: activity.messages, lingerMs: 30_000 },
         pass: whileLeaseHeld(leases, 'triggers', (_token, stop) => late.pass(stop)),
       },
     ],

@@ -82,7 +82,6 @@ export async function startWorker(service: ServiceContext<WorkerConfig>): Promis
   const backlogs = new StreamBacklogMonitor(redis, leases, shards);
   const clocks = new ClockSkewMonitor(context.databases.read);
   const loopMetrics = new LoopMetrics(registry);
-  const stopping = new AbortController();
   const loops = [
     ...(await startShardLogMaintenance(context)),
     ...createRegistryLoops(context, projector),
@@ -102,7 +101,7 @@ export async function startWorker(service: ServiceContext<WorkerConfig>): Promis
     ...createRetentionLoops(context),
     ...detection.loops,
     ...detection.backgroundLoops,
-    ...createStreamLoops(context, stopping.signal),
+    ...createStreamLoops(context),
   ].map((options) => ({ name: options.name, loop: new RunLoop({ ...options, log, metrics: loopMetrics }) }));
   registerWorkerGauges(registry, {
     leases: () => leases.held,
@@ -119,7 +118,6 @@ export async function startWorker(service: ServiceContext<WorkerConfig>): Promis
   const open = new Set(loops.map(({ name }) => name));
   const finish = async (): Promise<void> => {
     const closed = new Map(loops.map(({ name, loop }) => [name, loop.close().finally(() => open.delete(name))]));
-    stopping.abort();
     // Hand over the shards as soon as detection has stopped; database writes may take longer.
     try {
       await Promise.all([...detection.loops.map(({ name }) => closed.get(name)), closed.get('leases')]);
@@ -232,15 +230,10 @@ function createRegistryLoops(context: WorkerContext, projector: RegistryProjecto
 }
 
 /** Creates the loops for the global (unsharded) streams, each run by the worker that holds its lease. */
-function createStreamLoops(context: WorkerContext, stopping: AbortSignal): readonly WorkerLoop[] {
+function createStreamLoops(context: WorkerContext): readonly WorkerLoop[] {
   const { redis, openRedis: open, databases, leases, activity } = context;
   const { write } = databases;
-  const connect = (name: string) => {
-    const reader = open(name);
-    // Ends the blocking read. The next owner begins with any entries that were not acknowledged.
-    stopping.addEventListener('abort', () => reader.disconnect());
-    return { reader, redis, blockMs: STREAM_BLOCK_MS };
-  };
+  const connect = (name: string) => ({ reader: open(name), redis, blockMs: STREAM_BLOCK_MS });
   const stored = new AlertStore(write);
   const alertStore: Pick<AlertStore, 'store'> = { store: (all) => stored.store(all).then(activity.alerts.note) };
   const afterAlerts = { pauseMs: 15_000, until: activity.alerts, lingerMs: 70_000 };
@@ -257,7 +250,7 @@ function createStreamLoops(context: WorkerContext, stopping: AbortSignal): reado
       pauseMs: PRUNE_ALERTS_INTERVAL_MS,
       pass: whileLeaseHeld(leases, 'alerts', () => prune.pass()),
     },
-    { name: 'store alerts', pass: whileLeaseHeld(leases, 'alerts', (token) => alerts.pass(token)) },
+    { name: 'store alerts', pass: whileLeaseHeld(leases, 'alerts', (token, stop) => alerts.pass(token, stop)) },
     {
       name: 'store past alerts',
       pauseMs: PAST_ALERTS_INTERVAL_MS,
@@ -280,7 +273,10 @@ function createStreamLoops(context: WorkerContext, stopping: AbortSignal): reado
       name: 'carry out requests',
       pass: whileLeaseHeld(leases, 'registry', (token, stop) => requests.pass(token, stop)),
     },
-    { name: 'store security events', pass: whileLeaseHeld(leases, 'security', (token) => events.pass(token)) },
+    {
+      name: 'store security events',
+      pass: whileLeaseHeld(leases, 'security', (token, stop) => events.pass(token, stop)),
+    },
     {
       name: 'store figures',
       pauseMs: STATISTICS_INTERVAL_MS,

@@ -36,9 +36,13 @@ export class StreamToDatabaseLoop<Item> {
   }
 
   /** @param token this worker's fencing token for the stream */
-  async pass(token: number): Promise<void> {
+  async pass(token: number, stop?: AbortSignal): Promise<void> {
     const { name } = this.#stream;
-    await this.#reader.pass(new Map([[name, token]]), (streams) => this.#storeAndAcknowledge(streams.get(name) ?? []));
+    await this.#reader.pass(
+      new Map([[name, token]]),
+      (streams) => this.#storeAndAcknowledge(streams.get(name) ?? []),
+      stop,
+    );
   }
 
   async #storeAndAcknowledge(entries: readonly StreamEntry[]): Promise<void> {

@@ -45,6 +45,8 @@ export interface TriggerAssociationOptions extends QuorumPublisherOptions {
   /** Dedicated connection: a blocking read would stall other commands. */
   readonly reader: Redis;
   readonly shardCount: number;
+  /** Maximum wait for a trigger while there is no quorum rule. */
+  readonly idleBlockMs?: number;
 }
 
 interface AssociationState {
@@ -109,7 +111,8 @@ export class TriggerAssociationLoop {
       const hasRules = (await this.#options.registry.rules()).quorums.length > 0;
       const completeUs = hasRules ? await association.progress.completeUs() : Infinity;
       const readAtMs = performance.now();
-      const entries = await this.#read(association);
+      const isIdle = !hasRules && association.isSettled && association.position === association.savedPosition;
+      const entries = await this.#read(association, isIdle ? this.#options.idleBlockMs : undefined, stop);
       const { quorums: rules } = await this.#options.registry.rules();
       if (rules.some(({ wave }) => wave !== undefined)) void this.publisher.zones.refresh();
       if (entries.length > 0 || quorums.isBusy || associator.isCatchingUp) await this.#refreshPresence(association);
@@ -205,14 +208,22 @@ export class TriggerAssociationLoop {
     }
   }
 
-  async #read({ position, hasWork }: AssociationState): Promise<readonly StreamEntry[]> {
+  async #read(
+    { position, hasWork }: AssociationState,
+    blockMs?: number,
+    stop?: AbortSignal,
+  ): Promise<readonly StreamEntry[]> {
     const { reader } = this.#options;
     if (hasWork) {
       const entries = await reader.xrange(redisKeys.triggers, `(${position}`, '+', 'COUNT', READ_COUNT);
       return entries.map(([id, fields]) => ({ id, fields, value: streamFieldValue(fields, TRIGGER_FIELD) }));
     }
     const from = new Map([[redisKeys.triggers, position]]);
-    return (await readStreams({ reader, count: READ_COUNT, field: TRIGGER_FIELD }, from)).get(redisKeys.triggers) ?? [];
+    return (
+      (await readStreams({ reader, count: READ_COUNT, field: TRIGGER_FIELD, blockMs, stop }, from)).get(
+        redisKeys.triggers,
+      ) ?? []
+    );
   }
 
   async #refreshPresence({ associator }: AssociationState): Promise<void> {

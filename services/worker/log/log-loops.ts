@@ -32,7 +32,7 @@ export async function startShardLogMaintenance({
     if (!(redis instanceof Cluster)) throw error;
     log.warn({ err: error }, 'some logs could not be initialised');
   });
-  const trimming = { pauseMs: 20_000, until: activity.messages, lingerMs: TRIM_LINGER_MS };
+  const trimming = { pauseMs: 60_000, until: activity.messages, lingerMs: TRIM_LINGER_MS };
   return [
     {
       name: 'log',

@@ -51,12 +51,16 @@ export class RegistryRequestLoop {
    * @param stop skips all requests after the first, leaving them for the stream's next owner
    */
   async pass(token: number, stop?: AbortSignal): Promise<void> {
-    await this.#reader.pass(new Map([[redisKeys.requests, token]]), async (streams) => {
-      for (const [index, entry] of (streams.get(redisKeys.requests) ?? []).entries()) {
-        if (index > 0 && stop?.aborted === true) return;
-        await this.#handle(entry);
-      }
-    });
+    await this.#reader.pass(
+      new Map([[redisKeys.requests, token]]),
+      async (streams) => {
+        for (const [index, entry] of (streams.get(redisKeys.requests) ?? []).entries()) {
+          if (index > 0 && stop?.aborted === true) return;
+          await this.#handle(entry);
+        }
+      },
+      stop,
+    );
   }
 
   async #handle({ id, value }: StreamEntry): Promise<void> {

@@ -21,7 +21,9 @@ test('an idle task runs rarely, within its usual pause of any activity, and not 
   const moveTo = useClock(t, 130);
   const until = new Activity();
   const runs: number[] = [];
-  const stop = repeat({ pauseMs: 100, idle: { pauseMs: 2000, until, lingerMs: 200 } }, () => runs.push(performance.now()));
+  const stop = repeat({ pauseMs: 100, idle: { pauseMs: 2000, until, lingerMs: 200 } }, () =>
+    runs.push(performance.now()),
+  );
   await moveTo(2550);
   until.note();
   await moveTo(4500);
