@@ -50,7 +50,7 @@ const BACKLOG_INTERVAL_MS = 5000;
 const HEARTBEAT_INTERVAL_MS = 1000 / 3;
 const PROJECTION_INTERVAL_MS = 250;
 const SYNC_INTERVAL_MS = 100;
-/** Pause of the loops above while there is nothing to send. */
+/** Pause of the heartbeat and the projection while there is nothing to send. */
 const IDLE_INTERVAL_MS = 1000;
 const PUSH_SYNC_INTERVAL_MS = 2000;
 /** Timeout for each shutdown phase. A send without a response by then is retried later with the same id. */
@@ -166,7 +166,12 @@ export async function startNotifier({
   const loops = (
     [
       { name: 'plan deliveries', pauseMs: HEARTBEAT_INTERVAL_MS, idle: idle, pass: () => coordinator.heartbeat() },
-      { name: 'queue deliveries', pauseMs: SYNC_INTERVAL_MS, idle, pass: () => coordinator.syncDatabase() },
+      {
+        name: 'queue deliveries',
+        pauseMs: SYNC_INTERVAL_MS,
+        idle: { ...idle, pauseMs: 10_000 },
+        pass: () => coordinator.syncDatabase(),
+      },
       { name: 'project directory', pauseMs: PROJECTION_INTERVAL_MS, idle, pass: () => coordinator.project() },
       {
         name: 'check channels',
@@ -200,7 +205,12 @@ export async function startNotifier({
         idle: withoutResidents(10_000),
         pass: () => residents.syncDatabase(),
       },
-      { name: 'measure deliveries', pauseMs: BACKLOG_INTERVAL_MS, pass: () => backlog.refresh() },
+      {
+        name: 'measure deliveries',
+        pauseMs: BACKLOG_INTERVAL_MS,
+        idle: { ...idle, pauseMs: 10_000 },
+        pass: () => backlog.refresh(),
+      },
     ] satisfies Pick<LoopOptions, 'name' | 'pass' | 'pauseMs' | 'idle'>[]
   ).map(
     (options: Pick<LoopOptions, 'name' | 'pass' | 'pauseMs'>) =>

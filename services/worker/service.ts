@@ -236,7 +236,7 @@ function createStreamLoops(context: WorkerContext): readonly WorkerLoop[] {
   const connect = (name: string) => ({ reader: open(name), redis, blockMs: STREAM_BLOCK_MS });
   const stored = new AlertStore(write);
   const alertStore: Pick<AlertStore, 'store'> = { store: (all) => stored.store(all).then(activity.alerts.note) };
-  const afterAlerts = { pauseMs: 15_000, until: activity.alerts, lingerMs: 70_000 };
+  const afterAlerts = { pauseMs: 30_000, until: activity.alerts, lingerMs: 70_000 };
   const alerts = new StoreAlertsLoop(connect('worker-alerts'), alertStore, context);
   const requests = new RegistryRequestLoop(connect('worker-requests'), { database: write }, context);
   const events = new StoreSecurityEventsLoop(connect('worker-security'), new SecurityEventStore(write), context);

@@ -15,6 +15,9 @@ import {
 /** Interval of the full comparison, which catches the few changes that do not advance the audit log. */
 const COMPARE_INTERVAL_MS = 5000;
 
+const POLL_QUERY = `SELECT (SELECT hash FROM audit_head),
+  EXISTS (SELECT FROM deliveries WHERE state = 'waiting' AND (queued_at IS NULL OR alert_id IS NULL)) AS waits`;
+
 type Write = readonly [part: string, fingerprint: string, json: string];
 
 /** Replicates the notifier's directory from PostgreSQL to Redis. */
@@ -30,15 +33,16 @@ export class RoutingDirectoryReplicator {
     this.#write = defineLuaScript(redis, 'ttWriteDirectory', 'write-directory.lua', import.meta.url);
   }
 
-  /** Returns whether anything has changed. */
+  /** Returns whether anything has changed, or deliveries wait in PostgreSQL: one query serves both while idle. */
   async pass(): Promise<boolean> {
     const [{ rows }, projected] = await Promise.all([
-      this.#database.query<{ hash: string }>('SELECT hash FROM audit_head'),
+      this.#database.query<{ hash: string | null; waits: boolean }>(POLL_QUERY),
       this.#redis.hget(redisKeys.notifyDirectoryVersions, LAST_AUDIT_ENTRY_FIELD),
     ]);
     const auditHead = rows[0]?.hash ?? 'none';
+    const waits = rows[0]?.waits === true;
     const isProjected = auditHead === projected;
-    if (isProjected && performance.now() - this.#comparedMs < COMPARE_INTERVAL_MS) return false;
+    if (isProjected && performance.now() - this.#comparedMs < COMPARE_INTERVAL_MS) return waits;
     const stored = new Map(Object.entries(await this.#redis.hgetall(redisKeys.notifyDirectoryVersions)));
     const writes = [...(await this.#changedSubscribers(stored)), ...(await this.#changedParts(stored))];
     if (writes.length > 0) writes.push([DIRECTORY_REVISION_FIELD, randomUUID(), '']);
@@ -46,7 +50,7 @@ export class RoutingDirectoryReplicator {
     const keys = [redisKeys.notifyDirectory, redisKeys.notifyDirectoryVersions];
     if (writes.length > 0) await this.#write(keys, writes.flat());
     this.#comparedMs = performance.now();
-    return writes.length > 0;
+    return waits || writes.length > 0;
   }
 
   /** Uses one statement, so that all parts come from one snapshot. */

@@ -70,7 +70,6 @@ export class DatabaseSync {
     }
     if (performance.now() - this.#polledMs < POLL_INTERVAL_MS) return;
     this.#polledMs = performance.now();
-    if ((await database.query(`SELECT FROM deliveries WHERE state = 'waiting' LIMIT 1`)).rowCount === 0) return;
     await this.#import(await findAlertIdsWithUnqueuedDeliveries(database));
     for (const entry of await claimOutboxMessages(database, [...this.#dispatcher.outbox.keys()]))
       this.#dispatcher.offerOutbox(entry);
