@@ -1,9 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { withRedis } from '../../cli/stores/with-stores.ts';
 import { DATA_PLANE_SERVICES } from '../../contracts/services.ts';
+import { loadPackingEnabled } from '../../control/system/chunks/chunk-setting.ts';
+import { findOutdatedReader } from '../../platform/redis/outdated-readers.ts';
 import { readLedger, type AcknowledgedReading } from '../../runtime/audit/ledger.ts';
 import { buildRelease, findCommit } from '../../testbed/releases/build-release.ts';
 import { PREVIOUS_RELEASE, type Release } from '../../testbed/releases/releases.ts';
+import { openDatabase } from '../../testbed/stack/clients.ts';
 import { assertNoStack } from '../support/assert-nothing-unusual.ts';
 import { assertHistoryIsComplete, Subscriber } from '../support/compat/alert-history.ts';
 import { ApiClient } from '../support/compat/api-client.ts';
@@ -70,6 +74,12 @@ async function runReleasedCommand(platform: TestPlatform, args: readonly string[
   const run = await runTelltale(args, platform.settingsOf('api'), { program: `${platform.tree}/cli/main.js` });
   assert.equal(run.code, 0, run.stderr);
   return run.stdout;
+}
+
+async function describePacking({ stores }: TestPlatform): Promise<object> {
+  await using database = openDatabase(stores.databaseUrl);
+  const waitsFor = await withRedis(stores.redisUrl, findOutdatedReader);
+  return { isEnabled: await loadPackingEnabled({ database }), waitsFor };
 }
 
 /** Starts the API and the notifier of the platform's release, and signs in. */
@@ -143,7 +153,9 @@ test(
       // Fails if the release takes a process of this build for an older one.
       await runReleasedCommand(platform, ['chunks', 'enable']);
     });
+    assert.deepEqual(await describePacking(platform), { isEnabled: false, waitsFor: 'api' });
     await restartWith(platform, THIS_BUILD, 'api');
+    assert.deepEqual(await describePacking(platform), { isEnabled: false, waitsFor: undefined });
     for (const town of [before, during]) {
       await town.assertIntact();
       await town.assertPendingAreDelivered();
