@@ -7,12 +7,8 @@ export async function countDevicesByState(
   { snapshots, contacts }: SnapshotStores,
   actor: Actor,
 ): Promise<SystemStatus['devices']> {
-  const [devices, fleet] = await Promise.all([snapshots.read(actor.zones), contacts.read()]);
-  const counts = { total: 0, online: 0, late: 0, silent: 0, disabled: 0 };
-  for (const device of devices) {
-    if (device.retired) continue;
-    counts[fleet.stateOf(device)] += 1;
-    counts.total += 1;
-  }
+  const [{ byId: devices }, fleet] = await Promise.all([snapshots.read(actor.zones), contacts.read()]);
+  const counts = { total: devices.length, online: 0, late: 0, silent: 0, disabled: 0 };
+  for (const device of devices) counts[fleet.stateOf(device)] += 1;
   return counts;
 }

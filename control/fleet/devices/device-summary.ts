@@ -18,11 +18,16 @@ export interface DeviceSummaryRow {
   /** Last-seen time stored in PostgreSQL, in Unix milliseconds. */
   readonly heard_ms: number | null;
   readonly maintenance: Maintenance | null;
+  readonly class: 'fixed' | 'mobile';
+  readonly status: CapStatus;
+  readonly tags: readonly string[];
+  readonly offset_ms: number | null;
 }
 
 /** Columns of a device summary. The query must join `devices d` with `device_clocks c`. */
 export const DEVICE_SUMMARY_COLUMNS = `d.id, d.name, d.disabled, ST_Y(d.position::geometry) AS lat, ST_X(d.position::geometry) AS lon,
-  floor(extract(epoch FROM c.updated_at) * 1000)::float8 AS heard_ms, ${CURRENT_MAINTENANCE_SQL} AS maintenance`;
+  floor(extract(epoch FROM c.updated_at) * 1000)::float8 AS heard_ms, ${CURRENT_MAINTENANCE_SQL} AS maintenance,
+  d.class, d.status, d.tags, c.offset_ms`;
 
 export const toGeoJsonPoint = ({ lat, lon }: Pick<DeviceSummaryRow, 'lat' | 'lon'>): GeoJsonPoint | null =>
   lat === null || lon === null ? null : { type: 'Point', coordinates: [lon, lat] };
@@ -45,15 +50,11 @@ function lastSeenMs({ id, heard_ms: storedMs }: DeviceSummaryRow, fleet: FleetPr
 }
 
 export interface DeviceListRow extends DeviceSummaryRow {
-  readonly class: 'fixed' | 'mobile';
-  readonly status: CapStatus;
-  readonly tags: readonly string[];
   readonly zones: readonly NamedRef[];
-  readonly offset_ms: number | null;
 }
 
-/** Columns of a device list row. $1 is the actor's zones; other zones are omitted. */
-export const DEVICE_LIST_COLUMNS = `${DEVICE_SUMMARY_COLUMNS}, d.class, d.status, d.tags, c.offset_ms,
+/** The column that a device list row adds to a summary. $1 is the actor's zones; other zones are omitted. */
+export const DEVICE_ZONES_COLUMN = `
   (SELECT coalesce(jsonb_agg(jsonb_build_object('id', z.id, 'name', z.name) ORDER BY z.name, z.id), '[]') FROM zones z
    WHERE ST_Covers(z.area, d.position::geometry) AND ($1::text[] IS NULL OR z.id = ANY($1))) AS zones`;
 

@@ -4,54 +4,57 @@ import { deviceVisibleSql } from '../../actor.ts';
 import { ReadBatcher } from '../../read-batcher.ts';
 import { TtlCache } from '../../ttl-cache.ts';
 import type { ZoneScope } from '../../zone-scope.ts';
-import { IN_MAINTENANCE_SQL } from './maintenance-periods.ts';
+import { DEVICE_SUMMARY_COLUMNS, type DeviceSummaryRow } from './device-summary.ts';
 import type { DeviceStores } from './presence.ts';
 
-/** What it takes to count, filter and sort a device. */
-export interface SnapshotDevice {
-  readonly id: string;
+export interface SnapshotDevice extends DeviceSummaryRow {
   /** The name or else the id, in lower case. */
   readonly sorted: string;
-  readonly disabled: boolean;
+  /** The position in the order of ids, which depends on the database's collation. */
+  readonly place: number;
   readonly retired: boolean;
-  readonly in_maintenance: boolean;
-  readonly tags: readonly string[];
   /** The id and tags in lower case, for the text search. */
   readonly terms: readonly string[];
 }
+
+/** `byId` has no retired devices. */
+export type FleetSnapshot = Readonly<Record<'byName' | 'byId', readonly SnapshotDevice[]>>;
 
 export interface SnapshotStores extends DeviceStores {
   readonly snapshots: FleetSnapshots;
 }
 
 const SELECT_DEVICES = `
-  SELECT d.id, lower(coalesce(d.name, d.id)) COLLATE "C" AS sorted, d.disabled, d.retired_at IS NOT NULL AS retired,
-    ${IN_MAINTENANCE_SQL} AS in_maintenance, d.tags, ARRAY(SELECT lower(term) FROM unnest(d.id || d.tags) term) AS terms
-  FROM devices d WHERE ${deviceVisibleSql('$1')} ORDER BY sorted, d.id COLLATE "C"`;
+  SELECT ${DEVICE_SUMMARY_COLUMNS}, lower(coalesce(d.name, d.id)) COLLATE "C" AS sorted, (row_number() OVER (ORDER BY d.id))::int AS place,
+    d.retired_at IS NOT NULL AS retired, ARRAY(SELECT lower(term) FROM unnest(d.id || d.tags) term) AS terms
+  FROM devices d LEFT JOIN device_clocks c ON c.device_id = d.id WHERE ${deviceVisibleSql('$1')} ORDER BY sorted, d.id COLLATE "C"`;
 
-/** Changes with the registry, and when a maintenance period ends. `xmin` differs if a restore makes a version recur. */
+/**
+ * Changes with the registry, when clock offsets are stored, and when a maintenance period ends. `xmin` differs if a
+ * restore makes a version recur.
+ */
 const SELECT_REVISION = `
-  SELECT concat_ws(' ', version, xmin, (SELECT min(ends_at) FROM device_maintenance WHERE ends_at > now())) AS revision
-  FROM registry_state`;
+  SELECT concat_ws(' ', version, xmin, (SELECT sum(envelopes) FROM device_clocks),
+    (SELECT min(ends_at) FROM device_maintenance WHERE ends_at > now())) AS revision FROM registry_state`;
 
 /** Matters only for rows that were edited by hand, without a new registry version. */
 const MAX_AGE_MS = 60_000;
 const MAX_SCOPES = 64;
 
 /**
- * The devices of each zone scope, sorted by name. Every read first asks PostgreSQL whether they have changed, so that it
+ * The devices of each zone scope. Every read first asks PostgreSQL whether they have changed, so that it
  * reflects all changes that any process has committed before.
  */
 export class FleetSnapshots {
   readonly #database: Pool;
   readonly #revisions = new ReadBatcher<string | undefined>();
-  #current: { readonly revision: string | undefined; readonly scopes: TtlCache<readonly SnapshotDevice[]> } | undefined;
+  #current: { readonly revision: string | undefined; readonly scopes: TtlCache<FleetSnapshot> } | undefined;
 
   constructor(database: Pool) {
     this.#database = database;
   }
 
-  async read(zones: ZoneScope): Promise<readonly SnapshotDevice[]> {
+  async read(zones: ZoneScope): Promise<FleetSnapshot> {
     const revision = await this.#revisions.read('', async () => {
       const { rows } = await queryPrepared<{ revision: string }>(this.#database, SELECT_REVISION);
       return rows[0]?.revision;
@@ -59,9 +62,9 @@ export class FleetSnapshots {
     if (this.#current === undefined || this.#current.revision !== revision) {
       this.#current = { revision, scopes: new TtlCache(MAX_AGE_MS, MAX_SCOPES) };
     }
-    return await this.#current.scopes.get(
-      JSON.stringify(zones),
-      async () => (await this.#database.query<SnapshotDevice>(SELECT_DEVICES, [zones])).rows,
-    );
+    return await this.#current.scopes.get(JSON.stringify(zones), async () => {
+      const { rows } = await this.#database.query<SnapshotDevice>(SELECT_DEVICES, [zones]);
+      return { byName: rows, byId: rows.filter(({ retired }) => !retired).sort((a, b) => a.place - b.place) };
+    });
   }
 }

@@ -1,13 +1,7 @@
 import type { Pool } from 'pg';
 import { z } from 'zod';
 import type { PageOf } from '../../../contracts/api/common.ts';
-import type {
-  DeviceState,
-  DeviceListResponse,
-  MapDevice,
-  DeviceOverview,
-  DeviceListItem,
-} from '../../../contracts/api/devices.ts';
+import type { DeviceState, DeviceListResponse, MapDevice, DeviceOverview } from '../../../contracts/api/devices.ts';
 import { severitySchema } from '../../../core/alerts/alert.ts';
 import { successResult } from '../../../core/result.ts';
 import { withFirstContact } from './first-contact.ts';
@@ -15,26 +9,33 @@ import { queryPrepared } from '../../../platform/postgres/prepared-query.ts';
 import { readLatestReadings, type NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { alertVisibleSql } from '../../alerting/alerts/stored-alert.ts';
-import { pageOfRows, decodePageCursor } from '../../cursor.ts';
+import { idCursorSchema, pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
 import type { Outcome } from '../../outcome.ts';
+import type { Stores } from '../../stores.ts';
 import { intersectZones } from '../../zone-scope.ts';
-import {
-  toDeviceListItems,
-  DEVICE_LIST_COLUMNS,
-  DEVICE_SUMMARY_COLUMNS,
-  toMapDevice,
-  type DeviceListRow,
-  type DeviceSummaryRow,
-} from './device-summary.ts';
+import { toDeviceListItems, DEVICE_ZONES_COLUMN, toMapDevice, type DeviceListRow } from './device-summary.ts';
 import type { SnapshotDevice, SnapshotStores } from './fleet-snapshots.ts';
-import type { DeviceStores, FleetPresence } from './presence.ts';
+import type { FleetPresence } from './presence.ts';
 
-type AlertRow = NonNullable<DeviceOverview['alert']> & { readonly device: string };
+interface PageRow extends Pick<DeviceListRow, 'id' | 'zones'> {
+  readonly series: NamedSeries | null;
+  readonly alert: NonNullable<DeviceOverview['alert']> | null;
+}
 
-/** Numeric metrics come first; a device that has none, such as a door, shows its first other one. */
-const FIRST_METRICS = `
-  SELECT DISTINCT ON (device_id) device_id AS device, metric_id AS "metricId", name, unit FROM metrics
-  WHERE device_id = ANY($1) ORDER BY device_id, is_number IS false, metric_id`;
+/**
+ * The zones, first metric and most severe active alert of the devices in $2 that the actor ($1) may see. Numeric metrics
+ * come first; a device that has none, such as a door, shows its first other one.
+ */
+const SELECT_PAGE = `
+  SELECT d.id, ${DEVICE_ZONES_COLUMN}, alert,
+    (SELECT json_build_object('device', device_id, 'metricId', metric_id, 'name', name, 'unit', unit) FROM metrics
+     WHERE device_id = d.id ORDER BY is_number IS false, metric_id LIMIT 1) AS series
+  FROM unnest($2::text[]) AS page (id) JOIN devices d USING (id) LEFT JOIN (
+    SELECT DISTINCT ON (a.subject) a.subject,
+      json_build_object('id', a.id, 'headline', a.headline, 'severity', a.severity, 'status', a.status) AS alert
+    FROM alerts a WHERE a.state = 'active' AND a.subject = ANY($2) AND ${alertVisibleSql('$1')}
+    ORDER BY a.subject, a.status <> 'Actual', array_position($3::text[], a.severity), a.raised_at DESC) active ON subject = d.id
+  WHERE ${deviceVisibleSql('$1')}`;
 
 const NUMERIC_METRICS = `
   SELECT device_id AS device, metric_id AS "metricId", name, unit FROM metrics
@@ -45,11 +46,9 @@ const STALE_AFTER_MS = 30_000;
 
 type LatestReading = NonNullable<DeviceOverview['latest']>;
 
-/** The newest reading of each device among the metrics that the query selects; on a tie, that of the first metric. */
-async function loadLatest(database: Pool, query: string, ids: readonly string[]): Promise<Map<string, LatestReading>> {
+/** The newest reading of each device among the series; on a tie, that of the first metric. */
+async function loadLatest(database: Pool, series: readonly NamedSeries[]): Promise<Map<string, LatestReading>> {
   const latest = new Map<string, LatestReading>();
-  if (ids.length === 0) return latest;
-  const { rows: series } = await queryPrepared<NamedSeries>(database, query, [ids]);
   const newest = await readLatestReadings(database, series);
   for (const [index, { device, name: metric, unit }] of series.entries()) {
     const { value, timeUs = 0 } = newest[index] ?? {};
@@ -61,38 +60,41 @@ async function loadLatest(database: Pool, query: string, ids: readonly string[])
   return latest;
 }
 
-const ACTIVE_ALERTS = `
-  SELECT DISTINCT ON (a.subject) a.subject AS device, a.id, a.headline, a.severity, a.status FROM alerts a
-  WHERE a.state = 'active' AND a.subject = ANY($1) AND ${alertVisibleSql('$2')}
-  ORDER BY a.subject, a.status <> 'Actual', array_position($3::text[], a.severity), a.raised_at DESC`;
-
-/** Adds the latest reading and the most severe active alert to devices that the actor is allowed to see. */
+/** Adds what a snapshot lacks, such as the latest reading, and checks the devices against the actor's zones again. */
 async function loadDeviceOverviews(
-  database: Pool,
+  { database, redis }: Stores,
   { zones }: Actor,
-  devices: readonly DeviceListItem[],
+  fleet: FleetPresence,
+  page: readonly SnapshotDevice[],
 ): Promise<DeviceOverview[]> {
-  const ids = devices.map(({ id }) => id);
-  const first = await loadLatest(database, FIRST_METRICS, ids);
+  const values = [zones, page.map(({ id }) => id), severitySchema.options];
+  const { rows } = await queryPrepared<PageRow>(database, SELECT_PAGE, values);
+  const rowById = new Map(rows.map((row) => [row.id, row]));
+  const visible = page.filter(({ id }) => rowById.has(id));
+  const [devices, first] = await Promise.all([
+    toDeviceListItems(
+      redis,
+      fleet,
+      visible.map((device) => ({ zones: rowById.get(device.id)?.zones ?? [], ...device })),
+    ),
+    loadLatest(
+      database,
+      rows.flatMap(({ series }) => series ?? []),
+    ),
+  ]);
   const stale = devices.flatMap(({ id, heard_at: seenAt }) =>
     Date.parse(seenAt ?? '') - Date.parse(first.get(id)?.at ?? '') > STALE_AFTER_MS ? [id] : [],
   );
-  const latestByDevice = new Map([...first, ...(await loadLatest(database, NUMERIC_METRICS, stale))]);
-  const alerts = await queryPrepared<AlertRow>(database, ACTIVE_ALERTS, [ids, zones, severitySchema.options]);
-  const alertByDevice = new Map(alerts.rows.map(({ device, ...alert }) => [device, alert]));
+  const others = stale.length === 0 ? [] : (await queryPrepared<NamedSeries>(database, NUMERIC_METRICS, [stale])).rows;
+  const latestByDevice = new Map([...first, ...(await loadLatest(database, others))]);
   return devices.map((device) => {
     const latest = latestByDevice.get(device.id);
-    return {
-      latest,
-      alert: alertByDevice.get(device.id),
-      ...withFirstContact(device, latest === undefined ? [] : [latest.at]),
-    };
+    const alert = rowById.get(device.id)?.alert ?? undefined;
+    return { latest, alert, ...withFirstContact(device, latest === undefined ? [] : [latest.at]) };
   });
 }
 
-export interface DeviceSearchQuery {
-  readonly limit: number;
-  readonly after?: string | undefined;
+export interface DeviceSearchQuery extends PageQuery {
   readonly zone?: string | undefined;
   readonly tag?: string | undefined;
   readonly text?: string | undefined;
@@ -110,9 +112,9 @@ const cursorSchema = z.tuple([z.number(), z.string(), z.string()]);
 /** The order of `COLLATE "C"`, which differs from JavaScript's for some characters. */
 const compareBytes = (a: string, b: string): number => Buffer.compare(Buffer.from(a), Buffer.from(b));
 
-/** Searches devices. The snapshot selects a page, whose rows are then read and checked against the actor's zones again. */
+/** Searches devices, which are sorted by state and name. */
 export async function searchDevices(
-  { database, redis, contacts, snapshots }: SnapshotStores,
+  stores: SnapshotStores,
   actor: Actor,
   query: DeviceSearchQuery,
 ): Promise<Outcome<DeviceListResponse>> {
@@ -120,40 +122,37 @@ export async function searchDevices(
   const cursor = decodePageCursor(cursorSchema, after);
   if (!cursor.ok) return cursor;
   const scope = intersectZones(actor.zones, zone === undefined ? null : [zone]);
-  const [devices, fleet] = await Promise.all([snapshots.read(scope), contacts.read()]);
+  const [{ byName }, fleet] = await Promise.all([stores.snapshots.read(scope), stores.contacts.read()]);
   const byState: Record<DeviceState, SnapshotDevice[]> = { silent: [], late: [], online: [], disabled: [] };
-  const matching = devices.filter(createMatcher(query, fleet));
+  const matching = byName.filter(createMatcher(query, fleet));
   for (const device of matching) byState[fleet.stateOf(device)].push(device);
 
   const [afterRank = -1, afterSorted = '', afterId = ''] = cursor.value ?? [];
   const found = STATES_BY_RANK.flatMap((each, rank) =>
     (rank < afterRank || (state ?? each) !== each ? [] : byState[each])
-      .filter(({ in_maintenance: is }) => is === (maintenance ?? is))
+      .filter((device) => maintenance === undefined || maintenance === (device.maintenance !== null))
       .filter(
         ({ sorted, id }) => rank > afterRank || (compareBytes(sorted, afterSorted) || compareBytes(id, afterId)) > 0,
       )
       .slice(0, limit + 1)
-      .map(({ sorted, id }) => [rank, sorted, id] as const),
+      .map((device) => ({ rank, device })),
   );
-  const page = pageOfRows(found, limit, { map: ([, , id]) => id, sortKey: (key) => key });
-  const { rows } = await queryPrepared<DeviceListRow>(database, SELECT_PAGE, [actor.zones, page.items]);
+  const page = pageOfRows(found, limit, {
+    map: ({ device }) => device,
+    sortKey: ({ rank, device }) => [rank, device.sorted, device.id],
+  });
   const { online, late, silent, disabled } = byState;
   const inMaintenance = countInMaintenance(matching);
   return successResult({
-    items: await loadDeviceOverviews(database, actor, await toDeviceListItems(redis, fleet, rows)),
+    items: await loadDeviceOverviews(stores, actor, fleet, page.items),
     next: page.next,
     counts: { online: online.length, late: late.length, silent: silent.length, disabled: disabled.length },
     ...(inMaintenance > 0 && { in_maintenance: inMaintenance, silent_in_maintenance: countInMaintenance(silent) }),
   });
 }
 
-const SELECT_PAGE = `
-  SELECT ${DEVICE_LIST_COLUMNS} FROM unnest($2::text[]) WITH ORDINALITY AS page (id, place)
-  JOIN devices d ON d.id = page.id LEFT JOIN device_clocks c ON c.device_id = d.id
-  WHERE ${deviceVisibleSql('$1')} ORDER BY page.place`;
-
 const countInMaintenance = (devices: readonly SnapshotDevice[]): number =>
-  devices.filter((device) => device.in_maintenance).length;
+  devices.filter(({ maintenance }) => maintenance !== null).length;
 
 /** The filters that also apply to the counts. */
 function createMatcher({ tag, text, silent_since: since, retired = false }: DeviceSearchQuery, fleet: FleetPresence) {
@@ -168,18 +167,21 @@ function createMatcher({ tag, text, silent_since: since, retired = false }: Devi
 
 /** Lists non-retired devices by id, with only the fields that the map needs. */
 export async function listMapDevices(
-  { database, contacts }: DeviceStores,
+  { database, contacts, snapshots }: SnapshotStores,
   actor: Actor,
-  { limit, after }: { readonly limit: number; readonly after?: string | undefined },
+  { limit, after }: PageQuery,
 ): Promise<Outcome<PageOf<MapDevice>>> {
-  const cursor = decodePageCursor(z.tuple([z.string()]), after);
+  const cursor = decodePageCursor(idCursorSchema, after);
   if (!cursor.ok) return cursor;
-  const { rows } = await queryPrepared<DeviceSummaryRow>(
-    database,
-    `SELECT ${DEVICE_SUMMARY_COLUMNS} FROM devices d LEFT JOIN device_clocks c ON c.device_id = d.id
-     WHERE ${deviceVisibleSql('$1')} AND d.retired_at IS NULL AND ($2::text IS NULL OR d.id > $2) ORDER BY d.id LIMIT $3`,
-    [actor.zones, cursor.value?.[0] ?? null, limit + 1],
-  );
-  const fleet = await contacts.read();
+  const [{ byId }, fleet] = await Promise.all([snapshots.read(actor.zones), contacts.read()]);
+  const start = cursor.value === undefined ? 0 : await countUpTo(database, byId, cursor.value[0]);
+  const rows = byId.slice(start, start + limit + 1);
   return successResult(pageOfRows(rows, limit, { map: (row) => toMapDevice(row, fleet), sortKey: ({ id }) => [id] }));
+}
+
+/** If the device has gone since the previous page, only the database's collation can place its id. */
+async function countUpTo(database: Pool, byId: readonly SnapshotDevice[], lastId: string): Promise<number> {
+  const ids = byId.map(({ id }) => id);
+  if (ids.includes(lastId)) return ids.indexOf(lastId) + 1;
+  return (await database.query('SELECT FROM unnest($1::text[]) id WHERE id <= $2', [ids, lastId])).rows.length;
 }

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import type { DeviceListResponse } from '../../../contracts/api/devices.ts';
+import type { PageOf } from '../../../contracts/api/common.ts';
+import type { DeviceListResponse, MapDevice } from '../../../contracts/api/devices.ts';
 import type { SystemStatus } from '../../../contracts/api/platform.ts';
+import { ClockOffsetTracker } from '../../../services/worker/clocks/clock-offset-tracker.ts';
+import { numberReading, packOf } from '../../support/admitted-packs.ts';
 import { openApi, type AskedApi } from '../../support/asked-api.ts';
 import { ObservedRegion, PLACES } from '../../support/observed-region.ts';
 import { deviceRegistration } from '../../support/registrations.ts';
@@ -24,7 +27,9 @@ after(() => api[Symbol.asyncDispose]());
 
 const list = async (token: string, query = '') =>
   (await api.ask({ token, path: `/v1/devices?${query}` })).body as DeviceListResponse;
-const idsOf = ({ items }: DeviceListResponse): readonly string[] => items.map(({ id }) => id);
+const listMap = async (token: string, query = '') =>
+  (await api.ask({ token, path: `/v1/devices/map?${query}` })).body as PageOf<MapDevice>;
+const idsOf = ({ items }: PageOf<MapDevice>): readonly string[] => items.map(({ id }) => id);
 
 async function assertNorthSees(...ids: readonly string[]): Promise<void> {
   const [listed, status] = await Promise.all([list(north), api.ask({ token: north, path: '/v1/platform' })]);
@@ -32,6 +37,7 @@ async function assertNorthSees(...ids: readonly string[]): Promise<void> {
     [idsOf(listed), listed.counts.silent, (status.body as SystemStatus).devices.total],
     [ids, ids.length, ids.length],
   );
+  assert.deepEqual(idsOf(await listMap(north)), ids);
 }
 
 test('the next request reflects a moved device and a redrawn zone', async () => {
@@ -71,6 +77,22 @@ test('maintenance is no longer counted once it has expired', async () => {
   assert.equal((await list(admin)).in_maintenance, 1);
   await api.stores.database.query('UPDATE device_maintenance SET ends_at = starts_at');
   assert.equal((await list(admin)).in_maintenance, undefined);
+});
+
+test('a stored clock offset is listed at once', async () => {
+  const behind = async () => (await list(admin, 'text=south-1')).items[0]?.behind_ms;
+  assert.equal(await behind(), null);
+  const clocks = new ClockOffsetTracker(api.stores.database);
+  clocks.observe([packOf({ device: 'south-1', readings: [numberReading('x', Date.now() * 1000, 1)] })]);
+  await clocks.flush();
+  assert.equal(typeof (await behind()), 'number');
+});
+
+test('the map continues after a device that has been retired since the previous page', async () => {
+  const { next } = await listMap(admin, 'limit=2');
+  assert.deepEqual(idsOf(await listMap(admin, `after=${next}`)), ['south-1']);
+  await registry.retireDevice('nowhere-1');
+  assert.deepEqual(idsOf(await listMap(admin, `after=${next}`)), ['south-1']);
 });
 
 test('pages skip no name that JavaScript would sort differently', async () => {
