@@ -24,10 +24,10 @@ export interface DeviceSummaryRow {
   readonly offset_ms: number | null;
 }
 
-/** Columns of a device summary. The query must join `devices d` with `device_clocks c`. */
+/** Columns of a device summary: those of `devices d`, and those of `device_clocks c`. */
 export const DEVICE_SUMMARY_COLUMNS = `d.id, d.name, d.disabled, ST_Y(d.position::geometry) AS lat, ST_X(d.position::geometry) AS lon,
-  floor(extract(epoch FROM c.updated_at) * 1000)::float8 AS heard_ms, ${CURRENT_MAINTENANCE_SQL} AS maintenance,
-  d.class, d.status, d.tags, c.offset_ms`;
+  d.class, d.status, d.tags, ${CURRENT_MAINTENANCE_SQL} AS maintenance`;
+export const DEVICE_CLOCK_COLUMNS = 'floor(extract(epoch FROM c.updated_at) * 1000)::float8 AS heard_ms, c.offset_ms';
 
 export const toGeoJsonPoint = ({ lat, lon }: Pick<DeviceSummaryRow, 'lat' | 'lon'>): GeoJsonPoint | null =>
   lat === null || lon === null ? null : { type: 'Point', coordinates: [lon, lat] };

@@ -11,6 +11,7 @@ import { withFirstContact } from './first-contact.ts';
 import { findDeviceRecord } from './device-directory.ts';
 import {
   toDeviceListItems,
+  DEVICE_CLOCK_COLUMNS,
   DEVICE_SUMMARY_COLUMNS,
   DEVICE_ZONES_COLUMN,
   type DeviceListRow,
@@ -57,7 +58,8 @@ export async function loadDeviceDetails(
   if (!known.ok) return known;
   const minuteMs = Math.floor(Date.now() / MINUTE_MS) * MINUTE_MS;
   const { rows } = await database.query<DetailRow>(
-    `SELECT ${DEVICE_SUMMARY_COLUMNS}, ${DEVICE_ZONES_COLUMN}, d.created_at, d.replaced_at, ${RATES} AS per_s,
+    `SELECT ${DEVICE_SUMMARY_COLUMNS}, ${DEVICE_CLOCK_COLUMNS}, ${DEVICE_ZONES_COLUMN},
+       d.created_at, d.replaced_at, ${RATES} AS per_s,
        ARRAY(SELECT z.id FROM zones z WHERE ST_Covers(z.area, d.position::geometry)) AS all_zones,
        (SELECT sum(heard)::float8 / nullif(sum(samples), 0) FROM device_hours
         WHERE device_id = d.id AND time > $5) AS availability

@@ -13,7 +13,13 @@ import { idCursorSchema, pageOfRows, decodePageCursor, type PageQuery } from '..
 import type { Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 import { intersectZones } from '../../zone-scope.ts';
-import { toDeviceListItems, DEVICE_ZONES_COLUMN, toMapDevice, type DeviceListRow } from './device-summary.ts';
+import {
+  toDeviceListItems,
+  DEVICE_ZONES_COLUMN,
+  toMapDevice,
+  type DeviceListRow,
+  type DeviceSummaryRow,
+} from './device-summary.ts';
 import type { SnapshotDevice, SnapshotStores } from './fleet-snapshots.ts';
 import type { FleetPresence } from './presence.ts';
 
@@ -65,7 +71,7 @@ async function loadDeviceOverviews(
   { database, redis }: Stores,
   { zones }: Actor,
   fleet: FleetPresence,
-  page: readonly SnapshotDevice[],
+  page: readonly DeviceSummaryRow[],
 ): Promise<DeviceOverview[]> {
   const values = [zones, page.map(({ id }) => id), severitySchema.options];
   const { rows } = await queryPrepared<PageRow>(database, SELECT_PAGE, values);
@@ -122,7 +128,7 @@ export async function searchDevices(
   const cursor = decodePageCursor(cursorSchema, after);
   if (!cursor.ok) return cursor;
   const scope = intersectZones(actor.zones, zone === undefined ? null : [zone]);
-  const [{ byName }, fleet] = await Promise.all([stores.snapshots.read(scope), stores.contacts.read()]);
+  const [{ byName, withClocks }, fleet] = await Promise.all([stores.snapshots.read(scope), stores.contacts.read()]);
   const byState: Record<DeviceState, SnapshotDevice[]> = { silent: [], late: [], online: [], disabled: [] };
   const matching = byName.filter(createMatcher(query, fleet));
   for (const device of matching) byState[fleet.stateOf(device)].push(device);
@@ -144,7 +150,7 @@ export async function searchDevices(
   const { online, late, silent, disabled } = byState;
   const inMaintenance = countInMaintenance(matching);
   return successResult({
-    items: await loadDeviceOverviews(stores, actor, fleet, page.items),
+    items: await loadDeviceOverviews(stores, actor, fleet, await withClocks(page.items)),
     next: page.next,
     counts: { online: online.length, late: late.length, silent: silent.length, disabled: disabled.length },
     ...(inMaintenance > 0 && { in_maintenance: inMaintenance, silent_in_maintenance: countInMaintenance(silent) }),
@@ -173,9 +179,9 @@ export async function listMapDevices(
 ): Promise<Outcome<PageOf<MapDevice>>> {
   const cursor = decodePageCursor(idCursorSchema, after);
   if (!cursor.ok) return cursor;
-  const [{ byId }, fleet] = await Promise.all([snapshots.read(actor.zones), contacts.read()]);
+  const [{ byId, withClocks }, fleet] = await Promise.all([snapshots.read(actor.zones), contacts.read()]);
   const start = cursor.value === undefined ? 0 : await countUpTo(database, byId, cursor.value[0]);
-  const rows = byId.slice(start, start + limit + 1);
+  const rows = await withClocks(byId.slice(start, start + limit + 1));
   return successResult(pageOfRows(rows, limit, { map: (row) => toMapDevice(row, fleet), sortKey: ({ id }) => [id] }));
 }
 
