@@ -10,12 +10,7 @@ interface Slot<Item, Reply> {
   waiting: QueuedItem<Item, Reply>[];
   callsInFlight: number;
   scheduled: boolean;
-  /** Monotonic time at which the last call ended. */
-  endedAtMs: number;
 }
-
-/** After this long without a call, waiting for other events of the same event-loop iteration costs more than it saves. */
-const QUIET_MS = 2;
 
 export interface RedisCallBatcherOptions<Item, Reply> {
   readonly redis: Redis;
@@ -55,7 +50,7 @@ export class RedisCallBatcher<Item, Reply> {
   #slotOf(slotNumber: number): Slot<Item, Reply> {
     let slot = this.#slots.get(slotNumber);
     if (slot === undefined) {
-      slot = { waiting: [], callsInFlight: 0, scheduled: false, endedAtMs: -Infinity };
+      slot = { waiting: [], callsInFlight: 0, scheduled: false };
       this.#slots.set(slotNumber, slot);
     }
     return slot;
@@ -65,12 +60,10 @@ export class RedisCallBatcher<Item, Reply> {
   #schedule(slot: Slot<Item, Reply>): void {
     if (slot.scheduled || slot.callsInFlight > 0 || slot.waiting.length === 0) return;
     slot.scheduled = true;
-    const flush = (): void => {
+    setImmediate(() => {
       slot.scheduled = false;
       this.#flush(slot);
-    };
-    if (performance.now() - slot.endedAtMs >= QUIET_MS) queueMicrotask(flush);
-    else setImmediate(flush);
+    });
   }
 
   #flush(slot: Slot<Item, Reply>): void {
@@ -81,7 +74,6 @@ export class RedisCallBatcher<Item, Reply> {
       slot.callsInFlight += 1;
       void this.#call(slot, waiting.slice(start, start + maxBatch)).finally(() => {
         slot.callsInFlight -= 1;
-        slot.endedAtMs = performance.now();
         this.#schedule(slot);
       });
     }

@@ -24,9 +24,6 @@ const MAX_CACHED_KEYS = 100_000;
 /** Queue limit per thread: about half a second of work. Beyond it, clients are told to retry later. */
 const MAX_WAITING_PER_LANE = 8192;
 
-/** After this long without an envelope, the next one is unlikely to have company and is sent at once. */
-const QUIET_MS = 2;
-
 interface QueuedEnvelope {
   readonly envelope: EnvelopeToVerify;
   readonly settle: (verification: VerificationResult) => void;
@@ -36,8 +33,6 @@ interface QueuedEnvelope {
 interface Lane {
   waiting: QueuedEnvelope[];
   batchesInFlight: number;
-  /** Monotonic time of the last envelope. */
-  usedAtMs: number;
 }
 
 /**
@@ -56,11 +51,7 @@ export class VerifierThreadPool {
   /** @param observeSeconds receives each batch's round-trip time */
   constructor(options: VerifierThreadPoolOptions, observeSeconds: (seconds: number) => void = () => undefined) {
     this.#observeSeconds = observeSeconds;
-    this.#lanes = Array.from({ length: options.threads }, () => ({
-      waiting: [],
-      batchesInFlight: 0,
-      usedAtMs: -Infinity,
-    }));
+    this.#lanes = Array.from({ length: options.threads }, () => ({ waiting: [], batchesInFlight: 0 }));
     this.#piscina = new Piscina({
       filename: new URL(`./verify-thread${extname(import.meta.url)}`, import.meta.url).href,
       minThreads: options.threads,
@@ -98,11 +89,8 @@ export class VerifierThreadPool {
     if (lane === undefined || lane.waiting.length >= MAX_WAITING_PER_LANE) return undefined;
     return new Promise((settle, fail) => {
       lane.waiting.push({ envelope, settle, fail });
-      const previousMs = lane.usedAtMs;
-      lane.usedAtMs = performance.now();
-      if (lane.usedAtMs - previousMs >= QUIET_MS && lane.batchesInFlight === 0) this.#send(lane, index);
       // Deferred, so that envelopes from the same event-loop iteration join the batch.
-      else if (lane.waiting.length === 1) setImmediate(() => this.#send(lane, index));
+      if (lane.waiting.length === 1) setImmediate(() => this.#send(lane, index));
     });
   }
 
