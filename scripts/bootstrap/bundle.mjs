@@ -42,12 +42,21 @@ const BANNER = [
   'globalThis.navigator ??= { userAgent: `Node.js/${process.versions.node}` };',
 ].join(' ');
 
+/**
+ * V8 keeps a bundle's source in memory, with two bytes a character if any is beyond Latin-1. esbuild escapes those in
+ * strings, but not in regular expressions. Raw templates would change their value.
+ */
+function escapeWideCharacters(source) {
+  if (source.includes('.raw`')) return source;
+  return source.replace(/(?<!\\)[\u0100-\ud7ff]/g, (wide) => `\\u${wide.charCodeAt(0).toString(16).padStart(4, '0')}`);
+}
+
 /** Rewrites `import.meta` so that bundled modules still find their Lua scripts and assets in the compiled tree. */
 const preserveImportMeta = (dist) => ({
   name: 'preserve-import-meta',
   setup: (builder) => {
     builder.onLoad({ filter: /\.[cm]?js$/ }, async ({ path }) => {
-      const contents = await readFile(path, 'utf8');
+      const contents = escapeWideCharacters(await readFile(path, 'utf8'));
       const name = relative(dist, path);
       if (name.startsWith('..')) return { contents: contents + EMPTY_SOURCE_MAP };
       const url = `(compiledTree + ${JSON.stringify(name in THREADS ? join(BUNDLES, name) : name)})`;
