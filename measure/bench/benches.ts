@@ -28,6 +28,7 @@ import { persistBench } from './persist/persist-bench.ts';
 import { requestsBench } from './requests/requests-bench.ts';
 import { rulesBench } from './rules/rules-bench.ts';
 import { rv32Bench } from './rv32/rv32-bench.ts';
+import { sizingBench } from './sizing/sizing-bench.ts';
 import { unitCostBench } from './unit-cost/unit-cost-bench.ts';
 import { waveformsBench } from './waveforms/waveforms-bench.ts';
 
@@ -52,6 +53,7 @@ export const BENCHES: readonly Bench[] = [
   endToEndBench,
   waveformsBench,
   peersBench,
+  sizingBench,
   growthBench,
   consoleBench,
   apiBench,

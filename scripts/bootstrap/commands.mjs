@@ -29,6 +29,7 @@ export const COMMANDS = {
       ...(process.argv.includes('mqtt') || process.argv.includes('gateway') ? [mosquitto] : []),
       ...(process.argv.includes('all') ? [mosquitto, chromium, postgis, ...RV32_TOOLS] : []),
       ...(process.argv.includes('peers') ? [mosquitto, postgis] : []),
+      ...(process.argv.includes('sizing') ? [postgis] : []),
       ...(process.argv.includes('console') ? [chromium] : []),
       ...(process.argv.includes('rv32') ? [postgis, ...RV32_TOOLS] : []),
       ...(process.argv.some((bench) =>

@@ -2,13 +2,14 @@ import { DEFAULT_SHARD_COUNT } from '../../../contracts/redis/shard.ts';
 import { median } from '../../../testbed/report/statistics.ts';
 import { waitForPendingWork } from '../../chaos/audit/backlog.ts';
 import type { BenchContext } from '../bench.ts';
-import type { LagMonitor } from '../path/lag-monitor.ts';
+import { EARTHQUAKE_RULES_PATH } from '../detection/replay-recording.ts';
+import { LagMonitor } from '../path/lag-monitor.ts';
 import { startLoadMeter, type Bottleneck } from '../path/load-step.ts';
-import type { EndToEndStack } from '../path/end-to-end-stack.ts';
+import { withEndToEndStack, type EndToEndStack } from '../path/end-to-end-stack.ts';
 import type { CpuTimeByProcess } from '../path/cpu-time-by-process.ts';
-import { MAX_NETWORKS, SITES_PER_NETWORK } from '../path/sensor-networks.ts';
+import { MAX_NETWORKS, SITES_PER_NETWORK, type PlacedSensor } from '../path/sensor-networks.ts';
 import { readResidentBytes } from '../process-cost.ts';
-import type { LoadPhase, PresignedLoad } from './presigned-load.ts';
+import { PresignedLoad, type LoadPhase } from './presigned-load.ts';
 
 export interface WaveformLoadContext extends Pick<BenchContext, 'progress' | 'stop'> {
   readonly platform: EndToEndStack;
@@ -47,6 +48,26 @@ const PROBE = { seconds: 3, drainS: 0.8, growth: 1.5 };
 /** Share of the probed capacity to try first, and of each load that was too high to try next. */
 const BACK_OFF = { first: 0.95, next: 0.85, attempts: 5 };
 const DRAINED_WITHIN_MS = 120_000;
+
+export async function withWaveformLoad<T>(
+  sensors: readonly PlacedSensor[],
+  context: BenchContext & { readonly tree?: string },
+  use: (parts: WaveformLoadContext) => Promise<T>,
+): Promise<T> {
+  const { progress, stop, rules = EARTHQUAKE_RULES_PATH } = context;
+  return await withEndToEndStack(sensors, { ...context, rules }, async (platform) => {
+    using load = new PresignedLoad(platform.ingestPort, sensors, stop);
+    const lags = new LagMonitor(platform.redis);
+    const ended = new AbortController();
+    const monitoring = lags.run(ended.signal);
+    try {
+      return await use({ platform, load, lags, progress, stop });
+    } finally {
+      ended.abort();
+      await monitoring;
+    }
+  });
+}
 
 /** Waits until every message that was due is acknowledged, evaluated and stored. */
 export async function waitForPipelineDrain({ platform, load, stop }: WaveformLoadContext): Promise<void> {
@@ -97,7 +118,7 @@ export async function findSustainedLoad(
   let sensors = roundToWholeNetworks(capacity * BACK_OFF.first);
   for (let attempt = 1; ; attempt += 1) {
     await context.load.prepare([{ sensors, seconds }, ...following(sensors)]);
-    const held = await hold(context, sensors, seconds);
+    const held = await holdLoad(context, sensors, seconds);
     const lags = `detection ${held.detectLagS.toFixed(2)} s and storing ${held.storeLagS.toFixed(1)} s behind at most`;
     const verdict = held.behind === undefined ? 'sustained' : `too much for ${held.behind}`;
     context.progress(`  ${sensors} sensors for ${held.seconds} s: ${lags}; ${verdict}`);
@@ -111,7 +132,7 @@ export function roundToWholeNetworks(sensors: number): number {
   return Math.max(1, Math.floor(sensors / SITES_PER_NETWORK)) * SITES_PER_NETWORK;
 }
 
-async function hold(
+export async function holdLoad(
   { platform, load, lags }: WaveformLoadContext,
   sensors: number,
   seconds: number,

@@ -6,19 +6,16 @@ import { waitUntil } from '../../../testbed/load/timing.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { readRecordedDataset } from '../detection/network-folder.ts';
-import { EARTHQUAKE_RULES_PATH } from '../detection/replay-recording.ts';
 import { findCompiledTree } from '../find-compiled-tree.ts';
-import { LagMonitor } from '../path/lag-monitor.ts';
-import { withEndToEndStack } from '../path/end-to-end-stack.ts';
-import { MAX_NETWORKS, placeSensors, type PlacedSensor } from '../path/sensor-networks.ts';
+import { MAX_NETWORKS, placeSensors } from '../path/sensor-networks.ts';
 import { readDatabaseBytes } from '../unit-cost/stored-bytes.ts';
 import { measureQuakeLoad, planQuakeLoadPhases } from './all-shaking.ts';
 import { measureHistoryQueryTimes } from './history-cost.ts';
-import { PresignedLoad } from './presigned-load.ts';
 import { measureStoredBytesPerSample } from './recorded-size.ts';
 import { measureRuleCost } from './rule-cpu-cost.ts';
 import {
   waitForPipelineDrain,
+  withWaveformLoad,
   findSustainedLoad,
   probeCapacity,
   measureCatchUpSeconds,
@@ -45,7 +42,7 @@ async function runWaveformsBench(context: BenchContext): Promise<Report> {
   const ruleCost = measureRuleCost();
   progress(`registering ${sensors.length} accelerometers`);
 
-  const measured = await withLoad(sensors, context, async (parts) => {
+  const measured = await withWaveformLoad(sensors, context, async (parts) => {
     const { database } = parts.platform;
     progress('chunks on');
     await switchChunks(parts, true);
@@ -80,7 +77,7 @@ async function runWaveformsBench(context: BenchContext): Promise<Report> {
   const earlier =
     tree === undefined
       ? undefined
-      : await withLoad(sensors, { ...context, tree }, (parts) => sustainRows(parts, seconds));
+      : await withWaveformLoad(sensors, { ...context, tree }, (parts) => sustainRows(parts, seconds));
   return buildWaveformsReport({ ...measured, release: earlier, ruleCost, durable: context.durable === true });
 }
 
@@ -92,26 +89,6 @@ async function sustainRows(parts: WaveformLoadContext, seconds: number): Promise
 /** Accepts the folder of the recordings, or one that has it as `openeew`. */
 function findOpenEew(data: string): string {
   return existsSync(join(data, 'openeew')) ? join(data, 'openeew') : data;
-}
-
-async function withLoad<T>(
-  sensors: readonly PlacedSensor[],
-  context: BenchContext & { readonly tree?: string },
-  use: (parts: WaveformLoadContext) => Promise<T>,
-): Promise<T> {
-  const { progress, stop, rules = EARTHQUAKE_RULES_PATH } = context;
-  return await withEndToEndStack(sensors, { ...context, rules }, async (platform) => {
-    using load = new PresignedLoad(platform.ingestPort, sensors, stop);
-    const lags = new LagMonitor(platform.redis);
-    const ended = new AbortController();
-    const monitoring = lags.run(ended.signal);
-    try {
-      return await use({ platform, load, lags, progress, stop });
-    } finally {
-      ended.abort();
-      await monitoring;
-    }
-  });
 }
 
 async function switchChunks({ platform, stop }: WaveformLoadContext, enabled: boolean): Promise<void> {

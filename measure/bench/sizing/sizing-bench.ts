@@ -1,0 +1,79 @@
+import { createBenchFleet, createBenchRule } from '../../../testbed/load/bench-fleet.ts';
+import { registerFleet } from '../../../testbed/load/register-fleet.ts';
+import { round, sum } from '../../../testbed/report/statistics.ts';
+import { formatMarkdownTable } from '../../../testbed/report/tables.ts';
+import { unless } from '../../../testbed/report/thresholds.ts';
+import { loadBenchIngestConfig, openBenchStack, startPipeline } from '../bench-stack.ts';
+import type { Bench, BenchContext } from '../bench.ts';
+import { placeSensors, SITES_PER_NETWORK } from '../path/sensor-networks.ts';
+import { readFamilyMemoryBytes } from '../process-cost.ts';
+import { FleetLoadRunner } from '../unit-cost/fleet-load-runner.ts';
+import { holdLoad, measureCatchUpSeconds, withWaveformLoad } from '../waveforms/sustained-load.ts';
+
+const SEISMIC_SENSORS = [30, 100, 1000];
+const SLOW_SENSORS = [1000, 10_000, 100_000];
+/** A slow sensor sends these readings once a minute. */
+const MINUTE = { readings: 10, spacingMs: 6000 };
+/** A device's first message costs more, so it is not measured. */
+const FIRST = { packs: 1, readings: 1, spacingMs: 60_000, perS: 2000, ageS: 3 * 3600 };
+const WARM_UP_S = 15;
+const SECONDS = 20;
+
+interface Sizing {
+  readonly fleet: string;
+  readonly cores: number;
+  readonly memory_mb: number;
+  readonly problems: readonly string[];
+}
+
+const megabytesOf = (pids: Readonly<Record<string, number>>): number =>
+  Math.round(readFamilyMemoryBytes(Object.values(pids)) / 1e6);
+
+async function measureSeismic(sensors: number, context: BenchContext): Promise<Sizing> {
+  return await withWaveformLoad(placeSensors(sensors / SITES_PER_NETWORK), context, async (parts) => {
+    await measureCatchUpSeconds(parts, { sensors, seconds: WARM_UP_S });
+    await parts.load.prepare([{ sensors, seconds: SECONDS }]);
+    const { usPerMessage, messagesPerS, behind } = await holdLoad(parts, sensors, SECONDS);
+    return {
+      fleet: `${sensors} seismic sensors`,
+      cores: round(((sum(Object.values(usPerMessage)) - usPerMessage.load) * messagesPerS) / 1e6, 2),
+      memory_mb: megabytesOf(parts.platform.pids),
+      problems: unless(behind === undefined, `${sensors} seismic sensors are too many for ${behind}`),
+    };
+  });
+}
+
+async function measureSlow(sensors: number, context: BenchContext): Promise<Sizing> {
+  const { stop } = context;
+  await using stack = await openBenchStack(context);
+  const devices = createBenchFleet(sensors);
+  const version = await registerFleet(stack.database, devices, [createBenchRule()], stop);
+  const pipeline = await startPipeline(stack, version, stop);
+  const rounds = new FleetLoadRunner({ ...pipeline, shards: loadBenchIngestConfig().shardCount, stop });
+  await rounds.measureEndToEnd({ ...FIRST, devices });
+  const idleMsPerS = sum(Object.values(await rounds.measureIdle()));
+  const [perS, due] = [sensors / 60, devices.slice(0, (sensors * SECONDS) / 60)];
+  const { usPerPack } = await rounds.measureEndToEnd({ ...MINUTE, devices: due, packs: 1, perS });
+  return {
+    fleet: `${sensors} slow sensors`,
+    cores: round(idleMsPerS / 1000 + (sum(Object.values(usPerPack)) * perS) / 1e6, 2),
+    memory_mb: megabytesOf(pipeline.pids),
+    problems: rounds.problems,
+  };
+}
+
+export const sizingBench: Bench = {
+  name: 'sizing',
+  description: 'cores and memory of ingest, worker, Redis and PostgreSQL for fleets of several sizes',
+  async run(context) {
+    const fleets: Sizing[] = [];
+    for (const sensors of SEISMIC_SENSORS) fleets.push(await measureSeismic(sensors, context));
+    for (const sensors of SLOW_SENSORS) fleets.push(await measureSlow(sensors, context));
+    const rows = fleets.map(({ fleet, cores, memory_mb: megabytes }) => [fleet, cores, megabytes]);
+    return {
+      fields: { fleets },
+      lines: [formatMarkdownTable(['fleet', 'cores', 'memory, MB'], rows)],
+      problems: fleets.flatMap(({ problems }) => problems),
+    };
+  },
+};
