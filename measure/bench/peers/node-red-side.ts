@@ -73,7 +73,7 @@ async function startInflux(parts: StackParts) {
   await writeFile(path, lines.join('\n'));
   const command = [join(await unpackDebianPackage('influxdb'), 'influxd'), '-config', path];
   const influx = await startPeer(parts, { name: 'influxdb', command, ready: `${url}/ping` });
-  const query = async (q: string) =>
+  const query = async (q: string): Promise<unknown> =>
     await (await fetch(`${url}/query`, { method: 'POST', body: new URLSearchParams({ db: 'bench', q }) })).json();
   await query('CREATE DATABASE bench');
   return {
