@@ -77,9 +77,9 @@ export class Leases implements HeldLeases {
     return this.#options.durationMs / CHECKS_PER_LEASE;
   }
 
-  /** Workers on one machine check on the same ticks, so a lease ends just before one instead of just after it. */
+  /** Workers on one machine check on the same ticks, so a lease ends before one, even if it was renewed a little late. */
   get #termMs(): number {
-    return Math.round(this.#options.durationMs * 0.98);
+    return Math.round(this.#options.durationMs * 0.92);
   }
 
   tokenOf(tag: LeaseName): number | undefined {
