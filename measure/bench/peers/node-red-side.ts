@@ -73,14 +73,15 @@ async function startInflux(parts: StackParts) {
   await writeFile(path, lines.join('\n'));
   const command = [join(await unpackDebianPackage('influxdb'), 'influxd'), '-config', path];
   const influx = await startPeer(parts, { name: 'influxdb', command, ready: `${url}/ping` });
-  const query = async (q: string): Promise<unknown> =>
-    await (await fetch(`${url}/query`, { method: 'POST', body: new URLSearchParams({ db: 'bench', q }) })).json();
+  const query = async (q: string) =>
+    await fetch(`${url}/query`, { method: 'POST', body: new URLSearchParams({ db: 'bench', q }) });
   await query('CREATE DATABASE bench');
   return {
     pid: influx.pid,
     port,
     countStored: async () => {
-      const [{ series }] = countsSchema.parse(await query('SELECT count(*) FROM readings')).results;
+      const reply = await query('SELECT count(*) FROM readings');
+      const [{ series }] = countsSchema.parse(await reply.json()).results;
       return sum(series[0]?.values[0]?.slice(1).map(Number) ?? []);
     },
     compact: async () => {

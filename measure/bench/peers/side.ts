@@ -24,8 +24,6 @@ export interface SideContext {
   readonly onAlert: (deviceId: string) => void;
 }
 
-export type StartSide = (context: SideContext) => Promise<Side>;
-
 /** The values that share a time, as the peers store them: `[Unix milliseconds, value by metric]`. */
 export function toRows({ metrics, readings }: Pack): [number, Record<string, number>][] {
   const rows = new Map<number, Record<string, number>>();
