@@ -14,9 +14,9 @@ import type { Side, SideContext } from './side.ts';
 import { startTelltale } from './telltale-side.ts';
 import { startVictoriaMetrics } from './victoria-side.ts';
 
-/** V8 returns the memory of its start within this time. */
-const SETTLE_S = 30;
-const IDLE_S = 20;
+/** V8 collects the garbage of its start within this time. */
+const SETTLE_S = 120;
+const IDLE_S = 40;
 /** The loads that these sides get unless --load is given. */
 const DEFAULT_LOADS: Partial<Record<SideName, readonly LoadName[]>> = {
   embedded: ['idle'],
