@@ -19,7 +19,7 @@ export const shakingSchema = z.object({
   /** Covers `source` and `sites` of this and every earlier version: it never shrinks. */
   warned: z.array(footprintSchema),
   s_wave_m_s: z.number(),
-  /** Centre of the first estimate. Alert titles name the place nearest to it, so that they stay stable. */
+  /** First epicentre, or first station if that is uncertain. Titles name the place nearest to it, and so stay stable. */
   anchor: z.object({ lat: z.number(), lon: z.number() }).optional(),
   /**
    * Zones that `warned` reaches with intensity III or more, with the highest intensity in each. They grant no access

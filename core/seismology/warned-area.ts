@@ -25,6 +25,8 @@ export interface ShakingInput {
   /** One measurement per independent site. */
   readonly measured: readonly MeasuredIntensity[];
   readonly sWaveMS: number;
+  /** Replaces the epicentre as the anchor of a first estimate. */
+  readonly near?: Position | undefined;
 }
 
 /** Measured motion is assumed undamped over this distance (PLUM, Kodera et al. 2018). */
@@ -40,7 +42,7 @@ const MERGE_MARGIN = 1.02;
 
 /** @param before the alert's previous version, whose warned area is retained */
 export function estimateShaking(
-  { source, predicted = [], measured, quorum = Infinity, sWaveMS }: ShakingInput,
+  { source, predicted = [], measured, quorum = Infinity, sWaveMS, near }: ShakingInput,
   before: ShakingEstimate | undefined,
 ): ShakingEstimate {
   const magnitude = source && Math.round(source.magnitude * 10) / 10;
@@ -51,7 +53,8 @@ export function estimateShaking(
   const sites = [...modelled.slice(1), ...measuredFootprints(measured, modelled, quorum)];
   const estimate = { ...(footprint && { magnitude, source: footprint }), sites };
   const [first] = expectedFootprints(estimate);
-  const anchor = before?.anchor ?? (first && { lat: first.lat, lon: first.lon });
+  const anchor =
+    before?.anchor ?? (near && coarsenDevicePosition(near)) ?? (first && { lat: first.lat, lon: first.lon });
   const warned = extendWarnedArea(before?.warned ?? [], expectedFootprints(estimate));
   return { ...estimate, warned, s_wave_m_s: sWaveMS, ...(anchor && { anchor }) };
 }

@@ -65,8 +65,10 @@ export function estimateEvent(rule: QuorumRule, event: QuorumEvent, network: Sta
         source: kept && keptMagnitude !== undefined ? { position: kept, magnitude: keptMagnitude } : undefined,
         predicted: kept && [kept],
       };
+  // While the source may as well lie on the other side of the first station, that station names the earthquake.
+  const near = distanceM(position, anchor.position) <= 2 * found.origin.errorM ? anchor.position : undefined;
   const shaking = estimateShaking(
-    { ...modelled, measured, quorum: rule.k, sWaveMS: rule.wave?.slow_m_s ?? Infinity },
+    { ...modelled, measured, near, quorum: rule.k, sWaveMS: rule.wave?.slow_m_s ?? Infinity },
     event.shaking,
   );
   return {

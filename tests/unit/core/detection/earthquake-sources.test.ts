@@ -36,6 +36,8 @@ test('six stations in one town do not pull a distant earthquake towards them', (
     distanceM(first, epicentre) <= 2 * first.error_m,
     `${distanceM(first, epicentre)} m off, stated ${first.error_m}`,
   );
+  // Its direction is unknown, so it is not named after a town that may lie the other way.
+  assert.ok(distanceM(versions[0]?.evidence.shaking?.anchor ?? epicentre, atKm(0, 0)) < 15_000);
   const magnitude = versions.at(-1)?.evidence.shaking?.magnitude ?? NaN;
   assert.ok(Math.abs(magnitude - 6.8) <= 0.7, `M${magnitude}`);
   const warned = versions.find(({ evidence }) => (shakingAt(evidence, atKm(0, 0))?.warnedIntensity ?? 1) >= 3);
