@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { hasExternalRedis, systemPackages } from './system-packages.mjs';
 
 const { redis, pgbouncer, postgis, mosquitto, mosquittoClients, compiler, mbedtls, chromium, prometheus, nginx } =
@@ -6,6 +7,8 @@ const RV32_TOOLS = [systemPackages.riscvCompiler, systemPackages.picolibc, syste
 const TEST_TOOLS = [
   ...[redis, postgis, mosquitto, mosquittoClients, compiler, mbedtls, chromium, prometheus, nginx],
   systemPackages.rtl433,
+  // For the notifications of the resident's journey, which runs only with the recordings.
+  ...(existsSync(new URL('../../../shared/data', import.meta.url)) ? [systemPackages.fullChromium] : []),
   // Only one test uses PgBouncer and it can do without, so do not require it of non-root users.
   ...(process.getuid?.() === 0 ? [pgbouncer] : []),
 ];

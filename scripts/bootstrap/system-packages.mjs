@@ -25,11 +25,12 @@ function hasPostgis() {
 }
 
 const HEADLESS_SHELL = 'chromium-headless-shell';
+const hasFullChromium = () => ['chromium', 'chromium-browser', 'google-chrome'].some(hasProgram);
 
 /** The full browser is much slower than the headless shell, so it suffices only where the shell cannot be installed. */
 function hasChromium() {
   if (hasProgram(HEADLESS_SHELL)) return true;
-  if (!['chromium', 'chromium-browser', 'google-chrome'].some(hasProgram)) return false;
+  if (!hasFullChromium()) return false;
   return process.getuid?.() !== 0 || spawnSync('apt-cache', ['show', HEADLESS_SHELL]).status !== 0;
 }
 
@@ -63,6 +64,7 @@ export const systemPackages = {
   },
   compiler: { title: 'a C compiler', debian: 'build-essential', isPresent: () => hasProgram('cc') },
   chromium: { title: 'Chromium', debian: HEADLESS_SHELL, isPresent: hasChromium },
+  fullChromium: { title: 'Chromium with its user interface', debian: 'chromium', isPresent: hasFullChromium },
   rtl433: { title: 'rtl_433', debian: 'rtl-433', isPresent: () => hasProgram('rtl_433') },
   nginx: { title: 'nginx', debian: 'nginx', isPresent: () => hasProgram('nginx') },
   buildah: { title: 'Buildah', debian: 'buildah', isPresent: () => hasProgram('buildah') },
