@@ -151,7 +151,7 @@ test('new filters hold from then on, and the active alerts are those of a filter
   await log.append('raised', { subject: 'here-1', zones: ['here', 'there'] });
   await log.append('raised', { subject: 'there-1', zones: ['there'] });
   await eventually(async () => assert.equal((await active('?zones=there&status=Test')).alerts.length, 2));
-  assert.equal(subscriber.frames.length, 1);
+  await eventually(() => assert.equal(subscriber.frames.length, 1));
   subscriber.others.length = 0;
   subscriber.say({ type: 'subscribe', filters: [{ zones: ['there'], status: ['Test'] }] });
   await subscriber.told('subscribed');
