@@ -106,7 +106,7 @@ export async function loadSeries(
   if (metrics === undefined) return deviceNotFound(device);
 
   const resumeAt = cursor.value;
-  const resolution = resumeAt?.[0] ?? (await selectResolution(database, span, metrics, prefersRaw));
+  const resolution = resumeAt?.[0] ?? (await selectRetainedResolution(database, span, metrics, prefersRaw));
   const pointsPerMetric = Math.max(1, Math.floor(MAX_SERIES_POINTS / Math.max(1, metrics.length)));
   const rest = { ...span, fromMs: resumeAt?.[1] ?? span.fromMs };
   const found: Point[][] = [];
@@ -172,6 +172,27 @@ async function findMetrics(
     const initial = earlier[index]?.value;
     return { ...metric, boolean: { initial: typeof initial === 'boolean' ? Number(initial) : null } };
   });
+}
+
+/** Minute rollups can expire before readings and hourly rollups do, though not within a day. */
+async function selectRetainedResolution(
+  database: Pool,
+  span: Span,
+  metrics: readonly SelectedMetric[],
+  prefersRaw: boolean,
+): Promise<SeriesResolution> {
+  const resolution = await selectResolution(database, span, metrics, prefersRaw);
+  if (resolution !== 'minute' || span.fromMs > Date.now() - 86_400_000) return resolution;
+  const hours = [span.fromMs, span.toMs + 60 * MINUTE_MS].map((atMs) => startOfRollup('hour', atMs));
+  const expired = await database.query(
+    `SELECT FROM (SELECT metric_id, time FROM readings_hour
+                  WHERE device_id = $1 AND metric_id = ANY($2) AND time >= $3 AND time < $4 ORDER BY time LIMIT 1) h
+     WHERE NOT EXISTS (SELECT FROM readings_minute WHERE device_id = $1 AND metric_id = h.metric_id
+                         AND time >= $3 AND time < $4 AND time < h.time + interval '1 hour')`,
+    [span.device, metrics.map(({ id }) => id), ...hours],
+  );
+  if (expired.rowCount === 0) return resolution;
+  return (await selectResolution(database, span, metrics, true)) === 'raw' ? 'raw' : 'hour';
 }
 
 async function selectResolution(

@@ -205,6 +205,20 @@ test('a few seconds of three axes are raw, and a boolean is its changes at any r
   assert.equal((await read(startMs, startMs + 86_400_000, '&metric=open&prefer_raw=true')).series[0]?.at_ms.length, 12);
 });
 
+test('a day whose minute rollups have expired is charted from its readings', async () => {
+  const fromMs = Math.floor(nowMs / 3_600_000 - 120) * 3_600_000;
+  const readings = [0, 1, 2].map((hour) => numberReading('depth', (fromMs + hour * 3_600_000) * 1000, hour, 'm'));
+  await region.send({ device: 'south-1', readings });
+  const read = async () => {
+    const range = `from=${new Date(fromMs).toISOString()}&to=${new Date(fromMs + 86_400_000).toISOString()}`;
+    const body = (await ask({ path: `/v1/devices/south-1/readings?${range}&metric=depth` })).body as ReadingsResponse;
+    return [body.resolution, body.series[0]?.mean];
+  };
+  assert.deepEqual(await read(), ['minute', [0, 1, 2]]);
+  await api.stores.database.query('DELETE FROM readings_minute WHERE time < $1', [new Date(fromMs + 86_400_000)]);
+  assert.deepEqual(await read(), ['raw', [0, 1, 2]]);
+});
+
 test('a long range comes in pages that follow each other', async () => {
   const fromMs = Math.floor(nowMs / 60_000 - 2880) * 60_000;
   const minutes = Array.from({ length: 2880 }, (_, minute) => (fromMs + minute * 60_000) * 1000);
