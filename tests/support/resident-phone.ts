@@ -32,6 +32,12 @@ const MICROPHONE = `{
   };
 }`;
 
+/** Service worker code: sets `hasShown` once a notification has been shown. */
+const SHOWN_FLAG = `{
+  const show = registration.showNotification.bind(registration);
+  registration.showNotification = (...given) => show(...given).then(() => void (self.hasShown = true));
+}`;
+
 interface ShownNotification {
   readonly title: string;
   readonly body: string;
@@ -83,8 +89,11 @@ async function openPage(chromium: Browser, url: string, subscription: object, cl
     /** Returns the notification that the service worker shows. */
     async deliverPush(payload: object): Promise<ShownNotification> {
       const target = await chromium.waitForTarget((each) => each.url().endsWith('/resident-worker.js'));
-      await (await target.worker())?.evaluate(wrongClock(clockErrorMs));
+      const worker = (await target.worker()) ?? assert.fail('the service worker is not running');
+      await worker.evaluate(`${wrongClock(clockErrorMs)} ${SHOWN_FLAG}`);
       await session.send('ServiceWorker.deliverPushMessage', { origin, registrationId, data: JSON.stringify(payload) });
+      // Listing notifications makes Chromium forget those that are not on the screen yet.
+      await eventually(async () => assert.ok(await worker.evaluate('self.hasShown'), 'none was shown'), DEADLINE_MS);
       return await eventually(async () => {
         const [shown] = (await page.evaluate(`navigator.serviceWorker.ready
           .then((registration) => registration.getNotifications())
