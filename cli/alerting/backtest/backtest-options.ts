@@ -74,7 +74,11 @@ export function addBacktestOptions(command: Command): Command {
   return command
     .option('--rule <file>', 'JSON file with one rule or a list of rules; --miniseed defaults to the earthquake rules')
     .option('--from <time>', 'readings received at this time or later; optional with --miniseed', parseTimestampUs)
-    .option('--to <time>', 'readings measured before this time; optional with --miniseed', parseTimestampUs)
+    .option(
+      '--to <time>',
+      'readings measured and received before this time; optional with --miniseed',
+      parseTimestampUs,
+    )
     .option('--miniseed <folder>', 'read miniSEED 2 and StationXML from this folder; needs no running platform')
     .option('--place <name,lat,lon>', 'with --miniseed, print the seconds of warning there; repeatable', collectPlace)
     .option(

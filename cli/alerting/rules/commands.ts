@@ -37,7 +37,7 @@ export function addRuleCommands(program: Command): void {
     ],
   })
     .addOption(new Option('--from <time>', 'readings received at this time or later').argParser(parseTimestampUs))
-    .addOption(new Option('--to <time>', 'readings measured before this time').argParser(parseTimestampUs))
+    .addOption(new Option('--to <time>', 'readings measured and received before this time').argParser(parseTimestampUs))
     .option('--readings <file>', 'file with readings: JSON or CSV with device, metric, time and value')
     .action(async (file: string, options: Parameters<typeof testRules>[1]) =>
       (await import('./test-rules.ts')).testRules(file, options),

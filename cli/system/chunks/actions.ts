@@ -76,7 +76,7 @@ export async function disableChunks(options: ChunkOptions): Promise<void> {
 async function switchPacking(options: OutputOptions, database: Pool, enabled: boolean): Promise<void> {
   const { changed } = unwrapOutcome(await setChunksEnabled({ database }, localOperator(), enabled, 'pack_days'));
   const done = enabled
-    ? 'closed days will be packed once no service of release 0.3.0 is running'
+    ? 'packing is enabled. It starts within two minutes, but waits for any service of release 0.3.0 to stop'
     : 'packing is disabled. Packed days stay readable; "telltale chunks expand --days" converts them to rows';
   printConfirmation(options, { enabled, changed }, done);
 }
@@ -86,7 +86,7 @@ export async function expandChunksToRows(options: ChunkOptions & { readonly yes:
     const isEnabled = options.days ? loadPackingEnabled : loadChunksEnabled;
     if (await isEnabled({ database })) {
       const command = `telltale chunks disable${options.days ? ' --days' : ''}`;
-      throw new CommandFailure(`chunks are still being written: run "${command}" first`);
+      throw new CommandFailure(`${options.days ? 'packing is' : 'chunks are'} still enabled: run "${command}" first`);
     }
     if (!options.days) await waitUntilDrained(redis);
     const packed = await loadPackedUsage({ database });
@@ -95,7 +95,7 @@ export async function expandChunksToRows(options: ChunkOptions & { readonly yes:
     if (usage.readings > 0 && !options.yes) {
       const size = formatBytes(usage.readings * BYTES_PER_READING_ROW);
       await confirmOrThrow(
-        `convert ${formatBytes(usage.bytes)} of chunks to about ${size} of rows?`,
+        `convert ${formatBytes(usage.bytes)} of ${options.days ? 'packed days' : 'chunks'} to about ${size} of rows?`,
         'nothing is converted',
       );
     }
