@@ -21,7 +21,7 @@ export interface ReceivedEmail {
   readonly to: string;
   /** Id of the first alert that the email links to; subscriber emails link to none. */
   readonly alert: string | undefined;
-  /** True for the all-clear that follows a warning. */
+  /** True for a subscriber's last email about an earthquake. It replaces a warning that is still queued. */
   readonly isClosing: boolean;
   /** Time at which the SMTP server accepted the email. */
   readonly atMs: number;
@@ -53,7 +53,7 @@ export class MockNotificationServers implements AsyncDisposable {
         const source = Buffer.concat(chunks).toString('latin1', 0, 10_000).replaceAll('=\r\n', '');
         const id = /^Message-ID:\s*<([^@]+)@/im.exec(source)?.[1] ?? '';
         const alert = /\/alerts\/([0-9a-f-]{36})/.exec(source)?.[1];
-        const isClosing = /^Subject: Resolved:/m.test(source);
+        const isClosing = /^Subject: The earthquake warning has ended/m.test(source);
         setTimeout(() => {
           this.mails.push({ id, to, alert, isClosing, atMs: performance.now() });
           accept();

@@ -114,9 +114,14 @@ export async function runWorstCaseStress(queued: number, context: BenchContext):
     ),
     delay(STORM_MS - KILL_BEFORE_MS).then(() => doomed.kill9()),
   ]);
-  const toSubscribers = (): number =>
-    new Set(receivers.mails.flatMap(({ id, to, isClosing }) => (to === STAFF_EMAIL || isClosing ? [] : [id]))).size;
-  const waiting = subscribers - toSubscribers();
+  const toSubscribers = (kind: 'warning' | 'closing') => [
+    ...new Map(
+      receivers.mails.flatMap(({ id, to, isClosing }) =>
+        to !== STAFF_EMAIL && isClosing === (kind === 'closing') ? [[id, to] as const] : [],
+      ),
+    ).values(),
+  ];
+  const waiting = subscribers - toSubscribers('warning').length;
   // Just before the measured earthquake, so that every subscriber is being planned again.
   await alerts.append('updated', alerts.estimate('first'));
   const { sirenMs, staffMs } = await alerts.shake('main');
@@ -127,7 +132,7 @@ export async function runWorstCaseStress(queued: number, context: BenchContext):
 
   progress(`the siren had it after ${sirenMs} ms; waiting for ${2 * subscribers} subscriber emails`);
   await until(
-    () => toSubscribers() >= 2 * subscribers,
+    () => toSubscribers('closing').length >= 2 * subscribers,
     signal,
     () => receivers.mails.length,
   );
@@ -147,7 +152,7 @@ export async function runWorstCaseStress(queued: number, context: BenchContext):
     staff_email_ms: staffMs,
     subscriber_emails_queued: waiting,
     out_of_order: receivers.countOutOfOrder(),
-    missed: sirenMissed.length + staffMissed + 2 * subscribers - toSubscribers(),
+    missed: sirenMissed.length + staffMissed + 2 * subscribers - toSubscribers('closing').length,
     // Messages that came again with the same id, because the killed process had not reported them.
     duplicates: ids.length - new Set(ids).size,
     history_missing: historyMissing,
@@ -165,10 +170,15 @@ export async function runWorstCaseStress(queued: number, context: BenchContext):
       ...calibration.check('the time to the staff email', staffMs, MAX_STAFF_EMAIL_SIGNATURES),
       ...atLeast('subscriber_emails_queued', waiting, queued),
       ...unless(fields.missed === 0, `missed is ${fields.missed}`),
+      ...unless(!hasMoreThanTwo(toSubscribers('warning')), 'a subscriber got two warnings of one earthquake'),
+      ...unless(!hasMoreThanTwo(toSubscribers('closing')), 'a subscriber got two closing emails for one earthquake'),
       ...checkMaxima(fields, { out_of_order: 0, history_missing: 0 }),
     ],
   };
 }
+
+const hasMoreThanTwo = (recipients: readonly string[]): boolean =>
+  recipients.toSorted().some((to, index, sorted) => to === sorted[index + 2]);
 
 /** Appends transitions as a worker does. */
 class Alerts {
