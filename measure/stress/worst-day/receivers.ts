@@ -53,7 +53,7 @@ export class MockNotificationServers implements AsyncDisposable {
         const source = Buffer.concat(chunks).toString('latin1', 0, 10_000).replaceAll('=\r\n', '');
         const id = /^Message-ID:\s*<([^@]+)@/im.exec(source)?.[1] ?? '';
         const alert = /\/alerts\/([0-9a-f-]{36})/.exec(source)?.[1];
-        const isClosing = /^Subject: The earthquake warning has ended/m.test(source);
+        const isClosing = !/^Subject: Earthquake near/m.test(source);
         setTimeout(() => {
           this.mails.push({ id, to, alert, isClosing, atMs: performance.now() });
           accept();
