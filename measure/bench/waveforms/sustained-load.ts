@@ -85,7 +85,8 @@ export async function measureCatchUpSeconds(context: WaveformLoadContext, phase:
   await context.load.settle();
   const settledMs = performance.now();
   await waitForPipelineDrain(context);
-  const caughtUp = context.lags.since(settledMs).find(({ detectS, storeS }) => detectS === 0 && storeS === 0);
+  // A worker that is less than 50 ms behind renews its report only once a second.
+  const caughtUp = context.lags.since(settledMs).find(({ detectS, storeS }) => detectS < 0.05 && storeS === 0);
   return ((caughtUp?.atMs ?? performance.now()) - endMs) / 1000;
 }
 
