@@ -58,7 +58,7 @@ export class Wavefield {
   /** Peaks until the given time, in m/s² and m. */
   acceleration = 0;
   displacement = 0;
-  /** The latest time at which that acceleration is expected. */
+  /** Latest expected time of the peak acceleration so far. */
   peakS = 0;
   /** The peak acceleration of the whole P wave. */
   fastAcceleration = 0;

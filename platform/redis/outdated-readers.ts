@@ -1,6 +1,6 @@
 import { Cluster, type Redis as SingleRedis } from 'ioredis';
 
-/** The services that read stored readings. Release 0.3.0 announces no version, and names its connections just so. */
+/** Services that read stored readings. A connection name without the `+packed` suffix identifies release 0.3.0. */
 const READERS = ['worker', 'api', 'jobs', 'notifier'];
 
 /** Marks the main connection of a service that can read packed days. */

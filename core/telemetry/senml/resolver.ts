@@ -77,7 +77,7 @@ export class SenmlResolver implements SenmlRecordSink {
   readonly #absolutePositionTimes = new Set<number>();
   /** Cache by a record's `n`, valid for the current base name. */
   readonly #metrics = new Map<string | undefined, PackMetricEntry>();
-  /** By `n`, the metrics that have had a number without a mistake or coordinate under the current base fields. */
+  /** Metrics eligible for the `addSample` fast path, keyed by `n`. Cleared when a base name, unit or sum changes. */
   readonly #sampled = new Map<string | undefined, { metric: PackMetricEntry; unit: PrimaryUnit | undefined }>();
   #lastUnit: { readonly name: string; readonly primary: PrimaryUnit } | undefined;
   #recordIndex = -1;

@@ -6,7 +6,7 @@ import { readTimestamptz } from '../binary-array.ts';
 import type { Partition } from '../partitioned-tables.ts';
 import { formatTimestamptz } from './series-query.ts';
 
-/** Bounds memory, and the time for which storing waits. As 64-bit floats, this many fit the offsets of a chunk. */
+/** Readings per transaction. Bounds memory and lock time, and keeps a chunk of float64 values within its offset range. */
 const BATCH_READINGS = 4000;
 /** Time, time of receipt and flags. */
 const TIMING_BYTES = 20;

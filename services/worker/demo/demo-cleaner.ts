@@ -45,7 +45,7 @@ export class DemoDataCleaner {
     this.#capMs = capMinutes * 60_000;
   }
 
-  /** Returns whether a removal was in progress. */
+  /** Returns true if the demo was being uninstalled. */
   async pass(nowMs: number, signal: AbortSignal): Promise<boolean> {
     const demo = await loadDemoInstallation(this.#stores.database);
     if (demo?.state === 'installed' && demo.devices.length > 0) await this.#trim(demo, nowMs - this.#capMs, signal);

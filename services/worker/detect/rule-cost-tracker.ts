@@ -25,7 +25,7 @@ interface Cost {
  */
 export class RuleCostTracker {
   readonly #costs = new Map<number, Map<string, Cost>>();
-  /** Noted once rules have been busy since the last sample. */
+  /** Signals when rule evaluation has taken `BUSY_MS` since the last sample, which speeds up lag reports. */
   readonly load = new Activity();
   #workedMs = 0;
   #busy = 0;
