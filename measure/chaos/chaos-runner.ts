@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { waitForProjection } from '../../cli/stores/with-stores.ts';
+import { DEFAULT_SHARD_COUNT } from '../../contracts/redis/shard.ts';
 import type { BenchContext } from '../bench/bench.ts';
 import type { FleetDevice } from '../../firmware-sim/fleet/fleet-device.ts';
 import { Registry } from '../../tests/support/registry.ts';
@@ -34,8 +35,6 @@ export const QUICK_FAULT_DURATIONS: FaultDurations = {
   disturbedMs: 5000,
 };
 
-/** The services' default shard count. */
-const SHARD_COUNT = 16;
 const BEFORE_MS = 1500;
 /** Longer than any timeout or backoff in the platform and its devices. */
 const DRAIN_DEADLINE_MS = 60_000;
@@ -58,7 +57,7 @@ export class ChaosRunner implements AsyncDisposable {
   private constructor(stack: ChaosStack, load: ChaosLoad, { durations = FAULT_DURATIONS, random }: ChaosRunnerOptions) {
     this.stack = stack;
     this.load = load;
-    this.#context = { stack, load, durations, random, shardCount: SHARD_COUNT };
+    this.#context = { stack, load, durations, random, shardCount: DEFAULT_SHARD_COUNT };
   }
 
   static async open(options: ChaosRunnerOptions, { folder, guard, progress }: BenchContext): Promise<ChaosRunner> {
@@ -87,7 +86,7 @@ export class ChaosRunner implements AsyncDisposable {
   async run(faults: readonly Fault[]): Promise<FaultReport> {
     const { stack, load } = this;
     const { random } = this.#context;
-    const deadLettersBefore = await stack.withRedis((redis) => countDeadLetters(redis, SHARD_COUNT));
+    const deadLettersBefore = await stack.withRedis((redis) => countDeadLetters(redis, DEFAULT_SHARD_COUNT));
     const cursor = await stack.withRedis(readNewestAlertCursor);
     load.start();
     await delay(BEFORE_MS);
@@ -108,7 +107,8 @@ export class ChaosRunner implements AsyncDisposable {
       await auditReadings(stack.databaseUrl, readings),
       await auditAlerts(stack.databaseUrl, readings),
     ];
-    const deadLetters = (await stack.withRedis((redis) => countDeadLetters(redis, SHARD_COUNT))) - deadLettersBefore;
+    const deadLetters =
+      (await stack.withRedis((redis) => countDeadLetters(redis, DEFAULT_SHARD_COUNT))) - deadLettersBefore;
     const expectedDeadLetters = outcomes.reduce((sum, outcome) => sum + (outcome?.deadLetters ?? 0), 0);
     if (deadLetters !== expectedDeadLetters)
       problems.push(`${deadLetters} dead letters, ${expectedDeadLetters} expected`);
@@ -160,7 +160,7 @@ export class ChaosRunner implements AsyncDisposable {
       return [`${load.unacknowledged} readings have no outcome ${DRAIN_DEADLINE_MS / 1000} s after the fault`];
     }
     const withinMs = deadlineMs - performance.now();
-    const pending = await this.stack.withRedis((redis) => waitForPendingWork(redis, SHARD_COUNT, withinMs));
+    const pending = await this.stack.withRedis((redis) => waitForPendingWork(redis, DEFAULT_SHARD_COUNT, withinMs));
     return pending === undefined ? [] : [pending];
   }
 }

@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { Command } from 'commander';
+import { DEFAULT_SHARD_COUNT } from '../../contracts/redis/shard.ts';
 import { DATA_PLANE_SERVICES } from '../../contracts/services.ts';
 import { runMain } from '../../runtime/process/failure.ts';
 import { countFlag, parseFlags } from '../../testbed/report/flags.ts';
@@ -13,7 +14,6 @@ import type { ChaosComponentName } from '../chaos/chaos-stack.ts';
 import { InspectedProcess, type ProcessStatistics } from './inspected-process.ts';
 import { formatLeakFindings, buildProcessLeakReport } from './soak-report.ts';
 
-const SHARD_COUNT = 16;
 const WARM_UP_MS = 15_000;
 const MEASURE_MS = 10_000;
 const SAMPLE_INTERVAL_MS = 10_000;
@@ -66,7 +66,7 @@ async function runSoak(minutes: number, context: MeasurementContext): Promise<Re
   while (performance.now() - startedMs < minutes * 60_000 && !stop.aborted) {
     await delay(SAMPLE_INTERVAL_MS);
     for (const [name, process] of inspected) series.get(name)?.push(await process.measure());
-    const backlog = await stack.withRedis((redis) => countUnstoredPacks(redis, SHARD_COUNT));
+    const backlog = await stack.withRedis((redis) => countUnstoredPacks(redis, DEFAULT_SHARD_COUNT));
     highestBacklog = Math.max(highestBacklog, backlog);
   }
   const acknowledged = sum(load.ledger.packs.values()) - packsBefore;

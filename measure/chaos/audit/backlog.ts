@@ -14,7 +14,7 @@ export async function countUnstoredPacks(redis: Redis, shardCount: number): Prom
 }
 
 /** Describes the processing still pending for acknowledged packs; undefined once the pipeline has drained. */
-export async function describePendingWork(redis: Redis, shardCount: number): Promise<string | undefined> {
+async function describePendingWork(redis: Redis, shardCount: number): Promise<string | undefined> {
   const backlog = await countUnstoredPacks(redis, shardCount);
   if (backlog > 0) return `${backlog} packs are not stored`;
   for (let shard = 0; shard < shardCount; shard += 1) {

@@ -5,6 +5,7 @@ import { readRules } from '../../../cli/rules-file.ts';
 import { waitForProjection } from '../../../cli/stores/with-stores.ts';
 import { newChannelSchema } from '../../../contracts/operations/channels.ts';
 import { newRouteSchema } from '../../../contracts/operations/routes.ts';
+import { DEFAULT_SHARD_COUNT } from '../../../contracts/redis/shard.ts';
 import { SERVICES } from '../../../contracts/services.ts';
 import { addChannel } from '../../../control/notifications/channels/change-channels.ts';
 import { addRoute } from '../../../control/notifications/routes/change-routes.ts';
@@ -38,7 +39,6 @@ const MAX_GAP_S = 8;
 const BEFORE_MS = 15_000;
 const MIN_AWAY_MS = 20_000;
 const WITHIN_MS = 90_000;
-const SHARD_COUNT = 16;
 const COLUMNS = [
   ...(['fault', 'machine', 'led', 'alerts', 'alerts_missed', 'alerts_doubled'] as const),
   ...(['gap_s', 'gap_at_s', 'earthquake_s', 'page_gap_s', 'storage_s'] as const),
@@ -119,7 +119,9 @@ async function measureMachineLoss(
     rows.push(row);
     progress([formatMarkdownRow(COLUMNS.map((column) => row[column])), ...row.problems].join('\n  '));
   }
-  const pending = await withRedis(layout.redisUrl, (redis) => waitForPendingWork(redis, SHARD_COUNT, WITHIN_MS, stop));
+  const pending = await withRedis(layout.redisUrl, (redis) =>
+    waitForPendingWork(redis, DEFAULT_SHARD_COUNT, WITHIN_MS, stop),
+  );
   const readings = plan.flatMap(({ town }) => town.acknowledged);
   const { acknowledged, lost, altered, duplicated } = await auditReadings(layout.databaseUrl, readings);
   const totals = {
