@@ -10,8 +10,7 @@ import { loadDemoInstallation } from '../../control/system/demo/demo-manifest.ts
 import { adoptDemo, installDemo, type DemoManifest } from '../../control/system/demo/install-demo.ts';
 import type { DatabaseStore, Stores } from '../../control/stores.ts';
 import { readTextFile } from '../../platform/files/read-text-file.ts';
-import { createLogger } from '../../platform/log/logger.ts';
-import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
+import { withStartPool } from '../database/with-start-pool.ts';
 import { projectFilePath } from '../settings/compiled.ts';
 import { DEMO_FLEET_ARGS } from './demo-fleet.ts';
 import type { StackConnections } from '../settings/environment.ts';
@@ -30,9 +29,7 @@ const ACTOR = createLocalOperator('start', 'localhost');
 export async function prepareDemo(stack: LocalStack, stores: StackConnections, choice: DemoMode): Promise<DemoPlan> {
   const fleetFolder = join(stack.settings.TELLTALE_DEV_DIR, 'fleets', 'demo');
   const manifestPath = join(fleetFolder, 'manifest.json');
-  const log = createLogger('start', 'silent');
-  const database = openPostgresPool({ url: stores.databaseUrl, name: 'start', maxConnections: 1 }, log);
-  try {
+  return await withStartPool(stores.databaseUrl, async (database) => {
     await withRedis(stores.redisUrl, (redis) => removeLegacyDemoRule({ database, redis }, ACTOR));
     const adopted = unwrapOutcome(await adoptDemo({ database }, ACTOR, readManifest(manifestPath)));
     await waitForProjection(stores.redisUrl, adopted.registryVersion);
@@ -47,9 +44,7 @@ export async function prepareDemo(stack: LocalStack, stores: StackConnections, c
     if (!installed.ok) return { skippedBecause: `it cannot be installed: ${installed.error.detail}` };
     await waitForProjection(stores.redisUrl, installed.value.registryVersion);
     return { fleetFolder };
-  } finally {
-    await closePostgresPool(database);
-  }
+  });
 }
 
 function readManifest(path: string): DemoManifest {
