@@ -8,7 +8,7 @@ import { confirmOrThrow } from '../options/confirm.ts';
 import { printConfirmation, printNotice, printResult, type OutputOptions } from '../output/print.ts';
 import { unwrapOutcome } from '../unwrap-outcome.ts';
 import { requireRedisUrl } from '../stores/find-stores.ts';
-import { withRedis, withCommandStores } from '../stores/with-stores.ts';
+import { withDatabaseAndRequiredRedis, withRedis } from '../stores/with-stores.ts';
 
 export interface StartPublicDrillOptions extends OutputOptions {
   readonly place?: string;
@@ -21,15 +21,13 @@ export async function runStartPublicDrill(options: StartPublicDrillOptions): Pro
   const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
   const input = { place: options.place, at_night: options.atNight, time_zone: timeZone };
   const drill = unwrapOutcome(parseInput(newPublicDrillSchema, input));
-  await withCommandStores(async ({ database }) => {
-    await withRedis(await requireRedisUrl(), async (redis) => {
-      const plan = unwrapOutcome(await planPublicDrill({ database, redis }, localOperator(), drill.place));
-      if (options.dryRun) return printResult(options, plan, describePlan(plan));
-      if (options.json !== true || !options.yes) for (const line of describePlan(plan)) printNotice(line);
-      if (!options.yes) await confirmOrThrow('Start the public drill?', 'no drill was started');
-      const started = unwrapOutcome(await startPublicDrill({ database, redis }, localOperator(), drill));
-      printConfirmation(options, started, `The drill has started as alert ${started.id}. It ends by itself.`);
-    });
+  await withDatabaseAndRequiredRedis(async (stores) => {
+    const plan = unwrapOutcome(await planPublicDrill(stores, localOperator(), drill.place));
+    if (options.dryRun) return printResult(options, plan, describePlan(plan));
+    if (options.json !== true || !options.yes) for (const line of describePlan(plan)) printNotice(line);
+    if (!options.yes) await confirmOrThrow('Start the public drill?', 'no drill was started');
+    const started = unwrapOutcome(await startPublicDrill(stores, localOperator(), drill));
+    printConfirmation(options, started, `The drill has started as alert ${started.id}. It ends by itself.`);
   });
 }
 

@@ -2,14 +2,14 @@ import type { Pool } from 'pg';
 import type { RegistryWriteResult } from '../../control/change-registry.ts';
 import type { Outcome } from '../../control/outcome.ts';
 import { waitForProjection as projected } from '../../control/projection.ts';
-import type { DatabaseStore } from '../../control/stores.ts';
+import type { DatabaseStore, Stores } from '../../control/stores.ts';
 import { setArchiveUrl } from '../../platform/archive/read-block.ts';
 import { CommandFailure } from '../../platform/lifecycle/command-failure.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
 import { openRedis, waitForRedis, type Redis } from '../../platform/redis/open-redis.ts';
 import { unwrapOutcome } from '../unwrap-outcome.ts';
-import { readArchiveUrl, requireStoreUrls } from './find-stores.ts';
+import { readArchiveUrl, requireRedisUrl, requireStoreUrls } from './find-stores.ts';
 
 const PROJECTION_TIMEOUT_MS = 15_000;
 
@@ -48,6 +48,12 @@ export async function withCommandStores<T>(use: (stores: CommandStores) => Promi
   } finally {
     await closePostgresPool(database);
   }
+}
+
+export async function withDatabaseAndRequiredRedis<T>(use: (stores: Stores) => Promise<T>): Promise<T> {
+  return await withCommandStores(async ({ database }) =>
+    withRedis(await requireRedisUrl(), (redis) => use({ database, redis })),
+  );
 }
 
 export async function withDatabaseAndOptionalRedis<T>(

@@ -21,8 +21,7 @@ import { localOperator } from '../../operator.ts';
 import { confirmOrThrow } from '../../options/confirm.ts';
 import { openProgressBar } from '../../output/progress.ts';
 import { printConfirmation, printResult, type OutputOptions } from '../../output/print.ts';
-import { requireRedisUrl } from '../../stores/find-stores.ts';
-import { withRedis, withCommandStores } from '../../stores/with-stores.ts';
+import { withCommandStores, withDatabaseAndRequiredRedis } from '../../stores/with-stores.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
 import { formatBytes } from '../retention/format-size.ts';
 import { formatChunkSavings } from './describe-savings.ts';
@@ -64,7 +63,7 @@ export async function enableChunks(options: ChunkOptions): Promise<void> {
 }
 
 export async function disableChunks(options: ChunkOptions): Promise<void> {
-  await withDatabaseAndRedis(async (database, redis) => {
+  await withDatabaseAndRequiredRedis(async ({ database, redis }) => {
     if (options.days) return await switchPacking(options, database, false);
     unwrapOutcome(await setChunksEnabled({ database }, localOperator(), false, 'pack_days'));
     const { changed } = unwrapOutcome(await setChunksEnabled({ database }, localOperator(), false));
@@ -83,7 +82,7 @@ async function switchPacking(options: OutputOptions, database: Pool, enabled: bo
 }
 
 export async function expandChunksToRows(options: ChunkOptions & { readonly yes: boolean }): Promise<void> {
-  await withDatabaseAndRedis(async (database, redis) => {
+  await withDatabaseAndRequiredRedis(async ({ database, redis }) => {
     const isEnabled = options.days ? loadPackingEnabled : loadChunksEnabled;
     if (await isEnabled({ database })) {
       const command = `telltale chunks disable${options.days ? ' --days' : ''}`;
@@ -119,12 +118,6 @@ export async function expandChunksToRows(options: ChunkOptions & { readonly yes:
     }
     printConfirmation(options, { readings }, `readings converted to rows: ${readings}`);
   });
-}
-
-async function withDatabaseAndRedis(use: (database: Pool, redis: Redis) => Promise<void>): Promise<void> {
-  await withCommandStores(
-    async ({ database }) => await withRedis(await requireRedisUrl(), (redis) => use(database, redis)),
-  );
 }
 
 /** Waits until ingest has stopped writing chunks, and the workers have stored everything that it wrote before. */
