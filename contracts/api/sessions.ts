@@ -34,7 +34,6 @@ export const refreshSessionSchema = z.union([
   z.strictObject({ secret: z.string().min(1).max(200) }),
   z.strictObject({ refresh_token: z.string().min(1).max(200) }),
 ]);
-export type RefreshSessionRequest = z.input<typeof refreshSessionSchema>;
 
 export const sessionSchema = z.object({
   /** `Authorization: Bearer <token>` */

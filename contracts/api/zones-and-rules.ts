@@ -75,7 +75,6 @@ export const rulesSchema = pageSchemaOf(ruleResourceSchema);
 export const ruleDefinitionSchema = z.record(z.string(), z.unknown());
 /** The saved rule. `warnings` lists references that match nothing yet. */
 export const savedRuleSchema = ruleResourceSchema.extend({ warnings: z.array(z.string()) });
-export type SavedRule = z.infer<typeof savedRuleSchema>;
 export const ruleEnabledSchema = z.strictObject({ enabled: z.boolean() });
 export const deletedRuleSchema = z.object({
   rule: z.string(),
@@ -88,7 +87,6 @@ export const ruleValidationResultSchema = z.object({
   errors: z.array(z.object({ pointer: z.string(), detail: z.string() })),
   warnings: z.array(z.string()),
 });
-export type RuleValidationResult = z.infer<typeof ruleValidationResultSchema>;
 
 export const mutedRuleSchema = z.object({
   rule: z.string(),
