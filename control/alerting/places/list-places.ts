@@ -32,6 +32,8 @@ export function toApiPlace({ id, name, position }: Omit<NamedPlace, 'zones'>): P
   return { id, name, position: toPoint(position), named: true };
 }
 
+export const toApiTown = ({ id, name, position }: Town): Place => ({ id, name, position: toPoint(position) });
+
 /** Distance from the devices within which a detected earthquake can still be felt. */
 const SEARCH_RADIUS_M = 150_000;
 /** Device positions are snapped to a grid of this size before searching for towns. */
@@ -58,9 +60,7 @@ export class PlaceDirectory {
     const named = await listNamedPlaces(database, actor);
     const places = [
       ...named.map(toApiPlace),
-      ...towns
-        .filter((town) => !named.some(({ name }) => name === town.name))
-        .map(({ id, name, position }): Place => ({ id, name, position: toPoint(position) })),
+      ...towns.filter((town) => !named.some(({ name }) => name === town.name)).map(toApiTown),
     ];
     const begin = cursor.value === undefined ? 0 : places.findIndex(({ id }) => id === cursor.value?.[0]) + 1;
     const items = places.slice(begin, begin + limit);

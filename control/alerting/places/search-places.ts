@@ -3,9 +3,8 @@ import { distanceM, type Position } from '../../../core/geo/position.ts';
 import { isSameTown, normalisePlaceName, type Place } from '../../../core/places/place.ts';
 import { localiseTownName } from '../../../core/places/town-names.ts';
 import { RESIDENT_LANGUAGES, type ResidentLanguage } from '../../../core/residents/wording.ts';
-import { toPoint } from '../alerts/wire.ts';
 import { findNearestTown, findTownsAround, listTowns, MAX_DISTANCE_M, type Town } from './gazetteer.ts';
-import { toApiPlace } from './list-places.ts';
+import { toApiPlace, toApiTown } from './list-places.ts';
 
 const MAX_RESULTS = 10;
 /** Within this distance, only population decides the order. */
@@ -48,11 +47,8 @@ function describeLocation({ name, position }: Place, language: ResidentLanguage)
   return { en: `${km} km from ${from}`, es: `a ${km} km de ${from}` }[language];
 }
 
-const toFoundTown = ({ id, name, position }: Town, language: ResidentLanguage): FoundPlace => ({
-  id,
-  name: localiseTownName(name, language),
-  position: toPoint(position),
-});
+const toFoundTown = (town: Town, language: ResidentLanguage): FoundPlace =>
+  toApiTown({ ...town, name: localiseTownName(town.name, language) });
 
 /** The places with a word that starts with `text`: named ones first, then towns that are large or close to `from`. */
 export function searchPlaces(text: string, from: Position | undefined, search: PlaceSearch): readonly FoundPlace[] {

@@ -7,9 +7,8 @@ import type { Position } from '../../../core/geo/position.ts';
 import { DEMO_EARTHQUAKE_RULE, PUBLIC_DRILL_RULE, type PublicPageMode } from '../../../core/residents/audience.ts';
 import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
 import { SYSTEM_ACTOR } from '../../actor.ts';
-import { toPoint } from '../../alerting/alerts/wire.ts';
 import { findTownsAround } from '../../alerting/places/gazetteer.ts';
-import { PlaceDirectory, listNamedPlaces } from '../../alerting/places/list-places.ts';
+import { PlaceDirectory, listNamedPlaces, toApiTown } from '../../alerting/places/list-places.ts';
 import { ALERT_RULE_SQL } from '../../alerting/rules/rule-extensions.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { toResidentAlert, type ResidentAlert } from './public-alert.ts';
@@ -87,9 +86,7 @@ async function listDemoPlaces(database: Pool): Promise<PublicStatusPage['places'
   const towns = new Set(
     [DEMO_TOWN_RADIUS_M, DEMO_REGION_RADIUS_M].flatMap((radiusM) => findTownsAround(rows, radiusM)),
   );
-  return [...towns]
-    .slice(0, MAX_PUBLIC_PLACES)
-    .map(({ id, name, position }) => ({ id, name, position: toPoint(position) }));
+  return [...towns].slice(0, MAX_PUBLIC_PLACES).map(toApiTown);
 }
 
 export const PUBLIC_HISTORY_WINDOW_MS = 30 * 86_400_000;

@@ -13,9 +13,8 @@ import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout
 import { scanAlertRecords } from '../../../platform/redis/alert-log/scan-alert-records.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readNamedPlaces, readRules } from '../../../platform/redis/read-projection.ts';
-import { toPoint } from '../../alerting/alerts/wire.ts';
 import { findTownsAround } from '../../alerting/places/gazetteer.ts';
-import { toApiPlace } from '../../alerting/places/list-places.ts';
+import { toApiPlace, toApiTown } from '../../alerting/places/list-places.ts';
 import type { DeviceStores } from '../../fleet/devices/presence.ts';
 import { getHealthMonitor, type HealthMonitor } from '../../system/health/monitor.ts';
 import { toProbeStatus } from '../../system/health/present.ts';
@@ -172,7 +171,5 @@ function placesAround(alerts: readonly PublicAlert[]): PublicStatusPage['places'
   const epicentres = alerts.flatMap(({ wave, shaking }) =>
     wave === null ? (shaking?.warned ?? []) : { lon: wave.origin.coordinates[0], lat: wave.origin.coordinates[1] },
   );
-  return findTownsAround(epicentres, AROUND_EPICENTRE_M)
-    .slice(0, MAX_PUBLIC_PLACES)
-    .map(({ id, name, position }) => ({ id, name, position: toPoint(position) }));
+  return findTownsAround(epicentres, AROUND_EPICENTRE_M).slice(0, MAX_PUBLIC_PLACES).map(toApiTown);
 }

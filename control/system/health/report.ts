@@ -161,18 +161,16 @@ async function checkDevices(
       .filter((each) => isOverdue(each, snapshot.nowMs))
       .map(({ metric }) => ({ id, name: `${name} (${metric})` })),
   );
+  const warnOfDevices = (
+    code: 'calibration-overdue' | 'reboot-loop' | 'battery-low',
+    listed: Parameters<typeof truncateDeviceList>[0],
+  ): Finding[] => (listed.length > 0 ? [{ code, level: 'warning', facts: truncateDeviceList(listed) }] : []);
   // During a platform outage, offline devices are only a warning.
   return [
     ...(snapshot.states === undefined ? offline.map((each): Finding => ({ ...each, level: 'warning' })) : offline),
     ...clocks,
-    ...(overdue.length > 0
-      ? [{ code: 'calibration-overdue', level: 'warning', facts: truncateDeviceList(overdue) } as const]
-      : []),
-    ...(looping.length > 0
-      ? [{ code: 'reboot-loop', level: 'warning', facts: truncateDeviceList(looping) } as const]
-      : []),
-    ...(drained.length > 0
-      ? [{ code: 'battery-low', level: 'warning', facts: truncateDeviceList(drained) } as const]
-      : []),
+    ...warnOfDevices('calibration-overdue', overdue),
+    ...warnOfDevices('reboot-loop', looping),
+    ...warnOfDevices('battery-low', drained),
   ];
 }
