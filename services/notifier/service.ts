@@ -171,7 +171,7 @@ export async function startNotifier({
   const idle = { pauseMs: IDLE_INTERVAL_MS, until: activity, lingerMs: 2000 };
   const loops = (
     [
-      { name: 'plan deliveries', pauseMs: HEARTBEAT_INTERVAL_MS, idle: idle, pass: () => coordinator.heartbeat() },
+      { name: 'plan deliveries', pauseMs: HEARTBEAT_INTERVAL_MS, idle, pass: () => coordinator.heartbeat() },
       {
         name: 'queue deliveries',
         pauseMs: SYNC_INTERVAL_MS,

@@ -4,6 +4,7 @@ import { ALERT_TEXTS } from '../messages/alert-texts.ts';
 import { joinNonEmpty } from '../messages/format.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import { exerciseDisclaimer } from '../messages/notice.ts';
+import { PURPOSES } from '../messages/short-message.ts';
 import { escapeAndTruncate, toShortMessageText } from './message-text.ts';
 
 export interface WebPushPayload {
@@ -69,7 +70,7 @@ function wordIfLate({ contents: [content], language }: OutgoingMessage): Pick<We
   const endsMs = warningEndsMs(earthquake);
   const bodyWith = (advice?: string) =>
     joinNonEmpty([exerciseDisclaimer(alert.status, language), advice, ALERT_TEXTS[language].began(began)], '\n');
-  const purpose = ({ Actual: 'actual', Exercise: 'exercise', Test: 'test' } as const)[alert.status];
+  const purpose = PURPOSES[alert.status];
   const { title } = wordWarning(
     { purpose, isCancelled: false, magnitude: earthquake.magnitude, endsMs },
     language,

@@ -1,4 +1,4 @@
-import { markPurpose, wordWarning, type WarningPurpose } from '../../../core/residents/wording.ts';
+import { markPurpose, wordWarning } from '../../../core/residents/wording.ts';
 import { intensityClass, MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { describePlace, type MessageTimeContext } from './describe-shaking.ts';
 import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
@@ -34,27 +34,23 @@ interface Content {
   readonly otherActive?: string | undefined;
 }
 
-const PURPOSES = { Actual: 'actual', Drill: 'drill', Exercise: 'exercise', Test: 'test' } as const satisfies Record<
-  Content['marking'],
-  WarningPurpose
->;
+export const PURPOSES = { Actual: 'actual', Drill: 'drill', Exercise: 'exercise', Test: 'test' } as const;
 
 const isTooLate = ({ isWarnedLate, endsMs = Infinity }: AffectedPlace, nowMs: number): boolean =>
   isWarnedLate === true || endsMs < nowMs;
 
+const ownOrAll = (places: readonly AffectedPlace[]): readonly AffectedPlace[] =>
+  places.some(({ isOwn }) => isOwn) ? places.filter(({ isOwn }) => isOwn) : places;
+
 /** Until when the recipient may be shaking; undefined without an origin. */
 function recipientEndsMs({ places, ownShakingEndsMs }: EarthquakeDetails): number | undefined {
-  const own = places.filter(({ isOwn }) => isOwn);
-  const known = [ownShakingEndsMs, ...(own.length > 0 ? own : places).map(({ endsMs }) => endsMs)].flatMap(
-    (ms) => ms ?? [],
-  );
+  const known = [ownShakingEndsMs, ...ownOrAll(places).map(({ endsMs }) => endsMs)].flatMap((ms) => ms ?? []);
   return known.length === 0 ? undefined : Math.max(...known);
 }
 
 /** The recipient's own places or, without any, those that the message lists, with those still to be warned first. */
 export function selectPlaces({ places }: EarthquakeDetails, nowMs: number): readonly AffectedPlace[] {
-  const own = places.filter(({ isOwn }) => isOwn);
-  return (own.length > 0 ? own : places).toSorted((a, b) => Number(isTooLate(a, nowMs)) - Number(isTooLate(b, nowMs)));
+  return ownOrAll(places).toSorted((a, b) => Number(isTooLate(a, nowMs)) - Number(isTooLate(b, nowMs)));
 }
 
 export function wordShortWarning(

@@ -43,7 +43,7 @@ export class PublicPageSwitch {
         name: 'publish page settings',
         pauseMs: PUBLISH_INTERVAL_MS,
         idle: idle(10_000),
-        pass: () => this.#publish(),
+        pass: () => this.reload(),
         log,
       }),
     ];
@@ -67,7 +67,7 @@ export class PublicPageSwitch {
   }
 
   async start(): Promise<void> {
-    const loading = this.#follow().then(() => this.#publish());
+    const loading = this.#follow().then(() => this.reload());
     await awaitWithTimeout(START_WAIT_MS, loading).catch(() => undefined);
     for (const loop of this.#loops) loop.start();
   }
@@ -83,10 +83,6 @@ export class PublicPageSwitch {
     const settings = await publishPageSettings(this.#stores, isForced);
     await this.#follow();
     return settings;
-  }
-
-  async #publish(): Promise<void> {
-    await this.reload();
   }
 
   /** Needs no database: if Redis has lost its data, it gets back what this process knows. */
