@@ -5,6 +5,7 @@ import {
   SECURITY_EVENT_FIELD,
   type SecurityEvent,
 } from '../../contracts/redis/security-event.ts';
+import { execOrThrow } from './exec-or-throw.ts';
 import type { Redis } from './open-redis.ts';
 
 /** Appends security events in one round trip. Rejects if any append fails. */
@@ -22,6 +23,5 @@ export async function appendSecurityEvents(redis: Redis, events: readonly Securi
       encodeSecurityEvent(event),
     );
   }
-  const failed = (await pipeline.exec())?.find(([error]) => error !== null)?.[0];
-  if (failed) throw failed;
+  await execOrThrow(pipeline);
 }

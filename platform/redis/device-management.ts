@@ -8,6 +8,7 @@ import {
   type StatusRecord,
 } from '../../contracts/redis/status-record.ts';
 import { parseJsonWithSchema } from '../../core/text/parse-json-with.ts';
+import { execOrThrow } from './exec-or-throw.ts';
 import type { Redis } from './open-redis.ts';
 
 /** What ingest serves to managed devices, and the statuses that they report. All of it can be rebuilt. */
@@ -18,7 +19,7 @@ const UPLOAD_TTL_S = 600;
 
 /** Offers a signed configuration to its device. Replies to its readings name the version within two seconds. */
 export async function publishConfig(redis: Redis, deviceId: string, version: number, text: string): Promise<void> {
-  await commit(
+  await execOrThrow(
     redis
       .multi()
       .hset(redisKeys.deviceConfigs, deviceId, text)
@@ -28,7 +29,7 @@ export async function publishConfig(redis: Redis, deviceId: string, version: num
 }
 
 export async function withdrawConfig(redis: Redis, deviceId: string): Promise<void> {
-  await commit(
+  await execOrThrow(
     redis
       .multi()
       .hdel(redisKeys.deviceConfigs, deviceId)
@@ -40,7 +41,7 @@ export async function withdrawConfig(redis: Redis, deviceId: string): Promise<vo
 /** Removes everything about a deleted device. */
 export async function forgetDevice(redis: Redis, deviceId: string): Promise<void> {
   await withdrawConfig(redis, deviceId);
-  await commit(redis.multi().hdel(redisKeys.deviceStatuses, deviceId).zrem(redisKeys.rebootLoops, deviceId));
+  await execOrThrow(redis.multi().hdel(redisKeys.deviceStatuses, deviceId).zrem(redisKeys.rebootLoops, deviceId));
 }
 
 /** The version of every published configuration, by device. */
@@ -65,7 +66,7 @@ export async function publishImage(redis: Redis, sha256: string, bytes: Uint8Arr
     await redis.unlink(upload);
     throw new Error('Redis lost or repeated a piece of the firmware image');
   }
-  await commit(redis.multi().rename(upload, image).persist(image));
+  await execOrThrow(redis.multi().rename(upload, image).persist(image));
 }
 
 export async function withdrawImage(redis: Redis, sha256: string): Promise<void> {
@@ -120,9 +121,4 @@ async function* readFields(redis: Redis, key: string, ids?: readonly string[]): 
     const values = await redis.hmget(key, ...ids.slice(start, start + PAGE));
     for (const [at, value] of values.entries()) if (value !== null) yield [ids[start + at] ?? '', value];
   }
-}
-
-async function commit(transaction: ReturnType<Redis['pipeline']>): Promise<void> {
-  const failed = (await transaction.exec())?.find(([error]) => error !== null)?.[0];
-  if (failed) throw failed;
 }

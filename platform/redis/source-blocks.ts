@@ -11,6 +11,7 @@ import {
   type BlockedSource,
 } from '../../contracts/redis/source-block.ts';
 import { nextBlockPeriod, type BlockBackoffPolicy, type BlockPeriod } from '../../core/limits/block-period.ts';
+import { execOrThrow } from './exec-or-throw.ts';
 import type { Redis } from './open-redis.ts';
 import { defineLuaScript, type RedisScript } from './script.ts';
 import { parseStreamReply } from './stream-reply.ts';
@@ -106,14 +107,12 @@ export class SourceBlockStore {
     for (const source of sources) {
       const field = formatBlockedSource(source);
       const change = encodeSourceBlockChange({ ...source, offence: 1, until_ms: 0 });
-      const results = await this.#redis
+      const transaction = this.#redis
         .multi()
         .hdel(redisKeys.blocks, field)
         .zrem(redisKeys.blocksEnd, field)
-        .xadd(redisKeys.blockChanges, 'MAXLEN', '~', MAX_CHANGES, '*', SOURCE_BLOCK_CHANGE_FIELD, change)
-        .exec();
-      const failed = results?.find(([error]) => error !== null)?.[0];
-      if (failed) throw failed;
+        .xadd(redisKeys.blockChanges, 'MAXLEN', '~', MAX_CHANGES, '*', SOURCE_BLOCK_CHANGE_FIELD, change);
+      await execOrThrow(transaction);
     }
   }
 

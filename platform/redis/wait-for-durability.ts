@@ -1,3 +1,4 @@
+import { execOrThrow } from './exec-or-throw.ts';
 import type { Redis } from './open-redis.ts';
 
 /** Durability that a write must reach before it is acknowledged. */
@@ -29,9 +30,7 @@ export async function waitForDurability(
   else pipeline.exists(routingKey);
   if (onDisk) pipeline.call('waitaof', 1, replicas, timeoutMs);
   else pipeline.wait(replicas, timeoutMs);
-  const results = (await pipeline.exec()) ?? [];
-  for (const [error] of results) if (error !== null) throw error;
-  const reply = results[1]?.[1];
+  const [, reply] = await execOrThrow(pipeline);
   const [own, others] = onDisk && Array.isArray(reply) ? reply.map(Number) : [1, Number(reply)];
   if (!(own === 1 && (others ?? NaN) >= replicas)) {
     throw new Error(`${own} servers and ${others} of ${replicas} replicas have it in time`);
