@@ -138,6 +138,8 @@ function explainLayout(rule: QuorumRule, stations: readonly QuorumStation[]): Fi
   return { code: 'too-far-apart', level: 'problem', facts: { votes, needed, withinKm: rule.within_m / 1000 } };
 }
 
+const recordsOf = (stations: readonly QuorumStation[]): FleetDevice[] => stations.map(({ record }) => record);
+
 type StationTest = (station: QuorumStation, live: { rule: QuorumRule; states: DeviceStates; nowMs: number }) => boolean;
 
 const isSkipped: StationTest = ({ device }, { rule, states }) =>
@@ -201,14 +203,7 @@ export function checkStationAvailability(
     const facts = { ...sampleOfStations(lost), votes, needed: rule.k };
     const finding: Finding =
       code === 'keys-invalid' || code === 'readings-refused'
-        ? {
-            code,
-            level: 'warning',
-            facts: describeLockedOut(
-              lost.map(({ record }) => record),
-              states,
-            ),
-          }
+        ? { code, level: 'warning', facts: describeLockedOut(recordsOf(lost), states) }
         : { code, level: 'problem', facts };
     if (votes < rule.k) return [{ ...finding, level: 'problem' }];
     if (finding.level === 'warning') warnings.push(finding);
@@ -219,11 +214,7 @@ export function checkStationAvailability(
     ...checkSilencedStations(rule, triggers, left, states, nowMs),
     ...checkUploadIntervals(rule, left, states),
     ...checkCoincidenceWindow(rule, left, states),
-    ...checkDroppedValues(
-      triggers.flatMap(metricsOfRule),
-      left.map(({ record }) => record),
-      states,
-    ),
+    ...checkDroppedValues(triggers.flatMap(metricsOfRule), recordsOf(left), states),
     ...warnings,
   ];
 }
@@ -252,7 +243,7 @@ function checkSilencedStations(
   );
   const muted = [...silenced].filter((station) => unmutedOf(station).length === 0);
   const findings = active.flatMap((trigger) => {
-    const devices = [...silenced].filter((station) => unmutedOf(station).includes(trigger)).map(({ record }) => record);
+    const devices = recordsOf([...silenced].filter((station) => unmutedOf(station).includes(trigger)));
     return checkUsableReadings(trigger, devices, states);
   });
   if (muted.length > 0) findings.push({ code: 'devices-muted', level: 'warning', facts: sampleOfStations(muted) });
@@ -325,8 +316,7 @@ function adaptTo(rule: QuorumRule, stations: readonly QuorumStation[]): QuorumRu
   return adaptQuorumToDensity(rule, around, stations);
 }
 
-const sampleOfStations = (stations: readonly QuorumStation[]) =>
-  truncateDeviceList(stations.map(({ record }) => record));
+const sampleOfStations = (stations: readonly QuorumStation[]) => truncateDeviceList(recordsOf(stations));
 
 /** Checks relative clock offsets. A station that is out of sync cannot vote, and counts against `fraction`. */
 function checkClocks(rule: QuorumRule, stations: readonly QuorumStation[], states: DeviceStates): readonly Finding[] {
