@@ -87,7 +87,6 @@ export const people = {
   factorOff: 'Not enabled',
   factorOffHint: 'No verification code is required to sign in.',
   factorOnHint: 'A verification code is required to sign in.',
-  twoFactorEnabled: 'Enabled',
   add: 'Add an authenticator',
   scan: 'Scan this with your authenticator app, or type the key. Then enter the code it shows.',
   qr: 'QR code for your authenticator',

@@ -87,7 +87,6 @@ export const people: typeof english = {
   factorOff: 'Desactivada',
   factorOffHint: 'Al iniciar sesión no se pide ningún código.',
   factorOnHint: 'Al iniciar sesión se pide un código de verificación.',
-  twoFactorEnabled: 'Activada',
   add: 'Añadir un autenticador',
   scan: 'Escanee esto con su aplicación de autenticación, o escriba la clave. Después introduzca el código.',
   qr: 'Código QR para su autenticador',
