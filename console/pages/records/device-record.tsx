@@ -1,35 +1,13 @@
-import type { ComponentChildren } from 'preact';
-import type { Report, ReportDay, ReportDevice, ReportExcursion, ReportMetric } from '../../../contracts/api/records.ts';
-import { describeBand } from '../../components/band-text.ts';
-import { formatNumber } from '../../format/measures.ts';
+import type { Report, ReportDevice, ReportExcursion } from '../../../contracts/api/records.ts';
 import { recordTexts } from '../../i18n/records.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
-import { ReportChart } from './report-chart.tsx';
-import {
-  createMetricFormat,
-  formatExactDuration,
-  formatExcursionValue,
-  formatTimeOutside,
-  splitSilences,
-  type ReportClock,
-} from './report-format.ts';
-
-/** A longer period is listed by month, with only the days that have remarks. */
-const MAX_DAILY_ROWS = 62;
+import { MetricRecord } from './metric-record.tsx';
+import { formatExactDuration, formatExcursionValue, splitSilences, type ReportClock } from './report-format.ts';
 
 interface DeviceRecordProps {
   readonly device: ReportDevice;
   readonly report: Report;
   readonly clock: ReportClock;
-}
-
-/** Lets a wide table scroll sideways on a phone, also by keyboard. */
-export function ScrollingTable({ label, children }: { readonly label: string; readonly children: ComponentChildren }) {
-  return (
-    <div class="scrolling" role="group" aria-label={label} tabIndex={0}>
-      {children}
-    </div>
-  );
 }
 
 export function DeviceRecord({ device, report, clock }: DeviceRecordProps) {
@@ -189,122 +167,5 @@ function ExcursionRecord({ excursion, device, clock }: ExcursionProps) {
         ))}
       </ul>
     </div>
-  );
-}
-
-function MetricRecord({ metric, device, report, clock }: DeviceRecordProps & { readonly metric: ReportMetric }) {
-  const t = recordTexts.value;
-  const { locale } = userLocale.value;
-  const format = createMetricFormat(metric, locale);
-  const deviceName = device.name ?? device.id;
-  const title = `${deviceName}: ${format.label}`;
-  const { limits, calibrations, later_calibration: later, out_of_range_without_alert_s: unalertedS } = metric;
-  const isMonthly = metric.days.length > MAX_DAILY_ROWS;
-  const gapLimit = formatExactDuration(metric.gap_minutes * 60);
-  const datesOf = (from: string, to: string | null) =>
-    [from, to ?? report.to].map((iso) => clock.date(Date.parse(iso))) as [string, string];
-  const marks = [
-    ...splitSilences(device.excursions)
-      .excursions.filter((each) => each.metric === metric.metric)
-      .map((each) => {
-        const end = each.ended_at ?? (each.state === 'active' ? null : (each.cancelled_at ?? each.started_at));
-        return [t.excursion, ...datesOf(each.started_at, end)] as const;
-      }),
-    ...device.maintenance.map((each) => [t.maintenance, ...datesOf(each.starts_at, each.ends_at)] as const),
-    ...device.mutes.map(({ from, to }) => [t.muted, ...datesOf(from, to)] as const),
-    ...device.replacements.map(({ at }) => [t.replaced, ...datesOf(at, at)] as const),
-  ];
-  const remarksOf = ({ date, coverage, approximate, out_of_range_s: outsideS }: ReportDay): string => {
-    const marked = marks.filter(([, from, to]) => from <= date && date <= to).map(([label]) => label);
-    if (outsideS && !marked.includes(t.excursion)) marked.push(t.outsideLimits);
-    return [t.coverage[coverage], ...new Set(marked), approximate && t.approximate].filter(Boolean).join(', ');
-  };
-  const row = (label: string, values: ReportDay | ReportMetric | ReportMetric['months'][number]) => (
-    <tr key={label} class={'date' in values ? undefined : 'total'}>
-      <td class="nowrap">{label}</td>
-      {[
-        ...[values.min, values.max, values.mean, values.mkt].map(format.value),
-        ...[formatTimeOutside(values), formatNumber(values.readings, locale)],
-      ].map((text, index) => (
-        <td key={index} class="num">
-          {text}
-        </td>
-      ))}
-      <td class="flagged">{'date' in values && remarksOf(values)}</td>
-    </tr>
-  );
-  return (
-    <>
-      <ReportChart metric={metric} report={report} />
-      <ul>
-        {!metric.watched && <li class="flagged">{t.unwatched}</li>}
-        {new Set(limits.map(({ min, max }) => `${min} ${max}`)).size > 1 && <li class="flagged">{t.limitsChanged}</li>}
-        {limits.map((each) => (
-          <li key={each.from}>
-            {describeBand(each, format.limit)}: {t.range(clock.time(each.from), clock.time(each.to))}.{' '}
-            {each.assumed && t.assumed}
-          </li>
-        ))}
-        {calibrations.length === 0 && <li>{t.noCalibration}</li>}
-        {later && (
-          <li>
-            {t.calibration(later.calibrated_on, later.certificate, later.due_on)}{' '}
-            {t.recordedLater(clock.time(later.recorded_at))}
-          </li>
-        )}
-        {calibrations.map((each) => (
-          <li key={each.in_force_from}>
-            {t.calibration(each.calibrated_on, each.certificate, each.due_on)} {each.overdue && <b>{t.overdue}. </b>}
-            {t.corrected(
-              format.offset(each.offset),
-              t.range(clock.time(each.in_force_from), clock.time(each.ended_at ?? report.to)),
-            )}
-          </li>
-        ))}
-      </ul>
-      <ScrollingTable label={title}>
-        <table class="table days">
-          <thead>
-            {/* Part of the table head, so that it is repeated on each printed page. */}
-            <tr>
-              <th colSpan={8} class="title">
-                {title}
-              </th>
-            </tr>
-            <tr>
-              <th>{t.date}</th>
-              {[t.min, t.max, t.mean, t.mkt, t.outOfRange, t.readings].map((name) => (
-                <th key={name} class="num">
-                  {name}
-                </th>
-              ))}
-              <th>{t.remarks}</th>
-            </tr>
-          </thead>
-          <tbody>
-            {metric.months.flatMap((month) => [
-              isMonthly && row(month.month, month),
-              ...metric.days
-                .filter((day) => day.date.startsWith(month.month) && (!isMonthly || remarksOf(day) !== ''))
-                .map((day) => row(day.date, day)),
-            ])}
-            {row(t.wholePeriod, metric)}
-          </tbody>
-        </table>
-      </ScrollingTable>
-      {isMonthly && <p class="soft small">{t.monthly}</p>}
-      {unalertedS > 0 && <p>{t.withoutAlert(formatExactDuration(unalertedS))}</p>}
-      {metric.gaps.length === 0 ? <p>{t.noGaps(gapLimit)}</p> : <h3>{`${deviceName}: ${t.gapsOver(gapLimit)}`}</h3>}
-      {metric.gaps.length > 0 && (
-        <ul>
-          {metric.gaps.map(({ from, to }) => (
-            <li key={from}>
-              {t.range(clock.time(from), clock.time(to))} (
-              {formatExactDuration((Date.parse(to) - Date.parse(from)) / 1000)})
-            </li>
-          ))}
-        </ul>
-      )}
-    </>
   );
 }

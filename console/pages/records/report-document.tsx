@@ -4,7 +4,8 @@ import { currentUser } from '../../api/session.ts';
 import { Table } from '../../components/layout.tsx';
 import { recordTexts } from '../../i18n/records.ts';
 import { userLocale } from '../../i18n/texts.ts';
-import { DeviceRecord, ScrollingTable } from './device-record.tsx';
+import { DeviceRecord } from './device-record.tsx';
+import { ScrollingTable } from './metric-record.tsx';
 import { createMetricFormat, createReportClock, formatTimeOutside, splitSilences } from './report-format.ts';
 
 /** The report, on screen and on paper. Its children are not printed. */
