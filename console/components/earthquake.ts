@@ -13,9 +13,6 @@ export type EarthquakeAlert = Pick<Alert, 'state' | 'wave' | 'shaking' | 'places
   readonly raised_at?: string | undefined;
 };
 
-const NUMERALS = ['I', 'II', 'III', 'IV', 'V', 'VI', 'VII', 'VIII', 'IX', 'X'];
-export const intensityNumeral = (intensity: number): string => NUMERALS[intensityClass(intensity) - 1] ?? '';
-
 export const formatMagnitude = (magnitude: number, locale: string): string => `M${formatNumber(magnitude, locale, 1)}`;
 
 /** The interval in which a place may be shaking, in Unix milliseconds. */
@@ -86,15 +83,15 @@ const isShakingPending = (alert: EarthquakeAlert, place: WarnedPlace, nowMs: num
  * Sorts by the strongest shaking that has not passed: at named places, then at any.
  * An aftershock therefore leads once the main shock has passed those places.
  */
-export function byPendingShaking<T extends EarthquakeAlert>(nowMs: number): (a: T, b: T) => number {
-  const strongest = (alert: T, places: readonly WarnedPlace[] = []): number =>
+export function byPendingShaking(nowMs: number): (a: EarthquakeAlert, b: EarthquakeAlert) => number {
+  const strongest = (alert: EarthquakeAlert, places: readonly WarnedPlace[] = []): number =>
     Math.max(
       0,
       ...places
         .filter((place) => isShakingPending(alert, place, nowMs))
         .map((place) => intensityClass(place.intensity)),
     );
-  const namedPlacesOf = ({ places }: T) => places?.filter(({ named }) => named);
+  const namedPlacesOf = ({ places }: EarthquakeAlert) => places?.filter(({ named }) => named);
   return (a, b) =>
     strongest(b, namedPlacesOf(b)) - strongest(a, namedPlacesOf(a)) || strongest(b, b.places) - strongest(a, a.places);
 }

@@ -1,14 +1,8 @@
 import type { WarnedPlace } from '../../contracts/api/alerts.ts';
-import { intensityClass } from '../../core/seismology/intensity.ts';
+import { intensityClass, intensityToRomanNumeral } from '../../core/seismology/intensity.ts';
 import { now } from '../api/clock.ts';
 import { texts } from '../i18n/texts.ts';
-import {
-  formatCountdown,
-  intensityNumeral,
-  shakingStatusAt,
-  shakingPeriod,
-  type EarthquakeAlert,
-} from './earthquake.ts';
+import { formatCountdown, shakingStatusAt, shakingPeriod, type EarthquakeAlert } from './earthquake.ts';
 import './warned-places.css';
 
 /** Expected intensity and countdown for each place. */
@@ -41,7 +35,7 @@ export function WarnedPlaces({
 export function IntensityBadge({ value }: { readonly value: number }) {
   return (
     <span class="intensity">
-      <i>{intensityNumeral(value)}</i> {texts.value.earthquake.className(intensityClass(value))}
+      <i>{intensityToRomanNumeral(value)}</i> {texts.value.earthquake.className(intensityClass(value))}
     </span>
   );
 }

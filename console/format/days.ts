@@ -54,3 +54,7 @@ function offsetMs(ms: number, timeZone: string): number {
   const localMs = Date.UTC(of('year'), of('month') - 1, of('day'), of('hour'), of('minute'), of('second'));
   return localMs - Math.floor(ms / 1000) * 1000;
 }
+
+/** The browser's time zones, with UTC and the chosen one, which it may not list. */
+export const listTimeZones = (chosen: string): string[] =>
+  [...new Set([chosen, 'UTC', ...Intl.supportedValuesOf('timeZone')])].sort();

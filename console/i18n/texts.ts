@@ -23,6 +23,7 @@ function initialLanguage(): Language {
 
 export const language = signal<Language>(initialLanguage());
 export const languages = Object.entries(LANGUAGES).map(([id, { language: name }]) => ({ id: id as Language, name }));
+export const languageOptions = languages.map(({ id, name }) => [id, name] as const);
 
 export const texts = computed<Texts>(() => LANGUAGES[language.value]);
 

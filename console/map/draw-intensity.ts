@@ -1,5 +1,5 @@
 import type { PixelBox } from '../../core/geo/place-labels.ts';
-import { intensityNumeral } from '../components/earthquake.ts';
+import { intensityToRomanNumeral } from '../../core/seismology/intensity.ts';
 import { INTENSITY_CLASS_OPACITY, intensityContours, type GeoCircle, type IntensityArea } from './intensity-rings.ts';
 import { polylinePath, type ScreenPoint, type ViewportSize } from './clipped-ring-path.ts';
 import { destinationPoint, geodesicCircle } from './ring.ts';
@@ -47,7 +47,12 @@ export function drawIntensityNumerals(
       .find(isFree);
     if (box === undefined) continue;
     const at = { x: box.x + box.w / 2, y: box.y + 11 };
-    appendSvg(svg, 'text', { class: 'mmi-numeral', ...at, 'text-anchor': 'middle' }, intensityNumeral(intensityClass));
+    appendSvg(
+      svg,
+      'text',
+      { class: 'mmi-numeral', ...at, 'text-anchor': 'middle' },
+      intensityToRomanNumeral(intensityClass),
+    );
     taken.push(box);
   }
 }

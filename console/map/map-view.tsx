@@ -3,9 +3,8 @@ import workerUrl from 'maplibre-gl/dist/maplibre-gl-worker.mjs?url';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { MapDevice } from '../../contracts/api/devices.ts';
 import type { PixelBox } from '../../core/geo/place-labels.ts';
-import { MIN_WARNING_INTENSITY } from '../../core/seismology/intensity.ts';
+import { intensityToRomanNumeral, MIN_WARNING_INTENSITY } from '../../core/seismology/intensity.ts';
 import { theme } from '../app/theme.ts';
-import { intensityNumeral } from '../components/earthquake.ts';
 import { texts } from '../i18n/texts.ts';
 import { baseLayers, applyBaseMapColours, worldSource } from './base-map.ts';
 import { ClusterLayer } from './cluster-layer.ts';
@@ -260,7 +259,7 @@ function IntensityLegend({ areas }: { readonly areas: readonly IntensityArea[] }
             <i
               style={{ '--opacity': 1 - (1 - INTENSITY_CLASS_OPACITY) ** (intensityClass - MIN_WARNING_INTENSITY + 1) }}
             />
-            <b>{intensityNumeral(intensityClass)}</b> <span>{t.className(intensityClass)}</span>
+            <b>{intensityToRomanNumeral(intensityClass)}</b> <span>{t.className(intensityClass)}</span>
           </li>
         ))}
       </ul>

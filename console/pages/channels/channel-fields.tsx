@@ -4,7 +4,7 @@ import type { Channel } from '../../../contracts/api/notifications.ts';
 import type { ChannelType } from '../../../contracts/operations/channels.ts';
 import { isRelayPreset } from '../../../contracts/operations/siren-channels.ts';
 import { Checkbox, Field, TextField, SelectField } from '../../components/form.tsx';
-import { texts } from '../../i18n/texts.ts';
+import { languageOptions, texts } from '../../i18n/texts.ts';
 
 interface FieldsProps {
   /** The stored settings; undefined for a new channel. */
@@ -169,11 +169,7 @@ function FcmFields({ settings }: FieldsProps) {
       <SelectField
         label={t.language}
         name="language"
-        options={[
-          ['', t.bothLanguages],
-          ['en', 'English'],
-          ['es', 'Español'],
-        ]}
+        options={[['', t.bothLanguages], ...languageOptions]}
         defaultValue={settings?.language}
       />
       <Checkbox label={t.criticalAlerts} name="critical_alerts" defaultChecked={settings?.critical_alerts === true} />

@@ -6,7 +6,7 @@ import { TagPicker } from '../../components/fleet-pickers.tsx';
 import { Checkbox, SelectField, TextField } from '../../components/form.tsx';
 import { Picker } from '../../components/picker.tsx';
 import { routeFormTexts } from '../../i18n/route-form.ts';
-import { texts } from '../../i18n/texts.ts';
+import { languageOptions, texts } from '../../i18n/texts.ts';
 import { showsSeismic } from '../../live/overview.ts';
 import { isEmailAddress, parseAddressList } from './address-list.ts';
 import { RouteFormatter } from './describe-route.ts';
@@ -110,8 +110,6 @@ export function RouteFields({ route, choices, change }: Props) {
   );
 }
 
-const LANGUAGE_NAMES = { en: 'English', es: 'Español' };
-
 function RouteLocale({ route, change }: Omit<Props, 'choices'>) {
   const t = routeFormTexts.value;
   const timeZones = new Set([route.time_zone, 'Etc/UTC', ...Intl.supportedValuesOf('timeZone')]);
@@ -123,7 +121,7 @@ function RouteLocale({ route, change }: Omit<Props, 'choices'>) {
         hint={t.languageHint}
         name="language"
         value={route.language ?? ''}
-        options={[['', t.ofInstallation], ...Object.entries(LANGUAGE_NAMES)]}
+        options={[['', t.ofInstallation], ...languageOptions]}
         onValueChange={(value) => change({ ...route, language: RESIDENT_LANGUAGES.find((each) => each === value) })}
       />
       <SelectField

@@ -2,13 +2,10 @@ import type { PageSettings, PageSettingsChange } from '../../../contracts/reside
 import { showToast } from '../../app/toast.tsx';
 import { Field, Form, SelectField, TextField } from '../../components/form.tsx';
 import { Panel } from '../../components/layout.tsx';
+import { listTimeZones } from '../../format/days.ts';
 import { getFormText } from '../../format/form-data.ts';
 import { publicSettingsTexts } from '../../i18n/public-settings.ts';
-
-const LANGUAGES = [
-  ['en', 'English'],
-  ['es', 'Español'],
-] as const;
+import { languageOptions } from '../../i18n/texts.ts';
 
 interface TownFormProps {
   readonly saved: PageSettings;
@@ -17,7 +14,6 @@ interface TownFormProps {
 
 export function TownForm({ saved, onSave }: TownFormProps) {
   const t = publicSettingsTexts.value;
-  const zones = [...new Set([saved.time_zone, 'UTC', ...Intl.supportedValuesOf('timeZone')])].sort();
   const save = async (form: FormData): Promise<void> => {
     const field = (name: keyof PageSettings): string => getFormText(form, name).trim();
     await onSave({
@@ -45,13 +41,13 @@ export function TownForm({ saved, onSave }: TownFormProps) {
             label={t.language}
             hint={t.defaultsHint}
             name="language"
-            options={LANGUAGES}
+            options={languageOptions}
             defaultValue={saved.language}
           />
           <SelectField
             label={t.timeZone}
             name="time_zone"
-            options={zones.map((zone) => [zone, zone])}
+            options={listTimeZones(saved.time_zone).map((zone) => [zone, zone])}
             defaultValue={saved.time_zone}
           />
         </div>

@@ -58,7 +58,7 @@ export async function loadReport(
 
 const MAX_ATTEMPTS = 3;
 /** A year of one device is read in many short statements, with pauses on the embedded database. */
-const REPORT_TIMEOUT_MS = 180_000;
+export const REPORT_TIMEOUT_MS = 180_000;
 
 async function callWhenAdmitted(query: QueryOf<typeof recordsApi.getReport>, signal: AbortSignal): Promise<Report> {
   for (let attempt = 1; ; attempt += 1) {

@@ -9,7 +9,7 @@ import { downloadUrl } from '../../components/files.ts';
 import { Form, SelectField, TextField } from '../../components/form.tsx';
 import { PageLayout, Panel } from '../../components/layout.tsx';
 import { useAction } from '../../components/use-action.ts';
-import { DAY_MS, toLocalDate } from '../../format/days.ts';
+import { DAY_MS, listTimeZones, toLocalDate } from '../../format/days.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { recordTexts } from '../../i18n/records.ts';
 import { userLocale } from '../../i18n/texts.ts';
@@ -129,10 +129,7 @@ function checkPeriod({ from, to, timeZone }: RecordSelection): void {
 function SelectionFields({ selection }: { readonly selection: RecordSelection }) {
   const t = recordTexts.value;
   const { devices, metrics, timeZone } = selection;
-  const zones = useMemo(
-    () => [...new Set([timeZone, 'UTC', ...Intl.supportedValuesOf('timeZone')])].sort(),
-    [timeZone],
-  );
+  const zones = useMemo(() => listTimeZones(timeZone), [timeZone]);
   const dateField = (name: 'from' | 'to') => (
     <TextField
       label={t[name]}

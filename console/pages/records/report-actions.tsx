@@ -4,6 +4,7 @@ import { callApi } from '../../api/api.ts';
 import { hasGlobalRole, hasRole } from '../../api/permissions.ts';
 import { ConfirmButton } from '../../components/dialog.tsx';
 import { TextField } from '../../components/form.tsx';
+import { getFormText } from '../../format/form-data.ts';
 import { recordTexts } from '../../i18n/records.ts';
 import type { RecordSelection } from './selection.ts';
 
@@ -17,12 +18,12 @@ export function ReportActions(props: { report: Report; selection: RecordSelectio
       metrics: metrics.map(({ metric }) => metric),
     }));
     const { from, to, timeZone } = selection;
-    const note = (form.get('note') as string).trim() || undefined;
+    const note = getFormText(form, 'note').trim() || undefined;
     await callApi(recordsApi.review, { body: { from, to, time_zone: timeZone, devices, note } }).then(onChange);
   };
   const savePremises = (form: FormData): Promise<void> =>
     callApi(recordsApi.setPremises, {
-      body: { name: form.get('name') as string, address: form.get('address') as string },
+      body: { name: getFormText(form, 'name'), address: getFormText(form, 'address') },
     }).then(onChange);
   return (
     <div class="toolbar">

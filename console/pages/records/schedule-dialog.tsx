@@ -6,10 +6,11 @@ import { useApi } from '../../api/use-api.ts';
 import { Dialog } from '../../components/dialog.tsx';
 import { DevicePicker, TagPicker } from '../../components/fleet-pickers.tsx';
 import { SelectField, TextField } from '../../components/form.tsx';
+import { listTimeZones } from '../../format/days.ts';
 import { getFormText } from '../../format/form-data.ts';
 import { recordTexts } from '../../i18n/records.ts';
 import { scheduleTexts } from '../../i18n/report-schedules.ts';
-import { language, userLocale } from '../../i18n/texts.ts';
+import { language, languageOptions, userLocale } from '../../i18n/texts.ts';
 
 interface ScheduleDialogProps {
   readonly devices: readonly string[];
@@ -24,7 +25,6 @@ export function ScheduleDialog({ reload, onClose, ...initial }: ScheduleDialogPr
   const [devices, setDevices] = useState(initial.devices);
   const [tags, setTags] = useState<readonly string[]>([]);
   const [timeZone, setTimeZone] = useState(initial.timeZone === 'UTC' ? userLocale.value.timeZone : initial.timeZone);
-  const zones = [...new Set([timeZone, 'UTC', ...Intl.supportedValuesOf('timeZone')])].sort();
   const channels = useApi(channelsApi.list).data.value?.items.filter(
     ({ kind, disabled }) => kind === 'email' && !disabled,
   );
@@ -47,16 +47,11 @@ export function ScheduleDialog({ reload, onClose, ...initial }: ScheduleDialogPr
       <TagPicker label={t.tags} values={tags} onChange={setTags} />
       <SelectField
         label={t.timeZone}
-        options={zones.map((zone) => [zone, zone.replaceAll('_', ' ')])}
+        options={listTimeZones(timeZone).map((zone) => [zone, zone.replaceAll('_', ' ')])}
         value={timeZone}
         onValueChange={setTimeZone}
       />
-      <SelectField
-        label={t.language}
-        name="language"
-        options={Object.entries({ en: 'English', es: 'Español' })}
-        defaultValue={language.value}
-      />
+      <SelectField label={t.language} name="language" options={languageOptions} defaultValue={language.value} />
       <SelectField
         label={t.channel}
         hint={channels?.length === 0 ? t.noChannel : undefined}

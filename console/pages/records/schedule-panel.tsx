@@ -12,11 +12,10 @@ import { Panel } from '../../components/layout.tsx';
 import { useAction } from '../../components/use-action.ts';
 import { recordTexts } from '../../i18n/records.ts';
 import { scheduleTexts } from '../../i18n/report-schedules.ts';
+import { REPORT_TIMEOUT_MS } from './load-report.ts';
 import { createReportClock } from './report-format.ts';
 import { ScheduleDialog } from './schedule-dialog.tsx';
 import './schedule-panel.css';
-
-const REPORT_TIMEOUT_MS = 180_000;
 
 /** @param devices the devices that are preselected in a new schedule */
 export function SchedulePanel({ devices }: { readonly devices: readonly string[] }) {
