@@ -191,7 +191,8 @@ function pick(state: MotionTrackerState, timeUs: number, { noiseFloor, warmUpS, 
   state.isArmed ||= state.riseUs === undefined;
   if (ratio < PICK_RATIO || state.riseUs === undefined || !state.isArmed) return;
   if (burst?.isSharp === true && state.riseUs - burst.onsetUs < PICK_HOLD_OFF_US) return;
-  const isRuleBlind = burst?.isSharp === true || timeUs - state.disturbedUs < warmUpS * SECOND_US;
+  // The rule misses any rise that began during its warm-up. Its timing differs slightly, so the two overlap by a second.
+  const isRuleBlind = burst?.isSharp === true || state.riseUs - state.disturbedUs < (warmUpS + 1) * SECOND_US;
   const arrival = beginArrival(state, state.riseUs, true);
   arrival.isPick = canPick && isRuleBlind && !isTilted(state) && arrival.resumedUs === undefined;
 }

@@ -83,8 +83,7 @@ test('a town sets up earthquake warning in the browser, and is warned', async (t
   const peaks = stations.map(({ position, isStuck }, index) =>
     isStuck ? 0 : peakAccelerationMs2({ index, position, sampleUs: SAMPLE_MS * 1000 }, quake),
   );
-  // A late vote may appear only in the final evidence, which is saved after the alert has ended.
-  await eventually(() => assertAlertPage(page, stations, quake, Math.max(...peaks)), 2 * DEADLINE_MS);
+  await eventually(() => assertAlertPage(page, stations, quake, Math.max(...peaks)), DEADLINE_MS);
   for (const warden of WARDENS) {
     // The first estimate is low, and updates follow.
     const warning = await emailTo(mailServer, warden, /^Earthquake near Norcia: M(5\.[4-9]|6\.[0-6]), .* in Norcia/);

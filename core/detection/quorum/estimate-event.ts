@@ -26,7 +26,9 @@ export function estimateEvent(rule: QuorumRule, event: QuorumEvent, network: Sta
     all.filter((one) => !isEarthquakeRule(rule) || leastSeriousStatus(one.status, status) === status);
   const [members, measurements] = [sortedByOnset(trusted(event.members)), trusted(event.measurements)];
   const records = independentVoters(recordsOf(rule, event, members, measurements));
-  const [anchor] = members;
+  // Every source is timed from the anchor, so it must not be a station that was already moving when its data began.
+  const untimed = new Set(measurements.filter(({ resumedUs }) => resumedUs !== undefined).map(({ device }) => device));
+  const anchor = members.find(({ device }) => !untimed.has(device)) ?? members[0];
   if (anchor === undefined || records.length < 2) return event;
   const stride = Math.ceil((records.length - EARLIEST) / EARLIEST);
   const used = records.filter((_, index) => index < EARLIEST || (index - EARLIEST) % stride === stride - 1);
