@@ -1,4 +1,5 @@
 /** Bounds the work on a large earthquake in a dense network, where most stations only repeat their neighbours. */
+import { leastSeriousStatus } from '../../alerts/alert.ts';
 import { LocalPlaneProjection } from '../../geo/local-plane.ts';
 import type { QuorumEvent } from './quorum-event.ts';
 import { independentVoters, type Trigger } from './trigger.ts';
@@ -7,9 +8,11 @@ const UNTHINNED_STATIONS = 100;
 /** Half the distance over which measured shaking warns. */
 const CELL_M = 15_000;
 
-export const isThinned = ({ members }: QuorumEvent): boolean => members.length >= UNTHINNED_STATIONS;
+export const isThinned = ({ members }: QuorumEvent): boolean =>
+  members.length >= UNTHINNED_STATIONS && cellsOf(members).voters >= UNTHINNED_STATIONS;
 
 interface Cells {
+  readonly voters: number;
   readonly cellOf: (trigger: Trigger) => string;
   readonly followed: ReadonlyMap<string, readonly Trigger[]>;
 }
@@ -19,20 +22,25 @@ const cellsByMembers = new WeakMap<readonly Trigger[], Cells>();
 /** Whether the event already follows two other sites in the same cell. It takes two to corroborate strong shaking. */
 export function isRedundant(event: QuorumEvent, trigger: Trigger): boolean {
   if (!isThinned(event)) return false;
-  const { cellOf, followed } = cellsByMembers.get(event.members) ?? indexCells(event.members);
+  const { cellOf, followed } = cellsOf(event.members);
   const inCell = followed.get(cellOf(trigger)) ?? [];
-  return inCell.length >= 2 && inCell.every(({ device }) => device !== trigger.device);
+  // An exercise device cannot stand in for a real station, because the estimate ignores it.
+  const peers = inCell.filter(({ status }) => leastSeriousStatus(status, trigger.status) === trigger.status);
+  return peers.length >= 2 && inCell.every(({ device }) => device !== trigger.device);
 }
 
-function indexCells(members: readonly Trigger[]): Cells {
+function cellsOf(members: readonly Trigger[]): Cells {
+  const cached = cellsByMembers.get(members);
+  if (cached !== undefined) return cached;
   const plane = new LocalPlaneProjection(members[0]?.position ?? { lat: 0, lon: 0 });
   const cellOf = ({ position }: Trigger): string => {
     const { x, y } = plane.toPoint(position);
     return `${Math.floor(x / CELL_M)} ${Math.floor(y / CELL_M)}`;
   };
   const followed = new Map<string, Trigger[]>();
-  for (const member of independentVoters(members))
-    followed.set(cellOf(member), [...(followed.get(cellOf(member)) ?? []), member]);
-  cellsByMembers.set(members, { cellOf, followed });
-  return { cellOf, followed };
+  const voters = independentVoters(members);
+  for (const member of voters) followed.set(cellOf(member), [...(followed.get(cellOf(member)) ?? []), member]);
+  const cells = { voters: voters.length, cellOf, followed };
+  cellsByMembers.set(members, cells);
+  return cells;
 }

@@ -38,3 +38,18 @@ test('from 100 stations on, an event follows two sites in each cell, and still t
     [false, true, false, false],
   );
 });
+
+test('neither exercise devices nor many devices at one site make a real station redundant', () => {
+  const [newcomer = assert.fail(), ...devices] = square(11, 1);
+  const event = eventOf(devices);
+  const trigger = triggerOf({ ...newcomer, position: devices[50]?.position ?? assert.fail() }, START_US);
+  const isIgnored = (change: object, from: number) =>
+    isRedundant(
+      { ...event, members: event.members.map((one, index) => (index < from ? one : { ...one, ...change })) },
+      trigger,
+    );
+  assert.deepEqual(
+    [isIgnored({}, 0), isIgnored({ status: 'Exercise' }, 1), isIgnored({ site: 'lab' }, 60)],
+    [true, false, false],
+  );
+});
