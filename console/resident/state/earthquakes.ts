@@ -93,9 +93,14 @@ export function selectWarning(
   const polled = headline?.isWarned && isOngoing(headline, nowMs) ? headline : undefined;
   const wasCancelled = !isLive && earthquakes.some(({ id, isCancelled }) => id === streamed?.id && isCancelled);
   const current = wasCancelled ? undefined : streamed;
-  if (polled?.purpose === 'actual' && current?.purpose !== 'actual') return polled;
+  if (polled?.purpose === 'actual' && (current?.purpose !== 'actual' || (!isLive && outranks(polled, current))))
+    return polled;
   return current ?? (isLive ? undefined : polled);
 }
+
+/** Once the stream is down, either source may be the older one, so the stronger warning wins. */
+const outranks = (polled: LiveWarning, streamed: LiveWarning): boolean =>
+  streamed.isCancelled ? polled.id !== streamed.id : (polled.intensity ?? 0) > (streamed.intensity ?? 0);
 
 /** The real alert that ended last, if it was cancelled recently and none is active. */
 export function findRecentCancellation(alerts: readonly PublicAlert[], nowMs: number): PublicAlert | undefined {

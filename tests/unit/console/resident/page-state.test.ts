@@ -93,6 +93,21 @@ test('polled data warns where the stream does not, and ends a warning that was c
   assert.equal(shown(undefined, false, toEarthquake(quake('far', 4.5, 0), PUEBLA)), undefined);
 });
 
+test('while the stream is down, its last warning hides neither stronger shaking nor a new earthquake', () => {
+  const polled = toEarthquake(quake('a', 7, 0), OMETEPEC);
+  const isReplaced = (streamed: object, isLive = false) =>
+    selectWarning({ ...polled, ...streamed }, isLive, [polled], 5000) === polled;
+  assert.deepEqual([isReplaced({ intensity: 3 }), isReplaced({ id: 'b', isCancelled: true })], [true, true]);
+  assert.deepEqual(
+    [
+      isReplaced({ intensity: 3 }, true),
+      isReplaced({ intensity: 10 }),
+      isReplaced({ intensity: 3, isCancelled: true }),
+    ],
+    [false, false, false],
+  );
+});
+
 test("intensity and warning time are those of the resident's place, and unknown without one", () => {
   const [near, far, nowhere] = [OMETEPEC, PUEBLA, undefined].map((place) => toEarthquake(quake('a', 7, 0), place));
   assert.deepEqual(
