@@ -220,6 +220,7 @@ describe(
         assert.match(pod, /"name":"TELLTALE_MACHINE","valueFrom":\{"fieldRef":\{[^}]*"spec.nodeName"/, name);
         assert.match(pod, /"topologyKey":"kubernetes.io\/hostname","whenUnsatisfiable":"DoNotSchedule"/, name);
         assert.equal(/_WAIT_REPLICAS","value":"1"/.test(pod), ['ingest', 'worker'].includes(name), name);
+        assert.equal(/_WAIT_BEFORE_ALERTS","value":"true"/.test(pod), name === 'worker', name);
       }
       const apart =
         'template.spec.affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution[0].topologyKey';

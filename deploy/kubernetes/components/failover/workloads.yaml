@@ -16,7 +16,9 @@ spec:
     spec:
       containers:
         - name: worker
-          env: [{ name: TELLTALE_WORKER_WAIT_REPLICAS, value: '1' }]
+          env:
+            - { name: TELLTALE_WORKER_WAIT_REPLICAS, value: '1' }
+            - { name: TELLTALE_WORKER_WAIT_BEFORE_ALERTS, value: 'true' }
 ---
 apiVersion: apps/v1
 kind: StatefulSet
