@@ -24,7 +24,12 @@ export function mountSmallDisk(folder: string, sizeMb: number): SmallDisk | unde
       for (;;) {
         const { bavail, bsize } = await statfs(folder);
         if (bavail === 0) return;
-        await writeFile(filler, CHUNK.subarray(0, Math.min(CHUNK.length, bavail * bsize)), { flag: 'a' });
+        await writeFile(filler, CHUNK.subarray(0, Math.min(CHUNK.length, bavail * bsize)), { flag: 'a' }).catch(
+          (error: NodeJS.ErrnoException) => {
+            // The server on this disk may have taken the last blocks first.
+            if (error.code !== 'ENOSPC') throw error;
+          },
+        );
       }
     },
     free: () => rm(filler, { force: true }),

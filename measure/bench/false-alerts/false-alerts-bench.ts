@@ -128,6 +128,7 @@ function report(
     ],
     problems: [
       ...cases.filter(({ alerts }) => alerts > 0).map(({ name }) => `false alert: ${name}`),
+      ...days.filter(({ alerts }) => alerts > 0).map(({ sensors }) => `false alert in the days of ${sensors} sensors`),
       ...shifts.filter((shift) => !isTolerable(shift)).map(describeShift),
     ],
   };
