@@ -4,6 +4,9 @@ import type { ChannelLimits, ChannelRate } from '../channels/channel-type.ts';
 
 interface DeadlineEntry {
   readonly id: string;
+  readonly priority: SendPriority;
+  /** True for an earthquake's first warning or an update of it. */
+  readonly isWarning?: boolean;
   /** When the shaking reaches the recipient, in Unix milliseconds. */
   readonly deadlineMs?: number | undefined;
   /** True if the recipient has already been warned. */
@@ -14,6 +17,8 @@ interface Bucket<T> {
   readonly key: string;
   readonly deadlineMs: number;
   readonly isUpdate: boolean;
+  /** Goes before the Extreme device alerts that share its priority. */
+  readonly isUrgentWarning: boolean;
   /** Entries in FIFO order. */
   readonly entries: Map<string, T>;
 }
@@ -38,9 +43,16 @@ class DeadlineQueue<T extends DeadlineEntry> {
   put(entry: T): void {
     const deadlineMs = Math.floor((entry.deadlineMs ?? 0) / 1000) * 1000;
     const isUpdate = entry.isUpdate === true;
-    const key = `${deadlineMs}|${isUpdate}`;
+    const isUrgentWarning = entry.isWarning === true && entry.priority === SEND_PRIORITY.urgent;
+    const key = `${deadlineMs}|${isUpdate}|${isUrgentWarning}`;
     if (this.#bucketById.get(entry.id)?.key !== key) this.delete(entry.id);
-    const bucket = this.#buckets.get(key) ?? { key, deadlineMs, isUpdate, entries: new Map<string, T>() };
+    const bucket = this.#buckets.get(key) ?? {
+      key,
+      deadlineMs,
+      isUpdate,
+      isUrgentWarning,
+      entries: new Map<string, T>(),
+    };
     this.#buckets.set(key, bucket);
     this.#bucketById.set(entry.id, bucket);
     bucket.entries.set(entry.id, entry);
@@ -60,6 +72,7 @@ class DeadlineQueue<T extends DeadlineEntry> {
       deadlineMs - nowMs >= USEFUL_LEAD_MS ? 0 : deadlineMs > nowMs ? 1 : 2;
     const buckets = [...this.#buckets.values()].sort(
       (a, b) =>
+        Number(b.isUrgentWarning) - Number(a.isUrgentWarning) ||
         urgencyOf(a) - urgencyOf(b) ||
         Number(a.isUpdate) - Number(b.isUpdate) ||
         (urgencyOf(a) === 2 ? b.deadlineMs - a.deadlineMs : a.deadlineMs - b.deadlineMs),
@@ -70,11 +83,8 @@ class DeadlineQueue<T extends DeadlineEntry> {
 
 export interface QueuedMessage extends DeadlineEntry {
   readonly channel: string;
-  readonly priority: SendPriority;
   readonly isRetry: boolean;
   readonly reason?: NotificationReason;
-  /** True for an earthquake's first warning or an update of it. */
-  readonly isWarning?: boolean;
   /** Messages with the same key are sent as one. */
   readonly group?: string | undefined;
 }
@@ -195,7 +205,10 @@ function openAtMs(
   if (rate === undefined) return 0;
   const share =
     priority === SEND_PRIORITY.urgent ? 1 : priority < SEND_PRIORITY.public ? RATE_SHARE.staff : RATE_SHARE.public;
-  const allowed = Math.max(1, Math.floor(rate.count * share) - requestsOf(rate, ready) + 1);
+  // Long messages leave room for one warning, even if they are urgent.
+  const reserved = rate.requestsUnlessWarning !== undefined && ready.isWarning !== true ? 1 : 0;
+  const usable = Math.min(Math.floor(rate.count * share), rate.count - reserved);
+  const allowed = Math.max(1, usable - requestsOf(rate, ready) + 1);
   const blocking = starts.at(-allowed);
   const gapEndsMs = minGapMs === undefined ? 0 : (starts.at(-1) ?? -Infinity) + minGapMs;
   return Math.max(gapEndsMs, blocking === undefined ? 0 : blocking + rate.seconds * 1000);

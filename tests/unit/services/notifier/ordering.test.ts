@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { twilioChannelType } from '../../../../services/notifier/channels/twilio.ts';
 import { ChannelScheduler, type QueuedMessage } from '../../../../services/notifier/dispatch/channel-scheduler.ts';
 import { NotificationWorld, OUTAGE } from '../../../support/notification-world.ts';
 
@@ -275,4 +276,28 @@ test('subscribers are planned only after the siren has had time to get an earthq
   );
   world.advance(1);
   assert.equal(delivered(world, 'mail').length, 10);
+});
+
+test('an earthquake SMS leaves at once, whenever it joins a backlog of Extreme alerts', () => {
+  const traits = twilioChannelType.traits({ to: Array.from({ length: 10 }, String) } as never);
+  const state = { ...traits, concurrency: 2, isFailing: false, retryNotBeforeMs: 0, pausedUntilMs: 0 };
+  const urgent = { channel: 'sms', priority: 0, isRetry: false } as const;
+  for (let warnedS = 0; warnedS < 100; warnedS += 1) {
+    const scheduler = new ChannelScheduler<QueuedMessage>();
+    const sentS = new Map<string, number>();
+    for (let index = 0; index < 6; index += 1) scheduler.put({ ...urgent, id: `freezer ${index}` });
+    for (let nowS = 0; nowS < 120; nowS += 1) {
+      if (nowS === warnedS) scheduler.put({ ...urgent, id: 'warning', isWarning: true });
+      const { messages } = scheduler.take(
+        nowS * 1000,
+        () => state,
+        () => true,
+      );
+      for (const [{ id }] of messages) {
+        sentS.set(id, nowS);
+        scheduler.count('sms', -1);
+      }
+    }
+    assert.deepEqual([sentS.get('warning'), sentS.size], [warnedS, 7]);
+  }
 });
