@@ -18,6 +18,8 @@ export interface AppEarthquake {
   readonly view: PublicEarthquakeView;
   /** The zones that the route is limited to; null for none. */
   readonly zones: readonly ZoneOutline[] | null;
+  /** True if it was cancelled without being a false alarm, so the waves may still be on their way. */
+  readonly isUnwatched?: boolean;
 }
 
 /** Everything that a channel needs to send one message. Sending it needs no database. */

@@ -2,6 +2,7 @@
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { PushPreferences } from '../../../contracts/residents/push-subscriber.ts';
 import type { Position } from '../../../core/geo/position.ts';
+import { applyAlertChange } from '../../../core/notifications/tracked-alert.ts';
 import {
   isForResidents,
   isInterruptedDrill,
@@ -42,7 +43,9 @@ export class EarthquakePushes {
 
   isOfInterest(mode: PublicPageMode): boolean {
     const { kind } = this.transition;
-    return kind === 'cancelled' || (kind !== 'cleared' && isForResidents(mode, this.transition));
+    // Only a false alarm takes a warning back. After any other cancellation, the waves may still be on their way.
+    if (kind === 'cancelled') return applyAlertChange(undefined, this.transition).end === 'false-alarm';
+    return kind !== 'cleared' && isForResidents(mode, this.transition);
   }
 
   /** @param sent the subscriber's level; 0 if nothing was sent */

@@ -212,8 +212,9 @@ export class MessageComposer {
     if (!isEarthquake(view, this.#context.registry.rules.get(alert.rule)?.rule)) return undefined;
     const { appZones } = zonesOf(this.#context.directory, this.#alerts, message, item, channel);
     const zones = appZones?.map((id) => this.#registry.shapes.get(id)?.outline);
+    const isUnwatched = alert.end === 'unwatched';
     // If a shape is unavailable, warning too widely is safer than leaving a zone out.
-    return { view, zones: zones?.every((zone) => zone !== undefined) ? zones : null };
+    return { view, zones: zones?.every((zone) => zone !== undefined) ? zones : null, isUnwatched };
   }
 
   #offlineGatewayOf({ ruleKind, subject, end }: TrackedAlert): NotificationDetails['offlineGateway'] {

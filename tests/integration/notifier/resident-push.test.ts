@@ -98,7 +98,7 @@ test('a browser decrypts its test, the warning and, from the next notifier, only
   assert.ok(headers.authorization?.endsWith((JSON.parse(await readKey()) as { public_key: string }).public_key));
   await eventually(async () => assert.equal(await countPushSubscribers(platform.stores), 1));
   await leader.close();
-  await platform.append('cancelled', earthquake);
+  await platform.append('cancelled', { ...earthquake, evidence: { ...earthquake.evidence, fraction: 0.1 } });
   assert.equal((await nextPush('/phone')).warning.isCancelled, true);
   assert.deepEqual(
     service.posts.map(({ path }) => path),

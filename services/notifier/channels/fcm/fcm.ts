@@ -44,7 +44,8 @@ export const fcmChannelType: ChannelTypeDefinition<'fcm'> = {
         if (earthquake === undefined || !isForResidents('on', earthquake.view))
           return sendFailure('phone apps get only real earthquakes and public drills', 'recipient', { isFinal: true });
         const { alert_id: alert, kind } = earthquake.view;
-        if (kind === 'cleared' || isInterruptedDrill(earthquake.view)) return { ok: true };
+        if (kind === 'cleared' || earthquake.isUnwatched === true || isInterruptedDrill(earthquake.view))
+          return { ok: true };
         const ledger = await topicLedger.read(channel.id, alert);
         if (ledger === undefined && kind === 'cancelled')
           return sendFailure('Redis does not answer, so the warned topics are unknown', 'recipient');

@@ -9,6 +9,7 @@ import type { OutgoingMessage } from '../../../../services/notifier/messages/mes
 import { fcmError, FcmModel, fcmProvider, keyFileOf, publicEarthquakeAt } from '../../../support/channels/fcm.ts';
 import { startProvider } from '../../../support/channels/providers.ts';
 import { channelOf, failureOf, messageOf, openTestSenders } from '../../../support/channels/senders.ts';
+import { compose, track } from '../../../support/composed-alert.ts';
 
 const senders = openTestSenders();
 after(() => senders[Symbol.asyncDispose]());
@@ -41,6 +42,22 @@ test('a phone gets each class once as an earthquake grows, and then its cancella
   assert.deepEqual(texts(FAR).slice(1), ['The warning was withdrawn.']);
   assert.deepEqual(texts(FAR, { minIntensity: 5 }), []);
   assert.equal(fcm.model.tokens, 1);
+});
+
+test('only a false alarm takes a warning back', async () => {
+  await using fcm = await open();
+  const view = quake(4.5);
+  await fcm.send(view);
+  for (const [actor, state] of [
+    ['detection', 'active'],
+    ['operator:telltale', 'active'],
+    ['operator:olga', 'cancelled'],
+  ] as const) {
+    const alert = track(view, { kind: 'cancelled', version: view.version + 1, actor });
+    const { message } = await compose(alert, { configuration: { kind: 'fcm' }, reason: 'cancelled' });
+    assert.deepEqual(await fcm.send(undefined, { earthquake: message.earthquake }), { ok: true });
+    assert.equal(fcm.model.receivedBy(fcmTopic(EPICENTRE)).at(-1)?.data['state'], state, actor);
+  }
 });
 
 test('a warning is urgent, expires with the shaking, and lets the app compute its own countdown', async () => {

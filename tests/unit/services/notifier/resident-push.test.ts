@@ -79,9 +79,21 @@ test('a cancellation goes to those who were or may have been warned', async () =
     id === '50 km' ? { ok: true } : sendFailure('', 'channel', { mayHaveArrived: id === '60 km' });
   await town.receive('raised', 7).after();
   town.respond = () => ({ ok: true });
-  assert.deepEqual(await town.receive('cancelled', 7).after(1000), ['50 km', '60 km']);
+  assert.deepEqual(await town.receive('cancelled', 7, { actor: 'operator:olga' }).after(1000), ['50 km', '60 km']);
   assert.match(town.pushes.at(-1)?.title ?? '', /cancelled/);
   assert.deepEqual(await town.after(1000), []);
+});
+
+test('only a false alarm takes a warning back', async () => {
+  const evidence = { rule_version: 1, readings: [] };
+  const told = async (cancellation: Partial<Transition>) => {
+    const town = new Town(at(140));
+    await town.receive('raised', 7).after();
+    return await town.receive('cancelled', 7, cancellation).after(1000);
+  };
+  assert.deepEqual(await told({ evidence }), [], 'orphaned by a failover');
+  assert.deepEqual(await told({ actor: 'operator:telltale' }), [], 'its rule was removed');
+  assert.deepEqual(await told({ evidence: { ...evidence, fraction: 0.1 } }), ['140 km'], 'recounted');
 });
 
 test('drills reach those who want them; exercises only the demo; an old earthquake nobody', async () => {
