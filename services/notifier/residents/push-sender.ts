@@ -5,6 +5,7 @@ import { PushSubscriberStore } from '../../../control/residents/push-store.ts';
 import { readRedisClockMs } from '../../../control/system/health/read-pipeline-state.ts';
 import type { PublicPageMode } from '../../../core/residents/audience.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
+import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readStreams } from '../../../platform/redis/read-streams.ts';
 import { readResidentSettings } from '../../../platform/redis/resident-settings.ts';
@@ -27,6 +28,8 @@ export interface PushSenderOptions {
 }
 
 const READ_COUNT = 500;
+/** How long pushes wait for the record of who already has them. */
+const RESTORE_WAIT_MS = 500;
 const MAX_TESTS_PER_PASS = 20;
 const UNREADABLE = "the notifier cannot decrypt subscriptions: its TELLTALE_API_KEY_RING must be the API's";
 
@@ -94,14 +97,16 @@ export class PushSender {
       this.#dispatcher.restore(id, await redis.hgetall(redisKeys.pushLevels(id)));
       restored.add(id);
     };
-    const readMode = async () => (this.#mode = (await readResidentSettings(redis)).mode);
-    if (ids.length > 0) await Promise.allSettled([readMode(), ...ids.filter((id) => !restored.has(id)).map(restore)]);
+    const restoring = ids.filter((id) => !restored.has(id)).map(restore);
+    if (restoring.length > 0) await awaitWithTimeout(RESTORE_WAIT_MS, Promise.allSettled(restoring));
     const isReady = ids.length > 0 && restored === this.#restored && !this.#isBehind;
     this.#dispatcher.plan(this.#mode, isReady ? this.#cache.subscribers : []);
   }
 
   async refresh(): Promise<void> {
     const { redis, keyRing, http, contact } = this.#options;
+    // Read before the subscribers, so that the mode is known whenever there is somebody to warn.
+    this.#mode = (await readResidentSettings(redis)).mode;
     const sealed = await redis.get(redisKeys.pushKey);
     try {
       if (sealed !== null && sealed !== this.#key?.sealed)
