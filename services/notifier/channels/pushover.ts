@@ -42,7 +42,7 @@ export const pushoverChannelType: ChannelTypeDefinition<'pushover'> = {
       steps.set('message', async () => {
         const [content] = message.contents;
         // Each emergency rings by itself. The result is ignored, because two ringing are better than none.
-        if ('tags' in fields && content !== undefined && !isFirstWarning(content, message))
+        if ('tags' in fields && content !== undefined && !isFirstAttempt(content, message))
           await cancel(recipientTag(content.alert.id, user))();
         return await post('/1/messages.json', { user, ...fields })();
       });
@@ -51,9 +51,9 @@ export const pushoverChannelType: ChannelTypeDefinition<'pushover'> = {
   }),
 };
 
-/** The first attempt of an earthquake warning must not wait for another request. */
-const isFirstWarning = ({ isWarning, reason }: AlertMessageContent, { addresses }: OutgoingMessage): boolean =>
-  isWarning && reason === 'raised' && addresses === undefined;
+/** The first attempt of an alert's first message has nothing to cancel. */
+const isFirstAttempt = ({ reason }: AlertMessageContent, { addresses }: OutgoingMessage): boolean =>
+  reason === 'raised' && addresses === undefined;
 
 /** Tags belong to the application, so cancelling by the alert's id would also silence its other recipients. */
 const recipientTag = (alert: string, user: string): string =>

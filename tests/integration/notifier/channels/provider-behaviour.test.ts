@@ -134,6 +134,17 @@ test('one Pushover emergency rings for each alert and recipient, with the latest
   assert.deepEqual([model.ringing(ana), model.ringing(ben)], [['raised'], []]);
 });
 
+test('the first Pushover emergency of a device alert waits for no cancel request, but its retry does', async () => {
+  await using server = await open(PROVIDERS.pushover);
+  const contents = [contentOf({}, { reason: 'raised', isWarning: false })];
+  const cancels = () => server.posts.map(({ path }) => path.includes('cancel_by_tag'));
+  server.replies.push({ status: 500 });
+  const sent = await server.send({ contents });
+  assert.deepEqual(cancels(), [false]);
+  await server.send({ contents, addresses: failureOf(sent).addresses });
+  assert.deepEqual(cancels(), [false, true, false]);
+});
+
 test('an SMS that the carrier blocks fails the test, and after an alert the channel check', async () => {
   const model = new TwilioModel();
   const [first, second] = ['+15005550001', '+15005550002'];
