@@ -66,11 +66,11 @@ export function buildWebPushPayload(message: OutgoingMessage): WebPushPayload {
 /** A push service may deliver at any time within the TTL, so the service worker gets texts for later. */
 function wordIfLate({ contents: [content], language }: OutgoingMessage): Pick<WebPushPayload, 'late'> {
   if (content?.earthquake === undefined || !content.isWarning) return {};
-  const { alert, earthquake, instruction = '', began } = content;
+  const { marking, earthquake, instruction = '', began } = content;
   const endsMs = warningEndsMs(earthquake);
   const bodyWith = (advice?: string) =>
-    joinNonEmpty([exerciseDisclaimer(alert.status, language), advice, ALERT_TEXTS[language].began(began)], '\n');
-  const purpose = PURPOSES[alert.status];
+    joinNonEmpty([exerciseDisclaimer(marking, language), advice, ALERT_TEXTS[language].began(began)], '\n');
+  const purpose = PURPOSES[marking];
   const { title } = wordWarning(
     { purpose, isCancelled: false, magnitude: earthquake.magnitude, endsMs },
     language,

@@ -429,3 +429,10 @@ test("the closing message says that the shaking has passed, with the town's inst
   const early = await compose(track(warnsPuebla(10), { kind: 'cleared' }), setting);
   assert.equal(early.mail.subject, 'The earthquake warning has ended in Mexico City');
 });
+
+test('a push that arrives late still calls a drill a drill', async () => {
+  const { message } = await compose(track(warnsPuebla(30, { status: 'Exercise', rule: PUBLIC_DRILL_RULE })), TOWN);
+  const { status, late } = buildWebPushPayload(message);
+  for (const text of [late?.body, late?.ended.title, late?.ended.body]) assert.match(text ?? '', /^DRILL/);
+  assert.equal(status, 'Exercise');
+});
