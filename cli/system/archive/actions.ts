@@ -2,6 +2,7 @@ import { loadArchiveUsage, restoreArchivedPeriod } from '../../../control/system
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { probeArchive } from '../../../platform/postgres/archive-catalogue.ts';
 import { confirmOrThrow } from '../../options/confirm.ts';
+import { parseDay } from '../../options/parse-day.ts';
 import { printConfirmation, printResult, type OutputOptions } from '../../output/print.ts';
 import { openProgressBar } from '../../output/progress.ts';
 import { withCommandStores } from '../../stores/with-stores.ts';
@@ -53,11 +54,4 @@ export async function restoreFromArchive(options: RestoreOptions): Promise<void>
         : `readings restored: ${readings}. The period stays in the database until ${keptUntil}`;
     printConfirmation(options, { readings, kept_until: keptUntil }, done);
   });
-}
-
-function parseDay(flag: string, text: string): number {
-  const ms = /^\d{4}-\d{2}-\d{2}$/.test(text) ? Date.parse(text) : NaN;
-  if (Number.isNaN(ms) || isoDay(ms) !== text)
-    throw new UsageFailure(`${flag} ${text} is not a date such as 2026-01-01`);
-  return ms;
 }

@@ -7,6 +7,7 @@ import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { PARTITIONED_TABLES } from '../../../platform/postgres/partitioned-tables.ts';
 import { localOperator } from '../../operator.ts';
 import { confirmOrThrow } from '../../options/confirm.ts';
+import { parseDay } from '../../options/parse-day.ts';
 import { openProgressBar } from '../../output/progress.ts';
 import { printConfirmation, type OutputOptions } from '../../output/print.ts';
 import { withCommandStores } from '../../stores/with-stores.ts';
@@ -23,7 +24,10 @@ interface DropOptions extends OutputOptions {
 const TABLES = [...PARTITIONED_TABLES, 'audit_entries'] as const;
 
 export async function dropOldPartitions(options: DropOptions): Promise<void> {
-  const beforeMs = parseDay(options.before);
+  const beforeMs = parseDay('--before', options.before);
+  if (beforeMs > Date.now()) {
+    throw new UsageFailure(`--before ${options.before} is in the future: this would drop all stored data`);
+  }
   const tables = options.table === undefined ? PARTITIONED_TABLES : [...new Set(options.table.flatMap(parseTable))];
   await withCommandStores(async (stores) => {
     const old = await listOldPartitions(stores, tables, beforeMs);
@@ -42,15 +46,6 @@ export async function dropOldPartitions(options: DropOptions): Promise<void> {
       old.length === 0 ? `no partition is entirely older than ${options.before}` : `dropped: ${names.join(', ')}`;
     printConfirmation(options, { before: options.before, dropped: names, bytes }, what);
   });
-}
-
-function parseDay(text: string): number {
-  const ms = /^\d{4}-\d{2}-\d{2}$/.test(text) ? Date.parse(`${text}T00:00:00Z`) : NaN;
-  if (Number.isNaN(ms)) throw new UsageFailure(`--before ${text} is not a date such as 2026-01-01`);
-  if (ms > Date.now()) {
-    throw new UsageFailure(`--before ${text} is in the future: this would drop all stored data`);
-  }
-  return ms;
 }
 
 /** `readings` includes the other tables in which a reading can be. */

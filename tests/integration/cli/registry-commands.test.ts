@@ -310,6 +310,7 @@ test('what the database keeps is shown, and dropped when somebody says so', asyn
   );
   await assertRefused(2, /is in the future/, ...future, '--yes');
   await assertRefused(2, /--before soon is not a date/, 'retention', 'drop', '--before', 'soon');
+  await assertRefused(2, /2026-02-31 is not a date/, 'retention', 'drop', '--before', '2026-02-31');
   await assertRefused(2, /--table is one of/, ...drop, '--table', 'devices');
   assert.deepEqual((await json(...drop, '--yes'))['dropped'], ['readings_p20200101']);
   assert.deepEqual((await json(...drop, '--yes'))['dropped'], []);
