@@ -104,10 +104,14 @@ async function loadPlan(database: Pick<PoolClient, 'query'>, actor: Actor, id: s
     { ...input, target },
     {
       ...{ rules: stored, takenIds: new Set(rows.map((row) => row.id)), mayChange },
+      // A device that was chosen by its tag stays, even if it has only sent other metrics so far.
       devicesOf: (rule) =>
         fleet
           .filter(
-            (each) => each.series.length === 0 || each.series.some(({ name }) => rule.scope.metrics.includes(name)),
+            (each) =>
+              rule.scope.tags !== undefined ||
+              each.series.length === 0 ||
+              each.series.some(({ name }) => rule.scope.metrics.includes(name)),
           )
           .flatMap((each) => (isDeviceInRuleScope(rule, each) ? each.device : [])),
     },

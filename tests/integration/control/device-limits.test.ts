@@ -8,6 +8,7 @@ import { numberReading } from '../../support/admitted-packs.ts';
 import { ADMIN, actorWith, refusalOf, resultOf, valueOf } from '../../support/control.ts';
 import { readTransitions, thresholdRule } from '../../support/detecting.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';
+import { Registry } from '../../support/registry.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
 const { fridge, freezer } = TEMPERATURE_RANGES;
@@ -55,6 +56,20 @@ test('a freezer leaves the rule for all thermometers, which still alerts for the
     .map(({ transition }) => transition)
     .filter(({ kind }) => kind === 'raised');
   assert.deepEqual(raised.map(({ subject }) => subject).sort(), ['nowhere-1', 'south-1']);
+});
+
+test('a tagged sensor that has not sent a temperature yet stays on the rule that another device leaves', async () => {
+  await using stores = await openWorkerStores();
+  const region = await ObservedRegion.open(stores, [
+    coldChain({ scope: { metrics: ['temperature'], tags: ['cold'] } }),
+  ]);
+  for (const device of ['north-1', 'south-1'])
+    await new Registry(stores.database).describeDevice(device, { tags: ['cold'] });
+  await region.send(pack('south-1', { humidity: 40 }));
+  await set(stores, 'north-1', freezer);
+  await region.send(pack('south-1', { temperature: 4 }));
+  const { items } = valueOf(await listDeviceLimits(stores, ADMIN, 'south-1'));
+  assert.deepEqual(items.find(({ metric }) => metric === 'temperature')?.band, fridge);
 });
 
 test('devices share a rule per range, and each change leaves exactly one range', async () => {
