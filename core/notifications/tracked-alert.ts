@@ -260,7 +260,7 @@ function unacknowledgedOf(
 }
 
 /** Only an operator or a quorum recount marks a false alarm; other cancellations are configuration changes. */
-function endCauseOf({ kind, actor, rule_kind: ruleKind, evidence }: AlertChange): AlertEndCause | null {
+export function endCauseOf({ kind, actor, rule_kind: ruleKind, evidence }: AlertChange): AlertEndCause | null {
   if (kind !== 'cancelled') return kind === 'cleared' ? 'resolved' : null;
   if (actor !== 'detection') return actor === REMOVAL_ACTOR ? 'unwatched' : 'false-alarm';
   return ruleKind === 'quorum' && (evidence.fraction ?? 0) > 0 ? 'false-alarm' : 'unwatched';

@@ -148,7 +148,7 @@ export const en = {
     after: (seconds: number) => `The earthquake was detected about ${seconds}\u00a0s after the shaking began here.`,
     during: 'The earthquake was detected at about the time the shaking began here.',
     noPlace: 'Choose your place to see the shaking there.',
-    cancelled: (reason: string | null) => (reason === null ? 'It was a false alarm.' : `Reason: ${reason}`),
+    cancelled: (reason: string | null) => (reason === null ? 'No reason was given.' : `Reason: ${reason}`),
     share: 'Share this page',
     copied: 'The link is copied.',
     map: 'Map of the estimated shaking',

@@ -145,7 +145,7 @@ export const es: Texts = {
     after: (seconds) => `El sismo se detectó unos ${seconds}\u00a0s después de que empezó a temblar aquí.`,
     during: 'El sismo se detectó más o menos cuando empezó a temblar aquí.',
     noPlace: 'Elige tu lugar para ver la sacudida ahí.',
-    cancelled: (reason) => (reason === null ? 'Fue una falsa alarma.' : `Motivo: ${reason}`),
+    cancelled: (reason) => (reason === null ? 'No se indicó el motivo.' : `Motivo: ${reason}`),
     share: 'Compartir esta página',
     copied: 'Se copió el enlace.',
     map: 'Mapa de la sacudida estimada',

@@ -2,7 +2,7 @@
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { PushPreferences } from '../../../contracts/residents/push-subscriber.ts';
 import type { Position } from '../../../core/geo/position.ts';
-import { applyAlertChange } from '../../../core/notifications/tracked-alert.ts';
+import { endCauseOf } from '../../../core/notifications/tracked-alert.ts';
 import {
   isForResidents,
   isInterruptedDrill,
@@ -44,7 +44,7 @@ export class EarthquakePushes {
   isOfInterest(mode: PublicPageMode): boolean {
     const { kind } = this.transition;
     // Only a false alarm takes a warning back. After any other cancellation, the waves may still be on their way.
-    if (kind === 'cancelled') return applyAlertChange(undefined, this.transition).end === 'false-alarm';
+    if (kind === 'cancelled') return endCauseOf(this.transition) === 'false-alarm';
     return kind !== 'cleared' && isForResidents(mode, this.transition);
   }
 

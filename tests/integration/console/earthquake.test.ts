@@ -102,7 +102,7 @@ test('a growing earthquake: sites only, then an epicentre, with the named place 
   assert.match(await textOf(page, '.expected'), /CholulaIV Light\d+\ssinitial estimate: weak shaking/);
 
   await platform.tell('cancelled', { ...quake, evidence: { ...unlocated, origin, shaking } });
-  await shows(resident, /Aviso cancelado, .* Fue una falsa alarma/);
+  await shows(resident, /Aviso cancelado, .* No se indicó el motivo/);
   await resident.close();
 });
 
