@@ -121,7 +121,7 @@ export const en = {
     countdown: 'Time until the shaking',
     expected: (level: string, place: string | undefined) =>
       `${capital(level)} shaking expected ${place ? `in ${place}` : 'here'}`,
-    possible: 'Shaking may come at any moment',
+    possible: 'You may feel shaking',
     late: (place: string | undefined) => `The shaking ${place ? `reached ${place}` : 'got here'} before this warning`,
     stay: 'Stay covered until it stops',
     practise: 'Practise now',

@@ -119,7 +119,7 @@ export const es: Texts = {
     now: 'Ahora',
     countdown: 'Tiempo hasta la sacudida',
     expected: (level, place) => `Se espera sacudida ${level} ${where(place)}`,
-    possible: 'Puede temblar en cualquier momento',
+    possible: 'Es posible que se sienta el sismo',
     late: (place) => `La sacudida llegó ${place ? `a ${place}` : 'aquí'} antes que este aviso`,
     stay: 'Protégete hasta que deje de temblar',
     practise: 'Practica ahora',
