@@ -25,9 +25,9 @@ export function mountSmallDisk(folder: string, sizeMb: number): SmallDisk | unde
         const { bavail, bsize } = await statfs(folder);
         if (bavail === 0) return;
         await writeFile(filler, CHUNK.subarray(0, Math.min(CHUNK.length, bavail * bsize)), { flag: 'a' }).catch(
-          (error: NodeJS.ErrnoException) => {
+          (error: unknown) => {
             // The server on this disk may have taken the last blocks first.
-            if (error.code !== 'ENOSPC') throw error;
+            if (!(error instanceof Error && 'code' in error && error.code === 'ENOSPC')) throw error;
           },
         );
       }
