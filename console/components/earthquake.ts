@@ -1,7 +1,7 @@
 /** Earthquake descriptions. This module must not use the DOM. */
 import type { Alert, WarnedPlace } from '../../contracts/api/alerts.ts';
 import { severitySchema } from '../../core/alerts/alert.ts';
-import { isWarningLate } from '../../core/alerts/warning-lateness.ts';
+import { isWarningLate } from '../../core/place-warning/assess.ts';
 import { intensityClass, MIN_WARNING_INTENSITY } from '../../core/seismology/intensity.ts';
 import { shakingEndsMs } from '../../core/seismology/shaking-duration.ts';
 import { formatNumber } from '../format/measures.ts';

@@ -1,5 +1,11 @@
 import { z } from 'zod';
-import { capStatusSchema, evidenceSchema, severitySchema, transitionKindSchema } from '../../core/alerts/alert.ts';
+import {
+  capStatusSchema,
+  endCauseSchema,
+  evidenceSchema,
+  severitySchema,
+  transitionKindSchema,
+} from '../../core/alerts/alert.ts';
 import { parseJsonWithSchema } from '../../core/text/parse-json-with.ts';
 
 /** Field of a Redis stream entry that holds the transition as JSON. The entry id is the cursor. */
@@ -26,6 +32,7 @@ export const transitionSchema = z.object({
   decided_us: z.int(),
   /** Who caused the transition: `detection` or `operator:<name>`. */
   actor: z.string(),
+  end_cause: endCauseSchema.optional().describe('Why the alert ended. Only in the public view, which hides the actor'),
   /** Who acknowledged the alert. Repeated in all later transitions. */
   acknowledged_by: z.string().optional(),
   /** When the acknowledgement expires, in Unix microseconds. If absent, it lasts until the alert ends. */

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { capStatusSchema, evidenceSchema, severitySchema, transitionKindSchema } from '../../core/alerts/alert.ts';
-import { shakingSchema } from '../../core/seismology/shaking-schema.ts';
+import { shakingSchema, warningHistorySchema } from '../../core/seismology/shaking-schema.ts';
 import {
   singleLineSchema,
   timestampSchema,
@@ -159,6 +159,7 @@ export const alertSchema = z.object({
     .nullable(),
   /** Magnitude and intensity rings of an earthquake. Absent if they were not estimated. */
   shaking: shakingSchema.omit({ warned_zones: true }).optional(),
+  warning_history: warningHistorySchema.optional(),
   /** With `shaking`: a selection of warned places. Named places first, then towns, each in order of arrival. */
   places: z.array(warnedPlaceSchema).optional(),
   /** Marks the read-only public view of an earthquake outside the caller's zones whose shaking reaches them. */

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { endCauseSchema } from '../../core/alerts/alert.ts';
 import { residentSettingsSchema } from '../residents/settings.ts';
 import { singleLineSchema, timestampSchema } from './common.ts';
 import { alertSchema } from './alerts.ts';
@@ -19,12 +20,16 @@ export const publicAlertSchema = alertSchema
     agreement: true,
     wave: true,
     shaking: true,
+    warning_history: true,
     places: true,
   })
   .extend({
     headline: z.string(),
     /** When the platform published the alert. */
     raised_at: timestampSchema.optional(),
+    /** When it published this version. */
+    updated_at: timestampSchema.optional(),
+    end_cause: endCauseSchema.optional().describe('Why the alert ended. Only a false alarm takes a warning back'),
     /** Radius around the epicentre of expected intensity VI (strong) or more; 0 if none is expected, or without an estimate. */
     strong_within_km: z.number(),
     /** Cancellation reason; null if the alert was not cancelled or no reason was given. */

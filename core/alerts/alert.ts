@@ -1,7 +1,7 @@
 import { sha256 } from '@noble/hashes/sha2.js';
 import { bytesToHex, utf8ToBytes } from '@noble/hashes/utils.js';
 import { z } from 'zod';
-import { shakingSchema } from '../seismology/shaking-schema.ts';
+import { shakingSchema, warningHistorySchema } from '../seismology/shaking-schema.ts';
 
 /** CAP 1.2 severities, most severe first. */
 export const severitySchema = z.enum(['Extreme', 'Severe', 'Moderate', 'Minor', 'Unknown']);
@@ -29,6 +29,9 @@ export function mostSeriousStatusWithQuorum(statuses: readonly CapStatus[], minC
 
 export const transitionKindSchema = z.enum(['raised', 'updated', 'cleared', 'cancelled']);
 export type TransitionKind = z.infer<typeof transitionKindSchema>;
+
+/** `unwatched`: the alert's rule was removed or changed. Only a false alarm takes a warning back. */
+export const endCauseSchema = z.enum(['resolved', 'false-alarm', 'unwatched']);
 
 export const evidenceReadingSchema = z.object({
   device: z.string(),
@@ -61,6 +64,7 @@ export const evidenceSchema = z.object({
   /** Hypocentre and origin time, estimated from arrival times. */
   origin: originSchema.optional(),
   shaking: shakingSchema.optional(),
+  warning_history: warningHistorySchema.optional(),
   readings: z.array(evidenceReadingSchema),
 });
 export type Evidence = z.infer<typeof evidenceSchema>;

@@ -1,9 +1,8 @@
 /** The area, parameters and text of a CAP message for an earthquake with an estimate of shaking. */
 import { distanceM } from '../geo/position.ts';
 import { intensityToRomanNumeral, MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
-import { expectedFootprints, maxIntensityInArea, type ShakingEstimate } from '../seismology/shaking.ts';
+import { expectedFootprints, maxIntensityInArea, warnedRadiusM, type ShakingEstimate } from '../seismology/shaking.ts';
 import type { TransitionKind } from './alert.ts';
-import { warnedRadiusM } from './warned-area.ts';
 
 export interface GeoCircle {
   readonly lat: number;

@@ -1,6 +1,7 @@
 import { coarsenDevicePosition, coarsenEpicentre } from '../geo/coarsen.ts';
 import type { Position } from '../geo/position.ts';
 import type { CapStatus, Evidence, Severity, TransitionKind } from './alert.ts';
+import { endCauseOf, type EndingTransition } from './end-cause.ts';
 
 /**
  * What anonymous clients may know about an earthquake. It is a valid transition on the wire, but a full transition is not
@@ -20,9 +21,13 @@ export interface PublicEarthquakeView {
   readonly at_us: number;
   readonly decided_us: number;
   readonly actor: 'detection' | 'operator:anonymous';
+  readonly end_cause?: EndingTransition['end_cause'];
   readonly position: Position | null;
   readonly zones: string[];
-  readonly evidence: Pick<Evidence, 'rule_version' | 'limit' | 'measure' | 'fraction' | 'origin' | 'shaking'> & {
+  readonly evidence: Pick<
+    Evidence,
+    'rule_version' | 'limit' | 'measure' | 'fraction' | 'origin' | 'shaking' | 'warning_history'
+  > & {
     readings: [];
   };
 }
@@ -35,6 +40,7 @@ type Source = Omit<PublicEarthquakeView, 'actor' | 'evidence'> & {
 /** Copies only allow-listed fields. Never spread the source: a new field must stay private until it is added here. */
 export function toPublicEarthquakeView(earthquake: Source): PublicEarthquakeView {
   const { position, evidence } = earthquake;
+  const endCause = endCauseOf(earthquake);
   return {
     alert_id: earthquake.alert_id,
     rule: earthquake.rule,
@@ -48,6 +54,7 @@ export function toPublicEarthquakeView(earthquake: Source): PublicEarthquakeView
     at_us: earthquake.at_us,
     decided_us: earthquake.decided_us,
     actor: earthquake.actor === 'detection' ? 'detection' : 'operator:anonymous',
+    ...(endCause && { end_cause: endCause }),
     position: toPublicPosition(position, evidence),
     zones: [...earthquake.zones],
     evidence: toPublicEvidence(evidence),
@@ -79,6 +86,7 @@ export function toPublicEvidence(evidence: Evidence): PublicEarthquakeView['evid
       error_m: origin.error_m,
     },
     shaking: evidence.shaking,
+    ...(evidence.warning_history && { warning_history: evidence.warning_history }),
     readings: [],
   };
 }

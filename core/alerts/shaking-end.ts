@@ -1,7 +1,6 @@
 import { distanceM } from '../geo/position.ts';
 import { shakingEndsMs } from '../seismology/shaking-duration.ts';
-import type { ShakingEvidence } from '../seismology/shaking.ts';
-import { warnedRadiusM } from './warned-area.ts';
+import { warnedRadiusM, type ShakingEvidence } from '../seismology/shaking.ts';
 
 /**
  * Until when the warned part of some zones may be shaking, in Unix milliseconds; undefined without an estimate.

@@ -2,10 +2,12 @@
 import { z } from 'zod';
 import type { Position } from '../geo/position.ts';
 import type { ZoneOutline } from '../geo/zone-outline.ts';
+import { EMPTY_HISTORY, extendHistory } from '../place-warning/history.ts';
 import { MAX_INTENSITY, MIN_INTENSITY, MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
 import {
   intensityAtDistance,
   maxIntensityInArea,
+  warnedRadiusM,
   type ShakingFootprint,
   type ShakingEstimate,
 } from '../seismology/shaking.ts';
@@ -123,12 +125,24 @@ export function retainWarnedArea(evidence: Evidence, before: Evidence | undefine
   };
 }
 
-/** Radius within which a footprint predicts intensity III or more; undefined if it never does. */
-export function warnedRadiusM({ rings }: ShakingFootprint): number | undefined {
-  const index = rings.findLastIndex(({ intensity }) => intensity >= MIN_WARNING_INTENSITY);
-  const [inner, outer] = [rings[index], rings[index + 1]];
-  // If no ring is exactly intensity III, use the next ring out as an upper bound.
-  return inner === undefined || inner.intensity === MIN_WARNING_INTENSITY ? inner?.radius_m : (outer ?? inner).radius_m;
+/**
+ * The evidence of an alert's next version: with the warned area retained and, for an earthquake, its history extended.
+ * An earthquake that has no `shaking` yet is marked by an empty `warning_history`.
+ *
+ * @param atUs when the version is published
+ * @param replaces the cancelled alert that this version raises again
+ */
+export function accumulateEvidence(
+  { evidence: given, position }: { readonly evidence: Evidence; readonly position: Position | null },
+  before: Evidence | undefined,
+  atUs: number,
+  replaces?: string,
+): Evidence {
+  const evidence = retainWarnedArea(given, before);
+  const history = before?.warning_history ?? evidence.warning_history ?? (evidence.shaking && EMPTY_HISTORY);
+  if (history === undefined) return evidence;
+  const extended = extendHistory(history, evidence, position, atUs);
+  return { ...evidence, warning_history: { ...extended, ...(replaces && { replaces }) } };
 }
 
 /** The zones in which a footprint predicts intensity III or more. */

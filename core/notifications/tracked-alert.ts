@@ -1,8 +1,10 @@
 import type { CapStatus, Evidence, Severity, TransitionKind } from '../alerts/alert.ts';
 import { isLateDetection } from '../alerts/detection-delay.ts';
+import { endCauseOf, type AlertEndCause } from '../alerts/end-cause.ts';
 import { isLocatedAtDevice } from '../alerts/follows-device.ts';
 import type { ZonedAlert } from '../alerts/warned-area.ts';
 import type { Position } from '../geo/position.ts';
+import { isNewerVersion } from '../place-warning/earthquake.ts';
 import { isSeverityAtLeast } from './route-match.ts';
 
 export interface AlertChange {
@@ -45,9 +47,6 @@ export interface TrackedAlertVersion {
   readonly acknowledged: { readonly by: string; readonly atMs: number; readonly untilMs: number | null } | null;
   readonly note: string | null;
 }
-
-/** `unwatched`: its rule or device was removed or changed. `lost`: the alert log lost it, so its true end is unknown. */
-export type AlertEndCause = 'resolved' | 'false-alarm' | 'unwatched' | 'lost';
 
 export interface TrackedAlert {
   readonly id: string;
@@ -94,14 +93,15 @@ export interface TrackedAlert {
 /** A receiver that lags further behind than this gets only the latest version. */
 export const MAX_RECEIVER_LAG_MS = 10_000;
 const MAX_RECENT = 64;
-/** The actor that cancels the remaining alerts when a rule or the demo is removed. */
-const REMOVAL_ACTOR = 'operator:telltale';
 
 /** Applies a transition to the tracked alert. Returns `before` unchanged for a duplicate. */
 export function applyAlertChange(before: TrackedAlert | undefined, change: AlertChange): TrackedAlert {
   if (before === undefined) return startTracking(change);
   const previous = before.latest;
-  const isNew = change.version > previous.version || change.decided_us / 1000 > previous.decidedMs;
+  const isNew = isNewerVersion(
+    { version: change.version, publishedMs: change.decided_us / 1000 },
+    { version: previous.version, publishedMs: previous.decidedMs },
+  );
   // Detection can raise a lost alert again, with the same id.
   if (!isNew || (before.end !== null && before.end !== 'lost')) return before;
   // A restored alert log reuses version numbers, but receivers must see them increase.
@@ -257,11 +257,4 @@ function unacknowledgedOf(
 ): TrackedAlert['unacknowledged'] {
   if (acknowledged === null) return { version, sinceMs: decidedMs, isExpiry: false, ...(isRelease && { isRelease }) };
   return acknowledged.untilMs === null ? null : { version, sinceMs: acknowledged.untilMs, isExpiry: true };
-}
-
-/** Only an operator or a quorum recount marks a false alarm; other cancellations are configuration changes. */
-export function endCauseOf({ kind, actor, rule_kind: ruleKind, evidence }: AlertChange): AlertEndCause | null {
-  if (kind !== 'cancelled') return kind === 'cleared' ? 'resolved' : null;
-  if (actor !== 'detection') return actor === REMOVAL_ACTOR ? 'unwatched' : 'false-alarm';
-  return ruleKind === 'quorum' && (evidence.fraction ?? 0) > 0 ? 'false-alarm' : 'unwatched';
 }

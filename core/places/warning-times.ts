@@ -1,4 +1,5 @@
 import { distanceM, type Position } from '../geo/position.ts';
+import { travelTimeS } from '../seismology/arrival.ts';
 
 /** A possible epicentre, and its detection time in seconds after the origin time (Infinity: never). */
 export interface CandidateEpicentre {
@@ -28,7 +29,7 @@ export function warningTimesByDistance(
     .filter(({ detectedS }) => detectedS < Infinity)
     .map(({ position, detectedS }) => {
       const awayM = distanceM(place, position);
-      const seconds = Math.hypot(awayM, wave.depthM) / wave.slowMS - detectedS - ASSUMED_LATENCY_S;
+      const seconds = travelTimeS(awayM, wave.depthM, wave.slowMS) - detectedS - ASSUMED_LATENCY_S;
       return { km: awayM / 1000, seconds: Math.max(0, Math.floor(seconds)) };
     });
   return BAND_LIMITS_KM.slice(1).flatMap((toKm, index) => {

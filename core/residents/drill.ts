@@ -1,11 +1,12 @@
 /** The synthetic earthquake of a public drill. */
 import type { Evidence } from '../alerts/alert.ts';
-import { shakingEndsWithinMs } from '../alerts/shaking-end.ts';
 import { mergeWarnedZones, zonesReachedBy } from '../alerts/warned-area.ts';
 import { coarsenEpicentre } from '../geo/coarsen.ts';
 import { pointAtBearing, type Position } from '../geo/position.ts';
 import type { ZoneOutline } from '../geo/zone-outline.ts';
+import { waveArrivalMs } from '../seismology/arrival.ts';
 import { expectedIntensity } from '../seismology/intensity.ts';
+import { shakingEndsMs } from '../seismology/shaking-duration.ts';
 import { estimateShaking, maxWarnedDistanceM } from '../seismology/warned-area.ts';
 import { DRILL_COUNTDOWN_S, PUBLIC_DRILL_RULE } from './audience.ts';
 
@@ -49,9 +50,9 @@ export function createDrillTransition(town: Position, zones: ReadonlyMap<string,
 }
 
 /** When the town has stopped shaking and the last countdown anywhere has run out, in Unix milliseconds. */
-export function drillEndsMs(evidence: Evidence): number {
-  const { origin, shaking } = evidence;
+export function drillEndsMs({ origin, shaking }: Evidence): number {
   if (origin === undefined || shaking === undefined) return 0;
-  const travelS = Math.hypot(maxWarnedDistanceM(shaking, origin), origin.depth_m) / shaking.s_wave_m_s;
-  return Math.max(origin.time_us / 1000 + travelS * 1000, shakingEndsWithinMs(evidence, [DISTANCE_M]) ?? 0);
+  const arrivalMs = (awayM: number): number => waveArrivalMs(origin, awayM, shaking.s_wave_m_s);
+  const townEndsMs = shakingEndsMs(origin.time_us / 1000, arrivalMs(DISTANCE_M), shaking.magnitude);
+  return Math.max(arrivalMs(maxWarnedDistanceM(shaking, origin)), townEndsMs);
 }

@@ -1,24 +1,50 @@
+import {
+  isOngoing,
+  stageAfterArrival,
+  type Announcement,
+  type Loudness,
+  type PlaceWarning,
+} from '../place-warning/decide.ts';
+import type { WarningPurpose } from '../place-warning/earthquake.ts';
 import { localiseTownName } from '../places/town-names.ts';
 
 export const RESIDENT_LANGUAGES = ['en', 'es'] as const;
 export type ResidentLanguage = (typeof RESIDENT_LANGUAGES)[number];
 
-/** `exercise` is a simulated earthquake of the demo; `test` checks one phone or channel. */
-export type WarningPurpose = 'actual' | 'drill' | 'exercise' | 'test';
-
-/** An earthquake as it concerns one place. Times are Unix milliseconds by the server's clock. */
+/** What a message says to one place. Times are Unix milliseconds by the server's clock. */
 export interface LocalWarning {
   readonly purpose: WarningPurpose;
   readonly isCancelled: boolean;
   /** Undefined if the place has no name. */
   readonly place?: string | undefined;
-  /** Expected intensity class, 1 to 10; undefined without an estimate. */
+  /** Intensity class, 1 to 10: that of the warning or, after `endsMs`, the estimated one. Undefined if it is unknown. */
   readonly intensity?: number | undefined;
+  /** After `endsMs`: the class of the warning, if that was higher. */
+  readonly warnedIntensity?: number | undefined;
+  /** Worded only after `endsMs`. */
   readonly magnitude?: number | undefined;
-  /** Arrival of the S wave; undefined while the earthquake is not located. */
+  /** End of the countdown; undefined while the earthquake is not located. */
   readonly arrivalMs?: number | undefined;
+  /** The S wave had arrived before the warning. */
+  readonly isLate?: boolean | undefined;
   /** After this, the advice to take cover is out of date. */
   readonly endsMs: number;
+  /** Absent in pushes of release 0.4.0. */
+  readonly announce?: Announcement | undefined;
+  readonly loudness?: Loudness | undefined;
+}
+
+export function toLocalWarning(warning: PlaceWarning, place?: string): LocalWarning {
+  const { purpose, level, estimatedLevel, magnitude, deadlineMs, withdrawnMs, announce, loudness } = warning;
+  const message = { purpose, isCancelled: withdrawnMs !== undefined, place, announce, loudness };
+  const endsMs = Math.floor(warning.endsMs);
+  if (message.isCancelled) return { ...message, endsMs };
+  if (isOngoing(warning)) {
+    const arrivalMs = deadlineMs && Math.floor(deadlineMs);
+    return { ...message, intensity: level, arrivalMs, isLate: warning.isLate || undefined, endsMs };
+  }
+  const warnedIntensity = (level ?? 0) > (estimatedLevel ?? Infinity) ? level : undefined;
+  return { ...message, intensity: estimatedLevel, warnedIntensity, magnitude, endsMs };
 }
 
 /** The class from which people are told to take cover. */
@@ -30,8 +56,15 @@ const en = {
   marks: { drill: 'DRILL', exercise: 'EXERCISE', test: 'TEST' },
   takeCover: 'Earthquake! Drop, cover and hold on',
   beReady: 'Earthquake! Be ready to take cover',
+  rehearse: 'No earthquake. Drop, cover and hold on',
+  stronger: 'Update: stronger shaking. Take cover',
+  strongerNow: 'Update: stay covered',
+  renewed: 'The cancelled warning applies again.',
+  raised: (level: string, where: string) => `The estimate${where} has risen to ${level} shaking.`,
+  stay: 'Stay covered until it stops.',
+  warnedOf: (level: string) => `The warning was for ${level} shaking.`,
   past: 'There was an earthquake',
-  pastRehearsal: 'Over. There was no real earthquake',
+  pastRehearsal: 'Over. No earthquake',
   cancelled: 'Earthquake warning cancelled',
   withdrawn: (where: string) => `The warning${where} was withdrawn.`,
   where: (place: string) => ` in ${place}`,
@@ -49,8 +82,15 @@ const es: typeof en = {
   marks: { drill: 'SIMULACRO', exercise: 'EJERCICIO', test: 'PRUEBA' },
   takeCover: '¡Sismo! Agáchate, cúbrete y sujétate',
   beReady: '¡Sismo! Prepárate para protegerte',
+  rehearse: 'No hay sismo. Agáchate, cúbrete y sujétate',
+  stronger: 'Actualización: sacudida más fuerte. Protégete',
+  strongerNow: 'Actualización: sigue a cubierto',
+  renewed: 'El aviso cancelado vuelve a estar vigente.',
+  raised: (level, where) => `La estimación${where} subió a sacudida ${level}.`,
+  stay: 'Sigue a cubierto hasta que pare.',
+  warnedOf: (level) => `El aviso fue de sacudida ${level}.`,
   past: 'Ocurrió un sismo',
-  pastRehearsal: 'Terminó. No hubo un sismo real',
+  pastRehearsal: 'Terminó. No hay sismo',
   cancelled: 'Aviso de sismo cancelado',
   withdrawn: (where) => `Se retiró el aviso${where}.`,
   where: (place) => ` en ${place}`,
@@ -88,16 +128,17 @@ export function wordWarning(warning: LocalWarning, language: ResidentLanguage, n
 
 function wordUnmarked(warning: LocalWarning, language: ResidentLanguage, nowMs: number): WarningText {
   const texts = TEXTS[language];
-  const { place, intensity, magnitude, arrivalMs } = warning;
+  const { purpose, place, intensity, warnedIntensity, magnitude, arrivalMs, announce } = warning;
   const where = place === undefined ? '' : texts.where(localiseTownName(place, language));
-  const isOver = warning.isCancelled || nowMs > warning.endsMs;
-  if (isOver && warning.purpose !== 'actual') return { title: texts.pastRehearsal, body: texts.nothingToDo };
+  const isOver = warning.isCancelled || nowMs >= warning.endsMs;
+  if (isOver && purpose !== 'actual') return { title: texts.pastRehearsal, body: texts.nothingToDo };
   if (warning.isCancelled) return { title: texts.cancelled, body: texts.withdrawn(where) };
   const level = intensity === undefined ? undefined : intensityWord(intensity, language);
   if (isOver) {
+    const warned = warnedIntensity && texts.warnedOf(intensityWord(warnedIntensity, language));
     return {
       title: magnitude === undefined ? texts.past : `${texts.past} (M${magnitude.toFixed(1)})`,
-      body: level === undefined ? texts.aftershocks : `${texts.estimated(level, where)} ${texts.aftershocks}`,
+      body: joinSentences(level && texts.estimated(level, where), warned, texts.aftershocks),
     };
   }
   // An early estimate grows with the rupture, so a low one is never worded as reassurance.
@@ -105,9 +146,19 @@ function wordUnmarked(warning: LocalWarning, language: ResidentLanguage, nowMs: 
   const claim = level === undefined || isLow ? texts.possible : texts.shaking(level);
   // Rounded down, so that a countdown never overstates the time left.
   const seconds = arrivalMs === undefined ? undefined : Math.floor((arrivalMs - nowMs) / 1000);
-  const when = seconds === undefined ? '' : seconds < 1 ? texts.now : texts.inSeconds(seconds);
+  const stage =
+    arrivalMs === undefined || (seconds ?? 0) > 0 ? 'before' : stageAfterArrival(arrivalMs, warning.isLate, nowMs);
+  const when = { before: seconds === undefined ? '' : texts.inSeconds(seconds), now: texts.now, shaking: '' }[stage];
+  const isUpdate = announce === 'stronger' && level !== undefined;
+  const update = stage === 'before' ? texts.stronger : texts.strongerNow;
+  const lead =
+    isUpdate && stage !== 'before'
+      ? texts.raised(level, where)
+      : `${claim.charAt(0).toUpperCase()}${claim.slice(1)}${where}${when}.`;
   return {
-    title: isLow ? texts.beReady : texts.takeCover,
-    body: `${claim.charAt(0).toUpperCase()}${claim.slice(1)}${where}${when}.`,
+    title: purpose !== 'actual' ? texts.rehearse : isUpdate ? update : isLow ? texts.beReady : texts.takeCover,
+    body: joinSentences(lead, stage === 'shaking' && !isUpdate && texts.stay, announce === 'renewed' && texts.renewed),
   };
 }
+
+const joinSentences = (...sentences: readonly unknown[]): string => sentences.filter(Boolean).join(' ');

@@ -12,6 +12,8 @@ export type ShakingFootprint = z.infer<typeof footprintSchema>;
 export const shakingSchema = z.object({
   /** Absent while there is no origin, or fewer than two sites have measured it. */
   magnitude: z.number().optional(),
+  /** The magnitude lies in this range with a probability of about four in five. */
+  magnitude_range: z.object({ low: z.number(), high: z.number() }).optional(),
   /** The current estimate around the epicentre. Absent without a magnitude. */
   source: footprintSchema.optional(),
   /** Measured shaking, assumed to extend around each site that measured it. */
@@ -28,3 +30,19 @@ export const shakingSchema = z.object({
   warned_zones: z.array(z.object({ zone: z.string(), intensity: z.number() })).optional(),
 });
 export type ShakingEstimate = z.infer<typeof shakingSchema>;
+
+/** `at_us` is when the version was published. */
+const historyEntrySchema = z.object({ at_us: z.int(), lat: z.number(), lon: z.number() });
+
+export const warningHistorySchema = z
+  .object({
+    origins: z
+      .array(historyEntrySchema.extend({ depth_m: z.number(), time_us: z.int(), magnitude: z.number().optional() }))
+      .describe('Estimates of the origin, oldest first, thinned to at most 48'),
+    reached: z
+      .array(historyEntrySchema.extend({ radius_m: z.number() }))
+      .describe('The first 48 additions to the warned area, oldest first'),
+    replaces: z.string().optional().describe('The cancelled alert that this one raises again'),
+  })
+  .describe('What the countdown and the end of a warning need from earlier versions');
+export type WarningHistory = z.infer<typeof warningHistorySchema>;

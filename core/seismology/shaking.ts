@@ -5,14 +5,16 @@
  * between the rings, so all of them agree without knowing the model.
  */
 import { distanceM, type Position } from '../geo/position.ts';
-import { expectedIntensity, intensityRadiusM, MIN_INTENSITY } from './intensity.ts';
-import type { IntensityRing, ShakingEstimate, ShakingFootprint } from './shaking-schema.ts';
+import { waveArrivalMs, type Origin } from './arrival.ts';
+import { expectedIntensity, intensityRadiusM, MIN_INTENSITY, MIN_WARNING_INTENSITY } from './intensity.ts';
+import type { IntensityRing, ShakingEstimate, ShakingFootprint, WarningHistory } from './shaking-schema.ts';
 
-export type { IntensityRing, ShakingEstimate, ShakingFootprint };
+export type { IntensityRing, ShakingEstimate, ShakingFootprint, WarningHistory };
 
 export interface ShakingEvidence {
-  readonly origin?: (Position & { readonly depth_m: number; readonly time_us: number }) | undefined;
+  readonly origin?: Origin | undefined;
   readonly shaking?: ShakingEstimate | undefined;
+  readonly warning_history?: WarningHistory | undefined;
 }
 
 export interface LocalShaking {
@@ -30,11 +32,10 @@ const INTERPOLATION_OFFSET_M = 10_000;
 /** The expected shaking at a place. Undefined for an alert without a shaking estimate. */
 export function shakingAt({ origin, shaking }: ShakingEvidence, place: Position): LocalShaking | undefined {
   if (shaking === undefined) return undefined;
-  const travelS = origin && Math.hypot(distanceM(origin, place), origin.depth_m) / shaking.s_wave_m_s;
   return {
     intensity: intensityAt(expectedFootprints(shaking), place),
     warnedIntensity: intensityAt(shaking.warned, place),
-    arrivalUs: origin && Math.round(origin.time_us + (travelS ?? 0) * 1e6),
+    arrivalUs: origin && Math.round(waveArrivalMs(origin, distanceM(origin, place), shaking.s_wave_m_s) * 1000),
   };
 }
 
@@ -74,6 +75,14 @@ export function intensityAtDistance(rings: readonly IntensityRing[], awayM: numb
 /** Radius within which a footprint expects at least this intensity class; undefined if it never does. */
 export function intensityClassRadiusM({ rings }: ShakingFootprint, intensityClass: number): number | undefined {
   return rings.findLast(({ intensity }) => intensity >= intensityClass)?.radius_m;
+}
+
+/** Radius within which a footprint predicts intensity III or more; undefined if it never does. */
+export function warnedRadiusM({ rings }: ShakingFootprint): number | undefined {
+  const index = rings.findLastIndex(({ intensity }) => intensity >= MIN_WARNING_INTENSITY);
+  const [inner, outer] = [rings[index], rings[index + 1]];
+  // If no ring is exactly intensity III, use the next ring out as an upper bound.
+  return inner === undefined || inner.intensity === MIN_WARNING_INTENSITY ? inner?.radius_m : (outer ?? inner).radius_m;
 }
 
 /** The intensity at the epicentre, then one ring for each class down to I. */

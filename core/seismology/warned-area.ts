@@ -17,7 +17,9 @@ export interface MeasuredIntensity {
 }
 
 export interface ShakingInput {
-  readonly source: { readonly position: Position; readonly magnitude: number } | undefined;
+  readonly source:
+    | { readonly position: Position; readonly magnitude: number; readonly range?: ShakingEstimate['magnitude_range'] }
+    | undefined;
   /** Footprints from `predictFootprints`. If omitted, as in drills, rings are computed for a point source at `source`. */
   readonly predicted?: readonly ShakingFootprint[] | undefined;
   /** Number of nearby sites whose measured intensity is accepted, however far it exceeds the prediction. */
@@ -40,18 +42,25 @@ const MAX_WARNED = 24;
 /** Slack when footprints are merged, for the error of interpolating between rings. */
 const MERGE_MARGIN = 1.02;
 
+const roundMagnitude = (magnitude: number): number => Math.round(magnitude * 10) / 10;
+
 /** @param before the alert's previous version, whose warned area is retained */
 export function estimateShaking(
   { source, predicted = [], measured, quorum = Infinity, sWaveMS, near }: ShakingInput,
   before: ShakingEstimate | undefined,
 ): ShakingEstimate {
-  const magnitude = source && Math.round(source.magnitude * 10) / 10;
+  const magnitude = source && roundMagnitude(source.magnitude);
+  const range = source?.range && { low: roundMagnitude(source.range.low), high: roundMagnitude(source.range.high) };
   const footprint =
     source &&
     (predicted[0] ?? { ...coarsenEpicentre(source.position), rings: intensityRingsForMagnitude(magnitude ?? 0) });
   const modelled = footprint === undefined ? [] : [footprint, ...predicted.slice(1)];
   const sites = [...modelled.slice(1), ...measuredFootprints(measured, modelled, quorum)];
-  const estimate = { ...(footprint && { magnitude, source: footprint }), sites };
+  const estimate = {
+    ...(footprint && { magnitude, source: footprint }),
+    ...(range && { magnitude_range: range }),
+    sites,
+  };
   const [first] = expectedFootprints(estimate);
   const anchor =
     before?.anchor ?? (near && coarsenDevicePosition(near)) ?? (first && { lat: first.lat, lon: first.lon });
@@ -137,7 +146,9 @@ function mergeClosest(footprints: readonly ShakingFootprint[]): ShakingFootprint
   const apartM = distanceM(large, small);
   const all = [...large.rings, ...small.rings.map((ring) => ({ ...ring, radius_m: ring.radius_m + apartM }))];
   const peak = Math.max(...all.map(({ intensity }) => intensity));
-  const levels = [...new Set([peak, ...all.map(({ intensity }) => intensityClass(intensity))])].sort((a, b) => b - a);
+  // A class without a ring of its own would be interpolated, and could shrink when this footprint is replaced.
+  const classes = Array.from({ length: peak - MIN_WARNING_INTENSITY + 1 }, (_, index) => intensityClass(peak) - index);
+  const levels = [...new Set([peak, ...classes])];
   const rings = levels.map((level) => {
     const radiiM = all.filter(({ intensity }) => intensity >= level).map(({ radius_m: radiusM }) => radiusM);
     return { intensity: level, radius_m: Math.ceil(Math.max(...radiiM) * MERGE_MARGIN) };

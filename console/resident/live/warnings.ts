@@ -1,7 +1,7 @@
 import { shakingAt, type Transition } from '../../../clients/js/src/index.ts';
 import { distanceM } from '../../../core/geo/position.ts';
+import type { WarningPurpose } from '../../../core/place-warning/earthquake.ts';
 import { isPublicDrill } from '../../../core/residents/audience.ts';
-import type { WarningPurpose } from '../../../core/residents/wording.ts';
 import { shakingEndsMs } from '../../../core/seismology/shaking-duration.ts';
 import type { LiveWarning, ResidentPlace } from '../seams.ts';
 

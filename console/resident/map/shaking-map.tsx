@@ -1,9 +1,9 @@
 import { useEffect, useState } from 'preact/hooks';
-import type { PublicAlert } from '../../../contracts/api/public.ts';
 import type { Place } from '../../../contracts/api/zones-and-rules.ts';
 import { layOutMapLabels } from '../../../core/geo/place-labels.ts';
 import { distanceM, wrapLongitude, type Position } from '../../../core/geo/position.ts';
 import { intensityToRomanNumeral } from '../../../core/seismology/intensity.ts';
+import type { ShakingEvidence } from '../../../core/seismology/shaking.ts';
 import { intensityAreas, intensityContours } from '../../map/intensity-rings.ts';
 import { MAX_TILE_ZOOM, TILE_EXTENT } from '../../map/world.ts';
 import { place, texts } from '../state/choices.ts';
@@ -23,11 +23,18 @@ const RADIANS = Math.PI / 180;
 /** Web Mercator, in tiles from the north. */
 const tileY = (lat: number): number => (TILES * (1 - Math.asinh(Math.tan(lat * RADIANS)) / Math.PI)) / 2;
 
-/** @param towns named places, then by population */
-export function ShakingMap({ alert, towns }: { readonly alert: PublicAlert; readonly towns: readonly Place[] }) {
-  const areas = intensityAreas(alert.shaking);
+interface Props {
+  readonly earthquake: ShakingEvidence;
+  /** Chosen by population in the whole warned area. */
+  readonly warned: readonly Place[];
+  /** Those around the sensors: named places, then by population. */
+  readonly towns: readonly Place[];
+}
+
+export function ShakingMap({ earthquake: { origin, shaking }, warned, towns }: Props) {
+  const areas = intensityAreas(shaking);
   const [widest] = areas[0]?.discs ?? [];
-  const centre = alert.wave ? toPosition(alert.wave.origin) : widest?.centre;
+  const centre = origin ?? widest?.centre;
   if (centre === undefined) return null;
   const own = place.value;
   const ownM = own ? distanceM(own, centre) * 1.2 : 0;
@@ -53,8 +60,6 @@ export function ShakingMap({ alert, towns }: { readonly alert: PublicAlert; read
     r: ring.radiusM * pxPerM,
   }));
   const numerals = rings.filter(({ r }, index) => r - (rings[index + 1]?.r ?? 0) > 13);
-  // The server chose these by population in the whole warned area; `towns` are only those around the sensors.
-  const warned = alert.places ?? [];
   const candidates = [
     ...(own ? [{ id: 'own', name: own.name ?? texts.value.place.unnamed, at: own }] : []),
     ...[...warned, ...towns].map(({ id, name, position }) => ({ id, name, at: toPosition(position) })),
@@ -93,7 +98,7 @@ export function ShakingMap({ alert, towns }: { readonly alert: PublicAlert; read
           {intensityToRomanNumeral(intensityClass)}
         </text>
       ))}
-      {alert.wave && <path class="epicentre" d={`M${middle.x - 5} ${middle.y - 5}l10 10m0-10-10 10`} />}
+      {origin && <path class="epicentre" d={`M${middle.x - 5} ${middle.y - 5}l10 10m0-10-10 10`} />}
       {labels.map(({ label, x, y, anchor }) => (
         <g key={label.id} class={label.id === 'own' ? 'own' : 'town'}>
           <circle cx={label.x} cy={label.y} r={label.id === 'own' ? 4.5 : 2.5} />

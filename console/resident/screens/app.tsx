@@ -23,7 +23,7 @@ export function App(props: AppProps) {
   const warning = selectWarning(feed.warning.value, feed.isLive.value, earthquakes, nowMs);
   const shown = warning !== undefined && keyOf(warning) !== closed ? warning : undefined;
   const name = town.value.name || texts.value.title;
-  const title = shown ? wordWarning(shown, language.value, shown.endsMs).title : name;
+  const title = shown ? wordWarning(shown, language.value, shown.endsMs - 1).title : name;
   useEffect(() => void (document.title = title), [title]);
 
   if (shown !== undefined) {

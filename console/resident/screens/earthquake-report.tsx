@@ -1,4 +1,5 @@
 import { useEffect, useState } from 'preact/hooks';
+import { earthquakeOfAlert } from '../../../contracts/api/alert-earthquake.ts';
 import { intensityToRomanNumeral, MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import type { ShakingMap } from '../map/shaking-map.tsx';
 import { place, texts } from '../state/choices.ts';
@@ -47,7 +48,13 @@ export function EarthquakeReport({ earthquake, status }: Props) {
       {network !== 'working' && network !== 'loading' && <NetworkLine status={status} />}
       {purpose === 'drill' && <TownInstructions />}
       {hasShaking && !isShaking && earthquake.isWarned && nowMs - beganMs < ADVICE_MS && <AdviceAfterwards />}
-      {hasShaking && alert.shaking && <LazyMap alert={alert} towns={status.page.value?.places ?? []} />}
+      {hasShaking && alert.shaking && (
+        <LazyMap
+          earthquake={earthquakeOfAlert(alert, purpose)}
+          warned={alert.places ?? []}
+          towns={status.page.value?.places ?? []}
+        />
+      )}
       {hasShaking && <OtherPlaces alert={alert} />}
       <Share earthquake={earthquake} />
     </>

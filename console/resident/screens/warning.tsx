@@ -1,5 +1,5 @@
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { isWarningLate } from '../../../core/alerts/warning-lateness.ts';
+import { isWarningLate } from '../../../core/place-warning/assess.ts';
 import { intensityToRomanNumeral, MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import type { Alarm, LiveWarning } from '../seams.ts';
 import { place, texts } from '../state/choices.ts';

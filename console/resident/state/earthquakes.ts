@@ -1,6 +1,6 @@
 import type { PublicAlert, PublicStatusPage } from '../../../contracts/api/public.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
-import type { WarningPurpose } from '../../../core/residents/wording.ts';
+import type { WarningPurpose } from '../../../core/place-warning/earthquake.ts';
 import { intensityClass, MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { shakingEndsMs } from '../../../core/seismology/shaking-duration.ts';
 import { maxIntensityInArea, shakingAt } from '../../../core/seismology/shaking.ts';

@@ -36,11 +36,15 @@ export function findWarnedPlaces(
   return selectPlacesToMention(evidence, { ...places, towns }, limit);
 }
 
-/** The `shaking` and `places` of an alert in the API; neither without an estimate of shaking. */
-export function toApiShaking(evidence: ShakingEvidence, named: readonly Place[]): Pick<Alert, 'shaking' | 'places'> {
-  if (evidence.shaking === undefined) return {};
+/** An alert's `warning_history` in the API and, with an estimate of shaking, its `shaking` and `places`. */
+export function toApiShaking(
+  evidence: ShakingEvidence,
+  named: readonly Place[],
+): Pick<Alert, 'shaking' | 'warning_history' | 'places'> {
+  const history = evidence.warning_history && { warning_history: evidence.warning_history };
+  if (evidence.shaking === undefined) return history ?? {};
   const { warned_zones: _otherZones, ...shaking } = evidence.shaking;
-  return { shaking, places: findWarnedPlaces(evidence, { named }, MAX_WARNED_PLACES).map(toWarnedPlace) };
+  return { shaking, ...history, places: findWarnedPlaces(evidence, { named }, MAX_WARNED_PLACES).map(toWarnedPlace) };
 }
 
 /**

@@ -2,7 +2,7 @@ import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { WarnedPlace } from '../../../contracts/api/alerts.ts';
 import type { PublicAlert } from '../../../contracts/api/public.ts';
 import { toPublicEarthquakeView, withoutZones } from '../../../core/alerts/public-view.ts';
-import { isWarningLate } from '../../../core/alerts/warning-lateness.ts';
+import { isWarningLate } from '../../../core/place-warning/assess.ts';
 import type { Place } from '../../../core/places/place.ts';
 import { isForResidents, isPublicDrill, type PublicPageMode } from '../../../core/residents/audience.ts';
 import { intensityClassRadiusM } from '../../../core/seismology/shaking.ts';
@@ -27,7 +27,7 @@ export function toPublicAlert(
 ): PublicAlert {
   const view = toPublicEarthquakeView(transition);
   const state = view.kind === 'cleared' || view.kind === 'cancelled' ? view.kind : 'active';
-  const { shaking, places } = toApiShaking(view.evidence, named);
+  const { places, ...estimate } = toApiShaking(view.evidence, named);
   const markIfLate = (place: WarnedPlace): WarnedPlace =>
     place.arrives_at !== null && isWarningLate(Date.parse(place.arrives_at), raisedMs)
       ? { ...place, warned_late: true }
@@ -41,9 +41,12 @@ export function toPublicAlert(
     headline: view.headline,
     began_at: toIsoTimestamp((view.evidence.origin?.time_us ?? view.at_us) / 1000),
     raised_at: toIsoTimestamp(raisedMs),
+    updated_at: toIsoTimestamp(view.decided_us / 1000),
+    ...(view.end_cause && { end_cause: view.end_cause }),
     ended_at: state === 'active' ? null : toIsoTimestamp(view.decided_us / 1000),
     near: view.position && toApiNearbyPlace(view.evidence, view.position, named),
-    ...(shaking && { shaking, places: places?.map(markIfLate) }),
+    ...estimate,
+    ...(places && { places: places.map(markIfLate) }),
     wave: toApiSeismicWave(view.rule, rule, view.evidence),
     // No device is visible, which rounds the time: an exact one would reveal a distance from the epicentre.
     agreement: toApiQuorumSummary(rule, transition.evidence, () => false),

@@ -153,15 +153,20 @@ export class PublicPageService {
   }
 }
 
-/** The highest version of each alert. A cancellation without an origin keeps the location of the version before. */
+/** The newest version of each alert. A cancellation without an origin keeps the location of the version before. */
 function mergeVersions(alerts: readonly ResidentAlert[]): ResidentAlert[] {
   const merged = new Map<string, ResidentAlert>();
   for (const alert of alerts) {
     const known = merged.get(alert.id);
-    if (known !== undefined && known.version > alert.version) continue;
-    const { version, state, ended_at, reason } = alert;
+    // A restored alert log reuses version numbers, so the stored history can have a higher one.
+    if (known !== undefined && known.version > alert.version && (known.updated_at ?? '') >= (alert.updated_at ?? ''))
+      continue;
+    const { version, state, updated_at, ended_at, end_cause, reason } = alert;
     const isBare = alert.wave === null && alert.shaking === undefined;
-    merged.set(alert.id, known !== undefined && isBare ? { ...known, version, state, ended_at, reason } : alert);
+    merged.set(
+      alert.id,
+      known !== undefined && isBare ? { ...known, version, state, updated_at, ended_at, end_cause, reason } : alert,
+    );
   }
   return [...merged.values()];
 }

@@ -9,6 +9,7 @@ import type {
   CatalogPick,
 } from '../../../core/seismic-formats/catalog-event.ts';
 import { overlaps, type SeismicChannel } from '../../../core/seismic-formats/channel.ts';
+import { travelTimeS } from '../../../core/seismology/arrival.ts';
 import { precedesOrigin } from '../../alerting/alerts/quorum-summary.ts';
 import type { StoredAlert } from '../../alerting/alerts/stored-alert.ts';
 import { toApiNearbyPlace } from '../../alerting/places/alert-places.ts';
@@ -82,7 +83,7 @@ function identifyPhase(
   const awayM = distanceM(origin, position);
   if (wave === undefined) return { phase: 'P', distanceM: awayM };
   const residualAt = (speed: number): number =>
-    (vote.time_us - origin.timeUs) / 1e6 - Math.hypot(awayM, origin.depthM) / speed;
+    (vote.time_us - origin.timeUs) / 1e6 - travelTimeS(awayM, origin.depthM, speed);
   const [p, s] = [residualAt(wave.fast_m_s), residualAt(wave.slow_m_s)];
   return Math.abs(p) <= Math.abs(s)
     ? { phase: 'P', distanceM: awayM, residualS: p }

@@ -56,15 +56,18 @@ export function estimateEvent(rule: QuorumRule, event: QuorumEvent, network: Sta
   const measured = independentVoters(fixed.sort((a, b) => b.intensity - a.intensity));
   // No single device decides the magnitude. If the others turn out to be faulty, the published one stays.
   const hasMagnitude = isLocated && used.filter(({ motion }) => motion !== undefined).length >= 2;
-  const { source: kept, magnitude: keptMagnitude } = event.shaking ?? {};
+  const { source: kept, magnitude: keptMagnitude, magnitude_range: keptRange } = event.shaking ?? {};
   const { position } = found.origin;
   const modelled = hasMagnitude
     ? {
-        source: { position, magnitude: found.magnitude },
+        source: { position, magnitude: found.magnitude, range: found.magnitudeRange },
         predicted: predictFootprints(found.soFar, position, measured),
       }
     : {
-        source: kept && keptMagnitude !== undefined ? { position: kept, magnitude: keptMagnitude } : undefined,
+        source:
+          kept && keptMagnitude !== undefined
+            ? { position: kept, magnitude: keptMagnitude, range: keptRange }
+            : undefined,
         predicted: kept && [kept],
       };
   // While the source may as well lie on the other side of the first station, that station names the earthquake.

@@ -23,6 +23,7 @@ export interface Location {
   /** The posterior with the magnitudes reached so far, and their median. Meaningless unless stations have measured motion. */
   readonly soFar: Posterior;
   readonly magnitude: number;
+  readonly magnitudeRange: { readonly low: number; readonly high: number };
   /** The source that fits best, in the coordinates of the posterior. */
   readonly best: Source;
   /** Logarithm of the odds that there is a source at all. */
@@ -138,8 +139,14 @@ export function locate(
   const untilS = secondsOf(Math.max(...motions.map(({ untilUs }) => untilUs)));
   const grown = sources.map((one) => grownUntil(one, model, untilS));
   const magnitude = quantileOf(grown, 0.5, (one) => one.magnitude);
+  // The magnitudes reached so far are capped, so their upper end would make the range look narrow.
+  const magnitudeRange = {
+    low: quantileOf(grown, 0.1, (one) => one.magnitude),
+    high: quantileOf(sources, 0.9, (one) => one.magnitude),
+  };
   const soFar = { ...posterior, sources: sample(grown) };
-  return { posterior, origin: originOf({ ...posterior, sources }, model), soFar, magnitude, best, logOdds };
+  const origin = originOf({ ...posterior, sources }, model);
+  return { posterior, origin, soFar, magnitude, magnitudeRange, best, logOdds };
 }
 
 /** The nearest silent stations, at most one per site and owner. */

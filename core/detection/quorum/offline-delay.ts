@@ -1,4 +1,5 @@
 import { distanceM, type Position } from '../../geo/position.ts';
+import { travelTimeS } from '../../seismology/arrival.ts';
 import { independentVoters, type Trigger } from './trigger.ts';
 import type { WaveVelocityModel } from '../../seismology/source.ts';
 
@@ -29,7 +30,7 @@ export function estimateOfflineStationDelay(
   offline: readonly Omit<Vote, 'onsetUs'>[],
 ): OfflineStationDelay | undefined {
   const arrivalUs = (position: Position): number =>
-    origin.timeUs + (Math.hypot(distanceM(origin.position, position), origin.depthM) / wave.fast_m_s) * 1e6;
+    origin.timeUs + travelTimeS(distanceM(origin.position, position), origin.depthM, wave.fast_m_s) * 1e6;
   const lags = votes.map(({ position, onsetUs }) => Math.max(0, onsetUs - arrivalUs(position))).sort((a, b) => a - b);
   const lagUs = lags[lags.length >> 1] ?? 0;
   const hypothetical = offline.map((device) => ({ ...device, onsetUs: arrivalUs(device.position) + lagUs }));

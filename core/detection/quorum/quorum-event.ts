@@ -8,6 +8,7 @@ import {
 } from '../../alerts/alert.ts';
 import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import { distanceM, type Position } from '../../geo/position.ts';
+import { travelTimeS } from '../../seismology/arrival.ts';
 import type { PeakGroundMotion } from '../../seismology/motion.ts';
 import type { ShakingEstimate } from '../../seismology/shaking.ts';
 import { MIN_STRONG_MOTION_SITES } from '../../seismology/strong-motion.ts';
@@ -114,7 +115,7 @@ export function eventCentreOf({ members, origin }: Pick<QuorumEvent, 'members' |
 /** When the S wave has passed the farthest warned place, Unix microseconds; 0 without an origin. */
 export function shakingEndsUs({ origin, shaking }: QuorumEvent): number {
   if (origin === undefined || shaking === undefined) return 0;
-  const travelS = Math.hypot(maxWarnedDistanceM(shaking, origin.position), origin.depthM) / shaking.s_wave_m_s;
+  const travelS = travelTimeS(maxWarnedDistanceM(shaking, origin.position), origin.depthM, shaking.s_wave_m_s);
   return origin.timeUs + (travelS + AFTER_S_WAVE_S) * 1e6;
 }
 

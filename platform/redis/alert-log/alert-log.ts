@@ -13,7 +13,7 @@ import {
   type ReadingLogPosition,
   type NextTransition,
 } from '../../../core/alerts/alert-state.ts';
-import { retainWarnedArea } from '../../../core/alerts/warned-area.ts';
+import { accumulateEvidence } from '../../../core/alerts/warned-area.ts';
 import { isSeverityAtLeast } from '../../../core/notifications/route-match.ts';
 import { databaseScopedChannel } from '../scoped-channel.ts';
 import { defineLuaScript, type RedisScript } from '../script.ts';
@@ -75,6 +75,7 @@ export type AlertPlacement = Pick<Transition, 'zones' | 'position' | 'evidence'>
 type Decide = (
   state: AlertState | undefined,
   record: LatestAlertRecord | undefined,
+  nowUs: number,
 ) => { readonly next: NextTransition; readonly transition: TransitionRequest['transition'] } | undefined;
 
 /** An alert's raw values in Redis; empty strings if absent. */
@@ -172,7 +173,7 @@ export class AlertLog {
    */
   async append({ cause, transition: given }: TransitionRequest, fence: LeaseFence): Promise<Transition | undefined> {
     const field = `${given.rule}|${given.subject}`;
-    const decide: Decide = (state, record) => {
+    const decide: Decide = (state, record, nowUs) => {
       // An alert that an operator cancelled is raised again as a new alert if its severity increases.
       const exceedsCancelled =
         state?.cancelled === true &&
@@ -185,7 +186,12 @@ export class AlertLog {
       const isWorse =
         transition.kind === 'updated' && !isSeverityAtLeast(before?.severity ?? 'Extreme', transition.severity);
       const last = isWorse ? undefined : before;
-      const evidence = retainWarnedArea(transition.evidence, before?.evidence);
+      const evidence = accumulateEvidence(
+        transition,
+        before?.evidence,
+        nowUs,
+        exceedsCancelled ? state.alertId : undefined,
+      );
       const keepsSeverity =
         before?.evidence.shaking !== undefined && isSeverityAtLeast(before.severity, transition.severity);
       const severity = keepsSeverity ? before.severity : transition.severity;
@@ -253,7 +259,9 @@ export class AlertLog {
     let before = guess ?? (await this.#read(field));
     for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
       const record = parseLatestAlertRecord(before.record);
-      const decided = decide(before.state === '' ? undefined : parseAlertState(before.state), record);
+      const state = before.state === '' ? undefined : parseAlertState(before.state);
+      const nowUs = Date.now() * 1000;
+      const decided = decide(state, record, nowUs);
       if (decided === undefined) {
         if (!isGuess) return undefined;
         isGuess = false;

@@ -7,10 +7,9 @@ import {
   type AlertFilters,
   type FilterMatchChange,
 } from '../../../core/alerts/alert-filter.ts';
-import { warnedRadiusM } from '../../../core/alerts/warned-area.ts';
 import { boundingBoxesOfCircle, mergeOverlappingBoxes, type BoundingBox } from '../../../core/geo/box.ts';
 import type { Position } from '../../../core/geo/position.ts';
-import type { ShakingEstimate } from '../../../core/seismology/shaking.ts';
+import { warnedRadiusM, type ShakingEstimate } from '../../../core/seismology/shaking.ts';
 import type { AlertStreamEntry } from '../stream/alert-entry.ts';
 import { audienceKey, restrictFiltersToAudience, type Audience } from '../views/audience.ts';
 

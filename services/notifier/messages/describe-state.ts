@@ -1,5 +1,5 @@
+import type { AlertEndCause } from '../../../core/alerts/end-cause.ts';
 import type { NotificationReason } from '../../../core/notifications/delivery.ts';
-import type { AlertEndCause } from '../../../core/notifications/tracked-alert.ts';
 import { localiseTownName } from '../../../core/places/town-names.ts';
 import { formatMaxDuration } from '../../../core/time/format-duration.ts';
 import type { AlertEndDetails, NotificationDetails } from './notification-details.ts';

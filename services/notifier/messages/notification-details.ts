@@ -1,6 +1,6 @@
 import type { Alert, Excursion } from '../../../contracts/api/alerts.ts';
 import type { Evidence, Severity } from '../../../core/alerts/alert.ts';
-import type { AlertEndCause } from '../../../core/notifications/tracked-alert.ts';
+import type { AlertEndCause } from '../../../core/alerts/end-cause.ts';
 
 /** The evidence of a single-device alert. */
 export interface DeviceAlertEvidence {

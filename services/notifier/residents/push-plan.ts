@@ -1,8 +1,8 @@
 /** Decides which residents need a push about an earthquake, and in which order. */
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { PushPreferences } from '../../../contracts/residents/push-subscriber.ts';
+import { endCauseOf } from '../../../core/alerts/end-cause.ts';
 import type { Position } from '../../../core/geo/position.ts';
-import { endCauseOf } from '../../../core/notifications/tracked-alert.ts';
 import {
   isForResidents,
   isInterruptedDrill,

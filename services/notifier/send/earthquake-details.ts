@@ -3,14 +3,19 @@ import { findWarnedPlaces } from '../../../control/alerting/places/alert-places.
 import { findNearestTown } from '../../../control/alerting/places/gazetteer.ts';
 import type { ZoneScope } from '../../../control/zone-scope.ts';
 import { shakingEndsWithinMs } from '../../../core/alerts/shaking-end.ts';
-import { warnedIntensityInZones, warnedRadiusM } from '../../../core/alerts/warned-area.ts';
-import { isWarningLate } from '../../../core/alerts/warning-lateness.ts';
+import { warnedIntensityInZones } from '../../../core/alerts/warned-area.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 import type { TrackedAlertVersion } from '../../../core/notifications/tracked-alert.ts';
+import { isWarningLate } from '../../../core/place-warning/assess.ts';
 import { MAX_PLACES_IN_MESSAGE } from '../../../core/places/choose-places.ts';
 import { localNameOfTown, normalisePlaceName, type Place } from '../../../core/places/place.ts';
 import { MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
-import { expectedFootprints, maxIntensityInArea, type ShakingEvidence } from '../../../core/seismology/shaking.ts';
+import {
+  expectedFootprints,
+  maxIntensityInArea,
+  warnedRadiusM,
+  type ShakingEvidence,
+} from '../../../core/seismology/shaking.ts';
 import { shakingEndsMs } from '../../../core/seismology/shaking-duration.ts';
 import type { ZoneShape } from '../directory/registry-cache.ts';
 import type { EarthquakeDetails, AffectedPlace } from '../messages/notification-details.ts';

@@ -6,6 +6,7 @@ import { isEarthquake } from '../../../core/alerts/earthquake.ts';
 import type { QuorumDecision } from '../../../core/detection/quorum/quorum-engine.ts';
 import { isCoveredBy } from '../../../core/detection/quorum/same-event.ts';
 import type { QuorumRule } from '../../../core/detection/rules/rule.ts';
+import { EMPTY_HISTORY } from '../../../core/place-warning/history.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { AlertLog, LeaseFence, TransitionRequest } from '../../../platform/redis/alert-log/alert-log.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -48,10 +49,13 @@ export class QuorumPublisher {
   async publish(fence: LeaseFence, decisions: readonly QuorumDecision[], position: string, receivedUs?: number) {
     for (const [index, decision] of decisions.entries()) {
       const cause = transitionCauseOf(position, receivedUs === undefined ? this.#nextIndex() : index);
-      const transition = await this.#toAlertTransition(decision);
+      const found = await this.#toAlertTransition(decision);
+      const isQuake = isEarthquake(found, decision.rule);
+      const transition = isQuake
+        ? { ...found, evidence: { ...found.evidence, warning_history: EMPTY_HISTORY } }
+        : found;
       // The drill ends first, so that its end does not follow a siren's real start. The timer retries a failure.
-      if (transition.status === 'Actual' && isEarthquake(transition, decision.rule))
-        await this.drill.interrupt().catch(() => undefined);
+      if (transition.status === 'Actual' && isQuake) await this.drill.interrupt().catch(() => undefined);
       await this.#append(fence, cause, transition, receivedUs);
     }
   }

@@ -22,6 +22,6 @@ test('a low estimate does not reassure, and a cancelled or finished drill report
   const word = (change: Partial<LocalWarning>, nowMs = 0) =>
     Object.values(wordWarning({ ...WARNING, ...change }, 'en', nowMs)).join(' / ');
   assert.equal(word({ intensity: 2 }), 'Earthquake! Be ready to take cover / Shaking possible in Mexico City in 12 s.');
-  assert.match(word({ purpose: 'drill', isCancelled: true }), /^DRILL: Over. There was no real earthquake/);
-  assert.match(word({ purpose: 'drill' }, 60_001), /^DRILL: Over\. There was no real earthquake/);
+  assert.match(word({ purpose: 'drill', isCancelled: true }), /^DRILL: Over\. No earthquake/);
+  assert.match(word({ purpose: 'drill' }, 60_001), /^DRILL: Over\. No earthquake/);
 });

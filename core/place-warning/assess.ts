@@ -1,0 +1,168 @@
+/** How one version of an earthquake's alert concerns one place. The result does not depend on the time or the recipient. */
+import { distanceM, type Position } from '../geo/position.ts';
+import { waveArrivalMs } from '../seismology/arrival.ts';
+import { MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
+import { shakingEndsMs } from '../seismology/shaking-duration.ts';
+import { expectedFootprints, maxIntensityInArea, type WarningHistory } from '../seismology/shaking.ts';
+import type { Earthquake } from './earthquake.ts';
+import { EMPTY_HISTORY, extendHistory, MAGNITUDE_JUMP, MAX_HISTORY_ENTRIES } from './history.ts';
+
+/** A point, a cell or a zone. It gets the highest intensity, earliest arrival and latest end of any of its points. */
+export interface WarnedArea {
+  nearestM(from: Position): number;
+  farthestM(from: Position): number;
+}
+
+export function atPoint(position: Position): WarnedArea {
+  const awayM = (from: Position): number => distanceM(from, position);
+  return { nearestM: awayM, farthestM: awayM };
+}
+
+/** Runs at double speed for `catchUpMs` from `fromMs`, then in real time until `deadlineMs`. */
+export interface Countdown {
+  readonly fromMs: number;
+  readonly catchUpMs: number;
+  readonly deadlineMs: number;
+}
+
+/** Times are Unix milliseconds. */
+export interface Exposure {
+  readonly earthquake: Earthquake;
+  /** The highest intensity that any version expected; 1 if that is below III. */
+  readonly intensity: number;
+  /** The intensity by the current estimate, which can fall; undefined if it is unknown. */
+  readonly estimate: number | undefined;
+  /** Whether any version expected intensity III, or lay within 100 km while it had no magnitude. */
+  readonly isReached: boolean;
+  /** When that version was published; undefined if the alert does not say, or if the shaking was over by then. */
+  readonly warnedMs: number | undefined;
+  /** From `warnedMs` to the S wave by the current estimate; negative if the wave came first. */
+  readonly leadMs: number | undefined;
+  /** The S wave had reached all of the place well before its warning. */
+  readonly isLate: boolean;
+  /** Undefined without an origin or a place. */
+  readonly countdown: Countdown | undefined;
+  /** Until when the place may be shaking. */
+  readonly endsMs: number;
+}
+
+type RecordedOrigin = WarningHistory['origins'][number];
+
+/** The warning of an earthquake without an origin lasts this long from its onset, and from reaching the place. */
+const UNLOCATED_MS = { fromOnset: 120_000, fromWarning: 30_000 };
+/** Arrival times are estimates, so a warning that follows one more closely still says "now". */
+const ARRIVAL_MARGIN_MS = 5000;
+const ANYWHERE: WarnedArea = { nearestM: () => 0, farthestM: () => Infinity };
+
+export const isWarningLate = (arrivalMs: number, publishedMs: number): boolean =>
+  publishedMs - arrivalMs > ARRIVAL_MARGIN_MS;
+
+/** @param place undefined for the whole warned area, which has no countdown */
+export function assess(earthquake: Earthquake, place: WarnedArea | undefined): Exposure {
+  const { origin, shaking, warning_history: recorded, position, beganMs, raisedMs } = earthquake;
+  const area = place ?? ANYWHERE;
+  const nearestM = (from: Position): number => area.nearestM(from);
+  const history = recorded ?? extendHistory(EMPTY_HISTORY, earthquake, position, (raisedMs ?? beganMs) * 1000);
+  const { origins, reached } = history;
+  const intensity = maxIntensityInArea(shaking?.warned ?? [], nearestM);
+  const current = maxIntensityInArea(shaking === undefined ? [] : expectedFootprints(shaking), nearestM);
+  const disc = reached.find((each) => nearestM(each) <= each.radius_m);
+  const isReached = disc !== undefined || intensity >= MIN_WARNING_INTENSITY;
+  // A place that was reached after the list had filled up starts with its last entry, which never changes.
+  const startUs = (disc ?? (reached.length === MAX_HISTORY_ENTRIES ? reached.at(-1) : undefined))?.at_us;
+  const startMs = (startUs ?? Infinity) / 1000;
+  const unlocated = {
+    earthquake,
+    intensity,
+    // Without a magnitude, the intensity is known only near the sites that measured it.
+    estimate: shaking?.source !== undefined || current >= MIN_WARNING_INTENSITY ? current : undefined,
+    isReached,
+    warnedMs: recorded && disc && startMs,
+    leadMs: undefined,
+    isLate: false,
+    countdown: undefined,
+    endsMs: Math.max(beganMs + UNLOCATED_MS.fromOnset, disc === undefined ? 0 : startMs + UNLOCATED_MS.fromWarning),
+  };
+  const speedMS = shaking?.s_wave_m_s ?? earthquake.sWaveMS;
+  const first = Math.max(
+    0,
+    origins.findLastIndex(({ at_us: atUs }) => atUs / 1000 <= startMs),
+  );
+  const [start, latest = start] = [origins[first], origin];
+  if (speedMS === undefined || start === undefined || latest === undefined) return unlocated;
+
+  const firstArrivalMs = (from: typeof latest): number => waveArrivalMs(from, nearestM(from), speedMS);
+  const lastArrivalMs = (from: RecordedOrigin): number => {
+    const [nearM, farM] = [nearestM(from), area.farthestM(from)];
+    return waveArrivalMs(from, farM > nearM ? Math.max(nearM, Math.min(farM, reachM(history, from))) : nearM, speedMS);
+  };
+  const endsMs = latestEndMs(origins, first, lastArrivalMs);
+  const warnedMs = startMs < endsMs ? unlocated.warnedMs : undefined;
+  if (place === undefined) return { ...unlocated, warnedMs, endsMs };
+  return {
+    ...unlocated,
+    warnedMs,
+    leadMs: warnedMs && firstArrivalMs(latest) - warnedMs,
+    isLate: disc !== undefined && isWarningLate(lastArrivalMs(start), startMs),
+    countdown: followArrivals(origins, first, startMs, firstArrivalMs),
+    endsMs,
+  };
+}
+
+/** Cached, because one version is assessed for thousands of cells. */
+const reaches = new WeakMap<WarningHistory, Map<RecordedOrigin, number>>();
+
+/** Distance from an epicentre to the farthest warned point. */
+function reachM(history: WarningHistory, from: RecordedOrigin): number {
+  const known = reaches.get(history) ?? new Map<RecordedOrigin, number>();
+  const awayM = known.get(from) ?? Math.max(0, ...history.reached.map((disc) => distanceM(from, disc) + disc.radius_m));
+  reaches.set(history, known.set(from, awayM));
+  return awayM;
+}
+
+/** The latest end by any estimate since the warning. Once that has passed, only a much larger magnitude extends it. */
+function latestEndMs(
+  origins: readonly RecordedOrigin[],
+  first: number,
+  arrivalMs: (origin: RecordedOrigin) => number,
+): number {
+  let [endsMs, highest] = [-Infinity, 0];
+  for (const [index, origin] of origins.entries()) {
+    const { at_us: atUs, time_us: timeUs, magnitude } = origin;
+    const isJump = (magnitude ?? 0) >= highest + MAGNITUDE_JUMP;
+    highest = Math.max(highest, magnitude ?? 0);
+    if (index === first || (index > first && (isJump || atUs / 1000 < endsMs)))
+      endsMs = Math.max(endsMs, shakingEndsMs(timeUs / 1000, arrivalMs(origin), magnitude));
+  }
+  return endsMs;
+}
+
+/**
+ * Follows the median of the last three estimates, which ignores a single stray one. It follows only downwards, and at
+ * no more than twice real time, so that people on their way to cover never lose seconds at a stroke.
+ */
+function followArrivals(
+  origins: readonly RecordedOrigin[],
+  first: number,
+  startMs: number,
+  arrivalMs: (origin: RecordedOrigin) => number,
+): Countdown {
+  const arrivals = origins.map((origin, index) => (index < first - 2 ? NaN : arrivalMs(origin)));
+  const medianAt = (index: number): number => {
+    const recent = arrivals.slice(Math.max(0, index - 2), index + 1).sort((a, b) => a - b);
+    return recent[recent.length === 3 ? 1 : 0] ?? NaN;
+  };
+  let countdown: Countdown = { fromMs: startMs, catchUpMs: 0, deadlineMs: medianAt(first) };
+  for (const [index, { at_us: atUs }] of origins.entries()) {
+    const fromMs = atUs / 1000;
+    if (index <= first || fromMs >= countdown.deadlineMs || medianAt(index) >= countdown.deadlineMs) continue;
+    const leftMs = remainingMs(countdown, fromMs);
+    const deadlineMs = Math.max(medianAt(index), fromMs + leftMs / 2);
+    countdown = { fromMs, catchUpMs: fromMs + leftMs - deadlineMs, deadlineMs };
+  }
+  return countdown;
+}
+
+/** Negative after the deadline. */
+export const remainingMs = ({ fromMs, catchUpMs, deadlineMs }: Countdown, nowMs: number): number =>
+  deadlineMs - nowMs + Math.max(0, catchUpMs - Math.max(0, nowMs - fromMs));

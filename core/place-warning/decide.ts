@@ -1,0 +1,183 @@
+/** What a place is told about an earthquake at one moment. Routing, retries and wording are up to the caller. */
+import { intensityClass, MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
+import type { ShakingEstimate } from '../seismology/shaking.ts';
+import { remainingMs, type Exposure } from './assess.ts';
+import type { Earthquake, WarningPurpose } from './earthquake.ts';
+
+export interface Preferences {
+  readonly minIntensity: number;
+  readonly drills: boolean;
+}
+
+export const DEFAULT_PREFERENCES: Preferences = { minIntensity: MIN_WARNING_INTENSITY, drills: true };
+
+/** What a recipient has had of one earthquake. It affects only announcements and loudness. */
+export interface Told {
+  /** The highest class that was announced, or one of `TOLD_LEVEL`. */
+  readonly level: number;
+  /** The class at which the recipient silenced the alarm. */
+  readonly silencedLevel?: number | undefined;
+  readonly end?: 'closed' | 'withdrawn' | undefined;
+}
+
+/** `maybe`: a warning got no response and may have arrived, so it is both repeated and closed. `unknown`: it had no class. */
+export const TOLD_LEVEL = { nothing: 0, maybe: 1, unknown: 2 } as const;
+export const NOT_TOLD: Told = { level: TOLD_LEVEL.nothing };
+
+/** `unlocated` has no countdown, `coming` has one, `now` follows it for 10 s, and `shaking` lasts until the end. */
+export type Phase = 'none' | 'unlocated' | 'coming' | 'now' | 'shaking' | 'over' | 'withdrawn';
+/** `aware` is one gentle signal, and `act` a sustained alarm. */
+export type Loudness = 'silent' | 'aware' | 'act';
+/** `renewed`: the first announcement of an alert that replaces a cancelled one. */
+export type Announcement = 'first' | 'renewed' | 'stronger' | 'closing' | 'withdrawal';
+
+/** Times are Unix milliseconds. */
+export interface PlaceWarning {
+  readonly id: string;
+  readonly purpose: WarningPurpose;
+  readonly phase: Phase;
+  /** The highest intensity class that was expected; undefined while that is unknown or below III. */
+  readonly level: number | undefined;
+  /** The class by the current estimate, which can be lower. For after the shaking. */
+  readonly estimatedLevel: number | undefined;
+  /** Only after the shaking, and only if the estimate is narrow. */
+  readonly magnitude: number | undefined;
+  /** Whole seconds, rounded down so that the time left is never overstated. Only while the phase is `coming`. */
+  readonly seconds: number | undefined;
+  /** When the countdown ends; undefined without one. It never moves later. */
+  readonly deadlineMs: number | undefined;
+  /** The S wave had arrived before the warning. */
+  readonly isLate: boolean;
+  /** When the warning ends or ended. */
+  readonly endsMs: number;
+  /** Set for a false alarm. Later than `endsMs` if the warning had already run its course. */
+  readonly withdrawnMs: number | undefined;
+  readonly loudness: Loudness;
+  /** What the recipient has yet to hear. */
+  readonly announce: Announcement | undefined;
+  /** Until when the announcement is worth delivering. */
+  readonly expiresMs: number;
+  /** To be stored once the announcement is delivered. */
+  readonly told: Told;
+}
+
+const NOW_MS = 10_000;
+const CLOSING_MS = 10 * 60_000;
+/** The alarm sounds from IV, because many places that reach VI are told no more than IV in time. */
+const ALARM_CLASS = 4;
+/** From V, the alarm goes on throughout the shaking, and a rise overrides "silence". */
+const STRONG_CLASS = 5;
+/** A drill gives its town VI. Weaker rings reach other towns, which did not plan one. */
+const DRILL_CLASS = 6;
+/** About 0.25 of standard deviation, which is the scatter between magnitude scales. */
+const NARROW_RANGE = 0.65;
+
+const ONGOING: readonly Phase[] = ['unlocated', 'coming', 'now', 'shaking'];
+export const isOngoing = ({ phase }: Pick<PlaceWarning, 'phase'>): boolean => ONGOING.includes(phase);
+
+/** @param preferences `routed` if a route or subscription has already selected the recipient */
+export function decide(
+  exposure: Exposure,
+  told: Told,
+  preferences: Preferences | 'routed',
+  nowMs: number,
+): PlaceWarning {
+  const { earthquake, intensity, estimate, countdown, isLate } = exposure;
+  const { id, purpose, end, publishedMs } = earthquake;
+  // Real waves keep travelling after their alert has ended.
+  const isCutShort = end !== undefined && (end === 'false-alarm' || purpose !== 'actual');
+  const endsMs = isCutShort ? Math.min(exposure.endsMs, publishedMs) : exposure.endsMs;
+  const withdrawnMs = end === 'false-alarm' && purpose !== 'drill' ? publishedMs : undefined;
+  const seconds = countdown && Math.floor(remainingMs(countdown, nowMs) / 1000);
+  const stage =
+    withdrawnMs !== undefined ? 'withdrawn' : isCutShort || nowMs >= endsMs ? 'over' : stageOf(exposure, nowMs);
+  // The end of a drill would contradict the real warning that caused it.
+  const isInterrupted = purpose === 'drill' && end === 'unwatched';
+  const phase = isWarned(exposure, preferences) && !isInterrupted ? stage : 'none';
+  const level = intensity >= MIN_WARNING_INTENSITY ? intensityClass(intensity) : undefined;
+  const expiresMs = isOngoing({ phase: stage }) ? endsMs : (withdrawnMs ?? endsMs) + CLOSING_MS;
+
+  let announce: Announcement | undefined;
+  if (isOngoing({ phase })) announce = announceWarning(earthquake, level, told);
+  else if (told.level > TOLD_LEVEL.nothing && !isInterrupted && nowMs < expiresMs) {
+    if (stage === 'withdrawn' && told.end !== 'withdrawn') announce = 'withdrawal';
+    if (stage === 'over' && told.end === undefined) announce = 'closing';
+  }
+  const isGentle =
+    announce === 'first' || announce === 'renewed' || (announce === 'withdrawal' && publishedMs < exposure.endsMs);
+  return {
+    id,
+    purpose,
+    phase,
+    level,
+    estimatedLevel: estimate && intensityClass(estimate),
+    magnitude: stage === 'over' && purpose !== 'drill' ? reliableMagnitude(earthquake.shaking) : undefined,
+    seconds: phase === 'coming' ? seconds : undefined,
+    deadlineMs: countdown?.deadlineMs,
+    isLate,
+    endsMs,
+    withdrawnMs,
+    loudness: isAlarm(phase, level, told) ? 'act' : isGentle ? 'aware' : 'silent',
+    announce,
+    expiresMs,
+    told: toldAfter(told, announce, level),
+  };
+}
+
+/** The magnitude, if its range is narrow enough to show it to residents. */
+export function reliableMagnitude(shaking: ShakingEstimate | undefined): number | undefined {
+  const { low = 0, high = Infinity } = shaking?.magnitude_range ?? {};
+  return high - low <= NARROW_RANGE ? shaking?.magnitude : undefined;
+}
+
+/** What to store when the recipient silences a warning. */
+export const silence = ({ told, level = TOLD_LEVEL.unknown }: PlaceWarning): Told => ({
+  ...told,
+  silencedLevel: level,
+});
+
+/** Most important first: ongoing warnings, then real ones, then the strongest, then the earliest. */
+export function compareWarnings(a: PlaceWarning, b: PlaceWarning): number {
+  const keysOf = (warning: PlaceWarning): number[] => [
+    Number(isOngoing(warning)),
+    Number(warning.purpose === 'actual'),
+    warning.level ?? 0,
+    -(warning.deadlineMs ?? 0),
+  ];
+  const [ofA, ofB] = [keysOf(a), keysOf(b)];
+  return ofB.map((key, index) => key - (ofA[index] ?? 0)).find(Boolean) ?? a.id.localeCompare(b.id);
+}
+
+function isWarned({ earthquake, intensity, isReached }: Exposure, preferences: Preferences | 'routed'): boolean {
+  if (preferences === 'routed') return true;
+  if (earthquake.purpose === 'drill') return preferences.drills && intensity >= DRILL_CLASS;
+  return preferences.minIntensity <= MIN_WARNING_INTENSITY ? isReached : intensity >= preferences.minIntensity;
+}
+
+function stageOf({ countdown, isLate }: Exposure, nowMs: number): Phase {
+  if (countdown === undefined) return 'unlocated';
+  return remainingMs(countdown, nowMs) >= 1000 ? 'coming' : stageAfterArrival(countdown.deadlineMs, isLate, nowMs);
+}
+
+/** "Now" takes the place of "0 s", and is left out of a warning that came well after the shaking. */
+export const stageAfterArrival = (deadlineMs: number, isLate: boolean | undefined, nowMs: number) =>
+  isLate !== true && nowMs <= deadlineMs - 1000 + NOW_MS ? 'now' : 'shaking';
+
+function announceWarning(earthquake: Earthquake, level: number | undefined, told: Told): Announcement | undefined {
+  if (told.level < TOLD_LEVEL.unknown) return earthquake.warning_history?.replaces === undefined ? 'first' : 'renewed';
+  return (level ?? 0) > told.level ? 'stronger' : undefined;
+}
+
+function isAlarm(phase: Phase, level: number | undefined, { silencedLevel }: Told): boolean {
+  if (level === undefined || !isOngoing({ phase })) return false;
+  if (silencedLevel !== undefined) return level >= STRONG_CLASS && level > silencedLevel;
+  return level >= (phase === 'shaking' ? STRONG_CLASS : ALARM_CLASS);
+}
+
+function toldAfter(told: Told, announce: Announcement | undefined, level: number | undefined): Told {
+  if (announce === undefined) return told;
+  if (announce === 'closing' || announce === 'withdrawal')
+    return { ...told, end: announce === 'closing' ? 'closed' : 'withdrawn' };
+  // A main shock can reopen its foreshock's warning, which then needs another closing.
+  return { ...told, level: level ?? TOLD_LEVEL.unknown, end: undefined };
+}
