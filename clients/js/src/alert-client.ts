@@ -28,7 +28,7 @@ export class AlertClient implements AsyncIterable<AlertMessage> {
   readonly #backoff = new Backoff(RECONNECT.min_ms, RECONNECT.max_ms);
   readonly #queues = new Set<AlertQueue<AlertMessage>>();
   readonly #listeners = new Listeners<ClientEvents>();
-  readonly #timers = new Timers<'reconnect' | 'stable'>();
+  readonly #timers = new Timers<'reconnect' | 'stable' | 'clock'>();
   readonly #clock = new ServerClock((handlers) => this.#open(handlers));
   readonly #position: StreamPosition;
   readonly #filters: FilterState;
@@ -87,7 +87,12 @@ export class AlertClient implements AsyncIterable<AlertMessage> {
     return this.#flags.restricted;
   }
 
-  /** The server's time in Unix milliseconds, for countdowns. It is the device's time until the first connection. */
+  /** True once `now()` rests on a measurement of the server's time. */
+  get hasServerTime(): boolean {
+    return this.#clock.isMeasured;
+  }
+
+  /** The server's time in Unix milliseconds, for countdowns. It is the device's time until `hasServerTime`. */
   now(): number {
     return Math.round(this.#clock.now(this.#state === 'live'));
   }
@@ -214,6 +219,7 @@ export class AlertClient implements AsyncIterable<AlertMessage> {
     this.#connection = connection;
     connection.handlers = this.#handlers;
     this.#clock.learnFrom(connection);
+    if (connection.hello?.time_us !== undefined) this.#ensureServerTime();
     // Another token may grant other zones, and the server reports that only within a connection.
     if (this.#hasSubscribed && this.#auth.hasToken) this.#filters.hasUnreportedChange = true;
     this.#hasSubscribed = true;
@@ -221,6 +227,11 @@ export class AlertClient implements AsyncIterable<AlertMessage> {
     this.#sendSubscription();
     this.#setState('catching-up');
     if (this.#auth.isAnonymous) this.#setFlag('restricted', true);
+  }
+
+  /** A `hello` that came late gives no measurement. */
+  #ensureServerTime(): void {
+    if (!this.hasServerTime) this.#timers.start('clock', this.#clock.measure(), () => this.#ensureServerTime());
   }
 
   #sendSubscription(): void {

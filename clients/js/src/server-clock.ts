@@ -8,6 +8,8 @@ const MAX_DRIFT = 50e-6;
 /** A larger difference between the wall clock and the monotonic clock means a clock change or sleep. */
 const JUMP_MS = 250;
 const REMEASURE = { min_ms: 5000, max_ms: 3_600_000 };
+/** The longest wait between attempts while there is no measurement at all. */
+const UNMEASURED_MAX_MS = 30_000;
 
 /** The server's time. It opens a short second connection when a measurement is too old or too uncertain. */
 export class ServerClock {
@@ -24,11 +26,15 @@ export class ServerClock {
     this.#open = open;
   }
 
+  get isMeasured(): boolean {
+    return this.#sample !== undefined;
+  }
+
   /** @param mayMeasure whether the server is reachable */
   now(mayMeasure: boolean): number {
     this.#detectJump();
     if (this.#sample === undefined) return Date.now();
-    if (mayMeasure && errorMs(this.#sample) > MAX_ERROR_MS && monotonicMs() >= this.#nextMeasurementMs) this.#measure();
+    if (mayMeasure && errorMs(this.#sample) > MAX_ERROR_MS && monotonicMs() >= this.#nextMeasurementMs) this.measure();
     return Date.now() + this.#sample.offsetMs + Math.min(this.#roundTripMs, this.#sample.handshakeMs) / 2;
   }
 
@@ -46,6 +52,23 @@ export class ServerClock {
     if (known === undefined) this.#nextMeasurementMs = monotonicMs() + REMEASURE.min_ms;
   }
 
+  /** Starts a measurement, and returns the milliseconds until the next one is allowed. */
+  measure(): number {
+    const waitMs = this.#waitMs;
+    this.#nextMeasurementMs = monotonicMs() + waitMs;
+    this.#waitMs = Math.min(this.isMeasured ? REMEASURE.max_ms : UNMEASURED_MAX_MS, 2 * waitMs);
+    this.close();
+    const connection = this.#open({
+      received: () => {
+        connection.close();
+        this.learnFrom(connection);
+      },
+      lost: () => undefined,
+    });
+    this.#measuring = connection;
+    return waitMs;
+  }
+
   close(): void {
     this.#measuring?.close();
   }
@@ -59,20 +82,6 @@ export class ServerClock {
     this.#sample = { ...this.#sample, offsetMs: this.#sample.offsetMs - Math.min(0, jumpMs), handshakeMs: Infinity };
     this.#nextMeasurementMs = 0;
     this.#waitMs = REMEASURE.min_ms;
-  }
-
-  #measure(): void {
-    this.#nextMeasurementMs = monotonicMs() + this.#waitMs;
-    this.#waitMs = Math.min(REMEASURE.max_ms, 2 * this.#waitMs);
-    this.close();
-    const connection = this.#open({
-      received: () => {
-        connection.close();
-        this.learnFrom(connection);
-      },
-      lost: () => undefined,
-    });
-    this.#measuring = connection;
   }
 }
 

@@ -255,6 +255,33 @@ test("the server's time allows for the round trip, and survives sleep and change
   assert.deepEqual([app.client.state, server.connections.length], ['live', 4]);
 });
 
+test("a client that stalled while connecting measures the server's time again by itself, until it succeeds", async () => {
+  using clock = new ManualClock('Date.now', 'performance.now', 'setTimeout');
+  using wall = new ManualClock('Date.now');
+  const serverMs = (): number => Date.now() - 600_000;
+  await using server = await ScriptedAlerts.open();
+  using app = openBoard(server.url);
+  app.board.close();
+  const greet = async (index: number, stallMs: number): Promise<ScriptedConnection> => {
+    const connection = await server.connection(index);
+    const sentUs = serverMs() * 1000;
+    // A suspended page runs no timers.
+    wall.advance(stallMs);
+    connection.hello({ time_us: sentUs });
+    return connection;
+  };
+  (await greet(0, 11_000)).live(START.cursor);
+  await (
+    await greet(1, 11_000)
+  ).closed;
+  assert.deepEqual([app.client.state, app.client.hasServerTime], ['live', false]);
+  clock.advance(5000);
+  await (
+    await greet(2, 0)
+  ).closed;
+  assert.deepEqual([app.client.hasServerTime, app.client.now()], [true, serverMs()]);
+});
+
 test('after a reconnect the alarm screen vibrates only for missed alerts that are still active', async () => {
   await using server = await ScriptedAlerts.open();
   using phone = new AlarmScreen(server.url, HERE);
