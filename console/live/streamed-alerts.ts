@@ -1,6 +1,7 @@
 import type { AlertMessage } from '../../clients/js/src/index.ts';
 import type { Alert } from '../../contracts/api/alerts.ts';
 import type { Place } from '../../contracts/api/zones-and-rules.ts';
+import { isNewerVersion } from '../../core/place-warning/earthquake.ts';
 import { selectPlacesToMention } from '../../core/places/choose-places.ts';
 import { MAX_WARNED_PLACES, toWarnedPlace } from '../../contracts/api/warned-places.ts';
 import { shakingSchema } from '../../core/seismology/shaking-schema.ts';
@@ -24,7 +25,9 @@ export function applyAlertMessages(
   for (const frame of frames) {
     const { alert_id: id, kind, version, severity, status, acknowledged_by: by } = frame;
     const known = alerts.get(id);
-    if (known !== undefined && known.version >= version) continue;
+    // `updated_at` has whole milliseconds.
+    const next = { version, publishedMs: Math.floor(frame.decided_us / 1000) };
+    if (known && !isNewerVersion(next, { version: known.version, publishedMs: Date.parse(known.updated_at) })) continue;
     if (kind === 'cleared' || kind === 'cancelled') {
       alerts.delete(id);
       continue;

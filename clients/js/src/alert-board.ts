@@ -119,7 +119,7 @@ export class AlertBoard {
 
 function apply(alerts: Map<string, Transition>, alert: AlertMessage): void {
   const known = alerts.get(alert.alert_id);
-  if (known !== undefined && known.version >= alert.version) return;
+  if (known !== undefined && known.version >= alert.version && known.decided_us >= alert.decided_us) return;
   const hasEnded = alert.kind === 'cleared' || alert.kind === 'cancelled' || alert.filter === 'leave';
   if (hasEnded) alerts.delete(alert.alert_id);
   else alerts.set(alert.alert_id, alert);

@@ -76,6 +76,15 @@ test('an answer that is newer than what came is not set back by it', async () =>
   assert.deepEqual(shown(), [`${idOf(1)}/3`]);
 });
 
+test('a restored log that reuses version numbers still updates and ends an alert', () => {
+  const { client, shown } = open();
+  client.tell(12, { ...transition(1, 9), decided_us: 1e6 });
+  client.tell(13, { ...transition(1, 4, 'updated'), decided_us: 2e6 });
+  assert.deepEqual(shown(), [`${idOf(1)}/4`]);
+  client.tell(14, { ...transition(1, 5, 'cancelled'), decided_us: 3e6 });
+  assert.deepEqual(shown(), []);
+});
+
 test('a server that has heard less than the client is asked again, and so is one that fails', async () => {
   const { client, board, shown } = open();
   client.asked[0]?.answer(answerAt(0));

@@ -24,6 +24,8 @@ test('a frame adds, updates or ends an alert, but never takes the list back to a
   assert.deepEqual([updated?.severity, updated?.acknowledged?.by], ['Extreme', 'ana']);
   assert.deepEqual(applyAlertMessages(listed, [frame('raised', 1, { severity: 'Minor' })], nameOf), listed);
   assert.deepEqual(applyAlertMessages(listed, [frame('cleared', 3)], nameOf), []);
+  // A restored log reuses version numbers.
+  assert.deepEqual(applyAlertMessages(listed, [frame('cancelled', 2, { decided_us: 2e15 })], nameOf), []);
 });
 
 test('without the API an earthquake still gets its magnitude and countdowns from the stream', () => {
