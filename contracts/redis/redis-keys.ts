@@ -152,7 +152,7 @@ export const redisKeys = {
   notifyDirectory: 'tt:{alerts}:notify:directory',
   /** Hash: the fingerprint of each of those parts. */
   notifyDirectoryVersions: 'tt:{alerts}:notify:directory-versions',
-  /** Hash: FCM topic -> the intensity class that it was last sent for this alert. Expires after a day. */
+  /** Hash: what each FCM topic was last sent for this alert: see topic-ledger.ts. Expires after a day. */
   notifyTopics: (channel: string, alert: string) => `tt:{alerts}:notify:topics:${channel}:${alert}`,
 
   /** Hash: id of a resident's push subscription to its record. See contracts/residents/push-subscriber.ts. */
@@ -171,6 +171,8 @@ export const redisKeys = {
   pushLease: 'tt:{push}:lease',
   /** Hash: subscriber to what they were last sent about an earthquake. Expires after an hour. */
   pushLevels: (alertId: string) => `tt:{push}:levels:${alertId}`,
+  /** Hash: subscriber to the level at which they were sent an earthquake's closing. Expires after an hour. */
+  pushClosings: (alertId: string) => `tt:{push}:closings:${alertId}`,
   /** Request count of one rate limit window, keyed by an HMAC of the client. */
   pushLimit: (hash: string) => `tt:{push}:limit:${hash}`,
 

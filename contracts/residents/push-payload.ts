@@ -13,4 +13,6 @@ export interface ResidentPushPayload {
   /** Server time in Unix milliseconds. */
   readonly sentMs: number;
   readonly warning: LocalWarning;
+  /** What the town asks people to do afterwards. Only in the closing of a real earthquake. */
+  readonly instructions?: string | undefined;
 }

@@ -23,7 +23,7 @@ const LEFT_OUT = [
   /^tt:\{\w+\}:(lease|epoch|trust|barrier|detect-lag|heard|heard-version)$/,
   // Without a version, the projection is compared with the database in full.
   /^tt:\{registry\}:(shards|workers|writer|version|named-version)$/,
-  /^tt:\{push\}:(tests$|levels:)|^tt:\{security\}:(exposure|retention)$/,
+  /^tt:\{push\}:(tests$|levels:|closings:)|^tt:\{security\}:(exposure|retention)$/,
 ];
 const CHECKPOINT = /^tt:\{\d+\}:detect$/;
 

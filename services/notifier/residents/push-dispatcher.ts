@@ -2,12 +2,17 @@ import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { WebPushSubscription } from '../../../contracts/operations/channels.ts';
 import type { ResidentPushPayload } from '../../../contracts/residents/push-payload.ts';
 import type { PushPreferences } from '../../../contracts/residents/push-subscriber.ts';
-import type { PublicPageMode } from '../../../core/residents/audience.ts';
-import { wordWarning, type LocalWarning } from '../../../core/residents/wording.ts';
+import type { ResidentSettings } from '../../../contracts/residents/settings.ts';
+import { isOngoing, TOLD_LEVEL, type PlaceWarning } from '../../../core/place-warning/decide.ts';
+import { earthquakeOfTransition } from '../../../core/place-warning/earthquake.ts';
+import { isForResidents } from '../../../core/residents/audience.ts';
+import { toLocalWarning, wordWarning, type LocalWarning } from '../../../core/residents/wording.ts';
 import type { Sent } from '../../../platform/sending/sent.ts';
 import type { WebPush } from '../../../platform/sending/web/web-push.ts';
+import { escapeAndTruncate } from '../channels/message-text.ts';
 import { PushLane } from './push-lane.ts';
-import { EarthquakePushes, MAYBE_WARNED, sendOrderOf, type DuePush } from './push-plan.ts';
+import { PushLedger, toLedgerEntry, type LedgerHash } from './push-ledger.ts';
+import { EarthquakePushes, sendOrderOf } from './push-plan.ts';
 
 export interface PushSubscriber extends PushPreferences {
   readonly id: string;
@@ -19,28 +24,32 @@ export interface PushSubscriber extends PushPreferences {
 export interface PushDispatcherOptions {
   /** Must not reject. */
   readonly send: (subscriber: PushSubscriber, push: WebPush) => Promise<Sent>;
-  /** Called when a subscriber's level for an earthquake has risen. */
-  readonly onLevel: (alertId: string, subscriberId: string, level: number) => void;
+  /** Called when a subscriber's number in an earthquake's ledger has risen. */
+  readonly onLevel: (hash: LedgerHash, alertId: string, subscriberId: string, level: number) => void;
   readonly now: () => number;
 }
 
 interface Earthquake {
+  transition: Transition;
   pushes: EarthquakePushes;
-  /** What each subscriber was last sent: see push-plan.ts. */
-  readonly levels: Map<string, number>;
+  readonly ledger: PushLedger;
   /** Subscribers with a request in flight or a failed one. */
   readonly holds: Map<string, { readonly untilMs: number; readonly failures: number }>;
 }
 
 interface Job {
-  readonly due: DuePush;
+  readonly due: PlaceWarning;
   readonly order: number;
   readonly earthquake: Earthquake;
   readonly subscriber: PushSubscriber;
 }
 
-/** No warning or cancellation lasts longer after its transition. */
-export const EARTHQUAKE_RETENTION_MS = 15 * 60_000;
+export type PushSettings = Pick<ResidentSettings, 'mode' | 'instructions'>;
+
+/** From an alert's last transition until its farthest closing has expired, even for an M9.5. */
+export const EARTHQUAKE_RETENTION_MS = 30 * 60_000;
+/** Push services accept 4,096 bytes, and those that pass a push on in base64 about a third less. */
+const MAX_INSTRUCTIONS_BYTES = 1800;
 const FIRST_RETRY_MS = 500;
 const MAX_RETRY_MS = 15_000;
 const TEST_LASTS_MS = 60_000;
@@ -50,6 +59,7 @@ export class PushDispatcher {
   readonly #options: PushDispatcherOptions;
   readonly #earthquakes = new Map<string, Earthquake>();
   readonly #lanes = new Map<string, PushLane<Job>>();
+  #instructions = '';
 
   constructor(options: PushDispatcherOptions) {
     this.#options = options;
@@ -62,33 +72,41 @@ export class PushDispatcher {
   /** Returns whether the transition is about an earthquake. It takes effect with the next `plan`. */
   receive(transition: Transition): boolean {
     const known = this.#earthquakes.get(transition.alert_id);
-    if (transition.evidence.shaking === undefined && known === undefined) return false;
-    const pushes = new EarthquakePushes(transition);
+    const { origin, shaking, warning_history: history } = transition.evidence;
+    if ((shaking ?? history ?? known) === undefined) return false;
+    const next = earthquakeOfTransition(transition);
+    // If a worker of release 0.4.0 cancels an orphaned alert, nothing in the transition locates the earthquake.
+    const before = next.end !== undefined && (origin ?? history) === undefined ? known?.pushes.earthquake : undefined;
+    const pushes = new EarthquakePushes(before ? { ...before, end: next.end, publishedMs: next.publishedMs } : next);
     this.#earthquakes.set(
       transition.alert_id,
-      Object.assign(known ?? { levels: new Map(), holds: new Map() }, { pushes }),
+      Object.assign(known ?? { ledger: new PushLedger(), holds: new Map() }, { transition, pushes }),
     );
     return true;
   }
 
-  /** Takes over the levels that another process recorded. */
-  restore(alertId: string, recorded: Readonly<Record<string, string>>): void {
-    const levels = this.#earthquakes.get(alertId)?.levels;
-    for (const [id, level] of Object.entries(recorded)) levels?.set(id, Math.max(Number(level), levels.get(id) ?? 0));
+  /** Takes over what another process recorded. */
+  restore(hash: LedgerHash, alertId: string, recorded: Readonly<Record<string, string>>): void {
+    const ledger = this.#earthquakes.get(alertId)?.ledger;
+    for (const [id, level] of Object.entries(recorded)) ledger?.raise(hash, id, Number(level));
   }
 
-  /** Replaces all queues. Call it regularly: it also releases retries, and moves back those whom the shaking has reached. */
-  plan(mode: PublicPageMode, subscribers: readonly PushSubscriber[]): void {
+  /** Replaces all queues. Call it regularly: it also releases retries and closings, and reorders by arrival. */
+  plan({ mode, instructions }: PushSettings, subscribers: readonly PushSubscriber[]): void {
     const nowMs = this.#options.now();
     const jobs: Job[] = [];
+    this.#instructions = fitInstructions(instructions);
     for (const [id, earthquake] of this.#earthquakes) {
-      const { pushes, levels, holds } = earthquake;
-      if (nowMs - pushes.transition.decided_us / 1000 > EARTHQUAKE_RETENTION_MS) this.#earthquakes.delete(id);
-      else if (pushes.isOfInterest(mode)) {
+      const { transition, pushes, ledger, holds } = earthquake;
+      // Warnings that were sent before the page was switched off still get their end.
+      const mayWarn = isForResidents(mode, transition);
+      if (nowMs - transition.decided_us / 1000 > EARTHQUAKE_RETENTION_MS) this.#earthquakes.delete(id);
+      else if (mayWarn || !ledger.isEmpty) {
         for (const subscriber of subscribers) {
           if ((holds.get(subscriber.id)?.untilMs ?? 0) > nowMs) continue;
-          const due = pushes.decide(subscriber, levels.get(subscriber.id) ?? 0, nowMs);
-          if (due !== undefined) jobs.push({ due, order: sendOrderOf(due, nowMs), earthquake, subscriber });
+          const due = pushes.decide(subscriber, ledger.toldOf(subscriber.id), nowMs);
+          if (due.announce !== undefined && (mayWarn || !isOngoing(due)))
+            jobs.push({ due, order: sendOrderOf(due, nowMs), earthquake, subscriber });
         }
       }
     }
@@ -106,20 +124,19 @@ export class PushDispatcher {
 
   async sendTest(subscriber: PushSubscriber): Promise<void> {
     const endsMs = this.#options.now() + TEST_LASTS_MS;
-    await this.#send(subscriber, { purpose: 'test', isCancelled: false, place: subscriber.place, endsMs }, 'test');
+    const warning = { purpose: 'test', isCancelled: false, place: subscriber.place, endsMs } as const;
+    await this.#send(subscriber, warning, 'test', endsMs);
   }
 
-  async #run({ earthquake: { pushes, levels, holds }, subscriber, due: { warning, level } }: Job): Promise<void> {
+  async #run({ earthquake: { ledger, holds }, subscriber, due }: Job): Promise<void> {
     const { now, onLevel } = this.#options;
-    if (now() >= warning.endsMs) return;
-    const alertId = pushes.transition.alert_id;
+    if (now() >= due.expiresMs) return;
     const failures = holds.get(subscriber.id)?.failures ?? 0;
     holds.set(subscriber.id, { untilMs: Infinity, failures });
-    const sent = await this.#send(subscriber, warning, alertId);
-    const reached = sent.ok ? level : sent.mayHaveArrived === true ? MAYBE_WARNED : 0;
-    if (reached > (levels.get(subscriber.id) ?? 0)) {
-      levels.set(subscriber.id, reached);
-      onLevel(alertId, subscriber.id, reached);
+    const sent = await this.#send(subscriber, toLocalWarning(due, subscriber.place), due.id, due.expiresMs);
+    if (sent.ok || sent.mayHaveArrived === true) {
+      const [hash, level] = toLedgerEntry(sent.ok ? due.told : { level: TOLD_LEVEL.maybe });
+      if (ledger.raise(hash, subscriber.id, level)) onLevel(hash, due.id, subscriber.id, level);
     }
     if (sent.ok) holds.delete(subscriber.id);
     else if (sent.isFinal !== true && sent.isGone !== true) {
@@ -129,13 +146,23 @@ export class PushDispatcher {
     }
   }
 
-  #send(subscriber: PushSubscriber, warning: LocalWarning, tag: string): Promise<Sent> {
+  #send(subscriber: PushSubscriber, given: LocalWarning, tag: string, expiresMs: number): Promise<Sent> {
     const { language } = subscriber;
     const sentMs = this.#options.now();
+    // Service workers word a closing by its `endsMs`, which may come from a server whose clock is ahead.
+    const warning = given.announce === 'closing' ? { ...given, endsMs: Math.min(given.endsMs, sentMs - 1) } : given;
     const url = warning.purpose === 'test' ? '/public' : `/public/earthquakes/${tag}`;
     const text = wordWarning(warning, language, sentMs);
-    const payload: ResidentPushPayload = { tag, ...text, url, language, sentMs, warning };
-    const ttlS = Math.floor((warning.endsMs - sentMs) / 1000);
+    const instructions =
+      (warning.announce === 'closing' && warning.purpose === 'actual' && this.#instructions) || undefined;
+    const payload: ResidentPushPayload = { tag, ...text, url, language, sentMs, warning, instructions };
+    const ttlS = Math.floor((expiresMs - sentMs) / 1000);
     return this.#options.send(subscriber, { payload, ttlS, topic: tag.replaceAll('-', '') });
   }
+}
+
+/** Truncates by the size in JSON. */
+function fitInstructions(text: string): string {
+  const escape = (part: string): string => JSON.stringify(part).slice(1, -1);
+  return JSON.parse(`"${escapeAndTruncate(text, MAX_INSTRUCTIONS_BYTES, { unit: 'bytes', escape })}"`) as string;
 }

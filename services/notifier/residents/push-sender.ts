@@ -3,7 +3,6 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { openPushKey } from '../../../control/residents/push-key.ts';
 import { PushSubscriberStore } from '../../../control/residents/push-store.ts';
 import { readRedisClockMs } from '../../../control/system/health/read-pipeline-state.ts';
-import type { PublicPageMode } from '../../../core/residents/audience.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -12,7 +11,7 @@ import { readResidentSettings } from '../../../platform/redis/resident-settings.
 import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
 import type { SsrfSafeHttpClient } from '../../../platform/sending/web/ssrf-safe-http-client.ts';
 import { WebPushClient, type WebPush } from '../../../platform/sending/web/web-push.ts';
-import { EARTHQUAKE_RETENTION_MS, PushDispatcher, type PushSubscriber } from './push-dispatcher.ts';
+import { EARTHQUAKE_RETENTION_MS, PushDispatcher, type PushSettings, type PushSubscriber } from './push-dispatcher.ts';
 import { PushOutage } from './push-outage.ts';
 import { PushSubscriberCache } from './subscriber-cache.ts';
 
@@ -44,14 +43,14 @@ export class PushSender {
   readonly #store: PushSubscriberStore;
   readonly #outage = new PushOutage();
   #key: { readonly sealed: string; readonly client: WebPushClient } | undefined;
-  #mode: PublicPageMode = 'off';
+  #settings: PushSettings = { mode: 'off', instructions: '' };
   #isLeader = false;
   #cursor = `${Date.now() - EARTHQUAKE_RETENTION_MS}-0`;
   /** True while the stream has unread entries, which may cancel an earthquake. */
   #isBehind = true;
   /** Earthquakes whose recorded levels were read since this process became the leader. */
   #restored = new Set<string>();
-  /** Levels that Redis does not have yet, by alert and subscriber. */
+  /** Levels that Redis does not have yet, by key and subscriber. */
   readonly #unrecorded = new Map<string, Map<string, number>>();
 
   constructor(options: PushSenderOptions) {
@@ -61,15 +60,17 @@ export class PushSender {
     this.#dispatcher = new PushDispatcher({
       now: Date.now,
       send: (subscriber, push) => this.#send(subscriber, push),
-      onLevel: (alertId, id, level) =>
-        this.#unrecorded.set(alertId, (this.#unrecorded.get(alertId) ?? new Map<string, number>()).set(id, level)),
+      onLevel: (hash, alertId, id, level) => {
+        const key = redisKeys[hash](alertId);
+        this.#unrecorded.set(key, (this.#unrecorded.get(key) ?? new Map<string, number>()).set(id, level));
+      },
     });
   }
 
   setLeader(isLeader: boolean): void {
     if (isLeader !== this.#isLeader) this.#restored = new Set();
     this.#isLeader = isLeader;
-    if (!isLeader) this.#dispatcher.plan(this.#mode, []);
+    if (!isLeader) this.#dispatcher.plan(this.#settings, []);
   }
 
   /** Waits briefly for new transitions. Returns whether any earthquake is still followed. */
@@ -94,19 +95,25 @@ export class PushSender {
     const ids = this.#isLeader ? this.#dispatcher.alertIds : [];
     const restored = this.#restored;
     const restore = async (id: string): Promise<void> => {
-      this.#dispatcher.restore(id, await redis.hgetall(redisKeys.pushLevels(id)));
+      // Together, or a subscriber who has had the closing would briefly seem to be owed it.
+      const [levels, closings] = await Promise.all([
+        redis.hgetall(redisKeys.pushLevels(id)),
+        redis.hgetall(redisKeys.pushClosings(id)),
+      ]);
+      this.#dispatcher.restore('pushLevels', id, levels);
+      this.#dispatcher.restore('pushClosings', id, closings);
       restored.add(id);
     };
     const restoring = ids.filter((id) => !restored.has(id)).map(restore);
     if (restoring.length > 0) await awaitWithTimeout(RESTORE_WAIT_MS, Promise.allSettled(restoring));
     const isReady = ids.length > 0 && restored === this.#restored && !this.#isBehind;
-    this.#dispatcher.plan(this.#mode, isReady ? this.#cache.subscribers : []);
+    this.#dispatcher.plan(this.#settings, isReady ? this.#cache.subscribers : []);
   }
 
   async refresh(): Promise<void> {
     const { redis, keyRing, http, contact } = this.#options;
     // Read before the subscribers, so that the mode is known whenever there is somebody to warn.
-    this.#mode = (await readResidentSettings(redis)).mode;
+    this.#settings = await readResidentSettings(redis);
     const sealed = await redis.get(redisKeys.pushKey);
     try {
       if (sealed !== null && sealed !== this.#key?.sealed)
@@ -127,16 +134,15 @@ export class PushSender {
   }
 
   async record(): Promise<void> {
-    for (const [alertId, levels] of [...this.#unrecorded]) {
-      const key = redisKeys.pushLevels(alertId);
+    for (const [key, levels] of [...this.#unrecorded]) {
       const written = new Map(levels);
       await this.#options.redis
         .multi()
         .hset(key, written)
-        .pexpire(key, 4 * EARTHQUAKE_RETENTION_MS)
+        .pexpire(key, 2 * EARTHQUAKE_RETENTION_MS)
         .exec();
       for (const [id, level] of written) if (levels.get(id) === level) levels.delete(id);
-      if (levels.size === 0) this.#unrecorded.delete(alertId);
+      if (levels.size === 0) this.#unrecorded.delete(key);
     }
     const news = this.#outage.takeNews();
     if (news !== undefined) await this.#reportHealth(news);

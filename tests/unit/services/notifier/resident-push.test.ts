@@ -4,7 +4,10 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Transition } from '../../../../contracts/alerts/alert-transition.ts';
 import type { ResidentPushPayload } from '../../../../contracts/residents/push-payload.ts';
 import { isKnownPushService } from '../../../../control/residents/push-services.ts';
+import { accumulateEvidence } from '../../../../core/alerts/warned-area.ts';
+import { EMPTY_HISTORY } from '../../../../core/place-warning/history.ts';
 import { DEMO_EARTHQUAKE_RULE, PUBLIC_DRILL_RULE, type PublicPageMode } from '../../../../core/residents/audience.ts';
+import { estimateShaking } from '../../../../core/seismology/warned-area.ts';
 import { sendFailure, type Sent } from '../../../../platform/sending/sent.ts';
 import { PushDispatcher, type PushSubscriber } from '../../../../services/notifier/residents/push-dispatcher.ts';
 import { PushOutage } from '../../../../services/notifier/residents/push-outage.ts';
@@ -24,11 +27,13 @@ class Town {
   mode: PublicPageMode = 'on';
   respond: (id: string) => Sent | Promise<Sent> = () => ({ ok: true });
   readonly pushes: (ResidentPushPayload & { id: string; ttlS: number })[] = [];
-  readonly levels: Record<string, string> = {};
+  instructions = '';
+  readonly ledger = { pushLevels: {} as Record<string, string>, pushClosings: {} as Record<string, string> };
+  #evidence: Transition['evidence'] | undefined;
   readonly #subscribers: readonly PushSubscriber[];
   readonly dispatcher = new PushDispatcher({
     now: () => this.nowMs,
-    onLevel: (_alert, id, level) => (this.levels[id] = String(level)),
+    onLevel: (hash, _alert, id, level) => (this.ledger[hash][id] = String(level)),
     send: async ({ id }, { payload, ttlS }) => {
       this.pushes.push({ ...(payload as ResidentPushPayload), id, ttlS });
       return await this.respond(id);
@@ -41,7 +46,15 @@ class Town {
 
   receive(kind: Transition['kind'], magnitude: number, more: Partial<Transition> = {}): this {
     const transition = createTransition(kind, { rule: '', alert: 1, version: 1, atUs: this.nowMs * 1000 });
-    this.dispatcher.receive({ ...transition, ...earthquakeFields({ lat: 0, lon: 0 }, magnitude, ORIGIN_MS), ...more });
+    const next = { ...transition, ...earthquakeFields({ lat: 0, lon: 0 }, magnitude, ORIGIN_MS), ...more };
+    this.#evidence = accumulateEvidence(next, this.#evidence, this.nowMs * 1000);
+    this.dispatcher.receive({ ...next, decided_us: this.nowMs * 1000, evidence: this.#evidence });
+    return this;
+  }
+
+  takeOver({ pushes, ledger }: Town): this {
+    for (const hash of ['pushLevels', 'pushClosings'] as const)
+      this.dispatcher.restore(hash, pushes[0]?.tag ?? '', ledger[hash]);
     return this;
   }
 
@@ -49,7 +62,7 @@ class Town {
   async after(ms = 0): Promise<string[]> {
     this.nowMs += ms;
     const before = this.pushes.length;
-    this.dispatcher.plan(this.mode, this.#subscribers);
+    this.dispatcher.plan(this, this.#subscribers);
     for (let turn = 0; turn < 40; turn += 1) await nextTurn();
     return this.pushes.slice(before).map(({ id }) => id);
   }
@@ -59,7 +72,8 @@ test('those who can still be reached go first, and each push is worded for its p
   const town = new Town(at(25), at(140), at(2000), at(5), at(70), at(100, { min_intensity: 9 }));
   assert.deepEqual(await town.receive('raised', 7).after(), ['70 km', '140 km', '5 km', '25 km']);
   assert.match(town.pushes[0]?.body ?? '', /in Centro in 10 s/);
-  assert.match(town.pushes[2]?.body ?? '', /now/);
+  assert.match(town.pushes[2]?.body ?? '', /Stay covered/);
+  assert.match(town.pushes[3]?.body ?? '', /now/);
   for (const { ttlS, warning } of town.pushes) assert.equal(ttlS, Math.floor((warning.endsMs - town.nowMs) / 1000));
   assert.deepEqual(await town.after(1000), []);
 });
@@ -70,7 +84,65 @@ test('a growing earthquake warns the newly reached before it updates the others,
   assert.deepEqual(await town.receive('updated', 7.2).after(), ['250 km', '50 km']);
   assert.deepEqual(await town.receive('updated', 7.2).after(), []);
   assert.deepEqual(await town.receive('updated', 5.5).after(), []);
-  assert.deepEqual(await town.receive('cleared', 8).after(), []);
+  assert.match(town.pushes.at(-1)?.title ?? '', /^Update/);
+});
+
+test('an earthquake without an estimate warns everybody within 100 km, and still updates after a minute', async () => {
+  const town = new Town(at(20), at(90, { min_intensity: 4 }), at(95), at(110));
+  const evidence = { rule_version: 1, readings: [], warning_history: EMPTY_HISTORY };
+  assert.deepEqual(await town.receive('raised', 0, { evidence }).after(), ['20 km', '95 km']);
+  assert.deepEqual([town.pushes[0]?.body, town.pushes[0]?.warning.loudness], ['Shaking possible in Centro.', 'aware']);
+  await town.after(70_000);
+  const measured = [0, 0.01].map((lon) => ({ position: { lat: 0, lon }, intensity: 6 }));
+  const shaking = estimateShaking({ source: undefined, measured, sWaveMS: 3500 }, undefined);
+  assert.deepEqual(await town.receive('updated', 0, { evidence: { ...evidence, shaking } }).after(), ['20 km']);
+});
+
+test('a cleared earthquake runs to its end, and only those who were warned get one quiet closing, last', async () => {
+  const subscribers = [at(50), at(300), at(2000)];
+  const town = Object.assign(new Town(...subscribers), { instructions: `Go to the square.${'\u0001€'.repeat(490)}` });
+  await town.receive('raised', 5.5).after();
+  assert.deepEqual(await town.receive('cleared', 7).after(105_000), ['300 km', '50 km']);
+  const { warning, instructions, sentMs, ttlS, title } = town.pushes.at(-1) ?? assert.fail();
+  assert.deepEqual([title, warning.loudness], ['There was an earthquake', 'silent']);
+  assert.ok(warning.endsMs < sentMs && ttlS > 500, `TTL ${ttlS} s`);
+  assert.match(instructions ?? '', /^Go to the square/);
+  assert.ok(Buffer.byteLength(JSON.stringify(town.pushes.at(-1))) < 2700);
+
+  const next = new Town(...subscribers).receive('raised', 5.5).receive('cleared', 7).takeOver(town);
+  next.mode = 'off';
+  assert.deepEqual([await next.after(300_000), await next.after(1000)], [['300 km'], []]);
+});
+
+test('a main shock reopens a closed warning, which is then closed again', async () => {
+  const town = new Town(at(50));
+  await town.receive('raised', 5).after();
+  await town.after(60_000);
+  await town.receive('updated', 8).after();
+  await town.after(300_000);
+  const announced = town.pushes.map(({ warning }) => warning.announce);
+  assert.deepEqual(announced, ['first', 'closing', 'stronger', 'closing']);
+});
+
+test('the farthest closing of the largest earthquake is still delivered', async () => {
+  const town = new Town(at(1400));
+  await town.receive('raised', 9.5).after();
+  assert.deepEqual(await town.after(25 * 60_000), ['1400 km']);
+});
+
+test('a drill says that there is no earthquake, and ends with a closing unless an earthquake ended it', async () => {
+  const drill = { status: 'Exercise', rule: PUBLIC_DRILL_RULE } as const;
+  const titles = async (kind: Transition['kind'], actor: string) => {
+    const town = new Town(at(30));
+    await town.receive('raised', 7, drill).after();
+    // The end is published by a clock that is ahead.
+    await town.receive(kind, 7, { ...drill, actor }).after(-500);
+    return town.pushes.map(({ title }) => title);
+  };
+  const both = ['DRILL: No earthquake. Drop, cover and hold on', 'DRILL: Over. No earthquake'];
+  assert.deepEqual(await titles('cleared', 'detection'), both);
+  assert.deepEqual(await titles('cancelled', 'operator:olga'), both);
+  assert.deepEqual(await titles('cancelled', 'detection'), both.slice(0, 1));
 });
 
 test('a cancellation goes to those who were or may have been warned', async () => {
@@ -81,6 +153,7 @@ test('a cancellation goes to those who were or may have been warned', async () =
   town.respond = () => ({ ok: true });
   assert.deepEqual(await town.receive('cancelled', 7, { actor: 'operator:olga' }).after(1000), ['50 km', '60 km']);
   assert.match(town.pushes.at(-1)?.title ?? '', /cancelled/);
+  assert.deepEqual(town.ledger, { pushLevels: { '50 km': '99', '60 km': '99' }, pushClosings: {} });
   assert.deepEqual(await town.after(1000), []);
 });
 
@@ -96,16 +169,20 @@ test('only a false alarm takes a warning back', async () => {
   assert.deepEqual(await told({ evidence: { ...evidence, fraction: 0.1 } }), ['140 km'], 'recounted');
 });
 
-test('drills reach those who want them; exercises only the demo; an old earthquake nobody', async () => {
+test('drills reach those from VI who want them; exercises only the demo; an old earthquake nobody', async () => {
   const reached = (more: Partial<Transition>, mode: PublicPageMode, afterMs = 0) =>
-    Object.assign(new Town(at(50), at(60, { drills: false })), { mode })
+    Object.assign(new Town(at(20), at(25, { drills: false }), at(150)), { mode })
       .receive('raised', 7, more)
       .after(afterMs);
-  assert.deepEqual(await reached({ status: 'Exercise', rule: PUBLIC_DRILL_RULE }, 'on'), ['50 km']);
+  assert.deepEqual(await reached({ status: 'Exercise', rule: PUBLIC_DRILL_RULE }, 'on'), ['20 km']);
   assert.deepEqual(await reached({ status: 'Exercise', rule: DEMO_EARTHQUAKE_RULE }, 'on'), []);
-  assert.deepEqual(await reached({ status: 'Exercise', rule: DEMO_EARTHQUAKE_RULE }, 'demo'), ['50 km', '60 km']);
+  assert.deepEqual(await reached({ status: 'Exercise', rule: DEMO_EARTHQUAKE_RULE }, 'demo'), [
+    '150 km',
+    '20 km',
+    '25 km',
+  ]);
   assert.deepEqual(await reached({}, 'off'), []);
-  assert.deepEqual(await reached({}, 'on', 120_000), []);
+  assert.deepEqual(await reached({}, 'on', 150_000), []);
 });
 
 test('a failed push is reworded and retried after its Retry-After, until the warning ends', async () => {
@@ -130,8 +207,7 @@ test('a notifier that takes over sends only what was not accepted', async () => 
   const [first, second] = [new Town(at(50), at(60)), new Town(at(50), at(60))];
   first.respond = (id) => (id === '50 km' ? { ok: true } : new Promise(() => undefined));
   await first.receive('raised', 7).after();
-  second.receive('raised', 7).dispatcher.restore(first.pushes[0]?.tag ?? '', first.levels);
-  assert.deepEqual(await second.after(), ['60 km']);
+  assert.deepEqual(await second.receive('raised', 7).takeOver(first).after(), ['60 km']);
 });
 
 test('an outage is reported only if nothing gets through', () => {
