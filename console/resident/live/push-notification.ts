@@ -24,13 +24,33 @@ export async function timeOfArrivalMs(
   return Math.max(sentMs, Math.abs(serverMs - estimateMs) <= HEADER_ERROR_MS ? estimateMs : serverMs);
 }
 
-/** The arguments of `showNotification`. @param place the name that the resident chose, which the server does not know */
-export function describeNotification(payload: ResidentPushPayload, nowMs: number, place: string | undefined) {
-  const { warning, language, tag, url } = payload;
-  const { title, body } = wordWarning({ ...warning, place: place ?? warning.place }, language, nowMs);
-  const isUrgent = !warning.isCancelled && nowMs <= warning.endsMs;
+/**
+ * The arguments of `showNotification`. Each push has its own tag, because Firefox replaces a notification without a
+ * sound, and Safari does not replace it at all. `data` is the alert's URL, as in the notifications of release 0.4.0.
+ *
+ * @param place the name that the resident chose, which the server does not know
+ * @param shown the notifications on the screen, as far as they are known
+ */
+export function describeNotification(
+  { warning, language, tag, url, sentMs, instructions }: ResidentPushPayload,
+  nowMs: number,
+  place: string | undefined,
+  shown: readonly Shown[] = [],
+) {
+  const text = wordWarning({ ...warning, place: place ?? warning.place }, language, nowMs);
+  const body = instructions === undefined ? text.body : `${text.body}\n${instructions}`;
+  const { isCancelled, loudness = isCancelled ? 'silent' : 'act' } = warning;
+  const options = { body, tag: `${tag}@${sentMs}`, lang: language, data: url };
+  const isOutdated = isSuperseded(options, shown) || (!isCancelled && nowMs >= warning.endsMs);
   const vibrate = warning.purpose === 'actual' ? ALARM_VIBRATION : REHEARSAL_VIBRATION;
-  // Without `renotify`, a notification that replaces another one makes no sound.
-  const attention = isUrgent ? { requireInteraction: true, renotify: true, vibrate } : { silent: true };
-  return { title, options: { body, tag, lang: language, data: url, ...attention } };
+  const attention = { act: { requireInteraction: true, vibrate }, aware: {}, silent: { silent: true } };
+  return { title: text.title, options: { ...options, ...attention[isOutdated ? 'silent' : loudness] } };
 }
+
+type Shown = Pick<Notification, 'tag'> & { readonly data: unknown };
+
+const sentMsOf = ({ tag }: Shown): number => Number(tag.split('@')[1] ?? 0);
+
+/** Whether one of `others` is a later notification about the same alert. */
+export const isSuperseded = (shown: Shown, others: readonly Shown[]): boolean =>
+  others.some((other) => other.data === shown.data && sentMsOf(other) > sentMsOf(shown));

@@ -1,5 +1,5 @@
 import type { ResidentPushPayload } from '../../../contracts/residents/push-payload.ts';
-import { describeNotification, timeOfArrivalMs } from './push-notification.ts';
+import { describeNotification, isSuperseded, timeOfArrivalMs } from './push-notification.ts';
 import { KEY_PATH, register } from './push-subscription.ts';
 import { recall } from './worker-memory.ts';
 
@@ -25,13 +25,27 @@ export function handlePushEvents(worker: EventTarget): void {
   const on = (type: string, handle: (event: WorkerEvent) => Promise<unknown>): void =>
     worker.addEventListener(type, (event) => (event as WorkerEvent).waitUntil(handle(event as WorkerEvent)));
 
+  // Chromium forgets a notification if it lists them before that one is on the screen. So a push lists them before it
+  // shows its own, and again only if it overlapped with another push or came out of order.
+  const list = async (): Promise<readonly Notification[]> => (await promptly(registration.getNotifications())) ?? [];
+  let [unshown, hasOverlap] = [0, false];
+
   on('push', async ({ data }) => {
     if (data === null) return;
     const payload = data.json() as ResidentPushPayload;
-    const [offsetMs = 0, wish] = await Promise.all([promptly(recall('clockOffsetMs')), promptly(recall('push'))]);
-    const nowMs = await timeOfArrivalMs(payload.sentMs, Date.now() + offsetMs, () => promptly(fetchServerTimeMs()));
-    const { title, options } = describeNotification(payload, nowMs, wish?.place.name);
-    await registration.showNotification(title, options);
+    let shown: readonly Notification[] = [];
+    hasOverlap = unshown > 0;
+    unshown += 1;
+    const listing = hasOverlap
+      ? undefined
+      : list().then(
+          (all) => (shown = all),
+          () => undefined,
+        );
+    const own = await show(registration, payload, () => shown).finally(() => (unshown -= 1));
+    await listing;
+    if (unshown === 0 && (hasOverlap || isSuperseded(own, shown))) shown = await list();
+    for (const each of shown) if (isSuperseded(each, [own, ...shown])) each.close();
   });
 
   on('notificationclick', async ({ notification }) => {
@@ -45,6 +59,19 @@ export function handlePushEvents(worker: EventTarget): void {
     const wish = await recall('push');
     if (wish !== undefined) await register(registration.pushManager, wish);
   });
+}
+
+/** @param getShown never waits for the list of notifications */
+async function show(
+  registration: ServiceWorkerRegistration,
+  payload: ResidentPushPayload,
+  getShown: () => readonly Notification[],
+) {
+  const [offsetMs = 0, wish] = await Promise.all([promptly(recall('clockOffsetMs')), promptly(recall('push'))]);
+  const nowMs = await timeOfArrivalMs(payload.sentMs, Date.now() + offsetMs, () => promptly(fetchServerTimeMs()));
+  const { title, options } = describeNotification(payload, nowMs, wish?.place.name, getShown());
+  await registration.showNotification(title, options);
+  return options;
 }
 
 async function fetchServerTimeMs(): Promise<number | undefined> {

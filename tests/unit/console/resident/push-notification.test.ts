@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { describeNotification, timeOfArrivalMs } from '../../../../console/resident/live/push-notification.ts';
+import { handlePushEvents } from '../../../../console/resident/live/worker-push.ts';
 import type { ResidentPushPayload } from '../../../../contracts/residents/push-payload.ts';
 
 const PAYLOAD: ResidentPushPayload = {
@@ -16,7 +17,55 @@ const PAYLOAD: ResidentPushPayload = {
 test('a push counts down from its arrival, names the chosen place, vibrates and stays', () => {
   const { title, options } = describeNotification(PAYLOAD, 20_000, 'Acapulco');
   assert.match(`${title} ${options.body}`, /Drop, cover and hold on Strong shaking in Acapulco in 23 s/);
-  assert.ok('vibrate' in options && options.requireInteraction && options.renotify);
+  assert.ok('vibrate' in options && options.requireInteraction);
+});
+
+test('a weak warning is one ordinary signal, and a closing is silent and has the town’s instructions', () => {
+  const describe = (loudness: 'aware' | 'silent', more = {}) =>
+    describeNotification({ ...PAYLOAD, ...more, warning: { ...PAYLOAD.warning, loudness } }, 0, undefined).options;
+  assert.deepEqual(Object.keys(describe('aware')), ['body', 'tag', 'lang', 'data']);
+  const closing = describe('silent', { instructions: 'Go to the square.' });
+  assert.ok('silent' in closing && closing.body.endsWith('\nGo to the square.'), closing.body);
+});
+
+/** A browser that ignores tags, as Safari does. It starts with a notification of release 0.4.0 and one of another alert. */
+function openWorker(list = <T>(all: T) => Promise.resolve(all)) {
+  const screen = new Set<{ tag: string; data: string; silent?: boolean }>();
+  const sounded: string[] = [];
+  const registration = {
+    getNotifications: () => list([...screen].map((each) => ({ ...each, close: () => screen.delete(each) }))),
+    showNotification(_title: string, options: { tag: string; data: string; silent?: boolean }) {
+      if (options.silent !== true) sounded.push(options.tag);
+      return Promise.resolve(screen.add(options));
+    },
+  };
+  screen.add({ tag: 'a', data: PAYLOAD.url }).add({ tag: 'b@1', data: '/public/earthquakes/b' });
+  const worker = Object.assign(new EventTarget(), { registration });
+  handlePushEvents(worker);
+  const push = (sentMs: number) =>
+    new Promise((waitUntil) => {
+      const data = { json: () => ({ ...PAYLOAD, sentMs }) };
+      worker.dispatchEvent(Object.assign(new Event('push'), { data, waitUntil }));
+    });
+  return { push, sounded, tags: () => [...screen].map(({ tag }) => tag) };
+}
+
+test('only the latest notification of an alert stays, in whichever order its pushes arrive', async (t) => {
+  t.mock.timers.enable({ apis: ['Date', 'setTimeout'] });
+  const { push, sounded, tags } = openWorker();
+  await push(20);
+  await push(10);
+  assert.deepEqual([tags(), sounded], [['b@1', 'a@20'], ['a@20']]);
+  await Promise.all([push(40), push(30)]);
+  assert.deepEqual(tags(), ['b@1', 'a@40']);
+});
+
+test('a warning does not wait for the list of notifications', async (t) => {
+  t.mock.timers.enable({ apis: ['Date', 'setTimeout'] });
+  const { push, sounded } = openWorker(() => new Promise(() => undefined));
+  void push(10);
+  await new Promise(setImmediate);
+  assert.deepEqual(sounded, ['a@10']);
 });
 
 test('a late push and a cancellation are silent, and give no order or countdown', () => {
