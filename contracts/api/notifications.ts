@@ -66,6 +66,7 @@ export const channelSchema = z.object({
     account_sid: z.string().optional(),
     android_channel: z.string().optional(),
     critical_alerts: z.boolean().optional(),
+    graded_loudness: z.boolean().optional(),
     language: z.string().optional(),
     retry_s: z.int().optional(),
     expire_s: z.int().optional(),

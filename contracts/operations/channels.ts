@@ -113,6 +113,7 @@ export const channelUpdateSchema = z
     service_account: fcmChannelSchema.shape.service_account,
     android_channel: fcmChannelSchema.shape.android_channel.unwrap(),
     critical_alerts: fcmChannelSchema.shape.critical_alerts.unwrap(),
+    graded_loudness: fcmChannelSchema.shape.graded_loudness.unwrap(),
     language: fcmChannelSchema.shape.language.unwrap(),
   })
   .partial();

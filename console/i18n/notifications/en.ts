@@ -151,6 +151,7 @@ export const notifications = {
       androidChannel: 'Android notification channel id',
       language: 'Languages that the app offers',
       bothLanguages: 'English and Spanish',
+      gradedLoudness: 'Send weak warnings gently, and a silent message after the shaking (the app must support this)',
       criticalAlerts: 'Send critical alerts on iOS (the app needs Apple’s entitlement)',
     },
     accountSid: 'Account SID',

@@ -153,6 +153,7 @@ export const notifications: typeof english = {
       androidChannel: 'Id del canal de notificaciones de Android',
       language: 'Idiomas que ofrece la app',
       bothLanguages: 'Inglés y español',
+      gradedLoudness: 'Avisar con suavidad de sacudidas débiles, y en silencio cuando terminan (la app debe admitirlo)',
       criticalAlerts: 'Enviar alertas críticas en iOS (la app necesita la autorización de Apple)',
     },
     accountSid: 'SID de la cuenta',

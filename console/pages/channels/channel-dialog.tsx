@@ -42,7 +42,10 @@ function parseChannelForm(form: FormData, kind: ChannelType, stored: Settings | 
   return {
     ...(stored === undefined && { kind }),
     ...Object.fromEntries(fields),
-    ...(kind === 'fcm' && { critical_alerts: form.has('critical_alerts') }),
+    ...(kind === 'fcm' && {
+      critical_alerts: form.has('critical_alerts'),
+      graded_loudness: form.has('graded_loudness'),
+    }),
     ...readOAuth(Object.fromEntries(oauth.map(([name, text]) => [name.slice(OAUTH.length), text])), stored?.oauth),
   };
 }

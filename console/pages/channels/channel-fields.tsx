@@ -173,6 +173,7 @@ function FcmFields({ settings }: FieldsProps) {
         defaultValue={settings?.language}
       />
       <Checkbox label={t.criticalAlerts} name="critical_alerts" defaultChecked={settings?.critical_alerts === true} />
+      <Checkbox label={t.gradedLoudness} name="graded_loudness" defaultChecked={settings?.graded_loudness === true} />
     </>
   );
 }

@@ -44,6 +44,8 @@ export const fcmChannelSchema = z.strictObject({
     .default('earthquake'),
   /** The iOS app needs Apple's critical alerts entitlement. */
   critical_alerts: z.boolean().default(false),
+  /** Sends weak warnings gently, late updates and closings silently, and warnings that have no intensity yet. */
+  graded_loudness: z.boolean().default(false),
   /** Publishes only to the topics of this language; null for all. */
   language: z.enum(RESIDENT_LANGUAGES).nullable().default(null),
   api_url: apiUrlSchema,

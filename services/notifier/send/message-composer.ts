@@ -209,7 +209,8 @@ export class MessageComposer {
     const alert = this.#alerts[item?.alert ?? ''];
     if (item === undefined || alert === undefined) return undefined;
     const view = publicViewOf(alert, alertVersionOrLatest(alert, item.version));
-    if (!isEarthquake(view, this.#context.registry.rules.get(alert.rule)?.rule)) return undefined;
+    const { rule } = this.#context.registry.rules.get(alert.rule) ?? {};
+    if (view.evidence.warning_history === undefined && !isEarthquake(view, rule)) return undefined;
     const { appZones } = zonesOf(this.#context.directory, this.#alerts, message, item, channel);
     const zones = appZones?.map((id) => this.#registry.shapes.get(id)?.outline);
     const isUnwatched = alert.end === 'unwatched';

@@ -51,7 +51,10 @@ const messageSchema = z
         'apns-collapse-id': z.string().max(64),
       }),
       payload: z.object({
-        aps: z.object({ 'interruption-level': z.enum(['time-sensitive', 'critical']), sound: z.unknown() }),
+        aps: z.object({
+          'interruption-level': z.enum(['passive', 'active', 'time-sensitive', 'critical']),
+          sound: z.unknown().optional(),
+        }),
       }),
     }),
   })
@@ -142,9 +145,9 @@ export class MemoryTopicLedger implements TopicLedger {
     return Promise.resolve(this.#entries.get(channel + alert) ?? new Map());
   }
 
-  write(channel: string, alert: string, topics: readonly string[], value: number): Promise<void> {
+  write(channel: string, alert: string, fields: ReadonlyMap<string, number>): Promise<void> {
     const before = this.#entries.get(channel + alert) ?? [];
-    this.#entries.set(channel + alert, new Map([...before, ...topics.map((topic) => [topic, value] as const)]));
+    this.#entries.set(channel + alert, new Map([...before, ...fields]));
     return Promise.resolve();
   }
 }

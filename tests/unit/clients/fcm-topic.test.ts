@@ -3,9 +3,14 @@ import { test } from 'node:test';
 import { fcmTopic, shakingAt } from '../../../clients/js/src/index.ts';
 import { boundingBoxesOfCircle, distanceToBoxM } from '../../../core/geo/box.ts';
 import { pointAtBearing, wrapLongitude } from '../../../core/geo/position.ts';
+import type { PublicEarthquakeView } from '../../../core/alerts/public-view.ts';
+import { earthquakeOfTransition } from '../../../core/place-warning/earthquake.ts';
 import { cellsInBox, TOPIC_CLASSES, topicName } from '../../../services/notifier/channels/fcm/topic-grid.ts';
-import { batchCells, findWarnedCells, MAX_REQUESTS } from '../../../services/notifier/channels/fcm/topic-plan.ts';
+import { batchTopics, EarthquakeTopics, MAX_REQUESTS } from '../../../services/notifier/channels/fcm/topic-plan.ts';
 import { publicEarthquakeAt } from '../../support/channels/fcm.ts';
+
+const warnedTopics = (view: PublicEarthquakeView) =>
+  new EarthquakeTopics(earthquakeOfTransition(view), null, new Map()).decide('en', view.at_us / 1000);
 
 test('topic names stay the same for installed apps', () => {
   assert.equal(fcmTopic({ lat: 19.04, lon: -98.2 }), 'quake-en-3-218-163');
@@ -36,7 +41,7 @@ test('a phone that expects its minimum intensity is warned, of no less shaking a
     { lat: 89.5, lon: 10 },
   ]) {
     const view = publicEarthquakeAt(epicentre, 7.2);
-    const cells = new Map(findWarnedCells(view, null, 0).map((cell) => [topicName('en', cell.key), cell]));
+    const cells = new Map(warnedTopics(view).map((cell) => [cell.topic, cell]));
     for (let step = 0; step < 300; step += 1) {
       const phone = pointAtBearing(epicentre, step * 137.5, step * 3000);
       const { intensityClass = 0, arrivalUs = 0 } = shakingAt(view, phone) ?? {};
@@ -44,7 +49,10 @@ test('a phone that expects its minimum intensity is warned, of no less shaking a
         const cell = cells.get(fcmTopic(phone, { minIntensity }));
         const label = JSON.stringify({ phone, minIntensity, intensityClass, cell });
         if (intensityClass >= minIntensity)
-          assert.ok(cell && cell.intensity >= intensityClass && (cell.arrivalMs ?? 0) <= arrivalUs / 1000 + 1, label);
+          assert.ok(
+            cell && (cell.warning.level ?? 0) >= intensityClass && (cell.arrivalMs ?? 0) <= arrivalUs / 1000 + 1,
+            label,
+          );
         if (intensityClass < minIntensity - 2) assert.equal(cell, undefined, label);
       }
     }
@@ -52,8 +60,7 @@ test('a phone that expects its minimum intensity is warned, of no less shaking a
 });
 
 test('requests go nearest first, and are bounded for any magnitude', () => {
-  const plan = (magnitude: number) =>
-    batchCells(findWarnedCells(publicEarthquakeAt({ lat: 16.5, lon: -98 }, magnitude), null, 0));
+  const plan = (magnitude: number) => batchTopics(warnedTopics(publicEarthquakeAt({ lat: 16.5, lon: -98 }, magnitude)));
   const arrivals = plan(7).map(([first]) => first.arrivalMs ?? 0);
   assert.deepEqual(
     arrivals,

@@ -1,7 +1,8 @@
 import type { ChannelConfigurationOf } from '../../../../control/notifications/channels/configuration.ts';
 import type { PublicEarthquakeView } from '../../../../core/alerts/public-view.ts';
 import type { Position } from '../../../../core/geo/position.ts';
-import { wordWarning, type LocalWarning, type ResidentLanguage } from '../../../../core/residents/wording.ts';
+import { isOngoing, type Loudness, type PlaceWarning } from '../../../../core/place-warning/decide.ts';
+import { toLocalWarning, wordWarning, type ResidentLanguage } from '../../../../core/residents/wording.ts';
 import { intensityAt } from '../../../../core/seismology/shaking.ts';
 import type { OutgoingMessage } from '../../messages/message.ts';
 import { escapeAndTruncate, toMessageText } from '../message-text.ts';
@@ -9,8 +10,8 @@ import type { TopicBatch } from './topic-plan.ts';
 
 /** Only developers' phones subscribe to it. */
 const TEST_TOPIC = 'quake-test';
-/** How long a cancellation or a test waits for a phone that is offline. */
-const NOTICE_TTL_MS = 600_000;
+/** How long a test waits for a phone that is offline. */
+const TEST_TTL_MS = 600_000;
 
 type Settings = ChannelConfigurationOf<'fcm'>;
 
@@ -21,62 +22,60 @@ interface Notification {
   readonly tag: string;
   readonly expiresMs: number;
   readonly androidChannel: string | undefined;
+  readonly loudness: Loudness;
   readonly isCritical: boolean;
   readonly data: Readonly<Record<string, string | number | undefined>>;
 }
 
-export interface Audience {
-  readonly topics: readonly string[];
-  readonly language: ResidentLanguage;
-}
+const PRIORITIES = {
+  act: { android: 'PRIORITY_MAX', ios: 'time-sensitive' },
+  aware: { android: 'PRIORITY_DEFAULT', ios: 'active' },
+  silent: { android: 'PRIORITY_LOW', ios: 'passive' },
+} as const;
 
-export function warningMessage(
+export function earthquakeMessage(
   settings: Settings,
   view: PublicEarthquakeView,
-  { topics, language }: Audience,
-  cells: TopicBatch,
+  language: ResidentLanguage,
+  batch: TopicBatch,
 ): object {
-  const [{ intensity, arrivalMs, centre }] = cells;
-  const endsMs = Math.max(...cells.map((cell) => cell.endsMs));
-  const purpose = purposeOf(view);
-  const warning = {
-    purpose,
-    isCancelled: false,
-    intensity,
-    magnitude: view.evidence.shaking?.magnitude,
-    arrivalMs,
-    endsMs,
-  };
+  const [{ warning, arrivalMs, centre }] = batch;
+  const { purpose, level } = warning;
+  const isWarning = isOngoing(warning);
+  const endsMs = Math.max(...batch.map((each) => each.warning.endsMs));
+  const graded = settings.graded_loudness ? warning.loudness : undefined;
+  const loudness = graded ?? 'act';
+  // Without a channel, Android uses the app's default, so that a cancellation does not sound like a warning.
+  const loudChannel = isWarning ? settings.android_channel : undefined;
+  // The end of a drill may have been published by a server whose clock is ahead.
+  const wordedMs = isWarning ? Math.min(Date.now(), endsMs - 1) : Infinity;
   return toMessage({
-    topics,
-    text: wordWarning(warning, language, Date.now()),
+    topics: batch.map(({ topic }) => topic),
+    text: wordWarning({ ...toLocalWarning(warning), arrivalMs, endsMs }, language, wordedMs),
     tag: view.alert_id,
-    expiresMs: endsMs,
-    androidChannel: settings.android_channel,
-    isCritical: settings.critical_alerts && purpose === 'actual',
+    expiresMs: Math.max(...batch.map((each) => each.warning.expiresMs)),
+    androidChannel: loudness === 'act' ? loudChannel : `${settings.android_channel}-${loudness}`,
+    loudness,
+    isCritical: settings.critical_alerts && purpose === 'actual' && isWarning && loudness === 'act',
     data: {
-      ...identify(view, 'active'),
-      intensity,
-      arrives_ms: arrivalMs && Math.floor(arrivalMs),
-      ends_ms: Math.ceil(endsMs),
-      evidence: JSON.stringify(compactEvidence(view, centre)),
+      alert_id: view.alert_id,
+      state: isWarning ? 'active' : isCancellation(view, warning) ? 'cancelled' : 'ended',
+      version: view.version,
+      purpose,
+      loudness: graded,
+      ...(isWarning && {
+        intensity: level,
+        arrives_ms: arrivalMs,
+        ends_ms: Math.ceil(endsMs),
+        evidence: JSON.stringify(compactEvidence(view, centre)),
+      }),
     },
   });
 }
 
-/** Uses the app's default Android channel, so that it does not sound like a warning. */
-export function cancellationMessage(view: PublicEarthquakeView, { topics, language }: Audience): object {
-  const nowMs = Date.now();
-  return toMessage({
-    topics,
-    text: wordWarning({ purpose: purposeOf(view), isCancelled: true, endsMs: nowMs }, language, nowMs),
-    tag: view.alert_id,
-    expiresMs: nowMs + NOTICE_TTL_MS,
-    androidChannel: undefined,
-    isCritical: false,
-    data: identify(view, 'cancelled'),
-  });
-}
+/** A false alarm, or a drill that an operator stopped. */
+export const isCancellation = ({ kind }: PublicEarthquakeView, { announce, purpose }: PlaceWarning): boolean =>
+  announce === 'withdrawal' || (purpose === 'drill' && kind === 'cancelled');
 
 /** Sounds like a real warning, so that developers can check a silenced phone. */
 export function testMessage(settings: Settings, message: OutgoingMessage): object {
@@ -88,31 +87,24 @@ export function testMessage(settings: Settings, message: OutgoingMessage): objec
       body: escapeAndTruncate(text, 800, { unit: 'bytes' }),
     },
     tag: 'test',
-    expiresMs: Date.now() + NOTICE_TTL_MS,
+    expiresMs: Date.now() + TEST_TTL_MS,
     androidChannel: settings.android_channel,
+    loudness: 'act',
     isCritical: settings.critical_alerts,
     data: { purpose: 'test' },
   });
 }
 
-const purposeOf = ({ status }: PublicEarthquakeView): LocalWarning['purpose'] =>
-  status === 'Actual' ? 'actual' : 'drill';
-
-const identify = (view: PublicEarthquakeView, state: 'active' | 'cancelled') => ({
-  alert_id: view.alert_id,
-  state,
-  version: view.version,
-  purpose: purposeOf(view),
-});
-
 /** Enough for the client's `shakingAt`. A topic message has 2,048 bytes, which leaves room for only one site. */
 function compactEvidence({ evidence: { origin, shaking } }: PublicEarthquakeView, near: Position): object {
   const sites = shaking?.sites.toSorted((a, b) => intensityAt([b], near) - intensityAt([a], near)).slice(0, 1);
   const { magnitude, source, s_wave_m_s: speed } = shaking ?? {};
-  return { origin, shaking: { magnitude, source, sites, warned: [], s_wave_m_s: speed } };
+  return { origin, shaking: shaking && { magnitude, source, sites, warned: [], s_wave_m_s: speed } };
 }
 
-function toMessage({ topics, text, tag, expiresMs, androidChannel, isCritical, data }: Notification): object {
+function toMessage(notification: Notification): object {
+  const { topics, text, tag, expiresMs, androidChannel, loudness, isCritical, data } = notification;
+  const isSilent = loudness === 'silent';
   const nowMs = Date.now();
   const fields = Object.entries<Notification['data'][string]>({ ...data, sent_ms: nowMs }).filter(
     ([, value]) => value !== undefined,
@@ -124,28 +116,28 @@ function toMessage({ topics, text, tag, expiresMs, androidChannel, isCritical, d
     notification: text,
     data: Object.fromEntries(fields.map(([name, value]) => [name, String(value)])),
     android: {
-      priority: 'HIGH',
+      priority: isSilent ? 'NORMAL' : 'HIGH',
       ttl: `${Math.max(0, Math.floor((expiresMs - nowMs) / 1000))}s`,
       collapse_key: tag,
       notification: {
         channel_id: androidChannel,
         tag,
-        default_sound: true,
-        notification_priority: 'PRIORITY_MAX',
+        default_sound: !isSilent,
+        notification_priority: PRIORITIES[loudness].android,
         visibility: 'PUBLIC',
       },
     },
     apns: {
       headers: {
-        'apns-priority': '10',
+        'apns-priority': isSilent ? '5' : '10',
         'apns-push-type': 'alert',
         'apns-expiration': String(Math.floor(expiresMs / 1000)),
         'apns-collapse-id': tag,
       },
       payload: {
         aps: {
-          'interruption-level': isCritical ? 'critical' : 'time-sensitive',
-          sound: isCritical ? { critical: 1, name: 'default', volume: 1 } : 'default',
+          'interruption-level': isCritical ? 'critical' : PRIORITIES[loudness].ios,
+          sound: isCritical ? { critical: 1, name: 'default', volume: 1 } : isSilent ? undefined : 'default',
           // Lets a notification service extension reword the countdown on arrival.
           'mutable-content': 1,
         },

@@ -1,24 +1,23 @@
-import { isForResidents, isInterruptedDrill } from '../../../../core/residents/audience.ts';
-import { RESIDENT_LANGUAGES } from '../../../../core/residents/wording.ts';
+import { isOngoing, TOLD_LEVEL, type PlaceWarning } from '../../../../core/place-warning/decide.ts';
+import { earthquakeOfTransition } from '../../../../core/place-warning/earthquake.ts';
+import { isForResidents } from '../../../../core/residents/audience.ts';
+import { RESIDENT_LANGUAGES, type ResidentLanguage } from '../../../../core/residents/wording.ts';
 import { RecipientDeliveryTracker } from '../../../../platform/sending/address-results.ts';
 import { sendFailure, type Sent } from '../../../../platform/sending/sent.ts';
 import type { AppEarthquake } from '../../messages/message.ts';
 import { MACHINE_CHANNEL_TRAITS, type ChannelOf, type ChannelTypeDefinition } from '../type-definition.ts';
 import { FcmApi } from './fcm-api.ts';
-import { cancellationMessage, testMessage, warningMessage } from './fcm-message.ts';
-import { topicName } from './topic-grid.ts';
-import { MAY_HAVE_ARRIVED, WITHDRAWN } from './topic-ledger.ts';
-import { batchCells, batchTopics, findWarnedCells } from './topic-plan.ts';
+import { earthquakeMessage, isCancellation, testMessage } from './fcm-message.ts';
+import { arrivalField, toTopicField, VERSION_FIELD, type TopicFields } from './topic-ledger.ts';
+import { batchTopics, EarthquakeTopics, type TopicBatch } from './topic-plan.ts';
 
 const REQUESTS_IN_FLIGHT = 32;
-
-type Ledger = ReadonlyMap<string, number>;
+/** After an alert has ended, cells that were still shaking are closed in rounds this far apart. */
+const CLOSING_ROUND_MS = 20_000;
 
 interface TopicRequest {
-  readonly topics: readonly string[];
-  /** The ledger's value once FCM has accepted the request. */
-  readonly value: number;
-  readonly compose: () => object;
+  readonly language: ResidentLanguage;
+  readonly batch: TopicBatch;
 }
 
 export const fcmChannelType: ChannelTypeDefinition<'fcm'> = {
@@ -32,81 +31,115 @@ export const fcmChannelType: ChannelTypeDefinition<'fcm'> = {
       apis.set(id, { settings, api });
       return api;
     };
+    const rounds = new Set<NodeJS.Timeout>();
+
+    async function publish(
+      channel: ChannelOf<'fcm'>,
+      messageId: string,
+      earthquake: AppEarthquake,
+      isRound = false,
+    ): Promise<Sent> {
+      const { id, configuration: settings } = channel;
+      const { view } = earthquake;
+      const stored = await topicLedger.read(id, view.alert_id);
+      if (stored === undefined && hasEnded(view))
+        return sendFailure('Redis does not answer, so the warned topics are unknown', 'recipient');
+      const ledger = stored ?? new Map<string, number>();
+      // Detection can raise a lost alert again, whose last known version must then close nothing.
+      if (isRound && ledger.get(VERSION_FIELD) !== view.version) return { ok: true };
+      const { requests, owesClosings } = plan(earthquake, ledger, channel);
+      const result = await sendAll(
+        messageId,
+        requests,
+        ({ language, batch }) => apiOf(channel).send(() => earthquakeMessage(settings, view, language, batch)),
+        async ({ batch }, sent) => {
+          const fields = fieldsAfter(batch, sent, ledger);
+          if (fields.size > 0) await topicLedger.write(id, view.alert_id, fields);
+        },
+      );
+      if (settings.graded_loudness)
+        await topicLedger.write(id, view.alert_id, new Map([[VERSION_FIELD, view.version]]));
+      // A failed delivery is retried, and then starts the rounds.
+      if (owesClosings && (result.ok || isRound)) {
+        const round = setTimeout(() => {
+          rounds.delete(round);
+          void publish(channel, messageId, earthquake, true);
+        }, CLOSING_ROUND_MS);
+        rounds.add(round);
+      }
+      return result;
+    }
+
     return {
       // Also keeps a token ready for the first warning.
       check: async (channel) => await apiOf(channel).signIn(),
       async send(channel, message) {
-        const api = apiOf(channel);
         if (message.purpose === 'test' || message.notice !== undefined)
-          return (await api.send(() => testMessage(channel.configuration, message))).sent;
+          return (await apiOf(channel).send(() => testMessage(channel.configuration, message))).sent;
         const { earthquake } = message;
         // A failure lets the route fall back to its next channel.
-        if (earthquake === undefined || !isForResidents('on', earthquake.view))
+        if (earthquake === undefined || !isForApps(earthquake.view, channel))
           return sendFailure('phone apps get only real earthquakes and public drills', 'recipient', { isFinal: true });
-        const { alert_id: alert, kind } = earthquake.view;
-        if (kind === 'cleared' || earthquake.isUnwatched === true || isInterruptedDrill(earthquake.view))
-          return { ok: true };
-        const ledger = await topicLedger.read(channel.id, alert);
-        if (ledger === undefined && kind === 'cancelled')
-          return sendFailure('Redis does not answer, so the warned topics are unknown', 'recipient');
-        const plan = kind === 'cancelled' ? planCancellations : planWarnings;
-        return await sendAll(
-          api,
-          message.id,
-          plan(earthquake, ledger ?? new Map(), channel),
-          async ({ topics, value }, sent) => {
-            if (sent.ok) return await topicLedger.write(channel.id, alert, topics, value);
-            const unknown = topics.filter((topic) => ledger?.has(topic) !== true);
-            if (sent.mayHaveArrived === true && unknown.length > 0)
-              await topicLedger.write(channel.id, alert, unknown, MAY_HAVE_ARRIVED);
-          },
-        );
+        return await publish(channel, message.id, earthquake);
+      },
+      close() {
+        for (const round of rounds) clearTimeout(round);
       },
     };
   },
 };
 
-/** A topic is sent a warning again only for a higher intensity class. */
-function planWarnings(
-  { view, zones }: AppEarthquake,
-  ledger: Ledger,
-  { configuration }: ChannelOf<'fcm'>,
-): TopicRequest[] {
-  const warned = findWarnedCells(view, zones, Date.now());
-  return (configuration.language === null ? RESIDENT_LANGUAGES : [configuration.language])
-    .flatMap((language) =>
-      batchCells(warned.filter(({ key, intensity }) => intensity > (ledger.get(topicName(language, key)) ?? 0))).map(
-        (cells, rank) => {
-          const topics = cells.map(({ key }) => topicName(language, key));
-          const compose = () => warningMessage(configuration, view, { topics, language }, cells);
-          return { topics, value: cells[0].intensity, compose, rank };
-        },
-      ),
-    )
-    .sort((a, b) => a.rank - b.rank);
+const hasEnded = ({ kind }: AppEarthquake['view']): boolean => kind === 'cleared' || kind === 'cancelled';
+
+function isForApps(view: AppEarthquake['view'], { configuration }: ChannelOf<'fcm'>): boolean {
+  const hasEstimate = (view.evidence.shaking ?? view.evidence.origin) !== undefined;
+  return isForResidents('on', view) && (hasEstimate || view.kind === 'cancelled' || configuration.graded_loudness);
 }
 
-function planCancellations({ view }: AppEarthquake, ledger: Ledger): TopicRequest[] {
-  const warned = [...ledger].filter(([, value]) => value !== WITHDRAWN).sort(([, a], [, b]) => b - a);
-  return RESIDENT_LANGUAGES.flatMap((language) =>
-    batchTopics(warned.map(([topic]) => topic).filter((topic) => topic.startsWith(topicName(language, '')))).map(
-      (topics) => ({ topics, value: WITHDRAWN, compose: () => cancellationMessage(view, { topics, language }) }),
-    ),
-  );
+function plan({ view, zones, isUnwatched }: AppEarthquake, ledger: TopicFields, { configuration }: ChannelOf<'fcm'>) {
+  const { graded_loudness: isGraded, language: only } = configuration;
+  const earthquake = { ...earthquakeOfTransition(view), ...(isUnwatched === true && { end: 'unwatched' as const }) };
+  const topics = new EarthquakeTopics(earthquake, zones, ledger);
+  // Closings wait for the end of the alert, so that they never hold up its warnings.
+  const sendsClosings = isGraded && hasEnded(view);
+  const isDue = (warning: PlaceWarning, language: ResidentLanguage): boolean =>
+    isOngoing(warning)
+      ? (only ?? language) === language && (isGraded || warning.level !== undefined)
+      : sendsClosings || isCancellation(view, warning);
+  let owesClosings = false;
+  const requests = RESIDENT_LANGUAGES.flatMap((language) => {
+    const all = topics.decide(language, Date.now());
+    owesClosings ||= sendsClosings && all.some(({ warning }) => isOngoing(warning));
+    const due = all.filter(({ warning }) => warning.announce !== undefined && isDue(warning, language));
+    return batchTopics(due).map((batch, rank) => ({ language, batch, rank }));
+  });
+  return { requests: requests.sort((a, b) => a.rank - b.rank), owesClosings };
+}
+
+/** A warning that got no response may have arrived, so it is both repeated and ended. */
+function fieldsAfter(batch: TopicBatch, sent: Sent, ledger: TopicFields): TopicFields {
+  const [{ arrivalMs }] = batch;
+  const fields = new Map<string, number>();
+  for (const { topic, warning } of sent.ok || sent.mayHaveArrived === true ? batch : []) {
+    if (sent.ok || !ledger.has(topic))
+      fields.set(...toTopicField(topic, sent.ok ? warning.told : { level: TOLD_LEVEL.maybe }));
+    if (arrivalMs !== undefined) fields.set(arrivalField(topic), arrivalMs);
+  }
+  return fields;
 }
 
 /** Starts the requests in order. A retry plans again from the ledger, so it repeats none that succeeded. */
 async function sendAll(
-  api: FcmApi,
   messageId: string,
   requests: TopicRequest[],
+  send: (request: TopicRequest) => ReturnType<FcmApi['send']>,
   record: (request: TopicRequest, sent: Sent) => Promise<void>,
 ): Promise<Sent> {
   const tracker = new RecipientDeliveryTracker(messageId);
   let isAnyAccepted = false;
   const work = async (): Promise<void> => {
     for (let request = requests.shift(); request !== undefined; request = requests.shift()) {
-      const { sent, canContinue } = await api.send(request.compose);
+      const { sent, canContinue } = await send(request);
       if (!canContinue) requests.length = 0;
       if (!sent.ok || !isAnyAccepted) tracker.record('topics', sent);
       isAnyAccepted ||= sent.ok;

@@ -1,94 +1,123 @@
-import type { PublicEarthquakeView } from '../../../../core/alerts/public-view.ts';
-import { boundingBoxesOfCircle, distanceToBoxM, type BoundingBox } from '../../../../core/geo/box.ts';
+/** Which topics need a message about an earthquake, and which of them can share one. */
+import {
+  boundingBoxesOfCircle,
+  distanceToBoxM,
+  mergeOverlappingBoxes,
+  type BoundingBox,
+} from '../../../../core/geo/box.ts';
 import { distanceM, type Position } from '../../../../core/geo/position.ts';
 import type { ZoneOutline } from '../../../../core/geo/zone-outline.ts';
-import { intensityClass } from '../../../../core/seismology/intensity.ts';
-import { shakingEndsMs } from '../../../../core/seismology/shaking-duration.ts';
-import { intensityAtDistance, type ShakingFootprint } from '../../../../core/seismology/shaking.ts';
-import { cellsInBox, TOPIC_CLASSES, type TopicCell } from './topic-grid.ts';
+import { assess, type Exposure } from '../../../../core/place-warning/assess.ts';
+import { decide, isOngoing, type PlaceWarning } from '../../../../core/place-warning/decide.ts';
+import type { Earthquake } from '../../../../core/place-warning/earthquake.ts';
+import type { ResidentLanguage } from '../../../../core/residents/wording.ts';
+import { MIN_WARNING_INTENSITY } from '../../../../core/seismology/intensity.ts';
+import { cellOfTopic, cellsInBox, TOPIC_CLASSES, topicName, type TopicCell } from './topic-grid.ts';
+import { arrivalField, toldOf, type TopicFields } from './topic-ledger.ts';
 
 /** FCM's limit for one condition. */
 const TOPICS_PER_REQUEST = 5;
-/** For each language and version. Two languages then stay within half of FCM's 1,000 concurrent fanouts. */
+/** Warnings for each language and version. Two languages then stay within half of FCM's 1,000 concurrent fanouts. */
 export const MAX_REQUESTS = 250;
 /** Cells share a text only if its countdown is at most this much too short for the farthest. */
 const MAX_ARRIVAL_SPREAD_MS = 10_000;
 
-/** A cell's worst case: its highest intensity class, its earliest arrival and its latest end. */
-export interface CellWarning {
-  readonly key: string;
+export interface TopicWarning {
+  readonly topic: string;
   readonly centre: Position;
-  readonly intensity: number;
-  /** Undefined while the earthquake is not located. */
+  readonly warning: PlaceWarning;
+  /** The cell's deadline, or the earlier one of a message that it shared. Only in a located, ongoing warning. */
   readonly arrivalMs: number | undefined;
-  readonly endsMs: number;
 }
 
-export type TopicBatch = [CellWarning, ...CellWarning[]];
+export type TopicBatch = [TopicWarning, ...TopicWarning[]];
 
-/**
- * The cells whose minimum intensity an earthquake reaches and that may still shake, earliest arrival first.
- *
- * @param zones limits the cells to those near these zones; null for no limit
- */
-export function findWarnedCells(
-  { evidence: { origin, shaking }, decided_us: decidedUs }: PublicEarthquakeView,
-  zones: readonly ZoneOutline[] | null,
-  nowMs: number,
-): readonly CellWarning[] {
-  if (shaking === undefined) return [];
-  const arrivalAt = (awayM: number): number | undefined =>
-    origin && origin.time_us / 1000 + (Math.hypot(awayM, origin.depth_m) / shaking.s_wave_m_s) * 1000;
-  const warnings = TOPIC_CLASSES.flatMap((minClass) =>
-    cellsReached(shaking.warned, minClass).flatMap(({ key, box, intensity }) => {
+/** One version of an earthquake, as it concerns topics. */
+export class EarthquakeTopics {
+  readonly #ledger: TopicFields;
+  readonly #cells: readonly (TopicCell & { readonly centre: Position; readonly exposure: Exposure })[];
+
+  /** @param zones limits new cells to those near these zones; null for no limit */
+  constructor(earthquake: Earthquake, zones: readonly ZoneOutline[] | null, ledger: TopicFields) {
+    this.#ledger = ledger;
+    const cells = new Map<string, TopicCell>();
+    for (const cell of cellsAround(earthquake)) cells.set(cell.key, cell);
+    for (const { key, box } of zones === null ? [] : cells.values()) {
       const { centre, radiusM } = enclosingCircle(box);
-      const lastMs = (origin && arrivalAt(distanceM(origin, centre) + radiusM)) ?? decidedUs / 1000;
-      const endsMs = shakingEndsMs((origin?.time_us ?? decidedUs) / 1000, lastMs, shaking.magnitude);
-      if (endsMs <= nowMs || zones?.some((zone) => zone.distanceM(centre, radiusM) <= radiusM) === false) return [];
-      return [{ key, centre, intensity, arrivalMs: origin && arrivalAt(distanceToBoxM(box, origin)), endsMs }];
-    }),
-  );
-  return warnings.sort((a, b) => (a.arrivalMs ?? 0) - (b.arrivalMs ?? 0) || b.intensity - a.intensity);
+      if (zones?.some((zone) => zone.distanceM(centre, radiusM) <= radiusM) === false) cells.delete(key);
+    }
+    for (const cell of [...ledger.keys()].flatMap((name) => cellOfTopic(name) ?? [])) cells.set(cell.key, cell);
+    // Several minimum intensities share a box.
+    const exposures = new Map<string, Exposure>();
+    this.#cells = [...cells.values()].map((cell) => {
+      const { box } = cell;
+      const { centre, radiusM } = enclosingCircle(box);
+      const id = `${centre.lat},${centre.lon}`;
+      const exposure =
+        exposures.get(id) ??
+        assess(earthquake, {
+          nearestM: (from) => distanceToBoxM(box, from),
+          farthestM: (from) => distanceM(from, centre) + radiusM,
+        });
+      exposures.set(id, exposure);
+      return { ...cell, centre, exposure };
+    });
+  }
+
+  /** Earliest arrival first, then the strongest shaking. */
+  decide(language: ResidentLanguage, nowMs: number): readonly TopicWarning[] {
+    return this.#cells
+      .map(({ key, minClass, centre, exposure }) => {
+        const topic = topicName(language, key);
+        const warning = decide(exposure, toldOf(this.#ledger, topic), { minIntensity: minClass, drills: true }, nowMs);
+        const deadlineMs = isOngoing(warning) ? warning.deadlineMs : undefined;
+        const arrivalMs =
+          deadlineMs && Math.floor(Math.min(deadlineMs, this.#ledger.get(arrivalField(topic)) ?? Infinity));
+        return { topic, centre, warning, arrivalMs };
+      })
+      .filter(({ warning }) => warning.phase !== 'none' || warning.announce !== undefined)
+      .sort((a, b) => (a.arrivalMs ?? 0) - (b.arrivalMs ?? 0) || (b.warning.level ?? 0) - (a.warning.level ?? 0));
+  }
 }
 
-/** Groups cells that can share one text, in the order of the cells. The farthest are dropped beyond `MAX_REQUESTS`. */
-export function batchCells(cells: readonly CellWarning[]): readonly TopicBatch[] {
+/** Groups topics that can share one message, in their order. Warnings beyond `MAX_REQUESTS` are dropped, and ends go last. */
+export function batchTopics(topics: readonly TopicWarning[]): readonly TopicBatch[] {
   const batches: TopicBatch[] = [];
-  const openByIntensity = new Map<number, TopicBatch>();
-  for (const cell of cells) {
-    const open = openByIntensity.get(cell.intensity);
-    const spreadMs = (cell.arrivalMs ?? 0) - (open?.[0].arrivalMs ?? 0);
-    if (open !== undefined && open.length < TOPICS_PER_REQUEST && spreadMs <= MAX_ARRIVAL_SPREAD_MS) open.push(cell);
+  const openByText = new Map<string, TopicBatch>();
+  for (const each of topics) {
+    const { announce, loudness, level, estimatedLevel, isLate, deadlineMs = 0 } = each.warning;
+    const text = [announce, loudness, level, announce === 'closing' ? estimatedLevel : isLate].join();
+    const open = openByText.get(text);
+    const spreadMs = deadlineMs - (open?.[0].arrivalMs ?? Infinity);
+    if (open !== undefined && open.length < TOPICS_PER_REQUEST && spreadMs <= MAX_ARRIVAL_SPREAD_MS) open.push(each);
     else {
-      const batch: TopicBatch = [cell];
+      const batch: TopicBatch = [each];
       batches.push(batch);
-      openByIntensity.set(cell.intensity, batch);
+      openByText.set(text, batch);
     }
   }
-  return batches.slice(0, MAX_REQUESTS);
+  return [
+    ...batches.filter(([{ warning }]) => isOngoing(warning)).slice(0, MAX_REQUESTS),
+    ...batches.filter(([{ warning }]) => !isOngoing(warning)),
+  ];
 }
 
-export const batchTopics = (topics: readonly string[]): readonly (readonly string[])[] =>
-  Array.from({ length: Math.ceil(topics.length / TOPICS_PER_REQUEST) }, (_, index) =>
-    topics.slice(index * TOPICS_PER_REQUEST, (index + 1) * TOPICS_PER_REQUEST),
-  );
-
-function cellsReached(footprints: readonly ShakingFootprint[], minClass: number) {
-  const cells = new Map<string, TopicCell & { readonly intensity: number }>();
-  for (const footprint of footprints) {
-    const { rings } = footprint;
-    const index = rings.findLastIndex(({ intensity }) => intensity >= minClass);
-    const inner = rings[index];
-    if (inner === undefined) continue;
-    // Between two rings the intensity is interpolated, so the class can extend towards the next one.
-    const { radius_m: radiusM } = inner.intensity === minClass ? inner : (rings[index + 1] ?? inner);
-    for (const box of boundingBoxesOfCircle(footprint, radiusM))
-      for (const cell of cellsInBox(minClass, box)) {
-        const intensity = intensityClass(intensityAtDistance(rings, distanceToBoxM(cell.box, footprint)));
-        if (intensity >= (cells.get(cell.key)?.intensity ?? minClass)) cells.set(cell.key, { ...cell, intensity });
-      }
+/** At least the cells that the earthquake concerns, some of them several times. */
+function* cellsAround({ purpose, shaking, warning_history: history }: Earthquake): Generator<TopicCell> {
+  for (const minClass of TOPIC_CLASSES) {
+    // A drill does not depend on a phone's minimum.
+    const reach = purpose === 'drill' ? MIN_WARNING_INTENSITY : minClass;
+    const discs = (shaking?.warned ?? []).flatMap(({ lat, lon, rings }) => {
+      const index = rings.findLastIndex(({ intensity }) => intensity >= reach);
+      const inner = rings[index];
+      if (inner === undefined) return [];
+      // Between two rings the intensity is interpolated, so the class can extend towards the next one.
+      return [{ lat, lon, radius_m: (inner.intensity === reach ? inner : (rings[index + 1] ?? inner)).radius_m }];
+    });
+    const all = reach === MIN_WARNING_INTENSITY ? [...discs, ...(history?.reached ?? [])] : discs;
+    for (const box of mergeOverlappingBoxes(all.flatMap((disc) => boundingBoxesOfCircle(disc, disc.radius_m))))
+      yield* cellsInBox(minClass, box);
   }
-  return [...cells.values()];
 }
 
 function enclosingCircle({ west, south, east, north }: BoundingBox): { centre: Position; radiusM: number } {

@@ -3,6 +3,7 @@ import { after, test } from 'node:test';
 import { fcmTopic, shakingAt } from '../../../../clients/js/src/index.ts';
 import type { PublicEarthquakeView } from '../../../../core/alerts/public-view.ts';
 import { pointAtBearing } from '../../../../core/geo/position.ts';
+import { EMPTY_HISTORY, extendHistory } from '../../../../core/place-warning/history.ts';
 import { PUBLIC_DRILL_RULE } from '../../../../core/residents/audience.ts';
 import { estimateShaking } from '../../../../core/seismology/warned-area.ts';
 import type { OutgoingMessage } from '../../../../services/notifier/messages/message.ts';
@@ -10,12 +11,15 @@ import { fcmError, FcmModel, fcmProvider, keyFileOf, publicEarthquakeAt } from '
 import { startProvider } from '../../../support/channels/providers.ts';
 import { channelOf, failureOf, messageOf, openTestSenders } from '../../../support/channels/senders.ts';
 import { compose, track } from '../../../support/composed-alert.ts';
+import { eventually } from '../../../support/eventually.ts';
+import { ManualClock } from '../../../support/manual-clock.ts';
 
 const senders = openTestSenders();
 after(() => senders[Symbol.asyncDispose]());
 
 const EPICENTRE = { lat: 16.4, lon: -98.1 };
 const FAR = pointAtBearing(EPICENTRE, 0, 200_000);
+const FALSE_ALARM = { kind: 'cancelled', actor: 'operator:anonymous' } as const;
 const quake = (magnitude: number, fields?: Partial<PublicEarthquakeView>) =>
   publicEarthquakeAt(EPICENTRE, magnitude, fields);
 
@@ -38,10 +42,53 @@ test('a phone gets each class once as an earthquake grows, and then its cancella
   assert.deepEqual(texts(FAR, { language: 'es' }), ['Sacudida débil en N s.']);
   assert.deepEqual(texts(FAR, { minIntensity: 5 }), []);
 
-  for (const _ of [1, 2]) await fcm.send(quake(4, { kind: 'cancelled' }));
+  for (const _ of [1, 2]) await fcm.send(quake(4, FALSE_ALARM));
   assert.deepEqual(texts(FAR).slice(1), ['The warning was withdrawn.']);
   assert.deepEqual(texts(FAR, { minIntensity: 5 }), []);
   assert.equal(fcm.model.tokens, 1);
+});
+
+test('a later message reads as an update, and its arrival is never later, whichever cells share it', async () => {
+  await using fcm = await open({ language: 'en' });
+  const first = quake(6);
+  const { shaking } = quake(6.7).evidence;
+  for (const view of [first, { ...first, evidence: { ...first.evidence, shaking } }]) await fcm.send(view);
+  const topics = new Set(fcm.model.messages.flatMap(({ condition }) => condition?.match(/quake[\w-]+/g) ?? []));
+  const updated = [...topics].map((topic) => fcm.model.receivedBy(topic)).filter(({ length }) => length === 2);
+  assert.ok(updated.length > 20, `${updated.length} topics were updated`);
+  for (const [before, update] of updated) {
+    assert.match(update?.notification.title ?? '', /^Update/);
+    assert.ok(Number(update?.data['arrives_ms']) <= Number(before?.data['arrives_ms']), update?.condition);
+  }
+});
+
+test('only a channel that opts in sends warnings without a level, gentle ones, and closings after the shaking', async () => {
+  await using plain = await open({ language: 'en', critical_alerts: true });
+  await using graded = await open({ language: 'en', critical_alerts: true, graded_loudness: true });
+  const [view, near] = [quake(6.2), fcmTopic(EPICENTRE)];
+  const history = extendHistory(EMPTY_HISTORY, {}, EPICENTRE, view.at_us);
+  const unlocated = track({ ...view, evidence: { rule_version: 1, readings: [], warning_history: history } });
+  const { earthquake } = (await compose(unlocated, { configuration: { kind: 'fcm' } })).message;
+  assert.equal(failureOf(await plain.send(undefined, { earthquake })).isFinal, true);
+  await graded.send(undefined, { earthquake });
+  for (const fcm of [plain, graded]) await fcm.send(view);
+  const shown = ({ model }: typeof plain, topic: string) =>
+    model
+      .receivedBy(topic)
+      .map(({ data, android, apns }) =>
+        [data['state'], android.priority, android.notification.channel_id, apns.payload.aps['interruption-level']].join(
+          ' ',
+        ),
+      );
+  const [gentle, loud] = ['active HIGH earthquake-aware active', 'active HIGH earthquake critical'];
+  const closing = 'ended NORMAL earthquake-silent passive';
+  using clock = new ManualClock('Date.now', 'setTimeout');
+  clock.advance(90_000);
+  for (const fcm of [plain, graded]) await fcm.send({ ...view, kind: 'cleared' });
+  assert.deepEqual([shown(graded, near), shown(graded, fcmTopic(FAR))], [[gentle, loud, closing], [gentle]]);
+  clock.advance(90_000);
+  await eventually(() => assert.deepEqual(shown(graded, fcmTopic(FAR)), [gentle, closing]));
+  assert.deepEqual([shown(plain, near), shown(plain, fcmTopic(FAR))], [[loud], [loud]]);
 });
 
 test('only a false alarm takes a warning back', async () => {
@@ -100,20 +147,24 @@ test('a warning is urgent, expires with the shaking, and lets the app compute it
 test('only a real warning is a critical alert, and a drill is marked', async () => {
   await using fcm = await open({ critical_alerts: true });
   await fcm.send(quake(4.5));
-  await fcm.send(quake(4.5, { kind: 'cancelled' }));
-  await fcm.send(quake(4.5, { alert_id: 'drill', rule: PUBLIC_DRILL_RULE, status: 'Exercise' }));
+  await fcm.send(quake(4.5, FALSE_ALARM));
+  const drill = { alert_id: 'drill', rule: PUBLIC_DRILL_RULE, status: 'Exercise' } as const;
+  await fcm.send(quake(6.2, drill));
+  await fcm.send(quake(6.2, { ...drill, kind: 'cancelled', actor: 'operator:anonymous' }));
+  assert.deepEqual(fcm.model.receivedBy(fcmTopic(FAR)), [], 'a drill reaches only its town');
   assert.deepEqual(
     fcm.model
       .receivedBy(fcmTopic(EPICENTRE))
       .map(({ notification, data, apns }) => [
-        notification.title.split(/[!:]/)[0],
-        data['purpose'],
+        notification.title.split(/[!.]/)[0],
+        `${data['purpose']} ${data['state']}`,
         apns.payload.aps['interruption-level'],
       ]),
     [
-      ['Earthquake', 'actual', 'critical'],
-      ['Earthquake warning cancelled', 'actual', 'time-sensitive'],
-      ['DRILL', 'drill', 'time-sensitive'],
+      ['Earthquake', 'actual active', 'critical'],
+      ['Earthquake warning cancelled', 'actual cancelled', 'time-sensitive'],
+      ['DRILL: No earthquake', 'drill active', 'time-sensitive'],
+      ['DRILL: Over', 'drill cancelled', 'time-sensitive'],
     ],
   );
 });
@@ -123,7 +174,6 @@ test('residents get no test, replay, other alert or earthquake that has passed',
   assert.deepEqual(await fcm.send(quake(6), { purpose: 'test' }), { ok: true });
   for (const view of [undefined, quake(6, { status: 'Exercise' })])
     assert.equal(failureOf(await fcm.send(view)).isFinal, true);
-  await fcm.send(quake(6, { kind: 'cleared' }));
   const old = quake(6);
   t.mock.timers.enable({ apis: ['Date'], now: Date.now() + 600_000 });
   await fcm.send(old);
