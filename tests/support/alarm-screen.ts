@@ -16,6 +16,7 @@ export class AlarmScreen implements Disposable {
   readonly shownAlertIds = new Set<string>();
   isConnected = false;
   isComplete = false;
+  /** Whether a repeating pattern is running. */
   isVibrating = false;
   #unmount: (() => void) | undefined;
 
@@ -35,7 +36,7 @@ export class AlarmScreen implements Disposable {
   #modules(url: string): Readonly<Record<string, unknown>> {
     // In the order of the example's `useState` calls.
     const setters = [
-      (alerts: readonly client.Transition[]) => alerts.forEach(({ alert_id: id }) => this.shownAlertIds.add(id)),
+      (warnings: readonly [id: string][]) => warnings.forEach(([id]) => this.shownAlertIds.add(id)),
       (isConnected: boolean) => (this.isConnected = isConnected),
       (isComplete: boolean) => (this.isComplete = isComplete),
     ];
@@ -57,9 +58,9 @@ export class AlarmScreen implements Disposable {
       'react-native': {
         AppState: { addEventListener: () => ({ remove: () => undefined }) },
         Vibration: {
-          vibrate: () => {
+          vibrate: (_pattern?: number[], repeats = false) => {
             this.vibratedAtMs.push(Date.now());
-            this.isVibrating = true;
+            this.isVibrating = repeats;
           },
           cancel: () => (this.isVibrating = false),
         },

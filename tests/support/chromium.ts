@@ -57,12 +57,12 @@ export interface ClientPage extends AsyncDisposable {
 
 export async function openClientPage(): Promise<ClientPage> {
   const server = createServer((request, response) => {
-    const [, name] = /^\/client\/([a-z-]+\.js)$/.exec(request.url ?? '') ?? [];
+    const [, name] = /^\/(?:client|(?=core\/))([a-z/-]+\.js)$/.exec(request.url ?? '') ?? [];
     if (name === undefined) {
       response.writeHead(200, { 'content-type': 'text/html' }).end('<!doctype html><title>Alerts</title>');
       return;
     }
-    readFile(join(CLIENT, name)).then(
+    readFile(join(CLIENT, name.startsWith('core/') ? '../../..' : '', name)).then(
       (script) => response.writeHead(200, { 'content-type': 'text/javascript' }).end(script),
       () => response.writeHead(404).end(),
     );

@@ -1,3 +1,4 @@
+import { isNewerVersion } from '../../../core/place-warning/earthquake.ts';
 import type { AlertClient } from './alert-client.ts';
 import { Backoff } from './backoff.ts';
 import type { ClientEvents } from './client-types.ts';
@@ -117,9 +118,11 @@ export class AlertBoard {
   }
 }
 
+const versionOf = ({ version, decided_us: decidedUs }: Transition) => ({ version, publishedMs: decidedUs / 1000 });
+
 function apply(alerts: Map<string, Transition>, alert: AlertMessage): void {
   const known = alerts.get(alert.alert_id);
-  if (known !== undefined && known.version >= alert.version && known.decided_us >= alert.decided_us) return;
+  if (known !== undefined && !isNewerVersion(versionOf(alert), versionOf(known))) return;
   const hasEnded = alert.kind === 'cleared' || alert.kind === 'cancelled' || alert.filter === 'leave';
   if (hasEnded) alerts.delete(alert.alert_id);
   else alerts.set(alert.alert_id, alert);

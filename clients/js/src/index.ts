@@ -16,5 +16,7 @@ export type {
   Severity,
   Shaking,
   Transition,
+  WarningHistory,
 } from './messages.ts';
+export { placeWarning, type PlaceWarning, type PlaceWarningOptions, type Told } from './place-warning.ts';
 export { shakingAt, type LocalShaking } from './shaking.ts';

@@ -36,6 +36,8 @@ export interface Footprint {
 export interface Shaking {
   /** Absent until the magnitude can be estimated. */
   readonly magnitude?: number | undefined;
+  /** The magnitude lies in this range with a probability of about four in five. */
+  readonly magnitude_range?: { readonly low: number; readonly high: number } | undefined;
   /** The current estimate around the epicentre. Absent without a magnitude. */
   readonly source?: Footprint | undefined;
   /** Footprints around the sites that measured strong shaking. */
@@ -47,6 +49,25 @@ export interface Shaking {
   readonly anchor?: { readonly lat: number; readonly lon: number } | undefined;
   /** Zones in which intensity III or more is expected. */
   readonly warned_zones?: readonly { readonly zone: string; readonly intensity: number }[] | undefined;
+}
+
+/** `at_us` is when the version was published. */
+interface HistoryEntry {
+  readonly at_us: number;
+  readonly lat: number;
+  readonly lon: number;
+}
+
+/** What `placeWarning` needs from the earlier versions of an earthquake's alert. */
+export interface WarningHistory {
+  readonly origins: readonly (HistoryEntry & {
+    readonly depth_m: number;
+    readonly time_us: number;
+    readonly magnitude?: number | undefined;
+  })[];
+  readonly reached: readonly (HistoryEntry & { readonly radius_m: number })[];
+  /** The cancelled alert that this one raises again. */
+  readonly replaces?: string | undefined;
 }
 
 export interface Evidence {
@@ -67,6 +88,7 @@ export interface Evidence {
       }
     | undefined;
   readonly shaking?: Shaking | undefined;
+  readonly warning_history?: WarningHistory | undefined;
   readonly readings: readonly {
     readonly device: string;
     readonly metric: string;
@@ -94,6 +116,8 @@ export interface Transition {
   readonly acknowledged_by?: string | undefined;
   /** When the acknowledgement expires, in Unix microseconds. */
   readonly acknowledged_until_us?: number | undefined;
+  /** Why the alert ended, in the public view, which hides the actor. */
+  readonly end_cause?: 'resolved' | 'false-alarm' | 'unwatched' | undefined;
   readonly note?: string | undefined;
   readonly position: { readonly lat: number; readonly lon: number } | null;
   readonly zones: readonly string[];

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, before, test } from 'node:test';
@@ -9,7 +9,9 @@ import { build } from 'esbuild';
 import ts from 'typescript';
 
 const run = promisify(execFile);
-const USE = `import { AlertClient, type AlertMessage } from '@telltale/client';
+const USE = `import { AlertClient, placeWarning, type AlertMessage } from '@telltale/client';
+export const secondsOf = (alert: AlertMessage): number | undefined =>
+  placeWarning(alert, { lat: 0, lon: 0 }, { nowMs: 0 })?.seconds;
 export const listen = (url: string, tell: (alert: AlertMessage) => void): AlertClient => {
   const client = new AlertClient({ url });
   client.on('alert', tell);
@@ -36,6 +38,10 @@ test('the client that was packed is there for import and require', async () => {
     const { stdout } = await run(process.execPath, [`--input-type=${flag}`, '--eval', code], { cwd: app });
     assert.equal(stdout, 'function\n');
   }
+});
+
+test('the bundle contains no other package', async () => {
+  assert.doesNotMatch(await readFile(join(app, 'node_modules/@telltale/client/dist/index.js'), 'utf8'), /node_modules/);
 });
 
 /** Those of TypeScript itself, which take most of the time to read. */

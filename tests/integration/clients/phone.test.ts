@@ -15,6 +15,13 @@ const START = { epoch: 'e1', cursor: '1-0' };
 const transition = (kind: Transition['kind'], alert: number, version: number, ageS = 0): Transition =>
   createTransition(kind, { rule: 'r', alert, version, atUs: (Date.now() - ageS * 1000) * 1000 });
 
+/** An earthquake under the phone. */
+function earthquake(given: Transition, magnitude = 6, originUs = given.at_us): Transition {
+  const origin = { ...HERE, depth_m: 10_000, time_us: originUs, error_m: 1000 };
+  const evidence = { rule_version: 1, readings: [], origin, shaking: shakingOfMagnitude(HERE, magnitude) };
+  return { ...given, actor: given.kind === 'cancelled' ? 'operator:ana' : given.actor, evidence };
+}
+
 /** Accepts the connection's subscription, replays `missed` and goes live. */
 async function goLive(server: ScriptedAlerts, index: number, ...missed: Transition[]): Promise<ScriptedConnection> {
   const connection = await server.connection(index);
@@ -173,15 +180,15 @@ test('the alarm screen vibrates once for an alert that began before its start, u
   await using server = await ScriptedAlerts.open();
   using phone = new AlarmScreen(server.url, HERE);
   const connection = await goLive(server, 0);
-  await listActive(server, 0, transition('updated', 1, 5), transition('raised', 2, 1, 3600));
+  await listActive(server, 0, earthquake(transition('updated', 1, 5)), earthquake(transition('raised', 2, 1, 3600)));
   await eventually(() => assert.ok(phone.isComplete && phone.isConnected, 'the board is incomplete'));
   assert.equal(phone.vibratedAtMs.length, 1);
-  connection.tell({ type: 'alert', epoch: 'e1', cursor: '2-0', ...transition('updated', 1, 6) });
+  connection.tell({ type: 'alert', epoch: 'e1', cursor: '2-0', ...earthquake(transition('updated', 1, 6)) });
   await connection.flush();
   assert.deepEqual([phone.vibratedAtMs.length, phone.isVibrating], [1, true]);
-  connection.tell({ type: 'alert', epoch: 'e1', cursor: '3-0', ...transition('cancelled', 1, 7) });
+  connection.tell({ type: 'alert', epoch: 'e1', cursor: '3-0', ...earthquake(transition('cancelled', 1, 7)) });
   await connection.flush();
-  assert.equal(phone.isVibrating, false);
+  assert.deepEqual([phone.vibratedAtMs.length, phone.isVibrating], [2, false], 'one signal tells of the false alarm');
 });
 
 test("the alarm screen goes by the server's clock: it vibrates when the class rises, but not after the shaking", async () => {
@@ -189,18 +196,15 @@ test("the alarm screen goes by the server's clock: it vibrates when the class ri
   using phone = new AlarmScreen(server.url, HERE);
   // The phone's clock is an hour ahead.
   const serverUs = (Date.now() - 3_600_000) * 1000;
-  const earthquake = (alert: number, version: number, magnitude: number, ageS: number): Transition => {
-    const origin = { ...HERE, depth_m: 10_000, time_us: serverUs - ageS * 1e6, error_m: 1000 };
-    const evidence = { rule_version: 1, readings: [], origin, shaking: shakingOfMagnitude(HERE, magnitude) };
-    return { ...transition('updated', alert, version, 3600), evidence };
-  };
+  const version = (alert: number, number: number, magnitude: number, ageS: number): Transition =>
+    earthquake(transition('updated', alert, number, 3600), magnitude, serverUs - ageS * 1e6);
   const connection = await server.connection(0);
   connection.hello({ time_us: serverUs });
   connection.live(START.cursor);
-  await listActive(server, 0, earthquake(1, 1, 5, 0), earthquake(2, 1, 5, 120));
+  await listActive(server, 0, version(1, 1, 4, 0), version(2, 1, 5, 120));
   await eventually(() => assert.ok(phone.isComplete, 'the board is incomplete'));
   const counts = [phone.vibratedAtMs.length];
-  for (const [at, alert] of [earthquake(1, 2, 5, 0), earthquake(1, 3, 7, 0), earthquake(2, 2, 7, 120)].entries()) {
+  for (const [at, alert] of [version(1, 2, 4, 0), version(1, 3, 7, 0), version(2, 2, 7, 120)].entries()) {
     connection.tell({ type: 'alert', epoch: 'e1', cursor: `${at + 2}-0`, ...alert });
     await connection.flush();
     counts.push(phone.vibratedAtMs.length);
@@ -289,6 +293,7 @@ test('after a reconnect the alarm screen vibrates only for missed alerts that ar
   await listActive(server, 0);
   await eventually(() => assert.ok(phone.isComplete, 'the board is incomplete'));
   first.socket.terminate();
-  await goLive(server, 1, transition('raised', 1, 1), transition('cancelled', 1, 2), transition('raised', 2, 1));
+  const missed = [transition('raised', 1, 1), transition('cancelled', 1, 2), transition('raised', 2, 1)];
+  await goLive(server, 1, ...missed.map((each) => earthquake(each)));
   assert.deepEqual([phone.vibratedAtMs.length, phone.isVibrating], [1, true]);
 });

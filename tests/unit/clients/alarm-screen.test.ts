@@ -29,6 +29,8 @@ declare module '@react-native-async-storage/async-storage' {
   const storage: { getItem(key: string): Promise<string | null>; setItem(key: string, value: string): Promise<void> };
   export default storage;
 }
+declare function setInterval(run: () => void, ms: number): number;
+declare function clearInterval(id: number): void;
 declare namespace JSX {
   interface Element {}
   interface ElementChildrenAttribute { children: {} }
@@ -51,7 +53,7 @@ function compile(screens: Readonly<Record<string, string>>): Readonly<Record<str
     moduleResolution: ts.ModuleResolutionKind.Bundler,
     allowImportingTsExtensions: true,
     jsx: ts.JsxEmit.Preserve,
-    lib: ['lib.es2022.d.ts'],
+    lib: ['lib.es2023.d.ts'],
     types: [],
     paths: { '@telltale/client': [resolve('clients/js/src/index.ts')] },
   };
@@ -70,7 +72,10 @@ function compile(screens: Readonly<Record<string, string>>): Readonly<Record<str
     return ts.createSourceFile(path, text, ts.ScriptTarget.ES2022, true);
   };
   const program = ts.createProgram([...ours.keys()], options, host);
-  const diagnostics = ts.getPreEmitDiagnostics(program);
+  // The client's sources are checked by its own build.
+  const diagnostics = [...ours.keys()].flatMap((path) =>
+    ts.getPreEmitDiagnostics(program, program.getSourceFile(path)),
+  );
   const isOfNone = ({ file }: ts.Diagnostic): boolean => !Object.values(paths).includes(file?.fileName ?? '');
   assert.deepEqual(diagnostics.filter(isOfNone).map(textOf), []);
   return Object.fromEntries(

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { shakingAt } from '../../../clients/js/src/index.ts';
+import { placeWarning, shakingAt, type PlaceWarningOptions } from '../../../clients/js/src/index.ts';
 import { intensityClass } from '../../../core/seismology/intensity.ts';
 import { shakingAt as serverShakingAt } from '../../../core/seismology/shaking.ts';
+import { createTransition } from '../../support/alert-requests.ts';
 import { shakingOfMagnitude, shakingOfSites } from '../../support/shaking.ts';
 
 const hundredths = (min: number, max: number) =>
@@ -50,4 +51,18 @@ test('an alert without an estimate has no shaking, and a wrong position is refus
   ]) {
     assert.throws(() => shakingAt(alert, position as never), /position must be \{ lat, lon \}/);
   }
+});
+
+test('a place warning follows the time, the threshold and what was told, and is only for earthquakes', () => {
+  const other = createTransition('raised', { rule: 'r', alert: 1, version: 1, atUs: 0 });
+  const origin = { lat: 0, lon: 0, depth_m: 0, time_us: 0, error_m: 0 };
+  const alert = { ...other, evidence: { ...other.evidence, origin, shaking: shakingOfMagnitude(origin, 7) } };
+  const at = (options: PlaceWarningOptions) => placeWarning(alert, { lat: 1, lon: 0 }, options);
+  const first = at({ nowMs: 10_000 });
+  assert.deepEqual([first?.phase, first?.seconds, first?.announce], ['coming', 20, 'first']);
+  assert.equal(at({ nowMs: 11_000, told: first?.told })?.announce, undefined);
+  assert.equal(at({ nowMs: 10_000, minIntensity: 8 })?.phase, 'none');
+  assert.equal(placeWarning(other, origin, { nowMs: 0 }), undefined);
+  assert.throws(() => at({} as never), RangeError);
+  assert.throws(() => placeWarning(alert, { lat: -99, lon: 19 }, { nowMs: 0 }), RangeError);
 });
