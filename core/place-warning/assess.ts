@@ -147,17 +147,19 @@ function followArrivals(
   startMs: number,
   arrivalMs: (origin: RecordedOrigin) => number,
 ): Countdown {
-  const arrivals = origins.map((origin, index) => (index < first - 2 ? NaN : arrivalMs(origin)));
-  const medianAt = (index: number): number => {
-    const recent = arrivals.slice(Math.max(0, index - 2), index + 1).sort((a, b) => a - b);
-    return recent[recent.length === 3 ? 1 : 0] ?? NaN;
-  };
-  let countdown: Countdown = { fromMs: startMs, catchUpMs: 0, deadlineMs: medianAt(first) };
-  for (const [index, { at_us: atUs }] of origins.entries()) {
-    const fromMs = atUs / 1000;
-    if (index <= first || fromMs >= countdown.deadlineMs || medianAt(index) >= countdown.deadlineMs) continue;
+  let countdown: Countdown = { fromMs: startMs, catchUpMs: 0, deadlineMs: Infinity };
+  // Hot path: this runs for thousands of cells, so the last three arrivals are not kept in a sorted array.
+  let [older, previous, current] = [NaN, Infinity, -Infinity];
+  for (const origin of origins.slice(Math.max(0, first - 2))) {
+    const fromMs = origin.at_us / 1000;
+    if (fromMs >= countdown.deadlineMs) break;
+    [older, previous, current] = [previous, current, arrivalMs(origin)];
+    // With the initial values, this is the first arrival, and then the earlier of two.
+    const medianMs = Math.max(Math.min(older, previous), Math.min(Math.max(older, previous), current));
+    if (origin === origins[first]) countdown = { fromMs: startMs, catchUpMs: 0, deadlineMs: medianMs };
+    if (countdown.deadlineMs === Infinity || medianMs >= countdown.deadlineMs) continue;
     const leftMs = remainingMs(countdown, fromMs);
-    const deadlineMs = Math.max(medianAt(index), fromMs + leftMs / 2);
+    const deadlineMs = Math.max(medianMs, fromMs + leftMs / 2);
     countdown = { fromMs, catchUpMs: fromMs + leftMs - deadlineMs, deadlineMs };
   }
   return countdown;
