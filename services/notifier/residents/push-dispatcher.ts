@@ -77,7 +77,10 @@ export class PushDispatcher {
     const next = earthquakeOfTransition(transition);
     // If a worker of release 0.4.0 cancels an orphaned alert, nothing in the transition locates the earthquake.
     const before = next.end !== undefined && (origin ?? history) === undefined ? known?.pushes.earthquake : undefined;
-    const pushes = new EarthquakePushes(before ? { ...before, end: next.end, publishedMs: next.publishedMs } : next);
+    const pushes = new EarthquakePushes(
+      before ? { ...before, end: next.end, publishedMs: next.publishedMs } : next,
+      known?.pushes,
+    );
     this.#earthquakes.set(
       transition.alert_id,
       Object.assign(known ?? { ledger: new PushLedger(), holds: new Map() }, { transition, pushes }),
@@ -104,8 +107,8 @@ export class PushDispatcher {
       else if (mayWarn || !ledger.isEmpty) {
         for (const subscriber of subscribers) {
           if ((holds.get(subscriber.id)?.untilMs ?? 0) > nowMs) continue;
-          const due = pushes.decide(subscriber, ledger.toldOf(subscriber.id), nowMs);
-          if (due.announce !== undefined && (mayWarn || !isOngoing(due)))
+          const due = pushes.findDue(subscriber, ledger.toldOf(subscriber.id), nowMs);
+          if (due !== undefined && (mayWarn || !isOngoing(due)))
             jobs.push({ due, order: sendOrderOf(due, nowMs), earthquake, subscriber });
         }
       }

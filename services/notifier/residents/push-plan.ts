@@ -8,18 +8,34 @@ import type { Earthquake } from '../../../core/place-warning/earthquake.ts';
 export class EarthquakePushes {
   readonly earthquake: Earthquake;
   /** By grid cell, which many subscribers share. */
-  readonly #exposures = new Map<number, Exposure>();
+  readonly #exposures: Map<number, Exposure>;
 
-  constructor(earthquake: Earthquake) {
+  /** @param before the previous version, whose exposures are kept if this one cannot warn anybody anew */
+  constructor(earthquake: Earthquake, before: EarthquakePushes | undefined) {
     this.earthquake = earthquake;
+    const isSame = before !== undefined && reachOf(before.earthquake) === reachOf(earthquake);
+    this.#exposures = isSame ? before.#exposures : new Map<number, Exposure>();
   }
 
-  decide({ position, min_intensity: minIntensity, drills }: PushPreferences, told: Told, nowMs: number): PlaceWarning {
+  /** The push that is due, if any. It always follows this version. */
+  findDue(subscriber: PushPreferences, told: Told, nowMs: number): PlaceWarning | undefined {
+    const { position, min_intensity: minIntensity, drills } = subscriber;
     const cell = Math.round(position.lat * 100) * 40_000 + Math.round(position.lon * 100);
-    let exposure = this.#exposures.get(cell);
-    if (exposure === undefined) this.#exposures.set(cell, (exposure = assess(this.earthquake, atPoint(position))));
-    return decide(exposure, told, { minIntensity, drills }, nowMs);
+    const exposure = this.#exposures.get(cell);
+    if (exposure !== undefined) {
+      const warning = decide(exposure, told, { minIntensity, drills }, nowMs);
+      if (warning.announce === undefined) return undefined;
+      if (exposure.earthquake === this.earthquake) return warning;
+    }
+    this.#exposures.set(cell, assess(this.earthquake, atPoint(position)));
+    return this.findDue(subscriber, told, nowMs);
   }
+}
+
+/** What decides who is warned, of which class, and whether a warning that has run its course starts again. */
+function reachOf({ purpose, end, origin, shaking, warning_history: history }: Earthquake): string {
+  const highest = Math.max(shaking?.magnitude ?? 0, ...(history?.origins ?? []).map(({ magnitude = 0 }) => magnitude));
+  return JSON.stringify([purpose, end, origin === undefined, highest, shaking?.warned, history?.reached]);
 }
 
 /** Far longer than any wave travels, so that arrival times only break ties. */

@@ -35,7 +35,7 @@ export type TopicBatch = [TopicWarning, ...TopicWarning[]];
 /** One version of an earthquake, as it concerns topics. */
 export class EarthquakeTopics {
   readonly #ledger: TopicFields;
-  readonly #cells: readonly (TopicCell & { readonly centre: Position; readonly exposure: Exposure })[];
+  readonly #cells: readonly { readonly cell: TopicCell; readonly centre: Position; readonly exposure: Exposure }[];
 
   /** @param zones limits new cells to those near these zones; null for no limit */
   constructor(earthquake: Earthquake, zones: readonly ZoneOutline[] | null, ledger: TopicFields) {
@@ -60,14 +60,14 @@ export class EarthquakeTopics {
           farthestM: (from) => distanceM(from, centre) + radiusM,
         });
       exposures.set(id, exposure);
-      return { ...cell, centre, exposure };
+      return { cell, centre, exposure };
     });
   }
 
   /** Earliest arrival first, then the strongest shaking. */
   decide(language: ResidentLanguage, nowMs: number): readonly TopicWarning[] {
     return this.#cells
-      .map(({ key, minClass, centre, exposure }) => {
+      .map(({ cell: { key, minClass }, centre, exposure }) => {
         const topic = topicName(language, key);
         const warning = decide(exposure, toldOf(this.#ledger, topic), { minIntensity: minClass, drills: true }, nowMs);
         const deadlineMs = isOngoing(warning) ? warning.deadlineMs : undefined;

@@ -195,6 +195,15 @@ test('a failed push is reworded and retried after its Retry-After, until the war
   assert.deepEqual(await town.after(300_000), []);
 });
 
+test('a retry follows the latest estimate, although the warned area is the same', async () => {
+  const town = new Town(at(140));
+  town.respond = () => sendFailure('', 'channel');
+  await town.receive('raised', 7).after();
+  town.nowMs += 1000;
+  await town.receive('updated', 7, earthquakeFields({ lat: 0, lon: 0 }, 7, ORIGIN_MS - 5000)).after(10_000);
+  assert.match(town.pushes.at(-1)?.body ?? '', /in 14 s/);
+});
+
 test('a push service that hangs holds up no other', async () => {
   const town = new Town(...Array.from({ length: 300 }, (_, n) => at(50, { id: `${n}` })), at(200, { service: 'b' }));
   town.respond = () => new Promise(() => undefined);
