@@ -1,11 +1,16 @@
 import { computed, effect } from '@preact/signals';
 import { render } from 'preact';
-import { createAlarm } from './live/alarm.ts';
+import { createAlarm, isAlarmMode } from './live/alarm.ts';
 import { openLiveFeed } from './live/feed.ts';
 import { createPush } from './live/push.ts';
+import { openStream } from './live/stream.ts';
 import { App } from './screens/app.tsx';
 import { Embed } from './screens/embed.tsx';
-import { adoptLink, language, place } from './state/choices.ts';
+import { adoptLink, language, place, preferences } from './state/choices.ts';
+import { PageClock } from './state/clock.ts';
+import { EarthquakeLog } from './state/earthquake-log.ts';
+import { canWarn } from './state/network.ts';
+import { recall } from './state/storage.ts';
 import { watchStatus } from './state/watch-status.ts';
 import './page.css';
 import './warning.css';
@@ -18,18 +23,24 @@ effect(() => {
   document.querySelector('link[rel=manifest]')?.setAttribute('href', `/resident-${language.value}.webmanifest`);
 });
 
-if (location.pathname === '/embed') render(<Embed status={watchStatus()} />, root);
-else {
+if (location.pathname === '/embed') {
+  const log = new EarthquakeLog();
+  render(<Embed log={log} status={watchStatus(log, new PageClock(0, () => undefined))} />, root);
+} else {
   // Without a worker, as over plain HTTP, the page still works while it is online.
   if ('serviceWorker' in navigator)
     navigator.serviceWorker.register('/resident-worker.js', { scope: '/public' }).catch(() => undefined);
   void adoptLink();
-  const choices = { place, language };
-  const feed = openLiveFeed(choices);
-  const status = watchStatus(feed);
-  const canDetect = computed(() => status.network.value !== 'offline' && status.network.value !== 'undetected');
-  render(
-    <App feed={feed} alarm={createAlarm(feed, choices, canDetect)} push={createPush(choices)} status={status} />,
-    root,
+  const choices = { place, language, preferences };
+  const log = new EarthquakeLog(recall('earthquakes'));
+  const stream = openStream(log);
+  const clock = new PageClock(Number(recall('clock-offset')) || 0, stream.measuredMs);
+  const feed = openLiveFeed(log, clock, choices);
+  const status = watchStatus(log, clock, stream, isAlarmMode);
+  const alarm = createAlarm(
+    feed,
+    choices,
+    computed(() => canWarn(status.network.value, stream.isLive.value)),
   );
+  render(<App feed={feed} alarm={alarm} push={createPush(choices)} status={status} />, root);
 }

@@ -1,5 +1,7 @@
 import type { ReadonlySignal } from '@preact/signals';
-import type { LocalWarning, ResidentLanguage } from '../../core/residents/wording.ts';
+import type { Preferences, Told } from '../../core/place-warning/decide.ts';
+import type { ResidentLanguage } from '../../core/residents/wording.ts';
+import type { LocalEarthquake } from './state/earthquakes.ts';
 
 export interface ResidentPlace {
   /** Undefined for a position far from any known town. */
@@ -11,22 +13,14 @@ export interface ResidentPlace {
 export interface ResidentChoices {
   readonly place: ReadonlySignal<ResidentPlace | undefined>;
   readonly language: ReadonlySignal<ResidentLanguage>;
+  readonly preferences: ReadonlySignal<Preferences>;
 }
 
-/** An earthquake on the alert stream, seen from the resident's place. */
-export interface LiveWarning extends LocalWarning {
-  readonly id: string;
-  readonly distanceKm: number | undefined;
-}
-
-/** Made by `openLiveFeed(choices)` in live/feed.ts. */
+/** Made by `openLiveFeed` in live/feed.ts. */
 export interface LiveFeed {
-  /** Whether a warning would arrive now. */
-  readonly isLive: ReadonlySignal<boolean>;
-  /** The warning that should fill the screen: the most urgent one for the place, until its shaking is over. */
-  readonly warning: ReadonlySignal<LiveWarning | undefined>;
-  /** Changes when any earthquake does, so that the page can reload its data. */
-  readonly revision: ReadonlySignal<number>;
+  /** What the place is told about each known earthquake, most important first. */
+  readonly earthquakes: ReadonlySignal<readonly LocalEarthquake[]>;
+  setTold(id: string, told: Told): void;
   /** The server's clock in Unix milliseconds. */
   nowMs(): number;
   /** Shows and sounds a short warning that is marked as a test. Call it from a tap. */
@@ -43,11 +37,11 @@ export interface Alarm {
   /** Call it from a tap. */
   enable(): Promise<void>;
   disable(): void;
-  /** Silences the current warning or complaint, but not the next one. */
+  /** Silences the current warnings or complaint, but neither a rise to V or more nor the next earthquake. */
   silence(): void;
 }
 
-/** Made by `createPush(choices)` in live/push.ts. The subscription follows the place and the language. */
+/** Made by `createPush(choices)` in live/push.ts. The subscription follows the choices. */
 export interface Push {
   /** `needs-install`: iOS offers push only to a page on the home screen. */
   readonly state: ReadonlySignal<'unsupported' | 'insecure' | 'needs-install' | 'denied' | 'off' | 'working' | 'on'>;

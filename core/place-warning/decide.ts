@@ -142,10 +142,10 @@ export function compareWarnings(a: PlaceWarning, b: PlaceWarning): number {
     Number(isOngoing(warning)),
     Number(warning.purpose === 'actual'),
     warning.level ?? 0,
-    -(warning.deadlineMs ?? 0),
+    isOngoing(warning) ? -(warning.deadlineMs ?? 0) : 0,
   ];
   const [ofA, ofB] = [keysOf(a), keysOf(b)];
-  return ofB.map((key, index) => key - (ofA[index] ?? 0)).find(Boolean) ?? a.id.localeCompare(b.id);
+  return ofB.map((key, index) => key - (ofA[index] ?? 0)).find(Boolean) ?? 0;
 }
 
 function isWarned({ earthquake, intensity, isReached }: Exposure, preferences: Preferences | 'routed'): boolean {

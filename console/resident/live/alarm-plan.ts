@@ -1,33 +1,34 @@
-import { wordWarning, type ResidentLanguage } from '../../../core/residents/wording.ts';
-import type { LiveWarning } from '../seams.ts';
+import { isOngoing, type Announcement, type PlaceWarning } from '../../../core/place-warning/decide.ts';
+import { toLocalWarning, wordWarning, type ResidentLanguage } from '../../../core/residents/wording.ts';
 import type { Sound } from './sounds.ts';
 
 /** Longer than a server restart or a change of network. */
 const COMPLAIN_AFTER_MS = 60_000;
 const COMPLAIN_EVERY_MS = 120_000;
 const COMPLAINT_MS = 3000;
-/** The sound has the first moment to itself, to wake the listener. */
+/** The sound has the first moment to itself, to wake the listener. The gentle signal is over by then. */
 const SPEAK_AFTER_MS = 1500;
 const SPEAK_EVERY_MS = 10_000;
 
 const SPOKEN = {
   en: {
     seconds: 'seconds',
-    notReal: 'There is no real earthquake.',
+    another: 'Another earthquake.',
     offline: 'The earthquake alarm is not working. It cannot warn you.',
   },
   es: {
     seconds: 'segundos',
-    notReal: 'No hay un sismo real.',
+    another: 'Otro sismo.',
     offline: 'La alarma sísmica no funciona. No puede avisarte.',
   },
 };
 
 export interface Situation {
-  readonly warning: LiveWarning | undefined;
-  readonly isLive: boolean;
-  /** False if the server is known to detect nothing, as when its sensors are offline. */
-  readonly canDetect: boolean;
+  /** Most important first. */
+  readonly warnings: readonly PlaceWarning[];
+  readonly place: string | undefined;
+  /** False without any connection, and while the server is known to detect nothing for this place. */
+  readonly canWarn: boolean;
   readonly isAlarmMode: boolean;
   readonly language: ResidentLanguage;
   /** The server's clock. */
@@ -41,45 +42,56 @@ export interface AlarmStep {
   readonly play?: { readonly sound: Sound; readonly forMs: number } | undefined;
   /** What to start saying now. */
   readonly say?: string | undefined;
-  /** Whether there is a warning or complaint to silence. */
+  /** Whether there is an alarm or complaint to silence. */
   readonly isSounding: boolean;
+  /** The warning whose announcement this step delivers. Store its `told` before the next step. */
+  readonly announced?: PlaceWarning | undefined;
 }
 
-/** Decides what the alarm does. Call `step` on every change and about once a second. */
+/** Turns warnings into sound and speech. Call `step` on every change and about once a second. */
 export class AlarmPlan {
-  readonly #silenced = new Set<string>();
-  #announced: { readonly id: string; speakAtMs: number } | undefined;
+  /** What is said next. Without `announce`, it is the reminder of an alarm. */
+  #speech: { readonly id: string; readonly atMs: number; readonly announce?: Announcement | undefined } | undefined;
+  #signalUntilMs = 0;
   #outage: { complainAtMs: number; playsUntilMs: number; hasComplained: boolean } | undefined;
 
   step(situation: Situation): AlarmStep {
-    const { warning, isLive, canDetect, isAlarmMode, language, nowMs, uptimeMs } = situation;
-    if ((isLive && canDetect) || !isAlarmMode) this.#outage = undefined;
+    const { warnings, canWarn, isAlarmMode, nowMs, uptimeMs } = situation;
+    if (canWarn || !isAlarmMode) this.#outage = undefined;
     else this.#outage ??= { complainAtMs: uptimeMs + COMPLAIN_AFTER_MS, playsUntilMs: 0, hasComplained: false };
 
-    const announced = this.#announced?.id === warning?.id ? this.#announced : undefined;
-    this.#announced = undefined;
-    if (warning === undefined || nowMs > warning.endsMs) return this.#complain(situation);
-    if (warning.isCancelled) return { isSounding: false, say: announced && spoken(warning, language, nowMs) };
-    if (this.#silenced.has(warning.id)) return { isSounding: false };
+    const alarm = warnings.find(({ loudness }) => loudness === 'act');
+    const announced = warnings.find(({ announce }) => announce !== undefined);
+    if (announced !== undefined && announced.loudness !== 'silent') {
+      const { id, purpose, announce, loudness } = announced;
+      // A rehearsal says at once that it is one.
+      const waitMs = purpose === 'actual' && announce !== 'stronger' ? SPEAK_AFTER_MS : 0;
+      const isPending = this.#speech?.id === id && this.#speech.announce !== undefined && announce === 'stronger';
+      if (!isPending) this.#speech = { id, announce, atMs: uptimeMs + waitMs };
+      if (loudness === 'aware') this.#signalUntilMs = uptimeMs + SPEAK_AFTER_MS;
+    } else if (this.#speech?.announce === undefined && this.#speech?.id !== alarm?.id)
+      this.#speech = alarm && { id: alarm.id, atMs: uptimeMs };
 
-    const isReal = warning.purpose === 'actual';
-    // A rehearsal says at once that it is one.
-    this.#announced = announced ?? { id: warning.id, speakAtMs: uptimeMs + (isReal ? SPEAK_AFTER_MS : 0) };
-    const isDue = uptimeMs >= this.#announced.speakAtMs;
-    if (isDue) this.#announced.speakAtMs = uptimeMs + SPEAK_EVERY_MS;
-    return {
-      isSounding: true,
-      play: { sound: isReal ? 'siren' : 'rehearsal', forMs: warning.endsMs - nowMs },
-      say: isDue ? spoken(warning, language, nowMs) : undefined,
-    };
+    let say: string | undefined;
+    if (this.#speech !== undefined && uptimeMs >= this.#speech.atMs) {
+      say = spoken(this.#speech.id, this.#speech.announce, situation);
+      this.#speech = alarm && { id: alarm.id, atMs: uptimeMs + SPEAK_EVERY_MS };
+    }
+    if (warnings.length === 0) return this.#complain(situation);
+    const signalMs = this.#signalUntilMs - uptimeMs;
+    const play: AlarmStep['play'] = alarm
+      ? { sound: alarm.purpose === 'actual' ? 'siren' : 'rehearsal', forMs: alarm.endsMs - nowMs }
+      : signalMs > 0
+        ? { sound: 'gentle', forMs: signalMs }
+        : undefined;
+    return { isSounding: alarm !== undefined, play, say, announced };
   }
 
-  /** Silences the warning that is sounding, or else the complaint about this outage. */
+  /** Drops what was about to be said, and silences the complaint about this outage. */
   silence(): void {
-    if (this.#announced !== undefined) this.#silenced.add(this.#announced.id);
-    else if (this.#outage?.hasComplained === true) {
+    this.#speech = undefined;
+    if (this.#outage?.hasComplained === true)
       this.#outage = { complainAtMs: Infinity, playsUntilMs: 0, hasComplained: false };
-    }
   }
 
   #complain({ language, uptimeMs }: Situation): AlarmStep {
@@ -98,11 +110,17 @@ export class AlarmPlan {
   }
 }
 
-function spoken(warning: LiveWarning, language: ResidentLanguage, nowMs: number): string {
-  const { title, body } = wordWarning(warning, language, nowMs);
-  const { seconds, notReal } = SPOKEN[language];
+function spoken(id: string, announce: Announcement | undefined, situation: Situation): string | undefined {
+  const { warnings, place, language, nowMs } = situation;
+  const warning = warnings.find((each) => each.id === id);
+  // "Cancelled" would be taken for the end of the warning that goes on.
+  if (warning === undefined || (announce === 'withdrawal' && warnings.some(isOngoing))) return undefined;
+  const local = toLocalWarning({ ...warning, announce }, place);
+  // The seconds on the screen, which are more than those to the deadline while the countdown catches up.
+  const arrivalMs = warning.seconds === undefined ? local.arrivalMs : nowMs + warning.seconds * 1000;
+  const { title, body } = wordWarning({ ...local, arrivalMs }, language, nowMs);
+  const { seconds, another } = SPOKEN[language];
   // Voices spell out capitals and unit symbols.
   const text = `${title.toLowerCase()}. ${body.replace(/(\d) s\b/, `$1 ${seconds}`)}`;
-  // A rehearsal does not cry "Earthquake!" after its mark.
-  return warning.purpose === 'actual' ? text : text.replace(/: (\S+! )?/, `. ${notReal} `);
+  return warning === warnings[0] ? text : `${another} ${text.replace(/^\S+! /, '')}`;
 }

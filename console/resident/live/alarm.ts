@@ -1,5 +1,7 @@
-import { computed, effect, signal, type ReadonlySignal } from '@preact/signals';
+import { batch, computed, effect, signal, type ReadonlySignal } from '@preact/signals';
+import { isOngoing, silence, type PlaceWarning } from '../../../core/place-warning/decide.ts';
 import type { Alarm, LiveFeed, ResidentChoices } from '../seams.ts';
+import { selectWarnings } from '../state/earthquakes.ts';
 import { AlarmPlan } from './alarm-plan.ts';
 import { Speaker } from './speaker.ts';
 import { keepScreenOn } from './wake-lock.ts';
@@ -7,34 +9,36 @@ import { keepScreenOn } from './wake-lock.ts';
 const STORAGE_KEY = 'telltale-alarm-mode';
 const TICK_MS = 1000;
 
-export function createAlarm(feed: LiveFeed, choices: ResidentChoices, canDetect: ReadonlySignal<boolean>): Alarm {
+export const isAlarmMode = signal(withStorage((storage) => storage.getItem(STORAGE_KEY)) === 'on');
+
+function setAlarmMode(isOn: boolean): void {
+  isAlarmMode.value = isOn;
+  withStorage((storage) => storage.setItem(STORAGE_KEY, isOn ? 'on' : 'off'));
+}
+
+export function createAlarm(feed: LiveFeed, choices: ResidentChoices, canWarn: ReadonlySignal<boolean>): Alarm {
   const speaker = new Speaker();
   const plan = new AlarmPlan();
-  const isAlarmMode = signal(withStorage((storage) => storage.getItem(STORAGE_KEY)) === 'on');
   const isSounding = signal(false);
+  const warnings = (): readonly PlaceWarning[] => selectWarnings(feed.earthquakes.value, feed.nowMs());
 
   function update(): void {
     if (!speaker.isUnlocked.value) return void (isSounding.value = false);
     const language = choices.language.value;
     const step = plan.step({
-      warning: feed.warning.value,
-      isLive: feed.isLive.value,
-      canDetect: canDetect.value,
+      warnings: warnings(),
+      place: choices.place.value?.name,
+      canWarn: canWarn.value,
       isAlarmMode: isAlarmMode.value,
       language,
       nowMs: feed.nowMs(),
       uptimeMs: performance.now(),
     });
-    speaker.overrideMuteSwitch(isAlarmMode.value || step.isSounding);
+    speaker.overrideMuteSwitch(isAlarmMode.value || step.isSounding || step.play !== undefined);
     speaker.play(step.play);
     if (step.say !== undefined) speaker.say(step.say, language);
-    else if (isSounding.peek() && !step.isSounding) speaker.stopSpeaking();
     isSounding.value = step.isSounding;
-  }
-
-  function setAlarmMode(isOn: boolean): void {
-    isAlarmMode.value = isOn;
-    withStorage((storage) => storage.setItem(STORAGE_KEY, isOn ? 'on' : 'off'));
+    if (step.announced !== undefined) feed.setTold(step.announced.id, step.announced.told);
   }
 
   effect(update);
@@ -50,7 +54,7 @@ export function createAlarm(feed: LiveFeed, choices: ResidentChoices, canDetect:
 
   return {
     state: computed(() => (!isAlarmMode.value ? 'off' : speaker.isUnlocked.value ? 'on' : 'needs-tap')),
-    keepsScreenOn: keepScreenOn(computed(() => isAlarmMode.value || feed.warning.value !== undefined)),
+    keepsScreenOn: keepScreenOn(computed(() => isAlarmMode.value || feed.earthquakes.value.some(isOngoing))),
     isSounding,
     enable() {
       speaker.unlock();
@@ -59,7 +63,11 @@ export function createAlarm(feed: LiveFeed, choices: ResidentChoices, canDetect:
     },
     disable: () => setAlarmMode(false),
     silence() {
+      batch(() => {
+        for (const warning of warnings()) feed.setTold(warning.id, silence(warning));
+      });
       plan.silence();
+      speaker.stopSpeaking();
       update();
     },
   };

@@ -1,78 +1,68 @@
-import { effect, signal } from '@preact/signals';
-import { AlertClient, type Transition } from '../../../clients/js/src/index.ts';
-import type { LiveFeed, LiveWarning, ResidentChoices } from '../seams.ts';
-import { followEarthquakes } from './earthquake-log.ts';
-import { createTestWarning, decideWarning } from './warnings.ts';
-import { remember } from './worker-memory.ts';
+import { computed, effect, signal } from '@preact/signals';
+import type { Exposure } from '../../../core/place-warning/assess.ts';
+import { decide, DEFAULT_PREFERENCES, isOngoing, NOT_TOLD, type Told } from '../../../core/place-warning/decide.ts';
+import type { LiveFeed, ResidentChoices } from '../seams.ts';
+import type { PageClock } from '../state/clock.ts';
+import { RECENT_MS, type EarthquakeLog } from '../state/earthquake-log.ts';
+import { assessAt, createTestExposure, rankEarthquakes, type LocalEarthquake } from '../state/earthquakes.ts';
+import { recall, remember } from '../state/storage.ts';
+import { remember as rememberForWorker } from './worker-memory.ts';
 
-const TICK_MS = 1000;
+/** A countdown at double speed changes every 500 ms. */
+const TICK_MS = { warning: 200, quiet: 1000 };
 /** A smaller change of the clock offset is not worth a write. */
 const OFFSET_STEP_MS = 200;
+const MAX_TOLD = 20;
 
-export function openLiveFeed(choices: ResidentChoices): LiveFeed {
-  const client = new AlertClient({
-    url: `${location.origin.replace(/^http/, 'ws')}/ws/alerts`,
-    filters: [{ kinds: ['quorum'], status: ['Actual', 'Exercise'] }],
-  });
-  const isLive = signal(false);
-  const revision = signal(0);
-  const warning = signal<LiveWarning | undefined>(undefined);
-  let earthquakes: readonly Transition[] = [];
-  let test: LiveWarning | undefined;
-  let isHearing = true;
-  let savedOffsetMs = Infinity;
+/** Decides what the resident's place is told, and saves what a reload needs to go on with it. */
+export function openLiveFeed(log: EarthquakeLog, clock: PageClock, { place, preferences }: ResidentChoices): LiveFeed {
+  const told = signal<Readonly<Record<string, Told>>>({ ...(recall('told') as object) });
+  const test = signal<Exposure | undefined>(undefined);
+  const exposures = computed(() => log.earthquakes.value.map((each) => assessAt(each, place.value)));
+  const earthquakes = signal<readonly LocalEarthquake[]>([]);
+  /** Another place gets its own announcements. */
+  const keyOf = (id: string): string => [id, place.value?.lat, place.value?.lon].join();
+  let [savedOffsetMs, shown] = [Infinity, ''];
 
-  function update(): void {
-    const nowMs = client.now();
-    const current = decideWarning(earthquakes, choices.place.value, nowMs);
-    if (current?.isCancelled === false || (test !== undefined && nowMs > test.endsMs)) test = undefined;
-    const next = test ?? current;
-    if (JSON.stringify(next) !== JSON.stringify(warning.peek())) warning.value = next;
-    isLive.value = client.state === 'live' && isHearing;
+  function update(isChanged: boolean): void {
+    const nowMs = clock.nowMs();
+    const decideAt = (exposure: Exposure): LocalEarthquake => {
+      const { id, purpose } = exposure.earthquake;
+      const wanted = purpose === 'test' || place.value === undefined ? DEFAULT_PREFERENCES : preferences.value;
+      return { ...decide(exposure, told.value[keyOf(id)] ?? NOT_TOLD, wanted, nowMs), exposure };
+    };
+    const tests = test.value !== undefined && nowMs < test.value.endsMs ? [test.value] : [];
+    const next = rankEarthquakes([...exposures.value, ...tests].map(decideAt));
+    const summary = next.map(({ phase, seconds, announce, magnitude }) => [phase, seconds, announce, magnitude]).join();
+    if (isChanged || summary !== shown) [earthquakes.value, shown] = [next, summary];
 
-    const offsetMs = nowMs - Date.now();
-    if (client.state === 'live' && Math.abs(offsetMs - savedOffsetMs) > OFFSET_STEP_MS) {
-      savedOffsetMs = offsetMs;
-      void remember('clockOffsetMs', offsetMs);
-    }
+    if (Math.abs(clock.offsetMs - savedOffsetMs) <= OFFSET_STEP_MS) return;
+    savedOffsetMs = clock.offsetMs;
+    remember('clock-offset', savedOffsetMs);
+    void rememberForWorker('clockOffsetMs', savedOffsetMs);
   }
 
-  followEarthquakes(client, (latest) => {
-    earthquakes = latest;
-    update();
-    revision.value++;
-  });
-  client.on('state', update);
-  client.on('gap', () => revision.value++);
-  client.on('hearing', (hearing) => {
-    isHearing = hearing;
-    update();
-  });
-  effect(update);
-  setInterval(update, TICK_MS);
+  function tick(): void {
+    setTimeout(tick, TICK_MS[earthquakes.peek().some(isOngoing) ? 'warning' : 'quiet']);
+    update(false);
+  }
 
-  // The client itself reconnects on `online`.
-  const wake = (): void => {
-    client.reconnectNow();
-    update();
-  };
-  document.addEventListener('resume', wake);
-  document.addEventListener('visibilitychange', () => {
-    if (!document.hidden) wake();
+  effect(() => update(true));
+  effect(() => {
+    const recent = log.earthquakes.value.filter(({ publishedMs }) => clock.nowMs() - publishedMs < RECENT_MS);
+    remember('earthquakes', recent);
   });
+  tick();
+  document.addEventListener('visibilitychange', () => update(false));
 
   return {
-    isLive,
-    warning,
-    revision,
-    nowMs: () => client.now(),
-    startTest() {
-      test = createTestWarning(choices.place.peek(), client.now());
-      update();
+    earthquakes,
+    nowMs: () => clock.nowMs(),
+    setTold(id, value) {
+      told.value = Object.fromEntries([...Object.entries(told.peek()).slice(-MAX_TOLD), [keyOf(id), value]]);
+      remember('told', told.peek());
     },
-    endTest() {
-      test = undefined;
-      update();
-    },
+    startTest: () => void (test.value = createTestExposure(clock.nowMs())),
+    endTest: () => void (test.value = undefined),
   };
 }

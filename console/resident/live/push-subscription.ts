@@ -1,11 +1,14 @@
 /** The requests of the page and its service worker to contracts/api/endpoints/public-push.ts. */
 import { coarsenResidentPosition } from '../../../core/geo/coarsen.ts';
+import type { Preferences } from '../../../core/place-warning/decide.ts';
 import type { ResidentLanguage } from '../../../core/residents/wording.ts';
 import type { Push, ResidentPlace } from '../seams.ts';
 
 export interface PushWish {
   readonly place: ResidentPlace;
   readonly language: ResidentLanguage;
+  /** Absent if release 0.4.0 stored the wish. */
+  readonly preferences?: Preferences;
 }
 
 export const KEY_PATH = '/v1/public/push/key';
@@ -29,7 +32,7 @@ export class PushError extends Error {
 }
 
 /** Subscribes the browser if necessary, and stores or renews the subscription on the server. */
-export async function register(manager: PushManager, { place, language }: PushWish): Promise<void> {
+export async function register(manager: PushManager, { place, language, preferences }: PushWish): Promise<void> {
   const { public_key: encoded } = (await (await request('GET', KEY_PATH)).json()) as { public_key: string };
   const key = Uint8Array.from(atob(encoded.replaceAll('-', '+').replaceAll('_', '/')), (byte) => byte.charCodeAt(0));
   // A browser refuses to subscribe while it has a subscription for another key.
@@ -43,6 +46,8 @@ export async function register(manager: PushManager, { place, language }: PushWi
     ...identify(subscription),
     position: { type: 'Point', coordinates: [lon, lat] },
     language,
+    min_intensity: preferences?.minIntensity,
+    drills: preferences?.drills,
   });
 }
 

@@ -28,7 +28,11 @@ export function createPush(choices: ResidentChoices): Push {
     failure.value = undefined;
     const place = choices.place.peek() ?? (await recall('push'))?.place;
     if (place === undefined) throw new PushError('failed');
-    const wish = { place: { name: place.name, lat: place.lat, lon: place.lon }, language: choices.language.peek() };
+    const wish = {
+      place: { name: place.name, lat: place.lat, lon: place.lon },
+      language: choices.language.peek(),
+      preferences: choices.preferences.peek(),
+    };
     await register(await pushManager(), wish);
     await remember('push', wish);
     state.value = 'on';
@@ -55,7 +59,9 @@ export function createPush(choices: ResidentChoices): Push {
     }
   }
 
-  computed(() => JSON.stringify([choices.place.value, choices.language.value])).subscribe(() => void enqueue(renew));
+  computed(() => JSON.stringify([choices.place.value, choices.language.value, choices.preferences.value])).subscribe(
+    () => void enqueue(renew),
+  );
   const retry = (): void => {
     if (obstacle !== undefined || document.hidden) return;
     if (isRenewalDue || state.peek() !== 'on' || Notification.permission !== 'granted') void enqueue(renew);

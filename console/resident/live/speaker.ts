@@ -41,11 +41,13 @@ export class Speaker {
     }
     if (wanted === undefined || this.#output === undefined) return;
     const { context, volume } = this.#output;
+    const { vibration, isGentle = false } = TUNES[wanted.sound];
+    if (isGentle && this.#playing !== undefined) return;
     if (this.#playing === undefined) {
       const samples = synthesise(wanted.sound, context.sampleRate);
       const buffer = context.createBuffer(1, samples.length, context.sampleRate);
       buffer.getChannelData(0).set(samples);
-      const source = new AudioBufferSourceNode(context, { buffer, loop: true });
+      const source = new AudioBufferSourceNode(context, { buffer, loop: !isGentle });
       source.connect(volume);
       source.addEventListener('ended', () => {
         if (this.#playing?.source === source) this.#playing = undefined;
@@ -55,7 +57,7 @@ export class Speaker {
     }
     // A later call replaces the stop time.
     this.#playing.source.stop(context.currentTime + wanted.forMs / 1000);
-    if ('vibrate' in navigator) navigator.vibrate([...TUNES[wanted.sound].vibration]);
+    if ('vibrate' in navigator) navigator.vibrate([...vibration]);
   }
 
   say(text: string, language: string): void {

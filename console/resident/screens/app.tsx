@@ -1,10 +1,9 @@
-import { useComputed } from '@preact/signals';
 import { useEffect, useState } from 'preact/hooks';
 import { GEONAMES_ATTRIBUTION } from '../../../contracts/api/geonames-attribution.ts';
-import { wordWarning } from '../../../core/residents/wording.ts';
-import type { Alarm, LiveWarning } from '../seams.ts';
+import { toLocalWarning, wordWarning } from '../../../core/residents/wording.ts';
+import type { Alarm } from '../seams.ts';
 import { chooseLanguage, language, place, texts, town } from '../state/choices.ts';
-import { findHeadline, listEarthquakes, selectWarning } from '../state/earthquakes.ts';
+import { selectWarnings, type LocalEarthquake } from '../state/earthquakes.ts';
 import { linkTo, url } from '../state/route.ts';
 import { Confirmation } from './confirmation.tsx';
 import { EarthquakePage } from './earthquake-page.tsx';
@@ -12,36 +11,25 @@ import { Home, type AppProps } from './home.tsx';
 import { WarningScreen } from './warning.tsx';
 
 /** A closed warning returns when it is cancelled, or once the resident has chosen a place. */
-const keyOf = ({ id, isCancelled }: LiveWarning): string => [id, isCancelled, place.value?.lat].join();
+const keyOf = ({ id, withdrawnMs }: LocalEarthquake): string => [id, withdrawnMs, place.value?.lat].join();
 
 export function App(props: AppProps) {
   const { feed, alarm, status } = props;
-  const [closed, setClosed] = useState<string>();
-  const earthquakes = useComputed(() => listEarthquakes(status.page.value, place.value)).value;
+  const [closed, setClosed] = useState<readonly string[]>([]);
+  const earthquakes = feed.earthquakes.value;
   const nowMs = status.nowMs.value;
-  const headline = findHeadline(earthquakes, nowMs);
-  const warning = selectWarning(feed.warning.value, feed.isLive.value, earthquakes, nowMs);
-  const shown = warning !== undefined && keyOf(warning) !== closed ? warning : undefined;
+  const [shown, ...others] = selectWarnings(earthquakes, nowMs).filter((each) => !closed.includes(keyOf(each)));
   const name = town.value.name || texts.value.title;
-  const title = shown ? wordWarning(shown, language.value, shown.endsMs - 1).title : name;
+  const title = shown ? wordWarning(toLocalWarning({ ...shown, announce: undefined }), language.value, 0).title : name;
   useEffect(() => void (document.title = title), [title]);
 
   if (shown !== undefined) {
     const close = (): void => {
       alarm.silence();
       if (shown.purpose === 'test') feed.endTest();
-      else setClosed(keyOf(shown));
+      else setClosed([...closed, keyOf(shown)]);
     };
-    return (
-      <WarningScreen
-        key={shown.id}
-        warning={shown}
-        details={earthquakes.find(({ id }) => id === shown.id)}
-        alarm={alarm}
-        nowMs={shown === feed.warning.value ? () => feed.nowMs() : () => status.nowMs.peek()}
-        close={close}
-      />
-    );
+    return <WarningScreen key={shown.id} warning={shown} others={others} status={status} alarm={alarm} close={close} />;
   }
 
   const { pathname, hash } = url.value;
@@ -63,7 +51,7 @@ export function App(props: AppProps) {
         ) : id !== undefined ? (
           <EarthquakePage key={id} id={id} status={status} earthquakes={earthquakes} />
         ) : (
-          <Home {...props} earthquakes={earthquakes} headline={headline} />
+          <Home {...props} />
         )}
       </main>
       <Footer />

@@ -1,7 +1,9 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { PublicAlert } from '../../../contracts/api/public.ts';
-import { place, texts } from '../state/choices.ts';
-import { toEarthquake, type Earthquake } from '../state/earthquakes.ts';
+import { decide, NOT_TOLD } from '../../../core/place-warning/decide.ts';
+import { place, preferences, texts } from '../state/choices.ts';
+import { toLoggedEarthquake } from '../state/earthquake-log.ts';
+import { assessAt, type LocalEarthquake } from '../state/earthquakes.ts';
 import { request, type Answer } from '../state/request.ts';
 import { linkTo } from '../state/route.ts';
 import type { Status } from '../state/watch-status.ts';
@@ -14,7 +16,7 @@ interface Props {
   /** As in the URL. */
   readonly id: string;
   readonly status: Status;
-  readonly earthquakes: readonly Earthquake[];
+  readonly earthquakes: readonly LocalEarthquake[];
 }
 
 export function EarthquakePage({ id, status, earthquakes }: Props) {
@@ -27,13 +29,16 @@ export function EarthquakePage({ id, status, earthquakes }: Props) {
   useEffect(() => {
     if (isOlder) void request<PublicAlert>(`/v1/public/earthquakes/${id}`).then(setOlder);
   }, [isOlder]);
-  const earthquake = recent ?? (older?.ok ? toEarthquake(older.data, place.value) : undefined);
+  const details = recent ? status.detailsOf(recent.id) : older?.ok ? older.data : undefined;
+  const exposure = recent?.exposure ?? (details && assessAt(toLoggedEarthquake(details), place.value));
+  const earthquake =
+    recent ?? (exposure && { ...decide(exposure, NOT_TOLD, preferences.value, status.nowMs.value), exposure });
   const failure = older?.ok === false ? older.status : undefined;
   return (
     <div class="stack single">
       {earthquake ? (
         <>
-          <EarthquakeReport earthquake={earthquake} status={status} />
+          <EarthquakeReport earthquake={earthquake} details={details} status={status} />
           {place.value && <PlacePicker nearby={status.page.value?.places ?? []} />}
         </>
       ) : (

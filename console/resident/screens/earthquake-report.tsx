@@ -1,9 +1,9 @@
 import { useEffect, useState } from 'preact/hooks';
-import { earthquakeOfAlert } from '../../../contracts/api/alert-earthquake.ts';
-import { intensityToRomanNumeral, MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
+import type { PublicAlert } from '../../../contracts/api/public.ts';
+import { intensityToRomanNumeral } from '../../../core/seismology/intensity.ts';
 import type { ShakingMap } from '../map/shaking-map.tsx';
 import { place, texts } from '../state/choices.ts';
-import { isOngoing, type Earthquake } from '../state/earthquakes.ts';
+import type { LocalEarthquake } from '../state/earthquakes.ts';
 import { earthquakePath } from '../state/route.ts';
 import type { Status } from '../state/watch-status.ts';
 import { describeLevel, describeTime, formatDate, nameEarthquake } from '../texts/describe.ts';
@@ -17,72 +17,76 @@ const MIN_LEAD_S = 3;
 const ADVICE_MS = 7 * 86_400_000;
 
 interface Props {
-  readonly earthquake: Earthquake;
+  readonly earthquake: LocalEarthquake;
+  readonly details: PublicAlert | undefined;
   readonly status: Status;
 }
 
-/** An earthquake that needs no alarm here, because it is over or too far away. */
-export function EarthquakeReport({ earthquake, status }: Props) {
+/** An earthquake that needs no alarm here, because it is over or too weak. */
+export function EarthquakeReport({ earthquake, details, status }: Props) {
   const t = texts.value;
-  const { alert, purpose, beganMs, isCancelled } = earthquake;
+  const { purpose, phase, endsMs, exposure } = earthquake;
+  const { beganMs, shaking } = exposure.earthquake;
   const nowMs = status.nowMs.value;
-  const isShaking = isOngoing(earthquake, nowMs);
+  const isCancelled = earthquake.withdrawnMs !== undefined;
+  const isOver = phase === 'over' || nowMs >= endsMs;
   const hasShaking = !isCancelled && purpose !== 'drill';
   const network = status.network.value;
+  const towns = status.page.value?.places ?? [];
+  const name = nameEarthquake(earthquake, details);
   return (
     <>
       {purpose !== 'actual' && (
-        <p class="notice rehearsal">
-          <b>{t.warning.kind[purpose]}</b>
+        <p class="notice rehearsal" role="status">
+          <b>{t.warning.kind[purpose]}</b> {purpose === 'drill' && isOver && t.quake.drillOver}
         </p>
       )}
       <h1>
-        {isCancelled ? t.warning.cancelled : nameEarthquake(earthquake)},{' '}
-        <time dateTime={alert.began_at} title={formatDate(beganMs)}>
+        {isCancelled ? t.warning.cancelled : name},{' '}
+        <time dateTime={new Date(beganMs).toISOString()} title={formatDate(beganMs)}>
           {describeTime(beganMs, nowMs)}
         </time>
       </h1>
-      {isCancelled && purpose === 'actual' && <p>{t.quake.cancelled(alert.reason)}</p>}
-      {hasShaking && <LocalEffect earthquake={earthquake} isShaking={isShaking} />}
-      {place.value === undefined && <PlacePicker nearby={status.page.value?.places ?? []} />}
+      {isCancelled && purpose === 'actual' && details && <p>{t.quake.cancelled(details.reason)}</p>}
+      {hasShaking && <LocalEffect earthquake={earthquake} isOver={isOver} />}
+      {place.value === undefined && <PlacePicker nearby={towns} />}
       {network !== 'working' && network !== 'loading' && <NetworkLine status={status} />}
       {purpose === 'drill' && <TownInstructions />}
-      {hasShaking && !isShaking && earthquake.isWarned && nowMs - beganMs < ADVICE_MS && <AdviceAfterwards />}
-      {hasShaking && alert.shaking && (
-        <LazyMap
-          earthquake={earthquakeOfAlert(alert, purpose)}
-          warned={alert.places ?? []}
-          towns={status.page.value?.places ?? []}
-        />
+      {hasShaking && isOver && exposure.isReached && nowMs - beganMs < ADVICE_MS && <AdviceAfterwards />}
+      {hasShaking && shaking && (
+        <LazyMap earthquake={exposure.earthquake} warned={details?.places ?? []} towns={towns} />
       )}
-      {hasShaking && <OtherPlaces alert={alert} />}
-      <Share earthquake={earthquake} />
+      {hasShaking && <OtherPlaces earthquake={exposure.earthquake} places={details?.places} by="estimate" />}
+      <Share id={earthquake.id} title={name} />
     </>
   );
 }
 
-function LocalEffect({ earthquake, isShaking }: { readonly earthquake: Earthquake; readonly isShaking: boolean }) {
-  const { quake: t, warning } = texts.value;
-  const { intensity, leadMs } = earthquake;
-  if (intensity === undefined)
+function LocalEffect({ earthquake, isOver }: { readonly earthquake: LocalEarthquake; readonly isOver: boolean }) {
+  const t = texts.value.quake;
+  const { phase, level = 0, estimatedLevel, exposure } = earthquake;
+  const name = place.value?.name;
+  if (estimatedLevel === undefined)
     return (
       <p role="status">
-        {isShaking && t.mayGrow} {place.value === undefined && t.noPlace}
+        {!isOver && t.mayGrow} {place.value === undefined && t.noPlace}
       </p>
     );
-  const level = describeLevel(intensity);
-  if (isShaking)
+  const estimate = t.estimated(describeLevel(estimatedLevel), intensityToRomanNumeral(estimatedLevel), name);
+  if (!isOver)
     return (
       <p class="notice" role="status">
-        <b>{warning.expected(level, earthquake.place)}.</b> {t.mayGrow}
+        <b>{estimate}</b> {t.mayGrow}
       </p>
     );
-  const seconds = Math.round((leadMs ?? 0) / 1000);
+  const seconds = Math.trunc((exposure.leadMs ?? 0) / 1000);
   const timing = seconds >= MIN_LEAD_S ? t.before(seconds) : seconds <= -MIN_LEAD_S ? t.after(-seconds) : t.during;
+  const wasWarned = phase === 'over' && exposure.warnedMs !== undefined;
   return (
     <p>
-      <b>{t.estimated(level, intensityToRomanNumeral(intensity), earthquake.place)}</b>{' '}
-      {leadMs !== undefined && intensity >= MIN_WARNING_INTENSITY && timing}
+      <b>{estimate}</b>{' '}
+      {wasWarned && level > estimatedLevel && t.warnedOf(describeLevel(level), intensityToRomanNumeral(level))}{' '}
+      {wasWarned && exposure.leadMs !== undefined && timing}
     </p>
   );
 }
@@ -95,14 +99,13 @@ function LazyMap(props: Parameters<typeof ShakingMap>[0]) {
   return <div class="map">{loaded && <loaded.ShakingMap {...props} />}</div>;
 }
 
-function Share({ earthquake }: { readonly earthquake: Earthquake }) {
+function Share({ id, title }: { readonly id: string; readonly title: string }) {
   const t = texts.value.quake;
   const [outcome, setOutcome] = useState<'copied' | 'shown'>();
-  const url = location.origin + earthquakePath(earthquake.id);
+  const url = location.origin + earthquakePath(id);
   const share = async (): Promise<void> => {
     try {
-      if (typeof navigator.share === 'function')
-        return await navigator.share({ title: nameEarthquake(earthquake), url });
+      if (typeof navigator.share === 'function') return await navigator.share({ title, url });
       await navigator.clipboard.writeText(url);
       setOutcome('copied');
     } catch {

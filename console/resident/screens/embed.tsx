@@ -1,24 +1,40 @@
+import { assess } from '../../../core/place-warning/assess.ts';
+import { decide, DEFAULT_PREFERENCES, isOngoing, NOT_TOLD } from '../../../core/place-warning/decide.ts';
 import { texts } from '../state/choices.ts';
-import { findHeadline, isOngoing, listEarthquakes } from '../state/earthquakes.ts';
+import type { EarthquakeLog } from '../state/earthquake-log.ts';
+import { rankEarthquakes, selectNews } from '../state/earthquakes.ts';
 import { earthquakePath } from '../state/route.ts';
 import type { Status } from '../state/watch-status.ts';
 import { describeTime, nameEarthquake } from '../texts/describe.ts';
 
 /** One line for other sites to embed. */
-export function Embed({ status }: { readonly status: Status }) {
+export function Embed({ log, status }: { readonly log: EarthquakeLog; readonly status: Status }) {
   const t = texts.value;
   const [network, nowMs] = [status.network.value, status.nowMs.value];
-  const quake = findHeadline(listEarthquakes(status.page.value, undefined), nowMs);
+  const anywhere = log.earthquakes.value
+    .map((each) => assess(each, undefined))
+    .map((exposure) => ({ ...decide(exposure, NOT_TOLD, DEFAULT_PREFERENCES, nowMs), exposure }));
+  const [quake] = selectNews(rankEarthquakes(anywhere), nowMs);
   const isDown = network !== 'working' && network !== 'loading';
-  const isUrgent = quake?.purpose === 'actual' && isOngoing(quake, nowMs);
+  const isUrgent = quake?.purpose === 'actual' && isOngoing(quake);
   const tone = isUrgent ? 'strong' : quake && quake.purpose !== 'actual' ? 'rehearsal' : isDown ? 'light' : '';
   return (
     <main id="main">
       <h1 class="sr">{t.title}</h1>
       <div role="status">
         <a class={`embed ${tone}`} href={quake ? earthquakePath(quake.id) : '/public'} target="_top">
-          <b>{quake ? nameEarthquake(quake) : network === 'working' ? t.noEarthquake : t.network[network][0]}</b>
-          {quake && <span>{network === 'unavailable' ? t.noUpdates : describeTime(quake.beganMs, nowMs)}</span>}
+          <b>
+            {quake
+              ? nameEarthquake(quake, status.detailsOf(quake.id))
+              : network === 'working'
+                ? t.noEarthquake
+                : t.network[network][0]}
+          </b>
+          {quake && (
+            <span>
+              {network === 'unavailable' ? t.noUpdates : describeTime(quake.exposure.earthquake.beganMs, nowMs)}
+            </span>
+          )}
           {quake && !isUrgent && (network === 'offline' || network === 'undetected') && <b>{t.network[network][0]}</b>}
         </a>
       </div>

@@ -2,8 +2,8 @@ import type { ComponentChildren } from 'preact';
 import { intensityToRomanNumeral } from '../../../core/seismology/intensity.ts';
 import type { Alarm, LiveFeed, Push } from '../seams.ts';
 import { place, texts, town } from '../state/choices.ts';
-import { findRecentCancellation, isFarFromNetwork, type Earthquake } from '../state/earthquakes.ts';
-import { decideAlarmText } from '../state/network.ts';
+import { findRecentCancellation, selectNews, type LocalEarthquake } from '../state/earthquakes.ts';
+import { decideReadiness } from '../state/network.ts';
 import { earthquakePath, linkTo } from '../state/route.ts';
 import type { Status } from '../state/watch-status.ts';
 import { describeLevel, describeTime, nameEarthquake } from '../texts/describe.ts';
@@ -13,7 +13,10 @@ import { EarthquakeReport } from './earthquake-report.tsx';
 import { EmailForm } from './email-form.tsx';
 import { NetworkLine } from './network-line.tsx';
 import { PlacePicker, withPlace } from './place-picker.tsx';
+import { PreferencesForm } from './preferences.tsx';
 import { PushControl } from './push-control.tsx';
+
+const MAX_OTHERS = 3;
 
 export interface AppProps {
   readonly feed: LiveFeed;
@@ -22,13 +25,13 @@ export interface AppProps {
   readonly status: Status;
 }
 
-interface Props extends AppProps {
-  readonly earthquakes: readonly Earthquake[];
-  readonly headline: Earthquake | undefined;
-}
-
-export function Home({ feed, alarm, push, status, earthquakes, headline }: Props) {
+export function Home({ feed, alarm, push, status }: AppProps) {
   const t = texts.value;
+  const earthquakes = feed.earthquakes.value.filter(({ purpose }) => purpose !== 'test');
+  // A first visit explains the page, rather than a rehearsal.
+  const [headline, ...others] = selectNews(earthquakes, status.nowMs.value).filter(
+    ({ purpose }) => purpose === 'actual' || place.value !== undefined,
+  );
   const page = status.page.value;
   const network = status.network.value;
   const cancelled = findRecentCancellation(page?.alerts ?? [], status.nowMs.value);
@@ -55,7 +58,16 @@ export function Home({ feed, alarm, push, status, earthquakes, headline }: Props
             {t.quake.cancelled(cancelled.reason)}
           </p>
         )}
-        {headline ? <EarthquakeReport earthquake={headline} status={status} /> : <h1>{isOut ? t.title : t.pitch}</h1>}
+        {others.length > 0 && (
+          <div class="notice calm" role="status">
+            <EarthquakeList earthquakes={others.slice(0, MAX_OTHERS)} status={status} />
+          </div>
+        )}
+        {headline ? (
+          <EarthquakeReport earthquake={headline} details={status.detailsOf(headline.id)} status={status} />
+        ) : (
+          <h1>{isOut ? t.title : t.pitch}</h1>
+        )}
         {!headline && <NetworkLine status={status} />}
         {!headline && isOut && <Advice />}
         {network === 'off' && alarm.state.value !== 'off' && (
@@ -68,12 +80,7 @@ export function Home({ feed, alarm, push, status, earthquakes, headline }: Props
         <div class="stack">
           {headline && (network === 'working' || network === 'loading') && <NetworkLine status={status} />}
           {(place.value !== undefined || !headline) && <PlacePicker nearby={page?.places ?? []} />}
-          {isFarFromNetwork(place.value, page?.places ?? []) && (
-            <p class="notice" role="status">
-              {t.place.far}
-            </p>
-          )}
-          <PushControl push={push} />
+          <PushControl push={push} readiness={decideReadiness(network)} />
           {alarm.state.value === 'on' && (
             <p
               class={
@@ -81,10 +88,13 @@ export function Home({ feed, alarm, push, status, earthquakes, headline }: Props
               }
               role="status"
             >
-              <b>{t.alarm[decideAlarmText(network)]}</b> {!alarm.keepsScreenOn.value && t.alarm.mayLock}
+              <b>{t.alarm[decideReadiness(network)]}</b> {!alarm.keepsScreenOn.value && t.alarm.mayLock}
             </p>
           )}
           <div class="rows">
+            <Row title={t.preferences.title}>
+              <PreferencesForm />
+            </Row>
             <Row title={t.alarm.title}>
               <p>{t.alarm.how}</p>
               {alarm.state.value === 'off' ? (
@@ -136,29 +146,47 @@ function Row({ title, children }: { readonly title: string; readonly children: C
   );
 }
 
-function Recent({ earthquakes, status }: { readonly earthquakes: readonly Earthquake[]; readonly status: Status }) {
-  const t = texts.value;
+interface ListProps {
+  readonly earthquakes: readonly LocalEarthquake[];
+  readonly status: Status;
+}
+
+function Recent({ earthquakes, status }: ListProps) {
+  const t = texts.value.quake;
   const isComplete = status.page.value?.history_complete === true && status.network.value !== 'unavailable';
-  const outcomeOf = ({ isCancelled, intensity, purpose, place: name }: Earthquake): string | false =>
-    isCancelled
-      ? t.warning.cancelled
-      : intensity !== undefined &&
-        purpose !== 'drill' &&
-        t.quake.estimated(describeLevel(intensity), intensityToRomanNumeral(intensity), name);
-  if (earthquakes.length === 0) return <p>{isComplete ? t.quake.none : t.quake.incomplete}</p>;
+  if (earthquakes.length === 0) return <p>{isComplete ? t.none : t.incomplete}</p>;
   return (
     <>
-      {!isComplete && <p>{t.quake.incomplete}</p>}
-      <ul class="stack">
-        {earthquakes.map((each) => (
+      {!isComplete && <p>{t.incomplete}</p>}
+      <EarthquakeList earthquakes={earthquakes} status={status} />
+    </>
+  );
+}
+
+/** Newest first. */
+function EarthquakeList({ earthquakes, status }: ListProps) {
+  const t = texts.value;
+  const nowMs = status.nowMs.value;
+  const beganMs = ({ exposure }: LocalEarthquake): number => exposure.earthquake.beganMs;
+  const outcomeOf = ({ withdrawnMs, estimatedLevel: level, purpose, endsMs }: LocalEarthquake): string | undefined => {
+    if (purpose === 'drill') return `${t.warning.kind.drill} ${nowMs < endsMs ? '' : t.quake.drillOver}`;
+    if (withdrawnMs !== undefined) return t.warning.cancelled;
+    return level === undefined
+      ? undefined
+      : t.quake.estimated(describeLevel(level), intensityToRomanNumeral(level), place.value?.name);
+  };
+  return (
+    <ul class="stack">
+      {[...earthquakes]
+        .sort((a, b) => beganMs(b) - beganMs(a))
+        .map((each) => (
           <li key={each.id}>
             <a {...linkTo(earthquakePath(each.id))}>
-              {nameEarthquake(each)}, {describeTime(each.beganMs, status.nowMs.value)}
+              {nameEarthquake(each, status.detailsOf(each.id))}, {describeTime(beganMs(each), nowMs)}
             </a>
             <small>{outcomeOf(each)}</small>
           </li>
         ))}
-      </ul>
-    </>
+    </ul>
   );
 }

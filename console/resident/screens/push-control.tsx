@@ -1,17 +1,22 @@
 import type { Push } from '../seams.ts';
 import { texts } from '../state/choices.ts';
+import type { Readiness } from '../state/network.ts';
 import { withPlace } from './place-picker.tsx';
 
-export function PushControl({ push }: { readonly push: Push }) {
+const IS_ANDROID = navigator.userAgent.includes('Android');
+/** Mozilla's push service passes no priority on to Android, so a sleeping phone can hold the push back. */
+const IS_DELAYED = IS_ANDROID && navigator.userAgent.includes('Firefox');
+
+export function PushControl({ push, readiness }: { readonly push: Push; readonly readiness: Readiness }) {
   const { push: t, failed, tooMany } = texts.value;
   const [state, failure] = [push.state.value, push.failure.value];
   if (state !== 'off' && state !== 'working' && state !== 'on') return <p class="notice calm">{t[state]}</p>;
   return (
     <div class="stack">
       {state === 'on' ? (
-        <div class="notice good">
+        <div class={readiness === 'on' && !IS_DELAYED ? 'notice good' : 'notice'}>
           <p role="status">
-            <b>{t.on}</b>
+            <b>{t[readiness]}</b> {IS_ANDROID && t.popUp}
           </p>
           <button class="link" onClick={() => void push.sendTest()}>
             {t.test}
@@ -30,6 +35,7 @@ export function PushControl({ push }: { readonly push: Push }) {
           {{ ...t, offline: failed, failed, 'too-many': tooMany }[failure]}
         </p>
       )}
+      {IS_DELAYED && <p class="notice">{t.firefox}</p>}
       <small>{t.limits}</small>
     </div>
   );

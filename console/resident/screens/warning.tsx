@@ -1,10 +1,11 @@
-import { useEffect, useRef, useState } from 'preact/hooks';
-import { isWarningLate } from '../../../core/place-warning/assess.ts';
-import { intensityToRomanNumeral, MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
-import type { Alarm, LiveWarning } from '../seams.ts';
+import { useEffect, useRef } from 'preact/hooks';
+import { isOngoing } from '../../../core/place-warning/decide.ts';
+import { MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
+import type { Alarm } from '../seams.ts';
 import { place, texts } from '../state/choices.ts';
-import type { Earthquake } from '../state/earthquakes.ts';
-import { describeLevel, formatMagnitude } from '../texts/describe.ts';
+import type { LocalEarthquake } from '../state/earthquakes.ts';
+import type { Status } from '../state/watch-status.ts';
+import { describeLevel } from '../texts/describe.ts';
 import { OtherPlaces } from './other-places.tsx';
 import { Pictograms } from './pictograms.tsx';
 
@@ -12,42 +13,45 @@ const MODERATE = 5;
 const VERY_STRONG = 7;
 
 interface Props {
-  readonly warning: LiveWarning;
-  /** The same earthquake in the page's data, which arrives later than the warning. */
-  readonly details: Earthquake | undefined;
+  readonly warning: LocalEarthquake;
+  /** Less important warnings at the same time. */
+  readonly others: readonly LocalEarthquake[];
+  readonly status: Status;
   readonly alarm: Alarm;
-  readonly nowMs: () => number;
   readonly close: () => void;
 }
 
-function toneOf({ purpose, isCancelled, intensity = MIN_WARNING_INTENSITY }: LiveWarning): string {
+function toneOf({ purpose, phase, level = MIN_WARNING_INTENSITY }: LocalEarthquake): string {
   if (purpose !== 'actual') return 'rehearsal';
-  if (isCancelled) return 'calm';
-  return intensity >= VERY_STRONG ? 'violent' : intensity >= MODERATE ? 'strong' : 'light';
+  if (phase === 'withdrawn') return 'calm';
+  return level >= VERY_STRONG ? 'violent' : level >= MODERATE ? 'strong' : 'light';
 }
 
 /** Fills the screen: the action, the time left, and the shaking at the resident's place. */
 export function WarningScreen(props: Props) {
-  const { warning, details } = props;
+  const { warning, status } = props;
   const t = texts.value.warning;
   const heading = useRef<HTMLHeadingElement>(null);
-  useEffect(() => heading.current?.focus(), [warning.id, warning.isCancelled]);
-  const isRealCancellation = warning.isCancelled && warning.purpose === 'actual';
+  const isCancelled = warning.phase === 'withdrawn';
+  useEffect(() => heading.current?.focus(), [warning.id, isCancelled]);
+  const details = status.detailsOf(warning.id);
   return (
     <main id="main" class={`warning ${toneOf(warning)}`}>
       <div class="order">
         <h1 ref={heading} tabIndex={-1}>
-          {!isRealCancellation && <span class="kind">{t.kind[warning.purpose]} </span>}
-          {warning.isCancelled ? t.cancelled : t.action}
+          {!(isCancelled && warning.purpose === 'actual') && (
+            <span class="kind">{t.kind[warning.purpose].replace('. ', '.\n')} </span>
+          )}
+          {isCancelled ? t.cancelled : t.action}
         </h1>
-        {!warning.isCancelled && <Pictograms />}
+        {!isCancelled && <Pictograms />}
       </div>
-      {warning.isCancelled ? (
+      {isCancelled ? (
         <div class="local">
           <p class="lead" role="alert">
             {t.cancelledHint}
           </p>
-          {details?.isCancelled === true && <p>{texts.value.quake.cancelled(details.alert.reason)}</p>}
+          {details?.state === 'cancelled' && <p>{texts.value.quake.cancelled(details.reason)}</p>}
         </div>
       ) : (
         <LocalShaking {...props} />
@@ -57,71 +61,44 @@ export function WarningScreen(props: Props) {
   );
 }
 
-function LocalShaking({ warning, details, nowMs }: Props) {
+function LocalShaking({ warning, others, status }: Props) {
   const t = texts.value.warning;
-  const { purpose, intensity, arrivalMs, magnitude, distanceKm } = warning;
-  const [firstSeenMs] = useState(nowMs);
-  const seconds = useSecondsUntil(arrivalMs, nowMs);
+  const { purpose, phase, level, seconds, isLate, exposure } = warning;
+  const details = status.detailsOf(warning.id);
   const isPractice = purpose === 'drill' || purpose === 'test';
   const isPlaceless = place.value === undefined && !isPractice;
-  const raisedAt = details?.alert.raised_at;
-  const isLate = arrivalMs !== undefined && raisedAt !== undefined && isWarningLate(arrivalMs, Date.parse(raisedAt));
-  // Until the page's data tells when the warning was published, "Now" could be false.
-  const mayBeLate = arrivalMs !== undefined && raisedAt === undefined && isWarningLate(arrivalMs, firstSeenMs);
-  const expected =
-    intensity === undefined || intensity < MIN_WARNING_INTENSITY
-      ? t.possible
-      : t.expected(describeLevel(intensity), warning.place);
-  const facts = [
-    magnitude !== undefined && t.about(formatMagnitude(magnitude)),
-    distanceKm !== undefined && t.away(Math.round(distanceKm)),
-    details?.alert.near && t.near(details.alert.near.name),
-  ].filter(Boolean);
+  const name = place.value?.name;
+  const expected = level === undefined ? t.possible : t.expected(describeLevel(level), name);
   return (
     <div class="local">
-      {!isPlaceless && !isLate && !mayBeLate && (
-        <p class={seconds > 0 ? 'count' : 'count now'} role="timer" aria-label={t.countdown}>
-          {seconds > 0 ? (
-            <>
-              {seconds}
-              <small> s</small>
-            </>
-          ) : (
-            t.now
-          )}
+      {phase !== 'unlocated' && (
+        <p class={`count ${phase}`} role="timer" aria-label={t.countdown}>
+          {seconds ?? (phase === 'now' ? t.now : t.stay)}
+          {seconds !== undefined && <small> s</small>}
         </p>
       )}
       <p class="lead" role="alert">
-        {isPractice ? t.practise : isPlaceless ? t.noPlace : isLate ? t.late(warning.place) : expected}
+        {isPractice ? t.practise : isPlaceless ? t.noPlace : expected}
       </p>
-      {!isPlaceless && seconds <= 0 && <p class={isLate ? 'lead' : ''}>{t.stay}</p>}
-      {isLate && intensity !== undefined && (
-        <p>
-          {texts.value.quake.estimated(describeLevel(intensity), intensityToRomanNumeral(intensity), warning.place)}
+      {isLate && <p>{t.late(name)}</p>}
+      {exposure.earthquake.warning_history?.replaces !== undefined && <p>{t.renewed}</p>}
+      {!isPractice && details?.near && <p class="facts">{t.epicentre(details.near.name)}</p>}
+      {others.filter(isOngoing).map((other) => (
+        <p key={other.id}>
+          <b>{t.another(other.level === undefined ? undefined : describeLevel(other.level), other.seconds)}</b>
         </p>
-      )}
-      {!isPractice && facts.length > 0 && <p class="facts">{facts.join(', ')}</p>}
-      {isPlaceless && details && <OtherPlaces alert={details.alert} />}
+      ))}
+      {status.isCutOff.value && purpose !== 'test' && <p role="status">{t.cutOff}</p>}
+      {isPlaceless && <OtherPlaces earthquake={exposure.earthquake} places={details?.places} by="intensity" />}
     </div>
   );
 }
 
-/** Whole seconds, rounded down so that the time left is never overstated; 0 without a time. */
-function useSecondsUntil(atMs: number | undefined, nowMs: () => number): number {
-  const read = (): number => (atMs === undefined ? 0 : Math.max(0, Math.floor((atMs - nowMs()) / 1000)));
-  const [, setShown] = useState(0);
-  useEffect(() => {
-    const timer = setInterval(() => setShown(read()), 100);
-    return () => clearInterval(timer);
-  }, [atMs, nowMs]);
-  return read();
-}
-
 /** A real warning cannot be closed by somebody with a place: a second tap on "Silence" must not hide it. */
-function Actions({ warning: { purpose, isCancelled }, alarm, close }: Props) {
+function Actions({ warning: { purpose, phase }, alarm, close }: Props) {
   const { warning: t, alarm: sound } = texts.value;
   const choose = (): readonly [label: string, act: () => void] | undefined => {
-    if (isCancelled) return [t.close, close];
+    if (phase === 'withdrawn') return [t.close, close];
     if (purpose === 'drill' || purpose === 'test') return [t.heard, close];
     if (alarm.isSounding.value) return [sound.silence, () => alarm.silence()];
     if (place.value === undefined) return [t.choosePlace, close];

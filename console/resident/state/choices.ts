@@ -1,10 +1,11 @@
 import { computed, signal } from '@preact/signals';
 import type { ResidentSettings } from '../../../contracts/residents/settings.ts';
+import type { Preferences } from '../../../core/place-warning/decide.ts';
 import type { ResidentLanguage } from '../../../core/residents/wording.ts';
 import type { ResidentPlace } from '../seams.ts';
 import { en } from '../texts/en.ts';
 import { es } from '../texts/es.ts';
-import { findLanguage, parseLinkPlace, parsePlace } from './parse-choices.ts';
+import { findLanguage, parseLinkPlace, parsePlace, parsePreferences } from './parse-choices.ts';
 import { recall, remember } from './storage.ts';
 import { findTownName } from './towns.ts';
 
@@ -17,6 +18,8 @@ export const place = signal(parsePlace(recall('place')));
 /** The place in the link that opened the page. */
 export const linkPlace = signal(parseLinkPlace(query));
 
+export const preferences = signal(parsePreferences(recall('preferences')));
+
 const chosenLanguage = signal(findLanguage([recall('language'), query.get('lang')]));
 export const language = computed(
   () => chosenLanguage.value ?? findLanguage([...navigator.languages, town.value.language]) ?? 'en',
@@ -26,6 +29,11 @@ export const texts = computed(() => ({ en, es })[language.value]);
 export function choosePlace(chosen: ResidentPlace): void {
   place.value = chosen;
   remember('place', chosen);
+}
+
+export function choosePreferences(chosen: Preferences): void {
+  preferences.value = chosen;
+  remember('preferences', chosen);
 }
 
 export function chooseLanguage(chosen: ResidentLanguage): void {

@@ -1,23 +1,20 @@
-import type { PublicAlert, PublicStatusPage } from '../../../contracts/api/public.ts';
+import type { PublicAlert } from '../../../contracts/api/public.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
-import type { WarningPurpose } from '../../../core/place-warning/earthquake.ts';
-import { intensityClass, MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
-import { shakingEndsMs } from '../../../core/seismology/shaking-duration.ts';
-import { maxIntensityInArea, shakingAt } from '../../../core/seismology/shaking.ts';
-import type { LiveWarning, ResidentPlace } from '../seams.ts';
+import { assess, atPoint, type Exposure } from '../../../core/place-warning/assess.ts';
+import { compareWarnings, isOngoing, type PlaceWarning } from '../../../core/place-warning/decide.ts';
+import type { Earthquake } from '../../../core/place-warning/earthquake.ts';
+import { MIN_INTENSITY } from '../../../core/seismology/intensity.ts';
+import { maxIntensityInArea } from '../../../core/seismology/shaking.ts';
 
 const HEADLINE_MS = 6 * 3_600_000;
-/** For this long, a drill or a cancellation is news, and an aftershock outranks a larger earthquake. */
+/** For this long, a drill or a cancellation is news. */
 const NEWS_MS = 15 * 60_000;
+const WITHDRAWAL_SHOWN_MS = 30_000;
+const TEST = { countdownMs: 10_000, lastsMs: 14_000, intensity: 6 };
 
-/** An earthquake of `/v1/public`, seen from the resident's place. */
-export interface Earthquake extends LiveWarning {
-  readonly alert: PublicAlert;
-  readonly beganMs: number;
-  /** Whether any version of the alert expected shaking at the place or, without one, anywhere. */
-  readonly isWarned: boolean;
-  /** From detection to the S wave at the place; negative if the wave came first. The place may be warned later. */
-  readonly leadMs: number | undefined;
+/** An earthquake, seen from the resident's place. */
+export interface LocalEarthquake extends PlaceWarning {
+  readonly exposure: Exposure;
 }
 
 export const toPosition = ({ coordinates: [lon, lat] }: { coordinates: readonly [number, number] }): Position => ({
@@ -25,106 +22,83 @@ export const toPosition = ({ coordinates: [lon, lat] }: { coordinates: readonly 
   lon,
 });
 
-export function toEarthquake(alert: PublicAlert & { drill?: boolean }, place: ResidentPlace | undefined): Earthquake {
-  const { wave, shaking } = alert;
-  const beganMs = Date.parse(alert.began_at);
-  const origin = wave
-    ? { ...toPosition(wave.origin), depth_m: wave.depth_m, time_us: Date.parse(wave.at) * 1000 }
-    : undefined;
-  const local = place && shakingAt({ origin, shaking }, place);
-  const arrivalMs = local?.arrivalUs === undefined ? undefined : local.arrivalUs / 1000;
-  const rehearsal: WarningPurpose = alert.drill === true ? 'drill' : 'exercise';
-  // Without an arrival time, allow a minute of travel.
-  const endsMs = shakingEndsMs(beganMs, arrivalMs ?? beganMs + 60_000, shaking?.magnitude);
-  // A drill stays active for distant places, so it can be cancelled after it has run its course here.
-  const isFinishedDrill = alert.drill === true && Date.parse(alert.ended_at ?? '') >= endsMs;
+/** A visitor without a place is warned of real earthquakes anywhere, without a level, and of no rehearsal. */
+export function assessAt(earthquake: Earthquake, place: Position | undefined): Exposure {
+  const exposure = assess(earthquake, place && atPoint(place));
+  if (place !== undefined) return exposure;
+  const isReached = exposure.isReached && earthquake.purpose === 'actual';
+  return { ...exposure, intensity: MIN_INTENSITY, estimate: undefined, isReached };
+}
+
+export function createTestExposure(nowMs: number): Exposure {
+  const earthquake = {
+    id: `test-${nowMs}`,
+    purpose: 'test',
+    position: null,
+    beganMs: nowMs,
+    publishedMs: nowMs,
+  } as const;
   return {
-    alert,
-    id: alert.id,
-    purpose: alert.status === 'Actual' ? 'actual' : rehearsal,
-    isCancelled: alert.state === 'cancelled' && !isFinishedDrill,
-    place: place?.name,
-    intensity: local && intensityClass(local.intensity),
-    isWarned: local ? local.warnedIntensity >= MIN_WARNING_INTENSITY : shaking?.warned.length !== 0,
-    magnitude: shaking?.magnitude,
-    distanceKm: origin && place && distanceM(origin, place) / 1000,
-    beganMs,
-    arrivalMs,
-    endsMs,
-    leadMs:
-      arrivalMs === undefined || alert.raised_at === undefined ? undefined : arrivalMs - Date.parse(alert.raised_at),
+    ...assess(earthquake, undefined),
+    intensity: TEST.intensity,
+    isReached: true,
+    countdown: { fromMs: nowMs, catchUpMs: 0, deadlineMs: nowMs + TEST.countdownMs },
+    endsMs: nowMs + TEST.lastsMs,
   };
 }
 
-/** Earthquakes, drills and exercises, newest first. */
-export const listEarthquakes = (page: PublicStatusPage | undefined, place: ResidentPlace | undefined): Earthquake[] =>
-  [...(page?.alerts ?? []), ...(page?.exercises ?? [])]
-    .map((alert) => toEarthquake(alert, place))
-    .sort((a, b) => b.beganMs - a.beganMs);
+/** Most important first. Among equals, the larger earthquake leads, and then the newer one. */
+export function rankEarthquakes(earthquakes: readonly LocalEarthquake[]): LocalEarthquake[] {
+  const sizeOf = ({ exposure }: LocalEarthquake): number => exposure.earthquake.shaking?.magnitude ?? 0;
+  return [...earthquakes].sort((a, b) => compareWarnings(a, b) || sizeOf(b) - sizeOf(a) || b.endsMs - a.endsMs);
+}
 
-export const isOngoing = ({ alert, endsMs }: Earthquake, nowMs: number): boolean =>
-  alert.state === 'active' && nowMs <= endsMs;
+/**
+ * What fills the screen: ongoing warnings, then ones that were just withdrawn. A real warning hides rehearsals.
+ *
+ * @param earthquakes ranked
+ */
+export function selectWarnings(earthquakes: readonly LocalEarthquake[], nowMs: number): readonly LocalEarthquake[] {
+  const isJustWithdrawn = ({ phase, withdrawnMs = 0, exposure }: LocalEarthquake): boolean =>
+    phase === 'withdrawn' && withdrawnMs < exposure.endsMs && nowMs < withdrawnMs + WITHDRAWAL_SHOWN_MS;
+  const isReal = earthquakes.some((each) => isOngoing(each) && each.purpose === 'actual');
+  return earthquakes.filter(
+    (each) => (isOngoing(each) || isJustWithdrawn(each)) && (!isReal || each.purpose === 'actual'),
+  );
+}
 
-/** The earthquake that matters most at the place: a real one before a rehearsal, then by urgency, then by strength. */
-export function findHeadline(earthquakes: readonly Earthquake[], nowMs: number): Earthquake | undefined {
-  const rank = (each: Earthquake): number[] => [
-    Number(each.purpose === 'actual' && each.isWarned && isOngoing(each, nowMs)),
-    Number(each.isWarned && isOngoing(each, nowMs)),
-    Number(each.purpose === 'actual'),
-    Number(each.isWarned && !isOngoing(each, nowMs) && nowMs - each.beganMs < NEWS_MS) * each.beganMs,
-    each.intensity ?? 0,
-    each.magnitude ?? 0,
-  ];
+/**
+ * The earthquake that matters most at the place, followed by the others of the last minutes, such as aftershocks and a
+ * drill that has ended. A false alarm is none of them, and neither is a drill that was not meant for this resident.
+ *
+ * @param earthquakes ranked
+ */
+export function selectNews(earthquakes: readonly LocalEarthquake[], nowMs: number): readonly LocalEarthquake[] {
+  const ageMs = ({ exposure }: LocalEarthquake): number => nowMs - exposure.earthquake.beganMs;
   return earthquakes
-    .filter(({ isCancelled }) => !isCancelled)
-    .filter(({ purpose, beganMs }) => nowMs - beganMs < (purpose === 'drill' ? NEWS_MS : HEADLINE_MS))
-    .map((each) => ({ each, keys: rank(each) }))
-    .sort((a, b) => b.keys.map((key, index) => key - (a.keys[index] ?? 0)).find(Boolean) ?? 0)[0]?.each;
+    .filter(({ withdrawnMs, purpose }) => withdrawnMs === undefined && purpose !== 'test')
+    .filter((each) =>
+      each.purpose === 'drill' ? each.phase !== 'none' && ageMs(each) < NEWS_MS : ageMs(each) < HEADLINE_MS,
+    )
+    .filter((each, index) => index === 0 || ageMs(each) < NEWS_MS);
 }
 
-/** The stream's warning, unless the polled data knows better, as it does where the socket is blocked or down. */
-export function selectWarning(
-  streamed: LiveWarning | undefined,
-  isLive: boolean,
-  earthquakes: readonly Earthquake[],
-  nowMs: number,
-): LiveWarning | undefined {
-  const headline = findHeadline(earthquakes, nowMs);
-  const polled = headline?.isWarned && isOngoing(headline, nowMs) ? headline : undefined;
-  const wasCancelled = !isLive && earthquakes.some(({ id, isCancelled }) => id === streamed?.id && isCancelled);
-  const current = wasCancelled ? undefined : streamed;
-  if (polled?.purpose === 'actual' && (current?.purpose !== 'actual' || (!isLive && outranks(polled, current))))
-    return polled;
-  return current ?? (isLive ? undefined : polled);
-}
-
-/** Once the stream is down, either source may be the older one, so the stronger warning wins. */
-const outranks = (polled: LiveWarning, streamed: LiveWarning): boolean =>
-  streamed.isCancelled ? polled.id !== streamed.id : (polled.intensity ?? 0) > (streamed.intensity ?? 0);
-
-/** The real alert that ended last, if it was cancelled recently and none is active. */
+/** The real alert that ended last, if it was recently withdrawn as a false alarm and none is active. */
 export function findRecentCancellation(alerts: readonly PublicAlert[], nowMs: number): PublicAlert | undefined {
   const endOf = ({ ended_at: endedAt }: PublicAlert): number => (endedAt === null ? Infinity : Date.parse(endedAt));
   const last = [...alerts].sort((a, b) => endOf(a) - endOf(b)).at(-1);
-  if (last?.state !== 'cancelled' || nowMs - endOf(last) > NEWS_MS) return undefined;
+  if (last === undefined || !isFalseAlarm(last) || nowMs - endOf(last) > NEWS_MS) return undefined;
   // Calling it a false alarm could be read as denying a real earthquake that was warned of at the same time.
-  return alerts.some((alert) => alert.state === 'cleared' && endOf(alert) > Date.parse(last.began_at))
-    ? undefined
-    : last;
+  return alerts.some((alert) => !isFalseAlarm(alert) && endOf(alert) > Date.parse(last.began_at)) ? undefined : last;
 }
+
+const isFalseAlarm = ({ state, end_cause: cause }: PublicAlert): boolean =>
+  state === 'cancelled' && cause !== 'unwatched';
 
 /** Counts the alerts, other than false alarms, that expected this intensity within the radius. */
 export function countAlerts(alerts: readonly PublicAlert[], at: Position, intensity: number, radiusKm: number): number {
   const awayM = (centre: Position): number => Math.max(0, distanceM(centre, at) - radiusKm * 1000);
   return alerts.filter(
-    ({ state, shaking }) => state !== 'cancelled' && maxIntensityInArea(shaking?.warned ?? [], awayM) >= intensity,
+    (each) => !isFalseAlarm(each) && maxIntensityInArea(each.shaking?.warned ?? [], awayM) >= intensity,
   ).length;
 }
-
-/** The listed places lie around the sensors, and few earthquakes are detected from this far beyond them. */
-const NETWORK_REACH_M = 300_000;
-
-export const isFarFromNetwork = (own: Position | undefined, places: PublicStatusPage['places']): boolean =>
-  own !== undefined &&
-  places.length > 0 &&
-  places.every(({ position }) => distanceM(own, toPosition(position)) > NETWORK_REACH_M);

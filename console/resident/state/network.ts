@@ -1,6 +1,11 @@
 import type { PublicStatusPage } from '../../../contracts/api/public.ts';
+import { distanceM, type Position } from '../../../core/geo/position.ts';
+import { toPosition } from './earthquakes.ts';
 
-/** Only `working` promises a warning. `delayed`: detection works, but the page has to poll. */
+/**
+ * Only `working` promises a warning. `delayed`: detection works, but the page has to poll. `distant` and `uncovered`: it
+ * works, but far from the resident's place.
+ */
 export type Network =
   | 'loading'
   | 'off'
@@ -9,11 +14,14 @@ export type Network =
   | 'offline'
   | 'undetected'
   | 'unverified'
+  | 'uncovered'
+  | 'distant'
   | 'delayed'
   | 'working';
 
 export interface Observation {
   readonly page: PublicStatusPage | undefined;
+  readonly place?: Position | undefined;
   /** How the last request failed. */
   readonly failure: 'off' | 'unavailable' | undefined;
   /** Time since `page` was requested. */
@@ -28,20 +36,35 @@ export interface Observation {
 const START_MS = 5000;
 const STALE_MS = { polling: 10_000, live: 30_000 };
 
-export function decideNetwork({ page, failure, ageMs, visibleMs, isLive }: Observation): Network {
+/** The listed places lie around the sensors. Few earthquakes are detected beyond the first distance, and none is felt beyond the second. */
+const REACH_M = { distant: 300_000, uncovered: 1_500_000 };
+
+export function decideNetwork({ page, place, failure, ageMs, visibleMs, isLive }: Observation): Network {
   const unlessStarting = (network: Network): Network => (visibleMs < START_MS ? 'loading' : network);
   if (failure !== undefined) return failure;
   if (page === undefined || ageMs > STALE_MS[isLive === true ? 'live' : 'polling'])
     return unlessStarting('unavailable');
   if (page.site?.mode === 'demo') return 'demo';
+  const isBeyond = (limitM: number): boolean =>
+    place !== undefined &&
+    page.places.length > 0 &&
+    page.places.every(({ position }) => distanceM(place, toPosition(position)) > limitM);
+  if (isBeyond(REACH_M.uncovered)) return 'uncovered';
   if (page.stations_online === 0) return 'offline';
   if (page.detection === 'unavailable') return 'undetected';
   if (page.detection === 'unknown') return unlessStarting('unverified');
+  if (isBeyond(REACH_M.distant)) return 'distant';
   return isLive === false ? unlessStarting('delayed') : 'working';
 }
 
-/** What alarm mode says of itself. It sounds only for warnings from the stream, so polling is not enough. */
-export function decideAlarmText(network: Network): 'on' | 'mayNotWarn' | 'cannotWarn' {
-  if (network === 'working' || network === 'demo' || network === 'loading') return 'on';
-  return network === 'unverified' ? 'mayNotWarn' : 'cannotWarn';
+/** What alarm mode and push say of themselves. */
+export type Readiness = 'on' | 'mayNotWarn' | 'cannotWarn';
+
+export function decideReadiness(network: Network): Readiness {
+  if (network === 'working' || network === 'demo' || network === 'loading' || network === 'delayed') return 'on';
+  return network === 'unverified' || network === 'distant' ? 'mayNotWarn' : 'cannotWarn';
 }
+
+/** A live stream still warns while polls fail. */
+export const canWarn = (network: Network, isLive: boolean): boolean =>
+  decideReadiness(network) !== 'cannotWarn' || (isLive && network === 'unavailable');

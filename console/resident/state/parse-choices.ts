@@ -1,7 +1,17 @@
+import { DEFAULT_PREFERENCES, type Preferences } from '../../../core/place-warning/decide.ts';
 import { RESIDENT_LANGUAGES, type ResidentLanguage } from '../../../core/residents/wording.ts';
 import type { ResidentPlace } from '../seams.ts';
 
 const MAX_NAME_LENGTH = 100;
+export const THRESHOLDS = [3, 4, 5, 6];
+
+export function parsePreferences(value: unknown): Preferences {
+  const { minIntensity, drills } = (value ?? {}) as Record<string, unknown>;
+  return {
+    minIntensity: THRESHOLDS.find((each) => each === minIntensity) ?? DEFAULT_PREFERENCES.minIntensity,
+    drills: drills !== false,
+  };
+}
 
 export function parsePlace(value: unknown): ResidentPlace | undefined {
   const { name, lat, lon } = (value ?? {}) as Record<string, unknown>;

@@ -1,16 +1,16 @@
+import type { PublicAlert } from '../../../contracts/api/public.ts';
+import type { PlaceWarning } from '../../../core/place-warning/decide.ts';
 import { intensityWord, markPurpose } from '../../../core/residents/wording.ts';
 import { language, texts } from '../state/choices.ts';
-import type { Earthquake } from '../state/earthquakes.ts';
 
-export const formatMagnitude = (magnitude: number): string => `M${magnitude.toFixed(1)}`;
 export const describeLevel = (intensityClass: number): string => intensityWord(intensityClass, language.value);
 
 /** Such as "M7.0 near Ometepec". A drill has neither magnitude nor place, which could be taken for real. */
-export function nameEarthquake({ alert: { near }, magnitude, purpose }: Earthquake): string {
+export function nameEarthquake({ magnitude, purpose }: PlaceWarning, details: PublicAlert | undefined): string {
   const { quake, warning } = texts.value;
   if (purpose === 'drill') return quake.drill;
-  const size = magnitude === undefined ? quake.noun : formatMagnitude(magnitude);
-  return markPurpose(near === null ? size : `${size} ${warning.near(near.name)}`, purpose, language.value);
+  const size = magnitude === undefined ? quake.noun : `M${magnitude.toFixed(1)}`;
+  return markPurpose(details?.near ? `${size} ${warning.near(details.near.name)}` : size, purpose, language.value);
 }
 
 /** The age within a day, and the date after that. */

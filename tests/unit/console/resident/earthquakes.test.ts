@@ -1,0 +1,137 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { ClientEvents, ClientState, FollowedClient } from '../../../../clients/js/src/index.ts';
+import { Listeners } from '../../../../clients/js/src/listeners.ts';
+import { followEarthquakes } from '../../../../console/resident/live/stream.ts';
+import { PageClock } from '../../../../console/resident/state/clock.ts';
+import { EarthquakeLog } from '../../../../console/resident/state/earthquake-log.ts';
+import {
+  assessAt,
+  rankEarthquakes,
+  selectNews,
+  selectWarnings,
+} from '../../../../console/resident/state/earthquakes.ts';
+import type { Transition } from '../../../../contracts/alerts/alert-transition.ts';
+import type { PublicStatusPage } from '../../../../contracts/api/public.ts';
+import { toResidentAlert } from '../../../../control/notifications/subscribers/public-alert.ts';
+import { decide, DEFAULT_PREFERENCES, NOT_TOLD } from '../../../../core/place-warning/decide.ts';
+import { earthquakeOfTransition } from '../../../../core/place-warning/earthquake.ts';
+import { ManualClock } from '../../../support/manual-clock.ts';
+import { at, DRILL, estimateOf, FALSE_ALARM, HOME, publish } from '../../../support/place-warning.ts';
+
+const streamed = (transition: Transition) => ({ ...earthquakeOfTransition(transition), version: transition.version });
+const polled = (...transitions: Transition[]) =>
+  ({ alerts: transitions.map((each) => toResidentAlert('on', each, undefined, [])) }) as unknown as PublicStatusPage;
+const quake = (id: string, magnitude: number, km: number, originS = 0, changes = {}) =>
+  publish(undefined, originS + 5, estimateOf(magnitude, km, originS), { alert_id: id, ...changes });
+
+function viewOf(log: EarthquakeLog, seconds: number, place: typeof HOME | null = HOME) {
+  const ranked = rankEarthquakes(
+    log.earthquakes.value
+      .map((each) => assessAt(each, place ?? undefined))
+      .map((exposure) => ({ ...decide(exposure, NOT_TOLD, DEFAULT_PREFERENCES, at(seconds)), exposure })),
+  );
+  const screen = selectWarnings(ranked, at(seconds));
+  return {
+    screen,
+    shown: screen.map(({ id, phase }) => `${id} ${phase}`),
+    news: selectNews(ranked, at(seconds)).map(({ id }) => id),
+  };
+}
+const view = (seconds: number, ...transitions: Transition[]) =>
+  viewOf(new EarthquakeLog(transitions.map(streamed)), seconds);
+
+test('an earthquake is the headline for six hours, a drill briefly, and a false alarm never', () => {
+  const [main, drill] = [quake('main', 7, 50), quake('drill', 7, 50, 1000, DRILL)];
+  assert.deepEqual([view(21_000, main).news, view(22_000, main).news], [['main'], []]);
+  assert.deepEqual([view(1800, drill).news, view(2000, drill).news], [['drill'], []]);
+  assert.deepEqual(view(1010, drill, main).shown, ['drill coming']);
+  assert.deepEqual(view(1200, drill, main).news, ['main', 'drill'], 'the end of the drill is shown');
+  assert.deepEqual(view(20, publish(main, 10, undefined, FALSE_ALARM)).news, []);
+});
+
+test('an aftershock is warned of and listed second, but never replaces the main shock', () => {
+  const withAftershockAt = (s: number) => [quake('aftershock', 4.5, 20, s), quake('main', 7, 20)];
+  assert.deepEqual(view(26, ...withAftershockAt(20)).shown, ['main shaking', 'aftershock now']);
+  assert.deepEqual(view(306, ...withAftershockAt(300)).shown, ['aftershock now']);
+  assert.deepEqual(view(600, ...withAftershockAt(300)).news, ['main', 'aftershock']);
+  assert.deepEqual(view(1300, ...withAftershockAt(300)).news, ['main']);
+});
+
+test('a real warning hides a drill, and a visitor without a place sees only real ones, without a level', () => {
+  const [real, drill] = [quake('real', 5, 37), quake('drill', 7.5, 10, 0, DRILL)];
+  assert.deepEqual(view(6, drill, real).shown, ['real coming']);
+  const placeless = (transition: Transition, seconds = 10) =>
+    viewOf(new EarthquakeLog([streamed(transition)]), seconds, null).screen.map(({ level, seconds: left }) => [
+      level,
+      left,
+    ]);
+  assert.deepEqual(placeless(quake('far', 6, 900)), [[undefined, undefined]]);
+  assert.deepEqual([placeless(real, 600), placeless(drill), placeless({ ...real, status: 'Exercise' })], [[], [], []]);
+});
+
+test('a cancellation is shown briefly, and only if it withdraws a current warning', () => {
+  const cancelledAt = (seconds: number) => publish(quake('a', 7.2, 185), seconds, undefined, FALSE_ALARM);
+  assert.deepEqual(view(21, cancelledAt(20)).shown, ['a withdrawn']);
+  assert.deepEqual([view(60, cancelledAt(20)).shown, view(601, cancelledAt(600)).shown], [[], []]);
+  assert.deepEqual(view(21, cancelledAt(20), quake('b', 5, 90, 10)).shown, ['a withdrawn']);
+  assert.deepEqual(view(21, cancelledAt(20), quake('b', 5, 60, 10)).shown, ['b coming', 'a withdrawn']);
+});
+
+test('the newest version counts, whether it was streamed, polled or saved before a reload', () => {
+  const first = quake('a', 6, 150);
+  const stronger = publish(first, 7, estimateOf(7.5, 150));
+  const levelOf = (log: EarthquakeLog) => viewOf(log, 10).screen.map(({ phase, level }) => `${phase} ${level}`);
+  const log = new EarthquakeLog([streamed(first)]);
+  assert.deepEqual(levelOf(log), ['coming 3']);
+  log.recordPage(polled(stronger), at(8));
+  log.record([streamed(first)]);
+  log.recordPage(polled(first), at(9));
+  assert.deepEqual(levelOf(log), ['coming 5']);
+  assert.deepEqual(levelOf(new EarthquakeLog(JSON.parse(JSON.stringify(log.earthquakes.value)))), ['coming 5']);
+  assert.deepEqual(levelOf(new EarthquakeLog([{ id: 'damaged', shaking: 1 }])), []);
+
+  log.recordPage(polled(), at(9));
+  assert.deepEqual(levelOf(log), ['coming 5'], 'an alert that a failover lost runs to its end');
+  // A restored log gives the cancellation a version number that the page has seen, and the stream misses it.
+  log.recordPage(polled(publish(first, 9, undefined, FALSE_ALARM)), at(10));
+  log.record([streamed(stronger)]);
+  assert.deepEqual(levelOf(log), ['withdrawn 3']);
+});
+
+test('a replayed warning is reported only with its cancellation, and active alerts are fetched', async () => {
+  const place = { epoch: 'e', cursor: '1-0' };
+  const events = new Listeners<ClientEvents>();
+  const client = {
+    state: 'catching-up' as ClientState,
+    place,
+    on: events.add.bind(events),
+    active: () => Promise.resolve({ ...place, alerts: [quake('b', 7, 60)] }),
+  } satisfies FollowedClient;
+  const reports: string[] = [];
+  followEarthquakes(client, (all) => reports.push(all.map(({ alert_id: id, kind }) => `${id} ${kind}`).join()));
+  const raised = quake('a', 7, 50);
+  for (const each of [raised, publish(raised, 6, undefined, FALSE_ALARM)])
+    events.emit('alert', { ...each, ...place, type: 'alert' });
+  client.state = 'live';
+  events.emit('state', 'live');
+  await client.active();
+  assert.deepEqual(reports, ['a raised,a cancelled', 'b raised']);
+});
+
+test('a wrong clock is corrected by the Date header until the stream has measured it, and never counts back', () => {
+  using device = new ManualClock('Date.now');
+  let measuredMs: number | undefined;
+  const serverMs = (): number => Date.now() - 600_000;
+  const clock = new PageClock(0, () => measuredMs);
+  clock.nowMs();
+  clock.learnFromHeader(NaN, Date.now());
+  clock.learnFromHeader(Math.floor(serverMs() / 1000) * 1000, Date.now() - 200);
+  const byHeaderMs = clock.nowMs();
+  assert.ok(byHeaderMs > serverMs() && byHeaderMs <= serverMs() + 1200);
+  measuredMs = serverMs();
+  assert.equal(clock.nowMs(), byHeaderMs);
+  measuredMs = undefined;
+  device.advance(5000);
+  assert.equal(clock.nowMs(), serverMs());
+});
