@@ -1,8 +1,13 @@
 /** The commit of each release, oldest first. Everything else refers to a release by its name. */
-export const RELEASE_COMMITS = { '0.1.0': '3046215', '0.2.0': '38b2dba', '0.3.0': 'e8c4383c' } as const;
+export const RELEASE_COMMITS = {
+  '0.1.0': '3046215',
+  '0.2.0': '38b2dba',
+  '0.3.0': 'e8c4383c',
+  '0.4.0': 'c3a45f01',
+} as const;
 export type Release = keyof typeof RELEASE_COMMITS;
 
 export const RELEASES = Object.keys(RELEASE_COMMITS) as readonly Release[];
 
 /** The only release that may run beside this version, and to which it can be rolled back. */
-export const PREVIOUS_RELEASE: Release = '0.3.0';
+export const PREVIOUS_RELEASE: Release = '0.4.0';

@@ -126,6 +126,31 @@ test('0.2.0: its earthquakes, accounts and pending deliveries survive an upgrade
   await assertHistoryIsComplete(platform.stores, [subscriber]);
 });
 
+test('0.3.0: its data opens with packing off, and its services are recognised', await needs('0.3.0'), async () => {
+  const release = await buildRelease('0.3.0');
+  await using platform = await startPlatform(SETTINGS, release);
+  using subscriber = await Subscriber.connect(release, platform.alertsUrl);
+  await using town = new Town('town', await startControlPlane(platform), ingestPortOf(platform));
+  await town.create(10);
+  await town.createExtended();
+  await town.raiseEarthquake();
+  await using fleet = await startLoad(platform);
+  await subscriber.receives(20);
+  assert.equal(await withRedis(platform.stores.redisUrl, findOutdatedReader), 'worker');
+
+  await upgradeStopped(platform, CONTROL_PLANE);
+  await platform.accepts(100);
+  await subscriber.receives(20);
+  // Fails if the release takes a process of this build for an older one.
+  await runReleasedCommand(platform, ['chunks', 'enable']);
+  assert.deepEqual(await describePacking(platform), { isEnabled: false, waitsFor: undefined });
+  await town.assertIntact();
+  await town.assertPendingAreDelivered();
+  await assertReadingsStoredOnce(platform, fleet, town.network.acknowledged);
+  await runReleasedCommand(platform, ['audit', 'verify']);
+  await assertHistoryIsComplete(platform.stores, [subscriber]);
+});
+
 test(
   `${PREVIOUS_RELEASE}: a rolling upgrade under load and its rollback lose and duplicate nothing`,
   await needs(PREVIOUS_RELEASE),
@@ -138,6 +163,7 @@ test(
     const foundTown = async (town: Town, longitude: number): Promise<void> => {
       await town.create(longitude);
       await town.createExtended();
+      await town.createRelay();
       await town.raiseEarthquake();
     };
     await using before = new Town('before', admin, ingestPortOf(platform));
@@ -150,12 +176,10 @@ test(
       await using _releasedNotifier = platform.service('notifier');
       await platform.start('notifier', THIS_BUILD);
       await foundTown(during, 20);
-      // Fails if the release takes a process of this build for an older one.
-      await runReleasedCommand(platform, ['chunks', 'enable']);
     });
-    assert.deepEqual(await describePacking(platform), { isEnabled: false, waitsFor: 'api' });
+    // Both versions read packed days, so packing continues.
+    assert.deepEqual(await describePacking(platform), { isEnabled: true, waitsFor: undefined });
     await restartWith(platform, THIS_BUILD, 'api');
-    assert.deepEqual(await describePacking(platform), { isEnabled: false, waitsFor: undefined });
     for (const town of [before, during]) {
       await town.assertIntact();
       await town.assertPendingAreDelivered();

@@ -5,12 +5,15 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { z } from 'zod';
+import { recordStatus } from '../../../platform/redis/device-management.ts';
 import { RELEASES } from '../../../testbed/releases/releases.ts';
 import { runAdmin, runDeadLetters, runTelltale } from '../../support/command-line.ts';
 import { fixturePath, loadFixture, recordFixture, releasesSince } from '../../support/compat/fixtures.ts';
 import { eventually } from '../../support/eventually.ts';
 import { HookReceiver } from '../../support/hook-receiver.ts';
 import { openNotifying } from '../../support/notifying.ts';
+import { Registry } from '../../support/registry.ts';
+import { SignedDevice } from '../../support/signed-device.ts';
 import { startWorkerProcess } from '../../support/worker-process.ts';
 
 const RESULTS = 'command-results.json.gz';
@@ -23,8 +26,8 @@ const resultSchema = z.strictObject({
 type Result = z.infer<typeof resultSchema>;
 
 /**
- * Each release continues from the state that the one before has left. `{api-key}` and `{id}` are the last ones printed;
- * `{alert}` is an active alert.
+ * Each release continues from the state that the one before has left. `{api-key}`, `{id}` and `{path}` are the last ones
+ * printed; `{alert}` is an active alert.
  */
 const lines = RELEASES.flatMap((release) =>
   readFileSync(fixturePath(release, 'commands.txt'), 'utf8').trim().split('\n'),
@@ -49,6 +52,12 @@ test('every released command and option exits as it did, and prints at least the
   await eventually(async () => assert.equal((await stores.database.query('SELECT FROM alerts')).rowCount, 1));
   await using _worker = await startWorkerProcess(stores.server.url, stores.databaseUrl);
   await platform.startNotifier();
+  // No command can supply these: a calibration needs a metric, and a rollout needs the device's status.
+  await new Registry(stores.database).registerDevices([new SignedDevice('fridge-1').registration()]);
+  await stores.database.query(
+    `INSERT INTO metrics (device_id, metric_id, name, unit) VALUES ('fridge-1', 1, 'temperature', 'Cel')`,
+  );
+  await recordStatus(stores.redis, 'dev-1', { firmware: '1.0.0', board: 'linux', uptime_s: 3600 }, Date.now());
   const project = process.cwd();
   const folder = await mkdtemp(join(tmpdir(), 'telltale-earlier-'));
   const values: Record<string, string | undefined> = { '{alert}': alert };
@@ -65,6 +74,7 @@ test('every released command and option exits as it did, and prints at least the
       if (code !== undefined) assert.equal(run.code, code, `${line}: ${run.stderr}`);
       values['{api-key}'] = /tt_([^_]+)_/.exec(run.stdout)?.[1] ?? values['{api-key}'];
       values['{id}'] = /"id":"([^"]+)"/.exec(run.stdout)?.[1] ?? values['{id}'];
+      values['{path}'] = /"path":"([^"]+)"/.exec(run.stdout)?.[1] ?? values['{path}'];
       const keys = results.flatMap((result) => result.keys ?? []);
       const printed = args.includes('--json') && run.stdout !== '' ? listKeys(JSON.parse(run.stdout)) : [];
       assert.deepEqual(

@@ -2,19 +2,29 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readRules } from '../../../cli/rules-file.ts';
 import { sendTestNotification } from '../../../control/notifications/channels/send-test.ts';
+import { PUBLIC_DRILL_RULE } from '../../../core/residents/audience.ts';
 import { compareJson, unrecordedJson } from '../../support/compat/compare-json.ts';
 import { fixturePath, loadFixture, recordFixture, releasesSince } from '../../support/compat/fixtures.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
 import { eventually } from '../../support/eventually.ts';
-import { HookReceiver, jsonOf } from '../../support/hook-receiver.ts';
+import { HookReceiver, type ReceivedPost } from '../../support/hook-receiver.ts';
 import { openNotifying } from '../../support/notifying.ts';
 import { Registry } from '../../support/registry.ts';
 import { SignedDevice } from '../../support/signed-device.ts';
 
 const PRESETS = ['standard', 'home-assistant', 'ntfy', 'slack', 'discord', 'teams', 'apprise'];
 const BODIES = 'webhooks.json.gz';
-/** Events that only the presets `standard` and `home-assistant` send. */
-const MACHINES_ONLY = ['exercise cleared'];
+const MACHINE_PRESETS = ['standard', 'home-assistant'];
+/** These send GET requests, so their commands are recorded as paths. */
+const RELAY_PRESETS = ['tasmota', 'shelly'];
+/** The presets that send an event, where they are not `PRESETS`. */
+const SENDERS: Readonly<Record<string, readonly string[]>> = {
+  'exercise raised': [...PRESETS, ...RELAY_PRESETS],
+  'exercise cleared': [...MACHINE_PRESETS, ...RELAY_PRESETS],
+  'earthquake test raised': MACHINE_PRESETS,
+  'earthquake test cleared': MACHINE_PRESETS,
+  'drill cleared': MACHINE_PRESETS,
+};
 const DEVICES = ['dev-1', 'dev-2', 'dev-3', 'dev-4'];
 const ORIGIN_US = 1_795_249_990_000_000;
 const EARTHQUAKE = {
@@ -34,16 +44,27 @@ const EARTHQUAKE = {
     })),
   },
 };
+const DRILL = { ...EARTHQUAKE, rule: PUBLIC_DRILL_RULE, subject: 'public drill', status: 'Exercise' } as const;
+
+/** An earthquake test has a random alert id (UUID version 4). Other alert ids are the same in every run. */
+const RANDOM_ID = /[\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-[\da-f]{4}-[\da-f]{12}/g;
+
+const bodyOf = ({ method, body }: ReceivedPost): unknown =>
+  method === 'GET' ? {} : JSON.parse(body.toString().replaceAll(RANDOM_ID, 'random-id'));
 
 test('every webhook preset sends the fields and values that it sent in each release, for every event', async () => {
   await using receiver = await new HookReceiver().start();
-  // Apprise reports a missing configuration with 204.
-  receiver.respond = () => ({ status: 200 });
+  // Apprise reports a missing configuration with 204, and relays must confirm their new state.
+  receiver.respond = ({ method, path }) => {
+    const isOn = !/off$/i.test(path);
+    const relay = { POWER: isOn ? 'ON' : 'OFF', ison: isOn, has_timer: isOn };
+    return method === 'GET' ? { status: 200, body: JSON.stringify(relay) } : { status: 200 };
+  };
   await using platform = await openNotifying();
   const { database } = platform.stores;
   await new Registry(database).registerDevices(DEVICES.map((id) => new SignedDevice(id).registration()));
   await new Registry(database).applyRules(readRules(fixturePath('0.2.0', 'files/earthquake.json')));
-  for (const preset of PRESETS) {
+  for (const preset of [...PRESETS, ...RELAY_PRESETS]) {
     await platform.addChannel({
       kind: 'webhook',
       name: preset,
@@ -60,6 +81,7 @@ test('every webhook preset sends the fields and values that it sent in each rele
     all_clear: false,
     escalation: [{ after_s: 3600, to: {} }],
   });
+  await platform.addRoute({ name: 'Relays', channels: RELAY_PRESETS, every_channel: true, kinds: ['threshold'] });
   await platform.startNotifier();
 
   const events: Readonly<Record<string, () => Promise<unknown>>> = {
@@ -74,15 +96,20 @@ test('every webhook preset sends the fields and values that it sent in each rele
     'exercise cleared': () => platform.tell('cleared', { status: 'Exercise' }),
     'channel tested': () =>
       Promise.all(PRESETS.map(async (id) => valueOf(await sendTestNotification({ database }, ADMIN, id)))),
+    'earthquake test raised': async () => {
+      for (const id of MACHINE_PRESETS) valueOf(await sendTestNotification({ database }, ADMIN, id, undefined, true));
+    },
+    'earthquake test cleared': () =>
+      database.query(`UPDATE deliveries SET due_at = now() WHERE about->'earthquake'->>'kind' = 'cleared'`),
+    'drill raised': () => platform.tell('raised', DRILL),
+    'drill cleared': () => platform.tell('cleared', DRILL),
   };
   const recordings = releasesSince('0.2.0').map((release) => loadFixture(release, BODIES));
   const bodies: Record<string, object> = {};
   for (const [event, cause] of Object.entries(events)) {
     await cause();
-    await eventually(() =>
-      assert.equal(receiver.posts.length, MACHINES_ONLY.includes(event) ? 2 : PRESETS.length, event),
-    );
-    bodies[event] = Object.fromEntries(receiver.posts.splice(0).map((post) => [post.path, jsonOf(post)]));
+    await eventually(() => assert.equal(receiver.posts.length, (SENDERS[event] ?? PRESETS).length, event));
+    bodies[event] = Object.fromEntries(receiver.posts.splice(0).map((post) => [post.path, bodyOf(post)]));
   }
   for (const recorded of recordings) assert.deepEqual(compareJson(recorded, bodies, ''), []);
   recordFixture(BODIES, () => unrecordedJson(recordings, bodies) ?? {});

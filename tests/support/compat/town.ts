@@ -79,6 +79,16 @@ export class Town implements AsyncDisposable {
     this.#resources.set(`/channels/${id}`, { settings: { preset: 'slack' } });
   }
 
+  /** Adds what release 0.3.0 lacks: a relay, on a route with its own language and drill setting. */
+  async createRelay(): Promise<void> {
+    const id = `${this.#name}-relay`;
+    const channel = { id, kind: 'webhook', name: id };
+    await this.#admin.call('POST', '/channels', { ...channel, preset: 'shelly', url: this.#receiver.url });
+    const route = { id, rules: [`${this.#name}-cold`], channels: [id], language: 'es', drills: false };
+    await this.#admin.call('POST', '/routes', route);
+    this.#resources.set(`/channels/${id}`, { ...channel, settings: { preset: 'shelly' } }).set(`/routes/${id}`, route);
+  }
+
   /** Raises an earthquake while the webhook receiver is down, which leaves a retry and an escalation pending. */
   async raiseEarthquake(): Promise<void> {
     this.#receiver.replies.push(...Array.from({ length: 1000 }, () => OUTAGE));
