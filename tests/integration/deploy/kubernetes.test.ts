@@ -9,6 +9,8 @@ import { z } from 'zod';
 import { parseAllDocuments } from 'yaml';
 import { SERVICE_NAMES } from '../../../contracts/services.ts';
 import { parseSentinelUrl } from '../../../platform/redis/sentinel.ts';
+import { VERSION } from '../../../platform/version.ts';
+import { PREVIOUS_RELEASE, RELEASE_COMMITS, type Release } from '../../../testbed/releases/releases.ts';
 import {
   missingKubernetesProgram,
   startKubernetesCluster,
@@ -25,7 +27,6 @@ import {
 import { findProgram } from '../../support/other-programs.ts';
 import { openWorkerStores } from '../../support/worker-stores.ts';
 
-const RELEASE_0_3 = 'e8c4383c';
 const MANUAL = ['docs/kubernetes.md', 'docs/upgrading.md'].map((page) => readFileSync(page, 'utf8')).join('\n');
 const SCALED = ['api', 'broadcaster', 'ingest', 'notifier', 'worker'];
 const MESH_KINDS = 'peerauthentication,authorizationpolicy,requestauthentication,servicemonitor';
@@ -108,6 +109,22 @@ async function defineCustomResources(): Promise<void> {
 
 /** Leaves the namespace itself, whose deletion needs a controller. */
 const removeWorkloads = () => shell('kubectl -n telltale delete deploy,statefulset --all --wait=false');
+
+const needs = (release: Release) => ({
+  skip: spawnSync('git', ['cat-file', '-e', RELEASE_COMMITS[release]]).status !== 0 && `this clone lacks ${release}`,
+});
+
+/** Installs and scales a release's overlay. Of its files, only the secrets remain. */
+async function installRelease(release: Release, overlay: string): Promise<void> {
+  await removeWorkloads();
+  await shell('kubectl -n telltale delete authorizationpolicy --all');
+  await openClone(`${overlay}-${release}`);
+  await shell(`git -C '${resolve()}' archive ${RELEASE_COMMITS[release]} deploy/kubernetes | tar x
+    deploy/kubernetes/make-secrets.sh ${overlay}
+    kubectl apply -k deploy/kubernetes/overlays/${overlay}
+    find deploy -type f -not -path '*/secrets/*' -delete`);
+  await scale();
+}
 
 async function assertInstallsTwice(overlay: string, components: readonly string[]): Promise<readonly Manifest[]> {
   await openClone(overlay);
@@ -240,20 +257,38 @@ describe(
       assert.match(secret('worker/database-url'), /@(postgres-[012]\.postgres:5432[,/]){3}telltale$/);
     });
 
-    const hasHistory = spawnSync('git', ['cat-file', '-e', RELEASE_0_3]).status === 0;
+    for (const overlay of ['small', 'large']) {
+      test(
+        `${overlay}: the documented upgrade from ${PREVIOUS_RELEASE} replaces the image, and keeps the secrets and the replicas`,
+        needs(PREVIOUS_RELEASE),
+        async () => {
+          await installRelease(PREVIOUS_RELEASE, overlay);
+          const readImages = async () =>
+            new Set((await get('deploy,statefulset', '..image')).match(/(?<=\btelltale:)\S+/g));
+          const readSecrets = () => shell(`cat deploy/kubernetes/overlays/${overlay}/secrets/*/*-url`);
+          assert.deepEqual(await readImages(), new Set([PREVIOUS_RELEASE]));
+          const secrets = await readSecrets();
+          await copyManifests();
+
+          // No pod becomes ready here, so the test cannot wait for the rollout.
+          await shell(
+            documented('rollout status')
+              .replace(/^npm run build|^.*rollout status.*$/gm, '')
+              .replaceAll('small', overlay),
+          );
+          assert.deepEqual(await readImages(), new Set([VERSION]));
+          assert.equal(await readSecrets(), secrets);
+          await assertScaled();
+        },
+      );
+    }
+
     for (const overlay of ['small', 'large']) {
       test(
         `${overlay}: the documented upgrade from 0.3.0 keeps the mesh and the replicas`,
-        { skip: !hasHistory && 'this clone lacks 0.3.0' },
+        needs('0.3.0'),
         async () => {
-          await removeWorkloads();
-          await shell('kubectl -n telltale delete authorizationpolicy --all');
-          await openClone(`${overlay}-0.3.0`);
-          await shell(`git -C '${resolve()}' archive ${RELEASE_0_3} deploy/kubernetes | tar x
-        deploy/kubernetes/make-secrets.sh ${overlay}
-        kubectl apply -k deploy/kubernetes/overlays/${overlay}
-        find deploy -type f -not -path '*/secrets/*' -delete`);
-          await scale();
+          await installRelease('0.3.0', overlay);
           const readMesh = async () => [
             await readLabels(),
             await get('requestauthentication,peerauthentication,servicemonitor', '.items[*].spec'),

@@ -19,7 +19,7 @@ import * as management from '../../../../platform/redis/device-management.ts';
 import { openRedis, type Redis } from '../../../../platform/redis/open-redis.ts';
 import { findFreePort } from '../../../../runtime/process/free-port.ts';
 import { findCommit } from '../../../../testbed/releases/build-release.ts';
-import { PREVIOUS_RELEASE } from '../../../../testbed/releases/releases.ts';
+import { RELEASES, type Release } from '../../../../testbed/releases/releases.ts';
 import { openCertificates } from '../../../support/certificates.ts';
 import { runTelltale } from '../../../support/command-line.ts';
 import { eventually } from '../../../support/eventually.ts';
@@ -201,14 +201,14 @@ async function surviveKills(world: World): Promise<void> {
   }
 }
 
-async function upgradeFromRelease(world: World, commit: string): Promise<void> {
-  const tree = join(world.platform.folder, 'release');
+async function upgradeFromRelease(world: World, release: Release, commit: string): Promise<void> {
+  const tree = join(world.platform.folder, release);
   mkdirSync(tree);
   await run('git', ['archive', '-o', join(tree, 'c.tar'), commit, 'clients/c']);
   await run('tar', ['-xf', 'c.tar'], { cwd: tree });
   await run('make', ['-C', 'clients/c/ports/linux', 'CFLAGS=-O0'], { cwd: tree });
   const released = join(tree, 'clients/c/ports/linux/telltale-node');
-  const device = await addDevice(world, 'released');
+  const device = await addDevice(world, `released-${release.replaceAll('.', '-')}`);
   const config = await device.configure({ sendIntervalMs: 500 });
   const states = [];
   for (const program of [released, world.images.old, released]) {
@@ -255,8 +255,6 @@ test('Linux nodes are managed remotely', { concurrency: true }, async (context) 
   using redis = connectTo(platform);
   await management.publishConfigKey(redis, publicKeyTextOf(configKey));
   const world = { platform, redis, images };
-  const commit = await findCommit(PREVIOUS_RELEASE);
-  const skip = commit === undefined && 'the history lacks the previous release';
   await Promise.all([
     context.test('rollouts change their settings, restart them and update them', () =>
       followRollouts({ platform: withJobs, redis: jobsRedis, images }),
@@ -270,9 +268,14 @@ test('Linux nodes are managed remotely', { concurrency: true }, async (context) 
     ),
     context.test('unreachable servers are given up, and no reading is lost', () => revertServers(world)),
     context.test('a kill at each step of an update leaves a node that works and can update', () => surviveKills(world)),
-    context.test('the previous release and this one share a state file', { skip }, () =>
-      upgradeFromRelease(world, commit ?? ''),
-    ),
+    // The C library exists since 0.3.0.
+    ...RELEASES.slice(RELEASES.indexOf('0.3.0')).map(async (release) => {
+      const commit = await findCommit(release);
+      const skip = commit === undefined && `the history lacks ${release}`;
+      await context.test(`release ${release} and this one share a state file`, { skip }, () =>
+        upgradeFromRelease(world, release, commit ?? ''),
+      );
+    }),
     context.test('a node leaves a frozen server for the next, and delivers everything', () => failOver(world)),
   ]);
 });
