@@ -1,5 +1,6 @@
 import type { ReplayDevice } from '../../../core/detection/engine/detection-replay.ts';
 import { distanceM } from '../../../core/geo/position.ts';
+import { travelTimeS } from '../../../core/seismology/arrival.ts';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
 import { yieldOrStop } from '../../../testbed/load/timing.ts';
 import type { Report } from '../../../testbed/report/report.ts';
@@ -92,7 +93,7 @@ function listSensorFaults({ quake, recording }: LoadedQuake, devices: readonly R
     ? { 'in the quiet': recording[recording.length >> 1]?.cloud_t ?? originS }
     : {
         'before the origin': originS - FAULT_BEFORE_ORIGIN_S,
-        'in the S wave': originS + Math.hypot(nearest.awayM, quake.depthM) / S_WAVE_M_S,
+        'in the S wave': originS + travelTimeS(nearest.awayM, quake.depthM, S_WAVE_M_S),
       };
   return [
     ...Object.entries(faultTimes).flatMap(([when, atS]) => [

@@ -4,7 +4,7 @@ import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { roundOrNull } from './report-values.ts';
-import { readJson } from './network-folder.ts';
+import { findDatasets, readJson } from './network-folder.ts';
 import { placesOrDefault } from './places.ts';
 import { buildRecordingsReport, type ScoreWithBaseline } from './recordings-report.ts';
 import { scoreRecording, formatRecordingScore, type RecordingScore } from './score-recording.ts';
@@ -20,12 +20,15 @@ const baselineSchema = z.object({
 
 async function runDetectionReal(context: BenchContext): Promise<Report> {
   const { place: places, progress, stop } = context;
-  const { devices, quakes, rules } = readRecordingsAndRules(context);
+  const folders = context.data === undefined ? [undefined] : findDatasets(context.data);
+  const cases = folders
+    .map((data) => readRecordingsAndRules({ ...context, data }))
+    .flatMap(({ quakes, ...dataset }) => quakes.map((listed) => ({ listed, ...dataset })));
   const referenceRules = readRules(SPARSE_RULES).map(withOnsetsOnly);
   const baseline = context.baseline === undefined ? undefined : readJson(context.baseline, baselineSchema);
   const scores: ScoreWithBaseline[] = [];
   const towns: RecordingScore[] = [];
-  for (const listed of quakes) {
+  for (const { listed, devices, rules } of cases) {
     stop.throwIfAborted();
     const recording = await loadRecording(listed);
     const quake = { ...listed, observed: listed.observed ?? observeShaking(recording, listed) };

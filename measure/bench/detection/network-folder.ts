@@ -1,4 +1,4 @@
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { ReplayDevice } from '../../../core/detection/engine/detection-replay.ts';
@@ -100,6 +100,13 @@ export function readRecordedDataset(folder: string): RecordedDataset {
       };
     }),
   };
+}
+
+/** The folder itself or, if it has no recordings of its own, its subfolders that have. */
+export function findDatasets(folder: string): string[] {
+  const isDataset = (path: string): boolean => existsSync(join(path, 'events.json'));
+  const inside = isDataset(folder) || !existsSync(folder) ? [] : readdirSync(folder).map((name) => join(folder, name));
+  return inside.some(isDataset) ? inside.filter(isDataset).sort() : [folder];
 }
 
 function toQuake(entry: z.infer<typeof catalogueEntrySchema>): CataloguedQuake {

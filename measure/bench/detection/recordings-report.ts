@@ -9,8 +9,16 @@ import {
   type ReportValue,
 } from './report-values.ts';
 import type { RecordingScore } from './score-recording.ts';
+import { reportTold } from './score-told.ts';
 
-const TARGETS = { epicentreKm: 25, delayS: 0.5, finalMagnitudeError: 0.5, overestimate: 0.7, withinStatedError: 5 / 6 };
+const TARGETS = {
+  epicentreKm: 25,
+  delayS: 0.5,
+  finalMagnitudeError: 0.5,
+  overestimate: 0.7,
+  withinStatedError: 5 / 6,
+  lateCountdowns: 0.1,
+};
 
 export interface ScoreWithBaseline extends RecordingScore {
   /** Null unless both rule sets detect the earthquake. */
@@ -21,7 +29,12 @@ type Totals = ReturnType<typeof totalsOf>;
 
 export function buildRecordingsReport(scores: readonly ScoreWithBaseline[]): Report {
   const totals = totalsOf(scores);
-  return { fields: { ...totals, per_recording: scores }, lines: linesOf(totals), problems: problemsOf(totals, scores) };
+  const told = reportTold(scores, TARGETS.lateCountdowns);
+  return {
+    fields: { ...totals, ...told.fields, per_recording: scores },
+    lines: [...linesOf(totals), ...(totals.detected === 0 ? [] : told.lines)],
+    problems: [...problemsOf(totals, scores), ...told.problems],
+  };
 }
 
 function totalsOf(scores: readonly ScoreWithBaseline[]) {

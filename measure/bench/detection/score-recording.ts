@@ -19,6 +19,7 @@ import {
   finalIntensityErrors,
   scoreSiteWarnings,
 } from './score-shaking.ts';
+import { scoreTold } from './score-told.ts';
 
 const AFTERSHOCK_ORIGIN_WITHIN_S = 5;
 
@@ -36,6 +37,9 @@ export function scoreRecording(
   const uncancelled = versions.filter(({ kind }) => kind !== 'cancelled');
   const described = toAlertVersionSummaries(quake, history, devices);
   const { observed } = quake;
+  const sites = devices.flatMap(({ device, position }) =>
+    position && observed?.some((site) => site.device === device) !== false ? position : [],
+  );
   return {
     recording: quake.recording,
     expect: quake.expectsSilence ? 'silence' : 'alert',
@@ -59,6 +63,7 @@ export function scoreRecording(
     sites_vi: observed === undefined ? null : scoreSiteWarnings(observed, described, 6),
     sites: observed === undefined ? null : scoreSiteWarnings(observed, described),
     intensity_error_final: observed === undefined ? null : meanAbsolute(finalIntensityErrors(observed, described)),
+    ...scoreTold(quake, history, sites),
     places: places.map((place) => scorePlaceWarning(quake, uncancelled, place)),
     versions: described,
   };

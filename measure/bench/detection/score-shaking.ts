@@ -1,15 +1,15 @@
 /** Scores the expected shaking of an alert against what devices observed, and reports when places were warned. */
 import type { ReplayDevice } from '../../../core/detection/engine/detection-replay.ts';
 import { coarsenDevicePosition } from '../../../core/geo/coarsen.ts';
-import { distanceM, type Position } from '../../../core/geo/position.ts';
+import { type Position } from '../../../core/geo/position.ts';
 import { MIN_INTENSITY, MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { expectedFootprints, intensityAt, shakingAt } from '../../../core/seismology/shaking.ts';
 import { roundOrNull, secondsAfter, type ReportValue } from './report-values.ts';
 import type { AlertHistory, AlertVersion } from './match-alerts.ts';
 import type { CataloguedQuake, SiteIntensityObservation } from './network-folder.ts';
 import type { NamedPlace } from './places.ts';
+import { trueArrivalS } from './score-told.ts';
 
-const S_WAVE_M_S = 3700;
 /** Intensities below this are rarely felt. */
 const FELT = 2.5;
 
@@ -86,7 +86,7 @@ export function scorePlaceWarning(quake: CataloguedQuake, versions: AlertHistory
   );
   const severe = warning.find(({ severity }) => severity === 'Severe' || severity === 'Extreme');
   const warnedS = secondsAfter(quake.originUs, warning[0]?.publishedUs);
-  const sWaveS = Math.hypot(distanceM(quake, place), quake.depthM) / S_WAVE_M_S;
+  const sWaveS = trueArrivalS(quake, place);
   return {
     name: place.name,
     warned_s_after_origin: warnedS,

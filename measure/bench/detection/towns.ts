@@ -11,13 +11,21 @@ import { siteTotalsOf } from './recordings-report.ts';
 import { replayRecording } from './replay-recording.ts';
 import { formatValue, meanAbsolute, medianOrNull, roundOrNull } from './report-values.ts';
 import { formatRecordingScore, scoreRecording, type RecordingScore } from './score-recording.ts';
+import { reportTold } from './score-told.ts';
 import { simulateRecording, type EarthquakeCase } from './simulate-recording.ts';
 import { recordedDeviceIds } from './transform-recording.ts';
 
 const STATIONS = 6;
 const SOURCE_WITHIN_M = 200_000;
 const SIMULATED_TOWNS = 60;
-const TARGETS = { withinStatedError: 0.85, statedOverTrue: 3, magnitudeError: 0.7, magnitudes: 0.9, oneAlert: 0.95 };
+const TARGETS = {
+  withinStatedError: 0.85,
+  statedOverTrue: 3,
+  magnitudeError: 0.7,
+  magnitudes: 0.9,
+  oneAlert: 0.95,
+  lateCountdowns: 0.2,
+};
 
 /** Each station that is in no earlier group forms one with its five nearest neighbours. */
 export function* recordedTowns({ quake, recording, devices }: EarthquakeCase): Generator<EarthquakeCase> {
@@ -108,19 +116,22 @@ export function buildTownsReport(scores: readonly RecordingScore[]): Report {
     one_alert: share((score) => score.detected && score.false_alerts === 0),
     ...siteTotalsOf(scores),
   };
+  const told = reportTold(scores, TARGETS.lateCountdowns);
   const percent = (part: number): string => `${Math.round(100 * part)} %`;
   return {
-    fields: { ...fields, per_town: scores.map(({ versions: _, ...score }) => score) },
+    fields: { ...fields, ...told.fields, per_town: scores.map(({ versions: _, ...score }) => score) },
     lines: [
       `${fields.alerted} of ${fields.towns} towns alerted, ${percent(fields.one_alert)} of them exactly once`,
       `first epicentre ${formatValue(errorKm)} km off, stated ${formatValue(statedKm)} km (medians); within twice the stated error in ${percent(fields.first_within_twice_stated_error)}`,
       `final magnitude within ${TARGETS.magnitudeError} in ${percent(fields.final_magnitude_within_limit)}, mean error ${formatValue(fields.magnitude_error_mean_final)}`,
+      ...told.lines,
     ],
     problems: [
       ...atLeast('first_within_twice_stated_error', fields.first_within_twice_stated_error, TARGETS.withinStatedError),
       ...atMost('stated_over_true_error', fields.stated_over_true_error ?? 0, TARGETS.statedOverTrue),
       ...atLeast('final_magnitude_within_limit', fields.final_magnitude_within_limit, TARGETS.magnitudes),
       ...atLeast('one_alert', fields.one_alert, TARGETS.oneAlert),
+      ...told.problems,
     ],
   };
 }
