@@ -48,8 +48,10 @@ export interface Exposure {
 
 type RecordedOrigin = WarningHistory['origins'][number];
 
-/** The warning of an earthquake without an origin lasts this long from its onset, and from reaching the place. */
-const UNLOCATED_MS = { fromOnset: 120_000, fromWarning: 30_000 };
+/** The warning of an earthquake without an origin lasts this long from its onset. */
+const UNLOCATED_MS = 120_000;
+/** The shortest warning of shaking whose time is unknown. */
+const MIN_WARNING_MS = 30_000;
 /** Arrival times are estimates, so a warning that follows one more closely still says "now". */
 const ARRIVAL_MARGIN_MS = 5000;
 const ANYWHERE: WarnedArea = { nearestM: () => 0, farthestM: () => Infinity };
@@ -81,7 +83,7 @@ export function assess(earthquake: Earthquake, place: WarnedArea | undefined): E
     leadMs: undefined,
     isLate: false,
     countdown: undefined,
-    endsMs: Math.max(beganMs + UNLOCATED_MS.fromOnset, disc === undefined ? 0 : startMs + UNLOCATED_MS.fromWarning),
+    endsMs: Math.max(beganMs + UNLOCATED_MS, disc === undefined ? 0 : startMs + MIN_WARNING_MS),
   };
   const speedMS = shaking?.s_wave_m_s ?? earthquake.sWaveMS;
   const first = Math.max(
@@ -120,7 +122,10 @@ function reachM(history: WarningHistory, from: RecordedOrigin): number {
   return awayM;
 }
 
-/** The latest end by any estimate since the warning. Once that has passed, only a much larger magnitude extends it. */
+/**
+ * The latest end by any estimate since the warning. Once that has passed, only a much larger magnitude extends it: a main
+ * shock can update its foreshock's alert, whose origin time is then too early.
+ */
 function latestEndMs(
   origins: readonly RecordedOrigin[],
   first: number,
@@ -129,10 +134,12 @@ function latestEndMs(
   let [endsMs, highest] = [-Infinity, 0];
   for (const [index, origin] of origins.entries()) {
     const { at_us: atUs, time_us: timeUs, magnitude } = origin;
-    const isJump = (magnitude ?? 0) >= highest + MAGNITUDE_JUMP;
+    const isJump = highest > 0 && (magnitude ?? 0) >= highest + MAGNITUDE_JUMP;
+    if (index > first && !isJump && atUs / 1000 >= endsMs) continue;
     highest = Math.max(highest, magnitude ?? 0);
-    if (index === first || (index > first && (isJump || atUs / 1000 < endsMs)))
-      endsMs = Math.max(endsMs, shakingEndsMs(timeUs / 1000, arrivalMs(origin), magnitude));
+    if (index < first) continue;
+    const shakingMs = shakingEndsMs(timeUs / 1000, arrivalMs(origin), magnitude);
+    endsMs = Math.max(endsMs, shakingMs, isJump ? atUs / 1000 + MIN_WARNING_MS : 0);
   }
   return endsMs;
 }

@@ -1,0 +1,137 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { Transition } from '../../../../contracts/alerts/alert-transition.ts';
+import { toPublicEarthquakeView } from '../../../../core/alerts/public-view.ts';
+import { pointAtBearing } from '../../../../core/geo/position.ts';
+import { assess, atPoint } from '../../../../core/place-warning/assess.ts';
+import { decide, DEFAULT_PREFERENCES, NOT_TOLD, type Preferences } from '../../../../core/place-warning/decide.ts';
+import { earthquakeOfTransition } from '../../../../core/place-warning/earthquake.ts';
+import { toLocalWarning, wordWarning } from '../../../../core/residents/wording.ts';
+import { at, DRILL, estimateOf, HOME, publish } from '../../../support/place-warning.ts';
+import { shakingOfSites } from '../../../support/shaking.ts';
+
+const exposureOf = (transition: Transition) =>
+  assess(earthquakeOfTransition(toPublicEarthquakeView(transition)), atPoint(HOME));
+const warningAt = (
+  seconds: number,
+  transition: Transition,
+  told = NOT_TOLD,
+  preferences: Preferences = DEFAULT_PREFERENCES,
+) => decide(exposureOf(transition), told, preferences, at(seconds));
+const sequence = (...estimates: readonly (readonly [seconds: number, magnitude: number, km: number])[]) =>
+  estimates.reduce<Transition | undefined>(
+    (last, [seconds, magnitude, km]) => publish(last, seconds, estimateOf(magnitude, km)),
+    undefined,
+  )!;
+
+test('a place is warned from intensity III with its own countdown, then "now", then "stay covered"', () => {
+  const raised = sequence([5, 7.2, 186]);
+  assert.deepEqual(
+    [5, 49, 50, 59, 60, 140, 150]
+      .map((seconds) => warningAt(seconds, raised))
+      .map(({ phase, seconds }) => seconds ?? phase),
+    [45, 1, 'now', 'now', 'shaking', 'shaking', 'over'],
+  );
+  for (const end of [
+    { kind: 'cleared' },
+    { kind: 'cancelled', actor: 'operator:telltale' },
+    { kind: 'cancelled' },
+  ] as const) {
+    const bare = end.kind === 'cancelled' ? { rule_version: 1, readings: [] } : undefined;
+    assert.deepEqual(
+      warningAt(30, publish(raised, 10, bare, end)),
+      warningAt(30, raised),
+      'the waves outlive the alert',
+    );
+  }
+  assert.equal(warningAt(5, sequence([5, 4.5, 186])).phase, 'none');
+});
+
+test('the countdown ignores a stray estimate, and catches up with a lasting one at double speed', () => {
+  const steady = [
+    [5, 7, 223],
+    [6, 7, 223],
+    [7, 7, 223],
+    [8, 7, 149],
+  ] as const;
+  assert.equal(warningAt(20, sequence(...steady, [9, 7, 223], [10, 7, 223])).seconds, 40);
+  const nearer = sequence(...steady, [9, 7, 149]);
+  assert.deepEqual(
+    [9, 14, 29, 34].map((seconds) => warningAt(seconds, nearer).seconds),
+    [51, 41, 11, 6],
+  );
+});
+
+test('a place is timed from its own warning, and one that is reached after its shaking has none', () => {
+  const { warnedMs, leadMs = NaN } = exposureOf(sequence([5, 5, 186], [20, 7, 186]));
+  assert.deepEqual([warnedMs, Math.round(leadMs / 1000)], [at(20), 30]);
+  const late = warningAt(57, sequence([5, 5, 186], [57, 7, 186]));
+  assert.deepEqual([late.phase, late.isLate], ['shaking', true]);
+  const crept = sequence([5, 5.8, 186], [150, 6.1, 186]);
+  assert.deepEqual(
+    [warningAt(150, crept).phase, warningAt(150, crept).announce, exposureOf(crept).leadMs],
+    ['over', undefined, undefined],
+  );
+});
+
+test('after the end, a wavering estimate does not bring the warning back, but a main shock does', () => {
+  const foreshock = sequence([3, 5, 20]);
+  const { told } = warningAt(45, foreshock, warningAt(3, foreshock).told);
+  assert.equal(told.end, 'closed');
+  const wavering = publish(foreshock, 46, estimateOf(5.4, 60));
+  assert.equal(warningAt(46, wavering, told).phase, 'over');
+  const { phase, loudness, announce } = warningAt(90, publish(wavering, 90, estimateOf(7.2, 20)), told);
+  assert.deepEqual([phase, loudness, announce], ['shaking', 'act', 'stronger']);
+});
+
+test('without a magnitude there is a gentle warning within 100 km, without a countdown, for two minutes', () => {
+  const unlocatedAt = (km: number) => {
+    const position = pointAtBearing(HOME, 90, km * 1000);
+    return publish(
+      undefined,
+      5,
+      { rule_version: 1, readings: [], shaking: shakingOfSites([position], 4) },
+      { position },
+    );
+  };
+  assert.equal(warningAt(10, unlocatedAt(200)).phase, 'none');
+  const { phase, level, deadlineMs, loudness } = warningAt(10, unlocatedAt(90));
+  assert.deepEqual([phase, level, deadlineMs, loudness], ['unlocated', undefined, undefined, 'aware']);
+  assert.deepEqual(
+    [119, 120].map((seconds) => warningAt(seconds, unlocatedAt(90)).phase),
+    ['unlocated', 'over'],
+  );
+  assert.equal(warningAt(10, unlocatedAt(90), NOT_TOLD, { minIntensity: 4, drills: true }).phase, 'none');
+});
+
+test('a drill reaches only its own town, whatever the threshold, unless it is declined', () => {
+  const phaseAt = (km: number, preferences: Preferences) =>
+    warningAt(1, publish(undefined, 0, estimateOf(7.5, km), DRILL), NOT_TOLD, preferences).phase;
+  assert.deepEqual(
+    [
+      phaseAt(50, { minIntensity: 8, drills: true }),
+      phaseAt(50, { minIntensity: 3, drills: false }),
+      phaseAt(200, DEFAULT_PREFERENCES),
+    ],
+    ['coming', 'none', 'none'],
+  );
+});
+
+test('the closing gives a lower final estimate beside the warning, and the magnitude only if its range is narrow', () => {
+  const closing = (range?: { low: number; high: number }) => {
+    const final = estimateOf(5.8, 100);
+    const last = publish(sequence([5, 7, 100]), 9, {
+      ...final,
+      shaking: { ...final.shaking!, magnitude_range: range },
+    });
+    const during = warningAt(10, last);
+    assert.deepEqual([during.level, during.magnitude], [5, undefined]);
+    return Object.values(wordWarning(toLocalWarning(warningAt(200, last, during.told), HOME.name), 'en', at(200))).join(
+      ' / ',
+    );
+  };
+  const estimate = 'Estimated in Acapulco: weak shaking. The warning was for moderate shaking. Aftershocks may follow.';
+  assert.equal(closing({ low: 5.5, high: 6.1 }), `There was an earthquake (M5.8) / ${estimate}`);
+  for (const range of [{ low: 5.5, high: 6.2 }, undefined])
+    assert.equal(closing(range), `There was an earthquake / ${estimate}`);
+});
