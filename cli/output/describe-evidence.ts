@@ -1,8 +1,9 @@
 import type { Evidence } from '../../core/alerts/alert.ts';
 import { appendMeasureUnit, appendReadingUnit } from '../../core/alerts/evidence-text.ts';
+import type { ShakingEstimate } from '../../core/seismology/shaking.ts';
 
 type PrintedEvidence = Pick<Evidence, 'limit' | 'measure' | 'unit'> & {
-  readonly shaking?: { readonly magnitude?: number | undefined } | undefined;
+  readonly shaking?: Pick<ShakingEstimate, 'magnitude' | 'magnitude_range'> | undefined;
   readonly readings: Readonly<Evidence['readings']>;
 };
 
@@ -19,9 +20,10 @@ export function describeEvidence(evidence: PrintedEvidence, ruleKind: string): r
     ];
   }
   if (ruleKind === 'quorum') {
-    const magnitude = evidence.shaking?.magnitude;
+    const { magnitude, magnitude_range: range } = evidence.shaking ?? {};
     return [
       ...(magnitude === undefined ? [] : [`M${magnitude.toFixed(1)} (estimated)`]),
+      ...(range === undefined ? [] : [describeRange(range)]),
       ...(measure === undefined ? [] : [`${measure} ${measure === 1 ? 'device' : 'devices'} triggered`]),
       ...(limit === undefined ? [] : [`${limit} required`]),
     ];
@@ -33,6 +35,9 @@ export function describeEvidence(evidence: PrintedEvidence, ruleKind: string): r
     ...(limit === undefined ? [] : [`limit ${appendMeasureUnit(String(limit), ruleKind, evidence)}`]),
   ];
 }
+
+export const describeRange = ({ low, high }: NonNullable<ShakingEstimate['magnitude_range']>): string =>
+  `likely ${low.toFixed(1)} to ${high.toFixed(1)}`;
 
 /** Only computed values are rounded; readings and limits are printed as given. */
 function round(value: number): string {

@@ -1,7 +1,7 @@
 import type { Alert, StationEvidence } from '../../contracts/api/alerts.ts';
 import { NBSP, formatKm, formatQuantity, formatNumber, formatReading } from '../format/measures.ts';
 import type { Texts } from '../i18n/en.ts';
-import { describeMagnitude, type EarthquakeAlert } from './earthquake.ts';
+import { describeMagnitude } from './earthquake.ts';
 import { describeExcursion } from './excursion-text.ts';
 
 type AlertSummary = Pick<
@@ -71,7 +71,7 @@ export function describePeakReading(
 
 /** A one-line summary of the alert's magnitude and evidence. */
 export function summariseAlertEvidence(
-  alert: AlertSummary & EarthquakeAlert,
+  alert: AlertSummary & Pick<Alert, 'wave' | 'shaking'>,
   t: Texts,
   locale: string,
   nowMs?: number,

@@ -1,99 +1,98 @@
 /** Earthquake descriptions. This module must not use the DOM. */
+import { earthquakeOfAlert, type EarthquakeAlert as AssessedAlert } from '../../contracts/api/alert-earthquake.ts';
 import type { Alert, WarnedPlace } from '../../contracts/api/alerts.ts';
 import { severitySchema } from '../../core/alerts/alert.ts';
-import { isWarningLate } from '../../core/place-warning/assess.ts';
-import { intensityClass, MIN_WARNING_INTENSITY } from '../../core/seismology/intensity.ts';
-import { shakingEndsMs } from '../../core/seismology/shaking-duration.ts';
+import { assess, atPoint, type Exposure } from '../../core/place-warning/assess.ts';
+import { compareWarnings, decide, isOngoing, NOT_TOLD, type PlaceWarning } from '../../core/place-warning/decide.ts';
+import { purposeOf } from '../../core/place-warning/earthquake.ts';
+import { MIN_WARNING_INTENSITY } from '../../core/seismology/intensity.ts';
+import type { ShakingEstimate } from '../../core/seismology/shaking.ts';
 import { formatNumber } from '../format/measures.ts';
 import type { Texts } from '../i18n/en.ts';
 import { isRaiseTimeUnknown } from '../live/raise-time.ts';
-import { countdownSeconds } from './arrivals.ts';
+import { pointToPosition } from './arrivals.ts';
 
-export type EarthquakeAlert = Pick<Alert, 'state' | 'wave' | 'shaking' | 'places'> & {
-  readonly raised_at?: string | undefined;
-};
+export type EarthquakeAlert = AssessedAlert & Pick<Alert, 'places' | 'rule' | 'status'>;
 
 export const formatMagnitude = (magnitude: number, locale: string): string => `M${formatNumber(magnitude, locale, 1)}`;
 
-/** The interval in which a place may be shaking, in Unix milliseconds. */
-export interface ShakingPeriod {
-  readonly fromMs: number;
-  readonly untilMs: number;
-  /** The shaking began before the alert was published. */
-  readonly isWarnedLate?: boolean;
+/** `M6.8 (estimated, likely 6.5 to 7.1)`; undefined without a magnitude. */
+export function formatEstimate(
+  { magnitude, magnitude_range: range }: Pick<ShakingEstimate, 'magnitude' | 'magnitude_range'>,
+  { earthquake: words }: Texts,
+  locale: string,
+): string | undefined {
+  if (magnitude === undefined) return undefined;
+  const likely = range && words.likely(formatNumber(range.low, locale, 1), formatNumber(range.high, locale, 1));
+  return words.estimated(formatMagnitude(magnitude, locale), likely ?? '');
 }
 
-/** When a place may be shaking; undefined without an origin. */
-export function shakingPeriod(alert: EarthquakeAlert, place: WarnedPlace): ShakingPeriod | undefined {
-  const { wave, shaking, raised_at: raisedAt } = alert;
-  if (wave === null || place.arrives_at === null) return undefined;
-  const fromMs = Date.parse(place.arrives_at);
-  const isWarnedLate =
-    raisedAt !== undefined && !isRaiseTimeUnknown(alert) && isWarningLate(fromMs, Date.parse(raisedAt));
-  return { fromMs, untilMs: shakingEndsMs(Date.parse(wave.at), fromMs, shaking?.magnitude), isWarnedLate };
+export function assessPlace(alert: EarthquakeAlert, { position }: WarnedPlace): Exposure {
+  const earthquake = earthquakeOfAlert(alert, purposeOf({ rule: alert.rule.id, status: alert.status }));
+  const known = isRaiseTimeUnknown(alert) ? { ...earthquake, raisedMs: undefined } : earthquake;
+  return assess(known, atPoint(pointToPosition(position)));
 }
 
-export function shakingStatusAt({ fromMs, untilMs }: ShakingPeriod, nowMs: number): 'ahead' | 'now' | 'passed' {
-  return countdownSeconds(fromMs, nowMs) > 0 ? 'ahead' : nowMs <= untilMs ? 'now' : 'passed';
+/** An alert lists only places that it has warned, so no threshold applies. */
+export const warningAt = (exposure: Exposure, nowMs: number): PlaceWarning =>
+  decide(exposure, NOT_TOLD, 'routed', nowMs);
+
+/** `in 40 s`, `now`, `shaking`, `passed` or `before warning`; undefined without an origin. */
+export function formatCountdown({ phase, seconds, deadlineMs, isLate }: PlaceWarning, t: Texts): string | undefined {
+  if (deadlineMs === undefined) return undefined;
+  if (seconds !== undefined) return t.alert.inSeconds(seconds);
+  return t.earthquake[isLate ? 'beforeWarning' : phase === 'now' || phase === 'shaking' ? phase : 'passed'];
 }
 
-/** Countdown label: `in 40 s`, `now`, `passed` or `before warning`. */
-export function formatCountdown(period: ShakingPeriod, nowMs: number, t: Texts): string {
-  if (period.isWarnedLate === true) return t.earthquake.beforeWarning;
-  const phase = shakingStatusAt(period, nowMs);
-  return phase === 'ahead' ? t.alert.inSeconds(countdownSeconds(period.fromMs, nowMs)) : t.earthquake[phase];
-}
+/** The class of the current estimate, if it has fallen below that of the warning. */
+export const lowerEstimateOf = ({ level = 0, estimatedLevel = level }: PlaceWarning): number | undefined =>
+  estimatedLevel < level ? estimatedLevel : undefined;
 
-/** Describes the magnitude: `M6.8 (estimated).` Undefined for an alert without an estimate, and for a false alarm. */
+/** Describes the magnitude: undefined for an alert without an estimate, and for a false alarm. */
 export function describeMagnitude(
-  { state, wave, shaking }: EarthquakeAlert,
+  { state, wave, shaking }: Pick<Alert, 'state' | 'wave' | 'shaking'>,
   t: Texts,
   locale: string,
 ): string | undefined {
   if (shaking === undefined || state === 'cancelled') return undefined;
-  const { estimated, noOrigin, noMagnitude } = t.earthquake;
-  if (shaking.magnitude !== undefined) return `${estimated(formatMagnitude(shaking.magnitude, locale))}.`;
-  return `${wave === null ? noOrigin : noMagnitude}.`;
+  return `${formatEstimate(shaking, t, locale) ?? t.earthquake[wave === null ? 'noOrigin' : 'noMagnitude']}.`;
 }
 
 /** Describes the shaking at one place: `Light shaking expected in Puebla in 40 s.` */
 export function describeExpectedShaking(alert: EarthquakeAlert, place: WarnedPlace, nowMs: number, t: Texts): string {
   const words = t.earthquake;
-  if (place.intensity < MIN_WARNING_INTENSITY) return words.littleExpected(place.name);
-  const level = intensityClass(place.intensity);
-  const period = shakingPeriod(alert, place);
-  if (period === undefined) return words[alert.state === 'active' ? 'expected' : 'wasExpected'](level, place.name);
-  if (period.isWarnedLate === true && alert.state === 'active') return words.warnedLate(level, place.name);
-  const phase = shakingStatusAt(period, nowMs);
-  if (phase === 'ahead') return words.expectedIn(level, place.name, countdownSeconds(period.fromMs, nowMs));
-  return words[phase === 'now' ? 'expectedNow' : 'wasExpected'](level, place.name);
+  const warning = warningAt(assessPlace(alert, place), nowMs);
+  const { phase, seconds, level = MIN_WARNING_INTENSITY } = warning;
+  const lower = lowerEstimateOf(warning);
+  const tense = phase === 'unlocated' ? 'expected' : isOngoing(warning) ? 'expectedNow' : 'wasExpected';
+  const text =
+    seconds === undefined
+      ? words[warning.isLate && alert.state === 'active' ? 'warnedLate' : tense](level, place.name)
+      : words.expectedIn(level, place.name, seconds);
+  return lower === undefined ? text : `${text} ${words.loweredTo(lower)}`;
 }
 
 /** The place that a one-line summary is about: the first where shaking is not over, preferring named places. */
 export function selectSummaryPlace(alert: EarthquakeAlert, nowMs: number): WarnedPlace | undefined {
   if (alert.state === 'cancelled') return undefined;
   const places = alert.places ?? [];
-  return places.find((place) => isShakingPending(alert, place, nowMs)) ?? places[0];
+  return places.find((place) => isOngoing(warningAt(assessPlace(alert, place), nowMs))) ?? places[0];
 }
 
-const isShakingPending = (alert: EarthquakeAlert, place: WarnedPlace, nowMs: number): boolean =>
-  place.intensity >= MIN_WARNING_INTENSITY && nowMs <= (shakingPeriod(alert, place)?.untilMs ?? Infinity);
-
 /**
- * Sorts by the strongest shaking that has not passed: at named places, then at any.
+ * Sorts by the most important ongoing warning: at named places, then at any.
  * An aftershock therefore leads once the main shock has passed those places.
  */
 export function byPendingShaking(nowMs: number): (a: EarthquakeAlert, b: EarthquakeAlert) => number {
-  const strongest = (alert: EarthquakeAlert, places: readonly WarnedPlace[] = []): number =>
-    Math.max(
-      0,
-      ...places
-        .filter((place) => isShakingPending(alert, place, nowMs))
-        .map((place) => intensityClass(place.intensity)),
-    );
-  const namedPlacesOf = ({ places }: EarthquakeAlert) => places?.filter(({ named }) => named);
-  return (a, b) =>
-    strongest(b, namedPlacesOf(b)) - strongest(a, namedPlacesOf(a)) || strongest(b, b.places) - strongest(a, a.places);
+  const leadingOf = (alert: EarthquakeAlert, isNamed: boolean): PlaceWarning | undefined =>
+    (alert.places ?? [])
+      .filter(({ named }) => named === isNamed)
+      .map((place) => warningAt(assessPlace(alert, place), nowMs))
+      .filter(isOngoing)
+      .sort(compareWarnings)[0];
+  const compare = (a: PlaceWarning | undefined, b: PlaceWarning | undefined): number =>
+    a && b ? compareWarnings(a, b) : Number(a === undefined) - Number(b === undefined);
+  return (a, b) => compare(leadingOf(a, true), leadingOf(b, true)) || compare(leadingOf(a, false), leadingOf(b, false));
 }
 
 /** One-line summary: `M6.8 (estimated). Light shaking expected in Puebla in 40 s.` Empty without an estimate. */

@@ -4,7 +4,7 @@ import type { Place } from '../../contracts/api/zones-and-rules.ts';
 import { isNewerVersion } from '../../core/place-warning/earthquake.ts';
 import { selectPlacesToMention } from '../../core/places/choose-places.ts';
 import { MAX_WARNED_PLACES, toWarnedPlace } from '../../contracts/api/warned-places.ts';
-import { shakingSchema } from '../../core/seismology/shaking-schema.ts';
+import { shakingSchema, warningHistorySchema } from '../../core/seismology/shaking-schema.ts';
 import { pointToPosition } from '../components/arrivals.ts';
 import type { LatestAlertMessage } from './raise-time.ts';
 
@@ -65,6 +65,7 @@ function describeEarthquake({ evidence }: AlertMessage, places: readonly Place[]
       .map(({ id, name, position }) => ({ id, name, position: pointToPosition(position) }));
   return {
     shaking,
+    warning_history: warningHistorySchema.safeParse(evidence.warning_history).data,
     places: selectPlacesToMention(
       { origin, shaking },
       { named: select(true), towns: select(false) },

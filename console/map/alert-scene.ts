@@ -3,7 +3,7 @@ import type { Place } from '../../contracts/api/zones-and-rules.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
 import { formatQuantity } from '../format/measures.ts';
 import { pointToPosition } from '../components/arrivals.ts';
-import { shakingPeriod, type EarthquakeAlert } from '../components/earthquake.ts';
+import { assessPlace, type EarthquakeAlert } from '../components/earthquake.ts';
 import { withoutDuplicateTowns } from './duplicate-label.ts';
 import type { PlaceMarker, TriggeredStationMarker } from './scene.ts';
 
@@ -38,10 +38,17 @@ function severityOf(peak: number, strongest: number, worst: Severity, initial: S
  */
 export function toScenePlaces(alert: EarthquakeAlert | undefined, others: readonly Place[]): readonly PlaceMarker[] {
   const warned = alert?.places ?? [];
-  const periods = new Map(warned.map((place) => [place.id, alert && shakingPeriod(alert, place)]));
-  const markers = [...warned, ...others.filter(({ id }) => !periods.has(id))]
+  const exposures = new Map(warned.map((place) => [place.id, alert && assessPlace(alert, place)]));
+  const markers = [...warned, ...others.filter(({ id }) => !exposures.has(id))]
     .map(({ id, name, position, named = false }) => {
-      return { id, name, position: pointToPosition(position), isNamed: named, shaking: periods.get(id) };
+      const exposure = exposures.get(id);
+      return {
+        id,
+        name,
+        position: pointToPosition(position),
+        isNamed: named,
+        shaking: exposure?.countdown && exposure,
+      };
     })
     .sort((a, b) => Number(b.isNamed) - Number(a.isNamed));
   return withoutDuplicateTowns(markers);

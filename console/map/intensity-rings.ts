@@ -1,20 +1,19 @@
-import type { Position } from '../../core/geo/position.ts';
 import { MAX_INTENSITY, MIN_WARNING_INTENSITY } from '../../core/seismology/intensity.ts';
 import { expectedFootprints, intensityClassRadiusM, type ShakingEstimate } from '../../core/seismology/shaking.ts';
-
-export interface GeoCircle {
-  readonly centre: Position;
-  readonly radiusM: number;
-}
+import { covers, outlineUnion, type GeoCircle, type OutlinePoint } from './union-outline.ts';
 
 /** The area in which at least this intensity class is expected: the union of the discs. */
 export interface IntensityArea {
   readonly intensityClass: number;
   readonly discs: readonly GeoCircle[];
-  readonly hasEpicentre: boolean;
 }
 
-const MAX_LABELLED_SITES = 8;
+export interface IntensityContour {
+  readonly intensityClass: number;
+  readonly loops: readonly (readonly OutlinePoint[])[];
+  /** For each loop, where its numeral may go, southernmost first. An edge that classes share has that of the highest. */
+  readonly labelPoints: readonly (readonly OutlinePoint[])[];
+}
 
 /** Opacity of one class. Areas are stacked, so higher classes are darker. */
 export const INTENSITY_CLASS_OPACITY = 0.085;
@@ -28,23 +27,23 @@ export function intensityAreas(shaking: ShakingEstimate | undefined): readonly I
     const discs = footprints
       .map((centre) => ({ centre, radiusM: intensityClassRadiusM(centre, intensityClass) ?? 0 }))
       .filter(({ radiusM }) => radiusM > 0);
-    if (discs.length > 0) areas.push({ intensityClass, discs, hasEpicentre: shaking.source !== undefined });
+    if (discs.length > 0) areas.push({ intensityClass, discs });
   }
   return areas;
 }
 
-/**
- * The circles that get an outline and a numeral, each once with its highest class. If there is an epicentre, site discs
- * are omitted: they would draw arcs inside the area.
- */
-export function intensityContours(
-  areas: readonly IntensityArea[],
-): readonly (GeoCircle & { readonly intensityClass: number })[] {
-  const rings = new Map<string, GeoCircle & { readonly intensityClass: number }>();
-  for (const { intensityClass, discs, hasEpicentre } of areas) {
-    for (const disc of discs.slice(0, hasEpicentre ? 1 : MAX_LABELLED_SITES)) {
-      rings.set(`${disc.centre.lat} ${disc.centre.lon} ${disc.radiusM}`, { ...disc, intensityClass });
-    }
-  }
-  return [...rings.values()];
+/** Cached, because a map redraws the same areas whenever it moves. */
+const contours = new WeakMap<readonly IntensityArea[], readonly IntensityContour[]>();
+
+export function intensityContours(areas: readonly IntensityArea[]): readonly IntensityContour[] {
+  const known =
+    contours.get(areas) ??
+    areas.map(({ intensityClass, discs }, index) => {
+      const loops = outlineUnion(discs);
+      const own = new Set(discs.filter((disc) => !areas[index + 1]?.discs.some((higher) => covers(higher, disc))));
+      const labelPoints = loops.map((loop) => loop.filter(({ disc }) => own.has(disc)).sort((a, b) => a.lat - b.lat));
+      return { intensityClass, loops, labelPoints };
+    });
+  contours.set(areas, known);
+  return known;
 }

@@ -1,10 +1,11 @@
 import type { DeviceState } from '../../contracts/api/devices.ts';
 import { layOutMapLabels, type PixelBox, type MapLabel } from '../../core/geo/place-labels.ts';
 import type { Position } from '../../core/geo/position.ts';
+import type { Exposure } from '../../core/place-warning/assess.ts';
 import { localiseTownName } from '../../core/places/town-names.ts';
 import { now, serverNowMs } from '../api/clock.ts';
 import { pointToPosition } from '../components/arrivals.ts';
-import { formatCountdown, type ShakingPeriod } from '../components/earthquake.ts';
+import { formatCountdown, warningAt } from '../components/earthquake.ts';
 import { language, texts } from '../i18n/texts.ts';
 import { BADGE_RADIUS, placeBadges } from './badges.ts';
 import { drawIntensityAreas, drawIntensityNumerals } from './draw-intensity.ts';
@@ -47,7 +48,7 @@ export class MapOverlay {
   readonly #project: Project;
   #scene: MapScene;
   #front: WaveFront | undefined;
-  #countdowns: readonly { readonly node: SVGElement; readonly period: ShakingPeriod }[] = [];
+  #countdowns: readonly { readonly node: SVGElement; readonly exposure: Exposure }[] = [];
 
   constructor(svg: SVGElement, project: Project, scene: MapScene) {
     this.#svg = svg;
@@ -60,9 +61,9 @@ export class MapOverlay {
     if (wave === null || isSmall) return false;
     const untilMs = Math.max(
       Date.parse(wave.at) + MIN_ANIMATION_MS,
-      ...places.map(({ shaking }) => shaking?.untilMs ?? 0),
+      ...places.map(({ shaking }) => shaking?.endsMs ?? 0),
     );
-    // Allow one more tick, in which the countdown changes from "now" to "passed".
+    // Allow one more tick, in which the countdown changes to "passed".
     return serverNowMs() < untilMs + 2000;
   }
 
@@ -73,8 +74,8 @@ export class MapOverlay {
 
   tick(): void {
     this.#front?.step(serverNowMs(), this.#project);
-    for (const { node, period } of this.#countdowns) {
-      const text = countdown(period);
+    for (const { node, exposure } of this.#countdowns) {
+      const text = countdown(exposure);
       if (node.textContent !== text) node.textContent = text;
     }
   }
@@ -108,7 +109,7 @@ export class MapOverlay {
       taken.push({ x: x - 9, y: y - 9, w: 18, h: 18 });
       label(['highlighted', ''], { id: `alert ${alert.id}`, x, y, radius: 9, lines: [alert.title] });
     }
-    const periods = new Map<string, ShakingPeriod | undefined>();
+    const exposures = new Map<string, Exposure | undefined>();
     // A narrow map has room only for the places that matter in this earthquake.
     const isCramped = size.width < NARROW_PX && intensity.length > 0;
     for (const place of places) {
@@ -123,15 +124,15 @@ export class MapOverlay {
       });
       taken.push({ x: x - 3, y: y - 3, w: 6, h: 6 });
       const id = `place ${place.id}`;
-      const period = isSmall ? undefined : place.shaking;
-      periods.set(id, period);
+      const exposure = isSmall ? undefined : place.shaking;
+      exposures.set(id, exposure);
       const name = localiseTownName(place.name, language.value);
       label([place.isNamed ? 'named' : 'place', 'eta'], {
         id,
         x,
         y,
         radius: half,
-        lines: period === undefined ? [name] : [name, countdown(period)],
+        lines: exposure === undefined ? [name] : [name, countdown(exposure)],
         isRequired: place.isNamed,
       });
     }
@@ -172,20 +173,20 @@ export class MapOverlay {
       ...reserved,
       ...placed.map(({ box }) => box),
     ]);
-    const running: { node: SVGElement; period: ShakingPeriod }[] = [];
+    const running: { node: SVGElement; exposure: Exposure }[] = [];
     for (const { label: item, lines, anchor, x, y } of placed) {
       const [first, second] = labelClasses.get(item.id) ?? ['', ''];
       appendSvg(svg, 'text', { class: first, x, y, 'text-anchor': anchor }, lines[0]);
       if (lines[1] === undefined) continue;
       const node = appendSvg(svg, 'text', { class: second, x, y: y + 14.5, 'text-anchor': anchor }, lines[1]);
-      const period = periods.get(item.id);
-      if (period !== undefined) running.push({ node, period });
+      const exposure = exposures.get(item.id);
+      if (exposure !== undefined) running.push({ node, exposure });
     }
     this.#countdowns = running;
   }
 }
 
-const countdown = (period: ShakingPeriod): string => formatCountdown(period, now.peek(), texts.value);
+const countdown = (exposure: Exposure): string => formatCountdown(warningAt(exposure, now.peek()), texts.value) ?? '';
 
 function drawOrigin(svg: SVGElement, { x, y }: Point): PixelBox {
   const cross = appendSvg(svg, 'g', { class: 'epicentre', transform: `translate(${x} ${y})` });

@@ -1,8 +1,7 @@
-import type { Position } from '../../core/geo/position.ts';
+import { EARTH_RADIUS_M, type Position } from '../../core/geo/position.ts';
 
-const EARTH_RADIUS_M = 6_371_008.8;
 const RADIANS = Math.PI / 180;
-const POINTS = 120;
+export const POINTS = 120;
 
 /**
  * The destination reached along a great circle from a start, bearing and distance. Longitudes are not wrapped at 180°,

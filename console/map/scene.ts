@@ -1,9 +1,9 @@
 import type { DeviceState } from '../../contracts/api/devices.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
 import type { Position } from '../../core/geo/position.ts';
+import type { Exposure } from '../../core/place-warning/assess.ts';
 import type { IconName } from '../components/icon.tsx';
 import type { WavePropagation } from '../components/arrivals.ts';
-import type { ShakingPeriod } from '../components/earthquake.ts';
 import type { IntensityArea } from './intensity-rings.ts';
 
 /** Everything that the overlay draws above the base map. The list next to the map must convey the same information. */
@@ -45,8 +45,8 @@ export interface PlaceMarker {
   readonly position: Position;
   readonly name: string;
   readonly isNamed: boolean;
-  /** The shaking period of a warned place, for its countdown. */
-  readonly shaking?: ShakingPeriod | undefined;
+  /** Set for a warned place that has a countdown. */
+  readonly shaking?: Exposure | undefined;
 }
 
 export interface DeviceMarker {

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { capStatusSchema, severitySchema } from '../../core/alerts/alert.ts';
+import { shakingSchema } from '../../core/seismology/shaking-schema.ts';
 import { importResultSchema } from './device-files.ts';
 import { timestampSchema, pageSchemaOf, tokenNameField } from './common.ts';
 
@@ -53,6 +54,7 @@ const backtestAlertSchema = z.object({
   unit: z.string().nullable(),
   /** The last estimate of an earthquake's magnitude. Absent for other alerts. */
   magnitude: z.number().optional(),
+  magnitude_range: shakingSchema.shape.magnitude_range,
   /** Cause recorded for the matching real alert; null if there is none. */
   cause: z.string().nullable(),
   /** Whether the active version of the rule raises this alert too. */

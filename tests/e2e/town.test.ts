@@ -76,7 +76,7 @@ test('a town sets up earthquake warning in the browser, and is warned', async (t
   network.quake = quake;
   await shows(
     page,
-    /Earthquake near Norcia M\d\.\d \(estimated\)\. [\w ]+ shaking (was )?expected in Norcia/,
+    /Earthquake near Norcia M\d\.\d \(estimated, likely \d\.\d to \d\.\d\)\. [\w ]+ shaking (was )?expected in Norcia/,
     'article',
   );
   await click(page, 'View details');
@@ -241,7 +241,7 @@ async function assertAlertPage(
   const numbers = (pattern: RegExp): number[] => match(text, pattern).map(Number);
   const shownPeaks = [...text.matchAll(/\+\d+ s up to ([\d.]+)/g)].map(([, peak]) => Number(peak));
   assertNear(Math.max(...shownPeaks) / sentPeak, 1, 0.3, 'peak acceleration, shown / sent');
-  assertNear(numbers(/M(\d\.\d) \(estimated\)/)[0], quake.magnitude, 0.5, 'magnitude');
+  assertNear(numbers(/M(\d\.\d) \(estimated/)[0], quake.magnitude, 0.5, 'magnitude');
 
   // The earthquake is 18 km from a network that is 5 km wide, so its epicentre is up to 25 km off, and its times by seconds.
   const [lat = NaN, lon = NaN, errorKm = NaN] = numbers(/Location ([\d.]+)° N ([\d.]+)° E, ± (\d+) km/);

@@ -20,7 +20,7 @@ import { isoTime, summariseEarthquakes } from './summarise-earthquakes.ts';
 
 const ASSUMPTIONS = [
   'Times assume one message per station and second, and no network, processing or delivery delay.',
-  'A place is warned as soon as any version of the alert expects intensity III there.',
+  'A place is warned as soon as the alert expects intensity III there, or is within 100 km without a magnitude.',
   "Intensity follows from Telltale's own magnitude and epicentre, or from a station within 30 km that measured more.",
   "Distances and the S wave, at the rule's slow_m_s, start from --origin or else Telltale's final origin.",
   'Seconds of warning run until the S wave.',

@@ -1,6 +1,7 @@
 import { distanceM } from '../../../core/geo/position.ts';
 import { intensityToRomanNumeral } from '../../../core/seismology/intensity.ts';
 import type { RecordedStation } from '../../../platform/seismic-files/select-sensor.ts';
+import { describeRange } from '../../output/describe-evidence.ts';
 import { formatTable } from '../../output/table.ts';
 import type { BacktestEarthquake, PlaceWarning } from './summarise-earthquakes.ts';
 
@@ -46,7 +47,8 @@ function formatLocation({
 function formatMagnitudes(earthquake: BacktestEarthquake): string {
   const { magnitude, first_magnitude: first, max_magnitude: highest, estimate_withdrawn: isWithdrawn } = earthquake;
   if (magnitude === null) return 'not estimated';
-  const text = `${magnitude.toFixed(1)} final, ${first?.toFixed(1)} first, ${highest?.toFixed(1)} highest`;
+  const range = earthquake.magnitude_range === null ? '' : ` (${describeRange(earthquake.magnitude_range)})`;
+  const text = `${magnitude.toFixed(1)} final${range}, ${first?.toFixed(1)} first, ${highest?.toFixed(1)} highest`;
   return isWithdrawn ? `${text}; the alert later withdrew its estimate` : text;
 }
 

@@ -1,18 +1,27 @@
 /** Folds the transitions of a backtest into one summary per earthquake alert. */
 import type { BacktestTransition } from '../../../control/alerting/backtest/describe-transition.ts';
-import type { Severity } from '../../../core/alerts/alert.ts';
+import type { Evidence, Severity } from '../../../core/alerts/alert.ts';
+import { accumulateEvidence } from '../../../core/alerts/warned-area.ts';
 import { distanceM } from '../../../core/geo/position.ts';
-import { MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
-import { expectedFootprints, shakingAt, type ShakingEvidence } from '../../../core/seismology/shaking.ts';
+import { assess, atPoint } from '../../../core/place-warning/assess.ts';
+import { decide, DEFAULT_PREFERENCES, isOngoing, NOT_TOLD } from '../../../core/place-warning/decide.ts';
+import { earthquakeOfTransition, type Earthquake } from '../../../core/place-warning/earthquake.ts';
+import { EMPTY_HISTORY } from '../../../core/place-warning/history.ts';
+import {
+  expectedFootprints,
+  shakingAt,
+  type ShakingEstimate,
+  type ShakingEvidence,
+} from '../../../core/seismology/shaking.ts';
 import type { KnownOrigin, NamedPlace } from './backtest-options.ts';
 
 export interface PlaceWarning extends NamedPlace {
   readonly distance_km: number | null;
   /** Expected intensity (MMI) by the final estimate. */
   readonly intensity: number | null;
-  /** The highest intensity that any version expected, which decides whether the place is warned. */
+  /** The highest intensity that any version expected. */
   readonly max_intensity: number | null;
-  /** When the warned area first included the place; null if it never did. */
+  /** When the place was first warned; null if it was not warned before its shaking had ended. */
   readonly warned_at: string | null;
   /** By the catalogue origin, or else the final one, as is the distance. */
   readonly s_wave_at: string | null;
@@ -27,6 +36,7 @@ export interface BacktestEarthquake {
   readonly lat: number | null;
   readonly lon: number | null;
   readonly magnitude: number | null;
+  readonly magnitude_range: NonNullable<ShakingEstimate['magnitude_range']> | null;
   readonly first_magnitude: number | null;
   /** The highest estimate, which sets the warned area. */
   readonly max_magnitude: number | null;
@@ -107,11 +117,13 @@ function summarise(versions: AlertVersions, places: readonly NamedPlace[], known
   const position = positionOf(versions);
   const voters = [...new Set(versions.flatMap(({ evidence }) => evidence.readings.map(({ device }) => device)))];
   const magnitudes = versions.flatMap(({ evidence }) => evidence.shaking?.magnitude ?? []);
+  const published = asPublished(versions);
   return {
     time: isoTime(timeUsOf(versions)),
     lat: round(position?.lat, 4),
     lon: round(position?.lon, 4),
     magnitude: magnitudes.at(-1) ?? null,
+    magnitude_range: shaking?.magnitude_range ?? null,
     first_magnitude: magnitudes[0] ?? null,
     max_magnitude: magnitudes.length === 0 ? null : Math.max(...magnitudes),
     estimate_withdrawn: final !== latest,
@@ -132,27 +144,39 @@ function summarise(versions: AlertVersions, places: readonly NamedPlace[], known
     rule: first.rule,
     severity: latest.severity,
     cancelled: versions.some(({ kind }) => kind === 'cancelled'),
-    places: places.map((place) => warningAt(place, versions, { origin: known ?? origin, shaking })),
+    places: places.map((place) => warningAt(place, published, { origin: known ?? origin, shaking })),
   };
 }
 
-function warningAt(place: NamedPlace, versions: AlertVersions, final: ShakingEvidence): PlaceWarning {
+/** The versions as the alert log would have published them. */
+function asPublished(versions: AlertVersions): readonly Earthquake[] {
+  let evidence: Evidence = { rule_version: 0, readings: [], warning_history: EMPTY_HISTORY };
+  return versions.map((version) => {
+    const [at_us, decided_us] = [Date.parse(version.at) * 1000, Date.parse(version.decided_at) * 1000];
+    evidence = accumulateEvidence(version, evidence, decided_us);
+    return earthquakeOfTransition({ ...version, alert_id: '', actor: 'detection', at_us, decided_us, evidence });
+  });
+}
+
+function warningAt(place: NamedPlace, versions: readonly Earthquake[], final: ShakingEvidence): PlaceWarning {
   const { origin, shaking } = final;
   const { intensity, arrivalUs } = shakingAt(final, place) ?? {};
   const hasEstimate = shaking !== undefined && expectedFootprints(shaking).length > 0;
-  const local = versions.map(({ evidence }) => shakingAt(evidence, place));
-  const warned = local.map((each) => each?.warnedIntensity ?? 0);
-  const warnedAt = versions[warned.findIndex((each) => each >= MIN_WARNING_INTENSITY)]?.decided_at;
-  const isTimed = warnedAt !== undefined && arrivalUs !== undefined;
+  const exposures = versions.map((version) => assess(version, atPoint(place)));
+  const warnedMs = exposures.find((exposure) =>
+    isOngoing(decide(exposure, NOT_TOLD, DEFAULT_PREFERENCES, exposure.earthquake.publishedMs)),
+  )?.earthquake.publishedMs;
+  const estimated = exposures.filter(({ earthquake }) => earthquake.shaking !== undefined);
+  const isTimed = warnedMs !== undefined && arrivalUs !== undefined;
   return {
     ...place,
     distance_km: round(origin && distanceM(origin, place) / 1000, 1),
     intensity: hasEstimate ? roundIntensity(intensity) : null,
     // The warned area omits intensities below the warning level.
-    max_intensity: roundIntensity(Math.max(...warned, ...local.map((each) => each?.intensity ?? 0))),
-    warned_at: warnedAt ?? null,
+    max_intensity: roundIntensity(Math.max(0, ...estimated.flatMap((each) => [each.intensity, each.estimate ?? 0]))),
+    warned_at: warnedMs === undefined ? null : isoTime(warnedMs * 1000),
     s_wave_at: arrivalUs === undefined ? null : isoTime(arrivalUs),
-    warning_s: isTimed ? round(arrivalUs / 1e6 - Date.parse(warnedAt) / 1000, 1) : null,
+    warning_s: isTimed ? round(arrivalUs / 1e6 - warnedMs / 1000, 1) : null,
   };
 }
 

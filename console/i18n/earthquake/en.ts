@@ -18,7 +18,8 @@ const className = (intensityClass: number): string => CLASSES[intensityClass - 1
 
 export const earthquake = {
   className,
-  estimated: (magnitude: string) => `${magnitude} (estimated)`,
+  estimated: (magnitude: string, likely: string) => `${magnitude} (estimated${likely})`,
+  likely: (low: string, high: string) => `, likely ${low} to ${high}`,
   noMagnitude: 'Magnitude not estimated',
   noOrigin: 'Shaking measured, epicentre unknown',
   expected: (intensityClass: number, place: string) => `${className(intensityClass)} shaking expected in ${place}.`,
@@ -30,10 +31,12 @@ export const earthquake = {
     `${className(intensityClass)} shaking was expected in ${place}.`,
   warnedLate: (intensityClass: number, place: string) =>
     `${className(intensityClass)} shaking is estimated to have reached ${place} before this warning.`,
-  littleExpected: (place: string) => `Little or no shaking expected in ${place}.`,
+  loweredTo: (intensityClass: number) => `Latest estimate: ${className(intensityClass).toLowerCase()}.`,
+  latestEstimate: (numeral: string) => `latest estimate: ${numeral}`,
   expectedShaking: 'Expected shaking',
   intensityLegend: 'Expected intensity (MMI)',
   now: 'now',
+  shaking: 'shaking',
   passed: 'passed',
   beforeWarning: 'before warning',
   sWave: 'S wave',

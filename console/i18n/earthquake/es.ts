@@ -19,7 +19,8 @@ const shaking = (intensityClass: number): string => `una sacudida ${className(in
 
 export const earthquake: typeof en.earthquake = {
   className,
-  estimated: (magnitude) => `${magnitude} (estimada)`,
+  estimated: (magnitude, likely) => `${magnitude} (estimada${likely})`,
+  likely: (low, high) => `, probablemente de ${low} a ${high}`,
   noMagnitude: 'Magnitud sin estimar',
   noOrigin: 'Sacudida medida, epicentro desconocido',
   expected: (intensityClass, place) => `Se espera ${shaking(intensityClass)} en ${place}.`,
@@ -29,11 +30,13 @@ export const earthquake: typeof en.earthquake = {
   wasExpected: (intensityClass, place) => `Se esperaba ${shaking(intensityClass)} en ${place}.`,
   warnedLate: (intensityClass, place) =>
     `Se estima que ${shaking(intensityClass)} llegó a ${place} antes de este aviso.`,
-  littleExpected: (place) => `Se espera poca o ninguna sacudida en ${place}.`,
+  loweredTo: (intensityClass) => `Última estimación: ${className(intensityClass).toLowerCase()}.`,
+  latestEstimate: (numeral) => `última estimación: ${numeral}`,
   expectedShaking: 'Sacudida esperada',
   intensityLegend: 'Intensidad esperada (MMI)',
   now: 'ahora',
   beforeWarning: 'antes del aviso',
+  shaking: 'en curso',
   passed: 'ya pasó',
   sWave: 'onda S',
   epicentre: 'Epicentro',

@@ -114,7 +114,6 @@ export const management = {
     addedAlerts: 'Newly raised',
     alerts: 'Alerts',
     measured: 'Peak value',
-    magnitude: (magnitude: string) => `M${magnitude} (estimated)`,
     cause: 'Cause',
     noCause: 'Not recorded',
     multipleDevices: 'multiple devices',

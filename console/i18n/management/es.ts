@@ -141,7 +141,6 @@ export const management: typeof english = {
     addedAlerts: 'Alertas nuevas',
     alerts: 'Alertas',
     measured: 'Valor pico',
-    magnitude: (magnitude) => `M${magnitude} (estimada)`,
     cause: 'Causa',
     noCause: 'Sin registrar',
     multipleDevices: 'varios dispositivos',

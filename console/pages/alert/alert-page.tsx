@@ -14,6 +14,7 @@ import { AlertBanner } from '../../components/alert-banner.tsx';
 import { formatAlertTitle } from '../../components/alert-text.ts';
 import { pointToPosition } from '../../components/arrivals.ts';
 import { LoadingPage } from '../../components/async-content.tsx';
+import { assessPlace, warningAt } from '../../components/earthquake.ts';
 import { downloadFile } from '../../components/files.ts';
 import { severityIcon } from '../../components/icon.tsx';
 import { useDocumentTitle, Panel } from '../../components/layout.tsx';
@@ -255,7 +256,7 @@ function ExpectedShaking({ alert }: { readonly alert: AlertDetails }) {
               <tr key={place.id}>
                 <td>{place.named ? <b>{place.name}</b> : place.name}</td>
                 <td>
-                  <IntensityBadge value={place.intensity} />
+                  <IntensityBadge warning={warningAt(assessPlace(alert, place), serverNowMs())} />
                 </td>
                 {wave !== null && (
                   <td class="num">

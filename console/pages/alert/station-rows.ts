@@ -1,5 +1,7 @@
 import type { AlertDetails, Waveform, Waveforms, StationEvidence } from '../../../contracts/api/alerts.ts';
-import { sWaveArrivalMs, pointToPosition } from '../../components/arrivals.ts';
+import { distanceM } from '../../../core/geo/position.ts';
+import { travelTimeS } from '../../../core/seismology/arrival.ts';
+import { pointToPosition } from '../../components/arrivals.ts';
 
 /** One device's row in the record section. Times are seconds after the origin time. */
 export interface RecordSectionRowData {
@@ -34,8 +36,12 @@ export function buildRecordSectionRows(
   const shown = stations.filter(({ vote }, index) => vote !== null || index < MAX_ROWS);
   return shown.map((witness) => {
     const { whole = null, unit = null, clock_correction_ms: clockCorrectionMs } = stored.get(witness.id ?? '') ?? {};
+    const awayM =
+      wave && witness.position && distanceM(pointToPosition(wave.origin), pointToPosition(witness.position));
     const shakingMs =
-      wave === null || witness.position === null ? undefined : sWaveArrivalMs(wave, pointToPosition(witness.position));
+      wave === null || awayM === null
+        ? undefined
+        : Date.parse(wave.at) + travelTimeS(awayM, wave.depth_m, wave.slow_m_s) * 1000;
     return {
       witness,
       whole,

@@ -1,35 +1,50 @@
 import type { AlertDetails, WarnedPlace } from '../../../contracts/api/alerts.ts';
+import type { Evidence } from '../../../core/alerts/alert.ts';
 import { isLateDetection } from '../../../core/alerts/detection-delay.ts';
+import { accumulateEvidence } from '../../../core/alerts/warned-area.ts';
 import { intensityClass, MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { intensityAt } from '../../../core/seismology/shaking.ts';
 import { pointToPosition } from '../../components/arrivals.ts';
+import { assessPlace, type EarthquakeAlert } from '../../components/earthquake.ts';
 
 interface FirstWarning {
   /** Seconds from the warning to the S-wave arrival; negative if the wave arrived first. */
   readonly seconds: number;
-  /** The intensity class expected at that time, if lower than the current estimate. */
+  /** The first intensity class that was expected, if lower than the warned level. */
   readonly lowerClass: number | undefined;
 }
 
+type RecordedAlert = EarthquakeAlert & Pick<AlertDetails, 'transitions'>;
+
+/** Cached, because the page renders every second. */
+const replayed = new WeakMap<RecordedAlert['transitions'], Evidence | undefined>();
+
+/** Rebuilds the history of an alert that was raised without one, by a 0.4.0 worker. */
+function withHistory(alert: RecordedAlert): EarthquakeAlert {
+  const { transitions } = alert;
+  if (transitions[0]?.evidence.warning_history !== undefined) return alert;
+  const last =
+    replayed.get(transitions) ??
+    transitions.reduce<Evidence | undefined>(
+      (before, { evidence, decided_at: at }) =>
+        accumulateEvidence({ evidence, position: null }, before, Date.parse(at) * 1000),
+      undefined,
+    );
+  replayed.set(transitions, last);
+  return { ...alert, warning_history: last?.warning_history };
+}
+
 /**
- * Finds the first alert version that warned a place. A distant place is often warned only after the magnitude has
- * grown. Undefined without an origin.
+ * A distant place is often warned only after the magnitude has grown. Undefined without an origin, and for a place that
+ * was not warned before its shaking had ended.
  */
-export function findFirstWarningForPlace(
-  { transitions }: Pick<AlertDetails, 'transitions'>,
-  place: WarnedPlace,
-): FirstWarning | undefined {
-  if (place.arrives_at === null) return undefined;
-  for (const { evidence, decided_at: decidedAt } of transitions) {
-    const intensity = intensityAt(evidence.shaking?.warned ?? [], pointToPosition(place.position));
-    if (intensity < MIN_WARNING_INTENSITY) continue;
-    const firstClass = intensityClass(intensity);
-    return {
-      seconds: (Date.parse(place.arrives_at) - Date.parse(decidedAt)) / 1000,
-      lowerClass: firstClass < intensityClass(place.intensity) ? firstClass : undefined,
-    };
-  }
-  return undefined;
+export function findFirstWarningForPlace(alert: RecordedAlert, place: WarnedPlace): FirstWarning | undefined {
+  const { leadMs, intensity } = assessPlace(withHistory(alert), place);
+  if (leadMs === undefined) return undefined;
+  const lowerClass = alert.transitions
+    .map(({ evidence }) => intensityClass(intensityAt(evidence.shaking?.warned ?? [], pointToPosition(place.position))))
+    .find((level) => level >= MIN_WARNING_INTENSITY && level < intensityClass(intensity));
+  return { seconds: leadMs / 1000, lowerClass };
 }
 
 /** Seconds from the trigger that completed a quorum to the alert; undefined unless the alert was raised late. */

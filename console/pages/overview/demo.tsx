@@ -3,7 +3,6 @@ import type { SystemStatus } from '../../../contracts/api/platform.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { showToast, showErrorToast } from '../../app/toast.tsx';
-import { countdownSeconds } from '../../components/arrivals.ts';
 import { Icon } from '../../components/icon.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
@@ -11,7 +10,8 @@ import { hasGlobalRole } from '../../api/permissions.ts';
 /** Map overlay that marks the data as simulated and can start a demo earthquake. */
 export function DemoBanner({ demo }: { readonly demo: NonNullable<SystemStatus['demo']> }) {
   const t = texts.value;
-  const left = demo.next_quake_at === null ? undefined : countdownSeconds(Date.parse(demo.next_quake_at), now.value);
+  const left =
+    demo.next_quake_at === null ? undefined : Math.round((Date.parse(demo.next_quake_at) - now.value) / 1000);
   return (
     <div class="over demo">
       <span class="status status-exercise">{t.status.Exercise}</span>

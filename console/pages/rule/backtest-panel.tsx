@@ -2,6 +2,7 @@ import type { BacktestPeriod, BacktestResult, BacktestAlert } from '../../../con
 import { now } from '../../api/clock.ts';
 import { describeError } from '../../app/toast.tsx';
 import { Table } from '../../components/layout.tsx';
+import { formatEstimate } from '../../components/earthquake.ts';
 import { formatQuantity } from '../../format/measures.ts';
 import { formatDateTime, roundDuration } from '../../format/times.ts';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
@@ -145,16 +146,15 @@ function BacktestAlertTable({ title, alerts }: { readonly title: string; readonl
   if (alerts.length === 0) return null;
   return (
     <Table class="cards diff" columns={[title, [t.measured, 'num'], t.cause, null]}>
-      {alerts.slice(0, MAX_ROWS).map(({ at, device, severity, strongest, unit, magnitude, cause }) => (
+      {alerts.slice(0, MAX_ROWS).map(({ at, device, severity, strongest, unit, cause, ...estimate }) => (
         <tr key={`${at}${device ?? ''}`}>
           <td>
             {formatDateTime(Date.parse(at), localeSettings, now.value)}, {device ?? t.multipleDevices}{' '}
             <span class="quiet">{texts.value.severity[severity]}</span>
           </td>
           <td class="num">
-            {magnitude === undefined
-              ? strongest !== null && formatQuantity(strongest, unit, localeSettings.locale)
-              : t.magnitude(magnitude.toFixed(1))}
+            {formatEstimate(estimate, texts.value, localeSettings.locale) ??
+              (strongest !== null && formatQuantity(strongest, unit, localeSettings.locale))}
           </td>
           <td>{cause ?? <span class="quiet">{t.noCause}</span>}</td>
           <td class="num">{device !== null && <a href={`/devices/${encodeURIComponent(device)}`}>{t.readings}</a>}</td>

@@ -4,6 +4,7 @@ import { layOutMapLabels } from '../../../core/geo/place-labels.ts';
 import { distanceM, wrapLongitude, type Position } from '../../../core/geo/position.ts';
 import { intensityToRomanNumeral } from '../../../core/seismology/intensity.ts';
 import type { ShakingEvidence } from '../../../core/seismology/shaking.ts';
+import { polylinePath } from '../../map/clipped-ring-path.ts';
 import { intensityAreas, intensityContours } from '../../map/intensity-rings.ts';
 import { MAX_TILE_ZOOM, TILE_EXTENT } from '../../map/world.ts';
 import { place, texts } from '../state/choices.ts';
@@ -17,6 +18,7 @@ const EQUATOR_M = 40_075_017;
 const REACH_M = { min: 80_000, max: 600_000 };
 const MAX_LABELS = 8;
 const GAP_PX = { warned: 10, other: 40 };
+const NUMERAL = { w: 20, h: 14 };
 const LETTER_PX = 7;
 const RADIANS = Math.PI / 180;
 
@@ -33,12 +35,13 @@ interface Props {
 
 export function ShakingMap({ earthquake: { origin, shaking }, warned, towns }: Props) {
   const areas = intensityAreas(shaking);
-  const [widest] = areas[0]?.discs ?? [];
-  const centre = origin ?? widest?.centre;
+  const discs = areas[0]?.discs ?? [];
+  const centre = origin ?? discs[0]?.centre;
   if (centre === undefined) return null;
   const own = place.value;
   const ownM = own ? distanceM(own, centre) * 1.2 : 0;
-  const reachM = Math.min(REACH_M.max, Math.max(REACH_M.min, widest?.radiusM ?? 0, ownM < REACH_M.max ? ownM : 0));
+  const edgesM = discs.map((disc) => distanceM(disc.centre, centre) + disc.radiusM);
+  const reachM = Math.min(REACH_M.max, Math.max(REACH_M.min, ...edgesM, ownM < REACH_M.max ? ownM : 0));
   const pxPerM = SIZE.height / 2 / reachM;
   const tilePx = (pxPerM * EQUATOR_M * Math.cos(centre.lat * RADIANS)) / TILES;
   const project = ({ lat, lon }: Position) => ({
@@ -54,12 +57,20 @@ export function ShakingMap({ earthquake: { origin, shaking }, warned, towns }: P
       { length: Math.floor(from + px / tilePx) - Math.floor(from) + 1 },
       (_, index) => Math.floor(from) + index,
     );
-  const rings = intensityContours(areas).map((ring) => ({
-    ...ring,
-    ...project(ring.centre),
-    r: ring.radiusM * pxPerM,
-  }));
-  const numerals = rings.filter(({ r }, index) => r - (rings[index + 1]?.r ?? 0) > 13);
+  const contours = intensityContours(areas);
+  const middle = project(centre);
+  const numerals: { readonly x: number; readonly y: number; readonly intensityClass: number }[] = [];
+  for (const { intensityClass, labelPoints } of contours) {
+    for (const points of labelPoints) {
+      // A numeral stands above its point, and so inside the southern edge of its ring.
+      const spot = points
+        .filter(({ lat, disc }) => lat < disc.centre.lat && disc.radiusM * pxPerM > NUMERAL.h)
+        .map(project)
+        .find(({ x, y }) => Math.abs(x - middle.x) < middle.x - NUMERAL.w && y > NUMERAL.h && y < SIZE.height + 3);
+      if (spot && numerals.every(({ x, y }) => Math.abs(x - spot.x) > NUMERAL.w || Math.abs(y - spot.y) >= NUMERAL.h))
+        numerals.push({ ...spot, intensityClass });
+    }
+  }
   const candidates = [
     ...(own ? [{ id: 'own', name: own.name ?? texts.value.place.unnamed, at: own }] : []),
     ...[...warned, ...towns].map(({ id, name, position }) => ({ id, name, at: toPosition(position) })),
@@ -70,10 +81,9 @@ export function ShakingMap({ earthquake: { origin, shaking }, warned, towns }: P
     const gapPx = warned.some(({ id }) => id === town.id) ? GAP_PX.warned : GAP_PX.other;
     if (spaced.every(({ x, y }) => Math.hypot(x - town.x, y - town.y) > gapPx)) spaced.push(town);
   }
-  const middle = project(centre);
   const taken = [
     ...[middle, ...spaced].map(({ x, y }) => ({ x: x - 5, y: y - 5, w: 10, h: 10 })),
-    ...numerals.map(({ x, y, r }) => ({ x: x - 10, y: y + r - 14, w: 20, h: 14 })),
+    ...numerals.map(({ x, y }) => ({ x: x - NUMERAL.w / 2, y: y - NUMERAL.h, ...NUMERAL })),
   ];
   const labels = layOutMapLabels(spaced, taken, SIZE, (text) => text.length * LETTER_PX).slice(0, MAX_LABELS);
   return (
@@ -90,11 +100,15 @@ export function ShakingMap({ earthquake: { origin, shaking }, warned, towns }: P
             </g>
           )),
       )}
-      {rings.map(({ x, y, r }, index) => (
-        <circle key={index} class="ring" cx={x} cy={y} r={r} />
+      {contours.map(({ intensityClass, loops }) => (
+        <path
+          key={intensityClass}
+          class="ring"
+          d={loops.map((loop) => `${polylinePath(loop.map(project))}Z`).join('')}
+        />
       ))}
-      {numerals.map(({ x, y, r, intensityClass }, index) => (
-        <text key={index} class="numeral" x={x} y={y + r - 3} text-anchor="middle">
+      {numerals.map(({ x, y, intensityClass }, index) => (
+        <text key={index} class="numeral" x={x} y={y - 3} text-anchor="middle">
           {intensityToRomanNumeral(intensityClass)}
         </text>
       ))}

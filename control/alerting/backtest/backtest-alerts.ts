@@ -22,7 +22,8 @@ export function toBacktestAlerts(
     if (!rules.has(rule)) continue;
     const key = `${rule}|${subject}`;
     const strength = evidence.measure ?? strongestOf(evidence.readings.map(({ value }) => value));
-    const magnitude = evidence.shaking?.magnitude;
+    const { magnitude, magnitude_range: range } = evidence.shaking ?? {};
+    const estimate = magnitude === undefined ? {} : { magnitude, ...(range && { magnitude_range: range }) };
     const known = active.get(key);
     if (known === undefined) {
       if (kind !== 'raised') continue;
@@ -36,7 +37,7 @@ export function toBacktestAlerts(
         status,
         strongest: strength ?? null,
         unit,
-        ...(magnitude !== undefined && { magnitude }),
+        ...estimate,
         cause: null,
         told_in_force: false,
       };
@@ -45,7 +46,7 @@ export function toBacktestAlerts(
       continue;
     }
     known.severity = worseOf(known.severity, severity);
-    if (magnitude !== undefined) known.magnitude = magnitude;
+    Object.assign(known, estimate);
     if (kind === 'cleared' || kind === 'cancelled') {
       // The event time of a quorum is its origin time in every version.
       known.ended_at = ruleKind === 'quorum' ? transition.decided_at : at;

@@ -106,6 +106,22 @@ test('an alert that loses its estimate is summarised by the last version that ha
   assert.equal(summariseEarthquakes([version('raised', lost)], places, [])[0]?.places[0]?.intensity, null);
 });
 
+test('a place is warned as a resident would be: nearby without a magnitude, but not after its shaking', () => {
+  const places = [0.5, 1.5].map((north) => ({ name: 'A', ...QUAKE_EPICENTRE, lat: QUAKE_EPICENTRE.lat + north }));
+  const first = { ...version('raised', { rule_version: 1, readings: [] }), position: QUAKE_EPICENTRE };
+  const evidence = quakeEvidence(6.5);
+  assert.ok(evidence.shaking);
+  evidence.shaking.magnitude_range = { low: 6.2, high: 7 };
+  const late = { ...version('updated', evidence), decided_at: new Date(ORIGIN_US / 1000 + 200_000).toISOString() };
+  const [quake] = summariseEarthquakes([first, late], places, []);
+  assert.ok(quake && Number(quake.places[1]?.max_intensity) >= 3);
+  assert.deepEqual(
+    quake.places.map(({ warned_at: warnedAt }) => warnedAt),
+    [first.decided_at, null],
+  );
+  assert.match(formatEarthquake(quake, []).join('\n'), /6\.5 final \(likely 6\.2 to 7\.0\), 6\.5 first/);
+});
+
 test('a catalogue origin times the S wave of the nearest alert only', () => {
   const alerts = [0, 30e6].map((afterUs) => version('raised', quakeEvidence(7, ORIGIN_US + afterUs)));
   const known = { ...QUAKE_EPICENTRE, depth_m: 0, time_us: ORIGIN_US + 28e6 };

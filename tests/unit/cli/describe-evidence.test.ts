@@ -16,3 +16,8 @@ for (const [kind, evidence, expected] of [
     assert.equal(describeEvidence({ ...evidence, readings }, kind).join(', '), expected);
   });
 }
+
+test('an earthquake has its magnitude with the range', () => {
+  const shaking = { magnitude: 6, magnitude_range: { low: 5.5, high: 7 } };
+  assert.deepEqual(describeEvidence({ shaking, readings: [] }, 'quorum'), ['M6.0 (estimated)', 'likely 5.5 to 7.0']);
+});

@@ -3,14 +3,9 @@ import { test } from 'node:test';
 import { boundingBox } from '../../../console/map/bounds.ts';
 import { geodesicCircle } from '../../../console/map/ring.ts';
 import { selectLandmarks } from '../../../console/components/landmarks.ts';
-import {
-  sWaveArrivalMs,
-  sWaveRadiusM,
-  pointToPosition,
-  countdownSeconds,
-  type WavePropagation,
-} from '../../../console/components/arrivals.ts';
-import { distanceM } from '../../../core/geo/position.ts';
+import { sWaveRadiusM, pointToPosition, type WavePropagation } from '../../../console/components/arrivals.ts';
+import { distanceM, type Position } from '../../../core/geo/position.ts';
+import { travelTimeS } from '../../../core/seismology/arrival.ts';
 
 const BEGAN = Date.parse('2018-02-16T23:39:39Z');
 const point = (lat: number, lon: number) => ({ type: 'Point' as const, coordinates: [lon, lat] as [number, number] });
@@ -28,9 +23,12 @@ const PLACES = [
   { id: 'budapest', name: 'Budapest', position: point(47.5, 19.04) },
 ];
 
+const sWaveArrivalMs = (wave: WavePropagation, place: Position): number =>
+  BEGAN + travelTimeS(distanceM(pointToPosition(wave.origin), place), wave.depth_m, wave.slow_m_s) * 1000;
+
 test('the S wave reaches near places first', () => {
   const left = PLACES.slice(0, 2).map(({ position }) =>
-    countdownSeconds(sWaveArrivalMs(WAVE, pointToPosition(position)), BEGAN + 42_000),
+    Math.round((sWaveArrivalMs(WAVE, pointToPosition(position)) - BEGAN - 42_000) / 1000),
   );
   assert.deepEqual(left, [60, 3]);
 });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import fc from 'fast-check';
 import { readWorldLayers } from '../../../console/build/world-tiles.ts';
 import { BADGE_RADIUS, placeBadges } from '../../../console/map/badges.ts';
 import { earthquakeBounds } from '../../../console/map/bounds.ts';
@@ -12,59 +13,109 @@ import {
 } from '../../../console/pages/alert/warning-times.ts';
 import { coverageOutline } from '../../../console/pages/coverage/coverage-shapes.ts';
 import {
+  assessPlace,
+  byPendingShaking,
   formatCountdown,
-  shakingPeriod,
   summariseEarthquake,
+  warningAt,
   type EarthquakeAlert,
 } from '../../../console/components/earthquake.ts';
 import { en } from '../../../console/i18n/en.ts';
 import { es } from '../../../console/i18n/es.ts';
 import type { AlertTransition } from '../../../contracts/api/alerts.ts';
 import { toApiShaking } from '../../../control/alerting/places/alert-places.ts';
+import type { Evidence } from '../../../core/alerts/alert.ts';
+import { accumulateEvidence } from '../../../core/alerts/warned-area.ts';
+import { wrapLongitude, type Position } from '../../../core/geo/position.ts';
+import { expectedFootprints, intensityAt } from '../../../core/seismology/shaking.ts';
 import { shakingOfMagnitude, shakingOfSites } from '../../support/shaking.ts';
 
 const EPICENTRE = { lat: 16.22, lon: -98.01 };
 const OMETEPEC = { id: 'ometepec', name: 'Ometepec', position: { lat: 16.69, lon: -98.41 } };
 
-function earthquake(magnitude: number): EarthquakeAlert {
-  const origin = { ...EPICENTRE, depth_m: 16_000, time_us: 0 };
-  const wave = { at: new Date(0).toISOString(), depth_m: 16_000, error_m: 9000, fast_m_s: 6500, slow_m_s: 3700 };
-  return {
+const iso = (s: number): string => new Date(s * 1000).toISOString();
+
+/** An alert with these versions. @param hasHistory false for one that 0.4.0 stored */
+function recorded(versions: readonly (readonly [magnitude: number, atS: number, lat?: number])[], hasHistory = true) {
+  let evidence: Evidence | undefined;
+  const transitions = versions.map(([magnitude, atS, lat = EPICENTRE.lat]) => {
+    const origin = { ...EPICENTRE, lat, depth_m: 16_000, time_us: 0, error_m: 9000 };
+    const shaking = shakingOfMagnitude(origin, magnitude, evidence?.shaking);
+    const next = { rule_version: 1, readings: [], origin, shaking };
+    evidence = hasHistory ? accumulateEvidence({ evidence: next, position: null }, evidence, atS * 1e6) : next;
+    return { decided_at: iso(atS), evidence } as AlertTransition;
+  });
+  assert.ok(evidence?.origin);
+  const wave = { at: iso(0), depth_m: 16_000, error_m: 9000, fast_m_s: 6500, slow_m_s: 3700 };
+  const alert: EarthquakeAlert = {
+    id: 'quake',
     state: 'active',
-    wave: { ...wave, origin: { type: 'Point', coordinates: [EPICENTRE.lon, EPICENTRE.lat] } },
-    ...toApiShaking({ origin, shaking: shakingOfMagnitude(EPICENTRE, magnitude) }, [OMETEPEC]),
+    status: 'Actual',
+    rule: { id: 'earthquake', kind: 'quorum', version: 1 },
+    began_at: iso(0),
+    raised_at: iso(versions[0]?.[1] ?? 0),
+    ended_at: null,
+    wave: { ...wave, origin: { type: 'Point', coordinates: [EPICENTRE.lon, evidence.origin.lat] } },
+    ...toApiShaking(evidence, [OMETEPEC]),
   };
+  return { ...alert, transitions };
 }
+const earthquake = (magnitude: number, raisedS = 5): EarthquakeAlert => recorded([[magnitude, raisedS]]);
+const ometepecOf = ({ places }: EarthquakeAlert) => places?.[0] ?? assert.fail('no place');
+const countdown = (alert: EarthquakeAlert, atS: number) =>
+  formatCountdown(warningAt(assessPlace(alert, ometepecOf(alert)), atS * 1000), en)?.replace('\u00a0', ' ');
 const summary = (alert: EarthquakeAlert, atS: number, t = en, locale = 'en-GB'): string =>
   summariseEarthquake(alert, atS * 1000, t, locale, alert.places?.[0]).replaceAll('\u00a0', ' ');
 
 test('a place counts down, stays "now" while it may still shake, and only then is past', () => {
   const alert = earthquake(6.8);
-  assert.match(summary(alert, 9), /^M6\.8 \(estimated\)\. (Light|Moderate) shaking expected in Ometepec in 10 s\.$/);
-  assert.match(summary(alert, 9, es, 'es'), /^M6,8 \(estimada\)\. Se espera una sacudida \w+ en Ometepec en 10 s\.$/);
+  assert.match(summary(alert, 9), /^M6\.8 \(estimated\)\. (Light|Moderate) shaking expected in Ometepec in 9 s\.$/);
+  assert.match(summary(alert, 9, es, 'es'), /^M6,8 \(estimada\)\. Se espera una sacudida \w+ en Ometepec en 9 s\.$/);
   for (const atS of [19, 45, 75]) assert.match(summary(alert, atS), /expected in Ometepec now\.$/);
   assert.match(summary(alert, 120), /was expected in Ometepec\.$/);
+  assert.deepEqual(
+    [9, 19, 45, 120].map((atS) => countdown(alert, atS)),
+    ['in 9 s', 'now', 'shaking', 'passed'],
+  );
+});
+
+test('an estimate that falls and moves away keeps the level and countdown, and is shown beside them', () => {
+  const alert = recorded([
+    [7.2, 5],
+    [5, 8, 15.9],
+  ]);
+  assert.ok(alert.shaking);
+  alert.shaking.magnitude_range = { low: 4.6, high: 5.5 };
+  assert.match(
+    summary(alert, 9),
+    /^M5\.0 \(estimated, likely 4\.6 to 5\.5\)\. Strong shaking expected in Ometepec in 9 s\. Latest estimate: very weak\.$/,
+  );
+});
+
+test('a weaker aftershock leads only once the main shock has passed', () => {
+  const [main, after] = [earthquake(7.2), { ...recorded([[5.5, 5]], false), id: 'after', raised_at: iso(90) }];
+  after.wave &&= { ...after.wave, at: iso(85) };
+  const leader = (atS: number) => [after, main].sort(byPendingShaking(atS * 1000))[0]?.id;
+  assert.deepEqual([leader(92), leader(130)], ['quake', 'after']);
 });
 
 test('a place that shook before the alert was raised is told so, without a countdown', () => {
-  const raisedAt = (s: number) => ({ ...earthquake(6.8), raised_at: new Date(s * 1000).toISOString() });
-  assert.match(summary(raisedAt(10), 45), /expected in Ometepec now\.$/);
-  const late = raisedAt(40);
+  assert.match(summary(earthquake(6.8, 10), 45), /expected in Ometepec now\.$/);
+  const late = earthquake(6.8, 40);
   assert.match(summary(late, 45), /reached Ometepec before this warning\.$/);
-  const period = late.places?.[0] && shakingPeriod(late, late.places[0]);
-  assert.equal(period && formatCountdown(period, 45_000, en), 'before warning');
+  assert.equal(countdown(late, 45), 'before warning');
 });
 
 test('nothing is claimed for an alert without an estimate, or for a false alarm', () => {
-  const { state, wave } = earthquake(7);
-  assert.equal(summariseEarthquake({ state, wave }, 0, en, 'en-GB'), '');
+  const { shaking: _shaking, places: _places, warning_history: _history, ...bare } = earthquake(7);
+  assert.equal(summariseEarthquake(bare, 0, en, 'en-GB'), '');
   assert.equal(summariseEarthquake({ ...earthquake(7), state: 'cancelled' }, 0, en, 'en-GB'), '');
   assert.deepEqual(intensityAreas(undefined), []);
 });
 
 test('an alert without an origin has an area around its sites and no countdown', () => {
   const shaking = shakingOfSites([OMETEPEC.position, EPICENTRE], 4.2);
-  const alert: EarthquakeAlert = { state: 'active', wave: null, ...toApiShaking({ shaking }, [OMETEPEC]) };
+  const alert: EarthquakeAlert = { ...recorded([[5, 5]], false), wave: null, ...toApiShaking({ shaking }, [OMETEPEC]) };
   assert.equal(summary(alert, 5), 'Shaking measured, epicentre unknown. Light shaking expected in Ometepec.');
   const areas = intensityAreas(shaking).map(({ intensityClass, discs }) => `${intensityClass}: ${discs.length}`);
   assert.deepEqual(areas, ['3: 2', '4: 2']);
@@ -72,10 +123,55 @@ test('an alert without an origin has an area around its sites and no countdown',
 
 test('each circle is labelled once, with its highest class', () => {
   const classesOf = (shaking: EarthquakeAlert['shaking']) =>
-    intensityContours(intensityAreas(shaking)).map(({ intensityClass }) => intensityClass);
+    intensityContours(intensityAreas(shaking)).flatMap(({ intensityClass, labelPoints }) =>
+      labelPoints.filter((points) => points.length > 0).map(() => intensityClass),
+    );
   const sites = [...shakingOfSites([OMETEPEC.position], 7.2).sites, ...shakingOfSites([EPICENTRE], 5.1).sites];
-  assert.deepEqual(classesOf({ sites, warned: sites, s_wave_m_s: 3700 }), [7, 5]);
+  assert.deepEqual(classesOf({ sites, warned: sites, s_wave_m_s: 3700 }), [5, 7]);
   assert.deepEqual(classesOf(shakingOfMagnitude(EPICENTRE, 6.2)), [3, 4, 5, 6]);
+});
+
+test('a place lies inside the outline of exactly the classes that are estimated for it', () => {
+  const windings = (loop: readonly Position[], { lat, lon }: Position): number =>
+    loop.reduce((sum, to, index) => {
+      const from = loop.at(index - 1) ?? to;
+      if (from.lat <= lat === to.lat <= lat) return sum;
+      const crossingLon = from.lon + ((to.lon - from.lon) * (lat - from.lat)) / (to.lat - from.lat);
+      return sum + (crossingLon > lon ? Math.sign(from.lat - to.lat) : 0);
+    }, 0);
+  const offset = fc.tuple(fc.integer({ min: -8, max: 8 }), fc.integer({ min: -8, max: 8 }));
+  const parts = fc.array(fc.tuple(offset, fc.integer({ min: 35, max: 62 }), fc.boolean()), {
+    minLength: 4,
+    maxLength: 14,
+    size: 'max',
+  });
+  const centres = fc.constantFrom(EPICENTRE, { lat: 61, lon: -150 }, { lat: -17, lon: 179.9 });
+  fc.assert(
+    fc.property(centres, parts, (centre, others) => {
+      const sites = others.flatMap(([[north, east], tenths, isMeasured]) => {
+        const at = { lat: centre.lat + north / 10, lon: wrapLongitude(centre.lon + east / 10) };
+        return isMeasured ? shakingOfSites([at], tenths / 10).sites : shakingOfMagnitude(at, tenths / 10).warned;
+      });
+      const shaking = { ...shakingOfMagnitude(centre, 5), sites };
+      const contours = intensityContours(intensityAreas(shaking));
+      const classAt = (lat: number, lon: number): number =>
+        Math.max(2, Math.floor(intensityAt(expectedFootprints(shaking), { lat, lon })));
+      for (let index = 0; index < 100; index += 1) {
+        const [lat, lon] = [centre.lat + Math.sin(index * 7) * 1.3, centre.lon + Math.cos(index * 3) * 1.3];
+        const estimated = classAt(lat, lon);
+        // The outline is a polygon, so a place within about 200 m of an edge may lie on either side.
+        const nearby = [-0.003, 0.003].flatMap((by) => [classAt(lat + by, lon), classAt(lat, lon + by)]);
+        if (nearby.some((each) => each !== estimated)) continue;
+        for (const { intensityClass, loops } of contours) {
+          const place = { lat, lon: lon + 360 * Math.round(((loops[0]?.[0]?.lon ?? lon) - lon) / 360) };
+          const inside = loops.reduce((sum, loop) => sum + windings(loop, place), 0);
+          assert.equal(inside, Number(estimated >= intensityClass), `class ${intensityClass} at ${lat}, ${lon}`);
+        }
+        assert.ok(estimated <= (contours.at(-1)?.intensityClass ?? 2));
+      }
+    }),
+    { numRuns: 20 },
+  );
 });
 
 test('a station that is named after its town is not labelled again, unless it has a note', () => {
@@ -88,16 +184,18 @@ test('a station that is named after its town is not labelled again, unless it ha
 });
 
 test('a warning time comes with the class that was expected then, if that was lower', () => {
-  const version = (magnitude: number, atS: number) =>
-    ({
-      decided_at: new Date(atS * 1000).toISOString(),
-      evidence: { shaking: shakingOfMagnitude(EPICENTRE, magnitude) },
-    }) as AlertTransition;
-  const place = earthquake(7.2).places?.[0] ?? assert.fail();
-  const arrivesS = Date.parse(place.arrives_at ?? '') / 1000;
-  const early = findFirstWarningForPlace({ transitions: [version(4, 5), version(5, 8), version(7.2, 15)] }, place);
-  assert.deepEqual([Math.round(early?.seconds ?? 0), early?.lowerClass], [Math.round(arrivesS - 8), 3]);
-  assert.equal(findFirstWarningForPlace({ transitions: [version(7.2, 15)] }, place)?.lowerClass, undefined);
+  const arrivesS = Date.parse(ometepecOf(earthquake(7.2)).arrives_at ?? '') / 1000;
+  for (const hasHistory of [true, false]) {
+    const warningOf = (...versions: [number, number][]) => {
+      const alert = recorded(versions, hasHistory);
+      return findFirstWarningForPlace(alert, ometepecOf(earthquake(7.2)));
+    };
+    const early = warningOf([4, 5], [5, 8], [7.2, 15]);
+    assert.deepEqual([Math.round(early?.seconds ?? 0), early?.lowerClass], [Math.round(arrivesS - 8), 3]);
+    assert.equal(warningOf([7.2, 15])?.lowerClass, undefined);
+    assert.equal(warningOf([4, 5]), undefined, 'not warned');
+    assert.equal(warningOf([4, 5], [5, 100]), undefined, 'reached after its shaking');
+  }
 });
 
 test('the map does not move with every revision of the magnitude', () => {

@@ -30,12 +30,20 @@ test('a frame adds, updates or ends an alert, but never takes the list back to a
 
 test('without the API an earthquake still gets its magnitude and countdowns from the stream', () => {
   const origin = { lat: 16.2, lon: -98, depth_m: 0, time_us: 1e15, error_m: 5000 };
-  const evidence = { rule_version: 1, readings: [], origin, shaking: shakingOfMagnitude(origin, 7) };
+  const history = { origins: [{ at_us: 1e15, lat: 16.2, lon: -98, depth_m: 0, time_us: 1e15 }], reached: [] };
+  const evidence = {
+    rule_version: 1,
+    readings: [],
+    origin,
+    shaking: shakingOfMagnitude(origin, 7),
+    warning_history: history,
+  };
   const school = { id: 'school', name: 'School', named: true };
   const places = [{ ...school, position: { type: 'Point' as const, coordinates: [-98, 17.2] as [number, number] } }];
   const [alert] = applyAlertMessages([], [frame('raised', 1, { rule_kind: 'quorum', evidence })], nameOf, places);
   const { shaking, places: [place] = [] } = alertSchema.parse(alert);
   assert.deepEqual([shaking?.magnitude, place?.name], [7, 'School']);
+  assert.deepEqual(alert?.warning_history, history);
   assert.equal(Math.round((Date.parse(place?.arrives_at ?? '') - 1e12) / 1000), 30);
 });
 

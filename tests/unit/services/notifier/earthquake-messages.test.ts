@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { shakingPeriod, shakingStatusAt } from '../../../../console/components/earthquake.ts';
+import { assessPlace, warningAt } from '../../../../console/components/earthquake.ts';
 import { alertSchema } from '../../../../contracts/api/alerts.ts';
 import { PUBLIC_DRILL_RULE, DEMO_EARTHQUAKE_RULE } from '../../../../core/residents/audience.ts';
 import type { ShakingEstimate } from '../../../../core/seismology/shaking.ts';
@@ -255,9 +255,8 @@ test('a message says "now" exactly as long as the console does', async () => {
   for (const beganS of [30, 36, 40, 47]) {
     const { content, mail } = await compose(track(quake(5, beganS, { agoS: beganS - 5 })), { rule });
     const [place] = content.alert.places ?? [];
-    const period = place && shakingPeriod(content.alert, place);
-    assert.ok(period);
-    const isNow = shakingStatusAt(period, Date.now()) === 'now';
+    assert.ok(place && 'rule' in content.alert);
+    const isNow = ['now', 'shaking'].includes(warningAt(assessPlace(content.alert, place), Date.now()).phase);
     seen.add(isNow);
     assert.match(content.text, isNow ? /expected in Ometepec now/ : /estimated in Ometepec from 23:39/);
     assert.match(mail.subject, isNow ? /expected in Ometepec/ : /estimated in Ometepec/);
