@@ -69,7 +69,7 @@ function LocalEffect({ earthquake, isOver }: { readonly earthquake: LocalEarthqu
   if (estimatedLevel === undefined)
     return (
       <p role="status">
-        {!isOver && t.mayGrow} {place.value === undefined && t.noPlace}
+        {place.value === undefined ? t.noPlace : t.unknown(name)} {!isOver && t.mayGrow}
       </p>
     );
   const estimate = t.estimated(describeLevel(estimatedLevel), intensityToRomanNumeral(estimatedLevel), name);
@@ -81,12 +81,13 @@ function LocalEffect({ earthquake, isOver }: { readonly earthquake: LocalEarthqu
     );
   const seconds = Math.trunc((exposure.leadMs ?? 0) / 1000);
   const timing = seconds >= MIN_LEAD_S ? t.before(seconds) : seconds <= -MIN_LEAD_S ? t.after(-seconds) : t.during;
+  const wasMissed = phase === 'over' && exposure.earthquake.warning_history !== undefined;
   const wasWarned = phase === 'over' && exposure.warnedMs !== undefined;
   return (
     <p>
       <b>{estimate}</b>{' '}
       {wasWarned && level > estimatedLevel && t.warnedOf(describeLevel(level), intensityToRomanNumeral(level))}{' '}
-      {wasWarned && exposure.leadMs !== undefined && timing}
+      {wasWarned ? exposure.leadMs !== undefined && timing : wasMissed && t.missed}
     </p>
   );
 }

@@ -35,12 +35,20 @@ export function WarningScreen(props: Props) {
   const isCancelled = warning.phase === 'withdrawn';
   useEffect(() => heading.current?.focus(), [warning.id, isCancelled]);
   const details = status.detailsOf(warning.id);
+  const [mark, denial] = t.kind[warning.purpose].split('. ');
   return (
     <main id="main" class={`warning ${toneOf(warning)}`}>
       <div class="order">
         <h1 ref={heading} tabIndex={-1}>
           {!(isCancelled && warning.purpose === 'actual') && (
-            <span class="kind">{t.kind[warning.purpose].replace('. ', '.\n')} </span>
+            <span class="kind">
+              {mark}
+              {denial && (
+                <>
+                  . <span>{denial}</span>
+                </>
+              )}{' '}
+            </span>
           )}
           {isCancelled ? t.cancelled : t.action}
         </h1>

@@ -168,6 +168,8 @@ export const en = {
     after: (seconds: number) =>
       `The first warning for this place came about ${seconds}\u00a0s after the shaking began.`,
     during: 'The first warning for this place came at about the time the shaking began.',
+    missed: 'The shaking was over before this place could be warned.',
+    unknown: (place: string | undefined) => `The shaking ${place ? `in ${place}` : 'here'} is unknown.`,
     noPlace: 'Choose your place to see the shaking there.',
     cancelled: (reason: string | null) => (reason === null ? 'No reason was given.' : `Reason: ${reason}`),
     share: 'Share this page',

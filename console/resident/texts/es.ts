@@ -168,6 +168,8 @@ export const es: Texts = {
     before: (seconds) => `El primer aviso para este lugar llegó unos ${seconds}\u00a0s antes de la sacudida.`,
     after: (seconds) => `El primer aviso para este lugar llegó unos ${seconds}\u00a0s después de que empezó a temblar.`,
     during: 'El primer aviso para este lugar llegó más o menos cuando empezó a temblar.',
+    missed: 'La sacudida terminó antes de que se pudiera avisar a este lugar.',
+    unknown: (place) => `Se desconoce la sacudida ${where(place)}.`,
     noPlace: 'Elige tu lugar para ver la sacudida ahí.',
     cancelled: (reason) => (reason === null ? 'No se indicó el motivo.' : `Motivo: ${reason}`),
     share: 'Compartir esta página',

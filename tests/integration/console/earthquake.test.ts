@@ -75,7 +75,7 @@ test('a growing earthquake: sites only, then an epicentre, with the named place 
   await click(resident, 'Choose my place');
   await says(resident, 'Not an official warning service.');
   await click(resident, '<b>Cholula');
-  await shows(resident, 'Little or no shaking expected in <b>Cholula. The estimate can still grow.');
+  await shows(resident, 'The shaking in <b>Cholula is unknown. The estimate can still grow.');
 
   for (let tenths = 55; tenths <= 72; tenths += 1) {
     shaking = shakingOfMagnitude(EPICENTRE, tenths / 10, shaking);
@@ -86,8 +86,9 @@ test('a growing earthquake: sites only, then an epicentre, with the named place 
   // No broadcaster runs here, so the warning comes by polling.
   await shows(
     resident,
-    /(\d+ s|Now) (Weak|Light) shaking expected in <b>Cholula .*about M7.2, 26\d km away, near Ometepec/i,
+    /(\d+ s|Now|Stay covered) (Weak|Light) shaking expected in <b>Cholula .*Earthquake near Ometepec/,
   );
+  assert.doesNotMatch(await visibleText(resident), /M\d/);
   await assertForEverybody(resident);
   await resident.evaluate(`localStorage.setItem('telltale-resident-language', '"es"')`);
   await resident.reload();
@@ -110,7 +111,8 @@ test('an earthquake that has passed stays the headline, has its own page, and th
   const quake = quorumOf('earthquake', 'passed');
   assert.ok(quake.evidence?.origin);
   const origin = { ...quake.evidence.origin, time_us: (Date.now() - 240_000) * 1000 };
-  const passed = { ...quake, evidence: { ...quake.evidence, origin, shaking: shakingOfMagnitude(EPICENTRE, 7) } };
+  const shaking = { ...shakingOfMagnitude(EPICENTRE, 7), magnitude_range: { low: 6.8, high: 7.3 } };
+  const passed = { ...quake, evidence: { ...quake.evidence, origin, shaking } };
   const { alert_id: id } = await platform.tell('raised', passed);
   await platform.untilStored(await platform.tell('cleared', passed));
   const headline = /M7\.0 near Ometepec,? \d+ min ago/;
@@ -123,7 +125,7 @@ test('an earthquake that has passed stays the headline, has its own page, and th
   await Promise.all([resident.waitForNavigation(), clickOn(resident, 'a[href="/public"]')]);
   await shows(resident, headline, 'h1');
   await click(resident, 'Use my location');
-  await shows(resident, /estimated in Acapulco.* The earthquake was detected about \d+ s after the shaking began/);
+  await shows(resident, /estimated in Acapulco.* The shaking was over before this place could be warned/);
 
   // A link from another town does not move the resident.
   await resident.goto(new URL(`/public/earthquakes/${id}?lat=19.04&lon=-98.2&place=Puebla`, resident.url()).href);
@@ -139,6 +141,9 @@ test('an earthquake that has passed stays the headline, has its own page, and th
   await session.send('Network.enable');
   await session.send('Network.emulateNetworkConditions', offline);
   await resident.goto(new URL('/public', resident.url()).href);
+  await shows(resident, /^Earthquake warning .* M7\.0, \d+ min ago .* No connection\. This page cannot warn you now/);
+  await resident.evaluate(`localStorage.removeItem('telltale-resident-earthquakes')`);
+  await resident.reload();
   await shows(resident, /No connection\. This page cannot warn you now.* Stay away from windows/);
   assert.doesNotMatch(await visibleText(resident), /M7|Working/);
   await resident.close();
