@@ -194,7 +194,7 @@ test('a warning time comes with the class that was expected then, if that was lo
     assert.deepEqual([Math.round(early?.seconds ?? 0), early?.lowerClass], [Math.round(arrivesS - 8), 3]);
     assert.equal(warningOf([7.2, 15])?.lowerClass, undefined);
     assert.equal(warningOf([4, 5]), undefined, 'not warned');
-    assert.equal(warningOf([4, 5], [5, 100]), undefined, 'reached after its shaking');
+    assert.equal(warningOf([4.6, 5], [5, 100]), undefined, 'reached after its shaking');
   }
 });
 
