@@ -156,11 +156,12 @@ function followArrivals(
 ): Countdown {
   let countdown: Countdown = { fromMs: startMs, catchUpMs: 0, deadlineMs: Infinity };
   // Hot path: this runs for thousands of cells, so the last three arrivals are not kept in a sorted array.
-  let [older, previous, current] = [NaN, Infinity, -Infinity];
+  let [previous, current] = [Infinity, -Infinity];
   for (const origin of origins.slice(Math.max(0, first - 2))) {
     const fromMs = origin.at_us / 1000;
     if (fromMs >= countdown.deadlineMs) break;
-    [older, previous, current] = [previous, current, arrivalMs(origin)];
+    const older = previous;
+    [previous, current] = [current, arrivalMs(origin)];
     // With the initial values, this is the first arrival, and then the earlier of two.
     const medianMs = Math.max(Math.min(older, previous), Math.min(Math.max(older, previous), current));
     if (origin === origins[first]) countdown = { fromMs: startMs, catchUpMs: 0, deadlineMs: medianMs };
