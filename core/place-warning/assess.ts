@@ -5,7 +5,7 @@ import { MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
 import { shakingEndsMs } from '../seismology/shaking-duration.ts';
 import { expectedFootprints, maxIntensityInArea, type WarningHistory } from '../seismology/shaking.ts';
 import type { Earthquake } from './earthquake.ts';
-import { EMPTY_HISTORY, extendHistory, MAGNITUDE_JUMP, MAX_HISTORY_ENTRIES } from './history.ts';
+import { EMPTY_HISTORY, extendHistory, MAGNITUDE_JUMP, MAX_REACHED } from './history.ts';
 
 /** A point, a cell or a zone. It gets the highest intensity, earliest arrival and latest end of any of its points. */
 export interface WarnedArea {
@@ -40,6 +40,8 @@ export interface Exposure {
   readonly leadMs: number | undefined;
   /** The S wave had reached all of the place well before its warning. */
   readonly isLate: boolean;
+  /** The shaking was over before any version reached the place. */
+  readonly isMissed: boolean;
   /** Undefined without an origin or a place. */
   readonly countdown: Countdown | undefined;
   /** Until when the place may be shaking. */
@@ -71,7 +73,7 @@ export function assess(earthquake: Earthquake, place: WarnedArea | undefined): E
   const disc = reached.find((each) => nearestM(each) <= each.radius_m);
   const isReached = disc !== undefined || intensity >= MIN_WARNING_INTENSITY;
   // A place that was reached after the list had filled up starts with its last entry, which never changes.
-  const startUs = (disc ?? (reached.length === MAX_HISTORY_ENTRIES ? reached.at(-1) : undefined))?.at_us;
+  const startUs = (disc ?? (reached.length === MAX_REACHED ? reached.at(-1) : undefined))?.at_us;
   const startMs = (startUs ?? Infinity) / 1000;
   const unlocated = {
     earthquake,
@@ -82,6 +84,7 @@ export function assess(earthquake: Earthquake, place: WarnedArea | undefined): E
     warnedMs: recorded && disc && startMs,
     leadMs: undefined,
     isLate: false,
+    isMissed: false,
     countdown: undefined,
     endsMs: Math.max(beganMs + UNLOCATED_MS, disc === undefined ? 0 : startMs + MIN_WARNING_MS),
   };
@@ -106,6 +109,7 @@ export function assess(earthquake: Earthquake, place: WarnedArea | undefined): E
     warnedMs,
     leadMs: warnedMs && firstArrivalMs(latest) - warnedMs,
     isLate: disc !== undefined && isWarningLate(lastArrivalMs(start), startMs),
+    isMissed: unlocated.warnedMs !== warnedMs,
     countdown: followArrivals(origins, first, startMs, firstArrivalMs),
     endsMs,
   };

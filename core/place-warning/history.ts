@@ -6,7 +6,9 @@ import { coarsenDevicePosition, coarsenEpicentre } from '../geo/coarsen.ts';
 import { distanceM, type Position } from '../geo/position.ts';
 import { warnedRadiusM, type ShakingEvidence, type WarningHistory } from '../seismology/shaking.ts';
 
-export const MAX_HISTORY_ENTRIES = 48;
+const MAX_ORIGINS = 48;
+/** Three times as many as any recorded earthquake has needed. */
+export const MAX_REACHED = 96;
 /** Until there is a magnitude, everybody this close is warned: about the intensity III radius of an M5.3. */
 const UNKNOWN_SIZE_RADIUS_M = 100_000;
 /** Origins are recorded at least this far apart, which makes the list last over ten minutes. */
@@ -31,7 +33,7 @@ export function extendHistory(
   // The lists stay in order if the server's clock is set back.
   const at_us = Math.max(atUs, origins.at(-1)?.at_us ?? 0, reached.at(-1)?.at_us ?? 0);
   const magnitude = shaking?.magnitude;
-  if (origin !== undefined && origins.length < MAX_HISTORY_ENTRIES && isOriginDue(before, at_us, magnitude)) {
+  if (origin !== undefined && origins.length < MAX_ORIGINS && isOriginDue(before, at_us, magnitude)) {
     const { depth_m, time_us } = origin;
     origins.push({ at_us, ...coarsenEpicentre(origin), depth_m, time_us, ...(magnitude && { magnitude }) });
   }
@@ -43,7 +45,7 @@ export function extendHistory(
   ];
   for (const disc of discs.sort((a, b) => b.radius_m - a.radius_m)) {
     const isCovered = reached.some((known) => distanceM(known, disc) + disc.radius_m <= known.radius_m);
-    if (disc.radius_m > 0 && !isCovered && reached.length < MAX_HISTORY_ENTRIES) reached.push({ at_us, ...disc });
+    if (disc.radius_m > 0 && !isCovered && reached.length < MAX_REACHED) reached.push({ at_us, ...disc });
   }
   return { ...before, origins, reached };
 }

@@ -41,7 +41,7 @@ export const warningHistorySchema = z
       .describe('Estimates of the origin, oldest first, thinned to at most 48'),
     reached: z
       .array(historyEntrySchema.extend({ radius_m: z.number() }))
-      .describe('The first 48 additions to the warned area, oldest first'),
+      .describe('The first 96 additions to the warned area, oldest first'),
     replaces: z.string().optional().describe('The cancelled alert that this one raises again'),
   })
   .describe('What the countdown and the end of a warning need from earlier versions');

@@ -252,15 +252,17 @@ function ExpectedShaking({ alert }: { readonly alert: AlertDetails }) {
           {places.map((place) => {
             const warning = findFirstWarningForPlace(alert, place);
             const seconds = warning?.seconds ?? 0;
+            const exposure = assessPlace(alert, place);
+            const isUnknown = warning === undefined && alert.warning_history !== undefined && !exposure.isMissed;
             return (
               <tr key={place.id}>
                 <td>{place.named ? <b>{place.name}</b> : place.name}</td>
                 <td>
-                  <IntensityBadge warning={warningAt(assessPlace(alert, place), serverNowMs())} />
+                  <IntensityBadge warning={warningAt(exposure, serverNowMs())} />
                 </td>
                 {wave !== null && (
                   <td class="num">
-                    {seconds > 0 ? formatWarningTime(seconds, texts.value) : t.noWarningTime}
+                    {seconds > 0 ? formatWarningTime(seconds, texts.value) : isUnknown ? '' : t.noWarningTime}
                     {seconds > 0 && warning?.lowerClass !== undefined && (
                       <div class="small soft first-class">{t.firstExpected(warning.lowerClass)}</div>
                     )}

@@ -81,13 +81,12 @@ function LocalEffect({ earthquake, isOver }: { readonly earthquake: LocalEarthqu
     );
   const seconds = Math.trunc((exposure.leadMs ?? 0) / 1000);
   const timing = seconds >= MIN_LEAD_S ? t.before(seconds) : seconds <= -MIN_LEAD_S ? t.after(-seconds) : t.during;
-  const wasMissed = phase === 'over' && exposure.earthquake.warning_history !== undefined;
-  const wasWarned = phase === 'over' && exposure.warnedMs !== undefined;
+  const wasWarned = phase === 'over' && !exposure.isMissed;
   return (
     <p>
       <b>{estimate}</b>{' '}
       {wasWarned && level > estimatedLevel && t.warnedOf(describeLevel(level), intensityToRomanNumeral(level))}{' '}
-      {wasWarned ? exposure.leadMs !== undefined && timing : wasMissed && t.missed}
+      {wasWarned ? exposure.leadMs !== undefined && timing : phase === 'over' && exposure.isMissed && t.missed}
     </p>
   );
 }

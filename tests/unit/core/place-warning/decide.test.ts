@@ -69,9 +69,19 @@ test('a place is timed from its own warning, and one that is reached after its s
   assert.deepEqual([late.phase, late.isLate], ['shaking', true]);
   const crept = sequence([5, 5.8, 186], [150, 6.1, 186]);
   assert.deepEqual(
-    [warningAt(150, crept).phase, warningAt(150, crept).announce, exposureOf(crept).leadMs],
-    ['over', undefined, undefined],
+    [warningAt(150, crept).phase, warningAt(150, crept).announce, exposureOf(crept).isMissed],
+    ['over', undefined, true],
   );
+});
+
+test('a place that is reached after the history has filled gets a steady countdown, and no claim about its warning time', () => {
+  const growing = Array.from({ length: 100 }, (_, index) => [5 + index / 10, 5 + index / 100, 300] as const);
+  const [first, later] = [
+    sequence(...growing, [20, 7, 300]),
+    sequence(...growing, [20, 7, 300], [25, 7.1, 400], [29, 7.1, 400]),
+  ];
+  assert.deepEqual([warningAt(30, first).seconds, warningAt(30, later).seconds], [51, 51]);
+  assert.deepEqual([exposureOf(later).leadMs, exposureOf(later).isMissed], [undefined, false]);
 });
 
 test('after the end, a wavering estimate does not bring the warning back, but a main shock does', () => {
