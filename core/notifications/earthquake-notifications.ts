@@ -49,9 +49,9 @@ export function listedPlaceIntensities(
 ): Delivery['placeIntensities'] {
   const known = listedPlaces.get(evidence);
   if (known?.[0] === named) return known[1];
-  const listed = selectPlacesToMention(evidence, { named, towns: [] }, MAX_PLACES_IN_MESSAGE)
-    .filter(({ intensity }) => intensity >= MIN_WARNING_INTENSITY)
-    .map(({ id, intensity }) => [id, intensityClass(intensity)] as const);
+  const listed = selectPlacesToMention(evidence, { named, towns: [] }, MAX_PLACES_IN_MESSAGE).map(
+    ({ id, warnedIntensity }) => [id, intensityClass(warnedIntensity)] as const,
+  );
   const intensities = listed.length === 0 ? undefined : Object.fromEntries(listed);
   listedPlaces.set(evidence, [named, intensities]);
   return intensities;

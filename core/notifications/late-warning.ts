@@ -1,5 +1,5 @@
 /** Keeps a late notification from announcing something that is over. */
-import { shakingEndsWithinMs } from '../alerts/shaking-end.ts';
+import { carriesWarning, warningEndsMs } from './alert-warning.ts';
 import type { RequiredNotification } from './delivery-plan.ts';
 import type { RouteEntry, RoutingConfig } from './routing.ts';
 import { MAX_RECEIVER_LAG_MS, type TrackedAlert } from './tracked-alert.ts';
@@ -29,12 +29,11 @@ export function holdForEstimate(
  * so that a wrong clock cannot silence a siren.
  */
 export function machineStartDeadlineMs(
-  { zoneReachM }: RoutingConfig,
+  { zoneOutline }: RoutingConfig,
   { route, reach }: RouteEntry,
-  { latest: { evidence }, detectedMs, end }: TrackedAlert,
+  alert: TrackedAlert,
 ): number {
-  const { origin } = evidence;
-  if (route.min_intensity === undefined || origin === undefined || end !== null) return Infinity;
-  const distancesM = (route.zones ?? reach ?? []).map((zone) => zoneReachM?.(zone, origin) ?? Infinity);
-  return Math.max(shakingEndsWithinMs(evidence, distancesM) ?? Infinity, detectedMs + MAX_RECEIVER_LAG_MS);
+  if (route.min_intensity === undefined || !carriesWarning(alert) || alert.end !== null) return Infinity;
+  const outlines = (route.zones ?? reach ?? []).map((zone) => zoneOutline?.(zone));
+  return Math.max(warningEndsMs(alert, outlines), alert.detectedMs + MAX_RECEIVER_LAG_MS);
 }

@@ -1,3 +1,4 @@
+import { warningEndsMs } from './alert-warning.ts';
 import type { DeliveryPlan, RequiredNotification, DeliveryScope } from './delivery-plan.ts';
 import { deliveryDestinationKey, isDeliverySettled, type Delivery } from './delivery.ts';
 import { adaptRouteToDrill, isDrillAlert, isInterruptedDrillAlert } from './drill-routing.ts';
@@ -188,12 +189,22 @@ class RoutePlanner {
     return this.#context.plan.historyOf(this.#scope, hop);
   }
 
+  #locationOf(hop: ChannelRecipient): readonly string[] | null {
+    const { route, reach } = this.#route;
+    return recipientLocationZones(accessibleZonesOf(this.#context.routing, hop, reach), route.zones ?? reach);
+  }
+
+  #hasShakingEnded(hop: ChannelRecipient): boolean {
+    const { routing, nowMs } = this.#context;
+    const outlines = this.#locationOf(hop)?.map((zone) => routing.zoneOutline?.(zone));
+    return nowMs >= warningEndsMs(this.#alert, outlines);
+  }
+
   /** The recipient's expected shaking; undefined unless the alert is an active earthquake with an estimate. */
   #exposureOf(hop: ChannelRecipient): ShakingExposure | undefined {
     const { shaking } = this.#alert.latest.evidence;
     if (shaking === undefined || this.#alert.end !== null) return undefined;
-    const { route, reach } = this.#route;
-    const zones = recipientLocationZones(accessibleZonesOf(this.#context.routing, hop, reach), route.zones ?? reach);
+    const zones = this.#locationOf(hop);
     const exposure = shakingExposureOfZones(shaking, zones);
     return zones === null ? { ...exposure, placeIntensities: this.#placeIntensities } : exposure;
   }
@@ -229,6 +240,8 @@ class RoutePlanner {
               Math.max(this.#progress.version, alert.levelVersion),
               exposure,
             );
+      // A rise after the shaking would read as a second earthquake. The closing message has the final estimate.
+      if (exposure?.hasPlace === true && need?.reason === 'worsened' && this.#hasShakingEnded(hop)) return undefined;
       return need === undefined || isEndOwed || need.reason === 'cancelled'
         ? need
         : this.#applyQuietHours(holdLateStart(alert, this.#applyStormLimit(need)));

@@ -1,7 +1,8 @@
-import type { Evidence } from '../alerts/alert.ts';
-import { distanceM, type Position } from '../geo/position.ts';
-import { MIN_INTENSITY, MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
-import { expectedFootprints, intensityAt, maxIntensityInArea, shakingAt } from '../seismology/shaking.ts';
+import { assess, atPoint } from '../place-warning/assess.ts';
+import { decide, NOT_TOLD } from '../place-warning/decide.ts';
+import type { Earthquake } from '../place-warning/earthquake.ts';
+import { MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
+import { earthquakeOfAlert, inDisc } from './alert-warning.ts';
 import { selectDueDeliveries, type DueDelivery } from './select-due-deliveries.ts';
 import { DeliveryPlan, type DeliveryIdFactory, type RequiredNotification } from './delivery-plan.ts';
 import { deliveryDestinationKey, type Delivery, isStateUpdate, isDeliverySettled } from './delivery.ts';
@@ -21,9 +22,6 @@ import { pruneDeliveries } from './prune-deliveries.ts';
 import type { AlertStormWindow, AlertStormWindows } from './storm.ts';
 import { type TrackedAlert, toZonedAlert } from './tracked-alert.ts';
 
-/** How far an earthquake without an estimate of shaking is assumed to be felt: about the intensity III radius of an M5.3. */
-const UNKNOWN_SIZE_RADIUS_M = 100_000;
-
 /** First estimates often grow within seconds, so an email that asks for no action waits to be replaced by a warning. */
 const UNWARNED_HOLD_MS = 5000;
 /** An old alert that is loaded again, for a resend or after an upgrade, causes no closing emails. */
@@ -31,74 +29,79 @@ const MAX_CLOSING_DELAY_MS = 3_600_000;
 
 /** A subscriber gets an email when an earthquake warns their area, when their intensity rises a class, and when it ends. */
 function planSubscribers({ plan, routing, nowMs }: DeliveryPlanContext, alert: TrackedAlert): void {
-  if (isInterruptedDrillAlert(alert)) return;
+  if (isInterruptedDrillAlert(alert) || routing.subscribers.length === 0) return;
+  const earthquake = earthquakeOfAlert(alert);
   const channels = routing.subscriberChannels.flatMap((id) => routing.channels.get(id) ?? []);
-  if (alert.end === null && routing.subscribers.length > 0)
-    plan.wakeAt(alert.detectedMs + MAX_EARLY_WARNING_AGE_MS + 1);
+  if (alert.end === null) plan.wakeAt(alert.detectedMs + MAX_EARLY_WARNING_AGE_MS + 1);
   for (const subscriber of routing.subscribers) {
     const chain = channels.map((channel) => ({ channel, recipient: `subscriber:${subscriber.id}` }));
     const changedMs = Math.max(alert.latest.decidedMs, subscriber.confirmedMs);
     const scope = { alert, route: null, everyChannel: false, changedMs };
-    plan.want(scope, chain, (hop) => nextForSubscriber(alert, subscriber, plan.historyOf(scope, hop), nowMs));
+    plan.want(scope, chain, (hop) =>
+      nextForSubscriber(alert, earthquake, subscriber, plan.historyOf(scope, hop), nowMs),
+    );
   }
 }
 
 function nextForSubscriber(
   alert: TrackedAlert,
+  earthquake: Earthquake,
   subscriber: PublicSubscriber,
   history: readonly Delivery[],
   nowMs: number,
 ): RequiredNotification | undefined {
-  const { version, kind, severity, status, evidence } = alert.latest;
+  const { version, kind, severity, status } = alert.latest;
   const level = { purpose: 'alert', severity, status } as const;
-  if (kind === 'cancelled') {
+  if (alert.end === 'false-alarm') {
     const isOwed =
       mayHaveBeenNotified(history) && !history.some((each) => each.kind === 'cancelled' && isDeliverySettled(each));
     return isOwed ? { ...level, version, kind, reason: 'cancelled' } : undefined;
   }
   const [first] = history;
-  if (first === undefined && !isWarned(alert, subscriber, nowMs)) return undefined;
+  if (first === undefined && !isWarned(alert, earthquake, subscriber, nowMs)) return undefined;
+  const home = assess(earthquake, atPoint(subscriber.position));
+  const { endsMs } = decide(home, NOT_TOLD, 'routed', nowMs);
   if (alert.end !== null) {
     if (!history.some(isDeliverySettled))
       return { ...level, version: first?.version ?? version, kind: 'cleared', reason: 'missed' };
     const closings = history.filter((each) => each.kind === 'cleared');
     const isOwed =
-      alert.end === 'resolved' &&
       !closings.some(isDeliverySettled) &&
       (closings.length > 0 || nowMs - alert.latest.decidedMs <= MAX_CLOSING_DELAY_MS);
-    return isOwed ? { ...level, version, kind: 'cleared', reason: 'resolved' } : undefined;
+    // The warning runs to its end, even if the alert ends before.
+    return isOwed ? { ...level, version, kind: 'cleared', reason: 'resolved', dueMs: endsMs } : undefined;
   }
   if (nowMs - alert.detectedMs > MAX_EARLY_WARNING_AGE_MS) return undefined;
-  // Use the current estimate, which is the one that the email shows.
-  const { shaking } = evidence;
-  const intensity = shaking ? intensityAt(expectedFootprints(shaking), subscriber.position) : MIN_INTENSITY;
-  const need = nextEarthquakeWarningForPerson(alert, history, version, toShakingExposure(intensity, true));
-  const isSpared = shaking?.source !== undefined && intensity < MIN_WARNING_INTENSITY;
+  const need = nextEarthquakeWarningForPerson(alert, history, version, toShakingExposure(home.intensity, true));
+  if (need?.reason === 'worsened' && nowMs >= endsMs) return undefined;
+  const isSpared = earthquake.shaking?.source !== undefined && home.intensity < MIN_WARNING_INTENSITY;
   return need && isSpared ? { ...need, dueMs: first?.dueMs ?? nowMs + UNWARNED_HOLD_MS } : need;
 }
 
-const isWarned = (alert: TrackedAlert, subscriber: PublicSubscriber, nowMs: number): boolean =>
-  (isDrillAlert(alert) ? subscriber.drills : alert.isPublic) === true &&
-  confirmedInTime(alert, subscriber, nowMs) &&
-  reachesArea(alert.latest.evidence, subscriber);
-
-/** A subscriber who confirms during an earthquake is warned only if the shaking has not reached them yet. */
-function confirmedInTime(alert: TrackedAlert, { confirmedMs, position }: PublicSubscriber, nowMs: number): boolean {
-  if (confirmedMs <= alert.raisedMs) return true;
-  if (alert.end !== null) return false;
-  const arrivalUs = shakingAt(alert.latest.evidence, position)?.arrivalUs;
-  // Without an arrival time, only a later detection shows that the earthquake is ongoing.
-  return arrivalUs === undefined ? confirmedMs <= alert.detectedMs : nowMs < arrivalUs / 1000;
+function isWarned(alert: TrackedAlert, earthquake: Earthquake, subscriber: PublicSubscriber, nowMs: number): boolean {
+  const { position, radiusM, drills = false } = subscriber;
+  const isDrill = isDrillAlert(alert);
+  if (!(isDrill || alert.isPublic === true) || !confirmedInTime(alert, earthquake, subscriber, nowMs)) return false;
+  // A rule that estimates no shaking would never reach a minimum.
+  const minimum = earthquake.shaking && subscriber.minIntensity;
+  // A minimum applies to the place that the email names, and a drill is for its own town.
+  const area = minimum || isDrill ? atPoint(position) : inDisc(position, radiusM);
+  const preferences = { minIntensity: minimum ?? MIN_WARNING_INTENSITY, drills };
+  return decide(assess(earthquake, area), NOT_TOLD, preferences, nowMs).phase !== 'none';
 }
 
-function reachesArea({ origin, shaking }: Evidence, { position, radiusM, minIntensity }: PublicSubscriber): boolean {
-  const distanceToAreaM = (from: Position): number => Math.max(0, distanceM(from, position) - radiusM);
-  if (shaking === undefined) return origin !== undefined && distanceToAreaM(origin) <= UNKNOWN_SIZE_RADIUS_M;
-  // No estimate yet: warn only if the epicentre is inside the subscribed area.
-  if (shaking.warned.length === 0) return origin !== undefined && !minIntensity && distanceToAreaM(origin) === 0;
-  // A chosen minimum applies to what the email shows: the current estimate at the subscriber's location.
-  if (minIntensity) return intensityAt(expectedFootprints(shaking), position) >= minIntensity;
-  return maxIntensityInArea(shaking.warned, distanceToAreaM) >= MIN_WARNING_INTENSITY;
+/** A subscriber who confirms during an earthquake is warned only if the shaking has not reached them yet. */
+function confirmedInTime(
+  alert: TrackedAlert,
+  earthquake: Earthquake,
+  { confirmedMs, position }: PublicSubscriber,
+  nowMs: number,
+): boolean {
+  if (confirmedMs <= alert.raisedMs) return true;
+  if (alert.end !== null) return false;
+  const { countdown } = assess(earthquake, atPoint(position));
+  // Without an arrival time, only a later detection shows that the earthquake is ongoing.
+  return countdown === undefined ? confirmedMs <= alert.detectedMs : nowMs < countdown.deadlineMs;
 }
 
 export interface NotificationReconcileInput {

@@ -1,6 +1,7 @@
 import type { ZonedAlert } from '../alerts/warned-area.ts';
 import type { MuteWindow } from '../detection/rules/active-hours.ts';
 import type { Position } from '../geo/position.ts';
+import type { ZoneOutline } from '../geo/zone-outline.ts';
 import type { Place } from '../places/place.ts';
 import { ROLES, type Role } from '../roles.ts';
 import { alertAffectsZones, overlapsZones, type RouteFilters } from './route-match.ts';
@@ -75,8 +76,8 @@ export interface PublicSubscriber {
 }
 
 export interface RoutingConfig {
-  /** Distance to the farthest point of a zone; undefined while its shape is unknown. */
-  readonly zoneReachM?: (zone: string, from: Position) => number | undefined;
+  /** Undefined while the zone's shape is unknown. */
+  readonly zoneOutline?: (zone: string) => ZoneOutline | undefined;
   readonly routes: readonly RouteEntry[];
   /** Enabled accounts by id. */
   readonly people: ReadonlyMap<string, RoutingAccount>;

@@ -1,11 +1,9 @@
 /** Reduces the alerts of a route to the one on/off state of a siren. */
-import type { CapStatus, Evidence, Severity } from '../alerts/alert.ts';
-import { shakingEndsWithinMs } from '../alerts/shaking-end.ts';
-import type { ZoneOutline } from '../geo/zone-outline.ts';
-import { expectedFootprints, maxIntensityInArea } from '../seismology/shaking.ts';
+import type { CapStatus, Severity } from '../alerts/alert.ts';
+import { compareWarnings, type PlaceWarning } from '../place-warning/decide.ts';
 import type { Delivery } from './delivery.ts';
 
-/** An active alert that a route has sent to a siren. Times are Unix milliseconds. */
+/** An alert that a route has sent to a siren. Times are Unix milliseconds. */
 export interface SirenAlert {
   readonly id: string;
   readonly status: CapStatus;
@@ -17,10 +15,12 @@ export interface SirenAlert {
   readonly arrivalMs?: number | undefined;
   /** Undefined if the siren sounds until the alert ends. */
   readonly endsMs?: number | undefined;
+  /** For an earthquake: the warning at the siren, which ranks it. */
+  readonly warning?: PlaceWarning;
 }
 
 export interface SirenOn {
-  /** The alert that describes the state: a real one before an exercise or test, then the strongest. */
+  /** The alert that describes the state: a real one before an exercise or test, then the leading earthquake. */
   readonly lead: SirenAlert;
   readonly count: number;
   /** When the last shaking ends; Infinity if some alert has no such time. */
@@ -36,7 +36,8 @@ export function decideSirenState(alerts: readonly SirenAlert[], nowMs: number): 
     .filter(({ endsMs = Infinity }) => endsMs > nowMs)
     .sort(
       (a, b) =>
-        STATUS_ORDER.indexOf(a.status) - STATUS_ORDER.indexOf(b.status) || (b.intensity ?? 0) - (a.intensity ?? 0),
+        STATUS_ORDER.indexOf(a.status) - STATUS_ORDER.indexOf(b.status) ||
+        (a.warning && b.warning ? compareWarnings(a.warning, b.warning) : Number(!a.warning) - Number(!b.warning)),
     );
   const [lead] = sounding;
   return (
@@ -52,29 +53,3 @@ export function decideSirenState(alerts: readonly SirenAlert[], nowMs: number): 
 /** Whether a delivery has started its alert on the siren, or is due to. Mutes, schedules and fallbacks decide that. */
 export const startsSiren = ({ state, sentVersion, dueMs }: Delivery, nowMs: number): boolean =>
   sentVersion !== undefined || state === 'delivered' || (state === 'waiting' && dueMs <= nowMs);
-
-/** @param zones the siren's location; empty for the whole warned area */
-export function expectedShakingAtSiren(
-  evidence: Evidence,
-  zones: readonly ZoneOutline[],
-): Pick<SirenAlert, 'magnitude' | 'intensity' | 'arrivalMs' | 'endsMs'> {
-  const { origin, shaking } = evidence;
-  if (shaking === undefined) return {};
-  const footprints = expectedFootprints(shaking);
-  const nearestM = (from: Parameters<ZoneOutline['distanceM']>[0]): number =>
-    zones.length === 0 ? 0 : Math.min(...zones.map((zone) => zone.distanceM(from)));
-  return {
-    magnitude: shaking.magnitude,
-    intensity: footprints.length === 0 ? undefined : maxIntensityInArea(footprints, nearestM),
-    arrivalMs:
-      origin && zones.length > 0
-        ? origin.time_us / 1000 + (Math.hypot(nearestM(origin), origin.depth_m) / shaking.s_wave_m_s) * 1000
-        : undefined,
-    endsMs:
-      origin &&
-      shakingEndsWithinMs(
-        evidence,
-        zones.map((zone) => zone.reachM(origin)),
-      ),
-  };
-}

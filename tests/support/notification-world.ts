@@ -8,6 +8,7 @@ import type { MuteWindow } from '../../core/detection/rules/active-hours.ts';
 import type { SendResult } from '../../core/notifications/delivery.ts';
 import { isSeverityAtLeast } from '../../core/notifications/route-match.ts';
 import type { RoutingAccount, PublicSubscriber } from '../../core/notifications/routing.ts';
+import { decideSirenState, type SirenOn } from '../../core/notifications/siren-state.ts';
 import {
   alertVersionOrLatest,
   type AlertChange,
@@ -16,6 +17,7 @@ import {
 import type { Place } from '../../core/places/place.ts';
 import { subscriberPartitionOf } from '../../services/notifier/directory/parts.ts';
 import { Dispatcher, type DispatcherContext } from '../../services/notifier/dispatch/dispatcher.ts';
+import { findSirenDemands } from '../../services/notifier/dispatch/siren-demands.ts';
 import type { DeliveryHistoryBatch } from '../../services/notifier/history/history-entry.ts';
 import type { ZoneShape } from '../../services/notifier/directory/registry-cache.ts';
 import { createNotifierMetrics } from '../../services/notifier/metrics.ts';
@@ -39,6 +41,7 @@ const CHANNELS = {
   phone: { ...HOOK, preset: 'ntfy' },
   siren: HOOK,
   horn: HOOK,
+  relay: { ...HOOK, preset: 'shelly' },
   pager: { kind: 'pagerduty' },
   chats: { kind: 'telegram' },
   sms: { kind: 'twilio', to: Array.from({ length: 20 }, (_, index) => `+5255000000${10 + index}`) },
@@ -77,6 +80,7 @@ export class NotificationWorld {
   readonly people = new Map<string, RoutingAccount>();
   readonly zoneShapes = new Map<string, ZoneShape>();
   readonly stoppedMails = new Set<string>();
+  readonly causes = new Map<string, { readonly text: string }>();
   /** What each channel answers, and how many milliseconds that takes. */
   readonly replies = new Map<string, SendResult | ((message: SendJobDelivery) => SendResult)>();
   readonly delays = new Map<string, number>();
@@ -85,7 +89,9 @@ export class NotificationWorld {
   readonly #registry = {
     mutes: new Map<string, readonly MuteWindow[]>(),
     places: [] as readonly Place[],
+    rules: new Map(),
     peekZoneShape: (id: string) => this.zoneShapes.get(id),
+    readZoneShapes: (ids: readonly string[]) => new Map([...this.zoneShapes].filter(([id]) => ids.includes(id))),
   };
   readonly #directory;
   readonly #transitions: AlertChange[] = [];
@@ -106,6 +112,7 @@ export class NotificationWorld {
       routes,
       accounts,
       stoppedMails,
+      causes: this.causes,
       channels: new Map(channels),
       subscribers: this.#subscribers,
     };
@@ -218,6 +225,18 @@ export class NotificationWorld {
       release: { kind: 'updated', actor: 'operator:ana', acknowledged_by: undefined, acknowledged_until_us: undefined },
     } as const;
     this.#append({ ...before, ...changes[action] });
+  }
+
+  /** A failover has lost the alert. */
+  loseAlert(id: string): void {
+    this.#dispatcher.endAsLost(id, this.nowMs);
+  }
+
+  /** The state of the channel `relay`; undefined if it is off. */
+  async sirenState(): Promise<SirenOn | undefined> {
+    const sources = { directory: this.#directory, registry: this.#registry } as unknown as DispatcherContext;
+    const [demand] = await findSirenDemands(sources, this.#dispatcher.logs, this.nowMs);
+    return decideSirenState(demand?.routes.flatMap(({ alerts }) => alerts) ?? [], this.nowMs);
   }
 
   /** Redis has lost everything. */

@@ -304,6 +304,16 @@ function RouteOptions({ choices, ...props }: Props & { readonly choices: RouteEd
   return (
     <>
       <RouteIntensity {...props} />
+      {(route.urgency_by_shaking === true || (showsSeismic.value && matchesEarthquakes(route))) && (
+        <Checkbox
+          class="all-clear"
+          label={routeFormTexts.value.urgencyByShaking}
+          name="urgency_by_shaking"
+          checked={route.urgency_by_shaking === true}
+          disabled={disabled}
+          onToggle={(isChecked) => change({ ...route, urgency_by_shaking: isChecked || undefined })}
+        />
+      )}
       <AllClearCheckbox {...props} />
       {sendsPersonalEmail(used, choices) && (
         <Checkbox
@@ -332,9 +342,12 @@ function AllClearCheckbox({ route, disabled, change }: Props) {
   );
 }
 
+const matchesEarthquakes = ({ kinds, tags }: NotificationRoute): boolean =>
+  kinds?.includes('quorum') !== false && tags === undefined;
+
 /** A route's minimum intensity; shown only if the route can match earthquakes. */
 function RouteIntensity({ route, disabled, change }: Props) {
-  if (route.kinds?.includes('quorum') === false || route.tags !== undefined) return null;
+  if (!matchesEarthquakes(route)) return null;
   const { min_intensity: value, ...rest } = route;
   if (value === undefined && !showsSeismic.value) return null;
   return (

@@ -1,10 +1,9 @@
+import { isOngoing } from '../../../core/place-warning/decide.ts';
 import { wordWarning } from '../../../core/residents/wording.ts';
-import { warningEndsMs } from '../messages/alert-content.ts';
 import { ALERT_TEXTS } from '../messages/alert-texts.ts';
 import { joinNonEmpty } from '../messages/format.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import { exerciseDisclaimer } from '../messages/notice.ts';
-import { PURPOSES } from '../messages/short-message.ts';
 import { escapeAndTruncate, toShortMessageText } from './message-text.ts';
 
 export interface WebPushPayload {
@@ -67,15 +66,11 @@ export function buildWebPushPayload(message: OutgoingMessage): WebPushPayload {
 function wordIfLate({ contents: [content], language }: OutgoingMessage): Pick<WebPushPayload, 'late'> {
   if (content?.earthquake === undefined || !content.isWarning) return {};
   const { marking, earthquake, instruction = '', began } = content;
-  const endsMs = warningEndsMs(earthquake);
+  const { warning, lastEndsMs } = earthquake;
+  const endsMs = isOngoing(warning) ? warning.endsMs : lastEndsMs;
   const bodyWith = (advice?: string) =>
     joinNonEmpty([exerciseDisclaimer(marking, language), advice, ALERT_TEXTS[language].began(began)], '\n');
-  const purpose = PURPOSES[marking];
-  const { title } = wordWarning(
-    { purpose, isCancelled: false, magnitude: earthquake.magnitude, endsMs },
-    language,
-    Infinity,
-  );
+  const { title } = wordWarning({ purpose: warning.purpose, isCancelled: false, endsMs }, language, Infinity);
   const body = bodyWith(escapeAndTruncate(instruction, MAX_TITLE_BYTES, { unit: 'bytes' }));
   return {
     late: { fromMs: Date.now() + COUNTDOWN_VALID_MS, body, ended: { fromMs: endsMs, title, body: bodyWith() } },

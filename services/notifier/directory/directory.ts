@@ -29,7 +29,7 @@ export class RoutingDirectory {
   deviceTags: ReadonlyMap<string, readonly string[]> = new Map();
   /** Gateway id by device id, for adopted sensors. */
   deviceGateways: ReadonlyMap<string, string> = new Map();
-  /** Recorded causes of active alerts, by alert id. */
+  /** Recorded causes of active alerts, and of earthquakes that may still sound a siren, by alert id. */
   causes: ReadonlyMap<string, Alert['cause']> = new Map();
   /** Subscribers by directory part. */
   readonly subscribers = new Map<string, readonly DirectorySubscriber[]>();

@@ -45,7 +45,8 @@ export const DIRECTORY_QUERIES: Readonly<Record<keyof DirectoryRows, string>> = 
   deviceGateways: 'SELECT device_id AS device, gateway_id AS gateway FROM gateway_devices ORDER BY 1',
   causes: `
     SELECT id AS alert, json_build_object('text', cause, 'by', cause_by, 'at', cause_at) AS cause
-    FROM alerts WHERE state = 'active' AND cause IS NOT NULL ORDER BY id`,
+    FROM alerts WHERE cause IS NOT NULL
+      AND (state = 'active' OR (rule_kind = 'quorum' AND ended_at > now() - interval '15 minutes')) ORDER BY id`,
 };
 
 /** Subscribers are split into 256 parts by their id, so that one new subscriber rewrites little. */

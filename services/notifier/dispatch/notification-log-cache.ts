@@ -1,3 +1,4 @@
+import { carriesWarning, warningEndsMs } from '../../../core/notifications/alert-warning.ts';
 import { concernsSubscribers } from '../../../core/notifications/drill-routing.ts';
 import type { Delivery } from '../../../core/notifications/delivery.ts';
 import type { AlertNotificationState } from '../../../core/notifications/notification-log.ts';
@@ -137,7 +138,7 @@ export class NotificationLogCache {
     this.#changes.fields.set(notificationLogFields.progress(alert), { alert, progress });
   }
 
-  /** Evicts ended alerts that have nothing left to send. Returns the emptied partitions. */
+  /** Evicts ended alerts that have nothing left to send, and no siren to sound. Returns the emptied partitions. */
   sweep(nowMs: number): readonly NotificationLogPartition[] {
     const emptied: NotificationLogPartition[] = [];
     for (const series of this.#series.values()) {
@@ -147,9 +148,11 @@ export class NotificationLogCache {
           .flatMap(({ alert, state }) => (state === 'waiting' ? [alert] : [])),
       );
       const expired = new Set<string>();
-      for (const { id, end } of series.alerts) {
+      for (const alert of series.alerts) {
+        const { id, end } = alert;
         const idleSinceMs = this.#idleSince.get(id) ?? nowMs;
-        if (end === null || waiting.has(id)) this.#idleSince.delete(id);
+        if (end === null || waiting.has(id) || (carriesWarning(alert) && nowMs < warningEndsMs(alert)))
+          this.#idleSince.delete(id);
         else if (nowMs - idleSinceMs < LINGER_MS) this.#idleSince.set(id, idleSinceMs);
         else expired.add(id);
       }

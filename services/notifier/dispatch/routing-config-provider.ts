@@ -154,7 +154,7 @@ export class RoutingConfigProvider {
         return rule !== undefined && isEarthquakeRule(rule);
       },
       places: registry.places,
-      zoneReachM: (zone, from) => registry.peekZoneShape(zone)?.outline.reachM(from),
+      zoneOutline: (zone) => registry.peekZoneShape(zone)?.outline,
       subscribers: [],
       subscriberChannels: (plain.length > 0 ? plain : servers).map(({ id }) => id),
     };

@@ -2,15 +2,18 @@ import { isSirenChannel } from '../../../contracts/operations/siren-channels.ts'
 import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
 import type { StoredRoute } from '../../../control/notifications/routes/stored-route.ts';
 import { intersectZones } from '../../../control/zone-scope.ts';
+import { isFalseAlarmCause } from '../../../core/alerts/false-alarm.ts';
+import { carriesWarning, earthquakeOfAlert, inZones } from '../../../core/notifications/alert-warning.ts';
 import { recipientLocationZones } from '../../../core/notifications/routing.ts';
-import { expectedShakingAtSiren, startsSiren, type SirenAlert } from '../../../core/notifications/siren-state.ts';
+import { startsSiren, type SirenAlert } from '../../../core/notifications/siren-state.ts';
 import type { TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
-import { isPublicDrill } from '../../../core/residents/audience.ts';
+import { assess } from '../../../core/place-warning/assess.ts';
+import { decide, isOngoing, NOT_TOLD } from '../../../core/place-warning/decide.ts';
 import type { RoutingDirectory } from '../directory/directory.ts';
 import type { NotifierRegistryCache } from '../directory/registry-cache.ts';
 import type { NotificationLogCache } from './notification-log-cache.ts';
 import { ROUTE_DELIVERIES_PARTITION } from './routing-config-provider.ts';
-import { selectRecipientZones } from '../send/earthquake-details.ts';
+import { intensityOf, selectRecipientZones } from '../send/earthquake-details.ts';
 import type { SirenDemand } from '../sirens/siren-output.ts';
 
 interface Sources {
@@ -31,14 +34,11 @@ export async function findSirenDemands(
     ({ disabled, configuration }) => !disabled && isSirenChannel(configuration),
   );
   if (channels.length === 0) return [];
-  const started = findStartedAlerts(logs, new Set(channels.map(({ id }) => id)), nowMs);
+  const started = findStartedAlerts(directory, logs, new Set(channels.map(({ id }) => id)), nowMs);
   const routeOf = async (channel: StoredChannel, route: StoredRoute) => {
     const alerts = route.disabled ? [] : [...(started.get(`${channel.id}|${route.id}`) ?? [])];
-    return {
-      id: route.id,
-      name: route.route.name,
-      alerts: await Promise.all(alerts.map((alert) => toSirenAlert(registry, alert, channel, route))),
-    };
+    const sounding = await Promise.all(alerts.map((alert) => toSirenAlert(registry, alert, channel, route, nowMs)));
+    return { id: route.id, name: route.route.name, alerts: sounding.flatMap((alert) => alert ?? []) };
   };
   return await Promise.all(
     channels.map(async (channel) => {
@@ -50,18 +50,24 @@ export async function findSirenDemands(
   );
 }
 
-/** Active alerts by `<channel>|<route>`. */
+/** Alerts by `<channel>|<route>`: the active ones, and ended earthquakes, whose waves keep travelling. */
 function findStartedAlerts(
+  { causes }: RoutingDirectory,
   logs: NotificationLogCache,
   channels: ReadonlySet<string>,
   nowMs: number,
 ): ReadonlyMap<string, ReadonlySet<TrackedAlert>> {
   const started = new Map<string, Set<TrackedAlert>>();
   for (const { alerts, partitions } of logs.series) {
-    const alert = alerts.at(-1);
-    if (alert?.end !== null) continue;
+    // An alert that has ended cannot be cancelled, so only its cause can stop a siren.
+    const live = alerts.filter(
+      (alert) =>
+        alert.end === null || (carriesWarning(alert) && !isFalseAlarmCause(causes.get(alert.id)?.text ?? null)),
+    );
+    if (live.length === 0) continue;
     for (const delivery of partitions.get(ROUTE_DELIVERIES_PARTITION)?.deliveries.values() ?? []) {
-      if (!channels.has(delivery.channel) || delivery.alert !== alert.id || !startsSiren(delivery, nowMs)) continue;
+      const alert = live.find(({ id }) => id === delivery.alert);
+      if (alert === undefined || !channels.has(delivery.channel) || !startsSiren(delivery, nowMs)) continue;
       const key = `${delivery.channel}|${delivery.route}`;
       started.set(key, (started.get(key) ?? new Set()).add(alert));
     }
@@ -69,18 +75,33 @@ function findStartedAlerts(
   return started;
 }
 
+/** Undefined once the warning at the siren has ended. */
 async function toSirenAlert(
   registry: NotifierRegistryCache,
-  { id, rule, latest }: TrackedAlert,
+  alert: TrackedAlert,
   channel: StoredChannel,
   { route, reach }: StoredRoute,
-): Promise<SirenAlert> {
+  nowMs: number,
+): Promise<SirenAlert | undefined> {
+  const { id, latest } = alert;
   const { status, severity, evidence } = latest;
+  if (!carriesWarning(alert)) return { id, status, severity, isEarthquake: false, isDrill: false };
   const own = recipientLocationZones(intersectZones(reach, channel.zones), route.zones ?? reach);
-  const shapes = await registry.readZoneShapes(selectRecipientZones(latest, own));
-  const outlines = [...shapes.values()].map(({ outline }) => outline);
+  const zones = selectRecipientZones(latest, own, Infinity);
+  const shapes = await registry.readZoneShapes(zones);
+  const exposure = assess(earthquakeOfAlert(alert), inZones(zones.map((zone) => shapes.get(zone)?.outline)));
+  const warning = decide(exposure, NOT_TOLD, 'routed', nowMs);
+  if (!isOngoing(warning)) return undefined;
   return {
-    ...{ id, status, severity, isEarthquake: evidence.shaking !== undefined, isDrill: isPublicDrill({ rule, status }) },
-    ...expectedShakingAtSiren(evidence, outlines),
+    id,
+    status,
+    severity,
+    isEarthquake: true,
+    isDrill: warning.purpose === 'drill',
+    magnitude: evidence.shaking?.magnitude,
+    intensity: intensityOf(exposure),
+    arrivalMs: warning.deadlineMs,
+    endsMs: warning.endsMs,
+    warning,
   };
 }

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from 'node:util';
 import { evictOldest } from '../../../core/memory/evict-oldest.ts';
 import type { MapRenderRequest } from './map-request.ts';
 
@@ -31,7 +32,8 @@ export class AlertMapCache {
   /**
    * Undefined if the map is not ready in time. The budget runs once per map, so a slow renderer does not slow a queue of emails.
    *
-   * @param view identifies an alert and who may see it. A newer request replaces a waiting one of the same view.
+   * @param view identifies an alert and who may see it. A newer request replaces a waiting one of the same view,
+   * whose emails get its map only if it has the same intensities as their text.
    */
   async find(view: string, request: MapRenderRequest): Promise<Buffer | undefined> {
     const key = JSON.stringify([view, request]);
@@ -52,7 +54,10 @@ export class AlertMapCache {
           clearTimeout(timer);
           resolve();
         };
-        this.#waiting.set(view, { request, receivers: [...(this.#waiting.get(view)?.receivers ?? []), receive] });
+        const { request: replaced, receivers = [] } = this.#waiting.get(view) ?? {};
+        const isSame = isDeepStrictEqual(replaced?.footprints, request.footprints);
+        if (!isSame) for (const each of receivers) each(undefined);
+        this.#waiting.set(view, { request, receivers: isSame ? [...receivers, receive] : [receive] });
       }),
     };
     if (!this.#isRendering) void this.#renderWaiting();

@@ -55,7 +55,15 @@ export function drawMapSvg({ centre, isEpicentre, footprints, votes, named }: Ma
       .join('L')}Z`;
   const fills = areas.map(({ intensity, rings }) => {
     const path = rings.map((ring) => toPath(circleAround(ring.centre, ring.radiusM))).join('');
-    return html`<path d="${path}" fill="${fillOf(intensity)}" stroke="${INK}" stroke-opacity="0.5" stroke-width="2" />`;
+    // The fill covers the strokes inside it, which leaves one outline around overlapping rings.
+    return html`<path
+      d="${path}"
+      fill="${fillOf(intensity)}"
+      stroke="${INK}"
+      stroke-opacity="0.5"
+      stroke-width="4"
+      paint-order="stroke"
+    />`;
   });
   const land = landPolygonsWithin(view.bounds).map((ring) => toPath(ring.map(([lon, lat]) => ({ lat, lon }))));
   const at = isEpicentre ? view.project(centre) : undefined;

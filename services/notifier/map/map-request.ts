@@ -3,7 +3,6 @@ import type { Position } from '../../../core/geo/position.ts';
 import type { Place } from '../../../core/places/place.ts';
 import { MAX_INTENSITY, MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import {
-  expectedFootprints,
   intensityClassRadiusM,
   type ShakingFootprint,
   type ShakingEvidence,
@@ -33,7 +32,8 @@ export function toMapRenderRequest(
   votes: readonly TriggeredStation[],
   named: readonly Place[],
 ): MapRenderRequest | undefined {
-  const footprints = shaking === undefined ? [] : expectedFootprints(shaking);
+  // The text gives each place the highest intensity that any version expected.
+  const footprints = shaking?.warned ?? [];
   const centre = origin ?? footprints[0];
   return centre && { centre: coarsenEpicentre(centre), isEpicentre: origin !== undefined, footprints, votes, named };
 }

@@ -2,6 +2,7 @@ import { alertStartedAt } from '../../../control/alerting/alerts/started-at.ts';
 import type { TransitionKind } from '../../../core/alerts/alert.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import type { NotificationReason } from '../../../core/notifications/delivery.ts';
+import { isOngoing } from '../../../core/place-warning/decide.ts';
 import { MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { isOpening } from '../../../core/text/boolean-words.ts';
 import type {
@@ -184,6 +185,8 @@ export interface AlertContentContext extends LanguageAndTimeZone {
   readonly hasOtherEarthquake?: boolean | undefined;
   /** A program may match the text, so it keeps the general wording of booleans. */
   readonly isMachine?: boolean;
+  /** The route's `urgency_by_shaking`. */
+  readonly isUrgencyByShaking?: boolean;
   readonly marking: Marking;
   readonly isOnPublicPage: boolean;
   /** The town's advice for after an earthquake. */
@@ -192,7 +195,7 @@ export interface AlertContentContext extends LanguageAndTimeZone {
   readonly home: Position | undefined;
 }
 
-/** Minimum time that an earthquake counts as a live warning. S waves travel over 600 km in it. */
+/** A delayed earthquake message keeps its urgency for this long. S waves travel over 600 km in it. */
 const WAVES_TRAVEL_MS = 180_000;
 /** Rule kinds whose evidence is a value, which could be mistaken for the current one after the alert has ended. */
 const VALUE_RULE_KINDS: ReadonlySet<string> = new Set(['threshold', 'rate', 'deviation']);
@@ -209,7 +212,11 @@ export function buildAlertContent(
     facts.end && marking === 'Drill' ? { ...facts.end, cause: 'resolved' } : facts.end;
   const texts = ALERT_TEXTS[language];
   const earthquakeTexts = EARTHQUAKE_TEXTS[language];
-  const isStale = end === undefined && earthquake !== undefined && nowMs > warningEndsMs(earthquake);
+  const isRecent = nowMs <= (earthquake?.raisedMs ?? 0) + WAVES_TRAVEL_MS;
+  // Fresh readings with an origin whose shaking was already over: the origin is wrong, and must not withhold the advice.
+  const isMistimed =
+    isRecent && earthquake && earthquake.lastEndsMs <= earthquake.raisedMs && context.detectionDelayMs === undefined;
+  const isStale = end === undefined && earthquake !== undefined && nowMs >= earthquake.lastEndsMs && !isMistimed;
   const isWarning = end === undefined && earthquake !== undefined && !isStale;
   const outcome = end && alertEndOutcomeOf(end, reason);
   const started = formatTimestamp(Date.parse(hiddenDevice?.times?.started_at ?? alertStartedAt(alert)), context, nowMs);
@@ -234,7 +241,8 @@ export function buildAlertContent(
     earthquake && end?.cause === 'resolved' && marking !== 'Drill' ? earthquakeTexts.aftershocks : undefined,
   ];
   const ruleInstruction = facts.instruction === undefined ? undefined : stripControlCharacters(facts.instruction);
-  const instruction = ruleInstruction ?? (isWarning ? adviceOf(earthquake, context) : undefined);
+  const instruction =
+    ruleInstruction ?? (!isWarning ? undefined : isMistimed ? earthquakeTexts.advice : adviceOf(earthquake, language));
   const isFollowUp = end === undefined && isFollowUpReason(reason);
   const page = earthquake && context.isOnPublicPage ? `${publicUrl}/public/earthquakes/${alert.id}` : undefined;
   const query = home === undefined ? '' : placeQuery(home, earthquake?.places[0]?.name, language);
@@ -244,7 +252,11 @@ export function buildAlertContent(
     kind,
     reason,
     title: alertTitle({ alert, marking }, outcome && texts.outcomes[outcome], language),
-    urgency: urgencyOf(alert, { isEarthquake: earthquake !== undefined, isStale: isStale && lateByMs > 0 }),
+    urgency: urgencyOf(alert, {
+      isEarthquake: earthquake !== undefined,
+      isStale: isStale && lateByMs > 0 && !isRecent,
+      loudness: context.isUrgencyByShaking === true ? earthquake?.warning.loudness : undefined,
+    }),
     severity: NOTIFICATION_TEXTS[language].severities[alert.severity],
     outcome: outcome && texts.outcomes[outcome],
     remark: joinNonEmpty(remarks, ' ') || undefined,
@@ -264,15 +276,13 @@ export function buildAlertContent(
       isFullAlert(alert) && alert.warned_only !== true && end === undefined && alert.acknowledged === null,
   };
   const timing = { ...context, sentMs: nowMs };
-  if (earthquake !== undefined && (outcome === 'resolved' || outcome === 'missed'))
+  if (earthquake !== undefined && outcome !== undefined && outcome !== 'false-alarm' && outcome !== 'past')
     return withClosing({ ...content, earthquake }, context);
+  // A machine's `worsened` is a higher severity, and a person's is a higher class.
+  const rise = reason !== 'worsened' ? undefined : context.isMachine === true ? 'other' : 'own';
   const short =
-    isWarning && !isFollowUp
-      ? wordShortWarning(
-          { ...content, earthquake },
-          { instruction: ruleInstruction, endsMs: warningEndsMs(earthquake) },
-          timing,
-        )
+    earthquake !== undefined && end === undefined && !isFollowUp
+      ? wordShortWarning({ ...content, earthquake }, { instruction: ruleInstruction, rise }, timing)
       : undefined;
   return { ...content, short, text: renderAlertBody(content, timing) };
 }
@@ -291,10 +301,21 @@ function withClosing(
   const closing = {
     ...content,
     ...wordClosing(content, context.townInstructions, timing),
-    earthquake: { ...content.earthquake, source, places: selectPlaces(content.earthquake, context.nowMs) },
+    // A drill has no outcome.
+    earthquake:
+      content.marking === 'Drill'
+        ? undefined
+        : { ...content.earthquake, source, isForResidents: true, places: selectPlaces(content.earthquake) },
+    instruction: adviceOf(content.earthquake, context.language),
     outcome,
     remark:
-      joinNonEmpty([content.reason === 'missed' ? texts.missed : undefined, content.otherActive], ' ') || undefined,
+      joinNonEmpty(
+        [
+          content.reason === 'missed' && !isOngoing(content.earthquake.warning) ? texts.missed : undefined,
+          content.otherActive,
+        ],
+        ' ',
+      ) || undefined,
     timeline: texts.began(content.began),
     evidenceText: undefined,
   };
@@ -303,18 +324,12 @@ function withClosing(
   return { ...content, text: renderAlertBody(content, timing), short: context.isOnPublicPage ? short : undefined };
 }
 
-export const warningEndsMs = ({ raisedMs, shakingEndsMs = 0 }: EarthquakeDetails): number =>
-  Math.max(raisedMs + WAVES_TRAVEL_MS, shakingEndsMs);
-
 /** Taking cover is advised from intensity III at the recipient's location or, without one, anywhere. */
-function adviceOf(
-  { places: [first], peakIntensity }: EarthquakeDetails,
-  { language, nowMs }: AlertContentContext,
-): string | undefined {
-  const own = first?.isOwn === true ? first : undefined;
+function adviceOf({ warning, places: [first] }: EarthquakeDetails, language: Language): string | undefined {
+  if (!isOngoing(warning)) return undefined;
   const { advice, beReady } = EARTHQUAKE_TEXTS[language];
-  if (((own ? own.intensity : peakIntensity) ?? Infinity) >= MIN_WARNING_INTENSITY) return advice;
-  return own !== undefined && nowMs <= (own.endsMs ?? Infinity) ? beReady : undefined;
+  if ((warning.level ?? warning.estimatedLevel ?? Infinity) >= MIN_WARNING_INTENSITY) return advice;
+  return first?.isOwn === true ? beReady : undefined;
 }
 
 function describeEvidence(

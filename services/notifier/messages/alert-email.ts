@@ -68,6 +68,7 @@ function writeSubject(content: AlertMessageContent, frame: EmailContext): string
   const { alert, title, severity, reason, earthquake, isWarning, otherActive } = content;
   if (alert.state !== 'active') return joinNonEmpty([title, otherActive], '. ');
   const subject = followUpTitle(content, language) ?? title;
+  if (content.marking === 'Drill') return joinNonEmpty([subject, content.instruction], '. ');
   const estimate =
     isWarning && earthquake ? summariseShaking(earthquake, { ...frame, isFollowUp: isFollowUpReason(reason) }) : '';
   if (estimate !== '') return `${subject}: ${estimate}`;

@@ -1,5 +1,6 @@
+import { isOngoing, stageAfterArrival, type PlaceWarning } from '../../../core/place-warning/decide.ts';
 import { intensityWord } from '../../../core/residents/wording.ts';
-import { intensityClass, intensityToRomanNumeral, MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
+import { intensityClass, intensityToRomanNumeral } from '../../../core/seismology/intensity.ts';
 import type { EarthquakeDetails, AffectedPlace } from './notification-details.ts';
 import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
 import { formatTime, joinNonEmpty, stripControlCharacters, type LanguageAndTimeZone } from './format.ts';
@@ -15,7 +16,7 @@ export interface MessageTimeContext extends LanguageAndTimeZone {
 }
 
 /**
- * `M6.8 (estimated). Light shaking expected in Puebla in 40 s.`, then a line for each further place.
+ * `M6.8 (estimated, 6.4 to 7.1). Light shaking expected in Puebla in 40 s.`, then a line for each further place.
  *
  * @param isWarning false once the alert has ended or is stale, which leaves out all times
  */
@@ -24,7 +25,9 @@ export function formatExpectedShakingLines(
   isWarning: boolean,
   timing: MessageTimeContext,
 ): readonly string[] {
-  const [first, ...others] = earthquake.places.flatMap((place) => describePlace(place, isWarning, timing) ?? []);
+  const [first, ...others] = earthquake.places.flatMap(
+    (place) => (isWarning ? describeWarning(place, timing) : describeOutcome(place, earthquake, timing)) ?? [],
+  );
   return [
     joinNonEmpty([earthquake.source, describeSize(earthquake, isWarning, timing.language), first], ' '),
     ...others,
@@ -32,58 +35,78 @@ export function formatExpectedShakingLines(
 }
 
 /**
- * `M6.8, light shaking expected in Puebla`, for a subject line. Empty while neither is known. The recipient's own place
+ * `M6.8 (6.4 to 7.1), light shaking expected in Puebla`, for a subject line. Empty while neither is known. The recipient's own place
  * comes first.
  */
-export function summariseShaking({ magnitude, places }: EarthquakeDetails, timing: MessageTimeContext): string {
-  const [first] = places;
-  const claim = first && claimOf(first, timing);
-  const size = magnitude === undefined ? undefined : `M${magnitude.toFixed(1)}`;
+export function summariseShaking(earthquake: EarthquakeDetails, timing: MessageTimeContext): string {
+  const { magnitude, isForResidents, places } = earthquake;
+  const claim = places[0] && claimOf(places[0], timing);
+  const range = formatRange(earthquake, timing.language);
+  const size =
+    magnitude === undefined || isForResidents === true
+      ? undefined
+      : joinNonEmpty([`M${magnitude.toFixed(1)}`, range && `(${range})`], ' ');
   return joinNonEmpty([size, claim && claim.charAt(0).toLowerCase() + claim.slice(1)], ', ');
 }
 
-function describeSize(
-  { magnitude, isEstimated, isLocated }: EarthquakeDetails,
-  isWarning: boolean,
-  language: Language,
-): string {
+const formatRange = ({ magnitudeRange: range }: EarthquakeDetails, language: Language): string | undefined =>
+  range && EARTHQUAKE_TEXTS[language].range(range.low.toFixed(1), range.high.toFixed(1));
+
+function describeSize(earthquake: EarthquakeDetails, isWarning: boolean, language: Language): string | undefined {
+  const { magnitude, warning, isEstimated, isLocated } = earthquake;
   const texts = EARTHQUAKE_TEXTS[language];
-  if (magnitude !== undefined) return texts.magnitude(magnitude.toFixed(1));
+  if (earthquake.isForResidents === true)
+    return isWarning || warning.magnitude === undefined ? undefined : texts.magnitude(warning.magnitude.toFixed(1));
+  if (magnitude !== undefined) return texts.magnitude(magnitude.toFixed(1), formatRange(earthquake, language));
   if (!isEstimated) return texts.notEstimated;
   if (!isWarning) return texts.noMagnitude;
   return isLocated ? texts.magnitudePending : texts.notLocated;
 }
 
 /** Whether a message dates the shaking instead of saying "now". It never claims that the shaking has ended. */
-const isPast = (
-  { arrivalMs, endsMs, isWarnedLate }: AffectedPlace,
+export const isPast = (
+  { deadlineMs, isLate }: PlaceWarning,
   { sentMs, isFollowUp = false }: MessageTimeContext,
-): boolean => isWarnedLate === true || ((isFollowUp ? arrivalMs : endsMs) ?? Infinity) < sentMs;
+): boolean =>
+  deadlineMs !== undefined &&
+  (isFollowUp ? deadlineMs < sentMs : stageAfterArrival(deadlineMs, isLate, sentMs) === 'shaking');
 
-export function describePlace(
-  place: AffectedPlace,
-  isWarning: boolean,
-  timing: MessageTimeContext,
-): string | undefined {
-  const texts = EARTHQUAKE_TEXTS[timing.language];
-  const { name, intensity, arrivalMs } = place;
-  const where = texts.inPlace(name && stripControlCharacters(name));
-  const arrival = arrivalMs === undefined ? undefined : describeArrival(arrivalMs, isPast(place, timing), timing);
-  const when = arrival !== undefined && place.isWarnedLate === true ? texts.beforeWarning(arrival) : arrival;
-  if (isWarning) return toSentence(claimOf(place, timing), when);
-  if (intensity === undefined) return undefined;
-  return toSentence(texts.estimated(texts.shaking(intensityLabel(intensity, timing.language)), where));
+export function describeWarning(place: AffectedPlace, timing: MessageTimeContext): string {
+  const { warning } = place;
+  const arrival = warning.deadlineMs && describeArrival(warning.deadlineMs, isPast(warning, timing), timing);
+  const when = arrival && warning.isLate ? EARTHQUAKE_TEXTS[timing.language].beforeWarning(arrival) : arrival;
+  return toSentence(claimOf(place, timing), when || undefined);
 }
 
+/** The final estimate and, if the recipient was warned of more, that too. A warning that still runs keeps its level. */
+export function describeOutcome(
+  place: AffectedPlace,
+  { isFirst }: EarthquakeDetails,
+  timing: MessageTimeContext,
+): string | undefined {
+  const { name, warning } = place;
+  const { level = 0, estimatedLevel } = warning;
+  if (isOngoing(warning)) return toSentence(claimOf(place, timing));
+  if (estimatedLevel === undefined) return undefined;
+  const { language } = timing;
+  const texts = EARTHQUAKE_TEXTS[language];
+  const shaking = (each: number): string => texts.shaking(intensityWord(each, language));
+  const estimate = toSentence(texts.estimated(shaking(estimatedLevel), whereOf(name, language)));
+  return isFirst || level <= estimatedLevel ? estimate : `${estimate} ${texts.warnedOf(shaking(level))}`;
+}
+
+const whereOf = (name: string | undefined, language: Language): string =>
+  EARTHQUAKE_TEXTS[language].inPlace(name && stripControlCharacters(name));
+
 /** An early estimate grows with the rupture, so a place is not told that it is spared before its waves have passed. */
-function claimOf(place: AffectedPlace, timing: MessageTimeContext): string {
-  const texts = EARTHQUAKE_TEXTS[timing.language];
-  const { name, intensity, endsMs = Infinity } = place;
-  const where = texts.inPlace(name && stripControlCharacters(name));
-  if (intensity === undefined || (intensity < MIN_WARNING_INTENSITY && timing.sentMs <= endsMs))
-    return texts.possible(where);
-  const shaking = texts.shaking(intensityLabel(intensity, timing.language));
-  return texts[isPast(place, timing) ? 'estimated' : 'expected'](shaking, where);
+function claimOf({ name, warning }: AffectedPlace, timing: MessageTimeContext): string {
+  const { language, sentMs } = timing;
+  const texts = EARTHQUAKE_TEXTS[language];
+  const isOver = sentMs >= warning.endsMs;
+  const level = warning.level ?? (isOver ? warning.estimatedLevel : undefined);
+  if (level === undefined) return texts.possible(whereOf(name, language));
+  const shaking = texts.shaking(intensityWord(level, language));
+  return texts[isOver || isPast(warning, timing) ? 'estimated' : 'expected'](shaking, whereOf(name, language));
 }
 
 function describeArrival(

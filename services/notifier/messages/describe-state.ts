@@ -32,12 +32,12 @@ interface MarkedAlert {
 export function alertTitle({ alert, marking }: MarkedAlert, prefix: string | undefined, language: Language): string {
   const texts = ALERT_TEXTS[language];
   const { near, wave, shaking } = alert;
-  const headline = texts.headline(alert.headline);
+  const headline = marking === 'Drill' ? EARTHQUAKE_TEXTS[language].noEarthquake : texts.headline(alert.headline);
   const device = isFullAlert(alert) ? alert.device : null;
   const parts = [
     marking === 'Actual' ? undefined : exerciseOrTestLabel(marking, language),
     prefix,
-    device === null && (wave !== null || shaking !== undefined) && near !== null
+    marking !== 'Drill' && device === null && (wave !== null || shaking !== undefined) && near !== null
       ? texts.near(headline, localiseTownName(near.name, language))
       : headline,
     device?.name,
@@ -48,13 +48,14 @@ export function alertTitle({ alert, marking }: MarkedAlert, prefix: string | und
 export const isFollowUpReason = (reason: NotificationReason): reason is 'escalation' | 'reminder' =>
   reason === 'escalation' || reason === 'reminder';
 
-/** The title of an active alert's escalation or reminder; undefined for other messages. */
+/** The title of an active alert's escalation or reminder, or of an earthquake's update; undefined for other messages. */
 export function followUpTitle(
   { alert, marking, reason }: MarkedAlert & { readonly reason: NotificationReason },
   language: Language,
 ): string | undefined {
-  if (alert.state !== 'active' || !isFollowUpReason(reason)) return undefined;
-  return alertTitle({ alert, marking }, ALERT_TEXTS[language].subjectPrefixes[reason], language);
+  const update = reason === 'worsened' && alert.shaking !== undefined ? EARTHQUAKE_TEXTS[language].update : undefined;
+  const prefix = isFollowUpReason(reason) ? ALERT_TEXTS[language].subjectPrefixes[reason] : update;
+  return alert.state === 'active' && prefix ? alertTitle({ alert, marking }, prefix, language) : undefined;
 }
 
 /** Why an active alert is sent again; undefined for its first message. */

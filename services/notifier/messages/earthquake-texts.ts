@@ -1,7 +1,8 @@
 import type { Language } from './texts.ts';
 
 const en = {
-  magnitude: (value: string) => `M${value} (estimated).`,
+  magnitude: (value: string, range?: string) => `M${value} (estimated${range ? `, ${range}` : ''}).`,
+  range: (low: string, high: string) => `${low} to ${high}`,
   magnitudePending: 'Magnitude not estimated yet.',
   noMagnitude: 'Magnitude not estimated.',
   notLocated: 'Shaking detected. Epicentre and magnitude not known yet.',
@@ -16,6 +17,8 @@ const en = {
   now: 'now',
   from: (time: string) => `from ${time}`,
   beforeWarning: (arrival: string) => `${arrival}, before this warning`,
+  warnedOf: (shaking: string) => `The warning was for ${shaking}.`,
+  update: 'Update',
   worsened: 'Update: this earthquake is stronger than first estimated.',
   stale: (duration: string) => `It was detected ${duration} ago: this is no longer an early warning.`,
   severity: (severity: string) => `Alert severity: ${severity}.`,
@@ -30,7 +33,9 @@ const en = {
   warning: 'Earthquake warning',
   passed: 'The shaking has passed',
   warningEnded: 'The earthquake warning has ended',
-  rehearsalOver: 'The practice is over',
+  stillPossible: 'Shaking is still possible',
+  noEarthquake: 'No earthquake',
+  rehearsalOver: 'The practice is over. No earthquake',
   whatNext: 'What to do now',
   nextSteps: [
     'Check for injuries, damage and the smell of gas. Leave damaged buildings, and do not use lifts.',
@@ -40,12 +45,13 @@ const en = {
   triggered: (votes: number) => `${votes} stations triggered.`,
   disclaimer: 'Telltale is not an official warning service.',
   mapAlt: 'Map of the earthquake',
-  mapRings: (levels: string) => `Expected intensity: ${levels}.`,
+  mapRings: (levels: string) => `Highest expected intensity: ${levels}.`,
   mapEpicentre: 'The cross marks the estimated epicentre.',
 };
 
 const es: typeof en = {
-  magnitude: (value) => `M${value} (estimada).`,
+  magnitude: (value, range) => `M${value} (estimada${range ? `, ${range}` : ''}).`,
+  range: (low, high) => `de ${low} a ${high}`,
   magnitudePending: 'Magnitud aún sin estimar.',
   noMagnitude: 'Magnitud sin estimar.',
   notLocated: 'Se detectó una sacudida. Aún no se conocen el epicentro ni la magnitud.',
@@ -60,6 +66,8 @@ const es: typeof en = {
   now: 'ahora',
   from: (time) => `desde las ${time}`,
   beforeWarning: (arrival) => `${arrival}, antes de este aviso`,
+  warnedOf: (shaking) => `El aviso fue de ${shaking}.`,
+  update: 'Actualización',
   worsened: 'Actualización: este sismo es más fuerte de lo que se estimó al principio.',
   stale: (duration) => `Se detectó hace ${duration}: ya no es un aviso temprano.`,
   severity: (severity) => `Gravedad de la alerta: ${severity}.`,
@@ -73,7 +81,9 @@ const es: typeof en = {
   warning: 'Aviso de sismo',
   passed: 'La sacudida ya pasó',
   warningEnded: 'Terminó el aviso de sismo',
-  rehearsalOver: 'Terminó la práctica',
+  stillPossible: 'Aún es posible una sacudida',
+  noEarthquake: 'No hay sismo',
+  rehearsalOver: 'Terminó la práctica. No hay sismo',
   whatNext: 'Qué hacer ahora',
   nextSteps: [
     'Revisa si hay personas heridas, daños u olor a gas. Sal de los edificios dañados y no uses el elevador.',
@@ -83,7 +93,7 @@ const es: typeof en = {
   triggered: (votes) => `Se activaron ${votes} estaciones.`,
   disclaimer: 'Telltale no es un servicio oficial de alerta.',
   mapAlt: 'Mapa del sismo',
-  mapRings: (levels) => `Intensidad prevista: ${levels}.`,
+  mapRings: (levels) => `Intensidad máxima prevista: ${levels}.`,
   mapEpicentre: 'La cruz marca el epicentro estimado.',
 };
 

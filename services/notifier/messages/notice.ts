@@ -1,4 +1,5 @@
 import type { CapStatus } from '../../../core/alerts/alert.ts';
+import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
 import { NOTIFICATION_TEXTS, type Language } from './texts.ts';
 
 /** A message that is not about an alert: a test, a drill, a health notice or an account link. */
@@ -20,10 +21,11 @@ export const exerciseOrTestLabel = (marking: keyof typeof LABELS, language: Lang
   NOTIFICATION_TEXTS[language][LABELS[marking]];
 
 /** `Exercise. This is not a real alert.`; undefined for a real one. */
-export const exerciseDisclaimer = (status: Marking | undefined, language: Language): string | undefined =>
-  status === undefined || status === 'Actual'
-    ? undefined
-    : `${exerciseOrTestLabel(status, language)}. ${NOTIFICATION_TEXTS[language].notRealAlert}`;
+export function exerciseDisclaimer(status: Marking | undefined, language: Language): string | undefined {
+  if (status === undefined || status === 'Actual') return undefined;
+  const drill = status === 'Drill' ? ` ${EARTHQUAKE_TEXTS[language].noEarthquake}.` : '';
+  return `${exerciseOrTestLabel(status, language)}.${drill} ${NOTIFICATION_TEXTS[language].notRealAlert}`;
+}
 
 export const noticeSubject = ({ status, title }: SystemNotice, language: Language): string =>
   status === undefined ? title : `${exerciseOrTestLabel(status, language)}: ${title}`;

@@ -1,6 +1,8 @@
 import type { Alert, Excursion } from '../../../contracts/api/alerts.ts';
 import type { Evidence, Severity } from '../../../core/alerts/alert.ts';
 import type { AlertEndCause } from '../../../core/alerts/end-cause.ts';
+import type { PlaceWarning } from '../../../core/place-warning/decide.ts';
+import type { ShakingEstimate } from '../../../core/seismology/shaking.ts';
 
 /** The evidence of a single-device alert. */
 export interface DeviceAlertEvidence {
@@ -25,31 +27,29 @@ export interface AffectedPlace {
   /** Place name; undefined for a subscriber's location outside any town. */
   readonly name: string | undefined;
   readonly isOwn: boolean;
-  /** Modified Mercalli intensity from the current estimate; undefined without one. */
+  /** Modified Mercalli intensity for machines, with decimals: the warning's or, once the alert has ended, the final one. */
   readonly intensity: number | undefined;
-  /** S-wave arrival time in Unix milliseconds; undefined without an origin. */
-  readonly arrivalMs: number | undefined;
-  /** Until when the place may be shaking, in Unix milliseconds; undefined without an origin. */
-  readonly endsMs: number | undefined;
-  /** True if the S wave had reached all of the place when the warning was published. */
-  readonly isWarnedLate?: boolean | undefined;
+  readonly warning: PlaceWarning;
 }
 
 export interface EarthquakeDetails {
   /** When the alert was raised, by the platform's clock, which devices cannot skew. */
   readonly raisedMs: number;
+  /** For operators and machines. Residents get only `warning.magnitude`. */
   readonly magnitude: number | undefined;
+  readonly magnitudeRange: ShakingEstimate['magnitude_range'];
+  readonly isForResidents?: boolean;
   /** Such as `Earthquake near Ometepec.`, for a message whose title names only the recipient's place. */
   readonly source?: string | undefined;
-  /** The highest MMI anywhere, by the current estimate; undefined without a magnitude. */
-  readonly peakIntensity?: number | undefined;
   /** True if a shaking estimate exists or is pending. */
   readonly isEstimated: boolean;
   readonly isLocated: boolean;
-  /** Until when the edge of the warned area may be shaking, Unix milliseconds; undefined if that is unknown. */
-  readonly shakingEndsMs: number | undefined;
-  /** The same for a subscriber's location, or the far edge of the recipient's zones if it has any. */
-  readonly ownShakingEndsMs?: number | undefined;
+  /** True unless the recipient has had a message about this earthquake. */
+  readonly isFirst: boolean;
+  /** For a subscriber's location or the recipient's zones; without either, for the whole warned area. */
+  readonly warning: PlaceWarning;
+  /** Until when any warned place may be shaking, in Unix milliseconds. */
+  readonly lastEndsMs: number;
   /** Places to mention, the recipient's own first. */
   readonly places: readonly AffectedPlace[];
 }

@@ -1,9 +1,9 @@
-import { markPurpose, wordWarning } from '../../../core/residents/wording.ts';
-import { intensityClass, MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
-import { describePlace, type MessageTimeContext } from './describe-shaking.ts';
+import { isOngoing } from '../../../core/place-warning/decide.ts';
+import { markPurpose, toLocalWarning, wordWarning } from '../../../core/residents/wording.ts';
+import { MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
+import { describeOutcome, describeWarning, isPast, type MessageTimeContext } from './describe-shaking.ts';
 import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
 import { formatTime, joinNonEmpty, stripControlCharacters } from './format.ts';
-import type { Marking } from './notice.ts';
 import type { AffectedPlace, EarthquakeDetails } from './notification-details.ts';
 import { NOTIFICATION_TEXTS } from './texts.ts';
 
@@ -27,84 +27,87 @@ export interface ShortWarning {
 
 interface Content {
   readonly earthquake: EarthquakeDetails;
-  readonly marking: Marking;
   readonly title: string;
   readonly remark: string | undefined;
   readonly disclaimer: string | undefined;
   readonly otherActive?: string | undefined;
 }
 
-export const PURPOSES = { Actual: 'actual', Drill: 'drill', Exercise: 'exercise', Test: 'test' } as const;
-
-const isTooLate = ({ isWarnedLate, endsMs = Infinity }: AffectedPlace, nowMs: number): boolean =>
-  isWarnedLate === true || endsMs < nowMs;
-
-const ownOrAll = (places: readonly AffectedPlace[]): readonly AffectedPlace[] =>
-  places.some(({ isOwn }) => isOwn) ? places.filter(({ isOwn }) => isOwn) : places;
-
-/** Until when the recipient may be shaking; undefined without an origin. */
-function recipientEndsMs({ places, ownShakingEndsMs }: EarthquakeDetails): number | undefined {
-  const known = [ownShakingEndsMs, ...ownOrAll(places).map(({ endsMs }) => endsMs)].flatMap((ms) => ms ?? []);
-  return known.length === 0 ? undefined : Math.max(...known);
+interface ShortOptions extends Pick<ShortWarning, 'instruction'> {
+  /** `own`: the class has risen in the recipient's strongest place. `other`: something else is worse. */
+  readonly rise: 'own' | 'other' | undefined;
 }
+
+const isTooLate = ({ warning, isOwn }: AffectedPlace): boolean =>
+  warning.isLate || !isOngoing(warning) || (!isOwn && warning.phase === 'shaking');
 
 /** The recipient's own places or, without any, those that the message lists, with those still to be warned first. */
-export function selectPlaces({ places }: EarthquakeDetails, nowMs: number): readonly AffectedPlace[] {
-  return ownOrAll(places).toSorted((a, b) => Number(isTooLate(a, nowMs)) - Number(isTooLate(b, nowMs)));
-}
+export const selectPlaces = ({ places }: EarthquakeDetails): readonly AffectedPlace[] =>
+  places.filter(({ isOwn }) => isOwn === places[0]?.isOwn).sort((a, b) => Number(isTooLate(a)) - Number(isTooLate(b)));
 
 export function wordShortWarning(
-  { earthquake, marking, title, remark, disclaimer }: Content,
-  { instruction, endsMs: latestEndMs }: Pick<ShortWarning, 'instruction' | 'endsMs'>,
+  { earthquake, title, remark, disclaimer }: Content,
+  { instruction, rise }: ShortOptions,
   timing: MessageTimeContext,
 ): ShortMessage {
   const { language, timeZone, sentMs } = timing;
-  const { magnitude, peakIntensity = Infinity, raisedMs } = earthquake;
-  const [first, ...others] = selectPlaces(earthquake, sentMs);
-  const endsMs = recipientEndsMs(earthquake) ?? latestEndMs;
-  const word = (place: AffectedPlace | undefined) => {
-    const intensity = place?.intensity ?? (peakIntensity < MIN_WARNING_INTENSITY ? peakIntensity : undefined);
-    const warning = {
-      ...{ purpose: PURPOSES[marking], isCancelled: false, magnitude, endsMs, arrivalMs: place?.arrivalMs },
-      place: place?.name && stripControlCharacters(place.name),
-      intensity: intensity === undefined ? undefined : intensityClass(intensity),
+  const { warning: overall, raisedMs, isFirst } = earthquake;
+  const [first, ...others] = selectPlaces(earthquake);
+  const word = (place: AffectedPlace | undefined, name: string | undefined, isUpdate: boolean) => {
+    const { warning = overall } = place ?? {};
+    const local = toLocalWarning(warning, name && stripControlCharacters(name));
+    const message = {
+      ...local,
+      // The peak intensity is nobody's own, unless it is too low to take cover.
+      intensity: place || warning.level === undefined ? (local.intensity ?? warning.estimatedLevel) : undefined,
+      warnedIntensity: isFirst || !place ? undefined : local.warnedIntensity,
+      announce: isUpdate ? ('stronger' as const) : isFirst && place === first ? local.announce : undefined,
     };
-    return wordWarning(warning, language, sentMs);
+    return wordWarning(message, language, sentMs);
   };
   /** With a clock time, because the message may be read after its countdown has run out. */
-  const wordLine = (place: AffectedPlace | undefined): string => {
-    if (place !== undefined && isTooLate(place, sentMs)) return describePlace(place, true, timing) ?? '';
-    const { body } = word(place);
-    const clock = formatTime(place?.arrivalMs ?? raisedMs, timeZone, language);
-    return place?.arrivalMs === undefined
-      ? `${body} ${EARTHQUAKE_TEXTS[language].detectedAt(clock)}`
-      : `${body.slice(0, -1)} (${clock}).`;
+  const wordLine = (place: AffectedPlace | undefined, name: string | undefined): string => {
+    const { warning = overall } = place ?? {};
+    const hasRisen = rise === 'own' && place?.isOwn === true && place === earthquake.places[0];
+    const isDated = isPast(warning, timing);
+    if (place && place !== first && !isOngoing(warning)) return describeOutcome(place, earthquake, timing) ?? '';
+    if (place && isOngoing(warning) && (place === first ? warning.isLate && !hasRisen : isDated))
+      return describeWarning({ ...place, name }, timing);
+    const { body } = word(place, name, hasRisen);
+    const clock = (atMs: number): string => formatTime(atMs, timeZone, language);
+    const endsWithArrival = !isDated && !(hasRisen && warning.phase === 'now') && warning.announce !== 'renewed';
+    return warning.deadlineMs !== undefined && endsWithArrival
+      ? `${body.slice(0, -1)} (${clock(warning.deadlineMs)}).`
+      : `${body} ${EARTHQUAKE_TEXTS[language].detectedAt(clock(raisedMs))}`;
   };
-  const source = magnitude === undefined ? title : `${title}, M${magnitude.toFixed(1)}`;
-  const footer = `${source}. ${marking === 'Actual' ? disclaimer : NOTIFICATION_TEXTS[language].notRealAlert}`;
+  const wordLead = (name: string | undefined): string => wordLine(first, name);
+  const lines = others.map((place) => wordLine(place, place.name));
+  const footer = `${title}. ${overall.purpose === 'actual' ? disclaimer : NOTIFICATION_TEXTS[language].notRealAlert}`;
+  const advice = isOngoing(overall) ? instruction : undefined;
   return {
-    title: word(first).title,
-    text: joinNonEmpty([wordLine(first), instruction, remark, ...others.map(wordLine), footer], '\n'),
-    warning: { place: first?.name, wordLead: (name) => wordLine(first && { ...first, name }), instruction, endsMs },
+    title: word(first, undefined, rise !== undefined).title,
+    text: joinNonEmpty([wordLead(first?.name), advice, remark, ...lines, footer], '\n'),
+    warning: { place: first?.name, wordLead, instruction: advice, endsMs: overall.endsMs },
   };
 }
 
-/** What residents read when an earthquake is over: whether they can leave cover, and what to do next. */
+/** What residents read when an earthquake's alert has ended: whether they can leave cover, and what to do next. */
 export function wordClosing(
-  { earthquake, marking, otherActive }: Pick<Content, 'earthquake' | 'marking' | 'otherActive'>,
+  { earthquake: { warning, places }, otherActive }: Pick<Content, 'earthquake' | 'otherActive'>,
   townInstructions: string,
-  { language, sentMs }: MessageTimeContext,
+  { language }: MessageTimeContext,
 ): { readonly title: string; readonly nextSteps: readonly string[] } {
   const texts = EARTHQUAKE_TEXTS[language];
-  const own = earthquake.places.find(({ isOwn }) => isOwn);
-  // An operator can end an alert while its waves still travel.
-  const hasPassed = otherActive === undefined && (recipientEndsMs(earthquake) ?? 0) <= sentMs;
+  const instructions = townInstructions.split('\n').map(stripControlCharacters).filter(Boolean);
+  if (warning.purpose !== 'actual')
+    return { title: markPurpose(texts.rehearsalOver, warning.purpose, language), nextSteps: instructions };
+  const own = places.find(({ isOwn }) => isOwn);
   const where = own?.name === undefined ? undefined : texts.inPlace(stripControlCharacters(own.name));
-  const title = marking !== 'Actual' ? texts.rehearsalOver : hasPassed ? texts.passed : texts.warningEnded;
-  const isFelt = (own?.intensity ?? Infinity) >= MIN_WARNING_INTENSITY;
-  const advice = marking !== 'Actual' ? [] : isFelt ? texts.nextSteps : [texts.aftershocks];
+  // An alert can end while its waves still travel.
+  if (isOngoing(warning)) return { title: joinNonEmpty([texts.stillPossible, where], ' '), nextSteps: [] };
+  const isFelt = (own?.warning.estimatedLevel ?? Infinity) >= MIN_WARNING_INTENSITY;
   return {
-    title: markPurpose(joinNonEmpty([title, where], ' '), PURPOSES[marking], language),
-    nextSteps: [...townInstructions.split('\n').map(stripControlCharacters).filter(Boolean), ...advice],
+    title: joinNonEmpty([otherActive === undefined ? texts.passed : texts.warningEnded, where], ' '),
+    nextSteps: [...instructions, ...(isFelt ? texts.nextSteps : [texts.aftershocks])],
   };
 }

@@ -1,22 +1,17 @@
-import type { Alert } from '../../../contracts/api/alerts.ts';
 import { findWarnedPlaces } from '../../../control/alerting/places/alert-places.ts';
 import { findNearestTown } from '../../../control/alerting/places/gazetteer.ts';
 import type { ZoneScope } from '../../../control/zone-scope.ts';
-import { shakingEndsWithinMs } from '../../../core/alerts/shaking-end.ts';
 import { warnedIntensityInZones } from '../../../core/alerts/warned-area.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
+import { inZones } from '../../../core/notifications/alert-warning.ts';
+import type { NotificationReason } from '../../../core/notifications/delivery.ts';
 import type { TrackedAlertVersion } from '../../../core/notifications/tracked-alert.ts';
-import { isWarningLate } from '../../../core/place-warning/assess.ts';
+import { assess, atPoint, type Exposure, type WarnedArea } from '../../../core/place-warning/assess.ts';
+import { decide, isOngoing, NOT_TOLD, TOLD_LEVEL } from '../../../core/place-warning/decide.ts';
+import type { Earthquake } from '../../../core/place-warning/earthquake.ts';
 import { MAX_PLACES_IN_MESSAGE } from '../../../core/places/choose-places.ts';
 import { localNameOfTown, normalisePlaceName, type Place } from '../../../core/places/place.ts';
 import { MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
-import {
-  expectedFootprints,
-  maxIntensityInArea,
-  warnedRadiusM,
-  type ShakingEvidence,
-} from '../../../core/seismology/shaking.ts';
-import { shakingEndsMs } from '../../../core/seismology/shaking-duration.ts';
 import type { ZoneShape } from '../directory/registry-cache.ts';
 import type { EarthquakeDetails, AffectedPlace } from '../messages/notification-details.ts';
 
@@ -36,99 +31,66 @@ const IN_PLACE_M = 6000;
 export function selectRecipientZones(
   { zones, evidence: { shaking } }: TrackedAlertVersion,
   own: ZoneScope,
+  limit = MAX_OWN_ZONES,
 ): readonly string[] {
   if (own === null || shaking === undefined) return [];
   return own
     .map((id) => ({ id, intensity: warnedIntensityInZones(shaking, [id]) }))
     .filter(({ id, intensity }) => intensity >= MIN_WARNING_INTENSITY || zones.includes(id))
     .sort((a, b) => b.intensity - a.intensity)
-    .slice(0, MAX_OWN_ZONES)
+    .slice(0, limit)
     .map(({ id }) => id);
 }
 
-/**
- * @param evidence already restricted to what the recipient may see
- * @param publishedMs when the version that warns this recipient was published
- */
+/** The `intensity` for machines: the highest that was expected or, below III, the current estimate. */
+export const intensityOf = ({ intensity, estimate }: Exposure): number | undefined =>
+  intensity >= MIN_WARNING_INTENSITY ? intensity : estimate;
+
+/** The message is already planned, so its reason stands in for what the recipient was told. */
+const FIRST_REASONS: readonly NotificationReason[] = ['raised', 'missed', 'escalation'];
+
 export function buildEarthquakeDetails(
-  raisedMs: number,
-  evidence: ShakingEvidence,
-  wave: Alert['wave'],
+  earthquake: Earthquake,
   { home, zones, named }: RecipientLocation,
-  publishedMs = raisedMs,
+  reason: NotificationReason,
+  nowMs: number,
 ): EarthquakeDetails {
-  const { origin, shaking } = evidence;
-  const speedMS = shaking?.s_wave_m_s ?? wave?.slow_m_s;
-  const arrivalMs = (awayM: number): number | undefined =>
-    origin && speedMS ? origin.time_us / 1000 + (Math.hypot(awayM, origin.depth_m) / speedMS) * 1000 : undefined;
-  const endsMs = (fromMs: number | undefined): number | undefined =>
-    origin && fromMs && shakingEndsMs(origin.time_us / 1000, fromMs, shaking?.magnitude);
-  const isLate = (atMs: number | undefined): boolean => atMs !== undefined && isWarningLate(atMs, publishedMs);
-  const footprints = shaking === undefined ? [] : expectedFootprints(shaking);
-  /** An area has the intensity and the arrival time of its nearest point. */
-  const ownPlace = (
-    name: string | undefined,
-    distanceToM: (from: Position) => number,
-    farthestM = distanceToM,
-  ): Omit<AffectedPlace, 'endsMs'> => {
-    const intensity = footprints.length === 0 ? undefined : maxIntensityInArea(footprints, distanceToM);
-    // Without a magnitude, the intensity is known only near the sites that measured shaking.
-    const isKnown = shaking?.source !== undefined || (intensity ?? 0) >= MIN_WARNING_INTENSITY;
-    return {
-      name,
-      isOwn: true,
-      intensity: isKnown ? intensity : undefined,
-      arrivalMs: origin && arrivalMs(distanceToM(origin)),
-      isWarnedLate: isLate(origin && arrivalMs(farthestM(origin))),
-    };
+  const { origin, shaking, end } = earthquake;
+  const isFirst = FIRST_REASONS.includes(reason);
+  const told = isFirst ? NOT_TOLD : { level: TOLD_LEVEL.unknown };
+  const warn = (area: WarnedArea | undefined) => {
+    const exposure = assess(earthquake, area);
+    const warning = decide(exposure, told, 'routed', nowMs);
+    return { warning, intensity: end === undefined || isOngoing(warning) ? intensityOf(exposure) : exposure.estimate };
   };
   const homeName = home && nameHome(home, named);
-  const own = [
-    ...(home === undefined ? [] : [ownPlace(homeName, (from) => distanceM(from, home))]),
-    ...zones.map(({ name, outline }) =>
-      ownPlace(
-        name,
-        (from) => outline.distanceM(from),
-        (from) => outline.reachM(from),
-      ),
-    ),
+  const own: readonly AffectedPlace[] = [
+    ...(home === undefined ? [] : [{ name: homeName, isOwn: true, ...warn(atPoint(home)) }]),
+    ...zones.map(({ name, outline }) => ({ name, isOwn: true, ...warn(inZones([outline])) })),
   ];
   const others = findWarnedPlaces(
-    evidence,
+    earthquake,
     { own: home && { id: '', name: homeName ?? '', position: home }, named },
     MAX_PLACES_IN_MESSAGE,
   )
     .filter(
       (place) =>
         place.kind !== 'own' &&
-        place.intensity >= MIN_WARNING_INTENSITY &&
         !own.some(({ name }) => name === place.name) &&
         !zones.some((zone) => isNamedAfter(zone, place)),
     )
-    .map(({ name, intensity, arrivalUs }) => ({
-      name,
-      isOwn: false,
-      intensity,
-      arrivalMs: arrivalUs && arrivalUs / 1000,
-      isWarnedLate: isLate(arrivalUs && arrivalUs / 1000),
-    }));
-  const reachM = origin && shaking?.warned.map((area) => distanceM(origin, area) + (warnedRadiusM(area) ?? 0));
+    .map(({ name, position }) => ({ name, isOwn: false, ...warn(atPoint(position)) }));
+  const { warning } = warn(home ? atPoint(home) : inZones(zones.map(({ outline }) => outline)));
   return {
-    raisedMs,
+    raisedMs: earthquake.raisedMs ?? earthquake.publishedMs,
     magnitude: shaking?.magnitude,
-    peakIntensity: shaking?.source && maxIntensityInArea(footprints, () => 0),
+    magnitudeRange: shaking?.magnitude_range,
     isEstimated: shaking !== undefined,
     isLocated: origin !== undefined,
-    shakingEndsMs: endsMs(reachM && arrivalMs(Math.max(0, ...reachM))),
-    ownShakingEndsMs:
-      origin &&
-      shakingEndsWithinMs(
-        evidence,
-        home === undefined ? zones.map(({ outline }) => outline.reachM(origin)) : [distanceM(origin, home)],
-      ),
-    places: [...own, ...others]
-      .slice(0, MAX_PLACES_IN_MESSAGE)
-      .map((place) => ({ ...place, endsMs: endsMs(place.arrivalMs) })),
+    isFirst,
+    warning,
+    lastEndsMs: Math.max(warning.endsMs, warn(undefined).warning.endsMs),
+    places: [...own, ...others].slice(0, MAX_PLACES_IN_MESSAGE),
   };
 }
 

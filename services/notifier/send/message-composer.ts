@@ -11,6 +11,7 @@ import { intersectZones, type ZoneScope } from '../../../control/zone-scope.ts';
 import { isEarthquake } from '../../../core/alerts/earthquake.ts';
 import { matchAlertToZones } from '../../../core/alerts/warned-area.ts';
 import type { Position } from '../../../core/geo/position.ts';
+import { earthquakeOfAlert } from '../../../core/notifications/alert-warning.ts';
 import { overlapsZones } from '../../../core/notifications/route-match.ts';
 import { accountIdOfRecipient, recipientLocationZones } from '../../../core/notifications/routing.ts';
 import { alertVersionOrLatest, type TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
@@ -65,6 +66,7 @@ interface RecipientZones {
 interface Recipient extends LanguageAndTimeZone, RecipientZones {
   readonly isMachine: boolean;
   readonly isSubscriber: boolean;
+  readonly isUrgencyByShaking: boolean;
   /** A subscriber's own location. */
   readonly home: Position | undefined;
 }
@@ -160,6 +162,7 @@ export class MessageComposer {
         ...zones,
         isSubscriber,
         isMachine,
+        isUrgencyByShaking: route?.route.urgency_by_shaking === true,
         language,
         timeZone,
         home: subscriber?.position,
@@ -251,9 +254,13 @@ export class MessageComposer {
         : toZoneRestrictedAlert(alert, snapshot, around, rights);
     const { evidence } = zones === 'public' ? publicViewOf(alert, snapshot) : snapshot;
     const recipientLocation = { home, named, zones: ownZones.flatMap((id) => this.#registry.shapes.get(id) ?? []) };
-    const publishedMs = reason === 'raised' || reason === 'worsened' ? snapshot.decidedMs : alert.raisedMs;
     const earthquake = isEarthquake({ rule_kind: alert.ruleKind, kind: snapshot.kind, evidence }, parsedRule)
-      ? buildEarthquakeDetails(alert.raisedMs, evidence, view.wave, recipientLocation, publishedMs)
+      ? buildEarthquakeDetails(
+          earthquakeOfAlert(alert, { ...snapshot, evidence }, view.wave?.slow_m_s),
+          recipientLocation,
+          reason,
+          nowMs,
+        )
       : undefined;
     const isStartUncertain = zones !== 'public' && mayHaveStartedEarlier(alert, around, reason);
     const offlineGateway = this.#offlineGatewayOf(alert);
@@ -261,6 +268,7 @@ export class MessageComposer {
       ...findNotificationFacts(alert, snapshot, around, zones),
       earthquake: earthquake && {
         ...earthquake,
+        isForResidents: isSubscriber,
         places: earthquake.places.map((place) => ({
           ...place,
           name: place.name && localiseTownName(place.name, language),
@@ -274,6 +282,7 @@ export class MessageComposer {
     const content = buildAlertContent(view, facts, {
       ...context,
       isMachine: viewer.isMachine,
+      isUrgencyByShaking: viewer.isUrgencyByShaking,
       home,
       detectionDelayMs: alert.detectionDelayMs,
       marking: isPublicDrill(audience) ? 'Drill' : snapshot.status,

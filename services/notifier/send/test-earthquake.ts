@@ -1,4 +1,5 @@
 import type { EarthquakeTest } from '../../../control/notifications/channels/send-test.ts';
+import { earthquakeOfAlert } from '../../../core/notifications/alert-warning.ts';
 import { applyAlertChange, type AlertChange } from '../../../core/notifications/tracked-alert.ts';
 import { buildAlertContent, type AlertMessageContent } from '../messages/alert-content.ts';
 import { buildEarthquakeDetails } from './earthquake-details.ts';
@@ -45,19 +46,20 @@ export function writeTestEarthquake(
     named: [],
   };
   const view = toZoneRestrictedAlert(alert, alert.latest, around, null);
-  const details = buildEarthquakeDetails(startsMs, evidence, view.wave, { home: RECEIVER, zones: [], named: [] });
+  const [reason, nowMs] = [kind === 'raised' ? 'raised' : 'resolved', Date.now()] as const;
+  const location = { home: RECEIVER, zones: [], named: [] };
+  const details = buildEarthquakeDetails(earthquakeOfAlert(alert), location, reason, nowMs);
   const facts = {
     ...findNotificationFacts(alert, alert.latest, around, null),
-    earthquake: { ...details, ownShakingEndsMs: endsMs },
+    earthquake: { ...details, warning: { ...details.warning, endsMs } },
   };
-  const reason = kind === 'raised' ? 'raised' : 'resolved';
   return buildAlertContent(view, facts, {
     language,
     timeZone,
     publicUrl,
     kind,
     reason,
-    nowMs: Date.now(),
+    nowMs,
     lateByMs: 0,
     ...{ marking: 'Test', isOnPublicPage: false, townInstructions: '', home: undefined },
   });

@@ -6,10 +6,11 @@ import { pipeline } from 'node:stream';
 import { after, before, test } from 'node:test';
 import { createServer } from 'node:tls';
 import { connectAsync } from 'mqtt';
+import { setAlertCause } from '../../../control/alerting/alerts/set-alert-cause.ts';
 import { findChannel } from '../../../control/notifications/channels/list-channels.ts';
 import { sendTestNotification } from '../../../control/notifications/channels/send-test.ts';
 import { findDelivery, listDeliveries } from '../../../control/notifications/deliveries/deliveries.ts';
-import { shakingEndsWithinMs } from '../../../core/alerts/shaking-end.ts';
+import { assess } from '../../../core/place-warning/assess.ts';
 import { PUBLIC_DRILL_RULE } from '../../../core/residents/audience.ts';
 import { parseCidr } from '../../../platform/http/client-address.ts';
 import { SsrfGuard } from '../../../platform/sending/web/ssrf-guard.ts';
@@ -64,7 +65,13 @@ function earthquake(subject: string, endsInMs: number) {
   const shaking = { magnitude: 6, source: footprint, sites: [], warned: [footprint], s_wave_m_s: 3500 };
   const origin = { ...EPICENTRE, depth_m: 10_000, time_us: 0, error_m: 2000 };
   const evidence = { rule_version: 1, readings: [], origin, shaking };
-  origin.time_us = Math.round(Date.now() + endsInMs - (shakingEndsWithinMs(evidence, []) ?? NaN)) * 1000;
+  origin.time_us =
+    Math.round(
+      Date.now() +
+        endsInMs -
+        assess({ ...evidence, id: '', purpose: 'actual', position: null, beganMs: 0, publishedMs: 0 }, undefined)
+          .endsMs,
+    ) * 1000;
   return { ...quorumOf('earthquake', subject), evidence };
 }
 
@@ -98,10 +105,13 @@ test('sirens in a running notifier', async (t) => {
     await countIs(2);
     await platform.startNotifier();
     await first.close();
-    await platform.tell('cleared', one);
+    await platform.tell('cleared', two);
+    await platform.tell('cancelled', { ...one, actor: 'operator:ana' });
     await countIs(1);
     assert.ok(relay.posts.every(({ path }) => path.includes('TimedPower1%2060000')));
-    await platform.tell('updated', earthquake('two', 1500));
+    // The cleared alert sounds on until its cause says that it was false, and the third one ends by itself.
+    await platform.untilStored(await platform.tell('raised', earthquake('three', 1500)));
+    valueOf(await setAlertCause(platform.stores, ADMIN, alert, 'False alarm'));
     await subscriber.until(STATE, ['OFF', 'ON', 'OFF']);
     await eventually(() => assert.equal(relay.posts.at(-1)?.path, '/cm?cmnd=Power1%20OFF'));
     assert.deepEqual(subscriber.on('siren/availability'), ['online']);

@@ -81,7 +81,7 @@ test('a growing earthquake reaches a zone without sensors, its staff, subscriber
 
   await platform.tell('updated', estimate(7.2, 4.1));
   assert.match(await takeMail('ana'), /Light shaking expected in Puebla/);
-  assert.match(await takeMail('eva'), /M7\.2 \(estimated\)\. Light shaking expected in Old town in/);
+  assert.match(await takeMail('eva'), /\nLight shaking expected in Old town in/);
   const body = JSON.stringify(jsonOf(await eventually(() => receiver.posts[0] ?? assert.fail('no request'))));
   assert.match(body, /"type":"alert.raised".*"version":2.*"warned_only":true.*"magnitude":7.2,"intensity":4\./);
   assert.doesNotMatch(body, DEVICE_DATA);

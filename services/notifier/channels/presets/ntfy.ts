@@ -14,7 +14,8 @@ const isReal = ({ alert }: AlertMessageContent): boolean => alert.status === 'Ac
 function priorityOf(content: AlertMessageContent): number {
   if (!isReal(content)) return DEFAULT;
   if (content.urgency === 'quiet') return LOW;
-  return content.urgency === 'emergency' ? TOP : PRIORITIES[content.alert.severity];
+  if (content.urgency === 'emergency') return TOP;
+  return content.earthquake === undefined ? PRIORITIES[content.alert.severity] : DEFAULT;
 }
 
 /** JSON is posted to the server's root and names the topic (https://docs.ntfy.sh/publish/#publish-as-json). */

@@ -41,8 +41,8 @@ export const standardWebhookPreset: WebhookPreset = {
 
 /** For an earthquake: the magnitude and the shaking expected in the receiver's zone. Unknown values are omitted. */
 export function expectedShakingFields({ alert, earthquake }: AlertMessageContent): object {
-  const { intensity, arrivalMs } = earthquake?.places.find(({ isOwn }) => isOwn) ?? {};
-  const endsMs = earthquake?.ownShakingEndsMs;
+  const { intensity, warning } = earthquake?.places.find(({ isOwn }) => isOwn) ?? {};
+  const [arrivalMs, endsMs] = [warning?.deadlineMs, earthquake?.warning.endsMs];
   return {
     drill: (isFullAlert(alert) && alert.rule.id === PUBLIC_DRILL_RULE) || undefined,
     magnitude: earthquake?.magnitude,

@@ -46,3 +46,11 @@ test('of a changing earthquake only the newest waiting map is rendered, and neve
     [1, 4, 4, 4, 9],
   );
 });
+
+test('an email goes without a map rather than with one of other intensities', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const { maps } = openMaps();
+  const stronger = { ...version(3), footprints: [{ lat: 3, lon: 0, rings: [{ intensity: 6, radius_m: 9000 }] }] };
+  const [, replaced] = [version(1), version(2), stronger].map((request) => maps.find('staff', request));
+  assert.equal(await Promise.race([replaced, nextTurn('waits')]), undefined);
+});

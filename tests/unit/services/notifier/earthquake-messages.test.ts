@@ -2,8 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { assessPlace, warningAt } from '../../../../console/components/earthquake.ts';
 import { alertSchema } from '../../../../contracts/api/alerts.ts';
+import type { Evidence } from '../../../../core/alerts/alert.ts';
+import { accumulateEvidence } from '../../../../core/alerts/warned-area.ts';
 import { PUBLIC_DRILL_RULE, DEMO_EARTHQUAKE_RULE } from '../../../../core/residents/audience.ts';
-import type { ShakingEstimate } from '../../../../core/seismology/shaking.ts';
+import { intensityAt, type ShakingEstimate } from '../../../../core/seismology/shaking.ts';
 import { toMessageText, toShortMessageText } from '../../../../services/notifier/channels/message-text.ts';
 import { homeAssistantPreset } from '../../../../services/notifier/channels/presets/home-assistant.ts';
 import { ntfyPreset } from '../../../../services/notifier/channels/presets/ntfy.ts';
@@ -26,6 +28,11 @@ const DISCLAIMER = /Telltale is not an official warning service\./;
 test.beforeEach(() => test.mock.timers.enable({ apis: ['Date'], now: Date.parse('2026-02-16T23:40:00Z') }));
 test.afterEach(() => test.mock.timers.reset());
 
+const narrow = (magnitude: number, width = 0.4): ShakingEstimate => ({
+  ...shakingOfMagnitude(EPICENTRE, magnitude),
+  magnitude_range: { low: magnitude - width / 2, high: magnitude + width / 2 },
+});
+
 /** An earthquake that began `beganS` ago. A number is its magnitude. */
 function quake(size: number | ShakingEstimate | undefined, beganS = 0, more = {}) {
   const { evidence, ...change } = quorumOf('earthquake', 'quake');
@@ -35,22 +42,19 @@ function quake(size: number | ShakingEstimate | undefined, beganS = 0, more = {}
   return { ...change, evidence: { ...evidence, origin, shaking }, ...more };
 }
 
-test('a subscriber reads what to do, the magnitude, and their own place with a countdown', async () => {
+test('a subscriber reads what to do, and their own place with a countdown', async () => {
   const alert = track(quake(7.1, 30));
   const { content, mail, hasMap } = await compose(alert, { rule, home: PUEBLA, mailDelayS: 2 });
-  assert.match(
-    content.text,
-    /^Drop, cover and hold on\.\nM7\.1 \(estimated\)\. Light shaking expected in Puebla in 41 s\.\n/,
-  );
+  assert.match(content.text, /^Drop, cover and hold on\.\nLight shaking expected in Puebla in 41 s\.\n/);
   for (const part of [mail.text, mail.html]) {
     assert.match(part, /Light shaking expected in Puebla in 39 s \(at 23:40:41 UTC\)\./);
     assert.match(part, DISCLAIMER);
-    assert.doesNotMatch(part, /Pier|fire station|#take|m\/s²/);
+    assert.doesNotMatch(part, /M7\.1|Pier|fire station|#take|m\/s²/);
   }
   assert.doesNotMatch(JSON.stringify(content), DEVICE_DATA);
   assert.deepEqual([content.urgency, hasMap], ['emergency', true]);
   const spanish = await compose(alert, { rule, home: PUEBLA, language: 'es' });
-  assert.match(spanish.content.text, /M7\.1 \(estimada\)\. Se espera una sacudida ligera en Puebla en 41 s\./);
+  assert.match(spanish.content.text, /\nSe espera una sacudida ligera en Puebla en 41 s\./);
 });
 
 test('named places come before towns, and a small earthquake names no distant city', async () => {
@@ -70,7 +74,7 @@ test('named places come before towns, and a small earthquake names no distant ci
 
 test('a place that the wave has reached shakes "now", and is never said to be safe', async () => {
   for (const [beganS, expected] of [
-    [18, /Very strong shaking expected in Ometepec now\./],
+    [10, /Very strong shaking expected in Ometepec now\./],
     [100, /Very strong shaking estimated in Ometepec from 23:38:22 UTC\./],
   ] as const) {
     const { content } = await compose(track(quake(7, beganS, { agoS: beganS - 5 })), { rule, home: OMETEPEC });
@@ -96,7 +100,7 @@ test('a warning that follows the shaking says so in every format, and counts dow
   assert.match(distant.content.text, /expected in Puebla in 31 s\./);
   const revised = track(quake(5, 40, { agoS: 35 }), quake(7.1, 40, { agoS: 0 }));
   const update = await compose(revised, { rule, home: OMETEPEC, reason: 'worsened', language: 'es' });
-  assert.match(update.content.text, /en Ometepec desde las 23:39:22 UTC, antes de este aviso\./);
+  assert.match(update.content.text, /en Ometepec desde las 23:39:22 UTC\.\nActualización/);
 });
 
 test('a past earthquake gives its magnitude, and neither advice nor a countdown', async () => {
@@ -128,14 +132,15 @@ test('the title stays while the epicentre and the magnitude are revised', async 
   const second = { evidence: { ...first.evidence, origin: { ...first.evidence.origin, ...moved }, shaking } };
   const { content } = await compose(track(first, second), { rule, reason: 'worsened', home: PUEBLA });
   assert.equal(content.title, 'Earthquake near Ometepec');
-  assert.match(content.text, /M6\.8.*\nUpdate: this earthquake is stronger than first estimated\./);
+  assert.match(content.text, /in Puebla.*\nUpdate: this earthquake is stronger than first estimated\./);
 });
 
 test('without an origin there is no epicentre, no countdown, and no promise of calm', async () => {
   const { evidence, ...change } = quake(shakingOfSites([SOUTH], 5.2));
   const alert = track({ ...change, position: SOUTH, evidence: { ...evidence, origin: undefined } });
   const { content, mail } = await compose(alert, { rule, home: OMETEPEC });
-  assert.match(content.text, /Epicentre and magnitude not known yet\. Moderate shaking expected in Ometepec\.\n/);
+  assert.match(content.text, /\nModerate shaking expected in Ometepec\.\n/);
+  assert.match((await compose(alert, { rule })).content.text, /Epicentre and magnitude not known yet\./);
   assert.doesNotMatch(mail.text.replaceAll(/https:\S+/g, ''), /in \d+ s|M\d/);
   assert.doesNotMatch(JSON.stringify(content), DEVICE_DATA);
   assert.match((await compose(alert, { rule, home: PUEBLA })).content.text, /Shaking is possible in Puebla\./);
@@ -152,10 +157,8 @@ test('without an origin there is no epicentre, no countdown, and no promise of c
 
 test('an earthquake without an estimate claims no magnitude or intensity', async () => {
   const { content } = await compose(track(quake(undefined)), { rule, home: OMETEPEC });
-  assert.match(
-    content.text,
-    /^Drop, cover and hold on\.\nMagnitude and intensity were not estimated\. Shaking is possible in Ometepec in 2 s\.\nIt began/,
-  );
+  assert.match(content.text, /^Drop, cover and hold on\.\nShaking is possible in Ometepec in 2 s\.\nIt began/);
+  assert.match((await compose(track(quake(undefined)), { rule })).content.text, /intensity were not estimated\./);
 });
 
 test('an account in a warned zone gets the public view, in the shape that webhooks know', async () => {
@@ -199,7 +202,7 @@ test('an earthquake that is over, cancelled or late is quiet, with no arrival ti
   const cancelled = { kind: 'cancelled', actor: 'operator:ana', note: 'Quarry blast' } as const;
   for (const [alert, reason, expected] of [
     [
-      track(quake(5), { kind: 'cleared' }),
+      track(quake(narrow(5), 100), { kind: 'cleared' }),
       'missed',
       /began and ended.*\nEarthquake near Ometepec\. M5\.0 \(estimated\)\. Light shaking estimated in Ometepec\./,
     ],
@@ -223,8 +226,8 @@ test('the subject has the estimate for the recipient, in their language', async 
   const subject = async (magnitude: number, language: 'en' | 'es') =>
     (await compose(track(quake(magnitude, 0, { headline: 'Earthquake' })), { rule, home: PUEBLA, language })).mail
       .subject;
-  assert.equal(await subject(6.5, 'en'), 'Earthquake near Ometepec: M6.5, weak shaking expected in Puebla');
-  assert.equal(await subject(7.1, 'es'), 'Sismo cerca de Ometepec: M7.1, se espera una sacudida ligera en Puebla');
+  assert.equal(await subject(6.5, 'en'), 'Earthquake near Ometepec: weak shaking expected in Puebla');
+  assert.equal(await subject(7.1, 'es'), 'Sismo cerca de Ometepec: se espera una sacudida ligera en Puebla');
 });
 
 test('nobody is told to take cover from an earthquake too small to shake anything', async () => {
@@ -252,11 +255,11 @@ test("a town is not listed again after the recipient's zone that is named after 
 
 test('a message says "now" exactly as long as the console does', async () => {
   const seen = new Set<boolean>();
-  for (const beganS of [30, 36, 40, 47]) {
+  for (const beganS of [5, 11, 12, 47]) {
     const { content, mail } = await compose(track(quake(5, beganS, { agoS: beganS - 5 })), { rule });
     const [place] = content.alert.places ?? [];
     assert.ok(place && 'rule' in content.alert);
-    const isNow = ['now', 'shaking'].includes(warningAt(assessPlace(content.alert, place), Date.now()).phase);
+    const isNow = warningAt(assessPlace(content.alert, place), Date.now()).phase === 'now';
     seen.add(isNow);
     assert.match(content.text, isNow ? /expected in Ometepec now/ : /estimated in Ometepec from 23:39/);
     assert.match(mail.subject, isNow ? /expected in Ometepec/ : /estimated in Ometepec/);
@@ -266,7 +269,7 @@ test('a message says "now" exactly as long as the console does', async () => {
 
 test('a subscriber with a low estimate reads their own place, and no reassurance until the waves have passed', async () => {
   const { mail } = await compose(track(quake(5)), { rule, home: PUEBLA });
-  assert.match(mail.subject, /: M5\.0, shaking is possible in Puebla$/);
+  assert.match(mail.subject, /: shaking is possible in Puebla$/);
   assert.match(mail.text, /Be ready to take cover.*\n.*Shaking is possible in Puebla in 71 s/);
   assert.doesNotMatch(mail.text + mail.html, /little or no|Drop, cover|stations|severity|Minor/i);
   const later = await compose(track(quake(5, 160, { agoS: 155 })), { rule, home: PUEBLA });
@@ -274,14 +277,14 @@ test('a subscriber with a low estimate reads their own place, and no reassurance
 });
 
 test("a subscriber's closing email has the final estimate, in the routes' time zone if the browser gave none", async () => {
-  const alert = track(quake(7.1), { kind: 'cleared' });
+  const alert = track(quake(narrow(7.1), 180), { kind: 'cleared' });
   const closing = async (...routeTimeZones: string[]) =>
     (await compose(alert, { rule, home: PUEBLA, reason: 'resolved', routeTimeZones })).mail.text;
   assert.match(
     await closing('UTC', 'America/Mexico_City'),
-    /\nEarthquake near Ometepec\. M7\.1 \(estimated\)\. Light shaking estimated in Puebla\..*It began at 17:40:00 CST/s,
+    /\nEarthquake near Ometepec\. M7\.1 \(estimated\)\. Light shaking estimated in Puebla\..*It began at 17:37:00 CST/s,
   );
-  assert.match(await closing('Europe/Rome', 'America/Mexico_City'), /It began at 23:40:00 UTC/);
+  assert.match(await closing('Europe/Rome', 'America/Mexico_City'), /It began at 23:37:00 UTC/);
 });
 
 test('a message gives the current origin time', async () => {
@@ -310,7 +313,7 @@ test('an update repeats that the earthquake was raised late', async () => {
 const PAGE = 'https://alerts.example.org/public/earthquakes/a1';
 const TOWN = { rule: earthquake, route: { zones: ['puebla'] }, settings: { mode: 'on' } } satisfies Setting;
 const warnsPuebla = (beganS = 30, more = {}) =>
-  quake({ ...shakingOfMagnitude(EPICENTRE, 7.1), warned_zones: [{ zone: 'puebla', intensity: 4.4 }] }, beganS, more);
+  quake({ ...narrow(7.1), warned_zones: [{ zone: 'puebla', intensity: 4.4 }] }, beganS, more);
 const bodyOf = (preset: typeof ntfyPreset, message: OutgoingMessage) =>
   JSON.parse(preset.write(message, new URL('https://example.org/town'))) as Record<string, unknown>;
 
@@ -318,7 +321,7 @@ test('a phone gets the action, the place and the seconds at top priority, with a
   const { message } = await compose(track(warnsPuebla()), TOWN);
   const title = 'Earthquake! Drop, cover and hold on';
   const lead = 'Light shaking in Puebla in 39 s (23:40:39 UTC).';
-  const text = `${lead}\nEarthquake near Ometepec, M7.1. Telltale is not an official warning service.`;
+  const text = `${lead}\nEarthquake near Ometepec. Telltale is not an official warning service.`;
   assert.deepEqual(bodyOf(ntfyPreset, message), {
     ...{ topic: 'town', title, message: text, priority: 5, tags: ['warning'], click: PAGE },
   });
@@ -387,11 +390,11 @@ test('an SMS warning is one GSM segment with a clock time, whatever the place an
   assert.match(await sms(long, 'alerts.example.org'), /in San Pedro Cholula de .*\. in .*\nhttps:\S+\/public$/);
 });
 
-test('a public drill is marked first in every format', async () => {
+test('a public drill is marked first, and says that there is no earthquake, in every format', async () => {
   const drill = warnsPuebla(30, { status: 'Exercise', rule: PUBLIC_DRILL_RULE });
   for (const [language, mark] of [
-    ['en', /^DRILL: /],
-    ['es', /^SIMULACRO: /],
+    ['en', /^DRILL: .*No earthquake/],
+    ['es', /^SIMULACRO: .*No hay sismo/],
   ] as const) {
     for (const [alert, reason] of [
       [track(drill), 'raised'],
@@ -426,7 +429,7 @@ test("the closing message says that the shaking has passed, with the town's inst
     /The shaking has passed in Puebla.*near Ometepec.*Call 911/,
   );
   const early = await compose(track(warnsPuebla(10), { kind: 'cleared' }), setting);
-  assert.equal(early.mail.subject, 'The earthquake warning has ended in Mexico City');
+  assert.equal(early.mail.subject, 'Shaking is still possible in Mexico City');
 });
 
 test('a push that arrives late still calls a drill a drill', async () => {
@@ -434,4 +437,75 @@ test('a push that arrives late still calls a drill a drill', async () => {
   const { status, late } = buildWebPushPayload(message);
   for (const text of [late?.body, late?.ended.title, late?.ended.body]) assert.match(text ?? '', /^DRILL/);
   assert.equal(status, 'Exercise');
+});
+
+/** An earthquake that began `beganS` ago, with a version for each estimate, as the alert log writes them. */
+function revised(
+  beganS: number,
+  ...versions: readonly { atS: number; size: number; south?: number; kind?: 'cleared' }[]
+) {
+  let evidence: Evidence | undefined;
+  const changes = versions.map(({ atS, size, south = 0, ...more }) => {
+    const position = { ...EPICENTRE, lat: EPICENTRE.lat - south };
+    const shaking = { ...narrow(size), ...shakingOfMagnitude(position, size) };
+    const change = quake({ ...shaking, warned_zones: [{ zone: 'puebla', intensity: 3 }] }, beganS, more);
+    const next = { ...change.evidence, origin: { ...change.evidence.origin, ...position } };
+    const agoS = beganS - atS;
+    evidence = accumulateEvidence({ evidence: next, position }, evidence, (Date.now() - agoS * 1000) * 1000);
+    return { ...change, evidence, agoS };
+  });
+  return track(...changes);
+}
+const WEAK = { atS: 10, size: 6.5 };
+const LIGHT = { atS: 20, size: 7.1 };
+
+test('a lower and more distant estimate changes neither the level, the countdown nor the map', async () => {
+  const alert = revised(30, LIGHT, { atS: 30, size: 6, south: 0.5 });
+  const { content } = await compose(alert, { rule, home: PUEBLA });
+  assert.match(content.text, /\nLight shaking expected in Puebla in 41 s\./);
+  const { footprints = [] } = toMapRenderRequest(alert.latest.evidence, [], []) ?? {};
+  assert.equal(Math.floor(intensityAt(footprints, PUEBLA)), 4);
+  const body = bodyOf(homeAssistantPreset, (await compose(alert, { ...TOWN, reason: 'updated' })).message);
+  assert.match(`${String(body['intensity'])} ${String(body['arrives_at'])}`, /^4(\.\d)? 2026-02-16T23:40:39/);
+});
+
+test('a rise reads as an update, and after the arrival neither counts down nor says "now"', async () => {
+  const rise = async (atS: number) =>
+    await compose(revised(atS, WEAK, { ...LIGHT, atS }), { ...TOWN, reason: 'worsened' });
+  const [early, late] = [await rise(20), await rise(100)];
+  assert.match(early.mail.subject, /^Update: Earthquake near Ometepec: M7\.1 \(6\.9 to 7\.3\), light shaking/);
+  assert.match(early.mail.text, /\nM7\.1 \(estimated, 6\.9 to 7\.3\)\. Light shaking expected in Puebla in 49 s/);
+  assert.match(renderSms(early.message), /^Update: stronger shaking\. Take cover\nLight shaking in Puebla in 49 s \(/);
+  assert.match(
+    renderSms(late.message),
+    /^Update: stay covered\nThe estimate in Puebla has risen to light shaking\. Detected at 23:38:30/,
+  );
+});
+
+test('a closing gives a lower final estimate beside the warning, and a magnitude only if it is reliable', async () => {
+  const alert = revised(300, LIGHT, { atS: 40, size: 6.5 }, { atS: 300, size: 6.5, kind: 'cleared' });
+  const setting = { rule, home: PUEBLA, reason: 'resolved' } as const;
+  assert.match(
+    (await compose(alert, setting)).mail.text,
+    /M6\.5 \(estimated\)\. Weak shaking estimated in Puebla\. The warning was for light shaking\./,
+  );
+  const doubtful = track(quake(narrow(6.5, 1.2), 300), { kind: 'cleared' });
+  assert.doesNotMatch((await compose(doubtful, setting)).mail.text, /M6\.5/);
+  const { message, mail } = await compose(doubtful, { ...TOWN, reason: 'resolved' });
+  assert.doesNotMatch(renderSms(message), /M6\.5/);
+  assert.match(mail.text, /M6\.5 \(estimated, 5\.9 to 7\.1\)/);
+});
+
+test('only a route that opts in sends weak shaking and late rises at a lower priority', async () => {
+  for (const [alert, reason, priority] of [
+    [revised(10, WEAK), 'raised', 3],
+    [revised(20, WEAK, LIGHT), 'worsened', 5],
+    [revised(100, WEAK, { ...LIGHT, atS: 100 }), 'worsened', 2],
+  ] as const) {
+    const priorityWith = async (route: Setting['route']) =>
+      bodyOf(ntfyPreset, (await compose(alert, { ...TOWN, reason, route: { ...TOWN.route, ...route } })).message)[
+        'priority'
+      ];
+    assert.deepEqual([await priorityWith({}), await priorityWith({ urgency_by_shaking: true })], [5, priority]);
+  }
 });

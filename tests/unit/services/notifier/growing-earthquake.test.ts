@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Severity } from '../../../../core/alerts/alert.ts';
+import { createDrillTransition } from '../../../../core/residents/drill.ts';
 import { intensityRadiusM } from '../../../../core/seismology/intensity.ts';
 import { intensityAt, type ShakingEstimate } from '../../../../core/seismology/shaking.ts';
 import { NotificationWorld, ORIGIN, OUTAGE } from '../../../support/notification-world.ts';
@@ -172,7 +173,7 @@ test('somebody who subscribes during an earthquake is warned if the shaking is s
   assert.deepEqual(within(1), ['subscriber:00-ahead0 raised']);
   assert.deepEqual(estimate(7), []);
   world.act('clear', 'quake');
-  assert.deepEqual(within(60), ['subscriber:00-ahead0 resolved']);
+  assert.deepEqual(within(160), ['subscriber:00-ahead0 resolved']);
 });
 
 test('the end of an earthquake tells of another active one only those who were warned of it', () => {
@@ -239,19 +240,40 @@ test('a subscriber whose own place is spared gets one email, not two, when the e
   }
 });
 
-test('a warned subscriber gets one closing email with its own id, whether the alert resolves or was false', () => {
-  for (const [end, reason] of [
-    ['clear', 'resolved'],
-    ['cancel', 'cancelled'],
-  ] as const) {
+test('a warned subscriber gets one closing email with its own id: at once for a false alarm, else after the shaking', () => {
+  for (const end of ['clear', 'unwatched', 'lost', 'cancel'] as const) {
     const { world, estimate, within } = open();
     world.addSubscribers(1);
     world.addSubscribers(1, { position: ZONES.abroad }, 'far');
     estimate(6);
-    world.act(end, 'quake');
-    assert.deepEqual(within(1), [`subscriber:00-0 ${reason}`]);
+    if (end === 'lost') world.loseAlert('alert-1');
+    else if (end === 'unwatched') world.report('Severe', 'quake', { kind: 'cancelled', actor: 'operator:telltale' });
+    else world.act(end, 'quake');
+    const expected = end === 'cancel' ? [['subscriber:00-0 cancelled'], []] : [[], ['subscriber:00-0 resolved']];
+    assert.deepEqual([within(30), within(10)], expected, end);
     assert.equal(world.history.size, 2);
     world.restart();
     assert.deepEqual(within(60), []);
   }
+});
+
+test('a rise after the shaking has ended is sent only to somebody without a place', () => {
+  const { world, estimate, within } = open({ to: { people: ['ana', 'nora'] } });
+  world.addPerson('nora', { zones: ['north'] });
+  world.addSubscribers(1);
+  assert.equal(estimate(5).length, 3);
+  within(200);
+  assert.deepEqual(estimate(6.5), ['ana worsened']);
+});
+
+test('a drill reaches only subscribers who asked for drills and get VI, whatever their radius', () => {
+  const { world, within } = open();
+  for (const [name, km, drills] of [
+    ['town', 0, true],
+    ['declined', 0, false],
+    ['next', 100, true],
+  ] as const)
+    world.addSubscribers(1, { position: north(km), radiusM: 200_000, drills }, name);
+  world.report('Extreme', 'drill', createDrillTransition(ORIGIN, new Map(), world.nowMs));
+  assert.deepEqual(within(10), ['subscriber:00-town0 raised']);
 });

@@ -120,7 +120,7 @@ test('subscribers whose email is still queued when an earthquake ends get it as 
     world.advance(0.45);
     const warned = new Set(world.attempts.map(({ recipient }) => recipient));
     world.act(end, 'quake');
-    world.advance(10);
+    world.advance(130);
     const closing = world.attempts.filter((each) => each.reason === 'resolved').map(({ recipient }) => recipient);
     assert.deepEqual(closing.toSorted(), end === 'clear' ? [...warned].toSorted() : []);
     const later = world.attempts.slice(warned.size).filter((each) => each.reason !== 'resolved');
