@@ -6,7 +6,7 @@ import { earthquakeOfTransition, type Earthquake } from '../place-warning/earthq
 import { toAlertChange, type TrackedAlert } from './tracked-alert.ts';
 
 /** @param sWaveMS the rule's speed, for an alert without an estimate of shaking */
-export const earthquakeOfAlert = (alert: TrackedAlert, snapshot = alert.latest, sWaveMS?: number): Earthquake => ({
+export const earthquakeOfTracked = (alert: TrackedAlert, snapshot = alert.latest, sWaveMS?: number): Earthquake => ({
   ...earthquakeOfTransition(toAlertChange(alert, snapshot)),
   raisedMs: alert.raisedMs,
   sWaveMS,
@@ -32,4 +32,4 @@ export const inDisc = (centre: Position, radiusM: number): WarnedArea => ({
 
 /** Until when some zones, or any warned place, may be shaking, in Unix milliseconds. */
 export const warningEndsMs = (alert: TrackedAlert, outlines: Parameters<typeof inZones>[0] = []): number =>
-  assess(earthquakeOfAlert(alert), inZones(outlines)).endsMs;
+  assess(earthquakeOfTracked(alert), inZones(outlines)).endsMs;

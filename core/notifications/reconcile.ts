@@ -2,7 +2,7 @@ import { assess, atPoint } from '../place-warning/assess.ts';
 import { decide, NOT_TOLD } from '../place-warning/decide.ts';
 import type { Earthquake } from '../place-warning/earthquake.ts';
 import { MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
-import { earthquakeOfAlert, inDisc } from './alert-warning.ts';
+import { earthquakeOfTracked, inDisc } from './alert-warning.ts';
 import { selectDueDeliveries, type DueDelivery } from './select-due-deliveries.ts';
 import { DeliveryPlan, type DeliveryIdFactory, type RequiredNotification } from './delivery-plan.ts';
 import { deliveryDestinationKey, type Delivery, isStateUpdate, isDeliverySettled } from './delivery.ts';
@@ -30,7 +30,7 @@ const MAX_CLOSING_DELAY_MS = 3_600_000;
 /** A subscriber gets an email when an earthquake warns their area, when their intensity rises a class, and when it ends. */
 function planSubscribers({ plan, routing, nowMs }: DeliveryPlanContext, alert: TrackedAlert): void {
   if (isInterruptedDrillAlert(alert) || routing.subscribers.length === 0) return;
-  const earthquake = earthquakeOfAlert(alert);
+  const earthquake = earthquakeOfTracked(alert);
   const channels = routing.subscriberChannels.flatMap((id) => routing.channels.get(id) ?? []);
   if (alert.end === null) plan.wakeAt(alert.detectedMs + MAX_EARLY_WARNING_AGE_MS + 1);
   for (const subscriber of routing.subscribers) {

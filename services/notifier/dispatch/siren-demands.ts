@@ -3,7 +3,7 @@ import type { StoredChannel } from '../../../control/notifications/channels/stor
 import type { StoredRoute } from '../../../control/notifications/routes/stored-route.ts';
 import { intersectZones } from '../../../control/zone-scope.ts';
 import { isFalseAlarmCause } from '../../../core/alerts/false-alarm.ts';
-import { carriesWarning, earthquakeOfAlert, inZones } from '../../../core/notifications/alert-warning.ts';
+import { carriesWarning, earthquakeOfTracked, inZones } from '../../../core/notifications/alert-warning.ts';
 import { recipientLocationZones } from '../../../core/notifications/routing.ts';
 import { startsSiren, type SirenAlert } from '../../../core/notifications/siren-state.ts';
 import type { TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
@@ -89,7 +89,7 @@ async function toSirenAlert(
   const own = recipientLocationZones(intersectZones(reach, channel.zones), route.zones ?? reach);
   const zones = selectRecipientZones(latest, own, Infinity);
   const shapes = await registry.readZoneShapes(zones);
-  const exposure = assess(earthquakeOfAlert(alert), inZones(zones.map((zone) => shapes.get(zone)?.outline)));
+  const exposure = assess(earthquakeOfTracked(alert), inZones(zones.map((zone) => shapes.get(zone)?.outline)));
   const warning = decide(exposure, NOT_TOLD, 'routed', nowMs);
   if (!isOngoing(warning)) return undefined;
   return {

@@ -11,7 +11,7 @@ import { intersectZones, type ZoneScope } from '../../../control/zone-scope.ts';
 import { isEarthquake } from '../../../core/alerts/earthquake.ts';
 import { matchAlertToZones } from '../../../core/alerts/warned-area.ts';
 import type { Position } from '../../../core/geo/position.ts';
-import { earthquakeOfAlert } from '../../../core/notifications/alert-warning.ts';
+import { earthquakeOfTracked } from '../../../core/notifications/alert-warning.ts';
 import { overlapsZones } from '../../../core/notifications/route-match.ts';
 import { accountIdOfRecipient, recipientLocationZones } from '../../../core/notifications/routing.ts';
 import { alertVersionOrLatest, type TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
@@ -256,7 +256,7 @@ export class MessageComposer {
     const recipientLocation = { home, named, zones: ownZones.flatMap((id) => this.#registry.shapes.get(id) ?? []) };
     const earthquake = isEarthquake({ rule_kind: alert.ruleKind, kind: snapshot.kind, evidence }, parsedRule)
       ? buildEarthquakeDetails(
-          earthquakeOfAlert(alert, { ...snapshot, evidence }, view.wave?.slow_m_s),
+          earthquakeOfTracked(alert, { ...snapshot, evidence }, view.wave?.slow_m_s),
           recipientLocation,
           reason,
           nowMs,

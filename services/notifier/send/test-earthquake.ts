@@ -1,5 +1,5 @@
 import type { EarthquakeTest } from '../../../control/notifications/channels/send-test.ts';
-import { earthquakeOfAlert } from '../../../core/notifications/alert-warning.ts';
+import { earthquakeOfTracked } from '../../../core/notifications/alert-warning.ts';
 import { applyAlertChange, type AlertChange } from '../../../core/notifications/tracked-alert.ts';
 import { buildAlertContent, type AlertMessageContent } from '../messages/alert-content.ts';
 import { buildEarthquakeDetails } from './earthquake-details.ts';
@@ -48,7 +48,7 @@ export function writeTestEarthquake(
   const view = toZoneRestrictedAlert(alert, alert.latest, around, null);
   const [reason, nowMs] = [kind === 'raised' ? 'raised' : 'resolved', Date.now()] as const;
   const location = { home: RECEIVER, zones: [], named: [] };
-  const details = buildEarthquakeDetails(earthquakeOfAlert(alert), location, reason, nowMs);
+  const details = buildEarthquakeDetails(earthquakeOfTracked(alert), location, reason, nowMs);
   const facts = {
     ...findNotificationFacts(alert, alert.latest, around, null),
     earthquake: { ...details, warning: { ...details.warning, endsMs } },
