@@ -68,6 +68,7 @@ async function openFcm(): Promise<Subject> {
     const view = publicEarthquakeAt({ lat: 16.25, lon: -98.25 }, 3.5, {
       version,
       kind: state === 'active' ? 'raised' : state,
+      actor: state === 'cancelled' ? 'operator:anonymous' : 'detection',
     });
     return send({ ...fields, earthquake: { view, zones: null } });
   };

@@ -55,7 +55,7 @@ const scenario = fc.record({
   end: fc.constantFrom(...(Object.keys(ENDS) as (keyof typeof ENDS)[])),
   endAfterS: tenths(0.1, 90),
   isDrill: fc.nat(5).map((value) => value === 5),
-  preferences: fc.record({ minIntensity: fc.constantFrom(3, 3, 4, 5), drills: fc.boolean() }),
+  preferences: fc.record({ minIntensity: fc.constantFrom<number>(3, 3, 4, 5), drills: fc.boolean() }),
   silencedS: tenths(0, 60),
   restartS: tenths(0, 120),
 });

@@ -36,7 +36,7 @@ for (const [fault, reply] of [
     await nextTurn();
     await nextTurn();
     assert.deepEqual(
-      plan.mock.calls.map(({ arguments: [mode] }) => mode),
+      plan.mock.calls.map(({ arguments: [{ mode }] }) => mode),
       ['on'],
     );
   });
