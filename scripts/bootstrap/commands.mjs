@@ -15,6 +15,9 @@ const TEST_TOOLS = [
 const { buildah, mmdebstrap, iproute, netcat, socat } = systemPackages;
 /** Only root can build and run the image. */
 const IMAGE_TOOLS = process.getuid?.() === 0 ? [buildah, mmdebstrap, iproute, netcat, socat] : [];
+const { firefox, webkit, xvfb } = systemPackages;
+/** Their test is skipped without them, so do not require them of non-root users. */
+const OTHER_BROWSERS = process.getuid?.() === 0 ? [firefox, webkit, xvfb] : [];
 
 /**
  * Each npm script's entry point and system packages. `script` is relative to dist/ if `built`, else to the source tree.
@@ -60,7 +63,7 @@ export const COMMANDS = {
     built: true,
     modulesOnly: true,
     script: 'scripts/test-release.js',
-    packages: [...TEST_TOOLS, ...IMAGE_TOOLS],
+    packages: [...TEST_TOOLS, ...IMAGE_TOOLS, ...OTHER_BROWSERS],
   },
   check: {
     built: false,

@@ -37,6 +37,7 @@ export const TEST_GROUPS: readonly TestGroup[] = [
     paths: /^(e2e\/(other-servers|obspy)|integration\/(archive|cluster|worker\/pooler|platform\/frozen-locks))\./,
     starts: [0.3, 0.9],
   },
+  { name: 'other browsers', suite: 'release', paths: /^integration\/console\/other-browsers\./, starts: [0.6, 0.7] },
   { name: 'C sanitizers', suite: 'release', paths: /^\w+\/clients\/c\//, starts: [0.2, 1] },
   { name: 'journeys', suite: 'product', paths: /^e2e\/(cold-store|manage|resident|town)\./, starts: [0, 0.6] },
   {
