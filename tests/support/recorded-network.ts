@@ -16,7 +16,7 @@ const ORIGIN_S = Date.parse('2018-02-16T23:39:39Z') / 1000;
 /** The stations within 220 km. */
 const STATIONS = ['006', '008', '009', '001', '011', '014'];
 /** Seconds after the origin. Records before `live` are sent at once, for the trigger's baseline. */
-const EXCERPT_S = { from: -15, live: 12, to: 45 };
+const EXCERPT_S = { from: -15, live: 12, to: 40 };
 
 /** Real stations, unlike those of `npm run sim -- --replay`, whose alerts are exercises that reach no resident. */
 export async function registerRecordedNetwork(admin: ApiClient, ingestUrl: string) {
@@ -57,13 +57,14 @@ export async function registerRecordedNetwork(admin: ApiClient, ingestUrl: strin
   }
 
   return {
-    /** Sends the recording in real time until `assertion` holds, and returns its result. */
-    async replayUntil<Result>(assertion: () => Promise<Result>): Promise<Result> {
+    /** Starts to send the excerpt in real time. Returns the origin time of this replay, and a promise of its end. */
+    replay(): { readonly originMs: number; readonly sent: Promise<void> } {
       const shiftS = Date.now() / 1000 - (ORIGIN_S + EXCERPT_S.live);
-      return await eventually(async () => {
+      const sent = eventually(async () => {
         while (records[0] && records[0].device_t + shiftS <= Date.now() / 1000) await post(records.shift()!, shiftS);
-        return await assertion();
+        assert.equal(records.length, 0, 'the recording has not been sent');
       }, 90_000);
+      return { originMs: (ORIGIN_S + shiftS) * 1000, sent };
     },
   };
 }
