@@ -28,7 +28,7 @@ export function publish(
 ): Transition {
   const evidence = given ?? before?.evidence ?? { rule_version: 1, readings: [] };
   const { origin } = evidence;
-  const next = {
+  const next: Transition = {
     ...(before ?? { alert_id: 'a', rule: 'earthquake', rule_kind: 'quorum', subject: 's', status: 'Actual' }),
     ...(before ?? { severity: 'Severe', headline: 'Earthquake', actor: 'detection', zones: [] }),
     kind: before === undefined ? 'raised' : 'updated',
@@ -38,6 +38,6 @@ export function publish(
     position: origin === undefined ? null : { lat: origin.lat, lon: origin.lon },
     evidence,
     ...changes,
-  } as Transition;
+  };
   return { ...next, evidence: accumulateEvidence(next, before?.evidence, next.decided_us) };
 }

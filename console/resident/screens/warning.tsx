@@ -80,7 +80,7 @@ function LocalShaking({ warning, others, status }: Props) {
   return (
     <div class="local">
       {phase !== 'unlocated' && (
-        <p class={`count ${phase}`} role="timer" aria-label={t.countdown}>
+        <p class={`count ${(seconds ?? 0) > 99 ? 'long' : phase}`} role="timer" aria-label={t.countdown}>
           {seconds ?? (phase === 'now' ? t.now : t.stay)}
           {seconds !== undefined && <small> s</small>}
         </p>
