@@ -54,8 +54,10 @@ export class QuorumPublisher {
       const transition = isQuake
         ? { ...found, evidence: { ...found.evidence, warning_history: EMPTY_HISTORY } }
         : found;
-      // The drill ends first, so that its end does not follow a siren's real start. The timer retries a failure.
-      if (transition.status === 'Actual' && isQuake) await this.drill.interrupt().catch(() => undefined);
+      // The drill ends first, so that its end does not follow a siren's real start. The timer retries a failure. It also
+      // handles updates, because those of a cancelled alert are never published, and must not end a drill.
+      if (transition.status === 'Actual' && transition.kind === 'raised' && isQuake)
+        await this.drill.interrupt().catch(() => undefined);
       await this.#append(fence, cause, transition, receivedUs);
     }
   }

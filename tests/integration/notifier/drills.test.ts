@@ -8,6 +8,7 @@ import { confirmDrillReceipt } from '../../../control/notifications/drills/recei
 import { findDrill } from '../../../control/notifications/drills/find-drills.ts';
 import { startDrill } from '../../../control/notifications/drills/start-drill.ts';
 import { requestEmailSubscription } from '../../../control/notifications/subscribers/subscriptions.ts';
+import { readRunningDrill } from '../../../platform/redis/alert-log/public-drill.ts';
 import { createAssociating } from '../../support/associating.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
 import { PUEBLA_ZONE, QUORUM_RULES, quorumOf, storeQuorums } from '../../support/earthquakes.ts';
@@ -191,6 +192,10 @@ test('a public drill reaches only those who opted in, and ends by itself, by han
   assert.ok(rule && position && evidence);
   const real = { kind: 'raised', subject: 'real', severity: 'Severe', status: 'Actual' } as const;
   const transition = { ...real, atUs: Date.now() * 1000, position, zones: [], evidence };
+  // Detection goes on updating an earthquake whose alert is not active, as after an operator's cancellation.
+  const unpublished = { ...transition, kind: 'updated', subject: 'cancelled' } as const;
+  await publisher.publish(FENCE, [{ rule, transition: unpublished }], `${Date.now()}-0`);
+  assert.ok(await readRunningDrill(stores.redis), 'an update that nobody gets has ended the drill');
   await publisher.publish(FENCE, [{ rule, transition }], `${Date.now()}-0`);
   await expectPosts('/log alert.raised', '/siren alert.cancelled drill');
   const refused = await start();
