@@ -27,7 +27,7 @@ export function earthquakeOfAlert(alert: EarthquakeAlert, purpose: WarningPurpos
     purpose,
     position: origin ?? null,
     beganMs: Date.parse(alert.began_at),
-    publishedMs: Date.parse(alert.ended_at ?? alert.updated_at ?? alert.began_at),
+    publishedMs: Date.parse(alert.updated_at ?? alert.ended_at ?? alert.began_at),
     raisedMs: alert.raised_at === undefined ? undefined : Date.parse(alert.raised_at),
     origin,
     shaking,

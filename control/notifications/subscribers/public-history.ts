@@ -3,6 +3,7 @@ import { z } from 'zod';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { PublicStatusPage } from '../../../contracts/api/public.ts';
 import { NON_SEISMIC_CATEGORIES, P_WAVE_SPEED_RANGE } from '../../../core/alerts/earthquake.ts';
+import { isFalseAlarmCause } from '../../../core/alerts/false-alarm.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import { DEMO_EARTHQUAKE_RULE, PUBLIC_DRILL_RULE, type PublicPageMode } from '../../../core/residents/audience.ts';
 import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
@@ -18,12 +19,13 @@ interface Row extends Omit<Transition, 'note'> {
   readonly note: string | null;
   readonly definition: unknown;
   readonly raised_ms: number;
+  readonly cause: string | null;
 }
 
 /** The last transition of each earthquake, with its last origin or estimate. The conditions are those of `isEarthquake`. */
 const SELECT_EARTHQUAKES = `
   SELECT a.id AS alert_id, a.rule_id AS rule, 'quorum' AS rule_kind, a.subject, a.version, a.severity, a.status, a.headline,
-    last.kind, last.actor, last.note,
+    last.kind, last.actor, last.note, a.cause,
     CASE WHEN a.position IS NOT NULL THEN json_build_object('lat', ST_Y(a.position::geometry), 'lon', ST_X(a.position::geometry)) END AS position,
     coalesce(a.zones, '{}') AS zones, located.evidence, used.definition,
     (SELECT extract(epoch FROM min(t.decided_at))::float8 * 1000 FROM alert_transitions t WHERE t.alert_id = a.id) AS raised_ms,
@@ -43,10 +45,12 @@ const SELECT_EARTHQUAKES = `
 async function selectEarthquakes(database: Pool, mode: PublicPageMode, tail: string, values: readonly unknown[]) {
   const { rows } = await database.query<Row>(`${SELECT_EARTHQUAKES} AND ${tail}`, [NON_SEISMIC_CATEGORIES, ...values]);
   const named = mode === 'on' && rows.length > 0 ? await listNamedPlaces(database, SYSTEM_ACTOR) : [];
-  return rows.flatMap(
-    ({ note, definition, raised_ms: raisedMs, ...transition }) =>
-      toResidentAlert(mode, { ...transition, note: note ?? undefined }, definition, named, raisedMs) ?? [],
-  );
+  return rows.flatMap(({ note, definition, raised_ms: raisedMs, cause, ...transition }) => {
+    const alert = toResidentAlert(mode, { ...transition, note: note ?? undefined }, definition, named, raisedMs);
+    return alert?.state === 'cleared' && isFalseAlarmCause(cause)
+      ? { ...alert, end_cause: 'false-alarm' }
+      : (alert ?? []);
+  });
 }
 
 /** Active earthquakes first, then the newest. Exercises have their own limit, so that they displace no real one. */

@@ -126,7 +126,9 @@ export class PublicPageService {
     ]);
     // Redis drops an alert an hour after it ends, and a database outage can last longer.
     const remembered = this.#shown.filter(({ id }) => !history.isComplete || live.some((alert) => alert.id === id));
-    const recent = mergeVersions([...remembered, ...history.alerts, ...live])
+    // Only the history knows a cause that was recorded after the end.
+    const falseAlarms = history.alerts.filter(({ end_cause: cause }) => cause === 'false-alarm');
+    const recent = mergeVersions([...remembered, ...history.alerts, ...live, ...falseAlarms])
       .filter(({ began_at: beganAt }) => Date.parse(beganAt) >= Date.now() - PUBLIC_HISTORY_WINDOW_MS)
       .sort((a, b) => b.began_at.localeCompare(a.began_at));
     const newest = (status: PublicAlert['status'], limit: number): ResidentAlert[] =>

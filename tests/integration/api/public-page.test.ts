@@ -2,8 +2,10 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { publicStatusPageSchema, type PublicStatusPage } from '../../../contracts/api/public.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { setAlertCause } from '../../../control/alerting/alerts/set-alert-cause.ts';
 import { intensityRadiusM } from '../../../core/seismology/intensity.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
+import { ADMIN, valueOf } from '../../support/control.ts';
 import { standBefore } from '../../support/cut-off-server.ts';
 import { DEVICE_DATA, EPICENTRE, projectQuorums, quorumOf, storeQuorums } from '../../support/earthquakes.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -139,4 +141,18 @@ test('without Redis the page answers 503 instead of stale data, and recovers', a
   await eventually(async () => assert.equal((await fetch(`${origin}/v1/public`)).status, 503));
   redis.server.cutOff = false;
   await eventually(async () => assert.equal((await loadPage()).history_complete, true));
+});
+
+test('an earthquake that is recorded as a false alarm after its end is withdrawn from the page', async () => {
+  const { alert_id: id } = await platform.tell('raised', quorumOf('earthquake', 'mistaken'));
+  await platform.untilStored(await platform.tell('cleared', quorumOf('earthquake', 'mistaken')));
+  const endCause = async () => (await loadPage()).alerts.find((alert) => alert.id === id)?.end_cause;
+  await eventually(async () => assert.equal(await endCause(), 'resolved'));
+  for (const [cause, expected] of [
+    ['False alarm: blasting', 'false-alarm'],
+    [null, 'resolved'],
+  ] as const) {
+    valueOf(await setAlertCause(platform.stores, ADMIN, id, cause));
+    await eventually(async () => assert.equal(await endCause(), expected));
+  }
 });
