@@ -101,7 +101,7 @@ export function assess(earthquake: Earthquake, place: WarnedArea | undefined): E
     const [nearM, farM] = [nearestM(from), area.farthestM(from)];
     return waveArrivalMs(from, farM > nearM ? Math.max(nearM, Math.min(farM, reachM(history, from))) : nearM, speedMS);
   };
-  const endsMs = latestEndMs(origins, first, lastArrivalMs);
+  const endsMs = latestEndMs(origins, startUs === undefined ? 0 : first, lastArrivalMs);
   const warnedMs = startMs < endsMs ? unlocated.warnedMs : undefined;
   if (place === undefined) return { ...unlocated, warnedMs, endsMs };
   return {

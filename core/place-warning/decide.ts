@@ -68,7 +68,7 @@ const ALARM_CLASS = 4;
 /** From V, the alarm goes on throughout the shaking, and a rise overrides "silence". */
 const STRONG_CLASS = 5;
 /** A drill gives its town VI. Weaker rings reach other towns, which did not plan one. */
-const DRILL_CLASS = 6;
+export const DRILL_CLASS = 6;
 /** About 0.25 of standard deviation, which is the scatter between magnitude scales. */
 const NARROW_RANGE = 0.65;
 
@@ -84,8 +84,9 @@ export function decide(
 ): PlaceWarning {
   const { earthquake, intensity, estimate, countdown, isLate } = exposure;
   const { id, purpose, end, publishedMs } = earthquake;
-  // Real waves keep travelling after their alert has ended.
-  const isCutShort = end !== undefined && (end === 'false-alarm' || purpose !== 'actual');
+  // Real waves keep travelling after their alert has ended, but no longer matter where it has not warned.
+  const isSpared = !exposure.isReached && preferences !== 'routed';
+  const isCutShort = end !== undefined && (end === 'false-alarm' || purpose !== 'actual' || isSpared);
   const endsMs = isCutShort ? Math.min(exposure.endsMs, publishedMs) : exposure.endsMs;
   const withdrawnMs = end === 'false-alarm' && purpose !== 'drill' ? publishedMs : undefined;
   const seconds = countdown && Math.floor(remainingMs(countdown, nowMs) / 1000);

@@ -84,7 +84,7 @@ const es: typeof en = {
   beReady: '¡Sismo! Prepárate para protegerte',
   rehearse: 'No hay sismo. Agáchate, cúbrete y sujétate',
   stronger: 'Actualización: sacudida más fuerte. Protégete',
-  strongerNow: 'Actualización: sigue protegiéndote',
+  strongerNow: 'Actualización: sigue a cubierto',
   renewed: 'El aviso cancelado vuelve a estar vigente.',
   raised: (level, where) => `La estimación${where} subió a sacudida ${level}.`,
   stay: 'Protégete hasta que deje de temblar.',

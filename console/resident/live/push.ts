@@ -7,6 +7,7 @@ type State = Push['state']['value'];
 
 /** The worker installs only after it has downloaded the offline page. */
 const WORKER_TIMEOUT_MS = 30_000;
+const RETRY_MS = 15_000;
 
 export function createPush(choices: ResidentChoices): Push {
   const obstacle = findObstacle();
@@ -67,6 +68,8 @@ export function createPush(choices: ResidentChoices): Push {
     if (isRenewalDue || state.peek() !== 'on' || Notification.permission !== 'granted') void enqueue(renew);
   };
   addEventListener('online', retry);
+  // `online` can come before the server is reachable, or not at all.
+  setInterval(() => failure.peek() === 'offline' && retry(), RETRY_MS);
   document.addEventListener('visibilitychange', retry);
 
   return {

@@ -6,7 +6,7 @@ import { place, texts } from '../state/choices.ts';
 import type { LocalEarthquake } from '../state/earthquakes.ts';
 import { earthquakePath } from '../state/route.ts';
 import type { Status } from '../state/watch-status.ts';
-import { describeLevel, describeTime, formatDate, nameEarthquake } from '../texts/describe.ts';
+import { describeCancellation, describeLevel, describeTime, formatDate, nameEarthquake } from '../texts/describe.ts';
 import { AdviceAfterwards, TownInstructions } from './advice.tsx';
 import { NetworkLine } from './network-line.tsx';
 import { OtherPlaces } from './other-places.tsx';
@@ -26,14 +26,17 @@ interface Props {
 export function EarthquakeReport({ earthquake, details, status }: Props) {
   const t = texts.value;
   const { purpose, phase, endsMs, exposure } = earthquake;
-  const { beganMs, shaking } = exposure.earthquake;
+  const { beganMs, origin, shaking } = exposure.earthquake;
+  const datedMs = earthquake.withdrawnMs ?? beganMs;
   const nowMs = status.nowMs.value;
   const isCancelled = earthquake.withdrawnMs !== undefined;
   const isOver = phase === 'over' || nowMs >= endsMs;
   const hasShaking = !isCancelled && purpose !== 'drill';
   const network = status.network.value;
   const towns = status.page.value?.places ?? [];
-  const name = nameEarthquake(earthquake, details);
+  // Until the end, the text gives the highest level so far. Without `source`, so does the map.
+  const mapped = { origin, shaking: isOver ? shaking : shaking && { ...shaking, source: undefined } };
+  const name = nameEarthquake(earthquake, details, nowMs);
   return (
     <>
       {purpose !== 'actual' && (
@@ -43,20 +46,22 @@ export function EarthquakeReport({ earthquake, details, status }: Props) {
       )}
       <h1>
         {isCancelled ? t.warning.cancelled : name},{' '}
-        <time dateTime={new Date(beganMs).toISOString()} title={formatDate(beganMs)}>
-          {describeTime(beganMs, nowMs)}
+        <time dateTime={new Date(datedMs).toISOString()} title={formatDate(datedMs)}>
+          {describeTime(datedMs, nowMs)}
         </time>
       </h1>
-      {isCancelled && purpose === 'actual' && details && <p>{t.quake.cancelled(details.reason)}</p>}
+      {isCancelled && purpose === 'actual' && details && details.state !== 'active' && (
+        <p>{describeCancellation(details)}</p>
+      )}
       {hasShaking && <LocalEffect earthquake={earthquake} isOver={isOver} />}
       {place.value === undefined && <PlacePicker nearby={towns} />}
       {network !== 'working' && network !== 'loading' && <NetworkLine status={status} />}
       {purpose === 'drill' && <TownInstructions />}
       {hasShaking && isOver && exposure.isReached && nowMs - beganMs < ADVICE_MS && <AdviceAfterwards />}
-      {hasShaking && shaking && (
-        <LazyMap earthquake={exposure.earthquake} warned={details?.places ?? []} towns={towns} />
+      {hasShaking && shaking && <LazyMap earthquake={mapped} warned={details?.places ?? []} towns={towns} />}
+      {hasShaking && (
+        <OtherPlaces earthquake={exposure.earthquake} places={details?.places} by={isOver ? 'estimate' : 'intensity'} />
       )}
-      {hasShaking && <OtherPlaces earthquake={exposure.earthquake} places={details?.places} by="estimate" />}
       <Share id={earthquake.id} title={name} />
     </>
   );
@@ -76,7 +81,7 @@ function LocalEffect({ earthquake, isOver }: { readonly earthquake: LocalEarthqu
   if (!isOver)
     return (
       <p class="notice" role="status">
-        <b>{estimate}</b> {t.mayGrow}
+        <b>{texts.value.warning.expected(describeLevel(level || estimatedLevel), name)}.</b> {t.mayGrow}
       </p>
     );
   const seconds = Math.trunc((exposure.leadMs ?? 0) / 1000);

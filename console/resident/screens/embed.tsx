@@ -25,7 +25,7 @@ export function Embed({ log, status }: { readonly log: EarthquakeLog; readonly s
         <a class={`embed ${tone}`} href={quake ? earthquakePath(quake.id) : '/public'} target="_top">
           <b>
             {quake
-              ? nameEarthquake(quake, status.detailsOf(quake.id))
+              ? nameEarthquake(quake, status.detailsOf(quake.id), nowMs)
               : network === 'working'
                 ? t.noEarthquake
                 : t.network[network][0]}

@@ -2,11 +2,11 @@ import type { ComponentChildren } from 'preact';
 import { intensityToRomanNumeral } from '../../../core/seismology/intensity.ts';
 import type { Alarm, LiveFeed, Push } from '../seams.ts';
 import { place, texts, town } from '../state/choices.ts';
-import { findRecentCancellation, selectNews, type LocalEarthquake } from '../state/earthquakes.ts';
+import { beganMs, findRecentCancellation, selectNews, type LocalEarthquake } from '../state/earthquakes.ts';
 import { decideReadiness } from '../state/network.ts';
 import { earthquakePath, linkTo } from '../state/route.ts';
 import type { Status } from '../state/watch-status.ts';
-import { describeLevel, describeTime, nameEarthquake } from '../texts/describe.ts';
+import { describeCancellation, describeLevel, describeTime, nameEarthquake } from '../texts/describe.ts';
 import { Advice } from './advice.tsx';
 import { confirmed } from './confirmation.tsx';
 import { EarthquakeReport } from './earthquake-report.tsx';
@@ -50,12 +50,12 @@ export function Home({ feed, alarm, push, status }: AppProps) {
             </button>
           </p>
         )}
-        {cancelled && (
+        {cancelled && earthquakes.some(({ id, exposure }) => id === cancelled.id && exposure.isReached) && (
           <p class="notice calm" role="status">
             <b>
               {t.warning.cancelled}, {describeTime(Date.parse(cancelled.ended_at ?? ''), status.nowMs.value)}.
             </b>{' '}
-            {t.quake.cancelled(cancelled.reason)}
+            {describeCancellation(cancelled)}
           </p>
         )}
         {others.length > 0 && (
@@ -88,7 +88,8 @@ export function Home({ feed, alarm, push, status }: AppProps) {
               }
               role="status"
             >
-              <b>{t.alarm[decideReadiness(network)]}</b> {!alarm.keepsScreenOn.value && t.alarm.mayLock}
+              <b>{t.alarm[network === 'uncovered' ? network : decideReadiness(network)]}</b>{' '}
+              {!alarm.keepsScreenOn.value && t.alarm.mayLock}
             </p>
           )}
           <div class="rows">
@@ -167,7 +168,6 @@ function Recent({ earthquakes, status }: ListProps) {
 function EarthquakeList({ earthquakes, status }: ListProps) {
   const t = texts.value;
   const nowMs = status.nowMs.value;
-  const beganMs = ({ exposure }: LocalEarthquake): number => exposure.earthquake.beganMs;
   const outcomeOf = ({ withdrawnMs, estimatedLevel: level, purpose, endsMs }: LocalEarthquake): string | undefined => {
     if (purpose === 'drill') return `${t.warning.kind.drill} ${nowMs < endsMs ? '' : t.quake.drillOver}`;
     if (withdrawnMs !== undefined) return t.warning.cancelled;
@@ -182,7 +182,7 @@ function EarthquakeList({ earthquakes, status }: ListProps) {
         .map((each) => (
           <li key={each.id}>
             <a {...linkTo(earthquakePath(each.id))}>
-              {nameEarthquake(each, status.detailsOf(each.id))}, {describeTime(beganMs(each), nowMs)}
+              {nameEarthquake(each, status.detailsOf(each.id), nowMs)}, {describeTime(beganMs(each), nowMs)}
             </a>
             <small>{outcomeOf(each)}</small>
           </li>

@@ -4,7 +4,7 @@ import { describeLevel } from '../texts/describe.ts';
 
 /** They apply to this page, its alarm and its push notifications. */
 export function PreferencesForm() {
-  const { preferences: t, channels } = texts.value;
+  const t = texts.value.preferences;
   const chosen = preferences.value;
   return (
     <>
@@ -19,7 +19,7 @@ export function PreferencesForm() {
           >
             {THRESHOLDS.map((level) => (
               <option key={level} value={level}>
-                {channels.atPlace(describeLevel(level))}
+                {t.atLeast(describeLevel(level))}
               </option>
             ))}
           </select>

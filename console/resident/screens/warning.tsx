@@ -1,6 +1,6 @@
 import { useEffect, useRef } from 'preact/hooks';
 import { isOngoing } from '../../../core/place-warning/decide.ts';
-import { MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
+import { intensityToRomanNumeral, MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import type { Alarm } from '../seams.ts';
 import { place, texts } from '../state/choices.ts';
 import type { LocalEarthquake } from '../state/earthquakes.ts';
@@ -76,7 +76,12 @@ function LocalShaking({ warning, others, status }: Props) {
   const isPractice = purpose === 'drill' || purpose === 'test';
   const isPlaceless = place.value === undefined && !isPractice;
   const name = place.value?.name;
-  const expected = level === undefined ? t.possible : t.expected(describeLevel(level), name);
+  const expected =
+    level === undefined
+      ? t.possible
+      : isLate
+        ? texts.value.quake.estimated(describeLevel(level), intensityToRomanNumeral(level), name)
+        : t.expected(describeLevel(level), name);
   return (
     <div class="local">
       {phase !== 'unlocated' && (

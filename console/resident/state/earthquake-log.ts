@@ -19,6 +19,10 @@ export function toLoggedEarthquake(alert: PublicAlert & { readonly drill?: boole
   return { ...earthquakeOfAlert(alert, purpose), version: alert.version };
 }
 
+/** An alert that has ended can be marked as a false alarm, and unmarked, without a new version. */
+const isCorrection = (next: Earthquake, known: Earthquake): boolean =>
+  next.publishedMs === known.publishedMs && next.end !== undefined && next.end !== known.end;
+
 export const listAlerts = (page: PublicStatusPage | undefined) => [...(page?.alerts ?? []), ...(page?.exercises ?? [])];
 
 /** The newest version of each earthquake, whether it was streamed, polled or saved before a reload. */
@@ -39,7 +43,7 @@ export class EarthquakeLog {
     for (const next of versions) {
       const before = byId.get(next.id);
       if (before === undefined) byId.set(next.id, next);
-      else if (isNewerVersion(next, before))
+      else if (isNewerVersion(next, before) || isCorrection(next, before))
         byId.set(next.id, { ...next, version: Math.max(next.version, before.version) });
     }
     const [before, after] = [this.earthquakes.peek(), [...byId.values()]];

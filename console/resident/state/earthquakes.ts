@@ -3,13 +3,14 @@ import { distanceM, type Position } from '../../../core/geo/position.ts';
 import { assess, atPoint, type Exposure } from '../../../core/place-warning/assess.ts';
 import { compareWarnings, isOngoing, type PlaceWarning } from '../../../core/place-warning/decide.ts';
 import type { Earthquake } from '../../../core/place-warning/earthquake.ts';
-import { MIN_INTENSITY } from '../../../core/seismology/intensity.ts';
+import { intensityClass, MIN_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { maxIntensityInArea } from '../../../core/seismology/shaking.ts';
 
 const HEADLINE_MS = 6 * 3_600_000;
 /** For this long, a drill or a cancellation is news. */
 const NEWS_MS = 15 * 60_000;
 const WITHDRAWAL_SHOWN_MS = 30_000;
+const SETTLED_MS = 60_000;
 const TEST = { countdownMs: 10_000, lastsMs: 14_000, intensity: 6 };
 
 /** An earthquake, seen from the resident's place. */
@@ -47,11 +48,18 @@ export function createTestExposure(nowMs: number): Exposure {
   };
 }
 
-/** Most important first. Among equals, the larger earthquake leads, and then the newer one. */
+/** Most important first. Among equals, the stronger earthquake leads, and then the newer one. No key wavers. */
 export function rankEarthquakes(earthquakes: readonly LocalEarthquake[]): LocalEarthquake[] {
-  const sizeOf = ({ exposure }: LocalEarthquake): number => exposure.earthquake.shaking?.magnitude ?? 0;
-  return [...earthquakes].sort((a, b) => compareWarnings(a, b) || sizeOf(b) - sizeOf(a) || b.endsMs - a.endsMs);
+  const peakOf = ({ exposure }: LocalEarthquake): number =>
+    intensityClass(maxIntensityInArea(exposure.earthquake.shaking?.warned ?? [], () => 0));
+  return [...earthquakes].sort((a, b) => compareWarnings(a, b) || peakOf(b) - peakOf(a) || beganMs(b) - beganMs(a));
 }
+
+export const beganMs = ({ exposure }: LocalEarthquake): number => exposure.earthquake.beganMs;
+
+/** While estimates keep coming, the magnitude would appear, change and vanish. */
+export const settledMagnitude = ({ magnitude, exposure: { earthquake } }: LocalEarthquake, nowMs: number) =>
+  earthquake.end !== undefined || nowMs - earthquake.publishedMs >= SETTLED_MS ? magnitude : undefined;
 
 /**
  * What fills the screen: ongoing warnings, then ones that were just withdrawn. A real warning hides rehearsals.
@@ -68,19 +76,22 @@ export function selectWarnings(earthquakes: readonly LocalEarthquake[], nowMs: n
 }
 
 /**
- * The earthquake that matters most at the place, followed by the others of the last minutes, such as aftershocks and a
- * drill that has ended. A false alarm is none of them, and neither is a drill that was not meant for this resident.
+ * A real earthquake that is in progress, then the one that matters most at the place, then the others of the last
+ * minutes, such as aftershocks. A false alarm is none of them, and of drills only the last one for this resident.
  *
  * @param earthquakes ranked
  */
 export function selectNews(earthquakes: readonly LocalEarthquake[], nowMs: number): readonly LocalEarthquake[] {
-  const ageMs = ({ exposure }: LocalEarthquake): number => nowMs - exposure.earthquake.beganMs;
+  const ageMs = (each: LocalEarthquake): number => nowMs - beganMs(each);
+  const drillAgeMs = Math.min(NEWS_MS, ...earthquakes.filter(({ purpose }) => purpose === 'drill').map(ageMs));
+  const isInProgress = ({ purpose, endsMs }: LocalEarthquake): number => Number(purpose === 'actual' && nowMs < endsMs);
   return earthquakes
     .filter(({ withdrawnMs, purpose }) => withdrawnMs === undefined && purpose !== 'test')
     .filter((each) =>
-      each.purpose === 'drill' ? each.phase !== 'none' && ageMs(each) < NEWS_MS : ageMs(each) < HEADLINE_MS,
+      each.purpose === 'drill' ? each.phase !== 'none' && ageMs(each) <= drillAgeMs : ageMs(each) < HEADLINE_MS,
     )
-    .filter((each, index) => index === 0 || ageMs(each) < NEWS_MS);
+    .filter((each, index) => index === 0 || ageMs(each) < NEWS_MS)
+    .sort((a, b) => isInProgress(b) - isInProgress(a));
 }
 
 /** The real alert that ended last, if it was recently withdrawn as a false alarm and none is active. */
@@ -93,7 +104,7 @@ export function findRecentCancellation(alerts: readonly PublicAlert[], nowMs: nu
 }
 
 const isFalseAlarm = ({ state, end_cause: cause }: PublicAlert): boolean =>
-  state === 'cancelled' && cause !== 'unwatched';
+  cause === undefined ? state === 'cancelled' : cause === 'false-alarm';
 
 /** Counts the alerts, other than false alarms, that expected this intensity within the radius. */
 export function countAlerts(alerts: readonly PublicAlert[], at: Position, intensity: number, radiusKm: number): number {

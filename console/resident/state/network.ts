@@ -22,6 +22,8 @@ export type Network =
 export interface Observation {
   readonly page: PublicStatusPage | undefined;
   readonly place?: Position | undefined;
+  /** A real earthquake's estimate has just been updated. */
+  readonly isDetecting?: boolean;
   /** How the last request failed. */
   readonly failure: 'off' | 'unavailable' | undefined;
   /** Time since `page` was requested. */
@@ -39,7 +41,7 @@ const STALE_MS = { polling: 10_000, live: 30_000 };
 /** The listed places lie around the sensors. Few earthquakes are detected beyond the first distance, and none is felt beyond the second. */
 const REACH_M = { distant: 300_000, uncovered: 1_500_000 };
 
-export function decideNetwork({ page, place, failure, ageMs, visibleMs, isLive }: Observation): Network {
+export function decideNetwork({ page, place, isDetecting, failure, ageMs, visibleMs, isLive }: Observation): Network {
   const unlessStarting = (network: Network): Network => (visibleMs < START_MS ? 'loading' : network);
   if (failure !== undefined) return failure;
   if (page === undefined || ageMs > STALE_MS[isLive === true ? 'live' : 'polling'])
@@ -51,7 +53,8 @@ export function decideNetwork({ page, place, failure, ageMs, visibleMs, isLive }
     page.places.every(({ position }) => distanceM(place, toPosition(position)) > limitM);
   if (isBeyond(REACH_M.uncovered)) return 'uncovered';
   if (page.stations_online === 0) return 'offline';
-  if (page.detection === 'unavailable') return 'undetected';
+  // An earthquake can overload the health check while detection goes on.
+  if (page.detection === 'unavailable') return isDetecting === true ? 'unverified' : 'undetected';
   if (page.detection === 'unknown') return unlessStarting('unverified');
   if (isBeyond(REACH_M.distant)) return 'distant';
   return isLive === false ? unlessStarting('delayed') : 'working';

@@ -13,6 +13,7 @@ import { remember } from './storage.ts';
 const POLL_MS = { fast: 2000, live: 15_000, off: 120_000 };
 /** The server caches the page's data, so the first answer after a change may not have it yet. */
 const FAST_AFTER_CHANGE_MS = 6000;
+const DETECTING_MS = 30_000;
 
 export interface Status {
   /** The last answer of `/v1/public`, however old: an earthquake can take the server down. */
@@ -84,6 +85,10 @@ export function watchStatus(
     decideNetwork({
       page: page.value,
       place: stream && place.value,
+      isDetecting: log.earthquakes.value.some(
+        ({ purpose, end, publishedMs }) =>
+          purpose === 'actual' && end === undefined && nowMs.value - publishedMs < DETECTING_MS,
+      ),
       failure: failure.value,
       ageMs: ageMs.value,
       visibleMs: tickMs.value - visibleAtMs.value,

@@ -1,12 +1,13 @@
 import type { PublicAlert } from '../../../contracts/api/public.ts';
-import type { PlaceWarning } from '../../../core/place-warning/decide.ts';
 import { intensityWord, markPurpose } from '../../../core/residents/wording.ts';
 import { language, texts } from '../state/choices.ts';
+import { settledMagnitude, type LocalEarthquake } from '../state/earthquakes.ts';
 
 export const describeLevel = (intensityClass: number): string => intensityWord(intensityClass, language.value);
 
 /** Such as "M7.0 near Ometepec". A drill has neither magnitude nor place, which could be taken for real. */
-export function nameEarthquake({ magnitude, purpose }: PlaceWarning, details: PublicAlert | undefined): string {
+export function nameEarthquake(earthquake: LocalEarthquake, details: PublicAlert | undefined, nowMs: number): string {
+  const [{ purpose }, magnitude] = [earthquake, settledMagnitude(earthquake, nowMs)];
   const { quake, warning } = texts.value;
   if (purpose === 'drill') return quake.drill;
   const size = magnitude === undefined ? quake.noun : `M${magnitude.toFixed(1)}`;
@@ -27,3 +28,7 @@ export const formatDate = (atMs: number): string =>
     dateStyle: 'medium',
     timeStyle: 'short',
   });
+
+/** An alert that had already ended is marked as false afterwards, without a public reason. */
+export const describeCancellation = ({ state, reason }: PublicAlert): string =>
+  state === 'cancelled' ? texts.value.quake.cancelled(reason) : texts.value.quake.falseAlarm;

@@ -46,6 +46,7 @@ export const en = {
   preferences: {
     title: 'Choose your warnings',
     threshold: 'Warn me of',
+    atLeast: (level: string) => `${capital(level)} shaking or more`,
     loudness:
       'Weak shaking gets one gentle signal, and anything stronger the alarm. With a higher level, a warning comes later or not at all, because first estimates are often too low.',
     drills: 'Include me in drills',
@@ -76,6 +77,7 @@ export const en = {
     on: 'Alarm mode is on. Keep this page open.',
     cannotWarn: 'Alarm mode cannot warn you now. Keep this page open: it resumes as soon as it can.',
     mayNotWarn: 'Alarm mode may be unable to warn you now. Keep this page open.',
+    uncovered: 'Alarm mode cannot warn this place.',
     mayLock: 'This screen may lock, which can stop the alarm. Turn off auto-lock in the device’s settings.',
     needsTap: 'The alarm has no sound until you tap here',
     silence: 'Silence',
@@ -172,6 +174,7 @@ export const en = {
     unknown: (place: string | undefined) => `The shaking ${place ? `in ${place}` : 'here'} is unknown.`,
     noPlace: 'Choose your place to see the shaking there.',
     cancelled: (reason: string | null) => (reason === null ? 'No reason was given.' : `Reason: ${reason}`),
+    falseAlarm: 'It was a false alarm.',
     share: 'Share this page',
     copied: 'The link is copied.',
     map: 'Map of the estimated shaking',

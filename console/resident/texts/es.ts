@@ -49,6 +49,7 @@ export const es: Texts = {
   preferences: {
     title: 'Elige tus avisos',
     threshold: 'Avísame en caso de',
+    atLeast: (level) => `Sacudida ${level} o mayor`,
     loudness:
       'Una sacudida débil da una sola señal suave, y una mayor hace sonar la alarma. Con un nivel más alto, el aviso llega más tarde o no llega, porque las primeras estimaciones suelen quedarse cortas.',
     drills: 'Inclúyeme en los simulacros',
@@ -81,6 +82,7 @@ export const es: Texts = {
     on: 'El modo alarma está activado. Deja esta página abierta.',
     cannotWarn: 'El modo alarma no puede avisarte ahora. Deja esta página abierta: se reanudará en cuanto pueda.',
     mayNotWarn: 'Es posible que el modo alarma no pueda avisarte ahora. Deja esta página abierta.',
+    uncovered: 'El modo alarma no puede avisar en este lugar.',
     mayLock: 'La pantalla puede bloquearse y detener la alarma. Desactiva el bloqueo automático del dispositivo.',
     needsTap: 'La alarma no sonará hasta que toques aquí',
     silence: 'Silenciar',
@@ -140,7 +142,7 @@ export const es: Texts = {
     expected: (level, place) => `Se espera sacudida ${level} ${where(place)}`,
     possible: 'Es posible que se sienta el sismo',
     late: (place) => `La sacudida llegó ${place ? `a ${place}` : 'aquí'} antes que este aviso`,
-    stay: 'Sigue protegiéndote',
+    stay: 'Sigue a cubierto',
     renewed: 'El aviso cancelado vuelve a estar vigente.',
     another: (level, seconds) =>
       `Otro sismo: ${level === undefined ? 'posible sacudida' : `sacudida ${level}`}${seconds === undefined ? '' : ` en ${seconds}\u00a0s`}`,
@@ -172,6 +174,7 @@ export const es: Texts = {
     unknown: (place) => `Se desconoce la sacudida ${where(place)}.`,
     noPlace: 'Elige tu lugar para ver la sacudida ahí.',
     cancelled: (reason) => (reason === null ? 'No se indicó el motivo.' : `Motivo: ${reason}`),
+    falseAlarm: 'Fue una falsa alarma.',
     share: 'Compartir esta página',
     copied: 'Se copió el enlace.',
     map: 'Mapa de la sacudida estimada',

@@ -7,7 +7,7 @@ import { inZones } from '../../../core/notifications/alert-warning.ts';
 import type { NotificationReason } from '../../../core/notifications/delivery.ts';
 import type { TrackedAlertVersion } from '../../../core/notifications/tracked-alert.ts';
 import { assess, atPoint, type Exposure, type WarnedArea } from '../../../core/place-warning/assess.ts';
-import { decide, isOngoing, NOT_TOLD, TOLD_LEVEL } from '../../../core/place-warning/decide.ts';
+import { decide, DRILL_CLASS, isOngoing, NOT_TOLD, TOLD_LEVEL } from '../../../core/place-warning/decide.ts';
 import type { Earthquake } from '../../../core/place-warning/earthquake.ts';
 import { MAX_PLACES_IN_MESSAGE } from '../../../core/places/choose-places.ts';
 import { localNameOfTown, normalisePlaceName, type Place } from '../../../core/places/place.ts';
@@ -76,6 +76,7 @@ export function buildEarthquakeDetails(
     .filter(
       (place) =>
         place.kind !== 'own' &&
+        (earthquake.purpose !== 'drill' || place.warnedIntensity >= DRILL_CLASS) &&
         !own.some(({ name }) => name === place.name) &&
         !zones.some((zone) => isNamedAfter(zone, place)),
     )

@@ -10,6 +10,7 @@ import {
   rankEarthquakes,
   selectNews,
   selectWarnings,
+  settledMagnitude,
 } from '../../../../console/resident/state/earthquakes.ts';
 import type { Transition } from '../../../../contracts/alerts/alert-transition.ts';
 import type { PublicStatusPage } from '../../../../contracts/api/public.ts';
@@ -33,6 +34,7 @@ function viewOf(log: EarthquakeLog, seconds: number, place: typeof HOME | null =
   );
   const screen = selectWarnings(ranked, at(seconds));
   return {
+    ranked,
     screen,
     shown: screen.map(({ id, phase }) => `${id} ${phase}`),
     news: selectNews(ranked, at(seconds)).map(({ id }) => id),
@@ -56,6 +58,32 @@ test('an aftershock is warned of and listed second, but never replaces the main 
   assert.deepEqual(view(306, ...withAftershockAt(300)).shown, ['aftershock now']);
   assert.deepEqual(view(600, ...withAftershockAt(300)).news, ['main', 'aftershock']);
   assert.deepEqual(view(1300, ...withAftershockAt(300)).news, ['main']);
+});
+
+test('an earthquake in progress leads the page although it does not warn here, until its alert or shaking ends', () => {
+  const [main, far] = [quake('main', 7, 20), quake('far', 5, 9000, 3000)];
+  assert.deepEqual(view(3010, main, far).news, ['far', 'main']);
+  assert.deepEqual(view(3100, main, publish(far, 3090, undefined, { kind: 'cleared' })).news, ['main', 'far']);
+});
+
+test('two similar earthquakes keep their order, and a magnitude appears only once the estimate has settled', () => {
+  const narrow = (magnitude: number) => {
+    const estimate = estimateOf(magnitude, 20, 600);
+    return { ...estimate, shaking: { ...estimate.shaking!, magnitude_range: { low: 6.7, high: 7.2 } } };
+  };
+  const [first, second] = [quake('first', 6.9, 20), publish(undefined, 605, narrow(7), { alert_id: 'second' })];
+  const wavering = publish(second, 700, narrow(6.8));
+  assert.deepEqual([view(699, first, second).news[0], view(701, first, wavering).news[0]], ['second', 'second']);
+  const magnitudeAt = (seconds: number, last: Transition) =>
+    settledMagnitude(view(seconds, last).ranked[0]!, at(seconds));
+  assert.deepEqual(
+    [
+      magnitudeAt(701, wavering),
+      magnitudeAt(761, wavering),
+      magnitudeAt(711, publish(wavering, 710, undefined, { kind: 'cleared' })),
+    ],
+    [undefined, 6.8, 6.8],
+  );
 });
 
 test('a real warning hides a drill, and a visitor without a place sees only real ones, without a level', () => {
@@ -97,6 +125,16 @@ test('the newest version counts, whether it was streamed, polled or saved before
   log.recordPage(polled(publish(first, 9, undefined, FALSE_ALARM)), at(10));
   log.record([streamed(stronger)]);
   assert.deepEqual(levelOf(log), ['withdrawn 3']);
+});
+
+test('a poll corrects an earthquake that was marked as a false alarm after its end', () => {
+  const cleared = publish(quake('a', 7, 50), 100, undefined, { kind: 'cleared' });
+  const log = new EarthquakeLog([streamed(cleared)]);
+  const page = polled(cleared);
+  log.recordPage({ ...page, alerts: page.alerts.map((each) => ({ ...each, end_cause: 'false-alarm' })) }, at(300));
+  assert.deepEqual(viewOf(log, 300).news, []);
+  log.recordPage(page, at(310));
+  assert.deepEqual(viewOf(log, 310).news, ['a']);
 });
 
 test('a replayed warning is reported only with its cancellation, and active alerts are fetched', async () => {

@@ -33,6 +33,7 @@ test('the page says that it works only with fresh data, working detection and a 
     [{}, { stations_online: 0 }, 'offline'],
     [{ visibleMs: 0 }, { stations_online: null, detection: 'unavailable' }, 'undetected'],
     [{}, { detection: 'unknown' }, 'unverified'],
+    [{ isDetecting: true }, { detection: 'unavailable' }, 'unverified'],
     [{ visibleMs: 500 }, { detection: 'unknown' }, 'loading'],
   ];
   for (const [seen, page, expected] of cases) {
