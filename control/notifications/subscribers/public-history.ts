@@ -48,7 +48,7 @@ async function selectEarthquakes(database: Pool, mode: PublicPageMode, tail: str
   return rows.flatMap(({ note, definition, raised_ms: raisedMs, cause, ...transition }) => {
     const alert = toResidentAlert(mode, { ...transition, note: note ?? undefined }, definition, named, raisedMs);
     return alert?.state === 'cleared' && isFalseAlarmCause(cause)
-      ? { ...alert, end_cause: 'false-alarm' }
+      ? { ...alert, end_cause: 'false-alarm' as const }
       : (alert ?? []);
   });
 }
