@@ -6,7 +6,7 @@ import { place, texts } from '../state/choices.ts';
 import type { LocalEarthquake } from '../state/earthquakes.ts';
 import { earthquakePath } from '../state/route.ts';
 import type { Status } from '../state/watch-status.ts';
-import { describeCancellation, describeLevel, describeTime, formatDate, nameEarthquake } from '../texts/describe.ts';
+import { describeLevel, describeTime, formatDate, nameEarthquake } from '../texts/describe.ts';
 import { AdviceAfterwards, TownInstructions } from './advice.tsx';
 import { NetworkLine } from './network-line.tsx';
 import { OtherPlaces } from './other-places.tsx';
@@ -27,7 +27,9 @@ export function EarthquakeReport({ earthquake, details, status }: Props) {
   const t = texts.value;
   const { purpose, phase, endsMs, exposure } = earthquake;
   const { beganMs, origin, shaking } = exposure.earthquake;
-  const datedMs = earthquake.withdrawnMs ?? beganMs;
+  // The time at which an ended alert was marked as false is not public.
+  const cancelledMs = details?.state === 'cleared' ? undefined : earthquake.withdrawnMs;
+  const datedMs = cancelledMs ?? beganMs;
   const nowMs = status.nowMs.value;
   const isCancelled = earthquake.withdrawnMs !== undefined;
   const isOver = phase === 'over' || nowMs >= endsMs;
@@ -45,13 +47,13 @@ export function EarthquakeReport({ earthquake, details, status }: Props) {
         </p>
       )}
       <h1>
-        {isCancelled ? t.warning.cancelled : name},{' '}
+        {cancelledMs === undefined ? name : t.warning.cancelled},{' '}
         <time dateTime={new Date(datedMs).toISOString()} title={formatDate(datedMs)}>
           {describeTime(datedMs, nowMs)}
         </time>
       </h1>
       {isCancelled && purpose === 'actual' && details && details.state !== 'active' && (
-        <p>{describeCancellation(details)}</p>
+        <p>{cancelledMs === undefined ? t.quake.falseAlarm : t.quake.cancelled(details.reason)}</p>
       )}
       {hasShaking && <LocalEffect earthquake={earthquake} isOver={isOver} />}
       {place.value === undefined && <PlacePicker nearby={towns} />}

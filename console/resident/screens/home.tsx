@@ -6,7 +6,7 @@ import { beganMs, findRecentCancellation, selectNews, type LocalEarthquake } fro
 import { decideReadiness } from '../state/network.ts';
 import { earthquakePath, linkTo } from '../state/route.ts';
 import type { Status } from '../state/watch-status.ts';
-import { describeCancellation, describeLevel, describeTime, nameEarthquake } from '../texts/describe.ts';
+import { describeLevel, describeTime, nameEarthquake } from '../texts/describe.ts';
 import { Advice } from './advice.tsx';
 import { confirmed } from './confirmation.tsx';
 import { EarthquakeReport } from './earthquake-report.tsx';
@@ -39,6 +39,12 @@ export function Home({ feed, alarm, push, status }: AppProps) {
   const appNames = apps.map(([app]) => app);
   const hasEmail = page?.sends_email !== false;
   const isOut = network === 'off' || network === 'unavailable';
+  const isInProgress = headline !== undefined && status.nowMs.value < headline.endsMs;
+  const otherNews = others.length > 0 && (
+    <div class="notice calm" role="status">
+      <EarthquakeList earthquakes={others.slice(0, MAX_OTHERS)} status={status} />
+    </div>
+  );
   return (
     <div class="columns">
       <div class="stack">
@@ -50,24 +56,22 @@ export function Home({ feed, alarm, push, status }: AppProps) {
             </button>
           </p>
         )}
-        {cancelled && earthquakes.some(({ id, exposure }) => id === cancelled.id && exposure.isReached) && (
-          <p class="notice calm" role="status">
-            <b>
-              {t.warning.cancelled}, {describeTime(Date.parse(cancelled.ended_at ?? ''), status.nowMs.value)}.
-            </b>{' '}
-            {describeCancellation(cancelled)}
-          </p>
-        )}
-        {others.length > 0 && (
-          <div class="notice calm" role="status">
-            <EarthquakeList earthquakes={others.slice(0, MAX_OTHERS)} status={status} />
-          </div>
-        )}
+        {cancelled?.state === 'cancelled' &&
+          earthquakes.some(({ id, exposure }) => id === cancelled.id && exposure.isReached) && (
+            <p class="notice calm" role="status">
+              <b>
+                {t.warning.cancelled}, {describeTime(Date.parse(cancelled.ended_at ?? ''), status.nowMs.value)}.
+              </b>{' '}
+              {t.quake.cancelled(cancelled.reason)}
+            </p>
+          )}
+        {!isInProgress && otherNews}
         {headline ? (
           <EarthquakeReport earthquake={headline} details={status.detailsOf(headline.id)} status={status} />
         ) : (
           <h1>{isOut ? t.title : t.pitch}</h1>
         )}
+        {isInProgress && otherNews}
         {!headline && <NetworkLine status={status} />}
         {!headline && isOut && <Advice />}
         {network === 'off' && alarm.state.value !== 'off' && (
@@ -168,9 +172,16 @@ function Recent({ earthquakes, status }: ListProps) {
 function EarthquakeList({ earthquakes, status }: ListProps) {
   const t = texts.value;
   const nowMs = status.nowMs.value;
-  const outcomeOf = ({ withdrawnMs, estimatedLevel: level, purpose, endsMs }: LocalEarthquake): string | undefined => {
+  const outcomeOf = ({
+    id,
+    withdrawnMs,
+    estimatedLevel: level,
+    purpose,
+    endsMs,
+  }: LocalEarthquake): string | undefined => {
     if (purpose === 'drill') return `${t.warning.kind.drill} ${nowMs < endsMs ? '' : t.quake.drillOver}`;
-    if (withdrawnMs !== undefined) return t.warning.cancelled;
+    if (withdrawnMs !== undefined)
+      return status.detailsOf(id)?.state === 'cleared' ? t.quake.falseAlarm : t.warning.cancelled;
     return level === undefined
       ? undefined
       : t.quake.estimated(describeLevel(level), intensityToRomanNumeral(level), place.value?.name);

@@ -10,7 +10,8 @@ export function nameEarthquake(earthquake: LocalEarthquake, details: PublicAlert
   const [{ purpose }, magnitude] = [earthquake, settledMagnitude(earthquake, nowMs)];
   const { quake, warning } = texts.value;
   if (purpose === 'drill') return quake.drill;
-  const size = magnitude === undefined ? quake.noun : `M${magnitude.toFixed(1)}`;
+  const noun = earthquake.withdrawnMs === undefined ? quake.noun : quake.warningNoun;
+  const size = magnitude === undefined ? noun : `M${magnitude.toFixed(1)}`;
   return markPurpose(details?.near ? `${size} ${warning.near(details.near.name)}` : size, purpose, language.value);
 }
 
@@ -28,7 +29,3 @@ export const formatDate = (atMs: number): string =>
     dateStyle: 'medium',
     timeStyle: 'short',
   });
-
-/** An alert that had already ended is marked as false afterwards, without a public reason. */
-export const describeCancellation = ({ state, reason }: PublicAlert): string =>
-  state === 'cancelled' ? texts.value.quake.cancelled(reason) : texts.value.quake.falseAlarm;

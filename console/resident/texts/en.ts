@@ -158,6 +158,7 @@ export const en = {
   },
   quake: {
     noun: 'Earthquake',
+    warningNoun: 'Warning',
     drill: 'Earthquake drill',
     drillOver: 'The drill is over.',
     ago: (span: string) => `${span} ago`,

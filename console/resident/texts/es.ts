@@ -160,6 +160,7 @@ export const es: Texts = {
   },
   quake: {
     noun: 'Sismo',
+    warningNoun: 'Aviso',
     drill: 'Simulacro de sismo',
     drillOver: 'El simulacro terminó.',
     ago: (span) => `hace ${span}`,
