@@ -246,7 +246,7 @@ describe('the image under Docker Compose', { skip }, () => {
       // The console's tab title starts with the number of active alerts.
       eventually(async () => assert.match(await admin.title(), /^\(\d+\) /), DEADLINE_MS),
     ]);
-    await eventually(async () => assert.match(await textOf(resident, 'body'), /M\d\.\d,? near /), DEADLINE_MS);
+    await eventually(async () => assert.match(await textOf(resident, 'body'), /Earthquake near /), DEADLINE_MS);
     const feed = await outside.fetch(`${ORIGIN}/stream/v1/alerts/feed.atom`, {
       headers: { authorization: `Bearer ${token}` },
     });
