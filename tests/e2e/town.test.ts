@@ -86,7 +86,11 @@ test('a town sets up earthquake warning in the browser, and is warned', async (t
   await eventually(() => assertAlertPage(page, stations, quake, Math.max(...peaks)), DEADLINE_MS);
   for (const warden of WARDENS) {
     // The first estimate is low, and updates follow.
-    const warning = await emailTo(mailServer, warden, /^Earthquake near Norcia: M(5\.[4-9]|6\.[0-6]), .* in Norcia/);
+    const warning = await emailTo(
+      mailServer,
+      warden,
+      /^(Update: )?Earthquake near Norcia: M(5\.[4-9]|6\.[0-6]) \(\d\.\d to \d\.\d\), .* in Norcia/,
+    );
     assert.match(warning, /Drop, cover and hold on\./);
   }
 
