@@ -46,6 +46,8 @@ export const TEST_GROUPS: readonly TestGroup[] = [
     paths: /^integration\/(console\/|(api\/other-pages|authorization\/console|clients\/network-loss)\.)/,
     starts: [0, 0.85],
   },
+  // Its worker estimates many earthquakes at once, and falls behind beside another platform or a browser.
+  { name: 'health', suite: 'product', paths: /^e2e\/health\./, starts: [0.87, 0.87] },
   { name: 'end-to-end', suite: 'product', paths: /^e2e\//, starts: [0, 0.75] },
   { name: 'integration', suite: 'product', paths: /^integration\//, starts: [0, 0.93] },
   UNIT,
