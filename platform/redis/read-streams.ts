@@ -11,7 +11,7 @@ export interface StreamReadOptions {
   readonly field: string;
   /** A longer wait for an entry, for a caller that has nothing else to do. Well below the socket timeout. */
   readonly blockMs?: number | undefined;
-  /** Ends that wait by closing the connection. A group's next consumer begins with what was not acknowledged. */
+  /** Ends that wait by closing the connection, and the read fails. A group's next consumer begins with what was not acknowledged. */
   readonly stop?: AbortSignal | undefined;
   /** Reads as a consumer of this group. */
   readonly group?: { readonly name: string; readonly consumer: string };
@@ -31,10 +31,14 @@ export async function readStreams(
 ): Promise<ReadonlyMap<string, readonly StreamEntry[]>> {
   const { reader, field, blockMs, stop } = options;
   if (!(reader instanceof Cluster)) {
+    const closesOn = blockMs === undefined || stop?.aborted === true ? undefined : stop;
     const close = (): void => reader.disconnect();
-    if (blockMs !== undefined) stop?.addEventListener('abort', close);
+    closesOn?.addEventListener('abort', close);
     const reading = read(options, from, stop?.aborted === true ? BLOCK_MS : (blockMs ?? BLOCK_MS));
-    return parseStreamReply(await reading.finally(() => stop?.removeEventListener('abort', close)), field);
+    const reply = await reading.finally(() => closesOn?.removeEventListener('abort', close));
+    // A reply that was under way still arrives, but its entries could no longer be acknowledged.
+    closesOn?.throwIfAborted();
+    return parseStreamReply(reply, field);
   }
   const replies = await Promise.allSettled([...from].map((each) => read(options, new Map([each]))));
   const streams = replies.flatMap((reply) =>

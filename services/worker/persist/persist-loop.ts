@@ -59,7 +59,6 @@ export class PersistLoop {
   readonly #metrics: PersistMetrics;
   readonly #deadLetters: DeadLetterWriter;
   #shards = 1;
-  #isStoring = false;
   /** Mean weight of an entry in the last non-empty pass. */
   #meanWeight = INITIAL_MEAN_WEIGHT;
 
@@ -88,27 +87,20 @@ export class PersistLoop {
     this.#deadLetters = new DeadLetterWriter(redis, observers);
   }
 
-  /** Ends a blocking read by closing the connection for good. A batch that is being stored is still acknowledged. */
-  stopReading(): void {
-    if (!this.#isStoring) this.#redis.disconnect();
-  }
-
   /**
    * Reads and stores one round of entries. Returns whether it found a backlog.
    * @param shards fencing token by shard; not empty
-   * @param stop skips all batches after the first, leaving them pending for the next owner. The first is always stored,
-   * since a new owner sees these entries only when it rescans the pending list.
+   * @param stop ends a blocking read, and skips all batches after the first, leaving them pending for the next owner. The
+   * first is stored, since a new owner sees these entries only when it rescans the pending list.
    */
   async pass(shards: ReadonlyMap<number, number>, stop?: AbortSignal): Promise<boolean> {
     const startedMs = performance.now();
     const { batchReadings, batchMs } = this.#options;
     const found = { entries: 0, isBacklog: false };
     this.#shards = shards.size;
-    this.#isStoring = false;
     const count = this.#readCount();
     const readable = new Map([...shards].map(([shard, token]) => [redisKeys.readings(shard), token]));
-    await this.#reader.pass(readable, async (streams) => {
-      this.#isStoring = true;
+    const store = async (streams: ReadonlyMap<string, readonly StreamEntry[]>): Promise<void> => {
       const letters: ShardDeadLetter[] = [];
       const entries = parseEntries(shards.keys(), streams, letters);
       const weight = entries.reduce((sum, entry) => sum + weightOf(entry), 0);
@@ -124,7 +116,8 @@ export class PersistLoop {
       }
       // Done last, so that a failure here cannot keep readings from being stored.
       await this.#deadLetters.write(letters);
-    });
+    };
+    await this.#reader.pass(readable, store, stop);
     if (found.isBacklog) return true;
     // Let entries accumulate, so that they share one statement and one fsync.
     const waitMs =

@@ -57,7 +57,6 @@ async function run(request: Extract<StorageThreadRequest, { readonly id: number 
   if (request.kind !== 'pass') return false;
   const stop = new AbortController();
   passes.set(request.id, stop);
-  stop.signal.addEventListener('abort', () => loops[request.lane]?.stopReading());
   try {
     return (await loops[request.lane]?.pass(request.shards, stop.signal)) ?? false;
   } finally {

@@ -180,7 +180,23 @@ test('a pass reports a backlog when a shard fills its read, and a stop ends the 
     await appendPack(stores.redis, { device: 'dev-1', readings: [numberReading('x', START_US + at, at)] });
   // The first pass looks for pending entries.
   for (const isBacklog of [false, true, false]) assert.equal(await loop.pass(EVERY_SHARD), isBacklog);
-  const waiting = loop.pass(EVERY_SHARD);
-  loop.stopReading();
+  const stop = new AbortController();
+  const waiting = loop.pass(EVERY_SHARD, stop.signal);
+  stop.abort();
   await assert.rejects(waiting, /Connection is closed/);
+});
+
+test('entries that arrive after a stop has closed the connection are not stored, since they cannot be acknowledged', async () => {
+  await using stores = await openWorkerStores();
+  await createPersistGroups(stores.redis);
+  const { loop } = createPersisting(stores, { blockMs: 0 });
+  await loop.pass(EVERY_SHARD);
+  await appendPack(stores.redis, { device: 'dev-1', readings: [numberReading('x', START_US, 1)] });
+  const stop = new AbortController();
+  const reading = loop.pass(EVERY_SHARD, stop.signal);
+  stop.abort();
+  await assert.rejects(reading);
+  assert.deepEqual([await countRows(stores.database), (await readBacklog(stores.redis)).unacknowledged], [0, 1]);
+  await persistAll(createPersisting(stores).loop, stores.redis);
+  assert.equal(await countRows(stores.database), 1);
 });
