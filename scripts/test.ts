@@ -1,4 +1,4 @@
 import { runMain } from '../runtime/process/failure.ts';
 import { runSuite } from './test/run-suite.ts';
 
-await runMain(() => runSuite('product', process.argv.slice(2)));
+await runMain(() => runSuite('quick', process.argv.slice(2)));

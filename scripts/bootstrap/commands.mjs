@@ -1,14 +1,13 @@
-import { existsSync } from 'node:fs';
 import { hasExternalRedis, systemPackages } from './system-packages.mjs';
 
 const { redis, pgbouncer, postgis, mosquitto, mosquittoClients, compiler, mbedtls, chromium, prometheus, nginx } =
   systemPackages;
 const RV32_TOOLS = [systemPackages.riscvCompiler, systemPackages.picolibc, systemPackages.qemuRiscv];
 const TEST_TOOLS = [
-  ...[redis, postgis, mosquitto, mosquittoClients, compiler, mbedtls, chromium, prometheus, nginx],
+  ...[postgis, mosquitto, mosquittoClients, compiler, mbedtls, chromium, prometheus, nginx],
   systemPackages.rtl433,
-  // For the notifications of the resident's journey, which runs only with the recordings.
-  ...(existsSync(new URL('../../../shared/data', import.meta.url)) ? [systemPackages.fullChromium] : []),
+  // The headless shell shows no notifications.
+  systemPackages.fullChromium,
   // Only one test uses PgBouncer and it can do without, so do not require it of non-root users.
   ...(process.getuid?.() === 0 ? [pgbouncer] : []),
 ];
@@ -58,13 +57,13 @@ export const COMMANDS = {
   soak: { built: true, script: 'measure/soak/soak.js', packages: [redis, postgis, mosquitto] },
   fuzz: { built: true, script: 'measure/fuzz/fuzz.js', packages: [] },
   mutation: { built: false, script: 'measure/mutation/mutation.ts', packages: [] },
-  test: { built: true, modulesOnly: true, script: 'scripts/test.js', packages: TEST_TOOLS },
-  'test:release': {
-    built: true,
-    modulesOnly: true,
-    script: 'scripts/test-release.js',
-    packages: [...TEST_TOOLS, ...IMAGE_TOOLS, ...OTHER_BROWSERS],
-  },
+  test: { built: true, modulesOnly: true, script: 'scripts/test.js', packages: [redis] },
+  'test:full': { built: true, modulesOnly: true, script: 'scripts/test-full.js', packages: [redis] },
+  'test:release': { built: true, modulesOnly: true, script: 'scripts/test-release.js', packages: [redis] },
+  // The test runner calls one of these, once it knows which files were selected.
+  'prepare-quick-tests': { built: true, packages: [chromium] },
+  'prepare-full-tests': { built: true, packages: TEST_TOOLS },
+  'prepare-release-tests': { built: true, packages: [...TEST_TOOLS, ...IMAGE_TOOLS, ...OTHER_BROWSERS] },
   check: {
     built: false,
     script: 'scripts/check.ts',

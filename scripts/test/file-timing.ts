@@ -1,4 +1,4 @@
-import { readFile } from 'node:fs/promises';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { z } from 'zod';
 
@@ -6,6 +6,8 @@ const startsSchema = z.strictObject({ count: z.number(), ms: z.number() });
 
 const fileTimingSchema = z.strictObject({
   file: z.string(),
+  /** Names of the tests that failed. */
+  failed: z.array(z.string()),
   tookMs: z.number(),
   /** CPU time of the test process. */
   ownCpuMs: z.number(),
@@ -20,11 +22,10 @@ export function testTimingsPath(folder: string): string {
   return join(folder, 'accounts.jsonl');
 }
 
-/** Returns an empty list if no file finished. */
-export async function readTestFileTimings(folder: string): Promise<readonly TestFileTiming[]> {
-  const text = await readFile(testTimingsPath(folder), 'utf8').catch(() => '');
-  return text
-    .split('\n')
-    .filter((line) => line !== '')
-    .map((line) => fileTimingSchema.parse(JSON.parse(line)));
+/** Returns the files that have finished so far. */
+export function readTestFileTimings(folder: string): readonly TestFileTiming[] {
+  const path = testTimingsPath(folder);
+  // What follows the last line break is still being written.
+  const lines = existsSync(path) ? readFileSync(path, 'utf8').split('\n').slice(0, -1) : [];
+  return lines.map((line) => fileTimingSchema.parse(JSON.parse(line)));
 }

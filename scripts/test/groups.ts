@@ -1,71 +1,58 @@
-/** `npm test` runs the product suite, and `npm run test:release` the release suite. */
-export type Suite = 'product' | 'release';
+/** `npm test` runs the quick suite, `npm run test:full` the full one, and `npm run test:release` the release suite. */
+export type Suite = 'quick' | 'full' | 'release';
+
+/** What a file starts: whole platforms, a browser, single servers, or nothing. */
+export type Load = 'platform' | 'browser' | 'servers' | 'none';
 
 export interface TestGroup {
   readonly name: string;
   readonly suite: Suite;
+  readonly load: Load;
   /** Matches paths below tests/. A file belongs to the first group that matches. */
   readonly paths: RegExp;
-  /**
-   * The part of the run, from 0 to 1, over which the group's files start. Whole platforms that run together starve each
-   * other, so each group is spread out. Slow groups finish early, and unit tests fill the end.
-   */
-  readonly starts: readonly [from: number, to: number];
 }
 
-const UNIT: TestGroup = { name: 'unit', suite: 'product', paths: /^/, starts: [0.1, 1] };
+const INTEGRATION: TestGroup = { name: 'integration', suite: 'full', load: 'servers', paths: /^/ };
 
 export const TEST_GROUPS: readonly TestGroup[] = [
+  { name: 'main path', suite: 'quick', load: 'platform', paths: /^main-path\// },
+  { name: 'unit', suite: 'quick', load: 'none', paths: /^unit\// },
+  { name: 'upgrades', suite: 'release', load: 'platform', paths: /^e2e\/upgrade/ },
   {
     name: 'installation',
     suite: 'release',
-    paths:
-      /^(e2e\/(backup(-embedded)?|demo-to-production|installed|leave-demo|move)\.|integration\/(backup\/|move\/|scripts\/(install-modules|unpack-programs)\.))/,
-    starts: [0, 0.5],
+    load: 'platform',
+    paths: /^e2e\/(backup(-embedded)?|demo-to-production|installed|leave-demo|move|screenshots)\./,
   },
+  { name: 'image', suite: 'release', load: 'platform', paths: /^integration\/image\// },
+  { name: 'other servers', suite: 'release', load: 'platform', paths: /^e2e\/(other-servers|obspy)\./ },
+  { name: 'other browsers', suite: 'release', load: 'browser', paths: /^integration\/console\/other-browsers\./ },
   {
     name: 'packaging',
     suite: 'release',
+    load: 'servers',
     paths:
-      /^(e2e\/screenshots\.|integration\/(image\/|clients\/package\.|deploy\/(install|kubernetes|systemd|upstream-binding|tools-of-others|workflows)\.))/,
-    starts: [0, 0.7],
+      /^integration\/(clients\/package|scripts\/(install-modules|unpack-programs)|deploy\/(install|kubernetes|systemd|upstream-binding|tools-of-others|workflows))\./,
   },
-  { name: 'upgrades', suite: 'release', paths: /^e2e\/upgrade/, starts: [0, 0.3] },
   {
-    name: 'other servers',
+    name: 'other stores',
     suite: 'release',
-    paths: /^(e2e\/(other-servers|obspy)|integration\/(archive|cluster|worker\/pooler|platform\/frozen-locks))\./,
-    starts: [0.3, 0.9],
+    load: 'servers',
+    paths: /^integration\/(backup\/|move\/|(archive|cluster|worker\/pooler|platform\/frozen-locks)\.)/,
   },
-  { name: 'other browsers', suite: 'release', paths: /^integration\/console\/other-browsers\./, starts: [0.6, 0.7] },
-  { name: 'C sanitizers', suite: 'release', paths: /^\w+\/clients\/c\//, starts: [0.2, 1] },
-  { name: 'journeys', suite: 'product', paths: /^e2e\/(cold-store|manage|resident|town)\./, starts: [0, 0.6] },
+  { name: 'C sanitizers', suite: 'release', load: 'servers', paths: /^\w+\/clients\/c\// },
+  { name: 'end-to-end', suite: 'full', load: 'platform', paths: /^e2e\// },
   {
     name: 'browser',
-    suite: 'product',
+    suite: 'full',
+    load: 'browser',
     paths: /^integration\/(console\/|(api\/other-pages|authorization\/console|clients\/network-loss)\.)/,
-    starts: [0, 0.85],
   },
-  // Its worker estimates many earthquakes at once, and falls behind beside another platform or a browser.
-  { name: 'health', suite: 'product', paths: /^e2e\/health\./, starts: [0.87, 0.87] },
-  { name: 'end-to-end', suite: 'product', paths: /^e2e\//, starts: [0, 0.75] },
-  { name: 'integration', suite: 'product', paths: /^integration\//, starts: [0, 0.93] },
-  UNIT,
+  { name: 'simulation', suite: 'full', load: 'none', paths: /^simulation\// },
+  INTEGRATION,
 ];
 
 /** @param file a path that starts with `tests/` */
 export function groupOf(file: string): TestGroup {
-  return TEST_GROUPS.find(({ paths }) => paths.test(file.slice('tests/'.length))) ?? UNIT;
-}
-
-/** Interleaves the groups, and keeps the order within each. */
-export function scheduleTestFiles(files: readonly string[]): string[] {
-  return TEST_GROUPS.flatMap((group) => {
-    const [from, to] = group.starts;
-    return files
-      .filter((file) => groupOf(file) === group)
-      .map((file, index, all) => ({ file, at: from + (to - from) * (index / all.length) }));
-  })
-    .sort((a, b) => a.at - b.at)
-    .map(({ file }) => file);
+  return TEST_GROUPS.find(({ paths }) => paths.test(file.slice('tests/'.length))) ?? INTEGRATION;
 }

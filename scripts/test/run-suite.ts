@@ -12,8 +12,10 @@ import { buildImage } from './build-image.ts';
 import { formatClosingTables } from './closing-tables.ts';
 import { openTestDataFolder } from './data-folder.ts';
 import { readTestFileTimings } from './file-timing.ts';
-import { groupOf, scheduleTestFiles, type Suite } from './groups.ts';
+import { groupOf, type Suite } from './groups.ts';
 import { installOtherServers } from './other-installations.ts';
+import { planTestProcesses } from './plan-processes.ts';
+import { showProgress } from './progress.ts';
 import { selectTestFiles, shuffleTestFiles } from './select-files.ts';
 import { createTemplateDatabase } from './template-database.ts';
 import { writeTestRunners } from './write-programs.ts';
@@ -25,21 +27,17 @@ const FILE_DEADLINE_MS = 480_000;
  * entire run.
  */
 const PROCESS_TIMEOUT_MS = 3_600_000;
-/**
- * More processes than cores, because tests wait two thirds of the time. Spare ones only run while a core is idle, to
- * avoid overloading slow machines.
- */
-const PROCESSES = { steady: availableParallelism() + 1, spare: 2 * availableParallelism() - 1 };
 const NODE_OPTIONS = [
   '--enable-source-maps',
+  '--disable-warning=ExperimentalWarning',
   '--test',
-  `--test-concurrency=${PROCESSES.steady + PROCESSES.spare}`,
   `--test-timeout=${PROCESS_TIMEOUT_MS}`,
-  '--test-reporter=spec',
 ];
+const FAILURE_REPORTER = new URL('failure-reporter.js', import.meta.url).href;
 
 const FILTER_OPTION = /^--test-(name-pattern|skip-pattern|only|shard)\b/;
 const SHUFFLE_OPTION = /^--shuffle(=|$)/;
+const OWN_OPTION = /^--(shuffle(=|$)|timings$|verbose$)/;
 
 /**
  * Autovacuum is wasted on databases that each live for seconds. Without preloading, each of thousands of connections
@@ -50,27 +48,35 @@ const POSTGRES_SETTINGS = { autovacuum: 'off', shared_preload_libraries: 'postgi
 /**
  * Runs the compiled tests, so that they exercise the production build and start twice as fast as from source.
  *
- * @param args words that select files, `--shuffle[=seed]`, and options for Node's test runner
+ * @param args words that select files, `--shuffle[=seed]`, `--timings`, `--verbose`, and options for Node's test runner
  * @returns the exit code
  */
 export async function runSuite(suite: Suite, args: readonly string[]): Promise<number> {
   const words = args.filter((argument) => !argument.startsWith('-'));
-  const options = args.filter((argument) => argument.startsWith('-') && !SHUFFLE_OPTION.test(argument));
   const seed = args.find((argument) => SHUFFLE_OPTION.test(argument))?.replace(SHUFFLE_OPTION, '');
   const files = orderFiles(selectTestFiles(suite, words), seed);
+  const options = {
+    node: args.filter((argument) => argument.startsWith('-') && !OWN_OPTION.test(argument)),
+    listsTests: words.length > 0 || args.includes('--verbose'),
+    listsTimings: (suite !== 'quick' && words.length === 0) || args.includes('--timings'),
+  };
   const stop = createShutdownSignal();
   const run = (settings: NodeJS.ProcessEnv) => runFiles(files, options, settings, stop);
-  if (files.every((file) => file.startsWith('tests/unit/'))) return await run({});
+  const suites = new Set(files.map(groupOf).flatMap((group) => (group.load === 'none' ? [] : [group.suite])));
+  const needs = (['release', 'full', 'quick'] as const).find((each) => suites.has(each));
+  if (needs === undefined) return await run({});
 
-  const built = await runInForeground(process.execPath, ['scripts/bootstrap.mjs', 'build'], process.env, stop);
-  if (built !== 0) return built;
-  const hasReleaseTests = files.some((file) => groupOf(file).suite === 'release');
-  const installations = hasReleaseTests ? await installOtherServers(stop) : undefined;
+  const prepare = ['scripts/bootstrap.mjs', `prepare-${needs}-tests`];
+  const prepared = await runInForeground(process.execPath, prepare, process.env, stop);
+  if (prepared !== 0) return prepared;
+  await using data = await openTestDataFolder();
+  if (needs === 'quick') return await run({ TELLTALE_TEST_DATA: data.path });
+
+  const installations = needs === 'release' ? await installOtherServers(stop) : undefined;
   await using scratch = await openScratchFolder(tmpdir(), 'telltale-image-');
   const needsImage = files.some((file) => file.startsWith('tests/integration/image/'));
   const image = needsImage ? await buildImage(installations ?? '', scratch.path, stop) : undefined;
   await using guard = startOrphanProcessGuard();
-  await using data = await openTestDataFolder();
   await using cluster = await startPostgresServer({ settings: POSTGRES_SETTINGS, parent: data.path }, { guard });
   const template = await createTemplateDatabase(cluster);
   if (stop.aborted) return 130;
@@ -84,29 +90,32 @@ export async function runSuite(suite: Suite, args: readonly string[]): Promise<n
   });
 }
 
-/** @param seed shuffles the files of each group; an empty one stands for a random seed */
-function orderFiles(files: readonly string[], seed: string | undefined): string[] {
-  if (seed === undefined) return scheduleTestFiles(files);
+/** @param seed shuffles the files; an empty one stands for a random seed */
+function orderFiles(files: readonly string[], seed: string | undefined): readonly string[] {
+  if (seed === undefined) return files;
   const chosen = seed === '' ? String(randomInt(1e6)) : seed;
   console.log(`The files are shuffled. To repeat this order, use --shuffle=${chosen}`);
-  return scheduleTestFiles(shuffleTestFiles(files, chosen));
+  return shuffleTestFiles(files, chosen);
 }
 
 async function runFiles(
   files: readonly string[],
-  options: readonly string[],
+  options: { readonly node: readonly string[]; readonly listsTests: boolean; readonly listsTimings: boolean },
   settings: NodeJS.ProcessEnv,
   stop: AbortSignal,
 ): Promise<number> {
   const folder = await mkdtemp(join(tmpdir(), 'telltale-tests-'));
   try {
     const own = { TELLTALE_TEST_FILE_DEADLINE_MS: String(FILE_DEADLINE_MS), TELLTALE_TEST_FOLDER: folder };
-    const programs = await writeTestRunners(folder, files, PROCESSES);
-    const env = { ...process.env, ...settings, ...own };
-    const code = await runInForeground(process.execPath, [...NODE_OPTIONS, ...options, ...programs], env, stop);
-    const timings = await readTestFileTimings(folder);
-    console.log(formatClosingTables(timings));
-    if (code !== 0 || options.some((option) => FILTER_OPTION.test(option))) return code;
+    const cores = availableParallelism();
+    const programs = await writeTestRunners(folder, planTestProcesses(files, cores));
+    const reporter = `--test-reporter=${options.listsTests ? 'spec' : FAILURE_REPORTER}`;
+    const args = [...NODE_OPTIONS, `--test-concurrency=${2 * cores}`, reporter, ...options.node, ...programs];
+    using _progress = options.listsTests ? undefined : showProgress(folder, files.length);
+    const code = await runInForeground(process.execPath, args, { ...process.env, ...settings, ...own }, stop);
+    const timings = readTestFileTimings(folder);
+    if (options.listsTimings) console.log(formatClosingTables(timings));
+    if (code !== 0 || options.node.some((option) => FILTER_OPTION.test(option))) return code;
     const unfinished = files.filter((file) => !timings.some((timing) => timing.file === file));
     if (unfinished.length > 0)
       throw new CommandFailure(`These files did not run to their end: ${unfinished.join(', ')}`);

@@ -5,16 +5,16 @@ import { CommandFailure } from '../../runtime/process/failure.ts';
 import { groupOf, type Suite } from './groups.ts';
 
 /**
- * Finds the suite's test files whose path contains one of the words, or all of them if there are no words. A word that
- * matches only in the other suite selects those files.
+ * Returns the suite's test files, or else those whose path contains one of the words. Words search the quick and full
+ * suites as one. They reach across to or from the release suite only if they match nothing else.
  */
 export function selectTestFiles(suite: Suite, words: readonly string[]): string[] {
   const all = readdirSync('tests', { recursive: true, encoding: 'utf8' })
     .filter((path) => path.endsWith('.test.ts'))
     .map((path) => join('tests', path))
     .sort();
-  const isOwn = (file: string): boolean => groupOf(file).suite === suite;
-  if (words.length === 0) return all.filter(isOwn);
+  if (words.length === 0) return all.filter((file) => groupOf(file).suite === suite);
+  const isOwn = (file: string): boolean => (groupOf(file).suite === 'release') === (suite === 'release');
   const selected = new Set(
     words.flatMap((word) => {
       const matches = all.filter((file) => file.includes(word));

@@ -31,15 +31,16 @@ export async function countCpuBeforeClosing(close: () => Promise<void>): Promise
 }
 
 /** From now on everything is of this file. The answer writes its account for the runner. */
-export function openFileAccount(file: string): () => void {
+export function openFileAccount(file: string): (failed: string[]) => void {
   starts = {};
   uncollectedCpuMs = 0;
   const [beganMs, own, startedCpuMs] = [performance.now(), process.cpuUsage(), lastStartedCpuMs ?? readStartedCpuMs()];
-  return () => {
+  return (failed) => {
     lastStartedCpuMs = readStartedCpuMs();
     const { user, system } = process.cpuUsage(own);
     const account: TestFileTiming = {
       file,
+      failed,
       tookMs: performance.now() - beganMs,
       ownCpuMs: (user + system) / 1000,
       startedCpuMs: Math.max(0, lastStartedCpuMs - startedCpuMs + uncollectedCpuMs),

@@ -1,10 +1,11 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, before, describe } from 'node:test';
+import { after, afterEach, before, describe } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import fc from 'fast-check';
 import { compiledProgramPath } from '../../runtime/settings/compiled.ts';
 import { measureIdleCores } from '../../scripts/test/idle-cores.ts';
+import type { TestProcess } from '../../scripts/test/plan-processes.ts';
 import { openFileAccount } from './file-account.ts';
 import { createFileDeadline, type FileDeadline } from './file-deadline.ts';
 import { followPromises, stopFollowingPromises } from './followed-promises.ts';
@@ -32,7 +33,7 @@ function claim(file: string): boolean {
 }
 
 /** Runs test files one after another, until each has been claimed by this process or another one. */
-export function runFiles({ files, isSpare }: { readonly files: readonly string[]; readonly isSpare: boolean }): void {
+export function runFiles({ files, isSpare }: TestProcess): void {
   const deadline = createFileDeadline();
   fc.configureGlobal({ seed: SEED });
   // An orderly exit also kills the processes that tests have started.
@@ -44,7 +45,7 @@ export function runFiles({ files, isSpare }: { readonly files: readonly string[]
     }
   };
   const untilIdle = async (): Promise<void> => {
-    const isAnyLeft = (): boolean => waiting.length > 0 && !existsSync(claimPath(waiting.at(-1) ?? ''));
+    const isAnyLeft = (): boolean => waiting.some((file) => !existsSync(claimPath(file)));
     while (isAnyLeft() && (await measureIdleCores(IDLE_SAMPLE_MS)) < MIN_IDLE_CORES) deadline.end();
   };
   const goOn = isSpare ? () => void untilIdle().then(runNext) : runNext;
@@ -55,7 +56,11 @@ export function runFiles({ files, isSpare }: { readonly files: readonly string[]
 function runFile(file: string, deadline: FileDeadline, onEnd: () => void): void {
   followPromises();
   describe(file, async () => {
-    let closeAccount: () => void;
+    const failed: string[] = [];
+    let closeAccount: ReturnType<typeof openFileAccount>;
+    afterEach((test) => {
+      if (Reflect.get(test, 'passed') === false) failed.push(test.name);
+    });
     before(() => {
       deadline.begin(file);
       closeAccount = openFileAccount(file);
@@ -64,7 +69,7 @@ function runFile(file: string, deadline: FileDeadline, onEnd: () => void): void 
       await import(pathToFileURL(compiledProgramPath(file.replace(/\.ts$/, '.js'))).href);
     } finally {
       after(() => {
-        closeAccount();
+        closeAccount(failed);
         deadline.end();
         // Deferred, because tests that are declared in this hook would belong to this file.
         setImmediate(onEnd);

@@ -22,7 +22,7 @@ const namesSchema = z.object({
 });
 const releases = RELEASES.map((release) => ({ release, ...namesSchema.parse(loadFixture(release, 'names.json')) }));
 /** These ignore `--help` and start their work. */
-const WITHOUT_HELP = /^(build|check|migrate|test|test:release|dashboards|format|schema:dump|database:dump|docs:.*)$/;
+const WITHOUT_HELP = /^(build|check|migrate|test|test:.*|dashboards|format|schema:dump|database:dump|docs:.*)$/;
 
 for (const [index, { release }] of releases.entries()) {
   test(`every setting of ${release} is known, and its example value is accepted`, () => {

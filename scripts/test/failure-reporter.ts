@@ -1,0 +1,22 @@
+import { relative } from 'node:path';
+import type { TestEvent } from 'node:test/reporters';
+import { inspect } from 'node:util';
+
+/** A reporter for Node's test runner that prints the totals, and the failures with their diagnostics and standard error. */
+export default async function* reportFailures(events: AsyncIterable<TestEvent>): AsyncGenerator<string> {
+  const failures: string[] = [];
+  const errorOutput = new Set<string>();
+  let isAfterFailure = false;
+  for await (const { type, data } of events) {
+    if (type === 'test:stderr') errorOutput.add(data.message);
+    if (type === 'test:diagnostic' && data.nesting === 0) yield `ℹ ${data.message}\n`;
+    else if (type === 'test:diagnostic' && isAfterFailure) failures.push(data.message);
+    if (type === 'test:pass' || type === 'test:fail') isAfterFailure = type === 'test:fail';
+    if (type === 'test:fail' && Reflect.get(data.details.error, 'failureType') !== 'subtestsFailed') {
+      const { error } = data.details;
+      const reason = inspect(error.cause ?? error).replaceAll(/^/gm, '  ');
+      failures.push(`test at ${relative('', data.file ?? '')}:${data.line}\n✖ ${data.name}\n${reason}`);
+    }
+  }
+  if (failures.length > 0) yield `${[...errorOutput].join('')}\n✖ failing tests:\n\n${failures.join('\n\n')}\n`;
+}
