@@ -27,12 +27,9 @@ const FILE_DEADLINE_MS = 480_000;
  * entire run.
  */
 const PROCESS_TIMEOUT_MS = 3_600_000;
-const NODE_OPTIONS = [
-  '--enable-source-maps',
-  '--disable-warning=ExperimentalWarning',
-  '--test',
-  `--test-timeout=${PROCESS_TIMEOUT_MS}`,
-];
+/** Collecting garbage less often, and on one thread, saves CPU time when every core is busy. */
+const COLLECTOR_OPTIONS = ['--min-semi-space-size=32', '--max-semi-space-size=64', '--single-threaded-gc'];
+const NODE_OPTIONS = ['--enable-source-maps', ...COLLECTOR_OPTIONS, '--test', `--test-timeout=${PROCESS_TIMEOUT_MS}`];
 const FAILURE_REPORTER = new URL('failure-reporter.js', import.meta.url).href;
 
 const FILTER_OPTION = /^--test-(name-pattern|skip-pattern|only|shard)\b/;
