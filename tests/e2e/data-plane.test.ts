@@ -11,7 +11,7 @@ import { shakenDeviceRule } from '../support/detecting.ts';
 import { eventually } from '../support/eventually.ts';
 import { startPlatform, type TestPlatform } from '../support/platform.ts';
 import { startProgram } from '../support/process.ts';
-import { loadTruth, missingRecording, recordedReadings, writeExcerpt } from '../support/recorded-quake.ts';
+import { loadTruth, recordedReadings, writeExcerpt } from '../support/recorded-quake.ts';
 import { startFleet } from '../support/simulated-fleet.ts';
 import { openExpected, type ExpectedReadings } from '../support/stored-as-expected.ts';
 import { assertStoredOnce } from '../support/stored-once.ts';
@@ -97,35 +97,31 @@ test('a quake that a signed fleet feels is stored reading by reading and reaches
     assertNothingUnusual(service, platform.service(service).running.lastLines(Infinity));
 });
 
-test(
-  'a recorded quake is stored as it was recorded, and raises alerts only near it and after it',
-  { skip: missingRecording },
-  async () => {
-    const frames: AlertMessage[] = [];
-    await using client = new AlertListener(platform.alertsUrl, (frame) => frames.push(frame));
-    await client.open();
+test('a recorded quake is stored as it was recorded, and raises alerts only near it and after it', async () => {
+  const frames: AlertMessage[] = [];
+  await using client = new AlertListener(platform.alertsUrl, (frame) => frames.push(frame));
+  await client.open();
 
-    const recordingPath = writeExcerpt(platform.folder);
-    await using fleet = await startFleet(platform, ['--replay', recordingPath, '--speed', String(REPLAY_SPEED)]);
-    const { summary, exitCode, lines } = await fleet.outcome();
-    assert.equal(exitCode, 0, lines.join('\n'));
-    assertNothingUnusual('firmware-sim', lines);
-    assert.deepEqual(summary.by_code, {});
-    const { replay } = summary;
-    assert.ok(replay !== undefined);
-    await expected.add(recordedReadings(replay, recordingPath));
-    await expected.assertStored(summary.accepted);
+  const recordingPath = writeExcerpt(platform.folder);
+  await using fleet = await startFleet(platform, ['--replay', recordingPath, '--speed', String(REPLAY_SPEED)]);
+  const { summary, exitCode, lines } = await fleet.outcome();
+  assert.equal(exitCode, 0, lines.join('\n'));
+  assertNothingUnusual('firmware-sim', lines);
+  assert.deepEqual(summary.by_code, {});
+  const { replay } = summary;
+  assert.ok(replay !== undefined);
+  await expected.add(recordedReadings(replay, recordingPath));
+  await expected.assertStored(summary.accepted);
 
-    const { originUs, epicentre } = loadTruth();
-    const raised = frames.filter(({ kind }) => kind === 'raised');
-    assert.ok(raised.length > 0, 'no alert was raised');
-    for (const { subject, position, at_us } of raised) {
-      assert.ok(position !== null && distanceM(position, epicentre) < FELT_WITHIN_M, `${subject} is far away`);
-      const recordedUs = replay.origin_us + (at_us - replay.start_us) * replay.speed;
-      assert.ok(recordedUs > originUs, `${subject} raised an alert before the quake`);
-    }
-  },
-);
+  const { originUs, epicentre } = loadTruth();
+  const raised = frames.filter(({ kind }) => kind === 'raised');
+  assert.ok(raised.length > 0, 'no alert was raised');
+  for (const { subject, position, at_us } of raised) {
+    assert.ok(position !== null && distanceM(position, epicentre) < FELT_WITHIN_M, `${subject} is far away`);
+    const recordedUs = replay.origin_us + (at_us - replay.start_us) * replay.speed;
+    assert.ok(recordedUs > originUs, `${subject} raised an alert before the quake`);
+  }
+});
 
 test('the command registers the devices of attackers too, and what is replayed is not stored again', async () => {
   const args = ['--devices', '5', '--duration', '3', '--encoding', 'cose', '--attack', 'replay'];

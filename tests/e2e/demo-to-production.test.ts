@@ -11,16 +11,16 @@ import { connectSubscriber } from '../support/alert-subscriber.ts';
 import { runTelltale } from '../support/command-line.ts';
 import { openConsoleBrowser, says } from '../support/console-browser.ts';
 import { eventually } from '../support/eventually.ts';
+import { findRecording } from '../support/find-recording.ts';
 import { npmStart } from '../support/npm-start.ts';
 import { findPlatformPorts } from '../support/platform-ports.ts';
 import { createEmptyDatabase } from '../support/postgres.ts';
 import { startProgram, type ServiceSettings } from '../support/process.ts';
-import { missingRecording } from '../support/recorded-quake.ts';
 import { SimulatedFleet } from '../support/simulated-fleet.ts';
 import { openExpected } from '../support/stored-as-expected.ts';
 import { openWorkerStores } from '../support/worker-stores.ts';
 
-const RECORDING = join('..', 'shared', 'data', 'openeew', '2020_1_29.jsonl.gz');
+const RECORDING = 'openeew/2020_1_29';
 /** The recording lasts 300 s, with the origin at 168 s. The excerpt begins early enough to fill the 20 s long-term average. */
 const EXCERPT = process.env['TELLTALE_TEST_FULL_REPLAY'] === 'true' ? [] : ['--skip', '143', '--duration', '45'];
 const DEADLINE_MS = 120_000;
@@ -33,7 +33,7 @@ async function telltale(settings: ServiceSettings, ...args: string[]): Promise<v
 /** Runs the simulator at real-time speed, and returns the distinct readings that were acknowledged. */
 async function replay(program: readonly [string, ...string[]], settings: ServiceSettings, ledgerPath: string) {
   const [path, ...args] = program;
-  const common = ['--replay', RECORDING, '--ledger', ledgerPath, '--json'];
+  const common = ['--replay', findRecording(RECORDING), '--ledger', ledgerPath, '--json'];
   const { running } = await startProgram(path, [...args, ...common], settings);
   await using fleet = new SimulatedFleet(running, ledgerPath);
   const { summary, exitCode, lines } = await fleet.outcome();
@@ -66,54 +66,50 @@ async function assertConsoleListsOnly(link: string, alertId: string): Promise<vo
   await eventually(async () => assert.deepEqual(await page.evaluate(links), [`/alerts/${alertId}`]));
 }
 
-test(
-  'after the demo is removed, a recorded earthquake raises one alert, which survives the move to PostgreSQL',
-  { skip: missingRecording },
-  async (context) => {
-    const folder = await mkdtemp(join(tmpdir(), 'telltale-demo-to-production-'));
-    context.after(() => rm(folder, { recursive: true }));
-    const ports = await findPlatformPorts();
-    const settings = { ...ports, TELLTALE_DEV_DIR: folder };
-    const ledgers = [join(folder, 'before.ndjson'), join(folder, 'after.ndjson')] as const;
-    const storedRows = async () =>
-      sumMetric(await scrapeMetricsText(Number(ports['TELLTALE_WORKER_ADMIN_PORT'])), 'persist_rows_total');
+test('after the demo is removed, a recorded earthquake raises one alert, which survives the move to PostgreSQL', async (context) => {
+  const folder = await mkdtemp(join(tmpdir(), 'telltale-demo-to-production-'));
+  context.after(() => rm(folder, { recursive: true }));
+  const ports = await findPlatformPorts();
+  const settings = { ...ports, TELLTALE_DEV_DIR: folder };
+  const ledgers = [join(folder, 'before.ndjson'), join(folder, 'after.ndjson')] as const;
+  const storedRows = async () =>
+    sumMetric(await scrapeMetricsText(Number(ports['TELLTALE_WORKER_ADMIN_PORT'])), 'persist_rows_total');
 
-    await using embedded = await npmStart([], settings);
-    await eventually(async () => assert.ok((await storedRows()) > 0, 'the demo has stored nothing'), DEADLINE_MS);
-    await telltale(settings, 'demo', 'remove', '--yes');
-    await telltale(settings, 'rules', 'apply', 'deploy/rules/earthquake-sparse.json');
+  await using embedded = await npmStart([], settings);
+  await eventually(async () => assert.ok((await storedRows()) > 0, 'the demo has stored nothing'), DEADLINE_MS);
+  await telltale(settings, 'demo', 'remove', '--yes');
+  await telltale(settings, 'rules', 'apply', 'deploy/rules/earthquake-sparse.json');
 
-    using subscriber = await connectSubscriber(`ws://127.0.0.1:${ports['TELLTALE_BROADCASTER_PORT']}/ws/alerts`);
-    const acceptedBefore = await replay(['scripts/sim.js', ...EXCERPT], settings, ledgers[0]);
-    const { alert_id: alertId } = await eventually(
-      () => subscriber.alerts.find(({ kind }) => kind === 'raised') ?? assert.fail('no alert was raised'),
-      DEADLINE_MS,
-    );
-    await assertConsoleListsOnly(embedded.link, alertId);
-    await assertReadingsAreAnalyzed(Number(ports['TELLTALE_DEV_POSTGRES_PORT']));
-    await embedded.stop();
-    assert.deepEqual(
-      subscriber.alerts.filter(({ kind }) => kind === 'raised').map(({ rule }) => rule),
-      ['earthquake'],
-    );
+  using subscriber = await connectSubscriber(`ws://127.0.0.1:${ports['TELLTALE_BROADCASTER_PORT']}/ws/alerts`);
+  const acceptedBefore = await replay(['scripts/sim.js', ...EXCERPT], settings, ledgers[0]);
+  const { alert_id: alertId } = await eventually(
+    () => subscriber.alerts.find(({ kind }) => kind === 'raised') ?? assert.fail('no alert was raised'),
+    DEADLINE_MS,
+  );
+  await assertConsoleListsOnly(embedded.link, alertId);
+  await assertReadingsAreAnalyzed(Number(ports['TELLTALE_DEV_POSTGRES_PORT']));
+  await embedded.stop();
+  assert.deepEqual(
+    subscriber.alerts.filter(({ kind }) => kind === 'raised').map(({ rule }) => rule),
+    ['earthquake'],
+  );
 
-    await using database = await createEmptyDatabase();
-    await using stores = await openWorkerStores(database.url);
-    const moved = { ...settings, DATABASE_URL: database.url, REDIS_URL: stores.server.url };
-    const move = await runTelltale(['move'], moved, { program: compiledProgramPath('scripts/move.js') });
-    assert.equal(move.code, 0, move.stderr);
+  await using database = await createEmptyDatabase();
+  await using stores = await openWorkerStores(database.url);
+  const moved = { ...settings, DATABASE_URL: database.url, REDIS_URL: stores.server.url };
+  const move = await runTelltale(['move'], moved, { program: compiledProgramPath('scripts/move.js') });
+  assert.equal(move.code, 0, move.stderr);
 
-    await using production = await npmStart([], moved);
-    assert.match(production.output(), /demo +off \(it was removed/);
-    // The simulator itself, because `npm run sim` would register the devices again.
-    const target = ['--url', `http://127.0.0.1:${ports['TELLTALE_INGEST_PORT']}`, '--fleet', join(folder, 'fleets')];
-    const acceptedAfter = await replay(['firmware-sim/main.js', 'run', ...target, '--duration', '3'], {}, ledgers[1]);
-    // An exact comparison, so it also fails if a demo reading is left.
-    await using expected = await openExpected(database.url);
-    await expected.add([...acceptedBefore, ...acceptedAfter]);
-    await expected.assertStored(acceptedBefore.length + acceptedAfter.length);
-    assert.deepEqual((await stores.database.query('SELECT id FROM alerts')).rows, [{ id: alertId }]);
-    await assertConsoleListsOnly(production.link, alertId);
-    await production.stop();
-  },
-);
+  await using production = await npmStart([], moved);
+  assert.match(production.output(), /demo +off \(it was removed/);
+  // The simulator itself, because `npm run sim` would register the devices again.
+  const target = ['--url', `http://127.0.0.1:${ports['TELLTALE_INGEST_PORT']}`, '--fleet', join(folder, 'fleets')];
+  const acceptedAfter = await replay(['firmware-sim/main.js', 'run', ...target, '--duration', '3'], {}, ledgers[1]);
+  // An exact comparison, so it also fails if a demo reading is left.
+  await using expected = await openExpected(database.url);
+  await expected.add([...acceptedBefore, ...acceptedAfter]);
+  await expected.assertStored(acceptedBefore.length + acceptedAfter.length);
+  assert.deepEqual((await stores.database.query('SELECT id FROM alerts')).rows, [{ id: alertId }]);
+  await assertConsoleListsOnly(production.link, alertId);
+  await production.stop();
+});

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { appendFile, readdir, stat, writeFile } from 'node:fs/promises';
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
 import { Redis } from 'ioredis';
@@ -16,6 +15,7 @@ import { ADMIN, valueOf } from '../support/control.ts';
 import { standBefore } from '../support/cut-off-server.ts';
 import { endWithTests } from '../support/end-with-tests.ts';
 import { eventually } from '../support/eventually.ts';
+import { findRecording } from '../support/find-recording.ts';
 import { GatewaySite, publish, watchAlerts, type GatewayPlatform } from '../support/gateway-site.ts';
 import { startMosquitto } from '../support/mosquitto.ts';
 import { startPlatform, type TestPlatform } from '../support/platform.ts';
@@ -26,7 +26,6 @@ import {
   FRAMES_PER_S,
   readRecordedStations,
   SAMPLES_PER_FRAME,
-  SHAKE_RECORDINGS,
   ShakeSender,
 } from '../support/shake-stations.ts';
 
@@ -115,7 +114,7 @@ const range = (from: number, to: number) => Array.from({ length: to - from }, (_
 
 /** Replays the earthquake faster than real time, so that it ends now. Each network gets its own longitude. */
 async function replayThroughGateway(id: string, isTrusted: boolean, lonShift: number): Promise<void> {
-  const stations = readRecordedStations().slice(0, 6);
+  const stations = readRecordedStations(dirname(findRecording('california/pleasant_hill_2019'))).slice(0, 6);
   const port = await findFreeUdpPort();
   await using site = await GatewaySite.open(context, id, ['--shake-port', `${port}`]);
   if (isTrusted) await trust(site);
@@ -183,17 +182,13 @@ describe('gateways on one platform', { concurrency: true }, () => {
     assert.match(site.running.lastLines().join(), /garden was revoked.*new --token/);
   });
 
-  test(
-    'a recorded earthquake raises the warning through a trusted gateway, and nothing through an untrusted one',
-    { skip: !existsSync(SHAKE_RECORDINGS) && 'the recordings are not beside this folder' },
-    async () => {
-      await replayThroughGateway('untrusted', false, 60);
-      await eventually(async () => assert.ok((await triggeredDevices('untrusted-')).size >= 4, 'too few triggers'));
-      await replayThroughGateway('vouched', true, 0);
-      await raises('earthquake', 'vouched-');
-      assert.deepEqual(alertsOf('earthquake', 'untrusted-'), []);
-    },
-  );
+  test('a recorded earthquake raises the warning through a trusted gateway, and nothing through an untrusted one', async () => {
+    await replayThroughGateway('untrusted', false, 60);
+    await eventually(async () => assert.ok((await triggeredDevices('untrusted-')).size >= 4, 'too few triggers'));
+    await replayThroughGateway('vouched', true, 0);
+    await raises('earthquake', 'vouched-');
+    assert.deepEqual(alertsOf('earthquake', 'untrusted-'), []);
+  });
 
   test('kill -9 and a broker restart during an outage lose no reading and store none twice', async () => {
     await using broker = await startMosquitto();

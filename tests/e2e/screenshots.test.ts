@@ -4,24 +4,24 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { findRecording } from '../support/find-recording.ts';
 import { startProgram } from '../support/process.ts';
-import { missingRecording } from '../support/recorded-quake.ts';
 
 /** The one in which devices agree soonest, without most of its quiet minutes. */
-const RECORDING = join('..', 'shared', 'data', 'openeew', '2020_1_29.jsonl.gz');
+const RECORDING = 'openeew/2020_1_29';
 const SKIPPED_S = 143;
 /** The README's page and one more. */
 const PAGES = ['now', 'alert'];
 /** A page without its content has less. */
 const LEAST_BYTES = 15_000;
 
-test('the README shows the console as a script takes pictures of it', { skip: missingRecording }, async () => {
+test('the README shows the console as a script takes pictures of it', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'telltale-pictures-'));
   try {
     const readme = join(folder, 'readme.png');
     const args = [
       '--replay',
-      RECORDING,
+      findRecording(RECORDING),
       '--skip',
       String(SKIPPED_S),
       '--out',

@@ -1,17 +1,17 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { encodeSenml } from '../../firmware-sim/envelope/encode-senml.ts';
 import { createAccelerationPack } from '../../firmware-sim/pack.ts';
 import { readRecording, type RecordedSecond } from '../../firmware-sim/replay/recording.ts';
 import type { ApiClient } from './compat/api-client.ts';
 import { eventually } from './eventually.ts';
+import { findRecording } from './find-recording.ts';
 import { send } from './raw-http.ts';
-import { RECORDINGS } from './recorded-packs.ts';
 import { SignedDevice } from './signed-device.ts';
 
 /** The M7.2 near Pinotepa Nacional. Its S wave took 97 s to Mexico City. */
-const RECORDING = join(RECORDINGS, 'openeew', '2018_2_16.jsonl.gz');
+const RECORDING = 'openeew/2018_2_16';
 const ORIGIN_S = Date.parse('2018-02-16T23:39:39Z') / 1000;
 /** The stations within 220 km. */
 const STATIONS = ['006', '008', '009', '001', '011', '014'];
@@ -20,7 +20,8 @@ const EXCERPT_S = { from: -15, live: 12, to: 40 };
 
 /** Real stations, unlike those of `npm run sim -- --replay`, whose alerts are exercises that reach no resident. */
 export async function registerRecordedNetwork(admin: ApiClient, ingestUrl: string) {
-  const listed = JSON.parse(readFileSync(join(RECORDINGS, 'openeew', 'devices.json'), 'utf8')) as readonly {
+  const path = findRecording(RECORDING);
+  const listed = JSON.parse(readFileSync(join(dirname(path), 'devices.json'), 'utf8')) as readonly {
     device_id: string;
     latitude: number;
     longitude: number;
@@ -36,7 +37,7 @@ export async function registerRecordedNetwork(admin: ApiClient, ingestUrl: strin
     stations.set(id, { device, apiKey });
   }
   const records: RecordedSecond[] = [];
-  for await (const record of readRecording(RECORDING)) {
+  for await (const record of readRecording(path)) {
     const sinceS = record.device_t - ORIGIN_S;
     if (!stations.has(record.device_id) || sinceS < EXCERPT_S.from) continue;
     if (sinceS > EXCERPT_S.to) break;

@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import type { ReplayPack } from '../../core/detection/engine/detection-replay.ts';
 import { readRecording } from '../../firmware-sim/replay/recording.ts';
 
-/** One folder per network. Tests that need them are skipped where they are missing. */
+/** One folder per network. Where they are missing, unit tests of them are skipped, and journeys use `findRecording`. */
 export const RECORDINGS = join('..', 'shared', 'data');
 const GAL_PER_MS2 = 100;
 

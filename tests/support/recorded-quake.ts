@@ -1,15 +1,16 @@
 import assert from 'node:assert/strict';
 import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { z } from 'zod';
 import type { Position } from '../../core/geo/position.ts';
 import type { AcknowledgedReading } from '../../runtime/audit/ledger.ts';
+import { findRecording } from './find-recording.ts';
 
 const FOLDER = join('..', 'shared', 'data', 'openeew');
 /** The one with the fewest samples. */
 const RECORDING = '2017_12_25';
-const RECORDING_PATH = join(FOLDER, `${RECORDING}.jsonl.gz`);
+const findPath = (): string => findRecording(`openeew/${RECORDING}`);
 /** Quiet before the origin, and the shaking near the epicentre after it. */
 const EXCERPT_S = { before: 15, after: 25 };
 
@@ -26,6 +27,7 @@ const eventsSchema = z.array(
   z.object({ recording: z.string(), origin: z.iso.datetime(), latitude: z.number(), longitude: z.number() }),
 );
 
+/** For tests of the real recordings themselves, which a simulated one cannot replace. */
 export const missingRecording = existsSync(FOLDER) ? false : `the recordings are not beside this folder, in ${FOLDER}`;
 
 /** When the simulator says that it replayed what. */
@@ -43,18 +45,18 @@ function linesOf(path: string): readonly string[] {
 /** Writes the part of the recording around the origin into the folder, and returns its path. */
 export function writeExcerpt(folder: string): string {
   const originS = loadTruth().originUs / 1e6;
-  const excerpt = linesOf(RECORDING_PATH).filter((line) => {
+  const excerpt = linesOf(findPath()).filter((line) => {
     const sinceS = recordSchema.parse(JSON.parse(line)).cloud_t - originS;
     return sinceS >= -EXCERPT_S.before && sinceS <= EXCERPT_S.after;
   });
   const path = join(folder, `${RECORDING}.jsonl`);
   writeFileSync(path, excerpt.join('\n'));
-  copyFileSync(join(FOLDER, 'devices.json'), join(folder, 'devices.json'));
+  copyFileSync(join(dirname(findPath()), 'devices.json'), join(folder, 'devices.json'));
   return path;
 }
 
 /** What the recording says, in m/s2, at the times of this replay. */
-export function* recordedReadings(replay: Replay, path = RECORDING_PATH): Generator<AcknowledgedReading> {
+export function* recordedReadings(replay: Replay, path = findPath()): Generator<AcknowledgedReading> {
   for (const line of linesOf(path)) {
     const record = recordSchema.parse(JSON.parse(line));
     const lastUs = Math.round(record.device_t * 1e6);
@@ -70,7 +72,7 @@ export function* recordedReadings(replay: Replay, path = RECORDING_PATH): Genera
 
 /** When and where it quaked. */
 export function loadTruth(): { readonly originUs: number; readonly epicentre: Position } {
-  const events = eventsSchema.parse(JSON.parse(readFileSync(join(FOLDER, 'events.json'), 'utf8')));
+  const events = eventsSchema.parse(JSON.parse(readFileSync(join(dirname(findPath()), 'events.json'), 'utf8')));
   const event = events.find(({ recording }) => recording === RECORDING);
   assert.ok(event !== undefined);
   return { originUs: Date.parse(event.origin) * 1000, epicentre: { lat: event.latitude, lon: event.longitude } };
