@@ -1,4 +1,4 @@
-# Each rule has a runbook of the same name in docs/runbooks.md, and tests in tests/unit/deploy. `critical` should page.
+# Each rule has a runbook of the same name in docs/runbooks.md, and tests in tests/integration/deploy. `critical` should page.
 groups:
   - name: telltale
     rules:

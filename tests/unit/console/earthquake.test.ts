@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { readWorldLayers } from '../../../console/build/world-tiles.ts';
 import { BADGE_RADIUS, placeBadges } from '../../../console/map/badges.ts';
 import { earthquakeBounds } from '../../../console/map/bounds.ts';
 import { intensityAreas, intensityContours } from '../../../console/map/intensity-rings.ts';
@@ -220,16 +219,6 @@ test('badges leave the epicentre and each other visible, and stay at their stati
 test('the edge of coverage runs between covered and uncovered cells, not where the grid ends', () => {
   const cells = [5, 12, null].map((s, lon) => ({ lon, lat: 0, s }));
   assert.deepEqual(coverageOutline({ cells, cell: [1, 1] }).flat(2), [1.5, -0.5, 1.5, 0.5]);
-});
-
-test('no coast or border of the world map jumps across the globe', async () => {
-  const { land, coast, border } = await readWorldLayers();
-  for (const line of [...land.coordinates.flat(), ...coast.coordinates, ...border.coordinates]) {
-    const jump = line.find(
-      ([lon = 0, lat = 0], index) => lat > -90 && Math.abs(lon - (line[index - 1]?.[0] ?? lon)) > 180,
-    );
-    assert.equal(jump, undefined);
-  }
 });
 
 test('a warning time is rounded down', () => {

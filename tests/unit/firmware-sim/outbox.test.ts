@@ -7,7 +7,7 @@ import { NonceCounter } from '../../../firmware-sim/fleet/nonce-counter.ts';
 import { DeliveryCounters } from '../../../firmware-sim/report/tally.ts';
 import { HttpTransport } from '../../../firmware-sim/transport/open-transports.ts';
 import { device, packAt } from './device-fixture.ts';
-import { openIngestDouble, type Answer, type ReceivedEnvelope } from './ingest-double.ts';
+import { openIngestDouble, type Answer, type ReceivedEnvelope } from '../../support/ingest-double.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 

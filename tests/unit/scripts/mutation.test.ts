@@ -13,3 +13,11 @@ test('a change in what a module loads is tried by its own tests, wherever the pr
 test('tests are found that do not stand where their sources do', () => {
   assert.ok(findCoveringTests(['contracts/operations/account.ts']).includes('tests/unit/contracts/operations.test.ts'));
 });
+
+test('simulations are found too, and run after the unit tests', () => {
+  const source = 'core/detection/signal/geophone.ts';
+  assert.deepEqual(selectClosestTests(`/elsewhere/${source}`, findCoveringTests([source])).slice(0, 2), [
+    'tests/unit/core/detection/signal/geophone.test.ts',
+    'tests/simulation/core/detection/signal/geophone.test.ts',
+  ]);
+});

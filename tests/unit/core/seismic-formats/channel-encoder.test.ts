@@ -1,36 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { ChannelEncoder } from '../../../../core/seismic-formats/miniseed/channel-encoder.ts';
 import { uniformAt } from '../../../../firmware-sim/random.ts';
-import { readTraces, worstTimeError } from '../../../support/miniseed-traces.ts';
-import { missingRecording, recordedReadings } from '../../../support/recorded-quake.ts';
+import { worstTimeError } from '../../../support/miniseed-traces.ts';
+import { encode, lengthsOf } from '../../../support/encode-channel.ts';
 
 const START_US = Date.UTC(2026, 5, 1) * 1000 + 123_456;
-const CHANNEL = { network: 'XX', station: 'A1', location: '', channel: 'HNZ', countsPerUnit: 1e6, nominalRateHz: 100 };
-
-interface Options {
-  readonly perMessage?: number;
-  readonly lookAhead?: number;
-  readonly values?: readonly number[];
-  readonly range?: { readonly fromUs: number; readonly toUs: number };
-}
-
-/** Unless values are given, each sample's count is its index. */
-function encode(timesUs: readonly number[], { perMessage = 100, lookAhead, values, range }: Options = {}) {
-  const encoder = new ChannelEncoder({ ...CHANNEL, windows: [range ?? { fromUs: 0, toUs: Infinity }] }, lookAhead);
-  const all = {
-    timesUs: Float64Array.from(timesUs),
-    values: Float64Array.from(values ?? timesUs.map((_, i) => i / 1e6)),
-  };
-  const messages = Array.from({ length: Math.ceil(timesUs.length / perMessage) }, (_, index) => {
-    const part = [index * perMessage, (index + 1) * perMessage] as const;
-    return { timesUs: all.timesUs.subarray(...part), values: all.values.subarray(...part) };
-  });
-  const bytes = Buffer.concat([...encoder.push(messages), ...encoder.end()]);
-  return { bytes, traces: readTraces(bytes) };
-}
-
 function timesAt(samples: number, rateAt: (index: number) => number, startUs = START_US): number[] {
   let elapsedUs = 0;
   return Array.from({ length: samples }, (_, index) => {
@@ -39,7 +14,6 @@ function timesAt(samples: number, rateAt: (index: number) => number, startUs = S
   });
 }
 
-const lengthsOf = (traces: readonly { counts: number[] }[]): number[] => traces.map(({ counts }) => counts.length);
 const ratesOf = (traces: readonly { rateHz: number }[]): number[] => [...new Set(traces.map(({ rateHz }) => rateHz))];
 
 test('an exact rate and start are exported unchanged, also without blockette 100', () => {
@@ -190,16 +164,6 @@ test('a sample lost after every message, or a long pause, is a gap', () => {
     const { traces } = encode(stampedMessages([...Array(20).keys()], everyUs), { perMessage: 32 });
     assert.deepEqual([traces.length, ratesOf(traces)], [20, [31.25]]);
   }
-});
-
-test('the OpenEEW sensor that states 31.25 Hz and delivers 30.05 gives one trace', { skip: missingRecording }, () => {
-  const timesUs: number[] = [];
-  for (const { device, metric, timeUs } of recordedReadings({ origin_us: 0, start_us: 0, speed: 1 })) {
-    if (device === 'openeew-023' && metric === 'acc_z') timesUs.push(timeUs);
-  }
-  const { traces } = encode(timesUs, { perMessage: 32 });
-  assert.deepEqual(lengthsOf(traces), [282 * 32]);
-  assert.ok(worstTimeError(traces, timesUs) < 0.65);
 });
 
 test('a change of rate does not shift the samples before it', () => {

@@ -186,26 +186,6 @@ test('a rate limit holds in every window, and lower priorities leave a part of i
   assert.deepEqual(take(60_000), ['u'.repeat(21), 61_000]);
 });
 
-test('a flapping alert with a dead receiver keeps the log bounded, and the receiver gets the owed end and the newest alerts', () => {
-  const world = open({ channels: ['siren'] });
-  world.report('Minor');
-  world.advance(1);
-  world.replies.set('siren', OUTAGE);
-  for (let flap = 0; flap < 300; flap += 1) {
-    world.act('clear');
-    world.advance(5);
-    world.report('Minor');
-  }
-  assert.ok(world.storedFields < 500, `${world.storedFields} fields`);
-  world.replies.clear();
-  world.advance(70);
-  const got = events(world);
-  assert.deepEqual(
-    [...got.slice(0, 3), got.at(-1)],
-    ['alert-1 raised 1', 'alert-1 cleared 2', 'alert-202 cleared 2', 'alert-301 raised 1'],
-  );
-});
-
 test('a start that waits for a busy channel is replaced by the end', () => {
   const world = open({ channels: ['siren'] });
   world.delays.set('siren', 15_000);

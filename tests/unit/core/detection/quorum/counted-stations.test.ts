@@ -4,7 +4,15 @@ import { advanceQuorum, associateTrigger } from '../../../../../core/detection/q
 import type { QuorumEvent } from '../../../../../core/detection/quorum/quorum-event.ts';
 import { isRedundant } from '../../../../../core/detection/quorum/thinning.ts';
 import { shakingOfMagnitude } from '../../../../support/shaking.ts';
-import { networkOf, quakeRule, raised, square, START_US, triggerOf, type TestDevice } from './wave-triggers.ts';
+import {
+  networkOf,
+  quakeRule,
+  raised,
+  square,
+  START_US,
+  triggerOf,
+  type TestDevice,
+} from '../../../../support/wave-triggers.ts';
 
 const CENTRE = { lat: 47.05, lon: 19.07 };
 

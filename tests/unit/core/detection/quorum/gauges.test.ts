@@ -6,7 +6,7 @@ import { EMPTY_QUORUM_STATE, type QuorumState } from '../../../../../core/detect
 import type { QuorumTransition } from '../../../../../core/detection/quorum/quorum-event.ts';
 import type { TriggerMessage } from '../../../../../core/detection/quorum/trigger.ts';
 import type { QuorumRule } from '../../../../../core/detection/rules/rule.ts';
-import { networkOf, quakeRule, raised, START_US, type TestDevice } from './wave-triggers.ts';
+import { networkOf, quakeRule, raised, START_US, type TestDevice } from '../../../../support/wave-triggers.ts';
 
 /** A kilometre, in degrees of the equator. */
 const KM = 1 / 111.195;

@@ -14,7 +14,7 @@ import {
   square,
   START_US,
   triggerOf,
-} from './wave-triggers.ts';
+} from '../../../../support/wave-triggers.ts';
 
 const CENTRE = { lat: 47.1, lon: 19.15 };
 const DEVICES = square(5, 7).toSorted((a, b) => distanceM(a.position, CENTRE) - distanceM(b.position, CENTRE));

@@ -4,7 +4,7 @@ import type { DevicePresence } from '../../../../../core/detection/quorum/presen
 import { EMPTY_QUORUM_STATE } from '../../../../../core/detection/quorum/quorum-state.ts';
 import { QuorumEngine } from '../../../../../core/detection/quorum/quorum-engine.ts';
 import type { TriggerMessage } from '../../../../../core/detection/quorum/trigger.ts';
-import { quakeRule, raised, START_US, type TestDevice } from './wave-triggers.ts';
+import { quakeRule, raised, START_US, type TestDevice } from '../../../../support/wave-triggers.ts';
 
 /** Two devices within 10 km and a second, wherever it began. */
 const rule = (changes: Record<string, unknown> = {}) =>

@@ -21,7 +21,7 @@ import {
 import { sortedByOnset, independentVoters } from '../../../../../core/detection/quorum/trigger.ts';
 import { triggeredFraction } from '../../../../../core/detection/quorum/triggered-fraction.ts';
 import { triggerRetentionS, coincidenceWindowS } from '../../../../../core/detection/quorum/window.ts';
-import { networkOf, quakeRule, START_US, triggerOf, type TestDevice } from './wave-triggers.ts';
+import { networkOf, quakeRule, START_US, triggerOf, type TestDevice } from '../../../../support/wave-triggers.ts';
 
 const device = (name: string, lon = 19, changes: Partial<TestDevice> = {}): TestDevice => ({
   device: name,

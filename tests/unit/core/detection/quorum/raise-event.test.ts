@@ -5,7 +5,15 @@ import { raiseEventIfQuorumMet } from '../../../../../core/detection/quorum/rais
 import type { Trigger } from '../../../../../core/detection/quorum/trigger.ts';
 import { triggeredFraction } from '../../../../../core/detection/quorum/triggered-fraction.ts';
 import { distanceM } from '../../../../../core/geo/position.ts';
-import { arrivalUs, DEPTH_M, networkOf, quakeRule, square, START_US, triggerOf } from './wave-triggers.ts';
+import {
+  arrivalUs,
+  DEPTH_M,
+  networkOf,
+  quakeRule,
+  square,
+  START_US,
+  triggerOf,
+} from '../../../../support/wave-triggers.ts';
 
 const CENTRE = { lat: 47.1, lon: 19.15 };
 const DEVICES = square(5, 7).toSorted((a, b) => distanceM(a.position, CENTRE) - distanceM(b.position, CENTRE));

@@ -14,7 +14,7 @@ import {
   START_US,
   triggerOf,
   type TestDevice,
-} from './wave-triggers.ts';
+} from '../../../../support/wave-triggers.ts';
 
 const gauge = (km: number): TestDevice => ({
   device: `at-${km}`,

@@ -1,43 +1,18 @@
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { test } from 'node:test';
 import {
   serialiseDetectionCheckpoint,
   parseDetectionCheckpoint,
 } from '../../../../../contracts/redis/detect-checkpoint.ts';
-import { DetectionReplay, type ReplayPack } from '../../../../../core/detection/engine/detection-replay.ts';
 import { Detector } from '../../../../../core/detection/engine/detector.ts';
 import type { NumericReading } from '../../../../../core/detection/engine/reading-evaluation.ts';
 import { RuleIndex } from '../../../../../core/detection/engine/rule-index.ts';
 import { DeviceRuleEngine } from '../../../../../core/detection/engine/device-rule-engine.ts';
-import { RULE_TEMPLATES } from '../../../../../core/detection/rules/rule-templates.ts';
-import { ruleSchema, type Rule } from '../../../../../core/detection/rules/rule.ts';
-import { readRecordedDataset } from '../../../../../measure/bench/detection/network-folder.ts';
-import { recordedPacks, RECORDINGS } from '../../../../support/recorded-packs.ts';
 import { columnsOf } from '../../../../support/reading-columns.ts';
+import { aligned, AXES, LAYOUTS, separate, shippedRules, type Layout } from '../../../../support/axis-layouts.ts';
 
-const AXES = ['acc_x', 'acc_y', 'acc_z'];
 const START_US = 1_790_000_000e6;
 const TARGET = { device: 'dev-1', zones: [], tags: [] };
-
-const shippedRules = (trigger: object = {}): readonly Rule[] =>
-  (RULE_TEMPLATES.find(({ id }) => id === 'earthquake-sparse')?.rules ?? []).map((rule) =>
-    ruleSchema.parse({ version: 1, ...rule, ...(rule['kind'] === 'deviation' && trigger) }),
-  );
-
-/** Turns the readings of one aligned message into the messages that a device sends. */
-type Layout = (readings: readonly NumericReading[]) => readonly (readonly NumericReading[])[];
-const aligned: Layout = (readings) => [readings];
-const separate: Layout = (readings) => AXES.map((axis) => readings.filter(({ metric }) => metric === axis));
-const skewed = (readings: readonly NumericReading[]): readonly NumericReading[] =>
-  readings.map((reading) => ({ ...reading, timeUs: reading.timeUs + 1000 * AXES.indexOf(reading.metric) }));
-const LAYOUTS: Readonly<Record<string, Layout>> = {
-  'in separate messages': separate,
-  'a millisecond apart': (readings) => [skewed(readings)],
-  'in separate messages, last axis first, and a millisecond apart': (readings) =>
-    separate(skewed(readings)).toReversed(),
-};
 
 /** One second at 100 Hz; it shakes from second 30 on. */
 function measure(second: number): readonly NumericReading[] {
@@ -104,33 +79,3 @@ test('a device that never sends one axis is reported', () => {
     );
   }
 });
-
-const OPENEEW = join(RECORDINGS, 'openeew');
-/** All six recordings instead of the first. */
-const IS_FULL = process.env['TELLTALE_TEST_FULL_REPLAY'] === 'true';
-
-test(
-  'recorded earthquakes raise the same alerts in every layout, and none when late',
-  { skip: !existsSync(OPENEEW) },
-  async () => {
-    const { devices, quakes } = readRecordedDataset(OPENEEW);
-    for (const { path, recording, originUs } of IS_FULL ? quakes : quakes.slice(0, 1)) {
-      const packs: ReplayPack[] = [];
-      // Long enough for the rule to settle, and to detect.
-      for await (const pack of recordedPacks(path)) if (Math.abs(pack.arrivedUs - originUs) < 40e6) packs.push(pack);
-      const raisedAt = (layout: Layout, delayUs = 0): readonly number[] => {
-        const run = new DetectionReplay(shippedRules(), devices);
-        return packs
-          .flatMap(({ device, arrivedUs, readings }) =>
-            layout(readings).flatMap((part) => run.receive({ device, arrivedUs: arrivedUs + delayUs, readings: part })),
-          )
-          .flatMap(({ of, nowUs, transition }) => (of === 'quorum' && transition.kind === 'raised' ? [nowUs] : []));
-      };
-      const raised = raisedAt(aligned);
-      assert.notDeepEqual(raised, [], recording);
-      for (const [name, layout] of Object.entries(LAYOUTS))
-        assert.deepEqual(raisedAt(layout), raised, `${recording} ${name}`);
-      assert.deepEqual(raisedAt(aligned, 90e6), [], `${recording} 90 s late`);
-    }
-  },
-);

@@ -1,13 +1,11 @@
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { z } from 'zod';
 import {
   parseDetectionCheckpoint,
   serialiseDetectionCheckpoint,
 } from '../../../../../contracts/redis/detect-checkpoint.ts';
-import { DetectionReplay, type ReplayPack } from '../../../../../core/detection/engine/detection-replay.ts';
 import { Detector, triggerActivityOf } from '../../../../../core/detection/engine/detector.ts';
 import { DeviceRuleEngine } from '../../../../../core/detection/engine/device-rule-engine.ts';
 import { ReadingColumns } from '../../../../../core/detection/engine/reading-columns.ts';
@@ -16,15 +14,11 @@ import { ruleSchema } from '../../../../../core/detection/rules/rule.ts';
 import { GeophoneDifferentiator, inputMetricsOf } from '../../../../../core/detection/signal/geophone.ts';
 import { RuleDeviceCoverage } from '../../../../../core/health/coverage.ts';
 import type { FleetDevice } from '../../../../../core/health/finding.ts';
-import { readRecordedDataset } from '../../../../../measure/bench/detection/network-folder.ts';
-import { asShakePacks, type StationModel } from '../../../../support/geophone-packs.ts';
-import { recordedPacks, RECORDINGS } from '../../../../support/recorded-packs.ts';
 
 const SHIPPED = z
   .array(z.looseObject({}))
   .parse(JSON.parse(readFileSync('deploy/rules/earthquake.json', 'utf8')))
   .map((rule) => ruleSchema.parse({ version: 1, ...rule }));
-const OPENEEW = join(RECORDINGS, 'openeew');
 const TARGET = { device: 'shake', zones: [], tags: [] };
 const START_US = 1_800_000_000e6;
 
@@ -101,30 +95,4 @@ test('coverage and backtests count a station that sends only velocity', () => {
     ['a'],
   );
   assert.ok(SHIPPED.flatMap(inputMetricsOf).includes('vel_z'));
-});
-
-test('Shakes of every model detect a recorded earthquake', { skip: !existsSync(OPENEEW) }, async () => {
-  const { devices, quakes } = readRecordedDataset(OPENEEW);
-  const recorded = quakes.find(({ recording }) => recording === '2017_12_25');
-  assert.ok(recorded !== undefined);
-  const packs: ReplayPack[] = [];
-  for await (const pack of recordedPacks(recorded.path)) {
-    if (Math.abs(pack.arrivedUs - recorded.originUs) < 30e6) packs.push(pack);
-  }
-  const detect = (...models: readonly StationModel[]) => {
-    const replay = new DetectionReplay(SHIPPED, devices);
-    return asShakePacks(packs, (device) => models[Number(device) % models.length] ?? '1D')
-      .flatMap((pack) => replay.receive(pack))
-      .flatMap((each) => (each.of === 'quorum' ? [each] : []));
-  };
-  const reference = detect('accelerometer');
-  assert.deepEqual(detect('4D'), reference, 'a 4D votes once, with its accelerometer');
-  for (const models of [['1D'], ['3D'], ['accelerometer', '4D', '1D']] as const) {
-    const transitions = detect(...models);
-    const raised = transitions.filter(({ transition }) => transition.kind === 'raised');
-    assert.equal(raised.length, 1, models.join());
-    assert.ok(Number(raised[0]?.nowUs) - Number(reference[0]?.nowUs) < 1.5e6, models.join());
-    const magnitude = transitions.at(-1)?.transition.evidence.shaking?.magnitude;
-    assert.ok(Math.abs(Number(magnitude) - recorded.magnitude) <= 0.5, `${models.join()}: M${magnitude}`);
-  }
 });

@@ -15,7 +15,7 @@ let program: Promise<string> | undefined;
 
 /** Runs node-scenario.c. Faults strike after 20 s. Fails if the node invents, repeats or reorders a sample. */
 async function simulate(options: Readonly<Record<string, number>>) {
-  program ??= buildCProgram(['tests/unit/clients/c/node-scenario.c', ...MODELS], {
+  program ??= buildCProgram(['tests/integration/clients/c/node-scenario.c', ...MODELS], {
     libraries: ['-Wl,--wrap=telltale_add_waveform'],
   });
   const args = Object.entries({ seconds: 26, ...options }).map(([name, value]) => `${name}=${value}`);
@@ -172,7 +172,7 @@ test('a message rate outside 2 to 4 is refused', async () => {
 });
 
 test('the spidev and i2c-dev buses carry both drivers', async () => {
-  const sources = ['tests/unit/clients/c/kernel-buses.c', 'clients/c/ports/linux/node/hardware.c', ...MODELS];
+  const sources = ['tests/integration/clients/c/kernel-buses.c', 'clients/c/ports/linux/node/hardware.c', ...MODELS];
   const { stdout } = await run(await buildCProgram(sources, { libraries: ['-Wl,--wrap=ioctl'] }));
   assert.equal(stdout, 'ADXL355 62 1.0 -2.0 9.8\n'.repeat(2) + 'LSM6DSO 52 1.0 -2.0 9.8\n'.repeat(2));
 });

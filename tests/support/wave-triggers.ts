@@ -1,11 +1,6 @@
-import { quorumRuleSchema, type QuorumRule } from '../../../../../core/detection/rules/rule.ts';
-import type {
-  OnlineStation,
-  StationNetwork,
-  Trigger,
-  TriggerMessage,
-} from '../../../../../core/detection/quorum/trigger.ts';
-import { distanceM, type Position } from '../../../../../core/geo/position.ts';
+import { quorumRuleSchema, type QuorumRule } from '../../core/detection/rules/rule.ts';
+import type { OnlineStation, StationNetwork, Trigger, TriggerMessage } from '../../core/detection/quorum/trigger.ts';
+import { distanceM, type Position } from '../../core/geo/position.ts';
 
 export const FAST_M_S = 6000;
 export const SLOW_M_S = 3500;

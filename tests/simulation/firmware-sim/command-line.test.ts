@@ -8,7 +8,7 @@ import { z } from 'zod';
 import { runCommandLine } from '../../../firmware-sim/command-line.ts';
 import { parseFleet } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { compiledProgramPath } from '../../../runtime/settings/compiled.ts';
-import { openIngestDouble } from './ingest-double.ts';
+import { openIngestDouble } from '../../support/ingest-double.ts';
 
 interface Ended {
   readonly code: number | null;

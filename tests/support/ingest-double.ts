@@ -2,8 +2,8 @@ import { createHash, createPublicKey, verify } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type IncomingHttpHeaders, type IncomingMessage } from 'node:http';
 import { z } from 'zod';
-import { parseSignatureHeaders, signatureBase } from '../../../contracts/protocol/http-signature.ts';
-import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
+import { parseSignatureHeaders, signatureBase } from '../../contracts/protocol/http-signature.ts';
+import type { FleetDevice } from '../../firmware-sim/fleet/fleet-device.ts';
 
 export interface Answer {
   readonly status: number;

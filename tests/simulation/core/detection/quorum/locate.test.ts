@@ -3,7 +3,15 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { locate, onsetOf } from '../../../../../core/detection/quorum/locate.ts';
 import { distanceM, type Position } from '../../../../../core/geo/position.ts';
-import { arrivalUs, FAST_M_S, quakeRule, SLOW_M_S, square, START_US, type Source } from './wave-triggers.ts';
+import {
+  arrivalUs,
+  FAST_M_S,
+  quakeRule,
+  SLOW_M_S,
+  square,
+  START_US,
+  type Source,
+} from '../../../../support/wave-triggers.ts';
 
 const DEVICES = square(8, 7);
 
