@@ -18,7 +18,7 @@ export function programSpec(program: string, args: readonly string[], options: P
   return {
     name: program,
     command: process.execPath,
-    args: ['--enable-source-maps', tree === undefined ? compiledProgramPath(program) : join(tree, program), ...args],
+    args: [tree === undefined ? compiledProgramPath(program) : join(tree, program), ...args],
     env: { ...withoutTelltaleSettings(process.env), ...settings },
     ...(onLine && { onLine }),
   };

@@ -36,8 +36,7 @@ export type Service = Child & {
 
 /** Starts a compiled service as a child process, with a free admin port. */
 export async function startService(service: ServiceName, options: ServiceOptions): Promise<Service> {
-  const { name = service, tree, logFolder, onLine, until = 'ready' } = options;
-  const nodeOptions = ['--enable-source-maps', ...(options.nodeOptions ?? [])];
+  const { name = service, tree, logFolder, onLine, nodeOptions = [], until = 'ready' } = options;
   const adminPort = await findFreePort();
   const adminUrl = `http://127.0.0.1:${adminPort}`;
   const spawn = async (): Promise<RunningProcess> => {

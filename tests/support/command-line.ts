@@ -66,7 +66,7 @@ async function runThere(
   settings: ServiceSettings,
   { program = compiledProgramPath('cli/main.js'), cwd }: CommandPlace,
 ): Promise<CommandRun> {
-  const child = spawn(process.execPath, ['--enable-source-maps', program, ...args], {
+  const child = spawn(process.execPath, [program, ...args], {
     env: userEnvironment(settings),
     stdio: ['ignore', 'pipe', 'pipe'],
     ...(cwd !== undefined && { cwd }),
