@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { runTelltale, type CommandPlace } from './command-line.ts';
+import { ManualClock } from './manual-clock.ts';
 import type { ServiceSettings } from './process.ts';
 
 const resultSchema = z.strictObject({
@@ -31,6 +32,13 @@ export async function diagnose(settings: ServiceSettings, place?: CommandPlace):
   const diagnosis = resultSchema.parse(JSON.parse(stdout));
   assert.equal(code, diagnosis.ok ? 0 : 1, stdout);
   return diagnosis;
+}
+
+/** For stores on which no worker runs: fast-forwards the seconds for which doctor waits for one. */
+export async function diagnoseWithoutWorker(settings: ServiceSettings): Promise<Diagnosis> {
+  using clock = new ManualClock('performance.now');
+  const timer = setInterval(() => clock.advance(10_000), 100);
+  return await diagnose(settings).finally(() => clearInterval(timer));
 }
 
 /** The one finding of a check, with its fix. */

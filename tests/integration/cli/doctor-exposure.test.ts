@@ -7,7 +7,7 @@ import { loadOrCreateSigningKeys } from '../../../platform/crypto/signing-keys.t
 import { ResourceStack } from '../../../platform/lifecycle/resource-stack.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { reportAnonymousAccess } from '../../../platform/redis/anonymous-access.ts';
-import { diagnose } from '../../support/doctor.ts';
+import { diagnoseWithoutWorker } from '../../support/doctor.ts';
 import { projectQuorums } from '../../support/earthquakes.ts';
 import { openApi } from '../../support/running-api.ts';
 import { startBroadcasterHere } from '../../support/running-broadcaster.ts';
@@ -20,7 +20,7 @@ test('doctor reports what the running services expose, whatever its own environm
   t.after(() => rm(folder, { recursive: true }));
   const keys = { TELLTALE_BROADCASTER_JWKS_PATH: (await loadOrCreateSigningKeys(folder, false)).jwksPath };
   const report = async (): Promise<string> => {
-    const { checks } = await diagnose({ REDIS_URL: server.url, TELLTALE_BROADCASTER_PUBLIC: 'false' });
+    const { checks } = await diagnoseWithoutWorker({ REDIS_URL: server.url, TELLTALE_BROADCASTER_PUBLIC: 'false' });
     return checks.flatMap(({ check, level, found }) => (check === 'exposure' ? `${level} ${found}` : [])).join('\n');
   };
   const log = createLogger('test', 'silent');

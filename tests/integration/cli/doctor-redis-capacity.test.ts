@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { readServerInfo } from '../../../platform/redis/check-redis.ts';
 import { openRedis, type Redis } from '../../../platform/redis/open-redis.ts';
-import { assertFinds, diagnose } from '../../support/doctor.ts';
+import { assertFinds, diagnoseWithoutWorker } from '../../support/doctor.ts';
 import { eventually } from '../../support/eventually.ts';
 import { startRedis, type TestRedis } from '../../support/redis.ts';
 
@@ -26,18 +26,18 @@ test('a Redis whose memory is full refuses writes, which is a problem; one that 
       assert.ok(used < 30 * MEGABYTE, `${used} bytes`);
     });
     await redis.call('config', 'set', 'maxmemory', String(Math.round(used * 1.1)));
-    assertFinds(await diagnose({ REDIS_URL: server.url }), 'redis-settings', 'warning', {
+    assertFinds(await diagnoseWithoutWorker({ REDIS_URL: server.url }), 'redis-settings', 'warning', {
       found: /has used (89|90|91|92) % of its maxmemory/,
       fix: /raise maxmemory/,
     });
     await redis.call('config', 'set', 'maxmemory', String(10 * MEGABYTE));
     await assert.rejects(redis.set('x', '1'), /OOM/);
-    assertFinds(await diagnose({ REDIS_URL: server.url }), 'redis-settings', 'problem', {
+    assertFinds(await diagnoseWithoutWorker({ REDIS_URL: server.url }), 'redis-settings', 'problem', {
       found: /^Redis is out of memory \(\d+ of 10485760 bytes\): it rejects writes/,
       fix: /raise maxmemory.*check the backlog and the dead letters/,
     });
     await redis.call('config', 'set', 'maxmemory', '0');
-    const { checks } = await diagnose({ REDIS_URL: server.url });
+    const { checks } = await diagnoseWithoutWorker({ REDIS_URL: server.url });
     assert.deepEqual(
       checks.filter(({ check }) => check === 'redis-settings').map(({ level }) => level),
       ['ok'],
@@ -57,7 +57,7 @@ test('a Redis that cannot write its append-only file refuses writes, which is a 
     // With `always` a server that cannot write ends at once.
     await redis.call('config', 'set', 'appendfsync', 'everysec');
     await eventually(() => assert.rejects(redis.set('x', '1'), /MISCONF/));
-    assertFinds(await diagnose({ REDIS_URL: server.url }), 'redis-settings', 'problem', {
+    assertFinds(await diagnoseWithoutWorker({ REDIS_URL: server.url }), 'redis-settings', 'problem', {
       found: /cannot write its append-only file \(aof_last_write_status err\): it rejects writes/,
       fix: /free disk space/,
     });

@@ -7,7 +7,7 @@ import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { appendEntry, encodePack, numberReading } from '../../support/admitted-packs.ts';
 import { startBrokerWithLogins } from '../../support/broker-with-logins.ts';
 import { runTelltale } from '../../support/command-line.ts';
-import { assertFinds, buildOtherTime, diagnose } from '../../support/doctor.ts';
+import { assertFinds, buildOtherTime, diagnose, diagnoseWithoutWorker } from '../../support/doctor.ts';
 import { eventually } from '../../support/eventually.ts';
 import { installWithBinding } from '../../support/other-binding.ts';
 import { createTestDatabase } from '../../support/postgres.ts';
@@ -257,7 +257,7 @@ test('no worker runs: nobody stores, nobody leads, nobody tells the services wha
   const pack = encodePack({ device: 'dev-1', readings: [numberReading('x', Date.now() * 1000, 1)] });
   await stores.redis.xadd(redisKeys.readings(shard), `${Date.now() - 300_000}-0`, 'pack', pack);
   await new Registry(stores.database).registerDevices([deviceRegistration('dev-1')]);
-  const diagnosis = await diagnose(healthy);
+  const diagnosis = await diagnoseWithoutWorker(healthy);
   assertFinds(diagnosis, 'leases', 'problem', { found: /no worker is running/, fix: /start a worker/ });
   assertFinds(diagnosis, 'backlog', 'problem', {
     found: /^1 message is waiting to be stored, the oldest for 3\d\d s/,
@@ -267,7 +267,7 @@ test('no worker runs: nobody stores, nobody leads, nobody tells the services wha
     found: /Redis has the registry at version \d+, but the database has version \d+/,
     fix: /start a worker/,
   });
-  const withoutDatabase = await diagnose({
+  const withoutDatabase = await diagnoseWithoutWorker({
     ...healthy,
     DATABASE_URL: `postgres://127.0.0.1:${await findFreePort()}/x`,
   });
@@ -278,7 +278,7 @@ test('no worker runs: nobody stores, nobody leads, nobody tells the services wha
     const lease = { owner: 'somebody', token: '1', until: String(Date.now() + 60_000) };
     await stores.redis.hset(redisKeys.lease(each), lease);
   }
-  const partial = await diagnose(healthy);
+  const partial = await diagnoseWithoutWorker(healthy);
   assertFinds(partial, 'leases', 'problem', { found: /^no worker owns shards 3$/, fix: /worker logs/ });
   assertFinds(partial, 'leases', 'problem', { found: /no worker evaluates quorum rules/, fix: /worker logs/ });
 });
