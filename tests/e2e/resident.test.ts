@@ -14,7 +14,6 @@ import { startWithMovableClock } from '../support/movable-clock.ts';
 import type { PhoneRecord } from '../support/phone-record.ts';
 import { startPlatform, type TestPlatform } from '../support/platform.ts';
 import { registerRecordedNetwork } from '../support/recorded-network.ts';
-import { missingRecording } from '../support/recorded-quake.ts';
 import { openPhoneWithPush, startPhones, type ResidentPhone } from '../support/resident-phone.ts';
 import {
   assertAgreement,
@@ -34,7 +33,6 @@ const REPLAY_DEADLINE_MS = 90_000;
 
 test(
   'residents get one steady warning of a recorded earthquake, also without a socket, across a reload and with a wrong clock',
-  { skip: missingRecording },
   async (t) => {
     await using pushService = await new HookReceiver().start();
     pushService.respond = () => ({ status: 201 });
