@@ -1,3 +1,4 @@
+import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import type { QuorumRule } from '../rules/rule.ts';
 import { advanceQuorum, associateTrigger } from './associate.ts';
 import { MotionReports } from './motion-reports.ts';
@@ -49,13 +50,24 @@ export class QuorumEngine {
     this.#indexes = new Map();
   }
 
-  /** Applies a trigger message to every quorum that its rule feeds. */
-  apply(rules: readonly QuorumRule[], message: TriggerMessage, nowUs: number): readonly QuorumDecision[] {
+  /**
+   * Applies a trigger message to every quorum that its rule feeds.
+   *
+   * @param receivedUs when its reading arrived. An earthquake is weighed against the stations that were silent by then,
+   * because the triggers of their later readings may still be waiting.
+   */
+  apply(
+    rules: readonly QuorumRule[],
+    message: TriggerMessage,
+    nowUs: number,
+    receivedUs = nowUs,
+  ): readonly QuorumDecision[] {
     return rules
       .filter(({ enabled, triggers }) => enabled && triggers.includes(message.trigger.rule))
       .flatMap((rule) => {
         const live = this.#recordMotion(rule, message, nowUs);
-        return this.#update(rule, (before) => associateTrigger(rule, before, live, this.#network(rule, nowUs), nowUs));
+        const network = this.#network(rule, isEarthquakeRule(rule) ? receivedUs : nowUs);
+        return this.#update(rule, (before) => associateTrigger(rule, before, live, network, nowUs));
       });
   }
 

@@ -29,7 +29,7 @@ export class QuorumTimeline {
   apply(rules: readonly QuorumRule[], message: TriggerMessage, receivedUs: number): readonly QuorumDecision[] {
     // An idle engine can go back in time, for a backlog that turns up after it was given up on.
     if (receivedUs < this.#tickUs - MAX_LIVE_DELAY_US && !this.engine.isBusy) this.#nowUs = this.#tickUs = receivedUs;
-    return [...this.advanceTo(rules, receivedUs), ...this.engine.apply(rules, message, this.#nowUs)];
+    return [...this.advanceTo(rules, receivedUs), ...this.engine.apply(rules, message, this.#nowUs, receivedUs)];
   }
 
   /** Steps through the time up to `untilUs`, as a live worker would have done. */

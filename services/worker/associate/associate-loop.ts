@@ -110,25 +110,19 @@ export class TriggerAssociationLoop {
       // Progress is read first, so that the stream has every trigger that it covers.
       const hasRules = (await this.#options.registry.rules()).quorums.length > 0;
       const completeUs = hasRules ? await association.progress.completeUs() : Infinity;
-      const readAtMs = performance.now();
+      const [readAtMs, readAtUs] = [performance.now(), Date.now() * 1000];
       const isIdle = !hasRules && association.isSettled && association.position === association.savedPosition;
       const entries = await this.#read(association, isIdle ? this.#options.idleBlockMs : undefined, stop);
       const { quorums: rules } = await this.#options.registry.rules();
       if (rules.some(({ wave }) => wave !== undefined)) void this.publisher.zones.refresh();
       if (entries.length > 0 || quorums.isBusy || associator.isCatchingUp) await this.#refreshPresence(association);
       await this.publisher.publish(fence, associator.followClock(rules, Date.now() * 1000), association.position);
-      // Locating an origin is slow, and detection shares this thread.
-      const slicer = new TimeSlicer();
-      for (const entry of entries) {
-        await slicer.next();
-        if (stop?.aborted === true) return;
-        await this.#processEntry(association, rules, entry, completeUs === Infinity);
-      }
+      if (!(await this.#processEntries(association, rules, entries, completeUs === Infinity, stop))) return;
       // Advance time only when caught up: unread entries may be triggers of stations that appear quiet. After a pause
       // of this process, the progress is outdated too.
       const isRead = entries.length < READ_COUNT && performance.now() - readAtMs < MAX_LIVE_DELAY_US / 1000;
       if (isRead) this.#caughtUpAtMs = readAtMs;
-      await this.#advance(association, rules, isRead ? completeUs : -Infinity);
+      await this.#advance(association, rules, isRead ? completeUs : -Infinity, readAtUs);
       await this.publisher.publish(fence, associator.publishDeferred(rules, Date.now() * 1000), association.position);
       await this.publisher.publishPast(associator.takePast());
       if (!association.isSettled && isRead && !associator.isCatchingUp) {
@@ -234,30 +228,52 @@ export class TriggerAssociationLoop {
     this.#presenceDueMs = startedMs + Math.max(PRESENCE_INTERVAL_MS, tookMs / (1 - TRIGGERS_SHARE));
   }
 
-  /** @param isCurrent whether detection has no backlog in any shard */
-  async #processEntry(
+  /**
+   * Applies a batch in the order of arrival at ingest. In stream order, a shard that is evaluated first would be weighed
+   * against the silence of stations whose triggers follow. Returns false if it was stopped.
+   *
+   * @param isCurrent whether detection has no backlog in any shard
+   */
+  async #processEntries(
     association: AssociationState,
     rules: readonly QuorumRule[],
-    { id, value }: StreamEntry,
+    entries: readonly StreamEntry[],
     isCurrent: boolean,
-  ): Promise<void> {
-    const logged = parseTriggerLogEntry(id, value ?? '');
-    if (logged === undefined) this.#options.log.error({ entry: id }, 'a trigger cannot be parsed; skipping it');
-    else {
-      // Ids stay ahead after the clock was set back.
-      const entryUs = Math.min(entryTimeUs(id), Date.now() * 1000);
-      // A timer-driven trigger is dated by its device's clock, which may be ahead.
-      const receivedUs = Math.min(logged.receivedUs, entryUs);
-      const isInOrder = isCurrent && entryUs - receivedUs <= MAX_LIVE_DELAY_US;
-      const trigger = { message: logged.news, receivedUs };
-      const decisions = association.associator.receive(rules, trigger, isInOrder, Date.now() * 1000);
-      await this.publisher.publish(association.fence, decisions, id, logged.receivedUs);
+    stop?: AbortSignal,
+  ): Promise<boolean> {
+    const batch = entries.map(parseEntry).sort((a, b) => a.receivedUs - b.receivedUs);
+    // Locating an origin is slow, and detection shares this thread.
+    const slicer = new TimeSlicer();
+    let reached = 0;
+    for (const [done, { id, index, message, receivedUs, delayUs }] of batch.entries()) {
+      await slicer.next();
+      // A checkpoint needs a position before which every entry is applied, and after which none is.
+      if (stop?.aborted === true && reached === done) return false;
+      reached = Math.max(reached, index + 1);
+      // The alert log accepts only ascending causes.
+      const position = entries[done]?.id ?? id;
+      if (message === undefined) this.#options.log.error({ entry: id }, 'a trigger cannot be parsed; skipping it');
+      else {
+        const isInOrder = isCurrent && delayUs <= MAX_LIVE_DELAY_US;
+        const decisions = association.associator.receive(rules, { message, receivedUs }, isInOrder, Date.now() * 1000);
+        await this.publisher.publish(association.fence, decisions, position, receivedUs);
+      }
+      association.position = position;
     }
-    association.position = id;
+    return true;
   }
 
-  /** Applies the held triggers and the passage of time up to `completeUs`. */
-  async #advance(association: AssociationState, rules: readonly QuorumRule[], completeUs: number): Promise<void> {
+  /**
+   * Applies the held triggers and the passage of time up to `completeUs`.
+   *
+   * @param readAtUs when the stream was read. Time stops there, however long the pass took: later triggers are unread.
+   */
+  async #advance(
+    association: AssociationState,
+    rules: readonly QuorumRule[],
+    completeUs: number,
+    readAtUs: number,
+  ): Promise<void> {
     const { associator, fence, position } = association;
     const endMs = performance.now() + RELEASE_BUDGET_MS;
     const slicer = new TimeSlicer();
@@ -268,8 +284,18 @@ export class TriggerAssociationLoop {
       await this.publisher.publish(fence, decisions, position);
       await slicer.next();
     } while (performance.now() < endMs || associator.isUrgent);
-    await this.publisher.publish(fence, associator.advance(rules, completeUs, Date.now() * 1000), position);
+    const nowUs = Math.min(readAtUs, Date.now() * 1000);
+    await this.publisher.publish(fence, associator.advance(rules, completeUs, nowUs), position);
   }
 }
 
 const entryTimeUs = (id: string): number => transitionCauseOf(id, 0).entryMs * 1000;
+
+function parseEntry({ id, value }: StreamEntry, index: number) {
+  const logged = parseTriggerLogEntry(id, value ?? '');
+  // Ids stay ahead after the clock was set back.
+  const entryUs = Math.min(entryTimeUs(id), Date.now() * 1000);
+  // A timer-driven trigger is dated by its device's clock, which may be ahead.
+  const receivedUs = Math.min(logged?.receivedUs ?? entryUs, entryUs);
+  return { id, index, message: logged?.news, receivedUs, delayUs: entryUs - receivedUs };
+}

@@ -4,12 +4,8 @@ import { parsePastAlert } from '../../../contracts/redis/past-alert.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import type { Evidence } from '../../../core/alerts/alert.ts';
-import type { ReplayPack } from '../../../core/detection/engine/detection-replay.ts';
-import { appendBackdatedPack, numberReading } from '../../support/admitted-packs.ts';
 import { createAssociating } from '../../support/associating.ts';
-import { createDetecting, projectDevice, projectRule, readTransitions } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
-import { EVERY_SHARD } from '../../support/held.ts';
 import { deviceRegistration } from '../../support/registrations.ts';
 import { Registry } from '../../support/registry.ts';
 import {
@@ -21,6 +17,7 @@ import {
   SPARSE_NETWORK,
   START_US,
 } from '../../support/simulated-stations.ts';
+import { append, detect, projectNetwork, readLive } from '../../support/worker-earthquakes.ts';
 import { startWorkerProcess } from '../../support/worker-process.ts';
 import { openWorkerStores, SHARD_COUNT, type WorkerStores } from '../../support/worker-stores.ts';
 
@@ -34,39 +31,8 @@ const EXPECTED = alertsOf(RECORDING, earthquakeRules(), PACKS)[0]?.at(-1)?.evide
 /** The shift of the recording after which it ended this many seconds ago. */
 const shiftToEndAgoUs = (agoS: number): number => (Math.floor(Date.now() / 1000) - agoS - UNTIL_S - 2) * 1e6 - START_US;
 
-async function projectNetwork({ redis }: WorkerStores): Promise<void> {
-  for (const rule of earthquakeRules()) await projectRule(redis, rule);
-  for (const { device, position } of SPARSE_NETWORK)
-    await projectDevice(redis, device, { position: { ...position, alt_m: null } });
-}
-
-async function append({ redis }: WorkerStores, shiftUs: number, packs: readonly ReplayPack[] = PACKS): Promise<void> {
-  await Promise.all(
-    packs.map(({ device, arrivedUs, readings }) =>
-      appendBackdatedPack(redis, {
-        device,
-        receivedUs: arrivedUs + shiftUs,
-        readings: readings.map(({ metric, timeUs, value }) => numberReading(metric, timeUs + shiftUs, value)),
-      }),
-    ),
-  );
-}
-
-/** Evaluates these shards to their end, as one worker. */
-async function detect(stores: WorkerStores, isOwned: (shard: number) => boolean = () => true): Promise<void> {
-  const { loop } = createDetecting({ reader: stores.openRedis('test-detect'), redis: stores.redis });
-  const shards = new Map([...EVERY_SHARD].filter(([shard]) => isOwned(shard)));
-  await eventually(async () => {
-    await loop.pass(shards);
-    for (const { shard, position } of loop.positions)
-      assert.deepEqual(await stores.redis.xrange(redisKeys.readings(shard), `(${position}`, '+', 'COUNT', 1), []);
-  });
-  await loop.checkpoint();
-}
-
 const startAssociating = (stores: WorkerStores) =>
   createAssociating({ reader: stores.openRedis('test-associate'), redis: stores.redis });
-const readLive = async ({ redis }: WorkerStores) => (await readTransitions(redis)).map(({ transition }) => transition);
 const readPast = async ({ redis }: WorkerStores) =>
   (await redis.xrange(redisKeys.pastAlerts, '-', '+')).map(([, fields]) => parsePastAlert(fields)?.[1]);
 
@@ -89,9 +55,9 @@ const SLOW_SHARD = shardOf('dev-0', SHARD_COUNT);
 
 test('an earthquake that passed during an outage becomes a past alert, however unevenly the shards catch up', async () => {
   await using stores = await openWorkerStores();
-  await projectNetwork(stores);
+  await projectNetwork(stores, SPARSE_NETWORK);
   const shiftUs = shiftToEndAgoUs(3600);
-  await append(stores, shiftUs);
+  await append(stores, shiftUs, PACKS);
   await detect(stores, (shard) => shard !== SLOW_SHARD);
   const first = startAssociating(stores);
   await first.pass(1);
@@ -110,9 +76,9 @@ test('an earthquake that passed during an outage becomes a past alert, however u
 
 test('an earthquake whose waves are still travelling after an outage is one warning with the full magnitude', async () => {
   await using stores = await openWorkerStores();
-  await projectNetwork(stores);
+  await projectNetwork(stores, SPARSE_NETWORK);
   const shiftUs = shiftToEndAgoUs(5);
-  await append(stores, shiftUs);
+  await append(stores, shiftUs, PACKS);
   await detect(stores);
   const associate = startAssociating(stores);
   await eventually(async () => {
@@ -127,10 +93,10 @@ test('an earthquake whose waves are still travelling after an outage is one warn
 
 test('a live earthquake does not wait for a shard with a backlog, which later completes it and adds a past one', async () => {
   await using stores = await openWorkerStores();
-  await projectNetwork(stores);
+  await projectNetwork(stores, SPARSE_NETWORK);
   const [pastUs, liveUs] = [shiftToEndAgoUs(3600), shiftToEndAgoUs(0)];
-  await append(stores, pastUs);
-  await append(stores, liveUs);
+  await append(stores, pastUs, PACKS);
+  await append(stores, liveUs, PACKS);
   await detect(stores, (shard) => shard !== SLOW_SHARD);
   const associate = startAssociating(stores);
   await eventually(async () => {
