@@ -1,9 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { publicStatusPageSchema, type PublicAlert } from '../../contracts/api/public.ts';
+import { CHECKPOINT_CURSOR_FIELD } from '../../contracts/redis/detect-checkpoint.ts';
+import { QUORUM_CURSOR_FIELD } from '../../contracts/redis/quorum-checkpoint.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import type { ResidentPushPayload } from '../../contracts/residents/push-payload.ts';
 import { distanceM } from '../../core/geo/position.ts';
 import { reliableMagnitude } from '../../core/place-warning/decide.ts';
+import { withRedis } from '../../testbed/stack/clients.ts';
 import { settleAll } from '../../testbed/stack/stack.ts';
 import { PushBrowser } from '../support/channels/push-browser.ts';
 import { ApiClient } from '../support/compat/api-client.ts';
@@ -30,111 +34,114 @@ const CLOCK_ERROR_MS = 120_000;
 /** How far the phones' time moves at once, until and after "Stay covered". */
 const STEP_MS = { counting: 1000, covered: 10_000 };
 const REPLAY_DEADLINE_MS = 90_000;
+/** The live alert and its backtest each sample the posterior, and waver by up to 0.2. */
+const MAGNITUDE_TOLERANCE = 0.45;
 
-test(
-  'residents get one steady warning of a recorded earthquake, also without a socket, across a reload and with a wrong clock',
-  async (t) => {
-    await using pushService = await new HookReceiver().start();
-    pushService.respond = () => ({ status: 201 });
-    await using platform = await startPlatform({
-      TELLTALE_API_PUBLIC_PAGE: 'true',
-      TELLTALE_API_PUSH_SERVICES: pushService.url,
-      TELLTALE_NOTIFIER_ALLOWED_NETWORKS: '127.0.0.1',
-    });
-    const starting = platform.start('api');
-    await using notifier = await startWithMovableClock(platform, 'notifier').finally(() => starting);
-    const admin = await new ApiClient(platform.consoleUrl).signInByLink(await platform.createWelcomeLink());
-    const network = await registerRecordedNetwork(admin, platform.ingestUrl);
-    await platform.applyRules('deploy/rules/earthquake.json');
+test('residents get one steady warning of a recorded earthquake, also without a socket, across a reload and with a wrong clock', async (t) => {
+  await using pushService = await new HookReceiver().start();
+  pushService.respond = () => ({ status: 201 });
+  await using platform = await startPlatform({
+    TELLTALE_API_PUBLIC_PAGE: 'true',
+    TELLTALE_API_PUSH_SERVICES: pushService.url,
+    TELLTALE_NOTIFIER_ALLOWED_NETWORKS: '127.0.0.1',
+  });
+  const starting = platform.start('api');
+  await using notifier = await startWithMovableClock(platform, 'notifier').finally(() => starting);
+  const admin = await new ApiClient(platform.consoleUrl).signInByLink(await platform.createWelcomeLink());
+  const network = await registerRecordedNetwork(admin, platform.ingestUrl);
+  await platform.applyRules('deploy/rules/earthquake.json');
 
-    const keys = new PushBrowser();
-    const url = `${platform.consoleUrl}/public`;
-    await using phone = await openPhoneWithPush(url, keys.target(`${pushService.url}/phone`), CLOCK_ERROR_MS);
-    const { page } = phone;
-    await fill(page, 'Your town', 'Mexico City');
-    await phone.tap('Mexico City');
-    await phone.tap('Warn me on this phone');
-    await shows(page, 'This phone is subscribed, but cannot be warned now.');
-    await turnOnAlarmMode(phone);
-    await shows(page, /The sensors are offline.* Alarm mode cannot warn you now\./);
-    assert.equal((await phone.listen()).level, 0);
+  const keys = new PushBrowser();
+  const url = `${platform.consoleUrl}/public`;
+  await using phone = await openPhoneWithPush(url, keys.target(`${pushService.url}/phone`), CLOCK_ERROR_MS);
+  const { page } = phone;
+  await fill(page, 'Your town', 'Mexico City');
+  await phone.tap('Mexico City');
+  await phone.tap('Warn me on this phone');
+  await shows(page, 'This phone is subscribed, but cannot be warned now.');
+  await turnOnAlarmMode(phone);
+  await shows(page, /The sensors are offline.* Alarm mode cannot warn you now\./);
+  assert.equal((await phone.listen()).level, 0);
 
-    const link = `${url}?place=Mexico City&lat=${MEXICO_CITY.lat}&lon=${MEXICO_CITY.lon}`;
-    await using phones = await startPhones();
-    const blocked = await phones.open('socket blocked', link, { isSocketBlocked: true });
-    const reloaded = await phones.open('reloaded', link);
-    const fast = await phones.open('clock 10 minutes fast', link, { clockErrorMs: 600_000, stallMs: 11_000 });
-    const near = await phones.open('Ometepec', `${url}?place=Ometepec&lat=${OMETEPEC.lat}&lon=${OMETEPEC.lon}`);
-    for (const each of [blocked, reloaded, fast, near]) await turnOnAlarmMode(each);
-    await reloaded.page.evaluate('navigator.serviceWorker.ready.then(() => true)');
-    const inCity = [phone, blocked, reloaded, fast];
+  const link = `${url}?place=Mexico City&lat=${MEXICO_CITY.lat}&lon=${MEXICO_CITY.lon}`;
+  await using phones = await startPhones();
+  const blocked = await phones.open('socket blocked', link, { isSocketBlocked: true });
+  const reloaded = await phones.open('reloaded', link);
+  const fast = await phones.open('clock 10 minutes fast', link, { clockErrorMs: 600_000, stallMs: 11_000 });
+  const near = await phones.open('Ometepec', `${url}?place=Ometepec&lat=${OMETEPEC.lat}&lon=${OMETEPEC.lon}`);
+  for (const each of [blocked, reloaded, fast, near]) await turnOnAlarmMode(each);
+  await reloaded.page.evaluate('navigator.serviceWorker.ready.then(() => true)');
+  const inCity = [phone, blocked, reloaded, fast];
 
-    const readPush = (index: number) =>
-      keys.read(pushService.posts[index] ?? assert.fail('no push was sent')) as unknown as ResidentPushPayload;
-    const deliverPushes = async (): Promise<void> => {
-      for (let next = phone.record.all('push').length; next < pushService.posts.length; next += 1)
-        await phone.deliverPush(readPush(next));
-    };
-    const checkFirstPush = async (): Promise<void> => {
-      const payload = await eventually(() => readPush(0), REPLAY_DEADLINE_MS);
-      const { arrivalMs = NaN, endsMs, intensity = 0 } = payload.warning;
-      assert.equal(payload.title, 'Earthquake! Drop, cover and hold on');
-      // The server has only a rounded position, and names its borough. The service worker knows the chosen name.
-      assert.match(payload.body, / shaking in Cuauhtémoc in \d+ s\.$/);
-      assert.ok(Number(pushService.posts[0]?.headers['ttl']) <= Math.ceil((endsMs - payload.sentMs) / 1000));
-      const deliveredMs = Date.now();
-      const shown = await phone.deliverPush(payload);
-      assert.deepEqual([shown.title, shown.requireInteraction], [payload.title, intensity >= 4]);
-      assertSecondsLeft(/in Mexico City in (\d+) s/.exec(shown.body)?.[1], arrivalMs, deliveredMs);
-    };
+  const readPush = (index: number) =>
+    keys.read(pushService.posts[index] ?? assert.fail('no push was sent')) as unknown as ResidentPushPayload;
+  const deliverPushes = async (): Promise<void> => {
+    for (let next = phone.record.all('push').length; next < pushService.posts.length; next += 1)
+      await phone.deliverPush(readPush(next));
+  };
+  const checkFirstPush = async (): Promise<void> => {
+    const payload = await eventually(() => readPush(0), REPLAY_DEADLINE_MS);
+    const { arrivalMs = NaN, endsMs, intensity = 0 } = payload.warning;
+    assert.equal(payload.title, 'Earthquake! Drop, cover and hold on');
+    // The server has only a rounded position, and names its borough. The service worker knows the chosen name.
+    assert.match(payload.body, / shaking in Cuauhtémoc in \d+ s\.$/);
+    assert.ok(Number(pushService.posts[0]?.headers['ttl']) <= Math.ceil((endsMs - payload.sentMs) / 1000));
+    const deliveredMs = Date.now();
+    const shown = await phone.deliverPush(payload);
+    assert.deepEqual([shown.title, shown.requireInteraction], [payload.title, intensity >= 4]);
+    assertSecondsLeft(/in Mexico City in (\d+) s/.exec(shown.body)?.[1], arrivalMs, deliveredMs);
+  };
 
-    const { originMs, sent } = network.replay();
-    let isShown = process.env['TELLTALE_TEST_SHOW_RECORD'] === 'true';
-    try {
-      await settleAll([sent, checkFirstPush(), reloadOffline(reloaded), hearAndSilenceSiren(near)]);
-      // Without a worker the alert stays as it is, so the rest of the warning need not run in real time.
-      await platform.stop('worker');
-      const alert = await eventually(() => assertUpToDate(platform, inCity));
+  const { originMs, sent } = network.replay();
+  let isShown = process.env['TELLTALE_TEST_SHOW_RECORD'] === 'true';
+  try {
+    await settleAll([sent, checkFirstPush(), reloadOffline(reloaded), hearAndSilenceSiren(near)]);
+    await untilAssociated(platform);
+    // Without a worker the alert stays as it is, so the rest of the warning need not run in real time.
+    await platform.stop('worker');
+    const alert = await eventually(() => assertUpToDate(platform, inCity));
+    await deliverPushes();
+    const { heldMs, endMs } = await skipToEnd(inCity);
+
+    notifier.skipTo(endMs);
+    await eventually(async () => {
       await deliverPushes();
-      const { heldMs, endMs } = await skipToEnd(inCity);
+      assert.equal(readPush(phone.record.all('push').length - 1).warning.announce, 'closing');
+    }, REPLAY_DEADLINE_MS);
+    assertPushes(phone.record);
+    assert.equal(readPush(0).url.split('?')[0], `/public/earthquakes/${alert.id}`);
 
-      notifier.skipTo(endMs);
-      await eventually(async () => {
-        await deliverPushes();
-        assert.equal(readPush(phone.record.all('push').length - 1).warning.announce, 'closing');
-      }, REPLAY_DEADLINE_MS);
-      assertPushes(phone.record);
-      assert.equal(readPush(0).url.split('?')[0], `/public/earthquakes/${alert.id}`);
+    const [live = NaN, backtest = NaN] = [alert.shaking?.magnitude, network.backtestMagnitude()];
+    assert.ok(Math.abs(live - backtest) < MAGNITUDE_TOLERANCE, `M${live} live, and M${backtest} in a backtest`);
 
-      const publishedMs = inCity.flatMap(({ record }) => record.all('version').map((each) => each.publishedMs));
-      const report = await readReport(phone, alert);
-      for (const each of inCity) {
-        const { record } = each;
-        try {
-          assertSteadyWarning(record, publishedMs);
-          assertNowEnds(record, STEP_MS.counting);
-          assertEndsWithSWave(record, alert);
-          assertAgreement(record, phone.record, heldMs, STEP_MS.covered);
-          assert.equal(await readReport(each, alert), report);
-          assert.equal(record.all('hello').length === 0, each === blocked, 'exactly one phone has no socket');
-        } catch (cause) {
-          throw new Error(`on the phone "${record.name}": ${String(cause)}`, { cause });
-        }
+    const publishedMs = inCity.flatMap(({ record }) => record.all('version').map((each) => each.publishedMs));
+    const report = await readReport(phone, alert);
+    for (const each of inCity) {
+      const { record } = each;
+      try {
+        assertSteadyWarning(record, publishedMs);
+        assertNowEnds(record, STEP_MS.counting);
+        assertEndsWithSWave(record, alert);
+        assertAgreement(record, phone.record, heldMs, STEP_MS.covered);
+        assert.equal(await readReport(each, alert), report);
+        assert.equal(record.all('hello').length === 0, each === blocked, 'exactly one phone has no socket');
+      } catch (cause) {
+        throw new Error(`on the phone "${record.name}": ${String(cause)}`, { cause });
       }
-      // The screen is kept on, whether or not the replayed stations still count as online.
-      await shows(page, /^Alarm mode .* Keep this page open[^.]*\.$/m, '[role=status]');
-      assert.deepEqual(
-        [...inCity, near].flatMap(({ faults }) => faults),
-        [],
-      );
-    } catch (error) {
-      isShown = true;
-      throw error;
-    } finally {
-      if (isShown) for (const { record } of [...inCity, near]) t.diagnostic(record.describe(originMs));
     }
-  },
-);
+    // The screen is kept on, whether or not the replayed stations still count as online.
+    await shows(page, /^Alarm mode .* Keep this page open[^.]*\.$/m, '[role=status]');
+    assert.deepEqual(
+      [...inCity, near].flatMap(({ faults }) => faults),
+      [],
+    );
+  } catch (error) {
+    isShown = true;
+    throw error;
+  } finally {
+    if (isShown) for (const { record } of [...inCity, near]) t.diagnostic(record.describe(originMs));
+  }
+});
 
 async function turnOnAlarmMode(phone: ResidentPhone): Promise<void> {
   await phone.tap('Use this screen as an alarm');
@@ -180,6 +187,25 @@ async function hearAndSilenceSiren(phone: ResidentPhone): Promise<void> {
   });
   await shows(phone.page, 'Drop, cover and hold on', 'main.warning');
   await phone.page.close();
+}
+
+/** Waits until the worker has evaluated every reading so far, and associated their triggers. */
+async function untilAssociated({ stores }: TestPlatform): Promise<void> {
+  await withRedis(stores.redisUrl, async (redis) => {
+    const untilRead = async (stream: string, checkpoint: string, field: string): Promise<void> => {
+      // Probes go on arriving, so the end is fixed first.
+      const [[end] = []] = await redis.xrevrange(stream, '+', '-', 'COUNT', 1);
+      if (end === undefined) return;
+      await eventually(async () => {
+        const position = (await redis.hget(checkpoint, field)) ?? '0';
+        assert.equal((await redis.xrange(stream, `(${position}`, end)).length, 0, `unread entries in ${stream}`);
+      }, REPLAY_DEADLINE_MS);
+    };
+    const shardCount = Number((await redis.get(redisKeys.shardCount)) ?? assert.fail('there are no shards'));
+    for (let shard = 0; shard < shardCount; shard += 1)
+      await untilRead(redisKeys.readings(shard), redisKeys.detect(shard), CHECKPOINT_CURSOR_FIELD);
+    await untilRead(redisKeys.triggers, redisKeys.associate, QUORUM_CURSOR_FIELD);
+  });
 }
 
 /** Returns the alert, if every phone has its last version. */

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import type { ReplayPack } from '../../core/detection/engine/detection-replay.ts';
 import { encodeSenml } from '../../firmware-sim/envelope/encode-senml.ts';
 import { createAccelerationPack } from '../../firmware-sim/pack.ts';
 import { readRecording, type RecordedSecond } from '../../firmware-sim/replay/recording.ts';
@@ -9,6 +10,7 @@ import { eventually } from './eventually.ts';
 import { findRecording } from './find-recording.ts';
 import { send } from './raw-http.ts';
 import { SignedDevice } from './signed-device.ts';
+import { alertsOf, earthquakeRules, type Station } from './simulated-stations.ts';
 
 /** The M7.2 near Pinotepa Nacional. Its S wave took 97 s to Mexico City. */
 const RECORDING = 'openeew/2018_2_16';
@@ -27,6 +29,7 @@ export async function registerRecordedNetwork(admin: ApiClient, ingestUrl: strin
     longitude: number;
   }[];
   const stations = new Map<string, { device: SignedDevice; apiKey: string }>();
+  const [registered, accepted] = [new Array<Station>(), new Array<ReplayPack>()];
   for (const { device_id: id, latitude, longitude } of listed.filter((each) => STATIONS.includes(each.device_id))) {
     const device = new SignedDevice(`station-${id}`);
     const { api_key: apiKey } = await admin.call<{ api_key: string }>('POST', '/devices', {
@@ -35,6 +38,8 @@ export async function registerRecordedNetwork(admin: ApiClient, ingestUrl: strin
       public_key: Buffer.from(device.key().publicKey).toString('base64url'),
     });
     stations.set(id, { device, apiKey });
+    const position = { lat: latitude, lon: longitude };
+    registered.push({ device: id, index: 0, position, site: null, owner: null, zones: [], tags: [], status: 'Actual' });
   }
   const records: RecordedSecond[] = [];
   for await (const record of readRecording(path)) {
@@ -55,9 +60,18 @@ export async function registerRecordedNetwork(admin: ApiClient, ingestUrl: strin
       const reply = await send(Number(new URL(ingestUrl).port), device.request({ apiKey, body }));
       assert.equal(reply.status, 202, reply.body);
     });
+    const readings = samples.flatMap(({ timeUs, acceleration }) =>
+      acceleration.map((value, axis) => ({ device: id, metric: `acc_${'xyz'[axis]}`, timeUs, value })),
+    );
+    accepted.push({ device: id, arrivedUs: Date.now() * 1000, readings });
   }
 
   return {
+    /** The final magnitude that a backtest finds in the readings that were sent. */
+    backtestMagnitude(): number | undefined {
+      const recording = { stations: registered, motions: [], untilS: 0, startUs: Date.now() * 1000 };
+      return alertsOf(recording, earthquakeRules(), accepted)[0]?.at(-1)?.evidence.shaking?.magnitude;
+    },
     /** Starts to send the excerpt in real time. Returns the origin time of this replay, and a promise of its end. */
     replay(): { readonly originMs: number; readonly sent: Promise<void> } {
       const shiftS = Date.now() / 1000 - (ORIGIN_S + EXCERPT_S.live);
