@@ -21,6 +21,8 @@ import { append, detect, projectNetwork, readLive } from '../../support/worker-e
 import { startWorkerProcess } from '../../support/worker-process.ts';
 import { openWorkerStores, SHARD_COUNT, type WorkerStores } from '../../support/worker-stores.ts';
 
+/** Catching up takes a worker several CPU seconds. */
+const CATCH_UP_DEADLINE_MS = 180_000;
 const ORIGIN_S = 22;
 const UNTIL_S = 55;
 const RECORDING = { stations: SPARSE_NETWORK, motions: [quakeAt(atKm(0, 0), 6.5, ORIGIN_S)], untilS: UNTIL_S };
@@ -139,7 +141,7 @@ test('a worker that is started again records the earthquake that it missed, and 
   await eventually(async () => {
     const { rows } = await stores.database.query('SELECT rule_id, state, past FROM alerts');
     assert.deepEqual(rows, [{ rule_id: 'earthquake', state: 'cleared', past: true }]);
-  });
+  }, CATCH_UP_DEADLINE_MS);
   assertAsWithoutOutage((await readPast(stores))[0]?.evidence, shiftUs);
   assert.deepEqual(await readLive(stores), []);
 });

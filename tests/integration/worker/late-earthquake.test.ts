@@ -12,6 +12,7 @@ import { countTriggers, createAssociating } from '../../support/associating.ts';
 import { createDetecting, readTransitions } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
 import { EVERY_SHARD } from '../../support/held.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 import { createPersistGroups, createPersisting, persistAll } from '../../support/persisting.ts';
 import { createProjector, projectNow } from '../../support/projecting.ts';
 import { deviceRegistration } from '../../support/registrations.ts';
@@ -29,6 +30,8 @@ import {
 import { startWorkerProcess } from '../../support/worker-process.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
+/** The search takes CPU seconds, and a worker gives it half of its time. */
+const SEARCH_DEADLINE_MS = 180_000;
 const RECORDING = { stations: SPARSE_NETWORK, motions: [quakeAt(atKm(0, 0), 6.5, 22)], untilS: 50 };
 const PACKS = packsOf(RECORDING);
 const packsFrom = (...indexes: number[]) =>
@@ -83,7 +86,11 @@ async function openNetwork(stores: WorkerStores, owner?: string) {
     await persistAll(persisting, redis);
     const countQueued = () => redis.exists(shards.map(redisKeys.lateMinutes));
     assert.notEqual(await countQueued(), 0);
-    for (let passes = 0; passes < 5; passes += 1) await late.pass();
+    {
+      // The search pauses for as long as it has worked.
+      using _clock = new ManualClock('performance.now');
+      for (let passes = 0; passes < 5; passes += 1) await late.pass();
+    }
     assert.deepEqual([await countQueued(), await countTriggers(redis), await readTransitions(redis)], [0, 0, []]);
     return (await redis.xrange(redisKeys.pastAlerts, '-', '+')).map(([, fields]) => parsePastAlert(fields)?.[1]);
   }
@@ -114,7 +121,7 @@ test('a worker stores the past alert of a backlog', async () => {
   await eventually(async () => {
     const { rows } = await stores.database.query('SELECT rule_id, state, past FROM alerts');
     assert.deepEqual(rows, [{ rule_id: 'earthquake', state: 'cleared', past: true }]);
-  });
+  }, SEARCH_DEADLINE_MS);
 });
 
 test('late stations add no alert to an earthquake that had a live one', async () => {

@@ -132,13 +132,15 @@ describe('a worker', { concurrency: 2 }, () => {
     const endMs = Date.now() + MAINTENANCE_MS;
     const action = { action: 'start-maintenance', ends_at: new Date(endMs).toISOString() } as const;
     valueOf(await changeDevices(stores, ADMIN, devices, action));
+    // Within the maintenance, however long the next steps take.
+    const sentUs = Math.min(Date.now(), endMs - 1) * 1000;
     await projectNow(stores, createProjector(stores));
     await postgres.stop();
 
-    const sentUs = Date.now() * 1000;
-    await appendPack(stores.redis, { device: 'still-warm', readings: [numberReading('x', sentUs, 99)] });
+    const warm = [numberReading('x', sentUs, 99)];
+    await appendPack(stores.redis, { device: 'still-warm', receivedUs: sentUs, readings: warm });
     const cooling = [numberReading('x', sentUs, 99), numberReading('x', sentUs + 1, 0)];
-    await appendPack(stores.redis, { device: 'cooled-down', readings: cooling });
+    await appendPack(stores.redis, { device: 'cooled-down', receivedUs: sentUs, readings: cooling });
     await using worker = await startWorkerProcess(stores.server.url, postgres.url);
     await eventually(async () => assert.deepEqual(await describeTransitions(stores.redis), ['raised still-warm 1']));
     const [raised] = await readTransitions(stores.redis);
