@@ -39,6 +39,8 @@ export async function startRedisServer(
 /** Makes a running server a replica, and waits until it is in sync. A restart undoes it. */
 export async function replicate(replicaUrl: string, masterUrl: string): Promise<void> {
   const { hostname, port, password } = new URL(masterUrl);
+  // By default, a master waits five seconds for further replicas.
+  await withRedis(masterUrl, (master) => master.config('SET', 'repl-diskless-sync-delay', 0));
   await withRedis(replicaUrl, async (replica) => {
     await replica.config('SET', 'masterauth', password);
     await replica.replicaof(hostname, Number(port));
