@@ -92,6 +92,15 @@ function ofType(type: string, schema: JsonSchema, of: (other: JsonSchema) => Arb
   }
 }
 
+const byPattern = new Map<string, Arbitrary<string>>();
+
+/** Cached, because compiling a pattern is slow and many fields share one. */
+function matching(pattern: string): Arbitrary<string> {
+  const arbitrary = byPattern.get(pattern) ?? fc.stringMatching(new RegExp(pattern));
+  byPattern.set(pattern, arbitrary);
+  return arbitrary;
+}
+
 function text({ format, pattern, minLength = 0, maxLength = MOST_CHARACTERS }: JsonSchema): Arbitrary<unknown> {
   if (format === 'date-time') {
     const range = { min: new Date('1970-01-01'), max: new Date('2100-01-01'), noInvalidDate: true };
@@ -99,6 +108,6 @@ function text({ format, pattern, minLength = 0, maxLength = MOST_CHARACTERS }: J
   }
   if (format === 'uuid') return fc.uuid();
   // Patterns with properties of Unicode are none that can be made from.
-  if (pattern !== undefined && !/\\p|\(\?/i.test(pattern)) return fc.stringMatching(new RegExp(pattern));
+  if (pattern !== undefined && !/\\p|\(\?/i.test(pattern)) return matching(pattern);
   return fc.string({ minLength, maxLength: Math.max(minLength, Math.min(maxLength, MOST_CHARACTERS)) });
 }

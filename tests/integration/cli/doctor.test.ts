@@ -36,6 +36,8 @@ after(async () => {
 });
 
 test('a platform to which nothing is wrong is well, one line a check, and the exit code says so', async () => {
+  // Cheaper to poll than doctor.
+  await eventually(async () => assert.equal(await stores.redis.exists(redisKeys.detectLag(0)), 1));
   const { ok, checks } = await eventually(async () => {
     const diagnosis = await diagnose(healthy);
     const isDetecting = diagnosis.checks.some(({ check, level }) => check === 'detection' && level === 'ok');
