@@ -9,6 +9,7 @@ import { ALERT_RULE_SQL } from '../../../control/alerting/rules/rule-extensions.
 import { isMeasurable, measureExcursion } from '../../../control/alerting/excursions/measure-excursion.ts';
 import { findPrecedingReading } from '../../../control/alerting/excursions/preceding-reading.ts';
 import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
+import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
 import { listSeries, readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
 import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
 import { withOffsets } from '../../../control/fleet/calibrations/list-calibrations.ts';
@@ -17,6 +18,8 @@ import { withOffsets } from '../../../control/fleet/calibrations/list-calibratio
 const ACTIVE_WAIT_MS = 300;
 /** For an alert that has ended, or that was suppressed until now. */
 const LONG_WAIT_MS = 1500;
+/** An all-clear is the last chance to give the peak, so it also waits for a slow database while that keeps responding. */
+const SLOW_DATABASE = { silenceMs: 3000, totalMs: 15_000 };
 /** Readings from before an alert of this age may have arrived since it was raised. */
 const REMEASURE_AFTER_MS = 10_000;
 /** Detection does not wait for storage, so the newest reading may be a moment away. */
@@ -47,7 +50,8 @@ export interface FoundExcursion extends MeasuredExcursion {
 }
 
 interface Lookup {
-  /** Monotonic time until which the message waits. */
+  /** Monotonic times until which the message waits for readings to be stored, and for the database. */
+  readonly storedByMs: number;
   readonly untilMs: number;
   found?: FoundExcursion;
 }
@@ -57,24 +61,35 @@ export class ExcursionLookup {
   readonly #database: Queryable;
   /** The lookups that are querying the database, with their monotonic start times. */
   readonly #pending = new Map<Lookup, number>();
+  #respondedMs = -Infinity;
 
   constructor(database: Queryable) {
-    this.#database = database;
+    const query = async (text: string, values?: unknown[]) => {
+      const result = await database.query(text, values);
+      this.#respondedMs = performance.now();
+      return result;
+    };
+    this.#database = { query } as Queryable;
   }
 
   async find(alert: ExcursionRequest): Promise<FoundExcursion | undefined> {
     const outline = outlineExcursion(alert);
     if (!isMeasurable(outline) || !needsReadings(alert, outline)) return undefined;
     const waitMs = isUrgent(alert) ? ACTIVE_WAIT_MS : LONG_WAIT_MS;
-    const lookup: Lookup = { untilMs: performance.now() + waitMs };
+    const isAllClear = alert.state !== 'active' && alert.mayWaitForSlot;
+    const { silenceMs, totalMs } = isAllClear ? SLOW_DATABASE : { silenceMs: waitMs, totalMs: waitMs };
+    const lookup: Lookup = { storedByMs: performance.now() + waitMs, untilMs: performance.now() + totalMs };
+    const running = this.#run(alert, lookup).then(() => true);
     // A timeout keeps what has been found by then.
-    await Promise.race([this.#run(alert, lookup), delay(waitMs, undefined, { ref: false })]);
+    let leftMs = silenceMs;
+    while (leftMs > 0 && !(await awaitWithTimeout(leftMs, running)))
+      leftMs = Math.min(lookup.untilMs, this.#respondedMs + silenceMs) - performance.now();
     return lookup.found;
   }
 
   async #run(request: ExcursionRequest, lookup: Lookup): Promise<void> {
     while (this.#pending.size >= MAX_PENDING) {
-      const isStuck = performance.now() - Math.max(...this.#pending.values()) > ACTIVE_WAIT_MS;
+      const isStuck = performance.now() - Math.max(this.#respondedMs, ...this.#pending.values()) > ACTIVE_WAIT_MS;
       if (!request.mayWaitForSlot || isStuck || performance.now() >= lookup.untilMs) return;
       await delay(QUEUE_POLL_MS);
     }
@@ -95,10 +110,11 @@ export class ExcursionLookup {
     if (outline === undefined) return;
     for (let attempt = 1; ; attempt += 1) {
       const { measured, isPending } = await this.#attempt(alert, outline);
+      const isLast = performance.now() + RETRY_MS >= lookup.storedByMs;
       if (measured !== undefined) {
         lookup.found = { ...measured, rule };
         lookup.found = { ...measured, rule, ...(await this.#readSurroundings(alert, outline, measured)) };
-      } else if (isPending && attempt === 2 && alert.version > 1) {
+      } else if (isPending && (attempt === 2 || isLast) && alert.version > 1) {
         // Storage lags behind detection. The readings so far have the start, and usually the peak.
         const partial = await measureExcursion(this.#database, {
           ...alert,
@@ -108,7 +124,7 @@ export class ExcursionLookup {
         });
         if (partial !== undefined) lookup.found = { ...partial, rule };
       }
-      if (!isPending || performance.now() + RETRY_MS >= lookup.untilMs) return;
+      if (!isPending || isLast) return;
       await delay(RETRY_MS);
     }
   }

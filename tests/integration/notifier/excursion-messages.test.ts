@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { findStoredAlert } from '../../../control/alerting/alerts/stored-alert.ts';
 import { measureExcursion } from '../../../control/alerting/excursions/measure-excursion.ts';
+import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
 import { ExcursionLookup } from '../../../services/notifier/send/excursion-lookup.ts';
 import { numberReading } from '../../support/admitted-packs.ts';
 import { compose, track } from '../../support/composed-alert.ts';
@@ -34,7 +35,9 @@ before(async () => {
   stores = await openWorkerStores();
   region = await ObservedRegion.open(stores, [rule, range]);
   await new Registry(stores.database).registerDevices(
-    ['steady-1', 'sparse-1', 'gap-1', 'cut-1', 'range-1', 'late-1', 'lag-1'].map((id) => deviceRegistration(id)),
+    ['steady-1', 'sparse-1', 'gap-1', 'cut-1', 'range-1', 'late-1', 'lag-1', 'slow-1'].map((id) =>
+      deviceRegistration(id),
+    ),
   );
   await region.project();
   storing = await startStoringAlerts(stores);
@@ -206,4 +209,28 @@ test('an all-clear has the peak although its own reading is not stored yet', asy
     const { text } = (await compose(tracked, { ...live(), reason: 'resolved' })).content;
     assert.match(text, /Peak: 14\.6.*Other readings may have been more extreme/);
   });
+});
+
+test('an all-clear waits for a slow database to give the peak, but not for one that hangs', async () => {
+  await send('slow-1', [40, 4], [30, 13], [20, 14.5], [10, 14]);
+  await send('slow-1', [3, 4]);
+  const { tracked } = await alertOf('slow-1');
+  const allClearAfter = async (queryMs: number): Promise<string> => {
+    // A checked-out client has no idle timer for the clock to run.
+    const client = await stores.database.connect();
+    using _release = { [Symbol.dispose]: () => client.release() };
+    using clock = new ManualClock('performance.now', 'setTimeout');
+    const query = async (text: string, values?: unknown[]) => {
+      const result = await client.query(text, values);
+      clock.advance(queryMs);
+      if (queryMs > 2000) await new Promise(() => undefined);
+      return result;
+    };
+    const lookup = new ExcursionLookup({ query } as Queryable);
+    return (await compose(tracked, { rule, lookup, reason: 'resolved' })).content.text;
+  };
+  assert.match(await allClearAfter(500), /Peak: 14\.5(?!.*Other readings)/);
+  assert.match(await allClearAfter(3000), /measured 13.*Other readings may have been more extreme/);
+  await stores.database.query('DELETE FROM readings WHERE time = $1', [new Date(agoMs(3))]);
+  assert.match(await allClearAfter(500), /Peak: 14\.5.*Other readings may have been more extreme/);
 });
