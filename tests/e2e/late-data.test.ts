@@ -15,12 +15,12 @@ import { closePostgresPool, openPostgresPool } from '../../platform/postgres/ope
 import { openRedis } from '../../platform/redis/open-redis.ts';
 import { runTelltale } from '../support/command-line.ts';
 import { ADMIN, valueOf } from '../support/control.ts';
+import { deliver } from '../support/deliver.ts';
 import { readTransitions, thresholdRule } from '../support/detecting.ts';
 import { eventually } from '../support/eventually.ts';
 import { HookReceiver, jsonOf } from '../support/hook-receiver.ts';
 import { headerOf, MailServer, partOf } from '../support/mail-server.ts';
 import { startPlatform } from '../support/platform.ts';
-import { send } from '../support/raw-http.ts';
 import { SignedDevice } from '../support/signed-device.ts';
 
 const RULES = [
@@ -65,7 +65,7 @@ test('a backlog reaches people as one message and no machine, and a late leak re
     valueOf(await addRoute(stores, ADMIN, newRouteSchema.parse(route)));
     await platform.start('notifier');
     const post = async (device: SignedDevice, records: readonly object[]): Promise<void> =>
-      assert.equal((await send(Number(new URL(platform.ingestUrl).port), device.pack(records))).status, 202);
+      assert.equal((await deliver(Number(new URL(platform.ingestUrl).port), device.pack(records))).status, 202);
 
     // A day in steps of five minutes, with a dip of 35 minutes every three hours; the live reading comes first.
     const nowS = Math.floor(Date.now() / 1000);

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { deliver } from './deliver.ts';
 import { apiKeyOf, enrolment, getRequest, parseAnswer } from './enrolling.ts';
 import { eventually } from './eventually.ts';
 import { send, type RawResponse } from './raw-http.ts';
@@ -20,5 +21,5 @@ export async function enrolSensor(ingestPort: number, id: string, token: string)
     });
   }
   const apiKey = apiKeyOf(answer).text;
-  return { post: (records) => send(ingestPort, device.request({ apiKey, body: JSON.stringify(records) })) };
+  return { post: (records) => deliver(ingestPort, device.request({ apiKey, body: JSON.stringify(records) })) };
 }

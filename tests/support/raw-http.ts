@@ -66,15 +66,19 @@ export class RawConnection {
   readonly #socket: Socket;
   #received = Buffer.alloc(0);
   #ended = false;
+  /** Readers that wait for more data, or for the end of the connection. */
+  readonly #waiting: ((error?: Error) => void)[] = [];
 
   constructor(socket: Socket) {
     this.#socket = socket;
     socket.on('data', (chunk: Buffer) => {
       this.#received = Buffer.concat([this.#received, chunk]);
+      this.#wake();
     });
-    socket.on('error', () => undefined);
+    socket.on('error', (error) => this.#wake(error));
     socket.on('close', () => {
       this.#ended = true;
+      this.#wake();
     });
   }
 
@@ -90,19 +94,12 @@ export class RawConnection {
     for (;;) {
       const response = this.#take();
       if (response !== undefined || this.#ended) return response;
-      await this.#changed();
+      await new Promise<void>((resolve, reject) => this.#waiting.push((error) => (error ? reject(error) : resolve())));
     }
   }
 
-  /** Resolves when more has arrived, or the connection has ended. */
-  async #changed(): Promise<void> {
-    const done = new AbortController();
-    const { signal } = done;
-    try {
-      await Promise.race([once(this.#socket, 'data', { signal }), once(this.#socket, 'close', { signal })]);
-    } finally {
-      done.abort();
-    }
+  #wake(error?: Error): void {
+    for (const wake of this.#waiting.splice(0)) wake(error);
   }
 
   get ended(): boolean {
