@@ -131,9 +131,13 @@ function minuteOf(time: string): number {
   return Number(time.slice(0, 2)) * 60 + Number(time.slice(3));
 }
 
+/** Creating a formatter is slow, and every health check validates the time zone of every route. */
+let lastValidTimeZone = 'UTC';
+
 function isTimeZone(name: string): boolean {
   try {
-    new Intl.DateTimeFormat('en-US', { timeZone: name });
+    if (name !== lastValidTimeZone) new Intl.DateTimeFormat('en-US', { timeZone: name });
+    lastValidTimeZone = name;
     return true;
   } catch {
     return false;
