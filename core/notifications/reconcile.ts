@@ -212,10 +212,11 @@ function planMandatoryEnds(context: DeliveryPlanContext, alert: TrackedAlert): v
   const isWithdrawn = latest.kind === 'cancelled' && !isInterruptedDrillAlert(alert);
   const seen = new Set<string>();
   for (const delivery of plan.deliveries) {
+    if (delivery.alert !== alert.id) continue;
     const { route, recipient } = delivery;
     const channel = routing.channels.get(delivery.channel) ?? findDisabled(context, alert, delivery);
     const key = `${route}|${deliveryDestinationKey(delivery)}`;
-    if (delivery.alert !== alert.id || route === null || channel === undefined || seen.has(key)) continue;
+    if (route === null || channel === undefined || seen.has(key)) continue;
     const mayBeOn = channel.needsEnd && delivery.sentVersion !== undefined;
     const hop = { channel, recipient };
     if (
@@ -252,8 +253,7 @@ function findDisabled(
 ): RoutingChannel | undefined {
   const channel = routing.disabledChannels.get(delivery.channel);
   const untilMs = alert.latest.decidedMs + MAX_END_NOTIFICATION_DELAY_MS;
-  if (delivery.alert !== alert.id || channel?.needsEnd !== true || delivery.arrived === undefined || nowMs >= untilMs)
-    return undefined;
+  if (channel?.needsEnd !== true || delivery.arrived === undefined || nowMs >= untilMs) return undefined;
   plan.wakeAt(untilMs);
   return channel;
 }

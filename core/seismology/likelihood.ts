@@ -188,9 +188,11 @@ export class Likelihood {
 
   logRatio(source: Source): number {
     const field = new Wavefield(source, this.#model);
+    // Once per source, because a power is slow.
+    const strength = this.#model.hasAmplitudes ? 0 : 10 ** (source.magnitude - 7);
     let [index, late, timed] = [0, 0, 0];
     for (const station of this.#observations) {
-      this.#predict(source, field.at(station, station.untilS), station, index++);
+      this.#predict(strength, field.at(station, station.untilS), station, index++);
       if (!(station.peakS > field.fastS)) continue;
       // A long rupture can peak at any time after its S wave has arrived.
       const dueS = Math.min(field.peakS, Math.max(field.slowS, station.peakS));
@@ -217,12 +219,12 @@ export class Likelihood {
     return logs + Math.log(product);
   }
 
-  #predict({ magnitude }: Source, field: Wavefield, station: Observation, index: number): void {
+  #predict(strength: number, field: Wavefield, station: Observation, index: number): void {
     const { hasAmplitudes, reachM, onsetErrorS } = this.#model;
     // Without amplitudes, a source of M7 just triggers stations at the reach, and fades with the square of the distance.
     const nominal = hasAmplitudes
       ? 0
-      : TRIGGER_GAIN * station.background.acceleration * 10 ** (magnitude - 7) * (reachM / field.slantM) ** 2;
+      : TRIGGER_GAIN * station.background.acceleration * strength * (reachM / field.slantM) ** 2;
     const isReached = station.onsets.length > 0 || station.untilS > field.fastS + 1;
     this.#predicted[index] = hasAmplitudes ? field.acceleration : isReached ? nominal : 0;
     let timing = 1;

@@ -29,9 +29,12 @@ const MAX_STEPS = 16;
 export function samplePosterior(density: Density) {
   const random = createRandom();
   // More of them at first, so that a small peak is found.
-  let particles = Array.from({ length: 5 * sweepsOf(density) * PARTICLES }, () =>
-    evaluate(density, Array.from({ length: density.dimensions }, random)),
-  );
+  let particles: Particle[] = [];
+  while (particles.length < 5 * sweepsOf(density) * PARTICLES) {
+    const point: number[] = [];
+    while (point.length < density.dimensions) point.push(random());
+    particles.push(evaluate(density, point));
+  }
   let [power, logIntegral] = [0, 0];
   for (let step = 1; power < 1; step += 1) {
     const best = Math.max(...particles.map(({ logDensity }) => logDensity));
