@@ -18,8 +18,9 @@ const LOADS = /\bimport\(/;
 let recorded: Omit<RegisteredTest, 'id'>[] = [];
 let suites: readonly string[] = [];
 
-export function test(name: string, body: Body): void {
-  if (name.includes(REPEATED) || LOADS.test(String(body))) return;
+/** Tests with options are skipped: they replay recordings, which the copy of the project does not have. */
+export function test(name: string, body: Body | { readonly skip?: unknown }): void {
+  if (typeof body !== 'function' || name.includes(REPEATED) || LOADS.test(String(body))) return;
   recorded.push({ name: [...suites, name].join(' > '), body });
 }
 
