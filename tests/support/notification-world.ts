@@ -22,6 +22,7 @@ import type { DeliveryHistoryBatch } from '../../services/notifier/history/histo
 import type { ZoneShape } from '../../services/notifier/directory/registry-cache.ts';
 import { createNotifierMetrics } from '../../services/notifier/metrics.ts';
 import type { SendJobDelivery, SendJobAlertItem } from '../../services/notifier/send-job.ts';
+import { ManualClock } from './manual-clock.ts';
 
 const MAIL = {
   kind: 'email',
@@ -64,6 +65,17 @@ interface InFlight {
   readonly attempted: readonly Attempted[];
   readonly endsMs: number;
   readonly sent: SendResult;
+}
+
+/** Each reading of `performance.now` takes a millisecond, so that a time slice holds the same work on any machine. */
+function withCountingClock<T>(run: () => T): T {
+  using clock = new ManualClock('performance.now');
+  const stopped = performance.now.bind(performance);
+  performance.now = () => {
+    clock.advance(1);
+    return stopped();
+  };
+  return run();
 }
 
 /** The notifier's real dispatcher on a manual clock, with receivers in memory. It restarts from what it has committed. */
@@ -328,7 +340,7 @@ export class NotificationWorld {
   }
 
   #step(): void {
-    const { jobs, wakeMs } = this.#dispatcher.step(this.nowMs);
+    const { jobs, wakeMs } = withCountingClock(() => this.#dispatcher.step(this.nowMs));
     this.#wakeMs = wakeMs;
     this.#commit();
     for (const { id: job, alerts, messages } of jobs) {

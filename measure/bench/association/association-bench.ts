@@ -27,7 +27,12 @@ export function recordRings(rules: readonly Rule[], count: number) {
 }
 
 /** Each station sends its ring's messages, shifted by the difference in P travel time. Times count from the origin. */
-export function measureAssociation(rules: readonly Rule[], rings: ReturnType<typeof recordRings>, stations: number) {
+export function measureAssociation(
+  rules: readonly Rule[],
+  rings: ReturnType<typeof recordRings>,
+  stations: number,
+  maxCpuS: number,
+) {
   const sites = Array.from({ length: stations }, (_, index) => {
     const [share, angle] = [Math.sqrt(uniformAt(index, 1)), 2 * Math.PI * uniformAt(index, 2)];
     const position = offsetToPosition([RADIUS_KM * share * Math.cos(angle), RADIUS_KM * share * Math.sin(angle)]);
@@ -55,7 +60,7 @@ export function measureAssociation(rules: readonly Rule[], rings: ReturnType<typ
       firstAlertS ??= nowS;
       magnitude = transition.evidence.shaking?.magnitude ?? magnitude;
     }
-    if (totals.cpu_s >= MAX_CPU_S) break;
+    if (totals.cpu_s >= maxCpuS) break;
   }
   return { ...totals, stopped_early: totals.simulated_s < DURATION_S, first_alert_s: firstAlertS, magnitude };
 }
@@ -75,7 +80,7 @@ export const associationBench: Bench = {
     for (const stations of chosen) {
       await yieldOrStop(stop);
       progress(`Simulating ${stations} stations...`);
-      sizes.push(measureAssociation(rules, rings, stations));
+      sizes.push(measureAssociation(rules, rings, stations, MAX_CPU_S));
     }
     // The largest size decides. A run that was not stopped took less CPU than the simulated time.
     const problems = sizes.slice(-1).flatMap((run) => {

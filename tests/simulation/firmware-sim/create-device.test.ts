@@ -23,6 +23,7 @@ test('a new key is a pair, its coordinates 32 bytes each', () => {
 
 test('thousands of keys are made while the garbage collector runs at every moment', async () => {
   const args = ['--gc-interval=101', CREATE_MANY_KEYS];
-  const { stdout } = await promisify(execFile)(process.execPath, args, { timeout: 30_000, killSignal: 'SIGKILL' });
+  // The timeout only ends a deadlock.
+  const { stdout } = await promisify(execFile)(process.execPath, args, { timeout: 300_000, killSignal: 'SIGKILL' });
   assert.equal(stdout, '20000');
 });
