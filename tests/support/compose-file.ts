@@ -77,9 +77,12 @@ export function composeVariables(): ReadonlyMap<string, string> {
   return found;
 }
 
+let parsedFile: unknown;
+
 /** docker-compose.yml as Compose reads it, before anything is known of its shape. */
 export function readComposeFile(variables: Readonly<Record<string, string>> = {}): unknown {
-  return interpolate(parse(readFileSync('docker-compose.yml', 'utf8'), { merge: true }), variables);
+  parsedFile ??= parse(readFileSync('docker-compose.yml', 'utf8'), { merge: true });
+  return interpolate(parsedFile, variables);
 }
 
 /** With the example of docker-compose.override.yml in the manual. */

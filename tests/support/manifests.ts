@@ -23,10 +23,19 @@ const kustomizationSchema = z.looseObject({
 });
 export type Kustomization = z.infer<typeof kustomizationSchema>;
 
+const documentsByPath = new Map<string, readonly unknown[]>();
+
+/** Each file is parsed once, and each caller gets its own copy. */
+function readDocuments(folder: string, name: string): readonly unknown[] {
+  const path = join(FOLDER, folder, name);
+  const documents =
+    documentsByPath.get(path) ?? parseAllDocuments(readFileSync(path, 'utf8')).map((each): unknown => each.toJS());
+  documentsByPath.set(path, documents);
+  return structuredClone(documents);
+}
+
 export function readKustomization(folder: string): Kustomization {
-  return kustomizationSchema.parse(
-    parseAllDocuments(readFileSync(join(FOLDER, folder, 'kustomization.yaml'), 'utf8'))[0]?.toJS(),
-  );
+  return kustomizationSchema.parse(readDocuments(folder, 'kustomization.yaml')[0]);
 }
 
 /** Files beside a kustomization that hold manifests. */
@@ -40,9 +49,7 @@ export function listFolders(parent: 'components' | 'overlays'): readonly string[
 }
 
 function readManifests(folder: string, name: string): readonly Manifest[] {
-  return parseAllDocuments(readFileSync(join(FOLDER, folder, name), 'utf8')).map((document) =>
-    manifestSchema.parse(document.toJS()),
-  );
+  return readDocuments(folder, name).map((document) => manifestSchema.parse(document));
 }
 
 /** Builds a folder as Kustomize does, with these components in place of the generated ones. Inline patches are left out. */

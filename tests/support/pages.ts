@@ -42,11 +42,15 @@ export function findLinks(page: string): readonly Link[] {
     .filter(({ target }) => !/^[a-z]+:/.test(target));
 }
 
+const anchorsByFile = new Map<string, ReadonlySet<string>>();
+
 /** Why a link leads nowhere; undefined where it leads somewhere. */
 export function findFault({ page, target }: Link): string | undefined {
   const [path = '', anchor] = target.split('#');
   const file = path === '' ? page : normalize(join(dirname(page), path));
   if (!existsSync(file)) return `${page}: there is no ${file}`;
   if (anchor === undefined) return undefined;
-  return findAnchors(readFileSync(file, 'utf8')).has(anchor) ? undefined : `${page}: ${file} has no heading #${anchor}`;
+  const anchors = anchorsByFile.get(file) ?? findAnchors(readFileSync(file, 'utf8'));
+  anchorsByFile.set(file, anchors);
+  return anchors.has(anchor) ? undefined : `${page}: ${file} has no heading #${anchor}`;
 }

@@ -13,7 +13,6 @@ import { sumVectors } from '../../firmware-sim/scenarios/field/disturbance.ts';
 
 export const START_US = 1_700_000_000e6;
 const SAMPLE_US = 40_000;
-const AXES = ['acc_x', 'acc_y', 'acc_z'];
 const PLANE = new LocalPlaneProjection({ lat: 16.5, lon: -99 });
 
 export const atKm = (east: number, north: number): Position => PLANE.toPosition({ x: east * 1000, y: north * 1000 });
@@ -72,15 +71,21 @@ export function packsOf({ stations, motions, fromS = 0, untilS, startUs = START_
   for (let second = fromS; second < untilS; second += 1) {
     for (const station of stations) {
       const firstUs = second * 1e6 + Math.floor((25 * station.index) / stations.length) * SAMPLE_US;
-      const readings = Array.from({ length: 25 }, (_, sample) => firstUs + sample * SAMPLE_US).flatMap((elapsedUs) => {
-        const parts = motions.map((motion) => motion(station, elapsedUs / 1e6));
-        const vector = sumVectors([[0, 0, 9.81], sensorNoiseAt(1, station.index, elapsedUs, 0.0005), ...parts]);
-        return AXES.map((metric, axis) => {
-          const value = (vector[axis] ?? 0) * (gainOf?.(station) ?? 1);
-          return { device: station.device, metric, timeUs: startUs + elapsedUs, value };
-        });
-      });
-      packs.push({ device: station.device, arrivedUs: startUs + firstUs + 1.05e6, readings });
+      const { device } = station;
+      const gain = gainOf?.(station) ?? 1;
+      const readings = [];
+      for (let elapsedUs = firstUs; elapsedUs < firstUs + 1e6; elapsedUs += SAMPLE_US) {
+        const parts: Vector3[] = [[0, 0, 9.81], sensorNoiseAt(1, station.index, elapsedUs, 0.0005)];
+        for (const motion of motions) parts.push(motion(station, elapsedUs / 1e6));
+        const vector = sumVectors(parts);
+        const timeUs = startUs + elapsedUs;
+        readings.push(
+          { device, metric: 'acc_x', timeUs, value: vector[0] * gain },
+          { device, metric: 'acc_y', timeUs, value: vector[1] * gain },
+          { device, metric: 'acc_z', timeUs, value: vector[2] * gain },
+        );
+      }
+      packs.push({ device, arrivedUs: startUs + firstUs + 1.05e6, readings });
     }
   }
   return packs;

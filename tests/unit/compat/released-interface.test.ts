@@ -1,14 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createOpenApiDocument } from '../../../generate/docs/api-document.ts';
 import { createAsyncApiDocument } from '../../../generate/docs/asyncapi.ts';
 import { collectPublicApiSurface, type PublicApiSurface } from '../../../generate/release/public-names.ts';
 import { compareAsyncApi, listMessages } from '../../support/compat/compare-asyncapi.ts';
 import { compareNames } from '../../support/compat/compare-names.ts';
 import { compareOpenApi } from '../../support/compat/compare-openapi.ts';
 import { loadFixture, releasesSince } from '../../support/compat/fixtures.ts';
+import { OPENAPI_DOCUMENT as openApi } from '../../support/openapi-document.ts';
 
-const openApi = await createOpenApiDocument();
 const isClosed = (schema: unknown): boolean => JSON.stringify(schema).includes('"additionalProperties":false');
 
 const releases = releasesSince('0.2.0');

@@ -5,8 +5,8 @@ import { test } from 'node:test';
 import { z } from 'zod';
 import { findManualUrl } from '../../../console/app/manual.ts';
 import { findManualPath, renderManualPage } from '../../../console/build/manual-pages.ts';
-import { createOpenApiDocument } from '../../../generate/docs/api-document.ts';
 import { findPages } from '../../support/pages.ts';
+import { OPENAPI_DOCUMENT } from '../../support/openapi-document.ts';
 
 /** Documents of the manual, by their address. */
 const documents = new Map(
@@ -52,10 +52,10 @@ test('what is written as an example stays text', () => {
   assert.match(html, /<p>code<\/p>/);
 });
 
-test('each page of the console, and each group of the API, names a page of the manual that there is', async () => {
+test('each page of the console, and each group of the API, names a page of the manual that there is', () => {
   const { tags } = z
     .object({ tags: z.array(z.object({ externalDocs: z.object({ url: z.string() }) })) })
-    .parse(await createOpenApiDocument());
+    .parse(OPENAPI_DOCUMENT);
   // The list of pages needs a browser.
   const paths = [...readFileSync('console/app/pages.tsx', 'utf8').matchAll(/path: '([^']+)'/g)].map(
     ([, path = '']) => path,

@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import { parseDeviceId } from '../../../../../core/identity/ids.ts';
 import { parseMetricName } from '../../../../../core/telemetry/reading.ts';
 import { primaryUnitOf } from '../../../../../core/telemetry/units.ts';
+import { unicodeStringArbitrary } from '../../../../../measure/fuzz/arbitraries/any-text.ts';
 import { MAX_DISCOVERED_DEVICES, MAX_MESSAGE_BYTES } from '../../../../../services/gateway/sources/decoder.ts';
 import { isTopicFilter } from '../../../../../services/gateway/sources/topic-filter.ts';
 import { openDecoder } from '../../../../support/sensor-messages.ts';
@@ -53,7 +54,7 @@ test('values and repeated announcements do not change the revision', () => {
 });
 
 test('whatever the fields hold, readings are valid and no decoder fails', () => {
-  const any = fc.oneof(fc.jsonValue({ maxDepth: 2 }), fc.string({ unit: 'binary' }), fc.double(), fc.constant('s'));
+  const any = fc.oneof(fc.jsonValue({ maxDepth: 2 }), unicodeStringArbitrary(), fc.double(), fc.constant('s'));
   const eui = '0200000000000001';
   const messages = (a: unknown, b: unknown, c: unknown, key: string): readonly (readonly [string, unknown])[] => [
     ['homeassistant/sensor/x/config', { stat_t: a, dev: { ids: b }, unit_of_meas: c }],
@@ -74,7 +75,7 @@ test('whatever the fields hold, readings are valid and no decoder fails', () => 
     ['udp:1', `{'EHZ', 1800000000, ${JSON.stringify(a)}}`],
   ];
   fc.assert(
-    fc.property(any, any, any, fc.string({ unit: 'binary' }), (a, b, c, key) => {
+    fc.property(any, any, any, unicodeStringArbitrary(), (a, b, c, key) => {
       const settings = { shakes: { a: { device: key, model: 'RS1D' } }, defaultFields: { v: [key, 'kWh'] } } as const;
       const { send, decoder } = openDecoder(settings);
       for (const [address, body] of messages(a, b, c, key)) {

@@ -73,3 +73,9 @@ test('help is no failure, a command line that is wrong is 2 and one line, and wh
     assert.equal(code === 0 ? run.stderr : run.stdout, '');
   }
 });
+
+test('the program itself prints and ends as its command line does', async () => {
+  for (const args of [['--help'], ['device'], ['migrate']]) {
+    assert.deepEqual(await runTelltale(args, {}, {}), await runTelltale(args, {}), args.join(' '));
+  }
+});
