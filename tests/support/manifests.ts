@@ -29,7 +29,7 @@ const documentsByPath = new Map<string, readonly unknown[]>();
 function readDocuments(folder: string, name: string): readonly unknown[] {
   const path = join(FOLDER, folder, name);
   const documents =
-    documentsByPath.get(path) ?? parseAllDocuments(readFileSync(path, 'utf8')).map((each): unknown => each.toJS());
+    documentsByPath.get(path) ?? parseAllDocuments(readFileSync(path, 'utf8')).map((each) => each.toJS() as unknown);
   documentsByPath.set(path, documents);
   return structuredClone(documents);
 }
