@@ -26,7 +26,7 @@ export function formatClosingTables(timings: readonly TestFileTiming[]): string 
     files.length === 0 ? [] : [row(name, files, `${files.length} ${files.length === 1 ? 'file' : 'files'}`)];
   const filesOf = (name: string) => timings.filter(({ file }) => groupOf(file).name === name);
   return [
-    'Slowest files, in seconds: wall time, test CPU, child CPU, startup waits',
+    'Slowest files, in seconds: wall time, test CPU, child CPU, and any waits for startup',
     ...slowest.map((timing) => row(timing.file, [timing], describeStarts(timing.starts))),
     'Totals by group. Files run concurrently, and the CPU time of the shared PostgreSQL is not counted.',
     ...TEST_GROUPS.flatMap(({ name }) => total(name, filesOf(name))),

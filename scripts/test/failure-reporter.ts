@@ -2,6 +2,9 @@ import { relative } from 'node:path';
 import type { TestEvent } from 'node:test/reporters';
 import { inspect } from 'node:util';
 
+/** Failures that only follow from another one. */
+const CONSEQUENCES = new Set<unknown>(['subtestsFailed', 'cancelledByParent']);
+
 /** A reporter for Node's test runner that prints the totals, and the failures with their diagnostics and standard error. */
 export default async function* reportFailures(events: AsyncIterable<TestEvent>): AsyncGenerator<string> {
   const failures: string[] = [];
@@ -12,7 +15,7 @@ export default async function* reportFailures(events: AsyncIterable<TestEvent>):
     if (type === 'test:diagnostic' && data.nesting === 0) yield `ℹ ${data.message}\n`;
     else if (type === 'test:diagnostic' && isAfterFailure) failures.push(data.message);
     if (type === 'test:pass' || type === 'test:fail') isAfterFailure = type === 'test:fail';
-    if (type === 'test:fail' && Reflect.get(data.details.error, 'failureType') !== 'subtestsFailed') {
+    if (type === 'test:fail' && !CONSEQUENCES.has(Reflect.get(data.details.error, 'failureType'))) {
       const { error } = data.details;
       const reason = inspect(error.cause ?? error).replaceAll(/^/gm, '  ');
       failures.push(`test at ${relative('', data.file ?? '')}:${data.line}\n✖ ${data.name}\n${reason}`);

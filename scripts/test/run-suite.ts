@@ -14,6 +14,7 @@ import { openTestDataFolder } from './data-folder.ts';
 import { readTestFileTimings } from './file-timing.ts';
 import { groupOf, type Suite } from './groups.ts';
 import { installOtherServers } from './other-installations.ts';
+import { parseTestArguments, USAGE, type TestArguments } from './parse-arguments.ts';
 import { planTestProcesses } from './plan-processes.ts';
 import { showProgress } from './progress.ts';
 import { selectTestFiles, shuffleTestFiles } from './select-files.ts';
@@ -33,8 +34,7 @@ const NODE_OPTIONS = ['--enable-source-maps', ...COLLECTOR_OPTIONS, '--test', `-
 const FAILURE_REPORTER = new URL('failure-reporter.js', import.meta.url).href;
 
 const FILTER_OPTION = /^--test-(name-pattern|skip-pattern|only|shard)\b/;
-const SHUFFLE_OPTION = /^--shuffle(=|$)/;
-const OWN_OPTION = /^--(shuffle(=|$)|timings$|verbose$)/;
+const UNFINISHED_SHOWN = 10;
 
 /**
  * Autovacuum is wasted on databases that each live for seconds. Without preloading, each of thousands of connections
@@ -45,18 +45,16 @@ const POSTGRES_SETTINGS = { autovacuum: 'off', shared_preload_libraries: 'postgi
 /**
  * Runs the compiled tests, so that they exercise the production build and start twice as fast as from source.
  *
- * @param args words that select files, `--shuffle[=seed]`, `--timings`, `--verbose`, and options for Node's test runner
  * @returns the exit code
  */
 export async function runSuite(suite: Suite, args: readonly string[]): Promise<number> {
-  const words = args.filter((argument) => !argument.startsWith('-'));
-  const seed = args.find((argument) => SHUFFLE_OPTION.test(argument))?.replace(SHUFFLE_OPTION, '');
-  const files = orderFiles(selectTestFiles(suite, words), seed);
-  const options = {
-    node: args.filter((argument) => argument.startsWith('-') && !OWN_OPTION.test(argument)),
-    listsTests: words.length > 0 || args.includes('--verbose'),
-    listsTimings: (suite !== 'quick' && words.length === 0) || args.includes('--timings'),
-  };
+  const given = parseTestArguments(args);
+  if (given.wantsHelp) {
+    console.log(USAGE);
+    return 0;
+  }
+  const files = orderFiles(selectTestFiles(suite, given.words), given.seed);
+  const options = { ...given, listsTimings: given.listsTimings || (suite !== 'quick' && given.words.length === 0) };
   const stop = createShutdownSignal();
   const run = (settings: NodeJS.ProcessEnv) => runFiles(files, options, settings, stop);
   const suites = new Set(files.map(groupOf).flatMap((group) => (group.load === 'none' ? [] : [group.suite])));
@@ -97,7 +95,7 @@ function orderFiles(files: readonly string[], seed: string | undefined): readonl
 
 async function runFiles(
   files: readonly string[],
-  options: { readonly node: readonly string[]; readonly listsTests: boolean; readonly listsTimings: boolean },
+  options: TestArguments,
   settings: NodeJS.ProcessEnv,
   stop: AbortSignal,
 ): Promise<number> {
@@ -107,16 +105,26 @@ async function runFiles(
     const cores = availableParallelism();
     const programs = await writeTestRunners(folder, planTestProcesses(files, cores));
     const reporter = `--test-reporter=${options.listsTests ? 'spec' : FAILURE_REPORTER}`;
-    const args = [...NODE_OPTIONS, `--test-concurrency=${2 * cores}`, reporter, ...options.node, ...programs];
+    // An option that lacks its value must not be followed by a program: without any, Node would search the whole project for tests.
+    const args = [
+      `--test-concurrency=${2 * cores}`,
+      ...NODE_OPTIONS,
+      reporter,
+      ...options.nodeOptions,
+      '--',
+      ...programs,
+    ];
     using _progress = options.listsTests ? undefined : showProgress(folder, files.length);
     const code = await runInForeground(process.execPath, args, { ...process.env, ...settings, ...own }, stop);
     const timings = readTestFileTimings(folder);
     if (options.listsTimings) console.log(formatClosingTables(timings));
-    if (code !== 0 || options.node.some((option) => FILTER_OPTION.test(option))) return code;
+    if (stop.aborted || options.nodeOptions.some((option) => FILTER_OPTION.test(option))) return code;
     const unfinished = files.filter((file) => !timings.some((timing) => timing.file === file));
-    if (unfinished.length > 0)
-      throw new CommandFailure(`These files did not run to their end: ${unfinished.join(', ')}`);
-    return 0;
+    if (unfinished.length === 0) return code;
+    const more = unfinished.length > UNFINISHED_SHOWN ? ` and ${unfinished.length - UNFINISHED_SHOWN} more` : '';
+    throw new CommandFailure(
+      `These files did not run to their end: ${unfinished.slice(0, UNFINISHED_SHOWN).join(', ')}${more}`,
+    );
   } finally {
     await rm(folder, { recursive: true, force: true });
   }

@@ -18,10 +18,11 @@ export function selectTestFiles(suite: Suite, words: readonly string[]): string[
   const selected = new Set(
     words.flatMap((word) => {
       const matches = all.filter((file) => file.includes(word));
+      if (matches.length === 0) console.error(`No test file has ${word} in its path.`);
       return matches.some(isOwn) ? matches.filter(isOwn) : matches;
     }),
   );
-  if (selected.size === 0) throw new CommandFailure(`No test file has ${words.join(' or ')} in its path.`);
+  if (selected.size === 0) throw new CommandFailure('Use part of the path of a .test.ts file below tests/.');
   return all.filter((file) => selected.has(file));
 }
 

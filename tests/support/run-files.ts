@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { after, afterEach, before, describe } from 'node:test';
+import { after, afterEach, before, describe, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import fc from 'fast-check';
 import { compiledProgramPath } from '../../runtime/settings/compiled.ts';
@@ -38,6 +38,9 @@ export function runFiles({ files, isSpare }: TestProcess): void {
   fc.configureGlobal({ seed: SEED });
   // An orderly exit also kills the processes that tests have started.
   process.once('SIGTERM', () => process.exit(143));
+  // Node reports neither the stack nor the file of an error that is thrown after its test has ended.
+  for (const event of ['uncaughtException', 'unhandledRejection'])
+    process.on(event, (error) => console.error('An error was not caught, so this run fails:', error));
   const waiting = [...files];
   const runNext = (): void => {
     for (let file = waiting.shift(); file !== undefined; file = waiting.shift()) {
@@ -58,8 +61,8 @@ function runFile(file: string, deadline: FileDeadline, onEnd: () => void): void 
   describe(file, async () => {
     const failed: string[] = [];
     let closeAccount: ReturnType<typeof openFileAccount>;
-    afterEach((test) => {
-      if (Reflect.get(test, 'passed') === false) failed.push(test.name);
+    afterEach((context) => {
+      if (Reflect.get(context, 'passed') === false) failed.push(context.name);
     });
     before(() => {
       deadline.begin(file);
@@ -67,6 +70,9 @@ function runFile(file: string, deadline: FileDeadline, onEnd: () => void): void 
     });
     try {
       await import(pathToFileURL(compiledProgramPath(file.replace(/\.ts$/, '.js'))).href);
+    } catch (error) {
+      // As a test, so that the totals count it.
+      void test(`${file} loads`, () => Promise.reject(error as Error));
     } finally {
       after(() => {
         closeAccount(failed);

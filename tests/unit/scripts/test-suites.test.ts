@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { groupOf } from '../../../scripts/test/groups.ts';
+import { parseTestArguments } from '../../../scripts/test/parse-arguments.ts';
 import { planTestProcesses } from '../../../scripts/test/plan-processes.ts';
 import { selectTestFiles } from '../../../scripts/test/select-files.ts';
 
@@ -32,6 +33,12 @@ test('a word finds the files of the quick and full suites together, and release 
   const suitesOf = (word: string) => new Set(selectTestFiles('quick', [word]).map((file) => groupOf(file).suite));
   assert.deepEqual(suitesOf('console'), new Set(['quick', 'full']));
   assert.deepEqual(suitesOf('e2e/upgrade'), new Set(['release']));
+});
+
+test('a pattern may follow its option, and a mistyped option is refused with the usage', () => {
+  const { words, nodeOptions, seed } = parseTestArguments(['geo', '--test-name-pattern', 'adds', '--shuffle', 'time']);
+  assert.deepEqual([words, nodeOptions, seed], [['geo', 'time'], ['--test-name-pattern=adds'], '']);
+  assert.throws(() => parseTestArguments(['--verbos']), /Unknown option --verbos\.\s+Usage: /);
 });
 
 test('every file has a process that does not wait for an idle core, and at most one such process runs for each core', () => {
