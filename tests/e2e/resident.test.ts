@@ -1,9 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { publicStatusPageSchema, type PublicAlert } from '../../contracts/api/public.ts';
-import { CHECKPOINT_CURSOR_FIELD } from '../../contracts/redis/detect-checkpoint.ts';
-import { QUORUM_CURSOR_FIELD } from '../../contracts/redis/quorum-checkpoint.ts';
-import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import type { ResidentPushPayload } from '../../contracts/residents/push-payload.ts';
 import { distanceM } from '../../core/geo/position.ts';
 import { reliableMagnitude } from '../../core/place-warning/decide.ts';
@@ -26,6 +23,7 @@ import {
   assertSteadyWarning,
   milestonesOf,
 } from '../support/steady-warning.ts';
+import { untilAssociated } from '../support/worker-progress.ts';
 
 const MEXICO_CITY = { lat: 19.43, lon: -99.13 };
 /** Close enough to the epicentre for the alarm by any estimate, which Mexico City is not. */
@@ -96,7 +94,7 @@ test('residents get one steady warning of a recorded earthquake, also without a 
   let isShown = process.env['TELLTALE_TEST_SHOW_RECORD'] === 'true';
   try {
     await settleAll([sent, checkFirstPush(), reloadOffline(reloaded), hearAndSilenceSiren(near)]);
-    await untilAssociated(platform);
+    await withRedis(platform.stores.redisUrl, untilAssociated);
     // Without a worker the alert stays as it is, so the rest of the warning need not run in real time.
     await platform.stop('worker');
     const alert = await eventually(() => assertUpToDate(platform, inCity));
@@ -187,25 +185,6 @@ async function hearAndSilenceSiren(phone: ResidentPhone): Promise<void> {
   });
   await shows(phone.page, 'Drop, cover and hold on', 'main.warning');
   await phone.page.close();
-}
-
-/** Waits until the worker has evaluated every reading so far, and associated their triggers. */
-async function untilAssociated({ stores }: TestPlatform): Promise<void> {
-  await withRedis(stores.redisUrl, async (redis) => {
-    const untilRead = async (stream: string, checkpoint: string, field: string): Promise<void> => {
-      // Probes go on arriving, so the end is fixed first.
-      const [[end] = []] = await redis.xrevrange(stream, '+', '-', 'COUNT', 1);
-      if (end === undefined) return;
-      await eventually(async () => {
-        const position = (await redis.hget(checkpoint, field)) ?? '0';
-        assert.equal((await redis.xrange(stream, `(${position}`, end)).length, 0, `unread entries in ${stream}`);
-      }, REPLAY_DEADLINE_MS);
-    };
-    const shardCount = Number((await redis.get(redisKeys.shardCount)) ?? assert.fail('there are no shards'));
-    for (let shard = 0; shard < shardCount; shard += 1)
-      await untilRead(redisKeys.readings(shard), redisKeys.detect(shard), CHECKPOINT_CURSOR_FIELD);
-    await untilRead(redisKeys.triggers, redisKeys.associate, QUORUM_CURSOR_FIELD);
-  });
 }
 
 /** Returns the alert, if every phone has its last version. */

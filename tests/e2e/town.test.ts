@@ -23,7 +23,6 @@ import { eventually } from '../support/eventually.ts';
 import { headerOf, MailServer, partOf } from '../support/mail-server.ts';
 import { npmStart } from '../support/npm-start.ts';
 import { findPlatformPorts } from '../support/platform-ports.ts';
-import { createTestDatabase } from '../support/postgres.ts';
 import { SAMPLE_MS, StreamingStations, type Accelerometer } from '../support/streaming-stations.ts';
 
 const DEADLINE_MS = 90_000;
@@ -49,13 +48,7 @@ test('a town sets up earthquake warning in the browser, and is warned', async (t
   t.after(() => rm(folder, { recursive: true }));
   const ports = await findPlatformPorts();
   await using mailServer = await new MailServer().start();
-  // The cold store's journey runs on the embedded database.
-  await using database = await createTestDatabase();
-  await using started = await npmStart(['--no-sim'], {
-    ...ports,
-    TELLTALE_DEV_DIR: folder,
-    DATABASE_URL: database.url,
-  });
+  await using started = await npmStart(['--no-sim'], { ...ports, TELLTALE_DEV_DIR: folder });
   await using browser = await openConsoleBrowser(new URL(started.link).origin);
   const page = await browser.open(started.link);
 

@@ -30,21 +30,26 @@ const ARGUMENTS = [
   '--enable-unsafe-swiftshader',
   // Processes for pages to which nobody goes, and of those that were left.
   '--disable-features=SpareRendererForSitePerProcess,BackForwardCache',
+  // LAN names: unlike localhost, they are not secure contexts over plain HTTP.
+  '--host-resolver-rules=MAP *.test 127.0.0.1',
+  '--no-proxy-server',
+];
+
+/** These save CPU time in tests. Benchmarks and screenshots do without them. */
+const SAVINGS = [
   // Frames are composed directly, without an emulated graphics card. WebGL still works.
   '--disable-gpu',
   // Requests do not pass through another process.
   '--enable-features=NetworkServiceInProcess2',
   // Pages are left before the last optimising compiler pays off.
   '--js-flags=--no-turbofan',
-  // LAN names: unlike localhost, they are not secure contexts over plain HTTP.
-  '--host-resolver-rules=MAP *.test 127.0.0.1',
-  '--no-proxy-server',
 ];
 
 /** @param kind `full` shows notifications, and has no WebGL, to save CPU time */
 export async function openChromium(kind: 'any' | 'full' = 'any', more: readonly string[] = []): Promise<Browser> {
   const executablePath = findChromium(NAMES.filter((name) => kind === 'any' || name !== SHELL));
-  const args = kind === 'full' ? [...ARGUMENTS, '--disable-software-rasterizer'] : ARGUMENTS;
+  const args = [...ARGUMENTS, ...(process.env['NODE_TEST_CONTEXT'] === undefined ? [] : SAVINGS)];
+  if (kind === 'full') args.push('--disable-software-rasterizer');
   return await launch({
     executablePath,
     headless: executablePath.endsWith(SHELL) ? 'shell' : true,
