@@ -32,7 +32,7 @@ import { NO_DISK_CHECK } from '../support/process.ts';
 import { startPostgres, type RestartablePostgres } from '../support/restartable-postgres.ts';
 
 /** The product's are 10 s and 20 s. */
-const PAUSES_MS = { 'prove links': 300, 'check channels': 500, 'check health': 250 };
+const PAUSES_MS = { 'prove links': 1000, 'check channels': 1000, 'check health': 300 };
 const SHOWN_WITHIN_MS = 60_000;
 /** Healthy set-ups whose event comes during a fault of the platform. */
 const FROZEN: SetUp = { id: 'frozen-worker', kind: 'fridge' };
@@ -58,7 +58,7 @@ const mail = new MailServer({
 });
 const [hook, heartbeat] = [new HookReceiver(), new HookReceiver()];
 
-async function openNotifier(settings: Readonly<Record<string, string>> = {}): Promise<void> {
+async function openNotifier(settings: Readonly<Record<string, string>> = {}, pausesMs = PAUSES_MS): Promise<void> {
   const port = await findFreePort();
   const config = loadNotifierConfig({
     ...platform.settingsOf('notifier'),
@@ -70,7 +70,7 @@ async function openNotifier(settings: Readonly<Record<string, string>> = {}): Pr
   });
   metricsUrl = `http://127.0.0.1:${port}/metrics`;
   notifier = new ResourceStack(log);
-  await startNotifier({ config, log, resources: notifier, fail: () => undefined, pausesMs: PAUSES_MS });
+  await startNotifier({ config, log, resources: notifier, fail: () => undefined, pausesMs });
 }
 
 before(async () => {
@@ -111,20 +111,21 @@ const doctor = () => diagnose({ REDIS_URL: platform.stores.redisUrl, DATABASE_UR
 const mailsTo = (handle: string) => mail.mails.filter(({ recipients }) => recipients.includes(`${handle}@example.org`));
 const isNotified = ({ id }: SetUp): boolean =>
   mailsTo(id).length > 0 || hook.posts.some(({ body }) => body.includes(`"${id}-0"`));
+const isSeismic = ({ kind }: SetUp): boolean => kind === 'earthquake';
 const isRaised = async ({ id }: SetUp): Promise<boolean> =>
   (await stores.redis.hkeys(redisKeys.alertState)).some((field) => field.startsWith(`${id}|`));
 
 const untilHealth = (holds: (health: HealthResponse) => boolean): Promise<HealthResponse> =>
   eventually(async () => {
     const health = await readHealth();
-    assert.ok(holds(health), JSON.stringify(health.findings, null, 1));
+    if (!holds(health)) assert.fail(JSON.stringify(health.findings, null, 1));
     return health;
   }, SHOWN_WITHIN_MS);
 
 const untilDetection = (expected: PublicStatusPage['detection']): Promise<void> =>
   eventually(async () => assert.equal((await api.call<PublicStatusPage>('GET', '/public')).detection, expected));
 
-/** Device states are unknown while detection is behind, which many earthquakes at once cause on a busy machine. */
+/** Device states are unknown while detection is behind, as it can be for a moment on a busy machine. */
 const untilWarns = (method: 'POST' | 'PUT', path: string, rule: object | undefined, warning: RegExp): Promise<void> =>
   eventually(async () => assert.match(JSON.stringify(await api.call(method, path, rule)), warning), SHOWN_WITHIN_MS);
 
@@ -195,7 +196,7 @@ test('healthy set-ups are green everywhere', async () => {
   assert.deepEqual(await api.call('GET', '/troubles'), { items: [] });
   assert.equal((await api.call('GET', '/proof'))['broken'], null);
   await untilDetection('available');
-  const stations = 6 * HEALTHY.filter(({ kind }) => kind === 'earthquake').length;
+  const stations = 6 * HEALTHY.filter(isSeismic).length;
   await eventually(async () =>
     assert.equal((await api.call<PublicStatusPage>('GET', '/public')).stations_online, stations),
   );
@@ -249,6 +250,9 @@ test('a person whose email bounced is unreachable until a later one arrives or t
 });
 
 test('side by side, the status of each set-up foretells whether its event notifies anybody', async (t) => {
+  // The notifier's own health checks are expensive with so many set-ups, and no notice is read until the database fails.
+  await notifier.close();
+  await openNotifier({}, { ...PAUSES_MS, 'check health': 10_000 });
   const deadPort = await findFreePort();
   await addChannels(mailServer('dead-mail', deadPort), {
     kind: 'webhook',
@@ -260,8 +264,14 @@ test('side by side, the status of each set-up foretells whether its event notifi
   await stage.route(BROKEN);
   const isExplained = (health: HealthResponse, { id, finding = '' }: SetUp): boolean =>
     codesOf(health, id).includes(finding);
-  await untilHealth((health) => BROKEN.every((setUp) => isExplained(health, setUp))).catch(() => undefined);
-  const health = await readHealth();
+  const isGreen = ({ rules }: HealthResponse, setUp: SetUp): boolean =>
+    rules.some(({ id, can_fire: canFire, notifies }) => id === setUp.id && canFire === 'yes' && notifies === 'yes');
+  const areHealthyGreen = (health: HealthResponse): boolean =>
+    HEALTHY.every((setUp) => isGreen(health, setUp) && codesOf(health, setUp.id).length === 0);
+  // The worker may be behind for a moment after the devices' first uploads. If this fails, the subtests say why.
+  const health = await untilHealth(
+    (each) => BROKEN.every((setUp) => isExplained(each, setUp)) && areHealthyGreen(each),
+  ).catch(readHealth);
 
   stage.causeEvents(BROKEN);
   // The events of healthy set-ups come later, so by their notifications those of broken ones would have arrived.
@@ -269,17 +279,17 @@ test('side by side, the status of each set-up foretells whether its event notifi
   await eventually(async () =>
     assert.ok((await Promise.all(routable.map(isRaised))).every(Boolean), 'an alert is not raised'),
   );
+  await untilHealth(areHealthyGreen).catch(() => undefined);
   stage.causeEvents(HEALTHY);
   await eventually(() => assert.ok(HEALTHY.every(isNotified), 'a healthy set-up notified nobody')).catch(
     () => undefined,
   );
+  stage.switchOff(HEALTHY.filter(isSeismic));
 
   for (const setUp of [...HEALTHY, ...BROKEN]) {
     await t.test(`${setUp.id}: ${setUp.finding ?? 'healthy'}`, () => {
-      const rule = health.rules.find(({ id }) => id === setUp.id);
-      const isGreen = rule?.can_fire === 'yes' && rule.notifies === 'yes';
       const isHealthy = setUp.finding === undefined;
-      assert.equal(isGreen, isHealthy);
+      assert.equal(isGreen(health, setUp), isHealthy);
       // Detection corrects a steady clock offset after 30 s, which a slow machine reaches before the event.
       if (setUp.finding !== 'voter-clocks') assert.equal(isNotified(setUp), isHealthy);
       const codes = codesOf(health, setUp.id);
@@ -334,6 +344,7 @@ test('users of one zone see its health, and nothing of other zones', async () =>
 });
 
 test('a database that stores nothing or is down is a problem, while alerts are still delivered', async () => {
+  stage.switchOff(BROKEN.filter(isSeismic));
   const setReadOnly = async (value: string): Promise<void> => {
     await stores.database.query(`ALTER SYSTEM SET default_transaction_read_only = ${value}`);
     await stores.database.query('SELECT pg_reload_conf()');

@@ -15,7 +15,8 @@ import { Registry } from '../registry.ts';
 import type { SetUp } from './set-ups.ts';
 import { StagedDevice } from './staged-device.ts';
 
-const REPORT_EVERY_MS = 1000;
+/** A device is offline after three missed reports, so this also tolerates a stall of four seconds. */
+const REPORT_EVERY_MS = 2000;
 const KM_PER_DEGREE = 111.2;
 /** Far enough that no earthquake of one set-up is felt in another. */
 const DEGREES_APART = 6;
@@ -36,7 +37,6 @@ export class Stage implements AsyncDisposable {
   readonly #platform: TestPlatform;
   readonly #stores: { readonly database: Pool; readonly redis: Redis };
   readonly #devices = new Map<SetUp, readonly StagedDevice[]>();
-  readonly #stop = new AbortController();
   readonly #running: Promise<void>[] = [];
   #placed = 0;
 
@@ -53,7 +53,7 @@ export class Stage implements AsyncDisposable {
       await registry.registerDevices(registrations);
       return await registry.applyRules(setUps.flatMap(rulesOf));
     });
-    for (const setUp of setUps) this.#running.push(this.#run(this.#devices.get(setUp) ?? []));
+    for (const setUp of setUps) this.#running.push(this.#run(setUp));
   }
 
   /** Accounts and routes, and then what goes wrong later. */
@@ -69,14 +69,19 @@ export class Stage implements AsyncDisposable {
     }
   }
 
-  /** From now on the fridges are warm and the ground shakes. */
+  /** The ground shakes, and from now on the fridges are warm. */
   causeEvents(setUps: readonly SetUp[]): void {
     const nowS = Date.now() / 1000;
     for (const device of setUps.flatMap((setUp) => this.#devices.get(setUp) ?? [])) device.eventS = nowS;
   }
 
+  /** Their devices send nothing more. */
+  switchOff(setUps: readonly SetUp[]): void {
+    for (const setUp of setUps) this.#devices.delete(setUp);
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#stop.abort();
+    this.#devices.clear();
     await Promise.all(this.#running);
   }
 
@@ -121,13 +126,11 @@ export class Stage implements AsyncDisposable {
     await registry.applyRules(rulesOf(setUp).map((rule) => ({ ...rule, mutes })));
   }
 
-  async #run(devices: readonly StagedDevice[]): Promise<void> {
-    const { signal } = this.#stop;
+  async #run(setUp: SetUp): Promise<void> {
     const port = Number(new URL(this.#platform.ingestUrl).port);
-    while (!signal.aborted) {
+    for (let devices = this.#devices.get(setUp); devices !== undefined; devices = this.#devices.get(setUp)) {
       // A disabled device is rejected, and ingest may be stopped on purpose.
-      await Promise.allSettled(devices.map((device) => device.report(port)));
-      await delay(REPORT_EVERY_MS);
+      await Promise.allSettled([delay(REPORT_EVERY_MS), ...devices.map((device) => device.report(port))]);
     }
   }
 }

@@ -1,11 +1,15 @@
 import assert from 'node:assert/strict';
-import { send } from '../raw-http.ts';
+import { deliver } from '../deliver.ts';
 import { SignedDevice } from '../signed-device.ts';
 
 const AXES = ['acc_x', 'acc_y', 'acc_z'] as const;
 const STEP_S = 1 / 16;
+/** Long enough for every rule to decide. The worker refines its estimate for as long as the ground shakes. */
+const SHAKING_S = 5;
 /** At most 1,000 records fit a message. */
-const SAMPLES_PER_MESSAGE = 300;
+const SAMPLES_PER_BACKLOG_MESSAGE = 300;
+/** The platform learns the reporting interval from the span of a message, which a late report must not widen. */
+const SAMPLES_PER_MESSAGE = 3 / STEP_S;
 
 export interface Behaviour {
   /** How far its clock is ahead. */
@@ -44,7 +48,7 @@ export class StagedDevice {
         body: JSON.stringify(records),
         createdS: Math.floor(Date.now() / 1000 + aheadS),
       });
-      const reply = await send(ingestPort, request);
+      const reply = await deliver(ingestPort, request);
       assert.equal(reply.status, 202, reply.body);
     }
     this.#messages += 1;
@@ -57,12 +61,13 @@ export class StagedDevice {
       yield [{ t: nowS + aheadS, ...(record?.(isHot) ?? { n: 'temperature', u: 'Cel', v: isHot ? 30 : 4 }) }];
       return;
     }
+    const limit = this.#sampledS === undefined ? SAMPLES_PER_BACKLOG_MESSAGE : SAMPLES_PER_MESSAGE;
     this.#sampledS ??= Math.floor(nowS) - (isStuck ? 50 : 15);
     while (this.#sampledS + STEP_S <= nowS) {
       const records: object[] = [];
-      for (let count = 0; count < SAMPLES_PER_MESSAGE && this.#sampledS + STEP_S <= nowS; count += 1) {
+      for (let count = 0; count < limit && this.#sampledS + STEP_S <= nowS; count += 1) {
         const timeS = (this.#sampledS += STEP_S);
-        const amplitude = timeS >= this.eventS ? 0.1 : 0.001;
+        const amplitude = timeS >= this.eventS && timeS < this.eventS + SHAKING_S ? 0.1 : 0.001;
         for (const [index, n] of axes.entries()) {
           records.push({
             n,
