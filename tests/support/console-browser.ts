@@ -17,8 +17,8 @@ const DRAFT = { ...WIDE, deviceScaleFactor: 0.5 };
 const DEADLINE_MS = 60_000;
 /** Another theme changes colours alone. */
 const CHECKS: readonly (readonly ['light' | 'dark', RunOptions])[] = [
-  ['light', { resultTypes: ['violations'] }],
-  ['dark', { resultTypes: ['violations'], runOnly: ['color-contrast', 'link-in-text-block'] }],
+  ['light', { resultTypes: ['violations'], selectors: false }],
+  ['dark', { resultTypes: ['violations'], selectors: false, runOnly: ['color-contrast', 'link-in-text-block'] }],
 ];
 
 /**
@@ -328,7 +328,7 @@ export async function assertForEverybody(page: Page): Promise<void> {
     );
     assert.deepEqual(found, [], `${path}, ${theme}`);
   }
-  await page.setViewport(PHONE);
+  await page.setViewport({ ...DRAFT, ...PHONE });
   // Plots are drawn anew for it.
   await eventually(async () => {
     const sideways = Number(await page.evaluate('document.documentElement.scrollWidth - innerWidth'));
