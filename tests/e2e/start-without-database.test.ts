@@ -47,14 +47,14 @@ test('npm start sends a pending all-clear while PostgreSQL is down, and becomes 
   await postgres.stop();
 
   const settings = { ...(await findPlatformPorts()), ...platform.settings, TELLTALE_DEV_DIR: folder };
-  await using start = await startProgram('scripts/start.js', ['--no-sim'], settings);
+  await using start = await startProgram('scripts/start.js', ['--no-sim', '--exit-after', '1'], settings);
   await untilOutput(start, /database at DATABASE_URL is unreachable \(.+\)\. Starting without it/);
   await eventually(() => assert.equal(events().at(-1), 'alert.cleared', outputOf(start)), START_DEADLINE_MS);
   assert.doesNotMatch(outputOf(start), /Telltale is ready/);
 
   await postgres.restart();
   await untilOutput(start, /The database is available and migrated[^]*Telltale is ready/);
-  assert.equal((await start.running.stop(STOP_DEADLINE_MS, 'SIGINT')).code, 0, outputOf(start));
+  assert.equal((await start.running.exited).code, 0, outputOf(start));
   assertNoStack('start', start.running.lastLines(Infinity));
 });
 
