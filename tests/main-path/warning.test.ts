@@ -23,7 +23,7 @@ const SOURCE = { lat: 16.5, lon: -99, depthKm: 15, magnitude: 7.5, seed: 1 };
 /** Far enough for a countdown, and near enough for the alarm by the first, low estimates. */
 const TOWN_KM = 100;
 const TOWN = pointAtBearing(SOURCE, 0, TOWN_KM * 1000);
-/** The P wave reaches the first after 3 s, the second after 6 s, and the others from 9 s on. */
+/** The P wave reaches the first after 3 s, the second after 6 s, the third after 9 s, and the others after that. */
 const STATIONS = [10, 33, 52, 56, 60].map((km, index) => ({
   index,
   position: pointAtBearing(SOURCE, 144 * index, km * 1000),
@@ -34,7 +34,7 @@ const SAMPLES_PER_S = 25;
 /** About that of an ADXL355. */
 const NOISE_MS2 = 0.0005;
 /** Seconds after the origin. All of them are past when the first is sent, and none is old enough to be late. */
-const TIMELINE_S = { baseline: -30, oneShakes: 5, twoShake: 8, end: 16 };
+const TIMELINE_S = { baseline: -30, oneShakes: 5, twoShake: 8, threeShake: 10, end: 16 };
 const BASELINE_PACK_S = 10;
 /** The stations surround the epicentre, so it is located within a few seconds of the S wave's travel. */
 const COUNTDOWN_ERROR_S = 5;
@@ -65,7 +65,8 @@ async function readDecisions({ connections: { redis } }: EmbeddedPlatform) {
   const raised = (await readTransitions(redis)).filter(({ transition }) => transition.kind === 'raised');
   return {
     triggered: new Set(triggers.flatMap((news) => (news?.kind === 'raised' ? [news.trigger.device] : []))).size,
-    alerts: raised.map(({ transition }) => `${transition.status} ${transition.rule}`),
+    // The number of votes tells the quorum from the strong-motion detector, which needs two and warns later.
+    alerts: raised.map(({ transition: { status, rule, evidence } }) => `${status} ${rule} by ${evidence.limit} votes`),
   };
 }
 
@@ -104,11 +105,13 @@ test('signed readings of an earthquake warn a resident once three stations agree
   assert.ok(!record.all('screen').some(({ isWarning }) => isWarning), 'the page warned before the quorum');
   assert.ok(!record.all('sound').some(({ isLooping }) => isLooping), 'the siren sounded before the quorum');
 
-  await sendMotion(platform, quake, TIMELINE_S.twoShake, TIMELINE_S.end);
+  await sendMotion(platform, quake, TIMELINE_S.twoShake, TIMELINE_S.threeShake);
   const { triggered, alerts } = await readDecisions(platform);
   const outcome = `${triggered} stations triggered, and the quorum raised ${alerts.join(' and ') || 'no earthquake'}`;
-  assert.deepEqual(alerts, ['Actual earthquake'], outcome);
+  assert.deepEqual(alerts, ['Actual earthquake by 3 votes'], outcome);
 
+  await sendMotion(platform, quake, TIMELINE_S.threeShake, TIMELINE_S.end);
+  await untilAssociated(platform.connections.redis);
   await shows(page, /Drop, cover and hold on.* shaking expected in Hilltown/, 'main.warning');
   await eventually(async () => {
     const { level, hz } = await phone.listen();
