@@ -17,7 +17,7 @@ export default async function* reportFailures(events: AsyncIterable<TestEvent>):
     if (type === 'test:pass' || type === 'test:fail') isAfterFailure = type === 'test:fail';
     if (type === 'test:fail' && !CONSEQUENCES.has(Reflect.get(data.details.error, 'failureType'))) {
       const { error } = data.details;
-      const reason = inspect(error.cause ?? error).replaceAll(/^/gm, '  ');
+      const reason = inspect('cause' in (error as object) ? error.cause : error).replaceAll(/^/gm, '  ');
       failures.push(`test at ${relative('', data.file ?? '')}:${data.line}\n✖ ${data.name}\n${reason}`);
     }
   }

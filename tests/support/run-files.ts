@@ -72,7 +72,9 @@ function runFile(file: string, deadline: FileDeadline, onEnd: () => void): void 
       await import(pathToFileURL(compiledProgramPath(file.replace(/\.ts$/, '.js'))).href);
     } catch (error) {
       // As a test, so that the totals count it.
-      void test(`${file} loads`, () => Promise.reject(error as Error));
+      void test(`${file} loads`, () => {
+        throw error;
+      });
     } finally {
       after(() => {
         closeAccount(failed);

@@ -1,9 +1,9 @@
 /** Waits until a running worker has processed all that was accepted so far. A test can then assert at once what it did, or did not do. */
 import assert from 'node:assert/strict';
-import type { Redis } from 'ioredis';
 import { CHECKPOINT_CURSOR_FIELD } from '../../contracts/redis/detect-checkpoint.ts';
 import { QUORUM_CURSOR_FIELD } from '../../contracts/redis/quorum-checkpoint.ts';
 import { consumerGroups, redisKeys } from '../../contracts/redis/redis-keys.ts';
+import type { Redis } from '../../platform/redis/open-redis.ts';
 import { eventually } from './eventually.ts';
 
 const DEADLINE_MS = 60_000;
