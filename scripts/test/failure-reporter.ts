@@ -16,8 +16,8 @@ export default async function* reportFailures(events: AsyncIterable<TestEvent>):
     else if (type === 'test:diagnostic' && isAfterFailure) failures.push(data.message);
     if (type === 'test:pass' || type === 'test:fail') isAfterFailure = type === 'test:fail';
     if (type === 'test:fail' && !CONSEQUENCES.has(Reflect.get(data.details.error, 'failureType'))) {
-      const { error } = data.details;
-      const reason = inspect('cause' in (error as object) ? error.cause : error).replaceAll(/^/gm, '  ');
+      const error: Error = data.details.error;
+      const reason = inspect(error.cause ?? error).replaceAll(/^/gm, '  ');
       failures.push(`test at ${relative('', data.file ?? '')}:${data.line}\n✖ ${data.name}\n${reason}`);
     }
   }

@@ -14,6 +14,7 @@ export interface TestGroup {
 
 const INTEGRATION: TestGroup = { name: 'integration', suite: 'full', load: 'servers', paths: /^/ };
 
+/** Groups of the same load start in this order. */
 export const TEST_GROUPS: readonly TestGroup[] = [
   { name: 'main path', suite: 'quick', load: 'platform', paths: /^main-path\// },
   { name: 'unit', suite: 'quick', load: 'none', paths: /^unit\// },

@@ -1,4 +1,4 @@
-import { groupOf, type Load } from './groups.ts';
+import { groupOf, TEST_GROUPS, type Load } from './groups.ts';
 
 /**
  * Files that need their own process. The portable server's tests modify process-wide state, and the socket opener's
@@ -19,7 +19,9 @@ export interface TestProcess {
  * time, but only for light files.
  */
 export function planTestProcesses(files: readonly string[], cores: number): TestProcess[] {
-  const shared = files.filter((file) => !ISOLATED.test(file));
+  const shared = TEST_GROUPS.flatMap((group) =>
+    files.filter((file) => groupOf(file) === group && !ISOLATED.test(file)),
+  );
   const plan = (isSpare: boolean, ...loads: readonly Load[]): TestProcess => ({
     files: loads.flatMap((load) => shared.filter((file) => groupOf(file).load === load)),
     isSpare,

@@ -34,6 +34,8 @@ import { startPostgres, type RestartablePostgres } from '../support/restartable-
 /** The product's are 10 s and 20 s. */
 const PAUSES_MS = { 'prove links': 1000, 'check channels': 1000, 'check health': 300 };
 const SHOWN_WITHIN_MS = 60_000;
+/** The worker locates a dozen earthquakes at once, which takes a slow machine a minute. */
+const CAUGHT_UP_WITHIN_MS = 180_000;
 /** Healthy set-ups whose event comes during a fault of the platform. */
 const FROZEN: SetUp = { id: 'frozen-worker', kind: 'fridge' };
 const NO_DATABASE: SetUp = { id: 'no-database', kind: 'fridge' };
@@ -115,12 +117,12 @@ const isSeismic = ({ kind }: SetUp): boolean => kind === 'earthquake';
 const isRaised = async ({ id }: SetUp): Promise<boolean> =>
   (await stores.redis.hkeys(redisKeys.alertState)).some((field) => field.startsWith(`${id}|`));
 
-const untilHealth = (holds: (health: HealthResponse) => boolean): Promise<HealthResponse> =>
+const untilHealth = (holds: (health: HealthResponse) => boolean, withinMs = SHOWN_WITHIN_MS): Promise<HealthResponse> =>
   eventually(async () => {
     const health = await readHealth();
     if (!holds(health)) assert.fail(JSON.stringify(health.findings, null, 1));
     return health;
-  }, SHOWN_WITHIN_MS);
+  }, withinMs);
 
 const untilDetection = (expected: PublicStatusPage['detection']): Promise<void> =>
   eventually(async () => assert.equal((await api.call<PublicStatusPage>('GET', '/public')).detection, expected));
@@ -276,10 +278,11 @@ test('side by side, the status of each set-up foretells whether its event notifi
   stage.causeEvents(BROKEN);
   // The events of healthy set-ups come later, so by their notifications those of broken ones would have arrived.
   const routable = BROKEN.filter(({ finding = '' }) => /route|recipient|channels/.test(finding));
-  await eventually(async () =>
-    assert.ok((await Promise.all(routable.map(isRaised))).every(Boolean), 'an alert is not raised'),
+  await eventually(
+    async () => assert.ok((await Promise.all(routable.map(isRaised))).every(Boolean), 'an alert is not raised'),
+    CAUGHT_UP_WITHIN_MS,
   );
-  await untilHealth(areHealthyGreen).catch(() => undefined);
+  await untilHealth(areHealthyGreen, CAUGHT_UP_WITHIN_MS).catch(() => undefined);
   stage.causeEvents(HEALTHY);
   await eventually(() => assert.ok(HEALTHY.every(isNotified), 'a healthy set-up notified nobody')).catch(
     () => undefined,
