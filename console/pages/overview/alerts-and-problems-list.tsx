@@ -181,7 +181,7 @@ export function AlertsAndProblemsList(props: Props) {
         {platform?.demo && <DemoRow demo={platform.demo} />}
         {platform?.demo_state && platform.demo_state !== 'removed' && <RemoveDemoRow state={platform.demo_state} />}
       </div>
-      {!isStale && devices !== undefined && <MapDeviceList devices={devices} platform={platform} />}
+      <MapDeviceList devices={isStale ? undefined : devices} platform={platform} />
     </>
   );
 }

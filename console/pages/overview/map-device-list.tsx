@@ -12,12 +12,14 @@ interface Props {
   readonly platform: SystemStatus | undefined;
 }
 
-export function MapDeviceList({ devices = [], platform }: Props) {
+/** Hidden while the devices are unknown. It stays open across that, since a slow reply is enough to cause it. */
+export function MapDeviceList({ devices, platform }: Props) {
   const [isOpen, open] = useState(false);
+  if (devices === undefined) return null;
   if (platform === undefined) return <p class="foot" />;
   const { text, isOnline } = describeDevicesOnline(platform.devices, health.value?.findings ?? [], texts.value);
   return (
-    <details class="foot" onToggle={(event) => open(event.currentTarget.open)}>
+    <details class="foot" open={isOpen} onToggle={(event) => open(event.currentTarget.open)}>
       <summary data-online={isOnline ? '' : undefined}>
         <Icon name={isOnline ? 'online' : 'silent'} /> {text}
       </summary>

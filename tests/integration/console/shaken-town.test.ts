@@ -50,6 +50,9 @@ after(async () => {
   for (const each of opened.reverse()) await each[Symbol.asyncDispose]();
 });
 
+const untilDevicesListed = (on: Page) =>
+  on.waitForFunction(`document.querySelectorAll('.on-map li').length === ${DEVICES}`);
+
 test('the sign-in link opens a map with all devices, which are also listed beside it', async () => {
   page = await browser.open('/sign-in');
   await using _maps = await enableMaps(page);
@@ -58,11 +61,28 @@ test('the sign-in link opens a map with all devices, which are also listed besid
   assert.equal(await page.evaluate('location.hash'), '', 'the code stays in the address');
   await says(page, HEADLINE);
   await clickOn(page, '.foot summary');
-  await page.waitForSelector('.on-map li');
-  assert.equal(await page.$$eval('.on-map li', (items) => items.length), DEVICES);
+  await untilDevicesListed(page);
   await page.waitForFunction(`document.querySelectorAll('svg.overlay g').length >= ${DEVICES}`);
   await page.waitForSelector('.map[aria-busy=false]');
   assert.ok((await countColoursOfMap(page)) > 1, 'the map is empty');
+});
+
+test('the list of devices is still open after the server could not list the alerts for a moment', async () => {
+  const other = await browser.open('/sign-in');
+  // The page asks for the alerts every half second instead of every half minute.
+  await other.evaluateOnNewDocument(`{
+    const [later, ask] = [setTimeout, fetch];
+    window.setTimeout = (run, ms, ...rest) => later(run, ms === 30000 ? 500 : ms, ...rest);
+    window.fetch = (url, init) => (window.fails && /alerts\\?/.test(url) ? Promise.reject(new TypeError()) : ask(url, init));
+  }`);
+  await other.goto(`${api.url}/#welcome=${await api.createLink('ana')}`);
+  await clickOn(other, '.foot summary');
+  await untilDevicesListed(other);
+  await other.evaluate('window.fails = true');
+  await says(other, 'The server cannot list alerts right now.');
+  await other.evaluate('window.fails = false');
+  await untilDevicesListed(other);
+  await other.close();
 });
 
 test('an earthquake is acknowledged by keyboard alone, and another console sees that at once', async () => {
