@@ -6,7 +6,7 @@ const startsSchema = z.strictObject({ count: z.number(), ms: z.number() });
 
 const fileTimingSchema = z.strictObject({
   file: z.string(),
-  /** Names of the tests that failed. */
+  /** The name of each failed test, and the first line of its error. */
   failed: z.array(z.string()),
   tookMs: z.number(),
   /** CPU time of the test process. */

@@ -56,9 +56,11 @@ export async function runSuite(suite: Suite, args: readonly string[]): Promise<n
   const files = orderFiles(selectTestFiles(suite, given.words), given.seed);
   const options = { ...given, listsTimings: given.listsTimings || (suite !== 'quick' && given.words.length === 0) };
   const stop = createShutdownSignal();
-  const run = (settings: NodeJS.ProcessEnv) => runFiles(files, options, settings, stop);
   const suites = new Set(files.map(groupOf).flatMap((group) => (group.load === 'none' ? [] : [group.suite])));
   const needs = (['release', 'full', 'quick'] as const).find((each) => suites.has(each));
+  // Only release tests reach a registry, and loading extra certificates takes up to a quarter of each program's start.
+  const offline = needs === 'release' ? {} : { NODE_EXTRA_CA_CERTS: undefined };
+  const run = (settings: NodeJS.ProcessEnv) => runFiles(files, options, { ...offline, ...settings }, stop);
   if (needs === undefined) return await run({});
 
   const prepare = ['scripts/bootstrap.mjs', `prepare-${needs}-tests`];

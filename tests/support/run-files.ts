@@ -59,10 +59,11 @@ export function runFiles({ files, isSpare }: TestProcess): void {
 function runFile(file: string, deadline: FileDeadline, onEnd: () => void): void {
   followPromises();
   describe(file, async () => {
-    const failed: string[] = [];
+    const failed = new Set<string>();
     let closeAccount: ReturnType<typeof openFileAccount>;
     afterEach((context) => {
-      if (Reflect.get(context, 'passed') === false) failed.push(context.name);
+      const error: unknown = Reflect.get(context, 'error');
+      if (error instanceof Error) failed.add(`${context.name}\n  ${error.message.split('\n')[0]?.slice(0, 300)}`);
     });
     before(() => {
       deadline.begin(file);
@@ -77,7 +78,7 @@ function runFile(file: string, deadline: FileDeadline, onEnd: () => void): void 
       });
     } finally {
       after(() => {
-        closeAccount(failed);
+        closeAccount([...failed]);
         deadline.end();
         // Deferred, because tests that are declared in this hook would belong to this file.
         setImmediate(onEnd);
