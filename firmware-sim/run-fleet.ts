@@ -63,7 +63,11 @@ export async function runFleet(run: FleetRunOptions): Promise<RunSummary> {
   const waiting = () => allDevices.reduce((sum, device) => sum + device.unacknowledgedReadings, 0);
   let packs = 0;
   const progress = showProgress({
-    ...{ name: source.name, expectedPacks: source.expectedPacks, output: run.output, tally, waiting },
+    name: source.name,
+    expectedPacks: source.expectedPacks,
+    output: run.output,
+    tally,
+    waiting,
     packs: () => packs,
   });
   const ended = new AbortController();
@@ -81,7 +85,12 @@ export async function runFleet(run: FleetRunOptions): Promise<RunSummary> {
     ended.abort();
     await Promise.all([drain(allDevices, run.drainS, abandon), attacking]);
     return summariseRun({
-      ...{ source, tally, attackTally, devices: devices.length, unacknowledged: waiting(), nowMs: Date.now() },
+      source,
+      tally,
+      attackTally,
+      devices: devices.length,
+      unacknowledged: waiting(),
+      nowMs: Date.now(),
       durationS: (performance.now() - startedMs) / 1000,
     });
   } finally {

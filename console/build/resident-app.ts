@@ -12,7 +12,12 @@ const ICON_SIZES = [180, 192, 512];
 
 async function bundle(input: string, entryFileNames: string, define: InlineConfig['define'] = {}) {
   const { output } = (await build({
-    ...{ configFile: false, root: ROOT, base: '/', publicDir: false, logLevel: 'warn', define },
+    configFile: false,
+    root: ROOT,
+    base: '/',
+    publicDir: false,
+    logLevel: 'warn',
+    define,
     build: {
       write: false,
       target: 'es2022',
@@ -43,8 +48,15 @@ async function drawIcons() {
 const MANIFESTS = Object.entries(NAMES).map(([lang, [name, shortName]]) => ({
   fileName: `resident-${lang}.webmanifest`,
   source: JSON.stringify({
-    ...{ id: '/public', start_url: '/public', scope: '/public', display: 'standalone' },
-    ...{ lang, name, short_name: shortName, background_color: '#ffffff', theme_color: '#ffffff' },
+    id: '/public',
+    start_url: '/public',
+    scope: '/public',
+    display: 'standalone',
+    lang,
+    name,
+    short_name: shortName,
+    background_color: '#ffffff',
+    theme_color: '#ffffff',
     icons: ['any', 'maskable'].flatMap((purpose) =>
       ICON_SIZES.map((size) => ({
         src: `/resident-${size}.png`,

@@ -2,8 +2,12 @@ import { readFileSync } from 'node:fs';
 import type { Plugin } from 'vite';
 
 const MANIFEST = {
-  ...{ name: 'Telltale', short_name: 'Telltale', start_url: '/', display: 'standalone' },
-  ...{ background_color: '#f4f5f7', theme_color: '#ffffff' },
+  name: 'Telltale',
+  short_name: 'Telltale',
+  start_url: '/',
+  display: 'standalone',
+  background_color: '#f4f5f7',
+  theme_color: '#ffffff',
   icons: [{ src: '/icon.svg', type: 'image/svg+xml', sizes: 'any' }],
 };
 

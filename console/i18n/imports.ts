@@ -25,8 +25,15 @@ const en = {
   changed: 'Changed',
   empty: 'empty',
   fields: {
-    ...{ name: 'Name', class: 'Class', status: 'Status', site: 'Site', owner: 'Owner', tags: 'Tags' },
-    ...{ lat: 'Latitude', lon: 'Longitude', alt_m: 'Altitude (m)' },
+    name: 'Name',
+    class: 'Class',
+    status: 'Status',
+    site: 'Site',
+    owner: 'Owner',
+    tags: 'Tags',
+    lat: 'Latitude',
+    lon: 'Longitude',
+    alt_m: 'Altitude (m)',
   } as Readonly<Record<string, string>>,
 };
 
@@ -51,8 +58,15 @@ const es: typeof en = {
   changed: 'Modificado',
   empty: 'vacío',
   fields: {
-    ...{ name: 'Nombre', class: 'Clase', status: 'Estado', site: 'Sitio', owner: 'Propietario', tags: 'Etiquetas' },
-    ...{ lat: 'Latitud', lon: 'Longitud', alt_m: 'Altitud (m)' },
+    name: 'Nombre',
+    class: 'Clase',
+    status: 'Estado',
+    site: 'Sitio',
+    owner: 'Propietario',
+    tags: 'Etiquetas',
+    lat: 'Latitud',
+    lon: 'Longitud',
+    alt_m: 'Altitud (m)',
   },
 };
 

@@ -28,8 +28,13 @@ const en = {
     'other-rollout': 'Waiting for another rollout to finish with these devices, even if it was cancelled',
   },
   results: {
-    ...{ pending: 'Not started', updating: 'Updating', withdrawing: 'Withdrawing', verifying: 'Verifying' },
-    ...{ done: 'Done', failed: 'Failed', skipped: 'Skipped' },
+    pending: 'Not started',
+    updating: 'Updating',
+    withdrawing: 'Withdrawing',
+    verifying: 'Verifying',
+    done: 'Done',
+    failed: 'Failed',
+    skipped: 'Skipped',
   },
   reasons: {
     disabled: 'Disabled',
@@ -83,8 +88,13 @@ const es: typeof en = {
     'other-rollout': 'Esperando a que otro despliegue termine con estos dispositivos, aunque se haya cancelado',
   },
   results: {
-    ...{ pending: 'Sin iniciar', updating: 'Actualizando', withdrawing: 'Retirando', verifying: 'Verificando' },
-    ...{ done: 'Completado', failed: 'Fallido', skipped: 'Omitido' },
+    pending: 'Sin iniciar',
+    updating: 'Actualizando',
+    withdrawing: 'Retirando',
+    verifying: 'Verificando',
+    done: 'Completado',
+    failed: 'Fallido',
+    skipped: 'Omitido',
   },
   reasons: {
     disabled: 'Desactivado',

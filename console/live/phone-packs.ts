@@ -43,8 +43,12 @@ export async function signSamples(
   { device, signer, nonce, atMs }: PhoneSigningOptions,
 ): Promise<string> {
   const header = {
-    ...{ alg: 'ES256', kid: `${device}/${PHONE_KEY_ID}`, created: Math.floor(atMs / 1000) },
-    ...{ nonce: String(nonce), cty: 'application/senml+json', typ: 'telemetry' },
+    alg: 'ES256',
+    kid: `${device}/${PHONE_KEY_ID}`,
+    created: Math.floor(atMs / 1000),
+    nonce: String(nonce),
+    cty: 'application/senml+json',
+    typ: 'telemetry',
   };
   const text = new TextEncoder();
   const input = [header, toSenmlPack(samples)].map((part) => toBase64Url(text.encode(JSON.stringify(part)))).join('.');

@@ -36,7 +36,10 @@ export function applyAlertMessages(
     const until = frame.acknowledged_until_us === undefined ? null : toIsoTime(frame.acknowledged_until_us);
     alerts.set(id, {
       ...(known ?? describeFrame(frame, nameOf)),
-      ...{ version, severity, status, updated_at: at },
+      version,
+      severity,
+      status,
+      updated_at: at,
       acknowledged:
         by === undefined ? null : { ...(known?.acknowledged?.by === by && known.acknowledged), by, at, until },
       // The listed reading and vote count belong to an older version.
@@ -98,7 +101,11 @@ function describeFrame(frame: LatestAlertMessage, nameOf: (device: string) => st
     began_at: toIsoTime(frame.at_us),
     raised_at: toIsoTime(frame.raisedUs ?? frame.decided_us),
     ...(frame.kind !== 'raised' && frame.raisedUs === undefined && { isRaiseTimeUnknown: true }),
-    ...{ near: null, zones: [], ended_at: null, cause: null, wave: null },
+    near: null,
+    zones: [],
+    ended_at: null,
+    cause: null,
+    wave: null,
     // Only the public view repeats the id as its subject.
     ...(subject === frame.alert_id && { warned_only: true }),
   } satisfies Partial<Alert>;

@@ -41,13 +41,25 @@ export const motionMonitorStateSchema = z.object({
   axes: z.array(
     z.object({
       metric: z.string(),
-      ...{ timeUs: n, settledUs: n, periodS: n, held: n, accepted: n, meanStep: n, offset: n },
+      timeUs: n,
+      settledUs: n,
+      periodS: n,
+      held: n,
+      accepted: n,
+      meanStep: n,
+      offset: n,
       integrators: z.tuple([n, n, n, n, n, n]),
       partial: z.tuple([n, n, n, n, n]),
       input: z
         .object({
           steps: stepFilterStateSchema.optional(),
-          ...{ offsetChange: n, timeUs: n, value: n, changedUs: n, changedShare: n, repeats: n, resumedUs: n },
+          offsetChange: n,
+          timeUs: n,
+          value: n,
+          changedUs: n,
+          changedShare: n,
+          repeats: n,
+          resumedUs: n,
         })
         .optional(),
     }),
@@ -56,15 +68,13 @@ export const motionMonitorStateSchema = z.object({
   lowerBoundUs: n.optional(),
   tracker: z
     .object({
-      ...{
-        disturbedUs: n,
-        untilUs: n,
-        shortEnergy: n,
-        isArmed: z.boolean(),
-        riseUs: n.optional(),
-        tiltedUs: n.optional(),
-        resumedUs: n.optional(),
-      },
+      disturbedUs: n,
+      untilUs: n,
+      shortEnergy: n,
+      isArmed: z.boolean(),
+      riseUs: n.optional(),
+      tiltedUs: n.optional(),
+      resumedUs: n.optional(),
       current: z.object({ ...peakFields, energy: n, logEnergy: n, shift: n, frames: n }),
       seconds: z.array(z.object({ ...peakFields, energy: n, continuity: n })),
       noise: z.object({ ...peakFields, energy: n }).optional(),

@@ -56,8 +56,15 @@ const originSchema = z.object({
 });
 
 const sourceSchema = z.object({
-  ...{ x: z.number(), y: z.number(), depthM: z.number(), timeS: z.number(), magnitude: z.number() },
-  ...{ east: z.number(), north: z.number(), aheadM: z.number(), behindM: z.number() },
+  x: z.number(),
+  y: z.number(),
+  depthM: z.number(),
+  timeS: z.number(),
+  magnitude: z.number(),
+  east: z.number(),
+  north: z.number(),
+  aheadM: z.number(),
+  behindM: z.number(),
 });
 
 const eventFields = z.object({

@@ -91,6 +91,8 @@ function describeExport(selected: readonly ChannelWindows[]) {
   return {
     devices: [...new Set(selected.map(({ channel }) => channel.device))],
     metrics: [...new Set(selected.map(({ channel }) => channel.metric))],
-    ...{ from: formatTime(all[0]?.fromUs), to: formatTime(all.at(-1)?.toUs), format: 'miniseed' },
+    from: formatTime(all[0]?.fromUs),
+    to: formatTime(all.at(-1)?.toUs),
+    format: 'miniseed',
   };
 }

@@ -136,10 +136,24 @@ function channelsOf(
         if (startMs >= endMs) return [];
         return [
           {
-            ...{ ...station, deviceName, location: '', channel: channelCodeOf(sensor, rateHz, orientation) },
-            ...{ metric, metricId, sensor, unit, countsPerUnit, rateHz, position, stationEpoch },
-            ...{ network, isTest, azimuth: orientation.azimuth, dip: orientation.dip },
-            ...{ startMs, endMs: endMs === Infinity ? null : endMs },
+            ...station,
+            deviceName,
+            location: '',
+            channel: channelCodeOf(sensor, rateHz, orientation),
+            metric,
+            metricId,
+            sensor,
+            unit,
+            countsPerUnit,
+            rateHz,
+            position,
+            stationEpoch,
+            network,
+            isTest,
+            azimuth: orientation.azimuth,
+            dip: orientation.dip,
+            startMs,
+            endMs: endMs === Infinity ? null : endMs,
           },
         ];
       });

@@ -51,7 +51,8 @@ async function updatePeriods(database: Pool, series: readonly RatedSeries[]): Pr
   const unmeasured = series.filter(({ periods }) => periods === null);
   const oldest = await measure(database, unmeasured);
   const recent = series.map(({ device, metricId, checkedMs }) => ({
-    ...{ device, metricId },
+    device,
+    metricId,
     fromUs: checkedMs === null ? undefined : 1000 * (checkedMs - RECHECK_OVERLAP_MS),
   }));
   const newest = await measure(database, recent, { newest: true });

@@ -60,8 +60,10 @@ export function mergeOverlappingBoxes(boxes: readonly BoundingBox[]): readonly B
     );
     const { west, south, east, north } = merged[index] ?? box;
     merged[index === -1 ? merged.length : index] = {
-      ...{ west: Math.min(west, box.west), south: Math.min(south, box.south) },
-      ...{ east: Math.max(east, box.east), north: Math.max(north, box.north) },
+      west: Math.min(west, box.west),
+      south: Math.min(south, box.south),
+      east: Math.max(east, box.east),
+      north: Math.max(north, box.north),
     };
   }
   return merged;

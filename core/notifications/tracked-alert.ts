@@ -144,8 +144,19 @@ export function backfillEarlierChanges(known: TrackedAlert, changes: readonly Al
 export function toAlertChange(alert: TrackedAlert, snapshot: TrackedAlertVersion): AlertChange {
   const { version, kind, severity, status, actor, zones, evidence, acknowledged } = snapshot;
   return {
-    ...{ alert_id: alert.id, rule: alert.rule, rule_kind: alert.ruleKind, subject: alert.subject },
-    ...{ headline: alert.headline, position: alert.position, version, kind, severity, status, actor, zones, evidence },
+    alert_id: alert.id,
+    rule: alert.rule,
+    rule_kind: alert.ruleKind,
+    subject: alert.subject,
+    headline: alert.headline,
+    position: alert.position,
+    version,
+    kind,
+    severity,
+    status,
+    actor,
+    zones,
+    evidence,
     at_us: snapshot.atMs * 1000,
     decided_us: snapshot.decidedMs * 1000,
     acknowledged_by: acknowledged?.by,

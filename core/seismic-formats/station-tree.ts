@@ -46,8 +46,14 @@ export function groupByStation(channels: readonly SeismicChannel[]): NetworkNode
     }
     const siteName = `${isTest ? '[TEST] ' : ''}${channel.deviceName ?? device}`;
     network.stations.push({
-      ...{ code: channel.station, siteName, position, device, isTest, isMobile },
-      ...{ ...stationEpoch, channels: [channel] },
+      code: channel.station,
+      siteName,
+      position,
+      device,
+      isTest,
+      isMobile,
+      ...stationEpoch,
+      channels: [channel],
     });
   }
   return networks;

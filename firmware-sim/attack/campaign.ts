@@ -164,7 +164,9 @@ export class AttackCampaign implements Disposable {
       this.#connections.push(connection);
       const captured = kind === 'replay' ? this.#openVictim(parts, index, device, nonces) : undefined;
       const forge = createAttackGenerator(kind, {
-        ...{ device, nonces, encoding: parts.encoding },
+        device,
+        nonces,
+        encoding: parts.encoding,
         captured: () => captured?.next(),
       });
       this.#attackers.push({ kind, forge, connection, tally: parts.tally });

@@ -34,7 +34,10 @@ function createScenarioSource(options: RunOptions, devices: readonly FleetDevice
     return new ScenarioSource({ ...plan, scenario: { ...createSchedule(options, devices, startUs), name } });
   }
   const scenario = createRealisticNetworkScenario(name, {
-    ...{ seed, sites, startUs, sampleUs },
+    seed,
+    sites,
+    startUs,
+    sampleUs,
     durationS: durationS === 0 ? FIELD_DURATION_S : durationS,
   });
   return new ScenarioSource({ ...plan, scenario, conditions: scenario });
@@ -65,7 +68,8 @@ function firmwareOptionsOf(options: RunOptions): FirmwareOptions {
 /** SIGUSR2 triggers an extra quake immediately. */
 function createSchedule(options: RunOptions, sites: readonly FleetDevice[], startUs: number): Scenario {
   const quakes = createQuakeScenario({
-    ...{ seed: options.seed, sites },
+    seed: options.seed,
+    sites,
     sources: options.scenario === 'demo' ? DEMO_QUAKES : undefined,
     firstMs: Math.round(startUs / 1000 + options.quakeAfter * 1000),
     everyMs: options.quakeEvery * 1000,
@@ -106,13 +110,22 @@ export async function runSimulation(options: RunOptions): Promise<number> {
     const tally = new DeliveryCounters(ledger);
     const attackTally = new AttackCounters();
     const summary = await runFleet({
-      ...{ fleet, devices, attackers, reserved, source, tally, attackTally, drainS, output: process.stdout },
+      fleet,
+      devices,
+      attackers,
+      reserved,
+      source,
+      tally,
+      attackTally,
+      drainS,
+      output: process.stdout,
       route: { url, transport: options.transport, mqttUrl: options.mqttUrl, replyTimeoutMs: replyTimeoutS * 1000 },
       encoding: options.encoding,
       compact: options.compact,
       managed: options.managed === true ? firmwareOptionsOf(options) : undefined,
       packReadings: options.pack,
-      ...{ stop: stopRequests.stop, abandon: stopRequests.abandon },
+      stop: stopRequests.stop,
+      abandon: stopRequests.abandon,
     });
     await ledger?.[Symbol.asyncDispose]();
     const problem = explainRunFailure(summary, { tally, attackTally, url });

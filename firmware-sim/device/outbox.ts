@@ -75,7 +75,10 @@ export class Outbox {
     const history: RetryState = {
       readings: pack.readings.length,
       repeats: transport.repeats,
-      ...{ sends: 0, failures: 0, tooOld: 0, clockWasSet: false },
+      sends: 0,
+      failures: 0,
+      tooOld: 0,
+      clockWasSet: false,
     };
     let envelope = this.#sign(pack);
     observer.sending(pack);

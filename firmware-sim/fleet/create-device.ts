@@ -38,7 +38,11 @@ const KEY_ID_LENGTH = 16;
 export function createFleetDevice({ id, site, owner, lat, lon }: DevicePlacement): FleetDevice {
   const key = createSigningKey();
   return {
-    ...{ id, site, owner, lat, lon },
+    id,
+    site,
+    owner,
+    lat,
+    lon,
     api_key: createApiKey(randomBytes).text,
     key: { id: keyIdOf(key), private_key: key },
     nonce_reserved: -1,

@@ -12,7 +12,11 @@ export function formatFleetManifest(
       class: 'fixed',
       // Marks alerts from simulated devices as exercises that need no response.
       status: 'Exercise',
-      ...{ site, owner, lat, lon, api_key },
+      site,
+      owner,
+      lat,
+      lon,
+      api_key,
       keys: [{ id: key.id, public_key: uncompressedPoint(key.private_key).toString('base64url') }],
     })),
   };

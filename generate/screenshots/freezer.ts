@@ -9,9 +9,17 @@ import type { RunningPlatform } from './private-platform.ts';
 
 const DEVICE = 'freezer-1';
 const RULE = {
-  ...{ kind: 'threshold', id: 'freezer-range', headline: 'Temperature out of range', severity: 'Severe' },
-  ...{ scope: { metrics: ['temperature'] }, unit: 'Cel', duration_s: 600 },
-  ...{ when: 'above', limit: -18, clear_limit: -18.5, or_below: { limit: -25, clear_limit: -24.5 } },
+  kind: 'threshold',
+  id: 'freezer-range',
+  headline: 'Temperature out of range',
+  severity: 'Severe',
+  scope: { metrics: ['temperature'] },
+  unit: 'Cel',
+  duration_s: 600,
+  when: 'above',
+  limit: -18,
+  clear_limit: -18.5,
+  or_below: { limit: -25, clear_limit: -24.5 },
 };
 const HISTORY_MINUTES = 180;
 const DOOR_OPEN_MINUTES = 40;

@@ -124,7 +124,11 @@ export class ChaosRunner implements AsyncDisposable {
     if (contradictions.length > 0) problems.push(`the load contradicted itself at ${contradictions[0]}`);
     return {
       fault: faults.map(({ name }) => name).join(' + '),
-      ...{ acknowledged, stored, lost, duplicated, altered },
+      acknowledged,
+      stored,
+      lost,
+      duplicated,
+      altered,
       unavailable_s: round(unavailableS, 1),
       recovered_s: round(recoveredS, 1),
       alerts: alerts.expected,

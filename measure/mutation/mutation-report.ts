@@ -60,7 +60,11 @@ export function toTestedMutant(result: Readonly<MutantResult>): TestedMutant | u
   const from = textBetween(readFileSync(fileName, 'utf8'), start, end);
   if (mutatorName === 'StringLiteral' && WORDING.test(from)) return undefined;
   return {
-    ...{ file: relative(process.cwd(), fileName), line: start.line, column: start.column, from, to: replacement },
+    file: relative(process.cwd(), fileName),
+    line: start.line,
+    column: start.column,
+    from,
+    to: replacement,
     isNoticed: status === 'Killed' || status === 'Timeout',
     untested: status === 'NoCoverage',
   };

@@ -24,7 +24,10 @@ class ClusterWatch {
     this.#seeds = seeds.map((seed) =>
       new Redis({
         ...seed,
-        ...{ connectTimeout: TIMEOUT_MS, socketTimeout: TIMEOUT_MS, disconnectTimeout: 0, enableOfflineQueue: false },
+        connectTimeout: TIMEOUT_MS,
+        socketTimeout: TIMEOUT_MS,
+        disconnectTimeout: 0,
+        enableOfflineQueue: false,
         retryStrategy: () => RECONNECT_MS,
       }).on('error', () => undefined),
     );

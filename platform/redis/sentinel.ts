@@ -60,8 +60,12 @@ class MasterWatch {
   #follow(options: { readonly host: string; readonly port: number }): void {
     const sentinel = new Redis({
       ...options,
-      ...{ connectTimeout: SENTINEL_TIMEOUT_MS, socketTimeout: SENTINEL_TIMEOUT_MS, disconnectTimeout: 0 },
-      ...{ enableOfflineQueue: false, autoResubscribe: false, autoResendUnfulfilledCommands: false },
+      connectTimeout: SENTINEL_TIMEOUT_MS,
+      socketTimeout: SENTINEL_TIMEOUT_MS,
+      disconnectTimeout: 0,
+      enableOfflineQueue: false,
+      autoResubscribe: false,
+      autoResendUnfulfilledCommands: false,
       retryStrategy: () => SENTINEL_RECONNECT_MS,
     });
     this.#answers.set(sentinel, undefined);

@@ -4,6 +4,12 @@ const OK_WITHOUT_MESSAGE =
 export default {
   meta: { name: 'telltale' },
   rules: {
+    'plain-properties': {
+      create: (context) => ({
+        'ObjectExpression > SpreadElement > ObjectExpression': (node) =>
+          context.report({ node, message: 'Write these properties directly: this reads like a conditional spread.' }),
+      }),
+    },
     'worded-assertions': {
       create: (context) => ({
         [OK_WITHOUT_MESSAGE]: (node) =>

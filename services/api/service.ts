@@ -119,7 +119,12 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
   await reportAnonymousAccess(redis, { service: 'api', ...exposure }, { log, resources });
   reportProcess(redis, 'api', { config, log, resources });
   const traffic = await startTrafficControl({
-    ...{ config, stores, registry, resources, log, sourceOf },
+    config,
+    stores,
+    registry,
+    resources,
+    log,
+    sourceOf,
     watchEveryMs: pausesMs?.['watch visitors'],
   });
   const guard = new HostOriginGuard({ publicUrl: publicUrl === undefined ? undefined : new URL(publicUrl) });
@@ -141,7 +146,10 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
   observeRequests(server, metrics);
   await serveOpenApi(server);
   const access: AuthenticationOptions = {
-    ...{ stores, tokens, permissions, addressOf: ({ raw }) => addressOf(raw) },
+    stores,
+    tokens,
+    permissions,
+    addressOf: ({ raw }) => addressOf(raw),
     adminsNeedTwoFactors: isNonLoopbackUrl(publicUrl) && config.TELLTALE_API_ADMINS_NEED_TWO_FACTORS,
   };
   const attempts = new AuthAttemptLimiter({ ...stores, perMinute: config.TELLTALE_API_SIGN_INS_PER_MINUTE });
@@ -171,8 +179,21 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
   const queuesCookie = createQueueDashboardCookie(origin);
   const streetMap = new StreetMapPolicy(stores);
   await addApiRoutes(server, {
-    ...{ stores, config, log, running, streetMap, pageSwitch, publicPage },
-    ...{ tokens, permissions, attempts, cookie, queuesCookie, maySignUp, provider, flow },
+    stores,
+    config,
+    log,
+    running,
+    streetMap,
+    pageSwitch,
+    publicPage,
+    tokens,
+    permissions,
+    attempts,
+    cookie,
+    queuesCookie,
+    maySignUp,
+    provider,
+    flow,
     providerMaxAgeS: config.TELLTALE_API_OIDC_SESSION_MAX_AGE_S,
     authenticate: traffic.guard.limited(createBearerAuthenticator(access)),
     authenticateGateway: traffic.guard.limited(createGatewayAuthenticator(access)),
@@ -189,7 +210,12 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
     log.warn({ folder: CONSOLE_FOLDER }, 'the console is not built');
 
   const relay = new AlertWebSocketProxy({
-    ...{ broadcaster, certificate, tokens, addressOf, pageSwitch, log },
+    broadcaster,
+    certificate,
+    tokens,
+    addressOf,
+    pageSwitch,
+    log,
     sign:
       keys &&
       ((forwardedFor) =>
@@ -219,7 +245,9 @@ function openProvider(config: ApiConfig, log: Logger): OidcProvider | undefined 
   const { TELLTALE_API_OIDC_ISSUER: issuer, TELLTALE_API_OIDC_NAME: name } = config;
   if (issuer === undefined) return undefined;
   return new OidcProvider({
-    ...{ issuer: new URL(issuer), name, log },
+    issuer: new URL(issuer),
+    name,
+    log,
     clientAuth: config.TELLTALE_API_OIDC_CLIENT_AUTH,
     clientId: config.TELLTALE_API_OIDC_CLIENT_ID,
     clientSecret: config.TELLTALE_API_OIDC_CLIENT_SECRET,

@@ -118,7 +118,10 @@ class Gateway {
       log,
     }));
     const forwarder = (this.#forwarder = new Forwarder({
-      ...{ queue, uplink, clock, binaryStates },
+      queue,
+      uplink,
+      clock,
+      binaryStates,
       credentialOf: (device) => adoptions.credentialOf(device),
       isAdopted: (device) => adoptions.mayBeAdopted(device),
       canVote: (metric) => adoptions.canVote(metric),
@@ -142,7 +145,9 @@ class Gateway {
     });
     this.#api = new ApiClient(setup.settings, setup.secret);
     this.#sync = new PlatformSync({
-      ...{ api: this.#api, adoptions, log },
+      api: this.#api,
+      adoptions,
+      log,
       status: () => this.#status(),
       droppedValues: () =>
         inventory.droppedValues(adoptions.devices, (metric) => adoptions.isWatched(metric), forwarder.rejectedValues),
@@ -253,7 +258,11 @@ class Gateway {
         });
       },
       neededTopics: () => this.#decoder.neededTopics(),
-      ...{ url, onMessage, ca: settings.brokerCa, receipts: this.#receipts, log: this.#log },
+      url,
+      onMessage,
+      ca: settings.brokerCa,
+      receipts: this.#receipts,
+      log: this.#log,
       login: { clientId, user: settings.brokerUser, password: settings.brokerPassword },
       onRedelivery: () => this.#metrics.redeliveries.inc(),
     });

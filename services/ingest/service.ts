@@ -247,7 +247,12 @@ function createServer(
   };
   return new HttpServer({
     binding: loadUwsBinding(config.httpServer),
-    ...{ host, port, portSetting: 'TELLTALE_INGEST_PORT', tls: requireCompleteTls(tls), unready, log },
+    host,
+    port,
+    portSetting: 'TELLTALE_INGEST_PORT',
+    tls: requireCompleteTls(tls),
+    unready,
+    log,
     createEndpoint: () => new HttpEndpoint(findResource, clientAddress, observer, new Tarpit(tarpit)),
   });
 }

@@ -139,7 +139,8 @@ export async function startNotifier({
   const healthRedis = openRedis({ url: config.REDIS_URL, name: 'notifier proofs', mode: 'fail-fast' }, log);
   resources.defer('Redis of proofs', () => healthRedis.disconnect());
   const probe = new HealthProbe({
-    ...{ stores, redis: healthRedis },
+    stores,
+    redis: healthRedis,
     ingestUrl: config.TELLTALE_NOTIFIER_INGEST_URL,
     broadcasterUrl: config.TELLTALE_NOTIFIER_BROADCASTER_URL,
     trust: loadServiceCredentials({ config, log, resources }),
@@ -162,7 +163,9 @@ export async function startNotifier({
       })
     : undefined;
   const installation = new InstallationProbe({
-    ...{ database, log, redis: healthRedis },
+    database,
+    log,
+    redis: healthRedis,
     databaseUrl: config.DATABASE_URL,
     diskDir: config.TELLTALE_NOTIFIER_DISK_DIR,
     haveNoticesRecipient: () => notices?.hasRecipient,

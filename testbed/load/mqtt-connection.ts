@@ -67,7 +67,12 @@ export function overMqtt(url: string, deviceIdsOf: (index: number) => readonly s
     });
     const clientId = `load-${index}`;
     send({
-      ...{ cmd: 'connect', protocolId: 'MQTT', protocolVersion: 5, clean: true, clientId, keepalive: KEEP_ALIVE_S },
+      cmd: 'connect',
+      protocolId: 'MQTT',
+      protocolVersion: 5,
+      clean: true,
+      clientId,
+      keepalive: KEEP_ALIVE_S,
       ...(username !== undefined && { username }),
       ...(typeof password === 'string' && { password: Buffer.from(password) }),
     });

@@ -152,8 +152,15 @@ async function compile(folder: string): Promise<void> {
   await build({
     absWorkingDir: folder,
     entryPoints: programs.flatMap((part) => listFiles(folder, part)).filter(isNeeded),
-    ...{ outdir: 'dist', outbase: '.', format: 'esm', platform: 'node', target: 'node20' },
-    ...{ bundle: true, packages: 'external', plugins: [asCompiled], logLevel: 'warning' },
+    outdir: 'dist',
+    outbase: '.',
+    format: 'esm',
+    platform: 'node',
+    target: 'node20',
+    bundle: true,
+    packages: 'external',
+    plugins: [asCompiled],
+    logLevel: 'warning',
   });
   const filter = (path: string) => BESIDE_CODE.test(path) || lstatSync(path).isDirectory();
   for (const part of programs) cpSync(join(folder, part), join(folder, 'dist', part), { recursive: true, filter });

@@ -47,13 +47,20 @@ export async function startSeaweed(
   };
   const [accessKey, secretKey, port] = ['telltale', `${createPassword()}/+`, await findPortPair()];
   const client = new S3Client({
-    ...{ endpoint: `http://127.0.0.1:${port}`, region: 'us-east-1', defaultsMode: 'standard', forcePathStyle: true },
+    endpoint: `http://127.0.0.1:${port}`,
+    region: 'us-east-1',
+    defaultsMode: 'standard',
+    forcePathStyle: true,
     credentials: { accessKeyId: accessKey, secretAccessKey: secretKey },
   });
   try {
     const copies = volumeServers > 1 ? '001' : '000';
     const { address: master } = await start('master', {
-      ...{ mdir: '.', telemetry: false, peers: 'none', defaultReplication: copies, volumeSizeLimitMB: 1000 },
+      mdir: '.',
+      telemetry: false,
+      peers: 'none',
+      defaultReplication: copies,
+      volumeSizeLimitMB: 1000,
     });
     const volumes: Child[] = [];
     while (volumes.length < volumeServers)
@@ -62,9 +69,15 @@ export async function startSeaweed(
     const identity = { name: accessKey, credentials: [{ accessKey, secretKey }], actions: ['Admin'] };
     await writeFile(config, JSON.stringify({ identities: [identity] }));
     const gateway = await start('filer', {
-      ...{ master, defaultStoreDir: '.', localSocket: 'filer.sock', s3: true, 's3.config': config },
-      ...{ 's3.ip.bind': '127.0.0.1', 's3.port': port },
-      ...{ 's3.port.iceberg': 0, 's3.localSocket': 's3.sock' },
+      master,
+      defaultStoreDir: '.',
+      localSocket: 'filer.sock',
+      s3: true,
+      's3.config': config,
+      's3.ip.bind': '127.0.0.1',
+      's3.port': port,
+      's3.port.iceberg': 0,
+      's3.localSocket': 's3.sock',
     });
     await eventually(() => client.send(new CreateBucketCommand({ Bucket: 'waveforms' })), 90_000);
     const probe = new PutObjectCommand({ Bucket: 'waveforms', Key: 'ready', Body: Buffer.alloc(10_000) });

@@ -38,8 +38,10 @@ let platform: TestPlatform;
 before(async () => {
   platform = await startPlatform({
     // What a flood goes beyond on the slowest machine too.
-    ...{ TELLTALE_INGEST_BLOCK_AFTER: '5', TELLTALE_INGEST_LIMIT_DEVICE_PER_S: '10' },
-    ...{ TELLTALE_LOG_LEVEL: 'trace', TELLTALE_NOTIFIER_ALLOWED_NETWORKS: '127.0.0.1' },
+    TELLTALE_INGEST_BLOCK_AFTER: '5',
+    TELLTALE_INGEST_LIMIT_DEVICE_PER_S: '10',
+    TELLTALE_LOG_LEVEL: 'trace',
+    TELLTALE_NOTIFIER_ALLOWED_NETWORKS: '127.0.0.1',
   });
 });
 after(() => platform[Symbol.asyncDispose]());

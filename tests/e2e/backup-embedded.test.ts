@@ -24,8 +24,14 @@ const READY_DEADLINE_MS = 120_000;
 const STOP_DEADLINE_MS = 60_000;
 const STATIONS = 8;
 const HEAT_RULE = {
-  ...{ kind: 'threshold', id: 'heat', severity: 'Severe', headline: 'Too hot', scope: { metrics: ['heat'] } },
-  ...{ when: 'above', limit: 8, clear_limit: 7 },
+  kind: 'threshold',
+  id: 'heat',
+  severity: 'Severe',
+  headline: 'Too hot',
+  scope: { metrics: ['heat'] },
+  when: 'above',
+  limit: 8,
+  clear_limit: 7,
 };
 
 test('an installation is backed up under load, destroyed and restored, and announces no old alert', async () => {
@@ -36,8 +42,11 @@ test('an installation is backed up under load, destroyed and restored, and annou
   await using pushService = await new HookReceiver().start();
   const settings = {
     TELLTALE_API_PUSH_SERVICES: pushService.url,
-    ...{ ...ports, TELLTALE_DEV_DIR: data, TELLTALE_BACKUP_PASSPHRASE: 'correct horse battery staple' },
-    ...{ TELLTALE_NOTIFIER_ALLOWED_NETWORKS: '127.0.0.1', TELLTALE_API_PUBLIC_PAGE: 'true' },
+    ...ports,
+    TELLTALE_DEV_DIR: data,
+    TELLTALE_BACKUP_PASSPHRASE: 'correct horse battery staple',
+    TELLTALE_NOTIFIER_ALLOWED_NETWORKS: '127.0.0.1',
+    TELLTALE_API_PUBLIC_PAGE: 'true',
   };
   const telltale = (...args: string[]) =>
     runHere((io) => runCommandLine(args, io, createProgram(openBackupStores)), settings);

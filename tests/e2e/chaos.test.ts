@@ -6,14 +6,14 @@ import { startProgram } from '../support/process.ts';
 const faultsSchema = z.array(
   z.object({
     fault: z.string(),
-    ...{
-      acknowledged: z.int().positive(),
-      stored: z.int().positive(),
-      lost: z.int(),
-      duplicated: z.int(),
-      altered: z.int(),
-    },
-    ...{ unavailable_s: z.number(), recovered_s: z.number() },
+
+    acknowledged: z.int().positive(),
+    stored: z.int().positive(),
+    lost: z.int(),
+    duplicated: z.int(),
+    altered: z.int(),
+    unavailable_s: z.number(),
+    recovered_s: z.number(),
   }),
 );
 const TOTALS = { lost: 0, duplicated: 0, altered: 0, alerts_missed: 0, alerts_doubled: 0 };

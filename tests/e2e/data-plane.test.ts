@@ -64,7 +64,13 @@ async function loadStoredTransitions(databaseUrl: string): Promise<readonly Deli
 }
 
 const deliveredTransition = ({ cursor, alert_id, version, kind, subject, position }: AlertMessage) => ({
-  ...{ cursor, alert_id, version, kind, subject, lon: position?.lon, lat: position?.lat },
+  cursor,
+  alert_id,
+  version,
+  kind,
+  subject,
+  lon: position?.lon,
+  lat: position?.lat,
 });
 
 test('a quake that a signed fleet feels is stored reading by reading and reaches a subscriber as alerts', async () => {

@@ -34,8 +34,14 @@ import {
 } from '../support/shake-stations.ts';
 
 const threshold = (id: string, metric: string, limit: number) => ({
-  ...{ kind: 'threshold', id, headline: id, scope: { metrics: [metric] } },
-  ...{ severity: 'Severe', when: 'above', limit, clear_limit: limit },
+  kind: 'threshold',
+  id,
+  headline: id,
+  scope: { metrics: [metric] },
+  severity: 'Severe',
+  when: 'above',
+  limit,
+  clear_limit: limit,
 });
 const RULES = [
   threshold('warm', 'temperature', 20),

@@ -25,12 +25,23 @@ import { SignedDevice } from '../support/signed-device.ts';
 
 const RULES = [
   thresholdRule({
-    ...{ id: 'too-cold', headline: 'Too cold', status: 'Actual', scope: { metrics: ['temperature'] }, unit: 'Cel' },
-    ...{ when: 'below', limit: 2, clear_limit: 3, duration_s: 900 },
+    id: 'too-cold',
+    headline: 'Too cold',
+    status: 'Actual',
+    scope: { metrics: ['temperature'] },
+    unit: 'Cel',
+    when: 'below',
+    limit: 2,
+    clear_limit: 3,
+    duration_s: 900,
   }),
   thresholdRule({
-    ...{ id: 'leak', headline: 'Leak', status: 'Actual', scope: { metrics: ['leak'] } },
-    ...{ limit: 0.5, clear_limit: 0.5 },
+    id: 'leak',
+    headline: 'Leak',
+    status: 'Actual',
+    scope: { metrics: ['leak'] },
+    limit: 0.5,
+    clear_limit: 0.5,
   }),
 ];
 const DIPS = 8;

@@ -45,7 +45,9 @@ before(async () => {
   stores = await openWorkerStores();
   settings = {
     ...(await findPlatformPorts()),
-    ...{ TELLTALE_DEV_DIR: folder, DATABASE_URL: stores.databaseUrl, REDIS_URL: stores.server.url },
+    TELLTALE_DEV_DIR: folder,
+    DATABASE_URL: stores.databaseUrl,
+    REDIS_URL: stores.server.url,
   };
   start = await startProgram('scripts/start.js', ['--no-sim'], settings);
   await eventually(() => assert.match(lines(), /Telltale is ready/), READY_DEADLINE_MS);
@@ -94,7 +96,9 @@ test('a client made from the API’s own document adds a device, hears of its al
   const device = new SignedDevice('dev-1');
   const env = {
     ...process.env,
-    ...{ TELLTALE_URL: url, TELLTALE_TOKEN: await createToken('ana', 'operator'), DEVICE: device.id },
+    TELLTALE_URL: url,
+    TELLTALE_TOKEN: await createToken('ana', 'operator'),
+    DEVICE: device.id,
     PUBLIC_KEY: Buffer.from(device.key().publicKey).toString('base64url'),
   };
   const running = spawn(process.execPath, [program], { env, stdio: ['ignore', 'pipe', 'inherit'] });

@@ -13,8 +13,16 @@ import { assertNoReplyLost } from '../support/simulated-fleet.ts';
 
 const SERVICE_RESTART = 1012;
 const EVERY_TREMOR = ruleSchema.parse({
-  ...{ kind: 'threshold', id: 'every-tremor', version: 1, scope: { metrics: ['acc_x', 'acc_y', 'acc_z'] } },
-  ...{ severity: 'Minor', status: 'Test', headline: 'A tremor', when: 'beyond', limit: 0.005, clear_limit: 0.005 },
+  kind: 'threshold',
+  id: 'every-tremor',
+  version: 1,
+  scope: { metrics: ['acc_x', 'acc_y', 'acc_z'] },
+  severity: 'Minor',
+  status: 'Test',
+  headline: 'A tremor',
+  when: 'beyond',
+  limit: 0.005,
+  clear_limit: 0.005,
 });
 
 let platform: TestPlatform;

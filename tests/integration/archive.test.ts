@@ -108,8 +108,12 @@ test('archiving changes no answer of any reader, and restoring returns every row
   const time = fc.integer({ min: 0, max: 5400 }).map((seconds) => MIDNIGHT_US + (seconds - 5100) * 1_000_013);
   const filter: fc.Arbitrary<SeriesFilter> = fc.record(
     {
-      ...{ fromUs: time, toUs: time, arrival: fc.record({ fromUs: time, toUs: time }, { requiredKeys: [] }) },
-      ...{ limit: fc.constantFrom(1, 1, 3, 50, 9000), newest: fc.boolean(), excludeLate: fc.boolean() },
+      fromUs: time,
+      toUs: time,
+      arrival: fc.record({ fromUs: time, toUs: time }, { requiredKeys: [] }),
+      limit: fc.constantFrom(1, 1, 3, 50, 9000),
+      newest: fc.boolean(),
+      excludeLate: fc.boolean(),
     },
     { requiredKeys: ['limit', 'newest'] },
   );
@@ -302,8 +306,11 @@ test('the jobs service reports a failure, and waits for services of 0.3.0', { sk
   const { database, databaseUrl, server } = stores;
   await createReadingsStore(database).store(aroundMidnight('dev'));
   const settings = {
-    ...{ DATABASE_URL: databaseUrl, REDIS_URL: server.url, TELLTALE_API_KEY_RING: KeyRing.createKey('test') },
-    ...{ TELLTALE_ARCHIVE_URL: seaweed.url, TELLTALE_JOBS_ARCHIVE_AFTER_DAYS: '8' },
+    DATABASE_URL: databaseUrl,
+    REDIS_URL: server.url,
+    TELLTALE_API_KEY_RING: KeyRing.createKey('test'),
+    TELLTALE_ARCHIVE_URL: seaweed.url,
+    TELLTALE_JOBS_ARCHIVE_AFTER_DAYS: '8',
   };
   const outdated = new Redis(server.url, { connectionName: 'telltale-api' });
   using _disconnect = { [Symbol.dispose]: () => outdated.disconnect() };

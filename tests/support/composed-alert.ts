@@ -28,11 +28,22 @@ export function track(...changes: readonly (Partial<AlertChange> & { readonly ag
   for (const [index, change] of changes.entries()) {
     const atUs = nowUs - (change.agoS ?? 0) * 1e6;
     alert = applyAlertChange(alert, {
-      ...{ alert_id: 'a1', rule: 'mains', rule_kind: 'threshold', subject: 'meter', headline: 'Low voltage' },
-      ...{ severity: 'Minor', status: 'Actual', actor: 'detection', position: null, zones: ['south'] },
+      alert_id: 'a1',
+      rule: 'mains',
+      rule_kind: 'threshold',
+      subject: 'meter',
+      headline: 'Low voltage',
+      severity: 'Minor',
+      status: 'Actual',
+      actor: 'detection',
+      position: null,
+      zones: ['south'],
       evidence: { rule_version: 1, readings: [] },
       ...changes[0],
-      ...{ version: index + 1, kind: index === 0 ? 'raised' : 'updated', at_us: atUs, decided_us: atUs },
+      version: index + 1,
+      kind: index === 0 ? 'raised' : 'updated',
+      at_us: atUs,
+      decided_us: atUs,
       ...change,
     });
   }
@@ -89,7 +100,10 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
       },
     ] as const;
   const subscriber = {
-    ...{ id: SUBSCRIBER, language, time_zone: 'UTC', position: home },
+    id: SUBSCRIBER,
+    language,
+    time_zone: 'UTC',
+    position: home,
     email_sealed: keyRing.seal('eva@example.org', subscriberSealContext(SUBSCRIBER)),
   };
   const routes = new Map(setting.routeTimeZones?.map((zone) => [zone, { route: { time_zone: zone } }]));
@@ -101,7 +115,9 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
     excursions: setting.lookup ?? { find: () => setting.excursion },
     publicUrl: setting.publicUrl ?? 'https://alerts.example.org',
     directory: {
-      ...{ accounts: new Map([['ana', { language, zones }]]), routes, causes: new Map() },
+      accounts: new Map([['ana', { language, zones }]]),
+      routes,
+      causes: new Map(),
       channels: new Map([['mail', channel]]),
       deviceGateways: new Map(),
       findSubscriber: () => subscriber,
@@ -125,9 +141,13 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
   const { version, kind, decidedMs } = alert.latest;
   const isRequest = reason === 'escalation' || reason === 'reminder';
   const planned: SendJobDelivery = {
-    ...{ id: 'm1', channel: 'mail', route: null, recipient: home ? `subscriber:${SUBSCRIBER}` : 'account:ana' },
+    id: 'm1',
+    channel: 'mail',
+    route: null,
+    recipient: home ? `subscriber:${SUBSCRIBER}` : 'account:ana',
     ...(setting.route && { route: 'town', recipient: 'channel' }),
-    ...{ purpose: isRequest ? reason : 'alert', dueMs: isRequest ? Date.now() : decidedMs },
+    purpose: isRequest ? reason : 'alert',
+    dueMs: isRequest ? Date.now() : decidedMs,
     items: [{ alert: alert.id, version, kind, reason, reach: null, hasOtherEarthquake: setting.hasOtherEarthquake }],
   };
   const job = { id: 'j1', term: '1', directory: '1', alerts: { [alert.id]: alert }, messages: [planned] };

@@ -45,8 +45,15 @@ export async function projectQuorums(redis: Redis): Promise<void> {
   for (const rule of QUORUM_RULES) await redis.hset(redisKeys.rules, rule.id, JSON.stringify(rule));
   for (const zone of ['south', 'north']) {
     const device: DeviceRecordJson = {
-      ...{ id: `${zone}-family`, class: 'fixed', disabled: false, site: null, owner: null, keys: {}, metrics: {} },
-      ...{ position: { ...SOUTH, alt_m: null }, zones: [zone] },
+      id: `${zone}-family`,
+      class: 'fixed',
+      disabled: false,
+      site: null,
+      owner: null,
+      keys: {},
+      metrics: {},
+      position: { ...SOUTH, alt_m: null },
+      zones: [zone],
     };
     await redis.hset(redisKeys.devices, device.id, JSON.stringify(device));
   }
@@ -74,11 +81,21 @@ export function quorumOf(ruleId: string, subject: string): Partial<TransitionReq
   const timeUs = Date.now() * 1000;
   const origin = rule.wave && { ...EPICENTRE, depth_m: 10_000, time_us: timeUs, error_m: 2000 };
   return {
-    ...{ rule: ruleId, rule_kind: 'quorum', subject, headline: rule.headline, status: 'Actual', at_us: timeUs },
+    rule: ruleId,
+    rule_kind: 'quorum',
+    subject,
+    headline: rule.headline,
+    status: 'Actual',
+    at_us: timeUs,
     position: origin === undefined ? SOUTH : EPICENTRE,
     zones: ['north', 'south'],
     evidence: {
-      ...{ rule_version: 1, limit: 2, measure: 2, fraction: 1, unit: 'm/s2', origin },
+      rule_version: 1,
+      limit: 2,
+      measure: 2,
+      fraction: 1,
+      unit: 'm/s2',
+      origin,
       readings: [
         { device: 'south-family', metric: 'south_x', time_us: timeUs + 1e6, value: 4.567891 },
         { device: 'north-family', metric: 'north_x', time_us: timeUs + 2e6, value: 1.234567 },

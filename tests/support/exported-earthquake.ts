@@ -30,10 +30,15 @@ export async function storeStations(database: Pool): Promise<void> {
 /** The evidence of an earthquake whose votes are each 0.25 s late. */
 export function quakeEvidence(magnitude: number, timeUs = ORIGIN_US, epicentre: Position = QUAKE_EPICENTRE): Evidence {
   return {
-    ...{ rule_version: 1, limit: 3, measure: 3, shaking: shakingOfMagnitude(epicentre, magnitude) },
+    rule_version: 1,
+    limit: 3,
+    measure: 3,
+    shaking: shakingOfMagnitude(epicentre, magnitude),
     origin: { ...epicentre, depth_m: 10_000, time_us: timeUs, error_m: 2000 },
     readings: STATIONS.map(({ id, position, speed }) => ({
-      ...{ device: id, metric: 'acc_z', value: 0.5 },
+      device: id,
+      metric: 'acc_z',
+      value: 0.5,
       time_us: timeUs + Math.round((Math.hypot(distanceM(epicentre, position), 10_000) / speed + 0.25) * 1e6),
     })),
   };

@@ -11,8 +11,13 @@ export const HEALTHY_STATUS: protocol.GatewayStatus = {
   version: '1.0.0',
   inputs: [{ kind: 'mqtt', address: 'mqtt://127.0.0.1:1883', connected: true, error: null }],
   queue: {
-    ...{ readings: 0, bytes: 0, max_bytes: 1e6, backlog_hours: 0 },
-    ...{ capacity_hours: 100, dropped: 0, last_dropped_at: null },
+    readings: 0,
+    bytes: 0,
+    max_bytes: 1e6,
+    backlog_hours: 0,
+    capacity_hours: 100,
+    dropped: 0,
+    last_dropped_at: null,
   },
   ingest_error: null,
   notes: [],
@@ -21,7 +26,11 @@ export const HEALTHY_STATUS: protocol.GatewayStatus = {
 export const newGatewaySecret = (): string => `tgs_${randomBytes(32).toString('base64url')}`;
 
 export const heardSensor = (sensor: string, changes: Partial<protocol.HeardSensor> = {}): protocol.HeardSensor => ({
-  ...{ sensor, source: 'tasmota', name: null, product: null, last_seen: Date.now() / 1000 },
+  sensor,
+  source: 'tasmota',
+  name: null,
+  product: null,
+  last_seen: Date.now() / 1000,
   values: [{ metric: 'temperature', value: 4, unit: 'Cel' }],
   ...changes,
 });
@@ -58,7 +67,9 @@ export class GatewayClient {
 
   async registerKeys(...devices: readonly SignedDevice[]) {
     const keys = devices.map(({ id, apiKey, keys: [key] }) => ({
-      ...{ device: id, key_id: key?.id, api_key: apiKey.text },
+      device: id,
+      key_id: key?.id,
+      api_key: apiKey.text,
       public_key: Buffer.from(key?.publicKey ?? []).toString('base64url'),
     }));
     return await this.#api.ask('POST', protocol.GATEWAY_KEYS_PATH, { token: this.secret, body: { keys } });

@@ -88,7 +88,11 @@ async function readEnvelope(request: IncomingMessage, devices: readonly FleetDev
   if (digestBase64 !== createHash('sha256').update(content).digest('base64')) throw new Error('another digest');
   if (!verify('sha256', base, { key, dsaEncoding: 'ieee-p1363' }, signature)) throw new Error('signature-invalid');
   return {
-    ...{ deviceId: device.id, nonce, createdS, signature: signatureBase64, content: content.toString() },
+    deviceId: device.id,
+    nonce,
+    createdS,
+    signature: signatureBase64,
+    content: content.toString(),
     records: z.array(z.unknown()).parse(JSON.parse(content.toString())),
     address: request.socket.remoteAddress ?? '',
   };

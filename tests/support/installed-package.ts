@@ -18,8 +18,14 @@ const STOP_DEADLINE_MS = 20_000;
 /** From a reading to its alert, on a machine that runs other tests. */
 const ALERT_DEADLINE_MS = 60_000;
 const RULE = {
-  ...{ kind: 'threshold', id: 'too-warm', scope: { devices: ['my-sensor'], metrics: ['temperature'] } },
-  ...{ severity: 'Minor', headline: 'Too warm', when: 'above', limit: 30, clear_limit: 28 },
+  kind: 'threshold',
+  id: 'too-warm',
+  scope: { devices: ['my-sensor'], metrics: ['temperature'] },
+  severity: 'Minor',
+  headline: 'Too warm',
+  when: 'above',
+  limit: 30,
+  clear_limit: 28,
 };
 
 const manifestSchema = z.object({
@@ -53,7 +59,8 @@ export class InstalledPackage {
       // What npx runs, which would keep our signal to itself.
       command: program,
       args: ['start', '--no-sim'],
-      ...{ cwd, env },
+      cwd,
+      env,
     });
     endWithTests(platform);
     try {

@@ -4,8 +4,19 @@ import { insertRequestLogEntries, type RequestLogEntry } from '../../platform/po
 import type { WorkerStores } from './worker-stores.ts';
 
 const REQUEST: RequestLogEntry = {
-  ...{ atMs: 0, id: 1, address: '203.0.113.7', method: 'GET', route: null, probe: null, status: 200, refused: false },
-  ...{ who: null, tried: null, country: null, city: null, times: 1 },
+  atMs: 0,
+  id: 1,
+  address: '203.0.113.7',
+  method: 'GET',
+  route: null,
+  probe: null,
+  status: 200,
+  refused: false,
+  who: null,
+  tried: null,
+  country: null,
+  city: null,
+  times: 1,
 };
 
 /** All that the API has written down, a text for each row; nothing when the database is away. */

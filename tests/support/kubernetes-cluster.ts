@@ -32,7 +32,9 @@ export async function startKubernetesCluster(): Promise<KubernetesCluster> {
   await writeFile(file('tokens.csv'), `${token},admin,1,system:masters\n`);
   const server = { server: `https://127.0.0.1:${port}`, 'certificate-authority': file('apiserver.crt') };
   const config = {
-    ...{ apiVersion: 'v1', kind: 'Config', 'current-context': 'test' },
+    apiVersion: 'v1',
+    kind: 'Config',
+    'current-context': 'test',
     clusters: [{ name: 'test', cluster: server }],
     users: [{ name: 'test', user: { token } }],
     contexts: [{ name: 'test', context: { cluster: 'test', user: 'test' } }],
@@ -63,15 +65,27 @@ export async function startKubernetesCluster(): Promise<KubernetesCluster> {
   };
   try {
     await start('etcd', {
-      ...{ 'data-dir': file('etcd'), 'listen-client-urls': client, 'advertise-client-urls': client },
-      ...{ 'listen-peer-urls': peer, 'initial-advertise-peer-urls': peer, 'initial-cluster': `default=${peer}` },
+      'data-dir': file('etcd'),
+      'listen-client-urls': client,
+      'advertise-client-urls': client,
+      'listen-peer-urls': peer,
+      'initial-advertise-peer-urls': peer,
+      'initial-cluster': `default=${peer}`,
     });
     await eventually(async () => assert.equal((await fetch(`${client}/health`)).status, 200), TIMEOUT_MS);
     await start('kube-apiserver', {
-      ...{ 'etcd-servers': client, 'bind-address': '127.0.0.1', 'advertise-address': '127.0.0.1', 'secure-port': port },
-      ...{ 'endpoint-reconciler-type': 'none', 'cert-dir': folder, 'token-auth-file': file('tokens.csv') },
-      ...{ 'service-account-key-file': file('sa.key'), 'service-account-signing-key-file': file('sa.key') },
-      ...{ 'service-account-issuer': 'test', 'service-cluster-ip-range': '10.96.0.0/16', 'authorization-mode': 'RBAC' },
+      'etcd-servers': client,
+      'bind-address': '127.0.0.1',
+      'advertise-address': '127.0.0.1',
+      'secure-port': port,
+      'endpoint-reconciler-type': 'none',
+      'cert-dir': folder,
+      'token-auth-file': file('tokens.csv'),
+      'service-account-key-file': file('sa.key'),
+      'service-account-signing-key-file': file('sa.key'),
+      'service-account-issuer': 'test',
+      'service-cluster-ip-range': '10.96.0.0/16',
+      'authorization-mode': 'RBAC',
     });
     // Services cannot be created before the server has recorded its address range.
     const ready = 'kubectl get --raw /readyz; kubectl get service kubernetes';

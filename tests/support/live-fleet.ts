@@ -85,7 +85,9 @@ export class LiveFleet implements AsyncDisposable {
     await platform.register((registry) => registry.registerDevices(toRegistrations(enlisted.devices)));
     const url = new URL(platform.ingestUrl);
     const open = await createTransportFactory({
-      ...{ transport: 'http', url, mqttUrl: url },
+      transport: 'http',
+      url,
+      mqttUrl: url,
       replyTimeoutMs: REPLY_TIMEOUT_MS,
     });
     const transports = enlisted.devices.map((device, index) => open(device, index, 'device'));
@@ -116,7 +118,12 @@ export class LiveFleet implements AsyncDisposable {
         ? createCalmScenario(SEED)
         : createQuakeScenario({ seed: SEED, sites: enlisted, firstMs: Math.round(startUs / 1000), everyMs: 0 });
     const source = new ScenarioSource({
-      ...{ scenario, sites, startUs, rate: RATE, samplesPerPack: SAMPLES, durationS: 0 },
+      scenario,
+      sites,
+      startUs,
+      rate: RATE,
+      samplesPerPack: SAMPLES,
+      durationS: 0,
     });
     const account = new Account();
     const devices = enlisted.map((device, index) => {

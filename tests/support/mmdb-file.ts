@@ -87,9 +87,14 @@ export function writeMmdbRecords(path: string, networks: Readonly<Record<string,
     }
   }
   const about = {
-    ...{ node_count: nodes.length, record_size: 32, ip_version: ipVersion, database_type: 'Telltale-Test-City' },
-    ...{ binary_format_major_version: 2, binary_format_minor_version: 0, build_epoch: 1_700_000_000 },
-    ...{ description: { en: 'test' } },
+    node_count: nodes.length,
+    record_size: 32,
+    ip_version: ipVersion,
+    database_type: 'Telltale-Test-City',
+    binary_format_major_version: 2,
+    binary_format_minor_version: 0,
+    build_epoch: 1_700_000_000,
+    description: { en: 'test' },
   };
   writeFileSync(path, Buffer.concat([tree, Buffer.alloc(SEPARATOR_BYTES), ...data, METADATA, encode(about)]));
 }

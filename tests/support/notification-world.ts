@@ -197,20 +197,23 @@ export class NotificationWorld {
     ];
     const isWorse = before !== undefined && !isSeverityAtLeast(before.severity, severity);
     const raised = {
-      ...{
-        alert_id: `alert-${this.alerts.size + 1}`,
-        rule: 'warm',
-        rule_kind: 'threshold',
-        subject,
-        version: 0,
-        status: 'Actual',
-      },
-      ...{ headline: 'Too warm', position: null, zones: ['north'], evidence: { rule_version: 1, readings } },
+      alert_id: `alert-${this.alerts.size + 1}`,
+      rule: 'warm',
+      rule_kind: 'threshold',
+      subject,
+      version: 0,
+      status: 'Actual',
+      headline: 'Too warm',
+      position: null,
+      zones: ['north'],
+      evidence: { rule_version: 1, readings },
     } as const;
     return this.#append({
       ...(before ?? raised),
       ...(isWorse && { acknowledged_by: undefined, acknowledged_until_us: undefined }),
-      ...{ kind: before === undefined ? 'raised' : 'updated', severity, actor: 'detection' },
+      kind: before === undefined ? 'raised' : 'updated',
+      severity,
+      actor: 'detection',
       ...more,
     } as AlertChange);
   }

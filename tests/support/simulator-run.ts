@@ -13,8 +13,13 @@ import { DEFAULT_LIMITS, startIngestHere } from './running-ingest.ts';
 import { SHARD_COUNT } from './worker-stores.ts';
 
 const summarySchema = z.looseObject({
-  ...{ honest_sent: z.int(), honest_accepted: z.int(), packs_accepted: z.int(), accepted: z.int() },
-  ...{ attacks_sent: z.int(), attacks_accepted: z.int(), unexpected: z.int() },
+  honest_sent: z.int(),
+  honest_accepted: z.int(),
+  packs_accepted: z.int(),
+  accepted: z.int(),
+  attacks_sent: z.int(),
+  attacks_accepted: z.int(),
+  unexpected: z.int(),
   by_code: z.record(z.string(), z.int()),
 });
 

@@ -36,20 +36,30 @@ class DirectUplink extends Uplink {
 export async function openVirtualGateway({ directory, onPack, ...limits }: VirtualGatewayOptions) {
   const clock = new GatewayClock();
   const queue = new DiskQueue({
-    ...{ directory, maxBytes: 1e8, nowUs: () => clock.nowUs() },
-    ...{ checkpoint: done, onLoss: unexpected, onDamage: unexpected },
+    directory,
+    maxBytes: 1e8,
+    nowUs: () => clock.nowUs(),
+    checkpoint: done,
+    onLoss: unexpected,
+    onDamage: unexpected,
   });
   const uplink = new DirectUplink({ ingestUrl: () => '', clock, saveClock: done, log: createLogger('test', 'silent') });
   uplink.onBody = (device, body) => {
     const records = JSON.parse(body) as readonly { n: string; t: number; v?: number; vb?: boolean }[];
     const readings = records.map(({ n, t, v, vb }) => ({
-      ...{ device, metric: n },
-      ...{ timeUs: Math.round(t * 1e6), value: Number(v ?? vb) },
+      device,
+      metric: n,
+      timeUs: Math.round(t * 1e6),
+      value: Number(v ?? vb),
     }));
     onPack({ device, arrivedUs: clock.nowUs(), readings });
   };
   const forwarder = new Forwarder({
-    ...{ queue, uplink, clock, binaryStates: new BinaryStates(), ...limits },
+    queue,
+    uplink,
+    clock,
+    binaryStates: new BinaryStates(),
+    ...limits,
     credentialOf: (device) => ({ ...CREDENTIAL, apiKey: device }),
     isAdopted: () => true,
     canVote: () => false,

@@ -48,9 +48,16 @@ function rulesOf(random: Random): readonly object[] {
   const isoAt = (second: number): string => new Date(START_US / 1000 + second * 1000).toISOString();
   const sometimes = (fields: object): object => (random.chance(0.25) ? fields : {});
   const common = (id: string, limit: number) => ({
-    ...{ id, version: 1, headline: id, severity: 'Minor', limit, clear_limit: limit / 3 },
+    id,
+    version: 1,
+    headline: id,
+    severity: 'Minor',
+    limit,
+    clear_limit: limit / 3,
     scope: { metrics: random.pick(AXES, AXES, ['acc_x'], ['acc_y', 'acc_x'], ['acc_x', 'temperature']) },
-    ...{ emits: random.pick('alert', 'trigger'), duration_s: random.pick(0, 0, 0.1), clear_after_s: random.pick(0, 1) },
+    emits: random.pick('alert', 'trigger'),
+    duration_s: random.pick(0, 0, 0.1),
+    clear_after_s: random.pick(0, 1),
     ...sometimes({ repeat_every_s: 1 }),
     ...sometimes({ flapping: { raises: 2, within_s: 4 } }),
     ...sometimes({ levels: [{ severity: 'Severe', limit: 2 * limit, clear_limit: limit }] }),
@@ -102,9 +109,16 @@ export function waveformHistory(seed: number): readonly WaveformStep[] {
     const parts = sendsAxesApart ? [0, 1, 2].map((axis) => rows.filter(([metric]) => metric % 3 === axis)) : [rows];
     for (const part of parts.map((all) => all.filter(([metric]) => metric !== lostAxis))) {
       const pack = {
-        ...{ device: 'dev-1', key: 'key', nonce: steps.length, created_us: createdUs, received_us: serverUs },
-        ...{ metrics: METRICS, units, metric: part.map(([metric]) => metric) },
-        ...{ time_us: part.map(([, timeUs]) => timeUs), value: part.map(([, , value]) => value) },
+        device: 'dev-1',
+        key: 'key',
+        nonce: steps.length,
+        created_us: createdUs,
+        received_us: serverUs,
+        metrics: METRICS,
+        units,
+        metric: part.map(([metric]) => metric),
+        time_us: part.map(([, timeUs]) => timeUs),
+        value: part.map(([, , value]) => value),
       };
       const nowUs = serverUs + (random.chance(0.02) ? random.pick(59.5e6, 120e6) : 0);
       const rules = steps.length === 0 || random.chance(0.02) ? rulesOf(random) : undefined;

@@ -32,7 +32,11 @@ export function rowPack(waveform: Waveform): AdmittedPack {
   const receivedUs = waveform.receivedUs ?? createdUs;
   const metrics = Object.entries(waveform.metrics);
   return {
-    ...{ device, key: 'thumbprint', nonce: receivedUs, created_us: createdUs, received_us: receivedUs },
+    device,
+    key: 'thumbprint',
+    nonce: receivedUs,
+    created_us: createdUs,
+    received_us: receivedUs,
     metrics: metrics.map(([name]) => metricName(name)),
     units: metrics.map(() => 'm/s2'),
     metric: timesUs.flatMap(() => metrics.map((_, index) => index)),

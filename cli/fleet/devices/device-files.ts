@@ -22,7 +22,10 @@ export async function importDeviceFile(
   const content = readFileBytes(file);
   const result = await withCommandStores(async (stores) =>
     importDevices(stores, localOperator(), content, {
-      ...{ signal: NEVER_ABORTED, shutdown: NEVER_ABORTED, pace: EMBEDDED_DATABASE_BUDGET, savedPlan: undefined },
+      signal: NEVER_ABORTED,
+      shutdown: NEVER_ABORTED,
+      pace: EMBEDDED_DATABASE_BUDGET,
+      savedPlan: undefined,
       isDryRun: options.dryRun === true,
       reportProgress: () => Promise.resolve(),
       savePlan: () => Promise.resolve(),

@@ -16,8 +16,13 @@ export interface ExportOptions extends OutputOptions {
 }
 
 const FLAGS = {
-  ...{ devices: 'a device', alert: '--alert', from: '--from', to: '--to' },
-  ...{ timeZone: '--time-zone', metric: '--metric', separator: '--separator' },
+  devices: 'a device',
+  alert: '--alert',
+  from: '--from',
+  to: '--to',
+  timeZone: '--time-zone',
+  metric: '--metric',
+  separator: '--separator',
 };
 type ExportInput = keyof typeof FLAGS;
 
@@ -53,8 +58,12 @@ export function checkExportOptions(options: ExportOptions, isGiven: (input: Expo
 export function parseExportQuery(devices: readonly string[], options: ExportOptions) {
   const { metric, from = '1972-01-02', to, timeZone, separator } = options;
   const query = parseInput(readingsExportSchema, {
-    ...{ device: devices.length === 0 ? undefined : devices, metric, time_zone: timeZone, separator },
-    ...{ from: resolveDuration(from), to: to === undefined ? undefined : resolveDuration(to) },
+    device: devices.length === 0 ? undefined : devices,
+    metric,
+    time_zone: timeZone,
+    separator,
+    from: resolveDuration(from),
+    to: to === undefined ? undefined : resolveDuration(to),
   });
   if (query.ok) return query.value;
   const { errors = [] } = query.error;

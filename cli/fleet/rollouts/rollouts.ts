@@ -64,7 +64,9 @@ export async function runStart(devices: readonly string[], options: StartOptions
   const input = unwrapOutcome(
     parseInput(newRolloutSchema, {
       ...(options.tag === undefined ? { devices } : { tag: options.tag }),
-      ...{ change, batch_size: setting(options.batchSize, Number), allow_quorum_gap: options.allowQuorumGap },
+      change,
+      batch_size: setting(options.batchSize, Number),
+      allow_quorum_gap: options.allowQuorumGap,
     }),
     { devices: 'the list of devices' },
   );

@@ -37,7 +37,11 @@ function readAccountFields({
 }: AccountOptions): object {
   if (everywhere && zone !== undefined) throw new UsageFailure('--everywhere and --zone cannot be used together');
   const fields = {
-    ...{ name, email: email === false ? null : email, role, language, zones: everywhere ? null : zone },
+    name,
+    email: email === false ? null : email,
+    role,
+    language,
+    zones: everywhere ? null : zone,
     ...(!sso && { sso: false }),
     ...(!secondFactor && { second_factor: false }),
   };

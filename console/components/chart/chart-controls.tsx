@@ -49,7 +49,8 @@ export function useChartRange(initial: RangeName) {
     </>
   );
   return {
-    ...{ controls, setZoom },
+    controls,
+    setZoom,
     key: zoom?.join() ?? name,
     refreshMs: zoom === undefined ? RANGES[name].refreshMs : undefined,
     resolve: (): TimeRange => {

@@ -169,7 +169,8 @@ function layOut(
     const y = (value: number): number => height - ((value - scale.low) / (scale.high - scale.low)) * height;
     const geometry: LaneGeometry = { left, right, height, x, y };
     return {
-      ...{ lane, geometry },
+      lane,
+      geometry,
       lines: lane.lines.map((line) => ({ line, segments: lane.isBoolean ? [line.points] : segmentsOf(line) })),
       plot: width > 0 && <LanePlot {...{ lane, scale, geometry, range, spans }} timeTicks={ticks} />,
     };

@@ -55,7 +55,9 @@ export function AlertsPage() {
   const startOf = (date: string): string => new Date(localMidnightMs(Date.parse(date), timeZone)).toISOString();
   const endOfDay = (date: string): string => startOf(new Date(Date.parse(date) + DAY_MS).toISOString().slice(0, 10));
   const choice = {
-    ...{ text: param('text'), zone: param('zone'), rule: param('rule') },
+    text: param('text'),
+    zone: param('zone'),
+    rule: param('rule'),
     status: isPractice ? (['Exercise', 'Test'] as const) : (['Actual'] as const),
   };
 

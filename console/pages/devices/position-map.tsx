@@ -53,7 +53,11 @@ export function PositionMap({ device, point, onPick }: PositionMapProps) {
   }, [key]);
   const scene = useMemo(
     (): MapScene => ({
-      ...{ wave: null, isExercise: false, votes: [], isSmall: true, places: toScenePlaces(undefined, places ?? []) },
+      wave: null,
+      isExercise: false,
+      votes: [],
+      isSmall: true,
+      places: toScenePlaces(undefined, places ?? []),
       alerts: point
         ? [{ id: 'picked', position: pointToPosition(point), title: '', icon: 'online', className: 'picked' }]
         : [],

@@ -52,7 +52,8 @@ async function loadTraces(
   const { items, total, as_of: asOf } = await callApi(overviewApi.listTraces, { query: { ...page, since }, signal });
   const known = new Map(before?.items.map(({ id, metric, buckets }) => [`${id} ${metric}`, buckets]));
   return {
-    ...{ total, asOf },
+    total,
+    asOf,
     isComplete: since === undefined || items.every(({ id, metric }) => known.has(`${id} ${metric}`)),
     items: items.map((item) => {
       const buckets = mergeBuckets(known.get(`${item.id} ${item.metric}`), item, Date.parse(asOf));

@@ -47,7 +47,9 @@ export function RecordsPage() {
     checkPeriod(selection);
     const { devices, metrics, from, to, timeZone } = selection;
     const body = {
-      ...{ from, to, time_zone: timeZone },
+      from,
+      to,
+      time_zone: timeZone,
       separator: separator === 'semicolon' ? 'semicolon' : 'comma',
       ...(devices.length > 0 && { device: devices }),
       ...(metrics.length > 0 && { metric: metrics }),

@@ -34,7 +34,10 @@ export function ScheduleDialog({ edited, reload, onClose, ...initial }: Schedule
   );
   const save = async (form: FormData): Promise<void> => {
     const body = {
-      ...{ devices, tags, time_zone: timeZone, channel: getFormText(form, 'channel') },
+      devices,
+      tags,
+      time_zone: timeZone,
+      channel: getFormText(form, 'channel'),
       period: form.get('period') === 'weekly' ? 'weekly' : 'monthly',
       language: form.get('language') === 'es' ? 'es' : 'en',
       recipients: getFormText(form, 'recipients').match(/[^\s,;]+/g) ?? [],

@@ -32,7 +32,10 @@ export function readSelection(query: URLSearchParams, defaultTimeZone: string, n
   const timeZone = createZonedCalendar(zone) === undefined ? defaultTimeZone : zone;
   const week = presetPeriod('week', toLocalDate(nowMs, timeZone));
   return {
-    ...{ devices: list('devices'), metrics: list('metrics'), timeZone },
-    ...{ from: date('from') ?? week.from, to: date('to') ?? week.to },
+    devices: list('devices'),
+    metrics: list('metrics'),
+    timeZone,
+    from: date('from') ?? week.from,
+    to: date('to') ?? week.to,
   };
 }

@@ -16,7 +16,10 @@ export interface RuleFormField {
 }
 
 const half = (path: FieldPath, label: RuleFormField['label'], after?: RuleFormField['after']): RuleFormField => ({
-  ...{ path, label, isHalf: true, ...(after && { after }) },
+  path,
+  label,
+  isHalf: true,
+  ...(after && { after }),
   input: path.endsWith('_s') ? 'duration' : 'number',
 });
 

@@ -83,7 +83,11 @@ export function useRuleDraft(loaded: RuleResponse): RuleDraftState {
   };
 
   return {
-    ...{ current: current.data, definition, conflict, isSaving, save },
+    current: current.data,
+    definition,
+    conflict,
+    isSaving,
+    save,
     isChanged: diffFields(current.data.definition, definition).length > 0,
     change: setDefinition,
     reload: async () => {

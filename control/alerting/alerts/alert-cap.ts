@@ -138,7 +138,12 @@ export async function loadAlertCapXml(
   const { rule_id: rule, rule_kind: kind, subject, status, headline, lat, lon, zones } = alert;
   const transition = {
     ...last,
-    ...{ alert_id: id, rule, rule_kind: kind, subject, status, headline },
+    alert_id: id,
+    rule,
+    rule_kind: kind,
+    subject,
+    status,
+    headline,
     note: last.note ?? undefined,
     ...(alert.is_outside === true && { note: undefined, evidence: toPublicEvidence(last.evidence) }),
     position: lat === null || lon === null ? null : { lat, lon },

@@ -33,7 +33,10 @@ export async function findAlert(stores: Stores, actor: Actor, id: string): Promi
     return successResult({
       ...toApiAlert(alert, new Map(), named, ownZones),
       transitions: transitions.flatMap(describePublicTransition),
-      ...{ witnesses: [], comments: [], delay: null, spans_other_zones: true as const },
+      witnesses: [],
+      comments: [],
+      delay: null,
+      spans_other_zones: true as const,
     });
   }
   const devices = transitions.flatMap(({ evidence }) => evidence.readings.map(({ device }) => device));
@@ -77,7 +80,11 @@ async function loadTransitions(database: Pool, { id }: StoredAlert): Promise<rea
 function describeTransition(stored: StoredTransition, visible: VisibleDevices): AlertTransition {
   const { version, kind, severity, note, acknowledges, actor, evidence, at_ms: atMs, decided_ms: decidedMs } = stored;
   return {
-    ...{ version, kind, severity, note, acknowledges },
+    version,
+    kind,
+    severity,
+    note,
+    acknowledges,
     at: toIsoTimestamp(atMs),
     decided_at: toIsoTimestamp(decidedMs),
     actor: actor.startsWith('operator:')

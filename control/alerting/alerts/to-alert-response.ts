@@ -49,7 +49,11 @@ export function toApiAlert(
   return {
     // V8 is many times slower to add properties after a leading spread.
     id,
-    ...{ version, state, severity, status, headline },
+    version,
+    state,
+    severity,
+    status,
+    headline,
     ...(stored.is_unmonitored === true && { unmonitored: true as const }),
     rule: { id: stored.rule_id, kind: stored.rule_kind, version: evidence.rule_version },
     device: device === undefined ? null : { id: device.id, name: device.name },

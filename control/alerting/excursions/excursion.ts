@@ -91,7 +91,10 @@ export function outlineExcursion(alert: ExcursionSource): ExcursionOutline | und
   const recoveredMs = (recovered?.time_us ?? Infinity) / 1000;
   return {
     metric: reading?.metric ?? raise.silent_metrics?.[0]?.metric ?? null,
-    ...{ measure, condition, raise, startedMs },
+    measure,
+    condition,
+    raise,
+    startedMs,
     metrics: rule.scope.metrics,
     threshold: (isLevel ? rule.limit : limit) ?? null,
     value: value ?? null,
@@ -170,7 +173,10 @@ export function toApiExcursion(
   return {
     ...(silent.length > 0 && { silent_metrics: [...new Set(silent)] }),
     measure: measured?.is_boolean === true ? 'boolean' : measure,
-    ...{ metric, condition, threshold, value },
+    metric,
+    condition,
+    threshold,
+    value,
     unit: hasUnit ? (raise.unit ?? (Object.hasOwn(units, metric) ? units[metric] : null) ?? null) : null,
     ...(outline.windowS !== undefined && { window_s: outline.windowS }),
     ...(isEndedByRuleChange(alert, outline) && { ended_by_rule_change: true as const }),

@@ -99,7 +99,10 @@ export async function measureExcursion(
   const endedAfterMs =
     isValue && !isBoolean && endedMs !== null ? await findEndGapMs(database, evidenceSeries, endedMs) : undefined;
   return {
-    ...{ version: alert.version, started_ms: startedMs, ended_ms: endedMs, is_boolean: isBoolean },
+    version: alert.version,
+    started_ms: startedMs,
+    ended_ms: endedMs,
+    is_boolean: isBoolean,
     ...(endedAfterMs !== undefined && { ended_after_ms: Math.max(startedMs, endedAfterMs) }),
     peak: highestOf(outline, peaks),
   };

@@ -103,7 +103,9 @@ async function loadPlan(database: Pick<PoolClient, 'query'>, actor: Actor, id: s
   const planned = planLimits(
     { ...input, target },
     {
-      ...{ rules: stored, takenIds: new Set(rows.map((row) => row.id)), mayChange },
+      rules: stored,
+      takenIds: new Set(rows.map((row) => row.id)),
+      mayChange,
       // A device that was chosen by its tag stays, even if it has only sent other metrics so far.
       devicesOf: (rule) =>
         fleet

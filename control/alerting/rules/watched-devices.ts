@@ -87,7 +87,8 @@ export async function listWatchedDevices(database: Pool, { zones }: Actor, draft
     }
     const sorted = [...items.values()].sort((a, b) => Number(b.is_outside) - Number(a.is_outside));
     lists.set(rule.id, {
-      ...{ items: sorted.slice(0, MAX_LISTED), total: watched.length },
+      items: sorted.slice(0, MAX_LISTED),
+      total: watched.length,
       outside: sorted.filter((item) => item.is_outside).length,
       unchecked: thresholds.length > 0 ? watched.length - checked.length : 0,
     });

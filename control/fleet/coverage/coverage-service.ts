@@ -239,16 +239,17 @@ function describeWarnings(
 }
 
 const EMPTY_COVERAGE: CoverageReport = {
-  ...{
-    rule: null,
-    online: 0,
-    shared_gateways: [],
-    soon_s: TIMELY_DETECTION_S,
-    area_km2: { soon: 0, late: 0, never: 0 },
-    cell: [0, 0],
-    cells: [],
-  },
-  ...{ repairs: [], new_device: null, in_zones: false, places: null },
+  rule: null,
+  online: 0,
+  shared_gateways: [],
+  soon_s: TIMELY_DETECTION_S,
+  area_km2: { soon: 0, late: 0, never: 0 },
+  cell: [0, 0],
+  cells: [],
+  repairs: [],
+  new_device: null,
+  in_zones: false,
+  places: null,
   coverage: { area_km2: { soon: 0, late: 0 }, cell: [0, 0], cells: [] },
 };
 

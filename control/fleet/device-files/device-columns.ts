@@ -3,16 +3,36 @@ import { closestWord } from '../../../core/text/closest-word.ts';
 import { parseCsv, SEPARATORS, type CsvRow } from '../../../core/text/parse-csv.ts';
 
 const ENGLISH_ALIASES: Readonly<Record<string, DeviceCsvColumn>> = {
-  ...{ device: 'id', device_id: 'id', tag: 'tags' },
-  ...{ latitude: 'lat', longitude: 'lon', long: 'lon', lng: 'lon' },
-  ...{ altitude: 'altitude_m', alt: 'altitude_m', alt_m: 'altitude_m', elevation: 'altitude_m' },
+  device: 'id',
+  device_id: 'id',
+  tag: 'tags',
+  latitude: 'lat',
+  longitude: 'lon',
+  long: 'lon',
+  lng: 'lon',
+  altitude: 'altitude_m',
+  alt: 'altitude_m',
+  alt_m: 'altitude_m',
+  elevation: 'altitude_m',
 };
 /** Used only if the file has no other column for the field. "Estado" is absent: it is often part of an address. */
 const FALLBACK_ALIASES: Readonly<Record<string, DeviceCsvColumn>> = {
-  ...{ sensor_id: 'id', station_id: 'id', device_name: 'name', sensor_name: 'name', station_name: 'name' },
-  ...{ identificador: 'id', dispositivo: 'id', nombre: 'name', sitio: 'site', propietario: 'owner' },
-  ...{ etiqueta: 'tags', etiquetas: 'tags', latitud: 'lat', longitud: 'lon' },
-  ...{ altitud: 'altitude_m', elevacion: 'altitude_m' },
+  sensor_id: 'id',
+  station_id: 'id',
+  device_name: 'name',
+  sensor_name: 'name',
+  station_name: 'name',
+  identificador: 'id',
+  dispositivo: 'id',
+  nombre: 'name',
+  sitio: 'site',
+  propietario: 'owner',
+  etiqueta: 'tags',
+  etiquetas: 'tags',
+  latitud: 'lat',
+  longitud: 'lon',
+  altitud: 'altitude_m',
+  elevacion: 'altitude_m',
 };
 const NAMES: readonly string[] = [...DEVICE_CSV_COLUMNS, ...Object.keys(ENGLISH_ALIASES)];
 const PRIMARY = new Map([

@@ -62,14 +62,20 @@ export async function importDevices(
   const preview = await previewImport(stores.database, actor, rows, pace);
   const warnings = [...warnAboutEncoding(decoded.value), ...preview.warnings];
   const report: DeviceImportResult = {
-    ...{ kind: 'device-import', dry_run: isDryRun, devices: rows.length, ignored_columns: [...table.ignored] },
-    ...{
-      mistake_count: 0,
-      mistakes: [],
-      line_warning_count: warnings.length,
-      line_warnings: warnings.slice(0, MAX_LISTED),
-    },
-    ...{ added: 0, changed: 0, unchanged: 0, tokens: [], tokens_expire_at: null },
+    kind: 'device-import',
+    dry_run: isDryRun,
+    devices: rows.length,
+    ignored_columns: [...table.ignored],
+
+    mistake_count: 0,
+    mistakes: [],
+    line_warning_count: warnings.length,
+    line_warnings: warnings.slice(0, MAX_LISTED),
+    added: 0,
+    changed: 0,
+    unchanged: 0,
+    tokens: [],
+    tokens_expire_at: null,
   };
   let plan = savedPlan;
   if (plan === undefined) {
@@ -83,7 +89,9 @@ export async function importDevices(
       const changed = preview.changes.filter(({ before }) => before !== null);
       return successResult({
         ...report,
-        ...{ added: added.length, changed: changed.length, unchanged: rows.length - preview.changes.length },
+        added: added.length,
+        changed: changed.length,
+        unchanged: rows.length - preview.changes.length,
         changes: [...changed.slice(0, MAX_LISTED), ...added.slice(0, MAX_LISTED)],
       });
     }
@@ -114,8 +122,12 @@ export async function importDevices(
   }
   const tokens = Object.entries(plan.tokens).map(([device, token]) => ({ device, token }));
   return successResult({
-    ...{ ...report, added: tokens.length, changed, unchanged: rows.length - tokens.length - changed },
-    ...{ tokens, tokens_expire_at: tokens.length === 0 ? null : plan.expires_at },
+    ...report,
+    added: tokens.length,
+    changed,
+    unchanged: rows.length - tokens.length - changed,
+    tokens,
+    tokens_expire_at: tokens.length === 0 ? null : plan.expires_at,
   });
 }
 

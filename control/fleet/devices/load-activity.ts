@@ -98,8 +98,12 @@ async function loadSeconds(
   const edgeUs = (query: number): number => (fromS + Math.round((query * STEPS) / queries)) * 1e6;
   for (let query = 0; query < queries; query += 1) {
     const parts = await readSeriesBuckets(database, series, {
-      ...{ fromUs: edgeUs(query), toUs: edgeUs(query + 1), originUs: fromS * 1e6, widthUs: 1e6 },
-      ...{ limit: MAX_SCANNED_READINGS, newest: true },
+      fromUs: edgeUs(query),
+      toUs: edgeUs(query + 1),
+      originUs: fromS * 1e6,
+      widthUs: 1e6,
+      limit: MAX_SCANNED_READINGS,
+      newest: true,
     });
     for (const [at, buckets] of parts.entries()) {
       steps[at]?.push(...buckets.map(({ index, min, max, sum, count }): Step => [index, min, max, sum / count]));

@@ -95,7 +95,11 @@ export function toApiSensorHealth(state: SensorHealthState): SensorHealth {
           },
     clock_behind_ms: clockBehindMs(state) ?? null,
     skipped: skipped.map(({ rule, reason, metric, count, lastUs }) => ({
-      ...{ rule, reason, metric, count, last_at: toIsoTime(lastUs) },
+      rule,
+      reason,
+      metric,
+      count,
+      last_at: toIsoTime(lastUs),
       ...explainSkippedReadings({ rule, reason, metric }),
     })),
   };

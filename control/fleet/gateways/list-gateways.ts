@@ -33,7 +33,10 @@ export async function listGateways({ database, redis }: Stores, actor: Actor): P
       const lastSeenMs = report?.at_ms ?? row.enrolled_at?.getTime();
       const state = stateOf(row, lastSeenMs);
       return {
-        ...{ id: row.id, state, trusted: row.trusted, devices: row.devices },
+        id: row.id,
+        state,
+        trusted: row.trusted,
+        devices: row.devices,
         created_at: row.created_at.toISOString(),
         token_expires_at: state === 'pending' ? row.token_expires_at.toISOString() : null,
         last_seen_at: report === undefined ? null : new Date(report.at_ms).toISOString(),

@@ -17,7 +17,9 @@ export async function loadOverview({ database, roster, rules }: OverviewStores, 
   const [stations, sensors, unreported] = [count('station'), count('sensor'), count('unreported')];
   const hasEarthquakeRule = (await rules.quorums()).some(({ quorum }) => isEarthquakeRule(quorum));
   return {
-    ...{ stations, sensors, unreported },
+    stations,
+    sensors,
+    unreported,
     mobile: devices.filter(({ is_mobile: isMobile }) => isMobile).length,
     // A zone without stations must not learn that another zone detects earthquakes.
     detects_earthquakes: hasEarthquakeRule && (actor.zones === null || stations > 0),

@@ -84,7 +84,12 @@ export class SensorTileService {
       const timesMs = shown.flatMap(({ at }) => (at === null ? [] : Date.parse(at)));
       const isNew = fleet.find(id) === undefined && inferFirstContactMs(timesMs, Date.now()) !== undefined;
       return {
-        ...{ id, name, site, tags: [...tags], alert, maintenance },
+        id,
+        name,
+        site,
+        tags: [...tags],
+        alert,
+        maintenance,
         state: state === 'silent' && isNew ? 'online' : state,
         ...toApiSensorProblems(faults),
         cancelled_alert: cancelled.get(id) ?? null,

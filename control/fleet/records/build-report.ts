@@ -104,7 +104,9 @@ export async function buildReport(
       const ruleIds = (await rules.applicableTo(target, names)).rules.map((rule) => rule.id);
       const figures = { id, name, site, metrics, excursions: excursions.value };
       devices.push({
-        ...{ ...figures, maintenance: maintenance.value, digest: digestFigures(figures) },
+        ...figures,
+        maintenance: maintenance.value,
+        digest: digestFigures(figures),
         reviews: await listReviews(database, figures, query),
         mutes: await listMutes(database, id, ruleIds, period),
         replacements: await listReplacements(stores, id, range),

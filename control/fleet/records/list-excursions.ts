@@ -63,7 +63,12 @@ async function loadExcursions(database: Pool, actor: Actor, ids: readonly string
         alert.severity,
       );
     const listed = {
-      ...{ alert: id, headline, severity, status, state, ...excursion },
+      alert: id,
+      headline,
+      severity,
+      status,
+      state,
+      ...excursion,
       cancelled_at: state === 'cancelled' ? alert.ended_at : null,
       unmonitored: alert.unmonitored === true,
       ...(alert.past && { past: alert.past }),
@@ -78,8 +83,15 @@ async function loadExcursions(database: Pool, actor: Actor, ids: readonly string
 /** An alert of an earlier release whose rule was deleted has no known kind, but still belongs in the report. */
 function outlineUnknownKind({ began_at: startedAt, ended_at: endedAt }: Alert): Excursion {
   return {
-    ...{ measure: 'value', metric: null, unit: null, condition: null, threshold: null, value: null, peak: null },
-    ...{ started_at: startedAt, ended_at: endedAt },
+    measure: 'value',
+    metric: null,
+    unit: null,
+    condition: null,
+    threshold: null,
+    value: null,
+    peak: null,
+    started_at: startedAt,
+    ended_at: endedAt,
     duration_s: endedAt === null ? null : (Date.parse(endedAt) - Date.parse(startedAt)) / 1000,
   };
 }

@@ -46,8 +46,16 @@ export class SeriesTotals {
 
   constructor(probe: Probe, days: readonly LocalDay[], toMs: number) {
     this.#days = days.map((day) => ({
-      ...{ date: day.date, end: day.toMs / MINUTE_MS, readings: 0, min: Infinity, max: -Infinity },
-      ...{ weight: 0, weightedSum: 0, weightedRate: 0, outside: 0, hasLimits: false },
+      date: day.date,
+      end: day.toMs / MINUTE_MS,
+      readings: 0,
+      min: Infinity,
+      max: -Infinity,
+      weight: 0,
+      weightedSum: 0,
+      weightedRate: 0,
+      outside: 0,
+      hasLimits: false,
     }));
     this.#offsets = probe.offsets.map((each) => ({ ...each, ...spanOf(each.in_force_from, each.ended_at) }));
     this.#limits = probe.limits.map((band) => ({

@@ -177,7 +177,10 @@ class RolloutPass {
       const offered = applyChange(settings, change);
       const signed = formatConfig(
         {
-          ...{ device, version, sampleRateHz: offered.sample_rate_hz, sendIntervalMs: offered.send_interval_ms },
+          device,
+          version,
+          sampleRateHz: offered.sample_rate_hz,
+          sendIntervalMs: offered.send_interval_ms,
           servers: offered.servers,
           restart: change.restart && offer?.progress.attempt?.version,
           firmware: image ?? undefined,

@@ -74,7 +74,10 @@ function describe(
   const [last] = recent;
   const isFailing = channel.failing_since !== null;
   return {
-    ...{ id: channel.id, name: channel.name, kind: configuration.kind, version: channel.version },
+    id: channel.id,
+    name: channel.name,
+    kind: configuration.kind,
+    version: channel.version,
     zones: channel.zones && [...(intersectZones(channel.zones, actor.zones) ?? [])],
     needs_review: channel.needs_review,
     ...(!coversZones(actor.zones, channel.zones) && { read_only: true }),

@@ -92,7 +92,15 @@ function summariseDevice({ id, name, metrics, excursions: alerts, maintenance, m
   const isBeforeService = device.before_service;
   const probes = (isBeforeService ? [] : metrics).map(
     ({ metric, unit, readings, min, max, mean, mkt, limits, gaps, calibrations, ...rest }) => ({
-      ...{ metric, unit, readings, min, max, mean, mkt, limits, outOfRangeS: rest.out_of_range_s },
+      metric,
+      unit,
+      readings,
+      min,
+      max,
+      mean,
+      mkt,
+      limits,
+      outOfRangeS: rest.out_of_range_s,
       excursions: alerts.filter((alert) => probesOfExcursion(alert).includes(metric) && alert.measure !== 'silence')
         .length,
       mkts: listMkts(alerts, metric),

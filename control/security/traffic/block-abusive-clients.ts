@@ -102,7 +102,10 @@ async function findSuspects(client: PoolClient, limits: AnomalyThresholds, nowMs
     ],
   );
   return rows.map(({ who, wrong_passwords: wrongPasswords, is_shared: isShared, offence, until, ...row }) => ({
-    ...{ ...row, who: who ?? undefined, wrongPasswords, isShared: who === null && isShared },
+    ...row,
+    who: who ?? undefined,
+    wrongPasswords,
+    isShared: who === null && isShared,
     before: offence === null || until === null ? undefined : { offence, untilMs: until.getTime() },
   }));
 }
@@ -133,8 +136,11 @@ function eventOf(
 ): SecurityEvent {
   const { address, who, refused, missing, wrongPasswords, accounts } = suspect;
   const counts: Readonly<Record<ClientAnomalyKind, number>> = {
-    ...{ 'many-accounts': accounts, 'wrong-passwords': wrongPasswords, 'weak-spots': missing },
-    ...{ 'unknown-pages': missing, 'refused-often': refused },
+    'many-accounts': accounts,
+    'wrong-passwords': wrongPasswords,
+    'weak-spots': missing,
+    'unknown-pages': missing,
+    'refused-often': refused,
   };
   const detail = {
     count: counts[anomaly],
@@ -142,6 +148,13 @@ function eventOf(
   };
   return {
     id: untilMs === undefined ? nameBasedUuid(`${anomaly}\n${address}\n${Math.floor(nowMs / HOUR_MS)}`) : randomUUID(),
-    ...{ at_ms: nowMs, kind: anomaly, device: null, address, who: who ?? null, code: null, actor: 'api', detail },
+    at_ms: nowMs,
+    kind: anomaly,
+    device: null,
+    address,
+    who: who ?? null,
+    code: null,
+    actor: 'api',
+    detail,
   };
 }

@@ -48,7 +48,11 @@ export function toCatalogEvent(
     return [{ network, station, location, channel, timeUs: vote.time_us, arrival }];
   });
   return {
-    ...{ id, version, status, origin, picks },
+    id,
+    version,
+    status,
+    origin,
+    picks,
     isCancelled: alert.state === 'cancelled',
     timeUs: origin?.timeUs ?? Number(alert.began_us),
     updatedUs: Math.round(alert.updated_ms * 1000),

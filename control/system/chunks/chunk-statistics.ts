@@ -89,8 +89,11 @@ async function measureSizeRatio({ database }: DatabaseStore, device: string): Pr
   let [rowBytes, chunkBytes] = [0, 0];
   for (const message of messages.values()) {
     const pack = compressIntoChunks<PackColumns>({
-      ...{ metrics, units, metric: message.map(({ metric }) => metric) },
-      ...{ time_us: message.map(({ timeUs }) => timeUs), value: message.map(({ value }) => value) },
+      metrics,
+      units,
+      metric: message.map(({ metric }) => metric),
+      time_us: message.map(({ timeUs }) => timeUs),
+      value: message.map(({ value }) => value),
     });
     rowBytes += countReadings(pack) * BYTES_PER_READING_ROW;
     chunkBytes += pack.metric.length * BYTES_PER_READING_ROW;

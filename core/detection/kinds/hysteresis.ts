@@ -117,7 +117,9 @@ export class MetricHysteresisTracker {
     const alarmed = this.alarmed || undefined;
     if (isLower !== undefined) {
       return {
-        ...{ newestUs, alarmed, isLower },
+        newestUs,
+        alarmed,
+        isLower,
         ...(!Number.isNaN(beyondSinceUs) && { beyondSinceUs }),
         ...(!Number.isNaN(withinSinceUs) && { withinSinceUs }),
       };

@@ -108,10 +108,14 @@ function reportCrowd({ first, again, distinct, earlier }: Crowds, calibration: C
     `${name.padEnd(16)}p50 ${p50Ms.toFixed(0)} ms, p99 ${p99Ms.toFixed(0)} ms, ${Math.round(perS)} a second, ${cpuUs.toFixed(0)} µs of API CPU each, ${failures.length} errors`;
   return {
     fields: {
-      ...{ requests: first.requests, concurrent: CONCURRENT, ...fieldsOf(first) },
+      requests: first.requests,
+      concurrent: CONCURRENT,
+      ...fieldsOf(first),
       p99_signatures: calibration.toSignatures(first.p99Ms),
-      ...{ again: fieldsOf(again), distinct: fieldsOf(distinct) },
-      ...{ release: earlier === undefined ? null : fieldsOf(earlier.same), ratio_to_release: ratio ?? null },
+      again: fieldsOf(again),
+      distinct: fieldsOf(distinct),
+      release: earlier === undefined ? null : fieldsOf(earlier.same),
+      ratio_to_release: ratio ?? null,
       release_distinct: earlier === undefined ? null : fieldsOf(earlier.distinct),
       distinct_ratio_to_release: distinctRatio ?? null,
       shared_ratio_to_release: earlier === undefined ? null : ratioOf(first, earlier.distinct),

@@ -27,11 +27,15 @@ export async function measureCrowd(
   const requests = CONCURRENT * REQUESTS_EACH;
   const cpuBeforeMs = readCpuMs(api.pid);
   const { latencies, failures, perS } = await runConcurrentRequests(api, {
-    ...{ clients: CONCURRENT, requestsEach: REQUESTS_EACH, paths: PATHS },
+    clients: CONCURRENT,
+    requestsEach: REQUESTS_EACH,
+    paths: PATHS,
     ...(isDistinct && { vary: (path, id) => `${path}${path.includes('?') ? '&' : '?'}${'&'.repeat(id)}` }),
   });
   return {
-    ...{ requests, failures, perS },
+    requests,
+    failures,
+    perS,
     p50Ms: latencies.percentileMs(50),
     p99Ms: latencies.percentileMs(99),
     cpuUs: ((readCpuMs(api.pid) - cpuBeforeMs) * 1000) / requests,

@@ -43,7 +43,9 @@ export async function measureHistoryQueries(
     return `/v1/devices/${device}/readings?${range(startMs, startMs + 86_400_000)}`;
   });
   return {
-    ...{ readings, statisticsMs: statistics.latencies.percentileMs(99), dayMs: day.latencies.percentileMs(99) },
+    readings,
+    statisticsMs: statistics.latencies.percentileMs(99),
+    dayMs: day.latencies.percentileMs(99),
     failures: [...statistics.failures, ...day.failures],
   };
 }

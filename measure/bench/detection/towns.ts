@@ -75,7 +75,10 @@ export function* simulatedTowns(): Generator<EarthquakeCase> {
     yield simulateRecording({
       name: `town ${seed}, ${Math.round(awayKm)} km away, ${Math.round(depthKm)} km deep, ${dead.length} dead`,
       source: { ...offsetToPosition([awayKm * Math.sin(azimuth), awayKm * Math.cos(azimuth)]), depthKm, magnitude },
-      ...{ seed, dead, sites: offsetsToSites(townOffsets(seed)), untilS: Math.round(slantKm / 3.5) + 45 },
+      seed,
+      dead,
+      sites: offsetsToSites(townOffsets(seed)),
+      untilS: Math.round(slantKm / 3.5) + 45,
     });
   }
 }

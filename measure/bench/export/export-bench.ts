@@ -73,10 +73,17 @@ async function runExportBench(context: BenchContext): Promise<Report> {
   const missing = idle.missing + busy.missing;
   return {
     fields: {
-      ...{ readings: large.readings, readings_per_s: readingsPerS },
-      ...{ peak_mb_small: small.peakMb, peak_mb_large: large.peakMb, memory_ratio: memoryRatio },
-      ...{ alert_p50_ms_idle: idleP50, alert_p50_ms_exporting: busyP50, alert_p50_ratio: p50Ratio },
-      ...{ alert_p99_ms_idle: idleP99, alert_p99_ms_exporting: busyP99, alert_p99_ratio: p99Ratio },
+      readings: large.readings,
+      readings_per_s: readingsPerS,
+      peak_mb_small: small.peakMb,
+      peak_mb_large: large.peakMb,
+      memory_ratio: memoryRatio,
+      alert_p50_ms_idle: idleP50,
+      alert_p50_ms_exporting: busyP50,
+      alert_p50_ratio: p50Ratio,
+      alert_p99_ms_idle: idleP99,
+      alert_p99_ms_exporting: busyP99,
+      alert_p99_ratio: p99Ratio,
     },
     lines: [
       `peak memory  ${large.peakMb} MB for ${large.readings} readings, ${small.peakMb} MB for ${small.readings}: ratio ${memoryRatio}`,

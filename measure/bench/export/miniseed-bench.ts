@@ -57,8 +57,14 @@ async function runMiniseedBench(context: BenchContext): Promise<Report> {
   const stored = MESSAGES * SAMPLES_PER_MESSAGE * Object.keys(AXES).length;
   return {
     fields: {
-      ...{ samples, cpu_s: cpuS, api_cpu_s: apiS, postgres_cpu_s: postgresS },
-      ...{ peak_mb_first_hour: firstHourMb, peak_mb_hourly: hourMb, peak_mb_day: dayMb, memory_ratio: memoryRatio },
+      samples,
+      cpu_s: cpuS,
+      api_cpu_s: apiS,
+      postgres_cpu_s: postgresS,
+      peak_mb_first_hour: firstHourMb,
+      peak_mb_hourly: hourMb,
+      peak_mb_day: dayMb,
+      memory_ratio: memoryRatio,
       ...calibration.fields,
     },
     lines: [

@@ -57,8 +57,12 @@ export const reportBench: Bench = {
     const busy = await alerts;
     const [idleMs = NaN, busyMs = NaN] = [idle, busy].map(({ latencies }) => round(latencies.percentileMs(99), 2));
     const fields = {
-      ...{ month_s: round(monthS, 2), year_s: year.seconds, year_ratio: round(year.seconds / monthS, 2) },
-      ...{ alert_p99_ms_idle: idleMs, alert_p99_ms_reporting: busyMs, alert_p99_ratio: round(busyMs / idleMs, 2) },
+      month_s: round(monthS, 2),
+      year_s: year.seconds,
+      year_ratio: round(year.seconds / monthS, 2),
+      alert_p99_ms_idle: idleMs,
+      alert_p99_ms_reporting: busyMs,
+      alert_p99_ratio: round(busyMs / idleMs, 2),
     };
     const report = {
       fields,

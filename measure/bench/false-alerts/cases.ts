@@ -27,7 +27,9 @@ function twoSiteCases(network: SensorLayout, apartKm: number, seed: number): rea
   const sites = createSitesWithPair(network, apartKm);
   const create = (what: string, lengthS: number, disturbances: readonly Disturbance[]): FalseAlertCase => ({
     name: `${what} at two sites ${apartKm} km apart, ${network} network`,
-    ...{ sites, durationS: WARM_UP_S + lengthS + 5, disturbances },
+    sites,
+    durationS: WARM_UP_S + lengthS + 5,
+    disturbances,
   });
   const atBoth = (kind: LocalDisturbanceKind, lengthS: number): FalseAlertCase =>
     create(
@@ -36,8 +38,12 @@ function twoSiteCases(network: SensorLayout, apartKm: number, seed: number): rea
       [0, 1].map((index) => createLocalDisturbance({ kind, index, atS: WARM_UP_S, lengthS, seed: seed + index })),
     );
   const storm = createThunderstorm({
-    ...{ seed, startUs: SIMULATION_START_US + WARM_UP_S * 1e6, durationS: BRIEF_S, strikes: STRIKES },
-    ...{ sites: sites.slice(0, 2), sampleUs: SAMPLE_INTERVAL_US },
+    seed,
+    startUs: SIMULATION_START_US + WARM_UP_S * 1e6,
+    durationS: BRIEF_S,
+    strikes: STRIKES,
+    sites: sites.slice(0, 2),
+    sampleUs: SAMPLE_INTERVAL_US,
   });
   return [
     atBoth('knock', BRIEF_S),

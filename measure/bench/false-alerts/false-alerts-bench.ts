@@ -113,7 +113,10 @@ function report(
       magnitude_shifts: shifts,
       days,
       assumed_rates: DISTURBANCE_RATES.map(({ kind, share, perDay, lengthS }) => ({
-        ...{ kind, share_of_sensors: share, per_sensor_day: perDay, length_s: lengthS },
+        kind,
+        share_of_sensors: share,
+        per_sensor_day: perDay,
+        length_s: lengthS,
       })),
     },
     lines: [

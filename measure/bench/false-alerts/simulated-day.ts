@@ -85,7 +85,12 @@ export async function simulateDays(
   const begun = events.filter(({ atUs }) => atUs < ONSET_US + hours * 3600e6).sort((a, b) => a.atUs - b.atUs);
   const [days, coincidences] = [hours / 24, countCoincidences(begun)];
   return {
-    ...{ sensors: sites.length, days, disturbances: begun.length, coincidences, simulated: coincidences, alerts },
+    sensors: sites.length,
+    days,
+    disturbances: begun.length,
+    coincidences,
+    simulated: coincidences,
+    alerts,
     false_alerts_per_day: Number((alerts / days).toPrecision(3)),
     false_alerts_per_day_upper_95: Math.ceil((1000 * poissonUpperBound(alerts)) / days) / 1000,
   };

@@ -92,7 +92,11 @@ async function registerDirectDevice({ stores, ingestUrl }: GatewayStage, id: str
   return (timeS: number, frame: Counts): void => {
     const body = JSON.stringify(
       Object.entries(frame).map(([channel, counts]) => ({
-        ...{ n: METRICS[channel], u: 'm/s2', t: timeS, dt_: 0.01, e_: -7 },
+        n: METRICS[channel],
+        u: 'm/s2',
+        t: timeS,
+        dt_: 0.01,
+        e_: -7,
         vi_: counts.map((count) => Math.round((count / COUNTS_PER_M_S2) * 1e7)),
       })),
     );

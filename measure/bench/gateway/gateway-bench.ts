@@ -17,8 +17,14 @@ import type { GatewayScenario, GatewayStage } from './gateway-stage.ts';
 import { measureOutage } from './outage.ts';
 
 const SMOKE_RULE = {
-  ...{ kind: 'threshold', id: 'smoke', headline: 'Smoke', scope: { metrics: ['smoke'] } },
-  ...{ severity: 'Extreme', when: 'above', limit: 0.5, clear_limit: 0.5 },
+  kind: 'threshold',
+  id: 'smoke',
+  headline: 'Smoke',
+  scope: { metrics: ['smoke'] },
+  severity: 'Extreme',
+  when: 'above',
+  limit: 0.5,
+  clear_limit: 0.5,
 };
 
 export const gatewayBench: Bench = {
@@ -61,7 +67,12 @@ export async function withStage<T>(context: BenchContext, use: (stage: GatewaySt
   const api = await stack.start('api');
   using alerts = await watchAlerts(urls.redisUrl);
   return await use({
-    ...{ folder, guard, stop, calibration, redisUrl: urls.redisUrl, alerts: alerts.raised },
+    folder,
+    guard,
+    stop,
+    calibration,
+    redisUrl: urls.redisUrl,
+    alerts: alerts.raised,
     stores: { database, redis },
     consoleUrl: api.url,
     ingestUrl: ingest.url,

@@ -74,13 +74,13 @@ export async function measureOutage(stage: GatewayStage): Promise<Report> {
   const [lost, doubled] = [readings - stored.distinct, stored.readings - stored.distinct];
   return {
     fields: {
-      ...{
-        outage_readings: readings,
-        outage_lost: lost,
-        outage_stored_twice: doubled,
-        outage_redelivered: redelivered,
-      },
-      ...{ outage_alarm_ms: alarmMs, outage_drain_s: drainS, outage_peak_mb: memoryMb },
+      outage_readings: readings,
+      outage_lost: lost,
+      outage_stored_twice: doubled,
+      outage_redelivered: redelivered,
+      outage_alarm_ms: alarmMs,
+      outage_drain_s: drainS,
+      outage_peak_mb: memoryMb,
     },
     lines: [
       `Outage: of ${readings} readings over three days, ${lost} were lost and ${doubled} stored twice ` +

@@ -76,8 +76,11 @@ async function runGroundMotion({ data, stop }: BenchContext): Promise<Report> {
         2,
       );
     results.push({
-      ...{ recording: quake.recording, magnitude: quake.magnitude, stations: ratios.length },
-      ...{ acceleration_ratio: medianOf('acceleration'), displacement_ratio: medianOf('displacement') },
+      recording: quake.recording,
+      magnitude: quake.magnitude,
+      stations: ratios.length,
+      acceleration_ratio: medianOf('acceleration'),
+      displacement_ratio: medianOf('displacement'),
     });
   }
   return {

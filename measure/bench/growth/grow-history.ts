@@ -112,8 +112,14 @@ function packOf(device: string, fromMs: number): AdmittedPack {
   const each = <T>(make: (index: number) => T): T[] =>
     Array.from({ length: READINGS_OF_PACK }, (_, index) => make(index));
   return {
-    ...{ device, key: 'bench', nonce: fromMs, created_us: fromMs * 1000, received_us: fromMs * 1000 },
-    ...{ metrics: [metric], units: ['Cel'], metric: each(() => 0) },
+    device,
+    key: 'bench',
+    nonce: fromMs,
+    created_us: fromMs * 1000,
+    received_us: fromMs * 1000,
+    metrics: [metric],
+    units: ['Cel'],
+    metric: each(() => 0),
     time_us: each((index) => (fromMs + index * SPACING_MS) * 1000),
     value: each((index) => 20 + index / 10),
   };

@@ -56,8 +56,12 @@ async function measureSubscriberScaling(context: BenchContext): Promise<ScalingC
     if (delivered !== expected) problems.push(`${delivered} alerts were delivered of ${expected}`);
   }
   return {
-    ...{ name: 'subscribers', costOf: 'sending an alert', by: 'subscribers', unit: 'µs' },
-    ...{ points, problems },
+    name: 'subscribers',
+    costOf: 'sending an alert',
+    by: 'subscribers',
+    unit: 'µs',
+    points,
+    problems,
   };
 }
 

@@ -26,9 +26,14 @@ function deviceOf(index: number): DeviceRecordJson {
   const { lat, lon } = cornerOf(index % ZONES);
   const place = Math.floor(index / ZONES);
   return {
-    ...{ id: `d${index}`, class: 'fixed', disabled: false, site: null, owner: `o${index % 5000}` },
+    id: `d${index}`,
+    class: 'fixed',
+    disabled: false,
+    site: null,
+    owner: `o${index % 5000}`,
     position: { lat: lat + 0.02 * Math.floor(place / 10), lon: lon + 0.02 * (place % 10), alt_m: null },
-    ...{ zones: [`z${index % ZONES}`], tags: [`t${index % TAGS}`] },
+    zones: [`z${index % ZONES}`],
+    tags: [`t${index % TAGS}`],
     keys: { 1: { public_key: 'k'.repeat(87), thumbprint: 't'.repeat(43), ...VALID } },
     metrics: { acc_x: 'm/s2', acc_y: 'm/s2', acc_z: 'm/s2', temperature: 'Cel' },
   };
@@ -38,8 +43,14 @@ function deviceOf(index: number): DeviceRecordJson {
 function createRules(): readonly Readonly<Record<string, unknown>>[] {
   const earthquake = RULE_TEMPLATES.find(({ id }) => id === 'earthquake-dense')?.rules ?? [];
   const thresholds = range(RULE_COUNT - earthquake.length).map((index) => ({
-    ...{ kind: 'threshold', id: `r${index}`, headline: 'Too warm', severity: 'Severe', unit: 'Cel' },
-    ...{ when: 'above', limit: 8 + index, clear_limit: 7 },
+    kind: 'threshold',
+    id: `r${index}`,
+    headline: 'Too warm',
+    severity: 'Severe',
+    unit: 'Cel',
+    when: 'above',
+    limit: 8 + index,
+    clear_limit: 7,
     scope: {
       metrics: ['temperature'],
       ...[

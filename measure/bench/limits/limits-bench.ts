@@ -59,7 +59,10 @@ async function runLimitsBench(context: BenchContext): Promise<Report> {
   progress('measuring the capacity without a flood');
   const maxPerS = Math.min(MAX_PER_S, config.verify.threads * calibration.toSignatures(1000));
   const { acceptedPerS: capacityPerS } = await runClosedLoop({
-    ...{ connect, warmUpMs: INGEST_WARM_UP_MS, windowMs: CAPACITY_WINDOW_MS, stop },
+    connect,
+    warmUpMs: INGEST_WARM_UP_MS,
+    windowMs: CAPACITY_WINDOW_MS,
+    stop,
     requests: await sign((maxPerS * (INGEST_WARM_UP_MS + CAPACITY_WINDOW_MS)) / 1000),
   });
 

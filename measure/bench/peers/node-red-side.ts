@@ -23,8 +23,12 @@ export async function startNodeRed({ parts, onAlert }: SideContext, isBatched: b
   const modules = await installNpmPackages(...PACKAGES);
   const [influx, broker] = [await startInflux(parts), await startMosquitto(parts)];
   const settings = {
-    ...{ uiHost: '127.0.0.1', uiPort: await findFreePort(), flowFile: 'flows.json', credentialSecret: false },
-    ...{ telemetry: { enabled: false, updateNotification: false }, diagnostics: { enabled: false } },
+    uiHost: '127.0.0.1',
+    uiPort: await findFreePort(),
+    flowFile: 'flows.json',
+    credentialSecret: false,
+    telemetry: { enabled: false, updateNotification: false },
+    diagnostics: { enabled: false },
     nodesDir: join(modules, 'node-red-contrib-influxdb'),
   };
   const flow = createFlow({ mqtt: broker.port, influx: influx.port }, isBatched);

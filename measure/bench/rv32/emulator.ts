@@ -37,8 +37,13 @@ export type HostCalls = Record<
 function parseReport(bytes: Buffer) {
   const field = (index: number) => bytes.readUInt32LE(index * 4);
   return {
-    ...{ result: bytes.readInt32LE(0), instructions: field(1), stackBytes: field(2), heapBytes: field(3) },
-    ...{ queued: field(4), lost: field(5), sensorFaults: field(6) },
+    result: bytes.readInt32LE(0),
+    instructions: field(1),
+    stackBytes: field(2),
+    heapBytes: field(3),
+    queued: field(4),
+    lost: field(5),
+    sensorFaults: field(6),
   };
 }
 
@@ -56,7 +61,9 @@ export class Emulator implements AsyncDisposable {
   constructor(image: string, host: HostCalls, { guard, stop }: BenchContext) {
     this.#qemu = spawn('qemu-system-riscv32', [...QEMU_OPTIONS, '-kernel', image], {
       stdio: ['pipe', 'pipe', 'inherit'],
-      ...{ signal: stop, timeout: TIMEOUT_MS, killSignal: 'SIGKILL' },
+      signal: stop,
+      timeout: TIMEOUT_MS,
+      killSignal: 'SIGKILL',
     });
     const { pid } = this.#qemu;
     if (pid !== undefined) guard.watch(pid);

@@ -148,7 +148,11 @@ async function measure(
   const perDevice = (purpose: string): number => (state.get(purpose) ?? 0) / all.length;
   return {
     costs: {
-      ...{ idle, idleHeard, quiet: quiet.usPerPack, storing, storingSingle },
+      idle,
+      idleHeard,
+      quiet: quiet.usPerPack,
+      storing,
+      storingSingle,
       busyUnknown: busy[0].usPerPack,
       busyKnown: busy[1].usPerPack,
     },

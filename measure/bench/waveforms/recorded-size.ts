@@ -36,8 +36,13 @@ export async function measureStoredBytesPerSample(
       const samples = clock.samplesOf(second);
       const receivedUs = startUs + Math.round((second.cloud_t - originS) * 1e6);
       const pack = compressIntoChunks({
-        ...{ device, key: 'bench', nonce, created_us: receivedUs, received_us: receivedUs },
-        ...{ metrics: METRICS, units: METRICS.map(() => ACCELERATION_UNIT) },
+        device,
+        key: 'bench',
+        nonce,
+        created_us: receivedUs,
+        received_us: receivedUs,
+        metrics: METRICS,
+        units: METRICS.map(() => ACCELERATION_UNIT),
         metric: samples.flatMap(() => [0, 1, 2]),
         time_us: samples.flatMap(({ timeUs }) => [timeUs, timeUs, timeUs]),
         value: samples.flatMap(({ acceleration }) => acceleration),

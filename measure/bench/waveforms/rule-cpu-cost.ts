@@ -112,8 +112,15 @@ function entriesAt(second: number, devices: readonly DeviceRecord[], chunks: boo
   const timesUs = samples.flatMap((sample) => AXES.map(() => START_S * 1e6 + (sample * 1e6) / RATE_HZ));
   return devices.map((device, sensor) => {
     const pack = {
-      ...{ device: device.id, key: 'k'.repeat(43), nonce: second, created_us: createdUs, received_us: createdUs + 2e4 },
-      ...{ metrics: AXES, units: AXES.map(() => 'm/s2'), metric, time_us: timesUs },
+      device: device.id,
+      key: 'k'.repeat(43),
+      nonce: second,
+      created_us: createdUs,
+      received_us: createdUs + 2e4,
+      metrics: AXES,
+      units: AXES.map(() => 'm/s2'),
+      metric,
+      time_us: timesUs,
       value: samples.flatMap((sample) => AXES.map((_, axis) => accelerationAt(sensor, axis, sample))),
     };
     const fields = [ADMITTED_PACK_FIELD, serialiseAdmittedPack(chunks ? compressIntoChunks(pack) : pack)];

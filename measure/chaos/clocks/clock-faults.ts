@@ -16,8 +16,14 @@ const RECOVERY_S = 5;
 const POLL_INTERVAL_MS = 100;
 
 const SILENCE_RULE = ruleSchema.parse({
-  ...{ kind: 'absence', id: 'chaos-silence', version: 1, scope: { metrics: [PROBE_METRIC] }, absent_s: 2 },
-  ...{ severity: 'Minor', status: 'Test', headline: 'A probe is silent' },
+  kind: 'absence',
+  id: 'chaos-silence',
+  version: 1,
+  scope: { metrics: [PROBE_METRIC] },
+  absent_s: 2,
+  severity: 'Minor',
+  status: 'Test',
+  headline: 'A probe is silent',
 });
 
 /**

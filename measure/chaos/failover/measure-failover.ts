@@ -56,8 +56,14 @@ export async function measureFailover(
   return {
     // Counts are readings. `lost_behind` is the loss while the replica lagged by `behind_s`.
     fields: {
-      ...{ wait_replicas: waitReplicas, acknowledged, stored, lost, lost_behind: lostBehind },
-      ...{ behind_s: behindS, alerts_missed: alertsMissed, problems },
+      wait_replicas: waitReplicas,
+      acknowledged,
+      stored,
+      lost,
+      lost_behind: lostBehind,
+      behind_s: behindS,
+      alerts_missed: alertsMissed,
+      problems,
     },
     lines: [
       `WAIT ${waitReplicas}: of ${acknowledged} acknowledged readings ${lost} lost when a master was killed, ` +

@@ -108,7 +108,10 @@ export class Layout implements AsyncDisposable {
     const values: Record<string, string> = {
       ...Object.fromEntries(NUMBERS.map((number) => [`MACHINE_${number}`, addressOf(number)])),
       ...Object.fromEntries(['REDIS', 'POSTGRES', 'DATABASE'].map((user) => [`${user}_PASSWORD`, this.#password])),
-      ...{ THIS: machine.address, DATA: machine.folder, POSTGRES_BIN: this.#postgresBin, PORT: String(port) },
+      THIS: machine.address,
+      DATA: machine.folder,
+      POSTGRES_BIN: this.#postgresBin,
+      PORT: String(port),
     };
     return readFileSync(shipped(name), 'utf8').replace(/\$\{(\w+)\}/g, (text, key: string) => values[key] ?? text);
   }
@@ -165,7 +168,8 @@ export class Layout implements AsyncDisposable {
       env: {
         ...this.#settingsOf(machine),
         [`${settingsPrefix}${port === undefined ? 'HOST' : 'ADMIN_HOST'}`]: machine.address,
-        ...{ TELLTALE_API_KEY_RING: this.keyRing, TELLTALE_API_TOKENS_DIR: tokens },
+        TELLTALE_API_KEY_RING: this.keyRing,
+        TELLTALE_API_TOKENS_DIR: tokens,
         TELLTALE_BROADCASTER_PUBLIC: 'true',
         TELLTALE_NOTIFIER_ALLOWED_NETWORKS: TOWN_ADDRESS,
       },

@@ -125,7 +125,11 @@ async function measureMachineLoss(
   const readings = plan.flatMap(({ town }) => town.acknowledged);
   const { acknowledged, lost, altered, duplicated } = await auditReadings(layout.databaseUrl, readings);
   const totals = {
-    ...{ acknowledged, lost, altered, duplicated, alerts: sum(rows.map((row) => row.alerts)) },
+    acknowledged,
+    lost,
+    altered,
+    duplicated,
+    alerts: sum(rows.map((row) => row.alerts)),
     alerts_missed: sum(rows.map((row) => row.alerts_missed)),
     alerts_doubled: sum([receivers.siren, ...receivers.pages].map(({ doubled }) => doubled.length)),
     notifications_repeated: receivers.siren.repeated,
@@ -215,9 +219,12 @@ async function loseMachine(
   const slowest = events.reduce((a, b) => (slowestS(receivers.siren, [b]) > slowestS(receivers.siren, [a]) ? b : a));
   const doubled = all.flatMap((heard) => heard.doubled.filter((event) => events.some(([own]) => own === event)));
   return {
-    ...{ fault: fault.name, machine: machine.number },
+    fault: fault.name,
+    machine: machine.number,
     led: leaders.flatMap(([store, host]) => (host === machine.address ? [store] : [])).join(' '),
-    ...{ alerts: events.length, alerts_missed: missed().length, alerts_doubled: doubled.length },
+    alerts: events.length,
+    alerts_missed: missed().length,
+    alerts_doubled: doubled.length,
     /** The slowest event of the turn, so a second gap when the machine returns would count too. */
     gap_s: slowestS(receivers.siren),
     gap_at_s: (slowest[1] - faultMs) / 1000,

@@ -124,8 +124,12 @@ export class Machine implements AsyncDisposable {
       const { name, command, env, user } = program;
       const login = user === undefined ? [] : [`--setuid=${user.uid}`, `--setgid=${user.gid}`];
       const spec = {
-        ...{ name: `${name} on machine ${this.number}`, cwd: this.folder, logPath: join(this.folder, `${name}.log`) },
-        ...{ command: 'nsenter', args: [this.#namespace, ...login, ...command], env: { PATH, ...env } },
+        name: `${name} on machine ${this.number}`,
+        cwd: this.folder,
+        logPath: join(this.folder, `${name}.log`),
+        command: 'nsenter',
+        args: [this.#namespace, ...login, ...command],
+        env: { PATH, ...env },
       };
       this.#running.set(program, await startProcess(spec, this.#guard));
     }

@@ -13,7 +13,9 @@ export const SIREN_URL = `http://${TOWN_ADDRESS}:${SIREN_PORT}/siren`;
 const postSchema = z.object({
   data: z.object({
     alert: z.object({
-      ...{ id: z.string(), version: z.int(), began_at: z.string() },
+      id: z.string(),
+      version: z.int(),
+      began_at: z.string(),
       device: z.object({ id: z.string() }).nullable(),
       position: z.object({ coordinates: z.array(z.number()) }).nullable(),
     }),

@@ -89,7 +89,9 @@ export class Town {
     const uplink = new Uplink({ ingestUrl: () => first, otherUrls, clock, log, saveClock: () => Promise.resolve() });
     const key = createPrivateKey({ key: device.key.private_key, format: 'jwk' });
     const sender = new DeviceSender(device.id, {
-      ...{ uplink, clock, onSent: () => undefined },
+      uplink,
+      clock,
+      onSent: () => undefined,
       credentialOf: () => ({ name: `${device.id}/${device.key.id}`, key, apiKey: device.api_key }),
       onDiscard: (_reason, _readings, message) => this.problems.add(`readings were discarded: ${message}`),
     });

@@ -114,14 +114,17 @@ async function report(fault: string, { stack, raised, before, recoveredS }: Outc
   const unknownIds = [...mailed].filter((id) => !ids.has(id)).length;
   return {
     fault,
-    ...{
-      acknowledged: raised,
-      stored: notified,
-      lost: Math.max(0, raised - notified) + missing,
-      duplicated: unknownIds,
-      altered: 0,
-    },
-    ...{ unavailable_s: 0, recovered_s: recoveredS, alerts: raised, alerts_missed: 0, alerts_doubled: 0 },
+
+    acknowledged: raised,
+    stored: notified,
+    lost: Math.max(0, raised - notified) + missing,
+    duplicated: unknownIds,
+    altered: 0,
+    unavailable_s: 0,
+    recovered_s: recoveredS,
+    alerts: raised,
+    alerts_missed: 0,
+    alerts_doubled: 0,
     slowest_alert_s: 0,
     problems: [...stack.problems],
   };

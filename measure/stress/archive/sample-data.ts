@@ -17,12 +17,15 @@ function toPack({ device_id: device, device_t: lastS, cloud_t: arrivedS, sr, x, 
   const [lastUs, receivedUs] = [Math.round(lastS * 1e6), Math.round(arrivedS * 1e6)];
   const timesUs = x.map((_, index) => lastUs - Math.round(((x.length - 1 - index) * 1e6) / sr));
   return compressIntoChunks({
-    ...{ device, key: 'key', nonce: lastUs, created_us: lastUs, received_us: receivedUs },
-    ...{
-      metrics: METRICS,
-      units: METRICS.map(() => 'm/s2'),
-      metric: [x, y, z].flatMap((axis, id) => axis.map(() => id)),
-    },
+    device,
+    key: 'key',
+    nonce: lastUs,
+    created_us: lastUs,
+    received_us: receivedUs,
+
+    metrics: METRICS,
+    units: METRICS.map(() => 'm/s2'),
+    metric: [x, y, z].flatMap((axis, id) => axis.map(() => id)),
     time_us: [...timesUs, ...timesUs, ...timesUs],
     value: [...x, ...y, ...z].map((gal) => Number((gal / 100).toPrecision(15)) + 0),
   });

@@ -91,7 +91,8 @@ export async function runArchiveStress(
       ...unless(survives, 'the recordings did not read back exactly without a volume server'),
       ...Object.entries(kills).flatMap(([step, isSame]) => unless(isSame, `samples differ after a kill: ${step}`)),
       ...checkMaxima(load, {
-        ...{ memory_ratio: MAX_MEMORY_RATIO, alerts_missing: 0 },
+        memory_ratio: MAX_MEMORY_RATIO,
+        alerts_missing: 0,
         p50_ms_archiving: load.p50_ms_idle + MAX_ADDED_P50_MS,
         p99_ms_archiving: MAX_P99_RATIO * load.p99_ms_idle,
       }),
@@ -130,11 +131,15 @@ async function measureLoad(stack: Stack, url: string, stop: AbortSignal) {
   const at = (windows: typeof idle, percent: number) =>
     windows.map(({ latencies }) => round(latencies.percentileMs(percent), 1));
   return {
-    ...{ samples, peak_mb: peaks.map((bytes) => Math.round(bytes / 1e6)), archiving_s: busy.length * WINDOW_S },
+    samples,
+    peak_mb: peaks.map((bytes) => Math.round(bytes / 1e6)),
+    archiving_s: busy.length * WINDOW_S,
     memory_ratio: round((peaks[1] ?? NaN) / (peaks[0] ?? NaN), 2),
-    ...{ p50_ms_idle: median(at(idle, 50)), p50_ms_archiving: median(at(busy, 50)) },
+    p50_ms_idle: median(at(idle, 50)),
+    p50_ms_archiving: median(at(busy, 50)),
     // Of the worst window.
-    ...{ p99_ms_idle: Math.max(...at(idle, 99)), p99_ms_archiving: Math.max(...at(busy, 99)) },
+    p99_ms_idle: Math.max(...at(idle, 99)),
+    p99_ms_archiving: Math.max(...at(busy, 99)),
     alerts: sum(busy.map(({ latencies }) => latencies.count)),
     alerts_missing: sum(busy.map(({ missing, rejected }) => missing + sum(rejected.values()))),
   };

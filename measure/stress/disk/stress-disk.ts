@@ -41,8 +41,12 @@ export async function runDiskStress(minutes: number, capMinutes: number, context
   const peakRatio = round(Math.max(...sizes.slice(-third)) / Math.max(0, ...sizes.slice(-2 * third, -third)), 3);
   const peakMb = Math.max(...sizes);
   const fields = {
-    ...{ cap_minutes: capMinutes, readings_stored: stored, folder_mb: sizes, peak_ratio: peakRatio },
-    ...{ start_after_kill_s: afterKillS, clean_start_s: cleanS },
+    cap_minutes: capMinutes,
+    readings_stored: stored,
+    folder_mb: sizes,
+    peak_ratio: peakRatio,
+    start_after_kill_s: afterKillS,
+    clean_start_s: cleanS,
   };
   return {
     fields,

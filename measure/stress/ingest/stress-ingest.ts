@@ -102,7 +102,14 @@ async function sendTo(
     durationS: seconds,
   });
   const summary = await runFleet({
-    ...{ fleet, devices, attackers, reserved, source, tally, attackTally, drainS: DRAIN_S },
+    fleet,
+    devices,
+    attackers,
+    reserved,
+    source,
+    tally,
+    attackTally,
+    drainS: DRAIN_S,
     route: { transport: 'http', url, mqttUrl: url },
     encoding: 'http-signature',
     output: process.stderr,

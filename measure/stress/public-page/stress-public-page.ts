@@ -87,15 +87,16 @@ function listPageFiles(page: 'public' | 'embed'): readonly string[] {
 }
 
 const RULE = quorumRuleSchema.parse({
-  ...{
-    kind: 'quorum',
-    id: 'earthquake',
-    version: 1,
-    headline: 'Earthquake',
-    severity: 'Severe',
-    triggers: ['shaking'],
-  },
-  ...{ k: 4, within_m: 40_000, window_s: 1, wave: { fast_m_s: 6000, slow_m_s: 3500 } },
+  kind: 'quorum',
+  id: 'earthquake',
+  version: 1,
+  headline: 'Earthquake',
+  severity: 'Severe',
+  triggers: ['shaking'],
+  k: 4,
+  within_m: 40_000,
+  window_s: 1,
+  wave: { fast_m_s: 6000, slow_m_s: 3500 },
 });
 /** Near Puebla: the many towns around it make the response large. */
 const EPICENTRE = { lat: 18.9, lon: -98.6 };
@@ -109,8 +110,16 @@ async function raiseEarthquake(redis: Redis): Promise<string> {
     {
       cause: { entryMs: nowMs, entrySeq: 0, index: 0 },
       transition: {
-        ...{ rule: RULE.id, rule_kind: RULE.kind, headline: RULE.headline, severity: RULE.severity, status: 'Actual' },
-        ...{ subject: `${nowMs}-0`, kind: 'raised', actor: 'detection', at_us: origin.time_us, position: EPICENTRE },
+        rule: RULE.id,
+        rule_kind: RULE.kind,
+        headline: RULE.headline,
+        severity: RULE.severity,
+        status: 'Actual',
+        subject: `${nowMs}-0`,
+        kind: 'raised',
+        actor: 'detection',
+        at_us: origin.time_us,
+        position: EPICENTRE,
         zones: [],
         evidence: { rule_version: 1, limit: 4, measure: 4, origin, readings: [] },
       },

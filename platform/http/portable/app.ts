@@ -208,7 +208,11 @@ export class FallbackHttpApp implements TemplatedApp {
       return;
     }
     const request = Object.assign(new IncomingMessage(socket), {
-      ...{ method: line[1], url: line[2], httpVersion: '1.1', httpVersionMajor: 1, httpVersionMinor: 1 },
+      method: line[1],
+      url: line[2],
+      httpVersion: '1.1',
+      httpVersionMajor: 1,
+      httpVersionMinor: 1,
     });
     this.#rejected.add(socket);
     this.#serve(request, new FallbackHttpResponse(request, openReply(request, socket)));
@@ -241,7 +245,10 @@ function openReply(request: IncomingMessage, socket: Socket): ServerResponse {
 
 function openServer(tls: TlsFiles | undefined): Server {
   const options: ServerOptions = {
-    ...{ maxHeaderSize: MAX_HEAD_BYTES, headersTimeout: 0, requestTimeout: 0, keepAliveTimeout: 0 },
+    maxHeaderSize: MAX_HEAD_BYTES,
+    headersTimeout: 0,
+    requestTimeout: 0,
+    keepAliveTimeout: 0,
   };
   if (tls === undefined) return createServer(options);
   const { certPath, keyPath, clientCaPath } = tls;

@@ -1,6 +1,6 @@
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
-import { WebSocketServer } from 'ws';
+import { WebSocketServer, type ServerOptions } from 'ws';
 import type { WebSocketBehavior } from '../server-types.ts';
 import { PendingUpgrade } from './pending-upgrade.ts';
 import { FallbackHttpRequest } from './request.ts';
@@ -38,11 +38,16 @@ export class FallbackWebSocketRoute<UserData> implements WebSocketRoute {
   constructor(behavior: WebSocketBehavior<UserData>, topics: PubSubTopics) {
     this.#behavior = behavior;
     this.#topics = topics;
-    this.#server = new WebSocketServer({
-      ...{ noServer: true, clientTracking: false, perMessageDeflate: false, closeTimeout: CLOSE_TIMEOUT_MS },
+    // The types of ws lack its option closeTimeout.
+    const options: ServerOptions & { closeTimeout: number } = {
+      noServer: true,
+      clientTracking: false,
+      perMessageDeflate: false,
+      closeTimeout: CLOSE_TIMEOUT_MS,
       maxPayload: behavior.maxPayloadLength,
       handleProtocols: (_offered, request) => this.#protocols.get(request) ?? false,
-    });
+    };
+    this.#server = new WebSocketServer(options);
   }
 
   handleUpgrade(upgrade: UpgradeRequest): void {

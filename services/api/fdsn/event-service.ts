@@ -93,6 +93,8 @@ function filterOf(given: ParameterValues<typeof PARAMETERS>): EventFilter | unde
     magnitude: [given.minmagnitude, given.maxmagnitude],
     updatedAfterMs: given.updatedafter,
     isCancelled: standing === cancelled ? undefined : cancelled,
-    ...{ order: given.orderby, limit: given.limit, skip: given.offset - 1 },
+    order: given.orderby,
+    limit: given.limit,
+    skip: given.offset - 1,
   };
 }

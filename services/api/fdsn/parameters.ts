@@ -32,24 +32,32 @@ export const withDefault = <P extends Parameter<unknown>>(text: string, paramete
 
 /** The value is in Unix milliseconds, with a fraction for microseconds. */
 export const timeParameter = (description: string): Parameter<number> => ({
-  ...{ type: 'xs:dateTime', description, parse: parseFdsnTime },
+  type: 'xs:dateTime',
+  description,
+  parse: parseFdsnTime,
   expected: 'a time such as 2024-01-31T12:00:00 (UTC) or a date',
 });
 
 const DECIMAL = /^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d{1,3})?$/i;
 
 export const numberParameter = (description: string, min: number, max: number): Parameter<number> => ({
-  ...{ type: 'xs:double', description, expected: `a number from ${min} to ${max}` },
+  type: 'xs:double',
+  description,
+  expected: `a number from ${min} to ${max}`,
   parse: (text) => (DECIMAL.test(text) && Number(text) >= min && Number(text) <= max ? Number(text) : undefined),
 });
 
 export const integerParameter = (description: string, min: number, max: number): Parameter<number> => ({
-  ...{ type: 'xs:int', description, expected: `a whole number from ${min} to ${max}` },
+  type: 'xs:int',
+  description,
+  expected: `a whole number from ${min} to ${max}`,
   parse: (text) => (/^\d+$/.test(text) ? numberParameter(description, min, max).parse(text) : undefined),
 });
 
 export const booleanParameter = (description: string): Parameter<boolean> => ({
-  ...{ type: 'xs:boolean', description, expected: 'true or false' },
+  type: 'xs:boolean',
+  description,
+  expected: 'true or false',
   parse: (text) => (/^(true|false)$/i.test(text) ? text.toLowerCase() === 'true' : undefined),
 });
 
@@ -57,12 +65,17 @@ export const choiceParameter = <const Option extends string>(
   description: string,
   options: readonly Option[],
 ): Parameter<Option> => ({
-  ...{ type: 'xs:string', description, options, expected: `one of ${options.join(', ')}` },
+  type: 'xs:string',
+  description,
+  options,
+  expected: `one of ${options.join(', ')}`,
   parse: (text) => options.find((option) => option.toLowerCase() === text.toLowerCase()),
 });
 
 export const textParameter = (description: string): Parameter<string> => ({
-  ...{ type: 'xs:string', description, expected: 'text of 1 to 200 characters' },
+  type: 'xs:string',
+  description,
+  expected: 'text of 1 to 200 characters',
   parse: (text) => (text.length > 0 && text.length <= 200 ? text : undefined),
 });
 

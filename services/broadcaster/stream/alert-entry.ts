@@ -84,8 +84,20 @@ function redactTransition(body: string, { severity, status, subject }: AlertFilt
   if (transition === undefined) throw new Error('a stream entry must contain a valid transition');
   const { alert_id, rule, rule_kind, version, headline, at_us, decided_us, evidence } = transition;
   return JSON.stringify({
-    ...{ alert_id, rule, rule_kind, subject, version, kind: 'updated', severity, status, headline, at_us, decided_us },
-    ...{ actor: 'detection', position: null, zones: [] },
+    alert_id,
+    rule,
+    rule_kind,
+    subject,
+    version,
+    kind: 'updated',
+    severity,
+    status,
+    headline,
+    at_us,
+    decided_us,
+    actor: 'detection',
+    position: null,
+    zones: [],
     evidence: { rule_version: evidence.rule_version, readings: [] },
   } satisfies Transition);
 }

@@ -80,7 +80,10 @@ class EmailSender implements ChannelTypeSender<'email'> {
   #write(message: OutgoingMessage, map: EmailContext['map']): RenderedEmail {
     const { purpose, timeZone, routeName, contents, language, notice } = message;
     const frame: EmailContext = {
-      ...{ language, timeZone, sentMs: Date.now(), unsubscribeUrl: message.unsubscribeUrl },
+      language,
+      timeZone,
+      sentMs: Date.now(),
+      unsubscribeUrl: message.unsubscribeUrl,
       reason: routeName ? NOTIFICATION_TEXTS[language].routeReason(routeName) : '',
       acknowledgeUrl: message.acknowledgeUrl,
       map,

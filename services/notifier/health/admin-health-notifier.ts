@@ -193,15 +193,13 @@ async function send(
 ): Promise<boolean> {
   const language = account?.language ?? registry.settings.language;
   const sent = await sender.send(channel, {
-    ...{
-      id: randomUUID(),
-      purpose: 'test',
-      dueMs: Date.now(),
-      language,
-      timeZone: registry.settings.time_zone,
-      routeName: null,
-      contents: [],
-    },
+    id: randomUUID(),
+    purpose: 'test',
+    dueMs: Date.now(),
+    language,
+    timeZone: registry.settings.time_zone,
+    routeName: null,
+    contents: [],
     email: account?.email_sealed ? keyRing.open(account.email_sealed, emailSealContext(account.id)) : null,
     pushTargets: (account?.push ?? []).map((row) => decryptPushSubscription(row, keyRing)),
     notice: build(language),

@@ -141,7 +141,11 @@ function toDelivery(row: DeliveryRow, step: number, status: Delivery['status']):
   const isDelivered = state === 'delivered';
   return {
     ...columns,
-    ...{ route, note, insteadOf, step, status },
+    route,
+    note,
+    insteadOf,
+    step,
+    status,
     reason: purpose === 'escalation' || purpose === 'reminder' ? purpose : reasons[kind],
     lastAttempt: attempts > 0 ? { atMs: columns.doneMs ?? columns.dueMs, tookMs: 0 } : undefined,
     isCovered: note === 'another channel has told it' || undefined,

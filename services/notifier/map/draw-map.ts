@@ -194,8 +194,10 @@ function drawPoints(view: Viewport, { at, towns, votes }: Points): readonly Safe
 
 /** Bounding box of a marker, in display pixels. */
 const boxAround = ({ x, y }: Point, radius: number): PixelBox => ({
-  ...{ x: (x - radius) / 2, y: (y - radius) / 2 },
-  ...{ w: radius, h: radius },
+  x: (x - radius) / 2,
+  y: (y - radius) / 2,
+  w: radius,
+  h: radius,
 });
 
 const mercator = (lat: number): number => Math.log(Math.tan(Math.PI / 4 + (lat * Math.PI) / 360)) / (2 * Math.PI);

@@ -38,7 +38,9 @@ export function renderNoticeEmail(
     ].join('\n'),
   ];
   const page = renderEmailLayout({
-    ...{ language, title: subject, preview: warning ?? text },
+    language,
+    title: subject,
+    preview: warning ?? text,
     rows: [
       ...(warning === undefined ? [] : [exerciseBanner(warning)]),
       html`<tr>

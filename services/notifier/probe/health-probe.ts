@@ -44,7 +44,8 @@ class ProbeLog {
     const record: ProbeRecord = {
       checked_ms: nowMs,
       links: results.map(([link, failure]) => ({
-        ...{ link, failure },
+        link,
+        failure,
         passed_ms: failure === null ? nowMs : (before.find((each) => each.link === link)?.passed_ms ?? null),
       })),
       write_failure: writeFailure ?? null,

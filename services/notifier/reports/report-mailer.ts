@@ -75,8 +75,15 @@ export class ReportMailer {
     const sent = await this.#sender.send(
       { ...channel, configuration: channel.configuration },
       {
-        ...{ id, purpose: 'summary', email: address, language: schedule.language, timeZone: schedule.time_zone },
-        ...{ dueMs: Date.now(), routeName: null, pushTargets: [], contents: [] },
+        id,
+        purpose: 'summary',
+        email: address,
+        language: schedule.language,
+        timeZone: schedule.time_zone,
+        dueMs: Date.now(),
+        routeName: null,
+        pushTargets: [],
+        contents: [],
         rendered: renderReportEmail(summary, { ...schedule, ...summary.calendar }, this.#publicUrl),
       },
     );

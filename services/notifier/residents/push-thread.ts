@@ -35,7 +35,8 @@ const counts: PushCounts = { delivered: 0, failed: 0, gone: 0 };
 const activity = new Activity();
 const idle = { pauseMs: 1000, until: activity, lingerMs: 2000 };
 const sender = new PushSender({
-  ...{ redis, reader },
+  redis,
+  reader,
   keyRing: parseKeyRingSetting(data.keyRing),
   http: new SsrfSafeHttpClient(guard, proxy, { isMultiplexed: true }),
   // Browsers offer push only over HTTPS or on this machine, and Apple rejects a local subject.

@@ -35,8 +35,16 @@ export function toExcursionSource(alert: TrackedAlert, rule: unknown): Excursion
   const { version, kind, evidence, atMs } = alert.latest;
   const state = kind === 'cleared' || kind === 'cancelled' ? kind : 'active';
   return {
-    ...{ version, state, evidence, rule, rule_id: alert.rule, rule_kind: alert.ruleKind, subject: alert.subject },
-    ...{ began_ms: alert.beganMs, ended_ms: state === 'active' ? null : atMs, raise_evidence: alert.raiseEvidence },
+    version,
+    state,
+    evidence,
+    rule,
+    rule_id: alert.rule,
+    rule_kind: alert.ruleKind,
+    subject: alert.subject,
+    began_ms: alert.beganMs,
+    ended_ms: state === 'active' ? null : atMs,
+    raise_evidence: alert.raiseEvidence,
   };
 }
 

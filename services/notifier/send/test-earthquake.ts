@@ -40,9 +40,21 @@ export function writeTestEarthquake(
   const origin = { ...EPICENTRE, depth_m: 10_000, time_us: timeUs, error_m: 1000 };
   const evidence = { rule_version: 1, origin, shaking: SHAKING, readings: [] };
   const start: AlertChange = {
-    ...{ alert_id: id, rule: 'test', rule_kind: 'quorum', subject: 'test', headline: 'Earthquake', zones: [] },
-    ...{ version: 1, kind: 'raised', severity: 'Severe', status: 'Test', actor: 'detection' },
-    ...{ at_us: timeUs, decided_us: timeUs, position: EPICENTRE, evidence },
+    alert_id: id,
+    rule: 'test',
+    rule_kind: 'quorum',
+    subject: 'test',
+    headline: 'Earthquake',
+    zones: [],
+    version: 1,
+    kind: 'raised',
+    severity: 'Severe',
+    status: 'Test',
+    actor: 'detection',
+    at_us: timeUs,
+    decided_us: timeUs,
+    position: EPICENTRE,
+    evidence,
   };
   const raised = applyAlertChange(undefined, start);
   const alert =
@@ -63,7 +75,10 @@ export function writeTestEarthquake(
     reason,
     nowMs,
     lateByMs: 0,
-    ...{ marking: 'Test', isOnPublicPage: false, townInstructions: '', home: undefined },
+    marking: 'Test',
+    isOnPublicPage: false,
+    townInstructions: '',
+    home: undefined,
   });
 }
 

@@ -33,7 +33,11 @@ export class BrokerSession {
         : connectTcp(target);
     const { topic, payload, delayS } = will;
     const client = new MqttClient(() => socket.setNoDelay(), {
-      ...{ clientId, protocolVersion: 5, clean: false, reconnectPeriod: 0, keepalive: KEEPALIVE_S },
+      clientId,
+      protocolVersion: 5,
+      clean: false,
+      reconnectPeriod: 0,
+      keepalive: KEEPALIVE_S,
       ...(user !== null && { username: user }),
       ...(password !== null && { password }),
       properties: { sessionExpiryInterval: 2 * delayS },

@@ -58,7 +58,9 @@ export class EvidenceCollector {
       metrics,
     );
     const { noVotes, delay } = await explainMissingTriggers(this.#reader, event, {
-      ...{ devices, metrics, raisedMs: alert.raised_ms },
+      devices,
+      metrics,
+      raisedMs: alert.raised_ms,
       falseTriggers: await this.#readFalseTriggers(event.rule.id),
     });
     const plotted = new Set(
@@ -73,7 +75,9 @@ export class EvidenceCollector {
       const waveform =
         plotted.has(device) && isOnline
           ? await buildWaveform(this.#reader, await this.#selectPlottedMetrics(device, metrics), {
-              ...{ span: event.span, eventMs, triggerMs: voters.get(device) },
+              span: event.span,
+              eventMs,
+              triggerMs: voters.get(device),
               correctionMs: Math.round((await readSensorState(this.#redis, device))?.clockCorrectionMs ?? 0),
             })
           : undefined;

@@ -57,7 +57,11 @@ export async function explainMissingTriggers(
           ? await reader.readLastMs(device.device, metrics, span.fromMs)
           : (device.heard_ms ?? undefined);
     const bystander = {
-      ...{ device: device.device, site: device.site, owner: device.owner, position: device, ...presence },
+      device: device.device,
+      site: device.site,
+      owner: device.owner,
+      position: device,
+      ...presence,
       distanceM: device.distance_m,
       isDisabled: device.disabled || device.in_maintenance,
       heardUs: lastMs === undefined ? undefined : lastMs * 1000,

@@ -35,5 +35,11 @@ export class PackStore {
 /** Health probe messages are not telemetry, so their readings are dropped. */
 const withoutReadings = (pack: AdmittedPack): AdmittedPack => ({
   ...pack,
-  ...{ metrics: [], units: [], metric: [], time_us: [], value: [], sum: undefined, chunks: undefined },
+  metrics: [],
+  units: [],
+  metric: [],
+  time_us: [],
+  value: [],
+  sum: undefined,
+  chunks: undefined,
 });

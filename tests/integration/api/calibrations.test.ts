@@ -133,12 +133,20 @@ test('the API returns raw values unless it is asked for corrected ones', async (
     };
   };
   assert.deepEqual(await read(''), {
-    ...{ readings: [7.9, 4, 7.8, 4], minutes: [4, 7.9, 4, 7.8, 4], hour: [4, 7.9] },
-    ...{ page: 8.2, list: 8.2, tile: [8.2, 8.2] },
+    readings: [7.9, 4, 7.8, 4],
+    minutes: [4, 7.9, 4, 7.8, 4],
+    hour: [4, 7.9],
+    page: 8.2,
+    list: 8.2,
+    tile: [8.2, 8.2],
   });
   assert.deepEqual(await read('corrected=true'), {
-    ...{ readings: [7.9, 4, 8.3, 4.5], minutes: [4, 7.9, 4, 8.3, 4.5], hour: [4, 8.3] },
-    ...{ page: 7.7, list: 7.7, tile: [7.7, 7.7] },
+    readings: [7.9, 4, 8.3, 4.5],
+    minutes: [4, 7.9, 4, 8.3, 4.5],
+    hour: [4, 8.3],
+    page: 7.7,
+    list: 7.7,
+    tile: [7.7, 7.7],
   });
 });
 

@@ -19,7 +19,8 @@ const at = (seconds: number): string => new Date(START_US / 1000 + seconds * 100
 const timesOf = (fromS: number, toS: number) => evenTimes(START_US + fromS * 1e6, Math.round((toS - fromS) * 100));
 const countsOf = (fromS: number, toS: number) => timesOf(fromS, toS).map((timeUs) => Math.round(noise(timeUs) * 1e6));
 const wave = (device: string, fromS: number, toS: number) => ({
-  ...{ device, timesUs: timesOf(fromS, toS) },
+  device,
+  timesUs: timesOf(fromS, toS),
   metrics: { acc_z: noise },
 });
 

@@ -33,8 +33,15 @@ let cause = 0;
 
 async function append(subject: Name, evidence: Evidence, changes: Changes = {}): Promise<void> {
   const request = transitionRequest(changes.kind ?? 'raised', (cause += 1), {
-    ...{ rule: 'earthquake', rule_kind: 'quorum', subject, status: 'Actual', zones: ['east'], evidence },
-    ...{ at_us: evidence.origin?.time_us ?? ORIGIN_US + 2 * DAY_US, position: QUAKE_EPICENTRE, ...changes },
+    rule: 'earthquake',
+    rule_kind: 'quorum',
+    subject,
+    status: 'Actual',
+    zones: ['east'],
+    evidence,
+    at_us: evidence.origin?.time_us ?? ORIGIN_US + 2 * DAY_US,
+    position: QUAKE_EPICENTRE,
+    ...changes,
   });
   ids[subject] = (await new AlertLog(api.stores.redis).append(request, FENCE))?.alert_id ?? '';
 }

@@ -9,12 +9,14 @@ const SECRET = `tgs_${randomBytes(32).toString('base64url')}`;
 /** In this order: each uses what the one before has made. See gateways.test.ts for a gateway's own requests. */
 export const GATEWAY_CASES: Readonly<Record<string, RouteCases>> = {
   'POST /v1/gateways': {
-    ...{ needs: 'operator', isGlobal: true },
+    needs: 'operator',
+    isGlobal: true,
     right: { path: '/v1/gateways', body: { id: 'town-hall' }, status: 201 },
     bad: { path: '/v1/gateways', body: { id: 'Town hall' }, pointer: '/id' },
   },
   'GET /v1/gateways': {
-    ...{ needs: 'viewer', isGlobal: true },
+    needs: 'viewer',
+    isGlobal: true,
     right: {
       path: '/v1/gateways',
       check: ({ items }: { items: { state: string }[] }) => assert.equal(items[0]?.state, 'pending'),
@@ -22,7 +24,8 @@ export const GATEWAY_CASES: Readonly<Record<string, RouteCases>> = {
   },
   'GET /v1/gateways/{id}': { needs: 'operator', isGlobal: true, right: { path: PATH }, bad: BAD_ID },
   'POST /v1/gateways/{id}/adoptions': {
-    ...{ needs: 'operator', isGlobal: true },
+    needs: 'operator',
+    isGlobal: true,
     right: { path: `${PATH}/adoptions`, body: { sensor: 'never-heard' }, status: 404 },
     bad: {
       path: `${PATH}/adoptions`,
@@ -31,12 +34,14 @@ export const GATEWAY_CASES: Readonly<Record<string, RouteCases>> = {
     },
   },
   'PUT /v1/gateways/{id}/trust': {
-    ...{ needs: 'admin', isGlobal: true },
+    needs: 'admin',
+    isGlobal: true,
     right: { path: `${PATH}/trust`, body: { accept_unauthenticated_inputs: true } },
     bad: { path: `${PATH}/trust`, body: {}, pointer: '/accept_unauthenticated_inputs' },
   },
   'DELETE /v1/gateways/{id}/trust': {
-    ...{ needs: 'admin', isGlobal: true },
+    needs: 'admin',
+    isGlobal: true,
     right: { path: `${PATH}/trust` },
     bad: { ...BAD_ID, path: `${BAD_ID.path}/trust` },
   },
@@ -53,10 +58,18 @@ export const GATEWAY_CASES: Readonly<Record<string, RouteCases>> = {
       body: {
         revision: null,
         status: {
-          ...{ version: '1', inputs: [], ingest_error: null, notes: [] },
+          version: '1',
+          inputs: [],
+          ingest_error: null,
+          notes: [],
           queue: {
-            ...{ readings: 0, bytes: 0, max_bytes: 1, backlog_hours: 0 },
-            ...{ capacity_hours: null, dropped: 0, last_dropped_at: null },
+            readings: 0,
+            bytes: 0,
+            max_bytes: 1,
+            backlog_hours: 0,
+            capacity_hours: null,
+            dropped: 0,
+            last_dropped_at: null,
           },
         },
       },

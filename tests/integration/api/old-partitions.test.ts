@@ -29,7 +29,9 @@ test('recurring queries leave old partitions alone, and silent devices keep thei
   const region = await ObservedRegion.open(api.stores);
   const token = await api.grant({ role: 'admin', zones: null });
   const pack = (device: string, days: number, value: number) => ({
-    ...{ device, timesUs: evenTimes(daysAgoUs(days), 10, 1000), metrics: { x: () => value } },
+    device,
+    timesUs: evenTimes(daysAgoUs(days), 10, 1000),
+    metrics: { x: () => value },
   });
   await createReadingsStore(database).store([
     ...[rowPack(pack('north-1', 300, 1)), rowPack(pack('north-1', 0.01, 2))],

@@ -36,8 +36,11 @@ before(async () => {
   const port = String(await findFreePort());
   origin = `http://127.0.0.1:${port}`;
   await platform.startApi({
-    ...{ DATABASE_URL: postgres.url, REDIS_URL: redis.url },
-    ...{ TELLTALE_API_PORT: port, TELLTALE_API_PUBLIC_URL: origin, TELLTALE_API_TRUSTED_PROXIES: '127.0.0.1' },
+    DATABASE_URL: postgres.url,
+    REDIS_URL: redis.url,
+    TELLTALE_API_PORT: port,
+    TELLTALE_API_PUBLIC_URL: origin,
+    TELLTALE_API_TRUSTED_PROXIES: '127.0.0.1',
   });
 });
 after(async () => {

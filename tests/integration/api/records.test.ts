@@ -24,7 +24,8 @@ before(async () => {
   token = String((await api.signInByLink('ana')).body['access_token']);
   await new Registry(api.stores.database).registerDevices([deviceRegistration('wave')]);
   const waveform = (firstUs: number, count: number) => ({
-    ...{ device: 'wave', timesUs: evenTimes(firstUs, count) },
+    device: 'wave',
+    timesUs: evenTimes(firstUs, count),
     metrics: { x: (_: number, index: number) => (index % 100) / 100 },
   });
   const startUs = usOf('2025-10-29T00:00:00Z');

@@ -255,7 +255,10 @@ test('an excursion that outlasts a restore is listed once, and one that follows 
   const raise = async (device: string, time: string, value: number): Promise<void> => {
     const readings = [{ device, metric: 'temperature', time_us: usOf(at(time)), value }];
     const request = transitionRequest('raised', value, {
-      ...{ rule: 'warm', subject: device, status: 'Actual', at_us: usOf(at(time)) },
+      rule: 'warm',
+      subject: device,
+      status: 'Actual',
+      at_us: usOf(at(time)),
       evidence: { rule_version: 1, limit: 8, readings },
     });
     const id = (await new AlertLog(redis).append(request, FENCE))?.alert_id;

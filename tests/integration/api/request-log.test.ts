@@ -105,8 +105,17 @@ test('a file of the operator says where visitors are, also when another one take
 });
 
 const request = (route: string): CompletedRequest => ({
-  ...{ atMs: Date.now(), address: HERE, method: 'GET', route, probe: null, status: 200, refused: false },
-  ...{ who: null, tried: null, country: null, city: null },
+  atMs: Date.now(),
+  address: HERE,
+  method: 'GET',
+  route,
+  probe: null,
+  status: 200,
+  refused: false,
+  who: null,
+  tried: null,
+  country: null,
+  city: null,
 });
 
 test('while the database takes nothing nobody waits for the log: what has no room is counted, the rest is stored later', async () => {

@@ -64,8 +64,14 @@ const SQUARE = {
 };
 
 const SHAKING = {
-  ...{ kind: 'threshold', id: 'shaking', headline: 'Shaking', scope: { metrics: ['x'] } },
-  ...{ severity: 'Severe', when: 'above', limit: 10, clear_limit: 5 },
+  kind: 'threshold',
+  id: 'shaking',
+  headline: 'Shaking',
+  scope: { metrics: ['x'] },
+  severity: 'Severe',
+  when: 'above',
+  limit: 10,
+  clear_limit: 5,
 };
 
 const IN_NORTH = { ...SHAKING, scope: { metrics: ['x'], zones: ['north'] } };

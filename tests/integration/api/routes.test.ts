@@ -116,7 +116,9 @@ for (const [route, cases] of Object.entries(CASES)) {
   const method = route.split(' ')[0] as 'GET';
   const ask = async ({ path, body }: { readonly path: string; readonly body?: object | string }, token?: string) =>
     await api.ask({
-      ...{ method, path: fill(path), token },
+      method,
+      path: fill(path),
+      token,
       body: body && (JSON.parse(fill(JSON.stringify(body))) as object),
     });
   // FDSN web services send errors as text.

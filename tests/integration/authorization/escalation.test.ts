@@ -149,7 +149,13 @@ test('a zone admin can shrink their zone, but not enlarge or recreate it', async
 });
 
 const northRule = (id: string, scope: object) => ({
-  ...{ id, kind: 'threshold', headline: 'High', severity: 'Minor', when: 'above', limit: 10, clear_limit: 5 },
+  id,
+  kind: 'threshold',
+  headline: 'High',
+  severity: 'Minor',
+  when: 'above',
+  limit: 10,
+  clear_limit: 5,
   scope: { metrics: ['x'], ...scope },
 });
 
@@ -180,8 +186,14 @@ test('a rule that names an unknown or foreign device is refused alike, and nothi
 test('a zone admin is told that quorum rules need access to all zones', async () => {
   await expect(201, north, 'POST /v1/rules', { ...northRule('north-trigger', { zones: ['north'] }), emits: 'trigger' });
   const quorum = {
-    ...{ id: 'north-quake', kind: 'quorum', headline: 'Earthquake', severity: 'Severe' },
-    ...{ triggers: ['north-trigger'], k: 2, within_m: 40_000, window_s: 1 },
+    id: 'north-quake',
+    kind: 'quorum',
+    headline: 'Earthquake',
+    severity: 'Severe',
+    triggers: ['north-trigger'],
+    k: 2,
+    within_m: 40_000,
+    window_s: 1,
   };
   const { detail } = await expect(403, north, 'POST /v1/rules', quorum);
   assert.match(String(detail), /quorum rules need access to all zones.*global admin/);

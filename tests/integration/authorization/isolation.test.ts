@@ -175,10 +175,17 @@ test('an earthquake looks the same wherever a foreign witness is, and whatever i
   const atUs = Math.floor(Date.now() / 1000) * 1e6;
   const observe = async (foreign: { distanceM: number; afterUs: number; peak: number }) => {
     const { alert_id: id } = await notifying.tell('raised', {
-      ...{ rule: 'quake', rule_kind: 'quorum', subject: `quake-${foreign.distanceM}`, headline: 'Earthquake' },
-      ...{ at_us: atUs, zones: ['north', 'south'], position: PLACES.south },
+      rule: 'quake',
+      rule_kind: 'quorum',
+      subject: `quake-${foreign.distanceM}`,
+      headline: 'Earthquake',
+      at_us: atUs,
+      zones: ['north', 'south'],
+      position: PLACES.south,
       evidence: {
-        ...{ rule_version: 1, limit: 2, measure: 2 },
+        rule_version: 1,
+        limit: 2,
+        measure: 2,
         origin: { ...PLACES.south, depth_m: 10_000, time_us: atUs, error_m: 5000 },
         readings: [
           { device: 'north-1', metric: 'x', time_us: atUs + 1e6, value: 11 },

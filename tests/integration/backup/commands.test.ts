@@ -34,7 +34,12 @@ async function openInstallation() {
   const settings = { DATABASE_URL: stores.databaseUrl, REDIS_URL: stores.server.url };
   const telltale = (...args: string[]) => runTelltale(args, settings);
   return {
-    ...{ database, redis, backups, secrets, settings, telltale },
+    database,
+    redis,
+    backups,
+    secrets,
+    settings,
+    telltale,
     register: (status: 'Actual' | 'Exercise') =>
       new IngestRegistry(stores).register({ registration: () => deviceRegistration(status.toLowerCase(), { status }) }),
     backUp: (...args: string[]) => archiveOf(telltale('backup', backups, '--secrets', secrets, '--json', ...args)),

@@ -26,7 +26,9 @@ test('memory stays level at ten times the data', async (context) => {
   await using scratch = await createScratchFolder();
   await stores.redis.client('SETNAME', 'test');
   const settings = {
-    ...{ DATABASE_URL: stores.databaseUrl, REDIS_URL: stores.server.url, TELLTALE_BACKUP_PASSPHRASE: 'passphrase' },
+    DATABASE_URL: stores.databaseUrl,
+    REDIS_URL: stores.server.url,
+    TELLTALE_BACKUP_PASSPHRASE: 'passphrase',
     NODE_OPTIONS: `--expose-gc --import="data:text/javascript,${encodeURIComponent(PRINT_PEAK)}"`,
   };
   const run = async (...args: string[]) => {

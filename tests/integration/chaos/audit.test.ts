@@ -111,8 +111,10 @@ test('a transition that went out twice is found on the stream, and one that no r
   await add('raised', START_US - 9);
   const cursor = await readNewestAlertCursor(redis);
   const probes = [PROBE_THRESHOLD + 1, 0].map((value, index) => ({
-    ...{ device: 'dev-1', metric: PROBE_METRIC },
-    ...{ timeUs: START_US + index, value },
+    device: 'dev-1',
+    metric: PROBE_METRIC,
+    timeUs: START_US + index,
+    value,
   }));
   await add('raised', START_US);
   await add('cleared', START_US + 1);

@@ -41,7 +41,9 @@ test('disabling waits for the log, and expanding leaves every reading as a row',
   await redis.set(redisKeys.shardCount, SHARD_COUNT);
   await createPersistGroups(redis);
   const second = (index: number) => ({
-    ...{ device: 'dev-1', metrics: AXES, timesUs: evenTimes(MIDNIGHT_US - 500_000 + index * 1e6, 100) },
+    device: 'dev-1',
+    metrics: AXES,
+    timesUs: evenTimes(MIDNIGHT_US - 500_000 + index * 1e6, 100),
     createdUs: MIDNIGHT_US + 70e6,
   });
   await createReadingsStore(database).store(Array.from({ length: 100 }, (_, index) => chunkPack(second(index))));

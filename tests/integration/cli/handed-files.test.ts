@@ -34,7 +34,9 @@ async function write(name: string, content: unknown): Promise<string> {
 }
 
 const square = (id: string, west: number, east: number): object => ({
-  ...{ type: 'Feature', id, properties: { name: id } },
+  type: 'Feature',
+  id,
+  properties: { name: id },
   geometry: {
     type: 'Polygon',
     coordinates: [

@@ -14,14 +14,14 @@ import { startWorkerProcess } from '../../support/worker-process.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
 const RULE = {
-  ...{
-    kind: 'threshold',
-    id: 'too-warm',
-    scope: { metrics: ['temperature'] },
-    severity: 'Minor',
-    headline: 'Too warm',
-  },
-  ...{ when: 'above', limit: 30, clear_limit: 28 },
+  kind: 'threshold',
+  id: 'too-warm',
+  scope: { metrics: ['temperature'] },
+  severity: 'Minor',
+  headline: 'Too warm',
+  when: 'above',
+  limit: 30,
+  clear_limit: 28,
 };
 
 const PROJECT = process.cwd();

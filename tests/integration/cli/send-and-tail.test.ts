@@ -11,14 +11,14 @@ import { startPlatform, type TestPlatform } from '../../support/platform.ts';
 import { startProgram, type ServiceSettings } from '../../support/process.ts';
 
 const RULE = {
-  ...{
-    kind: 'threshold',
-    id: 'too-warm',
-    scope: { metrics: ['temperature'] },
-    severity: 'Minor',
-    headline: 'Too warm',
-  },
-  ...{ when: 'above', limit: 30, clear_limit: 28 },
+  kind: 'threshold',
+  id: 'too-warm',
+  scope: { metrics: ['temperature'] },
+  severity: 'Minor',
+  headline: 'Too warm',
+  when: 'above',
+  limit: 30,
+  clear_limit: 28,
 };
 
 let platform: TestPlatform;

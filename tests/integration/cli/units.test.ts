@@ -89,7 +89,9 @@ test('degrees in coulomb are refused before they are sent, and nobody is asked f
   ];
   const { databaseUrl, redisUrl } = platform.stores;
   const { code, stdout, stderr } = await runTelltale(args, {
-    ...{ API_KEY: apiKey, DATABASE_URL: databaseUrl, REDIS_URL: redisUrl },
+    API_KEY: apiKey,
+    DATABASE_URL: databaseUrl,
+    REDIS_URL: redisUrl,
   });
   assert.deepEqual([code, stdout], [2, '']);
   assert.match(stderr, /C is coulomb, a charge: write Cel for degrees Celsius$/m);

@@ -15,7 +15,9 @@ async function openMachine(redisUrl: string) {
   const broadcaster = await startBroadcasterHere(redis.url, settings);
   const front = await standBefore(broadcaster.url);
   return {
-    ...{ url: front.url, front: front.server, redis: redis.server },
+    url: front.url,
+    front: front.server,
+    redis: redis.server,
     [Symbol.asyncDispose]: async () => {
       for (const part of [front.server, broadcaster, redis.server]) await part[Symbol.asyncDispose]();
     },

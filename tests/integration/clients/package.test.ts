@@ -50,8 +50,13 @@ const libraries = new Map<string, ts.SourceFile | undefined>();
 /** What `tsc use.ts` says with these settings, of the program and of all that it imports. */
 function compile(settings: ts.CompilerOptions): string {
   const options = {
-    ...{ target: ts.ScriptTarget.ES2022, strict: true, noEmit: true, skipLibCheck: false, types: [] },
-    ...{ ignoreDeprecations: '6.0', ...settings },
+    target: ts.ScriptTarget.ES2022,
+    strict: true,
+    noEmit: true,
+    skipLibCheck: false,
+    types: [],
+    ignoreDeprecations: '6.0',
+    ...settings,
   };
   const host = ts.createCompilerHost(options);
   const folder = dirname(host.getDefaultLibFileName(options));
@@ -88,7 +93,11 @@ for (const [module, moduleResolution] of [
 
 test('a bundler makes a page of it', async () => {
   const { outputFiles } = await build({
-    ...{ entryPoints: [join(app, 'use.ts')], bundle: true, platform: 'browser', format: 'esm', write: false },
+    entryPoints: [join(app, 'use.ts')],
+    bundle: true,
+    platform: 'browser',
+    format: 'esm',
+    write: false,
   });
   assert.match(outputFiles[0]?.text ?? '', /class AlertClient|AlertClient = class/);
 });

@@ -46,7 +46,11 @@ async function openApp(token: () => Promise<string | null>, mode = 'earthquakes'
   const client = new AlertClient({ url: broadcaster.url, WebSocket: TrackedSocket, token: () => app.token() });
   const board = new AlertBoard(client, () => undefined);
   const app = {
-    ...{ token, log, client, board, events: [] as string[] },
+    token,
+    log,
+    client,
+    board,
+    events: [] as string[],
     /** Cuts the connection, runs `meanwhile` and waits until the client is live again. */
     async interrupt(meanwhile?: () => Promise<unknown>): Promise<void> {
       const socket = sockets.at(-1);

@@ -39,16 +39,33 @@ before(async () => {
   await api.stores.redis.set(redisKeys.shardCount, SHARD_COUNT);
   const region = await ObservedRegion.open(api.stores, [
     thresholdRule({
-      ...{ id: 'range', headline: 'Out of range', status: 'Actual', scope: { metrics: ['temperature'] }, unit: 'Cel' },
-      ...{ limit: 8, clear_limit: 7, or_below: { limit: 2, clear_limit: 3 }, duration_s: 300 },
+      id: 'range',
+      headline: 'Out of range',
+      status: 'Actual',
+      scope: { metrics: ['temperature'] },
+      unit: 'Cel',
+      limit: 8,
+      clear_limit: 7,
+      or_below: { limit: 2, clear_limit: 3 },
+      duration_s: 300,
     }),
     thresholdRule({
-      ...{ id: 'door', headline: 'Door open', status: 'Actual', severity: 'Minor', scope: { metrics: ['open'] } },
-      ...{ limit: 0.5, clear_limit: 0.5 },
+      id: 'door',
+      headline: 'Door open',
+      status: 'Actual',
+      severity: 'Minor',
+      scope: { metrics: ['open'] },
+      limit: 0.5,
+      clear_limit: 0.5,
     }),
     rateRule({
-      ...{ id: 'rise', headline: 'Water rises', status: 'Actual', scope: { metrics: ['level'] } },
-      ...{ limit: 0.005, clear_limit: 0.001, over_s: 60 },
+      id: 'rise',
+      headline: 'Water rises',
+      status: 'Actual',
+      scope: { metrics: ['level'] },
+      limit: 0.005,
+      clear_limit: 0.001,
+      over_s: 60,
     }),
   ]);
   await using _storing = await startStoringAlerts(api.stores);

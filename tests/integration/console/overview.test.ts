@@ -81,7 +81,12 @@ test('a cold store gets tiles with values, bands and alerts, worst first', async
     thresholdRule({ ...common, ...range, id: 'range', headline: 'Out of range' }),
     thresholdRule({ ...common, id: 'off', when: 'above', limit: 3, clear_limit: 3, enabled: false }),
     thresholdRule({
-      ...{ ...common, id: 'stricter', when: 'above', limit: 44.6, clear_limit: 44, unit: 'degF' },
+      ...common,
+      id: 'stricter',
+      when: 'above',
+      limit: 44.6,
+      clear_limit: 44,
+      unit: 'degF',
       scope: { metrics: ['temperature'], zones: ['north'] },
     }),
   ]);

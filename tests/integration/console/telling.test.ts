@@ -169,16 +169,15 @@ test('a second click on Start drill starts no second drill', async () => {
 async function shake(device: string, { lat, lon }: typeof OMETEPEC, subject: string): Promise<void> {
   const timeUs = Date.now() * 1000;
   await platform.tell('raised', {
-    ...{
-      at_us: timeUs,
-      subject,
-      rule: 'earthquake',
-      rule_kind: 'quorum',
-      headline: 'Earthquake',
-      position: { lat, lon },
-    },
+    at_us: timeUs,
+    subject,
+    rule: 'earthquake',
+    rule_kind: 'quorum',
+    headline: 'Earthquake',
+    position: { lat, lon },
     evidence: {
-      ...{ rule_version: 1, origin: { lat, lon, depth_m: 20_000, time_us: timeUs, error_m: 1000 } },
+      rule_version: 1,
+      origin: { lat, lon, depth_m: 20_000, time_us: timeUs, error_m: 1000 },
       shaking: shakingOfMagnitude({ lat, lon }, 5),
       readings: [{ device, metric: 'x', time_us: timeUs, value: 4 }],
     },

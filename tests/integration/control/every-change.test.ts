@@ -250,8 +250,13 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
     const key = newDeviceKey('c');
     const request = parseRegistryRequest(
       JSON.stringify({
-        ...{ kind: 'key', id: randomBytes(16).toString('base64url'), received_ms: Date.now(), device: 'dev-1' },
-        ...{ signed_by: 'b', not_before_ms: null, not_after_ms: null },
+        kind: 'key',
+        id: randomBytes(16).toString('base64url'),
+        received_ms: Date.now(),
+        device: 'dev-1',
+        signed_by: 'b',
+        not_before_ms: null,
+        not_after_ms: null,
         key: { ...newKeyMembers(key), id: key.id, thumbprint: key.thumbprint },
       }),
     );

@@ -88,11 +88,9 @@ async function defineCustomResources(): Promise<void> {
       const plural = `${kind.toLowerCase()}s`;
       const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
       return {
-        ...{
-          apiVersion: 'apiextensions.k8s.io/v1',
-          kind: 'CustomResourceDefinition',
-          metadata: { name: `${plural}.${group}` },
-        },
+        apiVersion: 'apiextensions.k8s.io/v1',
+        kind: 'CustomResourceDefinition',
+        metadata: { name: `${plural}.${group}` },
         spec: {
           group,
           scope: 'Namespaced',

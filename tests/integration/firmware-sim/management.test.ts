@@ -38,8 +38,12 @@ async function startDevice(id: string, config: Partial<DeviceConfig>, trialMs = 
   const nowS = () => Math.floor(Date.now() / 1000);
   const nonces = new NonceCounter(nowS(), -1, () => undefined);
   const transport = new ManagedTransport(device, nonces, {
-    ...{ url: new URL(`http://127.0.0.1:${platform.port}`), firmwareKey: publicKeyTextOf(firmwareKey) },
-    ...{ trialMs, rebootMs: 100, sampleRateHz: 10, sendIntervalMs: 100 },
+    url: new URL(`http://127.0.0.1:${platform.port}`),
+    firmwareKey: publicKeyTextOf(firmwareKey),
+    trialMs,
+    rebootMs: 100,
+    sampleRateHz: 10,
+    sendIntervalMs: 100,
   });
   const [stop, signer] = [new AbortController(), createSigner('http-signature', device)];
   const send = async () => {

@@ -32,8 +32,12 @@ async function openForwarder(
   const done = () => Promise.resolve();
   const unexpected = () => assert.fail('the queue lost readings');
   const queue = new DiskQueue({
-    ...{ directory, maxBytes: 1e7, nowUs: () => clock.nowUs() },
-    ...{ checkpoint: done, onLoss: unexpected, onDamage: unexpected },
+    directory,
+    maxBytes: 1e7,
+    nowUs: () => clock.nowUs(),
+    checkpoint: done,
+    onLoss: unexpected,
+    onDamage: unexpected,
   });
   const uplink = new Uplink({
     ingestUrl: () => link.url,
@@ -44,7 +48,10 @@ async function openForwarder(
   });
   const credential = { name: `${device.id}/1`, key: device.keys[0]!.privateKey, apiKey: device.apiKey.text };
   const forwarder = new Forwarder({
-    ...{ queue, uplink, clock, binaryStates: new BinaryStates() },
+    queue,
+    uplink,
+    clock,
+    binaryStates: new BinaryStates(),
     credentialOf: () => credential,
     isAdopted: (id) => id === device.id,
     canVote: (metric) => metric === 'vibration',
@@ -53,7 +60,13 @@ async function openForwarder(
     onDiscard: (reason, readings) => discarded.push(`${readings} ${reason}`),
   });
   return {
-    ...{ platform, device, clock, discarded, uplink, forwarder, link: link.server },
+    platform,
+    device,
+    clock,
+    discarded,
+    uplink,
+    forwarder,
+    link: link.server,
     submit: (series: readonly Series[], flags: Partial<QueueEntry> = {}) =>
       forwarder.submit({ device: device.id, series, ...flags }),
     untilQueued: (readings: number) =>
@@ -81,7 +94,9 @@ async function openForwarder(
 }
 
 const reading = (n: string, v: number | boolean, ageS = 0, u: string | null = null): Series => ({
-  ...{ n, u, v },
+  n,
+  u,
+  v,
   t: Date.now() * 1000 - ageS * 1e6,
 });
 

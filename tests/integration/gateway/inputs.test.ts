@@ -29,9 +29,16 @@ function openBrokerInput(url: string, options: Partial<BrokerInputOptions> = {})
     return () => Promise.resolve();
   };
   const input = new BrokerInput({
-    ...{ url, ca: undefined, login: { clientId: 'gateway' }, receipts: new Receipts(), onMessage },
-    ...{ onRedelivery: () => undefined, log: createLogger('test', 'silent') },
-    ...{ sessionFilters: new Set(), onSessionFilters: () => undefined, neededTopics: () => [] },
+    url,
+    ca: undefined,
+    login: { clientId: 'gateway' },
+    receipts: new Receipts(),
+    onMessage,
+    onRedelivery: () => undefined,
+    log: createLogger('test', 'silent'),
+    sessionFilters: new Set(),
+    onSessionFilters: () => undefined,
+    neededTopics: () => [],
     ...options,
   });
   input.setFilters(['sensors/#']);

@@ -38,7 +38,9 @@ function simulateNetwork(deviceClass: 'fixed' | 'mobile', stations: number, lon:
   const quake: Quake = { originMs: startUs / 1000 + QUIET_S * 1000, lat: 0, lon, depthKm: 10, magnitude: 6.2, seed: 1 };
   const sampleUs = 1e6 / SAMPLES_PER_S;
   const sites = OFFSETS.slice(0, stations).map(([north, east], index) => ({
-    ...{ device: `at-${lon}-${index}`, index, sampleUs },
+    device: `at-${lon}-${index}`,
+    index,
+    sampleUs,
     position: { lat: north, lon: lon + east },
   }));
   const packsOf = (second: number): DevicePack[] =>

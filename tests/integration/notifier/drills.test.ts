@@ -38,8 +38,12 @@ after(async () => {
 
 const drill = (more: object = {}) =>
   newDrillSchema.parse({
-    ...{ name: 'Monthly drill', to: { people: ['marta', 'luis', 'rosa'] }, channels: ['mail'], time_zone: 'UTC' },
-    ...{ at_night: true, ...more },
+    name: 'Monthly drill',
+    to: { people: ['marta', 'luis', 'rosa'] },
+    channels: ['mail'],
+    time_zone: 'UTC',
+    at_night: true,
+    ...more,
   });
 
 test('people answer an exercise, and the report says who, how fast and by what', async () => {

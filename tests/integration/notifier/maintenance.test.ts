@@ -19,14 +19,14 @@ import { Registry } from '../../support/registry.ts';
 
 const FRIDGES = ['warm', 'repaired', 'worse', 'unheeded', 'false'];
 const RULE = thresholdRule({
-  ...{
-    id: 'fridge',
-    headline: 'Too warm',
-    status: 'Actual',
-    severity: 'Moderate',
-    scope: { metrics: ['temperature'] },
-  },
-  ...{ limit: 8, clear_limit: 7, levels: [{ severity: 'Severe', limit: 15, clear_limit: 14 }] },
+  id: 'fridge',
+  headline: 'Too warm',
+  status: 'Actual',
+  severity: 'Moderate',
+  scope: { metrics: ['temperature'] },
+  limit: 8,
+  clear_limit: 7,
+  levels: [{ severity: 'Severe', limit: 15, clear_limit: 14 }],
 });
 
 test('an acknowledgement lasts through maintenance, a recovery gets its all-clear, and webhooks opt in', async () => {

@@ -26,8 +26,12 @@ const go = new AbortController().signal;
 const prover = (options: Partial<HealthProbeOptions> = {}): HealthProbe =>
   new HealthProbe({
     stores: { database: stores.database, keyRing: KeyRing.parse(KeyRing.createKey('test')) },
-    ...{ redis: stores.redis, ingestUrl: undefined, broadcasterUrl: undefined },
-    ...{ pingQueue: () => Promise.resolve(0), gracePeriodMs: 0, ...options },
+    redis: stores.redis,
+    ingestUrl: undefined,
+    broadcasterUrl: undefined,
+    pingQueue: () => Promise.resolve(0),
+    gracePeriodMs: 0,
+    ...options,
   });
 /** As a worker holds them. */
 async function work(ms: number): Promise<void> {

@@ -46,10 +46,16 @@ test('a mail about an earthquake has a map of it', async () => {
   );
   const timeUs = Date.now() * 1000;
   await platform.tell('raised', {
-    ...{ subject: 'region', rule: 'earthquake', rule_kind: 'quorum', headline: 'Earthquake' },
+    subject: 'region',
+    rule: 'earthquake',
+    rule_kind: 'quorum',
+    headline: 'Earthquake',
     position: { lat: 16.2, lon: -98.2 },
     evidence: {
-      ...{ rule_version: 1, limit: 1, measure: 1, fraction: 1 },
+      rule_version: 1,
+      limit: 1,
+      measure: 1,
+      fraction: 1,
       origin: { lat: 16.2, lon: -98.2, depth_m: 20_000, time_us: timeUs, error_m: 1000 },
       readings: [{ device: 'coast', metric: 'x', time_us: timeUs, value: 4 }],
     },

@@ -56,7 +56,12 @@ async function openSchedule(fields: object = {}, serverOptions: SMTPServerOption
     onPushTargetGone: () => undefined,
   };
   return {
-    ...{ api, server, database, ask, stores, options },
+    api,
+    server,
+    database,
+    ask,
+    stores,
+    options,
     path: `/v1/report-schedules/${String(id)}`,
     /** Two jobs services start at this time, after Telltale has been off since the week of 20 October 2025. */
     catchUp: async (now = '2025-10-27T05:00:00Z') => {
@@ -284,8 +289,16 @@ test('the jobs service builds a due report, and one that hangs does not hold up 
   await eventually(() => assert.equal(site.server.mails.length, 1));
   const [channel] = await loadChannels(site.database, site.stores.keyRing);
   const sent = await senders.send(channel!, {
-    ...{ id: 'other', purpose: 'test', dueMs: 0, language: 'en', timeZone: 'UTC', routeName: null },
-    ...{ email: 'ben@example.org', pushTargets: [], contents: [], notice: { title: 'Test', text: 'Test' } },
+    id: 'other',
+    purpose: 'test',
+    dueMs: 0,
+    language: 'en',
+    timeZone: 'UTC',
+    routeName: null,
+    email: 'ben@example.org',
+    pushTargets: [],
+    contents: [],
+    notice: { title: 'Test', text: 'Test' },
   });
   // Had it waited for the report's connection, the report would have failed by now.
   assert.deepEqual([sent.ok, (await site.read()).failure], [true, null]);

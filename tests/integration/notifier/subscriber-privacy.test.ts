@@ -42,7 +42,10 @@ async function post(path: string, body: object): Promise<void> {
 
 async function subscribe(name: string, coordinates = [-98.41, 16.69]) {
   await post('/v1/public/subscriptions', {
-    ...{ email: `${name}@example.org`, place: 'you. Call 555-0100', time_zone: 'UTC', radius_km: 50 },
+    email: `${name}@example.org`,
+    place: 'you. Call 555-0100',
+    time_zone: 'UTC',
+    radius_km: 50,
     position: { type: 'Point', coordinates },
   });
   const mail = await takeMail(name);

@@ -49,9 +49,15 @@ async function shake(
 ) {
   const timeUs = Date.now() * 1000;
   return await platform.tell('raised', {
-    ...{ subject, rule: 'earthquake', rule_kind: 'quorum', headline: 'Earthquake', position: { lat, lon }, ...more },
+    subject,
+    rule: 'earthquake',
+    rule_kind: 'quorum',
+    headline: 'Earthquake',
+    position: { lat, lon },
+    ...more,
     evidence: {
-      ...{ rule_version: 1, origin: { lat, lon, depth_m: 20_000, time_us: timeUs, error_m: 1000 } },
+      rule_version: 1,
+      origin: { lat, lon, depth_m: 20_000, time_us: timeUs, error_m: 1000 },
       readings: [{ device, metric: 'x', time_us: timeUs, value: 4 }],
     },
   });

@@ -26,7 +26,9 @@ const ROUTES: readonly (readonly ['ingest' | 'broadcaster', method: string, targ
 ];
 
 const request = (method: string, target: string, fields: Fields = [], body = ''): RawRequest => ({
-  ...{ method, target, body: Buffer.from(body) },
+  method,
+  target,
+  body: Buffer.from(body),
   fields: [['Host', '127.0.0.1'], ...fields],
 });
 const HIDDEN = encodeRequest(request('GET', '/healthz')).toString();

@@ -15,8 +15,15 @@ test('an asynchronously upgraded socket stays open, whatever its open handler al
   const app = createHttpApp(loadUwsBinding('auto'));
   t.after(() => void app.close());
   app.ws<object>('/ws', {
-    ...{ compression: 0, maxPayloadLength: 1024, maxBackpressure: 1024, closeOnBackpressureLimit: 1, idleTimeout: 60 },
-    ...{ sendPingsAutomatically: true, ping: ignore, drain: ignore, dropped: ignore },
+    compression: 0,
+    maxPayloadLength: 1024,
+    maxBackpressure: 1024,
+    closeOnBackpressureLimit: 1,
+    idleTimeout: 60,
+    sendPingsAutomatically: true,
+    ping: ignore,
+    drain: ignore,
+    dropped: ignore,
     upgrade: (response, request, context) => {
       const key = request.getHeader('sec-websocket-key');
       response.onAborted(ignore);

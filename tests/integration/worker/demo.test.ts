@@ -106,7 +106,10 @@ test('removal deletes what the manifest lists, and keeps lookalikes and alerts w
 
   const urls = { DATABASE_URL: stores.databaseUrl, REDIS_URL: stores.server.url };
   assert.deepEqual(JSON.parse((await runTelltale(['demo', 'remove', '--dry-run', '--json'], urls)).stdout), {
-    ...{ state: 'installed', devices: DEMO_IDS, rules: ['demo-earthquake', 'demo-shaking'], alerts: 1 },
+    state: 'installed',
+    devices: DEMO_IDS,
+    rules: ['demo-earthquake', 'demo-shaking'],
+    alerts: 1,
     kept: { rules: [], alerts: 1 },
   });
   assert.match((await runTelltale(['demo', 'remove'], urls)).stderr, /simulated devices: 2[^]*Add --yes/);

@@ -32,7 +32,9 @@ test('a checkpoint never goes back to where another worker has been before, and 
   assert.equal(await keep(keys, [TOKEN, CHECKPOINT_CURSOR_FIELD, '1790000000000-10', 'state:c', '4']), 1);
   assert.deepEqual(await read(), {
     [CHECKPOINT_CURSOR_FIELD]: '1790000000000-10',
-    ...{ 'state:a': '3', 'state:b': '2', 'state:c': '4' },
+    'state:a': '3',
+    'state:b': '2',
+    'state:c': '4',
   });
 });
 

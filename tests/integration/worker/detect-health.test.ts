@@ -88,8 +88,13 @@ test('skipped readings are counted by rule and reason, once, across workers', as
 });
 
 const silent = ruleSchema.parse({
-  ...{ kind: 'absence', id: 'silent', version: 1, severity: 'Minor', headline: 'Silent' },
-  ...{ absent_s: 30, scope: { metrics: ['x'] } },
+  kind: 'absence',
+  id: 'silent',
+  version: 1,
+  severity: 'Minor',
+  headline: 'Silent',
+  absent_s: 30,
+  scope: { metrics: ['x'] },
 });
 
 /** A device that last sent 100 s ago. Returns the seconds after which it was reported as silent. */

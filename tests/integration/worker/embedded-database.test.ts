@@ -169,7 +169,10 @@ test('a table of devices comes into the embedded database, and storing does not 
   const { signal } = new AbortController();
   const imported = valueOf(
     (await importDevices({ database }, ADMIN, Buffer.from(['id,name,lat,lon', ...lines].join('\n')), {
-      ...{ signal, shutdown: signal, pace: EMBEDDED_DATABASE_BUDGET, savedPlan: undefined },
+      signal,
+      shutdown: signal,
+      pace: EMBEDDED_DATABASE_BUDGET,
+      savedPlan: undefined,
       reportProgress: () => Promise.resolve(),
       savePlan: () => Promise.resolve(),
     })) ?? assert.fail('it was stopped'),

@@ -100,7 +100,8 @@ test('an active earthquake gains a new zone of its stations, warns a redrawn one
   const readings = [{ device: 'dev-1', metric: 'x', time_us: 0, value: 1 }];
   const transition = {
     ...createTransition('raised', { rule: 'earthquake', alert: 1, version: 1, atUs: 0 }),
-    ...{ rule_kind: 'quorum', zones: ['budapest'] },
+    rule_kind: 'quorum',
+    zones: ['budapest'],
     evidence: { rule_version: 1, readings, shaking: shakingOfMagnitude({ lat: 0, lon: 0 }, 6) },
   };
   const fence = { lease: 'triggers', token: 1 } as const;

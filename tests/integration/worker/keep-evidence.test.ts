@@ -84,7 +84,11 @@ function quake(beganMs: number): Partial<TransitionRequest['transition']> {
   });
   const origin = { ...ORIGIN, depth_m: 0, time_us: beganMs * 1000, error_m: 900 };
   return {
-    ...{ rule: 'shaken-city', rule_kind: 'quorum', subject: 'first-trigger', zones: ['near'], position: ORIGIN },
+    rule: 'shaken-city',
+    rule_kind: 'quorum',
+    subject: 'first-trigger',
+    zones: ['near'],
+    position: ORIGIN,
     at_us: beganMs * 1000,
     evidence: { rule_version: 1, limit: 3, measure: 3, fraction: 0.6, origin, readings },
   };

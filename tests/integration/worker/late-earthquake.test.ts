@@ -132,7 +132,9 @@ test('late stations add no alert to an earthquake that had a live one', async ()
   const readings = live.evidence.readings.map((vote) => ({ ...vote, time_us: vote.time_us + shiftUs }));
   const transition = {
     ...createTransition('raised', { rule: 'earthquake', alert: 1, version: 1, atUs: live.atUs + shiftUs }),
-    ...{ rule_kind: 'quorum', position: live.position, evidence: { rule_version: 1, readings } },
+    rule_kind: 'quorum',
+    position: live.position,
+    evidence: { rule_version: 1, readings },
   };
   await new AlertStore(stores.database).store([{ cursor: '1-0', transition }]);
   assert.deepEqual(await upload(packsFrom(3, 4, 5)), []);

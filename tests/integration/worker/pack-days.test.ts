@@ -54,8 +54,12 @@ test('packing any readings changes no answer of any reader', async () => {
   const time = fc.integer({ min: 0, max: 7200e6 }).map((us) => CLOSED_DAY_US + 86_400e6 - 3600e6 + us);
   const filter: fc.Arbitrary<SeriesFilter> = fc.record(
     {
-      ...{ fromUs: time, toUs: time, arrival: fc.record({ fromUs: time, toUs: time }, { requiredKeys: [] }) },
-      ...{ limit: fc.integer({ min: 1, max: 12 }), newest: fc.boolean(), excludeLate: fc.boolean() },
+      fromUs: time,
+      toUs: time,
+      arrival: fc.record({ fromUs: time, toUs: time }, { requiredKeys: [] }),
+      limit: fc.integer({ min: 1, max: 12 }),
+      newest: fc.boolean(),
+      excludeLate: fc.boolean(),
     },
     { requiredKeys: [] },
   );

@@ -70,13 +70,13 @@ const isWithin = (
 test('every filter and limit selects the same readings from chunks and rows', async () => {
   const filters = fc.record(
     {
-      ...{
-        fromUs: timeArbitrary,
-        toUs: timeArbitrary,
-        arrival: rangeArbitrary,
-        limit: fc.integer({ min: 1, max: 40 }),
-      },
-      ...{ newest: fc.boolean(), excludeLate: fc.boolean(), numbersOnly: fc.boolean() },
+      fromUs: timeArbitrary,
+      toUs: timeArbitrary,
+      arrival: rangeArbitrary,
+      limit: fc.integer({ min: 1, max: 40 }),
+      newest: fc.boolean(),
+      excludeLate: fc.boolean(),
+      numbersOnly: fc.boolean(),
     },
     { requiredKeys: [] },
   );

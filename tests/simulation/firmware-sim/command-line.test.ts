@@ -17,7 +17,11 @@ interface Ended {
 }
 
 const summarySchema = z.looseObject({
-  ...{ devices: z.int(), accepted: z.int(), rejected: z.int(), unacknowledged: z.int(), packs_sent: z.int() },
+  devices: z.int(),
+  accepted: z.int(),
+  rejected: z.int(),
+  unacknowledged: z.int(),
+  packs_sent: z.int(),
   packs_accepted: z.int(),
   packs_already_delivered: z.int(),
   by_code: z.record(z.string(), z.int()),

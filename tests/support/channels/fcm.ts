@@ -165,9 +165,20 @@ export function publicEarthquakeAt(
   const [id, nowUs] = ['daf9823d-0319-8a07-99e7-7676e891eaf2', Date.now() * 1000];
   const origin = { ...position, depth_m: 10_000, time_us: nowUs, error_m: 1000 };
   return {
-    ...{ alert_id: id, subject: id, rule: 'quake', rule_kind: 'quorum', version: 7, headline: 'Earthquake' },
-    ...{ kind: 'raised', severity: 'Extreme', status: 'Actual', actor: 'detection' },
-    ...{ at_us: nowUs, decided_us: nowUs, position, zones: [] },
+    alert_id: id,
+    subject: id,
+    rule: 'quake',
+    rule_kind: 'quorum',
+    version: 7,
+    headline: 'Earthquake',
+    kind: 'raised',
+    severity: 'Extreme',
+    status: 'Actual',
+    actor: 'detection',
+    at_us: nowUs,
+    decided_us: nowUs,
+    position,
+    zones: [],
     evidence: { rule_version: 1, origin, shaking: shakingOfMagnitude(position, magnitude), readings: [] },
     ...fields,
   };

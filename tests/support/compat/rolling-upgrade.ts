@@ -10,8 +10,15 @@ import { startFleet, type SimulatedFleet } from '../simulated-fleet.ts';
 const FLEET = ['--devices', '12', '--rate', '4', '--duration', '0'];
 /** Just above the noise of the simulated devices, so that alerts are raised and cleared all the time. */
 const TREMOR = {
-  ...{ kind: 'threshold', id: 'every-tremor', scope: { metrics: ['acc_x', 'acc_y', 'acc_z'] } },
-  ...{ severity: 'Minor', status: 'Test', headline: 'A tremor', when: 'beyond', limit: 0.0125, clear_limit: 0.0125 },
+  kind: 'threshold',
+  id: 'every-tremor',
+  scope: { metrics: ['acc_x', 'acc_y', 'acc_z'] },
+  severity: 'Minor',
+  status: 'Test',
+  headline: 'A tremor',
+  when: 'beyond',
+  limit: 0.0125,
+  clear_limit: 0.0125,
 };
 const MIN_LEASES = 5;
 

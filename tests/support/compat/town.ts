@@ -64,8 +64,15 @@ export class Town implements AsyncDisposable {
   async createExtended(): Promise<void> {
     const id = `${this.#name}-cold`;
     const definition = {
-      ...{ kind: 'threshold', id, severity: 'Minor', headline: 'Out of range', scope: { metrics: ['temperature'] } },
-      ...{ when: 'above', limit: 8, clear_limit: 7, or_below: { limit: 2, clear_limit: 3 } },
+      kind: 'threshold',
+      id,
+      severity: 'Minor',
+      headline: 'Out of range',
+      scope: { metrics: ['temperature'] },
+      when: 'above',
+      limit: 8,
+      clear_limit: 7,
+      or_below: { limit: 2, clear_limit: 3 },
     };
     await this.#admin.call('POST', '/rules', definition);
     await this.#admin.call('POST', '/channels', {

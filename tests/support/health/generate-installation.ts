@@ -85,24 +85,30 @@ export function generateInstallation(seed: number, run: number): Installation {
     .map((rule) => ruleSchema.parse(JSON.parse(JSON.stringify({ version: 1, ...rule }))));
   const ruleIds = rules.map(({ id }) => id);
   const routes = ['first', 'second', 'third'].slice(0, dice.pick([1, 2, 2, 3])).map((id, index) => ({
-    ...{ id, version: 1, reach: dice.nearlyAlways(null, ZONE_LISTS), disabled: dice.nearlyAlways(false, [true]) },
+    id,
+    version: 1,
+    reach: dice.nearlyAlways(null, ZONE_LISTS),
+    disabled: dice.nearlyAlways(false, [true]),
     // Later routes are for special purposes, so they filter more.
     route: { ...generateRoute(dice, ruleIds, index === 0 ? ODD_CHANCE / 2 : 2 * ODD_CHANCE), all_clear: true },
   }));
   return {
-    ...{ rules, devices, routes },
+    rules,
+    devices,
+    routes,
     channels: Object.entries(CHANNELS).map(([id, configuration]) => ({
-      ...{ id, configuration, zones: dice.nearlyAlways(null, ZONE_LISTS) },
+      id,
+      configuration,
+      zones: dice.nearlyAlways(null, ZONE_LISTS),
       state: dice.nearlyAlways('working', ['failing', 'disabled']),
     })),
     accounts: HANDLES.map((handle) => ({
-      ...{
-        id: handle,
-        handle,
-        role: dice.pick(['viewer', 'operator', 'admin']),
-        zones: dice.usually(null, [...ZONE_LISTS, []]),
-      },
-      ...{ hasEmail: dice.usually(true, [false], 0.12), hasPush: dice.usually(true, [false], 0.3) },
+      id: handle,
+      handle,
+      role: dice.pick(['viewer', 'operator', 'admin']),
+      zones: dice.usually(null, [...ZONE_LISTS, []]),
+      hasEmail: dice.usually(true, [false], 0.12),
+      hasPush: dice.usually(true, [false], 0.3),
     })).filter(() => dice.nearlyAlways(true, [false])),
     stoppedMails: dice.usually([], [[{ route: dice.pick(routes).id, account: dice.pick(HANDLES) }]]),
   };
@@ -118,16 +124,15 @@ function generateDevices(dice: Dice, quantities: readonly Quantity[], count: num
     const position = { lat: 0.3 * dice.number() - 0.15, lon: dice.usually(lon, [0.25]) };
     const own = dice.nearlyAlways(quantities, [dice.some(quantities)]);
     return {
-      ...{
-        id: `dev-${index}`,
-        quantities: own,
-        batch,
-        intervalS: isSeismic ? intervalS : dice.usually(intervalS, [5, 30]),
-      },
+      id: `dev-${index}`,
+      quantities: own,
+      batch,
+      intervalS: isSeismic ? intervalS : dice.usually(intervalS, [5, 30]),
       position: dice.nearlyAlways(position, [null, { lat: 30, lon }]),
       tags: dice.usually(TAGS, [[], ['cold'], ['Wet']]),
       status: dice.nearlyAlways('Actual', ['Test', 'Exercise']),
-      ...{ site: dice.usually(null, ['school']), owner: dice.usually(null, ['council']) },
+      site: dice.usually(null, ['school']),
+      owner: dice.usually(null, ['council']),
       habit: dice.usually(
         own.join() === 'door' ? dice.pick(['regular', 'changes']) : 'regular',
         ['volts', 'stopped', 'disabled'],
@@ -164,21 +169,26 @@ function generateRules(dice: Dice, quantity: Quantity, isQuorum: boolean, device
     0.15,
   );
   const rule = {
-    ...{
-      headline: quantity,
-      severity: dice.pick(SEVERITIES),
-      ...condition,
-      ...common([undefined, dice.some(devices), devices.slice(-3)]),
-    },
-    ...{ id: quantity, scope: { ...condition.scope, ...selectors }, emits: isQuorum ? 'trigger' : 'alert' },
+    headline: quantity,
+    severity: dice.pick(SEVERITIES),
+    ...condition,
+    ...common([undefined, dice.some(devices), devices.slice(-3)]),
+    id: quantity,
+    scope: { ...condition.scope, ...selectors },
+    emits: isQuorum ? 'trigger' : 'alert',
   };
   if (!isQuorum) return [rule];
   const quorum =
     quantity === 'acceleration'
       ? EARTHQUAKE
       : {
-          ...{ kind: 'quorum', headline: quantity, severity: dice.pick(SEVERITIES), k: dice.pick([2, 2, 3]) },
-          ...{ fraction: dice.pick([0, 0.4, 0.7]), within_m: dice.usually(100_000, [100]), window_s: 120 },
+          kind: 'quorum',
+          headline: quantity,
+          severity: dice.pick(SEVERITIES),
+          k: dice.pick([2, 2, 3]),
+          fraction: dice.pick([0, 0.4, 0.7]),
+          within_m: dice.usually(100_000, [100]),
+          window_s: 120,
           // Health takes an on/off sensor to report each change at once, which simulated ones do not.
           ...(quantity !== 'door' && { window_s: dice.usually(120, [1], 0.2) }),
         };

@@ -120,7 +120,9 @@ export const BROKEN: readonly SetUp[] = [
   { id: 'dead-server', kind: 'fridge', finding: 'channels-failing', route: { channels: ['dead-mail'] } },
   { id: 'dead-siren', kind: 'fridge', finding: 'channels-failing', route: { channels: ['dead-hook'], to: {} } },
   {
-    ...{ id: 'after-hours', kind: 'fridge', finding: 'routes-closed' },
+    id: 'after-hours',
+    kind: 'fridge',
+    finding: 'routes-closed',
     route: { schedule: { time_zone: 'UTC', windows: [{ days: [inDays(3)], from: '08:00', to: '09:00' }] } },
   },
 ];

@@ -84,7 +84,8 @@ export class SimulatedFleet {
       switches: new Map(sensors.flatMap(([id, { switches }]) => (switches ? [[id, switches]] : []))),
       sentUnits: new Map(gauges.flatMap((name) => (GAUGES[name].scale === 1 ? [] : [[name, [GAUGES[name].sent]]]))),
       storedOffsetsMs: new Map(devices.map(({ id }) => [id, 0])),
-      ...{ quorums: new Map(), maintenance: new Map() },
+      quorums: new Map(),
+      maintenance: new Map(),
     };
     return toDeviceStates(stored, NOW_MS);
   }

@@ -18,14 +18,26 @@ export async function reportHealth(
 ): Promise<HealthReport> {
   const { rules, devices } = installation;
   const model = new RuleCoverageAnalyser({
-    ...{ rules, unreadableRules: [], zones: new Map([...ZONES].map(([name, area]) => [name, { name, area }])) },
+    rules,
+    unreadableRules: [],
+    zones: new Map([...ZONES].map(([name, area]) => [name, { name, area }])),
     devices: devices.filter(({ habit }) => habit !== 'disabled').map(toFleetDevice),
     disabledDevices: devices.filter(({ habit }) => habit === 'disabled').map(toFleetDevice),
   });
   const routing = toNotificationRoutingState(toRoutingRows(installation));
   const snapshot: HealthSnapshot = {
-    ...{ model, states, lastStates: states, routing, nowMs: NOW_MS, hasChannels: true, isStreamOnly: false },
-    ...{ platform: [], pipeline: {} as PipelineState, probe: undefined, installation: {}, gateways: [] },
+    model,
+    states,
+    lastStates: states,
+    routing,
+    nowMs: NOW_MS,
+    hasChannels: true,
+    isStreamOnly: false,
+    platform: [],
+    pipeline: {} as PipelineState,
+    probe: undefined,
+    installation: {},
+    gateways: [],
     delivery: new DeliverabilityChecker(routing, NOW_MS),
     clockOffsetsMs: new Map(),
   };
@@ -50,8 +62,14 @@ function toRoutingRows({ routes, channels, accounts, stoppedMails }: Installatio
       };
     }),
     channels: channels.map(({ id, configuration, zones, state }) => ({
-      ...{ id, name: id, version: 1, zones, disabled: state === 'disabled', ...toChannelColumns(configuration) },
-      ...{ failing_since: state === 'failing' ? new Date(NOW_MS).toISOString() : null, failure: null },
+      id,
+      name: id,
+      version: 1,
+      zones,
+      disabled: state === 'disabled',
+      ...toChannelColumns(configuration),
+      failing_since: state === 'failing' ? new Date(NOW_MS).toISOString() : null,
+      failure: null,
     })),
     accounts: accounts.map((each) => ({
       ...each,

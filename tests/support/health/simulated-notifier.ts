@@ -81,11 +81,17 @@ function withWarnedZones(evidence: Evidence): Evidence {
 function toRouting({ rules, devices, routes, channels, accounts, stoppedMails }: Installation): RoutingConfig {
   const byId = <T extends { id: string }>(items: readonly T[]) => new Map(items.map((item) => [item.id, item]));
   const stored = channels.map(({ state, ...channel }) => ({
-    ...{ ...channel, version: 1, disabled: state === 'disabled', failure: null },
+    ...channel,
+    version: 1,
+    disabled: state === 'disabled',
+    failure: null,
     failing_since: state === 'failing' ? new Date(NOW_MS) : null,
   }));
   const directory = {
-    ...{ revision: '1', routes: byId(routes), channels: byId(stored), accounts: byId(accounts) },
+    revision: '1',
+    routes: byId(routes),
+    channels: byId(stored),
+    accounts: byId(accounts),
     stoppedMails: new Set(stoppedMails.map(({ route, account }) => `${route}|${account}`)),
     deviceTags: new Map(devices.map(({ id, tags }) => [id, tags])),
   };

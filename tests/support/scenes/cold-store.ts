@@ -62,7 +62,11 @@ async function build(stores: WorkerStores): Promise<void> {
   const append = async (kind: 'raised' | 'cleared', cause: number, time: string, value: number) => {
     const readings = [{ device: 'fridge-1', metric: 'temperature', time_us: usOf(time), value }];
     const request = transitionRequest(kind, cause, {
-      ...{ rule: 'warm', subject: 'fridge-1', headline: 'Too warm', status: 'Actual', at_us: usOf(time) },
+      rule: 'warm',
+      subject: 'fridge-1',
+      headline: 'Too warm',
+      status: 'Actual',
+      at_us: usOf(time),
       evidence: { rule_version: 1, limit: 8, readings },
     });
     return (await new AlertLog(redis).append(request, FENCE))?.alert_id;

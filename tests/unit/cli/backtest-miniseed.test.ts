@@ -40,9 +40,16 @@ test('one run names every channel without a response, and how to skip them', asy
 });
 
 const version = (kind: string, evidence: Evidence): BacktestTransition => ({
-  ...{ at: new Date(ORIGIN_US / 1000).toISOString(), decided_at: new Date(ORIGIN_US / 1000).toISOString() },
-  ...{ kind, evidence, rule: 'quake', rule_kind: 'quorum', subject: '1', position: null },
-  ...{ severity: 'Severe', status: 'Actual' },
+  at: new Date(ORIGIN_US / 1000).toISOString(),
+  decided_at: new Date(ORIGIN_US / 1000).toISOString(),
+  kind,
+  evidence,
+  rule: 'quake',
+  rule_kind: 'quorum',
+  subject: '1',
+  position: null,
+  severity: 'Severe',
+  status: 'Actual',
 });
 
 test('an alert that loses its estimate is summarised by the last version that had one', () => {

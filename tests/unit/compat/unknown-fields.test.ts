@@ -37,7 +37,10 @@ const limits = { scope: { metrics: ['x'] }, when: 'above', limit: 8, clear_limit
 const RULES: readonly object[] = [
   ...Object.values(shippedRules()),
   {
-    ...{ kind: 'threshold', ...common, ...limits, or_below: { limit: 2, clear_limit: 3 } },
+    kind: 'threshold',
+    ...common,
+    ...limits,
+    or_below: { limit: 2, clear_limit: 3 },
     levels: [{ severity: 'Severe', limit: 10, clear_limit: 9 }],
     flapping: { raises: 2, within_s: 60 },
     mutes: [{ until: '2030-01-01T00:00:00Z' }],
@@ -47,7 +50,10 @@ const RULES: readonly object[] = [
   { kind: 'geofence', ...common, scope: {}, zone: 'port', when: 'inside' },
 ];
 const ROUTE = {
-  ...{ channels: ['mail'], to: { roles: ['admin'] }, schedule, storm: { after: 5, within_s: 60 } },
+  channels: ['mail'],
+  to: { roles: ['admin'] },
+  schedule,
+  storm: { after: 5, within_s: 60 },
   escalation: [{ after_s: 60, to: { people: ['ana'] } }],
 };
 const STREET_MAP = { kind: 'raster', url: 'https://tiles.example.org/{z}/{x}/{y}.png', attribution: 'Us' };
@@ -73,7 +79,8 @@ const FORMATS: readonly (readonly [name: string, read: (json: string) => unknown
     'webhook',
     readChannel,
     {
-      ...{ kind: 'webhook', settings: { preset: 'ntfy' } },
+      kind: 'webhook',
+      settings: { preset: 'ntfy' },
       secrets: { url: 'https://example.org', token: null, secrets: [{ secret: 'whsec_a', until_ms: null }] },
     },
   ],
@@ -81,7 +88,8 @@ const FORMATS: readonly (readonly [name: string, read: (json: string) => unknown
     'provider channel',
     readChannel,
     {
-      ...{ kind: 'webhook', settings: { extended: { kind: 'pagerduty' } } },
+      kind: 'webhook',
+      settings: { extended: { kind: 'pagerduty' } },
       secrets: { extended: { routing_key: 'k'.repeat(32) } },
     },
   ],

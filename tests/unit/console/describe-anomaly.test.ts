@@ -6,8 +6,16 @@ import { es } from '../../../console/i18n/es.ts';
 import type { SecurityAnomaly } from '../../../contracts/api/security.ts';
 
 const STRANGER: SecurityAnomaly = {
-  ...{ kind: 'weak-spots', at: '2026-12-23T09:14:00Z', address: '198.51.100.23', who: null, name: null, count: 212 },
-  ...{ country: null, before: [], tried: ['/.env', '/wp-login.php'], stopped: true },
+  kind: 'weak-spots',
+  at: '2026-12-23T09:14:00Z',
+  address: '198.51.100.23',
+  who: null,
+  name: null,
+  count: 212,
+  country: null,
+  before: [],
+  tried: ['/.env', '/wp-login.php'],
+  stopped: true,
 };
 
 test('an anomaly says who, what it means, and the one thing that helps', () => {
@@ -30,7 +38,12 @@ test('an anomaly says who, what it means, and the one thing that helps', () => {
 test('a sign-in from a new country offers to sign out everywhere, in each language', () => {
   const travel: SecurityAnomaly = {
     ...STRANGER,
-    ...{ kind: 'new-country', address: null, who: 'operator:ximena', count: null, country: 'GT', before: ['MX'] },
+    kind: 'new-country',
+    address: null,
+    who: 'operator:ximena',
+    count: null,
+    country: 'GT',
+    before: ['MX'],
   };
   const english = describeAnomaly(travel, en, 'en-GB');
   assert.deepEqual(

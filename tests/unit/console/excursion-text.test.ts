@@ -44,7 +44,8 @@ test('an alert whose rule is no longer known takes its side from the value', () 
 
 test('raising the limit during an excursion is not a recovery', () => {
   const evidenceOf = (version: number, value: number) => ({
-    ...{ rule_version: version, limit: 8 },
+    rule_version: version,
+    limit: 8,
     readings: [{ device: 'd', metric: 'm', time_us: 0, value }],
   });
   const describeEnd = (version: number, value: number): string => {
@@ -71,7 +72,9 @@ test('a door is described by how long it has been open', () => {
       value: 1,
       peak: null,
     } as const),
-    ...{ started_at: new Date(0).toISOString(), ended_at: null, duration_s: null },
+    started_at: new Date(0).toISOString(),
+    ended_at: null,
+    duration_s: null,
   } as const;
   assert.match(describeExcursion(door, true, en, 'en-GB', 312_000), /^Has been open for 5\smin\.$/);
   assert.match(describeExcursion({ ...door, duration_s: 720 }, false, en, 'en-GB'), /^Was open for 12\smin\.$/);
@@ -89,7 +92,10 @@ test('a maximum duration is rounded up', () => {
       value: null,
       peak: null,
     } as const),
-    ...{ started_at: start, ended_after: start, ended_at: new Date(127_800_000).toISOString(), duration_s: 127_800 },
+    started_at: start,
+    ended_after: start,
+    ended_at: new Date(127_800_000).toISOString(),
+    duration_s: 127_800,
   };
   assert.equal(describeExcursion(excursion, false, en, 'en-GB'), 'Lasted at most 1 d 12 h.');
 });

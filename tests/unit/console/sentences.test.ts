@@ -30,7 +30,11 @@ test('a quorum is a sentence', () => {
   );
   assert.equal(said(describePeakReading(QUAKE, en, 'en-GB')), 'Peak at Ometepec: 1.9 m/s².');
   const witness = (reason: NoTriggerReason): StationEvidence => ({
-    ...{ id: null, name: null, position: null, distance_m: null, vote: null },
+    id: null,
+    name: null,
+    position: null,
+    distance_m: null,
+    vote: null,
     no_vote: { reason, since: null, behind_ms: null },
   });
   const { agreement } = QUAKE;

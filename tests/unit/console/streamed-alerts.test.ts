@@ -9,7 +9,10 @@ import { shakingOfMagnitude } from '../../support/shaking.ts';
 
 const frame = (kind: AlertMessage['kind'], version: number, more = {}): AlertMessage => ({
   ...createTransition(kind, { rule: 'warm', alert: 1, version, atUs: 1e15 }),
-  ...{ type: 'alert', epoch: 'e', cursor: '1-0', ...more },
+  type: 'alert',
+  epoch: 'e',
+  cursor: '1-0',
+  ...more,
 });
 const nameOf = (): string => 'Freezer';
 

@@ -4,7 +4,11 @@ import { byUrgency } from '../../../console/pages/overview/urgency.ts';
 
 const WAVE = {
   origin: { type: 'Point' as const, coordinates: [-99, 16.5] as [number, number] },
-  ...{ at: '2026-11-22T10:00:00Z', depth_m: 20_000, error_m: 5000, fast_m_s: 6500, slow_m_s: 3700 },
+  at: '2026-11-22T10:00:00Z',
+  depth_m: 20_000,
+  error_m: 5000,
+  fast_m_s: 6500,
+  slow_m_s: 3700,
 };
 
 test('the overview lists a Moderate earthquake before Severe alerts of other kinds', () => {

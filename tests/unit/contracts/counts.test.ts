@@ -71,7 +71,9 @@ test('the newest refusal comes first, and none is damaged', () => {
 test('a worker says how far behind rules are, and who keeps them busy', () => {
   assert.equal(serialiseRuleEngineLoad({ busy: 0.974, packUs: new Map([['a:b', 71_000.4]]) }), '0.97 71000:a:b');
   assert.deepEqual(parseDetectionLag('812 17-0 0.97 71000:a:b 2400:c'), {
-    ...{ ms: 812, oldest: '17-0', busy: 0.97 },
+    ms: 812,
+    oldest: '17-0',
+    busy: 0.97,
     packUs: new Map([
       ['a:b', 71_000],
       ['c', 2400],

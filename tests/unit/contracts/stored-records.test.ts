@@ -238,8 +238,17 @@ test('a transition is read as it was written', () => {
 
 test('a trigger is read as it was written, under the id of its entry', () => {
   const trigger = {
-    ...{ id: '1-0', rule: 'shaking', device: 'gauge-1', site: 'school', owner: null, position, zones: ['hill'] },
-    ...{ metric: 'x', onsetUs: US, peak: 0.5, unit: 'm/s2' },
+    id: '1-0',
+    rule: 'shaking',
+    device: 'gauge-1',
+    site: 'school',
+    owner: null,
+    position,
+    zones: ['hill'],
+    metric: 'x',
+    onsetUs: US,
+    peak: 0.5,
+    unit: 'm/s2',
     ...({ status: 'Test', isChange: true } as const),
   };
   const logged = { news: { kind: 'updated', trigger }, receivedUs: US + 1 } as const;

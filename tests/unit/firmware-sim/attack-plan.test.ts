@@ -35,7 +35,9 @@ test('a larger fleet keeps the attackers of a smaller one, so that their devices
 for (const kind of ATTACK_KINDS) {
   test(`the attack ${kind} requires answers that the platform has, and being accepted only within an allowance`, () => {
     const forge = createAttackGenerator(kind, {
-      ...{ device, encoding: 'jws', nonces: new NonceCounter(1, -1, () => undefined) },
+      device,
+      encoding: 'jws',
+      nonces: new NonceCounter(1, -1, () => undefined),
       captured: () => ({ nonce: 1, createdS: 1, headers: {}, content: new Uint8Array() }),
     });
     for (let turn = 0; turn < 12; turn += 1) {

@@ -12,8 +12,13 @@ import { scanRecording } from '../../../firmware-sim/replay/scan-recording.ts';
 
 const T0 = 1_580_339_699.55;
 const second = (deviceId: string, deviceT: number, gal: number, cloudT = deviceT + 0.4) => ({
-  ...{ device_id: deviceId, device_t: deviceT, cloud_t: cloudT, sr: 31.25 },
-  ...{ x: [0.07, gal], y: [-0.04, 0], z: [1.13, -2.5] },
+  device_id: deviceId,
+  device_t: deviceT,
+  cloud_t: cloudT,
+  sr: 31.25,
+  x: [0.07, gal],
+  y: [-0.04, 0],
+  z: [1.13, -2.5],
 });
 
 function record(context: TestContext, records: readonly unknown[], cut = 0): string {

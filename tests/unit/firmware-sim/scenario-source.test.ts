@@ -67,7 +67,11 @@ test('a run that is stopped reports what its network still held', async () => {
   const source = new ScenarioSource({
     scenario: createCalmScenario(1),
     conditions: { sensorAt: () => ({ clockErrorUs: 0 }), arrivalUs },
-    ...{ sites: SITES, startUs: Date.now() * 1000, rate: 10, samplesPerPack: 2, durationS: 0 },
+    sites: SITES,
+    startUs: Date.now() * 1000,
+    rate: 10,
+    samplesPerPack: 2,
+    durationS: 0,
   });
   let reported = 0;
   await source.run(() => (reported += 1), stop.signal);

@@ -8,7 +8,12 @@ const parse = (...args: readonly string[]) => parseStressOptions(['node', 'stres
 const isIngestStressPassed = (run: typeof proven & { statistics?: number }) =>
   judgeIngestStress(run, run.statistics).problems.length === 0;
 const proven = {
-  ...{ devices: 2, honest_sent: 10, honest_accepted: 10, attacks_sent: 5, attacks_accepted: 0, unexpected: 0 },
+  devices: 2,
+  honest_sent: 10,
+  honest_accepted: 10,
+  attacks_sent: 5,
+  attacks_accepted: 0,
+  unexpected: 0,
   by_code: { 'replay-detected': 5 },
 };
 

@@ -49,7 +49,11 @@ test('a key that is acknowledged twice counts twice and is kept once', async () 
 
 test('the same metric and time of two devices are two keys', async () => {
   const lines = ['a', 'b'].map((device) => ({
-    ...{ device, nonce: 1, metrics, readings: [[0, 100, 1]], outcome: 'already-delivered' },
+    device,
+    nonce: 1,
+    metrics,
+    readings: [[0, 100, 1]],
+    outcome: 'already-delivered',
   }));
   assert.equal((await withLedger(lines, loadAcknowledgedReadingKeys)).distinct, 2);
 });

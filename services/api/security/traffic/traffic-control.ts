@@ -51,7 +51,12 @@ function logRequests(server: FastifyInstance, { log, places, sourceOf }: LogOpti
       const { who = null, tried = null } = getRequestMetadata(request);
       log.note({
         atMs: Date.now(),
-        ...{ address, method: request.method, route, who, tried, status: reply.statusCode },
+        address,
+        method: request.method,
+        route,
+        who,
+        tried,
+        status: reply.statusCode,
         probe,
         refused: isRejected(reply, route),
         ...places.find(address),
@@ -110,7 +115,10 @@ export async function startTrafficControl(parts: TrafficControlOptions): Promise
   });
   const limitScript = new RateLimitScript(stores.redis);
   const guard = new TrafficGuard({
-    ...{ blocks, places, limits, sourceOf },
+    blocks,
+    places,
+    limits,
+    sourceOf,
     liftBlocks: async (actor, source) => {
       await liftAutomaticBlocks(stores, actor, source);
       await blocks.refresh();
@@ -121,8 +129,11 @@ export async function startTrafficControl(parts: TrafficControlOptions): Promise
   const loopMetrics = new LoopMetrics(registry);
   await places.refresh();
   const storing = new RunLoop({
-    ...{ name: 'store requests', pauseMs: FLUSH_INTERVAL_MS, pass: () => requests.store() },
-    ...{ log, metrics: loopMetrics },
+    name: 'store requests',
+    pauseMs: FLUSH_INTERVAL_MS,
+    pass: () => requests.store(),
+    log,
+    metrics: loopMetrics,
   });
   const loops = (
     [
@@ -139,7 +150,8 @@ export async function startTrafficControl(parts: TrafficControlOptions): Promise
   storing.start();
   for (const loop of loops) loop.start();
   return {
-    ...{ guard, places },
+    guard,
+    places,
     watch: (server) => {
       server.addHook('onRequest', (request, _reply, done) => {
         idle.until.note();
@@ -161,7 +173,8 @@ async function runSecurityChecks({ config, stores, log }: TrafficControlOptions,
     refused: config.TELLTALE_API_BLOCK_AFTER_REFUSED,
     missing: config.TELLTALE_API_BLOCK_AFTER_UNKNOWN_PAGES,
     wrongPasswords: config.TELLTALE_API_BLOCK_AFTER_WRONG_PASSWORDS,
-    ...{ probes: MAX_SCANNED_PATHS, accounts: MAX_GUESSED_ACCOUNTS },
+    probes: MAX_SCANNED_PATHS,
+    accounts: MAX_GUESSED_ACCOUNTS,
   };
   const terms = {
     firstMs: config.TELLTALE_API_BLOCK_FIRST_S * 1000,

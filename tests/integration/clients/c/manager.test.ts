@@ -30,7 +30,11 @@ async function startManagedDevice() {
     }
   };
   const self = {
-    ...{ device, server, serve, send, requestsTo },
+    device,
+    server,
+    serve,
+    send,
+    requestsTo,
     count: (callback: string) => device.callbacks.filter((name) => name === callback).length,
     status: () => deviceStatusSchema.parse(JSON.parse(requestsTo('/v1/status').at(-1)?.body ?? '')),
     boot: async ({

@@ -7,8 +7,16 @@ import { planBatch, type BatchRequest, type LiveQuorum } from '../../../../core/
 
 const ruleOf = (changes: object) =>
   quorumRuleSchema.parse({
-    ...{ kind: 'quorum', id: 'quake', version: 1, headline: 'Earthquake', severity: 'Severe', triggers: ['shaking'] },
-    ...{ k: 3, within_m: 40_000, window_s: 2, ...changes },
+    kind: 'quorum',
+    id: 'quake',
+    version: 1,
+    headline: 'Earthquake',
+    severity: 'Severe',
+    triggers: ['shaking'],
+    k: 3,
+    within_m: 40_000,
+    window_s: 2,
+    ...changes,
   });
 const station = (index: number, lat: number, lon: number, owner: string | null = null): EligibleStation => {
   return { device: `s${index}`, site: null, owner, position: { lat, lon } };

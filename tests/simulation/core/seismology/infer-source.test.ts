@@ -7,8 +7,13 @@ import { grownUntil } from '../../../../core/seismology/source.ts';
 import { Wavefield } from '../../../../core/seismology/wavefield.ts';
 
 const MODEL = {
-  ...{ fast_m_s: 6400, slow_m_s: 3700, depths_m: [10_000, 20_000], isEarth: true },
-  ...{ onsetErrorS: 0.4, reachM: 300_000, hasAmplitudes: true },
+  fast_m_s: 6400,
+  slow_m_s: 3700,
+  depths_m: [10_000, 20_000],
+  isEarth: true,
+  onsetErrorS: 0.4,
+  reachM: 300_000,
+  hasAmplitudes: true,
 };
 const PLACES_KM = [
   [0, 0],

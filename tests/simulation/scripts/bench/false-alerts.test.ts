@@ -16,8 +16,16 @@ const SHIPPED = readRules('deploy/rules/earthquake.json');
 const NAIVE: readonly Rule[] = [
   ...SHIPPED.filter(({ kind }) => kind !== 'quorum'),
   ruleSchema.parse({
-    ...{ kind: 'quorum', id: 'naive', version: 1, severity: 'Severe', headline: 'Shaking', triggers: ['shaking'] },
-    ...{ k: 2, within_m: 150_000, window_s: 30, clear_after_s: 60 },
+    kind: 'quorum',
+    id: 'naive',
+    version: 1,
+    severity: 'Severe',
+    headline: 'Shaking',
+    triggers: ['shaking'],
+    k: 2,
+    within_m: 150_000,
+    window_s: 30,
+    clear_after_s: 60,
   }),
 ];
 

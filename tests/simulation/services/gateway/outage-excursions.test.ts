@@ -23,8 +23,16 @@ const LIMITS = { door: 0.5, temperature: 8 };
 
 const ruleOf = (metric: Device, durationS: number, limit = LIMITS[metric]) =>
   deviceRuleSchema.parse({
-    ...{ kind: 'threshold', id: metric, version: 1, headline: metric, scope: { metrics: [metric] } },
-    ...{ severity: 'Moderate', when: 'above', limit, clear_limit: limit, duration_s: durationS },
+    kind: 'threshold',
+    id: metric,
+    version: 1,
+    headline: metric,
+    scope: { metrics: [metric] },
+    severity: 'Moderate',
+    when: 'above',
+    limit,
+    clear_limit: limit,
+    duration_s: durationS,
   });
 
 interface Period {
@@ -134,10 +142,18 @@ function describe({ device, isPast, raised, cleared }: ObservedAlert, durationS:
   assert.ok(cleared !== undefined, `an alert of ${device} was never resolved`);
   const excursion = toApiExcursion(
     {
-      ...{ version: 2, state: 'cleared', past: isPast, subject: device, excursion: null },
-      ...{ rule_id: device, rule_kind: 'threshold', rule: ruleOf(device as Device, durationS) },
-      ...{ began_ms: raised.atUs / 1000, ended_ms: cleared.atUs / 1000 },
-      ...{ raise_evidence: raised.evidence, evidence: cleared.evidence },
+      version: 2,
+      state: 'cleared',
+      past: isPast,
+      subject: device,
+      excursion: null,
+      rule_id: device,
+      rule_kind: 'threshold',
+      rule: ruleOf(device as Device, durationS),
+      began_ms: raised.atUs / 1000,
+      ended_ms: cleared.atUs / 1000,
+      raise_evidence: raised.evidence,
+      evidence: cleared.evidence,
     },
     {},
   );

@@ -104,8 +104,13 @@ function alertsOf(told: readonly string[], rule: Rule): readonly string[] {
 
 function backtest(rule: Rule, steps: readonly HistoryStep[]): readonly string[] {
   const devices = DEVICES.map((device) => ({
-    ...{ device, site: null, owner: null, position: undefined, status: 'Actual' as const },
-    ...{ tags: [], zones: ['budapest'] },
+    device,
+    site: null,
+    owner: null,
+    position: undefined,
+    status: 'Actual' as const,
+    tags: [],
+    zones: ['budapest'],
   }));
   const run = new DetectionReplay([rule], devices, AREAS);
   const found = steps.flatMap((step) => {

@@ -13,8 +13,13 @@ import { residentSettingsSchema } from '../../../../contracts/residents/settings
 import { shakingOfMagnitude, shakingOfSites } from '../../../support/shaking.ts';
 
 const PAGE: PublicStatusPage = {
-  ...{ alerts: [], history_complete: true, detection: 'available' },
-  ...{ online: 5, stations_online: 5, places: [], proved_at: null },
+  alerts: [],
+  history_complete: true,
+  detection: 'available',
+  online: 5,
+  stations_online: 5,
+  places: [],
+  proved_at: null,
 };
 
 test('the page says that it works only with fresh data, working detection and a live connection', () => {
@@ -58,9 +63,15 @@ const EPICENTRE = { lat: 16.7, lon: -98.4 };
 const at = (s: number): string => new Date(s * 1000).toISOString();
 const quake = (id: string, magnitude: number, beganS: number, more: object = {}) =>
   ({
-    ...{ id, status: 'Actual', state: 'active', began_at: at(beganS), raised_at: at(beganS + 12), ended_at: null },
+    id,
+    status: 'Actual',
+    state: 'active',
+    began_at: at(beganS),
+    raised_at: at(beganS + 12),
+    ended_at: null,
     wave: { at: at(beganS), origin: { coordinates: [EPICENTRE.lon, EPICENTRE.lat] }, depth_m: 10_000 },
-    ...{ shaking: shakingOfMagnitude(EPICENTRE, magnitude), ...more },
+    shaking: shakingOfMagnitude(EPICENTRE, magnitude),
+    ...more,
   }) as PublicAlert;
 
 test('a cancellation is announced for 15 minutes, but never over a real earthquake', () => {

@@ -226,8 +226,16 @@ testSchemas({
       [{ id: 'a'.repeat(128) }, { id: 'a'.repeat(128), class: 'fixed', key_id: '1' }],
       [
         {
-          ...{ id: 'a', name: 'Gauge', status: 'Test', tags: ['river'], class: 'mobile', position: point },
-          ...{ site: 'school', owner: null, public_key: 'p', key_id: 'k_-9' },
+          id: 'a',
+          name: 'Gauge',
+          status: 'Test',
+          tags: ['river'],
+          class: 'mobile',
+          position: point,
+          site: 'school',
+          owner: null,
+          public_key: 'p',
+          key_id: 'k_-9',
         },
       ],
     ],
@@ -283,7 +291,8 @@ testSchemas({
     schema: sendPackSchema,
     taken: [[{ api_key: 'tt_a_b', envelope: 'aA0_-.b.c' }]],
     refused: ['a.b', 'a.b.c.d', '.b.c', 'a..c', 'a.b.', 'a b.c.d', 'a.b.c=', ' a.b.c'].map((envelope) => ({
-      ...{ api_key: 'a', envelope },
+      api_key: 'a',
+      envelope,
     })),
   },
   'a link of a mail': {
@@ -434,7 +443,8 @@ testSchemas({
     schema: geoJsonPointSchema,
     taken: [[point], [{ type: 'Point', coordinates: [-180, 90] }]],
     refused: [[180.1, 0], [-180.1, 0], [0, 90.1], [0, -90.1], [0], [0, 0, 0]].map((coordinates) => ({
-      ...{ type: 'Point', coordinates },
+      type: 'Point',
+      coordinates,
     })),
   },
 });

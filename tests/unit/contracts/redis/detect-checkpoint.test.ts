@@ -11,8 +11,16 @@ import { columnsOf } from '../../../support/reading-columns.ts';
 
 const RULES = new RuleIndex([
   ruleSchema.parse({
-    ...{ kind: 'threshold', id: 'high', version: 1, scope: { metrics: ['x'] }, severity: 'Minor', headline: 'High' },
-    ...{ when: 'above', limit: 10, clear_limit: 5, duration_s: 60 },
+    kind: 'threshold',
+    id: 'high',
+    version: 1,
+    scope: { metrics: ['x'] },
+    severity: 'Minor',
+    headline: 'High',
+    when: 'above',
+    limit: 10,
+    clear_limit: 5,
+    duration_s: 60,
   }),
 ]);
 

@@ -4,7 +4,13 @@ import { detectClientAnomaly, type ClientRejections } from '../../../../core/acc
 
 const LIMITS = { refused: 100, missing: 30, probes: 5, wrongPasswords: 10, accounts: 5 };
 const QUIET: ClientRejections = {
-  ...{ who: undefined, isShared: false, refused: 0, missing: 0, probes: 0, wrongPasswords: 0, accounts: 0 },
+  who: undefined,
+  isShared: false,
+  refused: 0,
+  missing: 0,
+  probes: 0,
+  wrongPasswords: 0,
+  accounts: 0,
 };
 const judge = (record: Partial<ClientRejections>) => detectClientAnomaly({ ...QUIET, ...record }, LIMITS);
 

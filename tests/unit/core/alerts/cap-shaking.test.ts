@@ -13,9 +13,21 @@ const EPICENTRE = { lat: 60, lon: -150 };
 function capOf(shaking: ShakingEstimate, changes: Partial<CapAlertTransition> = {}, cap?: object): string {
   const origin = shaking.source && { ...shaking.source, depth_m: 20_000, time_us: 1e15, error_m: 5000 };
   const transition: CapAlertTransition = {
-    ...{ alert_id: 'a', version: 1, kind: 'raised', rule: 'earthquake', rule_kind: 'quorum', subject: '1-0' },
-    ...{ severity: 'Severe', status: 'Actual', headline: 'Warning', at_us: 1e15, decided_us: 1e15 },
-    ...{ position: EPICENTRE, zones: [], evidence: { rule_version: 1, origin, shaking, readings: [] }, ...changes },
+    alert_id: 'a',
+    version: 1,
+    kind: 'raised',
+    rule: 'earthquake',
+    rule_kind: 'quorum',
+    subject: '1-0',
+    severity: 'Severe',
+    status: 'Actual',
+    headline: 'Warning',
+    at_us: 1e15,
+    decided_us: 1e15,
+    position: EPICENTRE,
+    zones: [],
+    evidence: { rule_version: 1, origin, shaking, readings: [] },
+    ...changes,
   };
   const rule = quorumRuleSchema.parse({ ...QUORUM_RULES[0], cap });
   return buildAlertCapXml({ transition, earlier: [] }, rule, { sender: 'example.org' });

@@ -9,8 +9,15 @@ import type { FleetDevice } from '../../../../core/health/finding.ts';
 import { RuleCoverageAnalyser } from '../../../../core/health/rule-coverage-analyser.ts';
 
 const RULE = ruleSchema.parse({
-  ...{ kind: 'threshold', id: 'smoke', version: 1, severity: 'Severe', headline: 'Smoke', when: 'above' },
-  ...{ limit: 0.5, clear_limit: 0.5, scope: { metrics: ['smoke'] } },
+  kind: 'threshold',
+  id: 'smoke',
+  version: 1,
+  severity: 'Severe',
+  headline: 'Smoke',
+  when: 'above',
+  limit: 0.5,
+  clear_limit: 0.5,
+  scope: { metrics: ['smoke'] },
 });
 const QUEUE = {
   readings: 0,
@@ -35,18 +42,31 @@ function check({
   const states: DeviceStates = {
     adopted: toGatewayDeviceStates({ id: 'home', adoptions }, { at_ms: 0, status, dropped_values: dropped }, 0),
     connection: () => 'online',
-    ...{ lastSeenMs: () => 0, clockOffsetMs: () => 0, reportIntervalS: () => undefined, readingsPerReport: () => 1 },
-    ...{
-      isClockCorrected: () => false,
-      isFaulty: () => false,
-      isQuarantined: () => false,
-      isInMaintenance: () => false,
-    },
-    ...{ skipped: new Map(), overdue: new Map(), switches: new Map(), sentUnits: new Map(), lowBatteries: new Set() },
+    lastSeenMs: () => 0,
+    clockOffsetMs: () => 0,
+    reportIntervalS: () => undefined,
+    readingsPerReport: () => 1,
+
+    isClockCorrected: () => false,
+    isFaulty: () => false,
+    isQuarantined: () => false,
+    isInMaintenance: () => false,
+    skipped: new Map(),
+    overdue: new Map(),
+    switches: new Map(),
+    sentUnits: new Map(),
+    lowBatteries: new Set(),
     ...changes,
   };
   const device: FleetDevice = {
-    ...{ id: 'hall', site: null, owner: null, position: null, zones: [], tags: [], status: 'Actual', keys },
+    id: 'hall',
+    site: null,
+    owner: null,
+    position: null,
+    zones: [],
+    tags: [],
+    status: 'Actual',
+    keys,
     metrics: new Map([['smoke', null]]),
   };
   const model = new RuleCoverageAnalyser({ rules: [RULE], unreadableRules: [], devices: [device], zones: new Map() });

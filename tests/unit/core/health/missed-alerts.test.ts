@@ -44,7 +44,10 @@ async function check({ rule, trigger, extraRule, devices = trigger ? FOUR : [{}]
       ]
     : [{ ...CO2, ...LIMIT, ...rule }];
   const routes = [route, ...(trigger && route ? [{}] : [])].map((fields, index) => ({
-    ...{ id: `route-${index}`, version: 1, reach: null, disabled: false },
+    id: `route-${index}`,
+    version: 1,
+    reach: null,
+    disabled: false,
     route: {
       ...notificationRouteSchema.parse({ to: { people: ['ana'] }, channels: ['mail'], ...fields }),
       all_clear: true,
@@ -52,22 +55,23 @@ async function check({ rule, trigger, extraRule, devices = trigger ? FOUR : [{}]
   }));
   const account = { role: 'operator', zones: null, hasEmail: true, hasPush: false } as const;
   const installation: Installation = {
-    ...{
-      routes,
-      rules: [...rules, ...(extraRule ? [extraRule] : [])].map((each) => ruleSchema.parse(each)),
-      stoppedMails: [],
-    },
+    routes,
+    rules: [...rules, ...(extraRule ? [extraRule] : [])].map((each) => ruleSchema.parse(each)),
+    stoppedMails: [],
     devices: devices.map((changes, index) => ({
-      ...{
-        id: `dev-${index}`,
-        position: { lat: 0.1, lon: 0.05 * index },
-        tags: [],
-        status: 'Actual',
-        site: null,
-        owner: null,
-      },
-      ...{ quantities: [trigger ? 'acceleration' : 'co2'], intervalS: trigger ? 1 : 12, batch: 1, habit: 'regular' },
-      ...{ keys: [VALID_KEY], apiKeys: [VALID_KEY], ...changes },
+      id: `dev-${index}`,
+      position: { lat: 0.1, lon: 0.05 * index },
+      tags: [],
+      status: 'Actual',
+      site: null,
+      owner: null,
+      quantities: [trigger ? 'acceleration' : 'co2'],
+      intervalS: trigger ? 1 : 12,
+      batch: 1,
+      habit: 'regular',
+      keys: [VALID_KEY],
+      apiKeys: [VALID_KEY],
+      ...changes,
     })),
     channels: Object.entries(CHANNELS).map(([id, configuration]) => ({
       id,

@@ -43,7 +43,13 @@ function townWith(rules: readonly Rule[]): RuleCoverageAnalyser {
     ),
   );
   const devices = Array.from({ length: 10 }, (_, index): FleetDevice => ({
-    ...{ id: String(index), site: null, owner: null, zones: [], tags: [], status: 'Actual', metrics },
+    id: String(index),
+    site: null,
+    owner: null,
+    zones: [],
+    tags: [],
+    status: 'Actual',
+    metrics,
     position: { lat: 0, lon: 0.018 * index },
   }));
   return new RuleCoverageAnalyser({
@@ -58,10 +64,20 @@ function townWith(rules: readonly Rule[]): RuleCoverageAnalyser {
 }
 
 const STATES: DeviceStates = {
-  ...{ connection: () => 'online', lastSeenMs: () => 0, clockOffsetMs: () => 100, isClockCorrected: () => false },
-  ...{ isFaulty: () => false, isInMaintenance: () => false, isQuarantined: () => false, skipped: new Map() },
-  ...{ overdue: new Map(), switches: new Map(), sentUnits: new Map(), lowBatteries: new Set<string>() },
-  ...{ reportIntervalS: () => undefined, readingsPerReport: () => 1 },
+  connection: () => 'online',
+  lastSeenMs: () => 0,
+  clockOffsetMs: () => 100,
+  isClockCorrected: () => false,
+  isFaulty: () => false,
+  isInMaintenance: () => false,
+  isQuarantined: () => false,
+  skipped: new Map(),
+  overdue: new Map(),
+  switches: new Map(),
+  sentUnits: new Map(),
+  lowBatteries: new Set<string>(),
+  reportIntervalS: () => undefined,
+  readingsPerReport: () => 1,
 };
 
 function codesOf(changes: Partial<DeviceStates>): string[] {
@@ -87,7 +103,9 @@ function findUndelivered(rules: readonly Rule[], route: object, minIntensity: nu
         version: 1,
       },
     ],
-    ...{ channels: [{ ...hook, failing_since: null, failure: null }], accounts: [], stoppedMails: [] },
+    channels: [{ ...hook, failing_since: null, failure: null }],
+    accounts: [],
+    stoppedMails: [],
   });
   const [model, check] = [townWith(rules), new DeliverabilityChecker(routing, 0)];
   assert.ok(model.alerting.every((rule) => model.placesOf(rule).length > 0));
@@ -169,7 +187,11 @@ test('offline devices are "outside all zones" only if there are zones', () => {
   const { devices } = townWith([]).registry;
   const titlesWith = (hasZones: boolean): string[] =>
     findZonesWithOfflineDevices({
-      ...{ devices, zones: null, hasZones, nameOfZone: String, quorums: [] },
+      devices,
+      zones: null,
+      hasZones,
+      nameOfZone: String,
+      quorums: [],
       states: { ...STATES, connection: () => 'offline' },
     }).map((finding) => describeFinding(finding).title);
   assert.deepEqual(titlesWith(false), ['10 of 10 devices offline']);
@@ -187,7 +209,11 @@ test('lost coverage is a problem only if an actual station is offline, not becau
       .slice(0, 1)
       .map((device): FleetDevice => ({ ...device, id: 'fridge', status: 'Actual' }));
     return findZonesWithOfflineDevices({
-      ...{ devices: [...stations, ...thermometer], zones: null, hasZones: false, nameOfZone: String, quorums },
+      devices: [...stations, ...thermometer],
+      zones: null,
+      hasZones: false,
+      nameOfZone: String,
+      quorums,
       states: { ...STATES, connection: () => 'offline' },
     }).map(({ level }) => level);
   };
@@ -200,7 +226,9 @@ test('devices that lack the tags of every route are reported', () => {
   const row = { id: 'route', all_clear: true, min_intensity: null, reach: null, disabled: false, version: 1 };
   const routing = toNotificationRoutingState({
     routes: [{ ...row, definition: JSON.parse(serialiseRouteDefinition(route)), tag_filter: { tags: ['fridge'] } }],
-    ...{ channels: [{ ...hook, failing_since: null, failure: null }], accounts: [], stoppedMails: [] },
+    channels: [{ ...hook, failing_since: null, failure: null }],
+    accounts: [],
+    stoppedMails: [],
   });
   const { registry } = townWith(rulesOf('cold-chain'));
   const causesWith = (tagged: number): string[] => {

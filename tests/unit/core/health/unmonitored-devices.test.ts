@@ -8,14 +8,28 @@ import type { FleetDevice } from '../../../../core/health/finding.ts';
 import { RuleCoverageAnalyser } from '../../../../core/health/rule-coverage-analyser.ts';
 
 const device = (id: string, metrics: readonly string[], changes: Partial<FleetDevice> = {}): FleetDevice => ({
-  ...{ id, site: null, owner: null, position: null, zones: [], tags: ['fridge'], status: 'Actual' },
+  id,
+  site: null,
+  owner: null,
+  position: null,
+  zones: [],
+  tags: ['fridge'],
+  status: 'Actual',
   metrics: new Map(metrics.map((name) => [name, null])),
   ...changes,
 });
 const rule = (changes: object = {}) =>
   ruleSchema.parse({
-    ...{ kind: 'threshold', id: 'warm', version: 1, severity: 'Severe', headline: 'Warm', when: 'above' },
-    ...{ limit: 8, clear_limit: 7, scope: { metrics: ['temperature'], tags: ['fridge'] }, ...changes },
+    kind: 'threshold',
+    id: 'warm',
+    version: 1,
+    severity: 'Severe',
+    headline: 'Warm',
+    when: 'above',
+    limit: 8,
+    clear_limit: 7,
+    scope: { metrics: ['temperature'], tags: ['fridge'] },
+    ...changes,
   });
 const WORKING = device('fridge-1', ['temperature', 'battery'], { numbers: ['temperature'] });
 const door = (limit: number) => rule({ id: 'door', limit, clear_limit: 0.5, scope: { metrics: ['door'] } });
@@ -35,25 +49,22 @@ function assess(
     zones: new Map(),
   });
   const states: DeviceStates = {
-    ...{
-      connection: () => 'online',
-      lastSeenMs: () => 0,
-      clockOffsetMs: () => 0,
-      isClockCorrected: () => false,
-      isFaulty: () => false,
-    },
-    ...{
-      isQuarantined: () => false,
-      isInMaintenance: () => false,
-      skipped: new Map(),
-      overdue: new Map(),
-      switches: new Map(),
-      sentUnits: new Map(),
-      lowBatteries: new Set<string>(),
-      reportIntervalS: () => undefined,
-      readingsPerReport: () => 1,
-      ...changes,
-    },
+    connection: () => 'online',
+    lastSeenMs: () => 0,
+    clockOffsetMs: () => 0,
+    isClockCorrected: () => false,
+    isFaulty: () => false,
+
+    isQuarantined: () => false,
+    isInMaintenance: () => false,
+    skipped: new Map(),
+    overdue: new Map(),
+    switches: new Map(),
+    sentUnits: new Map(),
+    lowBatteries: new Set<string>(),
+    reportIntervalS: () => undefined,
+    readingsPerReport: () => 1,
+    ...changes,
   };
   const context = {
     model,

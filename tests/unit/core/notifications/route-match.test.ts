@@ -3,7 +3,11 @@ import { test } from 'node:test';
 import { matchesRouteAt, type RoutedAlert } from '../../../../core/notifications/route-match.ts';
 
 const ALERT: RoutedAlert = {
-  ...{ rule: 'quake', rule_kind: 'quorum', severity: 'Severe', status: 'Actual', zones: ['north'] },
+  rule: 'quake',
+  rule_kind: 'quorum',
+  severity: 'Severe',
+  status: 'Actual',
+  zones: ['north'],
 };
 const routed = (route: object, alert: Partial<RoutedAlert> = {}, reach: readonly string[] | null = null, at = 0) =>
   matchesRouteAt({ status: ['Actual'], ...route }, reach, { ...ALERT, ...alert }, at);

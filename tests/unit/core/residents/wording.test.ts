@@ -3,8 +3,13 @@ import { test } from 'node:test';
 import { wordWarning, type LocalWarning } from '../../../../core/residents/wording.ts';
 
 const WARNING: LocalWarning = {
-  ...{ purpose: 'actual', isCancelled: false, place: 'Mexico City' },
-  ...{ intensity: 6, magnitude: 7.2, arrivalMs: 12_900, endsMs: 60_000 },
+  purpose: 'actual',
+  isCancelled: false,
+  place: 'Mexico City',
+  intensity: 6,
+  magnitude: 7.2,
+  arrivalMs: 12_900,
+  endsMs: 60_000,
 };
 
 test('a warning counts down, says "now", and stops ordering people to take cover when it ends', () => {

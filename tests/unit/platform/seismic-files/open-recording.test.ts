@@ -118,10 +118,21 @@ test("Telltale's own export reads back within a count and half a sample", () => 
   const sentUs = Array.from({ length: 500 }, (_, index) => Math.round(37 + (index * 1e6) / 30.1));
   const epoch = { startMs: RECORD_START_US / 1000, endMs: null };
   const channels = ['1', '2', '3'].map((code) => ({
-    ...{ network: 'XX', station: 'A', location: '', channel: `BN${code}`, device: 'a', deviceName: 'R&D' },
+    network: 'XX',
+    station: 'A',
+    location: '',
+    channel: `BN${code}`,
+    device: 'a',
+    deviceName: 'R&D',
     ...({ metric: 'acc', metricId: 1, sensor: 'accelerometer', unit: 'm/s2', countsPerUnit: 1e6 } as const),
-    ...{ rateHz: 31.25, azimuth: null, dip: null, position: { lat: 1, lon: 2, altitudeM: null } },
-    ...{ ...epoch, stationEpoch: epoch, isMobile: false, isTest: false },
+    rateHz: 31.25,
+    azimuth: null,
+    dip: null,
+    position: { lat: 1, lon: 2, altitudeM: null },
+    ...epoch,
+    stationEpoch: epoch,
+    isMobile: false,
+    isTest: false,
   }));
   const data = channels.flatMap((channel, axis) => {
     const encoder = new ChannelEncoder({ ...channel, nominalRateHz: 31.25, windows: [{ fromUs: 0, toUs: Infinity }] });

@@ -7,7 +7,12 @@ import { renderScalingChartSvg } from '../../../../measure/bench/growth/draw-cha
 import { withGrowthTable } from '../../../../measure/bench/growth/write-growth-docs.ts';
 
 const curve = (points: ScalingCurve['points'], changes: Partial<ScalingCurve> = {}): ScalingCurve => ({
-  ...{ name: 'devices', costOf: 'a message', by: 'devices', unit: 'µs', points, problems: [] },
+  name: 'devices',
+  costOf: 'a message',
+  by: 'devices',
+  unit: 'µs',
+  points,
+  problems: [],
   ...changes,
 });
 const LEVEL = curve([

@@ -15,13 +15,27 @@ import { shippedRules } from '../../../support/shipped-rules.ts';
 const ORIGIN_US = 1_700_000_000e6;
 const us = (afterS: number): number => ORIGIN_US + afterS * 1e6;
 const QUAKE: RecordedQuake = {
-  ...{ recording: 'main', path: '', originUs: ORIGIN_US, lat: 0, lon: 0, depthM: 10_000, magnitude: 7 },
-  ...{ expectsSilence: false, aftershocks: [], others: [], observed: undefined },
+  recording: 'main',
+  path: '',
+  originUs: ORIGIN_US,
+  lat: 0,
+  lon: 0,
+  depthM: 10_000,
+  magnitude: 7,
+  expectsSilence: false,
+  aftershocks: [],
+  others: [],
+  observed: undefined,
 };
 /** 33, 111 and 445 km east of the epicentre. */
 const DEVICES: readonly ReplayDevice[] = Object.entries({ near: 0.3, middle: 1, far: 4 }).map(([device, lon]) => ({
-  ...{ device, site: null, owner: null, position: { lat: 0, lon } },
-  ...{ zones: [], tags: [], status: 'Actual' },
+  device,
+  site: null,
+  owner: null,
+  position: { lat: 0, lon },
+  zones: [],
+  tags: [],
+  status: 'Actual',
 }));
 const { quorum } = shippedRules();
 
@@ -54,7 +68,9 @@ function version({
   };
   const transition = { subject, position, evidence, atUs: us(originS ?? onsetS), zones: [] };
   return {
-    ...{ of: 'quorum', nowUs: us(atS), rule: quorum },
+    of: 'quorum',
+    nowUs: us(atS),
+    rule: quorum,
     transition: { ...transition, kind: 'updated', severity: 'Severe', status: 'Actual' },
   };
 }
@@ -135,8 +151,17 @@ test('outcomes count the sites that were told in time, and those that any versio
   ];
   const scored = score({ observed }, { atS: 10, magnitude: 7 }, { atS: 14, magnitude: 5 });
   assert.deepEqual(scored.outcomes, {
-    ...{ sites: 3, reached_iv: 2, told_iii_before_iv: 0, reached_v: 1, told_iv_before_v: 1 },
-    ...{ reached_vi: 1, told_v_before_vi: 1, two_classes_too_high: 1, needless_iv: 1, needless_v: 1, level_falls: 0 },
+    sites: 3,
+    reached_iv: 2,
+    told_iii_before_iv: 0,
+    reached_v: 1,
+    told_iv_before_v: 1,
+    reached_vi: 1,
+    told_v_before_vi: 1,
+    two_classes_too_high: 1,
+    needless_iv: 1,
+    needless_v: 1,
+    level_falls: 0,
   });
   assert.deepEqual(reportOutcomes({ whole_networks: [scored] }).problems, [
     'outcomes.whole_networks.needless_iv is 1, above 0',
@@ -184,8 +209,13 @@ test('each recorded town without an alert or with a wrong magnitude is named', (
 
 /** One message of four samples. */
 const second = (endS: number, x: number[], clockOffS = 0) => ({
-  ...{ device_id: 'near', device_t: endS + clockOffS, cloud_t: endS, sr: 4 },
-  ...{ x, y: [0, 0, 0, 0], z: [0, 0, 0, 0] },
+  device_id: 'near',
+  device_t: endS + clockOffS,
+  cloud_t: endS,
+  sr: 4,
+  x,
+  y: [0, 0, 0, 0],
+  z: [0, 0, 0, 0],
 });
 
 test('an added recording is shifted, scaled and freed of its offset, also from a device with a wrong clock', () => {

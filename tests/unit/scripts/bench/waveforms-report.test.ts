@@ -10,7 +10,12 @@ const MEMORY = { ingest: 2e8, worker: 2e8, redis: 5e7 };
 
 function held(sensors: number): SustainedLoadResult {
   return {
-    ...{ sensors, seconds: 60, messagesPerS: sensors, coresElsewhere: 0, detectLagS: 0.1, storeLagS: 0.4 },
+    sensors,
+    seconds: 60,
+    messagesPerS: sensors,
+    coresElsewhere: 0,
+    detectLagS: 0.1,
+    storeLagS: 0.4,
     usPerMessage: { load: 50, ingest: 400, redis: 100, worker: 300, postgres: 100 },
     memory: [MEMORY, MEMORY, MEMORY, MEMORY],
     behind: undefined,
@@ -20,7 +25,10 @@ function held(sensors: number): SustainedLoadResult {
 const SHAKING = { sensors: 800, triggered: 800, detectLagS: 2, otherRuleLagsS: [0.01, 2] };
 
 const PASSING: WaveformBenchResults = {
-  ...{ chunks: held(1600), rows: held(640), release: undefined, durable: true },
+  chunks: held(1600),
+  rows: held(640),
+  release: undefined,
+  durable: true,
   chunkStorage: { acknowledged: 1000, stored: 1000, bytes: 1800 },
   rowStorage: { acknowledged: 1000, stored: 1000, bytes: 140_000 },
   shaking: SHAKING,

@@ -20,7 +20,10 @@ async function openFolder(maxBytes = 80_000) {
   const reported = { overflow: 0, disk_full: 0, damaged: 0 };
   const open = async () => {
     const queue = new DiskQueue({
-      ...{ directory, maxBytes, nowUs: () => 1e15, checkpoint: () => Promise.resolve() },
+      directory,
+      maxBytes,
+      nowUs: () => 1e15,
+      checkpoint: () => Promise.resolve(),
       onLoss: (reason, readings) => (reported[reason] += readings),
       onDamage: (lines) => (reported.damaged += lines),
     });

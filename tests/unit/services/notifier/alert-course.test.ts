@@ -4,8 +4,16 @@ import { compose, track } from '../../../support/composed-alert.ts';
 import { NotificationWorld, OUTAGE } from '../../../support/notification-world.ts';
 
 const rule = {
-  ...{ id: 'mains', version: 1, kind: 'threshold', severity: 'Minor', headline: 'Low voltage' },
-  ...{ scope: { metrics: ['v'] }, when: 'below', limit: 207, clear_limit: 210, duration_s: 600 },
+  id: 'mains',
+  version: 1,
+  kind: 'threshold',
+  severity: 'Minor',
+  headline: 'Low voltage',
+  scope: { metrics: ['v'] },
+  when: 'below',
+  limit: 207,
+  clear_limit: 210,
+  duration_s: 600,
 };
 const reading = (value: number, limit = 207) => ({
   evidence: { rule_version: 1, limit, readings: [{ device: 'meter', metric: 'v', time_us: 0, value }] },

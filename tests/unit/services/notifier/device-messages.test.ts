@@ -140,7 +140,10 @@ test('messages count from the crossing and name the measured peak, also after a 
   const held = { rule: { ...rule, duration_s: 600 }, reason: 'resolved' } as const;
   assert.match((await compose(alert, held)).mail.text, /lasted 15 min 12 s/);
   const excursion = {
-    ...{ version: 3, started_ms: alert.beganMs - 630_000, ended_ms: alert.latest.atMs, is_boolean: false },
+    version: 3,
+    started_ms: alert.beganMs - 630_000,
+    ended_ms: alert.latest.atMs,
+    is_boolean: false,
     peak: { metric: 'v', value: 141.5, at_ms: alert.beganMs },
   };
   await assertSays(

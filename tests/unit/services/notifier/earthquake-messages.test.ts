@@ -323,7 +323,12 @@ test('a phone gets the action, the place and the seconds at top priority, with a
   const lead = 'Light shaking in Puebla in 39 s (23:40:39 UTC).';
   const text = `${lead}\nEarthquake near Ometepec. Telltale is not an official warning service.`;
   assert.deepEqual(bodyOf(ntfyPreset, message), {
-    ...{ topic: 'town', title, message: text, priority: 5, tags: ['warning'], click: PAGE },
+    topic: 'town',
+    title,
+    message: text,
+    priority: 5,
+    tags: ['warning'],
+    click: PAGE,
   });
   const home = bodyOf(homeAssistantPreset, message);
   assert.deepEqual(

@@ -12,8 +12,10 @@ test('the renderer is warmed up once, and only when an earthquake email is possi
   const channels = new Map([['a', { configuration: { kind: 'webhook' } }]]);
   const rules = new Map([['a', { rule: earthquake }]]);
   createAlertMapCache({
-    ...{ config: {}, resources: { defer: () => undefined } },
-    ...{ directory: { channels }, registry: { rules, refresh: () => undefined } },
+    config: {},
+    resources: { defer: () => undefined },
+    directory: { channels },
+    registry: { rules, refresh: () => undefined },
   } as unknown as Parameters<typeof createAlertMapCache>[0]);
   const renderingsLater = async (): Promise<number> => {
     t.mock.timers.tick(5000);

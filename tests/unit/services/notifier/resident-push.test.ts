@@ -26,8 +26,15 @@ const ORIGIN_MS = 1_795_250_000_000;
 
 /** A subscriber this far north of the epicentre. */
 const at = (km: number, more: Partial<PushSubscriber> = {}): PushSubscriber => ({
-  ...{ id: `${km} km`, position: { lat: km / 111.2, lon: 0 }, place: 'Centro', min_intensity: 3, language: 'en' },
-  ...{ drills: true, service: 'a', subscription: { endpoint: '', keys: { p256dh: '', auth: '' } }, ...more },
+  id: `${km} km`,
+  position: { lat: km / 111.2, lon: 0 },
+  place: 'Centro',
+  min_intensity: 3,
+  language: 'en',
+  drills: true,
+  service: 'a',
+  subscription: { endpoint: '', keys: { p256dh: '', auth: '' } },
+  ...more,
 });
 
 class Town {

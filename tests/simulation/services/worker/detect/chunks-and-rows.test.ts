@@ -15,8 +15,17 @@ import { ShardIngestStats } from '../../../../../services/worker/detect/shard-in
 import { waveformHistory, type WaveformStep } from '../../../../support/waveform-history.ts';
 
 const DEVICE: DeviceRecord = {
-  ...{ id: 'dev-1', class: 'fixed', disabled: false, site: null, owner: null, zones: [], tags: [], status: 'Actual' },
-  ...{ position: { lat: 47.5, lon: 19, alt_m: null }, keys: new Map(), metrics: new Map() },
+  id: 'dev-1',
+  class: 'fixed',
+  disabled: false,
+  site: null,
+  owner: null,
+  zones: [],
+  tags: [],
+  status: 'Actual',
+  position: { lat: 47.5, lon: 19, alt_m: null },
+  keys: new Map(),
+  metrics: new Map(),
 };
 const SEEDS = 10;
 
@@ -64,8 +73,15 @@ test('the cause of an alert is the rank of its reading by time, then by position
   const [first] = waveformHistory(0);
   assert.ok(first !== undefined);
   const rule = {
-    ...{ kind: 'threshold', id: 'limit', version: 1, headline: 'Limit', severity: 'Minor' },
-    ...{ scope: { metrics: ['acc_y'] }, when: 'above', limit: 5, clear_limit: 5 },
+    kind: 'threshold',
+    id: 'limit',
+    version: 1,
+    headline: 'Limit',
+    severity: 'Minor',
+    scope: { metrics: ['acc_y'] },
+    when: 'above',
+    limit: 5,
+    clear_limit: 5,
   };
   // Two axes at four times, after a temperature that was measured between the first two.
   const offsetsUs = [15, 10, 10, 20, 20, 30, 30, 40, 40];

@@ -125,7 +125,10 @@ test('evidence has the limit of a value, the zone of a fence, and what was made 
   const readings = [{ device: 'dev-1', metric: 'x', time_us: 7, value: 11 }];
   assert.deepEqual(evidenceOf(ruleWith())?.evidence, { rule_version: 2, limit: 10, readings });
   assert.deepEqual(evidenceOf(ruleWith({ unit: 'Cel' }), { computedValue: 3 })?.evidence, {
-    ...{ rule_version: 2, limit: 10, measure: 3, unit: 'Cel' },
+    rule_version: 2,
+    limit: 10,
+    measure: 3,
+    unit: 'Cel',
     readings,
   });
   const fence = deviceRuleSchema.parse({ ...common, kind: 'geofence', zone: 'harbour', when: 'inside' });

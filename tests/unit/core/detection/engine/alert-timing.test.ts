@@ -24,8 +24,15 @@ const at = (timeS: number, value: number, arrivedS = timeS) => ({
 /** What is told within 200 s, as `kind severity@second`. */
 function told(changes: Record<string, unknown>, packs: readonly ReturnType<typeof at>[]): readonly string[] {
   const rule = ruleSchema.parse({
-    ...{ kind: 'threshold', id: 'high', version: 1, severity: 'Minor', headline: 'High', scope: { metrics: ['x'] } },
-    ...{ when: 'above', limit: 10, clear_limit: 5 },
+    kind: 'threshold',
+    id: 'high',
+    version: 1,
+    severity: 'Minor',
+    headline: 'High',
+    scope: { metrics: ['x'] },
+    when: 'above',
+    limit: 10,
+    clear_limit: 5,
     ...changes,
   });
   const run = new DetectionReplay([rule], [DEVICE]);

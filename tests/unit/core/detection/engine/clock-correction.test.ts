@@ -4,8 +4,15 @@ import { DetectionReplay } from '../../../../../core/detection/engine/detection-
 import { ruleSchema } from '../../../../../core/detection/rules/rule.ts';
 
 const HIGH = ruleSchema.parse({
-  ...{ kind: 'threshold', id: 'high', version: 1, severity: 'Minor', headline: 'High' },
-  ...{ scope: { metrics: ['x'] }, when: 'above', limit: 10, clear_limit: 5 },
+  kind: 'threshold',
+  id: 'high',
+  version: 1,
+  severity: 'Minor',
+  headline: 'High',
+  scope: { metrics: ['x'] },
+  when: 'above',
+  limit: 10,
+  clear_limit: 5,
 });
 const DEVICE = { device: 'dev-1', site: null, owner: null, position: undefined, status: 'Actual', zones: [], tags: [] };
 

@@ -12,22 +12,38 @@ const common = { version: 1, severity: 'Minor', headline: 'Rule' };
 
 const high = (changes: Record<string, unknown> = {}): Rule =>
   ruleSchema.parse({
-    ...{ kind: 'threshold', id: 'high', ...common, scope: { metrics: ['x'] } },
-    ...{ when: 'above', limit: 10, clear_limit: 5 },
+    kind: 'threshold',
+    id: 'high',
+    ...common,
+    scope: { metrics: ['x'] },
+    when: 'above',
+    limit: 10,
+    clear_limit: 5,
     ...changes,
   });
 
 const together = (changes: Record<string, unknown> = {}): Rule =>
   ruleSchema.parse({
-    ...{ kind: 'quorum', id: 'together', ...common, triggers: ['high'] },
-    ...{ k: 2, within_m: 10_000, window_s: 5, clear_after_s: 30 },
+    kind: 'quorum',
+    id: 'together',
+    ...common,
+    triggers: ['high'],
+    k: 2,
+    within_m: 10_000,
+    window_s: 5,
+    clear_after_s: 30,
     ...changes,
   });
 
 /** Some hundred metres apart, each of its own owner. */
 function deviceOf(index: number, changes: Partial<ReplayDevice> = {}): ReplayDevice {
   return {
-    ...{ device: `dev-${index}`, site: null, owner: `owner-${index}`, zones: ['hill'], tags: [], status: 'Actual' },
+    device: `dev-${index}`,
+    site: null,
+    owner: `owner-${index}`,
+    zones: ['hill'],
+    tags: [],
+    status: 'Actual',
     position: { lat: 47 + index / 100, lon: 19 },
     ...changes,
   };

@@ -11,8 +11,15 @@ const TARGET = { device: 'dev-1', zones: ['hill'], tags: [] };
 
 const high = (changes: Record<string, unknown> = {}) =>
   ruleSchema.parse({
-    ...{ kind: 'threshold', id: 'high', version: 1, severity: 'Minor', headline: 'High', scope: { metrics: ['x'] } },
-    ...{ when: 'above', limit: 10, clear_limit: 5 },
+    kind: 'threshold',
+    id: 'high',
+    version: 1,
+    severity: 'Minor',
+    headline: 'High',
+    scope: { metrics: ['x'] },
+    when: 'above',
+    limit: 10,
+    clear_limit: 5,
     ...changes,
   });
 const index = (...changes: readonly Record<string, unknown>[]) => new RuleIndex(changes.map(high));

@@ -12,8 +12,16 @@ const TARGET = { device: 'dev-1', zones: [], tags: ['roof'] };
 
 const high = (changes: Record<string, unknown> = {}) =>
   ruleSchema.parse({
-    ...{ kind: 'threshold', id: 'high', version: 1, severity: 'Minor', headline: 'High' },
-    ...{ scope: { metrics: ['x'], tags: ['roof'] }, when: 'above', limit: 10, clear_limit: 5, duration_s: 60 },
+    kind: 'threshold',
+    id: 'high',
+    version: 1,
+    severity: 'Minor',
+    headline: 'High',
+    scope: { metrics: ['x'], tags: ['roof'] },
+    when: 'above',
+    limit: 10,
+    clear_limit: 5,
+    duration_s: 60,
     ...changes,
   });
 const RULES = new RuleIndex([high()]);
@@ -151,8 +159,14 @@ test('what one pack causes is told in the order of its readings', () => {
 
 test('a device that stays in a zone is told of with where it is', () => {
   const fence = ruleSchema.parse({
-    ...{ kind: 'geofence', id: 'fence', version: 1, severity: 'Minor', headline: 'Here' },
-    ...{ zone: 'harbour', when: 'inside', duration_s: 60 },
+    kind: 'geofence',
+    id: 'fence',
+    version: 1,
+    severity: 'Minor',
+    headline: 'Here',
+    zone: 'harbour',
+    when: 'inside',
+    duration_s: 60,
   });
   const rules = new RuleIndex([fence], new Map([['harbour', HARBOUR]]));
   const states = new DeviceRuleEngine();
@@ -244,8 +258,14 @@ test('a rule that has only ignored readings of a device has nothing to cancel', 
 
 test('a position that waits is evaluated when the clock is set back', () => {
   const fence = ruleSchema.parse({
-    ...{ kind: 'geofence', id: 'fence', version: 1, severity: 'Minor', headline: 'Away' },
-    ...{ zone: 'harbour', when: 'outside', lateness_s: 10 },
+    kind: 'geofence',
+    id: 'fence',
+    version: 1,
+    severity: 'Minor',
+    headline: 'Away',
+    zone: 'harbour',
+    when: 'outside',
+    lateness_s: 10,
   });
   const [states, rules] = [new DeviceRuleEngine(), new RuleIndex([fence], new Map([['harbour', HARBOUR]]))];
   const reading = { device: 'dev-1', metric: POSITION_METRIC, timeUs: us(20), value: 0, position: { lat: 0, lon: 0 } };
@@ -255,8 +275,14 @@ test('a position that waits is evaluated when the clock is set back', () => {
 
 test('what time causes has the same time and place, however late it is found', () => {
   const silent = ruleSchema.parse({
-    ...{ kind: 'absence', id: 'silent', version: 1, severity: 'Minor', headline: 'Silent' },
-    ...{ scope: { metrics: ['x'] }, absent_s: 60, repeat_every_s: 60 },
+    kind: 'absence',
+    id: 'silent',
+    version: 1,
+    severity: 'Minor',
+    headline: 'Silent',
+    scope: { metrics: ['x'] },
+    absent_s: 60,
+    repeat_every_s: 60,
   });
   const [states, rules] = [new DeviceRuleEngine(), new RuleIndex([silent])];
   send(states, 0, 1, rules);

@@ -8,8 +8,17 @@ import { deviceRuleSchema } from '../../../../../core/detection/rules/rule.ts';
 
 const rangeRule = (changes: object = {}) =>
   deviceRuleSchema.parse({
-    ...{ kind: 'threshold', id: 'range', version: 1, scope: { metrics: ['t'] }, severity: 'Minor', headline: 'Range' },
-    ...{ when: 'above', limit: 8, clear_limit: 7.5, or_below: { limit: 2, clear_limit: 2.5 }, duration_s: 20 },
+    kind: 'threshold',
+    id: 'range',
+    version: 1,
+    scope: { metrics: ['t'] },
+    severity: 'Minor',
+    headline: 'Range',
+    when: 'above',
+    limit: 8,
+    clear_limit: 7.5,
+    or_below: { limit: 2, clear_limit: 2.5 },
+    duration_s: 20,
     ...changes,
   });
 
@@ -79,7 +88,8 @@ for (const isBehindLive of [false, true]) {
     const toUs = (seconds: number): number => 1e15 + seconds * 1e6;
     const send = (arrivedS: number, fromS: number, values: readonly number[]) =>
       replay.receive({
-        ...{ device: 'd', arrivedUs: toUs(arrivedS) },
+        device: 'd',
+        arrivedUs: toUs(arrivedS),
         readings: values.map((value, index) => ({ device: 'd', metric: 't', timeUs: toUs(fromS + index * 10), value })),
       });
     send(0, 0, [5]);

@@ -12,22 +12,36 @@ const MINUTE_US = 60e6;
 
 function ruleWith(changes: Record<string, unknown> = {}): DeviceRule {
   return deviceRuleSchema.parse({
-    ...{ kind: 'threshold', id: 'rule', version: 1, severity: 'Minor', headline: 'Rule', scope: { metrics: ['x'] } },
-    ...{ when: 'above', limit: 2, clear_limit: 1 },
+    kind: 'threshold',
+    id: 'rule',
+    version: 1,
+    severity: 'Minor',
+    headline: 'Rule',
+    scope: { metrics: ['x'] },
+    when: 'above',
+    limit: 2,
+    clear_limit: 1,
     ...changes,
   });
 }
 
 const absence = deviceRuleSchema.parse({
-  ...{ kind: 'absence', id: 'rule', version: 1, severity: 'Minor', headline: 'Rule' },
-  ...{ scope: { metrics: ['x'] }, absent_s: 60 },
+  kind: 'absence',
+  id: 'rule',
+  version: 1,
+  severity: 'Minor',
+  headline: 'Rule',
+  scope: { metrics: ['x'] },
+  absent_s: 60,
 });
 
 test('a reading is live up to a minute after it was measured, by the clock of its device and by ours', () => {
   const envelope = { createdUs: NOW_US, receivedUs: NOW_US };
   assert.equal(readingStalenessOf(NOW_US - MINUTE_US, envelope), undefined);
   assert.deepEqual(readingStalenessOf(NOW_US - MINUTE_US - 1, envelope), {
-    ...{ isHeld: false, isLate: true, wasOld: true },
+    isHeld: false,
+    isLate: true,
+    wasOld: true,
     ageUs: MINUTE_US + 1,
   });
 });
@@ -35,7 +49,9 @@ test('a reading is live up to a minute after it was measured, by the clock of it
 test('what an envelope was held on its way counts as age', () => {
   const held = { createdUs: NOW_US - 301e6, receivedUs: NOW_US };
   assert.deepEqual(readingStalenessOf(NOW_US - 302e6, held), {
-    ...{ isHeld: true, isLate: true, wasOld: true },
+    isHeld: true,
+    isLate: true,
+    wasOld: true,
     ageUs: 302e6,
   });
   const slow = { createdUs: NOW_US - 300e6, receivedUs: NOW_US };

@@ -114,7 +114,10 @@ test('no more readings wait than can be kept: the oldest are let go', () => {
 });
 
 const at = (timeS: number, metric = 'x'): NumericReading => ({
-  ...{ device: 'dev-1', metric, timeUs: timeS * 1e6, value: 1 },
+  device: 'dev-1',
+  metric,
+  timeUs: timeS * 1e6,
+  value: 1,
 });
 /** Each comes a second after its time, and waits for ten. */
 const take = (before: ReorderBuffer, reading: NumericReading, latenessS = LATENESS_S) =>

@@ -81,7 +81,13 @@ test('rules are found by their ids, quorums apart, and those that emit triggers 
   const common = { version: 1, severity: 'Minor', headline: 'Rule' };
   const ofMetric = (id: string, metrics: readonly string[], changes: object) =>
     ruleSchema.parse({
-      ...{ kind: 'threshold', id, ...common, scope: { metrics }, when: 'above', limit: 1, clear_limit: 0 },
+      kind: 'threshold',
+      id,
+      ...common,
+      scope: { metrics },
+      when: 'above',
+      limit: 1,
+      clear_limit: 0,
       ...changes,
     });
   const quorum = { kind: 'quorum', id: 'q', ...common, triggers: ['t'], k: 2, within_m: 1, window_s: 1 };

@@ -15,15 +15,17 @@ const HOUR_US = 3600e6;
 
 function ruleWith(changes: Record<string, unknown> = {}): RuleWithTimers {
   const rule = deviceRuleSchema.parse({
-    ...{
-      kind: 'threshold',
-      id: 'door',
-      version: 1,
-      severity: 'Minor',
-      headline: 'Open',
-      scope: { metrics: ['x', 'y'] },
-    },
-    ...{ when: 'above', limit: 10, clear_limit: 5, duration_s: 30, clear_after_s: 20 },
+    kind: 'threshold',
+    id: 'door',
+    version: 1,
+    severity: 'Minor',
+    headline: 'Open',
+    scope: { metrics: ['x', 'y'] },
+    when: 'above',
+    limit: 10,
+    clear_limit: 5,
+    duration_s: 30,
+    clear_after_s: 20,
     ...changes,
   });
   assert.ok(hasTimers(rule));
@@ -42,7 +44,9 @@ const beyond = (timeS: number, sinceS = timeS) => ({
   lasting: last(timeS, 11),
 });
 const within = (timeS: number, sinceS = timeS) => ({
-  ...{ newestUs: timeS * 1e6, withinSinceUs: sinceS * 1e6, alarmed: true },
+  newestUs: timeS * 1e6,
+  withinSinceUs: sinceS * 1e6,
+  alarmed: true,
   lasting: last(timeS, 1),
 });
 
@@ -124,8 +128,14 @@ test('people are told again of the metric that is beyond the limit', () => {
 
 test('a fence tells where the device was', () => {
   const fence = deviceRuleSchema.parse({
-    ...{ kind: 'geofence', id: 'fence', version: 1, severity: 'Minor', headline: 'Away' },
-    ...{ zone: 'harbour', when: 'outside', duration_s: 30 },
+    kind: 'geofence',
+    id: 'fence',
+    version: 1,
+    severity: 'Minor',
+    headline: 'Away',
+    zone: 'harbour',
+    when: 'outside',
+    duration_s: 30,
   });
   assert.ok(hasTimers(fence));
   const position = { lat: 47, lon: 19 };

@@ -11,8 +11,13 @@ const us = (timeS: number): number => START_US + timeS * 1e6;
 /** Missed after a minute. */
 function ruleWith(changes: Record<string, unknown> = {}): AbsenceRule {
   const rule = deviceRuleSchema.parse({
-    ...{ kind: 'absence', id: 'silent', version: 3, scope: { metrics: ['x'] }, absent_s: 60 },
-    ...{ severity: 'Severe', headline: 'Silent' },
+    kind: 'absence',
+    id: 'silent',
+    version: 3,
+    scope: { metrics: ['x'] },
+    absent_s: 60,
+    severity: 'Severe',
+    headline: 'Silent',
     ...changes,
   });
   assert.ok(rule.kind === 'absence');

@@ -9,7 +9,12 @@ const QUIET: GeofenceState = { kind: 'geofence', raised: false, metrics: {} };
 
 function ruleWith(changes: Record<string, unknown>): GeofenceRule {
   const rule = deviceRuleSchema.parse({
-    ...{ kind: 'geofence', id: 'fence', version: 1, severity: 'Minor', headline: 'Fence', zone: 'harbour' },
+    kind: 'geofence',
+    id: 'fence',
+    version: 1,
+    severity: 'Minor',
+    headline: 'Fence',
+    zone: 'harbour',
     ...changes,
   });
   assert.ok(rule.kind === 'geofence');
@@ -17,7 +22,10 @@ function ruleWith(changes: Record<string, unknown>): GeofenceRule {
 }
 
 const at = (lat: number, timeUs = 5) => ({
-  ...{ device: 'dev-1', metric: POSITION_METRIC, timeUs, value: 0 },
+  device: 'dev-1',
+  metric: POSITION_METRIC,
+  timeUs,
+  value: 0,
   position: { lat, lon: 19.5 },
 });
 
@@ -49,7 +57,10 @@ test('without a known zone, without a position and without news nothing is measu
 
 test('a fence has the durations of its rule', () => {
   assert.deepEqual(geofenceLimits(ruleWith({ when: 'inside', duration_s: 3, clear_after_s: 4 })), {
-    ...{ when: 'above', limit: 0.5, clear_limit: 0.5 },
-    ...{ duration_s: 3, clear_after_s: 4 },
+    when: 'above',
+    limit: 0.5,
+    clear_limit: 0.5,
+    duration_s: 3,
+    clear_after_s: 4,
   });
 });

@@ -7,8 +7,16 @@ import { quorumRuleSchema } from '../../../../../core/detection/rules/rule.ts';
 const us = (seconds: number): number => (1_700_000_000 + seconds) * 1e6;
 const RULES = [
   quorumRuleSchema.parse({
-    ...{ kind: 'quorum', id: 'city', version: 1, severity: 'Severe', headline: 'Shaking', triggers: ['shaken'] },
-    ...{ k: 3, within_m: 20_000, window_s: 2, clear_after_s: 60 },
+    kind: 'quorum',
+    id: 'city',
+    version: 1,
+    severity: 'Severe',
+    headline: 'Shaking',
+    triggers: ['shaken'],
+    k: 3,
+    within_m: 20_000,
+    window_s: 2,
+    clear_after_s: 60,
   }),
 ];
 
@@ -16,8 +24,16 @@ const RULES = [
 function pass(associator: BacklogAssociator, devices: number[], atS: number, completeUs: number, nowS: number) {
   const decisions: QuorumDecision[] = devices.flatMap((index) => {
     const trigger = {
-      ...{ id: `${atS}-${index}`, rule: 'shaken', device: `dev-${index}`, site: null, owner: null, zones: [] },
-      ...{ position: { lat: 47 + index / 1000, lon: 19 }, metric: 'x', onsetUs: us(atS), peak: 1 },
+      id: `${atS}-${index}`,
+      rule: 'shaken',
+      device: `dev-${index}`,
+      site: null,
+      owner: null,
+      zones: [],
+      position: { lat: 47 + index / 1000, lon: 19 },
+      metric: 'x',
+      onsetUs: us(atS),
+      peak: 1,
       status: 'Actual' as const,
     };
     const received = { message: { kind: 'raised' as const, trigger }, receivedUs: us(atS) };

@@ -17,7 +17,10 @@ import {
 const CENTRE = { lat: 47.05, lon: 19.07 };
 
 const eventOf = (devices: readonly TestDevice[]): Earthquake => ({
-  ...{ subject: '1-0', locatedFrom: devices.length, raisedUs: START_US, shookUs: START_US },
+  subject: '1-0',
+  locatedFrom: devices.length,
+  raisedUs: START_US,
+  shookUs: START_US,
   members: devices.map((device) => triggerOf(device, START_US)),
   origin: { position: CENTRE, timeUs: START_US, depthM: 10_000, errorM: 1000 },
   shaking: shakingOfMagnitude(CENTRE, 6),

@@ -14,13 +14,21 @@ const KM = 1 / 111.195;
 /** Two gauges within ten kilometres and ten seconds, without a wave. */
 const flood = (changes: Record<string, unknown> = {}): QuorumRule =>
   quakeRule({
-    ...{ wave: undefined, k: 2, fraction: 0, within_m: 10_000, window_s: 10, clock_uncertainty_s: 0 },
-    ...{ clear_after_s: 60, levels: [] },
+    wave: undefined,
+    k: 2,
+    fraction: 0,
+    within_m: 10_000,
+    window_s: 10,
+    clock_uncertainty_s: 0,
+    clear_after_s: 60,
+    levels: [],
     ...changes,
   });
 
 const gauge = (km: number, changes: Partial<TestDevice> = {}): TestDevice => ({
-  ...{ device: `at-${km}`, site: null, owner: null },
+  device: `at-${km}`,
+  site: null,
+  owner: null,
   position: { lat: 0, lon: 19 + km * KM },
   ...changes,
 });

@@ -4,8 +4,16 @@ import { explainNoTrigger, type NonVotingStation } from '../../../../../core/det
 import { quorumRuleSchema } from '../../../../../core/detection/rules/rule.ts';
 
 const rule = quorumRuleSchema.parse({
-  ...{ kind: 'quorum', id: 'quake', version: 1, severity: 'Severe', headline: 'Earthquake' },
-  ...{ triggers: ['shaking'], k: 3, within_m: 50_000, window_s: 1, quarantine: { triggers: 1, within_s: 600 } },
+  kind: 'quorum',
+  id: 'quake',
+  version: 1,
+  severity: 'Severe',
+  headline: 'Earthquake',
+  triggers: ['shaking'],
+  k: 3,
+  within_m: 50_000,
+  window_s: 1,
+  quarantine: { triggers: 1, within_s: 600 },
 });
 const voted = {
   raisedUs: 1e12,
@@ -14,8 +22,16 @@ const voted = {
   falseTriggers: { noisy: [1e12 - 2e6, 1e12 - 1e6], once: [1e12 - 1e6] },
 };
 const quiet: NonVotingStation = {
-  ...{ device: 'd', site: null, owner: null, position: { lat: 0, lon: 0 }, distanceM: 10_000, isDisabled: false },
-  ...{ readings: 500, timely: 500, heardUs: undefined, behindMs: 300 },
+  device: 'd',
+  site: null,
+  owner: null,
+  position: { lat: 0, lon: 0 },
+  distanceM: 10_000,
+  isDisabled: false,
+  readings: 500,
+  timely: 500,
+  heardUs: undefined,
+  behindMs: 300,
 };
 
 const CASES: readonly (readonly [Partial<NonVotingStation>, ReturnType<typeof explainNoTrigger>])[] = [

@@ -11,7 +11,9 @@ const rule = (changes: Record<string, unknown> = {}) =>
   quakeRule({ wave: undefined, k: 2, fraction: 0, within_m: 10_000, window_s: 1, clear_after_s: 10, ...changes });
 
 const at = (name: string, lon: number): TestDevice => ({
-  ...{ device: name, site: null, owner: null },
+  device: name,
+  site: null,
+  owner: null,
   position: { lat: 0, lon },
 });
 const A = at('a', 19);

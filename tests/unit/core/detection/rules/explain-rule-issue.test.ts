@@ -75,7 +75,13 @@ for (const [changes, expected] of cases) {
 }
 
 const deviation = {
-  ...{ kind: 'deviation', measure: 'sta_lta', short_s: 1, long_s: 10, noise_floor: 1, limit: 4, clear_limit: 2 },
+  kind: 'deviation',
+  measure: 'sta_lta',
+  short_s: 1,
+  long_s: 10,
+  noise_floor: 1,
+  limit: 4,
+  clear_limit: 2,
 };
 const quorum = { kind: 'quorum', triggers: ['a'], k: 2, within_m: 1, window_s: 1 };
 const schedule = (changes: object) => ({

@@ -92,11 +92,24 @@ test('what a rule does not say is what the documentation promises', () => {
   const ofLevel = { ...least, scope: { metrics: ['level'] } };
   const above = { when: 'above', limit: 1, clear_limit: 1 };
   assert.deepEqual(ruleSchema.parse({ kind: 'threshold', ...ofLevel, ...above, cap: {} }), {
-    ...{ kind: 'threshold', ...ofLevel, ...above, ...told, ...held, levels: [], emits: 'alert' },
+    kind: 'threshold',
+    ...ofLevel,
+    ...above,
+    ...told,
+    ...held,
+    levels: [],
+    emits: 'alert',
     cap: { category: 'Other', response_type: 'Monitor', expires_after_s: 3600 },
   });
   assert.deepEqual(ruleSchema.parse({ kind: 'geofence', ...least, zone: 'z', when: 'inside' }), {
-    ...{ kind: 'geofence', ...least, ...told, ...held, emits: 'alert', scope: {}, zone: 'z', when: 'inside' },
+    kind: 'geofence',
+    ...least,
+    ...told,
+    ...held,
+    emits: 'alert',
+    scope: {},
+    zone: 'z',
+    when: 'inside',
   });
   const deviation = {
     kind: 'deviation',
@@ -108,12 +121,23 @@ test('what a rule does not say is what the documentation promises', () => {
     noise_floor: 1,
   };
   assert.deepEqual(ruleSchema.parse(deviation), {
-    ...{ ...deviation, ...told, ...held, when: 'above', levels: [], emits: 'alert', spike_s: 0 },
+    ...deviation,
+    ...told,
+    ...held,
+    when: 'above',
+    levels: [],
+    emits: 'alert',
+    spike_s: 0,
   });
   const wave = { fast_m_s: 1, slow_m_s: 1 };
   const quorum = { kind: 'quorum', ...least, triggers: ['a'], k: 2, within_m: 1, window_s: 0, wave };
   assert.deepEqual(ruleSchema.parse(quorum), {
-    ...{ ...quorum, ...told, fraction: 0, clock_uncertainty_s: 0.1, levels: [], clear_after_s: 60 },
+    ...quorum,
+    ...told,
+    fraction: 0,
+    clock_uncertainty_s: 0.1,
+    levels: [],
+    clear_after_s: 60,
     wave: { ...wave, depths_m: [10_000] },
     quarantine: { triggers: 5, within_s: 600 },
   });

@@ -10,8 +10,15 @@ import { ruleSchema } from '../../../../../core/detection/rules/rule.ts';
 
 function mistakes(changes: Record<string, unknown>): readonly (readonly [member: string, detail: string])[] {
   const rule = ruleSchema.parse({
-    ...{ kind: 'threshold', id: 'rule', version: 1, severity: 'Minor', headline: 'Rule' },
-    ...{ scope: { metrics: ['x'] }, when: 'above', limit: 2, clear_limit: 1 },
+    kind: 'threshold',
+    id: 'rule',
+    version: 1,
+    severity: 'Minor',
+    headline: 'Rule',
+    scope: { metrics: ['x'] },
+    when: 'above',
+    limit: 2,
+    clear_limit: 1,
     ...changes,
   });
   return ruleValidationErrors(rule).map(({ member, detail }) => [member, detail]);

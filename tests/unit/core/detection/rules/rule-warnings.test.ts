@@ -23,22 +23,41 @@ const inCelsius: MetricInScope = { metric: 'temperature', unit: 'Cel', devices: 
 
 function rule(changes: Record<string, unknown> = {}): Rule {
   return ruleSchema.parse({
-    ...{ kind: 'threshold', id: 'rule', version: 1, severity: 'Minor', headline: 'Rule' },
-    ...{ scope: { metrics: ['temperature'] }, when: 'above', limit: 30, clear_limit: 28 },
+    kind: 'threshold',
+    id: 'rule',
+    version: 1,
+    severity: 'Minor',
+    headline: 'Rule',
+    scope: { metrics: ['temperature'] },
+    when: 'above',
+    limit: 30,
+    clear_limit: 28,
     ...changes,
   });
 }
 
 const geofence = (zone: string): Rule =>
   ruleSchema.parse({
-    ...{ kind: 'geofence', id: 'rule', version: 1, severity: 'Minor', headline: 'Rule' },
-    ...{ zone, when: 'inside' },
+    kind: 'geofence',
+    id: 'rule',
+    version: 1,
+    severity: 'Minor',
+    headline: 'Rule',
+    zone,
+    when: 'inside',
   });
 
 const quorum = (triggers: readonly string[]): Rule =>
   ruleSchema.parse({
-    ...{ kind: 'quorum', id: 'rule', version: 1, severity: 'Minor', headline: 'Rule' },
-    ...{ triggers, k: 2, within_m: 1000, window_s: 1 },
+    kind: 'quorum',
+    id: 'rule',
+    version: 1,
+    severity: 'Minor',
+    headline: 'Rule',
+    triggers,
+    k: 2,
+    within_m: 1000,
+    window_s: 1,
   });
 
 test('a rule of what there is leaves no doubt', () => {
@@ -119,15 +138,27 @@ test('limits without a unit are doubted where devices send another one than is s
   );
   assert.deepEqual(checkRuleAgainstRegistry(rule({ scope }), [{ ...inPascal, unit: null }], known).warnings, []);
   const silent = ruleSchema.parse({
-    ...{ kind: 'absence', id: 'rule', version: 1, severity: 'Minor', headline: 'Rule', scope, absent_s: 60 },
+    kind: 'absence',
+    id: 'rule',
+    version: 1,
+    severity: 'Minor',
+    headline: 'Rule',
+    scope,
+    absent_s: 60,
   });
   assert.deepEqual(checkRuleAgainstRegistry(silent, [inPascal], known).warnings, []);
 });
 
 test('a rule without limits fits any unit, and a mute for all names no device', () => {
   const silent = ruleSchema.parse({
-    ...{ kind: 'absence', id: 'rule', version: 1, severity: 'Minor', headline: 'Rule' },
-    ...{ scope: { metrics: ['temperature'] }, absent_s: 60, mutes: [{ until: '2100-01-01T00:00:00Z' }] },
+    kind: 'absence',
+    id: 'rule',
+    version: 1,
+    severity: 'Minor',
+    headline: 'Rule',
+    scope: { metrics: ['temperature'] },
+    absent_s: 60,
+    mutes: [{ until: '2100-01-01T00:00:00Z' }],
   });
   assert.deepEqual(checkRuleAgainstRegistry(silent, [inCelsius], KNOWN), { errors: [], warnings: [] });
 });

@@ -5,8 +5,17 @@ import { deviceRuleSchema, type DeviationRule } from '../../../../../core/detect
 
 function ruleWith(changes: Record<string, unknown>): DeviationRule {
   const rule = deviceRuleSchema.parse({
-    ...{ kind: 'deviation', id: 'rule', version: 1, severity: 'Minor', headline: 'Rule', scope: { metrics: ['x'] } },
-    ...{ when: 'above', limit: 4, clear_limit: 3, long_s: 10, noise_floor: 1 },
+    kind: 'deviation',
+    id: 'rule',
+    version: 1,
+    severity: 'Minor',
+    headline: 'Rule',
+    scope: { metrics: ['x'] },
+    when: 'above',
+    limit: 4,
+    clear_limit: 3,
+    long_s: 10,
+    noise_floor: 1,
     ...changes,
   });
   assert.ok(rule.kind === 'deviation');
@@ -89,8 +98,11 @@ test('after a gap longer than the window, or for another measure, it begins anew
   assert.equal(measureDeviation(score(), MEANS, 26, 1010e6).baseline.sinceUs, 0);
   assert.equal(measureDeviation(score(), MEANS, 26, 1010e6 + 1).baseline.sinceUs, 1010e6 + 1);
   assert.deepEqual(measureDeviation(ratio(), MEANS, 3, 1001e6).baseline, {
-    ...{ measure: 'sta_lta', sinceUs: 1001e6, atUs: 1001e6 },
-    ...{ level: 9, spread: 9 },
+    measure: 'sta_lta',
+    sinceUs: 1001e6,
+    atUs: 1001e6,
+    level: 9,
+    spread: 9,
   });
 });
 

@@ -86,7 +86,13 @@ test('after a takeover, differentiation continues from the checkpoint', () => {
 
 test('coverage and backtests count a station that sends only velocity', () => {
   const station = (id: string, unit: string): FleetDevice => ({
-    ...{ id, zones: [], tags: [], site: null, owner: null, status: 'Actual', position: null },
+    id,
+    zones: [],
+    tags: [],
+    site: null,
+    owner: null,
+    status: 'Actual',
+    position: null,
     metrics: new Map([['vel_z', unit]]),
   });
   const { usable } = new RuleDeviceCoverage(SHIPPED, [station('a', 'm/s'), station('b', 'Cel')]).devicesOf('shaking');

@@ -13,8 +13,16 @@ const NOTHING = new Uint8Array();
 function admit(records: object[], chunksEnabled = true) {
   const createdUs = CREATED_S * 1e6;
   const envelope = {
-    ...{ deviceId: parseDeviceId('dev-1')!, key: 'k', publicKey: '', nonce: 1, createdUs, receivedUs: createdUs },
-    ...{ digestBase64: undefined, signature: NOTHING, signed: NOTHING, content: Buffer.from(JSON.stringify(records)) },
+    deviceId: parseDeviceId('dev-1')!,
+    key: 'k',
+    publicKey: '',
+    nonce: 1,
+    createdUs,
+    receivedUs: createdUs,
+    digestBase64: undefined,
+    signature: NOTHING,
+    signed: NOTHING,
+    content: Buffer.from(JSON.stringify(records)),
   };
   const options = { maxReadingAgeUs: 604_800e6, maxReadingAheadUs: 30e6, chunksEnabled };
   const result = verifyEnvelope({ ...envelope, mediaType: SENML_JSON }, { verify: () => true }, options);

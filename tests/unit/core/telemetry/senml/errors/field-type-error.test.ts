@@ -107,9 +107,21 @@ test('a metric that was set aside is named after its original, and no two alike'
 
 for (const [unit, spellings] of Object.entries({
   Cel: ['°C', 'ºC', '℃', 'degC', 'deg C', 'Celsius'],
-  ...{ deg: ['°'], '%': ['percent', 'pct'], '%RH': ['rh', '% RH', '%rF'], V: ['volt', 'Volts'], A: ['amp', 'Ampere'] },
-  ...{ W: ['watt'], Ohm: ['ohm', 'Ω'], lx: ['lux'], hPa: ['mbar'], s: ['sec'], 'km/h': ['kmh', 'kph'] },
-  ...{ 'm/s2': ['m/s^2', 'm/s²'], m3: ['m³'], m2: ['m²'], 'ug/m3': ['µg/m3', 'µg/m³', 'μg/m³', 'ug/m³'] },
+  deg: ['°'],
+  '%': ['percent', 'pct'],
+  '%RH': ['rh', '% RH', '%rF'],
+  V: ['volt', 'Volts'],
+  A: ['amp', 'Ampere'],
+  W: ['watt'],
+  Ohm: ['ohm', 'Ω'],
+  lx: ['lux'],
+  hPa: ['mbar'],
+  s: ['sec'],
+  'km/h': ['kmh', 'kph'],
+  'm/s2': ['m/s^2', 'm/s²'],
+  m3: ['m³'],
+  m2: ['m²'],
+  'ug/m3': ['µg/m3', 'µg/m³', 'μg/m³', 'ug/m³'],
 })) {
   test(`who writes ${spellings.join(' or ')} is told to write ${unit}`, () => {
     for (const spelling of spellings) assert.ok(explainUnknownUnit(spelling).endsWith(`: write ${unit}`), spelling);
