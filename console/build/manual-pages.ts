@@ -63,6 +63,7 @@ export function renderManualPage(markdown: string, page: ManualPage): string {
       },
       // Omit screenshots: the reader already has the console running.
       image: () => '',
+      html: ({ text }: Tokens.HTML | Tokens.Tag): string => text.replaceAll(/<img [^>]*>/g, ''),
     },
   });
   const home = posix.relative(posix.dirname(page.target), 'index.html');

@@ -16,6 +16,7 @@ export async function startPrivatePlatform(folder: string, guard: OrphanProcessG
     const settings = {
       TELLTALE_API_PUBLIC_PAGE: 'true',
       TELLTALE_NOTIFIER_STREAM_ONLY: 'true',
+      TELLTALE_NOTIFIER_HEALTH_NOTICES: 'false',
       DATABASE_URL: await postgres.createDatabase(),
     };
     const platform = await startLocalRun(folder, { args: ['--no-sim'], settings, guard });

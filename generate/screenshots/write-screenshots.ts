@@ -103,7 +103,12 @@ async function inConsole(
   visit: (browser: ConsoleBrowser, page: Page) => Promise<void>,
 ): Promise<void> {
   await using browser = await openConsoleBrowser(new URL(link).origin, 'full');
-  await visit(browser, await browser.open(link));
+  const page = await browser.open(link);
+  // Dismiss the set-up checklists, as an admin of a running network has.
+  await page.evaluate(
+    `['setup', 'town'].forEach((list) => localStorage.setItem(\`telltale-\${list}-dismissed\`, 'true'))`,
+  );
+  await visit(browser, page);
   if (browser.faults.length > 0) throw new CommandFailure(browser.faults.join('\n'));
 }
 
