@@ -106,9 +106,7 @@ export const broadcasterSettings = {
   TELLTALE_BROADCASTER_COMPRESSION: z
     .stringbool()
     .default(false)
-    .describe(
-      'compress alerts for clients that support it (RFC 7692): less traffic for [much more processor time](benchmarks.md#rejected-alternatives)',
-    ),
+    .describe('compress alerts for clients that support it (RFC 7692): less traffic for several times the CPU time'),
   TELLTALE_BROADCASTER_CAP_SENDER: z
     .string()
     .refine(isValidCapSender, 'a name without spaces, commas, < and &, such as alerts.example.org')
