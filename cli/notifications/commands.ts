@@ -33,7 +33,7 @@ function addPublicDrillCommands(drill: Command): void {
     .action(async (options: StartPublicDrillOptions) => (await load()).runStartPublicDrill(options));
   addCommand(drill, {
     usage: 'end',
-    description: 'end the running public drill early',
+    description: 'end the running public drill or exercise early',
     examples: ['public-drill end'],
   }).action(async (options: OutputOptions) => (await load()).runEndPublicDrill(options));
 }

@@ -152,6 +152,7 @@ export function compareWarnings(a: PlaceWarning, b: PlaceWarning): number {
 function isWarned({ earthquake, intensity, isReached }: Exposure, preferences: Preferences | 'routed'): boolean {
   if (preferences === 'routed') return true;
   if (earthquake.purpose === 'drill') return preferences.drills && intensity >= DRILL_CLASS;
+  if (earthquake.purpose === 'exercise' && !preferences.drills) return false;
   return preferences.minIntensity <= MIN_WARNING_INTENSITY ? isReached : intensity >= preferences.minIntensity;
 }
 

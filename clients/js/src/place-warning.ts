@@ -18,7 +18,7 @@ export interface PlaceWarningOptions {
   readonly nowMs: number;
   /** Default: 3. */
   readonly minIntensity?: number | undefined;
-  /** Whether public drills warn. Default: true. */
+  /** Whether public drills and exercises warn. Default: true. */
   readonly drills?: boolean | undefined;
   /** From the previous result for this alert. */
   readonly told?: Told | undefined;

@@ -29,9 +29,7 @@ export function openLiveFeed(log: EarthquakeLog, clock: PageClock, { place, pref
     const decideAt = (exposure: Exposure): LocalEarthquake => {
       const { id, purpose } = exposure.earthquake;
       const wanted = purpose === 'test' || place.value === undefined ? DEFAULT_PREFERENCES : preferences.value;
-      // Who declines drills declines exercises too.
-      const chosen = purpose === 'exercise' && !wanted.drills ? { ...wanted, minIntensity: Infinity } : wanted;
-      return { ...decide(exposure, told.value[keyOf(id)] ?? NOT_TOLD, chosen, nowMs), exposure };
+      return { ...decide(exposure, told.value[keyOf(id)] ?? NOT_TOLD, wanted, nowMs), exposure };
     };
     const tests = test.value !== undefined && nowMs < test.value.endsMs ? [test.value] : [];
     const next = rankEarthquakes([...exposures.value, ...tests].map(decideAt));

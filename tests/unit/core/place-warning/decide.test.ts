@@ -127,6 +127,15 @@ test('a drill reaches only its own town, whatever the threshold, unless it is de
   );
 });
 
+test('who declines drills is spared exercises too, but not real earthquakes', () => {
+  const phaseOf = (status: Transition['status'], drills: boolean) =>
+    warningAt(6, { ...sequence([5, 7.2, 186]), status }, NOT_TOLD, { minIntensity: 3, drills }).phase;
+  assert.deepEqual(
+    [phaseOf('Exercise', true), phaseOf('Exercise', false), phaseOf('Actual', false)],
+    ['coming', 'none', 'coming'],
+  );
+});
+
 test('the closing gives a lower final estimate beside the warning, and the magnitude only if its range is narrow', () => {
   const closing = (range?: { low: number; high: number }) => {
     const final = estimateOf(5.8, 100);
