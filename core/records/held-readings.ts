@@ -30,7 +30,7 @@ export const configuredGapMinutes = (intervalS: number | null): number | undefin
 
 /**
  * Divides the time in service into the minutes for which each rollup counts (`weights`), and gaps. A rollup counts
- * until the next one, or for one interval before a gap.
+ * until the next one, or for one interval before a gap. The timeline may begin before the time in service.
  */
 export function holdReadings({ starts, ends, means }: Timeline, [start, end]: MinuteRange, fixedGapMinutes?: number) {
   const intervalsUs = new Float64Array(Math.max(0, starts.length - 1));
@@ -52,7 +52,7 @@ export function holdReadings({ starts, ends, means }: Timeline, [start, end]: Mi
     const next = starts[at + 1] ?? Infinity;
     const interval = intervalAt(at);
     const limit = limitOf(interval);
-    gapMinutes = Math.max(gapMinutes, limit);
+    gapMinutes = from < start ? limit : Math.max(gapMinutes, limit);
     if (next - to + 1 < limit) {
       weights.push(next - from);
       continue;

@@ -9,6 +9,8 @@ export const MISSED_REPORTS = 3;
 export const MIN_RUN = 3;
 /** Assumed while a sensor has not shown its interval, so that an hour of silence is an outage. */
 export const UNKNOWN_INTERVAL_US = 1200e6;
+/** Assumed for a sensor that reports on change and has not shown its heartbeat, so that an hourly one is no outage. */
+const UNSEEN_HEARTBEAT_US = 1500e6;
 const MIN_FASTER_RUN = 10;
 const DAY_US = 86_400e6;
 
@@ -81,7 +83,7 @@ export function expectedIntervalsUs(intervalsUs: Float64Array, values: readonly 
   // A timer keeps most intervals alike, and its short ones are often quiet. Below a minute, delays blur both signs.
   const quietShare = quietUs.filter((us) => us < all.median + resolutionUs / 2).length / length;
   const isOnChange = all.median >= 60e6 && all.oddShare >= Math.max(MIN_RUN / length, quietShare < 0.05 ? 0.03 : 0.55);
-  const assumedUs = isOnChange ? Math.max(typicalUs, all.long, UNKNOWN_INTERVAL_US) : typicalUs;
+  const assumedUs = isOnChange ? Math.max(typicalUs, all.long, UNSEEN_HEARTBEAT_US) : typicalUs;
   const follow = (ordered: typeof runs): number[] => {
     let heartbeat: Heartbeat | undefined;
     let heartbeatChange = 0;

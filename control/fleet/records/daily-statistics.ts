@@ -14,6 +14,8 @@ import { SeriesTotals, type Probe } from './series-totals.ts';
 
 const MINUTE_MS = 60_000;
 const HOUR_MS = 3_600_000;
+/** The time before a period that is read too, for the value that holds at its start and for the sensor's interval. */
+const LEAD_IN_MS = 48 * HOUR_MS;
 
 export interface ReportPeriod {
   readonly days: readonly LocalDay[];
@@ -32,7 +34,8 @@ export async function summariseSeries(
   device: Pick<RecordDevice, 'retired_at' | 'report_interval_s'> & { readonly firstMs: number },
 ): Promise<Omit<ReportMetric, 'watched' | 'band' | 'limits' | 'calibrations'>> {
   const load = (from: number, to: number) => loadTimeline(database, series, from, to, limits.minutes);
-  const { batches, timeline } = await load(fromMs, toMs);
+  const leadInMs = Math.min(fromMs, Math.max(fromMs - LEAD_IN_MS, limits.minutes));
+  const { batches, timeline } = await load(leadInMs, toMs);
   const retainedFromMs = Math.min(limits.minutes, limits.hours);
   // An hour that straddles the start of the period was not read, so nothing is known about it.
   const knownFromMs = Math.max(

@@ -8,6 +8,11 @@ import type { LocalDay } from '../../../core/records/period.ts';
 const MINUTE_MS = 60_000;
 const CHART_STEPS_MINUTES = [5, 15, 30, 60, 180, 360, 720];
 const MAX_CHART_STEPS = 400;
+/**
+ * A reading that holds for longer is divided between the days that it spans. A logger's usual readings count on their
+ * own day: dividing them would hardly move a mean, but would flag every stored review as changed.
+ */
+const MAX_UNDIVIDED_MINUTES = 15;
 
 export interface Probe extends Pick<ReportMetric, 'unit' | 'limits'>, Pick<ReportDevice, 'excursions'> {
   readonly name: string;
@@ -43,6 +48,8 @@ export class SeriesTotals {
   readonly #period;
   #day = 0;
   #added = 0;
+  /** The value at which the latest rollup ended. */
+  #last = NaN;
 
   constructor(probe: Probe, days: readonly LocalDay[], toMs: number) {
     this.#days = days.map((day) => ({
@@ -72,7 +79,10 @@ export class SeriesTotals {
     this.chart = { step_s: step * 60, ranges: Array.from({ length: Math.ceil(minutes / step) }, () => null) };
   }
 
-  /** @param weights in minutes, of the rollups of all calls */
+  /**
+   * Rollups from before the period count only for as long as they hold within it.
+   * @param weights in minutes, of the rollups of all calls
+   */
   add({ minutes, starts, counts, means, lows, highs }: Rollups, weights: readonly number[]): void {
     for (const [index, start] of starts.entries()) {
       while (start >= (this.#days[this.#day]?.end ?? Infinity)) this.#day += 1;
@@ -83,18 +93,24 @@ export class SeriesTotals {
       const low = addOffset(lows[index] ?? NaN, offset);
       const high = addOffset(highs[index] ?? NaN, offset);
       const weight = weights[this.#added++] ?? 0;
-      day.readings += counts[index] ?? 0;
-      day.min = Math.min(day.min, low);
-      day.max = Math.max(day.max, high);
-      day.weight += weight;
-      day.weightedSum += mean * weight;
-      day.weightedRate += (this.#kinetic?.rateAt(mean) ?? NaN) * weight;
+      // Rollups lack the order of their readings. Assume that a minute's value moved away from the one before.
+      const moved = Math.abs(high - this.#last) > Math.abs(low - this.#last) ? high : low;
+      this.#last = minutes > 1 || Number.isNaN(this.#last) ? mean : moved;
+      const from = Math.max(start, this.#period.start);
       const heldTo = Math.min(start + weight, this.#period.end);
-      this.#plot(start, heldTo, low, high);
-      const band = inForceAt(this.#limits, start) ?? null;
+      const isDivided = minutes === 1 && weight > MAX_UNDIVIDED_MINUTES;
+      if (start === from) {
+        day.readings += counts[index] ?? 0;
+        day.min = Math.min(day.min, low);
+        day.max = Math.max(day.max, high);
+        if (!isDivided) this.#weigh(day, mean, weight);
+      } else if (heldTo <= from) continue;
+      if (isDivided) this.#weighByDay(from, heldTo, mean);
+      this.#plot(from, heldTo, low, high);
+      const band = inForceAt(this.#limits, from) ?? null;
       day.hasLimits ||= band !== null;
       if ((sideOfBand(low, band) ?? sideOfBand(high, band)) === undefined) continue;
-      this.#countOutside(start, sideOfBand(mean, band) === undefined ? Math.min(start + minutes, heldTo) : heldTo);
+      this.#countOutside(from, sideOfBand(this.#last, band) === undefined ? Math.min(start + minutes, heldTo) : heldTo);
     }
   }
 
@@ -113,6 +129,23 @@ export class SeriesTotals {
       mkt: finite(this.#kinetic?.temperatureAt(sum('weightedRate') / sum('weight'))),
       out_of_range_s: sum('outside') > 0 || days.some(({ hasLimits }) => hasLimits) ? sum('outside') * 60 : null,
     };
+  }
+
+  #weigh(day: Record<'weight' | 'weightedSum' | 'weightedRate', number>, value: number, minutes: number): void {
+    day.weight += minutes;
+    day.weightedSum += value * minutes;
+    day.weightedRate += (this.#kinetic?.rateAt(value) ?? NaN) * minutes;
+  }
+
+  #weighByDay(start: number, end: number, value: number): void {
+    for (let from = start, index = this.#day; from < end; index += 1) {
+      const day = this.#days[index];
+      if (day === undefined) return;
+      day.min = Math.min(day.min, value);
+      day.max = Math.max(day.max, value);
+      this.#weigh(day, value, Math.min(end, day.end) - from);
+      from = day.end;
+    }
   }
 
   #plot(start: number, end: number, low: number, high: number): void {

@@ -137,6 +137,41 @@ test('a thermometer that reports hourly, and each minute while its value changes
   assert.deepEqual([metric.mean?.toFixed(2), metric.gaps, metric.days[0]?.coverage], ['4.06', [], 'complete']);
 });
 
+/** A report every hour at five past, from the 25th to the 27th, of 5 °C or the latest of `changes`. */
+async function storeChanges(device: string, changes: Readonly<Record<string, number>>) {
+  await addDevice(device);
+  const heartbeats = Array.from({ length: 72 }, (_, hour) => {
+    const time = new Date(Date.UTC(2025, 9, 25, hour, 5)).toISOString();
+    return [time, Object.entries(changes).findLast(([at]) => at < time)?.[1] ?? 5] as const;
+  });
+  await store(device, Object.fromEntries([...heartbeats, ...Object.entries(changes)].sort()));
+}
+
+test('a value that holds past midnight counts on both days, whichever period is reported', async () => {
+  await storeChanges('midnight', { '2025-10-25T23:45:00Z': 12, '2025-10-26T00:04:00Z': 5 });
+  const { days } = (await report('midnight', '2025-10-25', '2025-10-27')).metric;
+  assert.deepEqual(
+    days.map(({ max, mean, out_of_range_s: outsideS }) => [max, mean?.toFixed(3), outsideS]),
+    [
+      [12, (5 + (7 * 15) / 1435).toFixed(3), 15 * 60],
+      [12, (5 + (7 * 4) / 1440).toFixed(3), 4 * 60],
+      [5, '5.000', 0],
+    ],
+  );
+  for (const day of days) assert.deepEqual((await report('midnight', day.date)).metric.days, [day]);
+});
+
+test('after several changes in one minute, the value at which they stopped decides the time out of range', async () => {
+  await storeChanges('ramps', {
+    '2025-10-26T10:10:00Z': 7,
+    '2025-10-26T10:10:50Z': 8.5,
+    '2025-10-26T10:50:00Z': 9.5,
+    '2025-10-26T10:55:00Z': 9.2,
+    '2025-10-26T10:55:50Z': 7.7,
+  });
+  assert.equal((await report('ramps', '2025-10-26')).metric.out_of_range_s, 46 * 60);
+});
+
 test('each reading gets the limits and the offset of its time', async () => {
   const { database } = api.stores;
   const id = 'changed';

@@ -119,6 +119,13 @@ test('bursts that repeat the value, as when another metric changes, leave the he
   assert.deepEqual(hold(minutes, DAY).gaps, []);
 });
 
+test('an hourly heartbeat that shows only while a failed fridge rests is no gap', () => {
+  let minute = 0;
+  const changes = every(1, 0, 300).map((at) => (minute += 2 + ((at * 7) % 11)));
+  const minutes = [...changes, minute + 61, minute + 120, ...changes.map((each) => minute + 120 + each)];
+  assert.deepEqual(hold(minutes, minutes.at(-1)!, (at) => 4 + 0.3 * (minutes.indexOf(at) % 2)).gaps, []);
+});
+
 test('the last report of a burst holds for a heartbeat, and its gap starts then', () => {
   const minutes = [...every(60, 0, 600), ...every(1, 600, 620)];
   assert.deepEqual(hold(minutes, DAY, (minute) => Math.max(600, minute)).gaps, [[679, DAY]]);
