@@ -105,6 +105,7 @@ export function countEntries(entries: readonly TrackRecordEntry[]): TrackRecordC
     entries.filter(({ outcome }) => outcome === wanted).length;
   const shaken = entries.flatMap(({ outcome, places }) => (outcome === 'duplicate' ? [] : places.filter(isShaken)));
   const inTime = shaken.flatMap(({ warning_s: s }) => (s !== null && s > 0 ? s : [])).sort((a, b) => a - b);
+  const [lower, upper = NaN] = [inTime[(inTime.length - 1) >> 1], inTime[inTime.length >> 1]];
   return {
     hits: count('hit'),
     misses: count('miss'),
@@ -115,6 +116,6 @@ export function countEntries(entries: readonly TrackRecordEntry[]): TrackRecordC
     needless: entries.filter(isNeedless).length,
     places_shaken: shaken.length,
     places_warned_in_time: inTime.length,
-    median_warning_s: inTime[(inTime.length - 1) >> 1] ?? null,
+    median_warning_s: lower === undefined ? null : Math.round(((lower + upper) / 2) * 10) / 10,
   };
 }

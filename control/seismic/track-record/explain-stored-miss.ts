@@ -10,7 +10,8 @@ import { listSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { LATE_READING_THRESHOLD_US } from '../../../core/telemetry/reading.ts';
 import { findStationsNear } from './find-stations-near.ts';
 
-const AROUND_P_WAVE_MS = 10_000;
+/** A station's data counts from its P wave on, because the earthquake itself may cut its link. */
+const AFTER_P_WAVE_MS = 10_000;
 
 export async function explainStoredMiss(
   database: Pool,
@@ -23,10 +24,10 @@ export async function explainStoredMiss(
   for (const station of await findStationsNear(database, event.origin, triggerReachM(event, rule), atMs, 30)) {
     if (station.status !== 'Actual') continue;
     const arrivalMs = Math.round(pWaveArrivalMs(event.origin, station.position));
-    const range = { fromUs: (arrivalMs - AROUND_P_WAVE_MS) * 1000, toUs: (arrivalMs + AROUND_P_WAVE_MS) * 1000 };
+    const range = { fromUs: arrivalMs * 1000, toUs: (arrivalMs + AFTER_P_WAVE_MS) * 1000 };
     const series = await listSeries(database, [station.device], ['acc_z', 'vel_z']);
     const { readings, timely } = await countReceivedReadings(database, series, range, LATE_READING_THRESHOLD_US);
-    stations.push({ ...station, hasData: readings > 0, isTimely: timely > 0 });
+    stations.push({ ...station, hasData: readings > 0, isTimely: timely > readings / 2 });
   }
   // Nothing is known of the time before the first period.
   const { rows } = await database.query<{ down: boolean | null }>(

@@ -12,11 +12,13 @@ import { readTrackRecord } from '../../../control/seismic/track-record/read-trac
 import { changeTrackRecordSettings } from '../../../control/seismic/track-record/settings.ts';
 import { storeCounts } from '../../../control/seismic/track-record/store-counts.ts';
 import { updateTrackRecord } from '../../../control/seismic/track-record/update-track-record.ts';
+import { pWaveArrivalMs } from '../../../core/track-record/match-alerts.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { closePostgresPool, openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { claimTrackRecordUpdate } from '../../../platform/postgres/track-record-store.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { tellOfFailures } from '../../../services/notifier/health/track-record-notice.ts';
+import { ReadingsStore } from '../../../services/worker/persist/readings-store.ts';
 import { ADMIN, valueOf } from '../../support/control.ts';
 import { standBefore } from '../../support/cut-off-server.ts';
 import { DEVICE_DATA, EPICENTRE, projectQuorums, quorumOf, storeQuorums } from '../../support/earthquakes.ts';
@@ -24,6 +26,7 @@ import { eventually } from '../../support/eventually.ts';
 import { FdsnServer } from '../../support/fdsn-server.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
 import { shakingOfMagnitude, shakingOfSites } from '../../support/shaking.ts';
+import { rowPack } from '../../support/waveforms.ts';
 
 const [HOUR_MS, DAY_MS] = [3_600_000, 86_400_000];
 const START_MS = Date.now();
@@ -113,6 +116,16 @@ test('a catalogue that is empty or down makes no alert false, however long', asy
 
 test('hits and misses follow revisions and new ids, and admins hear of a miss once', async () => {
   const missed = listed('m', START_MS - 5 * HOUR_MS, 5);
+  // Each station fell silent just before its P wave.
+  const { rows: stations } = await platform.stores.database.query<{ id: string; lat: number; lon: number }>(
+    'SELECT id, ST_Y(position::geometry) AS lat, ST_X(position::geometry) AS lon FROM devices WHERE position IS NOT NULL',
+  );
+  const source = { ...missed, depth_m: 10_000, time_us: (START_MS - 5 * HOUR_MS) * 1000 };
+  const packs = stations.map((station) => {
+    const timesUs = [Math.round(pWaveArrivalMs(source, station) - 1000) * 1000];
+    return rowPack({ device: station.id, timesUs, metrics: { acc_z: () => 0 } });
+  });
+  await new ReadingsStore(platform.stores.database, 1).store(packs);
   const beforeTheRule = listed('old', START_MS - 3 * DAY_MS, 5.1);
   const far = listed('far', START_MS - 6 * HOUR_MS, 4.2, 19, -96);
   catalogue.earthquakes = [SMALL, quake, missed, beforeTheRule, far, { ...missed, id: 'bad', magnitude: NaN }];

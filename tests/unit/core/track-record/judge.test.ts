@@ -74,6 +74,16 @@ test('two earthquakes within a minute each get their own alert, and one alert do
   assert.deepEqual(grade([ofFar], [far, near]).lines, ['hit a far', 'miss near']);
 });
 
+test('the median of two warnings lies between them', () => {
+  const quakes = [eventAt('a', 0, 80, 7), eventAt('b', 3600, 150, 7)];
+  const { entries, counts } = grade(
+    quakes.map((quake) => alertOf(quake.id, quake)),
+    quakes,
+  );
+  const [first = NaN, second = NaN] = entries.map(({ places }) => places[0]?.warning_s ?? NaN);
+  assert.ok(Math.abs((counts.median_warning_s ?? NaN) - (first + second) / 2) < 0.06);
+});
+
 test('a distant earthquake explains the alert minutes later, and not one at its origin time', () => {
   const distant = eventAt('distant', 0, 3000, 7.8);
   const late = alertOf('late', distant, { kmS: 8.7, thought: eventAt('', 340, 40, 5), estimates: [[0, 5]] });
