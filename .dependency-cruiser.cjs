@@ -64,8 +64,8 @@ module.exports = {
       from: { path: '^cli/' },
       to: {
         path: '^(services|firmware-sim|console|generate|measure|runtime|scripts|testbed|tests)/',
-        // The gateway runs inside the CLI's process.
-        pathNot: ['^services/(configurations|[^/]+/config)\\.ts$', '^services/gateway/'],
+        // The gateway and broker-logins also run inside the CLI's process.
+        pathNot: ['^services/(configurations|[^/]+/config)\\.ts$', '^services/(gateway|broker-logins)/'],
       },
     },
     {

@@ -2,7 +2,7 @@ import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { SERVICE_NAMES, type ServiceName } from '../contracts/services.ts';
-import { signalBrokerReload } from '../cli/fleet/broker-logins/signal-broker.ts';
+import { signalBrokerReload } from '../services/broker-logins/signal-broker.ts';
 import type { CommandFailure } from './process/failure.ts';
 import { loadOrCreateSigningKeys } from '../platform/crypto/signing-keys.ts';
 import { describeExit } from './process/exit-status.ts';
@@ -22,7 +22,7 @@ import {
 } from './settings/environment.ts';
 import { ALL_INTERFACES } from './settings/lan-access.ts';
 import { lockFolder } from './settings/lock-folder.ts';
-import { BrokerLoginSync } from '../cli/fleet/broker-logins/broker-login-sync.ts';
+import { BrokerLoginSync } from '../services/broker-logins/broker-login-sync.ts';
 import { loadOrCreateKeyRing, loadOrCreateSecret } from './settings/secrets.ts';
 import type { StackSettings } from './settings/settings.ts';
 import { createWarningLogForwarder } from './terminal/show-important-lines.ts';

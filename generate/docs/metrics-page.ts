@@ -2,7 +2,7 @@ import { extname } from 'node:path';
 import { collectDefaultMetrics, Registry } from 'prom-client';
 import { z } from 'zod';
 import { SERVICE_NAMES } from '../../contracts/services.ts';
-import { BrokerLoginMetrics } from '../../cli/fleet/broker-logins/logins-metrics.ts';
+import { BrokerLoginMetrics } from '../../services/broker-logins/logins-metrics.ts';
 import { registerBuildInfo } from '../../platform/metrics/build-metrics.ts';
 import { RedisMetrics } from '../../platform/redis/redis-metrics.ts';
 import { GatewayMetrics } from '../../services/gateway/metrics.ts';

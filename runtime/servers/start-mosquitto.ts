@@ -6,7 +6,7 @@ import { delimiter, join } from 'node:path';
 import type { OrphanProcessGuard } from '../process/guard.ts';
 import { startProcess, type RunningProcess } from '../process/running-process.ts';
 import { waitUntilReady } from '../process/wait-until-ready.ts';
-import { ACL_FILE, PASSWORD_FILE } from '../../cli/fleet/broker-logins/write-logins.ts';
+import { ACL_FILE, PASSWORD_FILE } from '../../services/broker-logins/write-logins.ts';
 import { projectFilePath } from '../settings/compiled.ts';
 import { withoutTelltaleSettings } from '../settings/environment.ts';
 

@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { writeBrokerLoginFiles } from '../../cli/fleet/broker-logins/write-logins.ts';
+import { writeBrokerLoginFiles } from '../../services/broker-logins/write-logins.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { hashForMosquitto } from '../../platform/crypto/mosquitto-password.ts';
 import { loadOrCreateSecret } from '../../runtime/settings/secrets.ts';

@@ -5,8 +5,8 @@ import { connectAsync, type IClientOptions, type MqttClient } from 'mqtt';
 import { mqttUserName } from '../../contracts/protocol/mqtt-login.ts';
 import { hashForMosquitto } from '../../platform/crypto/mosquitto-password.ts';
 import { startMosquitto, type RunningMosquitto } from '../../runtime/servers/start-mosquitto.ts';
-import { refreshBrokerLogins, type BrokerLoginsTarget } from '../../cli/fleet/broker-logins/broker-login-sync.ts';
-import { INGEST_LOGIN } from '../../cli/fleet/broker-logins/write-logins.ts';
+import { refreshBrokerLogins, type BrokerLoginsTarget } from '../../services/broker-logins/broker-login-sync.ts';
+import { INGEST_LOGIN } from '../../services/broker-logins/write-logins.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
 import { endWithTests } from './end-with-tests.ts';
 

@@ -3,8 +3,8 @@ import { readTextFile } from '../../../platform/files/read-text-file.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { printConfirmation, type OutputOptions } from '../../output/print.ts';
 import { requireStoreUrls } from '../../stores/find-stores.ts';
-import { refreshBrokerLogins } from './broker-login-sync.ts';
-import { readPidFile, signalBrokerReload } from './signal-broker.ts';
+import { refreshBrokerLogins } from '../../../services/broker-logins/broker-login-sync.ts';
+import { readPidFile, signalBrokerReload } from '../../../services/broker-logins/signal-broker.ts';
 
 const MIN_PASSWORD_LENGTH = 16;
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { Command } from 'commander';
 import { hashForMosquitto } from '../../../platform/crypto/mosquitto-password.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
-import { PASSWORD_FILE, writeBrokerLoginFiles } from '../../fleet/broker-logins/write-logins.ts';
+import { PASSWORD_FILE, writeBrokerLoginFiles } from '../../../services/broker-logins/write-logins.ts';
 import { chownIfRoot, createMissingSecretFiles, CONTAINER_UIDS } from './secret-files.ts';
 
 const STANDALONE = 'redis';

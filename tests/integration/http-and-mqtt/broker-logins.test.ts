@@ -10,14 +10,14 @@ import { createLogger } from '../../../platform/log/logger.ts';
 import { MqttConnection } from '../../../platform/mqtt/mqtt-connection.ts';
 import { parseApiKey } from '../../../core/identity/api-key.ts';
 import { Registry } from '../../support/registry.ts';
-import { signalBrokerReload } from '../../../cli/fleet/broker-logins/signal-broker.ts';
-import { BrokerLoginSync } from '../../../cli/fleet/broker-logins/broker-login-sync.ts';
+import { signalBrokerReload } from '../../../services/broker-logins/signal-broker.ts';
+import { BrokerLoginSync } from '../../../services/broker-logins/broker-login-sync.ts';
 import {
   ACL_FILE,
   INGEST_LOGIN,
   PASSWORD_FILE,
   writeBrokerLoginFiles,
-} from '../../../cli/fleet/broker-logins/write-logins.ts';
+} from '../../../services/broker-logins/write-logins.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { INGEST_PASSWORD, startBrokerWithLogins, type BrokerWithLogins } from '../../support/broker-with-logins.ts';
 import { apiKeyOf, enrolment, giveToken, parseAnswer } from '../../support/enrolling.ts';

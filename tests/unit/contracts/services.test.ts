@@ -5,8 +5,8 @@ import { DATA_PLANE_SERVICES, SERVICE_NAMES, SERVICE_PORTS, SERVICES } from '../
 
 test('every folder of a service is in the manifest, and every service has its folder', () => {
   const folders = readdirSync('services', { withFileTypes: true }).filter((entry) => entry.isDirectory());
-  // The gateway runs on the sensors' network, not with the platform.
-  assert.deepEqual(folders.map(({ name }) => name).sort(), [...SERVICE_NAMES, 'gateway'].sort());
+  // The gateway runs on the sensors' network, and broker-logins beside Mosquitto.
+  assert.deepEqual(folders.map(({ name }) => name).sort(), [...SERVICE_NAMES, 'gateway', 'broker-logins'].sort());
   for (const { program } of Object.values(SERVICES)) assert.ok(existsSync(program.replace(/\.js$/, '.ts')), program);
 });
 

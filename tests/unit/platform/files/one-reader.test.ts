@@ -6,8 +6,6 @@ const READS_FILES = /\b(readFile|readFileSync|createReadStream)\b/;
 
 /** What reads files by itself: they are written by programs, and not by people. */
 const BY_THEMSELVES = [
-  'cli/fleet/broker-logins/signal-broker.ts', // a process id
-  'cli/fleet/broker-logins/write-logins.ts', // what it has written itself
   'cli/fleet/rollouts/sign-firmware.ts', // a binary image
   'cli/system/backup/secrets.ts', // copied byte for byte
   'cli/system/doctor/files-check.ts', // whether a file can be read at all
@@ -28,6 +26,8 @@ const BY_THEMSELVES = [
   'platform/redis/process-report.ts', // the kernel's boot id
   'platform/redis/script.ts',
   'services/api/console/console-files.ts', // comes with the build
+  'services/broker-logins/signal-broker.ts', // a process id
+  'services/broker-logins/write-logins.ts', // what it has written itself
   'services/gateway/data-directory.ts', // what it has written itself
   'services/gateway/queue/disk-queue.ts', // what it has written itself
   'services/notifier/map/fonts.ts',

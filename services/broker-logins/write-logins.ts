@@ -1,9 +1,9 @@
 import { open, readFile, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { mqttUserName } from '../../../contracts/protocol/mqtt-login.ts';
-import { mqttTopics } from '../../../contracts/protocol/mqtt-topics.ts';
-import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
-import type { MqttCredentials } from '../../../platform/postgres/mqtt-credentials.ts';
+import { mqttUserName } from '../../contracts/protocol/mqtt-login.ts';
+import { mqttTopics } from '../../contracts/protocol/mqtt-topics.ts';
+import { CommandFailure } from '../../platform/lifecycle/command-failure.ts';
+import type { MqttCredentials } from '../../platform/postgres/mqtt-credentials.ts';
 
 export const PASSWORD_FILE = 'passwords';
 export const ACL_FILE = 'acl';

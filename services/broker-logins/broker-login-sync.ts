@@ -1,11 +1,11 @@
 import type { Pool } from 'pg';
-import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { RunLoop } from '../../../platform/lifecycle/run-loop.ts';
-import { createLogger } from '../../../platform/log/logger.ts';
-import { loadMqttCredentials } from '../../../platform/postgres/mqtt-credentials.ts';
-import { closePostgresPool, openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
-import { openRedis, type Redis } from '../../../platform/redis/open-redis.ts';
-import type { RedisMetrics } from '../../../platform/redis/redis-metrics.ts';
+import { redisKeys } from '../../contracts/redis/redis-keys.ts';
+import { RunLoop } from '../../platform/lifecycle/run-loop.ts';
+import { createLogger } from '../../platform/log/logger.ts';
+import { loadMqttCredentials } from '../../platform/postgres/mqtt-credentials.ts';
+import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
+import { openRedis, type Redis } from '../../platform/redis/open-redis.ts';
+import type { RedisMetrics } from '../../platform/redis/redis-metrics.ts';
 import type { BrokerLoginMetrics } from './logins-metrics.ts';
 import { writeBrokerLoginFiles } from './write-logins.ts';
 

@@ -1,5 +1,5 @@
 import type { Counter, Registry } from 'prom-client';
-import { MetricFactory } from '../../../platform/metrics/metric-factory.ts';
+import { MetricFactory } from '../../platform/metrics/metric-factory.ts';
 
 /** Logins are refreshed at least every 10 s, so this allows several failed attempts before readiness fails. */
 const STALE_AFTER_S = 60;

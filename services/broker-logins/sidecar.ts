@@ -2,18 +2,16 @@ import { once } from 'node:events';
 import { Command, InvalidArgumentError } from 'commander';
 import type { Registry } from 'prom-client';
 import { readPidFile, signalBrokerReload } from './signal-broker.ts';
-import { requireStoreUrls } from '../../stores/find-stores.ts';
-import { hashForMosquitto } from '../../../platform/crypto/mosquitto-password.ts';
-import { readTextFile } from '../../../platform/files/read-text-file.ts';
-import { AdminServer } from '../../../platform/http/admin-server.ts';
-import { StartupError } from '../../../platform/lifecycle/startup-error.ts';
-import { createMetricsRegistry } from '../../../platform/metrics/registry.ts';
-import { RedisMetrics } from '../../../platform/redis/redis-metrics.ts';
+import { hashForMosquitto } from '../../platform/crypto/mosquitto-password.ts';
+import { readTextFile } from '../../platform/files/read-text-file.ts';
+import { AdminServer } from '../../platform/http/admin-server.ts';
+import { StartupError } from '../../platform/lifecycle/startup-error.ts';
+import { createMetricsRegistry } from '../../platform/metrics/registry.ts';
+import { RedisMetrics } from '../../platform/redis/redis-metrics.ts';
 import { BrokerLoginSync } from './broker-login-sync.ts';
 import { BrokerLoginMetrics } from './logins-metrics.ts';
-import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
-import { runMain } from '../../../platform/lifecycle/run-main.ts';
-import { createShutdownSignal } from '../../../platform/lifecycle/shutdown-signal.ts';
+import { CommandFailure } from '../../platform/lifecycle/command-failure.ts';
+import { createShutdownSignal } from '../../platform/lifecycle/shutdown-signal.ts';
 
 const MAX_PORT = 65_535;
 
@@ -63,7 +61,9 @@ async function openAdmin(
 }
 
 /** Sidecar for Mosquitto: applies registry changes to the broker's logins within about half a second. */
-await runMain(async () => {
+export async function runSidecar(
+  findStores: () => Promise<{ databaseUrl: string; redisUrl: string | undefined }>,
+): Promise<number> {
   const options = new Command('broker-logins')
     .description('Keeps the MQTT broker logins in sync with the registry until stopped.')
     .requiredOption('--folder <folder>', 'folder where Mosquitto reads its files "passwords" and "acl"')
@@ -75,7 +75,7 @@ await runMain(async () => {
     .parse()
     .opts<BrokerLoginsOptions>();
   const { folder, ingestPasswordFile } = options;
-  const { databaseUrl, redisUrl } = await requireStoreUrls();
+  const { databaseUrl, redisUrl } = await findStores();
   if (redisUrl === undefined)
     throw new CommandFailure('REDIS_URL is not set: Redis is needed to detect registry changes.');
   const password = readTextFile(ingestPasswordFile).trim();
@@ -92,4 +92,4 @@ await runMain(async () => {
   });
   if (!stop.aborted) await once(stop, 'abort');
   return 0;
-});
+}

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
+import { CommandFailure } from '../../platform/lifecycle/command-failure.ts';
 
 /** Matches a /proc status whose caught-signals mask includes SIGHUP (signal 1, the lowest bit). */
 const CATCHES_HANGUP = /^SigCgt:\s*[0-9a-f]*[13579bdf]$/m;
