@@ -82,6 +82,13 @@ module.exports = {
       to: { path: '^(generate|measure|tests)/' },
     },
     {
+      name: 'measure-and-generate-do-not-import-tests',
+      comment: 'Move what they share with the tests to testbed/.',
+      severity: 'error',
+      from: { path: '^(measure|generate)/' },
+      to: { path: '^tests/' },
+    },
+    {
       name: 'one-adapter-for-uwebsockets',
       severity: 'error',
       from: { pathNot: '^platform/http/' },

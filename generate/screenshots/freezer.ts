@@ -2,9 +2,9 @@ import { waitForProjection } from '../../cli/stores/with-stores.ts';
 import { parseRules } from '../../control/alerting/rules/parse-rules.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
-import { valueOf } from '../../tests/support/control.ts';
-import { enrolSensor } from '../../tests/support/enrolled-sensor.ts';
-import { Registry } from '../../tests/support/registry.ts';
+import { valueOf } from '../../testbed/registry/control.ts';
+import { enrolSensor } from '../../testbed/protocol/enrolled-sensor.ts';
+import { Registry } from '../../testbed/registry/registry.ts';
 import type { RunningPlatform } from './private-platform.ts';
 
 const DEVICE = 'freezer-1';

@@ -5,9 +5,9 @@ import { readRules } from '../../cli/rules-file.ts';
 import { waitForProjection } from '../../cli/stores/with-stores.ts';
 import type { ParsedZone } from '../../core/geo/zone-collection.ts';
 import { openDatabase } from '../../testbed/stack/clients.ts';
-import { ADMIN, valueOf } from '../../tests/support/control.ts';
-import { deviceRegistration } from '../../tests/support/registrations.ts';
-import { Registry } from '../../tests/support/registry.ts';
+import { ADMIN, valueOf } from '../../testbed/registry/control.ts';
+import { deviceRegistration } from '../../testbed/registry/registrations.ts';
+import { Registry } from '../../testbed/registry/registry.ts';
 
 const RULES = 'deploy/rules/earthquake.json';
 

@@ -6,14 +6,9 @@ import type { Page } from 'puppeteer-core';
 import { CommandFailure, runMain } from '../../runtime/process/failure.ts';
 import { startOrphanProcessGuard, type OrphanProcessGuard } from '../../runtime/process/guard.ts';
 import { runProcess } from '../../runtime/process/running-process.ts';
+import { openChromium } from '../../testbed/browser/chromium.ts';
+import { says, untilLoaded, wear, ConsoleBrowser } from '../../testbed/browser/console-browser.ts';
 import { startProgram, programSpec } from '../../testbed/stack/program.ts';
-import {
-  openConsoleBrowser,
-  says,
-  untilLoaded,
-  wear,
-  type ConsoleBrowser,
-} from '../../tests/support/console-browser.ts';
 import { simulateFreezer } from './freezer.ts';
 import { startPrivatePlatform, type RunningPlatform } from './private-platform.ts';
 import { registerReplayDevices } from './recorded-network.ts';
@@ -102,7 +97,7 @@ async function inConsole(
   { link }: RunningPlatform,
   visit: (browser: ConsoleBrowser, page: Page) => Promise<void>,
 ): Promise<void> {
-  await using browser = await openConsoleBrowser(new URL(link).origin, 'full');
+  await using browser = new ConsoleBrowser(await openChromium(), new URL(link).origin, 'full');
   const page = await browser.open(link);
   // Dismiss the set-up checklists, as an admin of a running network has.
   await page.evaluate(

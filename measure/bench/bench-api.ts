@@ -4,7 +4,7 @@ import { addAccount } from '../../control/identity/accounts/register-account.ts'
 import { addToken } from '../../control/identity/tokens/change-tokens.ts';
 import type { ServiceOptions } from '../../testbed/stack/service.ts';
 import type { Stack, StackService } from '../../testbed/stack/stack.ts';
-import { valueOf } from '../../tests/support/control.ts';
+import { valueOf } from '../../testbed/registry/control.ts';
 
 export type BenchApi = StackService & {
   /** API token with read access to everything. */

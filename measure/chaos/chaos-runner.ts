@@ -3,7 +3,7 @@ import { waitForProjection } from '../../cli/stores/with-stores.ts';
 import { DEFAULT_SHARD_COUNT } from '../../contracts/redis/shard.ts';
 import type { BenchContext } from '../bench/bench.ts';
 import type { FleetDevice } from '../../firmware-sim/fleet/fleet-device.ts';
-import { Registry } from '../../tests/support/registry.ts';
+import { Registry } from '../../testbed/registry/registry.ts';
 import { auditReadings } from '../../testbed/load/audit-readings.ts';
 import { toRegistrations } from '../../testbed/load/register-fleet.ts';
 import { round } from '../../testbed/report/statistics.ts';

@@ -18,7 +18,7 @@ import { closePostgresPool, openPostgresPool } from '../../platform/postgres/ope
 import { ALL, openSubscriber } from '../support/alert-subscriber.ts';
 import { AskedDashboards } from '../support/asked-dashboards.ts';
 import { becomeReader } from '../support/reader-role.ts';
-import { ADMIN, valueOf } from '../support/control.ts';
+import { ADMIN, valueOf } from '../../testbed/registry/control.ts';
 import { shakenDeviceRule } from '../support/detecting.ts';
 import { eventually } from '../support/eventually.ts';
 import { HookReceiver } from '../support/hook-receiver.ts';

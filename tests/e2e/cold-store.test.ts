@@ -5,10 +5,11 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import pg from 'pg';
 import { formatDuration } from '../../core/time/format-duration.ts';
-import { choose, click, download, fill, openConsoleBrowser, shows, visibleTexts } from '../support/console-browser.ts';
-import { enrolSensor, type EnrolledSensor } from '../support/enrolled-sensor.ts';
+import { visibleTexts } from '../../testbed/browser/console-browser.ts';
+import { choose, click, download, fill, openConsoleBrowser, shows } from '../support/console-browser.ts';
+import { enrolSensor, type EnrolledSensor } from '../../testbed/protocol/enrolled-sensor.ts';
 import { eventually } from '../support/eventually.ts';
-import { headerOf, MailServer, partOf } from '../support/mail-server.ts';
+import { headerOf, MailServer, partOf } from '../../testbed/stack/mail-server.ts';
 import { npmStart } from '../support/npm-start.ts';
 import { findPlatformPorts } from '../support/platform-ports.ts';
 

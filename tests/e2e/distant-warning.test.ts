@@ -12,8 +12,8 @@ import { ApiClient } from '../support/compat/api-client.ts';
 import { eventually } from '../support/eventually.ts';
 import { HookReceiver, jsonOf } from '../support/hook-receiver.ts';
 import { startPlatform } from '../support/platform.ts';
-import { send } from '../support/raw-http.ts';
-import { SignedDevice } from '../support/signed-device.ts';
+import { send } from '../../testbed/protocol/raw-http.ts';
+import { SignedDevice } from '../../testbed/protocol/signed-device.ts';
 
 const CITY = { lat: 19, lon: -99 };
 const DISTANCE_KM = 300;

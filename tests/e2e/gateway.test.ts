@@ -14,13 +14,13 @@ import { createLogger } from '../../platform/log/logger.ts';
 import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
 import { makeRecords } from '../../testbed/seismic/make-records.ts';
 import { SeedLinkServer } from '../../testbed/seismic/seedlink-server.ts';
-import { ADMIN, valueOf } from '../support/control.ts';
+import { ADMIN, valueOf } from '../../testbed/registry/control.ts';
 import { standBefore } from '../support/cut-off-server.ts';
 import { endWithTests } from '../support/end-with-tests.ts';
 import { eventually } from '../support/eventually.ts';
-import { FdsnServer } from '../support/fdsn-server.ts';
+import { FdsnServer } from '../../testbed/seismic/fdsn-server.ts';
 import { findRecording } from '../support/find-recording.ts';
-import { GatewaySite, publish, watchAlerts, type GatewayPlatform } from '../support/gateway-site.ts';
+import { GatewaySite, publish, watchAlerts, type GatewayPlatform } from '../../testbed/stack/gateway-site.ts';
 import { startMosquitto } from '../support/mosquitto.ts';
 import { startPlatform, type TestPlatform } from '../support/platform.ts';
 import {
@@ -31,7 +31,7 @@ import {
   readRecordedStations,
   SAMPLES_PER_FRAME,
   ShakeSender,
-} from '../support/shake-stations.ts';
+} from '../../measure/bench/gateway/shake-stations.ts';
 
 const threshold = (id: string, metric: string, limit: number) => ({
   kind: 'threshold',

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { promisify } from 'node:util';
 import { installPackage, packRepository, type InstalledPackage } from '../support/installed-package.ts';
-import { outsideEnvironment } from '../support/outside-environment.ts';
+import { outsideEnvironment } from '../../testbed/stack/outside-environment.ts';
 import { readStartedCpuMs } from '../support/processor-time.ts';
 
 const run = promisify(execFile);

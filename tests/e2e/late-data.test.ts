@@ -13,15 +13,16 @@ import { addRoute } from '../../control/notifications/routes/change-routes.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
 import { openRedis } from '../../platform/redis/open-redis.ts';
+import { thresholdRule } from '../../testbed/registry/threshold-rule.ts';
 import { runTelltale } from '../support/command-line.ts';
-import { ADMIN, valueOf } from '../support/control.ts';
-import { deliver } from '../support/deliver.ts';
-import { readTransitions, thresholdRule } from '../support/detecting.ts';
+import { ADMIN, valueOf } from '../../testbed/registry/control.ts';
+import { deliver } from '../../testbed/protocol/deliver.ts';
+import { readTransitions } from '../support/detecting.ts';
 import { eventually } from '../support/eventually.ts';
 import { HookReceiver, jsonOf } from '../support/hook-receiver.ts';
-import { headerOf, MailServer, partOf } from '../support/mail-server.ts';
+import { headerOf, MailServer, partOf } from '../../testbed/stack/mail-server.ts';
 import { startPlatform } from '../support/platform.ts';
-import { SignedDevice } from '../support/signed-device.ts';
+import { SignedDevice } from '../../testbed/protocol/signed-device.ts';
 
 const RULES = [
   thresholdRule({

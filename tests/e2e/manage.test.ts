@@ -5,6 +5,7 @@ import { join, resolve } from 'node:path';
 import { after, before, test } from 'node:test';
 import { promisify } from 'node:util';
 import type { Page } from 'puppeteer-core';
+import { says, type ConsoleBrowser } from '../../testbed/browser/console-browser.ts';
 import {
   assertForEverybody,
   click,
@@ -12,10 +13,8 @@ import {
   enableMaps,
   openConsoleBrowser,
   press,
-  says,
   textOf,
   type,
-  type ConsoleBrowser,
 } from '../support/console-browser.ts';
 import { eventually } from '../support/eventually.ts';
 import { startPlatform, type TestPlatform } from '../support/platform.ts';

@@ -16,9 +16,9 @@ import { ApiClient } from '../support/compat/api-client.ts';
 import { eventually } from '../support/eventually.ts';
 import { findProgram } from '../support/other-programs.ts';
 import { startPlatform } from '../support/platform.ts';
-import { send } from '../support/raw-http.ts';
+import { send } from '../../testbed/protocol/raw-http.ts';
 import { seedLink3 } from '../support/seedlink.ts';
-import { SignedDevice } from '../support/signed-device.ts';
+import { SignedDevice } from '../../testbed/protocol/signed-device.ts';
 
 /** ObsPy's scripts lie beside the Python that has it. */
 const OBSPY = findProgram('obspy-print');

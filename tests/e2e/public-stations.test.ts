@@ -7,18 +7,10 @@ import type { Page } from 'puppeteer-core';
 import type { JobDetails } from '../../contracts/api/jobs.ts';
 import { publicStatusPageSchema } from '../../contracts/api/public.ts';
 import type { ResidentPushPayload } from '../../contracts/residents/push-payload.ts';
+import { visibleText, type ConsoleBrowser } from '../../testbed/browser/console-browser.ts';
 import { PushBrowser } from '../support/channels/push-browser.ts';
 import { jsonReply } from '../support/channels/relays.ts';
-import {
-  assertForEverybody,
-  choose,
-  click,
-  fill,
-  openConsoleBrowser,
-  shows,
-  visibleText,
-  type ConsoleBrowser,
-} from '../support/console-browser.ts';
+import { assertForEverybody, choose, click, fill, openConsoleBrowser, shows } from '../support/console-browser.ts';
 import { eventually } from '../support/eventually.ts';
 import { HookReceiver } from '../support/hook-receiver.ts';
 import { npmStart } from '../support/npm-start.ts';

@@ -8,7 +8,7 @@ import { shakenDeviceRule } from '../support/detecting.ts';
 import { eventually } from '../support/eventually.ts';
 import { LiveFleet } from '../support/live-fleet.ts';
 import { startPlatform, type Stopped, type TestPlatform } from '../support/platform.ts';
-import { encodeHead, openConnection } from '../support/raw-http.ts';
+import { encodeHead, openConnection } from '../../testbed/protocol/raw-http.ts';
 import { assertNoReplyLost } from '../support/simulated-fleet.ts';
 
 const SERVICE_RESTART = 1012;

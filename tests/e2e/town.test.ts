@@ -8,19 +8,11 @@ import { LocalPlaneProjection } from '../../core/geo/local-plane.ts';
 import { distanceM, type Position } from '../../core/geo/position.ts';
 import type { Quake } from '../../firmware-sim/ground-motion/quake.ts';
 import { peakAccelerationMs2, S_SPEED_KM_S } from '../../firmware-sim/ground-motion/shaking.ts';
-import {
-  choose,
-  click,
-  fill,
-  enableMaps,
-  openConsoleBrowser,
-  shows,
-  visibleText,
-  visibleTexts,
-} from '../support/console-browser.ts';
-import { enrolSensor } from '../support/enrolled-sensor.ts';
+import { visibleText, visibleTexts } from '../../testbed/browser/console-browser.ts';
+import { choose, click, fill, enableMaps, openConsoleBrowser, shows } from '../support/console-browser.ts';
+import { enrolSensor } from '../../testbed/protocol/enrolled-sensor.ts';
 import { eventually } from '../support/eventually.ts';
-import { headerOf, MailServer, partOf } from '../support/mail-server.ts';
+import { headerOf, MailServer, partOf } from '../../testbed/stack/mail-server.ts';
 import { npmStart } from '../support/npm-start.ts';
 import { findPlatformPorts } from '../support/platform-ports.ts';
 import { SAMPLE_MS, StreamingStations, type Accelerometer } from '../support/streaming-stations.ts';

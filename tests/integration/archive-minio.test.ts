@@ -18,11 +18,12 @@ import { archiveClosedDays, deleteUnusedObjects } from '../../control/system/arc
 import { ObjectStore } from '../../platform/archive/object-store.ts';
 import { setArchiveUrl } from '../../platform/archive/read-block.ts';
 import { listSeries, readSeries } from '../../platform/postgres/readings/read-series.ts';
+import { chunkPack, evenTimes, noise } from '../../testbed/readings/waveforms.ts';
 import { runTelltale } from '../support/command-line.ts';
 import { startLoopbackServer, type LoopbackServer } from '../support/loopback-server.ts';
 import { findProgram } from '../support/other-programs.ts';
 import { createReadingsStore } from '../support/persisting.ts';
-import { chunkPack, countTableRows, evenTimes, noise } from '../support/waveforms.ts';
+import { countTableRows } from '../support/waveforms.ts';
 import { openWorkerStores } from '../support/worker-stores.ts';
 
 const MINIO = findProgram('minio');

@@ -28,6 +28,7 @@ import { deleteDemoSeries } from '../../services/worker/demo/demo-series.ts';
 import { createWorkerMetrics } from '../../services/worker/metrics.ts';
 import { PartitionRetention } from '../../services/worker/retention/partition-retention.ts';
 import { Registry as MetricRegistry } from 'prom-client';
+import { chunkPack, evenTimes, noise, rowPack } from '../../testbed/readings/waveforms.ts';
 import { openScratchFolder, type ScratchFolder } from '../../testbed/stack/scratch-folder.ts';
 import { startSeaweed, type Seaweed } from '../../testbed/stack/seaweed.ts';
 import { startService } from '../../testbed/stack/service.ts';
@@ -43,11 +44,11 @@ import {
   readDeadLetters,
 } from '../support/persisting.ts';
 import { startRedis } from '../support/redis.ts';
-import { deviceRegistration } from '../support/registrations.ts';
-import { Registry } from '../support/registry.ts';
+import { deviceRegistration } from '../../testbed/registry/registrations.ts';
+import { Registry } from '../../testbed/registry/registry.ts';
 import { assertRollupsAgree } from '../support/rollups.ts';
 import { openApi, operator } from '../support/running-api.ts';
-import { chunkPack, countTableRows, evenTimes, noise, rowPack } from '../support/waveforms.ts';
+import { countTableRows } from '../support/waveforms.ts';
 import { openWorkerStores, SHARD_COUNT } from '../support/worker-stores.ts';
 
 const WEED = findProgram('weed');

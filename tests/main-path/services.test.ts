@@ -9,16 +9,17 @@ import type { ReadingsResponse } from '../../contracts/api/devices.ts';
 import type { JobDetails } from '../../contracts/api/jobs.ts';
 import { SERVICE_NAMES } from '../../contracts/services.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
+import { thresholdRule } from '../../testbed/registry/threshold-rule.ts';
 import { connectSubscriber } from '../support/alert-subscriber.ts';
 import { ApiClient } from '../support/compat/api-client.ts';
-import { readTransitions, thresholdRule } from '../support/detecting.ts';
+import { readTransitions } from '../support/detecting.ts';
 import { postToIngest, startEmbeddedPlatform, type EmbeddedPlatform } from '../support/embedded-platform.ts';
 import { endWithTests } from '../support/end-with-tests.ts';
 import { eventually } from '../support/eventually.ts';
-import { GatewaySite } from '../support/gateway-site.ts';
+import { GatewaySite } from '../../testbed/stack/gateway-site.ts';
 import { headersOf, HookReceiver } from '../support/hook-receiver.ts';
 import { startProgram } from '../support/process.ts';
-import { DeviceKey, SignedDevice } from '../support/signed-device.ts';
+import { DeviceKey, SignedDevice } from '../../testbed/protocol/signed-device.ts';
 import { untilAcknowledged, untilDetected } from '../support/worker-progress.ts';
 
 const TOO_WARM = thresholdRule({

@@ -16,7 +16,7 @@ import { readTransitions } from '../support/detecting.ts';
 import { postToIngest, startEmbeddedPlatform, type EmbeddedPlatform } from '../support/embedded-platform.ts';
 import { eventually } from '../support/eventually.ts';
 import { startPhones } from '../support/resident-phone.ts';
-import { SignedDevice } from '../support/signed-device.ts';
+import { SignedDevice } from '../../testbed/protocol/signed-device.ts';
 import { untilAssociated } from '../support/worker-progress.ts';
 
 const SOURCE = { lat: 16.5, lon: -99, depthKm: 15, magnitude: 7.5, seed: 1 };

@@ -1,33 +1,10 @@
-import {
-  ADMITTED_PACK_FIELD,
-  serialiseReadingsAsPack,
-  parseAdmittedPack,
-  type AdmittedPack,
-} from '../../contracts/redis/admitted-pack.ts';
+import { ADMITTED_PACK_FIELD, parseAdmittedPack, type AdmittedPack } from '../../contracts/redis/admitted-pack.ts';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../contracts/redis/shard.ts';
-import { parseMetricName, type MetricName, type Reading } from '../../core/telemetry/reading.ts';
+import type { Reading } from '../../core/telemetry/reading.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
+import { type DevicePack, numberReading, encodePack } from '../../testbed/readings/packs.ts';
 import { SHARD_COUNT } from './worker-stores.ts';
-
-export interface DevicePack {
-  readonly device: string;
-  readonly readings: readonly Reading[];
-  /** Now when it does not matter. */
-  readonly receivedUs?: number;
-  /** When it was received, if that does not matter. */
-  readonly createdUs?: number;
-}
-
-export function metricName(text: string): MetricName {
-  const name = parseMetricName(text);
-  if (name === undefined) throw new Error(`${text} is not a metric name`);
-  return name;
-}
-
-export function numberReading(metric: string, timeUs: number, value: number, unit = 'm/s2'): Reading {
-  return { metric: metricName(metric), timeUs, unit, value };
-}
 
 /** Readings that make a position. */
 export function positionReadings(timeUs: number, lat: number, lon: number, altM?: number): readonly Reading[] {
@@ -36,12 +13,6 @@ export function positionReadings(timeUs: number, lat: number, lon: number, altM?
     numberReading('lon', timeUs, lon, 'lon'),
     ...(altM === undefined ? [] : [numberReading('alt', timeUs, altM, 'm')]),
   ];
-}
-
-export function encodePack(pack: DevicePack): string {
-  const { device, readings, receivedUs = Date.now() * 1000, createdUs = receivedUs } = pack;
-  const origin = { device, key: 'thumbprint', nonce: receivedUs, createdUs, receivedUs };
-  return serialiseReadingsAsPack(origin, readings);
 }
 
 /** As the worker reads it from the log. */

@@ -2,7 +2,7 @@ import type { Transition } from '../../contracts/alerts/alert-transition.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { openRedis, type Redis } from '../../platform/redis/open-redis.ts';
 import { AlertLog, type TransitionRequest } from '../../platform/redis/alert-log/alert-log.ts';
-import { transitionRequest } from './alert-requests.ts';
+import { transitionRequest } from '../../testbed/alerts/alert-requests.ts';
 import { FENCE } from './held.ts';
 
 /** The alert log as a worker writes it, whose causes are one after the other. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { assertAccepted, assertProblem } from './problem-assertions.ts';
-import { openConnection, send, type RawResponse } from './raw-http.ts';
-import type { SignedDevice } from './signed-device.ts';
+import { openConnection, send, type RawResponse } from '../../testbed/protocol/raw-http.ts';
+import type { SignedDevice } from '../../testbed/protocol/signed-device.ts';
 
 /** The bytes get this problem and nothing else, their connection is closed, and the service goes on. */
 export async function assertRefusedAndServing(

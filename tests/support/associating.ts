@@ -9,7 +9,8 @@ import { AlertLog } from '../../platform/redis/alert-log/alert-log.ts';
 import { TriggerAssociationLoop } from '../../services/worker/associate/associate-loop.ts';
 import { DetectionRegistryCache } from '../../services/worker/detect/registry-cache.ts';
 import { createWorkerMetrics } from '../../services/worker/metrics.ts';
-import { projectDevice, projectRule, thresholdRule } from './detecting.ts';
+import { thresholdRule } from '../../testbed/registry/threshold-rule.ts';
+import { projectDevice, projectRule } from './detecting.ts';
 import { eventually } from './eventually.ts';
 import { SHARD_COUNT } from './worker-stores.ts';
 

@@ -1,61 +1,14 @@
-import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { launch, type Browser, type Page } from 'puppeteer-core';
+import type { Browser, Page } from 'puppeteer-core';
+import { openChromium } from '../../testbed/browser/chromium.ts';
 import { countCpuBeforeClosing } from './file-account.ts';
-
-/** Chromium without its user interface, which needs a fraction of the CPU time. */
-const SHELL = 'chromium-headless-shell';
-const NAMES = [SHELL, 'chromium', 'chromium-browser', 'google-chrome'];
 /** The compiled client, which a page loads as a browser does. */
 const CLIENT = fileURLToPath(new URL('../../clients/js/src/', import.meta.url));
-
-function findChromium(names: readonly string[]): string {
-  const folders = (process.env['PATH'] ?? '').split(delimiter);
-  const found = names.flatMap((name) => folders.map((folder) => join(folder, name))).find((path) => existsSync(path));
-  if (found === undefined) throw new Error(`Chromium is missing: install the package ${names[0]}`);
-  return found;
-}
-
-const ARGUMENTS = [
-  // As root it does not start with its sandbox.
-  ...(process.getuid?.() === 0 ? ['--no-sandbox'] : []),
-  // Containers have little shared memory.
-  '--disable-dev-shm-usage',
-  // Without a graphics card it draws maps only when it is told that it may.
-  '--enable-unsafe-swiftshader',
-  // Processes for pages to which nobody goes, and of those that were left.
-  '--disable-features=SpareRendererForSitePerProcess,BackForwardCache',
-  // LAN names: unlike localhost, they are not secure contexts over plain HTTP.
-  '--host-resolver-rules=MAP *.test 127.0.0.1',
-  '--no-proxy-server',
-];
-
-/** These save CPU time in tests. Benchmarks and screenshots do without them. */
-const SAVINGS = [
-  // Frames are composed directly, without an emulated graphics card. WebGL still works.
-  '--disable-gpu',
-  // Requests do not pass through another process.
-  '--enable-features=NetworkServiceInProcess2',
-  // Pages are left before the last optimising compiler pays off.
-  '--js-flags=--no-turbofan',
-];
-
-/** @param kind `full` shows notifications, and has no WebGL, to save CPU time */
-export async function openChromium(kind: 'any' | 'full' = 'any', more: readonly string[] = []): Promise<Browser> {
-  const executablePath = findChromium(NAMES.filter((name) => kind === 'any' || name !== SHELL));
-  const args = [...ARGUMENTS, ...(process.env['NODE_TEST_CONTEXT'] === undefined ? [] : SAVINGS)];
-  if (kind === 'full') args.push('--disable-software-rasterizer');
-  return await launch({
-    executablePath,
-    headless: executablePath.endsWith(SHELL) ? 'shell' : true,
-    args: [...args, ...more],
-  });
-}
 
 export const closeChromium = (browser: Browser): Promise<void> => countCpuBeforeClosing(() => browser.close());
 

@@ -15,7 +15,8 @@ import { renderAlertEmail } from '../../services/notifier/messages/alert-email.t
 import type { Language } from '../../services/notifier/messages/texts.ts';
 import { MessageComposer, type MessageComposerContext } from '../../services/notifier/send/message-composer.ts';
 import type { SendJobDelivery } from '../../services/notifier/send-job.ts';
-import { PUEBLA_ZONE, SOUTH } from './earthquakes.ts';
+import { SOUTH } from '../../testbed/alerts/quorums.ts';
+import { PUEBLA_ZONE } from './earthquakes.ts';
 import type { ProbeOffset } from '../../core/records/calibration.ts';
 
 const keyRing = KeyRing.parse(KeyRing.createKey('test'));

@@ -12,6 +12,7 @@ import { RuleCostTracker } from '../../services/worker/detect/rule-cost-tracker.
 import { DetectionRegistryCache } from '../../services/worker/detect/registry-cache.ts';
 import { TriggerLog } from '../../services/worker/triggers/trigger-log.ts';
 import { createWorkerMetrics } from '../../services/worker/metrics.ts';
+import { thresholdRule } from '../../testbed/registry/threshold-rule.ts';
 import { SHARD_COUNT } from './worker-stores.ts';
 
 export interface Detecting {
@@ -32,23 +33,6 @@ export function createDetecting(connections: { readonly reader: Redis; readonly 
     log,
   });
   return { loop, view };
-}
-
-/** Above 10 it raises, at 5 and below it clears, on the metrics x and y of every device. */
-export function thresholdRule(changes: Record<string, unknown> = {}): Rule {
-  return ruleSchema.parse({
-    kind: 'threshold',
-    id: 'strong-motion',
-    version: 1,
-    scope: { metrics: ['x', 'y'] },
-    severity: 'Severe',
-    status: 'Test',
-    headline: 'Strong motion',
-    when: 'above',
-    limit: 10,
-    clear_limit: 5,
-    ...changes,
-  });
 }
 
 /** Every device that feels a simulated earthquake raises an alert of its own. */

@@ -1,14 +1,8 @@
-import assert from 'node:assert/strict';
-import type { Pool } from 'pg';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import type { DeviceRecordJson } from '../../contracts/redis/registry.ts';
-import { quorumRuleSchema } from '../../core/detection/rules/rule.ts';
 import type { ZoneArea } from '../../core/geo/zone-area.ts';
-import type { TransitionRequest } from '../../platform/redis/alert-log/alert-log.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
-
-export const SOUTH = { lat: 16.712345, lon: -98.454321 };
-export const EPICENTRE = { lat: 16.684567, lon: -98.404567 };
+import { SOUTH, QUORUM_RULES } from '../../testbed/alerts/quorums.ts';
 /** A zone without sensors, whose nearest point is 257 km from the epicentre. */
 export const PUEBLA_ZONE: ZoneArea = {
   type: 'MultiPolygon',
@@ -25,22 +19,7 @@ export const PUEBLA_ZONE: ZoneArea = {
   ],
 };
 
-const quorum = {
-  kind: 'quorum',
-  version: 1,
-  severity: 'Severe',
-  triggers: ['shaking'],
-  k: 2,
-  within_m: 40_000,
-  window_s: 1,
-};
-export const QUORUM_RULES = [
-  { id: 'earthquake', headline: 'Earthquake', wave: { fast_m_s: 6000, slow_m_s: 3500 } },
-  { id: 'gunshot', headline: 'Gunshot', wave: { fast_m_s: 343, slow_m_s: 343 } },
-  { id: 'flood', headline: 'Flood' },
-].map((rule) => quorumRuleSchema.parse({ ...quorum, ...rule }));
-
-/** Writes these rules, and one device in each of the zones `south` and `north`, to the projection. */
+/** Writes the quorum rules, and one device in each of the zones `south` and `north`, to the projection. */
 export async function projectQuorums(redis: Redis): Promise<void> {
   for (const rule of QUORUM_RULES) await redis.hset(redisKeys.rules, rule.id, JSON.stringify(rule));
   for (const zone of ['south', 'north']) {
@@ -59,50 +38,5 @@ export async function projectQuorums(redis: Redis): Promise<void> {
   }
 }
 
-/** Writes the same rules and devices to PostgreSQL. */
-export async function storeQuorums(database: Pool): Promise<void> {
-  for (const rule of QUORUM_RULES) {
-    await database.query(
-      `INSERT INTO rules (id, version, kind, definition, enabled, registry_version) VALUES ($1, 1, 'quorum', $2, true, 1)`,
-      [rule.id, JSON.stringify(rule)],
-    );
-  }
-  await database.query(
-    `INSERT INTO devices (id, name, registry_version, position)
-     SELECT id, 'Home of ' || id, 1, ST_SetSRID(ST_MakePoint($1, $2), 4326) FROM unnest('{south-family,north-family}'::text[]) id`,
-    [SOUTH.lon, SOUTH.lat],
-  );
-}
-
-/** A quorum of both devices, in which the southern one triggered first. */
-export function quorumOf(ruleId: string, subject: string): Partial<TransitionRequest['transition']> {
-  const rule = QUORUM_RULES.find(({ id }) => id === ruleId);
-  assert.ok(rule);
-  const timeUs = Date.now() * 1000;
-  const origin = rule.wave && { ...EPICENTRE, depth_m: 10_000, time_us: timeUs, error_m: 2000 };
-  return {
-    rule: ruleId,
-    rule_kind: 'quorum',
-    subject,
-    headline: rule.headline,
-    status: 'Actual',
-    at_us: timeUs,
-    position: origin === undefined ? SOUTH : EPICENTRE,
-    zones: ['north', 'south'],
-    evidence: {
-      rule_version: 1,
-      limit: 2,
-      measure: 2,
-      fraction: 1,
-      unit: 'm/s2',
-      origin,
-      readings: [
-        { device: 'south-family', metric: 'south_x', time_us: timeUs + 1e6, value: 4.567891 },
-        { device: 'north-family', metric: 'north_x', time_us: timeUs + 2e6, value: 1.234567 },
-      ],
-    },
-  };
-}
-
-/** Matches any device id, metric, reading or exact position of these quorums. */
+/** Matches any device id, metric, reading or exact position of `quorumOf`. */
 export const DEVICE_DATA = /(south|north)(-family|_x)|4\.567891|1\.234567|16\.71234|98\.45432|16\.68456|98\.40456/;

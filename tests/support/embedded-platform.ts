@@ -5,9 +5,9 @@ import { openStack, settleAll } from '../../testbed/stack/stack.ts';
 import { eventually } from './eventually.ts';
 import { TestPlatform } from './platform.ts';
 import { THIS_BUILD, type ServiceSettings } from './process.ts';
-import { send, type RawRequest, type RawResponse } from './raw-http.ts';
+import { send, type RawRequest, type RawResponse } from '../../testbed/protocol/raw-http.ts';
 import { startRedis } from './redis.ts';
-import { Registry } from './registry.ts';
+import { Registry } from '../../testbed/registry/registry.ts';
 import { requireVariable } from './require-variable.ts';
 import { untilProjected } from './worker-progress.ts';
 

@@ -3,10 +3,10 @@ import type { Pool } from 'pg';
 import type { Evidence } from '../../core/alerts/alert.ts';
 import { distanceM, type Position } from '../../core/geo/position.ts';
 import { ReadingsStore } from '../../services/worker/persist/readings-store.ts';
-import { deviceRegistration } from './registrations.ts';
-import { Registry } from './registry.ts';
-import { shakingOfMagnitude } from './shaking.ts';
-import { chunkPack, evenTimes, noise } from './waveforms.ts';
+import { chunkPack, evenTimes, noise } from '../../testbed/readings/waveforms.ts';
+import { deviceRegistration } from '../../testbed/registry/registrations.ts';
+import { Registry } from '../../testbed/registry/registry.ts';
+import { shakingOfMagnitude } from '../../testbed/alerts/shaking.ts';
 
 export const ORIGIN_US = Date.parse('2025-10-29T12:00:00Z') * 1000 + 123_456;
 export const QUAKE_EPICENTRE = { lat: 16.684_567, lon: -98.404_567 };

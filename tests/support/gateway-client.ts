@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import * as protocol from '../../contracts/protocol/gateway.ts';
 import { addGateway } from '../../control/fleet/gateways/change-gateways.ts';
-import { ADMIN, valueOf } from './control.ts';
+import { ADMIN, valueOf } from '../../testbed/registry/control.ts';
 import type { RunningApi } from './running-api.ts';
 import { plantSecret } from './secrets.ts';
-import type { SignedDevice } from './signed-device.ts';
+import type { SignedDevice } from '../../testbed/protocol/signed-device.ts';
 
 export const HEALTHY_STATUS: protocol.GatewayStatus = {
   version: '1.0.0',

@@ -5,7 +5,7 @@ import type { IngestConfig } from '../../services/ingest/config.ts';
 import { IngestRegistry } from './ingest-registry.ts';
 import type { ServiceSettings } from './process.ts';
 import { startIngestHere, type RunningIngest } from './running-ingest.ts';
-import { SignedDevice } from './signed-device.ts';
+import { SignedDevice } from '../../testbed/protocol/signed-device.ts';
 import { openWorkerStores, SHARD_COUNT, type WorkerStores } from './worker-stores.ts';
 
 /** Redis with begun logs, a registry, and ingest in this process. */

@@ -2,12 +2,12 @@ import { serialiseShardEpoch, type ShardEpoch } from '../../contracts/redis/shar
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../contracts/redis/shard.ts';
 import { bumpPermissionsVersion } from '../../platform/postgres/registry-version.ts';
-import { Registry } from './registry.ts';
+import { Registry } from '../../testbed/registry/registry.ts';
 import { inTransaction } from '../../platform/postgres/transaction.ts';
 import { ShardLogInitialiser } from '../../services/worker/log/log-initialiser.ts';
 import { RegistryProjector } from '../../services/worker/project/projector.ts';
 import { projectNow } from './projecting.ts';
-import type { SignedDevice } from './signed-device.ts';
+import type { SignedDevice } from '../../testbed/protocol/signed-device.ts';
 import { SHARD_COUNT, type WorkerStores } from './worker-stores.ts';
 import { unheardObservers } from './worker-observers.ts';
 

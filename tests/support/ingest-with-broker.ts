@@ -5,10 +5,10 @@ import { eventually } from './eventually.ts';
 import { IngestRegistry } from './ingest-registry.ts';
 import { startMosquitto, type TestBroker } from './mosquitto.ts';
 import { startService, type ServiceSettings, type TestService } from './process.ts';
-import { exchange, encodeRequest, type RawRequest } from './raw-http.ts';
+import { exchange, encodeRequest, type RawRequest } from '../../testbed/protocol/raw-http.ts';
 import { readSample, DEFAULT_LIMITS, startIngestHere, type RunningIngest } from './running-ingest.ts';
 import type { Sealed } from './sealed-envelopes.ts';
-import { SignedDevice } from './signed-device.ts';
+import { SignedDevice } from '../../testbed/protocol/signed-device.ts';
 import { openWorkerStores, SHARD_COUNT, type WorkerStores } from './worker-stores.ts';
 
 /** What became of an envelope, by whichever way. */

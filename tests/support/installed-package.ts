@@ -9,7 +9,7 @@ import { VERSION } from '../../platform/version.ts';
 import { startProcess } from '../../runtime/process/running-process.ts';
 import { endWithTests } from './end-with-tests.ts';
 import { eventually } from './eventually.ts';
-import { outsideEnvironment } from './outside-environment.ts';
+import { outsideEnvironment } from '../../testbed/stack/outside-environment.ts';
 import { findPlatformPorts } from './platform-ports.ts';
 
 const run = promisify(execFile);

@@ -1,5 +1,5 @@
-import { digestOf, type DeviceKey, type SignedDevice } from './signed-device.ts';
-import type { RawRequest } from './raw-http.ts';
+import { digestOf, type DeviceKey, type SignedDevice } from '../../testbed/protocol/signed-device.ts';
+import type { RawRequest } from '../../testbed/protocol/raw-http.ts';
 
 /** Every part of a request for a new key; each has its default, so that a test changes any one of them alone. */
 export interface KeyRequestParts {

@@ -1,16 +1,17 @@
 import { shardOf } from '../../contracts/redis/shard.ts';
 import { compareCursors, parseCursor } from '../../contracts/alerts/cursor.ts';
 import type { Rule } from '../../core/detection/rules/rule.ts';
-import { Registry } from './registry.ts';
+import type { DevicePack } from '../../testbed/readings/packs.ts';
+import { Registry } from '../../testbed/registry/registry.ts';
 import { StatisticsLoop } from '../../services/worker/statistics/statistics-loop.ts';
 import { StatisticsStore } from '../../services/worker/statistics/statistics-store.ts';
 import { PartitionCreator } from '../../platform/postgres/partitions.ts';
-import { appendPack, type DevicePack } from './admitted-packs.ts';
+import { appendPack } from './admitted-packs.ts';
 import { createDetecting, type Detecting } from './detecting.ts';
 import { EVERY_SHARD } from './held.ts';
 import { createPersistGroups, createPersisting, persistAll, type Persisting } from './persisting.ts';
 import { createProjector, projectNow } from './projecting.ts';
-import { deviceRegistration } from './registrations.ts';
+import { deviceRegistration } from '../../testbed/registry/registrations.ts';
 import { SHARD_COUNT, type WorkerStores } from './worker-stores.ts';
 
 /** Two zones beside each other, and where a device in each stands. */

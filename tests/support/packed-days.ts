@@ -4,9 +4,10 @@ import type { AdmittedPack } from '../../contracts/redis/admitted-pack.ts';
 import { packClosedDays, type PackingOptions } from '../../control/system/chunks/pack-closed-days.ts';
 import { listPartitions, type PartitionedTable } from '../../platform/postgres/partitioned-tables.ts';
 import { listSeries, readSeries } from '../../platform/postgres/readings/read-series.ts';
+import { noise, rowPack } from '../../testbed/readings/waveforms.ts';
 import { eventually } from './eventually.ts';
 import { createReadingsStore } from './persisting.ts';
-import { countTableRows, noise, rowPack } from './waveforms.ts';
+import { countTableRows } from './waveforms.ts';
 import { SHARD_COUNT } from './worker-stores.ts';
 
 /** The start of a day that ended four days ago. */

@@ -3,7 +3,7 @@ import { accumulateEvidence } from '../../core/alerts/warned-area.ts';
 import { pointAtBearing } from '../../core/geo/position.ts';
 import type { Transition } from '../../contracts/alerts/alert-transition.ts';
 import { PUBLIC_DRILL_RULE } from '../../core/residents/audience.ts';
-import { shakingOfMagnitude } from './shaking.ts';
+import { shakingOfMagnitude } from '../../testbed/alerts/shaking.ts';
 
 export const HOME = { name: 'Acapulco', lat: 16.85, lon: -99.9 };
 export const ORIGIN_MS = 1_800_000_000_000;

@@ -14,7 +14,7 @@ import { readRequestLog } from './kept-requests.ts';
 import { createEmptyDatabase, createTestDatabase, type TestDatabase } from './postgres.ts';
 import { startService, THIS_BUILD, type ServiceSettings, type TestService } from './process.ts';
 import { startRedis, type TestRedis } from './redis.ts';
-import { Registry } from './registry.ts';
+import { Registry } from '../../testbed/registry/registry.ts';
 import { runProgram } from './run-program.ts';
 import { assertNoSecrets } from './secrets.ts';
 

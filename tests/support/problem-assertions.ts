@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { z } from 'zod';
-import type { RawResponse } from './raw-http.ts';
+import type { RawResponse } from '../../testbed/protocol/raw-http.ts';
 
 const problemSchema = z.looseObject({
   type: z.string(),

@@ -4,7 +4,7 @@ import { dirname, join } from 'node:path';
 import { readRecording } from '../../firmware-sim/replay/recording.ts';
 import { makeRecords } from '../../testbed/seismic/make-records.ts';
 import { SeedLinkServer } from '../../testbed/seismic/seedlink-server.ts';
-import { FdsnServer } from './fdsn-server.ts';
+import { FdsnServer } from '../../testbed/seismic/fdsn-server.ts';
 import { findRecording } from './find-recording.ts';
 
 export const PLEASANT_HILL = {

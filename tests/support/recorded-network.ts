@@ -8,8 +8,8 @@ import { readRecording, type RecordedSecond } from '../../firmware-sim/replay/re
 import type { ApiClient } from './compat/api-client.ts';
 import { eventually } from './eventually.ts';
 import { findRecording } from './find-recording.ts';
-import { send } from './raw-http.ts';
-import { SignedDevice } from './signed-device.ts';
+import { send } from '../../testbed/protocol/raw-http.ts';
+import { SignedDevice } from '../../testbed/protocol/signed-device.ts';
 import { alertsOf, earthquakeRules, type Station } from './simulated-stations.ts';
 
 /** The M7.2 near Pinotepa Nacional. Its S wave took 97 s to Mexico City. */

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import type { Browser, Page } from 'puppeteer-core';
 import type { ResidentPushPayload } from '../../contracts/residents/push-payload.ts';
-import { closeChromium, openChromium } from './chromium.ts';
+import { openChromium } from '../../testbed/browser/chromium.ts';
+import { closeChromium } from './chromium.ts';
 import { shows } from './console-browser.ts';
 import { eventually } from './eventually.ts';
 import { HookReceiver } from './hook-receiver.ts';

@@ -1,7 +1,7 @@
 import type { Quake } from '../../firmware-sim/ground-motion/quake.ts';
 import { groundAccelerationAt } from '../../firmware-sim/ground-motion/shaking.ts';
 import { makeRecords } from '../../testbed/seismic/make-records.ts';
-import { FdsnServer } from './fdsn-server.ts';
+import { FdsnServer } from '../../testbed/seismic/fdsn-server.ts';
 
 const TIME = '2020-02-01T00:00:00';
 const QUAKE: Quake = { originMs: Date.parse(`${TIME}Z`), lat: 0, lon: 0, depthKm: 10, magnitude: 6.2, seed: 1 };

@@ -6,7 +6,8 @@ import { RuleIndex } from '../../core/detection/engine/rule-index.ts';
 import type { Rule } from '../../core/detection/rules/rule.ts';
 import type { ZoneArea } from '../../core/geo/zone-area.ts';
 import { isEnabledDevice, ShardDetector, type DetectionOutput } from '../../services/worker/detect/shard-detector.ts';
-import { numberReading, packOf, positionReadings } from './admitted-packs.ts';
+import { numberReading } from '../../testbed/readings/packs.ts';
+import { packOf, positionReadings } from './admitted-packs.ts';
 
 /** What comes from a device at a time, all in seconds. Nothing: time passes, and it is known that nothing has come. */
 export interface HistoryStep {

@@ -5,7 +5,7 @@ import { ActiveAlerts } from '../../services/broadcaster/stream/active-alerts.ts
 import { AlertReplayBuffer } from '../../services/broadcaster/stream/alert-replay-buffer.ts';
 import { AlertViewsByAudience } from '../../services/broadcaster/views/alert-views.ts';
 import { EMPTY_REGISTRY_SUBSET } from '../../services/broadcaster/views/registry-lookup.ts';
-import { transitionRequest } from './alert-requests.ts';
+import { transitionRequest } from '../../testbed/alerts/alert-requests.ts';
 
 const START = { ms: 0, seq: 0 };
 

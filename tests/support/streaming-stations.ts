@@ -6,7 +6,7 @@ import type { Quake } from '../../firmware-sim/ground-motion/quake.ts';
 import { groundAccelerationAt } from '../../firmware-sim/ground-motion/shaking.ts';
 import type { Vector3 } from '../../firmware-sim/pack.ts';
 import { sumVectors } from '../../firmware-sim/scenarios/field/disturbance.ts';
-import type { EnrolledSensor } from './enrolled-sensor.ts';
+import type { EnrolledSensor } from '../../testbed/protocol/enrolled-sensor.ts';
 
 /** 25 Hz, the lowest rate that docs/earthquakes.md recommends. */
 export const SAMPLE_MS = 40;

@@ -11,7 +11,7 @@ import { createDrillReceiptToken } from '../../control/notifications/drills/rece
 import { startDrill } from '../../control/notifications/drills/start-drill.ts';
 import { addRoute } from '../../control/notifications/routes/change-routes.ts';
 import { createOptOutToken } from '../../control/notifications/routes/email-opt-out.ts';
-import { ADMIN, valueOf } from './control.ts';
+import { ADMIN, valueOf } from '../../testbed/registry/control.ts';
 
 export const PUSH_KEYS = { p256dh: 'B'.repeat(87), auth: 'a'.repeat(22) };
 

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import type { ReplayPack } from '../../core/detection/engine/detection-replay.ts';
-import { appendBackdatedPack, numberReading } from './admitted-packs.ts';
+import { numberReading } from '../../testbed/readings/packs.ts';
+import { appendBackdatedPack } from './admitted-packs.ts';
 import { createDetecting, projectDevice, projectRule, readTransitions } from './detecting.ts';
 import { eventually } from './eventually.ts';
 import { EVERY_SHARD } from './held.ts';

@@ -5,7 +5,8 @@ import type { Page } from 'puppeteer-core';
 import { serialiseLastSeen } from '../../../contracts/redis/ingest-counts.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { loadOrCreateSigningKeys } from '../../../platform/crypto/signing-keys.ts';
-import { openConsoleBrowser } from '../../../tests/support/console-browser.ts';
+import { openChromium } from '../../../testbed/browser/chromium.ts';
+import { ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
 import { AlertGenerator } from '../../../testbed/load/alert-source.ts';
 import { pace } from '../../../testbed/load/timing.ts';
 import type { Report } from '../../../testbed/report/report.ts';
@@ -85,7 +86,7 @@ async function runConsole(context: BenchContext): Promise<Report> {
   const { url: origin } = await stack.start('api');
   await registerConsoleFleet(stack.database, stack.redis, DEVICES);
 
-  await using browser = await openConsoleBrowser(origin, 'full');
+  await using browser = new ConsoleBrowser(await openChromium(), origin, 'full');
   const page = await browser.open(await stack.createSignInLink());
   await untilUseful(page);
   const paints: number[] = [];

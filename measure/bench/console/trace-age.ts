@@ -3,8 +3,8 @@ import type { Page } from 'puppeteer-core';
 import { ADMITTED_PACK_FIELD } from '../../../contracts/redis/admitted-pack.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { DEFAULT_SHARD_COUNT, shardOf } from '../../../contracts/redis/shard.ts';
-import { encodePack, numberReading } from '../../../tests/support/admitted-packs.ts';
 import { pace } from '../../../testbed/load/timing.ts';
+import { encodePack, numberReading } from '../../../testbed/readings/packs.ts';
 import { median, percentile } from '../../../testbed/report/statistics.ts';
 
 const RATE_HZ = 25;

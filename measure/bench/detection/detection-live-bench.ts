@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { z } from 'zod';
 import { distanceM } from '../../../core/geo/position.ts';
 import { readRecording } from '../../../firmware-sim/replay/recording.ts';
-import { Registry } from '../../../tests/support/registry.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { parseManifest } from '../../../cli/fleet/manifests/register-fleet.ts';
 import type { AlertMessage } from '../../../contracts/alerts/alert-stream.ts';
 import { AlertListener } from '../../../runtime/terminal/alert-listener.ts';

@@ -1,9 +1,9 @@
 import type { Pool } from 'pg';
 import { redisChannels } from '../../../contracts/redis/redis-keys.ts';
 import { ReadingsStore } from '../../../services/worker/persist/readings-store.ts';
-import { deviceRegistration } from '../../../tests/support/registrations.ts';
-import { Registry } from '../../../tests/support/registry.ts';
-import { chunkPack, evenTimes, noise, rowPack } from '../../../tests/support/waveforms.ts';
+import { chunkPack, evenTimes, noise, rowPack } from '../../../testbed/readings/waveforms.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { createBenchFleet } from '../../../testbed/load/bench-fleet.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { round } from '../../../testbed/report/statistics.ts';

@@ -1,9 +1,9 @@
 import type { Pool } from 'pg';
 import { RECORD_BYTES } from '../../../core/seismic-formats/miniseed/record.ts';
 import { ReadingsStore } from '../../../services/worker/persist/readings-store.ts';
-import { deviceRegistration } from '../../../tests/support/registrations.ts';
-import { Registry } from '../../../tests/support/registry.ts';
-import { chunkPack, noise } from '../../../tests/support/waveforms.ts';
+import { chunkPack, noise } from '../../../testbed/readings/waveforms.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { round } from '../../../testbed/report/statistics.ts';
 import { atMost, unless } from '../../../testbed/report/thresholds.ts';

@@ -4,7 +4,7 @@ import { createBenchFleet } from '../../../testbed/load/bench-fleet.ts';
 import { withLimits } from '../../../testbed/report/limits.ts';
 import { round } from '../../../testbed/report/statistics.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
-import { seedProbes } from '../../../tests/support/probe-rollups.ts';
+import { seedProbes } from '../../../testbed/readings/probe-rollups.ts';
 import { measureAlertLatency, registerAlertFleet } from '../alerts/alert-latency-bench.ts';
 import { startBenchApi } from '../bench-api.ts';
 import { openBenchStack, startPipeline } from '../bench-stack.ts';

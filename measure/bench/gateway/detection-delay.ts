@@ -5,11 +5,11 @@ import { TELEMETRY_PATH } from '../../../contracts/protocol/http-signature.ts';
 import { setGatewayTrust } from '../../../control/fleet/gateways/change-gateways.ts';
 import { createApiKey } from '../../../core/identity/api-key.ts';
 import { signPack } from '../../../platform/crypto/sign-pack.ts';
-import { ADMIN, valueOf } from '../../../tests/support/control.ts';
-import { eventually } from '../../../tests/support/eventually.ts';
-import { GatewaySite } from '../../../tests/support/gateway-site.ts';
-import { apiKeyRegistration, deviceRegistration, keyRegistration } from '../../../tests/support/registrations.ts';
-import { Registry } from '../../../tests/support/registry.ts';
+import { eventually } from '../../../testbed/eventually.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
+import { GatewaySite } from '../../../testbed/stack/gateway-site.ts';
+import { apiKeyRegistration, deviceRegistration, keyRegistration } from '../../../testbed/registry/registrations.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import {
   COUNTS_PER_M_S2,
   EXCERPT_FRAMES,
@@ -19,7 +19,7 @@ import {
   ShakeSender,
   type Counts,
   type RecordedStation,
-} from '../../../tests/support/shake-stations.ts';
+} from './shake-stations.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { referenceSignatures } from '../calibration.ts';
 import { playFrames, type GatewayStage } from './gateway-stage.ts';

@@ -1,11 +1,6 @@
 import { connectAsync } from 'mqtt';
-import { GatewaySite } from '../../../tests/support/gateway-site.ts';
-import {
-  findFreeUdpPort,
-  FRAMES_PER_S,
-  SAMPLES_PER_FRAME,
-  ShakeSender,
-} from '../../../tests/support/shake-stations.ts';
+import { GatewaySite } from '../../../testbed/stack/gateway-site.ts';
+import { findFreeUdpPort, FRAMES_PER_S, SAMPLES_PER_FRAME, ShakeSender } from './shake-stations.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { referenceSignatures } from '../calibration.ts';
 import { readCpuMs } from '../process-cost.ts';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import type { OrphanProcessGuard } from '../../../runtime/process/guard.ts';
-import type { GatewayPlatform, RaisedAlert } from '../../../tests/support/gateway-site.ts';
-import { FRAMES_PER_S } from '../../../tests/support/shake-stations.ts';
+import type { GatewayPlatform, RaisedAlert } from '../../../testbed/stack/gateway-site.ts';
+import { FRAMES_PER_S } from './shake-stations.ts';
 import { pace } from '../../../testbed/load/timing.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { startBroker } from '../../../testbed/stack/broker.ts';

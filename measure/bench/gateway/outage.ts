@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { eventually } from '../../../testbed/eventually.ts';
 import { standBefore } from '../../../testbed/stack/cut-off-server.ts';
-import { eventually } from '../../../tests/support/eventually.ts';
-import { GatewaySite, publish } from '../../../tests/support/gateway-site.ts';
+import { GatewaySite, publish } from '../../../testbed/stack/gateway-site.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { referenceSignatures } from '../calibration.ts';
 import { countStored, MAX_MEMORY_MB, openBroker, readPeakMemoryMb, type GatewayStage } from './gateway-stage.ts';

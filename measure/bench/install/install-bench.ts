@@ -8,7 +8,7 @@ import { WebSocket } from 'ws';
 import { AlertClient } from '../../../clients/js/src/index.ts';
 import { startProcess } from '../../../runtime/process/running-process.ts';
 import { waitUntilReady } from '../../../runtime/process/wait-until-ready.ts';
-import { outsideEnvironment } from '../../../tests/support/outside-environment.ts';
+import { outsideEnvironment } from '../../../testbed/stack/outside-environment.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { findPlatformPorts, waitForSignInLink } from '../../../testbed/stack/local-run.ts';
 import { MockNotificationServers } from '../../stress/worst-day/receivers.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { Pool } from 'pg';
-import { eventually } from '../../../tests/support/eventually.ts';
-import { Registry } from '../../../tests/support/registry.ts';
+import { eventually } from '../../../testbed/eventually.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { mergeReports, type Report } from '../../../testbed/report/report.ts';
 import { openBenchStack, waitForRegistryVersion } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';

@@ -4,7 +4,7 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import { waitUntil } from '../../../testbed/load/timing.ts';
 import { openDatabase } from '../../../testbed/stack/clients.ts';
-import { Registry } from '../../../tests/support/registry.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import type { Fault, FaultContext } from '../faults/fault.ts';
 import { PROBE_METRIC, PROBE_RULE } from '../load/probe-rule.ts';
 import { MACHINES, type Machine } from './machine-clocks.ts';

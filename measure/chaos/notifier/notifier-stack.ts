@@ -9,7 +9,7 @@ import { addRoute } from '../../../control/notifications/routes/change-routes.ts
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { FaultTarget } from '../../../testbed/stack/child.ts';
 import { startRedisServer } from '../../../testbed/stack/redis-server.ts';
-import { MailServer } from '../../../tests/support/mail-server.ts';
+import { MailServer } from '../../../testbed/stack/mail-server.ts';
 import { openBenchStack } from '../../bench/bench-stack.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { START_ATTEMPTS } from '../chaos-stack.ts';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { mutatedBytes } from './mutated.ts';
 import { withRareCases } from './rarely.ts';
-import { envelopeVector, possessionVector } from '../../../tests/support/vectors.ts';
+import { envelopeVector, possessionVector } from '../../../testbed/protocol/vectors.ts';
 import { unicodeStringArbitrary } from './any-text.ts';
 
 const LABELS = 'bver bn bt bu bv bs n u v vs vb vd s t ut x x_ __proto__ constructor \\u006e'.split(' ');

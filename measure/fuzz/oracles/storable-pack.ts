@@ -8,7 +8,7 @@ import { parseDeviceId } from '../../../core/identity/ids.ts';
 import { expandChunks, compressIntoChunks, type PackColumns } from '../../../core/telemetry/chunk/pack-columns.ts';
 import { MAX_READINGS_PER_PACK, type Reading } from '../../../core/telemetry/reading.ts';
 import type { SenmlResolveContext } from '../../../core/telemetry/senml/resolver.ts';
-import { parsePack } from '../../../tests/support/parse-pack.ts';
+import { parsePack } from '../../../testbed/readings/parse-pack.ts';
 import { primaryUnitOf } from '../../../core/telemetry/units.ts';
 
 const DEVICE = 'urn:dev:mac:0024befffe804ff1';

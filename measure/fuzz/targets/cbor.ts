@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { Tagged } from 'cborg';
 import fc from 'fast-check';
 import { parseCbor } from '../../../contracts/protocol/cbor.ts';
-import { coseVector } from '../../../tests/support/vectors.ts';
+import { coseVector } from '../../../testbed/protocol/vectors.ts';
 import { cborItems, deeplyNestedCbor } from '../arbitraries/cbor-bytes.ts';
 import { mutatedBytes } from '../arbitraries/mutated.ts';
 import { withRareCases } from '../arbitraries/rarely.ts';

@@ -18,7 +18,7 @@ import {
   parseJwsEnvelope,
 } from '../../../contracts/protocol/jws-envelope.ts';
 import type { Result } from '../../../core/result.ts';
-import { coseVector, envelopeVector } from '../../../tests/support/vectors.ts';
+import { coseVector, envelopeVector } from '../../../testbed/protocol/vectors.ts';
 import { encodeCborHead, cborItems, deeplyNestedCbor } from '../arbitraries/cbor-bytes.ts';
 import { jsonObjects } from '../arbitraries/json-text.ts';
 import { mutatedBytes, mutatedText } from '../arbitraries/mutated.ts';

@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { MAX_HEADER_BYTES } from '../../../contracts/protocol/http-signature.ts';
 import { envelopeFormatOf } from '../../../services/ingest/http/parse-request-envelope.ts';
 import { readHeaders } from '../../../services/ingest/http/read-headers.ts';
-import { envelopeVector } from '../../../tests/support/vectors.ts';
+import { envelopeVector } from '../../../testbed/protocol/vectors.ts';
 import { mutatedText } from '../arbitraries/mutated.ts';
 import { createFuzzTarget } from '../fuzz-target.ts';
 

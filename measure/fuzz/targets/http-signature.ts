@@ -7,7 +7,7 @@ import {
   parseSignedRequest,
   TELEMETRY_PATH,
 } from '../../../contracts/protocol/http-signature.ts';
-import { envelopeVector } from '../../../tests/support/vectors.ts';
+import { envelopeVector } from '../../../testbed/protocol/vectors.ts';
 import { mutatedText } from '../arbitraries/mutated.ts';
 import { createFuzzTarget } from '../fuzz-target.ts';
 import { STRUCTURED_FIELD_TOKENS } from './structured-fields.ts';

@@ -7,7 +7,7 @@ import { parseQualifiedKeyId } from '../../../core/identity/ids.ts';
 import { parseNonce } from '../../../core/identity/nonce.ts';
 import { parseNewPublicKey } from '../../../services/ingest/registry-requests/new-key.ts';
 import { ClientAddressResolver, parseCidr, rateLimitKeyOfAddress } from '../../../platform/http/client-address.ts';
-import { possessionVector } from '../../../tests/support/vectors.ts';
+import { possessionVector } from '../../../testbed/protocol/vectors.ts';
 import { mutatedText } from '../arbitraries/mutated.ts';
 import { createFuzzTarget } from '../fuzz-target.ts';
 import { unicodeStringArbitrary } from '../arbitraries/any-text.ts';

@@ -4,7 +4,7 @@ import { parseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { enrolmentRequestSchema, keyRotationRequestSchema } from '../../../contracts/protocol/enrolment.ts';
 import { parseRegistryRequest, parseRegistryRequestStatus } from '../../../contracts/redis/registry-request.ts';
 import { parseRequestBody } from '../../../services/ingest/registry-requests/parse-request-body.ts';
-import { possessionVector } from '../../../tests/support/vectors.ts';
+import { possessionVector } from '../../../testbed/protocol/vectors.ts';
 import { jsonBytes, jsonObjects } from '../arbitraries/json-text.ts';
 import { mutatedBytes, mutatedText } from '../arbitraries/mutated.ts';
 import { createFuzzTarget } from '../fuzz-target.ts';

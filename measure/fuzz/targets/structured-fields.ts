@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import fc from 'fast-check';
 import { parseStructuredDictionary } from '../../../contracts/protocol/structured-fields.ts';
-import { oracleAnswer, plainOurs } from '../../../tests/support/dictionary-oracle.ts';
-import { envelopeVector } from '../../../tests/support/vectors.ts';
+import { oracleAnswer, plainOurs } from '../../../testbed/protocol/dictionary-oracle.ts';
+import { envelopeVector } from '../../../testbed/protocol/vectors.ts';
 import { mutatedText } from '../arbitraries/mutated.ts';
 import { withRareCases } from '../arbitraries/rarely.ts';
 import { createFuzzTarget } from '../fuzz-target.ts';

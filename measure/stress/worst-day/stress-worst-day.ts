@@ -13,10 +13,10 @@ import type { ChannelStores } from '../../../control/notifications/channels/stor
 import { addRoute } from '../../../control/notifications/routes/change-routes.ts';
 import { subscriberSealContext } from '../../../control/notifications/subscribers/subscriptions.ts';
 import { AlertLog, type TransitionRequest } from '../../../platform/redis/alert-log/alert-log.ts';
-import { transitionRequest } from '../../../tests/support/alert-requests.ts';
-import { ADMIN, valueOf } from '../../../tests/support/control.ts';
-import { EPICENTRE, quorumOf, storeQuorums } from '../../../tests/support/earthquakes.ts';
-import { shakingOfMagnitude } from '../../../tests/support/shaking.ts';
+import { EPICENTRE, quorumOf, storeQuorums } from '../../../testbed/alerts/quorums.ts';
+import { transitionRequest } from '../../../testbed/alerts/alert-requests.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
+import { shakingOfMagnitude } from '../../../testbed/alerts/shaking.ts';
 import { pace } from '../../../testbed/load/timing.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { median } from '../../../testbed/report/statistics.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { newDeviceKey } from '../../support/registrations.ts';
+import { newDeviceKey } from '../../../testbed/registry/registrations.ts';
 import type { RouteCases } from './route-cases.ts';
 
 /** Of one device, below `/v1/devices/{id}`. */

@@ -5,12 +5,12 @@ import { after, before, test } from 'node:test';
 import { listChannels } from '../../../control/seismic/inventory.ts';
 import { listSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { streamMessages } from '../../../platform/postgres/readings/stream-messages.ts';
+import { chunkPack, evenTimes, noise, rowPack } from '../../../testbed/readings/waveforms.ts';
 import { readTraces } from '../../support/miniseed-traces.ts';
 import { createReadingsStore } from '../../support/persisting.ts';
-import { deviceRegistration } from '../../support/registrations.ts';
-import { Registry } from '../../support/registry.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { openApi, operator, type RunningApi } from '../../support/running-api.ts';
-import { chunkPack, evenTimes, noise, rowPack } from '../../support/waveforms.ts';
 
 const QUERY = '/fdsnws/dataselect/1/query';
 /** The recordings cross the end of a leap year, and so a partition. */

@@ -11,9 +11,11 @@ import { maintenancePeriodsSchema } from '../../../contracts/api/maintenance.ts'
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { readDeviceStates } from '../../../control/system/health/read-device-states.ts';
 import { devicePathSegment, RESERVED_DEVICE_IDS } from '../../../core/identity/derive-device-id.ts';
-import { appendPack, numberReading } from '../../support/admitted-packs.ts';
+import { numberReading } from '../../../testbed/readings/packs.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
+import { appendPack } from '../../support/admitted-packs.ts';
 import { openApi, type ApiRequest, type AskedApi } from '../../support/asked-api.ts';
-import { createDetecting, describeTransitions, projectRule, thresholdRule } from '../../support/detecting.ts';
+import { createDetecting, describeTransitions, projectRule } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
 import { EVERY_SHARD } from '../../support/held.ts';
 import { createProjector, projectNow } from '../../support/projecting.ts';

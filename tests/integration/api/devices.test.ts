@@ -3,10 +3,10 @@ import { generateKeyPairSync } from 'node:crypto';
 import { after, before, test } from 'node:test';
 import type { Device, DeviceListResponse, ReadingsResponse } from '../../../contracts/api/devices.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { Registry } from '../../support/registry.ts';
-import { metricName, numberReading } from '../../support/admitted-packs.ts';
+import { metricName, numberReading } from '../../../testbed/readings/packs.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';
-import { deviceRegistration } from '../../support/registrations.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
 import { openApi, type ApiRequest, type AskedApi } from '../../support/asked-api.ts';
 
 let api: AskedApi;

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import fc, { type Arbitrary } from 'fast-check';
-import { numberReading } from '../../support/admitted-packs.ts';
+import { numberReading } from '../../../testbed/readings/packs.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';
-import { thresholdRule } from '../../support/detecting.ts';
 import { startRegistryWorker } from '../../support/registry-worker.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';
 import { arbitraryOf, type JsonSchema } from '../../support/schema-arbitrary.ts';

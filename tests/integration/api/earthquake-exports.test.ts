@@ -10,15 +10,15 @@ import type { Evidence } from '../../../core/alerts/alert.ts';
 import { AlertLog, type TransitionRequest } from '../../../platform/redis/alert-log/alert-log.ts';
 import { publishRetentionSettings } from '../../../platform/redis/retention-report.ts';
 import { compiledProgramPath } from '../../../runtime/settings/compiled.ts';
-import { transitionRequest } from '../../support/alert-requests.ts';
+import { storeQuorums } from '../../../testbed/alerts/quorums.ts';
+import { transitionRequest } from '../../../testbed/alerts/alert-requests.ts';
 import { runTelltale, runTelltaleAtTerminal } from '../../support/command-line.ts';
-import { storeQuorums } from '../../support/earthquakes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ORIGIN_US, QUAKE_EPICENTRE, quakeEvidence, storeStations } from '../../support/exported-earthquake.ts';
 import { FENCE } from '../../support/held.ts';
 import { findProgram, INSTALLATIONS } from '../../support/other-programs.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';
-import { shakingOfSites } from '../../support/shaking.ts';
+import { shakingOfSites } from '../../../testbed/alerts/shaking.ts';
 import { startStoringAlerts } from '../../support/storing-alerts.ts';
 
 const DAY_US = 86_400e6;

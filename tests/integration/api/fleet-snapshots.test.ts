@@ -4,11 +4,12 @@ import type { PageOf } from '../../../contracts/api/common.ts';
 import type { DeviceListResponse, MapDevice } from '../../../contracts/api/devices.ts';
 import type { SystemStatus } from '../../../contracts/api/platform.ts';
 import { ClockOffsetTracker } from '../../../services/worker/clocks/clock-offset-tracker.ts';
-import { numberReading, packOf } from '../../support/admitted-packs.ts';
+import { numberReading } from '../../../testbed/readings/packs.ts';
+import { packOf } from '../../support/admitted-packs.ts';
 import { openApi, type AskedApi } from '../../support/asked-api.ts';
 import { ObservedRegion, PLACES } from '../../support/observed-region.ts';
-import { deviceRegistration } from '../../support/registrations.ts';
-import { Registry } from '../../support/registry.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 
 let api: AskedApi;
 /** Changes the fleet as another process does: the API is not told. */

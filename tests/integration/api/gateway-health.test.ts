@@ -9,14 +9,14 @@ import { buildHealthReport } from '../../../control/system/health/report.ts';
 import { HealthSnapshotReader } from '../../../control/system/health/snapshot.ts';
 import { RULE_TEMPLATES } from '../../../core/detection/rules/rule-templates.ts';
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
-import { ADMIN, valueOf } from '../../support/control.ts';
-import { thresholdRule } from '../../support/detecting.ts';
-import { Registry } from '../../support/registry.ts';
+import { numberReading } from '../../../testbed/readings/packs.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { GatewayClient, HEALTHY_STATUS, heardSensor } from '../../support/gateway-client.ts';
 import { ObservedRegion, PLACES } from '../../support/observed-region.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';
 import { SHARD_COUNT } from '../../support/worker-stores.ts';
-import { numberReading } from '../../support/admitted-packs.ts';
 
 let api: RunningApi;
 let region: ObservedRegion;

@@ -11,7 +11,7 @@ import { runTelltale } from '../../support/command-line.ts';
 import { GatewayClient, heardSensor } from '../../support/gateway-client.ts';
 import { startRegistryWorker } from '../../support/registry-worker.ts';
 import { openApi, operator, type RunningApi } from '../../support/running-api.ts';
-import { SignedDevice } from '../../support/signed-device.ts';
+import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 
 let api: RunningApi;
 let worker: AsyncDisposable;

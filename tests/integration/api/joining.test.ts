@@ -13,7 +13,7 @@ import { openJobQueue } from '../../../platform/jobs/job-queues.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { waitForRedis } from '../../../platform/redis/open-redis.ts';
 import { runTelltale } from '../../support/command-line.ts';
-import { valueOf } from '../../support/control.ts';
+import { valueOf } from '../../../testbed/registry/control.ts';
 import { expectOk, openApi, operator, type RunningApi } from '../../support/running-api.ts';
 import { readDatabase, readRedis } from '../../support/stored-text.ts';
 

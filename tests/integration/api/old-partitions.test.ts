@@ -7,12 +7,12 @@ import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 import { trimDemoSeries } from '../../../services/worker/demo/demo-series.ts';
 import { PositionsStore } from '../../../services/worker/persist/positions-store.ts';
+import { chunkPack, evenTimes, rowPack } from '../../../testbed/readings/waveforms.ts';
 import { openDatabase } from '../../../testbed/stack/clients.ts';
 import { packOf, positionReadings } from '../../support/admitted-packs.ts';
 import { openApi } from '../../support/asked-api.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';
 import { createReadingsStore } from '../../support/persisting.ts';
-import { chunkPack, evenTimes, rowPack } from '../../support/waveforms.ts';
 
 const BLOCKING = {
   limits: { refused: 100, missing: 30, probes: 5, wrongPasswords: 10, accounts: 5 },

@@ -5,12 +5,13 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { setAlertCause } from '../../../control/alerting/alerts/set-alert-cause.ts';
 import { intensityRadiusM } from '../../../core/seismology/intensity.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
-import { ADMIN, valueOf } from '../../support/control.ts';
+import { EPICENTRE, quorumOf, storeQuorums } from '../../../testbed/alerts/quorums.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { standBefore } from '../../support/cut-off-server.ts';
-import { DEVICE_DATA, EPICENTRE, projectQuorums, quorumOf, storeQuorums } from '../../support/earthquakes.ts';
+import { DEVICE_DATA, projectQuorums } from '../../support/earthquakes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
-import { shakingOfMagnitude } from '../../support/shaking.ts';
+import { shakingOfMagnitude } from '../../../testbed/alerts/shaking.ts';
 
 let platform: Notifying;
 let origin: string;

@@ -6,13 +6,13 @@ import { downloadLinkSchema, reportSchema } from '../../../contracts/api/records
 import { parseCsv } from '../../../core/text/parse-csv.ts';
 import { publishRetentionSettings } from '../../../platform/redis/retention-report.ts';
 import { ReadingsStore } from '../../../services/worker/persist/readings-store.ts';
+import { chunkPack, evenTimes, rowPack } from '../../../testbed/readings/waveforms.ts';
 import { runTelltale } from '../../support/command-line.ts';
 import { eventually } from '../../support/eventually.ts';
-import { deviceRegistration } from '../../support/registrations.ts';
-import { Registry } from '../../support/registry.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { openApiOnScene, type RunningApi } from '../../support/running-api.ts';
 import { COLD_STORE, usOf } from '../../support/scenes/cold-store.ts';
-import { chunkPack, evenTimes, rowPack } from '../../support/waveforms.ts';
 
 const WAVE_SAMPLES = 200_000;
 const WAVE_EXPORT = '/v1/readings/export?device=wave&from=2025-10-29&to=2025-10-29';

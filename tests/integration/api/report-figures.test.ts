@@ -7,18 +7,18 @@ import { recordCalibration } from '../../../control/fleet/calibrations/record-ca
 import { dropPartition, listPartitions } from '../../../platform/postgres/partitioned-tables.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import { ReadingsStore } from '../../../services/worker/persist/readings-store.ts';
-import { transitionRequest } from '../../support/alert-requests.ts';
-import { ADMIN, valueOf } from '../../support/control.ts';
-import { thresholdRule } from '../../support/detecting.ts';
+import { rowPack } from '../../../testbed/readings/waveforms.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
+import { transitionRequest } from '../../../testbed/alerts/alert-requests.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { FENCE } from '../../support/held.ts';
-import { seedProbes } from '../../support/probe-rollups.ts';
-import { deviceRegistration } from '../../support/registrations.ts';
-import { Registry } from '../../support/registry.ts';
+import { seedProbes } from '../../../testbed/readings/probe-rollups.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { openApiOnScene, type RunningApi } from '../../support/running-api.ts';
 import { COLD_STORE, usOf } from '../../support/scenes/cold-store.ts';
 import { startStoringAlerts } from '../../support/storing-alerts.ts';
-import { rowPack } from '../../support/waveforms.ts';
 
 let api: RunningApi;
 let token: string;

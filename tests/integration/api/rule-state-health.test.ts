@@ -10,10 +10,11 @@ import { HealthSnapshotReader } from '../../../control/system/health/snapshot.ts
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import { forgetDevice, recordStatus } from '../../../platform/redis/device-management.ts';
-import { numberReading } from '../../support/admitted-packs.ts';
-import { readTransitions, thresholdRule } from '../../support/detecting.ts';
+import { numberReading } from '../../../testbed/readings/packs.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
+import { readTransitions } from '../../support/detecting.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';
-import { Registry } from '../../support/registry.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { openWorkerStores, SHARD_COUNT, type WorkerStores } from '../../support/worker-stores.ts';
 
 let stores: WorkerStores;

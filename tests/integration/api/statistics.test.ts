@@ -7,8 +7,9 @@ import { RejectionLog } from '../../../services/ingest/rejections/rejection-log.
 import { rejectedOutcome } from '../../../services/ingest/outcome.ts';
 import { newChannelSchema } from '../../../contracts/operations/channels.ts';
 import { addChannel } from '../../../control/notifications/channels/change-channels.ts';
-import { ADMIN, valueOf } from '../../support/control.ts';
-import { numberReading, packOf, type DevicePack } from '../../support/admitted-packs.ts';
+import { numberReading, type DevicePack } from '../../../testbed/readings/packs.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
+import { packOf } from '../../support/admitted-packs.ts';
 import { createReadingsStore } from '../../support/persisting.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';
 import { openApi, type AskedApi } from '../../support/asked-api.ts';

@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { SystemStatus, SystemProblem } from '../../../contracts/api/platform.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { Registry } from '../../support/registry.ts';
-import { encodePack, numberReading } from '../../support/admitted-packs.ts';
+import { encodePack, numberReading } from '../../../testbed/readings/packs.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { quorumRule } from '../../support/associating.ts';
-import { thresholdRule } from '../../support/detecting.ts';
 import { ObservedRegion, PLACES } from '../../support/observed-region.ts';
-import { deviceRegistration } from '../../support/registrations.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
 import { openApi, type AskedApi } from '../../support/asked-api.ts';
 
 async function troublesOf(api: AskedApi, zones: readonly string[] | null): Promise<readonly SystemProblem[]> {

@@ -8,14 +8,14 @@ import { newChannelSchema } from '../../../contracts/operations/channels.ts';
 import { setOwnPassword } from '../../../control/identity/accounts/set-password.ts';
 import { addChannel } from '../../../control/notifications/channels/change-channels.ts';
 import { PasswordHasher } from '../../../platform/crypto/password-hashes.ts';
-import { ADMIN as ACTOR, valueOf } from '../../support/control.ts';
+import { ADMIN as ACTOR, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { IngestRegistry } from '../../support/ingest-registry.ts';
 import { writeMmdb } from '../../support/mmdb-file.ts';
-import { send, withExtraField } from '../../support/raw-http.ts';
+import { send, withExtraField } from '../../../testbed/protocol/raw-http.ts';
 import { startIngestHere } from '../../support/running-ingest.ts';
 import type { Answer } from '../../support/running-api.ts';
-import { SignedDevice } from '../../support/signed-device.ts';
+import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 import { openVisitedApi, type VisitedApi } from '../../support/visited-api.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 

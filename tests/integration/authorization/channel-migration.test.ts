@@ -8,7 +8,7 @@ import { createSignInLink } from '../../../control/identity/accounts/create-sign
 import { sendInvitationEmail } from '../../../control/identity/accounts/account-email.ts';
 import { addChannel, changeChannel } from '../../../control/notifications/channels/change-channels.ts';
 import { migrationsDirectory } from '../../../platform/postgres/migrate.ts';
-import { actorWith, ADMIN, refusalOf, valueOf } from '../../support/control.ts';
+import { actorWith, ADMIN, refusalOf, valueOf } from '../../../testbed/registry/control.ts';
 import { openNotifying } from '../../support/notifying.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';
 import { mailServerAt } from './two-zones.ts';

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { openConsoleBrowser, press, says, textOf, WIDE } from '../../support/console-browser.ts';
+import { says, WIDE } from '../../../testbed/browser/console-browser.ts';
+import { openConsoleBrowser, press, textOf } from '../../support/console-browser.ts';
 import { PLACES } from '../../support/observed-region.ts';
 import { openPlatform } from './platform.ts';
 import { raiseQuake, seedTwoZones } from './two-zones.ts';

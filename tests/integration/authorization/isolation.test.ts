@@ -8,9 +8,9 @@ import { DataCentreClients } from '../../../control/seismic/data-centres/data-ce
 import { changeTrackRecordSettings } from '../../../control/seismic/track-record/settings.ts';
 import { updateTrackRecord } from '../../../control/seismic/track-record/update-track-record.ts';
 import { ALL, openSubscriber } from '../../support/alert-subscriber.ts';
-import { ADMIN, valueOf } from '../../support/control.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
-import { partOf, type ReceivedMail } from '../../support/mail-server.ts';
+import { partOf, type ReceivedMail } from '../../../testbed/stack/mail-server.ts';
 import { PLACES } from '../../support/observed-region.ts';
 import { runJobs } from '../../support/running-jobs.ts';
 import { CASES } from '../api/all-cases.ts';

@@ -7,7 +7,7 @@ import { ResourceStack } from '../../../platform/lifecycle/resource-stack.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { eventually } from '../../support/eventually.ts';
 import { HookReceiver } from '../../support/hook-receiver.ts';
-import { MailServer } from '../../support/mail-server.ts';
+import { MailServer } from '../../../testbed/stack/mail-server.ts';
 import { Notifying } from '../../support/notifying.ts';
 import { openApi } from '../../support/running-api.ts';
 import { startBroadcasterHere } from '../../support/running-broadcaster.ts';

@@ -1,13 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import type { Position } from '../../../core/geo/position.ts';
-import { numberReading } from '../../support/admitted-packs.ts';
-import { thresholdRule } from '../../support/detecting.ts';
+import { numberReading } from '../../../testbed/readings/packs.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import { ObservedRegion, PLACES } from '../../support/observed-region.ts';
-import { deviceRegistration } from '../../support/registrations.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
 import { startRegistryWorker } from '../../support/registry-worker.ts';
-import { Registry } from '../../support/registry.ts';
-import { shakingOfMagnitude } from '../../support/shaking.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
+import { shakingOfMagnitude } from '../../../testbed/alerts/shaking.ts';
 import type { Platform } from './platform.ts';
 
 export const MARKED_POSITION = { lat: 16.837_421, lon: -99.863_179 };

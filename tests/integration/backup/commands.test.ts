@@ -20,7 +20,7 @@ import { runTelltale } from '../../support/command-line.ts';
 import { eventually } from '../../support/eventually.ts';
 import { startProgram } from '../../support/process.ts';
 import { IngestRegistry } from '../../support/ingest-registry.ts';
-import { deviceRegistration } from '../../support/registrations.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
 import { startRedisCluster } from '../../support/started-cluster.ts';
 import { openWorkerStores } from '../../support/worker-stores.ts';
 

@@ -6,7 +6,7 @@ import { redisChannels } from '../../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
-import { transitionRequest } from '../../support/alert-requests.ts';
+import { transitionRequest } from '../../../testbed/alerts/alert-requests.ts';
 import { readTransitions } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
 import { startRedis } from '../../support/redis.ts';

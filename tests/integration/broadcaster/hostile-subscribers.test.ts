@@ -7,7 +7,7 @@ import { WebSocket } from 'ws';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis } from '../../../platform/redis/open-redis.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
-import { transitionRequest } from '../../support/alert-requests.ts';
+import { transitionRequest } from '../../../testbed/alerts/alert-requests.ts';
 import { eventually } from '../../support/eventually.ts';
 import { startRedis } from '../../support/redis.ts';
 import { startBroadcasterProcess } from '../../support/running-broadcaster.ts';

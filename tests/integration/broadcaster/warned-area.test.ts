@@ -9,14 +9,15 @@ import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { ShakingEstimate } from '../../../core/seismology/shaking.ts';
 import { loadOrCreateSigningKeys, type TokenSigningKeys } from '../../../platform/crypto/signing-keys.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
+import { EPICENTRE, quorumOf } from '../../../testbed/alerts/quorums.ts';
 import { TestAlertLog } from '../../support/alert-log.ts';
 import type { AlertSubscriber } from '../../support/alert-subscriber.ts';
-import { DEVICE_DATA, EPICENTRE, projectQuorums, quorumOf } from '../../support/earthquakes.ts';
+import { DEVICE_DATA, projectQuorums } from '../../support/earthquakes.ts';
 import { openEvents } from '../../support/event-reader.ts';
 import { eventually } from '../../support/eventually.ts';
 import { startRedis, type TestRedis } from '../../support/redis.ts';
 import { startBroadcasterHere, type RunningBroadcaster } from '../../support/running-broadcaster.ts';
-import { shakingOfMagnitude } from '../../support/shaking.ts';
+import { shakingOfMagnitude } from '../../../testbed/alerts/shaking.ts';
 
 /** 300 km north of the epicentre. */
 const CITY = { lat: 19.38, lon: EPICENTRE.lon, radius_m: 1000 };

@@ -2,14 +2,14 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { test } from 'node:test';
 import { createApiKey } from '../../../core/identity/api-key.ts';
-import { Registry } from '../../support/registry.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { runAdmin } from '../../support/command-line.ts';
 import { eventually } from '../../support/eventually.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
 import { readDevice } from '../../support/projecting.ts';
-import { send, withField, type RawRequest } from '../../support/raw-http.ts';
+import { send, withField, type RawRequest } from '../../../testbed/protocol/raw-http.ts';
 import { startIngestHere } from '../../support/running-ingest.ts';
-import { SignedDevice } from '../../support/signed-device.ts';
+import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 import { startWorkerProcess } from '../../support/worker-process.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 

@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { apiKeyOf, enrolment, giveToken, parseAnswer } from '../../support/enrolling.ts';
+import { apiKeyOf, enrolment, parseAnswer } from '../../../testbed/protocol/enrolling.ts';
 import { runAdmin } from '../../support/command-line.ts';
 import { eventually } from '../../support/eventually.ts';
+import { giveToken } from '../../support/give-token.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
-import { send, type RawRequest } from '../../support/raw-http.ts';
+import { send, type RawRequest } from '../../../testbed/protocol/raw-http.ts';
 import { startIngestHere } from '../../support/running-ingest.ts';
-import { SignedDevice } from '../../support/signed-device.ts';
+import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 import { startWorkerProcess } from '../../support/worker-process.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 

@@ -6,12 +6,13 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import { loadChunksEnabled } from '../../../control/system/chunks/chunk-setting.ts';
 import { ChunkFeatureFlagPublisher } from '../../../services/worker/project/chunk-feature-flag.ts';
+import { chunkPack, evenTimes, noise, rowPack } from '../../../testbed/readings/waveforms.ts';
 import { appendEntry } from '../../support/admitted-packs.ts';
 import { runTelltale } from '../../support/command-line.ts';
 import { eventually } from '../../support/eventually.ts';
 import { createPersistGroups, createPersisting, createReadingsStore, persistAll } from '../../support/persisting.ts';
 import { assertRollupsAgree } from '../../support/rollups.ts';
-import { chunkPack, countTableRows, evenTimes, noise, rowPack } from '../../support/waveforms.ts';
+import { countTableRows } from '../../support/waveforms.ts';
 import { openWorkerStores, SHARD_COUNT, type WorkerStores } from '../../support/worker-stores.ts';
 
 const MIDNIGHT_US = Math.floor(Date.now() / 86_400_000) * 86_400e6;

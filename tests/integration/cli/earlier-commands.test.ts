@@ -12,8 +12,8 @@ import { fixturePath, loadFixture, recordFixture, releasesSince } from '../../su
 import { eventually } from '../../support/eventually.ts';
 import { HookReceiver } from '../../support/hook-receiver.ts';
 import { openNotifying } from '../../support/notifying.ts';
-import { Registry } from '../../support/registry.ts';
-import { SignedDevice } from '../../support/signed-device.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
+import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 import { startWorkerProcess } from '../../support/worker-process.ts';
 
 const RESULTS = 'command-results.json.gz';

@@ -5,13 +5,13 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
-import { Registry } from '../../support/registry.ts';
-import { transitionRequest } from '../../support/alert-requests.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
+import { transitionRequest } from '../../../testbed/alerts/alert-requests.ts';
 import { runTelltale, type CommandRun } from '../../support/command-line.ts';
 import { loadFixture } from '../../support/compat/fixtures.ts';
 import { eventually } from '../../support/eventually.ts';
 import type { ServiceSettings, TestService } from '../../support/process.ts';
-import { deviceRegistration } from '../../support/registrations.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
 import { startWorkerProcess } from '../../support/worker-process.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 

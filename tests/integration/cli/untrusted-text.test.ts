@@ -3,8 +3,8 @@ import { after, before, test } from 'node:test';
 import { toDeadLetterStreamFields } from '../../../contracts/redis/dead-letter.ts';
 import { serialiseNextAlertRecord } from '../../../contracts/alerts/alert-record.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { encodePack, numberReading } from '../../support/admitted-packs.ts';
-import { createTransition } from '../../support/alert-requests.ts';
+import { encodePack, numberReading } from '../../../testbed/readings/packs.ts';
+import { createTransition } from '../../../testbed/alerts/alert-requests.ts';
 import { runTelltale } from '../../support/command-line.ts';
 import { openWorkerStores, SHARD_COUNT, type WorkerStores } from '../../support/worker-stores.ts';
 

@@ -3,11 +3,11 @@ import { test } from 'node:test';
 import { WebSocket } from 'ws';
 import { AlertBoard, AlertClient, type AlertClientOptions, type Transition } from '../../../clients/js/src/index.ts';
 import { AlarmScreen } from '../../support/alarm-screen.ts';
-import { createTransition } from '../../support/alert-requests.ts';
+import { createTransition } from '../../../testbed/alerts/alert-requests.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { ScriptedAlerts, type ScriptedConnection } from '../../support/scripted-alerts.ts';
-import { shakingOfMagnitude } from '../../support/shaking.ts';
+import { shakingOfMagnitude } from '../../../testbed/alerts/shaking.ts';
 
 const HERE = { lat: 35.4, lon: -119 };
 const START = { epoch: 'e1', cursor: '1-0' };

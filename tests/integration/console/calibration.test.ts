@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { numberReading } from '../../support/admitted-packs.ts';
+import { numberReading } from '../../../testbed/readings/packs.ts';
 import { fill, openConsoleBrowser, press, shows } from '../../support/console-browser.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';
 import { startRegistryWorker } from '../../support/registry-worker.ts';

@@ -3,18 +3,12 @@ import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
 import { loadChannels } from '../../../control/notifications/channels/stored-channel.ts';
+import { says, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
 import { PROVIDERS, startProvider } from '../../support/channels/providers.ts';
-import {
-  assertForEverybody,
-  openConsoleBrowser,
-  press,
-  says,
-  textOf,
-  type ConsoleBrowser,
-} from '../../support/console-browser.ts';
-import { ADMIN, valueOf } from '../../support/control.ts';
+import { assertForEverybody, openConsoleBrowser, press, textOf } from '../../support/console-browser.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { HookReceiver } from '../../support/hook-receiver.ts';
-import { MailServer } from '../../support/mail-server.ts';
+import { MailServer } from '../../../testbed/stack/mail-server.ts';
 import { startMosquitto } from '../../support/mosquitto.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
 

@@ -5,21 +5,20 @@ import { createSignInLink } from '../../../control/identity/accounts/create-sign
 import { setRuleEnabled } from '../../../control/alerting/rules/save-rule.ts';
 import { findVisibleRule } from '../../../control/alerting/rules/visible-rules.ts';
 import { loadRoutes } from '../../../control/notifications/routes/stored-route.ts';
+import { says, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
 import {
   assertForEverybody,
   clickOn,
   fill,
   openConsoleBrowser,
   press,
-  says,
   shows,
   stallRequests,
   type,
-  type ConsoleBrowser,
 } from '../../support/console-browser.ts';
-import { ADMIN, valueOf } from '../../support/control.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
-import { headerOf, MailServer, partOf } from '../../support/mail-server.ts';
+import { headerOf, MailServer, partOf } from '../../../testbed/stack/mail-server.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
 
 let platform: Notifying;

@@ -4,7 +4,8 @@ import type { Page } from 'puppeteer-core';
 import { findVisibleRule } from '../../../control/alerting/rules/visible-rules.ts';
 import { recordCalibration } from '../../../control/fleet/calibrations/record-calibration.ts';
 import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
-import { numberReading } from '../../support/admitted-packs.ts';
+import { visibleText, visibleTexts, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
+import { numberReading } from '../../../testbed/readings/packs.ts';
 import {
   assertForEverybody,
   click,
@@ -13,11 +14,8 @@ import {
   press,
   shows,
   type,
-  visibleText,
-  visibleTexts,
-  type ConsoleBrowser,
 } from '../../support/console-browser.ts';
-import { ADMIN, resultOf, valueOf } from '../../support/control.ts';
+import { ADMIN, resultOf, valueOf } from '../../../testbed/registry/control.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';
 

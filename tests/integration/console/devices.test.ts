@@ -5,7 +5,9 @@ import type { Page } from 'puppeteer-core';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { addKey } from '../../../control/fleet/credentials/change-keys.ts';
 import { recordStatus } from '../../../platform/redis/device-management.ts';
-import { numberReading } from '../../support/admitted-packs.ts';
+import { says, untilLoaded, visibleTexts, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
+import { numberReading } from '../../../testbed/readings/packs.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import {
   assertForEverybody,
   clickOn,
@@ -13,14 +15,9 @@ import {
   openConsoleBrowser,
   PHONE,
   press,
-  says,
   textOf,
   type,
-  untilLoaded,
-  visibleTexts,
-  type ConsoleBrowser,
 } from '../../support/console-browser.ts';
-import { thresholdRule } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';
 import { startRegistryWorker } from '../../support/registry-worker.ts';

@@ -3,6 +3,8 @@ import { after, before, test } from 'node:test';
 import { TargetType, type Page } from 'puppeteer-core';
 import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
 import type { ShakingEstimate } from '../../../core/seismology/shaking.ts';
+import { EPICENTRE, quorumOf, SOUTH, storeQuorums } from '../../../testbed/alerts/quorums.ts';
+import { says, visibleText, WIDE, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
 import {
   assertForEverybody,
   click,
@@ -12,20 +14,16 @@ import {
   openConsoleBrowser,
   PHONE,
   press,
-  says,
   shows,
   textOf,
   type,
-  visibleText,
-  WIDE,
-  type ConsoleBrowser,
 } from '../../support/console-browser.ts';
-import { ADMIN, valueOf } from '../../support/control.ts';
-import { EPICENTRE, projectQuorums, quorumOf, SOUTH, storeQuorums } from '../../support/earthquakes.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
+import { projectQuorums } from '../../support/earthquakes.ts';
 import { ORIGIN_US, quakeEvidence, storeStations } from '../../support/exported-earthquake.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
 import { createProjector } from '../../support/projecting.ts';
-import { shakingOfMagnitude, shakingOfSites } from '../../support/shaking.ts';
+import { shakingOfMagnitude, shakingOfSites } from '../../../testbed/alerts/shaking.ts';
 
 let platform: Notifying;
 let browser: ConsoleBrowser;

@@ -4,17 +4,11 @@ import type { Page } from 'puppeteer-core';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Reading } from '../../../core/telemetry/reading.ts';
 import { ExcursionLoop } from '../../../services/worker/evidence/excursion-loop.ts';
-import { metricName, numberReading } from '../../support/admitted-packs.ts';
-import {
-  assertForEverybody,
-  openConsoleBrowser,
-  press,
-  says,
-  textOf,
-  untilLoaded,
-  type ConsoleBrowser,
-} from '../../support/console-browser.ts';
-import { rateRule, thresholdRule } from '../../support/detecting.ts';
+import { says, untilLoaded, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
+import { metricName, numberReading } from '../../../testbed/readings/packs.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
+import { assertForEverybody, openConsoleBrowser, press, textOf } from '../../support/console-browser.ts';
+import { rateRule } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';

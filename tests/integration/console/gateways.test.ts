@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { loadActiveRules } from '../../../control/alerting/rules/active-rules.ts';
+import { says } from '../../../testbed/browser/console-browser.ts';
 import {
   assertForEverybody,
   choose,
@@ -9,7 +10,6 @@ import {
   clickOn,
   openConsoleBrowser,
   press,
-  says,
   textOf,
   type,
 } from '../../support/console-browser.ts';

@@ -2,17 +2,10 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { numberReading } from '../../support/admitted-packs.ts';
-import {
-  assertForEverybody,
-  openConsoleBrowser,
-  press,
-  says,
-  type,
-  untilLoaded,
-  type ConsoleBrowser,
-} from '../../support/console-browser.ts';
-import { thresholdRule } from '../../support/detecting.ts';
+import { says, untilLoaded, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
+import { numberReading } from '../../../testbed/readings/packs.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
+import { assertForEverybody, openConsoleBrowser, press, type } from '../../support/console-browser.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';
 import { runJobs } from '../../support/running-jobs.ts';

@@ -3,10 +3,11 @@ import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
 import { PasswordHasher } from '../../../platform/crypto/password-hashes.ts';
-import { clickOn, openConsoleBrowser, press, says, type ConsoleBrowser } from '../../support/console-browser.ts';
-import { ADMIN, valueOf } from '../../support/control.ts';
+import { says, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
+import { clickOn, openConsoleBrowser, press } from '../../support/console-browser.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
-import { MailServer, partOf } from '../../support/mail-server.ts';
+import { MailServer, partOf } from '../../../testbed/stack/mail-server.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
 
 const PASSWORD = 'walk by the sea';

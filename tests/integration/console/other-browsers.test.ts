@@ -2,14 +2,15 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { pointAtBearing } from '../../../core/geo/position.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
+import { EPICENTRE, quorumOf, storeQuorums } from '../../../testbed/alerts/quorums.ts';
 import { TestAlertLog } from '../../support/alert-log.ts';
 import { PHONE } from '../../support/console-browser.ts';
-import { EPICENTRE, projectQuorums, quorumOf, storeQuorums } from '../../support/earthquakes.ts';
+import { projectQuorums } from '../../support/earthquakes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { OTHER_BROWSERS, type OtherPage } from '../../support/other-browsers.ts';
 import { openApi } from '../../support/running-api.ts';
 import { startBroadcasterHere } from '../../support/running-broadcaster.ts';
-import { shakingOfMagnitude } from '../../support/shaking.ts';
+import { shakingOfMagnitude } from '../../../testbed/alerts/shaking.ts';
 import { startStoringAlerts } from '../../support/storing-alerts.ts';
 
 /** An M8 is light shaking here, after 108 s: time enough for a browser on a busy machine. */

@@ -12,7 +12,10 @@ import {
   type TownSetup,
 } from '../../../contracts/api/overview.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { appendPack, metricName, numberReading } from '../../support/admitted-packs.ts';
+import { says, untilLoaded, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
+import { metricName, numberReading } from '../../../testbed/readings/packs.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
+import { appendPack } from '../../support/admitted-packs.ts';
 import {
   assertForEverybody,
   countColoursOfMap,
@@ -21,17 +24,13 @@ import {
   openConsoleBrowser,
   PHONE,
   press,
-  says,
   textOf,
   type,
-  untilLoaded,
-  type ConsoleBrowser,
 } from '../../support/console-browser.ts';
-import { thresholdRule } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ObservedRegion, PLACES } from '../../support/observed-region.ts';
-import { deviceRegistration } from '../../support/registrations.ts';
-import { Registry } from '../../support/registry.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';
 import { startStoringAlerts } from '../../support/storing-alerts.ts';
 import { SHARD_COUNT } from '../../support/worker-stores.ts';

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
+import { says } from '../../../testbed/browser/console-browser.ts';
 import { Authenticator } from '../../support/authenticator.ts';
-import { assertForEverybody, openConsoleBrowser, press, says, textOf, type } from '../../support/console-browser.ts';
+import { assertForEverybody, openConsoleBrowser, press, textOf, type } from '../../support/console-browser.ts';
 import { openApi } from '../../support/running-api.ts';
 
 test('an admin from elsewhere is led to a password and a second factor, and from there to the platform', async () => {

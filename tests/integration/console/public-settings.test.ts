@@ -12,7 +12,7 @@ import {
   textOf,
   type,
 } from '../../support/console-browser.ts';
-import { valueOf } from '../../support/control.ts';
+import { valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { runTelltale } from '../../support/command-line.ts';
 import { openApi } from '../../support/running-api.ts';

@@ -2,8 +2,9 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { decodeJwt } from 'jose';
 import type { Role } from '../../../control/actor.ts';
-import { openConsoleBrowser, press, says } from '../../support/console-browser.ts';
-import { thresholdRule } from '../../support/detecting.ts';
+import { says } from '../../../testbed/browser/console-browser.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
+import { openConsoleBrowser, press } from '../../support/console-browser.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';
 

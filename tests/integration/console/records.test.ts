@@ -4,18 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
-import {
-  assertForEverybody,
-  fill,
-  openConsoleBrowser,
-  press,
-  says,
-  untilLoaded,
-  type ConsoleBrowser,
-} from '../../support/console-browser.ts';
+import { says, untilLoaded, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
+import { assertForEverybody, fill, openConsoleBrowser, press } from '../../support/console-browser.ts';
 import { eventually } from '../../support/eventually.ts';
-import { deviceRegistration } from '../../support/registrations.ts';
-import { Registry } from '../../support/registry.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { openApiOnScene, type RunningApi } from '../../support/running-api.ts';
 import { COLD_STORE } from '../../support/scenes/cold-store.ts';
 

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { assertForEverybody, clickOn, openConsoleBrowser, PHONE, press, says } from '../../support/console-browser.ts';
-import { deviceRegistration } from '../../support/registrations.ts';
-import { Registry } from '../../support/registry.ts';
+import { says } from '../../../testbed/browser/console-browser.ts';
+import { assertForEverybody, clickOn, openConsoleBrowser, PHONE, press } from '../../support/console-browser.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { openApi } from '../../support/running-api.ts';
 import { seedRollout } from '../../support/seed-rollout.ts';
 

@@ -3,17 +3,9 @@ import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
 import { changeRoute } from '../../../control/notifications/routes/change-routes.ts';
-import {
-  assertForEverybody,
-  openConsoleBrowser,
-  press,
-  says,
-  shows,
-  stallRequests,
-  visibleText,
-  type ConsoleBrowser,
-} from '../../support/console-browser.ts';
-import { ADMIN, valueOf } from '../../support/control.ts';
+import { says, visibleText, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
+import { assertForEverybody, openConsoleBrowser, press, shows, stallRequests } from '../../support/console-browser.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
 

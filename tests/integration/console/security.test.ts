@@ -4,14 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
-import {
-  assertForEverybody,
-  click,
-  openConsoleBrowser,
-  says,
-  type,
-  type ConsoleBrowser,
-} from '../../support/console-browser.ts';
+import { says, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
+import { assertForEverybody, click, openConsoleBrowser, type } from '../../support/console-browser.ts';
 import { eventually } from '../../support/eventually.ts';
 import { writeMmdb } from '../../support/mmdb-file.ts';
 import { openVisitedApi, type VisitedApi } from '../../support/visited-api.ts';

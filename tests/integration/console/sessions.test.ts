@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Page } from 'puppeteer-core';
-import { openConsoleBrowser, untilLoaded } from '../../support/console-browser.ts';
+import { untilLoaded } from '../../../testbed/browser/console-browser.ts';
+import { openConsoleBrowser } from '../../support/console-browser.ts';
 import { openApi } from '../../support/running-api.ts';
 
 const EXPIRIES = 10;

@@ -6,7 +6,9 @@ import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
-import { transitionRequest } from '../../support/alert-requests.ts';
+import { quorumOf } from '../../../testbed/alerts/quorums.ts';
+import { says, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
+import { transitionRequest } from '../../../testbed/alerts/alert-requests.ts';
 import {
   assertForEverybody,
   clickOn,
@@ -15,11 +17,8 @@ import {
   openConsoleBrowser,
   press,
   pressByKeyboard,
-  says,
   shows,
-  type ConsoleBrowser,
 } from '../../support/console-browser.ts';
-import { quorumOf } from '../../support/earthquakes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { FENCE } from '../../support/held.ts';
 import { openApiOnScene, type RunningApi } from '../../support/running-api.ts';

@@ -2,18 +2,16 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
 import { VERSION } from '../../../platform/version.ts';
+import { says, untilLoaded, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
 import { Authenticator } from '../../support/authenticator.ts';
 import {
   assertForEverybody,
   clickOn,
   openConsoleBrowser,
   press,
-  says,
   stallRequests,
   textOf,
   type,
-  untilLoaded,
-  type ConsoleBrowser,
 } from '../../support/console-browser.ts';
 import { startIdentityProvider } from '../../support/identity-provider.ts';
 import { openMailingApi, type MailingApi } from '../../support/mailing-api.ts';

@@ -7,6 +7,7 @@ import { newDrillSchema } from '../../../contracts/operations/drills.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
 import { startDrill } from '../../../control/notifications/drills/start-drill.ts';
+import { says, untilLoaded, wear, WIDE, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
 import {
   assertForEverybody,
   choose,
@@ -16,20 +17,15 @@ import {
   openConsoleBrowser,
   PHONE,
   press,
-  says,
   shows,
   stallRequests,
-  untilLoaded,
-  wear,
-  WIDE,
-  type ConsoleBrowser,
 } from '../../support/console-browser.ts';
-import { ADMIN, valueOf } from '../../support/control.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { HookReceiver } from '../../support/hook-receiver.ts';
-import { MailServer, partOf, type ReceivedMail } from '../../support/mail-server.ts';
+import { MailServer, partOf, type ReceivedMail } from '../../../testbed/stack/mail-server.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
-import { shakingOfMagnitude } from '../../support/shaking.ts';
+import { shakingOfMagnitude } from '../../../testbed/alerts/shaking.ts';
 
 const OMETEPEC = { lat: 16.69, lon: -98.41 };
 const TIJUANA = { lat: 32.51, lon: -117.04 };

@@ -8,9 +8,9 @@ import { saveAuditCheckpoint } from '../../../control/security/audit/audit-check
 import { verifyAudit, type AuditChainBreak } from '../../../control/security/audit/verify-audit.ts';
 import { dropPartition, listOldPartitions } from '../../../control/system/retention/drop-partition.ts';
 import { runTelltale } from '../../support/command-line.ts';
-import { actorWith, ADMIN, refusalOf, valueOf } from '../../support/control.ts';
-import { deviceRegistration } from '../../support/registrations.ts';
-import { Registry } from '../../support/registry.ts';
+import { actorWith, ADMIN, refusalOf, valueOf } from '../../../testbed/registry/control.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
 let stores: WorkerStores;

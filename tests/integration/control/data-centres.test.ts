@@ -6,7 +6,7 @@ import { searchStations } from '../../../control/seismic/data-centres/search-sta
 import { FdsnClient } from '../../../platform/fdsn/fdsn-client.ts';
 import { findPublicStations } from '../../../platform/fdsn/find-stations.ts';
 import { parseCidr } from '../../../platform/http/client-address.ts';
-import { FdsnServer, type ServedChannel } from '../../support/fdsn-server.ts';
+import { FdsnServer, type ServedChannel } from '../../../testbed/seismic/fdsn-server.ts';
 
 const TOWN = { position: { lat: -38.7, lon: 178 }, radiusKm: 300 };
 const LOOPBACK = { TELLTALE_NOTIFIER_ALLOWED_NETWORKS: [parseCidr('127.0.0.1') ?? assert.fail()] };

@@ -4,11 +4,12 @@ import { loadActiveRules } from '../../../control/alerting/rules/active-rules.ts
 import { checkDeviceLimits, listDeviceLimits, setDeviceLimits } from '../../../control/alerting/rules/device-limits.ts';
 import { parseRuleInput } from '../../../control/alerting/rules/parse-rules.ts';
 import { TEMPERATURE_RANGES, temperatureRangeRule } from '../../../core/detection/rules/rule-templates.ts';
-import { numberReading } from '../../support/admitted-packs.ts';
-import { ADMIN, actorWith, refusalOf, resultOf, valueOf } from '../../support/control.ts';
-import { readTransitions, thresholdRule } from '../../support/detecting.ts';
+import { numberReading } from '../../../testbed/readings/packs.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
+import { ADMIN, actorWith, refusalOf, resultOf, valueOf } from '../../../testbed/registry/control.ts';
+import { readTransitions } from '../../support/detecting.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';
-import { Registry } from '../../support/registry.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
 const { fridge, freezer } = TEMPERATURE_RANGES;

@@ -13,7 +13,7 @@ import { findDeviceRecord, listDevices } from '../../../control/fleet/devices/de
 import { parseInput } from '../../../control/outcome.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
-import { actorWith, ADMIN, refusalOf, resultOf, valueOf } from '../../support/control.ts';
+import { actorWith, ADMIN, refusalOf, resultOf, valueOf } from '../../../testbed/registry/control.ts';
 import { createTestDatabase, type TestDatabase } from '../../support/postgres.ts';
 
 let server: TestDatabase;

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { LogTail } from '../../../control/fleet/overview/log-tail.ts';
-import { appendPack, numberReading } from '../../support/admitted-packs.ts';
+import { numberReading } from '../../../testbed/readings/packs.ts';
+import { appendPack } from '../../support/admitted-packs.ts';
 import { openWorkerStores, SHARD_COUNT } from '../../support/worker-stores.ts';
 
 test('any number of viewers share one bounded read of the log, which has the newest samples', async (context) => {

@@ -3,10 +3,10 @@ import { test } from 'node:test';
 import type { Pool } from 'pg';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
-import { thresholdRule } from '../../support/detecting.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import { createTestDatabase } from '../../support/postgres.ts';
-import { Registry } from '../../support/registry.ts';
-import { deviceRegistration, newApiKey, newDeviceKey } from '../../support/registrations.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
+import { deviceRegistration, newApiKey, newDeviceKey } from '../../../testbed/registry/registrations.ts';
 
 const log = createLogger('test', 'silent');
 

@@ -5,12 +5,12 @@ import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
 import { listRules } from '../../../control/alerting/rules/visible-rules.ts';
 import { muteRule } from '../../../control/alerting/rules/mute-rule.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
-import { transitionRequest } from '../../support/alert-requests.ts';
-import { actorWith, ADMIN, refusalOf, resultOf, valueOf } from '../../support/control.ts';
-import { thresholdRule } from '../../support/detecting.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
+import { transitionRequest } from '../../../testbed/alerts/alert-requests.ts';
+import { actorWith, ADMIN, refusalOf, resultOf, valueOf } from '../../../testbed/registry/control.ts';
 import { FENCE } from '../../support/held.ts';
-import { deviceRegistration } from '../../support/registrations.ts';
-import { Registry } from '../../support/registry.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
 let stores: WorkerStores;

@@ -24,9 +24,9 @@ import { addKey, revokeKey } from '../../../control/fleet/credentials/change-key
 import { parseInput, type Outcome } from '../../../control/outcome.ts';
 import { parseRulesStrict } from '../../../control/alerting/rules/parse-rules.ts';
 import { muteRule } from '../../../control/alerting/rules/mute-rule.ts';
-import { ADMIN, refusalOf, valueOf } from '../../support/control.ts';
-import { deviceRegistration, newDeviceKey } from '../../support/registrations.ts';
-import { Registry } from '../../support/registry.ts';
+import { ADMIN, refusalOf, valueOf } from '../../../testbed/registry/control.ts';
+import { deviceRegistration, newDeviceKey } from '../../../testbed/registry/registrations.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
 let stores: WorkerStores;

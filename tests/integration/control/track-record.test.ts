@@ -19,14 +19,15 @@ import { claimTrackRecordUpdate } from '../../../platform/postgres/track-record-
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { tellOfFailures } from '../../../services/notifier/health/track-record-notice.ts';
 import { ReadingsStore } from '../../../services/worker/persist/readings-store.ts';
-import { ADMIN, valueOf } from '../../support/control.ts';
+import { EPICENTRE, quorumOf, storeQuorums } from '../../../testbed/alerts/quorums.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { standBefore } from '../../support/cut-off-server.ts';
-import { DEVICE_DATA, EPICENTRE, projectQuorums, quorumOf, storeQuorums } from '../../support/earthquakes.ts';
+import { DEVICE_DATA, projectQuorums } from '../../support/earthquakes.ts';
 import { eventually } from '../../support/eventually.ts';
-import { FdsnServer } from '../../support/fdsn-server.ts';
+import { FdsnServer } from '../../../testbed/seismic/fdsn-server.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
-import { shakingOfMagnitude, shakingOfSites } from '../../support/shaking.ts';
-import { rowPack } from '../../support/waveforms.ts';
+import { shakingOfMagnitude, shakingOfSites } from '../../../testbed/alerts/shaking.ts';
+import { rowPack } from '../../../testbed/readings/waveforms.ts';
 
 const [HOUR_MS, DAY_MS] = [3_600_000, 86_400_000];
 const START_MS = Date.now();

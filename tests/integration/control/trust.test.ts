@@ -5,8 +5,8 @@ import { parseApiKey } from '../../../core/identity/api-key.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { createTestDatabase } from '../../support/postgres.ts';
-import { Registry } from '../../support/registry.ts';
-import { deviceRegistration } from '../../support/registrations.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
 
 const log = createLogger('test', 'silent');
 

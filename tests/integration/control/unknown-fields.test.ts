@@ -9,10 +9,10 @@ import { changeRoute } from '../../../control/notifications/routes/change-routes
 import { loadStreetMap, setStreetMap } from '../../../control/system/street-map/street-map.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { NotifierRegistryCache } from '../../../services/notifier/directory/registry-cache.ts';
-import { ADMIN, valueOf } from '../../support/control.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { openNotifying } from '../../support/notifying.ts';
 import { createProjector } from '../../support/projecting.ts';
-import { Registry } from '../../support/registry.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { shippedRules } from '../../support/shipped-rules.ts';
 import { withUnknownFields } from '../../support/unknown-fields.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { blockAbusiveClients } from '../../../control/security/traffic/block-abusive-clients.ts';
-import { valueOf } from '../../support/control.ts';
+import { valueOf } from '../../../testbed/registry/control.ts';
 import { keepRequests } from '../../support/kept-requests.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 

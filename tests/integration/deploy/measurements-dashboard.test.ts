@@ -3,11 +3,12 @@ import { after, before, test } from 'node:test';
 import pg from 'pg';
 import { DASHBOARDS } from '../../../generate/monitoring/grafana/dashboard-files.ts';
 import { ReadingsStore } from '../../../services/worker/persist/readings-store.ts';
+import { chunkPack, evenTimes, rowPack } from '../../../testbed/readings/waveforms.ts';
 import { dashboardSchema, fillStatement } from '../../support/panel-queries.ts';
 import { becomeReader } from '../../support/reader-role.ts';
-import { deviceRegistration } from '../../support/registrations.ts';
-import { Registry } from '../../support/registry.ts';
-import { chunkPack, countTableRows, evenTimes, rowPack } from '../../support/waveforms.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
+import { countTableRows } from '../../support/waveforms.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
 const MINUTE_MS = 60_000;

@@ -5,7 +5,7 @@ import { connect } from 'node:tls';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { openIngestPlatform } from '../../support/ingest-platform.ts';
 import { startNginx } from '../../support/nginx.ts';
-import { RawConnection } from '../../support/raw-http.ts';
+import { RawConnection } from '../../../testbed/protocol/raw-http.ts';
 
 test("the manual's nginx site for ingest keeps a connection beyond 1,000 requests", async () => {
   await using platform = await openIngestPlatform();

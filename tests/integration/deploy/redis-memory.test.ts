@@ -6,7 +6,7 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import { loadIngestConfig } from '../../../services/ingest/config.ts';
-import { numberReading } from '../../support/admitted-packs.ts';
+import { numberReading } from '../../../testbed/readings/packs.ts';
 import { loadComposeFile } from '../../support/compose-file.ts';
 import { startRedis, type TestRedis } from '../../support/redis.ts';
 

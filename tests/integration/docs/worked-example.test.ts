@@ -8,8 +8,8 @@ import { createApiKey } from '../../../core/identity/api-key.ts';
 import { parsePublicKey } from '../../../platform/crypto/p256-key.ts';
 import type { DeviceRegistration } from '../../../control/fleet/devices/register-devices.ts';
 import { openIngestPlatform } from '../../support/ingest-platform.ts';
-import { deviceRegistration } from '../../support/registrations.ts';
-import { envelopeVector } from '../../support/vectors.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
+import { envelopeVector } from '../../../testbed/protocol/vectors.ts';
 
 const SCRIPT = 'examples/worked-example.sh';
 const DEVICE = 'urn:dev:mac:0024befffe804ff1';

@@ -18,7 +18,7 @@ import { openWebhookInput } from '../../../services/gateway/inputs/webhook-input
 import { openCertificates } from '../../support/certificates.ts';
 import { endWithTests } from '../../support/end-with-tests.ts';
 import { eventually } from '../../support/eventually.ts';
-import { publish } from '../../support/gateway-site.ts';
+import { publish } from '../../../testbed/stack/gateway-site.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { startMosquitto } from '../../support/mosquitto.ts';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { StationCatalogue } from '../../../services/gateway/feed/station-catalogue.ts';
 import { mergeSettings } from '../../../services/gateway/settings.ts';
-import { FdsnServer } from '../../support/fdsn-server.ts';
+import { FdsnServer } from '../../../testbed/seismic/fdsn-server.ts';
 
 test('an oversized, empty or broken list of stations is refused with its fix, and the previous one stays', async () => {
   await using fdsn = await new FdsnServer().start();

@@ -9,7 +9,8 @@ import { hashForMosquitto } from '../../../platform/crypto/mosquitto-password.ts
 import { createLogger } from '../../../platform/log/logger.ts';
 import { MqttConnection } from '../../../platform/mqtt/mqtt-connection.ts';
 import { parseApiKey } from '../../../core/identity/api-key.ts';
-import { Registry } from '../../support/registry.ts';
+import { giveToken } from '../../support/give-token.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { signalBrokerReload } from '../../../services/broker-logins/signal-broker.ts';
 import { BrokerLoginSync } from '../../../services/broker-logins/broker-login-sync.ts';
 import {
@@ -20,15 +21,15 @@ import {
 } from '../../../services/broker-logins/write-logins.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { INGEST_PASSWORD, startBrokerWithLogins, type BrokerWithLogins } from '../../support/broker-with-logins.ts';
-import { apiKeyOf, enrolment, giveToken, parseAnswer } from '../../support/enrolling.ts';
+import { apiKeyOf, enrolment, parseAnswer } from '../../../testbed/protocol/enrolling.ts';
 import { eventually } from '../../support/eventually.ts';
 import { IngestRegistry } from '../../support/ingest-registry.ts';
 import { startProgram, startService } from '../../support/process.ts';
 import { createProjector, projectNow } from '../../support/projecting.ts';
-import { send } from '../../support/raw-http.ts';
+import { send } from '../../../testbed/protocol/raw-http.ts';
 import { startRegistryWorker } from '../../support/registry-worker.ts';
 import { runProgram } from '../../support/run-program.ts';
-import { SignedDevice } from '../../support/signed-device.ts';
+import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 import { openWorkerStores, SHARD_COUNT, type WorkerStores } from '../../support/worker-stores.ts';
 
 const NOT_AUTHORIZED = 0x87;

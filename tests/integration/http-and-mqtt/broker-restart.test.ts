@@ -9,7 +9,7 @@ import { connectAsync } from 'mqtt';
 import { signalBrokerReload } from '../../../services/broker-logins/signal-broker.ts';
 import { writeBrokerLoginFiles } from '../../../services/broker-logins/write-logins.ts';
 import { hashForMosquitto } from '../../../platform/crypto/mosquitto-password.ts';
-import { Registry } from '../../support/registry.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { findMosquitto, startMosquitto } from '../../../runtime/servers/start-mosquitto.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { startProcess, type RunningProcess } from '../../../runtime/process/running-process.ts';
@@ -17,7 +17,7 @@ import { endWithTests } from '../../support/end-with-tests.ts';
 import { eventually } from '../../support/eventually.ts';
 import { startProgram, type TestProcess } from '../../support/process.ts';
 import { createProjector, projectNow } from '../../support/projecting.ts';
-import { SignedDevice } from '../../support/signed-device.ts';
+import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
 const NOT_AUTHORIZED = 0x87;

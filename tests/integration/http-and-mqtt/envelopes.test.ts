@@ -9,7 +9,7 @@ import {
   type EnvelopeParts,
   type Sealed,
 } from '../../support/sealed-envelopes.ts';
-import { SignedDevice } from '../../support/signed-device.ts';
+import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 
 const P256_ORDER = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n;
 const PAST = new Date(Date.now() - 60_000);

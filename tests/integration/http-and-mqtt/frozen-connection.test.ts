@@ -6,7 +6,7 @@ import { standBefore, type CutOffServer } from '../../support/cut-off-server.ts'
 import { eventually } from '../../support/eventually.ts';
 import { openIngestWithBroker, type Answer, type IngestWithBroker } from '../../support/ingest-with-broker.ts';
 import { ENVELOPE_KINDS, partsOf } from '../../support/sealed-envelopes.ts';
-import type { SignedDevice } from '../../support/signed-device.ts';
+import type { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 import { SHARD_COUNT } from '../../support/worker-stores.ts';
 
 const FROZEN_MS = 6000;

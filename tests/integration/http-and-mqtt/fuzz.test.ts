@@ -8,11 +8,11 @@ import { mutatedBytes } from '../../../measure/fuzz/arbitraries/mutated.ts';
 import { assertNoStack } from '../../support/assert-nothing-unusual.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openIngestProcessWithBroker, type IngestWithBroker } from '../../support/ingest-with-broker.ts';
-import { encodeRequest, exchange, withExtraField } from '../../support/raw-http.ts';
+import { encodeRequest, exchange, withExtraField } from '../../../testbed/protocol/raw-http.ts';
 import type { TestService } from '../../support/process.ts';
 import { readSample } from '../../support/running-ingest.ts';
 import { CONTENT, ENVELOPE_KINDS, partsOf } from '../../support/sealed-envelopes.ts';
-import type { SignedDevice } from '../../support/signed-device.ts';
+import type { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 import { SHARD_COUNT } from '../../support/worker-stores.ts';
 
 const SEED = 1;

@@ -7,7 +7,7 @@ import { openIngestProcessWithBroker, type IngestWithBroker } from '../../suppor
 import type { TestService } from '../../support/process.ts';
 import { readSample } from '../../support/running-ingest.ts';
 import { ENVELOPE_KINDS, partsOf, type Sealed } from '../../support/sealed-envelopes.ts';
-import type { SignedDevice } from '../../support/signed-device.ts';
+import type { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 import { SHARD_COUNT } from '../../support/worker-stores.ts';
 
 const [, jws] = ENVELOPE_KINDS;

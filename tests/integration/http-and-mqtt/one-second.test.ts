@@ -10,7 +10,7 @@ import { eventually } from '../../support/eventually.ts';
 import { openIngestWithBroker, type IngestWithBroker } from '../../support/ingest-with-broker.ts';
 import type { TestService } from '../../support/process.ts';
 import { ENVELOPE_KINDS, partsOf, type Sealed } from '../../support/sealed-envelopes.ts';
-import type { SignedDevice } from '../../support/signed-device.ts';
+import type { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 import { startWorkerProcess } from '../../support/worker-process.ts';
 
 const VALUES = [20, 21, 22, 23, 95, 21, 22, 23, 24, 25];

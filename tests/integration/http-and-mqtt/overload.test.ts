@@ -4,7 +4,7 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import { openIngestWithBroker, type IngestWithBroker } from '../../support/ingest-with-broker.ts';
 import { ENVELOPE_KINDS, partsOf } from '../../support/sealed-envelopes.ts';
-import type { SignedDevice } from '../../support/signed-device.ts';
+import type { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 import { readSample } from '../../support/running-ingest.ts';
 import { SHARD_COUNT } from '../../support/worker-stores.ts';
 import { eventually } from '../../support/eventually.ts';

@@ -11,8 +11,9 @@ import { mqttUserName } from '../../../contracts/protocol/mqtt-login.ts';
 import { mqttTopics } from '../../../contracts/protocol/mqtt-topics.ts';
 import { SERVICE_NAMES, SERVICES, type ServiceName } from '../../../contracts/services.ts';
 import { sumMetric } from '../../../runtime/terminal/read-metrics.ts';
+import { says } from '../../../testbed/browser/console-browser.ts';
 import { Authenticator } from '../../support/authenticator.ts';
-import { press, says, textOf, type } from '../../support/console-browser.ts';
+import { press, textOf, type } from '../../support/console-browser.ts';
 import { openComposeProject, type ComposeProject } from '../../support/containers/compose-project.ts';
 import { BUILT_IMAGE, loadTelltaleImage } from '../../support/containers/images.ts';
 import { DEADLINE_MS } from '../../support/containers/networks.ts';
@@ -26,9 +27,9 @@ import {
   withExtraField,
   withField,
   type RawRequest,
-} from '../../support/raw-http.ts';
+} from '../../../testbed/protocol/raw-http.ts';
 import { ENVELOPE_KINDS, partsOf } from '../../support/sealed-envelopes.ts';
-import { SignedDevice } from '../../support/signed-device.ts';
+import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 import { atKm, packsOf, quakeAt, SPARSE_NETWORK } from '../../support/simulated-stations.ts';
 
 const MIB = 1024 * 1024;

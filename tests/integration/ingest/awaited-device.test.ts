@@ -6,14 +6,15 @@ import { addPendingDevice } from '../../../control/fleet/devices/add-device.ts';
 import { newEnrolmentTokenSchema } from '../../../contracts/operations/enrolment.ts';
 import { issueEnrolmentToken } from '../../../control/fleet/enrolment/create-enrolment-token.ts';
 import { replaceHardware } from '../../../control/fleet/enrolment/replace-hardware.ts';
-import { apiKeyOf, enrolment, giveToken, parseAnswer } from '../../support/enrolling.ts';
+import { apiKeyOf, enrolment, parseAnswer } from '../../../testbed/protocol/enrolling.ts';
 import { eventually } from '../../support/eventually.ts';
+import { giveToken } from '../../support/give-token.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
 import { createProjector, projectNow, readDevice } from '../../support/projecting.ts';
-import { send } from '../../support/raw-http.ts';
+import { send } from '../../../testbed/protocol/raw-http.ts';
 import { startRegistryWorker } from '../../support/registry-worker.ts';
-import { SignedDevice } from '../../support/signed-device.ts';
+import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 
 let platform: IngestPlatform;
 let worker: AsyncDisposable;

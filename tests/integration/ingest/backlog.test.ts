@@ -12,7 +12,7 @@ import {
 } from '../../support/admission-logs.ts';
 import { openIngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
-import { send } from '../../support/raw-http.ts';
+import { send } from '../../../testbed/protocol/raw-http.ts';
 import { readSample } from '../../support/running-ingest.ts';
 import { SHARD_COUNT } from '../../support/worker-stores.ts';
 import { ManualClock } from '../../support/manual-clock.ts';

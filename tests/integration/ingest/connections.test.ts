@@ -4,7 +4,7 @@ import { after, before, test } from 'node:test';
 import { eventually } from '../../support/eventually.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
-import { encodeChunked, encodeHead, encodeRequest, openConnection, send } from '../../support/raw-http.ts';
+import { encodeChunked, encodeHead, encodeRequest, openConnection, send } from '../../../testbed/protocol/raw-http.ts';
 import { readSample } from '../../support/running-ingest.ts';
 
 let platform: IngestPlatform;

@@ -13,9 +13,9 @@ import {
   openConnection,
   send,
   withField,
-} from '../../support/raw-http.ts';
+} from '../../../testbed/protocol/raw-http.ts';
 import { readSample } from '../../support/running-ingest.ts';
-import type { SignedDevice } from '../../support/signed-device.ts';
+import type { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 
 const MAX_CONTENT_BYTES = 262_144;
 const BODY_TIMEOUT_S = 7;

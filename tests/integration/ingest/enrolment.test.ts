@@ -8,19 +8,19 @@ import {
   enrolment,
   enrolmentBody,
   getRequest,
-  giveToken,
   parseAnswer,
   postJson,
   type EnrolmentParts,
-} from '../../support/enrolling.ts';
+} from '../../../testbed/protocol/enrolling.ts';
 import { eventually } from '../../support/eventually.ts';
+import { giveToken } from '../../support/give-token.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
 import { readDevice } from '../../support/projecting.ts';
 import { readEverything } from '../../support/read-everything.ts';
-import { send, withField, withoutField } from '../../support/raw-http.ts';
+import { send, withField, withoutField } from '../../../testbed/protocol/raw-http.ts';
 import { startRegistryWorker } from '../../support/registry-worker.ts';
-import { SignedDevice } from '../../support/signed-device.ts';
+import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 
 let platform: IngestPlatform;
 let worker: AsyncDisposable;

@@ -5,7 +5,7 @@ import { createApiKey } from '../../../core/identity/api-key.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted } from '../../support/problem-assertions.ts';
-import { encodeRequest, openConnection, send, withField, type RawRequest } from '../../support/raw-http.ts';
+import { encodeRequest, openConnection, send, withField, type RawRequest } from '../../../testbed/protocol/raw-http.ts';
 import { readSample } from '../../support/running-ingest.ts';
 
 const CONNECTIONS = 32;

@@ -12,8 +12,8 @@ import {
   withField,
   withoutField,
   type RawRequest,
-} from '../../support/raw-http.ts';
-import type { SignedDevice } from '../../support/signed-device.ts';
+} from '../../../testbed/protocol/raw-http.ts';
+import type { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 
 const MAX_FIELD_BYTES = 4096;
 

@@ -5,8 +5,8 @@ import { parseDeviceRecord } from '../../../contracts/redis/registry.ts';
 import { checkKeyAndFreshness } from '../../../services/ingest/identify/check-claim.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
-import { fieldOf, send } from '../../support/raw-http.ts';
-import { SignedDevice, type RequestParts } from '../../support/signed-device.ts';
+import { fieldOf, send } from '../../../testbed/protocol/raw-http.ts';
+import { SignedDevice, type RequestParts } from '../../../testbed/protocol/signed-device.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
 const LATE_S = 120;

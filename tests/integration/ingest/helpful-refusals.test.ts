@@ -3,8 +3,8 @@ import { after, before, test } from 'node:test';
 import { MetricIdResolver } from '../../../services/worker/persist/metric-id-resolver.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
-import { send } from '../../support/raw-http.ts';
-import type { SignedDevice } from '../../support/signed-device.ts';
+import { send } from '../../../testbed/protocol/raw-http.ts';
+import type { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 
 let platform: IngestPlatform;
 before(async () => {

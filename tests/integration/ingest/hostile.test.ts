@@ -7,10 +7,10 @@ import { createApiKey } from '../../../core/identity/api-key.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
-import { send, withField, type RawRequest, type RawResponse } from '../../support/raw-http.ts';
+import { send, withField, type RawRequest, type RawResponse } from '../../../testbed/protocol/raw-http.ts';
 import { readSample, startIngestHere } from '../../support/running-ingest.ts';
 import type { ServiceSettings } from '../../support/process.ts';
-import type { SignedDevice } from '../../support/signed-device.ts';
+import type { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 
 const LIMIT = 8;
 /** Outlasts the tests. */

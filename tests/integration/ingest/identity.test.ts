@@ -5,8 +5,8 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { createApiKey } from '../../../core/identity/api-key.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
-import { send, withoutField, type RawRequest } from '../../support/raw-http.ts';
-import { SignedDevice } from '../../support/signed-device.ts';
+import { send, withoutField, type RawRequest } from '../../../testbed/protocol/raw-http.ts';
+import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 
 const HOUR_MS = 3_600_000;
 

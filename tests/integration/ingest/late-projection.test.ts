@@ -1,15 +1,16 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { apiKeyOf, enrolment, getRequest, giveToken, parseAnswer } from '../../support/enrolling.ts';
+import { apiKeyOf, enrolment, getRequest, parseAnswer } from '../../../testbed/protocol/enrolling.ts';
 import { eventually } from '../../support/eventually.ts';
+import { giveToken } from '../../support/give-token.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
 import { createProjector } from '../../support/projecting.ts';
-import { send } from '../../support/raw-http.ts';
+import { send } from '../../../testbed/protocol/raw-http.ts';
 import { readEverything } from '../../support/read-everything.ts';
 import { createCarryOut } from '../../support/registry-worker.ts';
-import { SignedDevice } from '../../support/signed-device.ts';
+import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 import { TOKEN } from '../../support/held.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 

@@ -8,8 +8,8 @@ import { eventually } from '../../support/eventually.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { keyRequest, type KeyRequestParts } from '../../support/key-requests.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
-import { send, type RawRequest } from '../../support/raw-http.ts';
-import { DeviceKey, type SignedDevice } from '../../support/signed-device.ts';
+import { send, type RawRequest } from '../../../testbed/protocol/raw-http.ts';
+import { DeviceKey, type SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 
 let platform: IngestPlatform;
 before(async () => {

@@ -12,7 +12,7 @@ import {
 import { eventually } from '../../support/eventually.ts';
 import { openIngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
-import { send } from '../../support/raw-http.ts';
+import { send } from '../../../testbed/protocol/raw-http.ts';
 import { SHARD_COUNT } from '../../support/worker-stores.ts';
 
 const EARLY_SKEW_MS = 30_000;

@@ -6,7 +6,7 @@ import { eventually } from '../../support/eventually.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
-import { send, type RawResponse } from '../../support/raw-http.ts';
+import { send, type RawResponse } from '../../../testbed/protocol/raw-http.ts';
 import { readSample } from '../../support/running-ingest.ts';
 
 const COMMAND_TIMEOUT_MS = 2000;

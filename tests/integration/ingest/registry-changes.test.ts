@@ -4,8 +4,8 @@ import { redisChannels } from '../../../contracts/redis/redis-keys.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
-import { send } from '../../support/raw-http.ts';
-import { SignedDevice } from '../../support/signed-device.ts';
+import { send } from '../../../testbed/protocol/raw-http.ts';
+import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
 const EFFECTIVE_WITHIN_MS = 2000;

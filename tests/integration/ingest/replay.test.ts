@@ -2,8 +2,15 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
-import { encodeRequest, fieldOf, openConnection, send, withField, type RawRequest } from '../../support/raw-http.ts';
-import { malleableTwin, SignedDevice } from '../../support/signed-device.ts';
+import {
+  encodeRequest,
+  fieldOf,
+  openConnection,
+  send,
+  withField,
+  type RawRequest,
+} from '../../../testbed/protocol/raw-http.ts';
+import { malleableTwin, SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 
 const WINDOW = 64;
 const CLIENTS = 64;

@@ -6,7 +6,7 @@ import { replicate } from '../../../testbed/stack/redis-server.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
-import { send } from '../../support/raw-http.ts';
+import { send } from '../../../testbed/protocol/raw-http.ts';
 import { startRedis, type TestRedis } from '../../support/redis.ts';
 import { SHARD_COUNT } from '../../support/worker-stores.ts';
 

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { after, before, test } from 'node:test';
-import { Registry } from '../../support/registry.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { eventually } from '../../support/eventually.ts';
 import { startService, type TestService } from '../../support/process.ts';
-import { send, type RawRequest } from '../../support/raw-http.ts';
-import { SignedDevice } from '../../support/signed-device.ts';
+import { send, type RawRequest } from '../../../testbed/protocol/raw-http.ts';
+import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 import { startWorkerProcess } from '../../support/worker-process.ts';
 import { openWorkerStores, SHARD_COUNT, type WorkerStores } from '../../support/worker-stores.ts';
 

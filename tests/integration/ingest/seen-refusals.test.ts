@@ -4,13 +4,13 @@ import { after, before, test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { parseDeviceRejections, type DeviceRejection } from '../../../contracts/redis/rejection.ts';
 import { createApiKey } from '../../../core/identity/api-key.ts';
-import { Registry } from '../../support/registry.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { runTelltale } from '../../support/command-line.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted } from '../../support/problem-assertions.ts';
-import { send } from '../../support/raw-http.ts';
-import type { SignedDevice } from '../../support/signed-device.ts';
+import { send } from '../../../testbed/protocol/raw-http.ts';
+import type { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 
 let platform: IngestPlatform;
 before(async () => {

@@ -8,9 +8,9 @@ import { eventually } from '../../support/eventually.ts';
 import { IngestRegistry } from '../../support/ingest-registry.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
 import { startService, type TestService } from '../../support/process.ts';
-import { encodeRequest, openConnection, send, type RawConnection } from '../../support/raw-http.ts';
+import { encodeRequest, openConnection, send, type RawConnection } from '../../../testbed/protocol/raw-http.ts';
 import { readSample } from '../../support/running-ingest.ts';
-import { SignedDevice } from '../../support/signed-device.ts';
+import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 import { openWorkerStores, SHARD_COUNT, type WorkerStores } from '../../support/worker-stores.ts';
 
 const CLIENTS = 100;

@@ -2,8 +2,13 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
-import { fieldOf, send, withField, withoutField, type RawRequest } from '../../support/raw-http.ts';
-import { digestOf, malleableTwin, type RequestParts, type SignedDevice } from '../../support/signed-device.ts';
+import { fieldOf, send, withField, withoutField, type RawRequest } from '../../../testbed/protocol/raw-http.ts';
+import {
+  digestOf,
+  malleableTwin,
+  type RequestParts,
+  type SignedDevice,
+} from '../../../testbed/protocol/signed-device.ts';
 
 /** Everything is signed as it is sent: only the rules of the profile, not the curve, can refuse it. */
 const SIGNED_PARTS: Readonly<Record<string, Partial<RequestParts>>> = {

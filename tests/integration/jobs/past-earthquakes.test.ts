@@ -7,7 +7,7 @@ import { pastEarthquakesSchema } from '../../../contracts/api/past-earthquakes.t
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { runTelltale } from '../../support/command-line.ts';
 import { eventually } from '../../support/eventually.ts';
-import { FdsnServer } from '../../support/fdsn-server.ts';
+import { FdsnServer } from '../../../testbed/seismic/fdsn-server.ts';
 import { temporaryFolderWith } from '../../support/miniseed-folder.ts';
 import { openApi } from '../../support/running-api.ts';
 import { runJobs } from '../../support/running-jobs.ts';

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { checkHealth } from '../../../cli/system/doctor/health-check.ts';
+import { quorumOf, storeQuorums } from '../../../testbed/alerts/quorums.ts';
 import { runTelltale } from '../../support/command-line.ts';
-import { quorumOf, storeQuorums } from '../../support/earthquakes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { HookReceiver } from '../../support/hook-receiver.ts';
-import { MailServer } from '../../support/mail-server.ts';
+import { MailServer } from '../../../testbed/stack/mail-server.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
 
 let platform: Notifying;

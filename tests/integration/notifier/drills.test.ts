@@ -13,13 +13,14 @@ import { toResidentAlert } from '../../../control/notifications/subscribers/publ
 import { requestEmailSubscription } from '../../../control/notifications/subscribers/subscriptions.ts';
 import { simulateEstimate } from '../../../core/residents/drill.ts';
 import { readRunningDrill } from '../../../platform/redis/alert-log/public-drill.ts';
+import { QUORUM_RULES, quorumOf, storeQuorums } from '../../../testbed/alerts/quorums.ts';
 import { createAssociating } from '../../support/associating.ts';
-import { ADMIN, valueOf } from '../../support/control.ts';
-import { PUEBLA_ZONE, QUORUM_RULES, quorumOf, storeQuorums } from '../../support/earthquakes.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
+import { PUEBLA_ZONE } from '../../support/earthquakes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { FENCE } from '../../support/held.ts';
 import { HookReceiver } from '../../support/hook-receiver.ts';
-import { headerOf, MailServer, partOf } from '../../support/mail-server.ts';
+import { headerOf, MailServer, partOf } from '../../../testbed/stack/mail-server.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
 
 let platform: Notifying;

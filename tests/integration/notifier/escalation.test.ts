@@ -3,9 +3,9 @@ import { after, before, beforeEach, test } from 'node:test';
 import { acknowledgeAlert, unacknowledgeAlert } from '../../../control/alerting/alerts/operate-alerts.ts';
 import { listDeliveries } from '../../../control/notifications/deliveries/deliveries.ts';
 import { findRoute } from '../../../control/notifications/routes/list-routes.ts';
-import { ADMIN, valueOf } from '../../support/control.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
-import { MailServer, partOf, type ReceivedMail } from '../../support/mail-server.ts';
+import { MailServer, partOf, type ReceivedMail } from '../../../testbed/stack/mail-server.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
 
 let platform: Notifying;

@@ -4,14 +4,15 @@ import { findStoredAlert } from '../../../control/alerting/alerts/stored-alert.t
 import { measureExcursion } from '../../../control/alerting/excursions/measure-excursion.ts';
 import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
 import { ExcursionLookup } from '../../../services/notifier/send/excursion-lookup.ts';
-import { numberReading } from '../../support/admitted-packs.ts';
+import { numberReading } from '../../../testbed/readings/packs.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import { compose, track } from '../../support/composed-alert.ts';
-import { readTransitions, thresholdRule } from '../../support/detecting.ts';
+import { readTransitions } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';
-import { deviceRegistration } from '../../support/registrations.ts';
-import { Registry } from '../../support/registry.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { startStoringAlerts } from '../../support/storing-alerts.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 

@@ -6,16 +6,16 @@ import { acknowledgeAlert, cancelAlert, listActiveAlerts } from '../../../contro
 import { changeDevices } from '../../../control/fleet/devices/change-devices.ts';
 import { listExcursions } from '../../../control/fleet/records/list-excursions.ts';
 import { storePastAlerts } from '../../../services/worker/alerts/store-past-alerts.ts';
-import { numberReading } from '../../support/admitted-packs.ts';
-import { ADMIN, valueOf } from '../../support/control.ts';
-import { thresholdRule } from '../../support/detecting.ts';
+import { numberReading } from '../../../testbed/readings/packs.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { HookReceiver } from '../../support/hook-receiver.ts';
-import { headerOf, MailServer, partOf } from '../../support/mail-server.ts';
+import { headerOf, MailServer, partOf } from '../../../testbed/stack/mail-server.ts';
 import { openNotifying } from '../../support/notifying.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';
-import { deviceRegistration } from '../../support/registrations.ts';
-import { Registry } from '../../support/registry.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 
 const FRIDGES = ['warm', 'repaired', 'worse', 'unheeded', 'false'];
 const RULE = thresholdRule({

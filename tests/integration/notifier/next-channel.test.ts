@@ -2,10 +2,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { findChannel } from '../../../control/notifications/channels/list-channels.ts';
 import { listDeliveries } from '../../../control/notifications/deliveries/deliveries.ts';
-import { ADMIN, valueOf } from '../../support/control.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { HookReceiver } from '../../support/hook-receiver.ts';
-import { MailServer } from '../../support/mail-server.ts';
+import { MailServer } from '../../../testbed/stack/mail-server.ts';
 import { openNotifying } from '../../support/notifying.ts';
 
 test('when the mail server dies the next channel tells it, once, and both are seen', async () => {

@@ -6,12 +6,12 @@ import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis } from '../../../platform/redis/open-redis.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { NotifierStore } from '../../../services/notifier/store/notifier-store.ts';
-import { ADMIN, valueOf } from '../../support/control.ts';
+import { quorumOf, storeQuorums } from '../../../testbed/alerts/quorums.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { standBefore } from '../../support/cut-off-server.ts';
-import { quorumOf, storeQuorums } from '../../support/earthquakes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { HookReceiver, jsonOf, type ReceivedPost } from '../../support/hook-receiver.ts';
-import { MailServer, partOf } from '../../support/mail-server.ts';
+import { MailServer, partOf } from '../../../testbed/stack/mail-server.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
 import { startRedis } from '../../support/redis.ts';
 

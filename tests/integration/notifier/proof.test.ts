@@ -8,7 +8,7 @@ import { addRoute } from '../../../control/notifications/routes/change-routes.ts
 import { WORKER_STREAMS } from '../../../core/health/finding.ts';
 import { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { HealthProbe, type HealthProbeOptions } from '../../../services/notifier/probe/health-probe.ts';
-import { ADMIN, valueOf } from '../../support/control.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { HookReceiver } from '../../support/hook-receiver.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 

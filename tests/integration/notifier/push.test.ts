@@ -10,7 +10,7 @@ import {
 import { startDrill } from '../../../control/notifications/drills/start-drill.ts';
 import { earthquakeFields } from '../../../testbed/load/earthquake.ts';
 import { PushBrowser } from '../../support/channels/push-browser.ts';
-import { ADMIN, valueOf } from '../../support/control.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { HookReceiver } from '../../support/hook-receiver.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';

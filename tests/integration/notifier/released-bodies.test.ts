@@ -5,12 +5,12 @@ import { sendTestNotification } from '../../../control/notifications/channels/se
 import { PUBLIC_DRILL_RULE } from '../../../core/residents/audience.ts';
 import { compareJson, unrecordedJson } from '../../support/compat/compare-json.ts';
 import { fixturePath, loadFixture, recordFixture, releasesSince } from '../../support/compat/fixtures.ts';
-import { ADMIN, valueOf } from '../../support/control.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { HookReceiver, type ReceivedPost } from '../../support/hook-receiver.ts';
 import { openNotifying } from '../../support/notifying.ts';
-import { Registry } from '../../support/registry.ts';
-import { SignedDevice } from '../../support/signed-device.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
+import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 
 const PRESETS = ['standard', 'home-assistant', 'ntfy', 'slack', 'discord', 'teams', 'apprise'];
 const BODIES = 'webhooks.json.gz';

@@ -11,7 +11,7 @@ import { HealthMonitor } from '../../../control/system/health/monitor.ts';
 import { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { earthquakeFields } from '../../../testbed/load/earthquake.ts';
 import { PushBrowser } from '../../support/channels/push-browser.ts';
-import { ADMIN, valueOf } from '../../support/control.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { HookReceiver } from '../../support/hook-receiver.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';

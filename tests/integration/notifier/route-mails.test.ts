@@ -4,9 +4,9 @@ import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.t
 import { findRoute } from '../../../control/notifications/routes/list-routes.ts';
 import { setRouteEmailsEnabled } from '../../../control/notifications/routes/email-opt-out.ts';
 import { createBacklogReader } from '../../../platform/redis/stream-backlog.ts';
-import { ADMIN, valueOf } from '../../support/control.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
-import { headerOf, MailServer, partOf, type ReceivedMail } from '../../support/mail-server.ts';
+import { headerOf, MailServer, partOf, type ReceivedMail } from '../../../testbed/stack/mail-server.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
 
 let platform: Notifying;

@@ -7,10 +7,10 @@ import {
   previewAcknowledgeLink,
 } from '../../../control/notifications/routes/acknowledge-by-link.ts';
 import { createOptOutToken, setRouteEmailsEnabled } from '../../../control/notifications/routes/email-opt-out.ts';
-import { ADMIN, valueOf } from '../../support/control.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
-import { headerOf, MailServer, partOf } from '../../support/mail-server.ts';
+import { headerOf, MailServer, partOf } from '../../../testbed/stack/mail-server.ts';
 import { openNotifying } from '../../support/notifying.ts';
 
 test('a route with tags notifies only of their devices, also in a notifier that cannot reach PostgreSQL', async () => {

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { listDeliveries } from '../../../control/notifications/deliveries/deliveries.ts';
-import { ADMIN, valueOf } from '../../support/control.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
-import { headerOf, MailServer, partOf } from '../../support/mail-server.ts';
+import { headerOf, MailServer, partOf } from '../../../testbed/stack/mail-server.ts';
 import { openNotifying } from '../../support/notifying.ts';
 
 const queue = {

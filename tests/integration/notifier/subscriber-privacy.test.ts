@@ -3,9 +3,10 @@ import { after, before, test } from 'node:test';
 import { publicStatusPageSchema } from '../../../contracts/api/public.ts';
 import { drawMapSvg } from '../../../services/notifier/map/draw-map.ts';
 import { svgToPng } from '../../../services/notifier/map/paint.ts';
-import { DEVICE_DATA, projectQuorums, quorumOf, storeQuorums } from '../../support/earthquakes.ts';
+import { quorumOf, storeQuorums } from '../../../testbed/alerts/quorums.ts';
+import { DEVICE_DATA, projectQuorums } from '../../support/earthquakes.ts';
 import { eventually } from '../../support/eventually.ts';
-import { headerOf, MailServer, partOf, type ReceivedMail } from '../../support/mail-server.ts';
+import { headerOf, MailServer, partOf, type ReceivedMail } from '../../../testbed/stack/mail-server.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
 
 let platform: Notifying;

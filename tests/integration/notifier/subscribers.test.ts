@@ -6,9 +6,9 @@ import {
   endSubscription,
   requestEmailSubscription,
 } from '../../../control/notifications/subscribers/subscriptions.ts';
-import { valueOf } from '../../support/control.ts';
+import { valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
-import { headerOf, MailServer, partOf, type ReceivedMail } from '../../support/mail-server.ts';
+import { headerOf, MailServer, partOf, type ReceivedMail } from '../../../testbed/stack/mail-server.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
 
 const OMETEPEC = { lat: 16.69, lon: -98.41 };

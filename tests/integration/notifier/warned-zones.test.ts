@@ -14,15 +14,16 @@ import {
   confirmSubscription,
   requestEmailSubscription,
 } from '../../../control/notifications/subscribers/subscriptions.ts';
+import { EPICENTRE, quorumOf, storeQuorums } from '../../../testbed/alerts/quorums.ts';
 import { FcmModel, fcmProvider } from '../../support/channels/fcm.ts';
 import { startProvider } from '../../support/channels/providers.ts';
-import { ADMIN, valueOf } from '../../support/control.ts';
-import { DEVICE_DATA, EPICENTRE, PUEBLA_ZONE, quorumOf, storeQuorums } from '../../support/earthquakes.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
+import { DEVICE_DATA, PUEBLA_ZONE } from '../../support/earthquakes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { HookReceiver, jsonOf } from '../../support/hook-receiver.ts';
-import { MailServer, partOf } from '../../support/mail-server.ts';
+import { MailServer, partOf } from '../../../testbed/stack/mail-server.ts';
 import { openNotifying } from '../../support/notifying.ts';
-import { shakingOfMagnitude } from '../../support/shaking.ts';
+import { shakingOfMagnitude } from '../../../testbed/alerts/shaking.ts';
 
 test('a growing earthquake reaches a zone without sensors, its staff, subscribers and phone apps, each from their intensity', async () => {
   await using receiver = await new HookReceiver().start();

@@ -4,7 +4,7 @@ import { Webhook } from 'standardwebhooks';
 import { rotateWebhookSecret } from '../../../control/notifications/channels/change-channels.ts';
 import { findChannel } from '../../../control/notifications/channels/list-channels.ts';
 import { listDeliveries, resendDelivery } from '../../../control/notifications/deliveries/deliveries.ts';
-import { ADMIN, valueOf } from '../../support/control.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { headersOf, HookReceiver, jsonOf, type ReceivedPost } from '../../support/hook-receiver.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';

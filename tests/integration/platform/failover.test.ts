@@ -15,7 +15,7 @@ import { Child } from '../../../testbed/stack/child.ts';
 import { openDatabase, withRedis } from '../../../testbed/stack/clients.ts';
 import { startPostgresServer } from '../../../testbed/stack/postgres-server.ts';
 import { replicate } from '../../../testbed/stack/redis-server.ts';
-import { transitionRequest } from '../../support/alert-requests.ts';
+import { transitionRequest } from '../../../testbed/alerts/alert-requests.ts';
 import { eventually } from '../../support/eventually.ts';
 import { startRedis } from '../../support/redis.ts';
 import { requireVariable } from '../../support/require-variable.ts';

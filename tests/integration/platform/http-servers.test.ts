@@ -3,7 +3,7 @@ import { after, before, describe, test } from 'node:test';
 import { checkHttpServer } from '../../../cli/system/doctor/http-server-check.ts';
 import { loadUwsBinding } from '../../../platform/http/load-binding.ts';
 import { startAlertStream, type TestAlertStream } from '../../support/alert-stream.ts';
-import { encodeRequest, openConnection, send, type RawRequest } from '../../support/raw-http.ts';
+import { encodeRequest, openConnection, send, type RawRequest } from '../../../testbed/protocol/raw-http.ts';
 import { startIngestHere, type RunningIngest } from '../../support/running-ingest.ts';
 
 type Fields = RawRequest['fields'];

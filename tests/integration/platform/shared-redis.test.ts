@@ -8,7 +8,7 @@ import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import { databaseScopedChannel } from '../../../platform/redis/scoped-channel.ts';
 import { assertSafeRedisConfig } from '../../../platform/redis/check-redis.ts';
 import { openRedis, openSubscriber, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
-import { transitionRequest } from '../../support/alert-requests.ts';
+import { transitionRequest } from '../../../testbed/alerts/alert-requests.ts';
 import { assertFinds, diagnose } from '../../support/doctor.ts';
 import { eventually } from '../../support/eventually.ts';
 import { FENCE } from '../../support/held.ts';

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { outsideEnvironment } from '../../support/outside-environment.ts';
+import { outsideEnvironment } from '../../../testbed/stack/outside-environment.ts';
 
 /** Runs the install step, with the real npm, in a project that has one local dependency. */
 function install(t: TestContext, postinstall: string) {

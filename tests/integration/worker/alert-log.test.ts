@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { defineLuaScript } from '../../../platform/redis/script.ts';
 import { AlertLog, StaleFencingTokenError } from '../../../platform/redis/alert-log/alert-log.ts';
-import { transitionRequest } from '../../support/alert-requests.ts';
+import { transitionRequest } from '../../../testbed/alerts/alert-requests.ts';
 import { describeTransitions } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openWorkerStores } from '../../support/worker-stores.ts';

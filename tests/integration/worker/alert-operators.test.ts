@@ -5,20 +5,21 @@ import { AlertLog, type OperatorAction } from '../../../platform/redis/alert-log
 import { AlertStore } from '../../../control/alerting/alerts/alert-store.ts';
 import { AlertStatePruner } from '../../../services/worker/alerts/alert-state-pruner.ts';
 import { StoreAlertsLoop } from '../../../services/worker/alerts/store-alerts-loop.ts';
-import { appendPack, numberReading } from '../../support/admitted-packs.ts';
-import { transitionRequest } from '../../support/alert-requests.ts';
+import { numberReading } from '../../../testbed/readings/packs.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
+import { appendPack } from '../../support/admitted-packs.ts';
+import { transitionRequest } from '../../../testbed/alerts/alert-requests.ts';
 import {
   createDetecting,
   describeTransitions,
   projectDevice,
   projectRule,
   readTransitions,
-  thresholdRule,
 } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
 import { EVERY_SHARD, FENCE, TOKEN } from '../../support/held.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
-import { shakingOfMagnitude } from '../../support/shaking.ts';
+import { shakingOfMagnitude } from '../../../testbed/alerts/shaking.ts';
 import { unheardObservers } from '../../support/worker-observers.ts';
 
 const FIELD = 'strong-motion|dev-1';

@@ -3,15 +3,11 @@ import { test } from 'node:test';
 import { publishedTransitionSchema } from '../../../contracts/alerts/alert-transition.ts';
 import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { parseTriggerLogEntry, TRIGGER_FIELD } from '../../../contracts/redis/trigger.ts';
-import { appendPack, numberReading } from '../../support/admitted-packs.ts';
+import { numberReading } from '../../../testbed/readings/packs.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
+import { appendPack } from '../../support/admitted-packs.ts';
 import { countTriggers, createAssociating, projectQuorum, quorumRule } from '../../support/associating.ts';
-import {
-  createDetecting,
-  describeTransitions,
-  projectRule,
-  readTransitions,
-  thresholdRule,
-} from '../../support/detecting.ts';
+import { createDetecting, describeTransitions, projectRule, readTransitions } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
 import { EVERY_SHARD } from '../../support/held.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';

@@ -10,14 +10,14 @@ import {
   type RegistryRequestStatus,
 } from '../../../contracts/redis/registry-request.ts';
 import { executeRegistryRequest } from '../../../control/fleet/enrolment/execute-registry-request.ts';
-import { giveToken } from '../../support/enrolling.ts';
-import { newApiKey, newDeviceKey } from '../../support/registrations.ts';
+import { giveToken } from '../../support/give-token.ts';
+import { newApiKey, newDeviceKey } from '../../../testbed/registry/registrations.ts';
 import { createCarryOut } from '../../support/registry-worker.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 import { TOKEN } from '../../support/held.ts';
 import { addPendingDevice } from '../../../control/fleet/devices/add-device.ts';
 import { issueEnrolmentToken } from '../../../control/fleet/enrolment/create-enrolment-token.ts';
-import { actorWith, ADMIN, resultOf } from '../../support/control.ts';
+import { actorWith, ADMIN, resultOf } from '../../../testbed/registry/control.ts';
 import { ObservedRegion, PLACES } from '../../support/observed-region.ts';
 import { deviceIdSchema } from '../../../contracts/protocol/enrolment.ts';
 

@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { correctMetricUnit } from '../../../control/fleet/devices/correct-unit.ts';
-import { numberReading, packOf } from '../../support/admitted-packs.ts';
-import { ADMIN, refusalOf, resultOf } from '../../support/control.ts';
+import { numberReading } from '../../../testbed/readings/packs.ts';
+import { packOf } from '../../support/admitted-packs.ts';
+import { ADMIN, refusalOf, resultOf } from '../../../testbed/registry/control.ts';
 import { createReadingsStore } from '../../support/persisting.ts';
-import { Registry } from '../../support/registry.ts';
-import { deviceRegistration } from '../../support/registrations.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
 import { openWorkerStores } from '../../support/worker-stores.ts';
 
 const NOW_US = Date.now() * 1000;

@@ -15,16 +15,17 @@ import { listPartitions } from '../../../platform/postgres/partitioned-tables.ts
 import { findReasonToSkipDemo } from '../../../runtime/demo/prepare-demo.ts';
 import { AlertStore } from '../../../control/alerting/alerts/alert-store.ts';
 import { DemoDataCleaner } from '../../../services/worker/demo/demo-cleaner.ts';
+import { numberReading } from '../../../testbed/readings/packs.ts';
+import { chunkPack, evenTimes, noise } from '../../../testbed/readings/waveforms.ts';
 import { RELEASE_COMMITS } from '../../../testbed/releases/releases.ts';
-import { numberReading, packOf } from '../../support/admitted-packs.ts';
+import { packOf } from '../../support/admitted-packs.ts';
 import { TestAlertLog } from '../../support/alert-log.ts';
 import { runTelltale } from '../../support/command-line.ts';
-import { actorWith, ADMIN, refusalOf, valueOf } from '../../support/control.ts';
+import { actorWith, ADMIN, refusalOf, valueOf } from '../../../testbed/registry/control.ts';
 import { describeTransitions, readTransitions } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
 import { createReadingsStore } from '../../support/persisting.ts';
-import { deviceRegistration } from '../../support/registrations.ts';
-import { chunkPack, evenTimes, noise } from '../../support/waveforms.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
 const MINUTE_MS = 60_000;

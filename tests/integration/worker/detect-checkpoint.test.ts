@@ -4,8 +4,9 @@ import { CHECKPOINT_CURSOR_FIELD } from '../../../contracts/redis/detect-checkpo
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import { defineLuaScript } from '../../../platform/redis/script.ts';
+import { numberReading } from '../../../testbed/readings/packs.ts';
 import { openWorkerStores, SHARD_COUNT } from '../../support/worker-stores.ts';
-import { appendPack, numberReading } from '../../support/admitted-packs.ts';
+import { appendPack } from '../../support/admitted-packs.ts';
 import { createDetecting, projectDevice } from '../../support/detecting.ts';
 import { EVERY_SHARD, TOKEN } from '../../support/held.ts';
 import { ManualClock } from '../../support/manual-clock.ts';

@@ -3,8 +3,10 @@ import { test } from 'node:test';
 import { PROBE_DEVICE_ID } from '../../../contracts/redis/probe-device.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
-import { appendPack, numberReading } from '../../support/admitted-packs.ts';
-import { createDetecting, projectDevice, projectRule, thresholdRule } from '../../support/detecting.ts';
+import { numberReading } from '../../../testbed/readings/packs.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
+import { appendPack } from '../../support/admitted-packs.ts';
+import { createDetecting, projectDevice, projectRule } from '../../support/detecting.ts';
 import { EVERY_SHARD } from '../../support/held.ts';
 import { openWorkerStores, SHARD_COUNT } from '../../support/worker-stores.ts';
 

@@ -7,14 +7,9 @@ import { readSensorProblems, readSensorState } from '../../../control/fleet/devi
 import { readDeviceStates } from '../../../control/system/health/read-device-states.ts';
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import { createIngestHeartbeat, readIngestUptime } from '../../../platform/redis/ingest-heartbeat.ts';
-import { encodePack, metricName, numberReading, type DevicePack } from '../../support/admitted-packs.ts';
-import {
-  createDetecting,
-  projectDevice,
-  projectRule,
-  readTransitions,
-  thresholdRule,
-} from '../../support/detecting.ts';
+import { encodePack, metricName, numberReading, type DevicePack } from '../../../testbed/readings/packs.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
+import { createDetecting, projectDevice, projectRule, readTransitions } from '../../support/detecting.ts';
 import { EVERY_SHARD } from '../../support/held.ts';
 import { openWorkerStores, SHARD_COUNT, type WorkerStores } from '../../support/worker-stores.ts';
 

@@ -6,7 +6,9 @@ import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { appendPack, encodePack, numberReading, type DevicePack } from '../../support/admitted-packs.ts';
+import { encodePack, numberReading, type DevicePack } from '../../../testbed/readings/packs.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
+import { appendPack } from '../../support/admitted-packs.ts';
 import {
   createDetecting,
   describeTransitions,
@@ -14,7 +16,6 @@ import {
   projectRule,
   rateRule,
   readTransitions,
-  thresholdRule,
 } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openWorkerStores, SHARD_COUNT } from '../../support/worker-stores.ts';

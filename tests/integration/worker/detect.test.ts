@@ -6,7 +6,9 @@ import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import { RegistryVersionWatcher } from '../../../platform/redis/registry-version-watcher.ts';
-import { appendEntry, appendPack, metricName, numberReading } from '../../support/admitted-packs.ts';
+import { metricName, numberReading } from '../../../testbed/readings/packs.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
+import { appendEntry, appendPack } from '../../support/admitted-packs.ts';
 import {
   createDetecting,
   describeTransitions,
@@ -14,7 +16,6 @@ import {
   projectRule,
   readTransitions,
   rateRule,
-  thresholdRule,
   type Detecting,
 } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';

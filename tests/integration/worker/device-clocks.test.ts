@@ -4,12 +4,12 @@ import type { Pool } from 'pg';
 import { parseAdmittedPack, type AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { MAX_CLOCK_SAMPLES } from '../../../core/telemetry/clock-offset.ts';
 import { ClockOffsetTracker } from '../../../services/worker/clocks/clock-offset-tracker.ts';
-import { encodePack, numberReading } from '../../support/admitted-packs.ts';
+import { encodePack, numberReading } from '../../../testbed/readings/packs.ts';
 import { openIngestPlatform } from '../../support/ingest-platform.ts';
 import { createPersisting, persistAll } from '../../support/persisting.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
-import { send } from '../../support/raw-http.ts';
-import type { SignedDevice } from '../../support/signed-device.ts';
+import { send } from '../../../testbed/protocol/raw-http.ts';
+import type { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 import { openWorkerStores } from '../../support/worker-stores.ts';
 
 const BEHIND_S = 20;

@@ -6,8 +6,8 @@ import { shardOf } from '../../../contracts/redis/shard.ts';
 import type { Evidence } from '../../../core/alerts/alert.ts';
 import { createAssociating } from '../../support/associating.ts';
 import { eventually } from '../../support/eventually.ts';
-import { deviceRegistration } from '../../support/registrations.ts';
-import { Registry } from '../../support/registry.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import {
   alertsOf,
   atKm,

@@ -7,19 +7,20 @@ import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import { AlertStore } from '../../../control/alerting/alerts/alert-store.ts';
 import { AlertFollower } from '../../../services/worker/associate/alert-follower.ts';
 import { WarnedZoneResolver } from '../../../services/worker/associate/warned-zone-resolver.ts';
-import { appendPack, numberReading } from '../../support/admitted-packs.ts';
-import { createTransition } from '../../support/alert-requests.ts';
+import { numberReading } from '../../../testbed/readings/packs.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
+import { appendPack } from '../../support/admitted-packs.ts';
+import { createTransition } from '../../../testbed/alerts/alert-requests.ts';
 import {
   createDetecting,
   describeTransitions,
   projectDevice,
   projectRule,
   readTransitions,
-  thresholdRule,
 } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
 import { EVERY_SHARD } from '../../support/held.ts';
-import { shakingOfMagnitude } from '../../support/shaking.ts';
+import { shakingOfMagnitude } from '../../../testbed/alerts/shaking.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
 function createFollowing(stores: WorkerStores) {

@@ -6,8 +6,9 @@ import type { ReplayPack } from '../../../core/detection/engine/detection-replay
 import { AlertStore } from '../../../control/alerting/alerts/alert-store.ts';
 import { DetectionRegistryCache } from '../../../services/worker/detect/registry-cache.ts';
 import { LateEarthquakeLoop } from '../../../services/worker/late-earthquakes/late-earthquake-loop.ts';
-import { appendBackdatedPack, numberReading } from '../../support/admitted-packs.ts';
-import { createTransition } from '../../support/alert-requests.ts';
+import { numberReading } from '../../../testbed/readings/packs.ts';
+import { appendBackdatedPack } from '../../support/admitted-packs.ts';
+import { createTransition } from '../../../testbed/alerts/alert-requests.ts';
 import { countTriggers, createAssociating } from '../../support/associating.ts';
 import { createDetecting, readTransitions } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -15,8 +16,8 @@ import { EVERY_SHARD } from '../../support/held.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { createPersistGroups, createPersisting, persistAll } from '../../support/persisting.ts';
 import { createProjector, projectNow } from '../../support/projecting.ts';
-import { deviceRegistration } from '../../support/registrations.ts';
-import { Registry } from '../../support/registry.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import {
   alertsOf,
   atKm,

@@ -6,7 +6,7 @@ import { TIME_OFFSET_FIELD } from '../../../contracts/redis/time-offset.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import type { Reading } from '../../../core/telemetry/reading.ts';
-import { encodePack, numberReading } from '../../support/admitted-packs.ts';
+import { encodePack, numberReading } from '../../../testbed/readings/packs.ts';
 import { createPersistGroups, createPersisting, persistAll, readDeadLetters } from '../../support/persisting.ts';
 import { expectedRows, readStoredRows } from '../../support/stored-rows.ts';
 import { openWorkerStores, SHARD_COUNT, type WorkerStores } from '../../support/worker-stores.ts';

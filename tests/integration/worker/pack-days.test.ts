@@ -11,6 +11,7 @@ import { streamMessages } from '../../../platform/postgres/readings/stream-messa
 import { markConnectionName, findOutdatedReader } from '../../../platform/redis/outdated-readers.ts';
 import { loadWorkerConfig } from '../../../services/worker/config.ts';
 import { createPackingLoop } from '../../../services/worker/retention/packing-loop.ts';
+import { chunkPack, evenTimes, noise, rowPack } from '../../../testbed/readings/waveforms.ts';
 import { runTelltale } from '../../support/command-line.ts';
 import {
   assertPackedDayReadsBack,
@@ -26,7 +27,7 @@ import {
 } from '../../support/packed-days.ts';
 import { createReadingsStore } from '../../support/persisting.ts';
 import { assertRollupsAgree } from '../../support/rollups.ts';
-import { chunkPack, countTableRows, evenTimes, noise, rowPack } from '../../support/waveforms.ts';
+import { countTableRows } from '../../support/waveforms.ts';
 import { openWorkerStores } from '../../support/worker-stores.ts';
 
 test('a packed day reads as before, and its rows take no space', async () => {

@@ -13,8 +13,9 @@ import { listSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { loadWorkerConfig } from '../../../services/worker/config.ts';
 import { createPackingLoop } from '../../../services/worker/retention/packing-loop.ts';
 import { PartitionRetention } from '../../../services/worker/retention/partition-retention.ts';
+import { chunkPack, evenTimes, noise, rowPack } from '../../../testbed/readings/waveforms.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import { runTelltale } from '../../support/command-line.ts';
-import { thresholdRule } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
 import {
   assertSpaceIsReturned,
@@ -29,12 +30,11 @@ import {
 import { dashboardSchema, fillStatement } from '../../support/panel-queries.ts';
 import { createReadingsStore } from '../../support/persisting.ts';
 import { becomeReader } from '../../support/reader-role.ts';
-import { deviceRegistration } from '../../support/registrations.ts';
-import { Registry } from '../../support/registry.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { assertRollupsAgree } from '../../support/rollups.ts';
 import { openApi } from '../../support/running-api.ts';
 import { unheardObservers } from '../../support/worker-observers.ts';
-import { chunkPack, evenTimes, noise, rowPack } from '../../support/waveforms.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
 const DAY_MS = 86_400_000;

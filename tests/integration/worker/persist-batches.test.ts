@@ -4,7 +4,8 @@ import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Pool, PoolClient } from 'pg';
 import { RunLoop } from '../../../platform/lifecycle/run-loop.ts';
-import { appendPack, numberReading, packOf } from '../../support/admitted-packs.ts';
+import { numberReading } from '../../../testbed/readings/packs.ts';
+import { appendPack, packOf } from '../../support/admitted-packs.ts';
 import { EVERY_SHARD } from '../../support/held.ts';
 import {
   createPersistGroups,

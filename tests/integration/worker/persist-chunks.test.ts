@@ -7,6 +7,7 @@ import { shardOf } from '../../../contracts/redis/shard.ts';
 import { expandChunks } from '../../../core/telemetry/chunk/pack-columns.ts';
 import { listPartitions } from '../../../platform/postgres/partitioned-tables.ts';
 import type { StoreReadingsResult } from '../../../services/worker/persist/readings-store.ts';
+import { chunkPack, evenTimes, noise, rowPack, type Waveform } from '../../../testbed/readings/waveforms.ts';
 import { appendEntry } from '../../support/admitted-packs.ts';
 import {
   createPersistGroups,
@@ -17,15 +18,7 @@ import {
 } from '../../support/persisting.ts';
 import { assertRollupsAgree } from '../../support/rollups.ts';
 import { countRows, readStoredRows } from '../../support/stored-rows.ts';
-import {
-  assertChunksReadBackExactly,
-  chunkPack,
-  countTableRows,
-  evenTimes,
-  noise,
-  rowPack,
-  type Waveform,
-} from '../../support/waveforms.ts';
+import { assertChunksReadBackExactly, countTableRows } from '../../support/waveforms.ts';
 import { openWorkerStores, SHARD_COUNT } from '../../support/worker-stores.ts';
 
 const MIDNIGHT_US = Math.floor(Date.now() / 86_400_000) * 86_400e6;

@@ -3,14 +3,8 @@ import { test } from 'node:test';
 import { parseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
-import {
-  appendEntry,
-  appendPack,
-  encodePack,
-  metricName,
-  numberReading,
-  positionReadings,
-} from '../../support/admitted-packs.ts';
+import { encodePack, metricName, numberReading } from '../../../testbed/readings/packs.ts';
+import { appendEntry, appendPack, positionReadings } from '../../support/admitted-packs.ts';
 import {
   createPersistGroups,
   createPersisting,

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { parseAdmittedPack, type AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { MetricIdResolver } from '../../../services/worker/persist/metric-id-resolver.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
-import { encodePack, numberReading } from '../../support/admitted-packs.ts';
+import { encodePack, numberReading } from '../../../testbed/readings/packs.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
 const NOW_US = Date.now() * 1000;

@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseAdmittedPack, type AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { appendPack, encodePack, numberReading, type DevicePack } from '../../support/admitted-packs.ts';
+import { encodePack, numberReading, type DevicePack } from '../../../testbed/readings/packs.ts';
+import { appendPack } from '../../support/admitted-packs.ts';
 import {
   createPersistGroups,
   createPersisting,

@@ -1,14 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
-import { Registry } from '../../support/registry.ts';
+import { encodePack } from '../../../testbed/readings/packs.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { PositionsStore } from '../../../services/worker/persist/positions-store.ts';
 import { MobilePositionUpdater } from '../../../services/worker/project/position-follower.ts';
 import { loadRegistryVersions } from '../../../services/worker/project/registry-source.ts';
-import { encodePack, positionReadings } from '../../support/admitted-packs.ts';
+import { positionReadings } from '../../support/admitted-packs.ts';
 import { changeRegistry, createProjector, projectNow, readDevice } from '../../support/projecting.ts';
-import { deviceRegistration } from '../../support/registrations.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
 const NOW_US = Date.now() * 1000;

@@ -6,12 +6,12 @@ import {
   SECURITY_EVENT_FIELD,
   type SecurityEvent,
 } from '../../../contracts/redis/security-event.ts';
-import { Registry } from '../../support/registry.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { SecurityEventStore } from '../../../platform/postgres/security-event-store.ts';
 import { appendPack, positionReadings } from '../../support/admitted-packs.ts';
 import { createPersistGroups, createPersisting, persistAll, readDeadLetters } from '../../support/persisting.ts';
 import { readPositions } from '../../support/stored-positions.ts';
-import { deviceRegistration } from '../../support/registrations.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
 const HOUR_US = 3_600_000_000;

@@ -4,14 +4,8 @@ import { parseAdmittedPack, type AdmittedPack } from '../../../contracts/redis/a
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { PositionsStore } from '../../../services/worker/persist/positions-store.ts';
-import {
-  appendPack,
-  encodePack,
-  metricName,
-  numberReading,
-  positionReadings,
-  type DevicePack,
-} from '../../support/admitted-packs.ts';
+import { encodePack, metricName, numberReading, type DevicePack } from '../../../testbed/readings/packs.ts';
+import { appendPack, positionReadings } from '../../support/admitted-packs.ts';
 import { createPersistGroups, createPersisting, persistAll, readDeadLetters } from '../../support/persisting.ts';
 import { readNewestPositions, readPositions, type StoredPosition } from '../../support/stored-positions.ts';
 import { countRows } from '../../support/stored-rows.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { Registry } from '../../support/registry.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { defineLuaScript } from '../../../platform/redis/script.ts';
-import { thresholdRule } from '../../support/detecting.ts';
 import {
   changeRegistry,
   createProjector,
@@ -11,7 +11,7 @@ import {
   readDevice,
   readProjection,
 } from '../../support/projecting.ts';
-import { deviceRegistration } from '../../support/registrations.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
 import { openWorkerStores } from '../../support/worker-stores.ts';
 
 const SCRIPT_FOLDER = new URL('../../../services/worker/project/', import.meta.url).href;

@@ -5,13 +5,13 @@ import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts
 import { parseApiKeyRecord, parseRuleRecord } from '../../../contracts/redis/registry.ts';
 import { addPlace, deletePlace } from '../../../control/alerting/places/change-places.ts';
 import { readNamedPlaces } from '../../../platform/redis/read-projection.ts';
-import { ADMIN, resultOf } from '../../support/control.ts';
-import { Registry } from '../../support/registry.ts';
+import { encodePack, numberReading } from '../../../testbed/readings/packs.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
+import { ADMIN, resultOf } from '../../../testbed/registry/control.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { MetricIdResolver } from '../../../services/worker/persist/metric-id-resolver.ts';
-import { encodePack, numberReading } from '../../support/admitted-packs.ts';
-import { thresholdRule } from '../../support/detecting.ts';
 import { changeRegistry, createProjector, readDevice } from '../../support/projecting.ts';
-import { deviceRegistration, newApiKey, newDeviceKey } from '../../support/registrations.ts';
+import { deviceRegistration, newApiKey, newDeviceKey } from '../../../testbed/registry/registrations.ts';
 import { openWorkerStores } from '../../support/worker-stores.ts';
 
 const SQUARE = 'MULTIPOLYGON(((19 47, 20 47, 20 48, 19 48, 19 47)))';

@@ -12,8 +12,8 @@ import {
 } from '../../../platform/postgres/readings/read-series.ts';
 import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
 import { streamReadings } from '../../../platform/postgres/readings/stream-readings.ts';
+import { chunkPack, evenTimes, noise, rowPack, type Waveform } from '../../../testbed/readings/waveforms.ts';
 import { createReadingsStore } from '../../support/persisting.ts';
-import { chunkPack, evenTimes, noise, rowPack, type Waveform } from '../../support/waveforms.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
 const SECOND_US = 1_000_000;

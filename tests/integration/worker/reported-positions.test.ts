@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { distanceM } from '../../../core/geo/position.ts';
-import { Registry } from '../../support/registry.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { eventually } from '../../support/eventually.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
 import { startProgram } from '../../support/process.ts';
 import { readDevice } from '../../support/projecting.ts';
-import { send } from '../../support/raw-http.ts';
+import { send } from '../../../testbed/protocol/raw-http.ts';
 import { startIngestHere } from '../../support/running-ingest.ts';
-import { SignedDevice } from '../../support/signed-device.ts';
+import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 import { readPositions } from '../../support/stored-positions.ts';
 import { startWorkerProcess } from '../../support/worker-process.ts';
 import { openWorkerStores } from '../../support/worker-stores.ts';

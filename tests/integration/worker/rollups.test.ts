@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { appendPack, metricName, numberReading, packOf } from '../../support/admitted-packs.ts';
+import { metricName, numberReading } from '../../../testbed/readings/packs.ts';
+import { appendPack, packOf } from '../../support/admitted-packs.ts';
 import {
   createPersistGroups,
   createPersisting,

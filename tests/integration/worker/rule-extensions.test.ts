@@ -13,9 +13,9 @@ import { readRules } from '../../../platform/redis/read-projection.ts';
 import { RegistryVersionWatcher } from '../../../platform/redis/registry-version-watcher.ts';
 import { NotifierRegistryCache as NotifierView } from '../../../services/notifier/directory/registry-cache.ts';
 import { DetectionRegistryCache as WorkerView } from '../../../services/worker/detect/registry-cache.ts';
-import { ADMIN, valueOf } from '../../support/control.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { changeRegistry, createProjector } from '../../support/projecting.ts';
-import { Registry } from '../../support/registry.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { shippedRules } from '../../support/shipped-rules.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 

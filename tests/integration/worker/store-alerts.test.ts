@@ -7,7 +7,7 @@ import { findStoredAlert } from '../../../control/alerting/alerts/stored-alert.t
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import { AlertStore } from '../../../control/alerting/alerts/alert-store.ts';
 import { StoreAlertsLoop } from '../../../services/worker/alerts/store-alerts-loop.ts';
-import { transitionRequest } from '../../support/alert-requests.ts';
+import { transitionRequest } from '../../../testbed/alerts/alert-requests.ts';
 import { readTransitions } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';

@@ -3,23 +3,19 @@ import { readdir, readFile } from 'node:fs/promises';
 import { describe, test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { changeDevices } from '../../../control/fleet/devices/change-devices.ts';
-import { ADMIN, valueOf } from '../../support/control.ts';
+import { numberReading } from '../../../testbed/readings/packs.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { createProjector, projectNow } from '../../support/projecting.ts';
-import { Registry } from '../../support/registry.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
-import { appendPack, numberReading } from '../../support/admitted-packs.ts';
+import { appendPack } from '../../support/admitted-packs.ts';
 import { standBefore } from '../../support/cut-off-server.ts';
-import {
-  describeTransitions,
-  projectDevice,
-  projectRule,
-  readTransitions,
-  thresholdRule,
-} from '../../support/detecting.ts';
+import { describeTransitions, projectDevice, projectRule, readTransitions } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
 import { readBacklog } from '../../support/persisting.ts';
 import type { TestService } from '../../support/process.ts';
-import { deviceRegistration } from '../../support/registrations.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
 import { startPostgres } from '../../support/restartable-postgres.ts';
 import { countRows } from '../../support/stored-rows.ts';
 import { startWorkerProcess } from '../../support/worker-process.ts';

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { WarnedZoneResolver } from '../../../services/worker/associate/warned-zone-resolver.ts';
 import { eventually } from '../../support/eventually.ts';
-import { shakingOfMagnitude } from '../../support/shaking.ts';
+import { shakingOfMagnitude } from '../../../testbed/alerts/shaking.ts';
 import { openWorkerStores } from '../../support/worker-stores.ts';
 
 test('zones are warned by the distance to their nearest point, from the projection as it changes', async () => {

@@ -5,7 +5,7 @@ import type { PublicEarthquakeView } from '../../../core/alerts/public-view.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import type { TopicLedger } from '../../../services/notifier/channels/fcm/topic-ledger.ts';
 import { jsonOf, type HookReply, type ReceivedPost } from '../hook-receiver.ts';
-import { shakingOfMagnitude } from '../shaking.ts';
+import { shakingOfMagnitude } from '../../../testbed/alerts/shaking.ts';
 
 const SECRET = 'Fc3sEcReTsEcReTsEcReTsEcReT9zX';
 const TOPIC = String.raw`[\w.~%-]+`;

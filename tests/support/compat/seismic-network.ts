@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import type { AcknowledgedReading } from '../../../runtime/audit/ledger.ts';
 import { eventually } from '../eventually.ts';
-import { send } from '../raw-http.ts';
-import { SignedDevice } from '../signed-device.ts';
+import { send } from '../../../testbed/protocol/raw-http.ts';
+import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 import type { ApiClient } from './api-client.ts';
 
 const STATIONS = 8;

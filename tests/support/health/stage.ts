@@ -9,9 +9,9 @@ import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
 import { RULE_TEMPLATES } from '../../../core/detection/rules/rule-templates.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { ADMIN, valueOf } from '../control.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import type { TestPlatform } from '../platform.ts';
-import { Registry } from '../registry.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import type { SetUp } from './set-ups.ts';
 import { StagedDevice } from './staged-device.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
-import { deliver } from '../deliver.ts';
-import { SignedDevice } from '../signed-device.ts';
+import { deliver } from '../../../testbed/protocol/deliver.ts';
+import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 
 const AXES = ['acc_x', 'acc_y', 'acc_z'] as const;
 const STEP_S = 1 / 16;

@@ -6,15 +6,15 @@ import { addAccount } from '../../../control/identity/accounts/register-account.
 import { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import { ReadingsStore } from '../../../services/worker/persist/readings-store.ts';
-import { transitionRequest } from '../alert-requests.ts';
-import { thresholdRule } from '../detecting.ts';
-import { ADMIN, actorWith, valueOf } from '../control.ts';
+import { evenTimes, rowPack } from '../../../testbed/readings/waveforms.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
+import { transitionRequest } from '../../../testbed/alerts/alert-requests.ts';
+import { ADMIN, actorWith, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../eventually.ts';
 import { FENCE } from '../held.ts';
-import { deviceRegistration } from '../registrations.ts';
-import { Registry } from '../registry.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { startStoringAlerts } from '../storing-alerts.ts';
-import { evenTimes, rowPack } from '../waveforms.ts';
 import type { WorkerStores } from '../worker-stores.ts';
 import { SCENE_KEY_RING, type Scene } from './open-scene.ts';
 

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { appendBackdatedPack, numberReading } from '../admitted-packs.ts';
+import { numberReading } from '../../../testbed/readings/packs.ts';
+import { appendBackdatedPack } from '../admitted-packs.ts';
 import { eventually } from '../eventually.ts';
-import { deviceRegistration } from '../registrations.ts';
-import { Registry } from '../registry.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { atKm, earthquakeRules, packsOf, quakeAt, SPARSE_NETWORK, START_US } from '../simulated-stations.ts';
 import { startWorkerProcess } from '../worker-process.ts';
 import type { Scene } from './open-scene.ts';

@@ -10,7 +10,7 @@ import {
 import { Listeners } from '../../../clients/js/src/listeners.ts';
 import type { ActiveAlerts } from '../../../clients/js/src/messages.ts';
 import { eventually } from '../../support/eventually.ts';
-import { createTransition } from '../../support/alert-requests.ts';
+import { createTransition } from '../../../testbed/alerts/alert-requests.ts';
 
 /** A client whose answers come when the test says so. */
 class SlowClient implements FollowedClient {

@@ -25,9 +25,9 @@ import { loadLocalRuntimeInfo } from '../../../platform/config/run-file.ts';
 import { mergeSettings } from '../../../services/gateway/settings.ts';
 import { loadSetup } from '../../../services/gateway/setup.ts';
 import { generateApiKey } from '../../../control/fleet/credentials/write-api-keys.ts';
+import { chunkPack, evenTimes, noise } from '../../../testbed/readings/waveforms.ts';
 import { shippedRules } from '../../support/shipped-rules.ts';
 import { withUnknownFields } from '../../support/unknown-fields.ts';
-import { chunkPack, evenTimes, noise } from '../../support/waveforms.ts';
 
 // The records of stored-records.test.ts and checkpoints.test.ts get the same check there.
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { generatePhoneKeyPair, signSamples } from '../../../console/live/phone-packs.ts';
 import { parseJwsEnvelope } from '../../../contracts/protocol/jws-envelope.ts';
-import { parsePack } from '../../support/parse-pack.ts';
+import { parsePack } from '../../../testbed/readings/parse-pack.ts';
 import { parseDeviceId } from '../../../core/identity/ids.ts';
 
 const AT_MS = 1_795_252_273_499;

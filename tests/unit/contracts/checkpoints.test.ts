@@ -4,7 +4,7 @@ import { serialiseDetectionCheckpoint, parseDetectionCheckpoint } from '../../..
 import { serialiseQuorumStates, parseQuorumCheckpoint } from '../../../contracts/redis/quorum-checkpoint.ts';
 import { severityOfEarthquake } from '../../../core/detection/quorum/earthquake/earthquake.ts';
 import { damageEach } from '../../support/damaged-records.ts';
-import { shakingOfMagnitude } from '../../support/shaking.ts';
+import { shakingOfMagnitude } from '../../../testbed/alerts/shaking.ts';
 import { shippedRules } from '../../support/shipped-rules.ts';
 import { withUnknownFields } from '../../support/unknown-fields.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseHttpEnvelope, parseSignedRequest, signatureBase } from '../../../contracts/protocol/http-signature.ts';
-import { envelopeVector } from '../../support/vectors.ts';
+import { envelopeVector } from '../../../testbed/protocol/vectors.ts';
 
 const { http } = envelopeVector;
 const REQUEST = {

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { deviceUpdateSchema, newDeviceSchema } from '../../../contracts/operations/device.ts';
 import { formatAuditEntry } from '../../../control/security/audit/audit-entry.ts';
 import { parseInput } from '../../../control/outcome.ts';
-import { ADMIN } from '../../support/control.ts';
+import { ADMIN } from '../../../testbed/registry/control.ts';
 
 test('each mistake of an input is named by its place, and told without the name of its member', () => {
   const parsed = parseInput(deviceUpdateSchema, { status: 'Tset', tags: ['roof', 'a b'], lat: 91 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { parseDeviceId } from '../../../core/identity/ids.ts';
-import { parsePack } from '../../support/parse-pack.ts';
+import { parsePack } from '../../../testbed/readings/parse-pack.ts';
 import { encodeSenml } from '../../../firmware-sim/envelope/encode-senml.ts';
 import { createAccelerationPack } from '../../../firmware-sim/pack.ts';
 import { hasDuplicateJsonKey } from '../../../core/telemetry/json-duplicate-keys.ts';

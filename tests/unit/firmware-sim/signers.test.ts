@@ -12,7 +12,7 @@ import { ENVELOPE_ENCODINGS, type EnvelopeEncoding } from '../../../firmware-sim
 import { encodeSenml, toSenmlRecords } from '../../../firmware-sim/envelope/encode-senml.ts';
 import type { SignedEnvelope } from '../../../firmware-sim/envelope/envelope.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
-import { coseVector, envelopeVector } from '../../support/vectors.ts';
+import { coseVector, envelopeVector } from '../../../testbed/protocol/vectors.ts';
 import { device, packAt } from './device-fixture.ts';
 
 const CREATED_S = 1_734_567_891;

@@ -16,7 +16,7 @@ import { buildLinuxNode, startLinuxNode, startTlsServer } from '../../../support
 import type { LinuxNode, NodeOptions } from '../../../support/linux-node.ts';
 import { startPlatform, type TestPlatform } from '../../../support/platform.ts';
 import { startService } from '../../../support/process.ts';
-import type { EnrolmentTokenInput } from '../../../support/registry.ts';
+import type { EnrolmentTokenInput } from '../../../../testbed/registry/registry.ts';
 
 const RECORDINGS = join('..', 'shared', 'data', 'california');
 /** Pleasant Hill, M4.5. */

@@ -10,15 +10,15 @@ import { findFreePort } from '../../../../runtime/process/free-port.ts';
 import { buildCProgram, cSourcesIn } from '../../../support/c-build.ts';
 import { CDevice, type DeviceRequest } from '../../../support/c-device.ts';
 import { httpReply } from '../../../support/c-replies.ts';
-import { giveToken } from '../../../support/enrolling.ts';
 import { eventually } from '../../../support/eventually.ts';
+import { giveToken } from '../../../support/give-token.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../../support/ingest-platform.ts';
 import { startNginx } from '../../../support/nginx.ts';
 import { createPersisting, persistAll, type Persisting } from '../../../support/persisting.ts';
 import { createProjector, projectNow } from '../../../support/projecting.ts';
-import { exchange } from '../../../support/raw-http.ts';
+import { exchange } from '../../../../testbed/protocol/raw-http.ts';
 import { startRegistryWorker } from '../../../support/registry-worker.ts';
-import { Registry } from '../../../support/registry.ts';
+import { Registry } from '../../../../testbed/registry/registry.ts';
 import { startIngestHere } from '../../../support/running-ingest.ts';
 import { readStoredRows } from '../../../support/stored-rows.ts';
 

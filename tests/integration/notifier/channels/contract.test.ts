@@ -8,7 +8,7 @@ import { publicEarthquakeAt } from '../../../support/channels/fcm.ts';
 import { browser, formOf, PROVIDERS, startProvider, type Provider } from '../../../support/channels/providers.ts';
 import { channelOf, failureOf, messageOf, contentOf, openTestSenders } from '../../../support/channels/senders.ts';
 import { eventually } from '../../../support/eventually.ts';
-import { MailServer, partOf, smtpReply } from '../../../support/mail-server.ts';
+import { MailServer, partOf, smtpReply } from '../../../../testbed/stack/mail-server.ts';
 
 const senders = openTestSenders();
 after(() => senders[Symbol.asyncDispose]());

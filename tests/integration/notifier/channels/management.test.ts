@@ -15,10 +15,10 @@ import { HealthMonitor } from '../../../../control/system/health/monitor.ts';
 import { toPlatformProblems } from '../../../../control/system/health/present.ts';
 import { PROVIDERS, startProvider } from '../../../support/channels/providers.ts';
 import { runTelltale } from '../../../support/command-line.ts';
-import { ADMIN, valueOf } from '../../../support/control.ts';
+import { ADMIN, valueOf } from '../../../../testbed/registry/control.ts';
 import { eventually } from '../../../support/eventually.ts';
 import { HookReceiver } from '../../../support/hook-receiver.ts';
-import { MailServer, smtpReply } from '../../../support/mail-server.ts';
+import { MailServer, smtpReply } from '../../../../testbed/stack/mail-server.ts';
 import { openNotifying, type Notifying } from '../../../support/notifying.ts';
 
 let platform: Notifying;

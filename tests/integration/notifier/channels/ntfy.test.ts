@@ -3,12 +3,12 @@ import { after, before, test } from 'node:test';
 import { z } from 'zod';
 import { ntfyPreset } from '../../../../services/notifier/channels/presets/ntfy.ts';
 import type { OutgoingMessage } from '../../../../services/notifier/messages/message.ts';
+import { EPICENTRE, QUORUM_RULES, quorumOf } from '../../../../testbed/alerts/quorums.ts';
 import { channelOf, contentOf, failureOf, messageOf, openTestSenders } from '../../../support/channels/senders.ts';
 import { compose, track, type Setting } from '../../../support/composed-alert.ts';
-import { EPICENTRE, QUORUM_RULES, quorumOf } from '../../../support/earthquakes.ts';
 import { startLoopbackServer, type LoopbackServer } from '../../../support/loopback-server.ts';
 import { findProgram } from '../../../support/other-programs.ts';
-import { shakingOfMagnitude } from '../../../support/shaking.ts';
+import { shakingOfMagnitude } from '../../../../testbed/alerts/shaking.ts';
 
 const NTFY = findProgram('ntfy');
 const skip = NTFY === undefined && 'ntfy is not installed: install it or micromamba, as tests/README.md describes';

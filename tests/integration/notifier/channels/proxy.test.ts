@@ -8,7 +8,7 @@ import { after, beforeEach, test } from 'node:test';
 import { openCertificates } from '../../../support/certificates.ts';
 import { channelOf, failureOf, messageOf, openTestSenders } from '../../../support/channels/senders.ts';
 import { HookReceiver } from '../../../support/hook-receiver.ts';
-import { MailServer } from '../../../support/mail-server.ts';
+import { MailServer } from '../../../../testbed/stack/mail-server.ts';
 
 const tunnels: string[] = [];
 /** Connects every tunnel to loopback, whatever its host. */

@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { matchAlerts } from '../../../../core/track-record/match-alerts.ts';
 import { readRecordedDataset } from '../../../../measure/bench/detection/network-folder.ts';
 import { loadRecording, replayRecording } from '../../../../measure/bench/detection/replay-recording.ts';
-import { SHAKE_RECORDINGS } from '../../../support/shake-stations.ts';
+import { SHAKE_RECORDINGS } from '../../../../measure/bench/gateway/shake-stations.ts';
 import { earthquakeRules } from '../../../support/simulated-stations.ts';
 
 const skip = existsSync(SHAKE_RECORDINGS) ? false : `the recordings are not in ${SHAKE_RECORDINGS}`;

@@ -5,7 +5,7 @@ import { isScheduleOpen, mutesAt, weeklyScheduleSchema } from '../../../../core/
 import { isSeverityAtLeast } from '../../../../core/notifications/route-match.ts';
 import type { AlertChange } from '../../../../core/notifications/tracked-alert.ts';
 import { NotificationWorld, ORIGIN, OUTAGE, type Attempted } from '../../../support/notification-world.ts';
-import { shakingOfMagnitude } from '../../../support/shaking.ts';
+import { shakingOfMagnitude } from '../../../../testbed/alerts/shaking.ts';
 
 const MACHINES = ['siren', 'horn'];
 const EVERY_DAY = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'];

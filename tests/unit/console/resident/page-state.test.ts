@@ -10,7 +10,7 @@ import {
 import { findLanguage, parseLinkPlace, parsePreferences } from '../../../../console/resident/state/parse-choices.ts';
 import type { PublicAlert, PublicStatusPage } from '../../../../contracts/api/public.ts';
 import { residentSettingsSchema } from '../../../../contracts/residents/settings.ts';
-import { shakingOfMagnitude, shakingOfSites } from '../../../support/shaking.ts';
+import { shakingOfMagnitude, shakingOfSites } from '../../../../testbed/alerts/shaking.ts';
 
 const PAGE: PublicStatusPage = {
   alerts: [],

@@ -9,7 +9,7 @@ import {
   TRANSITION_FIELD,
 } from '../../../../contracts/alerts/alert-transition.ts';
 import { damageEach } from '../../../support/damaged-records.ts';
-import { createTransition } from '../../../support/alert-requests.ts';
+import { createTransition } from '../../../../testbed/alerts/alert-requests.ts';
 
 const TRANSITION = createTransition('raised', { rule: 'flood', alert: 1, version: 1, atUs: 5 });
 

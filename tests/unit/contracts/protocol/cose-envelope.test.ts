@@ -9,7 +9,7 @@ import {
   encodeCoseProtectedHeader,
   parseCoseEnvelope,
 } from '../../../../contracts/protocol/cose-envelope.ts';
-import { coseVector, envelopeVector } from '../../../support/vectors.ts';
+import { coseVector, envelopeVector } from '../../../../testbed/protocol/vectors.ts';
 
 const SIGNATURE = new Uint8Array(64).fill(1);
 const CONTENT = encode([

@@ -7,7 +7,7 @@ import {
   parseSignatureHeaders,
   signatureBase,
 } from '../../../../contracts/protocol/http-signature.ts';
-import { envelopeVector } from '../../../support/vectors.ts';
+import { envelopeVector } from '../../../../testbed/protocol/vectors.ts';
 
 const { http } = envelopeVector;
 const good = { signatureInput: http.signatureInput, signature: http.signature, contentDigest: http.contentDigest };

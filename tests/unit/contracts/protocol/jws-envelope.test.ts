@@ -8,7 +8,7 @@ import {
   formatJwsSigningInput,
   parseJwsEnvelope,
 } from '../../../../contracts/protocol/jws-envelope.ts';
-import { envelopeVector as vectors } from '../../../support/vectors.ts';
+import { envelopeVector as vectors } from '../../../../testbed/protocol/vectors.ts';
 
 const header = {
   alg: 'ES256',

@@ -7,7 +7,7 @@ import { formatEnrolmentChallenge, formatKeyPossessionChallenge } from '../../..
 import { createEnrolmentToken, parseEnrolmentToken } from '../../../../core/identity/enrolment-token.ts';
 import { parseDeviceId, parseDeviceKeyId, type DeviceId, type DeviceKeyId } from '../../../../core/identity/ids.ts';
 import { createSignatureVerifier } from '../../../../platform/crypto/create-verifier.ts';
-import { possessionVector } from '../../../support/vectors.ts';
+import { possessionVector } from '../../../../testbed/protocol/vectors.ts';
 
 function deviceIdOf(text: string): DeviceId {
   const id = parseDeviceId(text);

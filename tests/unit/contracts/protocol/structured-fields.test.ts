@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { parseStructuredDictionary } from '../../../../contracts/protocol/structured-fields.ts';
-import { oracleAnswer, plainOurs } from '../../../support/dictionary-oracle.ts';
+import { oracleAnswer, plainOurs } from '../../../../testbed/protocol/dictionary-oracle.ts';
 import { unicodeStringArbitrary } from '../../../../measure/fuzz/arbitraries/any-text.ts';
 
 /** RFC 9651 adds dates and display strings to what RFC 8941 has; RFC 9421 is built on the latter. */

@@ -5,8 +5,8 @@ import { serialiseReadingsAsPack, parseAdmittedPack } from '../../../../contract
 import { reportedPositionsOf, type ReportedPosition } from '../../../../contracts/redis/pack-positions.ts';
 import { parseDeviceId } from '../../../../core/identity/ids.ts';
 import type { Reading } from '../../../../core/telemetry/reading.ts';
-import { parsePack } from '../../../support/parse-pack.ts';
-import { metricName } from '../../../support/admitted-packs.ts';
+import { metricName } from '../../../../testbed/readings/packs.ts';
+import { parsePack } from '../../../../testbed/readings/parse-pack.ts';
 
 const CREATED_S = 1_734_567_891;
 const CREATED_US = CREATED_S * 1e6;

@@ -11,7 +11,7 @@ import { encodeRelativeTimeIndexes, TIME_OFFSET_FIELD } from '../../../../contra
 import { reportedPositionsOf } from '../../../../contracts/redis/pack-positions.ts';
 import { parseDeviceId } from '../../../../core/identity/ids.ts';
 import { parseMetricName } from '../../../../core/telemetry/reading.ts';
-import { parsePack, type ResolvedReading } from '../../../support/parse-pack.ts';
+import { parsePack, type ResolvedReading } from '../../../../testbed/readings/parse-pack.ts';
 
 const relativeOf = (readings: readonly ResolvedReading[]) =>
   encodeRelativeTimeIndexes(

@@ -5,8 +5,8 @@ import { quorumRuleSchema } from '../../../../core/detection/rules/rule.ts';
 import { pointAtBearing } from '../../../../core/geo/position.ts';
 import { areaContainsPoint } from '../../../../core/geo/zone-area.ts';
 import { intensityClassRadiusM, type ShakingEstimate } from '../../../../core/seismology/shaking.ts';
-import { QUORUM_RULES } from '../../../support/earthquakes.ts';
-import { shakingOfMagnitude, shakingOfSites } from '../../../support/shaking.ts';
+import { QUORUM_RULES } from '../../../../testbed/alerts/quorums.ts';
+import { shakingOfMagnitude, shakingOfSites } from '../../../../testbed/alerts/shaking.ts';
 
 const EPICENTRE = { lat: 60, lon: -150 };
 

@@ -8,7 +8,7 @@ import {
   type FilterableAlert,
 } from '../../../../core/alerts/alert-filter.ts';
 import { matchAlertToZones } from '../../../../core/alerts/warned-area.ts';
-import { shakingOfMagnitude } from '../../../support/shaking.ts';
+import { shakingOfMagnitude } from '../../../../testbed/alerts/shaking.ts';
 
 const parse = (filter: unknown) => alertFiltersSchema.parse([filter]);
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseDeviceId } from '../../../../core/identity/ids.ts';
-import { parsePack, type ResolvedReading } from '../../../support/parse-pack.ts';
+import { parsePack, type ResolvedReading } from '../../../../testbed/readings/parse-pack.ts';
 
 const CREATED_S = 1_734_567_891;
 const context = { deviceId: parseDeviceId('dev-1')!, createdUs: CREATED_S * 1e6, maxAgeUs: 60e6, maxAheadUs: 30e6 };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseDeviceId } from '../../../../core/identity/ids.ts';
-import { parsePack } from '../../../support/parse-pack.ts';
+import { parsePack } from '../../../../testbed/readings/parse-pack.ts';
 
 const CREATED_S = 1_734_567_891;
 const context = {

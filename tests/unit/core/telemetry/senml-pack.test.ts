@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { parseDeviceId } from '../../../../core/identity/ids.ts';
 import { MAX_READINGS_PER_PACK } from '../../../../core/telemetry/reading.ts';
 import type { PackValidationError } from '../../../../core/telemetry/senml/resolver.ts';
-import { parsePack, type ResolvedReading } from '../../../support/parse-pack.ts';
+import { parsePack, type ResolvedReading } from '../../../../testbed/readings/parse-pack.ts';
 import { unicodeStringArbitrary } from '../../../../measure/fuzz/arbitraries/any-text.ts';
 
 const CREATED_S = 1_734_567_891;

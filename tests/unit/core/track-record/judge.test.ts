@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { pointAtBearing, distanceM } from '../../../../core/geo/position.ts';
 import { EMPTY_HISTORY, extendHistory } from '../../../../core/place-warning/history.ts';
 import { countEntries, judge } from '../../../../core/track-record/judge.ts';
-import { shakingOfMagnitude } from '../../../support/shaking.ts';
+import { shakingOfMagnitude } from '../../../../testbed/alerts/shaking.ts';
 
 const TOWN = { name: 'Town', position: { lat: 17, lon: -99 } };
 const STATIONS = [0, 120, 240].map((bearing) => pointAtBearing(TOWN.position, bearing, 10_000));

@@ -4,7 +4,7 @@ import { describe, test } from 'node:test';
 import fc from 'fast-check';
 import { createSignatureVerifier } from '../../../../platform/crypto/create-verifier.ts';
 import { parsePublicKey } from '../../../../platform/crypto/p256-key.ts';
-import { envelopeVector, rfcVector } from '../../../support/vectors.ts';
+import { envelopeVector, rfcVector } from '../../../../testbed/protocol/vectors.ts';
 
 const N = 0xffffffff00000000ffffffffffffffffbce6faada7179e84f3b9cac2fc632551n;
 

@@ -13,7 +13,7 @@ import { createBroadcasterMetrics } from '../../../../services/broadcaster/metri
 import type { AlertStreamEntry } from '../../../../services/broadcaster/stream/alert-entry.ts';
 import { AlertStream } from '../../../../services/broadcaster/stream/alert-stream.ts';
 import type { RawStreamEntry, StreamEndPosition } from '../../../../services/broadcaster/stream/stream-reader.ts';
-import { transitionRequest } from '../../../support/alert-requests.ts';
+import { transitionRequest } from '../../../../testbed/alerts/alert-requests.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 
 /** A stream in memory to which something is appended while it is read. */

@@ -15,9 +15,10 @@ import { renderSms } from '../../../../services/notifier/channels/sms-text.ts';
 import { drawMapSvg } from '../../../../services/notifier/map/draw-map.ts';
 import type { OutgoingMessage } from '../../../../services/notifier/messages/message.ts';
 import { toMapRenderRequest } from '../../../../services/notifier/map/map-request.ts';
+import { EPICENTRE, QUORUM_RULES, quorumOf, SOUTH } from '../../../../testbed/alerts/quorums.ts';
 import { compose, track, type Setting } from '../../../support/composed-alert.ts';
-import { DEVICE_DATA, EPICENTRE, QUORUM_RULES, quorumOf, SOUTH } from '../../../support/earthquakes.ts';
-import { shakingOfMagnitude, shakingOfSites } from '../../../support/shaking.ts';
+import { DEVICE_DATA } from '../../../support/earthquakes.ts';
+import { shakingOfMagnitude, shakingOfSites } from '../../../../testbed/alerts/shaking.ts';
 
 const [earthquake, gunshot] = QUORUM_RULES;
 const rule = { ...earthquake, cap: { instruction: 'Open the fire station doors.' } };

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ExcursionLookup } from '../../../../services/notifier/send/excursion-lookup.ts';
+import { thresholdRule } from '../../../../testbed/registry/threshold-rule.ts';
 import { compose, track } from '../../../support/composed-alert.ts';
-import { thresholdRule } from '../../../support/detecting.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 
 const LIMITS = { id: 'mains', scope: { metrics: ['v'] }, when: 'above', limit: 250, clear_limit: 245 };

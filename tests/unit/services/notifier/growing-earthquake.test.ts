@@ -5,7 +5,7 @@ import { createDrillTransition } from '../../../../core/residents/drill.ts';
 import { intensityRadiusM } from '../../../../core/seismology/intensity.ts';
 import { intensityAt, type ShakingEstimate } from '../../../../core/seismology/shaking.ts';
 import { NotificationWorld, ORIGIN, OUTAGE } from '../../../support/notification-world.ts';
-import { shakingOfMagnitude } from '../../../support/shaking.ts';
+import { shakingOfMagnitude } from '../../../../testbed/alerts/shaking.ts';
 
 const north = (km: number) => ({ lat: ORIGIN.lat + km / 111.2, lon: ORIGIN.lon });
 /** The sensors are in `north`. `city` has none. */

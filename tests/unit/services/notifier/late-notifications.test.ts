@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { ZoneOutline } from '../../../../core/geo/zone-outline.ts';
 import { compose, track } from '../../../support/composed-alert.ts';
 import { NotificationWorld, ORIGIN, OUTAGE } from '../../../support/notification-world.ts';
-import { shakingOfMagnitude } from '../../../support/shaking.ts';
+import { shakingOfMagnitude } from '../../../../testbed/alerts/shaking.ts';
 
 function open() {
   const world = new NotificationWorld();

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { MapRenderer } from '../../../../services/notifier/map/map-renderer.ts';
 import { createAlertMapCache } from '../../../../services/notifier/map/create-map-cache.ts';
-import { QUORUM_RULES } from '../../../support/earthquakes.ts';
+import { QUORUM_RULES } from '../../../../testbed/alerts/quorums.ts';
 
 test('the renderer is warmed up once, and only when an earthquake email is possible', async (t) => {
   t.mock.timers.enable({ apis: ['setInterval'] });

@@ -7,7 +7,7 @@ import type { AlertChange } from '../../../../core/notifications/tracked-alert.t
 import { writeAttributes } from '../../../../services/notifier/sirens/mqtt-messages.ts';
 import { PUEBLA_ZONE } from '../../../support/earthquakes.ts';
 import { NotificationWorld, ORIGIN } from '../../../support/notification-world.ts';
-import { shakingOfMagnitude } from '../../../support/shaking.ts';
+import { shakingOfMagnitude } from '../../../../testbed/alerts/shaking.ts';
 
 /** The S wave of an M7.5 reaches the siren's zone after 60 s, and the shaking there ends after about 150 s. */
 function open() {

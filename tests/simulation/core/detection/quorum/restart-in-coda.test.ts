@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs';
 import { test } from 'node:test';
 import { readRecordedDataset } from '../../../../../measure/bench/detection/network-folder.ts';
 import { loadRecording, replayRecording } from '../../../../../measure/bench/detection/replay-recording.ts';
-import { SHAKE_RECORDINGS } from '../../../../support/shake-stations.ts';
+import { SHAKE_RECORDINGS } from '../../../../../measure/bench/gateway/shake-stations.ts';
 import { earthquakeRules } from '../../../../support/simulated-stations.ts';
 
 const STATIONS = ['CLC', 'JRC2', 'SLA', 'WBM', 'WCS2', 'WNM', 'WVP2'].map((name) => `CI.${name}`);

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { Earthquake } from '../../../../../core/detection/quorum/earthquake/earthquake.ts';
 import { isRedundant } from '../../../../../core/detection/quorum/thinning.ts';
 import { advanceQuorum, associateTrigger } from '../../../../support/quorum-course.ts';
-import { shakingOfMagnitude } from '../../../../support/shaking.ts';
+import { shakingOfMagnitude } from '../../../../../testbed/alerts/shaking.ts';
 import {
   networkOf,
   quakeRule,

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isSameEarthquake } from '../../../../../core/detection/quorum/earthquake/same-earthquake.ts';
-import { shakingOfMagnitude } from '../../../../support/shaking.ts';
+import { shakingOfMagnitude } from '../../../../../testbed/alerts/shaking.ts';
 import { shippedRules } from '../../../../support/shipped-rules.ts';
 
 function quake(device: string, atS: number, magnitude: number, lon = 0) {

@@ -9,7 +9,7 @@ import { encodeSenml } from '../../../../../firmware-sim/envelope/encode-senml.t
 import { createAccelerationPack } from '../../../../../firmware-sim/pack.ts';
 import { assertScannerMatchesDecoder } from '../../../../../measure/fuzz/oracles/scanned-pack.ts';
 import { parsePackContent } from '../../../../../services/ingest/verify/parse-pack-content.ts';
-import { readingsOf } from '../../../../support/parse-pack.ts';
+import { readingsOf } from '../../../../../testbed/readings/parse-pack.ts';
 
 interface Vector {
   name: string;

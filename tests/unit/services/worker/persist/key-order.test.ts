@@ -9,7 +9,8 @@ import {
   readingIndexOf,
   type PackWithMetricIds,
 } from '../../../../../services/worker/persist/key-order.ts';
-import { numberReading, packOf } from '../../../../support/admitted-packs.ts';
+import { numberReading } from '../../../../../testbed/readings/packs.ts';
+import { packOf } from '../../../../support/admitted-packs.ts';
 
 const DAY_US = 86_400_000_000;
 const MIDNIGHT_US = 20_000 * DAY_US;

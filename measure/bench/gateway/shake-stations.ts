@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { z } from 'zod';
-import { readRecordedDataset } from '../../measure/bench/detection/network-folder.ts';
+import { readRecordedDataset } from '../detection/network-folder.ts';
 
 export const SHAKE_RECORDINGS = join('..', 'shared', 'data', 'california');
 export const FRAMES_PER_S = 4;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
+import { eventually } from '../eventually.ts';
 import { deliver } from './deliver.ts';
 import { apiKeyOf, enrolment, getRequest, parseAnswer } from './enrolling.ts';
-import { eventually } from './eventually.ts';
 import { send, type RawResponse } from './raw-http.ts';
 import { SignedDevice } from './signed-device.ts';
 

@@ -1,8 +1,8 @@
 import type { Pool } from 'pg';
 import { PartitionCreator } from '../../platform/postgres/partitions.ts';
-import { thresholdRule } from './detecting.ts';
-import { deviceRegistration } from './registrations.ts';
-import { Registry } from './registry.ts';
+import { thresholdRule } from '../registry/threshold-rule.ts';
+import { deviceRegistration } from '../registry/registrations.ts';
+import { Registry } from '../registry/registry.ts';
 
 const DAY_MS = 86_400_000;
 

@@ -19,8 +19,8 @@ import { startProcess, type RunningProcess } from '../../runtime/process/running
 import { compiledProgramPath } from '../../runtime/settings/compiled.ts';
 import { withoutTelltaleSettings } from '../../runtime/settings/environment.ts';
 import { sumMetric } from '../../runtime/terminal/read-metrics.ts';
-import { ADMIN, valueOf } from './control.ts';
-import { eventually } from './eventually.ts';
+import { eventually } from '../eventually.ts';
+import { ADMIN, valueOf } from '../registry/control.ts';
 
 const STOP_DEADLINE_MS = 10_000;
 
