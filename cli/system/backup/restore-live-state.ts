@@ -21,6 +21,13 @@ export async function requireStoppedServices(redis: Redis): Promise<void> {
   }
 }
 
+export async function resetProofsAndRollouts(database: Pool): Promise<void> {
+  // Old probe results would show a notifier that is just starting as stopped.
+  await database.query('DELETE FROM proofs');
+  // The rollout may have been cancelled since the backup.
+  await database.query(`UPDATE rollouts SET state = 'paused', waiting_for = NULL WHERE state = 'running'`);
+}
+
 /** Replaces Telltale's keys, except the shard count. Alert transitions go to the database, where nobody is told of them. */
 export async function loadRedis(redis: Redis, database: Pool, records: AsyncIterable<BackupRecord>): Promise<void> {
   for await (const keys of scanTelltaleKeys(redis))

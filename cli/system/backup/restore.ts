@@ -17,7 +17,7 @@ import { withRedis } from '../../stores/with-stores.ts';
 import { readArchive } from './archive.ts';
 import { connectToDatabase, hasTelltaleTables, loadDatabase } from './database.ts';
 import type { BackupRecord, RecordOf } from './records.ts';
-import { endActiveAlerts, loadRedis, requireStoppedServices } from './restore-live-state.ts';
+import { endActiveAlerts, loadRedis, requireStoppedServices, resetProofsAndRollouts } from './restore-live-state.ts';
 import { findChangedSecrets, stageSecrets, withoutServerUrls } from './secrets.ts';
 import { findDataFolder, openRunningStores, rethrowWithFix, type BackupStores, type StoreOpener } from './stores.ts';
 import { PrimaryClient } from '../../../platform/postgres/primary-client.ts';
@@ -139,10 +139,7 @@ async function restoreStores(
     await database.query('COMMIT');
     await secrets.commit();
     await migrate(stores.databaseUrl, () => undefined);
-    // Old probe results would show a notifier that is just starting as stopped.
-    await pool.query('DELETE FROM proofs');
-    // The rollout may have been cancelled since the backup.
-    await pool.query(`UPDATE rollouts SET state = 'paused', waiting_for = NULL WHERE state = 'running'`);
+    await resetProofsAndRollouts(pool);
     await loadRedis(redis, pool, read());
     const ended = await endActiveAlerts(pool, start.createdMs);
     await (start.shards === null ? redis.del(redisKeys.shardCount) : redis.set(redisKeys.shardCount, start.shards));

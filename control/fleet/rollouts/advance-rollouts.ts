@@ -1,15 +1,15 @@
 import type { KeyObject } from 'node:crypto';
 import type { PoolClient } from 'pg';
-import type { DeviceSettings, Rollout } from '../../../contracts/api/rollouts.ts';
-import { formatConfig, type SignedManifest } from '../../../contracts/protocol/management.ts';
+import type { Rollout } from '../../../contracts/api/rollouts.ts';
+import type { SignedManifest } from '../../../contracts/protocol/management.ts';
 import { authenticRefusalVersion, followAttempt, type Progress } from '../../../core/rollouts/follow-attempt.ts';
 import { planBatch } from '../../../core/rollouts/plan-batch.ts';
-import { signText } from '../../../platform/crypto/text-signature.ts';
 import { SYSTEM_ACTOR } from '../../actor.ts';
 import { appendAudit } from '../../security/audit/append-audit.ts';
 import { IS_UNFINISHED_SQL, ROLLS_OUT_IMAGE_SQL } from './firmware-images.ts';
 import type { ObservedFleet } from './observe-fleet.ts';
 import { LOCK_ROLLOUTS_SQL } from './rollout-lock.ts';
+import { applyChange, signAndStoreConfig, type IssuedConfig } from './sign-config.ts';
 import { decideSkip } from './skip-reason.ts';
 
 const MAX_VERSION = 2 ** 32 - 1;
@@ -25,11 +25,6 @@ interface Member {
   readonly id: string;
   readonly disabled: boolean;
   progress: Progress;
-}
-
-interface IssuedConfig {
-  readonly settings: DeviceSettings;
-  readonly version: number;
 }
 
 /** Takes every unfinished rollout one step further, and signs the resulting configurations. Call it in a transaction. */
@@ -167,36 +162,14 @@ class RolloutPass {
     return Math.min(MAX_VERSION, Math.max(Math.floor(this.#fleet.nowMs / 1000), highest + 1));
   }
 
-  /** A configuration is the device's settings plus the change on offer, so a failed change drops out by itself. */
   async signConfigs(rollouts: readonly StoredRollout[], key: KeyObject): Promise<void> {
     const offers = this.#members.filter(({ progress }) => ['updating', 'verifying'].includes(progress.state));
     for (const device of this.#outdated) {
       const offer = offers.find(({ id }) => id === device);
-      const { change = {}, image } = rollouts.find(({ id }) => id === offer?.rollout_id) ?? {};
-      const [settings, version] = [this.#configs.get(device)?.settings ?? {}, this.#nextVersion(device)];
-      const offered = applyChange(settings, change);
-      const signed = formatConfig(
-        {
-          device,
-          version,
-          sampleRateHz: offered.sample_rate_hz,
-          sendIntervalMs: offered.send_interval_ms,
-          servers: offered.servers,
-          restart: change.restart && offer?.progress.attempt?.version,
-          firmware: image ?? undefined,
-        },
-        (text) => signText(key, text),
-      );
-      await this.#client.query(
-        `INSERT INTO device_configs (device_id, settings, version, signed) VALUES ($1, $2, $3, $4)
-         ON CONFLICT (device_id) DO UPDATE SET settings = $2, version = $3, signed = $4`,
-        [device, settings, version, signed],
-      );
+      const { change, image } = rollouts.find(({ id }) => id === offer?.rollout_id) ?? {};
+      const config = { settings: this.#configs.get(device)?.settings ?? {}, version: this.#nextVersion(device) };
+      const attemptVersion = offer?.progress.attempt?.version;
+      await signAndStoreConfig(this.#client, key, device, config, { change, image, attemptVersion });
     }
   }
-}
-
-function applyChange(settings: DeviceSettings, change: DeviceSettings) {
-  const { sample_rate_hz: rate, send_interval_ms: interval, servers } = { ...settings, ...change };
-  return { sample_rate_hz: rate ?? undefined, send_interval_ms: interval ?? undefined, servers: servers ?? undefined };
 }
