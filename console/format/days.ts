@@ -1,8 +1,9 @@
+import { addDays } from '../../core/time/add-days.ts';
+import { DAY_MS, HOUR_MS } from '../../core/time/units.ts';
+
 export const TIME_RANGES = ['day', 'week', 'month', 'year'] as const;
 export type TimeRange = (typeof TIME_RANGES)[number];
 
-const HOUR_MS = 3_600_000;
-export const DAY_MS = 86_400_000;
 const DAYS: Readonly<Record<TimeRange, number>> = { day: 1, week: 7, month: 30, year: 365 };
 
 /**
@@ -22,10 +23,7 @@ export function toLocalDate(ms: number, timeZone: string): string {
 
 /** The `count` ISO dates up to and including `last`, oldest first. */
 export function datesEndingAt(last: string, count: number): readonly string[] {
-  const lastMs = Date.parse(last);
-  return Array.from({ length: count }, (_, index) =>
-    new Date(lastMs - (count - 1 - index) * DAY_MS).toISOString().slice(0, 10),
-  );
+  return Array.from({ length: count }, (_, index) => addDays(last, index + 1 - count));
 }
 
 /**

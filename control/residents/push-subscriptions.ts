@@ -8,6 +8,7 @@ import { distanceM, type Position } from '../../core/geo/position.ts';
 import { localNameOfTown, type Place } from '../../core/places/place.ts';
 import { localiseTownName } from '../../core/places/town-names.ts';
 import { successResult } from '../../core/result.ts';
+import { HOUR_S } from '../../core/time/units.ts';
 import { parseIpAddress, rateLimitKeyOfAddress } from '../../platform/http/client-address.ts';
 import { readNamedPlaces } from '../../platform/redis/read-projection.ts';
 import { readResidentSettings } from '../../platform/redis/resident-settings.ts';
@@ -25,7 +26,6 @@ export interface PushLimits {
   readonly services: readonly string[];
 }
 
-const HOUR_S = 3600;
 const TESTS_PER_MINUTE = 3;
 /** A test that no notifier picks up in this time is dropped, so that it cannot startle anybody later. */
 const TEST_WAIT_S = 30;

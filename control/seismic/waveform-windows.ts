@@ -3,10 +3,10 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { successResult } from '../../core/result.ts';
 import type { SeismicChannel } from '../../core/seismic-formats/channel.ts';
 import type { TimeWindow } from '../../core/seismic-formats/miniseed/channel-encoder.ts';
+import { DAY_MS } from '../../core/time/units.ts';
 import { errorOutcome, type Outcome } from '../outcome.ts';
 import { matchesSelection, type ChannelFilter, type ChannelSelection } from './inventory.ts';
 
-const DAY_MS = 86_400_000;
 const MAX_DAYS = 31;
 /** About 1.4 GB: eleven days of one three-channel station at 100 Hz. */
 const MAX_SAMPLES = 300_000_000;

@@ -1,8 +1,7 @@
 import { minutesUntilScheduleOpens, isScheduleOpen, mutesAt } from '../detection/rules/active-hours.ts';
+import { MINUTE_MS } from '../time/units.ts';
 import type { RoutingConfig, RoutePolicy } from './routing.ts';
 import type { TrackedAlert } from './tracked-alert.ts';
-
-const MINUTE_MS = 60_000;
 
 export function quietUntilMs(
   { mutes }: RoutingConfig,

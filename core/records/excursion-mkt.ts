@@ -1,8 +1,7 @@
+import { MINUTE_MS } from '../time/units.ts';
 import { splitByOffset, type OffsetPeriod } from './calibration.ts';
 import type { holdReadings, MinuteRange } from './held-readings.ts';
 import type { kineticScaleOf } from './kinetic-temperature.ts';
-
-const MINUTE_MS = 60_000;
 
 interface Excursion extends Record<'ended_at' | 'cancelled_at', string | null> {
   started_at: string;

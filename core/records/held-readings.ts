@@ -4,6 +4,7 @@ import {
   MISSED_REPORTS,
   UNKNOWN_INTERVAL_US,
 } from '../telemetry/expected-interval.ts';
+import { MINUTE_US } from '../time/units.ts';
 
 /** A time range in Unix minutes; the end is exclusive. */
 export type MinuteRange = readonly [from: number, to: number];
@@ -16,7 +17,6 @@ export const toIsoRange = ([from, to]: MinuteRange) => ({
   to: new Date(to * 60_000).toISOString(),
 });
 
-const MINUTE_US = 60e6;
 const MIN_GAP_MINUTES = 5;
 /** Fewer intervals than this say nothing about how often a device reports. */
 const MIN_INTERVALS = 5;

@@ -1,6 +1,6 @@
 import { localTimeToUnixMs } from '../time/local-timestamp.ts';
+import { DAY_MS } from '../time/units.ts';
 
-const DAY_MS = 86_400_000;
 const isDate = (bound: string): boolean => bound.length === '2026-01-01'.length;
 
 /** A calendar day in a time zone. Unix milliseconds; `toMs` is exclusive. */

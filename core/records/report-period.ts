@@ -1,15 +1,12 @@
+import { addDays } from '../time/add-days.ts';
 import { localTimeToUnixMs } from '../time/local-timestamp.ts';
 import { createUtcOffsetLookup } from '../time/utc-offset.ts';
 
 export const REPORT_PERIODS = ['weekly', 'monthly'] as const;
 type PeriodLength = (typeof REPORT_PERIODS)[number];
 
-const DAY_MS = 86_400_000;
 /** Leaves a few hours after midnight for late readings, and is clear of clock changes. */
 const SEND_AT = '06:00';
-
-const addDays = (date: string, days: number): string =>
-  new Date(Date.parse(date) + days * DAY_MS).toISOString().slice(0, 10);
 
 export const localDateOf = (ms: number, timeZone: string): string =>
   new Date(ms + createUtcOffsetLookup(timeZone)(ms)).toISOString().slice(0, 10);

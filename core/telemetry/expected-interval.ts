@@ -1,3 +1,5 @@
+import { DAY_US } from '../time/units.ts';
+
 /**
  * The one definition of a sensor's interval, for reports, excursions, the offline state and health: how long it waits
  * when it has nothing new to report.
@@ -12,7 +14,6 @@ export const UNKNOWN_INTERVAL_US = 1200e6;
 /** Assumed for a sensor that reports on change and has not shown its heartbeat, so that an hourly one is no outage. */
 const UNSEEN_HEARTBEAT_US = 1500e6;
 const MIN_FASTER_RUN = 10;
-const DAY_US = 86_400e6;
 
 /** An interval that a run has confirmed, and the time since it last occurred. */
 export interface Heartbeat {

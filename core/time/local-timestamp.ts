@@ -1,4 +1,4 @@
-const DAY_MS = 86_400_000;
+import { DAY_MS } from './units.ts';
 
 /**
  * Converts a local date and time to Unix milliseconds. At a DST change, an ambiguous time resolves to its first

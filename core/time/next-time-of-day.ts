@@ -1,4 +1,5 @@
-const MINUTE_MS = 60_000;
+import { MINUTE_MS } from './units.ts';
+
 const DAY_MIN = 24 * 60;
 /** Search limit; exceeds any clock change or difference between time zones. */
 const MAX_SEARCH_MIN = 2 * DAY_MIN;

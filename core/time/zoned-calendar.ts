@@ -1,7 +1,8 @@
+import { HOUR_MS } from './units.ts';
+
 /** Splits time ranges into local hours or days of a time zone. Times are Unix milliseconds. */
 
 const QUARTER_MS = 900_000;
-const HOUR_MS = 3_600_000;
 const WEEK_MS = 7 * 24 * HOUR_MS;
 /** Lower bound on the length of a local day, with a margin. */
 const MIN_DAY_MS = 22 * HOUR_MS;

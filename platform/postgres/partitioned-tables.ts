@@ -1,4 +1,5 @@
 import { DatabaseError, type Pool, type PoolClient } from 'pg';
+import { DAY_MS } from '../../core/time/units.ts';
 import { restoreMinutes } from './readings/drop-minutes.ts';
 import { inTransaction } from './transaction.ts';
 
@@ -18,7 +19,6 @@ export const PARTITIONED_TABLES = Object.keys(PARTITION_PERIODS) as PartitionedT
 
 /** Dropping a partition locks the parent table, and all other queries queue behind the waiting lock. */
 const LOCK_TIMEOUT_MS = 2000;
-const DAY_MS = 86_400_000;
 
 export interface Partition {
   readonly name: string;

@@ -1,8 +1,8 @@
 import type { Pool } from 'pg';
+import { DAY_US } from '../../core/time/units.ts';
 import { PARTITION_PERIODS, type PartitionedTable } from './partitioned-tables.ts';
 import { inTransaction } from './transaction.ts';
 
-const DAY_US = 86_400_000_000;
 /** Advisory lock key for creating partitions: "part" in ASCII. */
 const PARTITIONS_LOCK = 0x70617274;
 

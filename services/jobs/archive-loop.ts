@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { setFlagsFromString } from 'node:v8';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { archiveClosedDays, deleteUnusedObjects } from '../../control/system/archive/archive-closed-days.ts';
+import { DAY_MS } from '../../core/time/units.ts';
 import { ObjectStore } from '../../platform/archive/object-store.ts';
 import { RunLoop } from '../../platform/lifecycle/run-loop.ts';
 import type { ServiceContext } from '../../platform/lifecycle/run-service.ts';
@@ -11,7 +12,6 @@ import { findOutdatedReader } from '../../platform/redis/outdated-readers.ts';
 import type { JobsConfig } from './config.ts';
 
 const INTERVAL_MS = 120_000;
-const DAY_MS = 86_400_000;
 /** Archiving takes at most half of the time of one connection and one core. */
 const PAUSE_RATIO = 1;
 /** Comparing a large day with the catalogue takes longer than the other pool allows. */

@@ -1,10 +1,9 @@
 import type { Pool } from 'pg';
+import { DAY_MS } from '../../core/time/units.ts';
 import { PartitionCreator } from '../../platform/postgres/partitions.ts';
 import { thresholdRule } from '../registry/threshold-rule.ts';
 import { deviceRegistration } from '../registry/registrations.ts';
 import { Registry } from '../registry/registry.ts';
-
-const DAY_MS = 86_400_000;
 
 /**
  * Adds thermometers with a limit of 8 °C, and the minute rollups of one reading every ten minutes.

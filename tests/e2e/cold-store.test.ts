@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import pg from 'pg';
 import { formatDuration } from '../../core/time/format-duration.ts';
+import { DAY_MS, HOUR_MS } from '../../core/time/units.ts';
 import { visibleTexts } from '../../testbed/browser/console-browser.ts';
 import { choose, click, download, fill, openConsoleBrowser, shows } from '../support/console-browser.ts';
 import { enrolSensor, type EnrolledSensor } from '../../testbed/protocol/enrolled-sensor.ts';
@@ -13,8 +14,6 @@ import { headerOf, MailServer, partOf } from '../../testbed/stack/mail-server.ts
 import { npmStart } from '../support/npm-start.ts';
 import { findPlatformPorts } from '../support/platform-ports.ts';
 
-const HOUR_MS = 3_600_000;
-const DAY_MS = 24 * HOUR_MS;
 const DEADLINE_MS = 60_000;
 const TOKEN = /te_[\w-]{43}/;
 const HEADLINE = 'Temperature out of range';

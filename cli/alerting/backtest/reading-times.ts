@@ -1,10 +1,10 @@
+import { DAY_MS } from '../../../core/time/units.ts';
 import { createUtcOffsetLookup } from '../../../core/time/utc-offset.ts';
 
 export const DATE_TIME =
   /^(\d+)[-/.](\d\d?)[-/.](\d+)(?:[T,\s]+(\d\d?):([0-5]\d)(?::([0-5]\d)(?:[.,](\d+))?)?\s?(?:([ap])\.?\s?m\.?)?\s?(Z|UTC|[+-]\d\d(?::?\d\d)?)?)?$/i;
 export const NUMBER = /^-?\d+(?:[.,]\d+)?$/;
 export const OFFSET = /(?:^|UTC|GMT) ?([+-])(\d\d?):?(\d\d)?\b|^Z$|(?:UTC|GMT)(?!\W*\d)/i;
-const DAY_MS = 86_400_000;
 
 /** Returns a function from one of a file's times to Unix microseconds, or to the reason why it is invalid. */
 export function createTimeParser(all: readonly string[], notes: Set<string>, zone = '', dateOrder = '') {

@@ -1,4 +1,5 @@
 import { loadArchiveUsage, restoreArchivedPeriod } from '../../../control/system/archive/restore-period.ts';
+import { DAY_MS } from '../../../core/time/units.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { probeArchive } from '../../../platform/postgres/archive-catalogue.ts';
 import { confirmOrThrow } from '../../options/confirm.ts';
@@ -7,8 +8,6 @@ import { printConfirmation, printResult, type OutputOptions } from '../../output
 import { openProgressBar } from '../../output/progress.ts';
 import { withCommandStores } from '../../stores/with-stores.ts';
 import { formatBytes, isoDay } from '../retention/format-size.ts';
-
-const DAY_MS = 86_400_000;
 
 export interface RestoreOptions extends OutputOptions {
   readonly from?: string;

@@ -1,11 +1,10 @@
 import { listTableStorageUsage, type TableStorageUsage } from '../../../control/system/retention/storage-growth.ts';
+import { DAY_MS } from '../../../core/time/units.ts';
 import { formatTable } from '../../output/table.ts';
 import { printNotice, printResult, type OutputOptions } from '../../output/print.ts';
 import { withCommandStores } from '../../stores/with-stores.ts';
 import { loadEffectiveRetention } from './find-retention.ts';
 import { formatBytes, isoDay } from './format-size.ts';
-
-const DAY_MS = 86_400_000;
 
 interface TableOutput {
   readonly table: string;

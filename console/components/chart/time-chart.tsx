@@ -1,4 +1,5 @@
 import { useMemo, useState } from 'preact/hooks';
+import { DAY_MS } from '../../../core/time/units.ts';
 import { serverNowMs } from '../../api/clock.ts';
 import { formatBoolean } from '../../format/booleans.ts';
 import { formatDisplayValue, formatOffset, unitSymbol } from '../../format/measures.ts';
@@ -29,7 +30,6 @@ interface TimeChartProps {
   readonly onZoom?: (range: TimeRange) => void;
 }
 
-const DAY_MS = 86_400_000;
 const MIN_ZOOM_MS = 500;
 const MIN_DRAG_PX = 6;
 const HOVER_TOLERANCE_PX = 12;

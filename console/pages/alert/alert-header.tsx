@@ -1,6 +1,7 @@
 import { useRef, useState } from 'preact/hooks';
 import type { Alert, AlertDetails } from '../../../contracts/api/alerts.ts';
 import { alertsApi } from '../../../contracts/api/endpoints/alerts.ts';
+import { HOUR_MS } from '../../../core/time/units.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { hasGlobalRole } from '../../api/permissions.ts';
@@ -52,8 +53,6 @@ interface AlertHeaderProps {
   readonly hasAllStations: boolean;
   readonly onAlertChange: (alert: Alert) => void;
 }
-
-const HOUR_MS = 3_600_000;
 
 export function AlertHeader({ alert, hasAllStations, onAlertChange }: AlertHeaderProps) {
   const t = texts.value;

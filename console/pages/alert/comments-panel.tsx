@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { AlertDetails } from '../../../contracts/api/alerts.ts';
 import { alertsApi } from '../../../contracts/api/endpoints/alerts.ts';
+import { DAY_MS } from '../../../core/time/units.ts';
 import { callApi } from '../../api/api.ts';
 import { now } from '../../api/clock.ts';
 import { currentUser } from '../../api/session.ts';
@@ -12,7 +13,6 @@ import { formatTimeOfDay, formatDateTime } from '../../format/times.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
 
 const MAX_COMMENT_LENGTH = 2000;
-const DAY_MS = 86_400_000;
 
 export function CommentsPanel({ alert, reload }: { readonly alert: AlertDetails; readonly reload: () => void }) {
   const t = texts.value.alertPage;

@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import { credentialsApi } from '../../../contracts/api/endpoints/credentials.ts';
+import { HOUR_S } from '../../../core/time/units.ts';
 import { callApi } from '../../api/api.ts';
 import { showErrorToast } from '../../app/toast.tsx';
 import { Form, FormActions, SelectField } from '../../components/form.tsx';
@@ -9,8 +10,6 @@ import { CopyableCode } from '../../components/copyable-code.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { newestKeyFirst, DeviceKeyRow } from './device-key-row.tsx';
 import type { KeyPanelProps } from './signing-keys-panel.tsx';
-
-const HOUR_S = 3600;
 
 /** Lists and rotates the API keys by which ingest identifies the device before verifying signatures. */
 export function ApiKeysPanel({ device, mayChange, reload }: KeyPanelProps) {

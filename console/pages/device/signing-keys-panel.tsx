@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { Device } from '../../../contracts/api/devices.ts';
 import { credentialsApi } from '../../../contracts/api/endpoints/credentials.ts';
+import { DAY_S } from '../../../core/time/units.ts';
 import { callApi } from '../../api/api.ts';
 import { showToast } from '../../app/toast.tsx';
 import { Dialog } from '../../components/dialog.tsx';
@@ -16,7 +17,6 @@ interface AddKeyDialogProps {
   readonly onClose: () => void;
 }
 
-const DAY_S = 86_400;
 const KEY_ID = '[A-Za-z0-9_\\-]{1,32}';
 
 /** Adds a signing key to a device, optionally expiring its other keys after an overlap period. */

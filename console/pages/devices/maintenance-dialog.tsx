@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { Maintenance } from '../../../contracts/api/maintenance.ts';
 import { MAX_MAINTENANCE_DAYS } from '../../../contracts/operations/device-action.ts';
+import { HOUR_MS } from '../../../core/time/units.ts';
 import { serverNowMs } from '../../api/clock.ts';
 import { showToast } from '../../app/toast.tsx';
 import { Dialog } from '../../components/dialog.tsx';
@@ -9,7 +10,6 @@ import { getFormText } from '../../format/form-data.ts';
 import { texts } from '../../i18n/texts.ts';
 import { applyDeviceAction } from './device-actions.ts';
 
-const HOUR_MS = 3_600_000;
 const PRESET_HOURS = [1, 2, 4, 8, 24, 168];
 
 /** The value of a `datetime-local` input, in the browser's time zone. */

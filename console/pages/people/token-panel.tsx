@@ -1,4 +1,5 @@
 import { tokensApi } from '../../../contracts/api/endpoints/tokens.ts';
+import { DAY_MS } from '../../../core/time/units.ts';
 import { useApi } from '../../api/use-api.ts';
 import { Form, FormActions, TextField, SelectField, type SelectOption } from '../../components/form.tsx';
 import { Panel, Table } from '../../components/layout.tsx';
@@ -19,7 +20,6 @@ import { formatZoneAccess } from './account-panel.tsx';
 const REFRESH_INTERVAL_MS = 15_000;
 /** A token unused for this long is highlighted as probably obsolete. */
 const IDLE_WARNING_MS = 30 * 86_400_000;
-const DAY_MS = 86_400_000;
 const LIFETIMES_DAYS = [30, 90, 365];
 
 export function ApiTokenPanel() {

@@ -1,6 +1,7 @@
 import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { recordsApi } from '../../../contracts/api/endpoints/records.ts';
 import { MAX_REPORT_DAYS, MAX_REPORT_DEVICES, type Report } from '../../../contracts/api/records.ts';
+import { DAY_MS } from '../../../core/time/units.ts';
 import { callApi } from '../../api/api.ts';
 import { currentUrl, updateQueryParams } from '../../app/router.ts';
 import { describeError } from '../../app/toast.tsx';
@@ -9,7 +10,7 @@ import { downloadUrl } from '../../components/files.ts';
 import { Form, SelectField, TextField } from '../../components/form.tsx';
 import { PageLayout, Panel } from '../../components/layout.tsx';
 import { useAction } from '../../components/use-action.ts';
-import { DAY_MS, listTimeZones, toLocalDate } from '../../format/days.ts';
+import { listTimeZones, toLocalDate } from '../../format/days.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { recordTexts } from '../../i18n/records.ts';
 import { userLocale } from '../../i18n/texts.ts';

@@ -1,7 +1,8 @@
 import type { Report, ReportMetric } from '../../../contracts/api/records.ts';
 import { localTimeToUnixMs } from '../../../core/time/local-timestamp.ts';
+import { DAY_MS } from '../../../core/time/units.ts';
 import { valueScaleOf } from '../../components/chart/chart-model.ts';
-import { DAY_MS, toLocalDate } from '../../format/days.ts';
+import { toLocalDate } from '../../format/days.ts';
 import { formatNumber } from '../../format/measures.ts';
 import { recordTexts } from '../../i18n/records.ts';
 import { userLocale } from '../../i18n/texts.ts';

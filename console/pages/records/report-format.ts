@@ -1,11 +1,10 @@
 import type { ReportExcursion, ReportMetric } from '../../../contracts/api/records.ts';
+import { HOUR_MS } from '../../../core/time/units.ts';
 import { createUtcOffsetLookup, formatUtcOffset } from '../../../core/time/utc-offset.ts';
 import { formatBoolean } from '../../format/booleans.ts';
 import { displayUnitOf } from '../../format/display-units.ts';
 import { formatInUnit, formatNumber, formatSignificant, NBSP, unitSymbol, withUnit } from '../../format/measures.ts';
 import type { Texts } from '../../i18n/en.ts';
-
-const HOUR_MS = 3_600_000;
 
 export type ReportClock = ReturnType<typeof createReportClock>;
 

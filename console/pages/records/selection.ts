@@ -1,5 +1,6 @@
+import { addDays } from '../../../core/time/add-days.ts';
 import { createZonedCalendar } from '../../../core/time/zoned-calendar.ts';
-import { DAY_MS, toLocalDate } from '../../format/days.ts';
+import { toLocalDate } from '../../format/days.ts';
 
 /** What to export or report on. Empty lists select everything. */
 export interface RecordSelection {
@@ -12,9 +13,6 @@ export interface RecordSelection {
 }
 
 export const PERIOD_PRESETS = ['week', 'month', 'lastMonth'] as const;
-
-const addDays = (date: string, days: number): string =>
-  new Date(Date.parse(date) + days * DAY_MS).toISOString().slice(0, 10);
 
 export function presetPeriod(preset: (typeof PERIOD_PRESETS)[number], today: string): { from: string; to: string } {
   const firstOfMonth = (date: string): string => `${date.slice(0, 8)}01`;

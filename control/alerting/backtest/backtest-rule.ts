@@ -3,6 +3,7 @@ import type { ReplayDevice, ReplayPack } from '../../../core/detection/engine/de
 import { isDeviceInRuleScope } from '../../../core/detection/engine/rule-index.ts';
 import type { DeviceRule, Rule } from '../../../core/detection/rules/rule.ts';
 import { successResult } from '../../../core/result.ts';
+import { DAY_S } from '../../../core/time/units.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import type { JobRunContext } from '../../system/jobs/job-context.ts';
 import type { Outcome } from '../../outcome.ts';
@@ -29,7 +30,6 @@ export interface BacktestRequest {
   readonly span?: { readonly from: string; readonly to: string } | undefined;
 }
 
-const DAY_S = 86_400;
 const PERIODS_S: Readonly<Record<BacktestPeriod, number>> = { day: DAY_S, week: 7 * DAY_S, month: 30 * DAY_S };
 const MAX_LISTED_ALERTS = 500;
 const RATE_WINDOW_S = 3 * 3600;

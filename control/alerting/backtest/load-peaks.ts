@@ -1,6 +1,7 @@
 import type { BacktestResult } from '../../../contracts/api/jobs.ts';
 import type { Rule, ThresholdRule } from '../../../core/detection/rules/rule.ts';
 import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
+import { HOUR_S } from '../../../core/time/units.ts';
 import { rollupsSql } from '../../../platform/postgres/readings/minutes.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { runThrottled, type DatabaseBudget } from './database-budget.ts';
@@ -18,7 +19,6 @@ interface PeakRow {
 }
 
 const STEPS = 144;
-const HOUR_S = 3600;
 /** Maximum number of rollup rows read per statement. */
 const MAX_ROWS_PER_QUERY = 10_000;
 const MAX_MINUTE_ROLLUP_SPAN_S = 2 * 86_400;

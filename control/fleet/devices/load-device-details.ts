@@ -2,6 +2,7 @@ import type { Device } from '../../../contracts/api/devices.ts';
 import { POSITION_METRIC } from '../../../core/detection/engine/reading-evaluation.ts';
 import { successResult } from '../../../core/result.ts';
 import { isAssumedInterval } from '../../../core/sensor-health/report-interval.ts';
+import { MINUTE_MS } from '../../../core/time/units.ts';
 import type { Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { ActiveRuleCache, ApplicableRules } from '../../alerting/rules/active-rules.ts';
@@ -37,7 +38,6 @@ interface DetailRow extends DeviceListRow {
   readonly per_s: Readonly<Record<string, number>> | null;
 }
 
-const MINUTE_MS = 60_000;
 const AVAILABILITY_MS = 30 * 86_400_000;
 
 /** Readings per second from $3 to $4. The first minute with readings may be partial, so it is left out. */

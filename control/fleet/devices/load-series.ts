@@ -2,6 +2,7 @@ import type { Pool } from 'pg';
 import { z } from 'zod';
 import type { ReadingsResponse } from '../../../contracts/api/devices.ts';
 import { successResult } from '../../../core/result.ts';
+import { MINUTE_MS } from '../../../core/time/units.ts';
 import { readSeriesBuckets } from '../../../platform/postgres/readings/aggregate-series.ts';
 import { readBooleanChanges } from '../../../platform/postgres/readings/boolean-changes.ts';
 import { readLatestReadings, readSeries } from '../../../platform/postgres/readings/read-series.ts';
@@ -25,7 +26,6 @@ const MAX_PREFERRED_RAW = 3000;
 /** Maximum readings scanned per metric. More would block the embedded database for too long. */
 const MAX_SCANNED_READINGS = 30_000;
 
-const MINUTE_MS = 60_000;
 /** Longest time range for which raw readings are considered. Longer ranges use rollups without counting. */
 const MAX_RAW_RANGE_MS = 3 * 3_600_000;
 const MAX_MINUTE_RANGE_MS = 3 * 86_400_000;

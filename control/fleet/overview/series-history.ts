@@ -1,11 +1,11 @@
 import type { Pool } from 'pg';
 import type { TileMetric } from '../../../contracts/api/overview.ts';
+import { DAY_S } from '../../../core/time/units.ts';
 import type { SeriesKey } from '../../../platform/postgres/readings/series-query.ts';
 import { addOffset, offsetAt } from '../../../core/records/calibration.ts';
 
 export type SeriesHistory = NonNullable<TileMetric['history']>;
 
-const DAY_S = 86_400;
 /** A day has 1,440 minute rollups per series. More series than this use the hour rollups, which bounds the scan. */
 const MAX_FINE_SERIES = 16;
 const FINE = { table: 'readings_minute', stepS: 900 };

@@ -10,6 +10,7 @@ import {
 import { kineticScaleOf } from '../../../core/records/kinetic-temperature.ts';
 import { listLocalDays } from '../../../core/records/period.ts';
 import { successResult } from '../../../core/result.ts';
+import { DAY_MS } from '../../../core/time/units.ts';
 import { listSeries, type NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import type { Actor } from '../../actor.ts';
 import { waitUntilAlertsPersisted } from '../../alerting/alerts/wait-for-stored-alerts.ts';
@@ -30,7 +31,6 @@ import { limitAfter, loadRetentionLimits } from './retention-limits.ts';
 import { digestFigures, listReviews } from './reviews.ts';
 import { checkSelection, pageSelectedDevices } from './select-series.ts';
 
-const DAY_MS = 86_400_000;
 /** Bounds the duration of a request and the size of its response. */
 const MAX_SERIES_DAYS = 40_000;
 

@@ -5,6 +5,7 @@ import { mktWindowOf, mktWithin, probesOfExcursion } from '../../../core/records
 import { configuredGapMinutes, holdReadings, toIsoRange } from '../../../core/records/held-readings.ts';
 import { kineticScaleOf } from '../../../core/records/kinetic-temperature.ts';
 import type { LocalDay } from '../../../core/records/period.ts';
+import { HOUR_MS, MINUTE_MS } from '../../../core/time/units.ts';
 import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { rollupsSql } from '../../../platform/postgres/readings/minutes.ts';
 import { loadTimeline } from './load-timeline.ts';
@@ -12,8 +13,6 @@ import type { RetentionLimits } from './retention-limits.ts';
 import type { RecordDevice } from './select-series.ts';
 import { SeriesTotals, type Probe } from './series-totals.ts';
 
-const MINUTE_MS = 60_000;
-const HOUR_MS = 3_600_000;
 /** The time before a period that is read too, for the value that holds at its start and for the sensor's interval. */
 const LEAD_IN_MS = 48 * HOUR_MS;
 

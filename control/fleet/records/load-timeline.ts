@@ -1,11 +1,11 @@
 import type { Pool } from 'pg';
+import { MINUTE_MS } from '../../../core/time/units.ts';
 import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { readRollups } from '../../../platform/postgres/readings/minutes.ts';
 import { runThrottled } from '../../alerting/backtest/database-budget.ts';
 import { budgetOf } from './select-series.ts';
 import type { Rollups } from './series-totals.ts';
 
-const MINUTE_MS = 60_000;
 const ROWS_PER_STATEMENT = 6000;
 /** A statement is planned for each daily partition in its window, so the window follows the density of the rows. */
 const MAX_WINDOW_MINUTES = 32 * 1440;

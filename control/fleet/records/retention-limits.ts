@@ -1,9 +1,8 @@
 import type { Pool } from 'pg';
+import { DAY_MS } from '../../../core/time/units.ts';
 import { endOfPartition, findPartitionSpan } from '../../../platform/postgres/partitioned-tables.ts';
 import { readPublishedRetentionSettings } from '../../../platform/redis/retention-report.ts';
 import type { DatabaseStore, Stores } from '../../stores.ts';
-
-const DAY_MS = 86_400_000;
 
 /** For each kind of record, the time before which it may have been deleted: Unix milliseconds, or -Infinity. */
 export type RetentionLimits = Readonly<Record<'readings' | 'minutes' | 'hours' | 'alerts', number>>;

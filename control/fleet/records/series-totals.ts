@@ -4,8 +4,8 @@ import { addOffset, type OffsetPeriod } from '../../../core/records/calibration.
 import { probesOfExcursion } from '../../../core/records/excursion-mkt.ts';
 import { kineticScaleOf } from '../../../core/records/kinetic-temperature.ts';
 import type { LocalDay } from '../../../core/records/period.ts';
+import { MINUTE_MS } from '../../../core/time/units.ts';
 
-const MINUTE_MS = 60_000;
 const CHART_STEPS_MINUTES = [5, 15, 30, 60, 180, 360, 720];
 const MAX_CHART_STEPS = 400;
 /**

@@ -1,13 +1,12 @@
 import { createHash, randomBytes } from 'node:crypto';
 import type { PoolClient } from 'pg';
 import { successResult } from '../../../core/result.ts';
+import { HOUR_S } from '../../../core/time/units.ts';
 import type { Actor } from '../../actor.ts';
 import { changeWithAudit } from '../../change-with-audit.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { SignInMethod } from '../sessions/open-session.ts';
 import { findAccountInScope, accountNotFound, accountAuditSubject, type AccountStores } from './stored-account.ts';
-
-const HOUR_S = 3600;
 
 export interface SignInLink {
   /** Goes into the fragment of the console URL, which is never sent to servers or logged. */

@@ -9,6 +9,7 @@ import {
 } from '../../../core/access/client-anomalies.ts';
 import { nextBlockPeriod, type BlockBackoffPolicy, type BlockPeriod } from '../../../core/limits/block-period.ts';
 import { successResult } from '../../../core/result.ts';
+import { HOUR_MS } from '../../../core/time/units.ts';
 import { nameBasedUuid } from '../../../platform/crypto/name-based-uuid.ts';
 import { insertSecurityEvents } from '../../../platform/postgres/security-event-store.ts';
 import { SYSTEM_ACTOR } from '../../actor.ts';
@@ -27,7 +28,6 @@ interface Suspect extends ClientRejections {
   readonly before: BlockPeriod | undefined;
 }
 
-const HOUR_MS = 3_600_000;
 /** An address counts as shared if an authenticated user was served from it within this interval. */
 const SHARED_ADDRESS_WINDOW_MS = 600_000;
 

@@ -1,13 +1,13 @@
 import type { SecurityAnomaly, SecuritySummary, ClientTraffic, ClientBlock } from '../../../contracts/api/security.ts';
 import { CLIENT_ANOMALY_KINDS } from '../../../core/access/client-anomalies.ts';
 import { successResult } from '../../../core/result.ts';
+import { HOUR_MS } from '../../../core/time/units.ts';
 import { checkRole, type Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { loadClientBlocks, formatIpAddressSql } from './block-client.ts';
 
 const HOURS = 24;
-const HOUR_MS = 3_600_000;
 const MAX_ANOMALIES = 50;
 const MAX_CLIENTS = 20;
 const MAX_NAMES = 5;

@@ -6,6 +6,7 @@ import {
   readEventText,
   type ListedEarthquake,
 } from '../../../core/seismic-formats/read-event-text.ts';
+import { DAY_MS } from '../../../core/time/units.ts';
 import { isSameEarthquake, MONTH_MS, originMs, REGION_M } from '../../../core/track-record/judge.ts';
 import { minMagnitudeAt } from '../../../core/track-record/match-alerts.ts';
 import type { FdsnClient } from '../../../platform/fdsn/fdsn-client.ts';
@@ -19,7 +20,6 @@ export interface Region extends Position {
   readonly radiusKm: number;
 }
 
-const DAY_MS = 86_400_000;
 const MIN_MAGNITUDE = { region: 2, world: 4 };
 const MAX_LOOKUPS = 10;
 const EMPTY = 'it lists no earthquake in the last 30 days. Check that it covers your region';

@@ -1,4 +1,5 @@
 import { MAX_CHUNK_SPAN_US } from '../../../core/telemetry/chunk/chunk.ts';
+import { DAY_US } from '../../../core/time/units.ts';
 import { listPartitions } from '../../../platform/postgres/partitioned-tables.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { restoreMinutes } from '../../../platform/postgres/readings/drop-minutes.ts';
@@ -6,7 +7,6 @@ import type { DatabaseStore } from '../../stores.ts';
 
 /** About 80 messages and 25,000 readings, in a statement that is short even on the embedded database. */
 const PAGES_PER_BATCH = 4;
-const DAY_US = 86_400_000_000;
 
 /** One statement, so that readers and writers see each reading in exactly one table. The rollups already count it. */
 const moveToRows = (partition: string): string => `

@@ -1,4 +1,5 @@
 import type { GrowthRate } from '../../../core/health/disk-space.ts';
+import { DAY_S } from '../../../core/time/units.ts';
 import { listPartitions, PARTITIONED_TABLES, type Partition } from '../../../platform/postgres/partitioned-tables.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { RETENTION_TABLES, type RetentionTable } from './policies.ts';
@@ -27,7 +28,6 @@ export async function listTableStorageUsage({ database }: DatabaseStore): Promis
 export const STORAGE_SAMPLE_INTERVAL_S = 120;
 /** A longer gap between samples is downtime, which would dilute the rate. */
 const MAX_GAP_S = 3 * STORAGE_SAMPLE_INTERVAL_S;
-const DAY_S = 86_400;
 
 export interface StorageGrowth {
   readonly bytes: number;

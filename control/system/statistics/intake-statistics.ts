@@ -1,4 +1,5 @@
 import type { Pool } from 'pg';
+import { HOUR_S } from '../../../core/time/units.ts';
 import { inTimeRangeSql, bucketNumberSql, type StatisticsScope } from './statistics-scope.ts';
 
 /** Ingest totals of one time bucket for the devices that share a set of zones. */
@@ -33,8 +34,6 @@ async function loadFleetIntake(
   );
   return rows;
 }
-
-const HOUR_S = 3600;
 
 /**
  * Counts readings from the hourly (UTC) rollups. An hour that a bucket boundary splits, as midnight does in Kolkata,

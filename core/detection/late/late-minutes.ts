@@ -1,13 +1,13 @@
 /** Tracks the minutes for which stations have sent readings that were too late to vote in an earthquake quorum. */
 import { isEarthquakeRule } from '../../alerts/earthquake.ts';
 import type { EnvelopeTimes } from '../../telemetry/reading.ts';
+import { MINUTE_US } from '../../time/units.ts';
 import { freshReadingCutoffUs } from '../engine/reading-age.ts';
 import type { ReadingColumns } from '../engine/reading-columns.ts';
 import { isDeviceInRuleScope, type RuleIndex, type RuleTargetDevice } from '../engine/rule-index.ts';
 import type { DeviceRule, QuorumRule } from '../rules/rule.ts';
 import { inputMetricsOf } from '../signal/geophone.ts';
 
-export const MINUTE_US = 60e6;
 /** An upload has moved on once it has added nothing to a minute for this long. */
 export const SETTLE_MS = 10_000;
 /** Limits the wait for other uploads, so that no device can hold back the others' minutes. */

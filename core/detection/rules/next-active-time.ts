@@ -1,3 +1,4 @@
+import { MINUTE_MS } from '../../time/units.ts';
 import {
   minutesUntilScheduleOpens,
   isRuleScheduledAndUnmuted,
@@ -8,7 +9,6 @@ import {
 } from './active-hours.ts';
 import { maintenanceAt } from './maintenance.ts';
 
-const MINUTE_MS = 60_000;
 /** Search limit: every window opens once a week, and a daylight-saving change may skip it once. */
 const MAX_SEARCH_MS = 15 * 24 * 60 * MINUTE_MS;
 

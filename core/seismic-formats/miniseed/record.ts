@@ -1,3 +1,5 @@
+import { DAY_MS } from '../../time/units.ts';
+
 /** Writes miniSEED 2 data records (SEED 2.4, chapter 8): 512 bytes, big-endian, uncompressed 32-bit integers. */
 
 export const RECORD_BYTES = 512;
@@ -12,7 +14,6 @@ const BIG_ENDIAN = 1;
 const CLIPPING_FLAG = 0b10;
 const MAX_INT16 = 32_767;
 const MAX_SEQUENCE = 999_999;
-const DAY_MS = 86_400_000;
 
 export interface ChannelCodes {
   readonly network: string;

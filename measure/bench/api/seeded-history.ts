@@ -1,7 +1,6 @@
 import type { Pool } from 'pg';
+import { DAY_MS } from '../../../core/time/units.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
-
-const DAY_MS = 86_400_000;
 
 export interface SeededHistory {
   /** Total readings in the database after the write. */

@@ -1,5 +1,6 @@
 import type { Pool } from 'pg';
 import { RECORD_BYTES } from '../../../core/seismic-formats/miniseed/record.ts';
+import { HOUR_MS } from '../../../core/time/units.ts';
 import { ReadingsStore } from '../../../services/worker/persist/readings-store.ts';
 import { chunkPack, noise } from '../../../testbed/readings/waveforms.ts';
 import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
@@ -20,7 +21,6 @@ const MESSAGES = 86_400;
 const MESSAGES_PER_BATCH = 200;
 /** The clock wanders by this much in a daily cycle, as a crystal does outdoors. */
 const WANDER = 20e-6;
-const HOUR_MS = 3_600_000;
 const MAX_MEMORY_RATIO = 1.15;
 /** Of the API and PostgreSQL together. */
 const MAX_CPU_SIGNATURES = referenceSignatures(30_000);

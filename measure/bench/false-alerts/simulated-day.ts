@@ -1,5 +1,6 @@
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { distanceM } from '../../../core/geo/position.ts';
+import { DAY_US } from '../../../core/time/units.ts';
 import type { SensorSite } from '../../../firmware-sim/ground-motion/shaking.ts';
 import { hash32, uniformAt } from '../../../firmware-sim/random.ts';
 import {
@@ -29,7 +30,6 @@ export const DISTURBANCE_RATES: readonly Rate[] = [
   { kind: 'carried-phone', share: 0.02, perDay: 10, lengthS: 120 },
 ];
 
-const DAY_US = 86_400e6;
 const ONSET_US = SIMULATION_START_US + WARM_UP_S * 1e6;
 /** Time recorded after a disturbance, for the station to come to rest. */
 const SETTLE_S = 30;

@@ -1,6 +1,7 @@
 import type { Pool } from 'pg';
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { parseMetricName } from '../../../core/telemetry/reading.ts';
+import { DAY_MS } from '../../../core/time/units.ts';
 import { ReadingsStore } from '../../../services/worker/persist/readings-store.ts';
 import { createBenchFleet } from '../../../testbed/load/bench-fleet.ts';
 import { registerFleet } from '../../../testbed/load/register-fleet.ts';
@@ -13,7 +14,6 @@ import type { BenchContext } from '../bench.ts';
 import { readCpuMs, readProcessTreeCpuMs } from '../process-cost.ts';
 import type { ScalingCurve, CurvePoint } from './curve.ts';
 
-const DAY_MS = 86_400_000;
 const DAYS = 7;
 /** Ten readings per minute, about 100,000 per device per week. */
 const READINGS_OF_DEVICE = DAYS * 14_400;

@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { DAY_MS } from '../../../core/time/units.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { uniformAt } from '../../../firmware-sim/random.ts';
 import { createBenchFleet } from '../../../testbed/load/bench-fleet.ts';
@@ -9,7 +10,7 @@ import { poll, waitUntil } from '../../../testbed/load/timing.ts';
 import { median, round, sum } from '../../../testbed/report/statistics.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
 import { readFamilyCpuMs } from '../process-cost.ts';
-import { createPack, DAY_MS, SHAPES, type Shape } from './messages.ts';
+import { createPack, SHAPES, type Shape } from './messages.ts';
 import type { LoadName } from './peers-options.ts';
 import type { Side } from './side.ts';
 

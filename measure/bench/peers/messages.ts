@@ -1,3 +1,4 @@
+import { DAY_MS } from '../../../core/time/units.ts';
 import { ACCELERATION_METRICS, type Pack, type PackReading } from '../../../firmware-sim/pack.ts';
 import { gaussianAt, uniformAt } from '../../../firmware-sim/random.ts';
 import { round } from '../../../testbed/report/statistics.ts';
@@ -19,7 +20,6 @@ const STATION = {
   water_level: [1.8, 0.1, 0.004, 2],
   battery: [3.9, 0.1, 0.003, 2],
 } as const;
-export const DAY_MS = 86_400_000;
 /** An ADXL355 at 100 Hz. */
 const NOISE_MS2 = 0.0011;
 

@@ -3,6 +3,7 @@ import { Redis } from 'ioredis';
 import { packClosedDays } from '../../../control/system/chunks/pack-closed-days.ts';
 import { firstNonceAfterBoot } from '../../../core/identity/nonce.ts';
 import { DEFAULT_SHARD_COUNT } from '../../../contracts/redis/shard.ts';
+import { DAY_MS } from '../../../core/time/units.ts';
 import { HttpSignatureSigner } from '../../../firmware-sim/envelope/http-signature-signer.ts';
 import { loadLocalRuntimeInfo } from '../../../platform/config/run-file.ts';
 import { AlertListener } from '../../../runtime/terminal/alert-listener.ts';
@@ -15,7 +16,7 @@ import { startLocalRun } from '../../../testbed/stack/local-run.ts';
 import { startPostgresServer } from '../../../testbed/stack/postgres-server.ts';
 import { waitForRegistryVersion } from '../bench-stack.ts';
 import { readDatabaseBytes } from '../unit-cost/stored-bytes.ts';
-import { ALERT_LIMIT, ALERT_METRICS, DAY_MS } from './messages.ts';
+import { ALERT_LIMIT, ALERT_METRICS } from './messages.ts';
 import type { Side, SideContext } from './side.ts';
 
 export interface TelltaleOptions {

@@ -4,6 +4,7 @@ import { createLocalOperator } from '../../../control/actor.ts';
 import type { Outcome } from '../../../control/outcome.ts';
 import { loadSecuritySummary } from '../../../control/security/traffic/load-security-summary.ts';
 import { listRequests } from '../../../control/security/traffic/list-requests.ts';
+import { DAY_MS } from '../../../core/time/units.ts';
 import { dropPartition, listPartitions } from '../../../platform/postgres/partitioned-tables.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { insertRequestLogEntries } from '../../../platform/postgres/request-store.ts';
@@ -13,8 +14,6 @@ import { openDatabase } from '../../../testbed/stack/clients.ts';
 import { startPostgresServer } from '../../../testbed/stack/postgres-server.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
-
-const DAY_MS = 86_400_000;
 
 /**
  * Writes realistic traffic: one office address with half the requests, a few hundred other addresses, and rejected

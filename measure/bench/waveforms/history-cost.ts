@@ -1,9 +1,9 @@
 import type { Pool } from 'pg';
+import { MINUTE_US } from '../../../core/time/units.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { listSeries, readSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { upperQuantile } from '../../../testbed/report/statistics.ts';
 
-const MINUTE_US = 60e6;
 const SHORT_HISTORY_US = 10 * MINUTE_US;
 const READS = 100;
 

@@ -2,6 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { parseAlertState } from '../../../contracts/redis/alert-state.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
+import { HOUR_S } from '../../../core/time/units.ts';
 import { waitUntil } from '../../../testbed/load/timing.ts';
 import { openDatabase } from '../../../testbed/stack/clients.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
@@ -11,7 +12,6 @@ import { MACHINES, type Machine } from './machine-clocks.ts';
 
 type Step = readonly [machines: readonly Machine[], offsetS: number];
 
-const HOUR_S = 3600;
 const RECOVERY_S = 5;
 const POLL_INTERVAL_MS = 100;
 

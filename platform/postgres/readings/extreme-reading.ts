@@ -1,9 +1,8 @@
+import { MINUTE_US } from '../../../core/time/units.ts';
 import { rollupsSql } from './minutes.ts';
 import { readSeries } from './read-series.ts';
 import { formatTimestamptz, unixMicrosecondsSql, type Queryable, type SeriesKey } from './series-query.ts';
 import { addOffset, splitByOffset } from '../../../core/records/calibration.ts';
-
-const MINUTE_US = 60e6;
 
 interface ExtremeReading {
   readonly timeUs: number;

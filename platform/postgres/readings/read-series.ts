@@ -1,3 +1,4 @@
+import { DAY_US, HOUR_US } from '../../../core/time/units.ts';
 import {
   formatTimestamptz,
   intersectRanges,
@@ -72,8 +73,6 @@ export async function readSeries(
   });
 }
 
-const HOUR_US = 3600e6;
-const DAY_US = 24 * HOUR_US;
 /** Series that fell silent in the same week share a statement, which costs about as much as planning its partitions. */
 const GROUP_US = 7 * DAY_US;
 

@@ -5,6 +5,7 @@
  */
 import type { ClientBase } from 'pg';
 import { MAX_CHUNK_SPAN_US } from '../../../core/telemetry/chunk/chunk.ts';
+import { DAY_US } from '../../../core/time/units.ts';
 import { MAX_BLOCK_SPAN } from '../archive-catalogue.ts';
 import { addArchivedSamples, type CataloguedBlock } from './archived-samples.ts';
 import { decodeChunkBlock, decodePackedBlocks, type SampleBlock } from './sample-blocks.ts';
@@ -78,7 +79,6 @@ const ARCHIVE_READERS = 8;
 /** SQL for a timestamp in Unix microseconds. */
 export const unixMicrosecondsSql = (column: string): string => `(extract(epoch FROM ${column}) * 1000000)::float8`;
 
-const DAY_US = 86_400_000_000;
 /** The first midnight at or after a time. Packed readings that start before the time end before it. */
 export const nextMidnightUs = (unixUs: number): number => Math.ceil(unixUs / DAY_US) * DAY_US;
 

@@ -2,11 +2,11 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { errorOutcome, type Outcome } from '../../../control/outcome.ts';
 import { evictOldest } from '../../../core/memory/evict-oldest.ts';
+import { MINUTE_MS } from '../../../core/time/units.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
 
-const MINUTE_MS = 60_000;
 const MAX_LOCKOUT_MS = 24 * 3_600_000;
 const MAX_ENTRIES = 50_000;
 

@@ -2,6 +2,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
 import type { HeardSensor } from '../../../contracts/protocol/gateway.ts';
+import { HOUR_MS } from '../../../core/time/units.ts';
 import { stationsOfEpochs, type PublicStation } from '../../../platform/fdsn/find-stations.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { stationOf } from '../../../platform/seedlink/request-stations.ts';
@@ -33,7 +34,6 @@ interface Server {
 }
 
 const CONNECTING = 'connecting';
-const HOUR_MS = 3_600_000;
 const FIRST_RETRY_MS = 2000;
 const MAX_RETRY_MS = 900_000;
 

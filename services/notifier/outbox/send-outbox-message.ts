@@ -12,6 +12,7 @@ import {
 import { createDrillReceiptToken } from '../../../control/notifications/drills/receipts.ts';
 import { createSubscriberToken } from '../../../control/notifications/subscribers/subscriptions.ts';
 import { intensityToRomanNumeral } from '../../../core/seismology/intensity.ts';
+import { HOUR_S } from '../../../core/time/units.ts';
 import { sendFailure } from '../../../platform/sending/sent.ts';
 import { ACCOUNT_EMAIL_TEXTS } from '../messages/account-texts.ts';
 import { intensityLabel } from '../messages/describe-shaking.ts';
@@ -25,8 +26,6 @@ import type { AlertMessageContent } from '../messages/alert-content.ts';
 import type { SendAttempt, SendAttemptFunction } from '../send-job.ts';
 import { loadOutboxMessage, type OutboxMessage } from './load-outbox-message.ts';
 import { queueOnFallbackChannel, markOutboxMessageUnsent, recordOutboxAttempt } from './outbox-rows.ts';
-
-const HOUR_S = 3600;
 
 /** The account's address for this message. An unconfirmed address receives only its confirmation link. */
 function accountAddressOf({ purpose, about, person }: OutboxMessage): string | null | undefined {

@@ -1,12 +1,12 @@
 import { SYSTEM_ACTOR } from '../../../control/actor.ts';
 import { saveAuditCheckpoint } from '../../../control/security/audit/audit-checkpoint.ts';
 import { dropPartition, listOldPartitions } from '../../../control/system/retention/drop-partition.ts';
+import { DAY_MS } from '../../../core/time/units.ts';
 import type { WorkerContext, WorkerLoop } from '../worker-context.ts';
 
 /** Truncation of audit entries newer than this interval cannot be detected. */
 const SAVE_HASH_INTERVAL_MS = 1000;
 const RETENTION_INTERVAL_MS = 3_600_000;
-const DAY_MS = 86_400_000;
 
 /** Creates the loops that copy the audit log's newest hash to Redis and drop audit partitions past their retention. */
 export function createAuditLoops({ config, databases, redis, log, activity }: WorkerContext): readonly WorkerLoop[] {

@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Pool } from 'pg';
+import { DAY_MS } from '../../../core/time/units.ts';
 import { discardArchivedBlocks } from '../../../platform/postgres/archive-catalogue.ts';
 import { listPartitions, PARTITION_PERIODS, type Partition } from '../../../platform/postgres/partitioned-tables.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
@@ -22,7 +23,6 @@ const OF_DEMO = 'device_id IN (TABLE demo_devices)';
 const ROWS_PER_BATCH = 10_000;
 const PAUSE_MS = 20;
 const LOCK_TIMEOUT_MS = 2000;
-const DAY_MS = 86_400_000;
 /** Rewriting locks the partition, so it is done only when few rows remain to be copied. */
 const MAX_REWRITTEN_ROWS = 500_000;
 /** Several times the size of a row with its index entry: above this, a partition is mostly free space. */

@@ -1,13 +1,14 @@
 import type { Pool } from 'pg';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { ReplayDevice } from '../../../core/detection/engine/detection-replay.ts';
-import { MINUTE_US, triggerRulesOf, type LateMinute } from '../../../core/detection/late/late-minutes.ts';
+import { triggerRulesOf, type LateMinute } from '../../../core/detection/late/late-minutes.ts';
 import { isSameEarthquake } from '../../../core/detection/quorum/earthquake/same-earthquake.ts';
 import type { QuorumDecision } from '../../../core/detection/quorum/quorum-engine.ts';
 import type { ReportedEvent } from '../../../core/detection/quorum/same-event.ts';
 import type { DeviceRule, QuorumRule } from '../../../core/detection/rules/rule.ts';
 import { inputMetricsOf } from '../../../core/detection/signal/geophone.ts';
 import { distanceM } from '../../../core/geo/position.ts';
+import { MINUTE_US } from '../../../core/time/units.ts';
 import { formatTimestamptz } from '../../../platform/postgres/readings/series-query.ts';
 import { toReportedEvent } from '../associate/reported-events.ts';
 import type { DetectionRegistryCache } from '../detect/registry-cache.ts';

@@ -1,6 +1,7 @@
 import type { PoolClient } from 'pg';
 import { decodeChunkTimestamps, decodeChunkValues, type SampleChunk } from '../../../core/telemetry/chunk/chunk.ts';
 import { MAX_READINGS_PER_PACK, isDelayedEnvelope, isLateReading } from '../../../core/telemetry/reading.ts';
+import { MINUTE_US, HOUR_US } from '../../../core/time/units.ts';
 import {
   encodeBoolArray,
   encodeByteaArray,
@@ -9,7 +10,7 @@ import {
   encodeTimestamptzArray,
 } from '../../../platform/postgres/binary-array.ts';
 import type { PackWithMetricIds } from './key-order.ts';
-import { HOUR_US, MINUTE_US, RollupAccumulator, aggregateValues, type RollupAggregate } from './rollups.ts';
+import { RollupAccumulator, aggregateValues, type RollupAggregate } from './rollups.ts';
 
 /** A row of the table `chunks`. */
 interface ChunkRow {

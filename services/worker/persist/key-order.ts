@@ -1,4 +1,5 @@
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
+import { DAY_US } from '../../../core/time/units.ts';
 
 /** A pack with the database ids of its metrics. */
 export interface PackWithMetricIds {
@@ -14,7 +15,6 @@ export interface PackWithMetricIds {
 /** A pack index and a reading index, packed into one integer. */
 type ReadingRef = number;
 
-const DAY_US = 86_400_000_000;
 /** Exceeds the maximum number of readings in a pack. */
 const READINGS_PER_PACK = 1024;
 

@@ -1,4 +1,5 @@
 import type { PoolClient } from 'pg';
+import { HOUR_US, MINUTE_US } from '../../../core/time/units.ts';
 import {
   encodeFloat8Array,
   encodeInt2Array,
@@ -11,9 +12,6 @@ import {
   mergeRollupsCte,
   type RollupTable,
 } from '../../../platform/postgres/readings/merge-rollups.ts';
-
-export const MINUTE_US = 60_000_000;
-export const HOUR_US = 60 * MINUTE_US;
 
 /** The aggregates of some readings of one metric. */
 export class RollupAggregate {

@@ -1,13 +1,13 @@
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { packClosedDays } from '../../../control/system/chunks/pack-closed-days.ts';
 import { retentionDaysOf } from '../../../control/system/retention/policies.ts';
+import { DAY_MS } from '../../../core/time/units.ts';
 import { toLoggableError } from '../../../platform/log/loggable-error.ts';
 import { closePostgresPool, openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { findOutdatedReader } from '../../../platform/redis/outdated-readers.ts';
 import type { WorkerContext, WorkerLoop } from '../worker-context.ts';
 
 const INTERVAL_MS = 120_000;
-const DAY_MS = 86_400_000;
 /** Packing takes at most a quarter of the time of one connection, which is all that the embedded database has. */
 const PAUSE_RATIO = 3;
 /** Vacuuming a large day takes longer than the other pools allow. */

@@ -1,5 +1,6 @@
 import type { Pool } from 'pg';
 import type { RetentionDays } from '../../../control/system/retention/policies.ts';
+import { DAY_MS } from '../../../core/time/units.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { discardArchivedBlocks, listArchivedDays } from '../../../platform/postgres/archive-catalogue.ts';
 import {
@@ -13,7 +14,6 @@ import type { WorkerMetrics } from '../metrics.ts';
 import type { WorkerObservability } from '../observers.ts';
 import type { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 
-const DAY_MS = 86_400_000;
 /** Partitions are created in advance, so that inserts at midnight do not wait for one. */
 const DAYS_AHEAD = 2;
 

@@ -6,10 +6,10 @@ import {
   type RetentionTable,
   type RetentionDays,
 } from '../../../control/system/retention/policies.ts';
+import { DAY_MS } from '../../../core/time/units.ts';
 import { MONTH_MS } from '../../../core/track-record/judge.ts';
 import type { WorkerObservability } from '../observers.ts';
 
-const DAY_MS = 86_400_000;
 /** Short statements hold locks briefly and let a stopping worker exit promptly. */
 const ROWS_PER_BATCH = 5000;
 const PAUSE_MS = 100;

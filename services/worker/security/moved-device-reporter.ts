@@ -1,4 +1,5 @@
 import type { SecurityEvent } from '../../../contracts/redis/security-event.ts';
+import { HOUR_US } from '../../../core/time/units.ts';
 import { nameBasedUuid } from '../../../platform/crypto/name-based-uuid.ts';
 import { appendSecurityEvents } from '../../../platform/redis/append-security-events.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
@@ -12,7 +13,6 @@ export interface MovedDevicePosition {
   readonly distanceM: number;
 }
 
-const HOUR_US = 3_600_000_000;
 /** Cache limit; each entry takes about 100 bytes. */
 const MAX_CACHED_DEVICES = 100_000;
 

@@ -1,5 +1,6 @@
 import type { Pool } from 'pg';
 import { QUARTER_HOUR_S, type IngestCounts, type RejectionCount } from '../../../contracts/redis/ingest-counts.ts';
+import { HOUR_S } from '../../../core/time/units.ts';
 
 /** A device's state at the time of an uptime sample. */
 export interface DeviceUptimeSample {
@@ -9,7 +10,6 @@ export interface DeviceUptimeSample {
   readonly packs: number;
 }
 
-const HOUR_S = 3600;
 const time = (seconds: string): string => `to_timestamp(${seconds}::float8)`;
 
 /** Stores fleet statistics. Counters are running totals and the larger value wins, so rewriting them is idempotent. */

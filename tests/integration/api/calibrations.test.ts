@@ -14,6 +14,7 @@ import { HealthMonitor } from '../../../control/system/health/monitor.ts';
 import { toHealthResponse } from '../../../control/system/health/present.ts';
 import { buildHealthReport } from '../../../control/system/health/report.ts';
 import { HealthSnapshotReader } from '../../../control/system/health/snapshot.ts';
+import { HOUR_MS, MINUTE_MS } from '../../../core/time/units.ts';
 import { metricName, numberReading } from '../../../testbed/readings/packs.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import { openApi, type AskedApi } from '../../support/asked-api.ts';
@@ -24,8 +25,6 @@ import { eventually } from '../../support/eventually.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';
 import { startStoringAlerts } from '../../support/storing-alerts.ts';
 
-const MINUTE_MS = 60_000;
-const HOUR_MS = 60 * MINUTE_MS;
 /** The offsets have been in force since half past an hour that is over. */
 const CHANGE_MS = Math.floor(Date.now() / HOUR_MS) * HOUR_MS - 90 * MINUTE_MS;
 const RULE = thresholdRule({ id: 'warm', scope: { metrics: ['temperature'] }, limit: 8, clear_limit: 8 });

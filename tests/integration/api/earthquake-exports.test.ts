@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import type { Evidence } from '../../../core/alerts/alert.ts';
+import { DAY_US } from '../../../core/time/units.ts';
 import { AlertLog, type TransitionRequest } from '../../../platform/redis/alert-log/alert-log.ts';
 import { publishRetentionSettings } from '../../../platform/redis/retention-report.ts';
 import { compiledProgramPath } from '../../../runtime/settings/compiled.ts';
@@ -21,7 +22,6 @@ import { openApi, type RunningApi } from '../../support/running-api.ts';
 import { shakingOfSites } from '../../../testbed/alerts/shaking.ts';
 import { startStoringAlerts } from '../../support/storing-alerts.ts';
 
-const DAY_US = 86_400e6;
 type Name = 'main' | 'pacific' | 'unlocated' | 'cancelled' | 'exercise' | 'gunshot' | 'recent';
 type Changes = Partial<TransitionRequest['transition']>;
 

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { StatisticsResponse } from '../../../contracts/api/statistics.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { HOUR_MS } from '../../../core/time/units.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { RejectionLog } from '../../../services/ingest/rejections/rejection-log.ts';
 import { rejectedOutcome } from '../../../services/ingest/outcome.ts';
@@ -13,8 +14,6 @@ import { packOf } from '../../support/admitted-packs.ts';
 import { createReadingsStore } from '../../support/persisting.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';
 import { openApi, type AskedApi } from '../../support/asked-api.ts';
-
-const HOUR_MS = 3_600_000;
 
 interface Range {
   readonly from: string | number;

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import pg from 'pg';
 import { z } from 'zod';
+import { HOUR_MS } from '../../../core/time/units.ts';
 import { DASHBOARDS } from '../../../generate/monitoring/grafana/dashboard-files.ts';
 import { dashboardSchema, fillStatement } from '../../support/panel-queries.ts';
 import { createTestDatabase, type TestDatabase } from '../../support/postgres.ts';
@@ -9,7 +10,6 @@ import { createTestDatabase, type TestDatabase } from '../../support/postgres.ts
 const DEVICES = 10_000;
 const ZONES = 100;
 const ALERTS = 50_000;
-const HOUR_MS = 3_600_000;
 /** A plan that compared every device with every zone would visit ten times as many rows. */
 const MAX_ROWS_PER_NODE = (DEVICES * ZONES) / 10;
 const ZONE_IDS = [...Array.from({ length: ZONES }, (_, index) => `zone-${index}`), 'none'];

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import pg from 'pg';
+import { MINUTE_MS } from '../../../core/time/units.ts';
 import { DASHBOARDS } from '../../../generate/monitoring/grafana/dashboard-files.ts';
 import { ReadingsStore } from '../../../services/worker/persist/readings-store.ts';
 import { chunkPack, evenTimes, rowPack } from '../../../testbed/readings/waveforms.ts';
@@ -11,7 +12,6 @@ import { Registry } from '../../../testbed/registry/registry.ts';
 import { countTableRows } from '../../support/waveforms.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
-const MINUTE_MS = 60_000;
 const START_MS = Date.parse('2026-03-01T12:00:00Z');
 const VALUES = [-3, 1.5, 4, 5.5];
 const { panels, templating, annotations } = dashboardSchema.parse(DASHBOARDS['measurements']);

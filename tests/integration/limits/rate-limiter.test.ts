@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { after, afterEach, before, test, type TestContext } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { emissionIntervalUs, type RateLimitPolicy } from '../../../core/limits/gcra.ts';
+import { HOUR_S } from '../../../core/time/units.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
 import type { RateLimitVerdict } from '../../../core/limits/rate-limit-quota.ts';
@@ -33,7 +34,6 @@ after(async () => {
   await server[Symbol.asyncDispose]();
 });
 
-const HOUR_S = 3600;
 const WIDE: RateLimitPolicy = { name: 'wide', quota: 1_000_000, windowS: 1 };
 const hourly = (name: string, quota: number): RateLimitPolicy => ({ name, quota, windowS: HOUR_S });
 const policies = (burst: number, sustained: number): readonly RateLimitPolicy[] => [

@@ -4,6 +4,7 @@ import { after, before, beforeEach, test } from 'node:test';
 import { Registry } from 'prom-client';
 import { CHECKPOINT_CURSOR_FIELD } from '../../../contracts/redis/detect-checkpoint.ts';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { HOUR_S } from '../../../core/time/units.ts';
 import { MachineClocks } from '../../../measure/chaos/clocks/machine-clocks.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { createIngestHeartbeat, readIngestUptime } from '../../../platform/redis/ingest-heartbeat.ts';
@@ -17,7 +18,6 @@ import { createWorkerMetrics } from '../../../services/worker/metrics.ts';
 import { openStack, type Stack } from '../../../testbed/stack/stack.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
-const HOUR_S = 3600;
 const observers = () => ({ metrics: createWorkerMetrics(new Registry()), log: createLogger('test', 'silent') });
 
 let clocks: MachineClocks;

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { DAY_MS } from '../../../core/time/units.ts';
 import { SecurityEventStore } from '../../../platform/postgres/security-event-store.ts';
 import { RowRetention } from '../../../services/worker/retention/row-retention.ts';
 import { securityEvent } from '../../support/security-events.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 import { unheardObservers } from '../../support/worker-observers.ts';
 
-const DAY_MS = 86_400_000;
 const NOW_MS = Date.UTC(2026, 2, 10, 12);
 const GOES_ON = new AbortController().signal;
 

@@ -11,6 +11,7 @@ import { applyRules } from '../../../control/alerting/rules/apply-rules.ts';
 import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
 import { listRules } from '../../../control/alerting/rules/visible-rules.ts';
 import { parseRules } from '../../../control/alerting/rules/parse-rules.ts';
+import { DAY_MS, MINUTE_MS } from '../../../core/time/units.ts';
 import { listPartitions } from '../../../platform/postgres/partitioned-tables.ts';
 import { findReasonToSkipDemo } from '../../../runtime/demo/prepare-demo.ts';
 import { AlertStore } from '../../../control/alerting/alerts/alert-store.ts';
@@ -28,8 +29,6 @@ import { createReadingsStore } from '../../support/persisting.ts';
 import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
-const MINUTE_MS = 60_000;
-const DAY_MS = 86_400_000;
 const RUNNING = new AbortController().signal;
 const DEMO_IDS = ['sim-0001', 'sim-0002'];
 const DEMO = {

@@ -3,12 +3,12 @@ import { test } from 'node:test';
 import { serialisePresence, presenceHashField } from '../../../contracts/redis/presence.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { DevicePresence } from '../../../core/detection/quorum/presence.ts';
+import { DAY_US } from '../../../core/time/units.ts';
 import { PresenceCache } from '../../../services/worker/associate/presence-cache.ts';
 import { openWorkerStores, SHARD_COUNT } from '../../support/worker-stores.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
 const NOW_US = 1_800_000_000_000_000;
-const DAY_US = 86_400e6;
 const RULES = ['shaken', 'wet'];
 
 /** Numbers below the bound, the same in every run. */

@@ -8,6 +8,7 @@ import { findAlert } from '../../../control/alerting/alerts/find-alert.ts';
 import { waitUntilAlertsPersisted } from '../../../control/alerting/alerts/wait-for-stored-alerts.ts';
 import { loadWaveforms } from '../../../control/alerting/alerts/station-evidence.ts';
 import type { Actor } from '../../../control/actor.ts';
+import { DAY_MS } from '../../../core/time/units.ts';
 import { AlertLog, type TransitionRequest } from '../../../platform/redis/alert-log/alert-log.ts';
 import { EvidenceLoop } from '../../../services/worker/evidence/evidence-loop.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
@@ -29,7 +30,6 @@ import { startStoringAlerts } from '../../support/storing-alerts.ts';
 import { unheardObservers } from '../../support/worker-observers.ts';
 import { openWorkerStores, SHARD_COUNT, type WorkerStores } from '../../support/worker-stores.ts';
 
-const DAY_MS = 86_400_000;
 const AGO_MS = 150_000;
 const ORIGIN = { lat: 47.5, lon: 19.5 };
 const DEGREE_M = 111_195;

@@ -6,6 +6,7 @@ import { loadPeakReadings } from '../../../control/alerting/backtest/load-peaks.
 import { POSTGRES_SERVER_BUDGET } from '../../../control/alerting/backtest/database-budget.ts';
 import type { RetentionDays } from '../../../control/system/retention/policies.ts';
 import { loadIngestStats } from '../../../control/system/statistics/intake-statistics.ts';
+import { DAY_MS } from '../../../core/time/units.ts';
 import { DASHBOARDS } from '../../../generate/monitoring/grafana/dashboard-files.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { readExtremeReading } from '../../../platform/postgres/readings/extreme-reading.ts';
@@ -37,7 +38,6 @@ import { openApi } from '../../support/running-api.ts';
 import { unheardObservers } from '../../support/worker-observers.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
-const DAY_MS = 86_400_000;
 const atMs = (minute: number): number => CLOSED_DAY_US / 1000 + minute * 60_000;
 const iso = (minute: number): string => new Date(atMs(minute)).toISOString();
 const KEEP_MINUTES = { mayDropMinutes: () => Promise.resolve(false) };

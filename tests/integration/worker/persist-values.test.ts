@@ -3,13 +3,13 @@ import { randomUUID } from 'node:crypto';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import type { Reading } from '../../../core/telemetry/reading.ts';
+import { DAY_US } from '../../../core/time/units.ts';
 import { metricName } from '../../../testbed/readings/packs.ts';
 import { appendPack } from '../../support/admitted-packs.ts';
 import { createPersistGroups, createPersisting, persistAll } from '../../support/persisting.ts';
 import { countRows, expectedRows, readStoredRows } from '../../support/stored-rows.ts';
 import { openWorkerStores } from '../../support/worker-stores.ts';
 
-const DAY_US = 86_400_000_000;
 const NOW_US = Date.now() * 1000;
 /** One unit for each metric: the first reading sets it for good. */
 const UNITS: Readonly<Record<string, string | undefined>> = {

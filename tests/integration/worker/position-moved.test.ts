@@ -6,6 +6,7 @@ import {
   SECURITY_EVENT_FIELD,
   type SecurityEvent,
 } from '../../../contracts/redis/security-event.ts';
+import { HOUR_US } from '../../../core/time/units.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
 import { SecurityEventStore } from '../../../platform/postgres/security-event-store.ts';
 import { appendPack, positionReadings } from '../../support/admitted-packs.ts';
@@ -14,7 +15,6 @@ import { readPositions } from '../../support/stored-positions.ts';
 import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
-const HOUR_US = 3_600_000_000;
 const HOUR_START_US = Math.floor((Date.now() * 1000) / HOUR_US) * HOUR_US;
 /** On the equator, a degree of latitude is 110,574 m on the ellipsoid, and 111,195 m on a sphere. */
 const HOME = { lat: 0, lon: 19 };

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Pool } from 'pg';
+import { DAY_MS } from '../../../core/time/units.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import type { RetentionDays } from '../../../control/system/retention/policies.ts';
 import { PartitionRetention } from '../../../services/worker/retention/partition-retention.ts';
@@ -12,7 +13,6 @@ import { assertRollupsAgree } from '../../support/rollups.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 import { unheardObservers } from '../../support/worker-observers.ts';
 
-const DAY_MS = 86_400_000;
 const NOW_MS = Date.UTC(2026, 2, 10, 12);
 const FOREVER = {
   readings: undefined,

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { MINUTE_US } from '../../../core/time/units.ts';
 import { metricName, numberReading } from '../../../testbed/readings/packs.ts';
 import { appendPack, packOf } from '../../support/admitted-packs.ts';
 import {
@@ -13,7 +14,6 @@ import { assertRollupsAgree } from '../../support/rollups.ts';
 import { countRows } from '../../support/stored-rows.ts';
 import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
 
-const MINUTE_US = 60_000_000;
 /** Three minutes before an hour ends, a while ago. */
 const START_US = Math.floor(Date.now() / 3_600_000) * 3_600_000_000 - 3 * MINUTE_US;
 

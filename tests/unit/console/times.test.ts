@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import { formatTimeOfDay, formatDateTime, formatTimeZone, roundDuration } from '../../../console/format/times.ts';
 import { startOfRange, datesEndingAt, localMidnightMs } from '../../../console/format/days.ts';
 import { formatCsv } from '../../../console/format/csv.ts';
+import { HOUR_MS } from '../../../core/time/units.ts';
 
 const AT = Date.parse('2018-02-16T23:39:47.940Z');
-const HOUR = 3_600_000;
 
 test('days are those of a place', () => {
   assert.deepEqual(datesEndingAt('2018-03-01', 3), ['2018-02-27', '2018-02-28', '2018-03-01']);
@@ -37,8 +37,8 @@ test('a time is local, with its zone named as people there name it', () => {
     'CEST',
   );
   assert.match(formatTimeZone(AT, { locale: 'es', timeZone: 'America/Lima' }), /^GMT-5$/);
-  assert.equal(formatDateTime(AT, reader, AT + HOUR), '17:39');
-  assert.equal(formatDateTime(AT, reader, AT + 24 * HOUR), '16 Feb, 17:39');
+  assert.equal(formatDateTime(AT, reader, AT + HOUR_MS), '17:39');
+  assert.equal(formatDateTime(AT, reader, AT + 24 * HOUR_MS), '16 Feb, 17:39');
 });
 
 test('a span is told in the unit in which one would say it', () => {

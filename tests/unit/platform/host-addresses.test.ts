@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { MINUTE_MS } from '../../../core/time/units.ts';
 import { HostAddresses } from '../../../platform/sending/web/host-addresses.ts';
-
-const MINUTE_MS = 60_000;
 
 class Network {
   nowMs = 0;

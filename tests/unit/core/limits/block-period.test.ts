@@ -7,9 +7,8 @@ import {
   type BlockBackoffPolicy,
   type BlockPeriod,
 } from '../../../../core/limits/block-period.ts';
+import { DAY_MS, MINUTE_MS } from '../../../../core/time/units.ts';
 
-const MINUTE_MS = 60_000;
-const DAY_MS = 86_400_000;
 const POLICY: BlockBackoffPolicy = { firstMs: MINUTE_MS, longestMs: DAY_MS, quietMs: DAY_MS };
 
 test('blocks in a row take 1, 2, 4, 8 … minutes, and never more than a day', () => {

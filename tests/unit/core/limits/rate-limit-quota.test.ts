@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { checkRateLimit, emissionIntervalUs, type RateLimitPolicy } from '../../../../core/limits/gcra.ts';
 import { RateLimitQuota, consumeQuotas, type RateLimitVerdict } from '../../../../core/limits/rate-limit-quota.ts';
+import { HOUR_S } from '../../../../core/time/units.ts';
 
 const NOW_US = 1.8e15;
-const HOUR_S = 3600;
 const BURST: RateLimitPolicy = { name: 'burst', quota: 3, windowS: HOUR_S };
 const SUSTAINED: RateLimitPolicy = { name: 'sustained', quota: 4, windowS: 24 * HOUR_S };
 

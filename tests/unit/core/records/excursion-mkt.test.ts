@@ -3,8 +3,7 @@ import { test } from 'node:test';
 import { mktWindowOf, mktWithin } from '../../../../core/records/excursion-mkt.ts';
 import { holdReadings } from '../../../../core/records/held-readings.ts';
 import { kineticScaleOf } from '../../../../core/records/kinetic-temperature.ts';
-
-const HOUR_MS = 3_600_000;
+import { HOUR_MS } from '../../../../core/time/units.ts';
 
 test('the 24 hours end with the excursion, or surround the peak of a longer one', () => {
   const iso = (hour: number): string => new Date(hour * HOUR_MS).toISOString();

@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { HOUR_MS } from '../../../../core/time/units.ts';
 import { createZonedCalendar, bucketSizeForRange } from '../../../../core/time/zoned-calendar.ts';
-
-const HOUR_MS = 3_600_000;
 
 function lengthsOf(timeZone: string, from: string, to: string, length: 'hour' | 'day'): readonly number[] {
   const [fromMs, toMs] = [Date.parse(from), Date.parse(to)];

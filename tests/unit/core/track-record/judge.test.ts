@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { pointAtBearing, distanceM } from '../../../../core/geo/position.ts';
 import { EMPTY_HISTORY, extendHistory } from '../../../../core/place-warning/history.ts';
+import { DAY_S } from '../../../../core/time/units.ts';
 import { countEntries, judge } from '../../../../core/track-record/judge.ts';
 import { shakingOfMagnitude } from '../../../../testbed/alerts/shaking.ts';
 
 const TOWN = { name: 'Town', position: { lat: 17, lon: -99 } };
 const STATIONS = [0, 120, 240].map((bearing) => pointAtBearing(TOWN.position, bearing, 10_000));
 const START_MS = Date.UTC(2026, 0, 1);
-const DAY_S = 86_400;
 
 const eventAt = (id: string, atS: number, km: number, magnitude: number, bearing = 90) => {
   const origin = {

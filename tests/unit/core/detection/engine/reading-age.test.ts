@@ -6,9 +6,9 @@ import {
   type ReadingStaleness,
 } from '../../../../../core/detection/engine/reading-age.ts';
 import { deviceRuleSchema, type DeviceRule } from '../../../../../core/detection/rules/rule.ts';
+import { MINUTE_US } from '../../../../../core/time/units.ts';
 
 const NOW_US = 1_700_000_000e6;
-const MINUTE_US = 60e6;
 
 function ruleWith(changes: Record<string, unknown> = {}): DeviceRule {
   return deviceRuleSchema.parse({

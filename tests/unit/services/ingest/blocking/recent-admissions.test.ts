@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { MINUTE_MS } from '../../../../../core/time/units.ts';
 import { RecentlyAdmittedSenders } from '../../../../../services/ingest/blocking/recent-admissions.ts';
 
-const MINUTE_MS = 60_000;
 const START_MS = 1.8e12;
 const at = (address: string, claimant: string | null = null) => ({ address, claimant });
 

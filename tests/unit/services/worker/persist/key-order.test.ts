@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
+import { DAY_US } from '../../../../../core/time/units.ts';
 import {
   utcDayStartsOf,
   groupPacksByDevice,
@@ -12,7 +13,6 @@ import {
 import { numberReading } from '../../../../../testbed/readings/packs.ts';
 import { packOf } from '../../../../support/admitted-packs.ts';
 
-const DAY_US = 86_400_000_000;
 const MIDNIGHT_US = 20_000 * DAY_US;
 
 const packs = fc.array(
