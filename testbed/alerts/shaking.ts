@@ -1,4 +1,4 @@
-import { coarsenDevicePosition, coarsenEpicentre } from '../../core/geo/coarsen.ts';
+import { coarsenEpicentre } from '../../core/geo/coarsen.ts';
 import { intensityRingsForMagnitude, type ShakingEstimate } from '../../core/seismology/shaking.ts';
 
 /** `evidence.shaking` of a located earthquake. @param before its previous version, whose warned area is retained */
@@ -10,10 +10,4 @@ export function shakingOfMagnitude(
   const source = { ...coarsenEpicentre(epicentre), rings: intensityRingsForMagnitude(magnitude) };
   const anchor = before?.anchor ?? coarsenEpicentre(epicentre);
   return { magnitude, source, anchor, sites: [], warned: [...(before?.warned ?? []), source], s_wave_m_s: 3700 };
-}
-
-/** `evidence.shaking` of an earthquake that has no origin yet. */
-export function shakingOfSites(positions: readonly { lat: number; lon: number }[], intensity: number): ShakingEstimate {
-  const sites = positions.map((at) => ({ ...coarsenDevicePosition(at), rings: [{ intensity, radius_m: 30_000 }] }));
-  return { sites, warned: sites, s_wave_m_s: 3700 };
 }

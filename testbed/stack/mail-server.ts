@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { SMTPServer, type SMTPServerOptions } from 'smtp-server';
+import { headerOf } from '../../tests/support/mail-parts.ts';
 
 export interface ReceivedMail {
   readonly recipients: readonly string[];
@@ -77,26 +78,10 @@ export class MailServer implements AsyncDisposable {
 export const smtpReply = (reply: string): Error =>
   Object.assign(new Error(reply.slice(4)), { responseCode: Number(reply.slice(0, 3)) });
 
-export const headerOf = ({ headers }: ReceivedMail, name: string): string =>
-  headers.find(([each]) => each === name)?.[1] ?? '';
-
 function parseHeaders(source: string): ReceivedMail['headers'] {
   const [head = ''] = source.split('\r\n\r\n', 1);
   return head
     .replace(/\r\n[ \t]+/g, ' ')
     .split('\r\n')
     .map((line) => [line.slice(0, line.indexOf(':')).toLowerCase(), line.slice(line.indexOf(':') + 1).trim()]);
-}
-
-/** The text of a part of a mail, decoded. */
-export function partOf({ source }: ReceivedMail, type: 'text/plain' | 'text/html'): string {
-  const start = source.indexOf(`Content-Type: ${type}`);
-  const [head = '', ...rest] = source.slice(start).split('\r\n\r\n');
-  const body = rest.join('\r\n\r\n').split(/\r\n----_NmP/, 1)[0] ?? '';
-  if (/base64/i.test(head)) return Buffer.from(body, 'base64').toString();
-  if (!/quoted-printable/i.test(head)) return body;
-  const bytes = body
-    .replace(/=\r\n/g, '')
-    .replace(/=([0-9A-F]{2})/g, (_, hex: string) => String.fromCharCode(Number.parseInt(hex, 16)));
-  return Buffer.from(bytes, 'latin1').toString();
 }

@@ -10,7 +10,8 @@ import { visibleTexts } from '../../testbed/browser/console-browser.ts';
 import { choose, click, download, fill, openConsoleBrowser, shows } from '../support/console-browser.ts';
 import { enrolSensor, type EnrolledSensor } from '../../testbed/protocol/enrolled-sensor.ts';
 import { eventually } from '../support/eventually.ts';
-import { headerOf, MailServer, partOf } from '../../testbed/stack/mail-server.ts';
+import { MailServer } from '../../testbed/stack/mail-server.ts';
+import { headerOf, partOf } from '../support/mail-parts.ts';
 import { npmStart } from '../support/npm-start.ts';
 import { findPlatformPorts } from '../support/platform-ports.ts';
 

@@ -20,7 +20,8 @@ import { deliver } from '../../testbed/protocol/deliver.ts';
 import { readTransitions } from '../support/detecting.ts';
 import { eventually } from '../support/eventually.ts';
 import { HookReceiver, jsonOf } from '../support/hook-receiver.ts';
-import { headerOf, MailServer, partOf } from '../../testbed/stack/mail-server.ts';
+import { MailServer } from '../../testbed/stack/mail-server.ts';
+import { headerOf, partOf } from '../support/mail-parts.ts';
 import { startPlatform } from '../support/platform.ts';
 import { SignedDevice } from '../../testbed/protocol/signed-device.ts';
 

@@ -12,7 +12,8 @@ import { visibleText, visibleTexts } from '../../testbed/browser/console-browser
 import { choose, click, fill, enableMaps, openConsoleBrowser, shows } from '../support/console-browser.ts';
 import { enrolSensor } from '../../testbed/protocol/enrolled-sensor.ts';
 import { eventually } from '../support/eventually.ts';
-import { headerOf, MailServer, partOf } from '../../testbed/stack/mail-server.ts';
+import { MailServer } from '../../testbed/stack/mail-server.ts';
+import { headerOf, partOf } from '../support/mail-parts.ts';
 import { npmStart } from '../support/npm-start.ts';
 import { findPlatformPorts } from '../support/platform-ports.ts';
 import { SAMPLE_MS, StreamingStations, type Accelerometer } from '../support/streaming-stations.ts';

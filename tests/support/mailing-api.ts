@@ -7,7 +7,8 @@ import { findFreePort } from '../../runtime/process/free-port.ts';
 import { loadNotifierConfig } from '../../services/notifier/config.ts';
 import { startNotifier } from '../../services/notifier/service.ts';
 import { eventually } from './eventually.ts';
-import { MailServer, partOf } from '../../testbed/stack/mail-server.ts';
+import { MailServer } from '../../testbed/stack/mail-server.ts';
+import { partOf } from './mail-parts.ts';
 import { NO_DISK_CHECK, type ServiceSettings } from './process.ts';
 import { expectOk, openApi, operator } from './running-api.ts';
 

@@ -7,7 +7,7 @@ import {
   type StreamClientMessage,
   type StreamServerMessage,
 } from '../../contracts/alerts/alert-stream.ts';
-import { createTransition } from '../../testbed/alerts/alert-requests.ts';
+import { createTransition } from './create-transition.ts';
 import { eventually } from './eventually.ts';
 
 /** One connection of a client. */

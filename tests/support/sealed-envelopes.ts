@@ -1,7 +1,7 @@
 import { encode, Tagged } from 'cborg';
 import type { RawRequest } from '../../testbed/protocol/raw-http.ts';
-import { fieldOf, withField } from '../../testbed/protocol/raw-http.ts';
 import type { DeviceKey, SignedDevice } from '../../testbed/protocol/signed-device.ts';
+import { fieldOf, withField } from './edit-request.ts';
 
 /** What a device puts into an envelope, of whichever kind; a test changes any of it alone. */
 export interface EnvelopeParts {

@@ -19,7 +19,7 @@ import { ORIGIN_US, QUAKE_EPICENTRE, quakeEvidence, storeStations } from '../../
 import { FENCE } from '../../support/held.ts';
 import { findProgram, INSTALLATIONS } from '../../support/other-programs.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';
-import { shakingOfSites } from '../../../testbed/alerts/shaking.ts';
+import { shakingOfSites } from '../../support/shaking-of-sites.ts';
 import { startStoringAlerts } from '../../support/storing-alerts.ts';
 
 type Name = 'main' | 'pacific' | 'unlocated' | 'cancelled' | 'exercise' | 'gunshot' | 'recent';

@@ -9,10 +9,11 @@ import { setOwnPassword } from '../../../control/identity/accounts/set-password.
 import { addChannel } from '../../../control/notifications/channels/change-channels.ts';
 import { PasswordHasher } from '../../../platform/crypto/password-hashes.ts';
 import { ADMIN as ACTOR, valueOf } from '../../../testbed/registry/control.ts';
+import { withExtraField } from '../../support/edit-request.ts';
 import { eventually } from '../../support/eventually.ts';
 import { IngestRegistry } from '../../support/ingest-registry.ts';
 import { writeMmdb } from '../../support/mmdb-file.ts';
-import { send, withExtraField } from '../../../testbed/protocol/raw-http.ts';
+import { send } from '../../../testbed/protocol/raw-http.ts';
 import { startIngestHere } from '../../support/running-ingest.ts';
 import type { Answer } from '../../support/running-api.ts';
 import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';

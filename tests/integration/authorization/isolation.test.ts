@@ -10,7 +10,8 @@ import { updateTrackRecord } from '../../../control/seismic/track-record/update-
 import { ALL, openSubscriber } from '../../support/alert-subscriber.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
-import { partOf, type ReceivedMail } from '../../../testbed/stack/mail-server.ts';
+import type { ReceivedMail } from '../../../testbed/stack/mail-server.ts';
+import { partOf } from '../../support/mail-parts.ts';
 import { PLACES } from '../../support/observed-region.ts';
 import { runJobs } from '../../support/running-jobs.ts';
 import { CASES } from '../api/all-cases.ts';

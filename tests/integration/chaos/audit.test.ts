@@ -6,8 +6,8 @@ import { TRANSITION_FIELD } from '../../../contracts/alerts/alert-transition.ts'
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { AlertStore } from '../../../control/alerting/alerts/alert-store.ts';
 import { numberReading } from '../../../testbed/readings/packs.ts';
-import { createTransition } from '../../../testbed/alerts/alert-requests.ts';
 import { packOf } from '../../support/admitted-packs.ts';
+import { createTransition } from '../../support/create-transition.ts';
 import { createReadingsStore } from '../../support/persisting.ts';
 import { startRedis } from '../../support/redis.ts';
 import { createTestDatabase, type TestDatabase } from '../../support/postgres.ts';

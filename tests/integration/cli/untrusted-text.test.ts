@@ -4,8 +4,8 @@ import { toDeadLetterStreamFields } from '../../../contracts/redis/dead-letter.t
 import { serialiseNextAlertRecord } from '../../../contracts/alerts/alert-record.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { encodePack, numberReading } from '../../../testbed/readings/packs.ts';
-import { createTransition } from '../../../testbed/alerts/alert-requests.ts';
 import { runTelltale } from '../../support/command-line.ts';
+import { createTransition } from '../../support/create-transition.ts';
 import { openWorkerStores, SHARD_COUNT, type WorkerStores } from '../../support/worker-stores.ts';
 
 /** Clears the screen, begins a line of its own, and once more as one character of eight bits. */

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { WebSocket } from 'ws';
 import { AlertBoard, AlertClient, type AlertClientOptions, type Transition } from '../../../clients/js/src/index.ts';
 import { AlarmScreen } from '../../support/alarm-screen.ts';
-import { createTransition } from '../../../testbed/alerts/alert-requests.ts';
+import { createTransition } from '../../support/create-transition.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { ScriptedAlerts, type ScriptedConnection } from '../../support/scripted-alerts.ts';

@@ -23,7 +23,8 @@ import { projectQuorums } from '../../support/earthquakes.ts';
 import { ORIGIN_US, quakeEvidence, storeStations } from '../../support/exported-earthquake.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
 import { createProjector } from '../../support/projecting.ts';
-import { shakingOfMagnitude, shakingOfSites } from '../../../testbed/alerts/shaking.ts';
+import { shakingOfMagnitude } from '../../../testbed/alerts/shaking.ts';
+import { shakingOfSites } from '../../support/shaking-of-sites.ts';
 
 let platform: Notifying;
 let browser: ConsoleBrowser;

@@ -7,7 +7,8 @@ import { says, type ConsoleBrowser } from '../../../testbed/browser/console-brow
 import { clickOn, openConsoleBrowser, press } from '../../support/console-browser.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
-import { MailServer, partOf } from '../../../testbed/stack/mail-server.ts';
+import { MailServer } from '../../../testbed/stack/mail-server.ts';
+import { partOf } from '../../support/mail-parts.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
 
 const PASSWORD = 'walk by the sea';

@@ -26,7 +26,8 @@ import { DEVICE_DATA, projectQuorums } from '../../support/earthquakes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { FdsnServer } from '../../../testbed/seismic/fdsn-server.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
-import { shakingOfMagnitude, shakingOfSites } from '../../../testbed/alerts/shaking.ts';
+import { shakingOfMagnitude } from '../../../testbed/alerts/shaking.ts';
+import { shakingOfSites } from '../../support/shaking-of-sites.ts';
 import { rowPack } from '../../../testbed/readings/waveforms.ts';
 
 const [HOUR_MS, DAY_MS] = [3_600_000, 86_400_000];

@@ -18,16 +18,10 @@ import { openComposeProject, type ComposeProject } from '../../support/container
 import { BUILT_IMAGE, loadTelltaleImage } from '../../support/containers/images.ts';
 import { DEADLINE_MS } from '../../support/containers/networks.ts';
 import { PublishedPorts } from '../../support/containers/published-ports.ts';
+import { withExtraField, withField } from '../../support/edit-request.ts';
 import { eventually } from '../../support/eventually.ts';
 import { findProgram } from '../../support/other-programs.ts';
-import {
-  encodeRequest,
-  openConnection,
-  RawConnection,
-  withExtraField,
-  withField,
-  type RawRequest,
-} from '../../../testbed/protocol/raw-http.ts';
+import { encodeRequest, openConnection, RawConnection, type RawRequest } from '../../../testbed/protocol/raw-http.ts';
 import { ENVELOPE_KINDS, partsOf } from '../../support/sealed-envelopes.ts';
 import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 import { atKm, packsOf, quakeAt, SPARSE_NETWORK } from '../../support/simulated-stations.ts';

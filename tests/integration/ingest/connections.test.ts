@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { after, before, test } from 'node:test';
+import { encodeChunked } from '../../support/edit-request.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
-import { encodeChunked, encodeHead, encodeRequest, openConnection, send } from '../../../testbed/protocol/raw-http.ts';
+import { encodeHead, encodeRequest, openConnection, send } from '../../../testbed/protocol/raw-http.ts';
 import { readSample } from '../../support/running-ingest.ts';
 
 let platform: IngestPlatform;

@@ -1,19 +1,12 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { assertRefusedAndServing } from '../../support/assert-refused.ts';
+import { encodeChunked, withField } from '../../support/edit-request.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
-import {
-  encodeChunked,
-  encodeHead,
-  encodeRequest,
-  exchange,
-  openConnection,
-  send,
-  withField,
-} from '../../../testbed/protocol/raw-http.ts';
+import { encodeHead, encodeRequest, exchange, openConnection, send } from '../../../testbed/protocol/raw-http.ts';
 import { readSample } from '../../support/running-ingest.ts';
 import type { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 

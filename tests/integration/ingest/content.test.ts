@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { DAY_S } from '../../../core/time/units.ts';
+import { withoutField } from '../../support/edit-request.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
-import { encodeHead, exchange, send, withoutField } from '../../../testbed/protocol/raw-http.ts';
+import { encodeHead, exchange, send } from '../../../testbed/protocol/raw-http.ts';
 import type { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 
 let platform: IngestPlatform;

@@ -12,13 +12,14 @@ import {
   postJson,
   type EnrolmentParts,
 } from '../../../testbed/protocol/enrolling.ts';
+import { withField, withoutField } from '../../support/edit-request.ts';
 import { eventually } from '../../support/eventually.ts';
 import { giveToken } from '../../support/give-token.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
 import { readDevice } from '../../support/projecting.ts';
 import { readEverything } from '../../support/read-everything.ts';
-import { send, withField, withoutField } from '../../../testbed/protocol/raw-http.ts';
+import { send } from '../../../testbed/protocol/raw-http.ts';
 import { startRegistryWorker } from '../../support/registry-worker.ts';
 import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 

@@ -2,10 +2,11 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { after, before, test } from 'node:test';
 import { createApiKey } from '../../../core/identity/api-key.ts';
+import { withField } from '../../support/edit-request.ts';
 import { eventually } from '../../support/eventually.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted } from '../../support/problem-assertions.ts';
-import { encodeRequest, openConnection, send, withField, type RawRequest } from '../../../testbed/protocol/raw-http.ts';
+import { encodeRequest, openConnection, send, type RawRequest } from '../../../testbed/protocol/raw-http.ts';
 import { readSample } from '../../support/running-ingest.ts';
 
 const CONNECTIONS = 32;

@@ -1,18 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { assertRefusedAndServing } from '../../support/assert-refused.ts';
+import { fieldOf, withExtraField, withField, withoutField } from '../../support/edit-request.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted } from '../../support/problem-assertions.ts';
-import {
-  encodeRequest,
-  fieldOf,
-  openConnection,
-  send,
-  withExtraField,
-  withField,
-  withoutField,
-  type RawRequest,
-} from '../../../testbed/protocol/raw-http.ts';
+import { encodeRequest, openConnection, send, type RawRequest } from '../../../testbed/protocol/raw-http.ts';
 import type { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 
 const MAX_FIELD_BYTES = 4096;

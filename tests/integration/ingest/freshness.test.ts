@@ -3,9 +3,10 @@ import { after, before, test } from 'node:test';
 import { parseSignatureHeaders } from '../../../contracts/protocol/http-signature.ts';
 import { parseDeviceRecord } from '../../../contracts/redis/registry.ts';
 import { checkKeyAndFreshness } from '../../../services/ingest/identify/check-claim.ts';
+import { fieldOf } from '../../support/edit-request.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
-import { fieldOf, send } from '../../../testbed/protocol/raw-http.ts';
+import { send } from '../../../testbed/protocol/raw-http.ts';
 import { SignedDevice, type RequestParts } from '../../../testbed/protocol/signed-device.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 

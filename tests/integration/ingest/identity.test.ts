@@ -4,9 +4,10 @@ import { after, before, test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { createApiKey } from '../../../core/identity/api-key.ts';
 import { HOUR_MS } from '../../../core/time/units.ts';
+import { withoutField } from '../../support/edit-request.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
-import { send, withoutField, type RawRequest } from '../../../testbed/protocol/raw-http.ts';
+import { send, type RawRequest } from '../../../testbed/protocol/raw-http.ts';
 import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 
 let platform: IngestPlatform;

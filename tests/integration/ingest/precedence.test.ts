@@ -2,9 +2,10 @@ import { after, before, test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import { HOUR_MS } from '../../../core/time/units.ts';
+import { withExtraField, withField } from '../../support/edit-request.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertProblem } from '../../support/problem-assertions.ts';
-import { send, withExtraField, withField, type RawRequest } from '../../../testbed/protocol/raw-http.ts';
+import { send, type RawRequest } from '../../../testbed/protocol/raw-http.ts';
 import { digestOf, SignedDevice, type RequestParts } from '../../../testbed/protocol/signed-device.ts';
 import { SHARD_COUNT } from '../../support/worker-stores.ts';
 

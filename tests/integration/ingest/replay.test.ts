@@ -1,15 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { fieldOf, withField } from '../../support/edit-request.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
-import {
-  encodeRequest,
-  fieldOf,
-  openConnection,
-  send,
-  withField,
-  type RawRequest,
-} from '../../../testbed/protocol/raw-http.ts';
+import { encodeRequest, openConnection, send, type RawRequest } from '../../../testbed/protocol/raw-http.ts';
 import { malleableTwin, SignedDevice } from '../../../testbed/protocol/signed-device.ts';
 
 const WINDOW = 64;

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
+import { fieldOf, withField, withoutField } from '../../support/edit-request.ts';
 import { openIngestPlatform, type IngestPlatform } from '../../support/ingest-platform.ts';
 import { assertAccepted, assertProblem } from '../../support/problem-assertions.ts';
-import { fieldOf, send, withField, withoutField, type RawRequest } from '../../../testbed/protocol/raw-http.ts';
+import { send, type RawRequest } from '../../../testbed/protocol/raw-http.ts';
 import {
   digestOf,
   malleableTwin,

@@ -10,7 +10,8 @@ import { PasswordHasher } from '../../../platform/crypto/password-hashes.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
-import { MailServer, partOf } from '../../../testbed/stack/mail-server.ts';
+import { MailServer } from '../../../testbed/stack/mail-server.ts';
+import { partOf } from '../../support/mail-parts.ts';
 import { openNotifying } from '../../support/notifying.ts';
 
 test('whoever is invited, or has forgotten the password, signs in by a link that nobody else has', async () => {

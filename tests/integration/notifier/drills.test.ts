@@ -20,7 +20,8 @@ import { PUEBLA_ZONE } from '../../support/earthquakes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { FENCE } from '../../support/held.ts';
 import { HookReceiver } from '../../support/hook-receiver.ts';
-import { headerOf, MailServer, partOf } from '../../../testbed/stack/mail-server.ts';
+import { MailServer } from '../../../testbed/stack/mail-server.ts';
+import { headerOf, partOf } from '../../support/mail-parts.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
 
 let platform: Notifying;

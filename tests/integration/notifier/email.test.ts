@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { after, before, beforeEach, test } from 'node:test';
 import { eventually } from '../../support/eventually.ts';
-import { headerOf, MailServer, partOf, type ReceivedMail } from '../../../testbed/stack/mail-server.ts';
+import { MailServer, type ReceivedMail } from '../../../testbed/stack/mail-server.ts';
+import { headerOf, partOf } from '../../support/mail-parts.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
 
 let platform: Notifying;

@@ -5,7 +5,8 @@ import { listDeliveries } from '../../../control/notifications/deliveries/delive
 import { findRoute } from '../../../control/notifications/routes/list-routes.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
-import { MailServer, partOf, type ReceivedMail } from '../../../testbed/stack/mail-server.ts';
+import { MailServer, type ReceivedMail } from '../../../testbed/stack/mail-server.ts';
+import { partOf } from '../../support/mail-parts.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
 
 let platform: Notifying;

@@ -11,7 +11,8 @@ import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { standBefore } from '../../support/cut-off-server.ts';
 import { eventually } from '../../support/eventually.ts';
 import { HookReceiver, jsonOf, type ReceivedPost } from '../../support/hook-receiver.ts';
-import { MailServer, partOf } from '../../../testbed/stack/mail-server.ts';
+import { MailServer } from '../../../testbed/stack/mail-server.ts';
+import { partOf } from '../../support/mail-parts.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
 import { startRedis } from '../../support/redis.ts';
 

@@ -6,7 +6,8 @@ import { setRouteEmailsEnabled } from '../../../control/notifications/routes/ema
 import { createBacklogReader } from '../../../platform/redis/stream-backlog.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
-import { headerOf, MailServer, partOf, type ReceivedMail } from '../../../testbed/stack/mail-server.ts';
+import { MailServer, type ReceivedMail } from '../../../testbed/stack/mail-server.ts';
+import { headerOf, partOf } from '../../support/mail-parts.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
 
 let platform: Notifying;

@@ -10,7 +10,8 @@ import { createOptOutToken, setRouteEmailsEnabled } from '../../../control/notif
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
-import { headerOf, MailServer, partOf } from '../../../testbed/stack/mail-server.ts';
+import { MailServer } from '../../../testbed/stack/mail-server.ts';
+import { headerOf, partOf } from '../../support/mail-parts.ts';
 import { openNotifying } from '../../support/notifying.ts';
 
 test('a route with tags notifies only of their devices, also in a notifier that cannot reach PostgreSQL', async () => {

@@ -12,7 +12,8 @@ import { createChannelSenders } from '../../../services/notifier/channels/open-s
 import { loadNotifierConfig } from '../../../services/notifier/config.ts';
 import { ReportMailer } from '../../../services/notifier/reports/report-mailer.ts';
 import { eventually } from '../../support/eventually.ts';
-import { headerOf, MailServer, partOf, smtpReply } from '../../../testbed/stack/mail-server.ts';
+import { MailServer, smtpReply } from '../../../testbed/stack/mail-server.ts';
+import { headerOf, partOf } from '../../support/mail-parts.ts';
 import { openApiOnScene } from '../../support/running-api.ts';
 import { runJobs } from '../../support/running-jobs.ts';
 import { COLD_STORE } from '../../support/scenes/cold-store.ts';

@@ -4,7 +4,8 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { listDeliveries } from '../../../control/notifications/deliveries/deliveries.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
-import { headerOf, MailServer, partOf } from '../../../testbed/stack/mail-server.ts';
+import { MailServer } from '../../../testbed/stack/mail-server.ts';
+import { headerOf, partOf } from '../../support/mail-parts.ts';
 import { openNotifying } from '../../support/notifying.ts';
 
 const queue = {

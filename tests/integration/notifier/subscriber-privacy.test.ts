@@ -6,7 +6,8 @@ import { svgToPng } from '../../../services/notifier/map/paint.ts';
 import { quorumOf, storeQuorums } from '../../../testbed/alerts/quorums.ts';
 import { DEVICE_DATA, projectQuorums } from '../../support/earthquakes.ts';
 import { eventually } from '../../support/eventually.ts';
-import { headerOf, MailServer, partOf, type ReceivedMail } from '../../../testbed/stack/mail-server.ts';
+import { MailServer, type ReceivedMail } from '../../../testbed/stack/mail-server.ts';
+import { headerOf, partOf } from '../../support/mail-parts.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
 
 let platform: Notifying;

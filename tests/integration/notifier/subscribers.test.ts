@@ -8,7 +8,8 @@ import {
 } from '../../../control/notifications/subscribers/subscriptions.ts';
 import { valueOf } from '../../../testbed/registry/control.ts';
 import { eventually } from '../../support/eventually.ts';
-import { headerOf, MailServer, partOf, type ReceivedMail } from '../../../testbed/stack/mail-server.ts';
+import { MailServer, type ReceivedMail } from '../../../testbed/stack/mail-server.ts';
+import { headerOf, partOf } from '../../support/mail-parts.ts';
 import { openNotifying, type Notifying } from '../../support/notifying.ts';
 
 const OMETEPEC = { lat: 16.69, lon: -98.41 };

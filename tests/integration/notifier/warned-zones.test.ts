@@ -21,7 +21,8 @@ import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { DEVICE_DATA, PUEBLA_ZONE } from '../../support/earthquakes.ts';
 import { eventually } from '../../support/eventually.ts';
 import { HookReceiver, jsonOf } from '../../support/hook-receiver.ts';
-import { MailServer, partOf } from '../../../testbed/stack/mail-server.ts';
+import { MailServer } from '../../../testbed/stack/mail-server.ts';
+import { partOf } from '../../support/mail-parts.ts';
 import { openNotifying } from '../../support/notifying.ts';
 import { shakingOfMagnitude } from '../../../testbed/alerts/shaking.ts';
 

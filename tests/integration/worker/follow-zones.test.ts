@@ -10,7 +10,7 @@ import { WarnedZoneResolver } from '../../../services/worker/associate/warned-zo
 import { numberReading } from '../../../testbed/readings/packs.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import { appendPack } from '../../support/admitted-packs.ts';
-import { createTransition } from '../../../testbed/alerts/alert-requests.ts';
+import { createTransition } from '../../support/create-transition.ts';
 import {
   createDetecting,
   describeTransitions,

@@ -8,8 +8,8 @@ import { DetectionRegistryCache } from '../../../services/worker/detect/registry
 import { LateEarthquakeLoop } from '../../../services/worker/late-earthquakes/late-earthquake-loop.ts';
 import { numberReading } from '../../../testbed/readings/packs.ts';
 import { appendBackdatedPack } from '../../support/admitted-packs.ts';
-import { createTransition } from '../../../testbed/alerts/alert-requests.ts';
 import { countTriggers, createAssociating } from '../../support/associating.ts';
+import { createTransition } from '../../support/create-transition.ts';
 import { createDetecting, readTransitions } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
 import { EVERY_SHARD } from '../../support/held.ts';

@@ -9,6 +9,7 @@ import { ALERT_STREAM_SUBPROTOCOL } from '../../../contracts/alerts/alert-stream
 import { openChromium } from '../../../testbed/browser/chromium.ts';
 import { ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
 import { ALL, AlertSubscriber } from '../alert-subscriber.ts';
+import { closeChromium } from '../chromium.ts';
 import { eventually } from '../eventually.ts';
 import type { ComposeProject } from './compose-project.ts';
 import { DEADLINE_MS } from './networks.ts';
@@ -76,7 +77,7 @@ export class PublishedPorts implements AsyncDisposable {
       // Trusts this one issuer, without a change to the machine's trust store.
       `--ignore-certificate-errors-spki-list=${createHash('sha256').update(key).digest('base64')}`,
     ]);
-    return new ConsoleBrowser(chromium, `https://${this.#domain}`, true);
+    return new ConsoleBrowser(chromium, `https://${this.#domain}`, 'draft', () => closeChromium(chromium));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -9,8 +9,8 @@ import {
 } from '../../../clients/js/src/index.ts';
 import { Listeners } from '../../../clients/js/src/listeners.ts';
 import type { ActiveAlerts } from '../../../clients/js/src/messages.ts';
+import { createTransition } from '../../support/create-transition.ts';
 import { eventually } from '../../support/eventually.ts';
-import { createTransition } from '../../../testbed/alerts/alert-requests.ts';
 
 /** A client whose answers come when the test says so. */
 class SlowClient implements FollowedClient {

@@ -4,8 +4,9 @@ import fc from 'fast-check';
 import { placeWarning, shakingAt, type PlaceWarningOptions } from '../../../clients/js/src/index.ts';
 import { intensityClass } from '../../../core/seismology/intensity.ts';
 import { shakingAt as serverShakingAt } from '../../../core/seismology/shaking.ts';
-import { createTransition } from '../../../testbed/alerts/alert-requests.ts';
-import { shakingOfMagnitude, shakingOfSites } from '../../../testbed/alerts/shaking.ts';
+import { shakingOfMagnitude } from '../../../testbed/alerts/shaking.ts';
+import { createTransition } from '../../support/create-transition.ts';
+import { shakingOfSites } from '../../support/shaking-of-sites.ts';
 
 const hundredths = (min: number, max: number) =>
   fc.integer({ min: min * 100, max: max * 100 }).map((value) => value / 100);

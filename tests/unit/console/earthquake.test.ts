@@ -27,7 +27,8 @@ import type { Evidence } from '../../../core/alerts/alert.ts';
 import { accumulateEvidence } from '../../../core/alerts/warned-area.ts';
 import { wrapLongitude, type Position } from '../../../core/geo/position.ts';
 import { expectedFootprints, intensityAt } from '../../../core/seismology/shaking.ts';
-import { shakingOfMagnitude, shakingOfSites } from '../../../testbed/alerts/shaking.ts';
+import { shakingOfMagnitude } from '../../../testbed/alerts/shaking.ts';
+import { shakingOfSites } from '../../support/shaking-of-sites.ts';
 
 const EPICENTRE = { lat: 16.22, lon: -98.01 };
 const OMETEPEC = { id: 'ometepec', name: 'Ometepec', position: { lat: 16.69, lon: -98.41 } };

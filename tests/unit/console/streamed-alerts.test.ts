@@ -4,8 +4,8 @@ import type { AlertMessage } from '../../../clients/js/src/index.ts';
 import { isRaiseTimeUnknown, withRaiseTime } from '../../../console/live/raise-time.ts';
 import { applyAlertMessages } from '../../../console/live/streamed-alerts.ts';
 import { alertSchema } from '../../../contracts/api/alerts.ts';
-import { createTransition } from '../../../testbed/alerts/alert-requests.ts';
 import { shakingOfMagnitude } from '../../../testbed/alerts/shaking.ts';
+import { createTransition } from '../../support/create-transition.ts';
 
 const frame = (kind: AlertMessage['kind'], version: number, more = {}): AlertMessage => ({
   ...createTransition(kind, { rule: 'warm', alert: 1, version, atUs: 1e15 }),

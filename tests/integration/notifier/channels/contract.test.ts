@@ -8,7 +8,8 @@ import { publicEarthquakeAt } from '../../../support/channels/fcm.ts';
 import { browser, formOf, PROVIDERS, startProvider, type Provider } from '../../../support/channels/providers.ts';
 import { channelOf, failureOf, messageOf, contentOf, openTestSenders } from '../../../support/channels/senders.ts';
 import { eventually } from '../../../support/eventually.ts';
-import { MailServer, partOf, smtpReply } from '../../../../testbed/stack/mail-server.ts';
+import { MailServer, smtpReply } from '../../../../testbed/stack/mail-server.ts';
+import { partOf } from '../../../support/mail-parts.ts';
 
 const senders = openTestSenders();
 after(() => senders[Symbol.asyncDispose]());

@@ -8,7 +8,8 @@ import { openCertificates } from '../../../support/certificates.ts';
 import { formOf } from '../../../support/channels/providers.ts';
 import { channelOf, failureOf, messageOf, openTestSenders } from '../../../support/channels/senders.ts';
 import { HookReceiver } from '../../../support/hook-receiver.ts';
-import { headerOf, MailServer, smtpReply } from '../../../../testbed/stack/mail-server.ts';
+import { MailServer, smtpReply } from '../../../../testbed/stack/mail-server.ts';
+import { headerOf } from '../../../support/mail-parts.ts';
 
 const senders = openTestSenders();
 after(() => senders[Symbol.asyncDispose]());

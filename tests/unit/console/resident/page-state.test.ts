@@ -10,7 +10,8 @@ import {
 import { findLanguage, parseLinkPlace, parsePreferences } from '../../../../console/resident/state/parse-choices.ts';
 import type { PublicAlert, PublicStatusPage } from '../../../../contracts/api/public.ts';
 import { residentSettingsSchema } from '../../../../contracts/residents/settings.ts';
-import { shakingOfMagnitude, shakingOfSites } from '../../../../testbed/alerts/shaking.ts';
+import { shakingOfMagnitude } from '../../../../testbed/alerts/shaking.ts';
+import { shakingOfSites } from '../../../support/shaking-of-sites.ts';
 
 const PAGE: PublicStatusPage = {
   alerts: [],

@@ -8,8 +8,8 @@ import {
   MAX_NOTIFICATION_AGE_MS,
   TRANSITION_FIELD,
 } from '../../../../contracts/alerts/alert-transition.ts';
+import { createTransition } from '../../../support/create-transition.ts';
 import { damageEach } from '../../../support/damaged-records.ts';
-import { createTransition } from '../../../../testbed/alerts/alert-requests.ts';
 
 const TRANSITION = createTransition('raised', { rule: 'flood', alert: 1, version: 1, atUs: 5 });
 

@@ -8,7 +8,7 @@ import {
 } from '../../../../control/notifications/routes/acknowledge-by-link.ts';
 import type { ZoneScope } from '../../../../control/zone-scope.ts';
 import { KeyRing } from '../../../../platform/crypto/key-ring.ts';
-import { createTransition } from '../../../../testbed/alerts/alert-requests.ts';
+import { createTransition } from '../../../support/create-transition.ts';
 
 const keyRing = KeyRing.parse(KeyRing.createKey('test'));
 const alert = { ...createTransition('raised', { rule: 'quake', alert: 1, version: 1, atUs: 1 }), zones: ['north'] };

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { describeQuorum } from '../../../../console/components/alert-text.ts';
 import { en } from '../../../../console/i18n/en.ts';
 import { toPublicAlert } from '../../../../control/notifications/subscribers/public-alert.ts';
-import { createTransition } from '../../../../testbed/alerts/alert-requests.ts';
+import { createTransition } from '../../../support/create-transition.ts';
 import { earthquakeRules } from '../../../support/simulated-stations.ts';
 
 test('the public page does not present an alert by strong motion as a quorum of onsets', () => {

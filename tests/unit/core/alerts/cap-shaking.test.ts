@@ -6,7 +6,8 @@ import { pointAtBearing } from '../../../../core/geo/position.ts';
 import { areaContainsPoint } from '../../../../core/geo/zone-area.ts';
 import { intensityClassRadiusM, type ShakingEstimate } from '../../../../core/seismology/shaking.ts';
 import { QUORUM_RULES } from '../../../../testbed/alerts/quorums.ts';
-import { shakingOfMagnitude, shakingOfSites } from '../../../../testbed/alerts/shaking.ts';
+import { shakingOfMagnitude } from '../../../../testbed/alerts/shaking.ts';
+import { shakingOfSites } from '../../../support/shaking-of-sites.ts';
 
 const EPICENTRE = { lat: 60, lon: -150 };
 

@@ -8,7 +8,7 @@ import { decide, DEFAULT_PREFERENCES, NOT_TOLD, type Preferences } from '../../.
 import { earthquakeOfTransition } from '../../../../core/place-warning/earthquake.ts';
 import { toLocalWarning, wordWarning } from '../../../../core/residents/wording.ts';
 import { at, DRILL, estimateOf, HOME, publish } from '../../../support/place-warning.ts';
-import { shakingOfSites } from '../../../../testbed/alerts/shaking.ts';
+import { shakingOfSites } from '../../../support/shaking-of-sites.ts';
 
 const exposureOf = (transition: Transition) =>
   assess(earthquakeOfTransition(toPublicEarthquakeView(transition)), atPoint(HOME));

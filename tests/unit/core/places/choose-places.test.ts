@@ -3,7 +3,8 @@ import { test } from 'node:test';
 import { toApiNearbyPlace, findWarnedPlaces } from '../../../../control/alerting/places/alert-places.ts';
 import type { ShakingEstimate } from '../../../../core/seismology/shaking.ts';
 import { estimateShaking } from '../../../../core/seismology/warned-area.ts';
-import { shakingOfMagnitude, shakingOfSites } from '../../../../testbed/alerts/shaking.ts';
+import { shakingOfMagnitude } from '../../../../testbed/alerts/shaking.ts';
+import { shakingOfSites } from '../../../support/shaking-of-sites.ts';
 
 const place = (name: string, lat: number, lon: number) => ({ id: name, name, position: { lat, lon } });
 const PINOTEPA = { lat: 16.22, lon: -98.01 };

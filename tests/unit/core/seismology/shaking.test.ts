@@ -6,7 +6,8 @@ import { expectedIntensity, intensityRadiusM } from '../../../../core/seismology
 import { predictFootprints } from '../../../../core/seismology/predict-shaking.ts';
 import { regionalIntensity } from '../../../../core/seismology/severity-intensity.ts';
 import { intensityAt, intensityClassRadiusM, shakingAt } from '../../../../core/seismology/shaking.ts';
-import { shakingOfMagnitude, shakingOfSites } from '../../../../testbed/alerts/shaking.ts';
+import { shakingOfMagnitude } from '../../../../testbed/alerts/shaking.ts';
+import { shakingOfSites } from '../../../support/shaking-of-sites.ts';
 
 const EPICENTRE = { lat: 16, lon: -98 };
 const origin = { ...EPICENTRE, depth_m: 20_000, time_us: 1_700_000_000e6 };

@@ -18,7 +18,8 @@ import { toMapRenderRequest } from '../../../../services/notifier/map/map-reques
 import { EPICENTRE, QUORUM_RULES, quorumOf, SOUTH } from '../../../../testbed/alerts/quorums.ts';
 import { compose, track, type Setting } from '../../../support/composed-alert.ts';
 import { DEVICE_DATA } from '../../../support/earthquakes.ts';
-import { shakingOfMagnitude, shakingOfSites } from '../../../../testbed/alerts/shaking.ts';
+import { shakingOfMagnitude } from '../../../../testbed/alerts/shaking.ts';
+import { shakingOfSites } from '../../../support/shaking-of-sites.ts';
 
 const [earthquake, gunshot] = QUORUM_RULES;
 const rule = { ...earthquake, cap: { instruction: 'Open the fire station doors.' } };

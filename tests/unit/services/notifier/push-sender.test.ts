@@ -6,7 +6,7 @@ import { redisKeys } from '../../../../contracts/redis/redis-keys.ts';
 import { PushDispatcher } from '../../../../services/notifier/residents/push-dispatcher.ts';
 import { PushSender, type PushSenderOptions } from '../../../../services/notifier/residents/push-sender.ts';
 import { earthquakeFields } from '../../../../testbed/load/earthquake.ts';
-import { createTransition } from '../../../../testbed/alerts/alert-requests.ts';
+import { createTransition } from '../../../support/create-transition.ts';
 
 for (const [fault, reply] of [
   ['fails', () => Promise.reject(new Error('connection lost'))],

@@ -20,7 +20,7 @@ import { PushDispatcher, type PushSubscriber } from '../../../../services/notifi
 import { PushOutages } from '../../../../services/notifier/residents/push-outage.ts';
 import { earthquakeFields } from '../../../../testbed/load/earthquake.ts';
 import { PushKeys } from '../../../../testbed/load/push-keys.ts';
-import { createTransition } from '../../../../testbed/alerts/alert-requests.ts';
+import { createTransition } from '../../../support/create-transition.ts';
 
 const ORIGIN_MS = 1_795_250_000_000;
 
