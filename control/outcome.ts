@@ -2,6 +2,7 @@ import type { z } from 'zod';
 import type { OperationErrorCode } from '../contracts/operations/error-codes.ts';
 import { boundingLists } from '../core/bounded-lists.ts';
 import { successResult, failureResult, type Result } from '../core/result.ts';
+import { pointerOf } from '../core/text/json-pointer.ts';
 import { inputErrorMap } from './explain-input-issue.ts';
 
 export const MAX_LISTED_ERRORS = 100;
@@ -53,8 +54,4 @@ export function parseInput<T extends z.ZodType>(schema: T, input: unknown): Outc
 function describe({ pointer, detail }: FieldError): string {
   if (pointer === '' && /^(is|has|must) /.test(detail)) return `the input ${detail}`;
   return `${pointer.slice(1).replaceAll('/', ' ')} ${detail}`.trim();
-}
-
-function pointerOf(path: readonly PropertyKey[]): string {
-  return path.map((name) => `/${String(name).replaceAll('~', '~0').replaceAll('/', '~1')}`).join('');
 }

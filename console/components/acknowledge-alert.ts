@@ -8,7 +8,7 @@ import { formatTimeOfDay } from '../format/times.ts';
 import { userLocale, texts } from '../i18n/texts.ts';
 
 /** Replaces the displayed alert with a newer version. */
-type AlertListener = (alert: Alert) => void;
+export type AlertListener = (alert: Alert) => void;
 
 /** Acknowledges an alert optimistically, and reverts the display if the request fails. */
 export async function acknowledgeAlert(

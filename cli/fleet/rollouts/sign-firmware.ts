@@ -1,15 +1,15 @@
-import { createHash, type KeyObject } from 'node:crypto';
+import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { formatManifest, MAX_IMAGE_BYTES, signedManifestSchema } from '../../../contracts/protocol/management.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import { findImageWarnings } from '../../../core/rollouts/image-warnings.ts';
-import { parsePrivateKeyFile } from '../../../platform/crypto/parse-key-file.ts';
 import { publicKeyTextOf, signText } from '../../../platform/crypto/text-signature.ts';
-import { explainFileReadError, readFileBytes } from '../../../platform/files/read-text-file.ts';
+import { explainFileReadError } from '../../../platform/files/read-text-file.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { printConfirmation, printNotice, printResult, printWarnings, type OutputOptions } from '../../output/print.ts';
 import { unwrapOutcome } from '../../unwrap-outcome.ts';
 import { createKeyFile } from '../devices/key-file.ts';
+import { readPrivateKey } from '../read-private-key.ts';
 
 export interface SignOptions extends OutputOptions {
   readonly key: string;
@@ -46,12 +46,6 @@ export function runSign(file: string, options: SignOptions): void {
   printWarnings(findImageWarnings(manifest.board, image));
   const line = `wrote ${path}, for devices with the public key ${publicKey}`;
   printConfirmation(options, { file: path, public_key: publicKey, ...signed }, line);
-}
-
-function readPrivateKey(file: string): KeyObject {
-  const key = parsePrivateKeyFile(readFileBytes(file), file);
-  if (!key.ok) throw new CommandFailure(`${file} ${key.error}`);
-  return key.value;
 }
 
 /** Unlike `readFileBytes`, never decompresses: devices get exactly the bytes of the file. */

@@ -1,4 +1,3 @@
-import type { KeyObject } from 'node:crypto';
 import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
 import { TELEMETRY_HTTP_METHOD, TELEMETRY_PATH } from '../../../contracts/protocol/http-signature.ts';
@@ -11,9 +10,8 @@ import {
   metricNeedsUnit,
 } from '../../../core/telemetry/senml/errors/unit-errors.ts';
 import { parseJsonWithSchema } from '../../../core/text/parse-json-with.ts';
-import { parsePrivateKeyFile } from '../../../platform/crypto/parse-key-file.ts';
 import { signPack } from '../../../platform/crypto/sign-pack.ts';
-import { readTextFile, readFileBytes } from '../../../platform/files/read-text-file.ts';
+import { readTextFile } from '../../../platform/files/read-text-file.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { confirmOrThrow } from '../../options/confirm.ts';
 import { printResult, type OutputOptions } from '../../output/print.ts';
@@ -21,6 +19,7 @@ import { resolveIngestUrl } from '../../stores/find-service-urls.ts';
 import { resolveStoreUrls } from '../../stores/find-stores.ts';
 import { withRedis } from '../../stores/with-stores.ts';
 import { commandEnvironment } from '../../terminal.ts';
+import { readPrivateKey } from '../read-private-key.ts';
 import { toSenmlValue, type SendReadingArguments } from './parse-value.ts';
 
 interface ApiKeyOptions {
@@ -109,7 +108,7 @@ const MAX_RETRY_DELAY_MS = 50;
 /** Signs one reading and posts it to ingest, as specified in docs/protocol.md. */
 export async function sendReading(reading: SendReadingArguments, options: SendOptions): Promise<void> {
   const apiKey = readApiKey(options);
-  const signer = { name: `${reading.device}/${options.keyId}`, key: readKeyFile(options.key) };
+  const signer = { name: `${reading.device}/${options.keyId}`, key: readPrivateKey(options.key) };
   const measured = toSenmlValue(reading, options.text === true);
   if (options.yes !== true) await confirmUnit(reading, 'v' in measured ? measured.v : undefined);
   const url = new URL(TELEMETRY_PATH, await resolveIngestUrl(options.url));
@@ -150,12 +149,6 @@ async function post(url: URL, body: string, headers: Readonly<Record<string, str
       `${url.origin} is unreachable (${reason}): check that the platform is running, or pass --url or set TELLTALE_INGEST_URL`,
     );
   }
-}
-
-function readKeyFile(file: string): KeyObject {
-  const key = parsePrivateKeyFile(readFileBytes(file), file);
-  if (!key.ok) throw new CommandFailure(`${file} ${key.error}`);
-  return key.value;
 }
 
 function parseReply(text: string): unknown {

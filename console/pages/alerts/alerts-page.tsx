@@ -2,6 +2,7 @@ import { useEffect } from 'preact/hooks';
 import type { Alert, DailyAlertCounts } from '../../../contracts/api/alerts.ts';
 import { alertsApi } from '../../../contracts/api/endpoints/alerts.ts';
 import { severitySchema, type Severity } from '../../../core/alerts/alert.ts';
+import { addDays } from '../../../core/time/add-days.ts';
 import { DAY_MS } from '../../../core/time/units.ts';
 import { callApi } from '../../api/api.ts';
 import { now, serverNowMs } from '../../api/clock.ts';
@@ -10,7 +11,7 @@ import { useApi } from '../../api/use-api.ts';
 import { useResource, type AsyncResource } from '../../api/use-resource.ts';
 import { currentUrl, updateQueryParams } from '../../app/router.ts';
 import { withErrorToast } from '../../app/toast.tsx';
-import { acknowledgeAlert } from '../../components/acknowledge-alert.ts';
+import { AlertActions } from '../../components/alert-actions.tsx';
 import { needsAcknowledgement, AlertBanner } from '../../components/alert-banner.tsx';
 import { summariseAlertEvidence, formatAlertTitle } from '../../components/alert-text.ts';
 import { EmptyState, AsyncList, Loading } from '../../components/async-content.tsx';
@@ -167,7 +168,7 @@ export function AlertsPage() {
         )}
         <button
           class="btn"
-          onClick={() => updateQueryParams({ until: shift(last, -DAYS), day: undefined, pages: undefined })}
+          onClick={() => updateQueryParams({ until: addDays(last, -DAYS), day: undefined, pages: undefined })}
         >
           {t.earlier}
         </button>
@@ -175,7 +176,7 @@ export function AlertsPage() {
           <button
             class="btn"
             onClick={() => {
-              const later = shift(last, DAYS);
+              const later = addDays(last, DAYS);
               updateQueryParams({ until: later < today ? later : undefined, day: undefined, pages: undefined });
             }}
           >
@@ -188,10 +189,6 @@ export function AlertsPage() {
 }
 
 const MAX_CARDS = 3;
-
-function shift(date: string, days: number): string {
-  return new Date(Date.parse(date) + days * DAY_MS).toISOString().slice(0, 10);
-}
 
 /** Counts alerts by severity for the selected day, or for all displayed days. */
 function countsOf(counted: DailyAlertCounts | undefined, day: string | undefined) {
@@ -248,16 +245,7 @@ function UnacknowledgedAlert({
           <a href={`/alerts/${alert.id}`}>{title}</a>
         </h2>
         <p>{summariseAlertEvidence(alert, t, userLocale.value.locale, now.value)}</p>
-        <div class="actions">
-          {!alert.warned_only && (
-            <button class="btn main" onClick={() => void acknowledgeAlert(alert, undefined, onAlertChange)}>
-              {t.alert.acknowledge}
-            </button>
-          )}
-          <a class="btn" href={`/alerts/${alert.id}`}>
-            {t.alert.details}
-          </a>
-        </div>
+        <AlertActions alert={alert} onAlertChange={onAlertChange} />
       </div>
     </section>
   );

@@ -1,10 +1,10 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import { now } from '../../api/clock.ts';
+import { AlertActions } from '../../components/alert-actions.tsx';
 import { describeQuorum, describePeakReading, formatAlertTitle } from '../../components/alert-text.ts';
 import { summariseEarthquake } from '../../components/earthquake.ts';
 import { WarnedPlaces } from '../../components/warned-places.tsx';
 import { AlertBanner } from '../../components/alert-banner.tsx';
-import { acknowledgeAlert } from '../../components/acknowledge-alert.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
 import { Icon } from '../../components/icon.tsx';
 import {
@@ -42,16 +42,7 @@ export function AlertCard({ alert, showDeliveries, onAlertChange }: AlertCardPro
         {alert.shaking !== undefined && <p class="summary">{summariseEarthquake(alert, now.value, t, locale)}</p>}
         <WarnedPlaces alert={alert} places={alert.places?.slice(0, MAX_PLACES) ?? []} />
         {evidence.length > 0 && <p>{evidence.join(' ')}</p>}
-        <div class="actions">
-          {!alert.warned_only && (
-            <button class="btn main" onClick={() => void acknowledgeAlert(alert, undefined, onAlertChange)}>
-              {t.alert.acknowledge}
-            </button>
-          )}
-          <a class="btn" href={`/alerts/${alert.id}`}>
-            {t.alert.details}
-          </a>
-        </div>
+        <AlertActions alert={alert} onAlertChange={onAlertChange} />
         {showDeliveries && <DeliverySummary alert={alert.id} />}
       </div>
     </article>

@@ -22,7 +22,7 @@ interface SessionRow {
   readonly has_password: boolean;
 }
 
-const sessionEnded = () => errorOutcome('unauthorized', 'this session has ended: sign in again');
+export const sessionEnded = () => errorOutcome('unauthorized', 'this session has ended: sign in again');
 
 /** Loads the current permissions of a session's account. Fails if the session has ended or the account is disabled. */
 export async function findSessionPermissions(

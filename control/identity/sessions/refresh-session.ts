@@ -7,6 +7,7 @@ import { inTransaction } from '../../../platform/postgres/transaction.ts';
 import { appendAudit } from '../../security/audit/append-audit.ts';
 import { findAccountBy, accountAuditSubject, type AccountStores } from '../accounts/stored-account.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
+import { sessionEnded } from './find-permissions.ts';
 import {
   accountActor,
   SESSION_IDLE_DAYS,
@@ -22,8 +23,6 @@ interface SessionRow {
   readonly generation: number;
   readonly replaced_at_ms: readonly number[];
 }
-
-const sessionEnded = () => errorOutcome('unauthorized', 'this session has ended: sign in again');
 
 /**
  * Rotates a session's refresh token. Reuse of a token that was superseded long ago indicates theft and ends the

@@ -1,5 +1,6 @@
 import type { z } from 'zod';
 import { successResult, failureResult, type Result } from '../../../core/result.ts';
+import { pointerOf } from '../../../core/text/json-pointer.ts';
 import { rejectedOutcome, type RejectedOutcome } from '../outcome.ts';
 import { explainInvalidJson, parseStrictJson } from '../parse-json.ts';
 
@@ -31,9 +32,4 @@ function explain(issue: z.core.$ZodIssue): string {
     default:
       return issue.message;
   }
-}
-
-/** Formats a path as a JSON Pointer (RFC 6901). */
-function pointerOf(path: readonly PropertyKey[]): string {
-  return path.map((name) => `/${String(name).replaceAll('~', '~0').replaceAll('/', '~1')}`).join('');
 }

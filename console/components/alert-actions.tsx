@@ -1,0 +1,25 @@
+import type { Alert } from '../../contracts/api/alerts.ts';
+import { texts } from '../i18n/texts.ts';
+import { acknowledgeAlert, type AlertListener } from './acknowledge-alert.ts';
+
+export function AlertActions({
+  alert,
+  onAlertChange,
+}: {
+  readonly alert: Alert;
+  readonly onAlertChange: AlertListener;
+}) {
+  const t = texts.value;
+  return (
+    <div class="actions">
+      {!alert.warned_only && (
+        <button class="btn main" onClick={() => void acknowledgeAlert(alert, undefined, onAlertChange)}>
+          {t.alert.acknowledge}
+        </button>
+      )}
+      <a class="btn" href={`/alerts/${alert.id}`}>
+        {t.alert.details}
+      </a>
+    </div>
+  );
+}
