@@ -27,8 +27,6 @@ export function encodeRequest(request: RawRequest): Buffer {
   return Buffer.concat([encodeHead(request), request.body]);
 }
 
-const named = (name: string) => (field: Field) => field[0].toLowerCase() === name.toLowerCase();
-
 const HEAD_END = '\r\n\r\n';
 
 /** A connection on which a test decides about every byte, and reads the responses in order. */

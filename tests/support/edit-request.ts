@@ -1,4 +1,6 @@
-import { type RawRequest, encodeHead } from '../../testbed/protocol/raw-http.ts';
+import { encodeHead, type Field, type RawRequest } from '../../testbed/protocol/raw-http.ts';
+
+const named = (name: string) => (field: Field) => field[0].toLowerCase() === name.toLowerCase();
 
 export function encodeChunked(request: RawRequest, chunkBytes = 1000): Buffer {
   const head = encodeHead(withField(withoutField(request, 'Content-Length'), 'Transfer-Encoding', 'chunked'));
