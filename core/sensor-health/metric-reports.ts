@@ -30,7 +30,7 @@ export function recordMetricReport(
 ): MetricReportHistory {
   if (before === undefined) return { metric, value, lastUs: timeUs, gapsUs: [], longestUs: 0, missed: 0 };
   const cadence = updateReportCadence(before, timeUs);
-  if (cadence === before) return { ...before, missed: 0 };
+  if (cadence === before) return { ...before, value: timeUs < before.lastUs ? before.value : value, missed: 0 };
   const gapUs = timeUs - before.lastUs;
   const repeatUs = value === before.value ? gapUs : before.repeatUs;
   const longestUs = Math.max(before.longestUs, gapUs);

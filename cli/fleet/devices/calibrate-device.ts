@@ -63,7 +63,7 @@ export async function calibrateDevice(device: string, metric: string, options: C
     if (replaced) printNotice(`it replaces ${toShown?.scale(replaced.offset)} ${unit} (${replaced.certificate})`);
     if (!Number.isNaN(raw))
       printNotice(
-        `the raw reading ${raw} ${unit}${reading === undefined ? ` of ${probe?.time}` : ''} would now read ${addOffset(raw, change)}`,
+        `the raw reading ${raw} ${unit}${reading === undefined ? ` of ${probe?.time}` : ''} would now read ${addOffset(raw, change)}; rules use the offset from the probe's next message`,
       );
     printWarnings(warnings);
   });

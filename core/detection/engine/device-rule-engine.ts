@@ -1,15 +1,17 @@
 import { IngestDowntime } from '../../telemetry/downtime.ts';
 import { namesOnlyRemovedProbes, withProbes } from '../kinds/absence-state.ts';
-import type { DeviceRule } from '../rules/rule.ts';
+import type { DeviceRule, ThresholdRule } from '../rules/rule.ts';
 import { cancelAndReset, cancelOutOfScope, leaveScope, recordStatus } from './cancel-alerts.ts';
 import { evaluateMessage, type TransitionWithReadingIndex, type MessageEvaluationContext } from './evaluate-message.ts';
 import { recordTimerDueUs, resetRecordAfterClockStep, type DevicePastAlert } from './evaluate-record.ts';
 import { resetAfterClockStep } from './evaluate-timer.ts';
 import { reorderDelayUs } from './evaluate.ts';
 import { fireTimers, type ExpiredTimer } from './fire-timers.ts';
+import { stateFromHeldValue } from './held-value.ts';
 import { applyMaintenance, suspendForMaintenance } from './maintenance-hold.ts';
 import { ruleAppliedTo, stateAfterReturn } from './out-of-scope.ts';
 import type { ReadingColumns } from './reading-columns.ts';
+import type { NumericReading } from './reading-evaluation.ts';
 import { rewindLateState, rewindRuleState } from './rewind-timers.ts';
 import { isDeviceInRuleScope, type RuleIndex, type RuleTargetDevice } from './rule-index.ts';
 import { parseRuleStateKey, type SavedRuleState } from './rule-state-store.ts';
@@ -225,6 +227,14 @@ export class DeviceRuleEngine {
     const isStarted = state?.kind === 'absence' && state.heardUs !== undefined;
     const next = withProbes(isStarted ? state : { kind: 'absence', raised, held, ...start }, probes, start);
     if (next !== state) this.#tracker.save(record, rule, next);
+  }
+
+  /** Counts the rule's duration from `nowUs` if the device's last reading is beyond its limits: see held-value.ts. */
+  startFromHeldValue(rule: ThresholdRule, last: NumericReading, arrivedUs: number, nowUs: number): void {
+    const record = this.#tracker.store.getOrCreate(rule.id, last.device);
+    const state = record.state ?? initialRuleState(rule, record.isRaisedWithoutState);
+    const next = stateFromHeldValue(rule, state, last, arrivedUs, nowUs);
+    if (next !== undefined && record.late?.catchUp === undefined) this.#tracker.save(record, rule, next);
   }
 
   /** Devices that have a raised alert. */

@@ -231,12 +231,12 @@ export class DetectionLoop {
     // Read the log time only if a timer or a registry change needs it, because it delays the entries.
     let needsTime = false;
     const areTimersDue = performance.now() >= this.#timersDueMs;
-    for (const { stream, detector, absences, checkedRegistryVersion } of this.#shards.all.values()) {
+    for (const { stream, detector, sweep, checkedRegistryVersion } of this.#shards.all.values()) {
       from.set(stream, detector.position);
       needsTime ||=
         (areTimersDue && detector.hasPendingWork(rules)) ||
         checkedRegistryVersion !== this.#registry.changes ||
-        absences.isPending;
+        sweep.isPending;
     }
     const { reader } = this.#connections;
     const read = () => readStreams({ reader, count: READ_COUNT, field: ADMITTED_PACK_FIELD }, from);
@@ -279,7 +279,7 @@ export class DetectionLoop {
     await this.#advanceTime(work, Math.max(readAtUs, lastEntryUs));
     detector.catchUp(await this.#registry.rules());
     await this.#cancelForDisabledDevices(work, readAtUs);
-    if (work.detection.absences.isPending) await work.detection.absences.step(readAtUs);
+    if (work.detection.sweep.isPending) await work.detection.sweep.step(readAtUs);
     return true;
   }
 

@@ -9,7 +9,7 @@ import type { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
 import type { TriggerLog } from '../triggers/trigger-log.ts';
-import { AbsenceSweep } from './absence-sweep.ts';
+import { TimerSweep } from './timer-sweep.ts';
 import { BackgroundWriter } from './background-writer.ts';
 import type { DetectionRegistryCache } from './registry-cache.ts';
 import type { RuleCostTracker } from './rule-cost-tracker.ts';
@@ -31,7 +31,7 @@ export interface OwnedShard {
   readonly stream: string;
   readonly detector: ShardDetector;
   readonly intake: ShardIngestStats;
-  readonly absences: AbsenceSweep;
+  readonly sweep: TimerSweep;
   readonly dirty: DirtyShardState;
   /** Fencing token of this worker's lease on the shard. */
   readonly token: number;
@@ -218,12 +218,12 @@ export class OwnedShards {
           sensors: parseSensorStates(sensors),
         });
         const intake = new ShardIngestStats(parseLastSeenByDevice(contacts), parseIngestCounts(counts));
-        const absences = new AbsenceSweep(this.#registry, detector.states, intake.lastSeen);
+        const sweep = new TimerSweep(this.#registry, detector, intake.lastSeen);
         this.#shards.set(shard, {
           stream: redisKeys.readings(shard),
           detector,
           intake,
-          absences,
+          sweep,
           dirty: new DirtyShardState(),
           token,
         });

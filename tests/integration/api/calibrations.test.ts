@@ -245,7 +245,7 @@ test('the command compares the reference with the raw reading, in any unit, and 
   await region.send({ device: 'nowhere-1', readings: [temperature(Date.now(), 5)] });
   assert.match(
     (await run('--reference 6')).stderr,
-    /replaces 0\.5 Cel \(C-8\)\nthe raw reading 5 Cel of 20.* would now read 6\n$/,
+    /replaces 0\.5 Cel \(C-8\)\nthe raw reading 5 Cel of 20.* would now read 6; rules use the offset from the probe.s next message\n$/,
   );
   assert.equal(await offset(), 1);
   const large = await run('--offset -3 --json');

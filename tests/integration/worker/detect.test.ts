@@ -230,6 +230,35 @@ test('a door that stays open raises its alert when it has been open for long eno
   assert.deepEqual(raised.transition.evidence.readings, [{ device: 'dev-1', metric: 'x', time_us: openUs, value: 11 }]);
 });
 
+test('new limits apply to the value that a sensor last sent, and their duration counts from the change', async () => {
+  await using stores = await openWorkerStores();
+  await projectRule(stores.redis, thresholdRule({ id: 'old', limit: 20 }));
+  const sentUs = nowUs();
+  for (const [device, values] of Object.entries({ warm: [11], cold: [1], recovered: [11, 7] })) {
+    await projectDevice(stores.redis, device);
+    for (const [index, value] of values.entries())
+      await appendPack(stores.redis, { device, readings: [numberReading('x', sentUs + index, value)] });
+  }
+  const { loop, view } = startDetecting(stores);
+  await loop.pass(EVERY_SHARD);
+  const changedUs = nowUs();
+  await projectRule(stores.redis, thresholdRule({ duration_s: 0.1, or_below: { limit: 2, clear_limit: 3 } }));
+  view.clear();
+  await eventually(async () => {
+    await loop.pass(EVERY_SHARD);
+    assert.deepEqual((await describeTransitions(stores.redis)).toSorted(), ['raised cold 1', 'raised warm 1']);
+  });
+  const { at_us: atUs, evidence } = (await readTransitions(stores.redis)).find(
+    ({ transition }) => transition.subject === 'warm',
+  )!.transition;
+  assert.ok(atUs > changedUs);
+  assert.deepEqual(evidence.readings, [{ device: 'warm', metric: 'x', time_us: sentUs, value: 11 }]);
+
+  await appendPack(stores.redis, { device: 'warm', readings: [numberReading('x', nowUs(), 4)] });
+  await loop.pass(EVERY_SHARD);
+  assert.deepEqual((await describeTransitions(stores.redis)).slice(2), ['cleared warm 2']);
+});
+
 test('what is raised about a device is taken back when it is disabled, though nothing more comes', async () => {
   await using stores = await openWorkerStores();
   await projectRule(stores.redis, thresholdRule());
