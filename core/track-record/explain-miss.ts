@@ -26,7 +26,7 @@ export function explainMiss(event: ListedEarthquake, rule: QuorumRule | undefine
   if (areTooFew(() => true)) return 'few-stations';
   if (areTooFew(({ hasData }) => hasData)) return 'offline';
   if (areTooFew(({ isTimely }) => isTimely)) return 'late';
-  const isDuring = ({ earthquake: { beganMs, publishedMs } }: RaisedAlert): boolean =>
-    beganMs - 10_000 <= originMs(event) && originMs(event) <= publishedMs;
+  const isDuring = ({ earthquake: { beganMs, publishedMs }, isPast }: RaisedAlert): boolean =>
+    isPast !== true && beganMs - 10_000 <= originMs(event) && originMs(event) <= publishedMs;
   return alerts.some(isDuring) ? 'overlap' : wasDetecting ? 'weak' : 'not-detecting';
 }

@@ -75,8 +75,12 @@ async function listEarthquakes(database: Pool, mode: PublicPageMode): Promise<re
   const recent = `a.raised_at >= $2 ORDER BY a.state = 'active' DESC, a.raised_at DESC LIMIT $3`;
   const rules = [...REHEARSAL_RULES, ...(mode === 'demo' ? [DEMO_EARTHQUAKE_RULE] : [])];
   const select = (tail: string, ...values: readonly unknown[]) => selectEarthquakes(database, mode, tail, values);
+  // Such a past alert is listed among the earthquakes without a warning.
+  const isMiss = `EXISTS (SELECT FROM track_record WHERE alert_id = a.id AND entry->>'outcome' = 'miss')`;
   return [
-    ...(mode === 'on' ? await select(`a.status = 'Actual' AND ${recent}`, since, MAX_PUBLIC_ALERTS) : []),
+    ...(mode === 'on'
+      ? await select(`a.status = 'Actual' AND NOT ${isMiss} AND ${recent}`, since, MAX_PUBLIC_ALERTS)
+      : []),
     ...(await select(
       `a.status = 'Exercise' AND a.rule_id = ANY($4) AND ${recent}`,
       since,

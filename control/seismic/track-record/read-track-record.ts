@@ -51,10 +51,10 @@ export async function findEntries(database: Pool, alertIds: readonly string[]) {
   return new Map(rows.map(({ id, entry }) => [id, entry]));
 }
 
-/** The strongest earthquakes that were felt in the region and have no alert. */
+/** The strongest earthquakes that were felt in the region without a warning. */
 export async function listUnwarned(database: Pool, since: Date) {
   const { rows } = await database.query<{ official: NonNullable<TrackRecordEntry['official']> }>(
-    `SELECT entry->'official' AS official FROM track_record WHERE at >= $1 AND alert_id IS NULL
+    `SELECT entry->'official' AS official FROM track_record WHERE at >= $1 AND entry->>'outcome' = 'miss'
      ORDER BY is_counted DESC, entry#>'{official,magnitude}' DESC, at DESC LIMIT 50`,
     [since],
   );

@@ -81,7 +81,10 @@ async function gradeAlerts(database: Pool, region: Region | undefined, from: Dat
     from,
   ]);
   const causes = new Map(stored.rows.map(({ entry }) => [entry.at, entry.cause]));
-  for (const { event, entry, alert } of unwarned) {
+  for (const { event, entry: miss, alert } of unwarned) {
+    // A past alert warned nobody, but its report is that of this earthquake.
+    const { id, shaking } = alert?.earthquake ?? {};
+    const entry = { ...miss, alert: id ? { id, magnitude: shaking?.magnitude ?? null, withdrawn: false } : null };
     const [atMs, arrivalMs] = [originMs(event), pWaveArrivalMs(event.origin, region)];
     const feltKm = entry.official?.felt_km ?? 0;
     const isFelt = feltKm > 0 && distanceM(event.origin, region) / 1000 <= feltKm + region.radiusKm;
@@ -94,7 +97,9 @@ async function gradeAlerts(database: Pool, region: Region | undefined, from: Dat
     const cause =
       known ?? (await explainStoredMiss(database, event, rule, { alerts, wasFoundLate: alert !== undefined }));
     const period = { from: toIsoTime(atMs - BACKTEST_MARGIN_MS), to: toIsoTime(arrivalMs + BACKTEST_MARGIN_MS) };
-    rows.push({ entry: { ...entry, cause, backtest: rule && { rule: rule.id, ...period } }, isCounted: true });
+    // A backtest replays readings as they arrived, so it would find nothing in late ones.
+    const backtest = rule && cause !== 'late' ? { rule: rule.id, ...period } : undefined;
+    rows.push({ entry: { ...entry, cause, backtest }, isCounted: true });
   }
   return rows;
 }

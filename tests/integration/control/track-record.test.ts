@@ -6,6 +6,7 @@ import { earthquakeReportSchema } from '../../../contracts/api/track-record.ts';
 import { newPublicDrillSchema } from '../../../contracts/operations/drills.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { startPublicDrill } from '../../../control/notifications/drills/public-drill.ts';
+import { PublicHistoryCache } from '../../../control/notifications/subscribers/public-history.ts';
 import { DataCentreClients } from '../../../control/seismic/data-centres/data-centre-clients.ts';
 import { readEarthquakeReport } from '../../../control/seismic/report/read-report.ts';
 import { readTrackRecord } from '../../../control/seismic/track-record/read-track-record.ts';
@@ -125,9 +126,9 @@ test('hits and misses follow revisions and new ids, and admins hear of a miss on
   const source = { ...missed, depth_m: 10_000, time_us: (START_MS - 5 * HOUR_MS) * 1000 };
   const packs = stations.map((station) => {
     const timesUs = [Math.round(pWaveArrivalMs(source, station) - 1000) * 1000];
-    return rowPack({ device: station.id, timesUs, metrics: { acc_z: () => 0 } });
+    return { ...rowPack({ device: station.id, timesUs, metrics: { acc_z: () => 0 } }), units: [null] };
   });
-  await new ReadingsStore(platform.stores.database, 1).store(packs);
+  assert.equal((await new ReadingsStore(platform.stores.database, 1).store(packs)).stored, 2);
   const beforeTheRule = listed('old', START_MS - 3 * DAY_MS, 5.1);
   const far = listed('far', START_MS - 6 * HOUR_MS, 4.2, 19, -96);
   catalogue.earthquakes = [SMALL, quake, missed, beforeTheRule, far, { ...missed, id: 'bad', magnitude: NaN }];
@@ -165,6 +166,20 @@ test('the record and the reports are private until they are published, and then 
   assert.doesNotMatch(record + report, DEVICE_DATA);
   assert.doesNotMatch(report, /-97\.7/);
   assert.doesNotMatch(record, /backtest|127\.0\.0\.1/);
+});
+
+test('an earthquake that was found too late is one miss, for residents and in its report', async () => {
+  const setPast = (isPast: boolean) => platform.stores.database.query('UPDATE alerts SET past = $1', [isPast]);
+  await setPast(true);
+  assert.deepEqual(await update(), ['miss a 5.7 late', 'miss m2 5.2 few-stations']);
+  const report = await readEarthquakeReport(platform.stores, alertId);
+  assert.deepEqual([report?.outcome, report?.official?.id], ['miss', 'a']);
+  const history = new PublicHistoryCache(platform.stores, 'on', assert.ifError);
+  await eventually(async () => {
+    const { alerts, unwarned } = await history.read();
+    assert.deepEqual([alerts, unwarned?.[0]?.id], [[], 'a']);
+  });
+  await setPast(false);
 });
 
 test('an earthquake is deleted after two replies without it and a lookup, and its alert is false a day later', async () => {
