@@ -61,8 +61,9 @@ export function holdReadings({ starts, ends, means }: Timeline, [start, end]: Mi
     const preceding = weights.at(-1) ?? to - from;
     const isUsual = at === 0 || (MAX_SPREAD * preceding >= interval && preceding - (to - from) < limit);
     const weight = isUsual ? preceding : Math.min(to - from - 1 + Math.min(interval, limit), Math.max(to, end) - from);
-    weights.push(Math.min(weight, next - from));
-    if (next < end || end - to >= limit) addGap(Math.max(start, from + weight), Math.min(next, end));
+    const hasGap = next < end || end - to >= limit;
+    weights.push(Math.min(hasGap ? weight : Math.max(weight, end - from), next - from));
+    if (hasGap) addGap(Math.max(start, from + weight), Math.min(next, end));
   }
   return { starts, means, weights, gaps, gapMinutes };
 }

@@ -131,6 +131,11 @@ test('the last report of a burst holds for a heartbeat, and its gap starts then'
   assert.deepEqual(hold(minutes, DAY, (minute) => Math.max(600, minute)).gaps, [[679, DAY]]);
 });
 
+test('the newest reading holds until the end, unless a gap follows it', () => {
+  const { weights, gaps } = hold([0, 1], 21);
+  assert.deepEqual([weights, gaps], [[1, 20], []]);
+});
+
 test('readings five minutes apart are a gap, whose minutes count in no figure', () => {
   const until = (minute: number) => hold([0, minute], minute + 1, undefined, 5);
   assert.deepEqual([until(5).gaps, until(5).weights[0]], [[[1, 5]], 1]);
