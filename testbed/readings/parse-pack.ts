@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import type { Result } from '../../core/result.ts';
 import type { Reading, ReadingWarning } from '../../core/telemetry/reading.ts';
 import { resolveSenmlPack } from '../../core/telemetry/senml/resolve-pack.ts';
@@ -16,11 +17,11 @@ export interface ResolvedReading extends Reading {
 /** A resolved pack as one object per reading, which is easier to assert on than columns. */
 export function readingsOf({ columns, relative, warnings, secondaryUnits }: ResolvedSenmlPack): ResolvedReading[] {
   return columns.metric.map((metricIndex, index) => {
-    const metric = columns.metrics[metricIndex]!;
+    const metric = columns.metrics[metricIndex] ?? assert.fail('a reading names no metric');
     const [sentIn, warning] = [secondaryUnits.get(metric), warnings.get(index)];
     return {
       metric,
-      timeUs: columns.time_us[index]!,
+      timeUs: columns.time_us[index] ?? NaN,
       isRelative: relative.includes(index),
       unit: columns.units[metricIndex] ?? undefined,
       value: columns.value[index] ?? undefined,

@@ -1,7 +1,6 @@
 import { once } from 'node:events';
 import type { AddressInfo } from 'node:net';
 import { SMTPServer, type SMTPServerOptions } from 'smtp-server';
-import { headerOf } from '../../tests/support/mail-parts.ts';
 
 export interface ReceivedMail {
   readonly recipients: readonly string[];
@@ -42,7 +41,7 @@ export class MailServer implements AsyncDisposable {
 
   /** Message-IDs of all that has come. */
   get ids(): readonly string[] {
-    return this.mails.map((mail) => headerOf(mail, 'message-id'));
+    return this.mails.map(({ headers }) => headers.find(([name]) => name === 'message-id')?.[1] ?? '');
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -70,7 +70,7 @@ export class FcmApi {
     return { sent, canContinue: ![0, 401, 403, 404].includes(status), isThrottled: status === 429 };
   }
 
-  /** The JWT bearer grant of RFC 7523. */
+  /** The JWT bearer grant of RFC 7523. Not made with jose, which refuses the 1,024-bit keys that Google can issue. */
   async #requestToken(): Promise<Sent> {
     const { client_email: iss, token_uri: url, private_key: key, private_key_id: kid } = this.#account;
     const iat = Math.floor(Date.now() / 1000);
