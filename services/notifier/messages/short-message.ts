@@ -106,8 +106,8 @@ export function wordClosing(
   // An alert can end while its waves still travel.
   if (isOngoing(warning)) return { title: joinNonEmpty([texts.stillPossible, where], ' '), nextSteps: [] };
   const isFelt = (own?.warning.estimatedLevel ?? Infinity) >= MIN_WARNING_INTENSITY;
-  return {
-    title: joinNonEmpty([otherActive === undefined ? texts.passed : texts.warningEnded, where], ' '),
-    nextSteps: [...instructions, ...(isFelt ? texts.nextSteps : [texts.aftershocks])],
-  };
+  const nextSteps = [...instructions, ...(isFelt ? texts.nextSteps : [texts.aftershocks])];
+  return otherActive === undefined
+    ? { title: joinNonEmpty([texts.passed, where], ' '), nextSteps }
+    : { title: joinNonEmpty([texts.stillPossible, where], ' '), nextSteps: [texts.coverFirst, ...nextSteps] };
 }

@@ -437,6 +437,9 @@ test("the closing message says that the shaking has passed, with the town's inst
   );
   const early = await compose(track(warnsPuebla(10), { kind: 'cleared' }), setting);
   assert.equal(early.mail.subject, 'Shaking is still possible in Mexico City');
+  const during = (await compose(alert, { ...setting, hasOtherEarthquake: true })).mail;
+  assert.match(during.subject, /^Shaking is still possible in Mexico City\. Another/);
+  assert.match(during.text, /Stay covered until the other has too\. Then:\nMeet at/);
 });
 
 test('a push that arrives late still calls a drill a drill', async () => {
