@@ -133,12 +133,19 @@ export function retainWarnedArea(evidence: Evidence, before: Evidence | undefine
  * @param replaces the cancelled alert that this version raises again
  */
 export function accumulateEvidence(
-  { evidence: given, position }: { readonly evidence: Evidence; readonly position: Position | null },
+  {
+    evidence: given,
+    position,
+    kind,
+  }: { readonly evidence: Evidence; readonly position: Position | null; readonly kind?: string },
   before: Evidence | undefined,
   atUs: number,
   replaces?: string,
 ): Evidence {
   const evidence = retainWarnedArea(given, before);
+  // Release 0.4.0 keeps no history. One that began with the alert's end would say that nobody was warned in time.
+  const isEnd = kind === 'cleared' || kind === 'cancelled';
+  if (isEnd && before?.shaking !== undefined && before.warning_history === undefined) return evidence;
   const history = before?.warning_history ?? evidence.warning_history ?? (evidence.shaking && EMPTY_HISTORY);
   if (history === undefined) return evidence;
   const extended = extendHistory(history, evidence, position, atUs);

@@ -127,6 +127,13 @@ test('a drill reaches only its own town, whatever the threshold, unless it is de
   );
 });
 
+test('a warning that release 0.4.0 gave still counts when this release ends its alert', () => {
+  const raised = sequence([5, 7.2, 186]);
+  const old = { ...raised, evidence: { ...raised.evidence, warning_history: undefined } };
+  const { isReached, isMissed } = exposureOf(publish(old, 300, estimateOf(7.2, 186), { kind: 'cleared' }));
+  assert.deepEqual([isReached, isMissed], [true, false]);
+});
+
 test('who declines drills is spared exercises too, but not real earthquakes', () => {
   const phaseOf = (status: Transition['status'], drills: boolean) =>
     warningAt(6, { ...sequence([5, 7.2, 186]), status }, NOT_TOLD, { minIntensity: 3, drills }).phase;
