@@ -1,3 +1,5 @@
+import { withRedis } from '../../cli/stores/with-stores.ts';
+import { recordUnmonitored } from '../../cli/system/backup/schedule-record.ts';
 import { loadLocalRuntimeInfo } from '../../platform/config/run-file.ts';
 import type { OrphanProcessGuard } from '../../runtime/process/guard.ts';
 import { startLocalRun } from '../../testbed/stack/local-run.ts';
@@ -22,6 +24,7 @@ export async function startPrivatePlatform(folder: string, guard: OrphanProcessG
     const platform = await startLocalRun(folder, { args: ['--no-sim'], settings, guard });
     const run = await loadLocalRuntimeInfo(folder);
     if (run === undefined) throw new Error('the platform wrote no run file');
+    await withRedis(run.redis_url, recordUnmonitored);
     const close = () => platform.stop().then(() => postgres[Symbol.asyncDispose]());
     return { link: platform.link, run, [Symbol.asyncDispose]: close };
   } catch (error) {

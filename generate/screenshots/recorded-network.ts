@@ -6,7 +6,6 @@ import { waitForProjection } from '../../cli/stores/with-stores.ts';
 import type { ParsedZone } from '../../core/geo/zone-collection.ts';
 import { openDatabase } from '../../testbed/stack/clients.ts';
 import { ADMIN, valueOf } from '../../testbed/registry/control.ts';
-import { deviceRegistration } from '../../testbed/registry/registrations.ts';
 import { Registry } from '../../testbed/registry/registry.ts';
 
 const RULES = 'deploy/rules/earthquake.json';
@@ -27,12 +26,6 @@ const NAMES: Readonly<Record<string, string>> = {
   'openeew-020': 'Petatlán',
   'openeew-023': 'Zihuatanejo',
 };
-
-/** Stations that recorded nothing that day and so appear offline. */
-const OFFLINE = [
-  { id: 'openeew-004', name: 'Pinotepa Nacional', lat: 16.35, lon: -98.05 },
-  { id: 'openeew-016', name: 'Río Grande', lat: 16.01, lon: -97.45 },
-] as const;
 
 const PLACES = [
   { name: 'Mexico City', lat: 19.433, lon: -99.133 },
@@ -74,12 +67,7 @@ export async function registerReplayDevices(
   for (const place of PLACES) valueOf(await addPlace({ database }, ADMIN, place));
   const recorded = parseManifest(manifest).map((device) => ({ ...device, status: 'Actual' as const }));
   const isRecorded = (id: string): boolean => recorded.some((device) => device.id === id);
-  const offline = OFFLINE.filter(({ id }) => !isRecorded(id));
-  await registry.registerDevices([
-    ...recorded,
-    ...offline.map(({ id, lat, lon }) => deviceRegistration(id, { position: { lat, lon } })),
-  ]);
-  for (const { id, name } of offline) await registry.describeDevice(id, { name });
+  await registry.registerDevices(recorded);
   for (const [id, name] of Object.entries(NAMES)) if (isRecorded(id)) await registry.describeDevice(id, { name });
   await waitForProjection(redisUrl, await registry.applyRules(readRules(RULES)));
 }

@@ -43,7 +43,7 @@ const VARIANTS = [
   { name: 'phone-dark', theme: 'dark', width: 390, height: 844 },
 ] as const;
 /** Delay after which the overview shows the wave past some places and approaching others. */
-const WAVE_PASSES_MS = 20_000;
+const WAVE_PASSES_MS = 15_000;
 
 /**
  * Captures each page in each theme and size as `<page>-<variant>.png` during a new earthquake.
