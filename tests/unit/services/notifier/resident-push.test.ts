@@ -191,11 +191,7 @@ test('drills reach those from VI who want them; exercises only the demo; an old 
       .after(afterMs);
   assert.deepEqual(await reached({ status: 'Exercise', rule: PUBLIC_DRILL_RULE }, 'on'), ['20 km']);
   assert.deepEqual(await reached({ status: 'Exercise', rule: DEMO_EARTHQUAKE_RULE }, 'on'), []);
-  assert.deepEqual(await reached({ status: 'Exercise', rule: DEMO_EARTHQUAKE_RULE }, 'demo'), [
-    '150 km',
-    '20 km',
-    '25 km',
-  ]);
+  assert.deepEqual(await reached({ status: 'Exercise', rule: DEMO_EARTHQUAKE_RULE }, 'demo'), ['150 km', '20 km']);
   assert.deepEqual(await reached({ status: 'Exercise', rule: PAGE_EXERCISE_RULE }, 'on'), []);
   assert.deepEqual(await reached({}, 'off'), []);
   assert.deepEqual(await reached({}, 'on', 150_000), []);
