@@ -69,6 +69,10 @@ export const evidenceSchema = z.object({
   warning_history: warningHistorySchema.optional(),
   /** The alert that maintenance cancelled and this one continues, and whether the condition ended during maintenance. */
   continues: z.object({ alert: z.string(), recovered: z.boolean() }).optional(),
+  /** On a raise: the rule whose alert of the same series this one takes over. That alert is cancelled right afterwards. */
+  replaces: z.string().optional(),
+  /** On a cancellation: the rule whose alert has just taken this one over, so the condition still holds. */
+  replaced_by: z.string().optional(),
   readings: z.array(evidenceReadingSchema),
 });
 export type Evidence = z.infer<typeof evidenceSchema>;
