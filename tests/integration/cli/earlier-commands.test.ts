@@ -14,6 +14,7 @@ import { HookReceiver } from '../../support/hook-receiver.ts';
 import { openNotifying } from '../../support/notifying.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
 import { SignedDevice } from '../../../testbed/protocol/signed-device.ts';
+import { serveEarthquake } from '../../support/served-earthquake.ts';
 import { startWorkerProcess } from '../../support/worker-process.ts';
 
 const RESULTS = 'command-results.json.gz';
@@ -27,7 +28,7 @@ type Result = z.infer<typeof resultSchema>;
 
 /**
  * Each release continues from the state that the one before has left. `{api-key}`, `{id}` and `{path}` are the last ones
- * printed; `{alert}` is an active alert.
+ * printed; `{alert}` is an active alert, and `{centre}` the URL of a data centre.
  */
 const lines = RELEASES.flatMap((release) =>
   readFileSync(fixturePath(release, 'commands.txt'), 'utf8').trim().split('\n'),
@@ -46,6 +47,7 @@ function listKeys(value: unknown): readonly string[] {
 
 test('every released command and option exits as it did, and prints at least the same JSON fields', async () => {
   await using receiver = await new HookReceiver().start();
+  await using centre = await serveEarthquake();
   await using platform = await openNotifying();
   const { stores, settings } = platform;
   const { alert_id: alert } = await platform.tell('raised');
@@ -60,7 +62,7 @@ test('every released command and option exits as it did, and prints at least the
   await recordStatus(stores.redis, 'dev-1', { firmware: '1.0.0', board: 'linux', uptime_s: 3600 }, Date.now());
   const project = process.cwd();
   const folder = await mkdtemp(join(tmpdir(), 'telltale-earlier-'));
-  const values: Record<string, string | undefined> = { '{alert}': alert };
+  const values: Record<string, string | undefined> = { '{alert}': alert, '{centre}': centre.url };
   const unrecorded: Record<number, Result> = {};
   try {
     for (const release of RELEASES) await cp(fixturePath(release, 'files'), folder, { recursive: true });

@@ -17,6 +17,8 @@ const BODIES = 'webhooks.json.gz';
 const MACHINE_PRESETS = ['standard', 'home-assistant'];
 /** These send GET requests, so their commands are recorded as paths. */
 const RELAY_PRESETS = ['tasmota', 'shelly'];
+/** A `standard` webhook with `follows_maintenance`. */
+const FOLLOWING = 'following';
 /** The health check of a relay reads its state at any time. */
 const isMessage = ({ path }: ReceivedPost): boolean => !/(?:=Status%202|=Power1|\/relay\/0)$/.test(path);
 /** The presets that send an event, where they are not `PRESETS`. */
@@ -26,6 +28,9 @@ const SENDERS: Readonly<Record<string, readonly string[]>> = {
   'earthquake test raised': MACHINE_PRESETS,
   'earthquake test cleared': MACHINE_PRESETS,
   'drill cleared': MACHINE_PRESETS,
+  'excursion raised': [...PRESETS, FOLLOWING],
+  'excursion cancelled': [...PRESETS, FOLLOWING],
+  'excursion continued': [...PRESETS, FOLLOWING],
 };
 const DEVICES = ['dev-1', 'dev-2', 'dev-3', 'dev-4'];
 const ORIGIN_US = 1_795_249_990_000_000;
@@ -47,6 +52,7 @@ const EARTHQUAKE = {
   },
 };
 const DRILL = { ...EARTHQUAKE, rule: PUBLIC_DRILL_RULE, subject: 'public drill', status: 'Exercise' } as const;
+const EXCURSION = { rule: 'silent-fridge', rule_kind: 'absence', subject: 'dev-2', headline: 'No readings' } as const;
 
 /** An earthquake test has a random alert id (UUID version 4). Other alert ids are the same in every run. */
 const RANDOM_ID = /[\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-[\da-f]{4}-[\da-f]{12}/g;
@@ -84,8 +90,17 @@ test('every webhook preset sends the fields and values that it sent in each rele
     escalation: [{ after_s: 3600, to: {} }],
   });
   await platform.addRoute({ name: 'Relays', channels: RELAY_PRESETS, every_channel: true, kinds: ['threshold'] });
+  await platform.addChannel({
+    kind: 'webhook',
+    name: FOLLOWING,
+    url: `${receiver.url}/${FOLLOWING}/topic`,
+    rate_per_minute: 6000,
+    follows_maintenance: true,
+  });
+  await platform.addRoute({ name: 'Following', channels: [FOLLOWING], rules: [EXCURSION.rule] });
   await platform.startNotifier();
 
+  let cancelledId = '';
   const events: Readonly<Record<string, () => Promise<unknown>>> = {
     'earthquake raised': () => platform.tell('raised', EARTHQUAKE),
     'earthquake escalated': () => platform.changeRoute('all', { escalation: [{ after_s: 1, to: {} }] }),
@@ -105,6 +120,14 @@ test('every webhook preset sends the fields and values that it sent in each rele
       database.query(`UPDATE deliveries SET due_at = now() WHERE about->'earthquake'->>'kind' = 'cleared'`),
     'drill raised': () => platform.tell('raised', DRILL),
     'drill cleared': () => platform.tell('cleared', DRILL),
+    'excursion raised': () => platform.tell('raised', EXCURSION),
+    'excursion cancelled': async () => {
+      cancelledId = (await platform.tell('cancelled', EXCURSION)).alert_id;
+    },
+    'excursion continued': () => {
+      const evidence = { rule_version: 1, readings: [], continues: { alert: cancelledId, recovered: false } };
+      return platform.tell('raised', { ...EXCURSION, evidence });
+    },
   };
   const recordings = releasesSince('0.2.0').map((release) => loadFixture(release, BODIES));
   const bodies: Record<string, object> = {};
