@@ -52,6 +52,7 @@ const cadenceSchema = z.object({
   lastUs: z.number(),
   gapsUs: numbers,
   heartbeat: z.object({ intervalUs: z.number(), unseenUs: z.number() }).optional(),
+  slower: z.object({ intervalUs: z.number(), fasterUs: z.number() }).optional(),
 });
 const reportsSchema = cadenceSchema.extend({
   metric: z.string(),

@@ -3,6 +3,7 @@ import {
   isSimilar,
   learnHeartbeat,
   MIN_RUN,
+  MISSED_REPORTS,
   UNKNOWN_INTERVAL_US,
   type Heartbeat,
 } from '../telemetry/expected-interval.ts';
@@ -14,6 +15,14 @@ export interface ReportCadence {
   readonly gapsUs: readonly number[];
   /** Outlasts a burst of changes, which displaces the recent intervals. */
   readonly heartbeat?: Heartbeat | undefined;
+  /** Does the same for an irregular sender, which has no heartbeat. */
+  readonly slower?: SlowerRhythm | undefined;
+}
+
+/** The interval from before the device became faster, and how long it has been faster. */
+interface SlowerRhythm {
+  readonly intervalUs: number;
+  readonly fasterUs: number;
 }
 
 const MAX_GAPS = 9;
@@ -35,36 +44,71 @@ export function updateReportCadence(before: ReportCadence | undefined, newestUs:
   if (gapUs < BURST_US) return before;
   const gapsUs = before.gapsUs.slice(1 - MAX_GAPS);
   gapsUs.push(gapUs);
-  if (before.heartbeat === undefined && gapUs < MIN_HEARTBEAT_US) return { lastUs: newestUs, gapsUs };
+  const slower =
+    before.slower === undefined
+      ? findSlowerRhythm(before.gapsUs, gapUs)
+      : ageSlowerRhythm(before.slower, gapsUs, gapUs);
+  if (before.heartbeat === undefined && gapUs < MIN_HEARTBEAT_US) return { lastUs: newestUs, gapsUs, slower };
   const count = gapsUs.slice(-MIN_RUN).filter((each) => isSimilar(each, gapUs)).length;
   const run = { count, quiet: 0, intervalUs: gapUs, durationUs: gapUs };
-  return { lastUs: newestUs, gapsUs, heartbeat: learnHeartbeat(before.heartbeat, run) };
+  return { lastUs: newestUs, gapsUs, slower, heartbeat: learnHeartbeat(before.heartbeat, run) };
 }
 
-/**
- * Returns the second longest recent interval, which covers irregular senders and ignores a single outage, or the
- * heartbeat if that is longer.
- *
- * @param hasSwitch the device has an on/off metric, so it may report only changes
- */
-export function learnedIntervalUs({ gapsUs, heartbeat }: ReportCadence, hasSwitch: boolean): number {
-  if (hasSwitch && !hasRegularInterval(gapsUs)) return ON_CHANGE_INTERVAL_US;
+/** The rhythm that a much shorter interval interrupts. One or two long intervals are outages, and no rhythm. */
+function findSlowerRhythm(earlierUs: readonly number[], gapUs: number): SlowerRhythm | undefined {
+  if (countLonger(earlierUs, MISSED_REPORTS * gapUs) < MIN_RUN) return undefined;
+  const [, second = 0, third = 0] = earlierUs.toSorted((a, b) => b - a);
+  return { intervalUs: Math.min(second, MISSED_REPORTS * third), fasterUs: gapUs };
+}
+
+/** Undefined once the faster rhythm has outlasted the slower one, or the recent intervals show the slower one again. */
+function ageSlowerRhythm(
+  { intervalUs, fasterUs }: SlowerRhythm,
+  gapsUs: readonly number[],
+  gapUs: number,
+): SlowerRhythm | undefined {
+  const slowUs = intervalUs / MISSED_REPORTS;
+  if (gapUs > slowUs) return countLonger(gapsUs, slowUs) < MIN_RUN ? { intervalUs, fasterUs: 0 } : undefined;
+  // A pause between two bursts is not part of their rhythm.
+  const lastedUs = fasterUs + Math.min(gapUs, recentIntervalUs(gapsUs));
+  return lastedUs < intervalUs ? { intervalUs, fasterUs: lastedUs } : undefined;
+}
+
+function countLonger(gapsUs: readonly number[], thanUs: number): number {
+  let count = 0;
+  for (const gapUs of gapsUs) if (gapUs > thanUs) count += 1;
+  return count;
+}
+
+/** The second longest interval, which covers irregular senders and ignores a single outage. */
+function recentIntervalUs(gapsUs: readonly number[]): number {
   let longest = 0;
   let second = 0;
   for (const gapUs of gapsUs) {
-    second = Math.max(second, Math.min(longest, gapUs));
+    if (gapUs <= second) continue;
+    second = Math.min(longest, gapUs);
     longest = Math.max(longest, gapUs);
   }
+  return gapsUs.length < 3 ? longest : second;
+}
+
+/**
+ * Returns the longest of the recent interval, the heartbeat and the interval from before a burst.
+ *
+ * @param hasSwitch the device has an on/off metric, so it may report only changes
+ */
+export function learnedIntervalUs({ gapsUs, heartbeat, slower }: ReportCadence, hasSwitch: boolean): number {
+  if (hasSwitch && !hasRegularInterval(gapsUs)) return ON_CHANGE_INTERVAL_US;
   if (gapsUs.length === 0) return UNKNOWN_INTERVAL_US;
-  return Math.max(heartbeat?.intervalUs ?? 0, gapsUs.length < 3 ? longest : second);
+  return Math.max(heartbeat?.intervalUs ?? 0, slower?.intervalUs ?? 0, recentIntervalUs(gapsUs));
 }
 
 /** Whether an interval is one of the placeholders for a device whose own is unknown. */
 export function isAssumedInterval(intervalUs: number, cadence: ReportCadence | undefined): boolean {
   const isPlaceholder = intervalUs === UNKNOWN_INTERVAL_US || intervalUs === ON_CHANGE_INTERVAL_US;
-  return (
-    isPlaceholder && cadence?.gapsUs.includes(intervalUs) !== true && cadence?.heartbeat?.intervalUs !== intervalUs
-  );
+  if (!isPlaceholder || cadence === undefined) return isPlaceholder;
+  const { gapsUs, heartbeat, slower } = cadence;
+  return ![...gapsUs, heartbeat?.intervalUs, slower?.intervalUs].includes(intervalUs);
 }
 
 export function hasRegularInterval(gapsUs: readonly number[]): boolean {

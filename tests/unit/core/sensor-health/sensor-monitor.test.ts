@@ -142,6 +142,23 @@ test('the reporting interval is learned from regular and irregular senders, and 
   assert.equal(learnedS([0.001, 0.001, 60, 0.001, 0.001, 60, 0.001, 0.001]), 60);
 });
 
+const repeated = (count: number, gapS: number): number[] => Array<number>(count).fill(gapS);
+
+test('an interval is shortened only once a faster rhythm has outlasted it', () => {
+  const irregular = [1200, 6900, 2500, 4000, 1700];
+  const burst = repeated(12, 1);
+  assert.equal(learnedS([...irregular, ...burst]), 4000);
+  assert.equal(learnedS([...irregular, ...burst, 3900, ...burst, 1200, ...burst, 1300, ...burst]), 4000);
+  assert.equal(learnedS([20, 90, 45, 70, ...burst]), 70);
+  assert.equal(learnedS([...irregular, ...repeated(39, 100)]), 4000);
+  assert.equal(learnedS([...irregular, ...repeated(40, 100)]), 100);
+});
+
+test('outages do not slow a steady sensor for longer than nine reports', () => {
+  assert.equal(learnedS([86_400, ...repeated(9, 1)]), 1);
+  assert.equal(learnedS([1, 1, 86_400, 1, 7200, ...repeated(9, 1)]), 1);
+});
+
 test('a device with an on/off metric is expected once a day unless it has a heartbeat', () => {
   assert.equal(learnedS([], true), 8 * 3600);
   assert.equal(learnedS([4, 30, 5, 12, 6, 90], true), 8 * 3600);
