@@ -3,7 +3,7 @@
  * its extensions. Readers ignore extensions that they do not know, so a new field only has to be listed here.
  */
 import { z } from 'zod';
-import type { AbsenceRule, QuorumRule, ThresholdRule } from '../../core/detection/rules/rule.ts';
+import type { AbsenceRule, QuorumRule, RateRule, ThresholdRule } from '../../core/detection/rules/rule.ts';
 
 export const RULE_EXTENSION_FIELDS: readonly string[] = [
   'intensity_levels',
@@ -12,7 +12,8 @@ export const RULE_EXTENSION_FIELDS: readonly string[] = [
   'or_below',
   'per_metric',
   'removed_probes',
-] satisfies (keyof QuorumRule | keyof ThresholdRule | keyof AbsenceRule)[];
+  'sends_changes',
+] satisfies (keyof QuorumRule | keyof ThresholdRule | keyof AbsenceRule | keyof RateRule)[];
 
 export const ruleFieldsSchema = z.record(z.string(), z.unknown());
 type RuleFields = Readonly<Record<string, unknown>>;

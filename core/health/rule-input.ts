@@ -1,6 +1,6 @@
 /** Checks whether readings can reach a rule, and whether it can act on them. Shared by alert and trigger rules. */
 import { hasTimers } from '../detection/engine/timers.ts';
-import { MAX_REFERENCE_AGE } from '../detection/kinds/rate.ts';
+import { MAX_REFERENCE_AGE } from '../detection/kinds/rate-measure.ts';
 import { isRuleScheduledAndUnmuted, mutesAt } from '../detection/rules/active-hours.ts';
 import { findImpliedUnit } from '../detection/rules/rule-warnings.ts';
 import type { DeviceRule, Rule } from '../detection/rules/rule.ts';
@@ -38,9 +38,10 @@ export function isLockedOut(
   return false;
 }
 
-/** The longest gap between readings across which the rule still measures; undefined if any will do. */
+/** The longest gap between readings across which the rule measures as intended; undefined if any will do. */
 function maxGapOf(rule: DeviceRule) {
-  if (rule.kind === 'rate') return { field: 'over_s', maxS: MAX_REFERENCE_AGE * rule.over_s } as const;
+  if (rule.kind === 'rate' && rule.sends_changes !== true)
+    return { field: 'over_s', maxS: MAX_REFERENCE_AGE * rule.over_s } as const;
   return rule.kind === 'deviation' ? ({ field: 'long_s', maxS: rule.long_s } as const) : undefined;
 }
 
@@ -65,7 +66,9 @@ function checkReadingGaps(rule: DeviceRule, devices: readonly FleetDevice[], sta
   if (gap === undefined || rare.length === 0) return [];
   const intervalS = rare.reduce((longest, device) => Math.max(longest, readingIntervalS(device, states)), 0);
   const facts = { ...truncateDeviceList(rare), ...gap, intervalS };
-  return [{ code: 'readings-too-rare', level: 'warning', isTotal: rare.length === devices.length, facts }];
+  // A rate is still measured, as the slope between the readings.
+  const isTotal = rule.kind !== 'rate' && rare.length === devices.length;
+  return [{ code: 'readings-too-rare', level: 'warning', isTotal, facts }];
 }
 
 /** Without timers, as in a trigger rule, only a later reading shows that a condition has lasted. */

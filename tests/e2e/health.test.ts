@@ -333,7 +333,7 @@ test('doctor, the released routes and saving say the same, with cause and fix', 
   const siren = { id: 'trigger', rules: ['town-shaking'], to: { people: ['town'] }, channels: ['mail'], escalation };
   assert.match(JSON.stringify(await api.call('POST', '/routes', siren)), /only trigger rules.*step 1 has no/);
   const rate = { ...rulesOf({ id: 'fridge', kind: 'fridge' })[0], kind: 'rate', over_s: 0.1 };
-  await untilWarns('POST', '/rules/checks', rate, /over_s allows at most 0\.2 s/);
+  await untilWarns('POST', '/rules/checks', rate, /can miss a change within over_s/);
 });
 
 test('users of one zone see its health, and nothing of other zones', async () => {

@@ -188,8 +188,8 @@ export function findPointAt(
 }
 
 /**
- * The change of a line per `perS` seconds, measured as a rate rule does: from the newest point that is between one and
- * two windows older.
+ * The change of a line per `perS` seconds, measured as a rate rule does: from the newest point that is at least a
+ * window older or, after a gap, inside the window if that change is faster.
  */
 export function toRateLine(line: ChartLine, windowS: number, perS: number): ChartLine {
   let reference = 0;
@@ -197,8 +197,11 @@ export function toRateLine(line: ChartLine, windowS: number, perS: number): Char
     while (atMs - (line.points[reference + 1]?.atMs ?? Infinity) >= windowS * 1000) reference += 1;
     const from = line.points[reference];
     const ageS = (atMs - (from?.atMs ?? atMs)) / 1000;
-    if (from === undefined || ageS < windowS || ageS > 2 * windowS) return [];
-    const rate = ((mean - from.mean) / ageS) * perS;
+    if (from === undefined || ageS < windowS) return [];
+    const inside = line.points[reference + 1] ?? from;
+    const slope = (mean - from.mean) / ageS;
+    const part = inside.atMs - from.atMs > windowS * 1000 ? (mean - inside.mean) / windowS : 0;
+    const rate = (Math.abs(part) > Math.abs(slope) ? part : slope) * perS;
     return { atMs, min: rate, max: rate, mean: rate };
   });
   return { ...line, points };

@@ -15,6 +15,7 @@ export const en = {
   metricUnit: (symbol: string) => (symbol === '' ? 'As stored' : `As stored (${symbol})`),
   ratio: 'ratio (0 to 1)',
   perMetric: 'Watch each metric separately (each must report regularly)',
+  sendsChanges: 'The sensor reports every change (silence means no change)',
   durationHint: 'Such as 90 s, 10 min or 1 h',
   matches: (count: number) => `Watches ${count} ${plural(count, 'device', 'devices')}.`,
   matchesNone: 'No device matches this rule, so it raises no alerts yet.',

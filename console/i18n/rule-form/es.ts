@@ -16,6 +16,7 @@ export const es: RuleFormTexts = {
   metricUnit: (symbol) => (symbol === '' ? 'La guardada' : `La guardada (${symbol})`),
   ratio: 'proporción (0 a 1)',
   perMetric: 'Vigilar cada métrica por separado (todas deben llegar con regularidad)',
+  sendsChanges: 'El sensor envía cada cambio (el silencio significa que no hay cambios)',
   durationHint: 'Por ejemplo, 90 s, 10 min o 1 h',
   matches: (count) => `Vigila ${count} ${plural(count, 'dispositivo', 'dispositivos')}.`,
   matchesNone: 'Ningún dispositivo coincide con esta regla, así que aún no emite alertas.',

@@ -89,6 +89,14 @@ export function RuleForm({ title, draft, stored, errors, change }: RuleFormProps
             <FormRow key={field.path} field={field} form={form} />
           ))}
         </div>
+        {kind === 'rate' && (
+          <Checkbox
+            class="option"
+            label={ruleFormTexts.value.sendsChanges}
+            checked={draft['sends_changes'] === true}
+            onToggle={(isChecked) => change(withValueAtPath(draft, 'sends_changes', isChecked || undefined))}
+          />
+        )}
         {kind === 'absence' && (
           <Checkbox
             class="option"

@@ -179,7 +179,10 @@ async function findPeakRate(
   }).data;
   if (rule?.kind !== 'rate') return null;
   const { name: metric, device } = series;
-  const warmedUp = { ...series, fromUs: series.fromUs - 2 * rule.over_s * 1e6 };
+  const warmUpUs = series.fromUs - 2 * rule.over_s * 1e6;
+  // After a gap, the reference is older.
+  const [reference] = await readLatestReadings(database, [{ ...series, fromUs: undefined, toUs: warmUpUs }]);
+  const warmedUp = { ...series, fromUs: reference?.timeUs ?? warmUpUs };
   const [readings = []] = await readSeries(database, [warmedUp], { numbersOnly: true, limit: MAX_RATE_READINGS });
   if (readings.length === MAX_RATE_READINGS) return null;
   // The replay may pick other reference readings than detection did, so the rate that raised the alert is a candidate.

@@ -2,6 +2,7 @@
  * Advances a rule's state without a reading: by a timer, or because the device's clock was set back.
  */
 import { absenceDueUs, fireAbsenceTimer } from '../kinds/absence.ts';
+import { fireStepTimer, isSteppedRate, nextStepTimer, type StepTimer } from '../kinds/rate-timer.ts';
 import { ruleUnitOf } from '../rules/rule-unit.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import { resetReadingOrder } from './clock-correction.ts';
@@ -32,7 +33,7 @@ export function nextTimerDueUs(rule: DeviceRule, device: string, state: RuleStat
   if (rule.kind === 'absence') return state.kind === 'absence' ? absenceDueUs(rule, device, state) : undefined;
   if (state.kind === 'absence') return undefined;
   const flushUs = reorderFlushDueUs(state, reorderDelayUs(rule));
-  const timer = hasTimers(rule) ? nextTimerOf(rule, device, state) : undefined;
+  const timer = hasTimers(rule) ? nextTimerOf(rule, device, state) : stepTimerOf(rule, device, state);
   return timer === undefined || (flushUs !== undefined && flushUs < timer.dueUs) ? flushUs : timer.dueUs;
 }
 
@@ -70,6 +71,13 @@ export function evaluateTimer(
       return { state, transitions: transitions.map(toOrderedTransition), dueUs: timer.dueUs };
     }
   }
+  if (isSteppedRate(rule)) {
+    const timer = stepTimerOf(rule, device, before, ({ timeUs, countsUs }) => timeUs + nowUs - countsUs);
+    if (timer !== undefined && timer.dueUs <= flushUs) {
+      const { state, transitions } = fireStepTimer(rule, device, before, timer);
+      return { state, transitions: transitions.map(toOrderedTransition), dueUs: timer.dueUs };
+    }
+  }
   return {
     ...evaluateReleasedReadings(rule, before, flushReorderBuffer(before, device), { arrivedUs: atUs, areaOf }),
     dueUs: atUs,
@@ -99,6 +107,19 @@ export function resetAfterClockStep(
   if (before.kind === 'absence' || rule.kind === 'absence') return { state: before, transitions: [] };
   const { state, transitions } = evaluateReleasedReadings(rule, before, flushReorderBuffer(before, device), context);
   return { state: resetReadingOrder(state, atUs, context.arrivedUs), transitions };
+}
+
+/** The next timer of a stepped rate, unless a buffered reading precedes it. Triggers change only with a reading. */
+function stepTimerOf(
+  rule: ConditionRule,
+  device: string,
+  state: ConditionRuleState,
+  reached?: ReadingWatermarkFn,
+): StepTimer | undefined {
+  if (!isSteppedRate(rule) || rule.emits === 'trigger' || state.unit !== ruleUnitOf(rule)) return undefined;
+  const untilUs = state.waiting?.[0]?.timeUs ?? Infinity;
+  const timer = nextStepTimer(rule, device, state, reached && ((last) => Math.min(reached(last), untilUs)));
+  return timer !== undefined && timer.atUs < untilUs ? timer : undefined;
 }
 
 /** The next timer, unless a buffered reading precedes it. */

@@ -8,6 +8,7 @@ import type { ConditionState } from '../kinds/condition-state.ts';
 import { evaluateDeviation, evaluateDeviationReading } from '../kinds/deviation.ts';
 import { evaluateGeofence } from '../kinds/geofence.ts';
 import { isNewerReading, ownProperty, type ObservedValue, type MetricHysteresisState } from '../kinds/hysteresis.ts';
+import { fireStepTimersBefore, isSteppedRate } from '../kinds/rate-timer.ts';
 import { evaluateRate } from '../kinds/rate.ts';
 import { evaluateThreshold } from '../kinds/threshold.ts';
 import { convertToRuleUnit, ruleUnitOf, triggerStrengthOf } from '../rules/rule-unit.ts';
@@ -189,6 +190,11 @@ function evaluateInOrder(
       if (until.transitions.length > 0) (transitions ??= []).push(...until.transitions);
       known = state = until.state;
     }
+    if (isSteppedRate(rule) && reading.timeUs <= reachedUs) {
+      const until = fireStepTimersBefore(rule, known, reading);
+      if (until.transitions.length > 0) (transitions ??= []).push(...until.transitions);
+      if (until.state !== known) known = state = until.state;
+    }
     // Buffered readings are sorted, so each one's own time is the latest plausible time.
     const after = evaluateKind(rule, known, reading, areaOf, countsAfterUs === undefined ? reachedUs : reading.timeUs);
     if (after.state === known) continue;
@@ -250,6 +256,7 @@ function applyLifecycle(
   if (before.unit !== undefined) state.unit = before.unit;
   const { position } = given;
   if (hasTimers(rule)) retainReading(state, state.raised, measured.measure, countsUs, position);
+  else if (isSteppedRate(rule)) retainReading(state, true, given, countsUs);
   if (transition === undefined) return { state, transition };
   const strength = triggerStrengthOf(rule, given, transition);
   return { state, transition: { ...transition, ...(position && { position }), ...(strength && { strength }) } };

@@ -35,10 +35,12 @@ const rateRuleSchema = withThresholdChecks(
     kind: z.literal('rate'),
     ...numericRuleFields,
     ...thresholdFields,
-    /** The change is measured over at least this long and at most twice as long, in event time. */
+    /** The change is measured over at least this long, in event time. */
     over_s: z.number().min(0.1).max(86_400),
     /** The metric only increases, like a meter. A decrease is a counter reset and is excluded from the rate. */
     counter: z.boolean().optional(),
+    /** The sensor reports every change, so a value holds until the next, and silence brings the rate to zero. */
+    sends_changes: z.boolean().optional(),
   }),
 );
 export type RateRule = z.infer<typeof rateRuleSchema>;

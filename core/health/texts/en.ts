@@ -298,7 +298,9 @@ export const englishFindingTexts: FindingTranslations = {
   ],
   'readings-too-rare': (facts, context) => [
     fires(context),
-    `readings of ${names(facts)} are up to ${formatSeconds(facts.intervalS)} apart, and ${facts.field} allows at most ${formatSeconds(facts.maxS)}`,
+    facts.field === 'over_s'
+      ? `readings of ${names(facts)} are up to ${formatSeconds(facts.intervalS)} apart, so the rate is averaged over that time and can miss a change within over_s`
+      : `readings of ${names(facts)} are up to ${formatSeconds(facts.intervalS)} apart, and ${facts.field} allows at most ${formatSeconds(facts.maxS)}`,
     `raise ${facts.field} above the time between readings, or have the devices report more often`,
   ],
   'duration-long': ({ seconds }, { subject }) => [

@@ -305,7 +305,9 @@ export const spanishFindingTexts: FindingTranslations = {
   ],
   'readings-too-rare': (facts, context) => [
     fires(context),
-    `entre las lecturas de ${names(facts)} pasan hasta ${formatSeconds(facts.intervalS)}, y ${facts.field} admite como máximo ${formatSeconds(facts.maxS)}`,
+    facts.field === 'over_s'
+      ? `entre las lecturas de ${names(facts)} pasan hasta ${formatSeconds(facts.intervalS)}, así que la tasa se promedia en ese tiempo y puede pasar por alto un cambio dentro de over_s`
+      : `entre las lecturas de ${names(facts)} pasan hasta ${formatSeconds(facts.intervalS)}, y ${facts.field} admite como máximo ${formatSeconds(facts.maxS)}`,
     `suba ${facts.field} por encima del tiempo entre lecturas, o haga que los dispositivos informen más a menudo`,
   ],
   'duration-long': ({ seconds }, { subject }) => [

@@ -211,11 +211,12 @@ const CASES: readonly (readonly [name: string, Changes, summary: string, RegExp]
     /is impaired; dev-1 cannot send/,
   ],
   [
-    'a rate over less time than lies between readings cannot fire',
+    'a rate over less time than lies between readings is averaged',
     { rule: RATE },
-    'warning no yes',
-    /up to 12 s apart, and over_s allows at most 4 s/,
+    'warning yes yes',
+    /up to 12 s apart, so the rate is averaged/,
   ],
+  ['a short rate is fine for a sensor of changes', { rule: { ...RATE, sends_changes: true } }, 'ok yes yes', /^$/],
   [
     'a short rate is fine for a device that sends its readings in batches',
     { rule: RATE, devices: [{ batch: 6 }] },

@@ -83,7 +83,7 @@ const every = (seconds: number, ...values: readonly number[]) =>
 const LEAK = ruleWith({ when: 'above', limit: 0.5, clear_limit: 0.3 });
 
 test('a counter that drops out and returns to its earlier value has not consumed the difference', () => {
-  for (const dropout of [[0], [0, 0, 0], [-1], [900], [40, 0]])
+  for (const dropout of [[0], [0, 0, 0], [-1], [900], [40, 0], [0, 1], [0, 1, 0, 1, 2]])
     assert.deepEqual(told(LEAK, every(60, 980, 990, 1000, ...dropout, 1020, 1030, 1040)), [], String(dropout));
   assert.deepEqual(told(LEAK, every(60, 990, 1000, 0, 998, 1010)), []);
   assert.deepEqual(
@@ -95,6 +95,11 @@ test('a counter that drops out and returns to its earlier value has not consumed
 test('consumption during a dropout, or after a real reset, still raises an alert', () => {
   assert.deepEqual(told(LEAK, every(60, 990, 1000, 0, 1090)), ['raised@180']);
   assert.deepEqual(told(LEAK, every(60, 990, 1000, 0, 400)), ['raised@180']);
-  assert.deepEqual(told(LEAK, every(60, 990, 1000, 0, 10, 1000)), ['raised@240']);
+  assert.deepEqual(told(LEAK, every(60, 95, 100, 0, 25, 50, 101)), ['raised@300']);
   assert.deepEqual(told(LEAK, every(60, 1000, ...Array<number>(70).fill(0), 1000)), ['raised@4260']);
+});
+
+test('a dropout is recognised soon after a real reset, and in a meter that reports rarely', () => {
+  assert.deepEqual(told(LEAK, every(60, 9000, 0, 25, 50, 75, 100, 0, 105)), []);
+  assert.deepEqual(told(LEAK, every(7200, 50_000, 0, 1, 50_004)), []);
 });

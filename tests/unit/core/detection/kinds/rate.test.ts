@@ -71,9 +71,9 @@ const cases: readonly {
     expected: ['raised@10', 'cleared@18'],
   },
   {
-    name: 'after a gap of more than twice the stretch the rate is not known, and a raised alert stays',
+    name: 'after a gap of more than twice the stretch the slope across it clears',
     samples: [...seconds(0, 10, (s) => 2 * s), [31, 20], [32, 20], ...seconds(33, 41, () => 20)],
-    expected: ['raised@10', 'cleared@41'],
+    expected: ['raised@10', 'cleared@31'],
   },
   {
     name: 'a gap of no more than twice the stretch is measured over',
@@ -84,10 +84,10 @@ const cases: readonly {
     expected: ['raised@20'],
   },
   {
-    name: 'a rise must last for the duration, and what is not known has not lasted',
+    name: 'a rise must last for the duration, which a flat gap starts again',
     rule: { duration_s: 3 },
-    samples: [...seconds(0, 12, (s) => 2 * s), [33, 66], ...seconds(34, 50, (s) => 2 * s)],
-    expected: ['raised@46'],
+    samples: [...seconds(0, 12, (s) => 2 * s), ...seconds(33, 50, (s) => 2 * s - 42)],
+    expected: ['raised@42'],
   },
   {
     name: 'a late reading, a double and one at the time of the newest change nothing',
@@ -147,15 +147,17 @@ test('values at both ends of what a double holds have a rate that can be written
   assert.ok(!JSON.stringify(state).includes('null'));
 });
 
-/** As the head of rate.ts says it, over the whole history. */
+/** As the head of rate-measure.ts says it, over the whole history. */
 function transitionsByHand(samples: readonly RateSample[], durationS: number): string[] {
   const transitions: string[] = [];
   let raised = false;
   let beyondSince: number | undefined;
   for (const [index, [timeS, value]] of samples.entries()) {
     const reference = samples.slice(0, index).findLast(([earlier]) => timeS - earlier >= 10);
-    const isKnown = reference !== undefined && timeS - reference[0] <= 20;
-    const rate = isKnown ? (value - reference[1]) / (timeS - reference[0]) : undefined;
+    const inside = samples.slice(0, index).find(([earlier]) => timeS - earlier < 10);
+    const isAfterGap = reference !== undefined && inside !== undefined && inside[0] - reference[0] > 10;
+    const part = isAfterGap ? (value - inside[1]) / 10 : -Infinity;
+    const rate = reference && Math.max(part, (value - reference[1]) / (timeS - reference[0]));
     beyondSince = rate !== undefined && rate > 1 ? (beyondSince ?? timeS) : undefined;
     if (!raised && beyondSince !== undefined && timeS - beyondSince >= durationS) {
       raised = true;

@@ -1,0 +1,131 @@
+/**
+ * Timers of a rate rule with `sends_changes`. Its rate changes whenever a step leaves the window, and holds in between,
+ * so that durations and repeats elapse as they do for a threshold. A metric's `lasting` is the time up to which it has
+ * been evaluated, by both clocks.
+ */
+import { advanceAlertLifecycle, effectiveClearDelayS } from '../engine/alert-lifecycle.ts';
+import type { RuleTransition } from '../engine/reading-evaluation.ts';
+import type { ConditionRuleState } from '../engine/state.ts';
+import { MAX_REORDER_DELAY_S, nextRuleTimer, type ReadingWatermarkFn, type RuleTimer } from '../engine/timers.ts';
+import type { DeviceRule, RateRule } from '../rules/rule.ts';
+import { advanceHysteresis, ownProperty, type MetricHysteresisState, type RetainedReading } from './hysteresis.ts';
+import { measureSteps, windowUsOf } from './rate-measure.ts';
+import { withNewest, type RateSample } from './rate-samples.ts';
+import { toLimitCheck } from './rate.ts';
+
+export type SteppedRateRule = RateRule & { readonly sends_changes: true };
+
+export interface StepTimer extends RuleTimer {
+  readonly metric: string;
+}
+
+interface SteppedSeries {
+  readonly samples: readonly RateSample[];
+  readonly newest: RateSample;
+  readonly known: MetricHysteresisState;
+  readonly lasting: RetainedReading;
+}
+
+interface StepEvaluation {
+  readonly state: ConditionRuleState;
+  readonly transitions: readonly RuleTransition[];
+}
+
+export function isSteppedRate(rule: DeviceRule): rule is SteppedRateRule {
+  return rule.kind === 'rate' && rule.sends_changes === true;
+}
+
+/**
+ * The timer that is due first.
+ * @param reached repeats that were missed before this time are skipped, not made up for
+ */
+export function nextStepTimer(
+  rule: SteppedRateRule,
+  device: string,
+  state: ConditionRuleState,
+  reached?: ReadingWatermarkFn,
+): StepTimer | undefined {
+  const timers = rule.scope.metrics.flatMap((metric) => timerOfMetric(rule, device, state, metric, reached) ?? []);
+  return timers.sort((a, b) => a.dueUs - b.dueUs)[0];
+}
+
+/** Fires the timers of a metric before the time of its next reading, which shows that nothing changed meanwhile. */
+export function fireStepTimersBefore(
+  rule: SteppedRateRule,
+  before: ConditionRuleState,
+  { device, metric, timeUs }: { readonly device: string; readonly metric: string; readonly timeUs: number },
+): StepEvaluation {
+  let state = before;
+  const transitions: RuleTransition[] = [];
+  for (;;) {
+    const timer = timerOfMetric(rule, device, state, metric, () => timeUs);
+    if (timer === undefined || timer.atUs >= timeUs) return { state, transitions };
+    const fired = fireStepTimer(rule, device, state, timer);
+    state = fired.state;
+    transitions.push(...fired.transitions);
+  }
+}
+
+export function fireStepTimer(
+  rule: SteppedRateRule,
+  device: string,
+  before: ConditionRuleState,
+  { metric, atUs }: StepTimer,
+): StepEvaluation {
+  const series = seriesOf(before, metric);
+  if (series === undefined) return { state: before, transitions: [] };
+  const [timeUs, value] = series.newest;
+  const rate = measureSteps(rule, series.samples, atUs);
+  const measured = toLimitCheck(rule, rate, { device, metric, timeUs, value }, atUs);
+  const limits = { ...rule, clear_after_s: effectiveClearDelayS(rule, before) };
+  const { raised, metrics } = advanceHysteresis(limits, before, measured.measure, measured.names);
+  const { alert, transition } = advanceAlertLifecycle(rule, device, before, { raised }, measured);
+  const lasting = { timeUs: atUs, countsUs: logTimeUs(series.lasting, atUs), value };
+  // A reading from before the timer may still arrive.
+  const next = { ...ownProperty(metrics, metric), newestUs: series.known.newestUs, lasting };
+  const { held, pausedUs, levels, raises, toldUs, untoldUs, toldSeverity } = alert;
+  const lifecycle = { held, pausedUs, levels, raises, toldUs, untoldUs, toldSeverity };
+  return {
+    state: { ...before, ...lifecycle, raised, metrics: { ...metrics, [metric]: next } },
+    transitions: transition === undefined ? [] : [transition],
+  };
+}
+
+function timerOfMetric(
+  rule: SteppedRateRule,
+  device: string,
+  state: ConditionRuleState,
+  metric: string,
+  reached: ReadingWatermarkFn = () => -Infinity,
+): StepTimer | undefined {
+  const series = seriesOf(state, metric);
+  if (series === undefined) return undefined;
+  const { samples, known, lasting } = series;
+  const overUs = windowUsOf(rule);
+  const stepUs = (samples.find(([timeUs]) => timeUs + overUs > lasting.timeUs)?.[0] ?? Infinity) + overUs;
+  const held = nextRuleTimer(
+    { ...rule, kind: 'threshold', scope: { metrics: [metric] } },
+    device,
+    { ...state, metrics: { [metric]: { ...known, lasting } } },
+    (last) => Math.min(reached(last), stepUs),
+  );
+  // A time that has been evaluated recurs while another metric keeps the alert active.
+  const atUs = held !== undefined && held.atUs > lasting.timeUs ? Math.min(held.atUs, stepUs) : stepUs;
+  if (atUs === Infinity) return undefined;
+  // `countsUs` allows for the reorder buffer, but not for readings that the rule accepts later still.
+  const waitUs = Math.round(Math.max(0, rule.lateness_s - MAX_REORDER_DELAY_S) * 1e6);
+  return { metric, atUs, dueUs: logTimeUs(lasting, atUs) + waitUs };
+}
+
+const logTimeUs = ({ timeUs, countsUs }: RetainedReading, atUs: number): number => countsUs + atUs - timeUs;
+
+function seriesOf(state: ConditionRuleState, metric: string): SteppedSeries | undefined {
+  if (state.kind !== 'rate') return undefined;
+  const known = ownProperty(state.metrics, metric);
+  const samples = withNewest(ownProperty(state.samples, metric) ?? [], ownProperty(state.newest ?? {}, metric));
+  const newest = samples.at(-1);
+  if (known === undefined || newest === undefined) return undefined;
+  // A reading that was evaluated without `sends_changes` has left no arrival time.
+  const [timeUs, value] = newest;
+  return { samples, newest, known, lasting: known.lasting ?? { timeUs, countsUs: timeUs, value } };
+}
