@@ -12,6 +12,7 @@ const alertStateSchema = z
     cancelled: z.boolean().optional(),
     cancelled_severity: severitySchema.optional(),
     paused: pausedAlertSchema.optional(),
+    began_us: z.number().optional(),
     cause: z.tuple([z.int(), z.int(), z.int()]),
   })
   .transform(
@@ -22,6 +23,7 @@ const alertStateSchema = z
       cancelled,
       cancelled_severity: cancelledSeverity,
       paused,
+      began_us: beganUs,
       cause: [entryMs, entrySeq, index],
     }): AlertState => ({
       alertId,
@@ -30,6 +32,7 @@ const alertStateSchema = z
       ...(cancelled === true && { cancelled }),
       ...(cancelledSeverity !== undefined && { cancelledSeverity }),
       ...(paused && { paused }),
+      ...(beganUs !== undefined && { beganUs }),
       cause: { entryMs, entrySeq, index },
     }),
   );
@@ -45,6 +48,7 @@ export function serialiseAlertState({
   cancelled,
   cancelledSeverity,
   paused,
+  beganUs,
   cause,
 }: AlertState): string {
   return JSON.stringify({
@@ -54,6 +58,7 @@ export function serialiseAlertState({
     cancelled,
     cancelled_severity: cancelledSeverity,
     paused,
+    began_us: beganUs,
     cause: [cause.entryMs, cause.entrySeq, cause.index],
   });
 }

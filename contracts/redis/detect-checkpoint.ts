@@ -3,12 +3,14 @@ import { severitySchema, capStatusSchema, evidenceSchema, transitionKindSchema }
 import type { RuleState } from '../../core/detection/engine/state.ts';
 import type { SavedRuleState } from '../../core/detection/engine/rule-state-store.ts';
 import type { SenderClock } from '../../core/detection/engine/sender-clock.ts';
+import type { DeviceSeries } from '../../core/detection/series/series-store.ts';
 import type { GeophoneState } from '../../core/detection/signal/geophone.ts';
 import type { MotionMonitorState } from '../../core/seismology/motion-monitor.ts';
 import { parseJsonWithSchema } from '../../core/text/parse-json-with.ts';
 import { motionMonitorStateSchema, stepFilterStateSchema } from './motion.ts';
+import { parseDeviceSeries, serialiseDeviceSeries, SERIES_PREFIX } from './series-checkpoint.ts';
 
-/** Optional fields of a rule's state in the detection checkpoint: queued axes, late readings, and the status of its alert. */
+/** Optional fields of a rule's state in the detection checkpoint: queued axes, late readings, its limits, and its alert's status. */
 
 const transitionSchema = z.object({
   kind: transitionKindSchema,
@@ -21,6 +23,14 @@ const excursion = z.object({ sinceUs: z.number(), peak: transitionSchema, curren
 const pairs = z.array(z.tuple([z.number(), z.number()]));
 const untilUs = z.number();
 const gapSchema = z.object({ metric: z.string(), fromUs: z.number(), toUs: z.number(), value: z.number() });
+
+const limitsSchema = z.object({
+  version: z.int(),
+  when: z.enum(['above', 'below', 'beyond', 'inside', 'outside']).optional(),
+  limit: z.number().optional(),
+  or_below: z.object({ limit: z.number(), clear_limit: z.number() }).optional(),
+  zone: z.string().optional(),
+});
 
 const catchUpSchema = z.object({
   untilUs,
@@ -45,6 +55,7 @@ function ruleStateExtensionsSchema(thresholdState: z.ZodType<RuleState>) {
   });
   return z.object({
     raisedAs: capStatusSchema.optional(),
+    limits: limitsSchema.optional(),
     axes: z.record(z.string(), z.object({ unit: z.string().optional(), samples: pairs })).optional(),
     late: z
       .object({
@@ -60,7 +71,7 @@ function ruleStateExtensionsSchema(thresholdState: z.ZodType<RuleState>) {
 /**
  * Fields of a shard's checkpoint hash: `position` is the last evaluated entry, `state:<rule>|<device>` a rule's state,
  * `motion:<rule>|<device>` its ground-motion monitor, `geophone:<device>` the last velocity samples, and
- * `clock:<device>` the key, nonce and creation time of the device's newest envelope.
+ * `clock:<device>` the key, nonce and creation time of the device's newest envelope. See series-checkpoint.ts for the rest.
  *
  * Workers of different versions share these fields, so new JSON fields must be optional and omitted when unused.
  */
@@ -79,6 +90,7 @@ const lastingSchema = z.object({
   countsUs: z.number(),
   value: z.number(),
   position: positionSchema.optional(),
+  fromUs: z.int().optional(),
 });
 const metricStateSchema = z.object({
   newestUs: z.int(),
@@ -182,6 +194,8 @@ export interface DetectionCheckpoint {
   readonly monitors?: ReadonlyMap<string, MotionMonitorState> | undefined;
   /** Keyed by device id. */
   readonly geophones?: ReadonlyMap<string, GeophoneState> | undefined;
+  /** Keyed by device id. Undefined stands for a record to delete. */
+  readonly series?: ReadonlyMap<string, DeviceSeries | undefined> | undefined;
   /** Keys of corrupt states, which are skipped. */
   readonly unreadable?: readonly string[];
 }
@@ -199,8 +213,10 @@ export function parseDetectionCheckpoint(hash: Readonly<Record<string, string>>)
   const clocks = new Map<string, SenderClock>();
   const monitors = new Map<string, MotionMonitorState>();
   const geophones = new Map<string, GeophoneState>();
+  const series = new Map<string, DeviceSeries | undefined>();
   const unreadable: string[] = [];
   for (const [field, json] of Object.entries(hash)) {
+    if (field.startsWith(SERIES_PREFIX)) series.set(field.slice(SERIES_PREFIX.length), parseDeviceSeries(json));
     if (field.startsWith(CLOCK_PREFIX)) {
       const clock = parseClock(json);
       if (clock !== undefined) clocks.set(field.slice(CLOCK_PREFIX.length), clock);
@@ -229,6 +245,7 @@ export function parseDetectionCheckpoint(hash: Readonly<Record<string, string>>)
     unreadable,
     ...(monitors.size > 0 && { monitors }),
     ...(geophones.size > 0 && { geophones }),
+    ...(series.size > 0 && { series }),
   };
 }
 
@@ -260,6 +277,7 @@ export function serialiseDetectionCheckpoint({
   clocks = new Map(),
   monitors = new Map(),
   geophones = new Map(),
+  series = new Map(),
 }: DetectionCheckpoint): Record<string, string> {
   const fields: Record<string, string> = { [CHECKPOINT_CURSOR_FIELD]: position };
   for (const [key, state] of states) fields[ruleStateField(key)] = JSON.stringify(state);
@@ -268,5 +286,6 @@ export function serialiseDetectionCheckpoint({
   }
   for (const [key, monitor] of monitors) fields[`${MOTION_PREFIX}${key}`] = JSON.stringify(monitor);
   for (const [device, state] of geophones) fields[`${GEOPHONE_PREFIX}${device}`] = JSON.stringify(state);
+  for (const [device, record] of series) fields[`${SERIES_PREFIX}${device}`] = serialiseDeviceSeries(record);
   return fields;
 }

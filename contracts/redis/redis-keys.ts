@@ -65,6 +65,8 @@ export const redisKeys = {
   registryVersion: 'tt:{registry}:version',
   /** The last version projected in full. A projection that release 0.2.0 left lacks device names, places and rule extensions. */
   registryNamedVersion: 'tt:{registry}:named-version',
+  /** JSON: what the last version changed. See contracts/redis/registry-change.ts. */
+  registryChange: 'tt:{registry}:last-change',
   /** Token of the worker that may write the projection: the one that started most recently. */
   registryWriter: 'tt:{registry}:writer',
   /** Exists while ingest may write chunks to the log. Ingest polls it. */

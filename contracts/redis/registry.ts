@@ -53,6 +53,8 @@ const deviceSchema = z.object({
   retired: z.boolean().optional(),
   /** When the device's current hardware got its key. Omitted unless it has replaced other hardware. */
   hardware_since_ms: z.int().optional(),
+  /** When its previous hardware was taken out of service. Omitted like `hardware_since_ms`, and by release 0.5.0. */
+  replaced_ms: z.int().optional(),
   /** End of the latest maintenance period, for messages that say why an alert ended. Omitted if there was none. */
   maintenance_until_ms: z.int().optional(),
   /** All calibrations of the device's probes, with RFC 3339 times. Omitted if there are none. */

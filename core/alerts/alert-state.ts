@@ -22,6 +22,8 @@ export interface AlertState {
   readonly cancelledSeverity?: Severity | undefined;
   /** Set if maintenance cancelled the alert. */
   readonly paused?: PausedAlert | undefined;
+  /** Event time of the raise. Absent if release 0.5.0 or earlier has written the state. */
+  readonly beganUs?: number | undefined;
   readonly cause: ReadingLogPosition;
 }
 
@@ -39,7 +41,7 @@ export interface NextTransition {
  * replay after a crash).
  */
 export function decideTransition(
-  identity: { readonly rule: string; readonly subject: string },
+  identity: { readonly rule: string; readonly subject: string; readonly at_us?: number },
   before: AlertState | undefined,
   kind: TransitionKind,
   cause: ReadingLogPosition,
@@ -49,14 +51,14 @@ export function decideTransition(
     if (before?.active === true) return undefined;
     const { entryMs, entrySeq, index } = cause;
     const alertId = alertIdOf(identity.rule, identity.subject, `${entryMs}-${entrySeq}-${index}`);
-    return { alertId, version: 1, state: { alertId, version: 1, active: true, cause } };
+    return { alertId, version: 1, state: { alertId, version: 1, active: true, ...beganField(identity.at_us), cause } };
   }
   if (before?.active !== true) return undefined;
   const version = before.version + 1;
   return {
     alertId: before.alertId,
     version,
-    state: { alertId: before.alertId, version, active: kind === 'updated', cause },
+    state: { alertId: before.alertId, version, active: kind === 'updated', ...beganField(before.beganUs), cause },
   };
 }
 
@@ -71,13 +73,21 @@ export function decideOperatorTransition(
   if (before?.active !== true) return undefined;
   const version = before.version + 1;
   const { alertId, cause } = before;
-  const state = { alertId, version, cause };
+  const state = { alertId, version, ...beganField(before.beganUs), cause };
   return {
     alertId,
     version,
     state: kind === 'updated' ? { ...state, active: true } : { ...state, active: false, cancelled: true },
   };
 }
+
+const beganField = (beganUs: number | undefined) => (beganUs === undefined ? {} : { beganUs });
+
+/**
+ * The event time at which a device's transition is published. A backlog can show a recovery from before its alert was
+ * raised, and a worker that has taken the alert over does not know when that was.
+ */
+export const eventTimeUsOf = ({ state }: NextTransition, atUs: number): number => Math.max(atUs, state.beganUs ?? atUs);
 
 function compareCauses(a: ReadingLogPosition, b: ReadingLogPosition): number {
   return a.entryMs - b.entryMs || a.entrySeq - b.entrySeq || a.index - b.index;

@@ -107,13 +107,6 @@ export class SensorHealthMonitor {
     return this.#atUs;
   }
 
-  /** The newest value of each metric that a rule reads, and how long before the device's last report it was taken. */
-  get lastValues() {
-    const reports = [...this.#reports.values()];
-    const newestUs = Math.max(...reports.map(({ lastUs }) => lastUs));
-    return reports.map(({ metric, lastUs, value }) => ({ metric, lastUs, value, agoUs: newestUs - lastUs }));
-  }
-
   get isStuck(): boolean {
     return this.#stuckUs !== undefined;
   }

@@ -15,7 +15,7 @@ interface Timer {
  */
 export class TimerWheel {
   /** Slots are allocated lazily, because a wheel may hold few timers. */
-  readonly #slots: (Set<string> | undefined)[] = Array.from({ length: SLOTS });
+  readonly #slots: (Set<string> | undefined)[] = Array<undefined>(SLOTS).fill(undefined);
   readonly #timers = new Map<string, Timer>();
   /** Every timer due before this time has fired. */
   #nowUs = -Infinity;
@@ -47,7 +47,9 @@ export class TimerWheel {
     this.#nowUs = nowUs;
     const due: (readonly [string, number])[] = [];
     for (let tick = first; tick <= last && this.#timers.size > 0; tick += 1) {
-      for (const key of this.#slots[slotIndex(tick)] ?? []) {
+      const slot = this.#slots[slotIndex(tick)];
+      if (slot === undefined) continue;
+      for (const key of slot) {
         const dueUs = this.#timers.get(key)?.dueUs ?? Infinity;
         if (dueUs < nowUs) due.push([key, dueUs]);
       }

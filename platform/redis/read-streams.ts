@@ -11,6 +11,8 @@ export interface StreamReadOptions {
   readonly field: string;
   /** A longer wait for an entry, for a caller that has nothing else to do. Well below the socket timeout. */
   readonly blockMs?: number | undefined;
+  /** False returns at once if there are no entries. */
+  readonly waits?: boolean | undefined;
   /** Ends that wait by closing the connection, and the read fails. A group's next consumer begins with what was not acknowledged. */
   readonly stop?: AbortSignal | undefined;
   /** Reads as a consumer of this group. */
@@ -29,12 +31,13 @@ export async function readStreams(
   options: StreamReadOptions,
   from: ReadonlyMap<string, string>,
 ): Promise<ReadonlyMap<string, readonly StreamEntry[]>> {
-  const { reader, field, blockMs, stop } = options;
+  const { reader, field, blockMs, stop, waits = true } = options;
   if (!(reader instanceof Cluster)) {
     const closesOn = blockMs === undefined || stop?.aborted === true ? undefined : stop;
     const close = (): void => reader.disconnect();
     closesOn?.addEventListener('abort', close);
-    const reading = read(options, from, stop?.aborted === true ? BLOCK_MS : (blockMs ?? BLOCK_MS));
+    const waitMs = stop?.aborted === true ? BLOCK_MS : (blockMs ?? BLOCK_MS);
+    const reading = read(options, from, waits ? waitMs : undefined);
     const reply = await reading.finally(() => closesOn?.removeEventListener('abort', close));
     // A reply that was under way still arrives, but its entries could no longer be acknowledged.
     closesOn?.throwIfAborted();
@@ -48,7 +51,7 @@ export async function readStreams(
     // Report a node's failure only if no other stream returned entries.
     const failed = replies.find((reply) => reply.status === 'rejected');
     if (failed !== undefined) throw failed.reason;
-    await delay(POLL_MS);
+    if (waits) await delay(POLL_MS);
   }
   return new Map(streams);
 }

@@ -9,11 +9,13 @@ import type { WorkerContext, WorkerLoop } from './worker-context.ts';
 import { DetectionLoop } from './detect/detect-loop.ts';
 import { DetectionLagReporter } from './detect/lag-reporter.ts';
 import { RuleCostTracker } from './detect/rule-cost-tracker.ts';
+import { SeriesFiller } from './detect/series-filler.ts';
 import type { DetectionRegistryCache } from './detect/registry-cache.ts';
 
 const LAG_REPORT_INTERVAL_MS = 100;
 const FOLLOW_INTERVAL_MS = 1000;
 const PUBLIC_DRILL_INTERVAL_MS = 500;
+const FILL_SERIES_INTERVAL_MS = 1000;
 const LATE_EARTHQUAKES_INTERVAL_MS = 1000;
 
 export interface DetectionLoops {
@@ -51,8 +53,18 @@ export function createDetectionLoops(context: WorkerContext, registry: Detection
   const reports = new DetectionLagReporter(redis, () => parts.flatMap(({ loop }) => loop.positions), times);
   const associate = new AssociationRunner(context, registry, alerts);
   const follower = new AlertFollower({ redis, registry, alerts, zones: associate.zones });
+  const filler = new SeriesFiller(redis, context.databases.read);
   return {
     backgroundLoops: [
+      {
+        name: 'fill series',
+        pauseMs: FILL_SERIES_INTERVAL_MS,
+        pass: (stop) =>
+          filler.pass(
+            parts.flatMap(({ loop }) => loop.unfilled),
+            stop,
+          ),
+      },
       { name: 'end public drill', pauseMs: PUBLIC_DRILL_INTERVAL_MS, pass: () => associate.followDrill() },
       {
         name: 'follow zones',

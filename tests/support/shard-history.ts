@@ -126,7 +126,8 @@ export async function tellHistory(
   const readToEnd = async (detector: ShardDetector, atS: number): Promise<void> => {
     await advance(detector, atS);
     detector.catchUp(index);
-    tell(await detector.cancelForDisabledDevices((HISTORY_START_S + atS) * 1e6, index, (id) => registry.get(id)));
+    const all = [...registry].map(([id, record]) => ({ id, record }));
+    tell(detector.reconcile(all, index, (HISTORY_START_S + atS) * 1e6));
   };
   const take = async (detector: ShardDetector, { id, step }: Entry): Promise<void> => {
     const pack = packOfStep(step);

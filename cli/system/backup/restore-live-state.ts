@@ -3,6 +3,7 @@ import type { Pool } from 'pg';
 import { parseTransition, RESTORED_NOTE, TRANSITION_FIELD } from '../../../contracts/alerts/alert-transition.ts';
 import { CHECKPOINT_CURSOR_FIELD } from '../../../contracts/redis/detect-checkpoint.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { SERIES_POSITION_FIELD } from '../../../contracts/redis/series-checkpoint.ts';
 import { streamFieldValue } from '../../../contracts/redis/stream-fields.ts';
 import { AlertStore } from '../../../control/alerting/alerts/alert-store.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
@@ -49,7 +50,9 @@ export async function loadRedis(redis: Redis, database: Pool, records: AsyncIter
   // The restored log is stored, but not evaluated: its alerts would be announced as live.
   for (let shard = 0; shard < shards; shard += 1) {
     const [[last] = []] = await redis.xrevrange(redisKeys.readings(shard), '+', '-', 'COUNT', 1);
-    if (last !== undefined) await redis.hset(redisKeys.detect(shard), CHECKPOINT_CURSOR_FIELD, last);
+    // Series start empty and are not filled, because their values may have changed since the backup.
+    if (last !== undefined)
+      await redis.hset(redisKeys.detect(shard), CHECKPOINT_CURSOR_FIELD, last, SERIES_POSITION_FIELD, last);
   }
 }
 

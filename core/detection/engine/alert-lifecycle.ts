@@ -17,7 +17,7 @@ import type { LimitCheckResult, RuleTransition } from './reading-evaluation.ts';
 
 /** Alert state that is stored with a rule's condition state. The field names are part of the checkpoint format. */
 export interface AlertLifecycleState {
-  /** The condition holds, but the alert is suppressed by a mute, or by the rule's schedule or scope. */
+  /** The condition holds, but the alert is suppressed by a mute, by maintenance or by the rule's schedule. */
   readonly held?: true | undefined;
   /** When maintenance cancelled the alert that is now held. */
   readonly pausedUs?: number | undefined;
@@ -99,8 +99,6 @@ export function advanceAlertLifecycle(
   }
   const published = { raises, levels, toldUs: timeUs, toldSeverity: severity === rule.severity ? undefined : severity };
   if (!wasPublished) {
-    // The device is outside the rule's scope: see out-of-scope.ts.
-    if (!rule.enabled) return { alert: { held: true, raises, levels } };
     if (!isRuleScheduledAndUnmuted(rule, device, timeUs))
       return { alert: { held: true, raises, levels, untoldUs: timeUs, ...(pausedUs !== undefined && { pausedUs }) } };
     return { alert: published, transition: buildTransition(rule, 'raised', severity, measured, before, pausedUs) };

@@ -1,6 +1,11 @@
 /** Repairs a rule's ordering state after a device's clock, or one of its readings, was in the future. */
 import type { ConditionState } from '../kinds/condition-state.ts';
-import { ownProperty, type HysteresisState, type MetricHysteresisState } from '../kinds/hysteresis.ts';
+import {
+  ownProperty,
+  type HysteresisState,
+  type MetricHysteresisState,
+  type RetainedReading,
+} from '../kinds/hysteresis.ts';
 import type { ReorderBuffer } from './reorder-buffer.ts';
 import type { AlertLifecycleState } from './alert-lifecycle.ts';
 
@@ -32,12 +37,13 @@ export function clampLastReadingTimes<State extends OrderedState>(
  * @param countsUs current time by the log's clock
  */
 export function resetReadingOrder<State extends OrderedState>(state: State, atUs: number, countsUs: number): State {
+  const restart = ({ fromUs: _fromUs, ...lasting }: RetainedReading) => ({ ...lasting, timeUs: atUs, countsUs });
   const resetMetric = (metric: MetricHysteresisState): MetricHysteresisState => ({
     ...metric,
     newestUs: 0,
     ...(metric.beyondSinceUs !== undefined && { beyondSinceUs: atUs }),
     ...(metric.withinSinceUs !== undefined && { withinSinceUs: atUs }),
-    ...(metric.lasting !== undefined && { lasting: { ...metric.lasting, timeUs: atUs, countsUs } }),
+    ...(metric.lasting !== undefined && { lasting: restart(metric.lasting) }),
   });
   const reset: State = {
     ...state,
@@ -60,7 +66,7 @@ export function withoutRetainedReadings<State extends HysteresisState>(state: St
   return { ...state, metrics: mapMetrics(state, (metric) => ({ ...metric, lasting: undefined })) };
 }
 
-function mapMetrics(
+export function mapMetrics(
   { metrics }: HysteresisState,
   change: (metric: MetricHysteresisState, name: string) => MetricHysteresisState,
 ): HysteresisState['metrics'] {

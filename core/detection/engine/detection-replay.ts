@@ -141,7 +141,7 @@ export class DetectionReplay {
   }
 
   #hasPendingTimers(): boolean {
-    return this.#detector.states.hasPendingWork(this.#rules) || this.#quorums.isBusy;
+    return this.#detector.states.hasPendingTimers || this.#quorums.isBusy;
   }
 
   #tick(nowUs: number): readonly ReplayTransition[] {

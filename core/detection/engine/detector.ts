@@ -4,6 +4,7 @@ import { SensorHealthMonitors } from '../../sensor-health/sensor-monitors.ts';
 import { LATE_READING_THRESHOLD_US } from '../../telemetry/reading.ts';
 import { updatePresence, type LocatedDevice, type DevicePresence } from '../quorum/presence.ts';
 import type { DeviceRule } from '../rules/rule.ts';
+import { ReconcileTracker } from '../series/reconcile-tracker.ts';
 import { GeophoneDifferentiator, type GeophoneState } from '../signal/geophone.ts';
 import { GroundMotionMonitors, type RuleMotionReport } from '../signal/ground-motion.ts';
 import { clockToleranceS } from './clock-tolerance.ts';
@@ -14,6 +15,7 @@ import { POSITION_METRIC } from './reading-evaluation.ts';
 import type { RuleIndex, RuleTargetDevice } from './rule-index.ts';
 import type { DeviceRuleEngine } from './device-rule-engine.ts';
 import { trackSenderClock, type SenderClock } from './sender-clock.ts';
+import { ARRIVAL_GRACE_US } from './timers.ts';
 import type { TimerCausedTransition } from './timer-caused-transition.ts';
 
 /** One message of a device as detection receives it. Times are Unix microseconds. */
@@ -35,7 +37,7 @@ export interface IncomingPack {
 }
 
 interface DetectionResult {
-  /** Transitions caused by a change of the device's zones or tags, or by its clock being set back. */
+  /** Transitions caused by a change of the registry, or by the device's clock being set back. */
   readonly timed: readonly TimerCausedTransition[];
   /** Transitions caused by the readings. */
   readonly caused: readonly TransitionWithReadingIndex[];
@@ -53,6 +55,7 @@ interface TriggerActivity {
 
 /** A reading may be dated this much after its envelope, because `created` has a resolution of one second. */
 const MAX_AHEAD_US = 1_000_000;
+const NOTHING: readonly TimerCausedTransition[] = [];
 
 /** Runs rules, ground-motion monitors and sensor-health monitors over messages. Shared by the worker and backtests. */
 export class Detector {
@@ -60,6 +63,9 @@ export class Detector {
   readonly motion: GroundMotionMonitors;
   readonly geophones: GeophoneDifferentiator;
   readonly sensors: SensorHealthMonitors;
+  /** Set while the log holds messages that may be newer than the held values, as after a takeover. */
+  isBehind = false;
+  readonly #reconciled = new ReconcileTracker();
   readonly #clocks: Map<string, SenderClock>;
   readonly #changedClocks = new Set<string>();
 
@@ -82,30 +88,56 @@ export class Detector {
   receive(target: RuleTargetDevice, rules: RuleIndex, pack: IncomingPack): DetectionResult {
     const { arrivedUs, createdUs, readings } = pack;
     if (target.calibrations !== undefined) readings.calibrate(target.calibrations);
-    const outOfScope = this.states.cancelOutOfScope(target, rules, arrivedUs);
-    const suspended = this.states.suspendForMaintenance(target.device, rules, arrivedUs);
-    const cancelled = suspended.length === 0 ? outOfScope : [...outOfScope, ...suspended];
+    const reconciled = this.#reconcileIfDue(target, rules, arrivedUs);
     const isNewHardware = this.#resetForNewHardware(target, rules, pack);
     const { newestUs, wasSetBack } = this.#trackClock(target.device, pack);
     const reset =
       wasSetBack || isNewHardware ? this.states.resetAfterClockStep(target, rules, createdUs, arrivedUs) : [];
     const sensor = this.sensors.of(target.device);
-    if (wasSetBack) sensor.clock.clockWasSet();
+    if (wasSetBack) {
+      sensor.clock.clockWasSet();
+      this.states.series.followDeviceClock(target.device, pack);
+    }
     const reachedUs = Math.min(createdUs, newestUs) + MAX_AHEAD_US;
     const fromUs = freshReadingCutoffUs(pack);
     const derived = this.geophones.derive(target.device, readings, fromUs, reachedUs);
     const ageOf = (timeUs: number) => readingStalenessOf(timeUs, pack);
     const context = { reachedUs, ageOf, skips: pack.skips ?? sensor.skips };
     const evaluated = this.states.evaluate(target, rules, readings, arrivedUs, context, derived?.complete);
+    this.states.series.record(target.device, pack, reachedUs);
+    this.states.discountOutage(target.device, rules, arrivedUs);
     const live = { readings, derived: derived?.measured, fromUs, untilUs: reachedUs };
     const { caused, reports } = this.motion.observe(target, rules, live, evaluated);
     this.#monitorHealth(sensor, target, rules, derived === undefined ? pack : { ...pack, derived });
-    const timed = reset.length === 0 ? cancelled : [...cancelled, ...reset];
+    const timed = reset.length === 0 ? reconciled : [...reconciled, ...reset];
     return { timed, caused, reports, usedGeophone: derived !== undefined };
   }
 
   /**
-   * Applies rule changes and fires expired timers. Yields the id of each device with an expired timer; the caller
+   * Applies the registry and the held values to a device. Its messages and timers do that by themselves.
+   *
+   * @param target undefined if the device is deleted or disabled
+   */
+  reconcile(
+    device: string,
+    target: RuleTargetDevice | undefined,
+    rules: RuleIndex,
+    nowUs: number,
+  ): readonly TimerCausedTransition[] {
+    if (target === undefined) {
+      this.#reconciled.delete(device);
+      return this.states.removeDevice(device, rules, nowUs);
+    }
+    this.#reconciled.add(target, rules, nowUs);
+    return this.states.reconcile(target, rules, { nowUs, isBehind: this.isBehind });
+  }
+
+  #reconcileIfDue(target: RuleTargetDevice, rules: RuleIndex, nowUs: number): readonly TimerCausedTransition[] {
+    return this.#reconciled.has(target, rules, nowUs) ? NOTHING : this.reconcile(target.device, target, rules, nowUs);
+  }
+
+  /**
+   * Fires expired timers. Yields the id of each device with an expired timer; the caller
    * passes back its current record, or undefined if it is deleted or disabled.
    *
    * @param passedUs time up to which all messages have been evaluated
@@ -114,9 +146,15 @@ export class Detector {
     rules: RuleIndex,
     passedUs: number,
   ): Generator<string, readonly TimerCausedTransition[], RuleTargetDevice | undefined> {
-    const transitions = [...this.states.applyRules(rules, passedUs)];
+    const transitions: TimerCausedTransition[] = [];
+    const nowUs = passedUs + ARRIVAL_GRACE_US;
     for (const due of this.states.takeExpiredTimers(rules, passedUs)) {
       const target = yield due.device;
+      if (target === undefined) {
+        transitions.push(...this.reconcile(due.device, undefined, rules, nowUs));
+        continue;
+      }
+      transitions.push(...this.#reconcileIfDue(target, rules, nowUs));
       transitions.push(...this.states.fireTimers(due, target, rules, passedUs));
     }
     return transitions;

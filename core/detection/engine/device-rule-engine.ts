@@ -1,35 +1,38 @@
 import { IngestDowntime } from '../../telemetry/downtime.ts';
-import { namesOnlyRemovedProbes, withProbes } from '../kinds/absence-state.ts';
-import type { DeviceRule, ThresholdRule } from '../rules/rule.ts';
-import { cancelAndReset, cancelOutOfScope, leaveScope, recordStatus } from './cancel-alerts.ts';
+import { withProbes } from '../kinds/absence-state.ts';
+import type { DeviceRule } from '../rules/rule.ts';
+import { withoutOutageDelay } from '../series/known-until.ts';
+import { reconcile, type ReconcileTime } from '../series/reconcile.ts';
+import { SeriesStore } from '../series/series-store.ts';
+import { cancelAndReset, recordStatus } from './cancel-alerts.ts';
 import { evaluateMessage, type TransitionWithReadingIndex, type MessageEvaluationContext } from './evaluate-message.ts';
-import { recordTimerDueUs, resetRecordAfterClockStep, type DevicePastAlert } from './evaluate-record.ts';
+import { resetRecordAfterClockStep, type DevicePastAlert } from './evaluate-record.ts';
 import { resetAfterClockStep } from './evaluate-timer.ts';
 import { reorderDelayUs } from './evaluate.ts';
 import { fireTimers, type ExpiredTimer } from './fire-timers.ts';
-import { stateFromHeldValue } from './held-value.ts';
-import { applyMaintenance, suspendForMaintenance } from './maintenance-hold.ts';
-import { ruleAppliedTo, stateAfterReturn } from './out-of-scope.ts';
+import { applyMaintenance } from './maintenance-hold.ts';
 import type { ReadingColumns } from './reading-columns.ts';
-import type { NumericReading } from './reading-evaluation.ts';
 import { rewindLateState, rewindRuleState } from './rewind-timers.ts';
-import { isDeviceInRuleScope, type RuleIndex, type RuleTargetDevice } from './rule-index.ts';
+import type { RuleIndex, RuleTargetDevice } from './rule-index.ts';
 import { parseRuleStateKey, type SavedRuleState } from './rule-state-store.ts';
 import { RuleStateTracker } from './rule-state-tracker.ts';
 import { initialRuleState, isSameRuleState } from './state.ts';
+import { hasTimers } from './timers.ts';
 import type { TimerCausedTransition } from './timer-caused-transition.ts';
 
 /** Holds the rule states of a set of devices, and applies readings, timers and rule changes to them. */
 export class DeviceRuleEngine {
-  /** Ingest outages, which absence rules do not count as silence. */
+  /** Ingest outages, which absence rules do not count as silence, and in which no value is known to hold. */
   downtime = IngestDowntime.NONE;
+  readonly series: SeriesStore;
   readonly #tracker: RuleStateTracker;
-  /** The rules for which the timers were last set. */
-  #rules: RuleIndex | undefined;
+  /** False until the timers of restored or rewound states are set. */
+  #hasTimersSet = false;
 
   /** @param states by `<rule>|<device>` */
-  constructor(states: Iterable<readonly [string, SavedRuleState]> = []) {
+  constructor(states: Iterable<readonly [string, SavedRuleState]> = [], series = new SeriesStore()) {
     this.#tracker = new RuleStateTracker(states);
+    this.series = series;
   }
 
   /** Marks the alert `<rule>|<device>` as raised, whatever its state says, because it is active in the alert stream. */
@@ -39,8 +42,6 @@ export class DeviceRuleEngine {
     const { state } = record;
     const rule = rules.find(names.rule);
     if (state?.raised === true && state.held !== true) return;
-    // Forces `applyRules` to run again: the rule may have been disabled meanwhile.
-    this.#rules = undefined;
     if (state !== undefined && rule !== undefined)
       this.#tracker.save(record, rule, { ...state, raised: true, held: undefined });
     else this.#tracker.markRaisedWithoutState(record);
@@ -83,8 +84,7 @@ export class DeviceRuleEngine {
       const input = derived !== undefined && fromGeophone?.includes(entry) === true ? derived : readings;
       const { axes, late } = record;
       const before = record.state ?? initialRuleState(rule, record.isRaisedWithoutState);
-      const applied = rule.enabled ? context : { ...context, skips: undefined };
-      const { state, transitions } = evaluateMessage(rule, record, before, input, applied);
+      const { state, transitions } = evaluateMessage(rule, record, before, input, context);
       if (state !== before || record.axes !== axes || record.late !== late) this.#tracker.save(record, rule, state);
       if (transitions === undefined) continue;
       recordStatus(record, rule, target, transitions);
@@ -111,10 +111,9 @@ export class DeviceRuleEngine {
   ): readonly TimerCausedTransition[] {
     const context = { arrivedUs, areaOf: (zone: string) => rules.areaOf(zone) };
     const { device } = target;
-    return rules.deviceRules.flatMap((given) => {
-      const record = this.#tracker.store.find(given.id, device);
+    return rules.deviceRules.flatMap((rule) => {
+      const record = this.#tracker.store.find(rule.id, device);
       if (record?.state === undefined) return [];
-      const rule = ruleAppliedTo(given, target);
       const reset = resetAfterClockStep(rule, device, record.state, atUs, context);
       const { state, transitions } = resetRecordAfterClockStep(rule, record, record.state, reset, this.#tracker.past);
       if (state !== record.state) this.#tracker.save(record, rule, state);
@@ -133,14 +132,13 @@ export class DeviceRuleEngine {
       record.late = rewindLateState(late, step);
       if (record.late !== late || !isSameRuleState(rewound, state)) this.#tracker.save(record, rule, rewound);
     }
-    // Forces `applyRules` to set all timers again.
-    this.#rules = undefined;
+    this.series.followLogClock(nowUs, byUs);
+    this.#hasTimersSet = false;
     this.#tracker.clearTimers();
   }
 
-  /** Whether any timer is pending or the rules have changed. */
-  hasPendingWork(rules: RuleIndex): boolean {
-    return rules !== this.#rules || this.#tracker.hasTimers;
+  get hasPendingTimers(): boolean {
+    return !this.#hasTimersSet || this.#tracker.hasTimers;
   }
 
   /**
@@ -149,53 +147,37 @@ export class DeviceRuleEngine {
    * @param nowUs time up to which all messages have been evaluated
    */
   takeExpiredTimers(rules: RuleIndex, nowUs: number): readonly ExpiredTimer[] {
+    if (!this.#hasTimersSet) {
+      for (const record of this.#tracker.store.all()) this.#tracker.resetTimer(record, rules.find(record.rule));
+    }
+    this.#hasTimersSet = true;
     return this.#tracker.takeExpired(nowUs).flatMap(({ rule: id, device }) => {
       const rule = rules.find(id);
       return rule?.enabled === true ? [{ rule, device }] : [];
     });
   }
 
-  /** @param target undefined if the device has been deleted or disabled */
-  fireTimers(timer: ExpiredTimer, target: RuleTargetDevice | undefined, rules: RuleIndex, nowUs: number) {
-    return fireTimers(this.#tracker, this.downtime, timer, target, rules, nowUs);
+  fireTimers(timer: ExpiredTimer, target: RuleTargetDevice, rules: RuleIndex, nowUs: number) {
+    const { series, downtime } = this;
+    return fireTimers({ tracker: this.#tracker, series, downtime }, timer, target, rules, nowUs);
   }
 
-  /** Applies changed rules: resets all timers, and cancels the alerts of rules that were disabled. */
-  applyRules(rules: RuleIndex, nowUs: number): readonly TimerCausedTransition[] {
-    if (rules === this.#rules) return [];
-    this.#rules = rules;
-    const cancelled: TimerCausedTransition[] = [];
-    for (const record of this.#tracker.store.all()) {
-      const { device, state } = record;
+  /** Makes the device's states agree with the rules and with its held values: see core/detection/series/reconcile.ts. */
+  reconcile(target: RuleTargetDevice, rules: RuleIndex, time: ReconcileTime): readonly TimerCausedTransition[] {
+    return reconcile(this.#tracker, this.series, target, rules, time);
+  }
+
+  /** Call after a message: if an outage of ingest has delayed its readings, their timers count from their measurement. */
+  discountOutage(device: string, rules: RuleIndex, arrivedUs: number): void {
+    const outageFromUs = this.downtime.backlogSinceUs(arrivedUs);
+    const series = outageFromUs === undefined ? undefined : this.series.find(device);
+    if (outageFromUs === undefined || series === undefined) return;
+    for (const record of this.#tracker.store.recordsOf(device)) {
       const rule = rules.find(record.rule);
-      const isRemoved =
-        rule?.kind === 'absence' && state?.kind === 'absence' && namesOnlyRemovedProbes(rule, device, state);
-      if (rule?.enabled === true && !isRemoved) {
-        if (state !== undefined) this.#tracker.setTimer(record, recordTimerDueUs(record, rule, state));
-      } else if (rule === undefined) this.#tracker.setTimer(record, undefined);
-      else cancelled.push(...cancelAndReset(this.#tracker, rule, device, nowUs));
+      if (record.state === undefined || rule === undefined || !hasTimers(rule) || rule.lateness_s > 0) continue;
+      const state = withoutOutageDelay(record.state, series, outageFromUs);
+      if (state !== record.state) this.#tracker.save(record, rule, state);
     }
-    return cancelled;
-  }
-
-  cancelOutOfScope(target: RuleTargetDevice, rules: RuleIndex, nowUs: number): readonly TimerCausedTransition[] {
-    return cancelOutOfScope(this.#tracker, target, rules, nowUs);
-  }
-
-  /** Cancels the alerts of rules whose scope the device has left, and makes them due when it is back, without a reading. */
-  followScopes(target: RuleTargetDevice, rules: RuleIndex, nowUs: number): readonly TimerCausedTransition[] {
-    return [...(this.#tracker.raised.get(target.device) ?? [])].flatMap((record) => {
-      const rule = rules.find(record.rule);
-      if (rule === undefined) return [];
-      if (!isDeviceInRuleScope(rule, target)) return leaveScope(this.#tracker, rule, target.device, nowUs);
-      const returned = stateAfterReturn(rule, record.state, nowUs);
-      if (returned !== undefined) this.#tracker.save(record, rule, returned);
-      return [];
-    });
-  }
-
-  suspendForMaintenance(device: string, rules: RuleIndex, nowUs: number): readonly TimerCausedTransition[] {
-    return suspendForMaintenance(this.#tracker, device, rules, nowUs);
   }
 
   /** Discards the signal statistics that rules have learned from a device's previous hardware. Alerts are retained. */
@@ -213,11 +195,6 @@ export class DeviceRuleEngine {
     }
   }
 
-  hasAbsenceTimer(rule: DeviceRule, device: string): boolean {
-    const state = this.#tracker.store.find(rule.id, device)?.state;
-    return state?.kind === 'absence' && state.heardUs !== undefined;
-  }
-
   /** Counts the silence of a device and of these probes from `nowUs`, unless the rule has had a reading to count from. */
   startAbsenceTimer(rule: DeviceRule, device: string, probes: string[], nowUs: number, lastSeenUs?: number): void {
     const record = this.#tracker.store.getOrCreate(rule.id, device);
@@ -229,12 +206,13 @@ export class DeviceRuleEngine {
     if (next !== state) this.#tracker.save(record, rule, next);
   }
 
-  /** Counts the rule's duration from `nowUs` if the device's last reading is beyond its limits: see held-value.ts. */
-  startFromHeldValue(rule: ThresholdRule, last: NumericReading, arrivedUs: number, nowUs: number): void {
-    const record = this.#tracker.store.getOrCreate(rule.id, last.device);
-    const state = record.state ?? initialRuleState(rule, record.isRaisedWithoutState);
-    const next = stateFromHeldValue(rule, state, last, arrivedUs, nowUs);
-    if (next !== undefined && record.late?.catchUp === undefined) this.#tracker.save(record, rule, next);
+  /** The devices that have a value, and those that have a state. */
+  get knownDevices(): readonly Iterable<string>[] {
+    return [this.series.devices(), this.#tracker.store.devices()];
+  }
+
+  knows(device: string): boolean {
+    return this.series.find(device) !== undefined || this.#tracker.store.recordsOf(device).length > 0;
   }
 
   /** Devices that have a raised alert. */
@@ -242,9 +220,13 @@ export class DeviceRuleEngine {
     return [...this.#tracker.raised.keys()];
   }
 
-  /** Cancels the alerts of a deleted or disabled device, and resets its states. */
+  /** Cancels the alerts of a deleted or disabled device, and discards its states and values. */
   removeDevice(device: string, rules: RuleIndex, nowUs: number): readonly TimerCausedTransition[] {
-    return rules.deviceRules.flatMap((rule) => cancelAndReset(this.#tracker, rule, device, nowUs));
+    this.series.forget(device);
+    return this.#tracker.store.recordsOf(device).flatMap((record) => {
+      const rule = rules.find(record.rule);
+      return rule === undefined ? [] : cancelAndReset(this.#tracker, rule, device, nowUs);
+    });
   }
 
   /** Returns the states that have changed since the last call. */

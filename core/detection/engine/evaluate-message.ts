@@ -13,7 +13,7 @@ import { acceptsReadingAge, type ReadingStaleness } from './reading-age.ts';
 import { ReadingColumns } from './reading-columns.ts';
 import { POSITION_METRIC, type RuleTransition } from './reading-evaluation.ts';
 import type { RuleStateRecord } from './rule-state-store.ts';
-import type { EvaluationContext, RuleState } from './state.ts';
+import type { EvaluationContext, RuleEvaluation, RuleState } from './state.ts';
 import { ARRIVAL_GRACE_US } from './timers.ts';
 
 export interface TransitionWithReadingIndex {
@@ -80,13 +80,18 @@ export function evaluateMessage(
       continue;
     }
     const isLive = input !== undefined && age?.isLate !== true && record.late?.catchUp === undefined;
-    if (isLive && hasDuration(rule) && !state.raised && next < aheadFrom && followsHeldValue(input.converted, next)) {
+    const mayHaveTimer = next === 0 ? record.timerUs !== Infinity : hasDelays(rule);
+    if (
+      isLive &&
+      mayHaveTimer &&
+      isUnbufferedThresholdAlert(rule) &&
+      next < aheadFrom &&
+      followsHeldValue(input.converted, next)
+    ) {
       const fired = fireTimersUntil(rule, given.device, state, (timesUs[next] ?? 0) - ARRIVAL_GRACE_US);
       const held = recordAlertedPeriods(rule, record, state, fired, past);
       state = held.state;
-      for (const { transition, place } of held.transitions) {
-        (transitions ??= []).push({ rule, transition, index: ranks[next - 1] ?? 0, place });
-      }
+      if (held.transitions.length > 0) append((transitions ??= []), rule, held, ranks[next - 1] ?? 0);
     }
     const range = isLive
       ? evaluateReadingRange(rule, state, input, next, rangeEnd(rule, input.converted, next, aheadFrom), context)
@@ -103,9 +108,7 @@ export function evaluateMessage(
         : recordAlertedPeriods(rule, record, state, range, past);
     state = evaluation.state;
     next = range?.next ?? next + 1;
-    for (const { transition, place } of evaluation.transitions) {
-      (transitions ??= []).push({ rule, transition, index: ranks[next - 1] ?? 0, place });
-    }
+    if (evaluation.transitions.length > 0) append((transitions ??= []), rule, evaluation, ranks[next - 1] ?? 0);
   }
   if (beforeAhead !== undefined && beforeAhead.kind !== 'absence' && state.kind !== 'absence') {
     state = clampLastReadingTimes(state, reachedUs, beforeAhead);
@@ -113,15 +116,27 @@ export function evaluateMessage(
   return { state, transitions };
 }
 
-const isUnbufferedThresholdAlert = (rule: DeviceRule): boolean =>
+/** A timer shares its index with a reading, and the alert log would take a second transition in one place for a replay. */
+function append(
+  all: TransitionWithReadingIndex[],
+  rule: DeviceRule,
+  { transitions }: RuleEvaluation,
+  index: number,
+): void {
+  const last = all.at(-1);
+  const first = last?.index === index ? last.place + 1 : 0;
+  for (const { transition, place } of transitions) all.push({ rule, transition, index, place: first + place });
+}
+
+const isUnbufferedThresholdAlert = (rule: DeviceRule): rule is ThresholdRule =>
   rule.kind === 'threshold' && rule.lateness_s === 0 && rule.emits === 'alert';
 
-const hasDuration = (rule: DeviceRule): rule is ThresholdRule =>
-  rule.kind === 'threshold' && rule.duration_s > 0 && isUnbufferedThresholdAlert(rule);
+const hasDelays = (rule: DeviceRule): boolean =>
+  isUnbufferedThresholdAlert(rule) && (rule.duration_s > 0 || rule.clear_after_s > 0);
 
 /**
  * Whether the reading starts its message or ends a gap in it. If it arrived together with its predecessor, no timer has
- * run in between, so `duration_s` may have elapsed unnoticed.
+ * run in between, so `duration_s` or `clear_after_s` may have elapsed unnoticed.
  */
 function followsHeldValue({ timesUs }: ReadingColumns, index: number): boolean {
   return index === 0 || (timesUs[index] ?? 0) - (timesUs[index - 1] ?? 0) > ARRIVAL_GRACE_US;
@@ -129,7 +144,7 @@ function followsHeldValue({ timesUs }: ReadingColumns, index: number): boolean {
 
 function rangeEnd(rule: DeviceRule, readings: ReadingColumns, from: number, aheadFrom: number): number {
   if (from >= aheadFrom) return readings.length;
-  if (!hasDuration(rule)) return aheadFrom;
+  if (!hasDelays(rule)) return aheadFrom;
   let end = from + 1;
   while (end < aheadFrom && !followsHeldValue(readings, end)) end += 1;
   return end;

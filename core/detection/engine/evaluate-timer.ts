@@ -33,8 +33,17 @@ export function nextTimerDueUs(rule: DeviceRule, device: string, state: RuleStat
   if (rule.kind === 'absence') return state.kind === 'absence' ? absenceDueUs(rule, device, state) : undefined;
   if (state.kind === 'absence') return undefined;
   const flushUs = reorderFlushDueUs(state, reorderDelayUs(rule));
-  const timer = hasTimers(rule) ? nextTimerOf(rule, device, state) : stepTimerOf(rule, device, state);
+  const timer = heldValueTimerOf(rule, device, state);
   return timer === undefined || (flushUs !== undefined && flushUs < timer.dueUs) ? flushUs : timer.dueUs;
+}
+
+/** The next timer that assumes that no value has changed since its last reading. */
+export function heldValueTimerOf(
+  rule: ConditionRule,
+  device: string,
+  state: ConditionRuleState,
+): RuleTimer | undefined {
+  return hasTimers(rule) ? nextTimerOf(rule, device, state) : stepTimerOf(rule, device, state);
 }
 
 /** The result of a timer, with the time at which it was due (Unix microseconds by the server's clock). */

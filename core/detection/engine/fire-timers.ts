@@ -1,11 +1,13 @@
 import type { IngestDowntime } from '../../telemetry/downtime.ts';
 import { absenceDueUs } from '../kinds/absence.ts';
 import type { DeviceRule } from '../rules/rule.ts';
-import { cancelAndReset, leaveScope, recordStatus } from './cancel-alerts.ts';
+import { isKnownAt } from '../series/known-until.ts';
+import type { SeriesStore } from '../series/series-store.ts';
+import { recordStatus } from './cancel-alerts.ts';
 import { fireRecordTimer, recordTimerDueUs } from './evaluate-record.ts';
+import { heldValueTimerOf } from './evaluate-timer.ts';
 import { applyMaintenance } from './maintenance-hold.ts';
-import { ruleAppliedTo } from './out-of-scope.ts';
-import { isDeviceInRuleScope, type RuleIndex, type RuleTargetDevice } from './rule-index.ts';
+import type { RuleIndex, RuleTargetDevice } from './rule-index.ts';
 import type { RuleStateRecord } from './rule-state-store.ts';
 import type { RuleStateTracker } from './rule-state-tracker.ts';
 import { isSameRuleState, type RuleState } from './state.ts';
@@ -17,27 +19,33 @@ export interface ExpiredTimer {
   readonly device: string;
 }
 
+/** How often a timer that waits for a backlog is looked at. A heartbeat that was read late ends the wait early. */
+const RECHECK_US = 1e6;
+
+interface TimerContext {
+  readonly tracker: RuleStateTracker;
+  readonly series: SeriesStore;
+  readonly downtime: IngestDowntime;
+}
+
 /** Fires all timers of a rule and device that are due before `nowUs`, and sets the next one. */
 export function fireTimers(
-  tracker: RuleStateTracker,
-  downtime: IngestDowntime,
-  { rule: given, device }: ExpiredTimer,
-  target: RuleTargetDevice | undefined,
+  context: TimerContext,
+  { rule, device }: ExpiredTimer,
+  target: RuleTargetDevice,
   rules: RuleIndex,
   nowUs: number,
 ): readonly TimerCausedTransition[] {
-  const hasLeft = target !== undefined && !isDeviceInRuleScope(given, target);
-  const fired = hasLeft ? [...leaveScope(tracker, given, device, nowUs)] : [];
-  const rule = hasLeft ? ruleAppliedTo(given, target) : given;
+  const { tracker, downtime } = context;
+  const fired: TimerCausedTransition[] = [];
   for (;;) {
     const record = tracker.store.find(rule.id, device);
     const before = record?.state;
     const due =
       record === undefined || before === undefined ? undefined : dueUsOf(downtime, record, rule, before, nowUs);
     if (record === undefined || before === undefined || due === undefined) return fired;
-    if (target === undefined) return [...fired, ...cancelAndReset(tracker, rule, device, nowUs)];
-    if (due >= nowUs) {
-      tracker.setTimer(record, due);
+    if (due >= nowUs || awaitsBacklog(context, record, rule, before, nowUs)) {
+      tracker.setTimer(record, due >= nowUs ? due : nowUs + RECHECK_US);
       return fired;
     }
     const evaluation = fireRecordTimer(rule, record, before, due, nowUs, {
@@ -62,6 +70,22 @@ export function fireTimers(
       fired.push({ rule, device, transition, place: first + place, dueUs });
     }
   }
+}
+
+/** Whether the state's next timer relies on a value that is not yet known to have held until then. */
+function awaitsBacklog(
+  { series, downtime }: TimerContext,
+  { device, late }: RuleStateRecord,
+  rule: DeviceRule,
+  state: RuleState,
+  nowUs: number,
+): boolean {
+  if (rule.kind === 'absence' || state.kind === 'absence') return false;
+  // The next timer then ends the wait for an upload or for unordered readings.
+  if (late?.catchUp !== undefined || state.waiting !== undefined) return false;
+  const timer = heldValueTimerOf(rule, device, state);
+  if (timer?.metric === undefined || timer.dueUs >= nowUs) return false;
+  return !isKnownAt(downtime, series.valueOf(device, timer.metric), timer, nowUs);
 }
 
 /** Ingest downtime postpones an absence deadline. A timer that fires too early is set again. */

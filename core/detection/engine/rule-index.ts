@@ -14,6 +14,10 @@ export interface RuleTargetDevice {
   readonly status?: CapStatus | undefined;
   /** When the device's current hardware got its key, if it has replaced other hardware. Unix microseconds. */
   readonly hardwareSinceUs?: number | undefined;
+  /** When its previous hardware was taken out of service. Unix microseconds. */
+  readonly replacedUs?: number | undefined;
+  /** The metrics that the registry knows it to have sent, with their units. */
+  readonly metrics?: ReadonlyMap<string, string | null> | undefined;
   readonly calibrations?: readonly ProbeOffset[] | undefined;
 }
 

@@ -2,8 +2,8 @@ import type { CapStatus } from '../../alerts/alert.ts';
 import { withActivePeriodClosed } from '../late/late-reading-evaluator.ts';
 import type { LateReadingState } from '../late/late-state.ts';
 import type { DeviceRule } from '../rules/rule.ts';
+import type { WatchedLimits } from '../series/handed-over-run.ts';
 import type { PendingAxisReadings } from '../signal/align-axes.ts';
-import { ruleAppliedTo } from './out-of-scope.ts';
 import type { RuleIndex, RuleTargetDevice } from './rule-index.ts';
 import type { RuleState } from './state.ts';
 
@@ -12,6 +12,7 @@ export type SavedRuleState = RuleState & {
   readonly axes?: PendingAxisReadings | undefined;
   readonly late?: LateReadingState | undefined;
   readonly raisedAs?: CapStatus | undefined;
+  readonly limits?: WatchedLimits | undefined;
 };
 
 /** The mutable record of one rule and one device. */
@@ -26,6 +27,8 @@ export interface RuleStateRecord {
   late: LateReadingState | undefined;
   /** Status of the last raised alert, unless it was `Actual`. */
   raisedAs: CapStatus | undefined;
+  /** Of the rule version that `state` was last computed with. */
+  limits: WatchedLimits | undefined;
   /** An alert is active, but no state was restored for it. */
   isRaisedWithoutState: boolean;
   /** Changed since the last `takeChanged`. */
@@ -64,12 +67,13 @@ export class RuleStateStore {
   #changed: RuleStateRecord[] = [];
 
   constructor(states: Iterable<readonly [key: string, state: SavedRuleState]>) {
-    for (const [key, { axes, late, raisedAs, ...state }] of states) {
+    for (const [key, { axes, late, raisedAs, limits, ...state }] of states) {
       const { rule, device } = parseRuleStateKey(key);
       const record = this.getOrCreate(rule, device);
       record.state = state;
       record.axes = axes;
       record.raisedAs = raisedAs;
+      record.limits = limits;
       record.late = late === undefined || state.raised ? late : withActivePeriodClosed(late, state);
     }
   }
@@ -78,14 +82,22 @@ export class RuleStateStore {
     return this.#byDevice.get(device)?.byRule.get(rule);
   }
 
+  devices(): Iterable<string> {
+    return this.#byDevice.keys();
+  }
+
+  recordsOf(device: string): readonly RuleStateRecord[] {
+    return [...(this.#byDevice.get(device)?.byRule.values() ?? [])];
+  }
+
   /** Returns the record, creating it if necessary. */
   getOrCreate(rule: string, device: string): RuleStateRecord {
     return recordOf(this.#deviceOf(device), rule, device);
   }
 
   /**
-   * The distinct rules that read any of these metrics, and those that still follow the device outside their scope.
-   * Cached per device, because consecutive messages usually have the same metrics.
+   * The distinct rules that read any of these metrics. Cached per device, because consecutive messages usually have the
+   * same metrics.
    */
   applicableRules(target: RuleTargetDevice, rules: RuleIndex, metrics: readonly string[]): readonly ApplicableRule[] {
     const { device, zones, tags } = target;
@@ -101,12 +113,6 @@ export class RuleStateStore {
     }
     const all = new Set(metrics.flatMap((metric) => rules.rulesFor(metric, target)));
     const applicable = [...all].map((rule) => ({ rule, record: recordOf(known, rule.id, device) }));
-    for (const record of known.byRule.values()) {
-      const given = rules.find(record.rule);
-      if (given?.enabled !== true || record.state === undefined) continue;
-      const rule = ruleAppliedTo(given, target);
-      if (rule !== given) applicable.push({ rule, record });
-    }
     known.cached = { rules, zones, tags, metrics, applicable };
     return applicable;
   }
@@ -126,11 +132,13 @@ export class RuleStateStore {
     for (const record of this.#changed) {
       record.isChanged = false;
       const { key, state, axes, late, raisedAs } = record;
-      if (state !== undefined)
-        changed.set(
-          key,
-          (axes ?? late ?? raisedAs) === undefined ? state : { ...state, axes, late, ...(raisedAs && { raisedAs }) },
-        );
+      if (state === undefined) continue;
+      const limits = limitsToSave(state, record.limits);
+      const isPlain = (axes ?? late ?? raisedAs ?? limits) === undefined;
+      changed.set(
+        key,
+        isPlain ? state : { ...state, axes, late, ...(raisedAs && { raisedAs }), ...(limits && { limits }) },
+      );
     }
     this.#changed = [];
     return changed;
@@ -141,6 +149,14 @@ export class RuleStateStore {
     if (known === undefined) this.#byDevice.set(device, (known = { byRule: new Map(), cached: undefined }));
     return known;
   }
+}
+
+/** Only a state with a run or an alert of a held value needs them, to tell whether its rule has changed. */
+function limitsToSave(state: RuleState, limits: WatchedLimits | undefined): WatchedLimits | undefined {
+  if (limits === undefined || (state.kind !== 'threshold' && state.kind !== 'geofence')) return undefined;
+  if (!Object.values(state.metrics).some(({ lasting }) => lasting !== undefined)) return undefined;
+  const { version, when, limit, or_below: lower, zone } = limits;
+  return { version, when, limit, or_below: lower, zone };
 }
 
 function recordOf({ byRule }: DeviceRecords, rule: string, device: string): RuleStateRecord {
@@ -155,6 +171,7 @@ function recordOf({ byRule }: DeviceRecords, rule: string, device: string): Rule
       axes: undefined,
       late: undefined,
       raisedAs: undefined,
+      limits: undefined,
       isRaisedWithoutState: false,
       isChanged: false,
       timerUs: Infinity,

@@ -2,7 +2,7 @@ import { TimerWheel } from '../../time/timer-wheel.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import { recordTimerDueUs, type DevicePastAlert } from './evaluate-record.ts';
 import { RuleStateStore, parseRuleStateKey, type RuleStateRecord, type SavedRuleState } from './rule-state-store.ts';
-import type { RuleState } from './state.ts';
+import { initialRuleState, isSameRuleState, type RuleState } from './state.ts';
 
 /** Saves rule states, and keeps their timers and the index of raised alerts consistent with them. */
 export class RuleStateTracker {
@@ -30,11 +30,31 @@ export class RuleStateTracker {
     if (record.state === undefined) record.isRaisedWithoutState = false;
     if (record.state?.raised !== state.raised) this.#setRaised(record, state.raised);
     record.state = state;
+    record.limits = rule;
     this.store.markChanged(record);
     const due = recordTimerDueUs(record, rule, state);
     // A timer is only ever moved earlier. One that fires early is harmless, and cheaper than rescheduling on every
     // reading.
     if (due !== undefined && record.timerUs > due) this.setTimer(record, due);
+  }
+
+  /** Discards all that the record knows. */
+  reset(record: RuleStateRecord, rule: Pick<DeviceRule, 'kind'>): void {
+    const { state, axes, late, isRaisedWithoutState } = record;
+    this.setTimer(record, undefined);
+    if (state === undefined && !isRaisedWithoutState) return;
+    const initial = initialRuleState(rule, false);
+    if (state !== undefined && (axes ?? late) === undefined && isSameRuleState(state, initial)) return;
+    Object.assign(record, { state: initial, axes: undefined, late: undefined, isRaisedWithoutState: false });
+    this.#setRaised(record, false);
+    this.store.markChanged(record);
+  }
+
+  /** Sets the record's timer anew, as it may be due at another time under a changed rule. */
+  resetTimer(record: RuleStateRecord, rule: DeviceRule | undefined): void {
+    const { state } = record;
+    const due = rule?.enabled === true && state !== undefined ? recordTimerDueUs(record, rule, state) : undefined;
+    if ((due ?? Infinity) !== record.timerUs) this.setTimer(record, due);
   }
 
   markRaisedWithoutState(record: RuleStateRecord): void {

@@ -41,7 +41,7 @@ export interface EvaluationContext {
 }
 
 /** The state for a device of which only the alert's status is known. */
-export function initialRuleState({ kind }: DeviceRule, raised: boolean): RuleState {
+export function initialRuleState({ kind }: Pick<DeviceRule, 'kind'>, raised: boolean): RuleState {
   switch (kind) {
     case 'threshold':
       return { kind, raised, metrics: {} };

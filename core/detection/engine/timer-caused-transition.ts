@@ -11,8 +11,9 @@ export interface TimerCausedTransition {
   readonly dueUs: number;
 }
 
+/** Its place is before that of any timer which the same change makes due at once. */
 export function cancellation(rule: DeviceRule, device: string, nowUs: number): TimerCausedTransition {
   const evidence = { rule_version: rule.version, readings: [] };
   const transition = { kind: 'cancelled', atUs: nowUs, severity: rule.severity, evidence } as const;
-  return { rule, device, transition, place: 0, dueUs: nowUs };
+  return { rule, device, transition, place: -1, dueUs: nowUs };
 }

@@ -29,6 +29,8 @@ export interface RuleTimer {
   readonly atUs: number;
   /** When the timer fires, Unix microseconds by the log's clock. */
   readonly dueUs: number;
+  /** The series that must still have its held value then. Undefined for a repeat, which decides nothing. */
+  readonly metric?: string | undefined;
 }
 
 /**
@@ -51,10 +53,6 @@ export function hasTimers(rule: DeviceRule): rule is RuleWithTimers {
   );
 }
 
-/** Whether the alert waits for its device to return to the rule's scope: see out-of-scope.ts. */
-export const isHeldOutOfScope = ({ held, untoldUs }: AlertLifecycleState): boolean =>
-  held === true && untoldUs === undefined;
-
 /** Returns the time (device clock) up to which no reading has arrived, extrapolated from the last reading. */
 export type ReadingWatermarkFn = (last: RetainedReading) => number;
 
@@ -73,7 +71,7 @@ export function nextRuleTimer(
   if (!state.raised) return next;
   let first = next;
   for (const level of state.levels ?? []) first = earlierTimer(rule, first, conditionTimer(rule, level, state));
-  if (isHeldOutOfScope(state) || (rule.repeat_every_s === undefined && state.untoldUs === undefined)) return first;
+  if (rule.repeat_every_s === undefined && state.untoldUs === undefined) return first;
   const last = newestRetained(rule, state);
   if (last === undefined) return first;
   const untilUs = Math.min(reached(last), first?.atUs ?? Infinity) - 1;
@@ -112,7 +110,7 @@ function conditionTimer(rule: RuleWithTimers, condition: HysteresisState, state:
 function repeatTimer(
   rule: RuleWithTimers,
   device: string,
-  { toldUs, untoldUs }: TimerState,
+  { toldUs, untoldUs, held, metrics }: TimerState,
   last: RetainedReading,
   untilUs: number,
 ): RuleTimer | undefined {
@@ -122,7 +120,10 @@ function repeatTimer(
     updateUs = latestDueRepeatUs(rule, device, (toldUs ?? last.timeUs) + everyUs, { everyUs, untilUs });
   }
   const atUs = updateUs === undefined ? undefined : nextRuleActiveTimeUs(rule, device, updateUs);
-  return atUs === undefined ? undefined : { atUs, dueUs: last.countsUs + atUs - last.timeUs };
+  if (atUs === undefined) return undefined;
+  const dueUs = last.countsUs + atUs - last.timeUs;
+  if (held !== true) return { atUs, dueUs };
+  return { atUs, dueUs, metric: Object.keys(metrics).find((name) => ownProperty(metrics, name)?.lasting === last) };
 }
 
 function durationTimer(
@@ -133,8 +134,8 @@ function durationTimer(
 ): RuleTimer | undefined {
   const lasting = ownProperty(metrics, name)?.lasting;
   if (lasting === undefined) return undefined;
-  const atUs = Math.max(lasting.timeUs, sinceUs + Math.ceil(lastsS * 1e6));
-  return { atUs, dueUs: lasting.countsUs + atUs - lasting.timeUs };
+  const atUs = Math.max(lasting.fromUs ?? lasting.timeUs, sinceUs + Math.ceil(lastsS * 1e6));
+  return { atUs, dueUs: lasting.countsUs + atUs - lasting.timeUs, metric: name };
 }
 
 /** The earlier timer: by event time if the rule reorders readings, otherwise by due time. */
@@ -147,7 +148,7 @@ function earlierTimer(
   return (latenessS > 0 ? b.atUs < a.atUs : b.dueUs < a.dueUs) ? b : a;
 }
 
-export function newestRetained(rule: RuleWithTimers, { metrics }: HysteresisState): RetainedReading | undefined {
+function newestRetained(rule: RuleWithTimers, { metrics }: HysteresisState): RetainedReading | undefined {
   let newest: RetainedReading | undefined;
   for (const name of measureNamesOf(rule)) {
     const lasting = ownProperty(metrics, name)?.lasting;
@@ -238,6 +239,6 @@ export function evidenceReadingsOf(
 
 const GEOFENCE_MEASURES = [POSITION_METRIC];
 
-function measureNamesOf(rule: RuleWithTimers): readonly string[] {
+export function measureNamesOf(rule: DeviceRule): readonly string[] {
   return rule.kind === 'geofence' ? GEOFENCE_MEASURES : rule.scope.metrics;
 }

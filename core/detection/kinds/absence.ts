@@ -9,7 +9,7 @@
  *
  * A reading that arrives exactly at the deadline is in time. A device that has never sent a reading raises no alert.
  * If it last reported before the rule applied to it, the time counts from when it began to apply:
- * see services/worker/detect/absence-sweep.ts.
+ * see services/worker/detect/reconcile-sweep.ts.
  */
 import type { Evidence } from '../../alerts/alert.ts';
 import { pausedUsOf, type AlertLifecycleState } from '../engine/alert-lifecycle.ts';

@@ -2,6 +2,7 @@
  * A geofence rule tests whether the positions that a device reports are inside or outside a zone. See hysteresis.ts for
  * the state machine. A position that is not newer than the previous one is ignored.
  */
+import type { Position } from '../../geo/position.ts';
 import { areaContainsPoint, type ZoneArea } from '../../geo/zone-area.ts';
 import { isNewerReading, advanceHysteresis, type HysteresisState, type HysteresisLimits } from './hysteresis.ts';
 import { POSITION_METRIC, type ConditionEvaluation, type NumericReading } from '../engine/reading-evaluation.ts';
@@ -21,9 +22,9 @@ export function evaluateGeofence(
   area: ZoneArea | undefined,
 ): ConditionEvaluation<GeofenceState> {
   const { device, timeUs, position } = reading;
-  if (area === undefined || position === undefined || !isNewerReading(before, reading)) return { state: before };
-  const isMatch = areaContainsPoint(area, position) === (rule.when === 'inside');
-  const measure = { metric: POSITION_METRIC, timeUs, value: isMatch ? 1 : 0 };
+  const value = geofenceMeasureOf(rule, position, area);
+  if (value === undefined || position === undefined || !isNewerReading(before, reading)) return { state: before };
+  const measure = { metric: POSITION_METRIC, timeUs, value };
   const state: GeofenceState = { kind: 'geofence', ...advanceHysteresis(geofenceLimits(rule), before, measure, NAMES) };
   const readings = (): readonly NumericReading[] => [
     { device, metric: 'lat', timeUs, value: position.lat },
@@ -32,7 +33,17 @@ export function evaluateGeofence(
   return { state, measured: { measure, names: NAMES, readings } };
 }
 
-/** Maps a geofence onto the hysteresis limits: a matching position measures 1, any other 0. */
+/** A matching position measures 1, and any other 0. */
+export function geofenceMeasureOf(
+  { when }: GeofenceRule,
+  position: Position | undefined,
+  area: ZoneArea | undefined,
+): number | undefined {
+  if (area === undefined || position === undefined) return undefined;
+  return Number(areaContainsPoint(area, position) === (when === 'inside'));
+}
+
+/** Maps a geofence onto the hysteresis limits. */
 export function geofenceLimits({ duration_s, clear_after_s }: GeofenceRule): HysteresisLimits {
   return { when: 'above', limit: 0.5, clear_limit: 0.5, duration_s, clear_after_s };
 }

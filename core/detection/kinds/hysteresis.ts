@@ -33,6 +33,8 @@ export interface RetainedReading {
   /** The value that was compared with the limits. */
   readonly value: number;
   readonly position?: Position | undefined;
+  /** When a change made the rule compare the value, by the device's clock. It raises and clears nothing earlier. */
+  readonly fromUs?: number | undefined;
 }
 
 export interface MetricHysteresisState {

@@ -9,6 +9,7 @@ import { redisChannels, redisKeys, type FencingScope } from '../../../contracts/
 import {
   decideOperatorTransition,
   decideTransition,
+  eventTimeUsOf,
   type AlertState,
   type ReadingLogPosition,
   type NextTransition,
@@ -314,6 +315,7 @@ export class AlertLog {
         ...transition,
         alert_id: next.alertId,
         version: next.version,
+        at_us: transition.rule_kind === 'quorum' ? transition.at_us : eventTimeUsOf(next, transition.at_us),
         decided_us: Date.now() * 1000,
       };
       const after = { state: serialiseAlertState(next.state), record: serialiseNextAlertRecord(record, complete) };

@@ -21,7 +21,7 @@ import { toPastAlertEntry, toRecoveryEntry } from './past-alerts.ts';
 import { parsePackEntries, type PackLogEntry } from './parse-pack-entries.ts';
 import type { DetectionRegistryCache } from './registry-cache.ts';
 import type { RuleCostTracker } from './rule-cost-tracker.ts';
-import { isEnabledDevice, EMPTY_DETECTION_OUTPUT, type ShardDetector } from './shard-detector.ts';
+import { isEnabledDevice, EMPTY_DETECTION_OUTPUT } from './shard-detector.ts';
 import { settleAllOrThrow, TransitionPublisher, type TransitionPublisherDependencies } from './transition-publisher.ts';
 
 const READ_COUNT = 128;
@@ -42,6 +42,8 @@ const HEAVY_LOAD = { entriesPerMs: 0.5, keptUpMs: 10_000, checkpointIntervalMs: 
 const TIMERS_INTERVAL_MS = 50;
 /** After a pass with this many entries, the next one waits for more, because a read costs as much as several entries. */
 const BURST = { entries: 24, gatherMs: 10 };
+/** Devices that one pass reconciles, over all shards. It takes a few milliseconds, and the next pass follows at once. */
+const RECONCILED_PER_PASS = 256;
 const PROBE_TTL_S = 3600;
 
 export interface DetectionRedisConnections {
@@ -58,6 +60,8 @@ interface EntryResult {
 
 interface LogBatch {
   readonly readAtUs: number | undefined;
+  /** Devices were waiting to be reconciled, so the read did not wait for entries, and `readAtUs` is the present. */
+  readonly isSweeping: boolean;
   readonly streams: ReadonlyMap<string, readonly StreamEntry[]>;
 }
 
@@ -125,6 +129,11 @@ export class DetectionLoop {
     });
   }
 
+  /** The owned shards whose series have not been filled from the database. */
+  get unfilled(): readonly (readonly [shard: number, OwnedShard])[] {
+    return [...this.#shards.all].filter(([, { dirty }]) => dirty.isUnfilled);
+  }
+
   /**
    * Reads and evaluates one batch of entries from each shard.
    *
@@ -136,7 +145,8 @@ export class DetectionLoop {
       if (!this.#shards.isCurrent(shards)) await this.#syncShards(shards);
       if (this.#downtime.isDue) await this.#downtime.refresh();
       const readAtMs = performance.now();
-      const { readAtUs, streams } = await this.#read();
+      const batch = await this.#read();
+      const { readAtUs, streams } = batch;
       const publisher = new TransitionPublisher(this.#outputs);
       const works: ShardWork[] = [];
       for (const [shard, detection] of this.#shards.all) {
@@ -147,7 +157,7 @@ export class DetectionLoop {
       let areCaughtUp: readonly boolean[];
       try {
         // Shards run concurrently, so that a device lookup in one does not delay the others.
-        areCaughtUp = await settleAllOrThrow(works.map((work) => this.#evaluateAll(work, readAtUs, stop)));
+        areCaughtUp = await settleAllOrThrow(works.map((work) => this.#evaluateAll(work, batch, stop)));
       } finally {
         if (!publisher.isEmpty) await publisher.settle();
       }
@@ -225,36 +235,41 @@ export class DetectionLoop {
 
   /** Reads new entries, and the log time (Unix microseconds) up to which they are complete. */
   async #read(): Promise<LogBatch> {
-    const known = this.#registry.rules();
-    const rules = known instanceof Promise ? await known : known;
     const from = new Map<string, string>();
-    // Read the log time only if a timer or a registry change needs it, because it delays the entries.
-    let needsTime = false;
-    const areTimersDue = performance.now() >= this.#timersDueMs;
-    for (const { stream, detector, sweep, checkedRegistryVersion } of this.#shards.all.values()) {
+    let hasTimers = false;
+    let isSweeping = false;
+    for (const { stream, detector, sweep } of this.#shards.all.values()) {
       from.set(stream, detector.position);
-      needsTime ||=
-        (areTimersDue && detector.hasPendingWork(rules)) ||
-        checkedRegistryVersion !== this.#registry.changes ||
-        sweep.isPending;
+      hasTimers ||= detector.hasPendingTimers;
+      isSweeping ||= sweep.isPending;
     }
+    // Load the rules before the time, so that a change is never applied at a time before it.
+    const rules = this.#registry.rules();
+    if (rules instanceof Promise) await rules;
     const { reader } = this.#connections;
-    const read = () => readStreams({ reader, count: READ_COUNT, field: ADMITTED_PACK_FIELD }, from);
-    if (!needsTime) return { readAtUs: undefined, streams: await read() };
+    const read = () => readStreams({ reader, count: READ_COUNT, field: ADMITTED_PACK_FIELD, waits: !isSweeping }, from);
+    // Read the log time only if a timer or a registry change needs it, because it delays the entries.
+    const needsTime = isSweeping || (hasTimers && performance.now() >= this.#timersDueMs);
+    if (!needsTime) return { readAtUs: undefined, isSweeping, streams: await read() };
     // All shards of this loop are on one node, which replies in order: first the time, then the entries.
     const [shard = 0] = this.#shards.all.keys();
     const [readAtUs, streams] = await Promise.all([readShardRedisTime(reader, shard), read()]);
-    return { readAtUs, streams };
+    return { readAtUs, isSweeping, streams };
   }
 
   /** Returns whether the shard's log was read to its end. */
-  async #evaluateAll(work: ShardWork, readAtUs: number | undefined, stop: AbortSignal | undefined): Promise<boolean> {
-    const { entries } = work;
-    const { detector } = work.detection;
+  async #evaluateAll(
+    work: ShardWork,
+    { readAtUs, isSweeping }: LogBatch,
+    stop: AbortSignal | undefined,
+  ): Promise<boolean> {
+    const { shard, entries, publisher } = work;
+    const { detector, sweep, token } = work.detection;
     const { clockSteps } = detector;
     const packs = new Map<string, number>();
     const turns = new TimeSlicer();
     let isCaughtUp = entries.length < READ_COUNT;
+    detector.setBacklog(!isCaughtUp);
     let workedMs = 0;
     let lastEntryUs = -Infinity;
     for (const logged of parsePackEntries(entries, this.#registry)) {
@@ -276,10 +291,13 @@ export class DetectionLoop {
     // The log is complete up to `readAtUs`, so timers up to that time can fire.
     // It was read before the entries, so it may predate them, or a step of the clock that they revealed.
     if (readAtUs === undefined || detector.clockSteps !== clockSteps) return true;
-    await this.#advanceTime(work, Math.max(readAtUs, lastEntryUs));
+    const nowUs = Math.max(readAtUs, lastEntryUs);
+    await this.#advanceTime(work, nowUs);
     detector.catchUp(await this.#registry.rules());
-    await this.#cancelForDisabledDevices(work, readAtUs);
-    if (work.detection.sweep.isPending) await work.detection.sweep.step(readAtUs);
+    if (isSweeping && sweep.isPending) {
+      const caused = await sweep.step(nowUs, Math.ceil(RECONCILED_PER_PASS / this.#shards.all.size));
+      publisher.publish({ lease: shard, token }, caused, undefined);
+    }
     return true;
   }
 
@@ -292,7 +310,7 @@ export class DetectionLoop {
     this.#downtime.recordArrival(entryUs);
     detector.states.downtime = this.#downtime.at(entryUs);
     // Fire due timers before any entry, so that their causes sort after the previous entry.
-    if (this.#hasPendingWork(detector)) await this.#advanceTime(work, entryUs);
+    if (detector.hasPendingTimers) await this.#advanceTime(work, entryUs);
     if (pack?.device === PROBE_DEVICE_ID) {
       const nonce = String(pack.nonce);
       publisher.enqueue(PROBE_DEVICE_ID, () => this.#ackProbe(nonce));
@@ -322,26 +340,10 @@ export class DetectionLoop {
     await this.#ackProbeScript([redisKeys.lastProbeNonce], [nonce, PROBE_TTL_S, channel]);
   }
 
-  async #cancelForDisabledDevices({ shard, detection, publisher }: ShardWork, nowUs: number): Promise<void> {
-    const { changes } = this.#registry;
-    if (detection.checkedRegistryVersion === changes) return;
-    const { detector, token } = detection;
-    const rules = await this.#registry.rules();
-    const caused = await detector.cancelForDisabledDevices(nowUs, rules, (id) => this.#registry.device(id));
-    publisher.publish({ lease: shard, token }, caused, undefined);
-    detection.checkedRegistryVersion = changes;
-  }
-
-  /** Whether any timer is pending or the rules have changed. */
-  #hasPendingWork(detector: ShardDetector): boolean {
-    const rules = this.#registry.rules();
-    return rules instanceof Promise || detector.hasPendingWork(rules);
-  }
-
   async #advanceTime({ shard, detection, publisher }: ShardWork, completeUpToUs: number): Promise<void> {
     const { detector, token } = detection;
+    if (!detector.hasPendingTimers) return;
     const rules = await this.#registry.rules();
-    if (!detector.hasPendingWork(rules)) return;
     detector.states.downtime = this.#downtime.at(completeUpToUs);
     const caused = await detector.advanceTime(completeUpToUs, rules, (id) => this.#registry.device(id));
     publisher.publish({ lease: shard, token }, caused, undefined);

@@ -1,4 +1,5 @@
 import { CHECKPOINT_CURSOR_FIELD } from '../../../contracts/redis/detect-checkpoint.ts';
+import { seriesProgressFields } from '../../../contracts/redis/series-checkpoint.ts';
 import { serialiseSensorProblems, serialiseSensorState } from '../../../contracts/redis/sensor-health.ts';
 import type { ShardDetector } from './shard-detector.ts';
 import type { ShardIngestStats } from './shard-ingest-stats.ts';
@@ -11,6 +12,8 @@ const REWRITE_INTERVAL_MS = 10_000;
  * caused them are durable.
  */
 export class DirtyShardState {
+  /** Whether series may lack values that the database has: see series-filler.ts. */
+  isUnfilled = false;
   #position = '0';
   #drained = { position: '', atMs: 0 };
   readonly #states = new Map<string, string>();
@@ -44,6 +47,7 @@ export class DirtyShardState {
     this.#drained = { position: this.#position, atMs: performance.now() };
     const others = [this.#contacts, this.#statistics, this.#sensors, this.#sensorProblems];
     return [CHECKPOINT_CURSOR_FIELD, this.#position].concat(
+      seriesProgressFields(this.#position, this.isUnfilled),
       drainFields(this.#states),
       ...others.flatMap((hash) => [['', ''], drainFields(hash)]),
     );

@@ -3,13 +3,15 @@ import { PresenceHashParser } from '../../../contracts/redis/presence.ts';
 import { parseLastSeenByDevice, parseIngestCounts } from '../../../contracts/redis/ingest-counts.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { parseSensorStates } from '../../../contracts/redis/sensor-health.ts';
+import { parseSeriesProgress } from '../../../contracts/redis/series-checkpoint.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
+import { parseRuleStateKey } from '../../../core/detection/engine/rule-state-store.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
 import type { TriggerLog } from '../triggers/trigger-log.ts';
-import { TimerSweep } from './timer-sweep.ts';
+import { ReconcileSweep } from './reconcile-sweep.ts';
 import { BackgroundWriter } from './background-writer.ts';
 import type { DetectionRegistryCache } from './registry-cache.ts';
 import type { RuleCostTracker } from './rule-cost-tracker.ts';
@@ -31,12 +33,10 @@ export interface OwnedShard {
   readonly stream: string;
   readonly detector: ShardDetector;
   readonly intake: ShardIngestStats;
-  readonly sweep: TimerSweep;
+  readonly sweep: ReconcileSweep;
   readonly dirty: DirtyShardState;
   /** Fencing token of this worker's lease on the shard. */
   readonly token: number;
-  /** Value of `DetectionRegistryCache.changes` when the devices with raised alerts were last checked. */
-  checkedRegistryVersion?: number;
 }
 
 /**
@@ -212,21 +212,22 @@ export class OwnedShards {
         for (const field of unreadable) this.#log.error({ shard, field }, 'a presence record cannot be parsed');
         const detector = new ShardDetector(checkpoint, {
           active: active.get(shard) ?? new Set(),
-          cancelled: cancelled.get(shard) ?? new Set(),
+          // A rule that is created with the id of a deleted one must be able to raise its alert.
+          cancelled: new Set(
+            [...(cancelled.get(shard) ?? [])].filter((key) => rules.find(parseRuleStateKey(key).rule)),
+          ),
           emitsTriggers: (rule) => rules.emitsTriggers(rule),
           presence: heard,
           sensors: parseSensorStates(sensors),
         });
         const intake = new ShardIngestStats(parseLastSeenByDevice(contacts), parseIngestCounts(counts));
-        const sweep = new TimerSweep(this.#registry, detector, intake.lastSeen);
-        this.#shards.set(shard, {
-          stream: redisKeys.readings(shard),
-          detector,
-          intake,
-          sweep,
-          dirty: new DirtyShardState(),
-          token,
-        });
+        const sweep = new ReconcileSweep(this.#registry, detector, intake.lastSeen);
+        const dirty = new DirtyShardState();
+        const { staleFromUs, isUnfilled } = parseSeriesProgress(saved, checkpoint.position);
+        for (const [device, { atUs }] of intake.lastSeen)
+          if (atUs >= staleFromUs) detector.states.series.forget(device);
+        dirty.isUnfilled = isUnfilled;
+        this.#shards.set(shard, { stream: redisKeys.readings(shard), detector, intake, sweep, dirty, token });
       }),
     );
   }

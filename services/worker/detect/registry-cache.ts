@@ -5,6 +5,7 @@ import {
   parseZoneRecord,
   type DeviceRecord,
 } from '../../../contracts/redis/registry.ts';
+import { changedDevicesOf } from '../../../contracts/redis/registry-change.ts';
 import { parseZoneAreas, RuleIndex } from '../../../core/detection/engine/rule-index.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { ZoneArea } from '../../../core/geo/zone-area.ts';
@@ -19,6 +20,13 @@ const MAX_DEVICES = 100_000;
 /** Maximum device records per HMGET. Larger batches block Redis. */
 const MAX_BATCH = 64;
 
+/** One in a sequence of changes to device records. */
+export interface DeviceChange {
+  readonly sequence: number;
+  /** Undefined if any device may have changed. */
+  readonly devices: readonly string[] | undefined;
+}
+
 /** Cached view of devices and rules for detection. It reads the projection in Redis, never the database. */
 export class DetectionRegistryCache {
   /** Called whenever the registry may have changed. */
@@ -31,6 +39,10 @@ export class DetectionRegistryCache {
   #newest: { readonly text: string; readonly rules: RuleIndex } | undefined;
   /** Incremented on every registry change. A load that started before a change is not cached. */
   #changes = 0;
+  #deviceChange: DeviceChange = { sequence: 0, devices: undefined };
+  /** The registry version of `#deviceChange`, and whether the devices were cleared since. */
+  #version: string | null = null;
+  #areDevicesCleared = true;
 
   constructor(redis: Redis, log: Logger) {
     this.#redis = redis;
@@ -50,6 +62,11 @@ export class DetectionRegistryCache {
   /** A counter that changes whenever the registry may have changed. */
   get changes(): number {
     return this.#changes;
+  }
+
+  /** The latest change, as of the last time that `rules` loaded them. */
+  get deviceChange(): DeviceChange {
+    return this.#deviceChange;
   }
 
   device(id: string): DeviceRecord | undefined | Promise<DeviceRecord | undefined> {
@@ -73,7 +90,11 @@ export class DetectionRegistryCache {
 
   async #readRules(): Promise<RuleIndex> {
     const changes = this.#changes;
-    const [byId, maintenance] = await Promise.all([readRuleRecords(this.#redis), readMaintenance(this.#redis)]);
+    const [byId, maintenance, [version = null, change = null]] = await Promise.all([
+      readRuleRecords(this.#redis),
+      readMaintenance(this.#redis),
+      this.#redis.mget(redisKeys.registryVersion, redisKeys.registryChange),
+    ]);
     const records = [...byId];
     const read = records.flatMap(([id, json]) => this.#readRule(id, json) ?? []);
     const fenced = [...new Set(read.flatMap((rule) => (rule.kind === 'geofence' ? [rule.zone] : [])))];
@@ -84,12 +105,22 @@ export class DetectionRegistryCache {
     const rules =
       this.#newest?.text === text ? this.#newest.rules : new RuleIndex(read, readZones(fenced, areas), maintenance);
     this.#newest = { text, rules };
-    if (changes === this.#changes) this.#rules = rules;
+    if (changes !== this.#changes) return rules;
+    this.#rules = rules;
+    if (this.#areDevicesCleared) this.#noteDeviceChange(version, change);
     return rules;
+  }
+
+  #noteDeviceChange(version: string | null, change: string | null): void {
+    const devices = changedDevicesOf(change, this.#version, version);
+    this.#deviceChange = { sequence: this.#deviceChange.sequence + 1, devices };
+    this.#version = version;
+    this.#areDevicesCleared = false;
   }
 
   clear(): void {
     this.#devices.clear();
+    this.#areDevicesCleared = true;
     this.clearRules();
   }
 

@@ -23,6 +23,7 @@ import {
 } from '../../../core/detection/quorum/trigger-messages.ts';
 import type { RuleTransition } from '../../../core/detection/engine/reading-evaluation.ts';
 import type { DeviceRule } from '../../../core/detection/rules/rule.ts';
+import { SeriesStore } from '../../../core/detection/series/series-store.ts';
 import { ARRIVAL_GRACE_US } from '../../../core/detection/engine/timers.ts';
 import type { SavedRuleState } from '../../../core/detection/engine/rule-state-store.ts';
 import type { RuleIndex, RuleTargetDevice } from '../../../core/detection/engine/rule-index.ts';
@@ -35,6 +36,7 @@ import { SensorHealthMonitors } from '../../../core/sensor-health/sensor-monitor
 import { isAheadUs } from '../../../core/time/clock-step.ts';
 import type { TransitionRequest } from '../../../platform/redis/alert-log/alert-log.ts';
 import { transitionCauseOf } from '../alerts/transition-cause.ts';
+import { answerLookups, type DeviceLookup, type DeviceLookups } from './device-lookups.ts';
 import type { TriggerAppendRequest } from '../triggers/trigger-log.ts';
 import { ReadingColumns } from '../../../core/detection/engine/reading-columns.ts';
 
@@ -67,8 +69,6 @@ export interface ShardTakeoverState {
 
 export const EMPTY_DETECTION_OUTPUT: DetectionOutput = { transitions: [], triggers: [] };
 
-type DeviceLookup = (id: string) => Promise<DeviceRecord | undefined> | DeviceRecord | undefined;
-
 /** Rules run only for devices that exist and are enabled. Alerts of other devices are cancelled. */
 export function isEnabledDevice(device: DeviceRecord | undefined): device is DeviceRecord {
   return device?.disabled === false;
@@ -87,6 +87,7 @@ export class ShardDetector {
   /** Log time (Unix microseconds) up to which every entry has been evaluated. */
   #evaluatedUpToUs = -Infinity;
   #clockSteps = 0;
+  #hasCaughtUp = false;
 
   constructor(
     checkpoint: DetectionCheckpoint,
@@ -101,10 +102,12 @@ export class ShardDetector {
           ? state
           : asNotRaised(state, cancelled.has(key)),
       ]),
+      new SeriesStore(checkpoint.series),
     );
     this.#unconfirmedAlerts = new Set(active);
     const { clocks, monitors, geophones } = checkpoint;
     this.#detector = new Detector(states, clocks, new SensorHealthMonitors(sensors), monitors, geophones);
+    this.#detector.isBehind = true;
   }
 
   get states(): DeviceRuleEngine {
@@ -174,49 +177,63 @@ export class ShardDetector {
   catchUp(rules: RuleIndex): void {
     for (const key of this.#unconfirmedAlerts) this.#detector.states.assumeRaised(key, rules);
     this.#unconfirmedAlerts.clear();
+    this.#hasCaughtUp = true;
+    this.#detector.isBehind = false;
   }
 
-  /** Whether any timer is pending or the rules have changed. */
-  hasPendingWork(rules: RuleIndex): boolean {
-    return this.#detector.states.hasPendingWork(rules);
+  /** Call before evaluating entries, with whether the log has more. */
+  setBacklog(hasMore: boolean): void {
+    this.#detector.isBehind = hasMore || !this.#hasCaughtUp;
+  }
+
+  get isBehind(): boolean {
+    return this.#detector.isBehind;
+  }
+
+  get hasPendingTimers(): boolean {
+    return this.#detector.states.hasPendingTimers;
   }
 
   /**
-   * Applies rule changes and fires the timers that are due.
+   * Fires the timers that are due. Returns synchronously if their devices are cached.
    *
    * @param logUs log time up to which every entry has been evaluated
    */
-  async advanceTime(logUs: number, rules: RuleIndex, deviceOf: DeviceLookup): Promise<DetectionOutput> {
+  advanceTime(logUs: number, rules: RuleIndex, deviceOf: DeviceLookup): DetectionOutput | Promise<DetectionOutput> {
+    return answerLookups(this.#fireTimers(logUs, rules), deviceOf);
+  }
+
+  *#fireTimers(logUs: number, rules: RuleIndex): DeviceLookups<DetectionOutput> {
     this.#followClock(logUs, rules);
     this.#evaluatedUpToUs = Math.max(this.#evaluatedUpToUs, logUs - ARRIVAL_GRACE_US);
     const passing = this.#detector.advanceTime(rules, this.#evaluatedUpToUs);
     let step = passing.next();
     while (step.done !== true) {
-      const device = await deviceOf(step.value);
+      const device = yield step.value;
       step = passing.next(isEnabledDevice(device) ? targetOf(device) : undefined);
     }
     const withCauses: TransitionWithCause[] = [];
     for (const each of step.value) {
-      const device = (await deviceOf(each.device)) ?? unknownDevice(each.device);
+      const device = (yield each.device) ?? unknownDevice(each.device);
       withCauses.push({ ...each, device, cause: this.#timerCause(each) });
     }
     return this.#output(withCauses, undefined);
   }
 
   /**
-   * Cancels the alerts of devices that are disabled, deleted, in maintenance or out of scope, and resumes those of
-   * devices that are back in scope. Call after a registry change.
+   * Applies the registry and the held values to these devices.
+   *
+   * @param logUs log time up to which every entry has been evaluated
    */
-  async cancelForDisabledDevices(logUs: number, rules: RuleIndex, deviceOf: DeviceLookup): Promise<DetectionOutput> {
-    const { states } = this.#detector;
-    const found = await Promise.all(
-      states.raisedDevices.map(async (id) => ({ id, device: (await deviceOf(id)) ?? unknownDevice(id) })),
-    );
-    const withCauses = found.flatMap(({ id, device }) =>
-      (isEnabledDevice(device)
-        ? [...states.followScopes(targetOf(device), rules, logUs), ...states.suspendForMaintenance(id, rules, logUs)]
-        : states.removeDevice(id, rules, logUs)
-      ).map((each) => ({ ...each, device, cause: this.#timerCause(each) })),
+  reconcile(
+    devices: readonly { readonly id: string; readonly record: DeviceRecord | undefined }[],
+    rules: RuleIndex,
+    logUs: number,
+  ): DetectionOutput {
+    const withCauses = devices.flatMap(({ id, record }) =>
+      this.#detector
+        .reconcile(id, isEnabledDevice(record) ? targetOf(record) : undefined, rules, logUs)
+        .map((each) => ({ ...each, device: record ?? unknownDevice(id), cause: this.#timerCause(each) })),
     );
     return this.#output(withCauses, undefined);
   }
@@ -257,6 +274,7 @@ export class ShardDetector {
     return serialiseDetectionCheckpoint({
       position: this.#position,
       states: this.#detector.states.takeChanged(),
+      series: this.#detector.states.series.takeChanged(),
       clocks: this.#detector.takeChangedClocks(),
       monitors: this.#detector.motion.takeChanged(),
       geophones: this.#detector.geophones.takeChanged(),
@@ -336,16 +354,20 @@ function clockOf({ key, nonce, created_us: createdUs }: AdmittedPack): SenderClo
   return { key: key.slice(0, 8), nonce, createdUs };
 }
 
-function targetOf({
-  id,
-  zones,
-  tags,
-  status,
-  calibrations,
-  hardware_since_ms: sinceMs,
-}: DeviceRecord): RuleTargetDevice {
+function targetOf(record: DeviceRecord): RuleTargetDevice {
+  const {
+    id,
+    zones,
+    tags,
+    status,
+    metrics,
+    calibrations,
+    hardware_since_ms: sinceMs,
+    replaced_ms: replacedMs,
+  } = record;
   const hardwareSinceUs = sinceMs === undefined ? undefined : sinceMs * 1000;
-  return { device: id, zones, tags, status, calibrations, hardwareSinceUs };
+  const replacedUs = replacedMs === undefined ? undefined : replacedMs * 1000;
+  return { device: id, zones, tags, status, metrics, calibrations, hardwareSinceUs, replacedUs };
 }
 
 interface TransitionWithCause extends Pick<TransitionWithReadingIndex, 'rule' | 'transition'> {
@@ -381,7 +403,7 @@ function toOutput(
 }
 
 /**
- * Resets a restored state whose alert is not active, so that the next reading can raise it. Suppressed, withheld and
+ * Resets a restored state whose alert is not active, so that its held value or the next reading can raise it. Suppressed, withheld and
  * cancelled alerts stay as they are.
  */
 function asNotRaised(state: SavedRuleState, isCancelled: boolean): SavedRuleState {

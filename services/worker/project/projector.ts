@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { Pool } from 'pg';
 import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { serialiseRegistryChange } from '../../../contracts/redis/registry-change.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { databaseScopedChannel } from '../../../platform/redis/scoped-channel.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
@@ -79,7 +80,8 @@ export class RegistryProjector {
     const write = new ProjectionWriter(this.#script, channel, randomUUID(), projected ?? '');
     const isNew = projected === null || BigInt(projected) > BigInt(version);
     const after = named !== null && projected !== null && BigInt(named) <= BigInt(projected) ? named : '0';
-    if (!isNew && !(await write.apply(updatesOf(await loadRegistryRows(this.#database, after))))) return false;
+    const changed = isNew ? undefined : await loadRegistryRows(this.#database, after);
+    if (changed !== undefined && !(await write.apply(updatesOf(changed)))) return false;
     const whole = isNew || (await this.#hasStaleRecords());
     if (whole) {
       const rows = await loadRegistryRows(this.#database, '0');
@@ -89,6 +91,9 @@ export class RegistryProjector {
     // records.
     if (isNew || trust !== this.#trust) await this.#raiseTrust(trust, isNew);
     await this.#redis.set(redisKeys.reportIntervals, await loadReportIntervalsJson(this.#database));
+    const devices = whole || changed === undefined ? undefined : [...changed.devices.keys()];
+    if (projected !== version)
+      await this.#redis.set(redisKeys.registryChange, serialiseRegistryChange(projected ?? '', version, devices));
     const isDone = await write.finish(version);
     if (isDone) {
       await this.#redis.set(redisKeys.registryNamedVersion, version);

@@ -133,6 +133,7 @@ const base64url = (bytes: string): string => `translate(encode(${bytes}, 'base64
 const OPTIONAL_FIELDS = `jsonb_strip_nulls(jsonb_build_object(
   'name', d.name,
   'hardware_since_ms', (SELECT ${MS('min(k.created_at)')} FROM device_keys k WHERE k.device_id = d.id AND k.created_at > d.replaced_at),
+  'replaced_ms', ${MS('d.replaced_at')},
   'maintenance_until_ms', (SELECT ${MS('max(p.ends_at)')} FROM device_maintenance p WHERE p.device_id = d.id),
   'retired', CASE WHEN d.retired_at IS NOT NULL THEN true END,
   'numbers', (SELECT jsonb_agg(m.name ORDER BY m.metric_id) FROM metrics m WHERE m.device_id = d.id AND m.unit IS NULL AND m.is_number)))`;

@@ -256,7 +256,7 @@ const histories: readonly History[] = [
       { at: 20, rules: [threshold({ version: 3 })] },
       at(21, 11),
     ],
-    expected: ['raised@0', 'cancelled@9', 'raised@21'],
+    expected: ['raised@0', 'cancelled@10', 'raised@21'],
   },
   {
     name: 'rate: a fast rise, and a slow one',
@@ -531,8 +531,8 @@ const lasting: readonly History[] = [
     name: 'a duration that is shorter by now',
     rules: [threshold({ duration_s: 600 })],
     steps: [at(0, 11), pass(28), { at: 30, rules: [threshold({ version: 2, duration_s: 10 })] }, at(40, 1)],
-    expected: ['raised@10', 'cleared@40'],
-    mostBehind: 1,
+    expected: ['raised@30', 'cleared@40'],
+    mostBehind: 0,
   },
   {
     name: 'what goes on when closed hours end is told in the first open minute',
@@ -989,10 +989,7 @@ const zoned = (changes: Record<string, unknown> = {}): Rule =>
 const leave = (timeS: number): HistoryStep => ({ at: timeS, devices: [{ zones: [] }] });
 const comeBack = (timeS: number): HistoryStep => ({ at: timeS, devices: [{}] });
 
-/**
- * Devices that send only changes and return to a rule's scope. A replay sees only the current scope, and a takeover from
- * a checkpoint that predates the cancellation drops the last reading, hence `mostBehind`.
- */
+/** Devices that send only changes and return to a rule's scope. A replay sees only the current scope, hence `mostBehind`. */
 const returning: readonly History[] = [
   {
     name: 'an alert is raised again when its device returns to the zone, and clears as usual',
@@ -1017,11 +1014,11 @@ const returning: readonly History[] = [
     mostBehind: 1,
   },
   {
-    name: 'a value that crossed the limit outside the scope raises the alert on return',
+    name: 'a value that crossed the limit outside the scope starts the duration on return',
     rules: [zoned({ duration_s: 5 })],
-    steps: [at(0, 0), leave(5), at(10, 11), pass(18), comeBack(20), pass(22)],
-    expected: ['raised@20'],
-    mostBehind: 1,
+    steps: [at(0, 0), leave(5), at(10, 11), pass(18), comeBack(20), pass(22), pass(27)],
+    expected: ['raised@25'],
+    mostBehind: 0,
   },
   {
     name: 'a duration that began in the scope elapses outside it, and raises the alert on return',

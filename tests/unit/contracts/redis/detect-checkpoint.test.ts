@@ -26,7 +26,7 @@ const RULES = new RuleIndex([
 
 function fieldsAfter(value: number): { readonly fields: Record<string, string>; readonly states: DeviceRuleEngine } {
   const states = new DeviceRuleEngine();
-  states.applyRules(RULES, 0);
+  states.takeExpiredTimers(RULES, 0);
   const reading = { device: 'dev-1', metric: 'x', timeUs: 1000, value };
   states.evaluate({ device: 'dev-1', zones: [], tags: [] }, RULES, columnsOf([reading]), 5000);
   return { fields: serialiseDetectionCheckpoint({ position: '1-0', states: states.takeChanged() }), states };
@@ -34,7 +34,7 @@ function fieldsAfter(value: number): { readonly fields: Record<string, string>; 
 
 test('a device that is quiet has no timer, and its state is as short as ever', () => {
   const { fields, states } = fieldsAfter(1);
-  assert.equal(states.hasPendingWork(RULES), false);
+  assert.equal(states.hasPendingTimers, false);
   assert.deepEqual(fields, {
     position: '1-0',
     'state:high|dev-1': '{"kind":"threshold","raised":false,"metrics":{"x":{"newestUs":1000,"withinSinceUs":1000}}}',
@@ -43,7 +43,7 @@ test('a device that is quiet has no timer, and its state is as short as ever', (
 
 test('a reading that lasts is in the checkpoint, with when it came, and so is the clock of its device', () => {
   const { fields, states } = fieldsAfter(11);
-  assert.equal(states.hasPendingWork(RULES), true);
+  assert.equal(states.hasPendingTimers, true);
   const clocks = new Map([['dev-1', { key: 'thumbpri', nonce: 7, createdUs: 2_000_000 }]]);
   const clockFields = serialiseDetectionCheckpoint({ position: '1-0', states: new Map(), clocks });
   const read = parseDetectionCheckpoint({ ...fields, ...clockFields, 'clock:dev-2': 'damaged' });

@@ -78,6 +78,7 @@ test('what is stored is found under the same names by every release', () => {
     demo: 'tt:{demo}',
     shardCount: 'tt:{registry}:shards',
     registryVersion: 'tt:{registry}:version',
+    registryChange: 'tt:{registry}:last-change',
     registryWriter: 'tt:{registry}:writer',
     devices: 'tt:{registry}:devices',
     apiKeys: 'tt:{registry}:api-keys',

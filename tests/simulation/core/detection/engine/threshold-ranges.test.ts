@@ -84,14 +84,14 @@ test('values that are evaluated in ranges give the same result as single reading
         let previousUs = -Infinity;
         for (const reading of pack) {
           if (reading.metric === 'z') continue;
-          // A value holds through a gap in the message, so its duration can elapse before the reading that ends it.
+          // A value holds through a gap in the message, so a duration can elapse before the reading that ends it.
           const isAfterGap = reading.timeUs - previousUs > 1e6;
+          const isFirst = previousUs === -Infinity;
           previousUs = reading.timeUs;
           if (
             isAfterGap &&
-            !state.raised &&
             rule.kind === 'threshold' &&
-            rule.duration_s > 0 &&
+            (isFirst || rule.duration_s > 0 || rule.clear_after_s > 0) &&
             rule.lateness_s === 0
           ) {
             const held = fireTimersUntil(rule, TARGET.device, state, reading.timeUs - 1e6);
@@ -105,7 +105,10 @@ test('values that are evaluated in ranges give the same result as single reading
       }
       assert.deepEqual(found, expected);
       const kept = states.takeChanged().get('warm|dev-1') ?? initialRuleState(rule, false);
-      assert.deepEqual(JSON.parse(JSON.stringify({ ...kept, late: undefined })), JSON.parse(JSON.stringify(state)));
+      assert.deepEqual(
+        JSON.parse(JSON.stringify({ ...kept, late: undefined, limits: undefined })),
+        JSON.parse(JSON.stringify(state)),
+      );
     }),
     { numRuns: 200, seed: 26 },
   );

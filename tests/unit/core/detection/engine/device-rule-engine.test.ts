@@ -39,24 +39,26 @@ const kindsOf = (told: readonly { readonly transition: { readonly kind: string }
 const pass = (states: DeviceRuleEngine, timeS: number, rules = RULES) =>
   states.takeExpiredTimers(rules, us(timeS)).flatMap((due) => states.fireTimers(due, TARGET, rules, us(timeS)));
 
+const reconcile = (states: DeviceRuleEngine, rules: RuleIndex, timeS: number, changes = {}) =>
+  states.reconcile({ ...TARGET, ...changes }, rules, { nowUs: us(timeS), isBehind: false });
+
 test('readings are put in the order of their times, and those of one time stay as they are', () => {
   const { values, ranks } = columnsOf([2, 1, 1].map((timeUs, value) => ({ metric: 'x', timeUs, value })));
   assert.deepEqual([...values.subarray(0, 3)], [1, 2, 0]);
   assert.deepEqual([...ranks.subarray(0, 3)], [0, 1, 2]);
 });
 
-test('time has something to do while a condition lasts, and when rules have changed', () => {
+test('time has something to do while a condition lasts, and until restored timers are set', () => {
   const states = new DeviceRuleEngine();
-  assert.equal(states.hasPendingWork(RULES), true);
-  states.applyRules(RULES, us(0));
-  assert.equal(states.hasPendingWork(RULES), false);
-  assert.equal(states.hasPendingWork(new RuleIndex([high()])), true);
+  assert.equal(states.hasPendingTimers, true);
+  pass(states, 0);
+  assert.equal(states.hasPendingTimers, false);
   send(states, 0, 11);
-  assert.equal(states.hasPendingWork(RULES), true);
+  assert.equal(states.hasPendingTimers, true);
   assert.deepEqual(pass(states, 60), [], 'it is due then, and not before');
   const [told, ...more] = pass(states, 60.1);
   assert.deepEqual([told?.transition.kind, told?.dueUs, told?.place, more.length], ['raised', us(60), 0, 0]);
-  assert.equal(states.hasPendingWork(RULES), false);
+  assert.equal(states.hasPendingTimers, false);
 });
 
 test('a device that the rule is not for is not told of when time has passed', () => {
@@ -67,8 +69,8 @@ test('a device that the rule is not for is not told of when time has passed', ()
     dueOnes.map(({ rule, device }) => [rule.id, device]),
     [['high', 'dev-1']],
   );
+  assert.deepEqual(reconcile(states, RULES, 100, { tags: [] }), []);
   for (const due of dueOnes) {
-    assert.deepEqual(states.fireTimers(due, { ...TARGET, tags: [] }, RULES, us(100)), []);
     assert.deepEqual(states.fireTimers(due, TARGET, RULES, us(100)), [], 'nothing is known of it any more');
   }
 });
@@ -97,14 +99,14 @@ test('what a rule has raised is taken back when it is switched off, once, also w
     (states: DeviceRuleEngine) => void (send(states, 0, 11), pass(states, 61)),
   ]) {
     const states = new DeviceRuleEngine();
-    states.applyRules(RULES, us(0));
+    reconcile(states, RULES, 0);
     raise(states);
-    const told = states.applyRules(OFF, us(100));
+    const told = reconcile(states, OFF, 100);
     assert.deepEqual(
       told.map(({ device, dueUs, transition: { kind, atUs, evidence } }) => [device, dueUs, kind, atUs, evidence]),
       [['dev-1', us(100), 'cancelled', us(100), { rule_version: 2, readings: [] }]],
     );
-    assert.deepEqual(states.applyRules(new RuleIndex([high({ enabled: false })]), us(101)), []);
+    assert.deepEqual(reconcile(states, new RuleIndex([high({ enabled: false })]), 101), []);
     assert.deepEqual(states.raisedDevices, []);
   }
 });
@@ -116,9 +118,9 @@ test('a device that has left the scope, or that nobody watches, has no alerts', 
     pass(states, 61);
     return states;
   };
-  assert.deepEqual(raised().cancelOutOfScope(TARGET, RULES, us(70)), []);
-  assert.deepEqual(kindsOf(raised().cancelOutOfScope({ ...TARGET, tags: [] }, RULES, us(70))), ['cancelled']);
-  assert.deepEqual(raised().cancelOutOfScope({ ...TARGET, device: 'dev-2', tags: [] }, RULES, us(70)), []);
+  assert.deepEqual(reconcile(raised(), RULES, 70), []);
+  assert.deepEqual(kindsOf(reconcile(raised(), RULES, 70, { tags: [] })), ['cancelled']);
+  assert.deepEqual(reconcile(raised(), RULES, 70, { device: 'dev-2', tags: [] }), []);
   const states = raised();
   assert.deepEqual(kindsOf(states.removeDevice('dev-1', RULES, us(70))), ['cancelled']);
   assert.deepEqual(states.removeDevice('dev-1', RULES, us(71)), []);
@@ -132,8 +134,6 @@ test('states are given away as they change, and another one goes on from them', 
   assert.deepEqual([...kept.keys()], ['high|dev-1']);
   assert.equal(states.takeChanged().size, 0);
   const other = new DeviceRuleEngine(kept);
-  assert.deepEqual(pass(other, 61), [], 'before it follows rules it has no timers');
-  other.applyRules(RULES, us(61));
   assert.deepEqual(kindsOf(pass(other, 62)), ['raised']);
   assert.deepEqual(new DeviceRuleEngine(other.takeChanged()).raisedDevices, ['dev-1']);
 });
@@ -209,7 +209,7 @@ test('an alert that nobody was told of is not cancelled, unless it turns out to 
   for (const states of [held, active]) send(states, 0, 11, muted);
   active.assumeRaised('high|dev-1', muted);
   assert.deepEqual(
-    [held, active].map((states) => kindsOf(states.applyRules(OFF, us(1)))),
+    [held, active].map((states) => kindsOf(reconcile(states, OFF, 1))),
     [[], ['cancelled']],
   );
 });
@@ -223,7 +223,7 @@ test('a device that loses its tag has each alert cancelled that is still active'
   send(states, 0, 30, rules);
   send(states, 1, 11, rules);
   assert.deepEqual(
-    states.cancelOutOfScope({ ...TARGET, tags: [] }, rules, us(2)).map(({ rule }) => rule.id),
+    reconcile(states, rules, 2, { tags: [] }).map(({ rule }) => rule.id),
     ['over-6', 'over-7'],
   );
 });
@@ -234,18 +234,15 @@ test('what is known of a rule that is gone tells nothing, and keeps no timer', (
   for (const each of [states, overdue]) send(each, 0, 11);
   assert.deepEqual(overdue.takeExpiredTimers(none, us(100)), []);
   states.assumeRaised('high|dev-1', none);
-  assert.deepEqual([states.applyRules(none, us(1)), states.cancelOutOfScope(TARGET, none, us(1))], [[], []]);
-  assert.equal(states.hasPendingWork(none), false);
+  assert.deepEqual([reconcile(states, none, 1), pass(states, 1, none)], [[], []]);
+  assert.equal(states.hasPendingTimers, false);
 });
 
 test('an active alert without a state goes on through new rules and a clock that is set back', () => {
   const states = new DeviceRuleEngine();
   const rules = new RuleIndex([high(), high({ id: 'other' })]);
   states.assumeRaised('high|dev-1', rules);
-  assert.deepEqual(
-    [states.applyRules(rules, us(0)), states.resetAfterClockStep(TARGET, rules, us(0), us(0))],
-    [[], []],
-  );
+  assert.deepEqual([reconcile(states, rules, 0), states.resetAfterClockStep(TARGET, rules, us(0), us(0))], [[], []]);
   assert.deepEqual(send(states, 1, 1, rules), ['cleared']);
 });
 
@@ -253,7 +250,7 @@ test('a rule that has only ignored readings of a device has nothing to cancel', 
   const states = new DeviceRuleEngine();
   const reading = { device: 'dev-1', metric: 'x', timeUs: us(0), value: 11, unit: 'Pa' };
   states.evaluate(TARGET, new RuleIndex([high({ unit: 'm' })]), columnsOf([reading]), us(0));
-  assert.deepEqual(states.applyRules(OFF, us(1)), []);
+  assert.deepEqual(reconcile(states, OFF, 1), []);
 });
 
 test('a position that waits is evaluated when the clock is set back', () => {

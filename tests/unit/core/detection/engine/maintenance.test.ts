@@ -34,7 +34,7 @@ class Run {
       new Map([['dev-1', { fromUs: us(fromS), untilUs: us(untilS) }]]),
     );
     this.pass(nowS);
-    return this.#record(this.detector.states.suspendForMaintenance('dev-1', this.#rules, us(nowS)));
+    return this.#record(this.detector.reconcile('dev-1', this.target, this.#rules, us(nowS)));
   }
 
   send(timeS: number, value: number, behindS = 0): this {

@@ -109,7 +109,7 @@ test('a deviation in another unit measures anew', () => {
 
 test('a value in the former unit of a rule raises nothing as time passes', () => {
   const rule = { ...HIGH, duration_s: 10 };
-  const changed = () => new Course(rule).send(0, x(0, 11)).change({ ...rule, unit: 'mm' });
+  const changed = () => new Course(rule).send(0, { ...x(0, 11), unit: 'm' }).change({ ...rule, unit: 'km' });
   assert.deepEqual(changed().waitUntil(20).told, []);
   assert.deepEqual(changed().send(1, y(1, 0)).waitUntil(20).told, []);
 });

@@ -44,7 +44,7 @@ function openKitchen(changes: object = {}, downtime = IngestDowntime.NONE) {
   const step = (minute: number, act?: (engine: DeviceRuleEngine, rules: RuleIndex) => void): void => {
     const [engine, rules] = [new DeviceRuleEngine(parseDetectionCheckpoint(hash).states), new RuleIndex([rule])];
     engine.downtime = downtime;
-    record(engine.applyRules(rules, us(minute)));
+    record(engine.reconcile(TARGET, rules, { nowUs: us(minute), isBehind: false }));
     for (const timer of engine.takeExpiredTimers(rules, us(minute)))
       record(engine.fireTimers(timer, TARGET, rules, us(minute)));
     act?.(engine, rules);

@@ -1,0 +1,160 @@
+/**
+ * Brings a rule's state into line with the held values. It only starts and ends runs; timers then raise and clear, as they
+ * do after a reading. A state that agrees with the values is left alone, so comparing twice changes nothing.
+ */
+import type { ZoneArea } from '../../geo/zone-area.ts';
+import { DAY_US } from '../../time/units.ts';
+import { withoutRetainedReadings } from '../engine/clock-correction.ts';
+import type { ConditionRuleState } from '../engine/state.ts';
+import { measureNamesOf, type RuleWithTimers } from '../engine/timers.ts';
+import { geofenceLimits, geofenceMeasureOf } from '../kinds/geofence.ts';
+import {
+  advanceHysteresis,
+  hasBreachedThreshold,
+  ownProperty,
+  type HysteresisLimits,
+  type HysteresisState,
+  type MetricHysteresisState,
+  type ObservedValue,
+} from '../kinds/hysteresis.ts';
+import { convertToRuleUnit, ruleUnitOf } from '../rules/rule-unit.ts';
+import { sideOf, type HandedOverRun } from './handed-over-run.ts';
+import { deviceTimeUsOf, measuredUsOf, type HeldValue } from './series-store.ts';
+
+export interface ComparisonContext {
+  readonly valueOf: (metric: string) => HeldValue | undefined;
+  readonly runs: readonly HandedOverRun[];
+  readonly areaOf: (zone: string) => ZoneArea | undefined;
+  /** By the log's clock. */
+  readonly nowUs: number;
+  /** Newer readings may be waiting in the log, so a held value starts nothing but a run that was handed over. */
+  readonly isBehind: boolean;
+}
+
+/** A run that the comparison has started. */
+export interface StartedRun {
+  readonly metric: string;
+  readonly side: string;
+  /** The time of the comparison, by the device's clock. */
+  readonly atUs: number;
+}
+
+interface Comparison {
+  readonly state: ConditionRuleState;
+  /** Whether a run or an alert is affected. Any other difference can be derived again, and need not be saved. */
+  readonly isChanged: boolean;
+  readonly started: readonly StartedRun[];
+}
+
+/** An older value starts no run: its sensor is probably gone. */
+const MAX_STARTING_AGE_US = DAY_US;
+const NOT_RAISED: HysteresisState = { raised: false, metrics: {} };
+
+/** @param isEdited the rule has changed since the state was computed */
+export function compareHeldValues(
+  rule: RuleWithTimers,
+  before: ConditionRuleState,
+  isEdited: boolean,
+  context: ComparisonContext,
+): Comparison {
+  const unit = ruleUnitOf(rule);
+  const state = before.unit === unit ? before : { ...withoutRetainedReadings(before), unit };
+  let comparison: Comparison = { state, isChanged: false, started: [] };
+  const names = measureNamesOf(rule);
+  // If an alert was restored without its cause, that may be a series whose value is unknown.
+  const mayClear =
+    Object.values(state.metrics).some(hasBreachedThreshold) || names.every((name) => context.valueOf(name));
+  for (const name of names) {
+    const held = context.valueOf(name);
+    const value = held && measureOf(rule, held, context.areaOf);
+    if (held === undefined || value === undefined || hasNewerReading(state, held)) continue;
+    comparison = compareValue(rule, comparison, { held, value, isEdited, mayClear }, context);
+  }
+  return comparison;
+}
+
+/** The number that the rule compares with its limits; undefined if it cannot read the value. */
+function measureOf(rule: RuleWithTimers, held: HeldValue, areaOf: ComparisonContext['areaOf']): number | undefined {
+  if (rule.kind === 'geofence') return geofenceMeasureOf(rule, held.position, areaOf(rule.zone));
+  return convertToRuleUnit(rule, { ...held, device: '' })?.value;
+}
+
+/** A reading in the reorder buffer will meet the rule by itself. */
+function hasNewerReading({ metrics, waiting = [] }: ConditionRuleState, { metric, timeUs }: HeldValue): boolean {
+  const newestUs = ownProperty(metrics, metric)?.newestUs ?? -Infinity;
+  return newestUs > timeUs || waiting.some((reading) => reading.metric === metric);
+}
+
+interface ComparedValue {
+  readonly held: HeldValue;
+  /** In the rule's unit. */
+  readonly value: number;
+  readonly isEdited: boolean;
+  readonly mayClear: boolean;
+}
+
+function compareValue(
+  rule: RuleWithTimers,
+  comparison: Comparison,
+  { held, value, isEdited, mayClear }: ComparedValue,
+  { runs, nowUs, isBehind }: ComparisonContext,
+): Comparison {
+  const { state, started } = comparison;
+  const { metric, timeUs, position } = held;
+  const limits = rule.kind === 'geofence' ? geofenceLimits(rule) : rule;
+  const measure = { metric, value, timeUs: deviceTimeUsOf(held, nowUs) };
+  const known = ownProperty(state.metrics, metric);
+  // Marks older readings as past ones, also for a rule that has never seen a reading of the series.
+  const idle = known ?? { newestUs: timeUs };
+  const next = { ...observe(limits, state, measure), newestUs: idle.newestUs };
+  const isRunning = next.beyondSinceUs !== undefined;
+  const wasRunning = known?.beyondSinceUs !== undefined;
+
+  if (!state.raised && !isRunning) {
+    if (known !== undefined && !wasRunning) return comparison;
+    const calm = { newestUs: idle.newestUs, ...(next.withinSinceUs !== undefined && { withinSinceUs: timeUs }) };
+    const ended = withLevels(rule, withMetric(state, metric, calm), measure);
+    return { state: ended, isChanged: comparison.isChanged || wasRunning, started };
+  }
+
+  const isCalm = next.withinSinceUs !== undefined;
+  const isSame =
+    known?.lasting !== undefined && isRunning === wasRunning && isCalm === (known.withinSinceUs !== undefined);
+  if (isSame && !isEdited) return comparison;
+  const isNewRun = !state.raised && !wasRunning;
+  const { side } = sideOf(rule, value);
+  const inherited = isNewRun ? runs.find((run) => run.metric === metric && run.side === side) : undefined;
+  const isTooOld = isNewRun && nowUs - measuredUsOf(held) > MAX_STARTING_AGE_US;
+  const mustWait = !isSame && inherited === undefined && (isBehind || isTooOld || (isCalm && !mayClear));
+  if (mustWait) return { ...comparison, state: withMetric(state, metric, idle) };
+
+  const lasting = { timeUs, countsUs: measuredUsOf(held), value, position, fromUs: measure.timeUs };
+  const compared = { ...next, lasting, ...(inherited && { beyondSinceUs: inherited.sinceUs }) };
+  return {
+    state: withLevels(rule, withMetric(state, metric, compared), measure),
+    isChanged: true,
+    started: isNewRun ? [...started, { metric, side, atUs: measure.timeUs }] : started,
+  };
+}
+
+/** A metric's state after a measure that may start or end runs, but neither raise nor clear. */
+function observe(limits: HysteresisLimits, state: HysteresisState, measure: ObservedValue): MetricHysteresisState {
+  const withoutEnd = { ...limits, duration_s: Infinity, clear_after_s: Infinity };
+  const { metrics } = advanceHysteresis(withoutEnd, state, measure, []);
+  return ownProperty(metrics, measure.metric) ?? { newestUs: measure.timeUs };
+}
+
+function withMetric<State extends HysteresisState>(state: State, name: string, metric: MetricHysteresisState): State {
+  return { ...state, metrics: { ...state.metrics, [name]: metric } };
+}
+
+function withLevels(rule: RuleWithTimers, state: ConditionRuleState, measure: ObservedValue): ConditionRuleState {
+  if (rule.kind !== 'threshold' || (rule.levels.length === 0 && state.levels === undefined)) return state;
+  const levels = rule.levels.map((level, index) => {
+    const before = state.levels?.[index] ?? NOT_RAISED;
+    return withMetric(before, measure.metric, observe({ ...rule, ...level, or_below: undefined }, before, measure));
+  });
+  // A level that was removed has no timer, so the severity is checked as if an update were waiting.
+  const untoldUs = state.untoldUs ?? (state.toldSeverity === undefined ? undefined : measure.timeUs);
+  return { ...state, levels: levels.length === 0 ? undefined : levels, untoldUs };
+}

@@ -1,0 +1,119 @@
+/** Finds the series that a rule has stopped watching, and takes them out of its state. */
+import { converterBetween } from '../../telemetry/unit-conversion.ts';
+import { cancelAndReset } from '../engine/cancel-alerts.ts';
+import { isDeviceInRuleScope, type RuleTargetDevice } from '../engine/rule-index.ts';
+import type { RuleStateRecord } from '../engine/rule-state-store.ts';
+import type { RuleStateTracker } from '../engine/rule-state-tracker.ts';
+import type { ConditionRuleState, RuleState } from '../engine/state.ts';
+import type { TimerCausedTransition } from '../engine/timer-caused-transition.ts';
+import { measureNamesOf } from '../engine/timers.ts';
+import { namesOnlyRemovedProbes, type AbsenceState } from '../kinds/absence-state.ts';
+import { hasBreachedThreshold, ownProperty, type HysteresisState } from '../kinds/hysteresis.ts';
+import { convertToRuleUnit } from '../rules/rule-unit.ts';
+import type { AbsenceRule, DeviceRule } from '../rules/rule.ts';
+import { sideOf, type HandedOverRun } from './handed-over-run.ts';
+import type { HeldValue } from './series-store.ts';
+
+type ValueLookup = (metric: string) => HeldValue | undefined;
+
+/** A series on which an ended watch had found a breach. */
+export interface EndedBreach extends Omit<HandedOverRun, 'sinceUs'> {
+  /** Undefined if the value has fallen back into the hysteresis band. */
+  readonly sinceUs: number | undefined;
+}
+
+interface EndedWatches {
+  readonly breaches: readonly EndedBreach[];
+  readonly cancelled: readonly TimerCausedTransition[];
+}
+
+const NOTHING_ENDED: EndedWatches = { breaches: [], cancelled: [] };
+
+/**
+ * Cancels the record's alert unless a series that is still watched keeps it up.
+ *
+ * @param rule undefined if it was deleted, or if this release cannot read it
+ */
+export function endWatches(
+  tracker: RuleStateTracker,
+  record: RuleStateRecord,
+  rule: DeviceRule | undefined,
+  target: RuleTargetDevice,
+  { valueOf, nowUs }: { readonly valueOf: ValueLookup; readonly nowUs: number },
+): EndedWatches {
+  const { state } = record;
+  if (rule === undefined) {
+    // Whoever deletes a rule cancels its alerts. Those of an unreadable rule stay.
+    if (state === undefined || state.raised) return NOTHING_ENDED;
+    const breaches = breachesOf(record, seriesOf(state), valueOf);
+    tracker.reset(record, state);
+    return { breaches, cancelled: [] };
+  }
+  const all = seriesOf(state);
+  const isWatching = rule.enabled && isDeviceInRuleScope(rule, target) && !isAbandoned(rule, state, target);
+  const ended = isWatching ? all.filter((metric) => !readsSeries(rule, metric, valueOf(metric))) : all;
+  if (isWatching && ended.length === 0) return NOTHING_ENDED;
+  const breaches = breachesOf(record, ended, valueOf);
+  if (isWatching && state !== undefined && state.kind !== 'absence' && outlasts(state, all, ended)) {
+    tracker.save(record, rule, withoutSeries(state, ended));
+    return { breaches, cancelled: [] };
+  }
+  return { breaches, cancelled: cancelAndReset(tracker, rule, target.device, nowUs) };
+}
+
+/** The metrics that a state has seen. */
+function seriesOf(state: RuleState | undefined): readonly string[] {
+  if (state === undefined || state.kind === 'absence') return [];
+  return Object.keys(state.kind === 'deviation' ? state.inputs : state.metrics);
+}
+
+function readsSeries(rule: DeviceRule, metric: string, held: HeldValue | undefined): boolean {
+  if (!measureNamesOf(rule).includes(metric)) return false;
+  return held === undefined || convertToRuleUnit(rule, { ...held, device: '' }) !== undefined;
+}
+
+/** Whether the state is about something that its rule, though it applies to the device, no longer watches. */
+function isAbandoned(rule: DeviceRule, state: RuleState | undefined, target: RuleTargetDevice): boolean {
+  if (state === undefined) return false;
+  if (state.kind === 'absence') return rule.kind === 'absence' && isSilenceUnwatched(rule, state, target);
+  // Release 0.5.0 keeps such a state for a device that has left the scope.
+  return state.held === true && state.untoldUs === undefined && state.kind !== 'deviation' && state.kind !== 'rate';
+}
+
+function isSilenceUnwatched(rule: AbsenceRule, state: AbsenceState, { device, metrics }: RuleTargetDevice): boolean {
+  if (namesOnlyRemovedProbes(rule, device, state)) return true;
+  if (metrics === undefined || state.heardUs === undefined) return false;
+  return !rule.scope.metrics.some((metric) => metric === state.last?.metric || metrics.has(metric));
+}
+
+/** Whether the state, and its alert if it has one, still stands without the ended series. */
+function outlasts(state: ConditionRuleState, all: readonly string[], ended: readonly string[]): boolean {
+  if (ended.length === all.length) return false;
+  if (!state.raised || state.kind === 'deviation') return true;
+  const breached = all.filter((metric) => hasBreachedThreshold(ownProperty(state.metrics, metric)));
+  return breached.length === 0 || breached.some((metric) => !ended.includes(metric));
+}
+
+function withoutSeries(state: ConditionRuleState, ended: readonly string[]): ConditionRuleState {
+  const remaining = <Value>(byMetric: Readonly<Record<string, Value>>): Record<string, Value> =>
+    Object.fromEntries(Object.entries(byMetric).filter(([metric]) => !ended.includes(metric)));
+  if (state.kind === 'deviation') return { ...state, inputs: remaining(state.inputs) };
+  const levels = state.levels?.map((level): HysteresisState => ({ ...level, metrics: remaining(level.metrics) }));
+  return { ...state, metrics: remaining(state.metrics), levels };
+}
+
+function breachesOf(
+  { state, limits }: RuleStateRecord,
+  metrics: readonly string[],
+  valueOf: ValueLookup,
+): readonly EndedBreach[] {
+  if (limits === undefined || (state?.kind !== 'threshold' && state?.kind !== 'geofence')) return [];
+  const { unit } = state;
+  return metrics.flatMap((metric) => {
+    const known = ownProperty(state.metrics, metric);
+    const held = valueOf(metric);
+    if (held === undefined || !hasBreachedThreshold(known)) return [];
+    const value = unit && held.unit ? converterBetween(held.unit, unit)?.convert(held.value) : held.value;
+    return value === undefined ? [] : [{ metric, ...sideOf(limits, value), unit, sinceUs: known?.beyondSinceUs }];
+  });
+}

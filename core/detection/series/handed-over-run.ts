@@ -1,0 +1,66 @@
+/** A watch that ends while its series is beyond the limit leaves its run there, for the next watch on that side. */
+import { converterBetween } from '../../telemetry/unit-conversion.ts';
+import type { ReadingColumns } from '../engine/reading-columns.ts';
+import type { NumericReading } from '../engine/reading-evaluation.ts';
+
+export interface HandedOverRun {
+  readonly metric: string;
+  /** `above`, `below`, or for a geofence `inside <zone>` or `outside <zone>`. */
+  readonly side: string;
+  /** Unix microseconds, by the device's clock. */
+  readonly sinceUs: number;
+  /** The run lasts while readings are beyond this limit. A geofence has none, so its run lasts until the next position. */
+  readonly limit?: number | undefined;
+  /** Unit of `limit`, if the rule had one. */
+  readonly unit?: string | undefined;
+}
+
+/** The part of a rule that its runs depend on. A state keeps it, because an edit replaces the rule that began the run. */
+export interface WatchedLimits {
+  readonly version: number;
+  readonly when?: 'above' | 'below' | 'beyond' | 'inside' | 'outside' | undefined;
+  readonly limit?: number | undefined;
+  readonly or_below?: { readonly limit: number; readonly clear_limit: number } | undefined;
+  readonly zone?: string | undefined;
+}
+
+/** The side of the limits that a value, in the rule's unit, is beyond or nearest to. */
+export function sideOf(limits: WatchedLimits, value: number): Pick<HandedOverRun, 'side' | 'limit'> {
+  const { when, limit, or_below: lower, zone } = limits;
+  if (limit === undefined) return { side: `${when} ${zone}` };
+  if (when === 'below') return { side: 'below', limit };
+  if (when === 'beyond' && value < 0) return { side: 'below', limit: -limit };
+  const isLower = when === 'above' && lower !== undefined && value < lower.clear_limit;
+  return isLower ? { side: 'below', limit: lower.limit } : { side: 'above', limit };
+}
+
+/** A series keeps the earliest run of each side. */
+export function withRun(runs: readonly HandedOverRun[], run: HandedOverRun): readonly HandedOverRun[] {
+  const known = runs.find(({ metric, side }) => metric === run.metric && side === run.side);
+  if (known !== undefined && known.sinceUs <= run.sinceUs) return runs;
+  return [...runs.filter((each) => each !== known), run];
+}
+
+/** The runs that none of a message's readings of `metric` after `afterUs` ends. */
+export function runsLastingThrough(
+  runs: readonly HandedOverRun[],
+  readings: ReadingColumns,
+  metric: string,
+  afterUs: number,
+): readonly HandedOverRun[] {
+  return runs.filter((run) => {
+    if (run.metric !== metric) return true;
+    for (let index = 0; index < readings.length; index += 1) {
+      const isNews = readings.metricAt(index) === metric && (readings.timesUs[index] ?? 0) > afterUs;
+      if (isNews && !continuesRun(run, readings.at(index))) return false;
+    }
+    return true;
+  });
+}
+
+function continuesRun({ side, limit, unit }: HandedOverRun, reading: NumericReading): boolean {
+  const isConverted = unit !== undefined && reading.unit !== undefined;
+  const value = isConverted ? converterBetween(reading.unit, unit)?.convert(reading.value) : reading.value;
+  if (limit === undefined || value === undefined) return false;
+  return side === 'above' ? value > limit : value < limit;
+}

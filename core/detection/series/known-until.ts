@@ -1,0 +1,40 @@
+/**
+ * A held value is known to hold until now, except around an outage of ingest: newer readings may be waiting in the
+ * device. Until they have had time to arrive, it is known only until the outage began.
+ */
+import type { IngestDowntime } from '../../telemetry/downtime.ts';
+import { mapMetrics } from '../engine/clock-correction.ts';
+import type { RuleState } from '../engine/state.ts';
+import type { RuleTimer } from '../engine/timers.ts';
+import { measuredUsOf, type DeviceSeries, type HeldValue } from './series-store.ts';
+
+/** A reading that is sent this soon shows that its series has no backlog. */
+const PROMPT_US = 2e6;
+
+/** Whether the series is known to have had its held value at the time of a timer. `nowUs` is by the log's clock. */
+export function isKnownAt(
+  downtime: IngestDowntime,
+  held: HeldValue | undefined,
+  timer: RuleTimer,
+  nowUs: number,
+): boolean {
+  if (held !== undefined && timer.atUs <= held.timeUs) return true;
+  const promptUs = held !== undefined && held.ageUs <= PROMPT_US ? held.arrivedUs : -Infinity;
+  return timer.dueUs < (downtime.backlogSinceUs(nowUs, promptUs) ?? Infinity);
+}
+
+/**
+ * Timers count from a reading's arrival, because its successors may be just as late. After an outage they wait for those
+ * anyway, so the readings that it delayed count from their measurement. Returns `state` itself if there are none.
+ */
+export function withoutOutageDelay(state: RuleState, { values }: DeviceSeries, outageFromUs: number): RuleState {
+  if (state.kind === 'absence') return state;
+  const delayed = values.filter((held) => held.ageUs > 0 && measuredUsOf(held) >= outageFromUs);
+  if (delayed.length === 0) return state;
+  const metrics = mapMetrics(state, (metric, name) => {
+    const { lasting } = metric;
+    const held = delayed.find((each) => each.metric === name && each.timeUs === lasting?.timeUs);
+    return lasting && held ? { ...metric, lasting: { ...lasting, countsUs: measuredUsOf(held) } } : metric;
+  });
+  return { ...state, metrics };
+}

@@ -1,0 +1,96 @@
+/**
+ * The one step that makes a device's rule states agree with the registry and with its held values. It runs after every
+ * change and every takeover, and changes nothing if they already agree. A watch is a rule and a series in its scope.
+ */
+import { cancelOutdated } from '../engine/cancel-alerts.ts';
+import { suspendForMaintenance } from '../engine/maintenance-hold.ts';
+import type { RuleIndex, RuleTargetDevice } from '../engine/rule-index.ts';
+import type { RuleStateRecord } from '../engine/rule-state-store.ts';
+import type { RuleStateTracker } from '../engine/rule-state-tracker.ts';
+import { initialRuleState } from '../engine/state.ts';
+import type { TimerCausedTransition } from '../engine/timer-caused-transition.ts';
+import { hasTimers, measureNamesOf, type RuleWithTimers } from '../engine/timers.ts';
+import { ownProperty } from '../kinds/hysteresis.ts';
+import { compareHeldValues, type ComparisonContext } from './compare-held-values.ts';
+import { endWatches } from './end-watches.ts';
+import { forgetReplacedHardware } from './replaced-hardware.ts';
+import type { HeldValue, SeriesStore } from './series-store.ts';
+import { takeOverAlerts, type EndedAlert, type Successor } from './take-over-alert.ts';
+
+export type ReconcileTime = Pick<ComparisonContext, 'nowUs' | 'isBehind'>;
+
+/** Returns the transitions that cannot wait for a timer: cancellations, and the raises that take them over. */
+export function reconcile(
+  tracker: RuleStateTracker,
+  series: SeriesStore,
+  target: RuleTargetDevice,
+  rules: RuleIndex,
+  { nowUs, isBehind }: ReconcileTime,
+): readonly TimerCausedTransition[] {
+  const { device } = target;
+  // The database's clock dates a replacement, so the log's is only consulted about a backlog.
+  forgetReplacedHardware(tracker, series, target, rules, isBehind ? nowUs : Infinity);
+  const records = tracker.store.recordsOf(device);
+  const values = [...(series.find(device)?.values ?? []), ...retainedValuesOf(records, target, rules)];
+  const valueOf = (metric: string): HeldValue | undefined => values.find((held) => held.metric === metric);
+
+  const ended: EndedAlert[] = [];
+  const outdated: TimerCausedTransition[] = [];
+  for (const record of records) {
+    const rule = rules.find(record.rule);
+    const { breaches, cancelled } = endWatches(tracker, record, rule, target, { valueOf, nowUs });
+    for (const { sinceUs, ...breach } of breaches) {
+      const held = valueOf(breach.metric);
+      if (sinceUs !== undefined && held !== undefined) series.handOver(device, held, { ...breach, sinceUs });
+    }
+    for (const cancellation of cancelled) ended.push({ cancellation, breaches });
+    if (rule !== undefined) outdated.push(...cancelOutdated(tracker, record, rule, target, nowUs));
+  }
+
+  const runs = series.find(device)?.runs ?? [];
+  const context = { valueOf, runs, areaOf: (zone: string) => rules.areaOf(zone), nowUs, isBehind };
+  const watching = new Set(values.flatMap(({ metric }) => rules.rulesFor(metric, target)));
+  const successors = [...watching].filter(hasTimers).flatMap((rule) => compare(tracker, rule, device, context));
+  const handedOver = ended.length === 0 ? [] : takeOverAlerts(tracker, target, rules, ended, successors);
+  const suspended = suspendForMaintenance(tracker, device, rules, nowUs);
+  for (const record of records) tracker.resetTimer(record, rules.find(record.rule));
+  return [...handedOver, ...outdated, ...suspended];
+}
+
+function compare(
+  tracker: RuleStateTracker,
+  rule: RuleWithTimers,
+  device: string,
+  context: ComparisonContext,
+): readonly Successor[] {
+  const record = tracker.store.getOrCreate(rule.id, device);
+  const { state: known, limits } = record;
+  const raised = known?.raised ?? record.isRaisedWithoutState;
+  const { held, untoldUs, pausedUs } = known ?? {};
+  const before = known?.kind === rule.kind ? known : { ...initialRuleState(rule, raised), held, untoldUs, pausedUs };
+  if (before.kind === 'absence') return [];
+  const isEdited = limits !== undefined && limits.version !== rule.version;
+  const { state, isChanged, started } = compareHeldValues(rule, before, isEdited, context);
+  if (isChanged) tracker.save(record, rule, state);
+  else if (!raised) record.state = state;
+  return started.map((run) => ({ ...run, rule, record }));
+}
+
+/** The readings that timers depend on. They stand in where the store has no value: for waveforms, and after an upgrade. */
+function retainedValuesOf(
+  records: readonly RuleStateRecord[],
+  { metrics }: RuleTargetDevice,
+  rules: RuleIndex,
+): readonly HeldValue[] {
+  return records.flatMap(({ rule: id, state }) => {
+    const rule = rules.find(id);
+    if (rule === undefined || (state?.kind !== 'threshold' && state?.kind !== 'geofence')) return [];
+    return measureNamesOf(rule).flatMap((metric) => {
+      const lasting = ownProperty(state.metrics, metric)?.lasting;
+      if (lasting === undefined) return [];
+      const { timeUs, countsUs: arrivedUs, value, position } = lasting;
+      const unit = state.unit ?? metrics?.get(metric) ?? undefined;
+      return [{ metric, timeUs, arrivedUs, ageUs: 0, value, unit, position }];
+    });
+  });
+}

@@ -1,0 +1,46 @@
+/** What a removed sensor last measured says nothing about now. Its alerts stay until its replacement's readings end them. */
+import { mapMetrics } from '../engine/clock-correction.ts';
+import type { RuleIndex, RuleTargetDevice } from '../engine/rule-index.ts';
+import type { RuleStateTracker } from '../engine/rule-state-tracker.ts';
+import { hasBreachedThreshold, type HysteresisState } from '../kinds/hysteresis.ts';
+import type { SeriesStore } from './series-store.ts';
+
+/** The next time, by the log's clock, at which `forgetReplacedHardware` may find something new; Infinity if none. */
+export function nextHardwareChangeUs({ replacedUs, hardwareSinceUs }: RuleTargetDevice, nowUs: number): number {
+  return [replacedUs, hardwareSinceUs].find((atUs) => atUs !== undefined && atUs > nowUs) ?? Infinity;
+}
+
+/** Makes the device's values unknown if its last message came from hardware that had been replaced by `nowUs`. */
+export function forgetReplacedHardware(
+  tracker: RuleStateTracker,
+  series: SeriesStore,
+  { device, hardwareSinceUs, replacedUs = hardwareSinceUs }: RuleTargetDevice,
+  rules: RuleIndex,
+  nowUs: number,
+): void {
+  if (replacedUs === undefined || replacedUs > nowUs) return;
+  const records = tracker.store.recordsOf(device);
+  const arrivals = series.find(device)?.values.map(({ arrivedUs }) => arrivedUs) ?? [];
+  for (const { state } of arrivals.length === 0 ? records : []) {
+    if (state === undefined || state.kind === 'absence') continue;
+    for (const { lasting } of Object.values(state.metrics)) if (lasting) arrivals.push(lasting.countsUs);
+  }
+  // Until the new hardware has enrolled, every message is from the old one, also one that slipped in after the replacement.
+  if (arrivals.length === 0 || Math.max(...arrivals) >= (hardwareSinceUs ?? Infinity)) return;
+  series.forget(device);
+  for (const record of records) {
+    const { state } = record;
+    const rule = rules.find(record.rule);
+    if (rule === undefined || state === undefined || state.kind === 'absence') continue;
+    const levels = state.levels?.map(withoutRuns);
+    tracker.save(record, rule, { ...withoutRuns(state), levels, waiting: undefined });
+  }
+}
+
+function withoutRuns<State extends HysteresisState>(state: State): State {
+  const metrics = mapMetrics(state, (metric) => {
+    const { newestUs, isLower } = metric;
+    return state.raised && hasBreachedThreshold(metric) ? { newestUs, isLower, alarmed: true } : { newestUs };
+  });
+  return { ...state, metrics };
+}

@@ -1,0 +1,92 @@
+/**
+ * When one rule replaces another during an excursion, the new alert is raised at once, whatever its duration, and before
+ * the old one is cancelled. A siren that sounds for any active alert therefore stays on.
+ */
+import { recordStatus, statusOf } from '../engine/cancel-alerts.ts';
+import { recordAlertedPeriods } from '../engine/evaluate-record.ts';
+import { applyMaintenance } from '../engine/maintenance-hold.ts';
+import type { RuleIndex, RuleTargetDevice } from '../engine/rule-index.ts';
+import type { RuleStateRecord } from '../engine/rule-state-store.ts';
+import type { RuleStateTracker } from '../engine/rule-state-tracker.ts';
+import { toOrderedTransition } from '../engine/state.ts';
+import type { TimerCausedTransition } from '../engine/timer-caused-transition.ts';
+import { fireRuleTimer, type RuleWithTimers } from '../engine/timers.ts';
+import type { Evidence } from '../../alerts/alert.ts';
+import type { StartedRun } from './compare-held-values.ts';
+import type { EndedBreach } from './end-watches.ts';
+
+export interface EndedAlert {
+  readonly cancellation: TimerCausedTransition;
+  readonly breaches: readonly EndedBreach[];
+}
+
+export interface Successor extends StartedRun {
+  readonly rule: RuleWithTimers;
+  readonly record: RuleStateRecord;
+}
+
+/** Returns the raises of the successors, followed by the cancellations. */
+export function takeOverAlerts(
+  tracker: RuleStateTracker,
+  target: RuleTargetDevice,
+  rules: RuleIndex,
+  ended: readonly EndedAlert[],
+  successors: readonly Successor[],
+): readonly TimerCausedTransition[] {
+  const raises: TimerCausedTransition[] = [];
+  const cancellations = ended.map((alert) => {
+    const { cancellation } = alert;
+    const next = successorOf(alert, successors, target);
+    if (next === undefined) return cancellation;
+    for (const raise of raiseNow(tracker, target, rules, next, cancellation.dueUs)) {
+      raises.push(withEvidence(raise, { replaces: cancellation.rule.id }));
+    }
+    // A successor that is muted takes nothing over.
+    const isRaised = raises.some(({ rule }) => rule.id === next.rule.id);
+    return isRaised ? withEvidence(cancellation, { replaced_by: next.rule.id }) : cancellation;
+  });
+  // A rule has one alert per device, so one that has moved to another series ends its old alert first.
+  const moved = cancellations.filter(({ rule }) => raises.some((raise) => raise.rule.id === rule.id));
+  return [...moved, ...raises, ...cancellations.filter((each) => !moved.includes(each))];
+}
+
+/** Of the new runs on the same series and side, prefers one of the same severity, and then the one that is due first. */
+function successorOf(
+  { cancellation: { rule: old }, breaches }: EndedAlert,
+  successors: readonly Successor[],
+  target: RuleTargetDevice,
+): Successor | undefined {
+  const isUnlike = ({ rule }: Successor): number => Number(rule.severity !== old.severity);
+  return successors
+    .filter(
+      ({ rule }) => old.emits === 'alert' && rule.id !== old.id && statusOf(rule, target) === statusOf(old, target),
+    )
+    .filter(({ metric, side }) => breaches.some((breach) => breach.metric === metric && breach.side === side))
+    .toSorted(
+      (a, b) =>
+        isUnlike(a) - isUnlike(b) || a.rule.duration_s - b.rule.duration_s || a.rule.id.localeCompare(b.rule.id),
+    )[0];
+}
+
+function raiseNow(
+  tracker: RuleStateTracker,
+  target: RuleTargetDevice,
+  rules: RuleIndex,
+  { rule, record, atUs }: Successor,
+  nowUs: number,
+): readonly TimerCausedTransition[] {
+  const { device, state: before } = record;
+  if (before?.kind !== rule.kind || before.raised) return [];
+  const fired = fireRuleTimer({ ...rule, duration_s: 0 }, device, before, atUs);
+  const evaluation = { state: fired.state, transitions: fired.transitions.map(toOrderedTransition) };
+  const { state, transitions } = recordAlertedPeriods(rule, record, before, evaluation, tracker.past);
+  tracker.save(record, rule, state);
+  recordStatus(record, rule, target, transitions);
+  const published = applyMaintenance(tracker, record, rule, rules, nowUs, transitions);
+  return published.map((each) => ({ rule, device, ...each, dueUs: nowUs }));
+}
+
+function withEvidence(caused: TimerCausedTransition, added: Partial<Evidence>): TimerCausedTransition {
+  const { transition } = caused;
+  return { ...caused, transition: { ...transition, evidence: { ...transition.evidence, ...added } } };
+}

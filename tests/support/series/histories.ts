@@ -1,0 +1,248 @@
+/** Random histories of one device with two metrics. Times are even seconds, so that the timers' second of grace never decides. */
+import fc from 'fast-check';
+
+export interface Limits {
+  readonly metric: string;
+  readonly when: 'above' | 'below' | 'range';
+  readonly limit: number;
+  readonly clearLimit: number;
+  readonly durationS: number;
+  readonly clearAfterS: number;
+  /** The rule applies only to devices with the tag `cold`. */
+  readonly needsTag: boolean;
+}
+
+export interface Sample {
+  readonly metric: string;
+  readonly timeS: number;
+  readonly raw: number;
+}
+
+export interface RuleVersion extends Limits {
+  readonly version: number;
+  readonly enabled: boolean;
+}
+
+/** The whole registry at one time. */
+export interface Registry {
+  readonly rules: Readonly<Record<string, RuleVersion>>;
+  readonly hasTag: boolean;
+  readonly calibrations: readonly { readonly metric: string; readonly fromS: number; readonly offset: number }[];
+  readonly replacedS?: number | undefined;
+  readonly enrolledS?: number | undefined;
+}
+
+type Happening =
+  | { readonly kind: 'messages'; readonly messages: readonly (readonly Sample[])[] }
+  /** With `isKilled`, the worker dies before it has saved what the change did. */
+  | { readonly kind: 'change'; readonly registry: Registry; readonly isKilled: boolean }
+  | { readonly kind: 'ingest down' | 'ingest up' | 'checkpoint' | 'kill' | 'start' | 'wait' };
+
+export type HistoryEvent = Happening & { readonly atS: number };
+
+export const METRICS = ['fridge', 'freezer'];
+/** The lower end of every range. */
+export const LOWER_LIMIT = 1;
+const RULE_IDS = ['a', 'b', 'c'];
+const LOW = -3;
+/** Within every range, also when calibrated. */
+const NORMAL = 3;
+const OUTAGE_NOTICED_S = 6;
+const LATE_S = 60;
+/** Whether late readings yield a live or a past alert is not the oracle's concern, so it waits until that is settled. */
+const AFTER_LATE_UPLOAD_S = 76;
+const SETTLE_S = 400;
+
+const metric = fc.constantFrom('fridge', 'fridge', 'fridge', 'freezer');
+const ruleId = fc.constantFrom(...RULE_IDS);
+
+const limits = fc
+  .record({
+    metric,
+    when: fc.constantFrom('above', 'above', 'range', 'range', 'below'),
+    limit: fc.constantFrom(6, 8, 11),
+    band: fc.constantFrom(0, 1),
+    durationS: fc.constantFrom(0, 4, 20, 120),
+    clearAfterS: fc.constantFrom(0, 0, 10),
+    needsTag: fc.constantFrom(false, false, true),
+  })
+  .map(({ band, ...rule }): Limits => {
+    if (rule.when === 'below') return { ...rule, limit: rule.limit - 5, clearLimit: rule.limit - 5 + band };
+    return { ...rule, clearLimit: rule.limit - band, clearAfterS: rule.when === 'range' ? 0 : rule.clearAfterS };
+  });
+
+/** How often each command is drawn. */
+const WEIGHTS = {
+  measure: 10,
+  'save rule': 4,
+  'toggle rule': 2,
+  'replace rules': 2,
+  'toggle tag': 1,
+  calibrate: 1,
+  'replace hardware': 1,
+  'toggle ingest': 2,
+  'lose worker': 3,
+  checkpoint: 1,
+};
+type CommandKind = keyof typeof WEIGHTS;
+
+const isKilled = fc.constantFrom(false, false, true);
+const rawValue = fc.constantFrom(NORMAL, 7, 8, 9, 14, LOW);
+const ARGUMENTS: Record<CommandKind, fc.Arbitrary<Partial<Command>>> = {
+  // More than one reading makes a steady sensor.
+  measure: fc.record({ metric, raw: rawValue, count: fc.constantFrom(1, 1, 1, 4) }),
+  'save rule': fc.record({ ruleId, limits, isKilled }),
+  'toggle rule': fc.record({ ruleId, isKilled }),
+  'replace rules': fc.record({ ruleId, limits, isKilled }),
+  'toggle tag': fc.record({ isKilled }),
+  calibrate: fc.record({ metric, offset: fc.constantFrom(-2, 2), isKilled }),
+  'replace hardware': fc.record({ isKilled }),
+  'toggle ingest': fc.record({ retryS: fc.constantFrom(2, 20, 60), isBatched: fc.boolean() }),
+  'lose worker': fc.record({ isGraceful: fc.boolean(), isReplaced: fc.boolean() }),
+  checkpoint: fc.constant({}),
+};
+
+/** A command has only the fields that its kind uses. */
+interface Command {
+  readonly kind: CommandKind;
+  readonly metric: string;
+  readonly raw: number;
+  readonly count: number;
+  readonly ruleId: string;
+  readonly limits: Limits;
+  readonly isKilled: boolean;
+  readonly offset: number;
+  readonly retryS: number;
+  readonly isBatched: boolean;
+  readonly isGraceful: boolean;
+  readonly isReplaced: boolean;
+}
+
+const commands = fc.oneof(
+  ...(Object.keys(WEIGHTS) as CommandKind[]).map((kind) => ({
+    weight: WEIGHTS[kind],
+    arbitrary: ARGUMENTS[kind].map((fields) => ({ kind, ...fields }) as Command),
+  })),
+);
+
+const gapS = fc.constantFrom(2, 2, 2, 4, 4, 10, 10, 10, 30, 30, 90, 90, 200, 90_000);
+
+class HistoryBuilder {
+  readonly events: HistoryEvent[] = [];
+  #atS = 0;
+  #registry: Registry = { rules: {}, hasTag: true, calibrations: [] };
+  #isWorkerUp = true;
+  #downSinceS: number | undefined;
+  #queue: Sample[] = [];
+  readonly #isLow = new Map<string, boolean | 'unknown'>();
+
+  run(waitS: number, next: Command): void {
+    // An outage is shorter than a day.
+    this.#atS += this.#downSinceS === undefined ? waitS : Math.min(waitS, 200);
+    const { rules, hasTag, calibrations } = this.#registry;
+    const saved = (id: string, rule: Limits, enabled: boolean) => ({
+      [id]: { ...rule, enabled, version: (rules[id]?.version ?? 0) + 1 },
+    });
+    const known = rules[next.ruleId];
+    switch (next.kind) {
+      case 'measure':
+        return this.#measure(next.metric, next.raw, next.count);
+      case 'save rule':
+        return this.#change({ rules: { ...rules, ...saved(next.ruleId, next.limits, true) } }, next.isKilled);
+      case 'toggle rule':
+        if (known === undefined) return undefined;
+        return this.#change({ rules: { ...rules, ...saved(next.ruleId, known, !known.enabled) } }, next.isKilled);
+      case 'replace rules': {
+        const disabled = Object.entries(rules).flatMap(([id, rule]) => Object.entries(saved(id, rule, false)));
+        const replaced = { ...Object.fromEntries(disabled), ...saved(next.ruleId, next.limits, true) };
+        return this.#change({ rules: replaced }, next.isKilled);
+      }
+      case 'toggle tag':
+        return this.#change({ hasTag: !hasTag }, next.isKilled);
+      case 'calibrate': {
+        const added = { metric: next.metric, offset: next.offset, fromS: this.#atS };
+        return this.#change({ calibrations: [...calibrations, added] }, next.isKilled);
+      }
+      case 'replace hardware':
+        for (const lost of this.#queue.splice(0)) this.#isLow.set(lost.metric, 'unknown');
+        return this.#change({ replacedS: this.#atS, enrolledS: undefined }, next.isKilled);
+      case 'toggle ingest':
+        return this.#toggleIngest(next.retryS, next.isBatched);
+      case 'lose worker':
+        if (next.isGraceful && this.#isWorkerUp) this.#add({ kind: 'checkpoint' });
+        if (this.#isWorkerUp) this.#add({ kind: 'kill' });
+        this.#isWorkerUp = false;
+        return next.isReplaced ? this.#startWorker() : undefined;
+      case 'checkpoint':
+        return this.#isWorkerUp ? this.#add({ kind: 'checkpoint' }) : this.#startWorker();
+    }
+  }
+
+  finish(): readonly HistoryEvent[] {
+    this.#atS += 2;
+    if (this.#downSinceS !== undefined) this.#toggleIngest(2, true);
+    this.#startWorker();
+    this.#atS += SETTLE_S;
+    this.#add({ kind: 'wait' });
+    return this.events;
+  }
+
+  #add(event: Happening): void {
+    this.events.push({ atS: this.#atS, ...event });
+  }
+
+  #startWorker(): void {
+    if (!this.#isWorkerUp) this.#add({ kind: 'start' });
+    this.#isWorkerUp = true;
+  }
+
+  /** A change takes effect when a worker sees it, so one is running. */
+  #change(changes: Partial<Registry>, killed: boolean): void {
+    this.#startWorker();
+    this.#registry = { ...this.#registry, ...changes };
+    this.#add({ kind: 'change', registry: this.#registry, isKilled: killed });
+  }
+
+  #measure(name: string, raw: number, count: number): void {
+    // A value passes through a range on its way from one end to the other.
+    const isJump = (raw === LOW) !== (this.#isLow.get(name) ?? false);
+    this.#isLow.set(name, raw === LOW);
+    const values = [...(isJump ? [NORMAL] : []), ...Array.from({ length: count }, () => raw)];
+    for (const value of values) {
+      const sample = { metric: name, timeS: this.#atS, raw: value };
+      if (this.#downSinceS === undefined) this.#send([[sample]]);
+      else this.#queue.push(sample);
+      this.#atS += count === 1 ? 2 : 10;
+    }
+  }
+
+  #send(messages: readonly (readonly Sample[])[]): void {
+    const { replacedS, enrolledS } = this.#registry;
+    if (replacedS !== undefined && enrolledS === undefined) this.#change({ enrolledS: this.#atS }, false);
+    this.#add({ kind: 'messages', messages });
+  }
+
+  #toggleIngest(retryS: number, isBatched: boolean): void {
+    if (this.#downSinceS === undefined) {
+      this.#downSinceS = this.#atS;
+      this.#add({ kind: 'ingest down' });
+      this.#atS += OUTAGE_NOTICED_S;
+      return;
+    }
+    this.#downSinceS = undefined;
+    this.#add({ kind: 'ingest up' });
+    if (this.#queue.length === 0) return;
+    this.#atS += retryS;
+    this.#send(isBatched ? [[...this.#queue]] : this.#queue.map((sample) => [sample]));
+    const isLate = this.#queue.splice(0).some(({ timeS }) => this.#atS - timeS > LATE_S);
+    if (isLate) this.#atS += AFTER_LATE_UPLOAD_S;
+  }
+}
+
+export const histories: fc.Arbitrary<readonly HistoryEvent[]> = fc
+  .array(fc.tuple(gapS, commands), { maxLength: 24, size: 'max' })
+  .map((steps) => {
+    const builder = new HistoryBuilder();
+    for (const [waitS, next] of steps) builder.run(waitS, next);
+    return builder.finish();
+  });

@@ -1,0 +1,159 @@
+import assert from 'node:assert/strict';
+import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
+import type { DeviceRecordJson } from '../../../contracts/redis/registry.ts';
+import type { Rule } from '../../../core/detection/rules/rule.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
+import { LOWER_LIMIT, type HistoryEvent, type Registry, type RuleVersion, type Sample } from './histories.ts';
+import { Oracle } from './oracle.ts';
+
+export const DEVICE = 'dev-1';
+const START_S = 1_700_000_000;
+const BASE_RULE = thresholdRule({ status: 'Actual', unit: 'Cel' });
+
+export interface ToldTransition {
+  readonly rule: string;
+  readonly kind: string;
+  readonly at_us: number;
+  readonly evidence: { readonly replaced_by?: string | undefined };
+}
+
+/** A shard, its log and its worker, on a clock that the history sets. Times are Unix microseconds. */
+export interface ShardUnderTest {
+  project(rules: readonly Rule[], device: DeviceRecordJson): Promise<void> | void;
+  /** @param outages an ongoing one ends at Infinity */
+  setOutages(outages: readonly (readonly [number, number])[]): void;
+  append(pack: AdmittedPack): Promise<void> | void;
+  /** Lets the worker do all that it can at this time. Starts one if there is none. */
+  work(nowUs: number): Promise<void> | void;
+  checkpoint(): Promise<void> | void;
+  /** The worker is gone, with all that it has not checkpointed. */
+  kill(): Promise<void> | void;
+  /** Live transitions in the order of their publication, and those of past alerts. */
+  readonly told: readonly ToldTransition[];
+}
+
+/** The caller awaits each step if its shard needs that: promises would double the time of a run in memory. */
+type Steps = Generator<Promise<void> | void, void>;
+
+const msOf = (timeS: number): number => (START_S + timeS) * 1000;
+const usOf = (timeS: number): number => msOf(timeS) * 1000;
+
+function ruleOf(id: string, rule: RuleVersion): Rule {
+  return {
+    ...BASE_RULE,
+    id,
+    version: rule.version,
+    enabled: rule.enabled,
+    scope: { metrics: [rule.metric], ...(rule.needsTag && { tags: ['cold'] }) },
+    when: rule.when === 'below' ? 'below' : 'above',
+    limit: rule.limit,
+    clear_limit: rule.clearLimit,
+    duration_s: rule.durationS,
+    clear_after_s: rule.clearAfterS,
+    ...(rule.when === 'range' && { or_below: { limit: LOWER_LIMIT, clear_limit: LOWER_LIMIT } }),
+  } as Rule;
+}
+
+function deviceOf({ hasTag, calibrations, replacedS, enrolledS }: Registry): DeviceRecordJson {
+  return {
+    id: DEVICE,
+    class: 'fixed',
+    disabled: false,
+    site: null,
+    owner: null,
+    position: null,
+    zones: [],
+    tags: hasTag ? ['cold'] : [],
+    status: 'Actual',
+    keys: {},
+    metrics: {},
+    calibrations: calibrations.map(({ metric, offset, fromS }) => ({
+      metric,
+      offset,
+      due_on: '2099-01-01',
+      in_force_from: new Date(msOf(fromS)).toISOString(),
+      ended_at: null,
+    })),
+    ...(replacedS !== undefined && { replaced_ms: msOf(replacedS) }),
+    ...(enrolledS !== undefined && { hardware_since_ms: msOf(enrolledS) }),
+  };
+}
+
+function packOf(samples: readonly Sample[], atS: number, nonce: number): AdmittedPack {
+  const metrics = [...new Set(samples.map(({ metric }) => metric))];
+  return {
+    device: DEVICE,
+    key: 'thumbprint',
+    nonce,
+    created_us: usOf(atS),
+    received_us: usOf(atS),
+    metrics,
+    units: metrics.map(() => 'Cel'),
+    metric: samples.map(({ metric }) => metrics.indexOf(metric)),
+    time_us: samples.map(({ timeS }) => usOf(timeS)),
+    value: samples.map(({ raw }) => raw),
+  } as unknown as AdmittedPack;
+}
+
+function describe({ rule, kind, at_us: atUs, evidence }: ToldTransition): string {
+  const what = evidence.replaced_by === undefined ? kind : `replaced by ${evidence.replaced_by}`;
+  return `${rule} ${what}@${atUs / 1e6 - START_S}`;
+}
+
+/** A siren sounds while any alert is active, so the alert that takes over has to come first. */
+function assertNoGapInHandovers(told: readonly ToldTransition[]): void {
+  const active = new Set<string>();
+  for (const { rule, kind, evidence } of told) {
+    if (evidence.replaced_by !== undefined) assert.ok(active.has(evidence.replaced_by), `${rule} ended too early`);
+    if (kind === 'raised') active.add(rule);
+    else active.delete(rule);
+  }
+}
+
+/**
+ * Plays a history, and before each event compares all that has been told with the oracle, so that an alert can be
+ * neither early nor late.
+ */
+export function* playAgainstOracle(events: readonly HistoryEvent[], shard: ShardUnderTest): Steps {
+  const oracle = new Oracle();
+  const outages: [number, number][] = [];
+  let isWorkerUp = true;
+  let nonce = 0;
+  yield shard.project([], deviceOf({ rules: {}, hasTag: true, calibrations: [] }));
+  for (const event of events) {
+    const nowUs = usOf(event.atS);
+    isWorkerUp ||= event.kind === 'start';
+    oracle.advanceTo(event.atS);
+    if (isWorkerUp) {
+      yield shard.work(nowUs);
+      const told = shard.told.map(describe).sort();
+      const expected = oracle.told.toSorted();
+      if (told.join() !== expected.join())
+        assert.fail(`by ${event.atS} s: ${told.join()} instead of ${expected.join()}`);
+    }
+    oracle.apply(event);
+    if (event.kind === 'messages')
+      for (const samples of event.messages) yield shard.append(packOf(samples, event.atS, (nonce += 1)));
+    if (event.kind === 'change') yield* change(shard, event, nowUs);
+    if (event.kind === 'ingest down') outages.push([nowUs, Infinity]);
+    if (event.kind === 'ingest up') outages.at(-1)![1] = nowUs;
+    if (event.kind === 'checkpoint') yield shard.checkpoint();
+    if (event.kind === 'kill') yield shard.kill();
+    isWorkerUp &&= event.kind !== 'kill';
+    shard.setOutages(outages);
+  }
+  assertNoGapInHandovers(shard.told);
+}
+
+/** A worker checkpoints every second, so a replay never reaches further back than the last change. */
+function* change(shard: ShardUnderTest, event: HistoryEvent & { kind: 'change' }, nowUs: number): Steps {
+  const rules = Object.entries(event.registry.rules).map(([id, rule]) => ruleOf(id, rule));
+  if (event.isKilled) yield shard.checkpoint();
+  yield shard.project(rules, deviceOf(event.registry));
+  yield shard.work(nowUs);
+  if (event.isKilled) {
+    yield shard.kill();
+    yield shard.work(nowUs);
+  }
+  yield shard.checkpoint();
+}
