@@ -12,6 +12,7 @@ import { THIS_BUILD } from '../support/process.ts';
 import {
   assertReadingsStoredOnce,
   CONTROL_PLANE,
+  describeMinuteDropping,
   describePacking,
   ingestPortOf,
   needs,
@@ -80,6 +81,31 @@ test('0.3.0: its data opens with packing off, and its services are recognised', 
   // Fails if the release takes a process of this build for an older one.
   await runReleasedCommand(platform, ['chunks', 'enable']);
   assert.deepEqual(await describePacking(platform), { isEnabled: false, waitsFor: undefined });
+  await town.assertIntact();
+  await town.assertPendingAreDelivered();
+  await assertReadingsStoredOnce(platform, fleet, town.network.acknowledged);
+  await runReleasedCommand(platform, ['audit', 'verify']);
+  await assertHistoryIsComplete(platform.stores, [subscriber]);
+});
+
+test('0.4.0: its data opens with its minutes kept, and its services are recognised', await needs('0.4.0'), async () => {
+  const release = await buildRelease('0.4.0');
+  await using platform = await startPlatform(SETTINGS, release);
+  using subscriber = await Subscriber.connect(release, platform.alertsUrl);
+  await using town = new Town('town', await startControlPlane(platform), ingestPortOf(platform));
+  await town.create(10);
+  await town.createExtended();
+  await town.createRelay();
+  await town.raiseEarthquake();
+  await using fleet = await startLoad(platform);
+  await subscriber.receives(20);
+  assert.equal(await withRedis(platform.stores.redisUrl, (redis) => findOutdatedReader(redis, '0.4.0')), 'worker');
+
+  await upgradeStopped(platform, CONTROL_PLANE);
+  await platform.accepts(100);
+  await subscriber.receives(20);
+  assert.deepEqual(await describePacking(platform), { isEnabled: true, waitsFor: undefined });
+  assert.deepEqual(await describeMinuteDropping(platform), { isEnabled: false, waitsFor: undefined });
   await town.assertIntact();
   await town.assertPendingAreDelivered();
   await assertReadingsStoredOnce(platform, fleet, town.network.acknowledged);

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { buildRelease } from '../../testbed/releases/build-release.ts';
 import { PREVIOUS_RELEASE } from '../../testbed/releases/releases.ts';
 import { assertHistoryIsComplete, Subscriber } from '../support/compat/alert-history.ts';
+import { ColdStore } from '../support/compat/cold-store.ts';
 import { migrateWith, replaceWorker, restartWith, startLoad } from '../support/compat/rolling-upgrade.ts';
 import { Town } from '../support/compat/town.ts';
 import { startPlatform, type TestPlatform } from '../support/platform.ts';
@@ -10,6 +11,7 @@ import { THIS_BUILD } from '../support/process.ts';
 import {
   assertReadingsStoredOnce,
   CONTROL_PLANE,
+  describeMinuteDropping,
   describePacking,
   ingestPortOf,
   needs,
@@ -37,7 +39,7 @@ async function switchDataPlane(
 }
 
 test(
-  `${PREVIOUS_RELEASE}: a rolling upgrade under load and its rollback lose and duplicate nothing`,
+  `${PREVIOUS_RELEASE}: a rolling upgrade under load, its rollback and a second upgrade lose and duplicate nothing`,
   await needs(PREVIOUS_RELEASE),
   async () => {
     const release = await buildRelease(PREVIOUS_RELEASE);
@@ -49,10 +51,13 @@ test(
       await town.create(longitude);
       await town.createExtended();
       await town.createRelay();
+      await town.createProbesAndRecords();
       await town.raiseEarthquake();
     };
     await using before = new Town('before', admin, ingestPortOf(platform));
     await foundTown(before, 10);
+    const coldStore = new ColdStore(admin, ingestPortOf(platform), platform.stores.redisUrl);
+    await coldStore.raiseAlert();
     await using fleet = await startLoad(platform);
 
     // The released API writes to the migrated tables, while workers and notifiers of both versions run.
@@ -62,9 +67,12 @@ test(
       await platform.start('notifier', THIS_BUILD);
       await foundTown(during, 20);
     });
-    // Both versions read packed days, so packing continues.
+    // Both versions read packed days and their dropped minutes, so both continue.
     assert.deepEqual(await describePacking(platform), { isEnabled: true, waitsFor: undefined });
+    assert.deepEqual(await describeMinuteDropping(platform), { isEnabled: true, waitsFor: undefined });
     await restartWith(platform, THIS_BUILD, 'api');
+    await coldStore.warmWithoutRule();
+    await coldStore.assertAlertIsActive();
     for (const town of [before, during]) {
       await town.assertIntact();
       await town.assertPendingAreDelivered();
@@ -77,16 +85,27 @@ test(
     await switchDataPlane(platform, release, released);
     const towns = [before, during, after];
     await after.network.send('after-rollback', [1]);
-    await assertReadingsStoredOnce(
-      platform,
-      fleet,
-      towns.flatMap(({ network }) => network.acknowledged),
-    );
+    // The release moves the checkpoint past this reading, and leaves whatever else this version keeps there as it was.
+    await coldStore.recoverWithoutRule();
+    const acknowledged = [...towns.flatMap(({ network }) => network.acknowledged), ...coldStore.acknowledged];
+    await assertReadingsStoredOnce(platform, fleet, acknowledged);
     await Promise.all(CONTROL_PLANE.map((service) => restartWith(platform, release, service)));
     await platform.start('jobs', release);
     for (const town of towns) await town.assertIntact();
     await after.assertPendingAreDelivered();
     await runReleasedCommand(platform, ['audit', 'verify']);
+    await coldStore.assertAlertIsActive();
     await assertHistoryIsComplete(platform.stores, [released, current]);
+
+    // The second upgrade finds state that both versions have written.
+    await migrateWith(platform, THIS_BUILD);
+    await replaceWorker(platform, THIS_BUILD, () => coldStore.assertAlertIsActive());
+    await restartWith(platform, THIS_BUILD, 'ingest');
+    await restartWith(platform, THIS_BUILD, 'api');
+    await coldStore.addFirstRule();
+    await coldStore.assertAlertIsActive();
+    await coldStore.endAlertByReading();
+    await assertHistoryIsComplete(platform.stores, [released, current]);
+    await coldStore.assertRecoveredHasNoAlert();
   },
 );

@@ -61,7 +61,8 @@ export async function assertHistoryIsComplete(
   for (const { gaps } of subscribers) assert.deepEqual(gaps, []);
 }
 
-async function loadTransitions(redisUrl: string): Promise<ReadonlyMap<string, Transition>> {
+/** The alert stream, by cursor. */
+export async function loadTransitions(redisUrl: string): Promise<ReadonlyMap<string, Transition>> {
   const redis = new Redis(redisUrl);
   const entries = await redis.xrange(redisKeys.alerts, '-', '+');
   redis.disconnect();

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { Webhook } from 'standardwebhooks';
 import type { Alert } from '../../../contracts/api/alerts.ts';
+import type { ReportSchedule } from '../../../contracts/api/report-schedules.ts';
 import { ShellyModel } from '../channels/relays.ts';
 import { eventually } from '../eventually.ts';
 import { headersOf, HookReceiver } from '../hook-receiver.ts';
@@ -11,6 +12,7 @@ import { SeismicNetwork } from './seismic-network.ts';
 
 const PASSWORD = 'a long and unusual passphrase';
 const OUTAGE = { status: 503, headers: { 'retry-after': '3600' } };
+const CERTIFICATE_SHA256 = 'ab'.repeat(32);
 
 interface Delivery {
   readonly id: string;
@@ -35,9 +37,12 @@ export class Town implements AsyncDisposable {
   readonly #admin: ApiClient;
   readonly #receiver = new HookReceiver();
   readonly #relay = new HookReceiver();
+  /** The address of servers that only have to be configured. */
+  readonly #placeholder = new HookReceiver();
   readonly #logins: ApiClient[] = [];
   /** Expected JSON by API path. */
   readonly #resources = new Map<string, object>();
+  #schedule: ReportSchedule | undefined;
   #webhookSecret = '';
   #pending: readonly Delivery[] = [];
 
@@ -100,6 +105,14 @@ export class Town implements AsyncDisposable {
     this.#resources.set(`/channels/${id}`, { ...channel, settings: { preset: 'shelly' } }).set(`/routes/${id}`, route);
   }
 
+  /** Adds what release 0.4.0 lacks. */
+  async createProbesAndRecords(): Promise<void> {
+    await this.#placeholder.start();
+    await this.#createProbeWatch();
+    await this.#createEditedSchedule();
+    await this.#followCatalogue();
+  }
+
   /** Raises an earthquake while the webhook receiver is down, which leaves a retry and an escalation pending. */
   async raiseEarthquake(): Promise<void> {
     this.#receiver.replies.push(...Array.from({ length: 1000 }, () => OUTAGE));
@@ -140,6 +153,7 @@ export class Town implements AsyncDisposable {
     for (const [path, expected] of this.#resources) {
       assert.deepEqual(compareJson(expected, await this.#admin.call('GET', path), path), []);
     }
+    await this.#assertScheduleIsIntact();
   }
 
   /**
@@ -169,7 +183,7 @@ export class Town implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await Promise.all([this.#receiver, this.#relay].map((server) => server[Symbol.asyncDispose]()));
+    await Promise.all([this.#receiver, this.#relay, this.#placeholder].map((server) => server[Symbol.asyncDispose]()));
   }
 
   get #email(): string {
@@ -221,6 +235,69 @@ export class Town implements AsyncDisposable {
     });
     this.#logins.push(session, session.withToken(secret));
     this.#resources.set(`/accounts/${account.handle}`, account);
+  }
+
+  /** A rule that watches each probe, a webhook that follows maintenance, and a relay with a pinned certificate. */
+  async #createProbeWatch(): Promise<void> {
+    const id = `${this.#name}-probes`;
+    const definition = {
+      kind: 'absence',
+      id,
+      severity: 'Minor',
+      headline: 'A probe is silent',
+      scope: { metrics: ['fridge', 'freezer'], tags: [id] },
+      absent_s: 600,
+      per_metric: true,
+      removed_probes: [`${this.#name}-0/freezer`],
+    };
+    await this.#admin.call('POST', '/rules', definition);
+    const { url } = this.#placeholder;
+    const channels = [
+      { id, url, settings: { follows_maintenance: true } },
+      {
+        id: `${id}-pinned`,
+        url: url.replace('http:', 'https:'),
+        settings: { preset: 'shelly', certificate_sha256: CERTIFICATE_SHA256 },
+      },
+    ];
+    for (const { settings, ...channel } of channels) {
+      await this.#admin.call('POST', '/channels', { kind: 'webhook', name: channel.id, ...channel, ...settings });
+      this.#resources.set(`/channels/${channel.id}`, { settings });
+    }
+    const route = { id, rules: [id], channels: channels.map((channel) => channel.id), urgency_by_shaking: true };
+    await this.#admin.call('POST', '/routes', route);
+    this.#resources.set(`/rules/${id}`, { definition }).set(`/routes/${id}`, route);
+  }
+
+  async #createEditedSchedule(): Promise<void> {
+    const id = `${this.#name}-mail`;
+    const server = { host: '127.0.0.1', port: this.#placeholder.port, security: 'none', from: 'alerts@example.org' };
+    await this.#admin.call('POST', '/channels', { id, kind: 'email', name: id, ...server });
+    const schedule = { tags: [this.#name], channel: id, recipients: [this.#email] };
+    const added = await this.#admin.call<ReportSchedule>('POST', '/report-schedules', {
+      ...schedule,
+      period: 'weekly',
+    });
+    const edited = { ...schedule, period: 'monthly' };
+    this.#schedule = await this.#admin.call<ReportSchedule>('PUT', `/report-schedules/${added.id}`, edited);
+  }
+
+  async #assertScheduleIsIntact(): Promise<void> {
+    if (this.#schedule === undefined) return;
+    const { id, tags, period, channel, recipients } = this.#schedule;
+    const { items } = await this.#admin.call<{ items: ReportSchedule[] }>('GET', '/report-schedules');
+    const stored = items.find((schedule) => schedule.id === id);
+    assert.deepEqual(compareJson({ tags, period, channel, recipients }, stored, 'schedule'), []);
+  }
+
+  /** These settings belong to the installation, so the next town replaces the address. */
+  async #followCatalogue(): Promise<void> {
+    const name = 'Observatory';
+    const centre = { name, url: this.#placeholder.url };
+    await this.#admin.call('PUT', '/data-centres', { items: [centre] });
+    await this.#admin.call('PATCH', '/track-record/settings', { catalogue: centre, public: true });
+    this.#resources.set('/data-centres', { items: [{ name, url: '<text>' }] });
+    this.#resources.set('/track-record', { settings: { catalogue: { name, url: '<text>' }, public: true } });
   }
 
   async #listDeliveries(): Promise<readonly Delivery[]> {

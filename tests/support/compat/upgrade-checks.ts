@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { withRedis } from '../../../cli/stores/with-stores.ts';
-import { loadPackingEnabled } from '../../../control/system/chunks/chunk-setting.ts';
+import { loadMinuteDroppingEnabled, loadPackingEnabled } from '../../../control/system/chunks/chunk-setting.ts';
 import { findOutdatedReader } from '../../../platform/redis/outdated-readers.ts';
 import { readLedger, type AcknowledgedReading } from '../../../runtime/audit/ledger.ts';
 import { findCommit } from '../../../testbed/releases/build-release.ts';
@@ -47,6 +47,12 @@ export async function describePacking({ stores }: TestPlatform): Promise<object>
   await using database = openDatabase(stores.databaseUrl);
   const waitsFor = await withRedis(stores.redisUrl, findOutdatedReader);
   return { isEnabled: await loadPackingEnabled({ database }), waitsFor };
+}
+
+export async function describeMinuteDropping({ stores }: TestPlatform): Promise<object> {
+  await using database = openDatabase(stores.databaseUrl);
+  const waitsFor = await withRedis(stores.redisUrl, (redis) => findOutdatedReader(redis, '0.4.0'));
+  return { isEnabled: await loadMinuteDroppingEnabled({ database }), waitsFor };
 }
 
 /** Starts the API and the notifier of the platform's release, and signs in. */
