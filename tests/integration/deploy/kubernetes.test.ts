@@ -255,30 +255,32 @@ describe(
       assert.match(secret('worker/database-url'), /@(postgres-[012]\.postgres:5432[,/]){3}telltale$/);
     });
 
-    for (const overlay of ['small', 'large']) {
-      test(
-        `${overlay}: the documented upgrade from ${PREVIOUS_RELEASE} replaces the image, and keeps the secrets and the replicas`,
-        needs(PREVIOUS_RELEASE),
-        async () => {
-          await installRelease(PREVIOUS_RELEASE, overlay);
-          const readImages = async () =>
-            new Set((await get('deploy,statefulset', '..image')).match(/(?<=\btelltale:)\S+/g));
-          const readSecrets = () => shell(`cat deploy/kubernetes/overlays/${overlay}/secrets/*/*-url`);
-          assert.deepEqual(await readImages(), new Set([PREVIOUS_RELEASE]));
-          const secrets = await readSecrets();
-          await copyManifests();
+    for (const release of ['0.4.0', PREVIOUS_RELEASE] as const) {
+      for (const overlay of ['small', 'large']) {
+        test(
+          `${overlay}: the documented upgrade from ${release} replaces the image, and keeps the secrets and the replicas`,
+          needs(release),
+          async () => {
+            await installRelease(release, overlay);
+            const readImages = async () =>
+              new Set((await get('deploy,statefulset', '..image')).match(/(?<=\btelltale:)\S+/g));
+            const readSecrets = () => shell(`cat deploy/kubernetes/overlays/${overlay}/secrets/*/*-url`);
+            assert.deepEqual(await readImages(), new Set([release]));
+            const secrets = await readSecrets();
+            await copyManifests();
 
-          // No pod becomes ready here, so the test cannot wait for the rollout.
-          await shell(
-            documented('rollout status')
-              .replace(/^npm run build|^.*rollout status.*$/gm, '')
-              .replaceAll('small', overlay),
-          );
-          assert.deepEqual(await readImages(), new Set([VERSION]));
-          assert.equal(await readSecrets(), secrets);
-          await assertScaled();
-        },
-      );
+            // No pod becomes ready here, so the test cannot wait for the rollout.
+            await shell(
+              documented('rollout status')
+                .replace(/^npm run build|^.*rollout status.*$/gm, '')
+                .replaceAll('small', overlay),
+            );
+            assert.deepEqual(await readImages(), new Set([VERSION]));
+            assert.equal(await readSecrets(), secrets);
+            await assertScaled();
+          },
+        );
+      }
     }
 
     for (const overlay of ['small', 'large']) {
