@@ -167,12 +167,13 @@ const reportActionSchema = z.object({
 export type ReportAction = z.infer<typeof reportActionSchema>;
 
 const reportExcursionSchema = excursionSchema.extend({
+  /** The last of the alerts that covered it, which also gives `headline` and `state`. */
   alert: z.string(),
   headline: z.string(),
   severity: severitySchema,
   status: capStatusSchema,
   state: alertStateSchema,
-  /** When the alert was cancelled, after which the excursion was no longer followed. */
+  /** When that alert was cancelled. `ended_at` is then the recovery that later readings show, if any. */
   cancelled_at: timestampSchema.nullable(),
   /** It was cancelled because monitoring ended, as in maintenance, and not as a false alarm. */
   unmonitored: z.boolean(),
@@ -196,7 +197,7 @@ const reportDeviceSchema = z.object({
   /** The period ended before the device was added, and before its first reading. */
   before_service: z.boolean(),
   metrics: z.array(reportMetricSchema),
-  /** Every alert of the device that overlaps the period, oldest first. */
+  /** Every excursion that overlaps the period, oldest first, once however many alerts covered it. */
   excursions: z.array(reportExcursionSchema),
   /** Periods in which the device raised no alerts, oldest first. */
   maintenance: z.array(maintenanceSchema),

@@ -161,7 +161,10 @@ function ExcursionRecord({ excursion, device, clock }: ExcursionProps) {
         {excursion.ended_beyond_other_limit === true && (
           <li class="flagged">{texts.value.excursion.endedBeyondOtherLimit}</li>
         )}
-        {state === 'cancelled' && measure === 'value' && <li class="flagged">{t.notFollowed}</li>}
+        {state === 'cancelled' && excursion.ended_at !== null && <li class="flagged">{noEnd}</li>}
+        {state === 'cancelled' && excursion.ended_at === null && measure === 'value' && (
+          <li class="flagged">{t.notFollowed}</li>
+        )}
         {spansGap && <li>{t.spansGap}</li>}
         {mkt && (
           <li>

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import type { Excursion } from '../../../contracts/api/alerts.ts';
 import type { Evidence } from '../../../core/alerts/alert.ts';
+import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
 import type { MeasuredExcursion, StoredAlert } from '../alerts/stored-alert.ts';
 import { toIsoTimestamp, toIsoTimestampOrNull } from '../alerts/wire.ts';
 
@@ -50,6 +51,8 @@ export interface ExcursionOutline extends Pick<Excursion, 'measure' | 'condition
   /** Whether a hold time, a mute or a schedule can have delayed the alert. */
   readonly isRaiseDelayed: boolean;
   readonly isClearDelayed: boolean;
+  /** New limits ended the alert, so `endedMs` is no recovery. */
+  readonly isEndedByRuleChange: boolean;
   readonly recoveryThreshold: number | undefined;
   /** In a range, the recovery threshold of the other side. */
   readonly oppositeRecoveryThreshold: number | undefined;
@@ -82,8 +85,13 @@ export function outlineExcursion(alert: ExcursionSource): ExcursionOutline | und
   const condition = conditionOf(measure, lower === undefined ? rule.when : 'below', value, limit);
   // An alert that starts at a higher severity level has that level's limit in its evidence.
   const isLevel = rule.when === condition && rule.levels.some((level) => level.limit === limit);
-  const startedMs = beganMs - (measure === 'silence' ? (raise.measure ?? 0) : rule.duration_s) * 1000;
-  const clearDelayMs = measure === 'silence' ? 0 : rule.clear_after_s * 1000;
+  const heldMs = (measure === 'silence' ? (raise.measure ?? 0) : rule.duration_s) * 1000;
+  // A handover does not wait for the new rule's hold time.
+  const startedMs =
+    raise.replaces === undefined ? beganMs - heldMs : Math.min(beganMs, (reading?.time_us ?? Infinity) / 1000);
+  const recoveryThreshold = (lower ?? rule).clear_limit;
+  const isEndedByRuleChange = measure === 'value' && isClearedByNewLimits(alert, raise, condition, recoveryThreshold);
+  const clearDelayMs = measure === 'silence' || isEndedByRuleChange ? 0 : rule.clear_after_s * 1000;
   const clearedMs = alert.state === 'cleared' ? alert.ended_ms : null;
   // A timer can raise the alert during an outage, after the time of the delayed reading that resolves it.
   const isEndClamped = measure === 'value' && clearedMs === beganMs;
@@ -100,7 +108,8 @@ export function outlineExcursion(alert: ExcursionSource): ExcursionOutline | und
     value: value ?? null,
     endedMs: clearedMs === null ? null : Math.max(startedMs, Math.min(clearedMs - clearDelayMs, recoveredMs)),
     isRaiseDelayed: parsed === undefined || rule.duration_s > 0 || rule.schedule !== undefined || rule.mutes.length > 0,
-    recoveryThreshold: (lower ?? rule).clear_limit,
+    recoveryThreshold,
+    isEndedByRuleChange,
     oppositeRecoveryThreshold: (lower === undefined ? rule.or_below : rule)?.clear_limit,
     oppositeThreshold: (lower === undefined ? rule.or_below : rule)?.limit,
     windowS: rule.counter === true ? undefined : rule.over_s,
@@ -124,11 +133,16 @@ function conditionOf(
 }
 
 /** Whether a later version of the rule resolved the alert at a value that the original one would not have accepted. */
-function isEndedByRuleChange({ state, evidence }: ExcursionSource, outline: ExcursionOutline): boolean {
-  const { measure, condition, raise, recoveryThreshold: recovery } = outline;
-  const value = evidence.readings.at(-1)?.value;
-  if (state !== 'cleared' || measure !== 'value' || value === undefined) return false;
-  if (evidence.rule_version === raise.rule_version || evidence.unit !== raise.unit) return false;
+function isClearedByNewLimits(
+  { state, evidence }: ExcursionSource,
+  raise: Evidence,
+  condition: Excursion['condition'],
+  recovery: number | undefined,
+): boolean {
+  const reading = evidence.readings.at(-1);
+  if (state !== 'cleared' || reading === undefined || evidence.rule_version === raise.rule_version) return false;
+  const value = converterBetween(evidence.unit ?? '', raise.unit ?? '')?.convert(reading.value);
+  if (value === undefined) return false;
   const isPast = (limit: number): boolean =>
     condition === 'below' ? value < limit : (condition === 'beyond' ? Math.abs(value) : value) > limit;
   // Without the original rule, as in a notification while PostgreSQL is down, the evidence still has its limit.
@@ -162,7 +176,8 @@ export function toApiExcursion(
   const measured = alert.excursion ?? undefined;
   const isCurrent = measured?.version === alert.version;
   const startedMs = measured?.started_ms ?? outline.startedMs;
-  const endedMs = isCurrent ? measured.ended_ms : outline.endedMs;
+  const knownEndMs = isCurrent ? measured.ended_ms : outline.endedMs;
+  const endedMs = knownEndMs === null ? null : Math.max(startedMs, knownEndMs);
   const endedAfterMs = isCurrent ? measured.ended_after_ms : undefined;
   // A peak from before the alert ended may have been exceeded since.
   const peak = isCurrent || alert.state === 'active' ? measured?.peak : pastPeakOf(alert, outline);
@@ -179,7 +194,7 @@ export function toApiExcursion(
     value,
     unit: hasUnit ? (raise.unit ?? (Object.hasOwn(units, metric) ? units[metric] : null) ?? null) : null,
     ...(outline.windowS !== undefined && { window_s: outline.windowS }),
-    ...(isEndedByRuleChange(alert, outline) && { ended_by_rule_change: true as const }),
+    ...(outline.isEndedByRuleChange && { ended_by_rule_change: true as const }),
     ...(isEndedBeyondOtherLimit(alert, outline) && { ended_beyond_other_limit: true as const }),
     ...(endedAfterMs !== undefined && { ended_after: toIsoTimestamp(endedAfterMs) }),
     started_at: toIsoTimestamp(startedMs),

@@ -14,7 +14,7 @@ import {
   type NamedSeries,
 } from '../../../platform/postgres/readings/read-series.ts';
 import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
-import { unixMsSql, type MeasuredExcursion } from '../alerts/stored-alert.ts';
+import { SELECT_ALERT_SQL, unixMsSql, type MeasuredExcursion, type StoredAlert } from '../alerts/stored-alert.ts';
 import { outlineExcursion, type ExcursionOutline, type ExcursionSource } from './excursion.ts';
 import { findPrecedingReading } from './preceding-reading.ts';
 import { withOffsets } from '../../fleet/calibrations/list-calibrations.ts';
@@ -63,20 +63,22 @@ export async function measureExcursion(
   const isValue = outline.measure === 'value';
   const isBoolean = isValue && typeof newest.value === 'boolean';
   const isPast = (value: number, limit: number): boolean => excess(outline, convert(value)) > excess(outline, limit);
-  let startedMs = known?.started_ms ?? outline.startedMs;
+  const inheritedMs = await findInheritedStartMs(database, alert, outline);
+  let startedMs = inheritedMs ?? known?.started_ms ?? outline.startedMs;
   // Repeated for every measurement, because a backlog can arrive after the reading that raised the alert.
-  if (isValue && first !== undefined) {
-    const fromMs = await findPreviousEndMs(database, alert);
+  if (isValue && first !== undefined && inheritedMs === undefined) {
+    const fromMs = await findPreviousEndMs(database, alert, outline);
     const run = await findRun(database, series, fromMs, outline.startedMs, (value) => isPast(value, outline.threshold));
     // Retention may have deleted the first readings of a run that was measured before.
     startedMs = run.isComplete ? run.startMs : Math.min(startedMs, run.startMs);
   }
   let { endedMs } = outline;
+  const hasRecovery = isValue && !outline.isEndedByRuleChange;
   const { recoveryThreshold: recovery } = outline;
   // A backlog may show a recovery before the live reading that resolved the alert.
   if (
     endedMs !== null &&
-    isValue &&
+    hasRecovery &&
     recovery !== undefined &&
     (outline.isClearDelayed || outline.metrics.length === 1)
   ) {
@@ -89,6 +91,9 @@ export async function measureExcursion(
   const range = { fromUs: toUs(startedMs), toUs: toUs((isValue ? endedMs : null) ?? alert.ended_ms ?? Infinity) + 1 };
   const alike = all.filter(({ unit }) => unit === series.unit);
   const peaks: Peak[] = [known?.peak ?? null];
+  // A reading from before the start still held then.
+  if (isValue && !isBoolean && first !== undefined && first.timeUs < range.fromUs)
+    peaks.push({ metric: series.name, value: convert(Number(first.value)), at_ms: startedMs });
   for (const each of isBoolean ? [] : alike) {
     if (isValue) {
       const found = await readExtremeReading(database, each, range, (value) => excess(outline, convert(value)));
@@ -97,7 +102,7 @@ export async function measureExcursion(
   }
   // Contacts usually report only changes, so their silence is no gap.
   const endedAfterMs =
-    isValue && !isBoolean && endedMs !== null ? await findEndGapMs(database, evidenceSeries, endedMs) : undefined;
+    hasRecovery && !isBoolean && endedMs !== null ? await findEndGapMs(database, evidenceSeries, endedMs) : undefined;
   return {
     version: alert.version,
     started_ms: startedMs,
@@ -109,7 +114,11 @@ export async function measureExcursion(
 }
 
 /** The start of the gap that ends with the recovery, if there is one. */
-async function findEndGapMs(database: Queryable, series: NamedSeries, endedMs: number): Promise<number | undefined> {
+export async function findEndGapMs(
+  database: Queryable,
+  series: NamedSeries,
+  endedMs: number,
+): Promise<number | undefined> {
   const last = await findPrecedingReading(database, series, endedMs);
   return last?.isBeforeLongGap === true ? last.timeMs : undefined;
 }
@@ -131,14 +140,44 @@ function highestOf(outline: ExcursionOutline, peaks: readonly Peak[]): Peak {
   return highest !== null && excess(outline, highest.value) >= raised - Math.abs(raised) * 1e-9 ? highest : null;
 }
 
-/** An excursion cannot start before the previous alert of its rule and device was resolved. Cancelling is no recovery. */
-async function findPreviousEndMs(database: Queryable, alert: ExcursionSource): Promise<number> {
+/**
+ * An excursion cannot start before the previous alert of its rule and device was resolved, nor before one of another rule
+ * that was resolved earlier than this alert's hold time: the limits were different then. Cancelling is no recovery.
+ */
+async function findPreviousEndMs(
+  database: Queryable,
+  alert: ExcursionSource,
+  outline: ExcursionOutline,
+): Promise<number> {
   const { rows } = await database.query<{ ended_ms: number | null }>(
-    `SELECT ${unixMsSql('ended_at')} AS ended_ms FROM alerts
-     WHERE rule_id = $1 AND subject = $2 AND state <> 'cancelled' AND raised_at < to_timestamp($3::float8) ORDER BY raised_at DESC LIMIT 1`,
-    [alert.rule_id, alert.subject, (alert.began_ms - 1) / 1000],
+    `SELECT ${unixMsSql('greatest(own.ended_at, other.ended_at)')} AS ended_ms FROM (SELECT) one
+     LEFT JOIN (SELECT ended_at FROM alerts
+       WHERE rule_id = $1 AND subject = $2 AND state <> 'cancelled' AND raised_at < to_timestamp($3::float8)
+       ORDER BY raised_at DESC LIMIT 1) own ON true
+     LEFT JOIN (SELECT ended_at FROM alerts a JOIN alert_transitions t ON t.alert_id = a.id AND t.version = 1
+       WHERE rule_id <> $1 AND subject = $2 AND state = 'cleared' AND status = 'Actual' AND rule_kind = 'threshold'
+         AND ended_at < to_timestamp($4::float8) AND t.evidence->'readings'->-1->>'metric' = $5
+       ORDER BY ended_at DESC LIMIT 1) other ON true`,
+    [alert.rule_id, alert.subject, (alert.began_ms - 1) / 1000, outline.startedMs / 1000, outline.metric],
   );
   return rows[0]?.ended_ms ?? -Infinity;
+}
+
+/** The start of the alert that this one has taken over, so that new limits do not move it. */
+async function findInheritedStartMs(
+  database: Queryable,
+  alert: ExcursionSource,
+  { raise, metric }: ExcursionOutline,
+): Promise<number | undefined> {
+  if (raise.replaces === undefined) return undefined;
+  const { rows } = await database.query<StoredAlert>(
+    `${SELECT_ALERT_SQL} WHERE a.subject = $2 AND a.rule_id = $3 AND NOT a.past AND a.raised_at < to_timestamp($4::float8)
+     ORDER BY a.raised_at DESC LIMIT 1`,
+    [null, alert.subject, raise.replaces, (alert.began_ms - 1) / 1000],
+  );
+  const [old] = rows;
+  if (old === undefined || old.state === 'cleared' || outlineExcursion(old)?.metric !== metric) return undefined;
+  return (old.is_excursion_final === true ? old.excursion : await measureExcursion(database, old))?.started_ms;
 }
 
 /**

@@ -4,46 +4,104 @@ import type { ReportAction, ReportExcursion } from '../../../contracts/api/recor
 import type { Severity } from '../../../core/alerts/alert.ts';
 import { isSeverityAtLeast } from '../../../core/notifications/route-match.ts';
 import { successResult } from '../../../core/result.ts';
+import { DAY_MS } from '../../../core/time/units.ts';
 import type { Actor } from '../../actor.ts';
 import { alertVisibleSql, SELECT_ALERT_SQL, type StoredAlert } from '../../alerting/alerts/stored-alert.ts';
 import { toApiAlerts } from '../../alerting/alerts/to-alert-response.ts';
 import { runThrottled } from '../../alerting/backtest/database-budget.ts';
+import { outlineExcursion } from '../../alerting/excursions/excursion.ts';
 import { tokenNameSql } from '../../identity/tokens/token-names.ts';
 import { fieldErrorOutcome, type Outcome } from '../../outcome.ts';
-import { joinRestored, type AlertExcursion } from './join-restored.ts';
+import { knownUntilMs, type AlertExcursion } from './alert-excursion.ts';
+import { joinExcursions, type JoinedExcursion } from './join-excursions.ts';
 import { budgetOf } from './select-series.ts';
 
-const MAX_EXCURSIONS = 2000;
+const MAX_ALERTS = 2000;
 /** `toApiAlerts` measures at most this many excursions that the worker has not saved. */
 const ALERTS_PER_STATEMENT = 10;
 
-/** Lists a device's alerts that overlap the period, with the values of the alerts API and what people did about them. */
+interface Period {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/** Lists a device's excursions that overlap the period, each as a whole, with what people did about them. */
 export async function listExcursions(
   database: Pool,
   actor: Actor,
   device: string,
-  { fromMs, toMs }: { readonly fromMs: number; readonly toMs: number },
+  period: Period,
 ): Promise<Outcome<ReportExcursion[]>> {
   // A rule with a hold time raises its alert after the excursion has started, so look beyond the end of the period.
-  const { rows: candidates } = await database.query<{ id: string }>(
-    `SELECT a.id FROM alerts a WHERE a.subject = $2 AND a.rule_kind IS DISTINCT FROM 'quorum' AND ${alertVisibleSql('$1')}
-       AND a.raised_at < $4::timestamptz + interval '1 day' AND (a.ended_at IS NULL OR a.ended_at >= $3)
-     LIMIT ${MAX_EXCURSIONS + 1}`,
-    [actor.zones, device, new Date(fromMs).toISOString(), new Date(toMs).toISOString()],
-  );
-  if (candidates.length > MAX_EXCURSIONS) {
-    return fieldErrorOutcome('to', `includes more than ${MAX_EXCURSIONS} alerts of ${device}: choose a shorter period`);
+  let searched = { fromMs: period.fromMs, toMs: period.toMs + DAY_MS };
+  const found = await findAlerts(database, actor, device, searched);
+  if (found.filter(({ is_within: isWithin }) => isWithin).length > MAX_ALERTS) {
+    return fieldErrorOutcome('to', `includes more than ${MAX_ALERTS} alerts of ${device}: choose a shorter period`);
   }
-  const excursions: AlertExcursion[] = [];
-  for (let first = 0; first < candidates.length; first += ALERTS_PER_STATEMENT) {
-    const ids = candidates.slice(first, first + ALERTS_PER_STATEMENT).map(({ id }) => id);
-    excursions.push(...(await runThrottled(budgetOf(database), () => loadExcursions(database, actor, ids))));
+  const alerts: AlertExcursion[] = [];
+  const seen = new Set<string>();
+  let listed: JoinedExcursion[] = [];
+  let ids = found.map(({ id }) => id);
+  // An excursion that reaches outside the searched span can have further alerts there.
+  while (ids.length > 0) {
+    for (const id of ids) seen.add(id);
+    for (let first = 0; first < ids.length; first += ALERTS_PER_STATEMENT) {
+      const batch = ids.slice(first, first + ALERTS_PER_STATEMENT);
+      alerts.push(...(await runThrottled(budgetOf(database), () => loadExcursions(database, actor, batch))));
+    }
+    listed = (await joinExcursions(database, device, alerts)).filter((each) => overlaps(each, period));
+    const fromMs = Math.min(searched.fromMs, ...listed.map(({ excursion }) => Date.parse(excursion.started_at)));
+    const toMs = Math.max(searched.toMs, ...listed.map(({ excursion }) => knownUntilMs(excursion)));
+    if (fromMs === searched.fromMs && toMs === searched.toMs) break;
+    searched = { fromMs, toMs };
+    const related = await findAlerts(
+      database,
+      actor,
+      device,
+      searched,
+      listed.flatMap((each) => each.alerts),
+    );
+    ids = related.map(({ id }) => id).filter((id) => !seen.has(id));
   }
-  return successResult(
-    (await joinRestored(database, device, excursions))
-      .filter(({ started_at: startedAt }) => Date.parse(startedAt) < toMs)
-      .sort((a, b) => Date.parse(a.started_at) - Date.parse(b.started_at)),
+  return successResult(listed.map(({ excursion }) => excursion));
+}
+
+const overlaps = ({ excursion, alerts }: JoinedExcursion, { fromMs, toMs }: Period): boolean =>
+  Date.parse(excursion.started_at) < toMs &&
+  (knownUntilMs(excursion) >= fromMs || alerts.some(({ endedMs }) => endedMs >= fromMs));
+
+/**
+ * Finds the alerts within a span, and each rule's nearest one on either side, whose excursion may reach into it.
+ * @param relatedTo limits those within the span to the rules and metrics of these alerts
+ */
+async function findAlerts(
+  database: Pool,
+  actor: Actor,
+  device: string,
+  { fromMs, toMs }: Period,
+  relatedTo?: readonly AlertExcursion[],
+) {
+  const { rows } = await database.query<{ id: string; is_within: boolean }>(
+    `WITH own AS (
+       SELECT a.id, a.rule_id, a.raised_at, a.ended_at, a.raised_at >= to_timestamp($4::float8) AS is_later,
+         coalesce(a.ended_at < to_timestamp($3::float8), false) AS is_earlier
+       FROM alerts a WHERE a.subject = $2 AND a.rule_kind IS DISTINCT FROM 'quorum' AND ${alertVisibleSql('$1')})
+     (SELECT id, true AS is_within FROM own WHERE NOT is_earlier AND NOT is_later
+        AND ($5::text[] IS NULL OR rule_id = ANY($5) OR (SELECT evidence->'readings'->-1->>'metric'
+          FROM alert_transitions WHERE alert_id = own.id AND version = 1) = ANY($6::text[]))
+      ORDER BY raised_at LIMIT ${MAX_ALERTS + 1})
+     UNION (SELECT DISTINCT ON (rule_id) id, false FROM own WHERE is_earlier ORDER BY rule_id, raised_at DESC)
+     UNION (SELECT DISTINCT ON (rule_id) id, false FROM own WHERE is_later ORDER BY rule_id, raised_at)`,
+    [
+      actor.zones,
+      device,
+      fromMs / 1000,
+      toMs / 1000,
+      relatedTo?.map(({ rule }) => rule) ?? null,
+      relatedTo?.map(({ excursion }) => excursion.metric) ?? null,
+    ],
   );
+  return rows;
 }
 
 async function loadExcursions(database: Pool, actor: Actor, ids: readonly string[]): Promise<AlertExcursion[]> {
@@ -53,6 +111,7 @@ async function loadExcursions(database: Pool, actor: Actor, ids: readonly string
     'SELECT DISTINCT alert_id, severity FROM alert_transitions WHERE alert_id = ANY($1) AND severity IS NOT NULL',
     [ids],
   );
+  const recoveryThresholds = new Map(rows.map((row) => [row.id, outlineExcursion(row)?.recoveryThreshold]));
   return (await toApiAlerts(database, actor, rows)).map((alert) => {
     const { id, headline, status, state, excursion = outlineUnknownKind(alert) } = alert;
     // The highest severity: an alert's own is its last one, which falls as the value recovers.
@@ -76,7 +135,14 @@ async function loadExcursions(database: Pool, actor: Actor, ids: readonly string
         .filter((action) => action.alert_id === id)
         .map(({ kind, at, by, name, text }) => ({ kind, at: at.toISOString(), by, name, text })),
     };
-    return { rule: alert.rule.id, beganMs: Date.parse(alert.began_at), continues: alert.continues, excursion: listed };
+    return {
+      rule: alert.rule.id,
+      beganMs: Date.parse(alert.began_at),
+      endedMs: alert.ended_at === null ? Infinity : Date.parse(alert.ended_at),
+      continues: alert.continues,
+      recoveryThreshold: recoveryThresholds.get(id),
+      excursion: listed,
+    };
   });
 }
 

@@ -200,6 +200,8 @@ function mayBeBoolean({ measure, value, threshold, raise }: ExcursionOutline): b
 /** An alert that was raised without delay usually starts at its own reading, so its first message need not wait for that. */
 function needsReadings(alert: ExcursionRequest, outline: ExcursionOutline): boolean {
   const { state, wasSuppressed } = alert;
-  const mayStartEarlier = outline.isRaiseDelayed || wasSuppressed || isAged(alert);
+  const { replaces, readings } = outline.raise;
+  const isValueHeld = replaces !== undefined || (readings.at(-1)?.time_us ?? Infinity) / 1000 < outline.startedMs;
+  const mayStartEarlier = outline.isRaiseDelayed || isValueHeld || wasSuppressed || isAged(alert);
   return state !== 'active' || (outline.measure === 'value' && mayStartEarlier) || mayBeBoolean(outline);
 }

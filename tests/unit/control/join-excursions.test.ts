@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import pg from 'pg';
 import { RESTORED_NOTE } from '../../../contracts/alerts/alert-transition.ts';
 import type { ReportExcursion } from '../../../contracts/api/records.ts';
-import { joinRestored } from '../../../control/fleet/records/join-restored.ts';
+import { joinExcursions } from '../../../control/fleet/records/join-excursions.ts';
 
 test('a silence that outlasts a restore is one excursion, although its new alert names no metric', async () => {
   const [start, at] = ['2026-01-01T10:00:00.000Z', '2026-01-01T11:00:00.000Z'];
@@ -36,11 +36,16 @@ test('a silence that outlasts a restore is one excursion, although its new alert
     cancelled_at: at,
     actions,
   };
-  const alerts = [first, next].map((excursion, beganMs) => ({ rule: 'silent', beganMs, excursion }));
+  const alerts = [first, next].map((excursion, beganMs) => ({
+    rule: 'silent',
+    beganMs,
+    endedMs: beganMs + 1,
+    excursion,
+  }));
   // Overlapping excursions need no query, so the pool never connects.
-  const listed = await joinRestored(new pg.Pool(), 'fridge', alerts);
+  const listed = await joinExcursions(new pg.Pool(), 'fridge', alerts);
   assert.deepEqual(
-    listed.map(({ alert, metric }) => [alert, metric]),
+    listed.map(({ excursion: { alert, metric } }) => [alert, metric]),
     [['next', 'freezer']],
   );
 });
