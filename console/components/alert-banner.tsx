@@ -4,15 +4,13 @@ import { currentUser } from '../api/session.ts';
 import { formatTimeOfDay, formatShortDate, roundDuration, type LocaleSettings } from '../format/times.ts';
 import { userLocale, texts, type Texts } from '../i18n/texts.ts';
 import { isRaiseTimeUnknown } from '../live/raise-time.ts';
+import { describePlatformCancellation } from './alert-text.ts';
 import { Icon, severityIcon } from './icon.tsx';
 
 /** Describes the alert's state: resolved, cancelled, unacknowledged, or who acknowledged it. */
-export function describeAlertState(
-  { acknowledged, state, unmonitored, warned_only: isWarnedOnly }: Alert,
-  t: Texts,
-  localeSettings: LocaleSettings,
-): string {
-  if (state === 'cancelled') return unmonitored ? t.alert.unmonitored : t.alert.cancelled;
+export function describeAlertState(alert: Alert, t: Texts, localeSettings: LocaleSettings): string {
+  const { acknowledged, state, warned_only: isWarnedOnly } = alert;
+  if (state === 'cancelled') return describePlatformCancellation(alert, t) ?? t.alert.cancelled;
   if (state === 'cleared') return t.alert.resolved;
   if (isWarnedOnly) return t.alert.outsideZones;
   if (acknowledged === null) return t.alert.unacknowledged;

@@ -83,3 +83,12 @@ export function summariseAlertEvidence(
 /** The time under which an alert is listed: when its cause began, where that is known. */
 export const startedMsOf = (alert: Alert): number =>
   Date.parse(alert.excursion?.started_at ?? (alert.past === true ? alert.began_at : alert.raised_at));
+
+/** Why the platform cancelled the alert; undefined if it did not. */
+export function describePlatformCancellation(
+  alert: Pick<Alert, 'unmonitored' | 'replaced_by'>,
+  t: Texts,
+): string | undefined {
+  if (alert.replaced_by !== undefined) return t.alert.handedOver;
+  return alert.unmonitored ? t.alert.unmonitored : undefined;
+}

@@ -125,6 +125,8 @@ export const en = {
     resolved: 'Resolved',
     cancelled: 'Cancelled',
     unmonitored: 'Monitoring stopped',
+    handedOver: 'Moved to another rule',
+    successor: 'The limits changed. Open the alert that took over',
     peakAt: (device: string, value: string) => `Peak at ${device}: ${value}.`,
     whenResolved: (value: string) => `Value when resolved: ${value}.`,
     measured: (value: string) => `Value: ${value}.`,

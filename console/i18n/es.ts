@@ -129,6 +129,8 @@ export const es: Texts = {
     resolved: 'Resuelta',
     cancelled: 'Cancelada',
     unmonitored: 'Vigilancia interrumpida',
+    handedOver: 'Pasa a otra regla',
+    successor: 'Los límites cambiaron. Abrir la alerta que tomó el relevo',
     peakAt: (device, value) => `Pico en ${device}: ${value}.`,
     whenResolved: (value) => `Valor al resolverse: ${value}.`,
     measured: (value) => `Valor: ${value}.`,

@@ -174,6 +174,8 @@ export const alertSchema = z.object({
   unmonitored: z.literal(true).optional(),
   /** Id of the alert that maintenance cancelled, and that this one continues. */
   continues: z.string().optional(),
+  /** With `unmonitored`: id of the alert that took this one over when the limits changed. Not in webhooks. */
+  replaced_by: z.string().optional(),
 });
 export type Alert = z.infer<typeof alertSchema>;
 export const alertsSchema = pageSchemaOf(alertSchema);

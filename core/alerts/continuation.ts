@@ -16,18 +16,30 @@ export const pausedAlertSchema = z.object({
 });
 export type PausedAlert = z.infer<typeof pausedAlertSchema>;
 
-/** Makes a transition part of the alert that continues `paused`. A higher severity needs a new acknowledgement. */
+type Acknowledgement = Pick<PausedAlert, 'acknowledged_by' | 'acknowledged_until_us'>;
+
+/** The acknowledgement that a new alert keeps from an earlier one. A higher severity needs a new one. */
+export function inheritAcknowledgement(
+  earlier: Acknowledgement & Pick<PausedAlert, 'severity'>,
+  severity: Severity,
+  nowUs: number,
+): Acknowledgement {
+  const { acknowledged_by: by, acknowledged_until_us: untilUs } = earlier;
+  const lasts = by !== undefined && nowUs < (untilUs ?? Infinity) && isSeverityAtLeast(earlier.severity, severity);
+  return lasts ? { acknowledged_by: by, acknowledged_until_us: untilUs } : {};
+}
+
+/** Makes a transition part of the alert that continues `paused`. */
 export function asContinuation<T extends { readonly severity: Severity; readonly evidence: Evidence }>(
   transition: T,
-  { alert_id: alert, severity, acknowledged_by: by, acknowledged_until_us: untilUs }: PausedAlert,
+  paused: PausedAlert,
   nowUs: number,
   recovered = false,
 ): T {
-  const lasts = by !== undefined && nowUs < (untilUs ?? Infinity) && isSeverityAtLeast(severity, transition.severity);
   return {
     ...transition,
-    evidence: { ...transition.evidence, continues: { alert, recovered } },
-    ...(lasts && { acknowledged_by: by, acknowledged_until_us: untilUs }),
+    evidence: { ...transition.evidence, continues: { alert: paused.alert_id, recovered } },
+    ...inheritAcknowledgement(paused, transition.severity, nowUs),
   };
 }
 

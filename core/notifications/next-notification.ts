@@ -60,16 +60,18 @@ export function nextNotificationForIntegration(
  * them.
  *
  * @param firstVersion the first version that the route matched
+ * @param knowsPredecessor the person was notified of an alert that this one has taken over
  */
 export function nextNotificationForPerson(
   alert: TrackedAlert,
   history: readonly Delivery[],
   firstVersion: number,
   wantsAllClear: boolean,
+  knowsPredecessor = false,
 ): RequiredNotification | undefined {
   const { latest, levelVersion } = alert;
   const informed = deliveriesSinceLastAllClear(alert, history).filter(isDeliverySettled);
-  const isContinued = latest.evidence.continues !== undefined;
+  const isContinued = knowsPredecessor || latest.evidence.continues !== undefined;
   if (alert.end === null) {
     const isWorse = informed.every(
       (delivery) =>
@@ -81,12 +83,13 @@ export function nextNotificationForPerson(
     if (informed.length > 0) return alertStateNotification(snapshot, 'updated', 'worsened');
     const raised = alertStateNotification(snapshot, 'raised', 'raised');
     if (!isContinued) return raised;
-    // People know of the alert from before the maintenance, and are told again only once it is unacknowledged.
+    // People know of the alert from before the maintenance or handover, and are told again only once it is unacknowledged.
     return alert.unacknowledged === null ? undefined : { ...raised, dueMs: alert.unacknowledged.sinceMs };
   }
   if (informed.some((delivery) => isAlertEndNotification(delivery) && delivery.version >= latest.version))
     return undefined;
-  if (latest.kind === 'cancelled') return mayHaveBeenNotified(history) ? endNotification(alert, true) : undefined;
+  if (latest.kind === 'cancelled')
+    return knowsPredecessor || mayHaveBeenNotified(history) ? endNotification(alert, true) : undefined;
   const isStarted = isContinued || informed.length > 0 || history.some(({ arrived }) => arrived === 'yes');
   return !isStarted || wantsAllClear ? endNotification(alert, isStarted) : undefined;
 }

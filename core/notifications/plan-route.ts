@@ -11,6 +11,13 @@ import {
   shakingExposureOfZones,
   type ShakingExposure,
 } from './earthquake-notifications.ts';
+import {
+  decideHandoverEnd,
+  findInheritedProgress,
+  inheritedHistoryOf,
+  type Handovers,
+  type Predecessor,
+} from './handover.ts';
 import { holdForEstimate, holdLateStart, machineStartDeadlineMs } from './late-warning.ts';
 import {
   mayHaveBeenNotified,
@@ -44,6 +51,7 @@ import {
 export interface DeliveryPlanContext {
   readonly plan: DeliveryPlan;
   readonly routing: RoutingConfig;
+  readonly handovers: Handovers;
   readonly storms: Parameters<typeof applyAlertStormLimit>[0];
   readonly nowMs: number;
   /** The newest version that any route has sent to a destination, by alert and destination. */
@@ -66,18 +74,12 @@ export function planRouteDeliveries(
   if (alert.rule === PAGE_EXERCISE_RULE) return before;
   const route = isDrillAlert(alert) ? toDrillRoute(context.routing, stored) : stored;
   if (route === undefined || route.disabled) return before;
-  const isSameReach = String(before?.reach) === String(route.reach);
-  const progress = before
-    ? isSameReach
-      ? before
-      : { ...before, reach: route.reach }
-    : match(context, alert, route, evaluated);
-  if (
-    progress === undefined ||
-    !passes(context.routing, route, alert, { ...alert.latest, severity: alert.peak.severity })
-  ) {
-    return progress;
-  }
+  const inherited = findInheritedProgress(route, alert, context.handovers.predecessorsOf(alert));
+  const matched = before ?? inherited ?? match(context, alert, route, evaluated);
+  if (matched === undefined) return undefined;
+  const progress = String(matched.reach) === String(route.reach) ? matched : { ...matched, reach: route.reach };
+  const atPeak = { ...alert.latest, severity: alert.peak.severity };
+  if (inherited === undefined && !passes(context.routing, route, alert, atPeak)) return progress;
   return new RoutePlanner(context, alert, route, progress, firstChangeAfterMs(alert, evaluated)).run();
 }
 
@@ -133,6 +135,7 @@ class RoutePlanner {
   readonly #scope: DeliveryScope;
   readonly #quietUntilMs: number;
   readonly #placeIntensities: Delivery['placeIntensities'];
+  readonly #predecessors: readonly Predecessor[];
   #progress: RouteNotificationState;
 
   constructor(
@@ -146,6 +149,7 @@ class RoutePlanner {
     this.#alert = alert;
     this.#route = route;
     this.#progress = progress;
+    this.#predecessors = context.handovers.predecessorsOf(alert);
     this.#scope = { alert, route: route.id, everyChannel: route.route.every_channel, changedMs };
     this.#quietUntilMs = quietUntilMs(context.routing, route.route, alert, context.nowMs);
     this.#placeIntensities = listedPlaceIntensities(alert.latest.evidence, context.routing.places ?? []);
@@ -166,12 +170,12 @@ class RoutePlanner {
       findFallbackChains(routing, this.#route, { to, channels }, zoned),
     );
     const isEscalated = (chain: FallbackChain): boolean =>
-      chain.some((hop) =>
-        this.#historyOf(hop).some((each) => each.purpose === 'escalation' && isDeliverySettled(each)),
-      );
+      chain.some((hop) => this.#historyOf(hop).some(isSentEscalation) || this.#inheritedEscalationsOf(hop).length > 0);
     const notified = distinct([...first, ...steps.flat().filter(isEscalated)], this.#scope);
     for (const chain of notified) {
-      plan.want(this.#scope, chain, (hop, position) => this.#stateUpdateFor(hop, position));
+      plan.want(this.#scope, chain, (hop, position) =>
+        decideHandoverEnd(this.#context, this.#alert, hop, this.#stateUpdateFor(hop, position)),
+      );
     }
     // Nobody needs to acknowledge a drill.
     if (isDrillAlert(this.#alert)) return this.#progress;
@@ -193,6 +197,12 @@ class RoutePlanner {
 
   #historyOf(hop: ChannelRecipient): readonly Delivery[] {
     return this.#context.plan.historyOf(this.#scope, hop);
+  }
+
+  #inheritedEscalationsOf(hop: ChannelRecipient): readonly Delivery[] {
+    return inheritedHistoryOf(this.#predecessors, hop).filter(
+      (each) => each.route === this.#route.id && isSentEscalation(each),
+    );
   }
 
   #locationOf(hop: ChannelRecipient): readonly string[] | null {
@@ -237,9 +247,11 @@ class RoutePlanner {
     if (!isEndOwed && isInterruptedDrillAlert(alert)) return undefined;
     const exposure = this.#exposureOf(hop);
     if (!channel.isMachine) {
+      const wantsAllClear = isEndOwed || this.#route.route.all_clear;
+      const knowsPredecessor = mayHaveBeenNotified(inheritedHistoryOf(this.#predecessors, hop));
       const need =
         exposure === undefined
-          ? nextNotificationForPerson(alert, history, this.#progress.version, isEndOwed || this.#route.route.all_clear)
+          ? nextNotificationForPerson(alert, history, this.#progress.version, wantsAllClear, knowsPredecessor)
           : nextEarthquakeWarningForPerson(
               alert,
               history,
@@ -315,10 +327,18 @@ class RoutePlanner {
         const key = keyOf(chain, this.#scope);
         const step = counts.get(key) ?? 0;
         counts.set(key, step + 1);
+        if (this.#wasEscalatedBeforeHandover(chain, step)) continue;
         const request = { purpose: 'escalation', version, step, stepIndex, dueMs } as const;
         this.#context.plan.want(this.#scope, chain, (hop) => this.#escalationFor(hop, request));
       }
     }
+  }
+
+  #wasEscalatedBeforeHandover(chain: FallbackChain, step: number): boolean {
+    const sinceMs = this.#alert.unacknowledged?.sinceMs ?? Infinity;
+    return chain.some((hop) =>
+      this.#inheritedEscalationsOf(hop).some((each) => each.step === step && each.dueMs >= sinceMs),
+    );
   }
 
   /** Reminds a machine that had the alert before its acknowledgement expired or was released. */
@@ -348,6 +368,9 @@ class RoutePlanner {
     this.#context.plan.want(this.#scope, people, (hop) => this.#escalationFor(hop, request));
   }
 }
+
+const isSentEscalation = (delivery: Delivery): boolean =>
+  delivery.purpose === 'escalation' && isDeliverySettled(delivery);
 
 /** Identifies a chain's recipient: its person, or else its first channel. */
 function keyOf(chain: FallbackChain, { everyChannel }: DeliveryScope): string {

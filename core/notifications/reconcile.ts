@@ -8,6 +8,7 @@ import { DeliveryPlan, type DeliveryIdFactory, type RequiredNotification } from 
 import { deliveryDestinationKey, type Delivery, isStateUpdate, isDeliverySettled } from './delivery.ts';
 import { isDrillAlert, isInterruptedDrillAlert } from './drill-routing.ts';
 import { nextEarthquakeWarningForPerson, toShakingExposure } from './earthquake-notifications.ts';
+import { decideHandoverEnd, type Handovers } from './handover.ts';
 import { nextNotificationForIntegration, mayHaveBeenNotified, nextNotificationForPerson } from './next-notification.ts';
 import type { AlertNotificationState, NotificationLog } from './notification-log.ts';
 import {
@@ -108,6 +109,7 @@ export interface NotificationReconcileInput {
   /** Alerts of one rule and subject, oldest first. Only the last can be active. */
   readonly alerts: readonly TrackedAlert[];
   readonly routing: RoutingConfig;
+  readonly handovers: Handovers;
   readonly log: NotificationLog;
   readonly storms: AlertStormWindows;
   /** Unix milliseconds. */
@@ -137,6 +139,7 @@ const MAX_BACKLOG = 100;
 export function reconcileNotifications({
   alerts,
   routing,
+  handovers,
   log,
   storms,
   nowMs,
@@ -148,6 +151,7 @@ export function reconcileNotifications({
   const context: DeliveryPlanContext = {
     plan,
     routing,
+    handovers,
     nowMs,
     sentVersions: findSentVersions(log.deliveries),
     storms: {
@@ -241,7 +245,7 @@ function planMandatoryEnds(context: DeliveryPlanContext, alert: TrackedAlert): v
     const need = channel.isMachine
       ? nextNotificationForIntegration(alert, own, first, nowMs)
       : nextNotificationForPerson(alert, mayBeOn ? own : history, first, true);
-    plan.want(scope, [hop], () => need);
+    plan.want(scope, [hop], () => decideHandoverEnd(context, alert, hop, need));
   }
 }
 

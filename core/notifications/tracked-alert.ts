@@ -85,6 +85,10 @@ export interface TrackedAlert {
     readonly isRelease?: boolean;
   } | null;
   readonly end: AlertEndCause | null;
+  /** Ids of the alerts that this one has taken over. */
+  readonly predecessors?: readonly string[] | undefined;
+  /** The rule whose alert has taken this one over. */
+  readonly replacedBy?: string | undefined;
   /** True if the alert was never live: it had ended when its readings arrived, or it ended during maintenance. */
   readonly isPast?: boolean | undefined;
   /** True for an actual earthquake that was seen while active. Public subscribers are notified of it. */
@@ -128,6 +132,7 @@ export function applyAlertChange(before: TrackedAlert | undefined, change: Alert
     levelVersion: isSameLevel ? before.levelVersion : latest.version,
     unacknowledged: isAcknowledgementChanged ? unacknowledgedOf(latest, isRelease) : before.unacknowledged,
     end,
+    ...replacementOf(change),
   };
 }
 
@@ -230,11 +235,15 @@ function startTracking(change: AlertChange): TrackedAlert {
     levelVersion: latest.version,
     unacknowledged: unacknowledgedOf(latest),
     end: endCauseOf(change),
+    ...replacementOf(change),
     ...(change.kind === 'raised' && isLate && { detectionDelayMs: delayMs }),
     ...((change.past === true || isRecoveryInMaintenance(change)) && { isPast: true }),
     ...(change.kind === 'raised' && change.rule_kind !== 'quorum' && { raiseEvidence: change.evidence }),
   };
 }
+
+const replacementOf = ({ evidence }: AlertChange): Pick<TrackedAlert, 'replacedBy'> =>
+  evidence.replaced_by === undefined ? {} : { replacedBy: evidence.replaced_by };
 
 function toSnapshot(change: AlertChange, previous: TrackedAlertVersion | undefined): TrackedAlertVersion {
   const { acknowledged_by: by, acknowledged_until_us: untilUs, evidence } = change;

@@ -242,6 +242,18 @@ export class NotificationWorld {
     this.#append({ ...before, ...changes[action] });
   }
 
+  /** Another rule takes over the alert of `dev-1`. `between` runs after the new alert is raised, before the old one ends. */
+  handOver(rule: string, severity: Severity, between = (): void => undefined): void {
+    const old = this.activeAlert();
+    assert.ok(old);
+    const evidence = { ...old.evidence, replaces: old.rule };
+    const id = `alert-${this.alerts.size + 1}`;
+    this.#append({ ...old, alert_id: id, version: 0, kind: 'raised', actor: 'detection', rule, severity, evidence });
+    between();
+    const last = { rule_version: 1, readings: [], replaced_by: rule };
+    this.#append({ ...old, kind: 'cancelled', actor: 'detection', evidence: last });
+  }
+
   /** A failover has lost the alert. */
   loseAlert(id: string): void {
     this.#dispatcher.endAsLost(id, this.nowMs);

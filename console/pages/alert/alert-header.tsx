@@ -91,6 +91,13 @@ export function AlertHeader({ alert, hasAllStations, onAlertChange }: AlertHeade
             <a href={`/alerts/${alert.continues}`}>{t.alert.continues}</a>
           </p>
         )}
+        {alert.replaced_by !== undefined && (
+          <p class="why">
+            <a class="link" href={`/alerts/${alert.replaced_by}`}>
+              {t.alert.successor}
+            </a>
+          </p>
+        )}
         {alert.past === true && (
           <p class="why">{t.sensorHealth[alert.rule.kind === 'quorum' ? 'pastEventHint' : 'pastAlertHint']}</p>
         )}

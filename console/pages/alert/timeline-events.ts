@@ -1,5 +1,6 @@
 import type { AlertDetails, AlertTransition } from '../../../contracts/api/alerts.ts';
 import { formatQuantity } from '../../format/measures.ts';
+import { describePlatformCancellation } from '../../components/alert-text.ts';
 import { formatMagnitude } from '../../components/earthquake.ts';
 import { formatExcursionValue, peakLabelOf } from '../../components/excursion-text.ts';
 import type { Texts } from '../../i18n/en.ts';
@@ -82,7 +83,7 @@ export function buildTimeline(
     const at = alert.past === true ? transition.at : transition.decided_at;
     // A past alert has the worst severity of its excursion, which may have begun with a lower one.
     const isPastRaise = alert.past === true && transition.kind === 'raised';
-    const usual = alert.unmonitored && transition.kind === 'cancelled' ? t.alert.unmonitored : text;
+    const usual = transition.kind === 'cancelled' ? (describePlatformCancellation(alert, t) ?? text) : text;
     const line = isPastRaise ? t.sensorHealth.pastAlertBegan(t.severity[transition.severity]) : usual;
     if (line !== '') addEvent(at, line, isKey, transition.note ?? more ?? foreign);
   });

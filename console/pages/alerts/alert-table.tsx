@@ -3,7 +3,12 @@ import { severitySchema } from '../../../core/alerts/alert.ts';
 import { now } from '../../api/clock.ts';
 import { SeverityBadge } from '../../components/badges.tsx';
 import { formatTimeOfDay, formatShortDate, formatTimeZone, roundDuration } from '../../format/times.ts';
-import { summariseAlertEvidence, formatAlertTitle, startedMsOf } from '../../components/alert-text.ts';
+import {
+  describePlatformCancellation,
+  summariseAlertEvidence,
+  formatAlertTitle,
+  startedMsOf,
+} from '../../components/alert-text.ts';
 import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
 
 /** Actual alerts before exercises, then by severity. Equal ones keep their order. */
@@ -73,7 +78,7 @@ function AlertTableRow({ alert }: { readonly alert: Alert }) {
           {formatAlertTitle({ ...alert, status: 'Actual' }, t)}
         </a>
         <small>
-          {alert.unmonitored === true && `${t.alert.unmonitored}. `}
+          {alert.unmonitored === true && `${describePlatformCancellation(alert, t)}. `}
           {alert.state === 'cancelled' && alert.unmonitored !== true
             ? t.alert.cancelled
             : summariseAlertEvidence(alert, t, localeSettings.locale, now.value)}

@@ -53,7 +53,8 @@ function toRow(alert: Alert): (string | number)[] {
   return [...COLUMNS.map((_, index) => cells[index] ?? ''), outcomeOf(alert)];
 }
 
-function outcomeOf({ state, unmonitored, excursion }: Alert): string {
+function outcomeOf({ state, unmonitored, replaced_by: replacedBy, excursion }: Alert): string {
+  if (replacedBy !== undefined) return 'handed_over';
   if (state === 'cancelled') return unmonitored === true ? 'monitoring_stopped' : 'false_alarm';
   if (state === 'active') return state;
   return excursion?.ended_by_rule_change === true ? 'rule_changed' : 'resolved';

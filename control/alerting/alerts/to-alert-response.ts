@@ -55,6 +55,7 @@ export function toApiAlert(
     status,
     headline,
     ...(stored.is_unmonitored === true && { unmonitored: true as const }),
+    ...(typeof stored.replaced_by === 'string' && { replaced_by: stored.replaced_by }),
     rule: { id: stored.rule_id, kind: stored.rule_kind, version: evidence.rule_version },
     device: device === undefined ? null : { id: device.id, name: device.name },
     position,

@@ -1,4 +1,5 @@
 import {
+  hasAlertEnded,
   serialiseNextAlertRecord,
   parseLatestAlertRecord,
   type LatestAlertRecord,
@@ -14,7 +15,12 @@ import {
   type ReadingLogPosition,
   type NextTransition,
 } from '../../../core/alerts/alert-state.ts';
-import { asContinuation, pausedAlertSchema, type PausedAlert } from '../../../core/alerts/continuation.ts';
+import {
+  asContinuation,
+  inheritAcknowledgement,
+  pausedAlertSchema,
+  type PausedAlert,
+} from '../../../core/alerts/continuation.ts';
 import { accumulateEvidence } from '../../../core/alerts/warned-area.ts';
 import { isSeverityAtLeast } from '../../../core/notifications/route-match.ts';
 import { RedisCallBatcher } from '../call-batcher.ts';
@@ -204,6 +210,8 @@ export class AlertLog {
     fence: LeaseFence,
   ): Promise<Transition | undefined> {
     const field = `${given.rule}|${given.subject}`;
+    const replaces = given.kind === 'raised' ? given.evidence.replaces : undefined;
+    const replaced = replaces === undefined ? undefined : await this.#readIfActive(`${replaces}|${given.subject}`);
     const decide: Decide = (state, record, nowUs) => {
       // An alert that an operator cancelled is raised again as a new alert if its severity increases.
       const exceedsCancelled =
@@ -230,7 +238,10 @@ export class AlertLog {
       const keepsSeverity =
         before?.evidence.shaking !== undefined && isSeverityAtLeast(before.severity, transition.severity);
       const severity = keepsSeverity ? before.severity : transition.severity;
-      const acknowledgement = acknowledgementFields(last?.acknowledged_by, last?.acknowledged_until_us);
+      const acknowledgement =
+        replaced === undefined
+          ? acknowledgementFields(last?.acknowledged_by, last?.acknowledged_until_us)
+          : inheritAcknowledgement(replaced, severity, nowUs);
       // Triggers have the zones of their time, and a quorum may have gained others since.
       const zones =
         given.rule_kind === 'quorum' ? [...new Set([...given.zones, ...(before?.zones ?? [])])].sort() : given.zones;
@@ -353,6 +364,11 @@ export class AlertLog {
       this.#redis.hget(redisKeys.alertRecords, field),
     ]);
     return { state: state ?? '', record: record ?? '' };
+  }
+
+  async #readIfActive(field: string): Promise<Transition | undefined> {
+    const record = parseLatestAlertRecord((await this.#read(field)).record);
+    return record === undefined || hasAlertEnded(record) ? undefined : record.transition;
   }
 
   #updateCache(field: string, stored: StoredAlert): void {

@@ -52,7 +52,10 @@ export const pagerdutyChannelType: ChannelTypeDefinition<'pagerduty'> = {
   }),
 };
 
-function eventsOf({ alert, title, text, url, reason }: AlertMessageContent, source: string): readonly Event[] {
+function eventsOf(
+  { alert, title, text, url, reason, isContinuation }: AlertMessageContent,
+  source: string,
+): readonly Event[] {
   const { id, state, version, status, severity } = alert;
   const details = { text: escapeAndTruncate(text, 10_000), state, version, status, severity };
   const payload = {
@@ -82,7 +85,7 @@ function eventsOf({ alert, title, text, url, reason }: AlertMessageContent, sour
   // A trigger only adds a log entry to an open incident. After a resolve, it opens a new one.
   if (PAGES_AGAIN.has(reason)) return [event('resolve'), trigger];
   const isAcknowledged =
-    isFullAlert(alert) && alert.acknowledged !== null && (reason === 'updated' || alert.continues !== undefined);
+    isFullAlert(alert) && alert.acknowledged !== null && (reason === 'updated' || isContinuation === true);
   return isAcknowledged ? [trigger, event('acknowledge')] : [trigger];
 }
 

@@ -70,9 +70,9 @@ export const webhookChannelType: ChannelTypeDefinition<'webhook'> = {
   },
 };
 
-/** Hides that an alert continues one from before maintenance, and the acknowledgement that it began with. */
+/** Hides that an alert continues one from before maintenance or a handover, and the acknowledgement that it began with. */
 function asNewAlert(content: AlertMessageContent): AlertMessageContent {
-  if (!isFullAlert(content.alert) || content.alert.continues === undefined) return content;
+  if (!isFullAlert(content.alert) || content.isContinuation !== true) return content;
   const { continues: _continues, ...alert } = content.alert;
   return { ...content, alert: alert.acknowledged?.at === alert.raised_at ? { ...alert, acknowledged: null } : alert };
 }

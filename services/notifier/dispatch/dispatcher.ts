@@ -2,6 +2,7 @@ import { isSirenChannel } from '../../../contracts/operations/siren-channels.ts'
 import { SEND_PRIORITY } from '../../../core/notifications/select-due-deliveries.ts';
 import { requeueDelivery, type Delivery } from '../../../core/notifications/delivery.ts';
 import { isSeverityAtLeast } from '../../../core/notifications/route-match.ts';
+import { FIXED_RECIPIENT_KEY } from '../../../core/notifications/routing.ts';
 import {
   endLostAlert,
   applyAlertChange,
@@ -226,8 +227,17 @@ export class Dispatcher {
     return configuration !== undefined && isSirenChannel(configuration);
   }
 
-  #put(alert: TrackedAlert, nowMs: number): void {
+  #put(changed: TrackedAlert, nowMs: number): void {
+    const { handovers } = this.logs;
+    const alert = handovers.withPredecessor(changed);
+    // The end of a predecessor may wait for this alert.
+    for (const { alert: earlier } of handovers.predecessorsOf(alert)) {
+      const log = this.logs.partitionOf({ alert: earlier.id, recipient: FIXED_RECIPIENT_KEY });
+      if (log !== undefined) this.#reconciler.mark(log);
+    }
     this.#reconciler.markSeries(this.logs.putAlert(alert, nowMs));
+    const successor = handovers.findUnlinkedSuccessor(alert);
+    if (successor !== undefined) this.#put(successor, nowMs);
   }
 }
 

@@ -7,6 +7,7 @@ import { endLostAlert, type TrackedAlert } from '../../../core/notifications/tra
 import { subscriberPartitionOf } from '../directory/parts.ts';
 import { notificationLogFields } from '../store/notifier-store.ts';
 import type { UncommittedChanges } from './changes.ts';
+import { HandoverLinks } from './handover-links.ts';
 import { ROUTE_DELIVERIES_PARTITION } from './routing-config-provider.ts';
 
 /** The alerts of one rule and subject. Their notifications to a destination are sent in order. */
@@ -38,6 +39,7 @@ export const hasWaitingDeliveries = ({ deliveries }: NotificationLogPartition): 
 
 /** In-memory copy of the alerts and notification logs in Redis. Writes are recorded in `UncommittedChanges`. */
 export class NotificationLogCache {
+  readonly handovers: HandoverLinks = new HandoverLinks(this);
   readonly #changes: UncommittedChanges;
   readonly #series = new Map<string, RuleSubjectAlerts>();
   readonly #byAlert = new Map<string, RuleSubjectAlerts>();
@@ -78,8 +80,12 @@ export class NotificationLogCache {
     );
   }
 
+  alertsOf(rule: string, subject: string): readonly TrackedAlert[] {
+    return this.#series.get(`${rule}|${subject}`)?.alerts ?? [];
+  }
+
   lastOf(rule: string, subject: string): TrackedAlert | undefined {
-    return this.#series.get(`${rule}|${subject}`)?.alerts.at(-1);
+    return this.alertsOf(rule, subject).at(-1);
   }
 
   /** Adds or replaces an alert. Earlier alerts of the series that are still active are ended as lost. */
@@ -138,7 +144,7 @@ export class NotificationLogCache {
     this.#changes.fields.set(notificationLogFields.progress(alert), { alert, progress });
   }
 
-  /** Evicts ended alerts that have nothing left to send, and no siren to sound. Returns the emptied partitions. */
+  /** Evicts ended alerts that have nothing left to send, no siren to sound and no successor. Returns the emptied partitions. */
   sweep(nowMs: number): readonly NotificationLogPartition[] {
     const emptied: NotificationLogPartition[] = [];
     for (const series of this.#series.values()) {
@@ -151,7 +157,8 @@ export class NotificationLogCache {
       for (const alert of series.alerts) {
         const { id, end } = alert;
         const idleSinceMs = this.#idleSince.get(id) ?? nowMs;
-        if (end === null || waiting.has(id) || (carriesWarning(alert) && nowMs < warningEndsMs(alert)))
+        const isInherited = this.handovers.successorOf(alert) !== undefined;
+        if (end === null || waiting.has(id) || isInherited || (carriesWarning(alert) && nowMs < warningEndsMs(alert)))
           this.#idleSince.delete(id);
         else if (nowMs - idleSinceMs < LINGER_MS) this.#idleSince.set(id, idleSinceMs);
         else expired.add(id);

@@ -174,6 +174,7 @@ export class NotificationReconciler {
     const { log, sends, wakeMs, storms } = reconcileNotifications({
       alerts: series.alerts,
       routing: routing.of(name),
+      handovers: logs.handovers,
       log: { deliveries: [...deliveries.values()], progress },
       storms: this.#storms,
       nowMs,

@@ -50,7 +50,10 @@ export async function findSirenDemands(
   );
 }
 
-/** Alerts by `<channel>|<route>`: the active ones, and ended earthquakes, whose waves keep travelling. */
+/**
+ * Alerts by `<channel>|<route>`: the active ones, and ended earthquakes, whose waves keep travelling. An alert that was
+ * handed over has started the siren for its successor.
+ */
 function findStartedAlerts(
   { causes }: RoutingDirectory,
   logs: NotificationLogCache,
@@ -59,14 +62,16 @@ function findStartedAlerts(
 ): ReadonlyMap<string, ReadonlySet<TrackedAlert>> {
   const started = new Map<string, Set<TrackedAlert>>();
   for (const { alerts, partitions } of logs.series) {
-    // An alert that has ended cannot be cancelled, so only its cause can stop a siren.
-    const live = alerts.filter(
-      (alert) =>
-        alert.end === null || (carriesWarning(alert) && !isFalseAlarmCause(causes.get(alert.id)?.text ?? null)),
-    );
-    if (live.length === 0) continue;
+    const live = new Map<string, TrackedAlert>();
+    for (const own of alerts) {
+      const alert = logs.handovers.successorOf(own) ?? own;
+      // An alert that has ended cannot be cancelled, so only its cause can stop a siren.
+      if (alert.end === null || (carriesWarning(alert) && !isFalseAlarmCause(causes.get(alert.id)?.text ?? null)))
+        live.set(own.id, alert);
+    }
+    if (live.size === 0) continue;
     for (const delivery of partitions.get(ROUTE_DELIVERIES_PARTITION)?.deliveries.values() ?? []) {
-      const alert = live.find(({ id }) => id === delivery.alert);
+      const alert = live.get(delivery.alert);
       if (alert === undefined || !channels.has(delivery.channel) || !startsSiren(delivery, nowMs)) continue;
       const key = `${delivery.channel}|${delivery.route}`;
       started.set(key, (started.get(key) ?? new Set()).add(alert));

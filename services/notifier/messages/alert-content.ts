@@ -174,6 +174,8 @@ export interface AlertMessageContent {
   readonly url: string;
   /** The earthquake's public page. Undefined if there is none, and in a request to acknowledge, which needs the console. */
   readonly publicPageUrl: string | undefined;
+  /** The alert continues one from before maintenance or a handover, and may have begun with its acknowledgement. */
+  readonly isContinuation?: boolean;
   /** Whether to offer the acknowledge link, `${url}#take`. */
   readonly canAcknowledge: boolean;
 }
@@ -278,6 +280,7 @@ export function buildAlertContent(
     disclaimer: earthquake && earthquakeTexts.disclaimer,
     url: isFullAlert(alert) ? `${publicUrl}/alerts/${alert.id}` : `${page ?? `${publicUrl}/public`}${query}`,
     publicPageUrl: isFollowUp ? undefined : page,
+    isContinuation: isFullAlert(alert) && (alert.continues !== undefined || facts.isTakeover === true),
     canAcknowledge:
       isFullAlert(alert) && alert.warned_only !== true && end === undefined && alert.acknowledged === null,
   };

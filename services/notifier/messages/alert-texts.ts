@@ -13,6 +13,7 @@ const en = {
     'rule-changed': 'Ended by a rule change',
     recalibrated: 'Ended by a calibration',
     'other-limit': 'Still out of range',
+    'handed-over': 'Moved to another rule',
     'false-alarm': 'False alarm',
     unwatched: 'No longer monitored',
     lost: 'Status unknown',
@@ -28,6 +29,8 @@ const en = {
     'This alert ended because the probe’s calibration offset changed. With the earlier offset, the value would not be back to normal: check the new one.',
   'other-limit':
     'This alert ended because the value is now beyond the other limit of the range. A new alert follows if it stays there.',
+  'handed-over':
+    'This is not an all-clear. The limits changed while the value was beyond them, and the alert of another rule took over.',
   cancelledByOperator: 'This was a false alarm: an operator cancelled it.',
   cancelledByRecount: 'This was a false alarm: too few nearby stations confirmed it.',
   reason: (note: string) => `Reason: ${note}`,
@@ -112,6 +115,7 @@ const es: typeof en = {
     'rule-changed': 'Terminada por un cambio de regla',
     recalibrated: 'Terminada por una calibración',
     'other-limit': 'Sigue fuera de rango',
+    'handed-over': 'Pasa a otra regla',
     'false-alarm': 'Falsa alarma',
     unwatched: 'Ya no se supervisa',
     lost: 'Estado desconocido',
@@ -128,6 +132,8 @@ const es: typeof en = {
     'Esta alerta terminó porque cambió la corrección de calibración de la sonda. Con la anterior, el valor no se habría normalizado: compruebe la nueva.',
   'other-limit':
     'Esta alerta terminó porque el valor ha rebasado el otro límite del rango. Si se mantiene así, habrá una nueva alerta.',
+  'handed-over':
+    'Esto no significa que esté resuelta. Los límites cambiaron con el valor fuera de ellos, y la alerta de otra regla tomó el relevo.',
   cancelledByOperator: 'Fue una falsa alarma: un operador la canceló.',
   cancelledByRecount: 'Fue una falsa alarma: no la confirmaron suficientes estaciones cercanas.',
   reason: (note) => `Motivo: ${note}`,

@@ -10,10 +10,18 @@ import { exerciseOrTestLabel, type Marking } from './notice.ts';
 import { excursionOf, isFullAlert, type RecipientAlert } from './recipient-alert.ts';
 import { NOTIFICATION_TEXTS, type Language } from './texts.ts';
 
-export type AlertEndOutcome = AlertEndCause | 'missed' | 'past' | 'rule-changed' | 'recalibrated' | 'other-limit';
+export type AlertEndOutcome =
+  | AlertEndCause
+  | 'missed'
+  | 'past'
+  | 'rule-changed'
+  | 'recalibrated'
+  | 'other-limit'
+  | 'handed-over';
 
 export function alertEndOutcomeOf(end: AlertEndDetails, reason: NotificationReason): AlertEndOutcome {
   if (end.isPast === true) return 'past';
+  if (end.isHandedOver === true) return 'handed-over';
   if (end.isByRuleChange === true) return 'rule-changed';
   if (end.isByCalibration === true) return 'recalibrated';
   if (end.isBeyondOtherLimit === true) return 'other-limit';

@@ -69,6 +69,8 @@ export interface AlertEndDetails {
   readonly isByRuleChange?: boolean | undefined;
   /** True if a new calibration offset resolved the alert, although the value had not recovered with the earlier one. */
   readonly isByCalibration?: boolean | undefined;
+  /** Another rule's alert has taken this one over. */
+  readonly isHandedOver?: boolean | undefined;
   /** The value left one side of a range for the other. */
   readonly isBeyondOtherLimit?: boolean | undefined;
 }
@@ -86,6 +88,8 @@ export interface NotificationDetails {
     | { readonly severity: Severity; readonly atMs: number; readonly reading: Alert['strongest'] }
     | undefined;
   readonly instruction: string | undefined;
+  /** The alert has taken over another rule's, with its acknowledgement. */
+  readonly isTakeover?: boolean | undefined;
   /** True if the condition may have begun before the start that is known. */
   readonly isStartUncertain?: boolean | undefined;
   /** Set if the device is outside the recipient's zones, as after a move. The API's view then has no excursion. */

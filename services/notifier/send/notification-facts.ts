@@ -60,6 +60,7 @@ export function findNotificationFacts(
       hasEased && alert.ruleKind !== 'quorum'
         ? { severity: peak.severity, atMs: peak.atMs, reading: atPeak?.reading ?? null }
         : undefined,
+    isTakeover: alert.raiseEvidence?.replaces !== undefined,
     hiddenDevice: isHidden ? { times } : undefined,
     end: cause && {
       cause: cause === 'unwatched' && snapshot.note === RESTORED_NOTE ? 'lost' : cause,
@@ -67,6 +68,7 @@ export function findNotificationFacts(
       note: snapshot.note,
       change: isPublic ? 'changed' : findChange(alert, snapshot.decidedMs, sources),
       isPast: isFoundLate(alert),
+      isHandedOver: alert.replacedBy !== undefined,
       isByRuleChange: isResolved && excursion?.ended_by_rule_change === true,
       isByCalibration: isResolved && isEndedByCalibration(alert, snapshot, device?.calibrations ?? []),
       isBeyondOtherLimit: isResolved && excursion?.ended_beyond_other_limit === true,

@@ -118,7 +118,12 @@ function deliver(installation: Installation, routing: RoutingConfig, alert: Trac
     idOf: (name: readonly unknown[]) => name.join(),
   };
   for (let nowMs = alert.latest.decidedMs; nowMs < END_MS;) {
-    const planned = reconcileNotifications({ ...input, log, nowMs });
+    const planned = reconcileNotifications({
+      handovers: { predecessorsOf: () => [], successorOf: () => undefined },
+      ...input,
+      log,
+      nowMs,
+    });
     const deliveries = planned.log.deliveries.map((each) => {
       const send = planned.sends.find(({ delivery }) => delivery.id === each.id);
       if (send === undefined) return each;

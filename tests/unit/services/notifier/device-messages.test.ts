@@ -256,6 +256,16 @@ test('an end through a configuration change says why, and is no false alarm', as
   }
 });
 
+test('the end of an alert that another rule took over is no all-clear', async () => {
+  const evidence = { rule_version: 1, readings: [], replaced_by: 'tighter' };
+  await assertSays(
+    track(reading(205.2), { kind: 'cancelled', evidence }),
+    { rule: { ...rule, enabled: false }, reason: 'cancelled' },
+    /^Moved to another rule: .+not an all-clear/s,
+    /^Pasa a otra regla: .+no significa que esté resuelta/s,
+  );
+});
+
 test('deleting a rule while no worker runs is no false alarm either', async () => {
   const alert = track(reading(205.2), { kind: 'cancelled', actor: 'operator:telltale', note: 'Its rule was deleted.' });
   assert.match((await compose(alert, { reason: 'cancelled' })).mail.subject, /^No longer monitored: /);
