@@ -42,8 +42,8 @@ export function updateReportCadence(before: ReportCadence | undefined, newestUs:
   if (before === undefined) return { lastUs: newestUs, gapsUs: [] };
   const gapUs = newestUs - before.lastUs;
   if (gapUs < BURST_US) return before;
-  const gapsUs = before.gapsUs.slice(1 - MAX_GAPS);
-  gapsUs.push(gapUs);
+  const gapsUs = before.gapsUs.toSpliced(Infinity, 0, gapUs);
+  if (gapsUs.length > MAX_GAPS) gapsUs.shift();
   const slower =
     before.slower === undefined
       ? findSlowerRhythm(before.gapsUs, gapUs)
