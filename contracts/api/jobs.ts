@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { capStatusSchema, severitySchema } from '../../core/alerts/alert.ts';
 import { shakingSchema } from '../../core/seismology/shaking-schema.ts';
+import { READING_SKIP_REASONS } from '../../core/sensor-health/skipped-readings.ts';
 import { importResultSchema } from './device-files.ts';
 import { timestampSchema, pageSchemaOf, tokenNameField } from './common.ts';
 import { pastEarthquakesSchema } from './past-earthquakes.ts';
@@ -71,6 +72,14 @@ const backtestAlertSchema = z.object({
 });
 export type BacktestAlert = z.infer<typeof backtestAlertSchema>;
 
+const backtestSkipSchema = z.object({
+  rule: z.string(),
+  /** `backlog_too_large` is a limit of the backtest. The live rule skips readings for the other reasons too. */
+  reason: z.enum([...READING_SKIP_REASONS, 'backlog_too_large']),
+  count: z.int(),
+});
+export type BacktestSkip = z.infer<typeof backtestSkipSchema>;
+
 export const backtestResultSchema = z.object({
   kind: z.literal('rule-backtest'),
   /** Start of the replayed range. The range is shortened if it has too many readings to replay in time. */
@@ -78,6 +87,8 @@ export const backtestResultSchema = z.object({
   to: timestampSchema,
   shortened: z.boolean(),
   readings: z.int(),
+  /** Readings that the tested version did not evaluate. Absent from the results of earlier releases. */
+  skipped: z.array(backtestSkipSchema).optional(),
   devices: z.int(),
   /** The active rule version used for comparison; null for a new rule. */
   version_in_force: z.int().nullable(),

@@ -1,10 +1,6 @@
-import {
-  historyFilterForRules,
-  streamStoredPacks,
-  loadBacktestFleet,
-} from '../../../control/alerting/backtest/stream-stored-packs.ts';
-import { dryRunRules } from '../../../control/alerting/backtest/dry-run-rules.ts';
-import type { ReplayPack } from '../../../core/detection/engine/detection-replay.ts';
+import { historyFilterForRules } from '../../../control/alerting/backtest/history-filter.ts';
+import { PeriodDryRunner } from '../../../control/alerting/backtest/period-dry-runner.ts';
+import { streamStoredPacks, loadBacktestFleet } from '../../../control/alerting/backtest/stream-stored-packs.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
@@ -15,7 +11,7 @@ import { readBacktestRules } from '../../rules-file.ts';
 import { withCommandStores } from '../../stores/with-stores.ts';
 import { currentCommandIo } from '../../terminal.ts';
 import { validatePeriod, type BacktestOptions } from './backtest-options.ts';
-import { formatBacktest } from './format-backtest.ts';
+import { formatBacktest, formatSkip } from './format-backtest.ts';
 
 export async function backtest(options: BacktestOptions): Promise<void> {
   if (options.miniseed !== undefined) {
@@ -46,17 +42,25 @@ export async function backtestStoredReadings(
   const actor = localOperator();
   await withCommandStores(async (stores) => {
     const { devices, areas, withoutPosition } = await loadBacktestFleet(stores, actor);
-    const packs = streamStoredPacks(stores, actor, period, historyFilterForRules(rules));
-    using progress = openProgressBar('seconds', Math.round((period.toUs - period.fromUs) / 1e6));
-    const onPack = ({ arrivedUs }: ReplayPack): Promise<void> =>
-      progress.advance(Math.round((arrivedUs - period.fromUs) / 1e6));
-    const result = await dryRunRules({ rules, devices, areas, packs, toUs: period.toUs }, { interrupt, onPack });
-    progress[Symbol.dispose]();
-    if (result === undefined) {
-      currentCommandIo().exitCode = EXIT_INTERRUPTED;
-      return;
+    const run = new PeriodDryRunner({ rules, devices, areas }, period);
+    const packs = streamStoredPacks(stores, actor, period, historyFilterForRules(rules), (device, metric) =>
+      run.skip(device, metric, 'backlog_too_large'),
+    );
+    const seconds = Math.round((period.toUs - period.fromUs) / 1e6);
+    using progress = openProgressBar('seconds', seconds);
+    for await (const pack of packs) {
+      if (interrupt.aborted) {
+        currentCommandIo().exitCode = EXIT_INTERRUPTED;
+        return;
+      }
+      run.receive(pack);
+      await progress.advance(Math.min(seconds, Math.max(0, Math.round((pack.arrivedUs - period.fromUs) / 1e6))));
     }
-    printResult(options, result, formatBacktest(result));
+    const { readings, transitions, skipped } = run.finish();
+    progress[Symbol.dispose]();
+    const raised = transitions.filter(({ kind }) => kind === 'raised').length;
+    const result = { rules: rules.length, devices: devices.length, readings, raised, transitions, skipped };
+    printResult(options, result, [...skipped.map(formatSkip), ...formatBacktest(result)]);
     if (options.json === true) return;
     if (result.readings === 0) {
       printNotice('No readings of the metrics that these rules use were received in this period.');

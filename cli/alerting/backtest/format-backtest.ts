@@ -1,3 +1,4 @@
+import type { BacktestSkip } from '../../../contracts/api/jobs.ts';
 import type { BacktestTransition } from '../../../control/alerting/backtest/describe-transition.ts';
 import type { DryRunResult } from '../../../control/alerting/backtest/dry-run-rules.ts';
 import type { Evidence } from '../../../core/alerts/alert.ts';
@@ -12,16 +13,30 @@ export function formatBacktest({ transitions, readings, devices, raised }: DryRu
   return [...table, `${found}: ${formatCount(raised, 'alert')} would have been raised`];
 }
 
+const SKIP_REASONS: Readonly<Record<BacktestSkip['reason'], string>> = {
+  late: 'arrived too late for this rule',
+  out_of_order: 'arrived behind newer readings',
+  same_time: 'same time as another reading',
+  wrong_unit: "cannot be converted to the rule's unit",
+  not_a_number: 'not a number',
+  missing_axis: 'an axis is missing',
+  backlog_too_large: 'too many uploaded readings for one backtest; choose a shorter period',
+};
+
+export function formatSkip({ rule, reason, count }: BacktestSkip): string {
+  return `rule ${rule} skipped ${formatCount(count, 'reading')}: ${SKIP_REASONS[reason]}`;
+}
+
 export function formatCount(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
 }
 
 export function formatTransitions(transitions: readonly BacktestTransition[]): readonly string[] {
   const rows = transitions.map(
-    ({ at, decided_at: decidedAt, kind, severity, rule, rule_kind: ruleKind, subject, evidence, past, status }) => [
+    ({ at, decided_at: decidedAt, kind, severity, rule, rule_kind: ruleKind, subject, evidence, status, ...marks }) => [
       at,
       `${((Date.parse(decidedAt) - Date.parse(at)) / 1000).toFixed(1)} s`,
-      past === true ? `${kind} (past)` : kind,
+      `${kind}${marks.past === true ? ' (past)' : ''}${marks.already_active === true ? ' (already active)' : ''}`,
       status === 'Exercise' ? `${severity} (${status})` : severity,
       rule,
       subject,

@@ -16,6 +16,17 @@ export const en = {
   ratio: 'ratio (0 to 1)',
   perMetric: 'Watch each metric separately (each must report regularly)',
   sendsChanges: 'The sensor reports every change (silence means no change)',
+  skippedReadings: (count: number, rule: string, reason: string) =>
+    `Rule ${rule} skipped ${count} ${plural(count, 'reading', 'readings')}: ${reason}.`,
+  skipReasons: {
+    late: 'arrived too late for this rule',
+    out_of_order: 'arrived behind newer readings',
+    same_time: 'same time as another reading',
+    wrong_unit: 'wrong unit',
+    not_a_number: 'not a number',
+    missing_axis: 'an axis is missing',
+    backlog_too_large: 'too many uploaded readings for one backtest; choose a shorter time range',
+  },
   durationHint: 'Such as 90 s, 10 min or 1 h',
   matches: (count: number) => `Watches ${count} ${plural(count, 'device', 'devices')}.`,
   matchesNone: 'No device matches this rule, so it raises no alerts yet.',

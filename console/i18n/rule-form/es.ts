@@ -17,6 +17,17 @@ export const es: RuleFormTexts = {
   ratio: 'proporción (0 a 1)',
   perMetric: 'Vigilar cada métrica por separado (todas deben llegar con regularidad)',
   sendsChanges: 'El sensor envía cada cambio (el silencio significa que no hay cambios)',
+  skippedReadings: (count, rule, reason) =>
+    `La regla ${rule} omitió ${count} ${plural(count, 'lectura', 'lecturas')}: ${reason}.`,
+  skipReasons: {
+    late: 'llegada demasiado tardía para esta regla',
+    out_of_order: 'llegada posterior a lecturas más recientes',
+    same_time: 'misma hora que otra lectura',
+    wrong_unit: 'unidad incorrecta',
+    not_a_number: 'valor no numérico',
+    missing_axis: 'falta un eje',
+    backlog_too_large: 'demasiadas lecturas atrasadas para una sola prueba; elija un periodo más corto',
+  },
   durationHint: 'Por ejemplo, 90 s, 10 min o 1 h',
   matches: (count) => `Vigila ${count} ${plural(count, 'dispositivo', 'dispositivos')}.`,
   matchesNone: 'Ningún dispositivo coincide con esta regla, así que aún no emite alertas.',

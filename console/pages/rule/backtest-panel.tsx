@@ -6,6 +6,7 @@ import { formatEstimate } from '../../components/earthquake.ts';
 import { formatQuantity } from '../../format/measures.ts';
 import { formatDateTime, roundDuration } from '../../format/times.ts';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
+import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
 import { withLimit } from './condition.ts';
 import { getAtPath, withValueAtPath, type RuleDraft } from './definition.ts';
@@ -59,6 +60,11 @@ export function BacktestPanel({
       ) : (
         <>
           <BacktestSummary result={result} />
+          {result.skipped?.map(({ rule, reason, count }) => (
+            <p key={`${rule} ${reason}`} class="verdict">
+              {ruleFormTexts.value.skippedReadings(count, rule, ruleFormTexts.value.skipReasons[reason])}
+            </p>
+          ))}
           {definition['kind'] === 'absence' && <p class="verdict">{describeSilenceBacktest(result.told, t)}</p>}
           <div class="month">
             <BacktestPlot

@@ -1,5 +1,6 @@
 import type { BacktestAlert } from '../../../contracts/api/jobs.ts';
 import { severitySchema } from '../../../core/alerts/alert.ts';
+import { alertKeyOf } from './clip-to-period.ts';
 import type { BacktestTransition } from './describe-transition.ts';
 
 /** Alerts of two rule versions count as the same alert if they overlap within this tolerance. */
@@ -20,7 +21,7 @@ export function toBacktestAlerts(
   for (const transition of transitions) {
     const { at, kind, rule, rule_kind: ruleKind, subject, severity, status, evidence } = transition;
     if (!rules.has(rule)) continue;
-    const key = `${rule}|${subject}`;
+    const key = alertKeyOf(transition);
     const strength = evidence.measure ?? strongestOf(evidence.readings.map(({ value }) => value));
     const { magnitude, magnitude_range: range } = evidence.shaking ?? {};
     const estimate = magnitude === undefined ? {} : { magnitude, ...(range && { magnitude_range: range }) };

@@ -1,5 +1,5 @@
 import type { BacktestPeriod, BacktestResult, BacktestAlert } from '../../../contracts/api/jobs.ts';
-import type { ReplayDevice, ReplayPack } from '../../../core/detection/engine/detection-replay.ts';
+import type { ReplayDevice } from '../../../core/detection/engine/detection-replay.ts';
 import { isDeviceInRuleScope } from '../../../core/detection/engine/rule-index.ts';
 import type { DeviceRule, Rule } from '../../../core/detection/rules/rule.ts';
 import { successResult } from '../../../core/result.ts';
@@ -13,15 +13,12 @@ import type { DatabaseStore } from '../../stores.ts';
 import { createAlertCauseAnnotator } from './load-alert-causes.ts';
 import { loadPeakReadings } from './load-peaks.ts';
 import { runThrottled, type DatabaseBudget } from './database-budget.ts';
-import {
-  historyFilterForRules,
-  streamStoredPacks,
-  loadBacktestFleet,
-  type ReadingHistoryFilter,
-} from './stream-stored-packs.ts';
+import { historyFilterForRules, type ReadingHistoryFilter } from './history-filter.ts';
+import type { StoredPack } from './history-packs.ts';
+import { streamStoredPacks, loadBacktestFleet } from './stream-stored-packs.ts';
 import { streamStoredPacksThrottled } from './stream-stored-packs-throttled.ts';
 import { isoTime } from './describe-transition.ts';
-import { RuleDryRunner } from './dry-run-rules.ts';
+import { PeriodDryRunner } from './period-dry-runner.ts';
 import { toBacktestAlerts, markMatchingAlerts } from './backtest-alerts.ts';
 
 export interface BacktestRequest {
@@ -53,9 +50,6 @@ export async function backtestRule(
   const changed = withRelatedRules(rule, all);
   const before = activeRule === undefined ? undefined : withRelatedRules(activeRule, all);
   const { devices, areas } = await loadBacktestFleet(stores, actor);
-  const runs = [changed, ...(before === undefined ? [] : [before])].map(
-    ({ rules }) => new RuleDryRunner({ rules, devices, areas }),
-  );
 
   const interest = historyFilterForRules([...changed.rules, ...(before?.rules ?? [])]);
   const watched = devicesOf(changed.rules, devices);
@@ -64,15 +58,18 @@ export async function backtestRule(
   const fromUs = Math.max(requestedFromUs, await estimateStartUs(stores, { interest, devices: watched, toUs, pace }));
 
   const span = { fromUs, toUs };
+  const draft = new PeriodDryRunner({ rules: changed.rules, devices, areas }, span);
+  const active = before && new PeriodDryRunner({ rules: before.rules, devices, areas }, span);
+  const runs = active === undefined ? [draft] : [draft, active];
+  const onOverflow = (device: string, metric: string): void => draft.skip(device, metric, 'backlog_too_large');
   const packs = pace.isShared
-    ? streamStoredPacksThrottled(stores, actor, span, interest, pace)
-    : streamStoredPacks(stores, actor, span, interest);
-  const readings = await replay(runs, packs, { span, signal, tell });
-  if (readings === undefined) return undefined;
+    ? streamStoredPacksThrottled(stores, actor, span, interest, pace, onOverflow)
+    : streamStoredPacks(stores, actor, span, interest, onOverflow);
+  if (!(await replay(runs, packs, { span, signal, tell }))) return undefined;
 
-  const [alerts = [], activeAlerts = []] = runs.map(({ transitions }, index) =>
-    toBacktestAlerts(transitions, (index === 0 ? changed : (before ?? changed)).alertingRuleIds),
-  );
+  const { readings, skipped, transitions } = draft.finish();
+  const alerts = toBacktestAlerts(transitions, changed.alertingRuleIds);
+  const activeAlerts = toBacktestAlerts(active?.finish().transitions ?? [], (before ?? changed).alertingRuleIds);
   const told = markMatchingAlerts(alerts, activeAlerts);
   const dropped = markMatchingAlerts(activeAlerts, alerts).filter((alert) => !alert.told_in_force);
   const alertingRuleIds = new Set([...changed.alertingRuleIds, ...(before?.alertingRuleIds ?? [])]);
@@ -83,6 +80,7 @@ export async function backtestRule(
     to: isoTime(toUs),
     shortened: fromUs > requestedFromUs,
     readings,
+    skipped: [...skipped],
     devices: watched.length,
     version_in_force: activeRule?.version ?? null,
     count: alerts.length,
@@ -172,24 +170,21 @@ interface ReplayOptions {
   readonly tell: (share: number) => Promise<void>;
 }
 
-/** Feeds the packs to every run and reports progress. Returns the number of readings, or undefined if cancelled. */
+/** Feeds the packs to every run and reports progress. Returns false if cancelled. */
 async function replay(
-  runs: readonly RuleDryRunner[],
-  packs: AsyncIterable<ReplayPack>,
+  runs: readonly PeriodDryRunner[],
+  packs: AsyncIterable<StoredPack>,
   { span: { fromUs, toUs }, signal, tell }: ReplayOptions,
-): Promise<number | undefined> {
-  let readings = 0;
+): Promise<boolean> {
   let reportedAtMs = performance.now();
   for await (const pack of packs) {
-    if (signal.aborted) return undefined;
-    readings += pack.readings.length;
+    if (signal.aborted) return false;
     for (const run of runs) run.receive(pack);
     if (performance.now() - reportedAtMs < PROGRESS_INTERVAL_MS) continue;
-    await tell((pack.arrivedUs - fromUs) / (toUs - fromUs));
+    await tell(Math.min(1, Math.max(0, (pack.arrivedUs - fromUs) / (toUs - fromUs))));
     reportedAtMs = performance.now();
   }
-  for (const run of runs) run.endAt(toUs);
-  return readings;
+  return true;
 }
 
 const newestOf = (alerts: readonly BacktestAlert[]): BacktestAlert[] => alerts.slice(-MAX_LISTED_ALERTS).reverse();

@@ -17,6 +17,8 @@ export interface BacktestTransition {
   readonly evidence: Evidence;
   /** Set if the alert had already ended when its readings arrived. */
   readonly past?: true;
+  /** Set if the alert began before the period, whose start is then given as its time. */
+  readonly already_active?: true;
 }
 
 /** Converts a transition for output. Returns undefined for trigger rules, which raise no alerts themselves. */

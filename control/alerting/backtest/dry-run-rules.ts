@@ -80,6 +80,11 @@ export class RuleDryRunner {
     this.#collect(this.#run.advanceTo(nowUs), nowUs);
   }
 
+  /** Like `endAt`, in one step however far away `nowUs` is. */
+  skipTo(nowUs: number): void {
+    this.#collect(this.#run.skipTo(nowUs), nowUs);
+  }
+
   #collect(found: ReturnType<DetectionReplay['receive']>, nowUs: number): void {
     for (const each of found) {
       const described = toBacktestTransition(each, this.#devices);

@@ -1,5 +1,5 @@
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
-import { toNumericReadings } from '../../../contracts/redis/pack-readings.ts';
+import { nonNumericMetricsOf, toNumericReadings } from '../../../contracts/redis/pack-readings.ts';
 import type { ReplayPack } from '../../../core/detection/engine/detection-replay.ts';
 import {
   DELAYED_ENVELOPE_THRESHOLD_US,
@@ -18,6 +18,11 @@ export interface HistoricalReading {
   readonly reading: SeriesReading;
 }
 
+export interface StoredPack extends ReplayPack {
+  /** The metric of each reading that has no numeric value. */
+  readonly nonNumeric?: readonly string[] | undefined;
+}
+
 /** Reads one window of several series, unsorted. */
 export async function loadHistoricalReadings(
   database: Queryable,
@@ -29,7 +34,7 @@ export async function loadHistoricalReadings(
 }
 
 /** Rebuilds the original packs, in arrival order, by grouping rows with the same device and arrival time. */
-export function* groupReadingsIntoPacks(rows: readonly HistoricalReading[]): Generator<ReplayPack> {
+export function* groupReadingsIntoPacks(rows: readonly HistoricalReading[]): Generator<StoredPack> {
   let pack: HistoricalReading[] = [];
   for (const row of [...rows].sort((a, b) => compareArrival(a, b) || compareInPack(a, b))) {
     const [first] = pack;
@@ -52,7 +57,7 @@ const compareInPack = (a: HistoricalReading, b: HistoricalReading): number =>
 function packOf(
   { series: { device }, reading: { receivedUs } }: HistoricalReading,
   rows: readonly HistoricalReading[],
-): ReplayPack {
+): StoredPack {
   const names = [...new Map(rows.map(({ series }) => [series.name, series.unit]))].flatMap(([name, unit]) => {
     const metric = parseMetricName(name);
     return metric === undefined ? [] : [{ metric, unit }];
@@ -67,7 +72,8 @@ function packOf(
     value: rows.map(({ reading: { value } }) => (typeof value === 'string' ? null : value)),
   };
   const readings = toNumericReadings(columns);
-  return { device, arrivedUs: receivedUs, createdUs: createdUsOf(rows, receivedUs), readings };
+  const nonNumeric = nonNumericMetricsOf(columns);
+  return { device, arrivedUs: receivedUs, createdUs: createdUsOf(rows, receivedUs), readings, nonNumeric };
 }
 
 /**

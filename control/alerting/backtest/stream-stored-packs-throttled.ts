@@ -1,15 +1,19 @@
-import type { ReplayPack } from '../../../core/detection/engine/detection-replay.ts';
-import { DELAYED_ENVELOPE_THRESHOLD_US, LATE_READING_THRESHOLD_US } from '../../../core/telemetry/reading.ts';
 import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
 import { streamReadings } from '../../../platform/postgres/readings/stream-readings.ts';
 import type { Actor } from '../../actor.ts';
 import type { DatabaseStore } from '../../stores.ts';
-import { groupReadingsIntoPacks, type HistoricalReading } from './history-packs.ts';
 import { runThrottled, type DatabaseBudget } from './database-budget.ts';
-import { listHistorySeries, MAX_FUTURE_SKEW_US, type ReadingHistoryFilter } from './stream-stored-packs.ts';
-
-/** Bounds the readings of one statement to half of this, so that it does not block other clients for long. */
-const BUFFER_READINGS = 6000;
+import type { ReadingHistoryFilter } from './history-filter.ts';
+import type { StoredPack } from './history-packs.ts';
+import {
+  BUFFER_READINGS,
+  MAX_FUTURE_SKEW_US,
+  MAX_LIVE_AGE_US,
+  PeriodHistory,
+  type OverflowListener,
+  type ReplayPeriod,
+} from './period-history.ts';
+import { listHistorySeries } from './stream-stored-packs.ts';
 
 /**
  * Like `streamStoredPacks`, but in small statements with pauses, for the embedded database's shared session. Statements are
@@ -18,32 +22,30 @@ const BUFFER_READINGS = 6000;
 export async function* streamStoredPacksThrottled(
   stores: DatabaseStore,
   actor: Actor,
-  arrival: { readonly fromUs: number; readonly toUs: number },
+  period: ReplayPeriod,
   filter: ReadingHistoryFilter,
   budget: DatabaseBudget,
-): AsyncGenerator<ReplayPack> {
-  const series = await listHistorySeries(stores, actor, filter);
-  const batches = streamReadings(throttleQueries(stores.database, budget), series, {
-    fromUs:
-      arrival.fromUs - DELAYED_ENVELOPE_THRESHOLD_US - LATE_READING_THRESHOLD_US - Math.ceil(filter.oldestS * 1e6),
-    toUs: arrival.toUs + MAX_FUTURE_SKEW_US,
-    arrival,
-    excludeLate: filter.oldestS === 0,
+  onOverflow?: OverflowListener,
+): AsyncGenerator<StoredPack> {
+  const database = throttleQueries(stores.database, budget);
+  const history = new PeriodHistory(await listHistorySeries(stores, actor, filter), period, filter, onOverflow);
+  await history.loadEarlier(database);
+  const batches = streamReadings(database, history.series, {
+    fromUs: history.startUs - MAX_LIVE_AGE_US,
+    toUs: period.toUs + MAX_FUTURE_SKEW_US,
+    arrival: { fromUs: history.startUs },
     bufferReadings: BUFFER_READINGS,
   });
-  /** Rows held back because a later batch may still contain rows that arrived earlier. */
-  let buffered: HistoricalReading[] = [];
   let flushAtLength = BUFFER_READINGS;
   for await (const batch of batches) {
-    for (const reading of batch) buffered.push({ series: reading.series, reading });
-    if (buffered.length <= flushAtLength) continue;
-    const dueUs = (batch.at(-1)?.timeUs ?? -Infinity) - MAX_FUTURE_SKEW_US;
-    yield* groupReadingsIntoPacks(buffered.filter(({ reading }) => reading.receivedUs < dueUs));
-    buffered = buffered.filter(({ reading }) => reading.receivedUs >= dueUs);
+    for (const reading of batch) history.add({ series: reading.series, reading });
+    if (history.length <= flushAtLength) continue;
+    // A later batch may still contain rows that arrived earlier.
+    yield* history.takeArrivedBefore((batch.at(-1)?.timeUs ?? -Infinity) - MAX_FUTURE_SKEW_US);
     // Scanning the buffer after every batch would take quadratic time.
-    flushAtLength = 1.25 * buffered.length + BUFFER_READINGS;
+    flushAtLength = 1.25 * history.length + BUFFER_READINGS;
   }
-  yield* groupReadingsIntoPacks(buffered);
+  yield* history.takeArrivedBefore(Infinity);
 }
 
 function throttleQueries(database: Queryable, budget: DatabaseBudget): Queryable {

@@ -1,15 +1,19 @@
 import type { CapStatus } from '../../../core/alerts/alert.ts';
-import type { ReplayDevice, ReplayPack } from '../../../core/detection/engine/detection-replay.ts';
-import { MAX_REORDER_DELAY_S } from '../../../core/detection/engine/timers.ts';
+import type { ReplayDevice } from '../../../core/detection/engine/detection-replay.ts';
 import { parseZoneAreas } from '../../../core/detection/engine/rule-index.ts';
-import type { Rule } from '../../../core/detection/rules/rule.ts';
-import { inputMetricsOf } from '../../../core/detection/signal/geophone.ts';
 import type { ZoneArea } from '../../../core/geo/zone-area.ts';
-import { DELAYED_ENVELOPE_THRESHOLD_US, LATE_READING_THRESHOLD_US } from '../../../core/telemetry/reading.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
-import { groupReadingsIntoPacks, loadHistoricalReadings } from './history-packs.ts';
+import type { ReadingHistoryFilter } from './history-filter.ts';
+import { loadHistoricalReadings, type StoredPack } from './history-packs.ts';
+import {
+  MAX_FUTURE_SKEW_US,
+  MAX_LIVE_AGE_US,
+  PeriodHistory,
+  type OverflowListener,
+  type ReplayPeriod,
+} from './period-history.ts';
 import type { ProbeOffset } from '../../../core/records/calibration.ts';
 import { DEVICE_OFFSETS_SQL } from '../../fleet/calibrations/list-calibrations.ts';
 
@@ -19,10 +23,6 @@ const FEW_ROWS = 5000;
 const FIRST_WINDOW_US = 60_000_000;
 const MAX_WINDOW_US = 3_600_000_000;
 const MIN_WINDOW_US = 1_000_000;
-/** How far in the future a reading's timestamp may be and still be accepted. */
-export const MAX_FUTURE_SKEW_US = 600_000_000;
-/** Caps how far back readings are loaded for absence rules. */
-const MAX_ABSENCE_LOOKBACK_S = 86_400;
 
 export interface BacktestFleet {
   readonly devices: readonly ReplayDevice[];
@@ -66,28 +66,6 @@ export async function loadBacktestFleet({ database }: DatabaseStore, { zones: ow
   };
 }
 
-/** Selects the readings that a set of rules needs. */
-export interface ReadingHistoryFilter {
-  readonly metrics: readonly string[];
-  /** Whether to include latitude and longitude readings. */
-  readonly positions: boolean;
-  /** Maximum age of a reading on arrival, in seconds; 0 excludes late readings. */
-  readonly oldestS: number;
-}
-
-export function historyFilterForRules(rules: readonly Rule[]): ReadingHistoryFilter {
-  const metrics = rules.flatMap(inputMetricsOf);
-  const ages = rules.map((rule) => {
-    if (rule.kind === 'absence') return Math.min(rule.absent_s, MAX_ABSENCE_LOOKBACK_S);
-    return 'lateness_s' in rule && rule.lateness_s > MAX_REORDER_DELAY_S ? rule.lateness_s : 0;
-  });
-  return {
-    metrics: [...new Set(metrics)],
-    positions: rules.some(({ kind }) => kind === 'geofence'),
-    oldestS: Math.max(0, ...ages),
-  };
-}
-
 /** Lists the series that match the filter, of the devices that the actor may see. */
 export async function listHistorySeries(
   { database }: DatabaseStore,
@@ -103,35 +81,38 @@ export async function listHistorySeries(
   return rows;
 }
 
-/**
- * Streams stored readings as the packs they arrived in, in arrival order.
- *
- * @param fromUs inclusive start of the arrival time range, Unix microseconds; `toUs` is exclusive
- */
+/** Streams the readings of a period (see period-history.ts) as the packs they arrived in, in arrival order. */
 export async function* streamStoredPacks(
   stores: DatabaseStore,
   actor: Actor,
-  { fromUs, toUs }: { readonly fromUs: number; readonly toUs: number },
+  period: ReplayPeriod,
   filter: ReadingHistoryFilter,
-): AsyncGenerator<ReplayPack> {
-  const { oldestS } = filter;
-  const series = await listHistorySeries(stores, actor, filter);
-  // Also covers devices whose clocks are behind.
-  const oldestUs = DELAYED_ENVELOPE_THRESHOLD_US + LATE_READING_THRESHOLD_US + Math.ceil(oldestS * 1e6);
-  const maxWidthUs = Math.max(MAX_WINDOW_US, oldestUs);
+  onOverflow?: OverflowListener,
+): AsyncGenerator<StoredPack> {
+  const history = new PeriodHistory(await listHistorySeries(stores, actor, filter), period, filter, onOverflow);
+  await history.loadEarlier(stores.database);
   let widthUs = FIRST_WINDOW_US;
-  let atUs = fromUs;
-  while (atUs < toUs) {
-    const endUs = Math.min(toUs, atUs + widthUs);
-    const rows = await loadHistoricalReadings(stores.database, series, {
-      fromUs: atUs - oldestUs,
+  let atUs = history.startUs;
+  while (atUs < period.toUs) {
+    const endUs = Math.min(period.toUs, atUs + widthUs);
+    const fromUs = atUs - MAX_LIVE_AGE_US;
+    const arrived = await loadHistoricalReadings(stores.database, history.series, {
+      fromUs,
       toUs: endUs + MAX_FUTURE_SKEW_US,
       arrival: { fromUs: atUs, toUs: endUs },
-      excludeLate: oldestS === 0,
     });
-    yield* groupReadingsIntoPacks(rows);
+    // What arrived later, and is too old for the window of its arrival.
+    const uploaded = await loadHistoricalReadings(stores.database, history.series, {
+      fromUs,
+      toUs: endUs === period.toUs ? endUs : endUs - MAX_LIVE_AGE_US,
+      arrival: { fromUs: endUs },
+    });
+    const rows = [...arrived, ...uploaded];
+    for (const row of rows) history.add(row);
+    yield* history.takeArrivedBefore(endUs);
     if (rows.length > MANY_ROWS) widthUs = Math.max(MIN_WINDOW_US, Math.round(widthUs / 2));
-    else if (rows.length < FEW_ROWS) widthUs = Math.min(maxWidthUs, widthUs * 2);
+    else if (rows.length < FEW_ROWS) widthUs = Math.min(MAX_WINDOW_US, widthUs * 2);
     atUs = endUs;
   }
+  yield* history.takeArrivedBefore(Infinity);
 }

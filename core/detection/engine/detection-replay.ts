@@ -135,6 +135,11 @@ export class DetectionReplay {
     return [...transitions, ...this.#tick(nowUs)];
   }
 
+  /** Like `advanceTo`, in one step, as a worker that resumes after an outage. */
+  skipTo(nowUs: number): readonly ReplayTransition[] {
+    return this.#tick(nowUs);
+  }
+
   /** Returns the past alerts found in late readings since the last call. */
   takePastAlerts(): readonly DevicePastAlert[] {
     return this.#detector.states.takePastAlerts();

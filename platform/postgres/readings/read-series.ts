@@ -7,7 +7,6 @@ import {
   type Queryable,
   type SeriesFilter,
   type SeriesKey,
-  type TimeRange,
 } from './series-query.ts';
 import { addOffset, offsetAt } from '../../../core/records/calibration.ts';
 
@@ -90,13 +89,13 @@ interface Search extends SeriesKey {
 export async function readLatestReadings(
   database: Queryable,
   series: readonly SeriesKey[],
-  range: TimeRange = {},
+  range: Pick<SeriesFilter, 'fromUs' | 'toUs' | 'arrival'> = {},
 ): Promise<(SeriesReading | undefined)[]> {
   const latest = series.map((): SeriesReading | undefined => undefined);
   /** Searches each series from its given time on, and returns what remains to be searched. */
   const searchFrom = async (searches: readonly (readonly [Search, number])[]): Promise<Search[]> => {
     const keys = searches.map(([search, fromUs]) => ({ ...search, fromUs: Math.max(search.fromUs, fromUs) }));
-    const found = await readSeries(database, keys, { limit: 1, newest: true });
+    const found = await readSeries(database, keys, { ...range, limit: 1, newest: true });
     return searches.flatMap(([search, toUs], place) => {
       latest[search.index] = found[place]?.[0];
       return latest[search.index] === undefined && search.fromUs < toUs ? { ...search, toUs } : [];

@@ -98,7 +98,7 @@ test('the alert, its excursion and a backtest all see the corrected value', asyn
   assert.ok(outcome?.ok);
   assert.deepEqual(
     outcome.value.told.map(({ at }) => at),
-    [iso(nowMs - 3000)],
+    [iso(nowMs - 3000), iso(CHANGE_MS)],
   );
   assert.equal(Math.max(...outcome.value.peaks.map(({ value }) => value)), 8.4);
 });
