@@ -65,7 +65,7 @@ export interface AlertEndDetails {
   readonly peakSeverity: Severity;
   /** True if the alert had already ended when its readings arrived. */
   readonly isPast?: boolean | undefined;
-  /** True if new limits resolved the alert, although the value had not recovered under the original ones. */
+  /** True if new limits ended the alert, although the value had not recovered under the original ones. */
   readonly isByRuleChange?: boolean | undefined;
   /** True if a new calibration offset resolved the alert, although the value had not recovered with the earlier one. */
   readonly isByCalibration?: boolean | undefined;

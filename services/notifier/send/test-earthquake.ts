@@ -23,6 +23,7 @@ const SHAKING = { magnitude: 6.5, source: FOOTPRINT, sites: [], warned: [FOOTPRI
 const NO_CONTEXT = {
   rule: undefined,
   parsedRule: undefined,
+  rules: new Map(),
   devices: new Map(),
   zoneNames: new Map(),
   cause: null,

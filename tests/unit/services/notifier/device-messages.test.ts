@@ -266,6 +266,15 @@ test('the end of an alert that another rule took over is no all-clear', async ()
   );
 });
 
+test('a device that moves to a range which allows its value is still monitored, unlike under a single limit', async () => {
+  const alert = track(reading(205.2), { kind: 'cancelled' });
+  const setting = { rule: { ...rule, enabled: false }, reason: 'cancelled' } as const;
+  const single = { ...rule, id: 'wider', when: 'above', limit: 260, clear_limit: 255 };
+  const range = { ...single, or_below: { limit: 200, clear_limit: 202 } };
+  assert.match((await compose(alert, { ...setting, otherRule: range })).mail.subject, /^Ended by a rule change: /);
+  assert.match((await compose(alert, { ...setting, otherRule: single })).mail.subject, /^No longer monitored: /);
+});
+
 test('deleting a rule while no worker runs is no false alarm either', async () => {
   const alert = track(reading(205.2), { kind: 'cancelled', actor: 'operator:telltale', note: 'Its rule was deleted.' });
   assert.match((await compose(alert, { reason: 'cancelled' })).mail.subject, /^No longer monitored: /);
