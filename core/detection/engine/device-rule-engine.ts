@@ -3,6 +3,7 @@ import { withProbes } from '../kinds/absence-state.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import { withoutOutageDelay } from '../series/known-until.ts';
 import { reconcile, type ReconcileTime } from '../series/reconcile.ts';
+import type { RuleChanges } from '../series/rule-changes.ts';
 import { SeriesStore } from '../series/series-store.ts';
 import { cancelAndReset, recordStatus } from './cancel-alerts.ts';
 import { evaluateMessage, type TransitionWithReadingIndex, type MessageEvaluationContext } from './evaluate-message.ts';
@@ -209,6 +210,10 @@ export class DeviceRuleEngine {
   /** The devices that have a value, and those that have a state. */
   get knownDevices(): readonly Iterable<string>[] {
     return [this.series.devices(), this.#tracker.store.devices()];
+  }
+
+  mayBeAffected(device: string, changes: RuleChanges): boolean {
+    return changes.mayAffect(this.#tracker.store.recordsOf(device), this.series.find(device)?.values ?? []);
   }
 
   knows(device: string): boolean {

@@ -2,7 +2,6 @@ import type { RuleIndex, RuleTargetDevice } from '../engine/rule-index.ts';
 import { nextHardwareChangeUs } from './replaced-hardware.ts';
 
 interface Reconciled extends Pick<RuleTargetDevice, 'zones' | 'tags' | 'status'> {
-  readonly rules: RuleIndex;
   /** By the log's clock. */
   readonly untilUs: number;
 }
@@ -10,16 +9,19 @@ interface Reconciled extends Pick<RuleTargetDevice, 'zones' | 'tags' | 'status'>
 /** Remembers what each device was last reconciled with. A registry record that is loaded anew has other arrays. */
 export class ReconcileTracker {
   readonly #byDevice = new Map<string, Reconciled>();
+  #rules: RuleIndex | undefined;
 
   has({ device, zones, tags, status }: RuleTargetDevice, rules: RuleIndex, nowUs: number): boolean {
     const known = this.#byDevice.get(device);
-    if (known === undefined || known.rules !== rules || nowUs >= known.untilUs) return false;
+    if (known === undefined || rules !== this.#rules || nowUs >= known.untilUs) return false;
     return known.zones === zones && known.tags === tags && known.status === status;
   }
 
   add(target: RuleTargetDevice, rules: RuleIndex, nowUs: number): void {
     const { device, zones, tags, status } = target;
-    this.#byDevice.set(device, { rules, zones, tags, status, untilUs: nextHardwareChangeUs(target, nowUs) });
+    if (rules !== this.#rules) this.#byDevice.clear();
+    this.#rules = rules;
+    this.#byDevice.set(device, { zones, tags, status, untilUs: nextHardwareChangeUs(target, nowUs) });
   }
 
   delete(device: string): void {

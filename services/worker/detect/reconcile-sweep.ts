@@ -1,11 +1,15 @@
 import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
 import { isDeviceInRuleScope, type RuleIndex } from '../../../core/detection/engine/rule-index.ts';
 import type { AbsenceRule } from '../../../core/detection/rules/rule.ts';
+import { RuleChanges } from '../../../core/detection/series/rule-changes.ts';
 import type { LastSeen } from '../../../core/telemetry/last-seen.ts';
 import type { DetectionRegistryCache } from './registry-cache.ts';
 import { isEnabledDevice, type DetectionOutput, type ShardDetector } from './shard-detector.ts';
 
 type SweptRegistry = Pick<DetectionRegistryCache, 'changes' | 'deviceChange' | 'device' | 'rules'>;
+
+/** Ruling a device out costs a small fraction of reconciling it. */
+const SKIPPED_PER_RECONCILED = 16;
 
 /**
  * Reconciles the devices of a shard that a takeover or a registry change may affect, and starts the absence timers of
@@ -18,6 +22,8 @@ export class ReconcileSweep {
   /** Devices that have changed themselves or have an alert. They go before the rest of the fleet. */
   readonly #urgent = new Set<string>();
   readonly #others = new Set<string>();
+  /** Why `#others` are queued; undefined if their own records may have changed too. */
+  #ruleChanges: RuleChanges | undefined;
   /** The registry as it was when devices were last queued. */
   #queuedFor: { readonly changes: number; readonly rules: RuleIndex; readonly sequence: number } | undefined;
 
@@ -32,7 +38,7 @@ export class ReconcileSweep {
   }
 
   add(device: string): void {
-    this.#others.add(device);
+    this.#urgent.add(device);
   }
 
   /** @param nowUs log time up to which every entry has been evaluated */
@@ -56,20 +62,29 @@ export class ReconcileSweep {
     const isRepeated = sequence === before?.sequence;
     const isListed = devices !== undefined && sequence - 1 === before?.sequence;
     for (const id of isListed ? devices : []) if (this.#lastSeen.has(id) || states.knows(id)) this.#urgent.add(id);
-    if (rules === before?.rules && (isRepeated || isListed)) return;
+    const areDevicesKnown = before !== undefined && (isRepeated || isListed);
+    if (areDevicesKnown && rules === before.rules) return;
+    if (this.#others.size === 0) this.#ruleChanges = new RuleChanges();
+    if (areDevicesKnown) this.#ruleChanges?.add(before.rules, rules);
+    else this.#ruleChanges = undefined;
     for (const id of states.raisedDevices) this.#urgent.add(id);
     for (const ids of [this.#lastSeen.keys(), ...states.knownDevices]) for (const id of ids) this.#others.add(id);
   }
 
   #take(count: number): readonly string[] {
     const ids: string[] = [];
-    for (const queue of [this.#urgent, this.#others]) {
-      for (const id of queue) {
-        if (ids.length === count) return ids;
-        ids.push(id);
-        this.#urgent.delete(id);
-        this.#others.delete(id);
-      }
+    for (const id of this.#urgent) {
+      if (ids.length === count) return ids;
+      this.#urgent.delete(id);
+      this.#others.delete(id);
+      ids.push(id);
+    }
+    let skipped = 0;
+    for (const id of this.#others) {
+      if (ids.length === count || skipped === count * SKIPPED_PER_RECONCILED) break;
+      this.#others.delete(id);
+      if (this.#ruleChanges === undefined || this.#detector.states.mayBeAffected(id, this.#ruleChanges)) ids.push(id);
+      else skipped += 1;
     }
     return ids;
   }

@@ -2,6 +2,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { ADMITTED_PACK_FIELD, serialiseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { serialiseRegistryChange } from '../../../contracts/redis/registry-change.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import {
@@ -37,6 +38,8 @@ async function readTold(redis: Redis): Promise<readonly ToldTransition[]> {
 function shardInRedis(redis: Redis, clock: ManualClock): ShardUnderTest {
   let worker: Detecting | undefined;
   const told: ToldTransition[] = [];
+  let projected = '';
+  let version = 0;
   let token = 0;
   let logUs = 0;
   let isReading = true;
@@ -58,6 +61,11 @@ function shardInRedis(redis: Redis, clock: ManualClock): ShardUnderTest {
   return {
     async project(rules, device) {
       await Promise.all([projectDevice(redis, DEVICE, device), ...rules.map((rule) => projectRule(redis, rule))]);
+      // As the projector does, say whether the device has changed too.
+      const devices = JSON.stringify(device) === projected ? [] : [DEVICE];
+      const change = serialiseRegistryChange(String(version), String((version += 1)), devices);
+      await redis.mset(redisKeys.registryChange, change, redisKeys.registryVersion, version);
+      projected = JSON.stringify(device);
       worker?.view.clear();
     },
     setOutages: (known) => void (outages = known),

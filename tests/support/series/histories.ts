@@ -40,7 +40,6 @@ type Happening =
 
 export type HistoryEvent = Happening & { readonly atS: number };
 
-export const METRICS = ['fridge', 'freezer'];
 /** The lower end of every range. */
 export const LOWER_LIMIT = 1;
 const RULE_IDS = ['a', 'b', 'c'];

@@ -1,0 +1,45 @@
+import type { RuleIndex } from '../engine/rule-index.ts';
+import type { RuleStateRecord } from '../engine/rule-state-store.ts';
+import { hasTimers, measureNamesOf, type RuleWithTimers } from '../engine/timers.ts';
+import { classifyAgainstLimits, hasBreachedThreshold } from '../kinds/hysteresis.ts';
+import { metricsOf } from '../late/excursions.ts';
+import { convertToRuleUnit } from '../rules/rule-unit.ts';
+import type { HeldValue } from './series-store.ts';
+
+/**
+ * Rules that have changed. Tells which devices they cannot affect before their next message, so that an edit does not
+ * load the registry records of a whole fleet.
+ */
+export class RuleChanges {
+  readonly #ids = new Set<string>();
+  readonly #byMetric = new Map<string, RuleWithTimers[]>();
+  #hasAbsenceRule = false;
+
+  add(before: RuleIndex, after: RuleIndex): void {
+    for (const { id } of before.deviceRules) if (after.find(id) === undefined) this.#ids.add(id);
+    for (const rule of after.deviceRules) {
+      if (before.find(rule.id)?.version === rule.version) continue;
+      this.#ids.add(rule.id);
+      this.#hasAbsenceRule ||= rule.kind === 'absence';
+      if (!rule.enabled || !hasTimers(rule)) continue;
+      for (const metric of measureNamesOf(rule))
+        this.#byMetric.set(metric, [...(this.#byMetric.get(metric) ?? []), rule]);
+    }
+  }
+
+  mayAffect(records: readonly RuleStateRecord[], values: readonly HeldValue[]): boolean {
+    if (this.#hasAbsenceRule) return true;
+    if (records.some((record) => this.#ids.has(record.rule) && isBusy(record))) return true;
+    return values.some((held) => this.#byMetric.get(held.metric)?.some((rule) => mayBreach(rule, held)));
+  }
+}
+
+function isBusy({ state, timerUs }: RuleStateRecord): boolean {
+  return timerUs !== Infinity || (state !== undefined && (state.raised || metricsOf(state).some(hasBreachedThreshold)));
+}
+
+function mayBreach(rule: RuleWithTimers, held: HeldValue): boolean {
+  if (rule.kind === 'geofence') return true;
+  const value = convertToRuleUnit(rule, { ...held, device: '' })?.value;
+  return value !== undefined && classifyAgainstLimits(rule, value) === 'beyond';
+}
