@@ -11,8 +11,7 @@ const en = {
   choices: { fridge: 'Fridge', freezer: 'Freezer', other: 'Other limits', none: 'No limits' },
   notNow: 'Not now',
   now: (value: string) => `Current value: ${value}`,
-  outside:
-    'This is already outside these limits, and raises an alert if it stays there. A sensor’s first limits apply from its next message.',
+  outside: 'This is already outside these limits, and raises an alert if it stays there.',
   invalid: 'Enter two numbers, the lower one first.',
   unchanged: 'No rule changes.',
   otherZones:
@@ -58,8 +57,7 @@ const es: typeof en = {
   choices: { fridge: 'Nevera', freezer: 'Congelador', other: 'Otros límites', none: 'Sin límites' },
   notNow: 'Ahora no',
   now: (value) => `Valor actual: ${value}`,
-  outside:
-    'Ya está fuera de estos límites, y emitirá una alerta si sigue así. Los primeros límites de un sensor se aplican desde su siguiente mensaje.',
+  outside: 'Ya está fuera de estos límites, y emitirá una alerta si sigue así.',
   invalid: 'Escriba dos números, primero el menor.',
   unchanged: 'No cambia ninguna regla.',
   otherZones:
