@@ -7,10 +7,9 @@ import { SIDE_NAMES, type LoadName, type SideName } from './peers-options.ts';
 
 export type Results = Partial<Record<SideName, Partial<Record<LoadName, Figures>>>>;
 
-/** The ratios are to the previous release. */
 const LIMITS = {
-  cpu_ratio_to_release: { atMost: 1.1, goal: 0.6 },
-  burst_ratio_to_release: { atLeast: 0.9, goal: 1.5 },
+  cpu_ratio_to_release: { atMost: 0.8, goal: 0.4 },
+  burst_ratio_to_release: { atLeast: 1.3, goal: 2 },
   bytes_per_reading: { atMost: 10 },
   bytes_per_reading_with_rollups: { atMost: 12, goal: 3 },
   alert_p50_ratio: { atMost: 1.1, goal: 0.5 },
