@@ -68,7 +68,7 @@ async function runSeriesBench(context: BenchContext): Promise<Report> {
   const timed = await timeAlertsAroundEdit(fleet, ids, stack.connectRedis(), stop);
   await stack.member('worker').stop();
   const seriesMb = (await measureSeriesBytes(redis, shards)) / 1e6;
-  const addedMs = Math.max(0, timed.editedMaxMs - timed.medianMs);
+  const addedMs = Math.max(0, timed.editedMaxMs - timed.quietMaxMs);
   const fields = {
     devices: DEVICES,
     series_mb: round(seriesMb, 1),

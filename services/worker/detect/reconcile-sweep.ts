@@ -9,7 +9,15 @@ import { isEnabledDevice, type DetectionOutput, type ShardDetector } from './sha
 type SweptRegistry = Pick<DetectionRegistryCache, 'changes' | 'deviceChange' | 'device' | 'rules'>;
 
 /** Ruling a device out costs a small fraction of reconciling it. */
-const SKIPPED_PER_RECONCILED = 16;
+const SCANNED_PER_RECONCILED = 16;
+
+/** A pass over all devices of the shard. */
+interface Scan {
+  /** Undefined if their own records may have changed too. */
+  readonly ruleChanges: RuleChanges | undefined;
+  /** Yields undefined for a device that it has already had. */
+  readonly devices: Iterator<string | undefined, void>;
+}
 
 /**
  * Reconciles the devices of a shard that a takeover or a registry change may affect, and starts the absence timers of
@@ -21,9 +29,9 @@ export class ReconcileSweep {
   readonly #lastSeen: ReadonlyMap<string, LastSeen>;
   /** Devices that have changed themselves or have an alert. They go before the rest of the fleet. */
   readonly #urgent = new Set<string>();
-  readonly #others = new Set<string>();
-  /** Why `#others` are queued; undefined if their own records may have changed too. */
-  #ruleChanges: RuleChanges | undefined;
+  #scan: Scan | undefined;
+  /** Collects the changes that arrive during a scan. */
+  #nextScan: Pick<Scan, 'ruleChanges'> | undefined;
   /** The registry as it was when devices were last queued. */
   #queuedFor: { readonly changes: number; readonly rules: RuleIndex; readonly sequence: number } | undefined;
 
@@ -34,7 +42,8 @@ export class ReconcileSweep {
   }
 
   get isPending(): boolean {
-    return this.#urgent.size + this.#others.size > 0 || this.#queuedFor?.changes !== this.#registry.changes;
+    const hasQueued = this.#urgent.size > 0 || (this.#scan ?? this.#nextScan) !== undefined;
+    return hasQueued || this.#queuedFor?.changes !== this.#registry.changes;
   }
 
   add(device: string): void {
@@ -64,29 +73,42 @@ export class ReconcileSweep {
     for (const id of isListed ? devices : []) if (this.#lastSeen.has(id) || states.knows(id)) this.#urgent.add(id);
     const areDevicesKnown = before !== undefined && (isRepeated || isListed);
     if (areDevicesKnown && rules === before.rules) return;
-    if (this.#others.size === 0) this.#ruleChanges = new RuleChanges();
-    if (areDevicesKnown) this.#ruleChanges?.add(before.rules, rules);
-    else this.#ruleChanges = undefined;
+    const { ruleChanges } = this.#nextScan ?? { ruleChanges: new RuleChanges() };
+    if (areDevicesKnown) ruleChanges?.add(before.rules, rules);
+    this.#nextScan = { ruleChanges: areDevicesKnown ? ruleChanges : undefined };
     for (const id of states.raisedDevices) this.#urgent.add(id);
-    for (const ids of [this.#lastSeen.keys(), ...states.knownDevices]) for (const id of ids) this.#others.add(id);
   }
 
   #take(count: number): readonly string[] {
-    const ids: string[] = [];
+    const ids = new Set<string>();
     for (const id of this.#urgent) {
-      if (ids.length === count) return ids;
+      if (ids.size === count) break;
       this.#urgent.delete(id);
-      this.#others.delete(id);
-      ids.push(id);
+      ids.add(id);
     }
-    let skipped = 0;
-    for (const id of this.#others) {
-      if (ids.length === count || skipped === count * SKIPPED_PER_RECONCILED) break;
-      this.#others.delete(id);
-      if (this.#ruleChanges === undefined || this.#detector.states.mayBeAffected(id, this.#ruleChanges)) ids.push(id);
-      else skipped += 1;
+    if (this.#scan === undefined && this.#nextScan !== undefined) {
+      this.#scan = { ...this.#nextScan, devices: this.#allDevices() };
+      this.#nextScan = undefined;
     }
-    return ids;
+    for (let left = count * SCANNED_PER_RECONCILED; left > 0 && ids.size < count && this.#scan; left -= 1) {
+      const { ruleChanges, devices } = this.#scan;
+      const { done, value: id } = devices.next();
+      if (done === true) this.#scan = undefined;
+      else if (id !== undefined && this.#mayBeAffected(id, ruleChanges)) ids.add(id);
+    }
+    return [...ids];
+  }
+
+  #mayBeAffected(id: string, ruleChanges: RuleChanges | undefined): boolean {
+    return ruleChanges === undefined || this.#detector.states.mayBeAffected(id, ruleChanges);
+  }
+
+  /** A device has a state without having been seen only if its record was lost, or its alert restored. */
+  *#allDevices(): Scan['devices'] {
+    yield* this.#lastSeen.keys();
+    for (const ids of this.#detector.states.knownDevices) {
+      for (const id of ids) yield this.#lastSeen.has(id) ? undefined : id;
+    }
   }
 
   #startAbsenceTimers({ id, zones, tags, metrics }: DeviceRecord, rules: readonly AbsenceRule[], nowUs: number): void {
