@@ -1,5 +1,6 @@
 import { IngestDowntime } from '../../telemetry/downtime.ts';
 import { withProbes } from '../kinds/absence-state.ts';
+import { withActivePeriodClosed } from '../late/late-reading-evaluator.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import { withoutOutageDelay } from '../series/known-until.ts';
 import { reconcile, type ReconcileTime } from '../series/reconcile.ts';
@@ -15,7 +16,7 @@ import { applyMaintenance } from './maintenance-hold.ts';
 import type { ReadingColumns } from './reading-columns.ts';
 import { rewindLateState, rewindRuleState } from './rewind-timers.ts';
 import type { RuleIndex, RuleTargetDevice } from './rule-index.ts';
-import { parseRuleStateKey, type SavedRuleState } from './rule-state-store.ts';
+import { asNotRaised, parseRuleStateKey, type SavedRuleState } from './rule-state-store.ts';
 import { RuleStateTracker } from './rule-state-tracker.ts';
 import { initialRuleState, isSameRuleState } from './state.ts';
 import { hasTimers } from './timers.ts';
@@ -43,9 +44,22 @@ export class DeviceRuleEngine {
     const { state } = record;
     const rule = rules.find(names.rule);
     if (state?.raised === true && state.held !== true) return;
+    record.isAdopted = true;
     if (state !== undefined && rule !== undefined)
       this.#tracker.save(record, rule, { ...state, raised: true, held: undefined });
     else this.#tracker.markRaisedWithoutState(record);
+  }
+
+  /** Marks the alert `<rule>|<device>` as not raised, because it has ended in the alert stream. */
+  assumeEnded(key: string, rules: RuleIndex): void {
+    const names = parseRuleStateKey(key);
+    const record = this.#tracker.store.find(names.rule, names.device);
+    const rule = rules.find(names.rule);
+    if (record?.state === undefined || rule === undefined) return;
+    const state = asNotRaised(record.state, record.late);
+    if (state === record.state) return;
+    record.late &&= withActivePeriodClosed(record.late, state);
+    this.#tracker.save(record, rule, state);
   }
 
   /**

@@ -4,6 +4,7 @@ import type { LateReadingState } from '../late/late-state.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import type { WatchedLimits } from '../series/handed-over-run.ts';
 import type { PendingAxisReadings } from '../signal/align-axes.ts';
+import { withoutRetainedReadings } from './clock-correction.ts';
 import type { RuleIndex, RuleTargetDevice } from './rule-index.ts';
 import type { RuleState } from './state.ts';
 
@@ -31,6 +32,8 @@ export interface RuleStateRecord {
   limits: WatchedLimits | undefined;
   /** An alert is active, but no state was restored for it. */
   isRaisedWithoutState: boolean;
+  /** The alert was raised after `state` was saved, and the record has not been reconciled since. */
+  isAdopted: boolean;
   /** Changed since the last `takeChanged`. */
   isChanged: boolean;
   /** When the record's timer fires; Infinity if none is set. */
@@ -59,6 +62,12 @@ interface DeviceRecords {
 export function parseRuleStateKey(key: string): { readonly rule: string; readonly device: string } {
   const at = key.indexOf('|');
   return { rule: key.slice(0, at), device: key.slice(at + 1) };
+}
+
+/** Lets the held value or the next reading raise the state's alert again. Suppressed and withheld alerts stay as they are. */
+export function asNotRaised(state: SavedRuleState, late = state.late): SavedRuleState {
+  if (!state.raised || state.held === true || late?.catchUp?.excursion !== undefined) return state;
+  return { ...(state.kind === 'absence' ? state : withoutRetainedReadings(state)), raised: false };
 }
 
 /** Rule states by device and rule. Records are mutated in place, because every message changes them. */
@@ -173,6 +182,7 @@ function recordOf({ byRule }: DeviceRecords, rule: string, device: string): Rule
       raisedAs: undefined,
       limits: undefined,
       isRaisedWithoutState: false,
+      isAdopted: false,
       isChanged: false,
       timerUs: Infinity,
     };

@@ -10,6 +10,7 @@ import { measureNamesOf, type RuleWithTimers } from '../engine/timers.ts';
 import { geofenceLimits, geofenceMeasureOf } from '../kinds/geofence.ts';
 import {
   advanceHysteresis,
+  classifyAgainstLimits,
   hasBreachedThreshold,
   ownProperty,
   type HysteresisLimits,
@@ -77,6 +78,13 @@ export function compareHeldValues(
 function measureOf(rule: RuleWithTimers, held: HeldValue, areaOf: ComparisonContext['areaOf']): number | undefined {
   if (rule.kind === 'geofence') return geofenceMeasureOf(rule, held.position, areaOf(rule.zone));
   return convertToRuleUnit(rule, { ...held, device: '' })?.value;
+}
+
+/** False if the value is certainly not beyond the rule's limits. */
+export function mayBreach(rule: RuleWithTimers, held: HeldValue | undefined): boolean {
+  if (held === undefined || rule.kind === 'geofence') return held !== undefined;
+  const value = convertToRuleUnit(rule, { ...held, device: '' })?.value;
+  return value !== undefined && classifyAgainstLimits(rule, value) === 'beyond';
 }
 
 /** A reading in the reorder buffer will meet the rule by itself. */

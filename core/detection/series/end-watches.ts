@@ -6,11 +6,12 @@ import type { RuleStateRecord } from '../engine/rule-state-store.ts';
 import type { RuleStateTracker } from '../engine/rule-state-tracker.ts';
 import type { ConditionRuleState, RuleState } from '../engine/state.ts';
 import type { TimerCausedTransition } from '../engine/timer-caused-transition.ts';
-import { measureNamesOf } from '../engine/timers.ts';
+import { hasTimers, measureNamesOf } from '../engine/timers.ts';
 import { namesOnlyRemovedProbes, type AbsenceState } from '../kinds/absence-state.ts';
 import { hasBreachedThreshold, ownProperty, type HysteresisState } from '../kinds/hysteresis.ts';
 import { convertToRuleUnit } from '../rules/rule-unit.ts';
 import type { AbsenceRule, DeviceRule } from '../rules/rule.ts';
+import { mayBreach } from './compare-held-values.ts';
 import { sideOf, type HandedOverRun } from './handed-over-run.ts';
 import type { HeldValue } from './series-store.ts';
 
@@ -41,7 +42,8 @@ export function endWatches(
   target: RuleTargetDevice,
   { valueOf, nowUs }: { readonly valueOf: ValueLookup; readonly nowUs: number },
 ): EndedWatches {
-  const { state } = record;
+  const { state, isAdopted } = record;
+  record.isAdopted = false;
   if (rule === undefined) {
     // Whoever deletes a rule cancels its alerts. Those of an unreadable rule stay.
     if (state === undefined || state.raised) return NOTHING_ENDED;
@@ -54,7 +56,9 @@ export function endWatches(
   const ended = isWatching ? all.filter((metric) => !readsSeries(rule, metric, valueOf(metric))) : all;
   if (isWatching && ended.length === 0) return NOTHING_ENDED;
   const breaches = breachesOf(record, ended, valueOf);
-  if (isWatching && state !== undefined && state.kind !== 'absence' && outlasts(state, all, ended)) {
+  // The previous worker may have raised the alert on the series that the rule has moved to.
+  const hasMoved = isAdopted && hasTimers(rule) && measureNamesOf(rule).some((name) => mayBreach(rule, valueOf(name)));
+  if (isWatching && state !== undefined && state.kind !== 'absence' && (hasMoved || outlasts(state, all, ended))) {
     tracker.save(record, rule, withoutSeries(state, ended));
     return { breaches, cancelled: [] };
   }

@@ -1,9 +1,9 @@
 import type { RuleIndex } from '../engine/rule-index.ts';
 import type { RuleStateRecord } from '../engine/rule-state-store.ts';
 import { hasTimers, measureNamesOf, type RuleWithTimers } from '../engine/timers.ts';
-import { classifyAgainstLimits, hasBreachedThreshold } from '../kinds/hysteresis.ts';
+import { hasBreachedThreshold } from '../kinds/hysteresis.ts';
 import { metricsOf } from '../late/excursions.ts';
-import { convertToRuleUnit } from '../rules/rule-unit.ts';
+import { mayBreach } from './compare-held-values.ts';
 import type { HeldValue } from './series-store.ts';
 
 /**
@@ -36,10 +36,4 @@ export class RuleChanges {
 
 function isBusy({ state, timerUs }: RuleStateRecord): boolean {
   return timerUs !== Infinity || (state !== undefined && (state.raised || metricsOf(state).some(hasBreachedThreshold)));
-}
-
-function mayBreach(rule: RuleWithTimers, held: HeldValue): boolean {
-  if (rule.kind === 'geofence') return true;
-  const value = convertToRuleUnit(rule, { ...held, device: '' })?.value;
-  return value !== undefined && classifyAgainstLimits(rule, value) === 'beyond';
 }

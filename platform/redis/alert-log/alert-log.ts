@@ -69,6 +69,8 @@ export interface DurabilityOptions {
 export interface AlertSetsByStatus {
   readonly active: ReadonlySet<string>;
   readonly cancelled: ReadonlySet<string>;
+  /** The last cause of each alert that is not active. */
+  readonly ends: ReadonlyMap<string, ReadingLogPosition>;
 }
 
 export interface OperatorAction {
@@ -173,6 +175,7 @@ export class AlertLog {
   async readStatuses(): Promise<AlertSetsByStatus> {
     const active = new Set<string>();
     const cancelled = new Set<string>();
+    const ends = new Map<string, ReadingLogPosition>();
     let cursor = '0';
     do {
       const [next, flat] = await this.#redis.hscan(redisKeys.alertState, cursor, 'COUNT', SCAN_COUNT);
@@ -181,12 +184,13 @@ export class AlertLog {
         const state = parseAlertState(json);
         if (state.active) active.add(field);
         else active.delete(field);
+        if (!state.active) ends.set(field, state.cause);
         if (state.cancelled === true) cancelled.add(field);
         else cancelled.delete(field);
       }
       cursor = next;
     } while (cursor !== '0');
-    return { active, cancelled };
+    return { active, cancelled, ends };
   }
 
   /** Returns the latest alert of `<rule>|<subject>` if maintenance cancelled it. */

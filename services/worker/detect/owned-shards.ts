@@ -216,6 +216,7 @@ export class OwnedShards {
           cancelled: new Set(
             [...(cancelled.get(shard) ?? [])].filter((key) => rules.find(parseRuleStateKey(key).rule)),
           ),
+          ends: alertStatus.ends,
           emitsTriggers: (rule) => rules.emitsTriggers(rule),
           presence: heard,
           sensors: parseSensorStates(sensors),

@@ -13,7 +13,6 @@ import {
   type IncomingPack,
 } from '../../../core/detection/engine/detector.ts';
 import type { RuleMotionReport } from '../../../core/detection/signal/ground-motion.ts';
-import { withoutRetainedReadings } from '../../../core/detection/engine/clock-correction.ts';
 import { lateMinutesOf, type LateMinute } from '../../../core/detection/late/late-minutes.ts';
 import type { LocatedDevice, DevicePresence } from '../../../core/detection/quorum/presence.ts';
 import {
@@ -25,7 +24,6 @@ import type { RuleTransition } from '../../../core/detection/engine/reading-eval
 import type { DeviceRule } from '../../../core/detection/rules/rule.ts';
 import { SeriesStore } from '../../../core/detection/series/series-store.ts';
 import { ARRIVAL_GRACE_US } from '../../../core/detection/engine/timers.ts';
-import type { SavedRuleState } from '../../../core/detection/engine/rule-state-store.ts';
 import type { RuleIndex, RuleTargetDevice } from '../../../core/detection/engine/rule-index.ts';
 import { DeviceRuleEngine } from '../../../core/detection/engine/device-rule-engine.ts';
 import type { TimerCausedTransition } from '../../../core/detection/engine/timer-caused-transition.ts';
@@ -36,6 +34,7 @@ import { SensorHealthMonitors } from '../../../core/sensor-health/sensor-monitor
 import { isAheadUs } from '../../../core/time/clock-step.ts';
 import type { TransitionRequest } from '../../../platform/redis/alert-log/alert-log.ts';
 import { transitionCauseOf } from '../alerts/transition-cause.ts';
+import { AdoptedAlerts, type LoggedAlerts } from './adopted-alerts.ts';
 import { answerLookups, type DeviceLookup, type DeviceLookups } from './device-lookups.ts';
 import type { TriggerAppendRequest } from '../triggers/trigger-log.ts';
 import { ReadingColumns } from '../../../core/detection/engine/reading-columns.ts';
@@ -54,13 +53,7 @@ export interface DetectionOutput {
 }
 
 /** State read from Redis on takeover, in addition to the checkpoint. */
-export interface ShardTakeoverState {
-  /** The shard's active alerts as `<rule>|<device>`, including those raised after the checkpoint. */
-  readonly active: ReadonlySet<string>;
-  /** Alerts that were cancelled. Their condition may still hold. */
-  readonly cancelled: ReadonlySet<string>;
-  /** Trigger rules have no alerts, so only the checkpoint says whether they are raised. */
-  readonly emitsTriggers: (rule: string) => boolean;
+export interface ShardTakeoverState extends LoggedAlerts {
   /** Presence records, keyed as in contracts/redis/presence.ts. */
   readonly presence: ReadonlyMap<string, DevicePresence>;
   /** Sensor health states, by device. */
@@ -81,30 +74,22 @@ export class ShardDetector {
   readonly #presence: Map<string, DevicePresence>;
   readonly #changedPresence = new Set<string>();
   readonly #lateMinutes: LateMinute[] = [];
-  /** Active alerts for which this detector has not produced a transition since the takeover. */
-  readonly #unconfirmedAlerts: Set<string>;
+  readonly #adopted: AdoptedAlerts;
   #position: string;
   /** Log time (Unix microseconds) up to which every entry has been evaluated. */
   #evaluatedUpToUs = -Infinity;
   #clockSteps = 0;
   #hasCaughtUp = false;
 
-  constructor(
-    checkpoint: DetectionCheckpoint,
-    { active, cancelled, emitsTriggers, presence, sensors }: ShardTakeoverState,
-  ) {
+  constructor(checkpoint: DetectionCheckpoint, takeover: ShardTakeoverState) {
+    const { active, presence, sensors } = takeover;
     this.#presence = new Map(presence);
     this.#position = checkpoint.position;
+    this.#adopted = new AdoptedAlerts(active);
     const states = new DeviceRuleEngine(
-      [...checkpoint.states].map(([key, state]) => [
-        key,
-        emitsTriggers(key.slice(0, key.indexOf('|'))) || active.has(key)
-          ? state
-          : asNotRaised(state, cancelled.has(key)),
-      ]),
+      [...checkpoint.states].map(([key, state]) => [key, this.#adopted.restore(key, state, this.#position, takeover)]),
       new SeriesStore(checkpoint.series),
     );
-    this.#unconfirmedAlerts = new Set(active);
     const { clocks, monitors, geophones } = checkpoint;
     this.#detector = new Detector(states, clocks, new SensorHealthMonitors(sensors), monitors, geophones);
     this.#detector.isBehind = true;
@@ -170,13 +155,9 @@ export class ShardDetector {
     return { transitions, triggers: [...triggers, ...moving] };
   }
 
-  /**
-   * Call once the log has been read to its end. The replay has by then reproduced the previous owner's transitions; the
-   * remaining active alerts are adopted as raised.
-   */
+  /** Call once the log has been read to its end. The replay has by then reproduced the previous owner's transitions. */
   catchUp(rules: RuleIndex): void {
-    for (const key of this.#unconfirmedAlerts) this.#detector.states.assumeRaised(key, rules);
-    this.#unconfirmedAlerts.clear();
+    this.#adopted.settle(this.#detector.states, rules);
     this.#hasCaughtUp = true;
     this.#detector.isBehind = false;
   }
@@ -249,9 +230,8 @@ export class ShardDetector {
   }
 
   #output(caused: readonly TransitionWithCause[], receivedUs: number | undefined): DetectionOutput {
-    if (this.#unconfirmedAlerts.size > 0) {
-      for (const { rule, device } of caused) this.#unconfirmedAlerts.delete(`${rule.id}|${device.id}`);
-    }
+    for (const { rule, device, transition } of caused)
+      this.#adopted.noteTransition(rule.id, device.id, transition.kind);
     return toOutput(caused, this.sensors, receivedUs);
   }
 
@@ -400,16 +380,6 @@ function toOutput(
         return [{ cause, logged }];
       }),
   };
-}
-
-/**
- * Resets a restored state whose alert is not active, so that its held value or the next reading can raise it. Suppressed, withheld and
- * cancelled alerts stay as they are.
- */
-function asNotRaised(state: SavedRuleState, isCancelled: boolean): SavedRuleState {
-  const isWithheld = state.late?.catchUp?.excursion !== undefined;
-  if (!state.raised || state.held === true || isWithheld || isCancelled) return state;
-  return { ...(state.kind === 'absence' ? state : withoutRetainedReadings(state)), raised: false };
 }
 
 export function toAlertTransition(

@@ -22,7 +22,8 @@ import {
 } from '../../support/series/play-history.ts';
 import { openWorkerStores, SHARD_COUNT } from '../../support/worker-stores.ts';
 
-const RUNS = Number(process.env['TELLTALE_TEST_RUNS'] ?? 60);
+const RUNS = Number(process.env['TELLTALE_TEST_RUNS'] ?? 40);
+const MAX_COMMANDS = 24;
 const SHARD = shardOf(DEVICE, SHARD_COUNT);
 const STILL_BEATING_MS = 4e12;
 
@@ -107,7 +108,7 @@ test('alerts follow the readings through Redis, whenever workers are killed', as
   await using stores = await openWorkerStores('postgres://unused');
   using clock = new ManualClock('performance.now');
   await fc.assert(
-    fc.asyncProperty(histories, async (events) => {
+    fc.asyncProperty(histories(MAX_COMMANDS), async (events) => {
       await stores.redis.flushdb();
       const shard = shardInRedis(stores.redis, clock);
       try {

@@ -238,10 +238,10 @@ class HistoryBuilder {
   }
 }
 
-export const histories: fc.Arbitrary<readonly HistoryEvent[]> = fc
-  .array(fc.tuple(gapS, commands), { maxLength: 24, size: 'max' })
-  .map((steps) => {
+export function histories(maxCommands: number): fc.Arbitrary<readonly HistoryEvent[]> {
+  return fc.array(fc.tuple(gapS, commands), { minLength: 3, maxLength: maxCommands, size: 'max' }).map((steps) => {
     const builder = new HistoryBuilder();
     for (const [waitS, next] of steps) builder.run(waitS, next);
     return builder.finish();
   });
+}

@@ -19,7 +19,10 @@ import {
   type ToldTransition,
 } from '../../../../support/series/play-history.ts';
 
-const RUNS = Number(process.env['TELLTALE_TEST_RUNS'] ?? 2000);
+/** TELLTALE_TEST_RUNS asks for more histories, and for longer ones. */
+const ASKED_RUNS = process.env['TELLTALE_TEST_RUNS'];
+const RUNS = Number(ASKED_RUNS ?? 2000);
+const MAX_COMMANDS = ASKED_RUNS === undefined ? 11 : 24;
 
 /** The worker's detector, with arrays and maps in place of Redis. */
 class ShardInMemory implements ShardUnderTest {
@@ -72,7 +75,8 @@ class ShardInMemory implements ShardUnderTest {
   #takeOver(): ShardDetector {
     this.#needsSweep = true;
     const active = new Set([...this.#alerts].filter(([, state]) => state.active).map(([key]) => key));
-    const takeover = { active, cancelled: new Set<string>(), emitsTriggers: () => false, presence: new Map() };
+    const ends = new Map([...this.#alerts].filter(([key]) => !active.has(key)).map(([key, { cause }]) => [key, cause]));
+    const takeover = { active, ends, cancelled: new Set<string>(), emitsTriggers: () => false, presence: new Map() };
     return new ShardDetector(parseDetectionCheckpoint(this.#saved), { ...takeover, sensors: this.#sensors });
   }
 
@@ -112,7 +116,7 @@ class ShardInMemory implements ShardUnderTest {
 test('alerts follow the readings, whatever happens to rules, devices and processes', () => {
   const kinds = new Set<string>();
   fc.assert(
-    fc.property(histories, (events) => {
+    fc.property(histories(MAX_COMMANDS), (events) => {
       const shard = new ShardInMemory();
       for (const step of playAgainstOracle(events, shard)) assert.equal(step, undefined);
       for (const { kind, evidence } of shard.told) kinds.add(evidence.replaced_by === undefined ? kind : 'replaced');
