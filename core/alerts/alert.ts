@@ -73,6 +73,8 @@ export const evidenceSchema = z.object({
   replaces: z.string().optional(),
   /** On a cancellation: the rule whose alert has just taken this one over, so the condition still holds. */
   replaced_by: z.string().optional(),
+  /** On a cancellation: the rule that watches the series from now on, and whose wider limit allows its value. */
+  allowed_by: z.string().optional(),
   readings: z.array(evidenceReadingSchema),
 });
 export type Evidence = z.infer<typeof evidenceSchema>;
