@@ -89,6 +89,8 @@ export interface TrackedAlert {
   readonly predecessors?: readonly string[] | undefined;
   /** The rule whose alert has taken this one over. */
   readonly replacedBy?: string | undefined;
+  /** The rule whose wider limit allows the value, if moving to it has cancelled the alert. */
+  readonly allowedBy?: string | undefined;
   /** True if the alert was never live: it had ended when its readings arrived, or it ended during maintenance. */
   readonly isPast?: boolean | undefined;
   /** True for an actual earthquake that was seen while active. Public subscribers are notified of it. */
@@ -242,8 +244,10 @@ function startTracking(change: AlertChange): TrackedAlert {
   };
 }
 
-const replacementOf = ({ evidence }: AlertChange): Pick<TrackedAlert, 'replacedBy'> =>
-  evidence.replaced_by === undefined ? {} : { replacedBy: evidence.replaced_by };
+const replacementOf = ({ evidence }: AlertChange): Pick<TrackedAlert, 'replacedBy' | 'allowedBy'> => ({
+  ...(evidence.replaced_by !== undefined && { replacedBy: evidence.replaced_by }),
+  ...(evidence.allowed_by !== undefined && { allowedBy: evidence.allowed_by }),
+});
 
 function toSnapshot(change: AlertChange, previous: TrackedAlertVersion | undefined): TrackedAlertVersion {
   const { acknowledged_by: by, acknowledged_until_us: untilUs, evidence } = change;

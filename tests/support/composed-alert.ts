@@ -57,7 +57,6 @@ export interface Setting {
   readonly configuration?: object;
   /** Left out for a deleted rule. */
   readonly rule?: object | undefined;
-  readonly otherRule?: { readonly id: string };
   readonly reason?: NotificationReason;
   readonly language?: Language;
   readonly zones?: readonly string[];
@@ -83,9 +82,6 @@ export interface Setting {
   /** How long the email waits before it is written. */
   readonly mailDelayS?: number;
 }
-
-const cachedRule = (id: string, definition: object | undefined) =>
-  definition ? [[id, { definition, rule: ruleSchema.parse(definition) }] as const] : [];
 
 /** What the notifier writes for one recipient, with the directory and the registry in memory. */
 export async function compose(alert: TrackedAlert, setting: Setting) {
@@ -128,7 +124,7 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
       findSubscriber: () => subscriber,
     },
     registry: {
-      rules: new Map([...cachedRule(alert.rule, rule), ...cachedRule(setting.otherRule?.id ?? '', setting.otherRule)]),
+      rules: new Map(rule ? [[alert.rule, { definition: rule, rule: ruleSchema.parse(rule) }]] : []),
       settings: residentSettingsSchema.parse(setting.settings ?? {}),
       places: setting.named ?? [],
       readZoneShapes: () =>

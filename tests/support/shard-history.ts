@@ -101,7 +101,8 @@ export async function tellHistory(
       const who = transition.subject === 'dev-1' ? '' : ` ${transition.subject}`;
       const status = transition.status === 'Actual' ? '' : ` ${transition.status}`;
       const severity = transition.severity === 'Minor' ? '' : ` ${transition.severity}`;
-      told.push(`${transition.kind}@${(transition.at_us - START_MS * 1000) / 1e6}${severity}${who}${status}`);
+      const wider = transition.evidence.allowed_by === undefined ? '' : ` for ${transition.evidence.allowed_by}`;
+      told.push(`${transition.kind}@${(transition.at_us - START_MS * 1000) / 1e6}${severity}${who}${status}${wider}`);
     }
   };
   /** A replay finds them again, and their log drops those by id. */

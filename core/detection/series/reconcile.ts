@@ -16,6 +16,7 @@ import { endWatches } from './end-watches.ts';
 import { forgetReplacedHardware } from './replaced-hardware.ts';
 import type { HeldValue, SeriesStore } from './series-store.ts';
 import { takeOverAlerts, type EndedAlert, type Successor } from './take-over-alert.ts';
+import { findWiderRule } from './wider-limits.ts';
 
 export type ReconcileTime = Pick<ComparisonContext, 'nowUs' | 'isBehind'>;
 
@@ -43,7 +44,13 @@ export function reconcile(
       const held = valueOf(breach.metric);
       if (sinceUs !== undefined && held !== undefined) series.handOver(device, held, { ...breach, sinceUs });
     }
-    for (const cancellation of cancelled) ended.push({ cancellation, breaches });
+    for (const cancellation of cancelled) {
+      const wider = breaches.map((breach) => {
+        const held = valueOf(breach.metric);
+        return held && findWiderRule(tracker.store, target, rules, { rule: cancellation.rule, breach, held });
+      });
+      ended.push({ cancellation, breaches, allowedBy: wider.includes(undefined) ? undefined : wider[0]?.id });
+    }
     if (rule !== undefined) outdated.push(...cancelOutdated(tracker, record, rule, target, nowUs));
   }
 

@@ -18,6 +18,8 @@ import type { EndedBreach } from './end-watches.ts';
 export interface EndedAlert {
   readonly cancellation: TimerCausedTransition;
   readonly breaches: readonly EndedBreach[];
+  /** The rule whose wider limit the series has moved to. */
+  readonly allowedBy: string | undefined;
 }
 
 export interface Successor extends StartedRun {
@@ -35,9 +37,9 @@ export function takeOverAlerts(
 ): readonly TimerCausedTransition[] {
   const raises: TimerCausedTransition[] = [];
   const cancellations = ended.map((alert) => {
-    const { cancellation } = alert;
+    const { cancellation, allowedBy } = alert;
     const next = successorOf(alert, successors, target);
-    if (next === undefined) return cancellation;
+    if (next === undefined) return allowedBy ? withEvidence(cancellation, { allowed_by: allowedBy }) : cancellation;
     for (const raise of raiseNow(tracker, target, rules, next, cancellation.dueUs)) {
       raises.push(withEvidence(raise, { replaces: cancellation.rule.id }));
     }

@@ -244,7 +244,7 @@ export class MessageComposer {
     const { definition: rule, rule: parsedRule } = registry.rules.get(alert.rule) ?? {};
     const named = filterPlacesByZones(registry.places, isSubscriber ? null : rights);
     const [cause, excursion] = [directory.causes.get(alert.id) ?? null, this.#registry.excursions.get(alert.id)];
-    const around = { ...this.#registry, rule, parsedRule, rules: registry.rules, named, cause, excursion };
+    const around = { ...this.#registry, rule, parsedRule, named, cause, excursion };
     const isOnlyWarned = snapshot.evidence.shaking !== undefined && !overlapsZones(rights, snapshot.zones);
     const zones = isSubscriber || isOnlyWarned ? 'public' : rights;
     const view = isSubscriber

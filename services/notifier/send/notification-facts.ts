@@ -8,13 +8,11 @@ import type { AlertEndDetails, DeviceAlertEvidence, NotificationDetails } from '
 import type { SendJobAlertItem } from '../send-job.ts';
 import { mayPrecedeBacklog, wasRaiseSuppressed } from './alert-start.ts';
 import { toZoneRestrictedAlert, type AlertViewContext } from './recipient-view.ts';
-import { hasMovedToWiderRange } from './wider-range.ts';
 import { offsetAt, type ProbeOffset } from '../../../core/records/calibration.ts';
 
 interface Sources extends AlertViewContext {
   /** Undefined if the rule is deleted or this release cannot parse it. */
   readonly parsedRule: Rule | undefined;
-  readonly rules: ReadonlyMap<string, { readonly rule: Rule | undefined }>;
 }
 
 export function mayHaveStartedEarlier(
@@ -53,12 +51,6 @@ export function findNotificationFacts(
     duration_s: excursion.duration_s,
     ...(excursion.ended_after !== undefined && { ended_after: excursion.ended_after }),
   };
-  const isUnwatched = cause === 'unwatched' && alert.ruleKind === 'threshold' && snapshot.actor === 'detection';
-  const isWidened =
-    isUnwatched &&
-    device?.disabled !== true &&
-    device !== undefined &&
-    hasMovedToWiderRange(alert, device, sources.rules.values());
   const { peak } = alert;
   const hasEased = !hasEnded && peak.version < snapshot.version && !isSeverityAtLeast(snapshot.severity, peak.severity);
   const atPeak =
@@ -77,7 +69,7 @@ export function findNotificationFacts(
       change: isPublic ? 'changed' : findChange(alert, snapshot.decidedMs, sources),
       isPast: isFoundLate(alert),
       isHandedOver: alert.replacedBy !== undefined,
-      isByRuleChange: isWidened || (isResolved && excursion?.ended_by_rule_change === true),
+      isByRuleChange: alert.allowedBy !== undefined || (isResolved && excursion?.ended_by_rule_change === true),
       isByCalibration: isResolved && isEndedByCalibration(alert, snapshot, device?.calibrations ?? []),
       isBeyondOtherLimit: isResolved && excursion?.ended_beyond_other_limit === true,
       peakSeverity: alert.peak.severity,

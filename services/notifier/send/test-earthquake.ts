@@ -23,7 +23,6 @@ const SHAKING = { magnitude: 6.5, source: FOOTPRINT, sites: [], warned: [FOOTPRI
 const NO_CONTEXT = {
   rule: undefined,
   parsedRule: undefined,
-  rules: new Map(),
   devices: new Map(),
   zoneNames: new Map(),
   cause: null,

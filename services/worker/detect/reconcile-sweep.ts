@@ -9,7 +9,7 @@ import { isEnabledDevice, type DetectionOutput, type ShardDetector } from './sha
 type SweptRegistry = Pick<DetectionRegistryCache, 'changes' | 'deviceChange' | 'device' | 'rules'>;
 
 /** Ruling a device out costs a small fraction of reconciling it. */
-const SCANNED_PER_RECONCILED = 16;
+const SCANNED_PER_RECONCILED = 8;
 
 /** A pass over all devices of the shard. */
 interface Scan {

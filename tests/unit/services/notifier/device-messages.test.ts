@@ -266,13 +266,11 @@ test('the end of an alert that another rule took over is no all-clear', async ()
   );
 });
 
-test('a device that moves to a range which allows its value is still monitored, unlike under a single limit', async () => {
-  const alert = track(reading(205.2), { kind: 'cancelled' });
+test('a device that moves to limits which allow its value is still monitored', async () => {
+  const evidence = { rule_version: 2, readings: [], allowed_by: 'wider' };
+  const alert = track(reading(205.2), { kind: 'cancelled', evidence });
   const setting = { rule: { ...rule, enabled: false }, reason: 'cancelled' } as const;
-  const single = { ...rule, id: 'wider', when: 'above', limit: 260, clear_limit: 255 };
-  const range = { ...single, or_below: { limit: 200, clear_limit: 202 } };
-  assert.match((await compose(alert, { ...setting, otherRule: range })).mail.subject, /^Ended by a rule change: /);
-  assert.match((await compose(alert, { ...setting, otherRule: single })).mail.subject, /^No longer monitored: /);
+  assert.match((await compose(alert, setting)).mail.subject, /^Ended by a rule change: /);
 });
 
 test('deleting a rule while no worker runs is no false alarm either', async () => {

@@ -73,6 +73,13 @@ test('a muted rule takes no alert over, and raises its own when the mute ends', 
   await assertTold([edit(1), send(2, 30), swap], ['raised@2', 'cancelled@10', 'raised@60']);
 });
 
+test('a cancellation names the wider limit that allows the current value, but not one that already applied', async () => {
+  const wider = rule({ id: 'wider', limit: 20, clear_limit: 20 });
+  const swap = { at: 10, rules: [rule({ version: 2, enabled: false }), wider] };
+  await assertTold([edit(1), send(2, 30), send(4, 15), swap], ['raised@2', 'cancelled@10 for wider']);
+  await assertTold([{ at: 1, rules: [rule(), wider] }, send(2, 15), swap], ['raised@2', 'cancelled@10']);
+});
+
 test('a disabled device forgets its values', async () => {
   const steps = [send(2, 30), { at: 4, devices: [{ disabled: true }] }, { at: 6, devices: [{}] }, edit(10)];
   await assertTold(steps, []);
