@@ -70,6 +70,9 @@ export const ruleAuditSubject = (id: string): string => `rule:${id}`;
 export function ruleAuditEvent(before: StoredRule | undefined, { id, ...rule }: WrittenRule): AuditEvent {
   const after = { version: rule.version, enabled: rule.enabled, ...rule.definition };
   if (before === undefined) return { action: 'rule.add', subject: ruleAuditSubject(id), before: null, after };
-  const compared = diffFields({ version: before.version, enabled: before.enabled, ...before.definition }, after);
+  const previous = { version: before.version, enabled: before.enabled, ...before.definition };
+  // A field that the edit has removed is a change too.
+  const unset = Object.fromEntries(Object.keys(previous).map((name) => [name, undefined]));
+  const compared = diffFields<object>(previous, { ...unset, ...after });
   return { action: 'rule.change', subject: ruleAuditSubject(id), before: null, after: null, ...compared };
 }

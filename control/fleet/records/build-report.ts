@@ -63,7 +63,7 @@ export async function buildReport(
   const period = { days, fromMs: first.fromMs, toMs: Math.min(last.toMs, nowMs), retention };
   const range = { from: new Date(period.fromMs).toISOString(), to: new Date(period.toMs).toISOString() };
   const rules = new ActiveRuleCache(database);
-  const limitsOf = await loadLimitHistory(database, period);
+  const limitsOf = await loadLimitHistory(database, query.device, period);
   const targets = await loadRuleTargets(database, query.device);
   const series: WatchedSeries[] = [];
   for (const target of targets) {

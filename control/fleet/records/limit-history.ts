@@ -6,6 +6,7 @@ import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { RULES_WITH_EXTENSIONS_SQL } from '../../alerting/rules/rule-extensions.ts';
+import { loadDeletedRuleVersions, loadEarlierTags, type RuleVersion } from './audited-history.ts';
 
 const VERSIONS_SINCE = `
   SELECT definition || jsonb_build_object('version', version, 'enabled', enabled) AS definition, created_at, replaced_at
@@ -13,20 +14,48 @@ const VERSIONS_SINCE = `
         FROM ${RULES_WITH_EXTENSIONS_SQL}) versions
   WHERE enabled AND kind = 'threshold' AND (replaced_at IS NULL OR replaced_at > $1)`;
 
-/** Returns a function that lists a metric's limits in the period, from the rule versions of the time. */
-export async function loadLimitHistory(database: Pool, { fromMs, toMs }: { fromMs: number; toMs: number }) {
+interface Period {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+async function loadRuleVersions(database: Pool, sinceMs: number): Promise<RuleVersion[]> {
   const { rows } = await database.query<{ definition: unknown; created_at: Date; replaced_at: Date | null }>(
     VERSIONS_SINCE,
-    [new Date(fromMs).toISOString()],
+    [new Date(sinceMs).toISOString()],
   );
-  const lifetimes = new Map<Rule, readonly [fromMs: number, toMs: number]>();
-  for (const row of rows) {
-    const rule = ignoringUnknownFields(ruleSchema).safeParse(row.definition).data;
-    if (rule !== undefined) lifetimes.set(rule, [row.created_at.getTime(), row.replaced_at?.getTime() ?? Infinity]);
+  const stored = rows.map((row) => ({
+    definition: row.definition,
+    fromMs: row.created_at.getTime(),
+    toMs: row.replaced_at?.getTime() ?? Infinity,
+  }));
+  return [...stored, ...(await loadDeletedRuleVersions(database, sinceMs))];
+}
+
+/** Returns a function that lists a metric's limits in the period, from the rule versions and the tags of the time. */
+export async function loadLimitHistory(database: Pool, devices: readonly string[], { fromMs, toMs }: Period) {
+  const schema = ignoringUnknownFields(ruleSchema);
+  const lifetimes = new Map<Rule, Period>();
+  for (const version of await loadRuleVersions(database, fromMs)) {
+    const rule = schema.safeParse(version.definition).data;
+    if (rule?.kind === 'threshold') lifetimes.set(rule, version);
   }
   const index = new RuleIndex([...lifetimes.keys()]);
+  const earlierTagsOf = await loadEarlierTags(database, devices, fromMs);
+
+  /** Each rule version, with the time for which it applied to the metric. */
+  const versionsOf = (target: RuleTargetDevice, metric: string) =>
+    [...earlierTagsOf(target.device), { tags: target.tags, untilMs: Infinity }].flatMap(({ tags, untilMs }, at, all) =>
+      index.rulesFor(metric, { ...target, tags }).flatMap((rule) => {
+        const own = lifetimes.get(rule);
+        if (own === undefined) return [];
+        const lifetime = [Math.max(own.fromMs, all[at - 1]?.untilMs ?? fromMs), Math.min(own.toMs, untilMs)] as const;
+        return lifetime[0] < lifetime[1] ? [{ rule, lifetime }] : [];
+      }),
+    );
+
   return (target: RuleTargetDevice, { name, unit }: NamedSeries): ReportMetric['limits'] => {
-    const versions = index.rulesFor(name, target).map((rule) => ({ rule, lifetime: lifetimes.get(rule) ?? [0, 0] }));
+    const versions = versionsOf(target, name);
     const changes = versions.flatMap(({ lifetime }) => lifetime).filter((ms) => ms > fromMs && ms < Infinity);
     const limits: ReportMetric['limits'] = [];
     let [band, endMs]: [ReportMetric['band'], number] = [null, toMs];
