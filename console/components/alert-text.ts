@@ -86,9 +86,10 @@ export const startedMsOf = (alert: Alert): number =>
 
 /** Why the platform cancelled the alert; undefined if it did not. */
 export function describePlatformCancellation(
-  alert: Pick<Alert, 'unmonitored' | 'replaced_by'>,
+  alert: Pick<Alert, 'unmonitored' | 'replaced_by' | 'excursion'>,
   t: Texts,
 ): string | undefined {
   if (alert.replaced_by !== undefined) return t.alert.handedOver;
+  if (alert.excursion?.ended_by_rule_change === true) return t.alert.limitsWidened;
   return alert.unmonitored ? t.alert.unmonitored : undefined;
 }

@@ -125,6 +125,7 @@ export const en = {
     resolved: 'Resolved',
     cancelled: 'Cancelled',
     unmonitored: 'Monitoring stopped',
+    limitsWidened: 'Moved to wider limits',
     handedOver: 'Moved to another rule',
     successor: 'The limits changed. Open the alert that took over',
     peakAt: (device: string, value: string) => `Peak at ${device}: ${value}.`,

@@ -129,6 +129,7 @@ export const es: Texts = {
     resolved: 'Resuelta',
     cancelled: 'Cancelada',
     unmonitored: 'Vigilancia interrumpida',
+    limitsWidened: 'Pasa a límites más amplios',
     handedOver: 'Pasa a otra regla',
     successor: 'Los límites cambiaron. Abrir la alerta que tomó el relevo',
     peakAt: (device, value) => `Pico en ${device}: ${value}.`,

@@ -85,6 +85,8 @@ const en = {
   maintenanceHint:
     'No alerts are raised during maintenance. An excursion that outlasts it is listed from its real start.',
   startedBy: (name: string) => `started by ${name}`,
+  thenLimit: ', then ',
+  severalLimits: 'The limits changed during this excursion. Its duration covers all of them.',
   notFollowed: 'The excursion may have continued. For later values, see the daily minimum and maximum.',
   spansGap: 'Its duration includes a data gap, which does not count as time out of range.',
   muted: 'Rule muted',
@@ -222,6 +224,8 @@ const es: typeof en = {
   maintenanceHint:
     'Durante el mantenimiento no se emiten alertas. Una desviación que continúa después figura desde su inicio real.',
   startedBy: (name) => `iniciado por ${name}`,
+  thenLimit: ', después ',
+  severalLimits: 'Los límites cambiaron durante esta desviación. Su duración los abarca todos.',
   notFollowed: 'La desviación pudo continuar. Para los valores posteriores, consulte el mínimo y el máximo diarios.',
   spansGap: 'Su duración incluye una interrupción de datos, que no cuenta como tiempo fuera de rango.',
   muted: 'Regla silenciada',

@@ -97,13 +97,13 @@ export const excursionSchema = z.object({
   value: z.number().nullable(),
   /** When the threshold was crossed, or the device was last seen. `began_at` is later by the rule's hold time. */
   started_at: timestampSchema,
-  /** Present if the alert was resolved by a change to its rule, without a recovery under the original limits. */
+  /** Present if an edit of its rule, or a move to a wider one, ended the alert without a recovery under its limits. */
   ended_by_rule_change: z.literal(true).optional(),
   /** Present if the alert of a range was resolved by a value beyond the opposite limit. */
   ended_beyond_other_limit: z.literal(true).optional(),
   /** The last reading before a gap in which the value recovered. `ended_at` and `duration_s` are then upper bounds. */
   ended_after: timestampSchema.optional(),
-  /** When the value recovered; null while the alert is active, and if it was cancelled. */
+  /** When the value recovered; null while the alert is active, and if it was cancelled without `ended_by_rule_change`. */
   ended_at: timestampSchema.nullable(),
   duration_s: z.number().nullable(),
   /** The most extreme reading or rate so far; null for other measures, and if the readings are not stored. */

@@ -173,10 +173,12 @@ const reportExcursionSchema = excursionSchema.extend({
   severity: severitySchema,
   status: capStatusSchema,
   state: alertStateSchema,
-  /** When that alert was cancelled. `ended_at` is then the recovery that later readings show, if any. */
+  /** When that alert was cancelled. `ended_at` is then the recovery that later readings show, if any, or the same time with `ended_by_rule_change`. */
   cancelled_at: timestampSchema.nullable(),
   /** It was cancelled because monitoring ended, as in maintenance, and not as a false alarm. */
   unmonitored: z.boolean(),
+  /** Present if it went on under other limits than `threshold`: those, in order and in `unit`. */
+  later_thresholds: z.array(z.number()).optional(),
   /** Present if the excursion had ended when its readings arrived, so that nobody could react to it. */
   past: z.literal(true).optional(),
   /** For a temperature in `metrics`: the MKT of the 24 hours that include it, of which readings cover `covered_s`. */

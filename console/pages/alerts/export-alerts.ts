@@ -55,9 +55,9 @@ function toRow(alert: Alert): (string | number)[] {
 
 function outcomeOf({ state, unmonitored, replaced_by: replacedBy, excursion }: Alert): string {
   if (replacedBy !== undefined) return 'handed_over';
+  if (excursion?.ended_by_rule_change === true) return 'rule_changed';
   if (state === 'cancelled') return unmonitored === true ? 'monitoring_stopped' : 'false_alarm';
-  if (state === 'active') return state;
-  return excursion?.ended_by_rule_change === true ? 'rule_changed' : 'resolved';
+  return state === 'active' ? state : 'resolved';
 }
 
 /** Numbers are in the unit that the alert's page shows. */

@@ -64,6 +64,8 @@ export interface StoredAlert extends Pick<Alert, 'id' | 'version' | 'state' | 's
   readonly is_excursion_final?: boolean;
   /** A single-device alert that the platform cancelled, rather than an operator. */
   readonly is_unmonitored?: boolean | null;
+  /** It was cancelled by a move to a rule whose wider limit allows the value. */
+  readonly is_allowed?: boolean | null;
   /** Id of the alert that took this one over. */
   readonly replaced_by?: string | null;
 }
@@ -119,6 +121,8 @@ export const SELECT_ALERT_SQL = `
     a.excursion, a.excursion_due_at IS NULL AS is_excursion_final,
     CASE WHEN a.state = 'cancelled' AND coalesce(a.rule_kind, r.kind) <> 'quorum' THEN
       (SELECT t.actor = 'detection' FROM alert_transitions t WHERE t.alert_id = a.id AND t.version = a.version) END AS is_unmonitored,
+    CASE WHEN a.state = 'cancelled' THEN
+      (SELECT t.evidence ? 'allowed_by' FROM alert_transitions t WHERE t.alert_id = a.id AND t.version = a.version) END AS is_allowed,
     CASE WHEN a.state = 'cancelled' THEN
       (SELECT n.id FROM alert_transitions t JOIN alerts n ON n.subject = a.subject AND n.rule_id = t.evidence->>'replaced_by'
        WHERE t.alert_id = a.id AND t.version = a.version AND NOT n.past AND n.raised_at <= greatest(t.at, t.decided_at)

@@ -20,6 +20,7 @@ export type ExcursionSource = Pick<
   | 'evidence'
   | 'raise_evidence'
   | 'excursion'
+  | 'is_allowed'
 >;
 
 /** Lenient, because the rule may come from any release, or be unknown. */
@@ -46,7 +47,7 @@ export interface ExcursionOutline extends Pick<Excursion, 'measure' | 'condition
   readonly metrics: readonly string[];
   /** The latest time at which the threshold can have been crossed. */
   readonly startedMs: number;
-  /** The latest time at which the value can have recovered; null unless the alert is resolved. */
+  /** The latest time at which the value can have recovered; null unless the alert is resolved or ended by new limits. */
   readonly endedMs: number | null;
   /** Whether a hold time, a mute or a schedule can have delayed the alert. */
   readonly isRaiseDelayed: boolean;
@@ -90,11 +91,13 @@ export function outlineExcursion(alert: ExcursionSource): ExcursionOutline | und
   const startedMs =
     raise.replaces === undefined ? beganMs - heldMs : Math.min(beganMs, (reading?.time_us ?? Infinity) / 1000);
   const recoveryThreshold = (lower ?? rule).clear_limit;
-  const isEndedByRuleChange = measure === 'value' && isClearedByNewLimits(alert, raise, condition, recoveryThreshold);
+  const isEndedByRuleChange =
+    measure === 'value' &&
+    (alert.is_allowed === true || isClearedByNewLimits(alert, raise, condition, recoveryThreshold));
   const clearDelayMs = measure === 'silence' || isEndedByRuleChange ? 0 : rule.clear_after_s * 1000;
-  const clearedMs = alert.state === 'cleared' ? alert.ended_ms : null;
+  const clearedMs = alert.state === 'cleared' || isEndedByRuleChange ? alert.ended_ms : null;
   // A timer can raise the alert during an outage, after the time of the delayed reading that resolves it.
-  const isEndClamped = measure === 'value' && clearedMs === beganMs;
+  const isEndClamped = measure === 'value' && alert.state === 'cleared' && clearedMs === beganMs;
   const recovered = isEndClamped && rule.scope.metrics.length <= 1 ? alert.evidence.readings.at(-1) : undefined;
   const recoveredMs = (recovered?.time_us ?? Infinity) / 1000;
   return {
@@ -176,7 +179,7 @@ export function toApiExcursion(
   const measured = alert.excursion ?? undefined;
   const isCurrent = measured?.version === alert.version;
   const startedMs = measured?.started_ms ?? outline.startedMs;
-  const knownEndMs = isCurrent ? measured.ended_ms : outline.endedMs;
+  const knownEndMs = isCurrent && alert.state !== 'cancelled' ? measured.ended_ms : outline.endedMs;
   const endedMs = knownEndMs === null ? null : Math.max(startedMs, knownEndMs);
   const endedAfterMs = isCurrent ? measured.ended_after_ms : undefined;
   // A peak from before the alert ended may have been exceeded since.

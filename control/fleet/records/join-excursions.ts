@@ -86,7 +86,7 @@ async function complete(database: Pool, device: string, stretch: Stretch, untilM
   const wasUnwatched = stretch.some(({ excursion }) => excursion.state === 'cancelled');
   if (!wasUnwatched || sideOf(merged) === undefined) return merged;
   return await runThrottled(budgetOf(database), async () => {
-    const isOpen = merged.state === 'cancelled';
+    const isOpen = merged.state === 'cancelled' && merged.ended_by_rule_change !== true;
     const end = isOpen ? await findUnwatchedEnd(database, device, lastOf(stretch), untilMs) : undefined;
     const ended = withDuration({ ...merged, ...end });
     if (ended.measure === 'boolean' || (stretch.length === 1 && end === undefined)) return ended;
@@ -102,10 +102,12 @@ function merge(stretch: Stretch): ReportExcursion {
   const all = stretch.map(({ excursion }) => excursion);
   const peaks = all.map(({ peak, unit }) => peak && { ...peak, value: convertValue(peak.value, unit, first.unit) });
   const { started_at, threshold, value, condition } = first;
+  const laterThresholds = laterThresholdsOf(stretch);
   return withDuration({
     ...last,
     started_at,
     threshold,
+    ...(laterThresholds.length > 0 && { later_thresholds: laterThresholds }),
     value,
     condition,
     unit: first.unit ?? last.unit,
@@ -118,6 +120,21 @@ function merge(stretch: Stretch): ReportExcursion {
     ...(all.every(({ past }) => past) && { past: true as const }),
     actions: all.flatMap(({ actions }) => actions).sort((a, b) => a.at.localeCompare(b.at)),
   });
+}
+
+/** The other limits under which it went on. An alert that ended within an earlier one has not prolonged it. */
+function laterThresholdsOf([{ excursion: first }, ...rest]: Stretch): number[] {
+  if (first.measure !== 'value' || first.threshold === null) return [];
+  const thresholds = [first.threshold];
+  let untilMs = knownUntilMs(first);
+  // Alerts that inherit a start are in the order in which they were raised.
+  for (const { excursion } of rest) {
+    if (excursion.threshold === null || knownUntilMs(excursion) <= untilMs) continue;
+    untilMs = knownUntilMs(excursion);
+    const threshold = convertValue(excursion.threshold, excursion.unit, first.unit);
+    if (threshold !== thresholds.at(-1)) thresholds.push(threshold);
+  }
+  return thresholds.slice(1);
 }
 
 function highestOf({ condition }: ReportExcursion, peaks: readonly ReportExcursion['peak'][]): ReportExcursion['peak'] {

@@ -230,3 +230,34 @@ test('a widened limit ends the alert at the edit, without a recovery, and a narr
   assert.deepEqual((await ownExcursion(12)).span, [19.75, null, 14]);
   assert.deepEqual(await spans(), [[1, null, 14]]);
 });
+
+test('a move to a rule that allows the value ends the excursion at the move, under the limits that judged it', async () => {
+  const { spans, list, ownExcursion } = await record(
+    { 0: 4, 1: 12, 4: 7.75, 9: 4 },
+    [1.25, 'raised', 8],
+    ...handOver(3, 8, 7),
+    [6, 'cancelled', 7, {}, { allowed_by: 'max-8', readings: [] }],
+  );
+  const own = await ownExcursion(7);
+  assert.deepEqual([own.span, own.ended_by_rule_change], [[1, 6, 12], true]);
+  assert.deepEqual(await spans(), [[1, 6, 12]]);
+  const [listed] = await list();
+  assert.deepEqual(
+    [listed?.state, listed?.ended_by_rule_change, listed?.threshold, listed?.later_thresholds],
+    ['cancelled', true, 8, [7]],
+  );
+});
+
+test('a second rule that alerts within an excursion is no change of its limit', async () => {
+  const { list } = await record(
+    { 1: 9, 2: 14, 3: 9, 5: 4 },
+    [1.25, 'raised', 8],
+    [2.25, 'raised', 12],
+    [3.25, 'cleared', 12],
+    [5, 'cleared', 8],
+  );
+  assert.deepEqual(
+    (await list()).map((each) => [each.threshold, each.later_thresholds]),
+    [[8, undefined]],
+  );
+});
