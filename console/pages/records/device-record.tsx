@@ -10,6 +10,7 @@ import {
   splitSilences,
   type ReportClock,
 } from './report-format.ts';
+import { UnbrokenDates } from './unbroken-dates.tsx';
 
 interface DeviceRecordProps {
   readonly device: ReportDevice;
@@ -36,7 +37,9 @@ export function DeviceRecord({ device, report, clock }: DeviceRecordProps) {
     <section class="panel device-record">
       <header>
         <h2>{name ?? id}</h2>
-        <span class="soft small">{facts.filter(Boolean).join(' · ')}</span>
+        <span class="soft small">
+          <UnbrokenDates>{facts.filter(Boolean).join(' · ')}</UnbrokenDates>
+        </span>
       </header>
       <div class="body">
         {metrics.length === 0 && <p class="flagged">{t.noReadings}</p>}
@@ -63,9 +66,11 @@ export function DeviceRecord({ device, report, clock }: DeviceRecordProps) {
             <ul>
               {maintenance.map(({ starts_at: from, ends_at: to, started_by: by, note }) => (
                 <li key={from}>
-                  {t.range(clock.time(from), clock.time(to))}
-                  {to > report.generated_at && ` (${t.plannedEnd})`}, {t.startedBy(by.replace(/^operator:/, ''))}
-                  {note !== null && `: ${note}`}
+                  <UnbrokenDates>
+                    {t.range(clock.time(from), clock.time(to))}
+                    {to > report.generated_at && ` (${t.plannedEnd})`}, {t.startedBy(by.replace(/^operator:/, ''))}
+                    {note !== null && `: ${note}`}
+                  </UnbrokenDates>
                 </li>
               ))}
             </ul>
@@ -78,8 +83,10 @@ export function DeviceRecord({ device, report, clock }: DeviceRecordProps) {
             <ul>
               {device.mutes.map(({ rule, headline, from, to }) => (
                 <li key={`${rule} ${from}`}>
-                  {t.range(clock.time(from), clock.time(to))}
-                  {to > report.generated_at && ` (${t.plannedEnd})`}: {headline}
+                  <UnbrokenDates>
+                    {t.range(clock.time(from), clock.time(to))}
+                    {to > report.generated_at && ` (${t.plannedEnd})`}: {headline}
+                  </UnbrokenDates>
                 </li>
               ))}
             </ul>
@@ -91,7 +98,9 @@ export function DeviceRecord({ device, report, clock }: DeviceRecordProps) {
             {heading(t.replaced)}
             <ul>
               {device.replacements.map(({ at, by }) => (
-                <li key={at}>{t.generatedBy(clock.time(at), by.replace(/^operator:/, ''))}</li>
+                <li key={at}>
+                  <UnbrokenDates>{t.generatedBy(clock.time(at), by.replace(/^operator:/, ''))}</UnbrokenDates>
+                </li>
               ))}
             </ul>
           </>
@@ -120,6 +129,9 @@ function ExcursionRecord({ excursion, device, clock }: ExcursionProps) {
   const probes = probesOfExcursion(excursion);
   const metric = device.metrics.find((each) => measure === 'value' && each.metric === probes[0]);
   const { mkt_24h: mkt } = excursion;
+  const limits = [threshold ?? [], excursion.later_thresholds ?? []]
+    .flat()
+    .map((limit) => `${side} ${formatExcursionValue(limit, excursion, texts.value, locale)}`);
   const facts = [
     [t.start, clock.time(excursion.started_at, 'second')],
     [t.end, excursion.ended_at === null ? noEnd : clock.time(excursion.ended_at, 'second')],
@@ -132,7 +144,7 @@ function ExcursionRecord({ excursion, device, clock }: ExcursionProps) {
           : '–'
         : formatExcursionValue(peak.value, excursion, texts.value, locale),
     ],
-    [t.limit, threshold === null ? '–' : `${side} ${formatExcursionValue(threshold, excursion, texts.value, locale)}`],
+    [t.limit, limits.join(t.thenLimit) || '–'],
   ];
   if (mkt && metric) facts.push([t.mkt24h, createMetricFormat(metric, locale).valueWithUnit(mkt.value)]);
   const labels = [
@@ -157,19 +169,24 @@ function ExcursionRecord({ excursion, device, clock }: ExcursionProps) {
         ))}
       </dl>
       <ul>
+        {limits.length > 1 && <li class="flagged">{t.severalLimits}</li>}
         {excursion.ended_by_rule_change === true && <li class="flagged">{texts.value.excursion.endedByRuleChange}</li>}
         {excursion.ended_beyond_other_limit === true && (
           <li class="flagged">{texts.value.excursion.endedBeyondOtherLimit}</li>
         )}
-        {state === 'cancelled' && excursion.ended_at !== null && <li class="flagged">{noEnd}</li>}
+        {state === 'cancelled' && excursion.ended_at !== null && !excursion.ended_by_rule_change && (
+          <li class="flagged">{noEnd}</li>
+        )}
         {state === 'cancelled' && excursion.ended_at === null && measure === 'value' && (
           <li class="flagged">{t.notFollowed}</li>
         )}
         {spansGap && <li>{t.spansGap}</li>}
         {mkt && (
           <li>
-            {t.mktWindow(t.range(clock.time(mkt.from), clock.time(mkt.to)))}{' '}
-            {mkt.covered_s < 86_400 && <b>{t.mktCovered(formatExactDuration(mkt.covered_s))}</b>}
+            <UnbrokenDates>
+              {t.mktWindow(t.range(clock.time(mkt.from), clock.time(mkt.to)))}{' '}
+              {mkt.covered_s < 86_400 && <b>{t.mktCovered(formatExactDuration(mkt.covered_s))}</b>}
+            </UnbrokenDates>
           </li>
         )}
         {excursion.past && <li class="flagged">{t.past}</li>}

@@ -13,6 +13,7 @@ import {
   splitSilences,
   type ReportClock,
 } from './report-format.ts';
+import { UnbrokenDates } from './unbroken-dates.tsx';
 
 /** A longer period is listed by month, with only the days that have remarks. */
 const MAX_DAILY_ROWS = 62;
@@ -82,24 +83,30 @@ export function MetricRecord({ metric, device, report, clock }: MetricRecordProp
         {new Set(limits.map(({ min, max }) => `${min} ${max}`)).size > 1 && <li class="flagged">{t.limitsChanged}</li>}
         {limits.map((each) => (
           <li key={each.from}>
-            {describeBand(each, format.limit)}: {t.range(clock.time(each.from), clock.time(each.to))}.{' '}
-            {each.assumed && t.assumed}
+            <UnbrokenDates>
+              {describeBand(each, format.limit)}: {t.range(clock.time(each.from), clock.time(each.to))}.{' '}
+              {each.assumed && t.assumed}
+            </UnbrokenDates>
           </li>
         ))}
         {calibrations.length === 0 && !later && <li>{t.noCalibration}</li>}
         {later && (
           <li>
-            {t.calibration(later.calibrated_on, later.certificate, later.due_on)}{' '}
-            {t.recordedLater(clock.time(later.recorded_at))}
+            <UnbrokenDates>
+              {t.calibration(later.calibrated_on, later.certificate, later.due_on)}{' '}
+              {t.recordedLater(clock.time(later.recorded_at))}
+            </UnbrokenDates>
           </li>
         )}
         {calibrations.map((each) => (
           <li key={each.in_force_from}>
-            {t.calibration(each.calibrated_on, each.certificate, each.due_on)} {each.overdue && <b>{t.overdue}. </b>}
-            {t.corrected(
-              format.offset(each.offset),
-              t.range(clock.time(each.in_force_from), clock.time(each.ended_at ?? report.to)),
-            )}
+            <UnbrokenDates>
+              {t.calibration(each.calibrated_on, each.certificate, each.due_on)} {each.overdue && <b>{t.overdue}. </b>}
+              {t.corrected(
+                format.offset(each.offset),
+                t.range(clock.time(each.in_force_from), clock.time(each.ended_at ?? report.to)),
+              )}
+            </UnbrokenDates>
           </li>
         ))}
       </ul>
@@ -140,8 +147,10 @@ export function MetricRecord({ metric, device, report, clock }: MetricRecordProp
         <ul>
           {metric.gaps.map(({ from, to }) => (
             <li key={from}>
-              {t.range(clock.time(from), clock.time(to))} (
-              {formatExactDuration((Date.parse(to) - Date.parse(from)) / 1000)})
+              <UnbrokenDates>
+                {t.range(clock.time(from), clock.time(to))} (
+                {formatExactDuration((Date.parse(to) - Date.parse(from)) / 1000)})
+              </UnbrokenDates>
             </li>
           ))}
         </ul>

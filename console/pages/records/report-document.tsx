@@ -8,6 +8,7 @@ import { userLocale } from '../../i18n/texts.ts';
 import { DeviceRecord } from './device-record.tsx';
 import { ScrollingTable } from './metric-record.tsx';
 import { createMetricFormat, createReportClock, formatTimeOutside, splitSilences } from './report-format.ts';
+import { UnbrokenDates } from './unbroken-dates.tsx';
 
 /** The report, on screen and on paper. Its children are not printed. */
 export function ReportDocument({ report, children }: RenderableProps<{ readonly report: Report }>) {
@@ -59,16 +60,24 @@ export function ReportDocument({ report, children }: RenderableProps<{ readonly 
             <dt>{t.premises}</dt>
             <dd class="flagged">{premises === null ? t.unknown : `${premises.name}, ${premises.address}`}</dd>
             <dt>{t.period}</dt>
-            <dd>{t.range(clock.time(report.from), clock.time(report.to))}</dd>
+            <dd>
+              <UnbrokenDates>{t.range(clock.time(report.from), clock.time(report.to))}</UnbrokenDates>
+            </dd>
             <dt>{t.timeZone}</dt>
             <dd>
               {report.time_zone} ({[...offsets].join(', ')})
             </dd>
             <dt>{t.generated}</dt>
-            <dd>{t.generatedBy(clock.time(report.generated_at), currentUser.value?.name ?? '')}</dd>
+            <dd>
+              <UnbrokenDates>
+                {t.generatedBy(clock.time(report.generated_at), currentUser.value?.name ?? '')}
+              </UnbrokenDates>
+            </dd>
             <dt>{t.reviewed}</dt>
             <dd class={reviews.some(({ changed }) => changed) ? 'lines flagged' : 'lines'}>
-              {[...new Set(reviews.map(describeReview))].sort().join('\n') || t.notReviewed}
+              <UnbrokenDates>
+                {[...new Set(reviews.map(describeReview))].sort().join('\n') || t.notReviewed}
+              </UnbrokenDates>
             </dd>
           </dl>
           {!coversAll(reviews.filter(({ changed }) => !changed)) && <p class="signature">{t.signature}</p>}

@@ -107,3 +107,38 @@ test('the browser downloads the export from the server', async (t) => {
   assert.equal(csv.split('\r\n').length, 144 + 150 + 133 + 2);
   assert.match(csv, /^\ufefflocal_time,.*\r\n2025-10-25 00:00:00,UTC\+02:00,fridge-1,Cámara 1,temperature,4,Cel,/);
 });
+
+test('a move to wider limits is not shown as the end of monitoring', async () => {
+  const { rows } = await api.stores.database.query<{ id: string }>(
+    `WITH moved AS (UPDATE alerts SET state = 'cancelled' WHERE state = 'cleared' RETURNING id, version)
+     UPDATE alert_transitions t SET kind = 'cancelled', evidence = evidence || '{"allowed_by": "wider"}'
+     FROM moved WHERE t.alert_id = moved.id AND t.version = moved.version RETURNING id`,
+  );
+  for (const path of [`/alerts/${rows[0]?.id}`, ADDRESS]) {
+    await browser.load(page, path);
+    if (path === ADDRESS) await press(page, 'Show report');
+    else await says(page, 'Moved to wider limits');
+    await says(page, 'Ended because the rule was changed');
+    assert.doesNotMatch(await visibleText(), /Monitoring stopped|may have continued/);
+  }
+});
+
+test('a phone shows the time out of range without scrolling, and breaks no date', async () => {
+  await page.setViewport({ width: 375, height: 800 });
+  const faults = await page.evaluate(`(() => {
+    const summary = document.querySelector('.report .scrolling');
+    const isCut = summary.querySelector('th:nth-child(5)').getBoundingClientRect().right > summary.getBoundingClientRect().right;
+    const faults = isCut ? ['Out of range'] : [];
+    const walker = document.createTreeWalker(document.querySelector('.report'), NodeFilter.SHOW_TEXT);
+    while (walker.nextNode()) {
+      for (const { 0: date, index } of walker.currentNode.data.matchAll(/\\d{4}-\\d\\d-\\d\\d/g)) {
+        const range = new Range();
+        range.setStart(walker.currentNode, index);
+        range.setEnd(walker.currentNode, index + date.length);
+        if (range.getClientRects().length > 1) faults.push(walker.currentNode.data);
+      }
+    }
+    return faults;
+  })()`);
+  assert.deepEqual(faults, []);
+});
