@@ -5,6 +5,7 @@
 import { DAY_MS } from '../time/units.ts';
 import type { RequiredNotification } from './delivery-plan.ts';
 import type { Delivery } from './delivery.ts';
+import { mayHaveBeenNotified } from './next-notification.ts';
 import type { AlertNotificationState, RouteNotificationState } from './notification-log.ts';
 import { passesRouteFilters } from './route-match.ts';
 import {
@@ -28,6 +29,8 @@ export interface Handovers {
   predecessorsOf(alert: TrackedAlert): readonly Predecessor[];
   /** The alert that has taken this one over or, after further handovers, the last one. */
   successorOf(alert: TrackedAlert): TrackedAlert | undefined;
+  /** The deliveries of every alert that has taken this one over, directly or not. */
+  laterDeliveriesOf(alert: TrackedAlert): readonly Delivery[];
 }
 
 interface HandoverContext {
@@ -83,14 +86,26 @@ export function decideHandoverEnd(
   hop: ChannelRecipient,
   need: RequiredNotification | undefined,
 ): RequiredNotification | undefined {
-  const successor = need?.kind === 'cancelled' ? context.handovers.successorOf(alert) : undefined;
-  if (need === undefined || successor === undefined) return need;
+  if (need?.kind !== 'cancelled' || alert.replacedBy === undefined) return need;
   const { isMachine, needsEnd, mirrorsAcknowledgement: hasIncidents = false } = hop.channel;
-  const isReached = reaches(context, successor, hop);
-  if (!isMachine) return isReached && !needsEnd ? undefined : need;
-  if (successor.end !== null || (hasIncidents && isReached)) return need;
+  if (!isMachine) return needsEnd || isLeftBehind(context, alert, hop) ? need : undefined;
+  const successor = context.handovers.successorOf(alert);
+  if (successor?.end !== null || (hasIncidents && reaches(context, successor, hop))) return need;
   // A receiver may have one on/off state, which any end switches off.
   return { ...need, dueMs: (Math.floor(context.nowMs / DAY_MS) + HOLD_DAYS) * DAY_MS };
+}
+
+/**
+ * Whether the condition may still hold, and this person hears no more of it. An old alert can outlast its successor in the
+ * log, or be loaded again without it, so a successor that is not tracked has ended.
+ */
+function isLeftBehind(context: HandoverContext, alert: TrackedAlert, hop: ChannelRecipient): boolean {
+  const successor = context.handovers.successorOf(alert);
+  if (successor === undefined || successor.replacedBy !== undefined) return false;
+  if (successor.end === 'resolved' || successor.end === 'false-alarm') return false;
+  const later = context.handovers.laterDeliveriesOf(alert);
+  const own = later.filter(({ recipient, channel }) => isSameRecipient(hop, recipient, channel));
+  return !mayHaveBeenNotified(own) && !reaches(context, successor, hop);
 }
 
 function reaches({ handovers, routing }: HandoverContext, alert: TrackedAlert, hop: ChannelRecipient): boolean {

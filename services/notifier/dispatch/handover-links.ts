@@ -13,6 +13,9 @@ interface TrackedLogs {
   ): { readonly deliveries: ReadonlyMap<string, Delivery>; readonly progress: NotificationLog['progress'] } | undefined;
 }
 
+/** A successor is raised before the old alert is cancelled, but the clock may be corrected in between. */
+const HANDOVER_TOLERANCE_MS = 5000;
+
 /** Follows handovers between the tracked alerts. A transition names only a rule; the new alert stores the ids. */
 export class HandoverLinks implements Handovers {
   readonly #logs: TrackedLogs;
@@ -37,32 +40,48 @@ export class HandoverLinks implements Handovers {
   }
 
   successorOf(alert: TrackedAlert): TrackedAlert | undefined {
-    if (alert.replacedBy === undefined) return undefined;
-    const chain = new Set([alert]);
-    let last: TrackedAlert | undefined;
-    for (const { id, replacedBy, subject } of chain) {
-      const candidates = replacedBy === undefined ? [] : this.#logs.alertsOf(replacedBy, subject);
-      const next = candidates.findLast(({ predecessors }) => predecessors?.includes(id));
-      if (next === undefined) break;
-      chain.add(next);
-      last = next;
-    }
-    return last;
+    return alert.replacedBy === undefined ? undefined : this.#successorsOf(alert).at(-1);
+  }
+
+  laterDeliveriesOf(alert: TrackedAlert): readonly Delivery[] {
+    return this.#successorsOf(alert).flatMap(({ id }) => {
+      const log = this.#logs.partitionOf({ alert: id, recipient: FIXED_RECIPIENT_KEY });
+      return [...(log?.deliveries.values() ?? [])].filter((delivery) => delivery.alert === id);
+    });
   }
 
   /** Links an alert that is not tracked yet to the one that it replaces. After a gap, that may have ended already. */
   withPredecessor(alert: TrackedAlert): TrackedAlert {
     const replaces = alert.raiseEvidence?.replaces;
     if (replaces === undefined || this.#logs.findAlert(alert.id) !== undefined) return alert;
-    const old = this.#logs.lastOf(replaces, alert.subject);
-    const isReplaced = old?.end === null || (old?.replacedBy === alert.rule && this.successorOf(old) === undefined);
-    return old !== undefined && isReplaced ? takeOver(alert, old) : alert;
+    const old = this.#logs.alertsOf(replaces, alert.subject).findLast((each) => {
+      // An alert that is loaded again may be older than the active one.
+      if (each.end === null) return alert.end === null || each.raisedMs <= alert.raisedMs;
+      return each.replacedBy === alert.rule && wasActiveAtEndOf(each, alert) && this.successorOf(each) === undefined;
+    });
+    return old === undefined ? alert : takeOver(alert, old);
   }
 
-  /** The newly linked successor of an alert that its raise did not name, as when one rule replaces two. */
+  /** The newly linked successor of an alert that its raise did not name, as when one rule replaces two, or that was loaded first. */
   findUnlinkedSuccessor(old: TrackedAlert): TrackedAlert | undefined {
     if (old.replacedBy === undefined || this.successorOf(old) !== undefined) return undefined;
-    const next = this.#logs.lastOf(old.replacedBy, old.subject);
-    return next?.end === null ? takeOver(next, old) : undefined;
+    const next = this.#logs.alertsOf(old.replacedBy, old.subject).find((each) => wasActiveAtEndOf(old, each));
+    return next && takeOver(next, old);
   }
+
+  #successorsOf(alert: TrackedAlert): readonly TrackedAlert[] {
+    const chain = new Set([alert]);
+    for (const { id, replacedBy, subject } of chain) {
+      const candidates = replacedBy === undefined ? [] : this.#logs.alertsOf(replacedBy, subject);
+      const next = candidates.findLast(({ predecessors }) => predecessors?.includes(id));
+      if (next !== undefined) chain.add(next);
+    }
+    return [...chain].slice(1);
+  }
+}
+
+/** Tells a successor from the alerts of its rule's other excursions, in whichever order they are loaded. */
+function wasActiveAtEndOf({ latest }: TrackedAlert, next: TrackedAlert): boolean {
+  const isRaised = next.raisedMs <= latest.decidedMs + HANDOVER_TOLERANCE_MS;
+  return isRaised && (next.end === null || next.latest.decidedMs > latest.decidedMs);
 }

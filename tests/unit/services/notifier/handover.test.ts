@@ -78,3 +78,66 @@ test('PagerDuty swaps its incidents at once, and a webhook gets no end before th
   world.act('clear');
   assert.deepEqual(deliveredIn(world, 1), ['pager resolved', 'siren cancelled', 'siren resolved']);
 });
+
+/** As after a restart, which also loads alerts from PostgreSQL. */
+function reload(world: NotificationWorld, alerts: readonly string[], isRedisLost = false): void {
+  if (isRedisLost) world.loseRedis();
+  else world.restart();
+  for (const alert of alerts) world.importFromDatabase(alert);
+}
+
+test('no restart after the recovery brings back the end of the old alert', () => {
+  for (let sweeps = 0; sweeps < 7; sweeps += 1) {
+    const world = openAlerting({ channels: ['phone', 'siren'], every_channel: true }, 1);
+    world.handOver('tighter', 'Severe');
+    assert.deepEqual(deliveredIn(world, 1), ['phone raised', 'siren raised']);
+    world.act('clear');
+    assert.deepEqual(deliveredIn(world, 1), ['phone resolved', 'siren cancelled', 'siren resolved']);
+    for (let sweep = 0; sweep < sweeps; sweep += 1) world.advance(31);
+    reload(world, ['alert-1']);
+    assert.deepEqual(deliveredIn(world, 1), []);
+  }
+});
+
+test('somebody who got the new alert is not told of the handover after losing the route', () => {
+  const world = openAlerting({}, 1);
+  world.handOver('tighter', 'Severe');
+  assert.deepEqual(deliveredIn(world, 1), ['ana raised']);
+  world.setRoute('duty', { to: { people: ['ben'] } });
+  reload(world, ['alert-1', 'alert-2']);
+  assert.deepEqual(deliveredIn(world, 1), ['ben raised']);
+});
+
+test('held ends reach a webhook once, at the recovery, in whichever order the alerts are loaded', () => {
+  for (const order of ['123', '132', '213', '231', '312', '321']) {
+    const alerts = order.split('').map((number) => `alert-${number}`);
+    const world = openAlerting({ channels: ['phone', 'siren'], every_channel: true }, 1);
+    for (const rule of ['tighter', 'tightest']) {
+      world.handOver(rule, 'Severe');
+      assert.deepEqual(deliveredIn(world, 1), ['phone raised', 'siren raised']);
+    }
+    for (const isRedisLost of [false, true]) {
+      reload(world, alerts, isRedisLost);
+      assert.deepEqual(deliveredIn(world, 120), [], order);
+    }
+    world.act('clear');
+    world.restart();
+    const ends = ['phone resolved', 'siren cancelled', 'siren cancelled', 'siren resolved'];
+    assert.deepEqual(deliveredIn(world, 1), ends, order);
+    for (const isRedisLost of [false, true]) {
+      reload(world, alerts, isRedisLost);
+      assert.deepEqual(deliveredIn(world, 1), [], order);
+    }
+  }
+});
+
+test('an alert that is loaded again is not linked to a later excursion', () => {
+  const world = openAlerting({ rules: ['warm'] }, 1);
+  world.handOver('tighter', 'Severe');
+  world.advance(1);
+  world.act('clear');
+  for (let sweep = 0; sweep < 6; sweep += 1) deliveredIn(world, 61);
+  world.report('Severe', 'dev-1', { rule: 'tighter' });
+  reload(world, ['alert-1']);
+  assert.deepEqual(deliveredIn(world, 1), []);
+});
