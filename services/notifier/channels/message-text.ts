@@ -19,6 +19,11 @@ const BY_URGENCY = ['emergency', 'high', 'normal', 'quiet'] as const;
 
 const stampOf = ({ alert }: AlertMessageContent): string => `${alert.state}, v${alert.version}`;
 
+function summaryLineOf(content: AlertMessageContent): string {
+  const line = `${content.title} (${stampOf(content)})`;
+  return content.recap === undefined ? line : `${line}. ${content.recap}`;
+}
+
 export function toMessageText({ contents, notice, language }: OutgoingMessage): MessageText {
   if (notice !== undefined) {
     const title = noticeSubject(notice, language);
@@ -34,7 +39,7 @@ export function toMessageText({ contents, notice, language }: OutgoingMessage): 
   }
   return {
     title: summaryTitle(contents, language),
-    text: contents.map((each) => `${each.title} (${stampOf(each)})`).join('\n'),
+    text: contents.map(summaryLineOf).join('\n'),
     url: first.url.replace(/\/alerts\/[^/]+$/, '/alerts'),
     urgency: BY_URGENCY.find((urgency) => contents.some((each) => each.urgency === urgency)) ?? 'normal',
     stamp: '',

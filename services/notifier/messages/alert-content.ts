@@ -160,6 +160,8 @@ export interface AlertMessageContent {
   /** Start, duration and peak severity of an ended alert. */
   readonly timeline: string | undefined;
   readonly evidenceText: string | undefined;
+  /** For a past alert: its start and peak, which tell it from the others in a summary. */
+  readonly recap?: string | undefined;
   readonly instruction: string | undefined;
   /** For a subscriber's closing email: the town's instructions and general advice. */
   readonly nextSteps: readonly string[];
@@ -254,6 +256,14 @@ export function buildAlertContent(
   const isFollowUp = end === undefined && isFollowUpReason(reason);
   const page = earthquake && context.isOnPublicPage ? `${publicUrl}/public/earthquakes/${alert.id}` : undefined;
   const query = home === undefined ? '' : placeQuery(home, earthquake?.places[0]?.name, language);
+  const evidenceText = isFullAlert(alert) ? describeEvidence(alert, facts, context) : undefined;
+  const recap =
+    outcome === 'past'
+      ? joinNonEmpty(
+          [texts.began(began), describePeak(alert, facts.measurement?.storedPeak, language) ?? evidenceText],
+          ' ',
+        )
+      : undefined;
   const content = {
     alert,
     marking,
@@ -271,7 +281,8 @@ export function buildAlertContent(
     otherActive,
     timeline:
       end && (isFullAlert(alert) ? formatEndedAlertTimeline(alert, end, began, facts, language) : texts.began(began)),
-    evidenceText: isFullAlert(alert) ? describeEvidence(alert, facts, context) : undefined,
+    evidenceText,
+    recap,
     nextSteps: [],
     instruction: end ? undefined : instruction,
     began,
