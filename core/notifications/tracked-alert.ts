@@ -49,6 +49,12 @@ export interface TrackedAlertVersion {
   readonly note: string | null;
 }
 
+export interface ExcursionStart {
+  readonly atMs: number;
+  /** True if the condition may have begun earlier. */
+  readonly isUncertain: boolean;
+}
+
 export interface TrackedAlert {
   readonly id: string;
   readonly rule: string;
@@ -85,6 +91,8 @@ export interface TrackedAlert {
     readonly isRelease?: boolean;
   } | null;
   readonly end: AlertEndCause | null;
+  /** The earliest start that a message has given for a threshold alert. In a send job, also for its predecessors. */
+  readonly start?: ExcursionStart | undefined;
   /** Ids of the alerts that this one has taken over. */
   readonly predecessors?: readonly string[] | undefined;
   /** The rule whose alert has taken this one over. */

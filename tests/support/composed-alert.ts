@@ -152,7 +152,8 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
     items: [{ alert: alert.id, version, kind, reason, reach: null, hasOtherEarthquake: setting.hasOtherEarthquake }],
   };
   const job = { id: 'j1', term: '1', directory: '1', alerts: { [alert.id]: alert }, messages: [planned] };
-  const message = (await MessageComposer.open(context, job)).compose(planned, channel);
+  const composer = await MessageComposer.open(context, job);
+  const message = composer.compose(planned, channel);
   const [content] = message.contents;
   assert.ok(content);
   const frame = {
@@ -162,5 +163,6 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
     reason: '',
     unsubscribeUrl: message.unsubscribeUrl,
   };
-  return { message, content, mail: renderAlertEmail(content, frame), hasMap: message.drawMap !== undefined };
+  const start = composer.startsOf(planned)?.[alert.id];
+  return { message, content, start, mail: renderAlertEmail(content, frame), hasMap: message.drawMap !== undefined };
 }

@@ -12,6 +12,7 @@ import { decideSirenState, type SirenOn } from '../../core/notifications/siren-s
 import {
   alertVersionOrLatest,
   type AlertChange,
+  type ExcursionStart,
   type TrackedAlertVersion,
 } from '../../core/notifications/tracked-alert.ts';
 import type { Place } from '../../core/places/place.ts';
@@ -55,6 +56,8 @@ const metrics = createNotifierMetrics(new Registry());
 /** One alert in one attempt. */
 export interface Attempted extends Omit<SendJobDelivery, 'items'>, SendJobAlertItem {
   readonly snapshot: TrackedAlertVersion;
+  /** The start that the job carries. */
+  readonly start: ExcursionStart | undefined;
   readonly atMs: number;
   outcome: 'in flight' | 'delivered' | 'failed' | 'lost';
 }
@@ -96,6 +99,8 @@ export class NotificationWorld {
   /** What each channel answers, and how many milliseconds that takes. */
   readonly replies = new Map<string, SendResult | ((message: SendJobDelivery) => SendResult)>();
   readonly delays = new Map<string, number>();
+  /** The start that the senders report, by alert id. */
+  starts: Record<string, ExcursionStart> = {};
   onAttempt = (_attempted: Attempted): void => undefined;
   readonly #subscribers = new Map<string, PublicSubscriber[]>();
   readonly #registry = {
@@ -349,7 +354,7 @@ export class NotificationWorld {
     this.#inFlight = this.#inFlight.filter(({ endsMs }) => endsMs > this.nowMs);
     for (const { job, message, attempted, endsMs, sent } of ended) {
       for (const each of attempted) each.outcome = sent.ok ? 'delivered' : 'failed';
-      const attempt = { sent, tookMs: endsMs - (attempted[0]?.atMs ?? 0), channelVersion: 1 };
+      const attempt = { sent, tookMs: endsMs - (attempted[0]?.atMs ?? 0), channelVersion: 1, starts: this.starts };
       this.#dispatcher.jobs.finish({ job, message: message.id, atMs: endsMs, attempt, wasStarted: true });
     }
   }
@@ -362,7 +367,14 @@ export class NotificationWorld {
       for (const message of messages as SendJobDelivery[]) {
         const attempted = message.items.map((item): Attempted => {
           const snapshot = alertVersionOrLatest(alerts[item.alert]!, item.version);
-          return { ...message, ...item, snapshot, atMs: this.nowMs, outcome: 'in flight' };
+          return {
+            ...message,
+            ...item,
+            snapshot,
+            start: alerts[item.alert]?.start,
+            atMs: this.nowMs,
+            outcome: 'in flight',
+          };
         });
         for (const each of attempted) this.onAttempt(each);
         this.attempts.push(...attempted);

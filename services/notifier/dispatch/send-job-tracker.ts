@@ -7,6 +7,7 @@ import {
   markDeliveryInFlight,
   type Delivery,
 } from '../../../core/notifications/delivery.ts';
+import { findKnownStart, rememberStart } from '../../../core/notifications/excursion-start.ts';
 import type { TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
 import type { NotifierMetrics } from '../metrics.ts';
 import type { SendJobDelivery, SendJob, JobMessageResult } from '../send-job.ts';
@@ -117,6 +118,11 @@ export class SendJobTracker {
       metrics.attempts.inc({ outcome: attempt.sent.ok ? 'delivered' : 'failed' });
       if (attempt.sent.ok) metrics.seconds.observe(Math.max(0, atMs - message.dueMs) / 1000);
     }
+    for (const [alertId, start] of Object.entries(attempt?.starts ?? {})) {
+      const alert = logs.findAlert(alertId);
+      const remembered = alert && rememberStart(alert, start);
+      if (remembered !== undefined && remembered !== alert) logs.putAlert(remembered, atMs);
+    }
     for (const key of message.deliveries) {
       const partition = logs.partitionOf(key);
       const before = partition?.deliveries.get(key.id);
@@ -153,8 +159,12 @@ export class SendJobTracker {
     const alerts: Record<string, TrackedAlert> = {};
     for (const { alert: id } of items) {
       const alert = this.#context.logs.findAlert(id);
-      if (alert !== undefined)
-        alerts[id] ??= { ...alert, recent: alert.recent.filter(({ version }) => carried.has(`${id}|${version}`)) };
+      if (alert === undefined) continue;
+      alerts[id] ??= {
+        ...alert,
+        start: findKnownStart(alert, this.#context.logs.handovers),
+        recent: alert.recent.filter(({ version }) => carried.has(`${id}|${version}`)),
+      };
     }
     return alerts;
   }

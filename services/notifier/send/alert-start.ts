@@ -3,6 +3,7 @@ import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
 import { isRuleScheduledAndUnmuted } from '../../../core/detection/rules/active-hours.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
+import type { FoundExcursion } from './excursion-lookup.ts';
 
 /** An alert that is raised this close to the end of a suppression was probably waiting for it. */
 const SUPPRESSION_END_TOLERANCE_MS = 5000;
@@ -20,6 +21,21 @@ export function wasRaiseSuppressed(
   if (Math.abs(beganMs - (device?.maintenance_until_ms ?? Infinity)) <= SUPPRESSION_END_TOLERANCE_MS) return true;
   const beforeUs = (beganMs - SUPPRESSION_END_TOLERANCE_MS) * 1000;
   return rule !== undefined && !isRuleScheduledAndUnmuted(rule, subject, beforeUs);
+}
+
+/** No alert has this version, so the end and the peak of such a measurement come from the transitions. */
+const NO_VERSION = 0;
+
+/** Adds the start that the notifier remembers, if the readings were out of reach or lack the alert that was taken over. */
+export function withKnownStart(
+  { ruleKind, start, end, raiseEvidence }: TrackedAlert,
+  found: FoundExcursion | undefined,
+): FoundExcursion | undefined {
+  if (start === undefined || ruleKind !== 'threshold') return found;
+  const known = { started_ms: start.atMs, isStartAfterGap: start.isUncertain, isStartObserved: !start.isUncertain };
+  if (found === undefined) return { version: NO_VERSION, ended_ms: null, is_boolean: false, peak: null, ...known };
+  const isTakeover = end === null && raiseEvidence?.replaces !== undefined;
+  return isTakeover && Math.floor(start.atMs) < Math.floor(found.started_ms) ? { ...found, ...known } : found;
 }
 
 export const mayPrecedeBacklog = ({ ruleKind, beganMs, raisedMs }: TrackedAlert): boolean =>

@@ -1,3 +1,4 @@
+import { outlineExcursion } from '../../../control/alerting/excursions/excursion.ts';
 import { emailSealContext as placeOfAccountEmail } from '../../../control/identity/accounts/stored-account.ts';
 import { decryptPushSubscription } from '../../../control/notifications/channels/push-subscriptions.ts';
 import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
@@ -14,7 +15,11 @@ import type { Position } from '../../../core/geo/position.ts';
 import { earthquakeOfTracked } from '../../../core/notifications/alert-warning.ts';
 import { overlapsZones } from '../../../core/notifications/route-match.ts';
 import { accountIdOfRecipient, recipientLocationZones } from '../../../core/notifications/routing.ts';
-import { alertVersionOrLatest, type TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
+import {
+  alertVersionOrLatest,
+  type ExcursionStart,
+  type TrackedAlert,
+} from '../../../core/notifications/tracked-alert.ts';
 import { filterPlacesByZones } from '../../../core/places/place.ts';
 import { isForResidents, isPublicDrill } from '../../../core/residents/audience.ts';
 import { localiseTownName } from '../../../core/places/town-names.ts';
@@ -28,8 +33,8 @@ import { buildAlertContent, type AlertMessageContent } from '../messages/alert-c
 import type { NotificationDetails } from '../messages/notification-details.ts';
 import type { LanguageAndTimeZone } from '../messages/format.ts';
 import type { AppEarthquake, OutgoingMessage } from '../messages/message.ts';
-import type { SendJobDelivery, SendJobAlertItem, SendJob } from '../send-job.ts';
-import { wasRaiseSuppressed } from './alert-start.ts';
+import type { SendAttempt, SendJobDelivery, SendJobAlertItem, SendJob } from '../send-job.ts';
+import { wasRaiseSuppressed, withKnownStart } from './alert-start.ts';
 import { selectRecipientZones, buildEarthquakeDetails } from './earthquake-details.ts';
 import type { ExcursionLookup } from './excursion-lookup.ts';
 import { findNotificationFacts, mayHaveStartedEarlier } from './notification-facts.ts';
@@ -92,6 +97,7 @@ export class MessageComposer {
   readonly #registry: Registry;
   readonly #nowMs = Date.now();
   readonly #rendered = new Map<string, Rendered>();
+  readonly #starts = new Map<string, ExcursionStart>();
 
   private constructor(context: MessageComposerContext, alerts: SendJob['alerts'], registry: Registry) {
     this.#context = context;
@@ -134,7 +140,7 @@ export class MessageComposer {
           wasSuppressed: wasRaiseSuppressed(alert, rule, devices.get(alert.subject)),
           mayWaitForSlot: !hasFirstMessage,
         });
-        return [alert.id, excursion] as const;
+        return [alert.id, withKnownStart(alert, excursion)] as const;
       }),
     );
     return new MessageComposer(context, alerts, {
@@ -207,6 +213,15 @@ export class MessageComposer {
     };
   }
 
+  /** The starts that a composed message has given. */
+  startsOf({ items }: SendJobDelivery): SendAttempt['starts'] {
+    const entries = items.flatMap(({ alert }) => {
+      const start = this.#starts.get(alert);
+      return start === undefined ? [] : [[alert, start] as const];
+    });
+    return entries.length === 0 ? undefined : Object.fromEntries(entries);
+  }
+
   #appEarthquakeOf(message: SendJobDelivery, channel: StoredChannel): AppEarthquake | undefined {
     const [item] = message.items;
     const alert = this.#alerts[item?.alert ?? ''];
@@ -263,6 +278,11 @@ export class MessageComposer {
         )
       : undefined;
     const isStartUncertain = zones !== 'public' && mayHaveStartedEarlier(alert, around, reason);
+    if (alert.ruleKind === 'threshold' && (alert.end === null || alert.replacedBy !== undefined)) {
+      const atMs = excursion?.started_ms ?? outlineExcursion(toExcursionSource(alert, rule))?.startedMs;
+      const isUncertain = mayHaveStartedEarlier(alert, around, 'updated');
+      if (atMs !== undefined) this.#starts.set(alert.id, { atMs, isUncertain });
+    }
     const offlineGateway = this.#offlineGatewayOf(alert);
     const facts = {
       ...findNotificationFacts(alert, snapshot, around, zones),
