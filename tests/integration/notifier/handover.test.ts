@@ -41,3 +41,27 @@ test('a handover keeps the acknowledgement unless it is more severe, and adds no
   const worse = { rule: 'worse', severity: 'Extreme', evidence: { ...evidence, replaces: 'new' } } as const;
   assert.equal((await world.append('raised', worse)).acknowledged_by, undefined);
 });
+
+test('a handover repeats the start of the first message, although no readings are stored', async () => {
+  await using world = await openNotifying();
+  await using hook = await new HookReceiver().start();
+  await world.addChannel({ id: 'hook', kind: 'webhook', preset: 'slack', name: 'Hook', url: hook.url });
+  await world.addRoute({ id: 'duty', channels: ['hook'] });
+  await world.stores.database.query(`INSERT INTO devices (id, registry_version) VALUES ('dev-1', 1)`);
+  await world.startNotifier();
+  const raisedAgo = (seconds: number, more = {}) => {
+    const atUs = (Date.now() - seconds * 1000) * 1000;
+    const readings = [{ device: 'dev-1', metric: 'temperature', time_us: atUs, value: 11 }];
+    return { rule_kind: 'threshold', at_us: atUs, evidence: { rule_version: 1, limit: 8, readings, ...more } };
+  };
+  await world.tell('raised', { rule: 'old', ...raisedAgo(5) });
+  await eventually(async () => {
+    const { rows } = await world.stores.database.query(`SELECT FROM deliveries WHERE state = 'delivered'`);
+    assert.equal(rows.length, 1);
+  });
+  await world.append('raised', { rule: 'new', ...raisedAgo(0, { replaces: 'old' }) });
+  await eventually(() => assert.equal(hook.posts.length, 2));
+  const [first, second] = hook.posts.map(({ body }) => /began at [^.]+/.exec(body.toString())?.[0]);
+  assert.ok(first);
+  assert.equal(second, first);
+});
