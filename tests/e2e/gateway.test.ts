@@ -379,6 +379,8 @@ describe('gateways on one platform', { concurrency: true }, () => {
       registry.applyRules([...readRules('deploy/rules/earthquake.json'), ...readRules(path)]),
     );
     await raises('leak', 'boiler');
+    // The alert does not wait for the gateway, which repeats the value in case it is too old for a new rule.
+    await eventually(async () => assert.deepEqual(await storedValues('boiler', 'water_leak'), [true, true]));
     assert.deepEqual(await storedValues('boiler', 'lid'), [false]);
 
     await site.running.stop(10_000);
