@@ -3,6 +3,7 @@ import { request } from 'node:http';
 import { after, before, test } from 'node:test';
 import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
 import { changeAccount } from '../../../control/identity/accounts/change-account.ts';
+import { median } from '../../../testbed/report/statistics.ts';
 import { expectOk, openApi, operator, type Answer, type RunningApi } from '../../support/running-api.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
@@ -85,18 +86,20 @@ test('who asks for an unknown name waits as long as for a known one', async () =
   await addWithPassword('known');
   // Of the processor, which has nothing but the password to do: a clock also sees other tests.
   const took: Record<string, number[]> = { known: [], unknown: [] };
-  for (let round = 0; round < 30; round += 1) {
-    for (const [kind, times] of Object.entries(took)) {
+  for (let round = 0; round < 90; round += 1) {
+    // The two take turns at going first.
+    const attempts = round % 2 === 0 ? Object.entries(took) : Object.entries(took).reverse();
+    for (const [place, [kind, times]] of attempts.entries()) {
       // Each attempt from an address of its own, so that none has to wait.
       const before = process.cpuUsage();
-      assert.equal(await signInFrom(`127.0.1.${round + 1}`, kind, 'wrong'), 401);
+      assert.equal(await signInFrom(`127.0.${place + 1}.${round + 1}`, kind, 'wrong'), 401);
       const { user, system } = process.cpuUsage(before);
       times.push((user + system) / 1000);
     }
   }
-  // Other work only adds time, so the fastest attempts are the least disturbed.
-  const [known = 0, unknown = 0] = Object.values(took).map((times) => times.sort((a, b) => a - b)[2]);
-  assert.ok(Math.abs(known - unknown) < 0.1 * known, `${known.toFixed(1)} and ${unknown.toFixed(1)} ms`);
+  // A core's speed changes with the load on its neighbour, so each attempt is compared with the one next to it.
+  const ratio = median(took['known']!.map((known, round) => took['unknown']![round]! / known));
+  assert.ok(Math.abs(ratio - 1) < 0.1, `an unknown name takes ${ratio.toFixed(2)} times as long`);
 });
 
 test('twenty refreshes at once get one successor, and none ends the session', async () => {
