@@ -29,15 +29,19 @@ test('somebody who guesses gets no more attempts where several processes serve t
   ];
   const codes: string[] = [];
   for (const process of [one, other, one, other, one, other, one])
-    codes.push(codeOf(await process.guard('here ana', wrong)));
+    codes.push(codeOf(await process.guard('here anastasia', wrong)));
   assert.deepEqual(codes, [...Array<string>(5).fill('unauthorized'), 'quota-exceeded', 'quota-exceeded']);
-  assert.equal(codeOf(await other.guard('here ana', right)), 'quota-exceeded', 'the right one does not tell itself');
-  assert.equal(codeOf(await other.guard('elsewhere ana', right)), 'right', 'the owner is not locked out');
+  assert.equal(
+    codeOf(await other.guard('here anastasia', right)),
+    'quota-exceeded',
+    'the right one does not tell itself',
+  );
+  assert.equal(codeOf(await other.guard('elsewhere anastasia', right)), 'right', 'the owner is not locked out');
 
-  for (const process of [one, other, one, other]) await process.guard('here ben', wrong);
-  assert.equal(codeOf(await one.guard('here ben', right)), 'right');
-  assert.equal(codeOf(await other.guard('here ben', wrong)), 'unauthorized', 'whoever was right begins anew');
-  for (const key of await stores.redis.keys('*')) assert.doesNotMatch(key, /ana|ben/);
+  for (const process of [one, other, one, other]) await process.guard('here benedetto', wrong);
+  assert.equal(codeOf(await one.guard('here benedetto', right)), 'right');
+  assert.equal(codeOf(await other.guard('here benedetto', wrong)), 'unauthorized', 'whoever was right begins anew');
+  for (const key of await stores.redis.keys('*')) assert.doesNotMatch(key, /anastasia|benedetto/);
 });
 
 test('each wait is twice as long as the one before', async () => {

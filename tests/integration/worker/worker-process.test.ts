@@ -114,7 +114,7 @@ describe('a worker', { concurrency: 2 }, () => {
       ]);
     });
     await eventually(async () => assert.ok(await isReady(worker), 'the worker is not ready'));
-    assert.deepEqual(await readBacklog(stores.redis), { unacknowledged: 0, unread: 0 });
+    await eventually(async () => assert.deepEqual(await readBacklog(stores.redis), { unacknowledged: 0, unread: 0 }));
     await assertStops(worker);
   });
 
