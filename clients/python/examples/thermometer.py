@@ -1,0 +1,9 @@
+import time
+
+from telltale import Device
+
+device = Device("http://192.168.1.5:8080", "kitchen", token="te_...", state="telltale-kitchen.json")
+while True:
+    device.add("temperature", 21.5, "Cel")  # Read your sensor here.
+    device.flush()
+    time.sleep(10)
