@@ -209,7 +209,7 @@ export function AddDeviceDrawer({ onAdded }: { readonly onAdded: () => void }) {
               <>
                 {method === 'esp32' && (
                   <div class="field">
-                    <a href="/manual/build-a-sensor.html">{t.firmwareGuide}</a>
+                    <a href="/manual/seismic-node.html">{t.firmwareGuide}</a>
                     {t.serialHint(`${id}.pem`)}
                     <CopyableCode text={serialCommands(device)} />
                   </div>
