@@ -44,6 +44,7 @@ export const TEST_GROUPS: readonly TestGroup[] = [
     paths: /^integration\/(backup\/|move\/|(archive(-minio)?|cluster|worker\/pooler|platform\/frozen-locks)\.)/,
   },
   { name: 'C sanitizers', suite: 'release', load: 'servers', paths: /^\w+\/clients\/c\// },
+  { name: 'Python', suite: 'release', load: 'servers', paths: /^\w+\/clients\/python\// },
   { name: 'end-to-end', suite: 'full', load: 'platform', paths: /^e2e\// },
   {
     name: 'browser',

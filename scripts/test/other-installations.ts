@@ -13,6 +13,7 @@ const ENVIRONMENTS = {
   seaweedfs: ['seaweedfs'],
   peers: ['ntfy=2.21.0', 'minio-server=2025.01.20.14.49.07'],
   obspy: ['obspy'],
+  micropython: ['micropython'],
   image: ['nodejs=24', 'caddy=2.11'],
   actionlint: ['actionlint', 'shellcheck'],
 };

@@ -2,6 +2,7 @@
 
 Standard input: JSON with url, token, otherZoneToken, start, end and example (Python source).
 """
+
 import contextlib
 import io
 import json
@@ -37,7 +38,12 @@ def finds_data(query, **parameters):
 
 def describe(stream):
     return [
-        {"id": trace.id, "startUs": trace.stats.starttime.ns // 1000, "rateHz": trace.stats.sampling_rate, "values": trace.data.tolist()}
+        {
+            "id": trace.id,
+            "startUs": trace.stats.starttime.ns // 1000,
+            "rateHz": trace.stats.sampling_rate,
+            "values": trace.data.tolist(),
+        }
         for trace in stream.sort()
     ]
 
@@ -68,12 +74,18 @@ with warnings.catch_warnings(record=True) as caught:
             }
             for event in catalog
         ],
-        "stations": [{"code": station.code, "lat": station.latitude, "lon": station.longitude} for network in inventory for station in network],
+        "stations": [
+            {"code": station.code, "lat": station.latitude, "lon": station.longitude}
+            for network in inventory
+            for station in network
+        ],
         "counts": describe(stream),
         "bulk": describe(bulk),
         "accelerations": describe(stream.copy().remove_sensitivity(inventory)),
         "mergedTraces": len(stream.copy().merge(method=1)),
-        "stationXmlErrors": [str(error) for error in validate_stationxml(download(client.get_stations, level="response"))[1]],
+        "stationXmlErrors": [
+            str(error) for error in validate_stationxml(download(client.get_stations, level="response"))[1]
+        ],
         "isValidQuakeMl": is_valid_quakeml(download(client.get_events, includearrivals=True)),
         "otherZoneFinds": [
             finds_data(stranger.get_events),

@@ -1,4 +1,5 @@
 """Lists a SeedLink server's channels, and streams XX.A.00.HNZ. Arguments: host:port, and the samples to wait for."""
+
 import json
 import sys
 

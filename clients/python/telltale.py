@@ -1,0 +1,839 @@
+"""Sends signed readings to Telltale, from CPython 3.9 or later and from MicroPython 1.23 or later.
+
+    device = Device("http://192.168.1.5:8080", "kitchen", token="te_...", state="telltale.json")
+    device.add("temperature", 21.5, "Cel")
+    device.flush()
+
+Times are integer microseconds throughout: the 32-bit floats of an ESP32 would round them to 128 s.
+SPDX-License-Identifier: Apache-2.0
+"""
+
+import binascii
+import hashlib
+import json
+import math
+import os
+import re
+import socket
+import sys
+import time
+
+TYPE_CHECKING = False  # MicroPython has no typing module.
+if TYPE_CHECKING:
+    from collections.abc import Callable, Iterable, Iterator
+    from typing import Any
+
+    _Point = tuple[int, int, int]
+    _Reading = tuple[int, int, str, str]  # clock, time, the JSON of name and unit, the JSON of the value
+
+__version__ = "0.6.0"
+__all__ = ["Device"]
+
+_MICROPYTHON = sys.implementation.name == "micropython"
+_SECOND = 1_000_000
+_TIMEOUT_S = 12
+_MAX_REPLY_BYTES = 8192
+_MAX_TEXT_LENGTH = 4096
+_PACK_BYTES = 2_500 if _MICROPYTHON else 25_000
+_KEY_ID = "1"
+
+_URL = r"^(https?)://(\[([0-9A-Fa-f:.]+)\]|[A-Za-z0-9._-]+)(:([0-9]+))?/?$"
+_SERVER_TIME = r'"server_time": *([0-9]+)\.?([0-9]*)'
+_BASE62 = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
+
+# Slow enough never to be blocked for repeated failures.
+_REFUSAL_WAIT_S = 60
+_START_AGAIN = "If the device was deleted or replaced, delete {state} and start again with a new token"
+_FIXES = {
+    "enrolment-token-invalid": "The token is unknown, used, expired or for another device: create a new one",
+    "device-exists": "Choose another id, or replace the device's hardware in the console to get a token for it",
+    "key-exists": "Another device has this key: delete {state}",
+    "device-disabled": "Enable the device in the console",
+    "unauthorized": _START_AGAIN,
+    "signature-invalid": _START_AGAIN,
+    "key-revoked": _START_AGAIN,
+    "key-expired": _START_AGAIN,
+}
+
+
+class _FlushError(Exception):
+    """Ends a flush. Its text gives the cause and the fix."""
+
+
+def _base64url(data: bytes) -> str:
+    return binascii.b2a_base64(data).decode().rstrip("=\n").replace("+", "-").replace("/", "_")
+
+
+def _sha256(data: bytes) -> bytes:
+    return hashlib.sha256(data).digest()
+
+
+def _require_name(what: str, name: str, limit: int, punctuation: str) -> None:
+    is_valid = isinstance(name, str) and 0 < len(name) <= limit and name[0] in _BASE62
+    if not is_valid or any(each not in _BASE62 and each not in punctuation for each in name):
+        allowed = f"use up to {limit} ASCII letters, digits and {punctuation} and start with a letter or digit"
+        raise ValueError(f"{what} {json.dumps(str(name))} is not valid: {allowed}")
+
+
+# --- ECDSA over P-256
+
+_P = 0xFFFFFFFF00000001000000000000000000000000FFFFFFFFFFFFFFFFFFFFFFFF
+_N = 0xFFFFFFFF00000000FFFFFFFFFFFFFFFFBCE6FAADA7179E84F3B9CAC2FC632551
+_B = 0x5AC635D8AA3A93E7B3EBBD55769886BC651D06B0CC53B0F63BCE3C3E27D2604B
+_GX = 0x6B17D1F2E12C4247F8BCE6E563A440F277037D812DEB33A0F4A13945D898C296
+_GY = 0x4FE342E2FE1A7F9B8EE7EB4A7C0F9E162BCE33576B315ECECBB6406837BF51F5
+
+
+def _bytes_of(*numbers: int) -> bytes:
+    return b"".join([number.to_bytes(32, "big") for number in numbers])
+
+
+def _hmac(key: bytes, message: bytes) -> bytes:
+    block = key + bytes(64 - len(key))
+    inner = _sha256(bytes([each ^ 0x36 for each in block]) + message)
+    return _sha256(bytes([each ^ 0x5C for each in block]) + inner)
+
+
+def _add_points(first: "_Point", second: "_Point") -> "_Point":
+    """The complete projective formula of Renes, Costello and Batina (2016), which also doubles, without a branch."""
+    x1, y1, z1 = first
+    x2, y2, z2 = second
+    xx = x1 * x2 % _P
+    yy = y1 * y2 % _P
+    zz = z1 * z2 % _P
+    xy = (x1 * y2 + x2 * y1) % _P
+    yz = (y1 * z2 + y2 * z1) % _P
+    xz = (x1 * z2 + x2 * z1) % _P
+    twist = 3 * (xz - _B * zz) % _P
+    u = 3 * (_B * xz - xx - 3 * zz) % _P
+    v = 3 * (xx - zz)
+    return (
+        (xy * (yy + twist) - yz * u) % _P,
+        (v * u + (yy + twist) * (yy - twist)) % _P,
+        (yz * (yy - twist) + xy * v) % _P,
+    )
+
+
+def _multiply_base(scalar: int) -> "tuple[int, int]":
+    """A Montgomery ladder. Adding the order sets bit 256, so that every scalar takes the same steps."""
+    padded = (scalar + 2 * _N, scalar + _N)[(scalar + _N) >> 256]
+    base = (_GX, _GY, 1)
+    ladder = [base, _add_points(base, base)]
+    for position in range(255, -1, -1):
+        bit = (padded >> position) & 1
+        ladder[1 - bit] = _add_points(ladder[0], ladder[1])
+        ladder[bit] = _add_points(ladder[bit], ladder[bit])
+    x, y, z = ladder[0]
+    inverse = pow(z, _P - 2, _P)
+    return x * inverse % _P, y * inverse % _P
+
+
+class _BuiltInKey:
+    """Signs as RFC 6979 specifies. Python's integers are not constant-time, so neither is this."""
+
+    def __init__(self, secret: int) -> None:
+        self._secret = secret
+
+    def public_point(self) -> "tuple[int, int]":
+        return _multiply_base(self._secret)
+
+    def sign(self, message: bytes) -> bytes:
+        digest = int.from_bytes(_sha256(message), "big") % _N
+        key = bytes(32)
+        value = b"\x01" * 32
+        for separator in (b"\x00", b"\x01"):
+            key = _hmac(key, value + separator + _bytes_of(self._secret, digest))
+            value = _hmac(key, value)
+        while True:
+            value = _hmac(key, value)
+            nonce = int.from_bytes(value, "big")
+            if 0 < nonce < _N:
+                r = _multiply_base(nonce)[0] % _N
+                s = pow(nonce, _N - 2, _N) * (digest + r * self._secret) % _N
+                if r and s:
+                    return _bytes_of(r, s)
+            key = _hmac(key, value + b"\x00")
+            value = _hmac(key, value)
+
+
+class _OpenSslKey:
+    def __init__(self, secret: int) -> None:
+        from cryptography.hazmat.primitives import hashes
+        from cryptography.hazmat.primitives.asymmetric import ec, utils
+
+        self._key = ec.derive_private_key(secret, ec.SECP256R1())
+        self._algorithm = ec.ECDSA(hashes.SHA256())
+        self._decode = utils.decode_dss_signature
+
+    def public_point(self) -> "tuple[int, int]":
+        point = self._key.public_key().public_numbers()
+        return point.x, point.y
+
+    def sign(self, message: bytes) -> bytes:
+        return _bytes_of(*self._decode(self._key.sign(message, self._algorithm)))
+
+
+def _derive_api_key(token: str, device_id: str, seed: str) -> str:
+    """The API key that an enrolment with this seed returns."""
+    lines = f"telltale-api-key-v1\n{token}\n{device_id}\n{seed}\n".encode()
+    digests = _sha256(lines + b"0") + _sha256(lines + b"1")
+    text = "".join([_BASE62[each % 62] for each in digests[:42]])
+    body = "tt_" + text[:12] + "_" + text[12:]
+    checksum = binascii.crc32(body.encode())
+    return body + "".join([_BASE62[checksum // 62**place % 62] for place in range(5, -1, -1)])
+
+
+# --- Files
+
+
+def _file_size(path: str) -> int:
+    try:
+        return os.stat(path)[6]
+    except OSError as error:
+        if error.errno != 2:  # ENOENT
+            raise
+        return 0
+
+
+def _replace_file(path: str, parts: "Iterable[bytes]") -> None:
+    """A power cut leaves either the old file or the new one."""
+    temporary = path + ".new"
+    with open(temporary, "wb") as file:
+        if not _MICROPYTHON:
+            os.chmod(temporary, 0o600)
+        for part in parts:
+            file.write(part)
+        if not _MICROPYTHON:
+            file.flush()
+            os.fsync(file.fileno())
+    (os.rename if _MICROPYTHON else os.replace)(temporary, path)
+
+
+def _lock_file(path: str) -> object:
+    """Keeps other processes away for as long as the result is referenced, where the system has such locks."""
+    if _MICROPYTHON or os.name != "posix":
+        return None
+    import fcntl
+
+    file = open(path + ".lock", "wb")  # noqa: SIM115
+    try:
+        fcntl.lockf(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except (BlockingIOError, PermissionError):
+        file.close()
+        raise OSError(f"another program is using {path}: stop it, or give each device its own state file") from None
+    return file
+
+
+class _Queue:
+    """Unsent readings, one on each line of a file. The bytes before `_start` are done with."""
+
+    def __init__(self, path: str, limit: int) -> None:
+        self._path = path
+        self._limit = limit
+        self._start = 0
+        self._end = _file_size(path)
+        self.overflowed = 0
+
+    def read(self) -> "Iterator[tuple[_Reading, int]]":
+        """Each reading, and the position after it. Skips what a power cut has damaged."""
+        position = self._start
+        while position < self._end:
+            # MicroPython does not finish an abandoned generator, so no file stays open across a yield.
+            with open(self._path, "rb") as file:
+                file.seek(position)
+                lines = [file.readline() for _ in range(8)]
+            for line in lines:
+                if not line or position >= self._end:
+                    return
+                position += len(line)
+                try:
+                    clock, moment, metric, value = line.decode().rstrip("\n").split("\t")
+                    json.loads("{" + metric + "," + value + "}")
+                    reading = (int(clock), int(moment), metric, value)
+                except ValueError:
+                    continue
+                if line.endswith(b"\n"):
+                    yield reading, position
+
+    def open(self) -> "_Reading | None":
+        """Returns the newest reading, and lets the next one overwrite an unfinished line."""
+        newest = None
+        end = 0
+        for reading, position in self.read():
+            newest = reading
+            end = position
+        self._end = end
+        return newest
+
+    def append(self, reading: "_Reading") -> None:
+        line = self._line_of(reading)
+        if not _file_size(self._path):
+            self._start = self._end = 0
+        with open(self._path, "r+b" if self._end else "wb") as file:
+            file.seek(self._end)
+            file.write(line)
+        self._end += len(line)
+        if self._end - self._start > self._limit:
+            self._drop_oldest()
+
+    def is_empty(self) -> bool:
+        return self._start == self._end
+
+    def take(self) -> "tuple[list[_Reading], int]":
+        """The oldest readings that fit a message, and the position to pass to `remove`."""
+        readings = []
+        for reading, position in self.read():
+            readings.append(reading)
+            if position - self._start >= _PACK_BYTES:
+                return readings, position
+        return readings, self._end
+
+    def remove(self, position: int) -> None:
+        self._start = position
+        if self._end and position == self._end:
+            self._start = self._end = 0
+            os.remove(self._path)
+
+    def rewrite(self, change: "Callable[[_Reading], _Reading]") -> None:
+        _replace_file(self._path, (self._line_of(change(reading)) for reading, _ in self.read()))
+        self._start = 0
+        self._end = _file_size(self._path)
+
+    def _drop_oldest(self) -> None:
+        """Drops a tenth at once, because that copies the file."""
+        for _, position in self.read():
+            if self._end - self._start <= self._limit * 9 // 10:
+                break
+            self._start = position
+            self.overflowed += 1
+        self.rewrite(lambda reading: reading)
+
+    @staticmethod
+    def _line_of(reading: "_Reading") -> bytes:
+        return ("\t".join([str(field) for field in reading]) + "\n").encode()
+
+
+# --- Time
+
+# A clock before 2024 has not been set.
+_EARLIEST = 1_704_067_200 * _SECOND
+_EPOCH = 946_684_800 * _SECOND if time.gmtime(0)[0] == 2000 else 0
+_CLOCK_STEP = 2 * _SECOND
+_CLOCK_REFRESH = 600 * _SECOND
+_CLOCK_TOLERANCE = _SECOND // 20
+_UNIX_CLOCK = 0
+
+
+def _wall_time() -> int:
+    return time.time_ns() // 1000 + _EPOCH
+
+
+def _ticks_ms() -> int:
+    return time.ticks_ms() if _MICROPYTHON else time.monotonic_ns() // 1_000_000  # type: ignore[attr-defined]
+
+
+def _ms_between(earlier: int, later: int) -> int:
+    return time.ticks_diff(later, earlier) if _MICROPYTHON else later - earlier  # type: ignore[attr-defined]
+
+
+class _Clock:
+    """Gives readings their Unix time, whatever the device's own clock says.
+
+    Until the server has told the time, a reading has the device's time and the number of that clock. The number
+    rises when a restart has lost the clock. A Unix time is saved before it is sent, so a resent reading is stored once.
+    """
+
+    def __init__(self, queue: _Queue) -> None:
+        self._queue = queue
+        self._offset: int | None = None
+        self._synchronised = 0
+        self._wall = _wall_time()
+        self._ticks = _ticks_ms()
+        self._last = (_UNIX_CLOCK, 0)
+        self._number = 1
+        newest = queue.open()
+        self._has_undated = newest is not None and newest[0] != _UNIX_CLOCK
+        if newest is not None and self._has_undated:
+            kept_running = newest[1] <= self._wall and (newest[1] < _EARLIEST) == (self._wall < _EARLIEST)
+            self._number = newest[0] if kept_running else newest[0] + 1
+
+    def local(self) -> int:
+        """The device's time. Notices when somebody has set it."""
+        wall = _wall_time()
+        ticks = _ticks_ms()
+        step = wall - self._wall - _ms_between(self._ticks, ticks) * 1000
+        self._wall = wall
+        self._ticks = ticks
+        if abs(step) > _CLOCK_STEP:
+            self.distrust()
+            self._move({self._number: step}, self._number)
+        return wall
+
+    def stamp(self) -> "tuple[int, int]":
+        """The clock and time of a new reading. Each is later than the last, because the time identifies it."""
+        moment = self.local()
+        clock = self._number
+        if self._offset is None:
+            self._has_undated = True
+        else:
+            clock = _UNIX_CLOCK
+            moment += self._offset
+        if clock == self._last[0] and 0 <= self._last[1] - moment < 2 * _CLOCK_STEP:
+            moment = self._last[1] + 1
+        self._last = (clock, moment)
+        return self._last
+
+    def unix(self, ask_server: "Callable[[], tuple[int, int, int]]") -> int:
+        """`ask_server` returns the server's time, between the device's times of the request and the reply."""
+        is_stale = self.local() - self._synchronised > _CLOCK_REFRESH
+        if self._offset is None or is_stale:
+            sent, server, received = ask_server()
+            agrees = sent - _CLOCK_TOLERANCE <= server <= received + _CLOCK_TOLERANCE
+            offset = 0 if agrees else server - (sent + received) // 2
+            self._date_queue(offset, server)
+            self._offset = offset
+            self._synchronised = received
+        return self._wall + self._offset
+
+    def distrust(self) -> None:
+        self._offset = None
+
+    def _date_queue(self, offset: int, now: int) -> None:
+        if not self._has_undated:
+            return
+        spans: dict[int, tuple[int, int]] = {}
+        for (clock, moment, _, _), _ in self._queue.read():
+            if clock != _UNIX_CLOCK:
+                spans[clock] = (spans[clock][0] if clock in spans else moment, moment)
+        shifts = {}
+        following = now
+        for clock in sorted(spans, reverse=True):
+            first, last = spans[clock]
+            if clock == self._number:
+                shifts[clock] = offset
+            elif _EARLIEST <= last < following:
+                shifts[clock] = 0
+            else:
+                # Nothing tells how long the device was off, so assume a second.
+                shifts[clock] = following - _SECOND - last
+            following = first + shifts[clock]
+        self._move(shifts, _UNIX_CLOCK)
+        self._has_undated = False
+
+    def _move(self, shifts: "dict[int, int]", target: int) -> None:
+        def move(reading: "_Reading") -> "_Reading":
+            clock, moment, metric, value = reading
+            return (target, moment + shifts[clock], metric, value) if clock in shifts else reading
+
+        if self._has_undated:
+            self._queue.rewrite(move)
+        if self._last[0] in shifts:
+            self._last = (target, self._last[1] + shifts[self._last[0]])
+
+
+# --- HTTP
+
+_X509_V_FLAG_NO_CHECK_TIME = 0x200000
+
+
+class _Reply:
+    def __init__(self, stream: "Any") -> None:
+        protocol, _, rest = stream.readline(256).decode().partition(" ")
+        if not protocol.startswith("HTTP/"):
+            raise ValueError("no HTTP reply")
+        self.status = int(rest[:3])
+        self.headers: dict[str, str] = {}
+        for _ in range(100):
+            line = stream.readline(_MAX_REPLY_BYTES).decode().strip()
+            if not line:
+                break
+            name, _, value = line.partition(":")
+            if name.lower() in ("content-length", "transfer-encoding", "retry-after", "location"):
+                self.headers[name.lower()] = value.strip()
+        try:
+            self.text = self._read_body(stream).decode()
+            fields = json.loads(self.text)
+        except ValueError:
+            self.text = ""
+            fields = None
+        self.fields: dict[str, Any] = fields if isinstance(fields, dict) else {}
+        self.code = self.fields.get("code")
+
+    def _read_body(self, stream: "Any") -> bytes:
+        if "transfer-encoding" not in self.headers:
+            return bytes(stream.read(min(int(self.headers.get("content-length", _MAX_REPLY_BYTES)), _MAX_REPLY_BYTES)))
+        body = b""
+        while True:
+            size = int(stream.readline(64).decode().split(";")[0].strip(), 16)
+            if size <= 0 or len(body) + size > _MAX_REPLY_BYTES:
+                return body
+            body += stream.read(size)
+            stream.read(2)
+
+
+class _Server:
+    """HTTP/1.1 on a socket: MicroPython's `requests` verifies no certificate."""
+
+    def __init__(self, url: str, ca: "str | None") -> None:
+        parts = re.match(_URL, url)
+        if parts is None or url != url.strip() or not 0 < int(parts.group(5) or 1) < 65536:
+            raise ValueError(f"{json.dumps(url)} is not valid: write it like http://192.168.1.5:8080, without a path")
+        self.url = url
+        self._is_secure = parts.group(1) == "https"
+        self._authority = parts.group(2) + (parts.group(4) or "")
+        self._host = parts.group(3) or parts.group(2)
+        self._port = int(parts.group(5) or (443 if self._is_secure else 80))
+        self._tls = self._trust(ca) if self._is_secure else None
+        self.sent_at = 0
+
+    def request(self, path: str, headers: str = "", body: "str | None" = None) -> _Reply:
+        head = f"{path} HTTP/1.1\r\nHost: {self._authority}\r\nConnection: close\r\n{headers}"
+        message = f"GET {head}\r\n" if body is None else f"POST {head}Content-Length: {len(body)}\r\n\r\n{body}"
+        opened: list[Any] = []
+        try:
+            stream = self._connect(opened)
+            self.sent_at = _wall_time()
+            stream.write(message.encode())
+            if not _MICROPYTHON:
+                stream.flush()
+            return _Reply(stream)
+        except (OSError, ValueError) as error:
+            raise _FlushError(self._explain(str(error).strip()))
+        finally:
+            for each in reversed(opened):
+                try:
+                    each.close()
+                except OSError:
+                    pass
+
+    def _explain(self, cause: str) -> str:
+        if "certificate" not in cause.lower():
+            return f"no reply from {self.url} ({cause}). Check the address and the network, and that Telltale runs"
+        fix = 'Check the host name, and pass the certificate of its authority as ca="ca.pem"'
+        if _MICROPYTHON and _wall_time() < _EARLIEST:
+            fix = "Set the clock first, with ntptime.settime()"
+        return f"the certificate of {self.url} is not trusted ({cause}). {fix}"
+
+    @staticmethod
+    def _trust(ca: "str | None") -> "Any":
+        import ssl
+
+        if ca is None and _MICROPYTHON:
+            raise ValueError('MicroPython knows no certificate authorities: pass the server\'s as ca="ca.pem"')
+        try:
+            if not _MICROPYTHON:
+                return ssl.create_default_context(cafile=ca)
+            context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+            context.verify_mode = ssl.CERT_REQUIRED
+            context.load_verify_locations(cafile=ca)
+            return context
+        except (OSError, ValueError) as error:
+            raise ValueError(f"cannot read {ca} ({error}): ca must name a file with a PEM certificate")
+
+    def _connect(self, opened: "list[Any]") -> "Any":
+        addresses = socket.getaddrinfo(self._host, self._port, 0, socket.SOCK_STREAM)
+        for index, (family, kind, _, _, address) in enumerate(addresses):
+            try:
+                opened.append(socket.socket(family, kind))
+                opened[-1].settimeout(_TIMEOUT_S)
+                opened[-1].connect(address)
+                break
+            except OSError:
+                if index == len(addresses) - 1:
+                    raise
+        if self._tls is not None:
+            opened.append(self._secure(opened[-1], self._tls))
+        if not _MICROPYTHON:
+            opened.append(opened[-1].makefile("rwb"))
+        return opened[-1]
+
+    def _secure(self, connection: "Any", context: "Any") -> "Any":
+        if not _MICROPYTHON:
+            # A clock that is not set cannot judge a certificate's dates. Its authority and name are still checked.
+            context.verify_flags &= ~_X509_V_FLAG_NO_CHECK_TIME
+            if _wall_time() < _EARLIEST:
+                context.verify_flags |= _X509_V_FLAG_NO_CHECK_TIME
+        return context.wrap_socket(connection, server_hostname=self._host)
+
+
+# --- The device
+
+
+def _print_message(message: str) -> None:
+    print("telltale: " + message, file=sys.stderr)
+
+
+class Device:
+    """A sensor with its key and its queue. Use it from one thread at a time.
+
+    `state` names the file for the key; the queue, of at most `queue_bytes`, is beside it. `token` is needed only until
+    the device has enrolled. `ca` names a PEM file to trust instead of the system's authorities. `log` gets a line for
+    each problem and recovery.
+    """
+
+    def __init__(
+        self,
+        url: str,
+        device_id: str,
+        token: "str | None" = None,
+        state: "str | os.PathLike[str]" = "telltale.json",
+        ca: "str | None" = None,
+        queue_bytes: int = 500_000,
+        log: "Callable[[str], object]" = _print_message,
+    ) -> None:
+        _require_name("the device id", device_id, 128, ":._-")
+        self._server = _Server(url, ca)
+        self._id = device_id
+        self._token = token
+        self._path = str(state)
+        self._log = log
+        self._lock = _lock_file(self._path)
+        self._state = self._load_state()
+        self._queue = _Queue(self._path + ".queue", max(queue_bytes, _PACK_BYTES))
+        self._clock = _Clock(self._queue)
+        self._key: _BuiltInKey | _OpenSslKey | None = None
+        self._nonce = 0
+        self._pending: str | None = None
+        self._pause = (0, 0)  # its start in ticks, and its length in milliseconds
+        self._logged: dict[str, int] = {}
+        self._failure: str | None = None
+        self._reported_overflow = 0
+
+    def add(self, name: str, value: "float | bool | str | None", unit: "str | None" = None) -> None:
+        """Queues a reading with the current time. Logs and skips None, NaN and infinity, as from a failed sensor."""
+        _require_name("the metric", name, 64, "._-")
+        if value is None or (isinstance(value, float) and not math.isfinite(value)):
+            self._warn(f"skipped a reading of {name}: {value} is not a value. Check the sensor")
+            return
+        if isinstance(value, bool):
+            label = "vb"
+        elif isinstance(value, (int, float)):
+            label = "v"
+        elif isinstance(value, str):
+            label = "vs"
+            if len(value) > _MAX_TEXT_LENGTH:
+                raise ValueError(f"the text of {name} has {len(value)} characters: send at most {_MAX_TEXT_LENGTH}")
+        else:
+            raise TypeError(f"the value of {name} is a {type(value).__name__}: pass a number, True, False or text")
+        metric = f'"n":"{name}"'
+        if unit:
+            if not isinstance(unit, str):
+                raise TypeError(f'the unit of {name} must be text, as in add("temperature", 21.5, "Cel")')
+            metric += ',"u":' + json.dumps(unit)
+        clock, moment = self._clock.stamp()
+        overflowed = self._queue.overflowed
+        self._queue.append((clock, moment, metric, f'"{label}":{json.dumps(value)}'))
+        if self._queue.overflowed > overflowed:
+            self._warn("the queue is full and drops its oldest readings. Call flush, or raise queue_bytes")
+
+    def flush(self) -> bool:
+        """Enrols if necessary, and sends the queue. Returns True if every reading was accepted.
+
+        Otherwise it logs why, and the readings stay queued, except any that the server can never accept.
+        """
+        if 0 <= _ms_between(self._pause[0], _ticks_ms()) < self._pause[1]:
+            return False
+        self._pause = (0, 0)
+        try:
+            if "api_key" not in self._state:
+                self._enrol()
+            is_complete = self._send_queue()
+        except _FlushError as error:
+            if str(error) != self._failure:
+                self._log(f"{error}. Readings stay queued.")
+            self._failure = str(error)
+            return False
+        if self._failure is not None:
+            self._log("recovered")
+            self._failure = None
+        return is_complete
+
+    def _warn(self, message: str, subject: "str | None" = None) -> None:
+        """At most once a minute for each subject."""
+        now = _ticks_ms()
+        self._logged = {key: at for key, at in self._logged.items() if 0 <= _ms_between(at, now) < 60_000}
+        if (subject or message) not in self._logged:
+            self._logged[subject or message] = now
+            self._log(message + ".")
+
+    def _load_state(self) -> "dict[str, str]":
+        if not _file_size(self._path):
+            return {}
+        try:
+            with open(self._path) as file:
+                state: dict[str, str] = json.load(file)
+            is_intact = 0 < int(state["key"], 16) < _N and "device" in state
+        except (ValueError, KeyError, TypeError):
+            is_intact = False
+        if not is_intact:
+            raise ValueError(f"{self._path} is damaged or not a state file: restore it, or delete it and enrol again")
+        if state["device"] != self._id and ("api_key" in state or "unconfirmed" in state):
+            raise ValueError(f"{self._path} belongs to {state['device']}: give {self._id} its own state file")
+        return state
+
+    def _save_state(self, key: str, **credentials: str) -> None:
+        state = {"device": self._id, "key": key}
+        state.update(credentials)
+        _replace_file(self._path, [json.dumps(state).encode()])
+        self._state = state
+
+    def _signing_key(self) -> "_BuiltInKey | _OpenSslKey":
+        if self._key is None:
+            secret = int(self._state["key"], 16)
+            try:
+                self._key = _BuiltInKey(secret) if _MICROPYTHON else _OpenSslKey(secret)
+            except ImportError:
+                self._log('using the slower built-in signer, which is not constant-time: install "cryptography"')
+                self._key = _BuiltInKey(secret)
+        return self._key
+
+    def _ask_time(self) -> "tuple[int, int, int]":
+        reply = self._server.request("/v1/time")
+        found = re.search(_SERVER_TIME, reply.text)
+        if reply.status != 200 or found is None:
+            raise self._refusal(reply)
+        server = int(found.group(1)) * _SECOND + int((found.group(2) + "000000")[:6])
+        return self._server.sent_at, server, self._clock.local()
+
+    def _refusal(self, reply: _Reply) -> _FlushError:
+        """Explains a reply, and pauses for as long as it calls for."""
+        problem = reply.fields.get("problem", reply.fields)
+        code = problem.get("code")
+        retry_after = reply.headers.get("retry-after", "")
+        pause_s = int(retry_after) if retry_after.isdigit() else 0
+        if code in _FIXES:
+            pause_s = _REFUSAL_WAIT_S
+            text = f"refused ({code}). " + _FIXES[code].format(state=self._path)
+        elif reply.status >= 500 or reply.status in (408, 429):
+            text = f"{self._server.url} is busy or down (HTTP {reply.status})"
+        elif code in (None, "not-found"):
+            text = f"{self._server.url} is not Telltale's address for telemetry (HTTP {reply.status}). Check the port"
+        else:
+            first = (problem.get("errors") or [problem])[0]
+            text = f"refused ({code}): {first.get('detail') or problem.get('title')}".rstrip(".")
+        # A proxy's maintenance page must not silence a sensor for hours.
+        self._pause = (_ticks_ms(), min(pause_s, 86_400 if code else _REFUSAL_WAIT_S) * 1000)
+        if code == "timestamp-skew":
+            self._clock.distrust()
+        return _FlushError(text)
+
+    def _enrol(self) -> None:
+        if "unconfirmed" in self._state and self._confirm_enrolment():
+            return
+        token = (self._token or "").strip()
+        if len(token) != 46 or not token.startswith("te_") or any(each not in _BASE62 + "_-" for each in token):
+            raise _FlushError("an enrolment token is needed: te_ and 43 characters. Add the device in the console")
+        created = self._clock.unix(self._ask_time) // _SECOND
+        # The server has just answered, so an ESP32's radio is on, which its random numbers need.
+        secret = self._state.get("key") or hex(int.from_bytes(os.urandom(40), "big") % (_N - 1) + 1)[2:]
+        seed = _base64url(_sha256(("telltale-api-key-seed" + secret).encode()))
+        api_key = _derive_api_key(token, self._id, seed)
+        may_be_enrolled = "unconfirmed" in self._state
+        self._save_state(secret, unconfirmed=api_key)
+        key = self._signing_key()
+        public_key = _base64url(b"\x04" + _bytes_of(*key.public_point()))
+        claim = [_base64url(_sha256(token.encode())), self._id, _KEY_ID, public_key, str(created)]
+        proof = key.sign(("telltale-enrolment-v1\nPOST\n/v1/enrolments\n" + "\n".join(claim)).encode())
+        fields = {
+            "token": token,
+            "device_id": self._id,
+            "key_id": _KEY_ID,
+            "public_key": public_key,
+            "created": created,
+            "signature": _base64url(proof),
+            "api_key_seed": seed,
+        }
+        reply = self._server.request("/v1/enrolments", "Content-Type: application/json\r\n", json.dumps(fields))
+        if reply.fields.get("state") == "done":
+            self._finish_enrolment()
+        elif reply.fields.get("state") == "pending":
+            self._pending = reply.headers.get("location")
+            raise _FlushError("the server has not finished the enrolment yet")
+        else:
+            if reply.code in _FIXES and not may_be_enrolled:
+                self._save_state(secret)
+            raise self._refusal(reply)
+
+    def _confirm_enrolment(self) -> bool:
+        """Whether an earlier request, which was pending or got no reply, has succeeded."""
+        if self._pending is not None:
+            reply = self._server.request(self._pending)
+            if reply.fields.get("state") == "pending":
+                raise _FlushError("the server has not finished the enrolment yet")
+            self._pending = None
+            if reply.fields.get("state") == "refused":
+                raise self._refusal(reply)
+        # The server checks the API key and the signature before it refuses an empty pack.
+        reply = self._post([], self._state["unconfirmed"])
+        if reply.code == "unauthorized":
+            return False
+        if reply.code != "schema-invalid":
+            raise self._refusal(reply)
+        self._finish_enrolment()
+        return True
+
+    def _finish_enrolment(self) -> None:
+        self._save_state(self._state["key"], api_key=self._state["unconfirmed"])
+        self._log(f"enrolled as {self._id}; the key is in {self._path}")
+
+    def _post(self, readings: "list[_Reading]", api_key: str) -> _Reply:
+        records = [f'{metric},{value},"t":{at // _SECOND}.{at % _SECOND:06d}' for _, at, metric, value in readings]
+        content = _base64url(("[" + ",".join(["{" + record + "}" for record in records]) + "]").encode())
+        # An earlier run with a faster clock may have used higher nonces.
+        for lead_s in (0, 2, 32, 512):
+            created, microseconds = divmod(self._clock.unix(self._ask_time), _SECOND)
+            self._nonce = max(self._nonce + 1, ((created + lead_s) << 20) + microseconds)
+            header = {
+                "alg": "ES256",
+                "kid": f"{self._id}/{_KEY_ID}",
+                "created": created,
+                "nonce": str(self._nonce),
+                "cty": "application/senml+json",
+                "typ": "telemetry",
+            }
+            signed = _base64url(json.dumps(header).encode()) + "." + content
+            envelope = signed + "." + _base64url(self._signing_key().sign(signed.encode()))
+            headers = f"X-API-Key: {api_key}\r\nContent-Type: application/jose\r\n"
+            reply = self._server.request("/v1/telemetry", headers, envelope)
+            if reply.code not in ("nonce-too-old", "replay-detected"):
+                break
+        return reply
+
+    def _send_queue(self) -> bool:
+        is_complete = True
+        while not self._queue.is_empty():
+            self._clock.unix(self._ask_time)
+            readings, position = self._queue.take()
+            is_complete = self._send(readings) and is_complete
+            self._queue.remove(position)
+            if self._queue.overflowed > self._reported_overflow:
+                self._reported_overflow = self._queue.overflowed
+                self.add("queue_dropped", self._reported_overflow, "count")
+        return is_complete
+
+    def _send(self, readings: "list[_Reading]") -> bool:
+        """One bad reading makes the server refuse a pack, so this drops the bad ones and sends the others."""
+        is_complete = True
+        while readings:
+            reply = self._post(readings, self._state["api_key"])
+            if reply.status == 202 and "accepted" in reply.fields:
+                break
+            if reply.code != "schema-invalid":
+                raise self._refusal(reply)
+            is_complete = False
+            errors = reply.fields["errors"]
+            causes = {int(each["pointer"].split("/")[1]): each["detail"] for each in errors if each["pointer"]}
+            if not causes:
+                # The refusal is about a whole metric, so try one at a time.
+                metric = readings[0][2]
+                others = [each for each in readings if each[2] != metric]
+                if others:
+                    self._send([each for each in readings if each[2] == metric])
+                    readings = others
+                    continue
+                causes = {index: errors[0]["detail"] for index in range(len(readings))}
+            for index, cause in causes.items():
+                name = readings[index][2].split('"')[3]
+                self._warn(f"dropped a reading of {name}: {cause}", name)
+            readings = [each for index, each in enumerate(readings) if index not in causes]
+        return is_complete
