@@ -1,6 +1,7 @@
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vite';
 import { precompressPlugin } from './build/compressed-files.ts';
+import { downloadsPlugin } from './build/downloads.ts';
 import { webManifestPlugin } from './build/web-manifest.ts';
 import { manualPlugin } from './build/manual-pages.ts';
 import { residentAppPlugin } from './build/resident-app.ts';
@@ -35,5 +36,12 @@ export default defineConfig({
       },
     },
   },
-  plugins: [webManifestPlugin(), residentAppPlugin(), manualPlugin(), worldTilesPlugin(), precompressPlugin()],
+  plugins: [
+    webManifestPlugin(),
+    residentAppPlugin(),
+    manualPlugin(),
+    downloadsPlugin(),
+    worldTilesPlugin(),
+    precompressPlugin(),
+  ],
 });

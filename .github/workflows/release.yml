@@ -30,4 +30,4 @@ jobs:
           GH_TOKEN: ${{ github.token }}
         run: >-
           gh release create "$GITHUB_REF_NAME" --draft --verify-tag --title "Telltale ${GITHUB_REF_NAME#v}"
-          --notes-file release/notes.md release/*.tgz release/SHA256SUMS
+          --notes-file release/notes.md release/*.tgz release/*.zip release/SHA256SUMS

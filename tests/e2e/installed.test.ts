@@ -45,7 +45,15 @@ test('npm pack in a fresh clone makes the package, with all that it needs and no
     [],
     'more travels than it needs',
   );
-  for (const file of ['dist/bundles/scripts/start.js', 'dist/site/index.html', 'clients/js/dist/index.d.ts'])
+  for (const file of [
+    'dist/bundles/scripts/start.js',
+    'dist/site/index.html',
+    'dist/site/downloads/Telltale.zip',
+    'dist/site/downloads/telltale.py',
+    'clients/arduino/src/Telltale.h',
+    'clients/js/dist/index.d.ts',
+    'clients/python/telltale.py',
+  ])
     assert.ok(files.includes(file), `${file} is missing`);
 });
 

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
+import { unzipSync } from 'fflate';
 import { openApi } from '../../support/running-api.ts';
 
 test('each file of the console is where its pages look for it, and no other file is there', async () => {
@@ -23,6 +24,21 @@ test('each file of the console is where its pages look for it, and no other file
     assert.equal(status, 404, path);
     assert.match(String(problem), /^application\/problem\+json/);
   }
+});
+
+test('the device libraries can be downloaded without signing in', async () => {
+  await using api = await openApi();
+  const download = async (name: string) =>
+    Buffer.from(await (await fetch(`${api.url}/downloads/${name}`)).arrayBuffer());
+  assert.deepEqual(await download('telltale.py'), readFileSync('clients/python/telltale.py'));
+  const files = unzipSync(await download('Telltale.zip'));
+  assert.deepEqual(
+    Buffer.from(files['Telltale/src/telltale/core/client.c'] ?? []),
+    readFileSync('clients/c/src/client.c'),
+  );
+  // The IDE puts src on the include path of the whole build, where another header could hide one of Arduino's.
+  const headers = Object.keys(files).filter((name) => /^Telltale\/src\/[^/]+\.h$/.test(name));
+  assert.deepEqual(headers, ['Telltale/src/Telltale.h']);
 });
 
 const readBuilt = (path: string): Buffer => readFileSync(`dist/site${path}`);

@@ -169,6 +169,9 @@ describe('the image under Docker Compose', { skip }, () => {
     for (const path of ['/', '/manual/index.html', '/manual/install.html']) {
       assert.match(await (await outside.fetch(new URL(path, link))).text(), /^<!doctype html>/, path);
     }
+    for (const path of ['/downloads/Telltale.zip', '/downloads/telltale.py']) {
+      assert.equal((await outside.fetch(new URL(path, link))).status, 200, path);
+    }
     const headers: Record<string, string> = {};
     const call = async (path: string, body?: object, method = 'POST') => {
       const content = body && {
