@@ -635,7 +635,7 @@ services:
       - sh
       - -ec
       - |
-        node dist/firmware-sim/main.js manifest --devices 50 --scenario demo --fleet /fleet --out /fleet/manifest.json
+        node dist/firmware-sim/main.js manifest --devices 50 --scenario demo --appliances --fleet /fleet --out /fleet/manifest.json
         node dist/cli/main.js demo install /fleet/manifest.json deploy/demo/rules.json
     environment:
       DATABASE_URL_FILE: /secrets/worker/database-url
@@ -654,16 +654,13 @@ services:
     <<: *service
     profiles: [demo]
     user: '10002:10002'
-    command:
-      - sh
-      - -c
-      - >-
-        exec node dist/firmware-sim/main.js run --json --url http://ingest:8080 --fleet /fleet --devices 50 --rate 1
-        --duration 0 --scenario demo --quake-after 15 --quake-every 180
-    volumes: ['fleet:/fleet']
+    command: [node, dist/scripts/demo.js, --url, 'http://ingest:8080', --fleet, /fleet]
+    environment:
+      REDIS_URL_FILE: /secrets/worker/${REDIS_MODE:-redis}-url
+    volumes: ['secrets:/secrets:ro', 'fleet:/fleet']
     deploy:
       resources:
-        limits: { cpus: '1', memory: 256m, pids: 100 }
+        limits: { cpus: '1', memory: 384m, pids: 100 }
     depends_on:
       demo-register: { condition: service_completed_successfully }
       ingest: { condition: service_healthy }

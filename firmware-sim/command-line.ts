@@ -88,6 +88,9 @@ function createProgram(onDone: (exitCode: number) => void): Command {
       .option('--fleet <dir>', 'folder that stores fleets between runs (default: .telltale/fleets)')
       .option('--seed <n>', 'random seed for locations, noise and quakes (default: 1)')
       .option('--scenario <name>', `scenario to simulate: ${SCENARIO_NAMES.join(', ')} (default: calm)`)
+      .addOption(
+        new Option('--appliances', "add the demo's fridge and tank").conflicts(['replay', 'managed', 'compact']),
+      )
       .option('--attack <kind>', `attacks to simulate: ${ATTACK_CHOICES.join(', ')} (default: none)`);
   }
   return program;

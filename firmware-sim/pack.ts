@@ -18,6 +18,8 @@ export interface Pack {
   readonly deviceId: string;
   readonly unit: string;
   readonly metrics: readonly string[];
+  /** The metrics whose 1 and 0 are sent as true and false, without a unit. */
+  readonly booleanMetrics?: readonly string[];
   readonly readings: readonly PackReading[];
   /** Whether to send one compact waveform record per metric instead of one record per reading. */
   readonly isCompact?: boolean;

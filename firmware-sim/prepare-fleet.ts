@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { APPLIANCE_PLACEMENTS } from './appliances/appliances.ts';
 import type { AttackChoice } from './attack/attack-kind.ts';
 import { planAttackers, type PlannedAttacker } from './attack/plan-attackers.ts';
 import { scanRecording, type RecordingMetadata } from './replay/scan-recording.ts';
@@ -28,6 +29,8 @@ interface ScenarioFleetOptions {
   readonly seed: number;
   /** Scenario name, which determines the devices' locations and owners. */
   readonly scenario: string;
+  /** Whether to add the fridge and the tank after the accelerometers. */
+  readonly appliances?: boolean | undefined;
   readonly attack: AttackChoice;
 }
 
@@ -43,6 +46,7 @@ export function prepareScenarioFleet({
   deviceCount,
   seed,
   scenario,
+  appliances,
   attack,
 }: ScenarioFleetOptions): PreparedFleet<undefined> {
   const stations = scenario === 'demo' ? placeDemoFleet(deviceCount) : undefined;
@@ -52,7 +56,8 @@ export function prepareScenarioFleet({
   const isKnown = (placements: readonly DevicePlacement[]): boolean => placements.some(({ id }) => fleet.has(id));
   // A demo installed by an earlier release has registered the square fleet, which would go offline if it were replaced.
   const placements = stations !== undefined && (isKnown(stations) || !isKnown(square)) ? stations : square;
-  return { fleet, ...addDevices(fleet, placements, attack), survey: undefined };
+  const others = appliances === true ? APPLIANCE_PLACEMENTS : [];
+  return { fleet, ...addDevices(fleet, [...placements, ...others], attack), survey: undefined };
 }
 
 /** Opens the replay fleet and creates any missing devices of this recording. The caller must dispose the fleet. */

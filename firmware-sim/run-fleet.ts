@@ -1,4 +1,5 @@
 import { setMaxListeners } from 'node:events';
+import { APPLIANCE_PERIOD_S, type Appliances } from './appliances/appliances.ts';
 import type { AttackCounters } from './attack/attack-tally.ts';
 import { AttackCampaign } from './attack/campaign.ts';
 import type { PlannedAttacker } from './attack/plan-attackers.ts';
@@ -29,6 +30,8 @@ export interface FleetRunOptions {
   /** The device of each attacker, in the same order. */
   readonly reserved: readonly FleetDevice[];
   readonly source: SampleSource;
+  /** Their devices are the last of `devices`. */
+  readonly appliances?: Appliances | undefined;
   /** Maximum readings per pack; unlimited if undefined. */
   readonly packReadings?: number | undefined;
   readonly tally: DeliveryCounters;
@@ -73,6 +76,11 @@ export async function runFleet(run: FleetRunOptions): Promise<RunSummary> {
   const ended = new AbortController();
   // Every attacker and managed device adds an abort listener.
   setMaxListeners(0, ended.signal, abandon.signal);
+  const measuring = setInterval(() => {
+    for (const pack of run.appliances?.measure(Date.now() * 1000) ?? [])
+      devices[run.devices.findLastIndex(({ id }) => id === pack.deviceId)]?.post(pack);
+  }, APPLIANCE_PERIOD_S * 1000);
+  ended.signal.addEventListener('abort', () => clearInterval(measuring));
   try {
     const attacking = campaign.run(ended.signal, abandon.signal);
     for (const each of transports) if (each instanceof ManagedTransport) void each.manage(abandon.signal);

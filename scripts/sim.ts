@@ -14,7 +14,7 @@ import { createShutdownSignal } from '../platform/lifecycle/shutdown-signal.ts';
 import { PrimaryClient } from '../platform/postgres/primary-client.ts';
 
 const OUR_OPTIONS = ['url', 'fleet'];
-const MANIFEST_OPTIONS = ['devices', 'replay', 'seed', 'scenario', 'attack'] as const;
+const MANIFEST_OPTIONS = ['devices', 'replay', 'seed', 'scenario', 'attack', 'appliances'] as const;
 
 interface SimArguments {
   readonly url: string | undefined;
@@ -39,6 +39,7 @@ function parseSimArguments(args: string[]): SimArguments {
     url: textOf(values.url),
     fleetFolder: textOf(values.fleet),
     manifestArgs: MANIFEST_OPTIONS.flatMap((name) => {
+      if (name === 'appliances') return values[name] === true ? ['--appliances'] : [];
       const value = textOf(values[name]);
       return value === undefined ? [] : [`--${name}`, value];
     }),

@@ -13,7 +13,7 @@ import { healthTexts } from '../i18n/health.ts';
 import { language, languages, userLocale, setTemperatureUnit, texts } from '../i18n/texts.ts';
 import { capitalise, health, loadHealth } from '../live/health.ts';
 import { alertStreamStatus } from '../live/live-alerts.ts';
-import { fleetViews, loadOverview } from '../live/overview.ts';
+import { fleetViews, loadOverview, overview } from '../live/overview.ts';
 import { isPushSupported, enablePush, needsHomeScreenInstall } from '../live/push.ts';
 import { chooseAccountLanguage } from './account-language.ts';
 import { isAlertSoundOn, setAlertSound } from './alert-sound.ts';
@@ -49,7 +49,9 @@ function StatusIndicator() {
       </span>
     );
   }
-  const word = <b>{healthTexts.value.status[status]}</b>;
+  // The demo needs neither a channel nor a rule for real alerts.
+  const isDemo = status === 'setup' && overview.value?.only_demo === true;
+  const word = <b>{healthTexts.value.status[isDemo ? 'demo' : status]}</b>;
   return (
     <span class="status-indicator" data-state={stream.state} data-health={status} role="status">
       <Icon name={ICONS[status]} />

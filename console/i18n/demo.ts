@@ -2,6 +2,12 @@ import { computed } from '@preact/signals';
 import { language } from './texts.ts';
 
 const en = {
+  intro: 'This is a demo: all sensors are simulated.',
+  introBesideOwn: 'The demo is running, with simulated sensors.',
+  appliances: 'Fridge and tank',
+  openDoor: 'Open fridge door',
+  doorOpened: "The fridge's door is open, and closes by itself. Watch it warm up.",
+  addSensor: 'Add your sensor',
   installed: 'The demo is installed',
   removing: 'Removing the demo…',
   remove: 'Remove demo',
@@ -21,6 +27,12 @@ const en = {
 };
 
 const es: typeof en = {
+  intro: 'Esto es una demo con sensores simulados.',
+  introBesideOwn: 'La demo sigue activa, con sensores simulados.',
+  appliances: 'Nevera y tanque',
+  openDoor: 'Abrir la nevera',
+  doorOpened: 'La nevera está abierta y se cerrará sola. Vea cómo se calienta.',
+  addSensor: 'Añadir su sensor',
   installed: 'La demo está instalada',
   removing: 'Eliminando la demo…',
   remove: 'Eliminar demo',

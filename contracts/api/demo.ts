@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { timestampSchema } from './common.ts';
 
 export const demoStateSchema = z.enum(['installed', 'removing', 'removed']);
 export type DemoState = z.infer<typeof demoStateSchema>;
@@ -18,3 +19,6 @@ export const demoRemovalSchema = z.object({
   }),
 });
 export type DemoRemoval = z.infer<typeof demoRemovalSchema>;
+
+/** Response of `POST /v1/demo/door-openings`. */
+export const demoDoorOpeningSchema = z.object({ closes_at: timestampSchema });

@@ -43,6 +43,8 @@ export const overviewSchema = z.object({
   /** Mobile devices, which are also counted above. */
   mobile: z.int(),
   detects_earthquakes: z.boolean(),
+  /** Present while all devices and rules are the demo's, for callers with access to all zones. */
+  only_demo: z.literal(true).optional(),
   /** Null unless the caller is a global admin. */
   setup: setupSchema.nullable(),
 });

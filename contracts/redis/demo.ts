@@ -16,6 +16,11 @@ export const DEMO_STATUS_TTL_S = 15;
 
 export const STOP_DEMO_COMMAND = 'stop';
 export const START_DEMO_QUAKE_COMMAND = 'shake-now';
+export const OPEN_DEMO_DOOR_COMMAND = 'open-door';
+/** How long the simulated fridge's door stays open. */
+export const DOOR_OPEN_S = 30;
+/** Passes `OPEN_DEMO_DOOR_COMMAND` on to the simulator's process, which ignores it while starting. SIGUSR1 would open Node's inspector. */
+export const OPEN_DOOR_SIGNAL = 'SIGURG';
 /** Maximum delay between a `START_DEMO_QUAKE_COMMAND` command and the simulated earthquake's origin time. */
 export const MAX_QUAKE_START_DELAY_MS = 1000;
 

@@ -6,6 +6,7 @@ import {
   type PageSettingsChange,
   type PageSettingsInForce,
 } from '../../contracts/residents/settings.ts';
+import { DEMO_EARTHQUAKE_RULE } from '../../core/residents/audience.ts';
 import { failureResult, successResult } from '../../core/result.ts';
 import { readPageSettings, writePageSettings } from '../../platform/redis/resident-settings.ts';
 import { checkAllZonesAccess, type Actor } from '../actor.ts';
@@ -21,10 +22,15 @@ async function loadPageSettings(database: Queryable): Promise<PageSettings> {
   return pageSettingsSchema.parse(rows[0]?.settings ?? {});
 }
 
-/** An edited demo rule may watch real devices, so its earthquakes are private. */
+const DEMO_SEISMIC_RULES = new Set([DEMO_EARTHQUAKE_RULE, 'demo-shaking']);
+
+/** An edited seismic rule of the demo may watch real devices, so its earthquakes are private. */
 async function hasUneditedDemo(database: Queryable): Promise<boolean> {
   const { rowCount } = await database.query(`SELECT FROM demo WHERE state = 'installed'`);
-  return rowCount === 1 && (await listDemoRules(database)).every(({ kept }) => kept === null);
+  return (
+    rowCount === 1 &&
+    (await listDemoRules(database)).every(({ rule, kept }) => kept === null || !DEMO_SEISMIC_RULES.has(rule))
+  );
 }
 
 /** Changes the given fields in PostgreSQL. They take effect with the next `publishPageSettings`. */

@@ -11,12 +11,13 @@ export async function writeManifest({
   fleet: folder,
   seed,
   scenario,
+  appliances,
   attack,
   out,
 }: ManifestOptions) {
   const { fleet, devices, names, reserved } =
     replay === undefined
-      ? prepareScenarioFleet({ folder, deviceCount, seed, scenario, attack })
+      ? prepareScenarioFleet({ folder, deviceCount, seed, scenario, appliances, attack })
       : await prepareReplayFleet({ folder, path: replay, attack });
   try {
     const manifest = formatFleetManifest([...devices, ...reserved], names);

@@ -50,6 +50,7 @@ export const fleetOptions = {
   fleet: z.string().min(1, 'must name a folder').default('.telltale/fleets'),
   seed: integer(0, 4_294_967_295).default(1),
   scenario: oneOf(SCENARIO_NAMES).default('calm'),
+  appliances: z.boolean().optional(),
   /** Attackers use reserved devices, which must be registered too. */
   attack: oneOf(ATTACK_CHOICES).default('none'),
 };

@@ -1,3 +1,5 @@
+import { OPEN_DOOR_SIGNAL } from '../../contracts/redis/demo.ts';
+import { APPLIANCE_PLACEMENTS, Appliances } from '../appliances/appliances.ts';
 import { AttackCounters } from '../attack/attack-tally.ts';
 import type { FirmwareOptions } from '../device/device-firmware.ts';
 import type { FleetDevice } from '../fleet/fleet-device.ts';
@@ -78,6 +80,12 @@ function createSchedule(options: RunOptions, sites: readonly FleetDevice[], star
   return quakes;
 }
 
+function createAppliances(): Appliances {
+  const appliances = new Appliances();
+  process.on(OPEN_DOOR_SIGNAL, () => appliances.fridge.openDoor());
+  return appliances;
+}
+
 /** Returns the exit code: 0 only if every reading was acknowledged and no attack succeeded. */
 export async function runSimulation(options: RunOptions): Promise<number> {
   const {
@@ -98,14 +106,22 @@ export async function runSimulation(options: RunOptions): Promise<number> {
   const stopRequests = listenForShutdownSignals();
   const { fleet, devices, attackers, reserved, survey } =
     replay === undefined
-      ? prepareScenarioFleet({ folder, deviceCount, seed, scenario: options.scenario, attack })
+      ? prepareScenarioFleet({
+          folder,
+          deviceCount,
+          seed,
+          scenario: options.scenario,
+          appliances: options.appliances,
+          attack,
+        })
       : await prepareReplayFleet({ folder, path: replay, attack });
   try {
     const ledger = options.ledger === undefined ? undefined : await openLedger(options.ledger);
     const startUs = nowUs();
+    const stations = devices.filter(({ id }) => !APPLIANCE_PLACEMENTS.some((appliance) => appliance.id === id));
     const source =
       replay === undefined || survey === undefined
-        ? createScenarioSource(options, devices, startUs)
+        ? createScenarioSource(options, stations, startUs)
         : createReplaySource(options, replay, survey, startUs);
     const tally = new DeliveryCounters(ledger);
     const attackTally = new AttackCounters();
@@ -115,6 +131,7 @@ export async function runSimulation(options: RunOptions): Promise<number> {
       attackers,
       reserved,
       source,
+      appliances: options.appliances === true ? createAppliances() : undefined,
       tally,
       attackTally,
       drainS,

@@ -1,8 +1,8 @@
-import { createAccelerationPack, type AccelerationSample } from '../pack.ts';
+import { createAccelerationPack, type AccelerationSample, type Pack, type PackReading } from '../pack.ts';
 import type { DeviceClock } from './device-clock.ts';
 import type { Outbox } from './outbox.ts';
 
-/** A simulated accelerometer: timestamps samples with its own clock and queues them in its outbox. */
+/** A simulated sensor: timestamps readings with its own clock and queues them in its outbox. */
 export class SimulatedDevice {
   readonly #id: string;
   readonly #clock: DeviceClock;
@@ -21,9 +21,13 @@ export class SimulatedDevice {
   }
 
   report(samples: readonly AccelerationSample[]): void {
+    this.post(createAccelerationPack(this.#id, samples, this.#packReadings));
+  }
+
+  post(pack: Pack): void {
     const { offsetUs } = this.#clock;
-    const stamped = samples.map((sample) => ({ ...sample, timeUs: sample.timeUs + offsetUs }));
-    this.#outbox.post(createAccelerationPack(this.#id, stamped, this.#packReadings));
+    const readings = pack.readings.map(([metric, timeUs, value]): PackReading => [metric, timeUs + offsetUs, value]);
+    this.#outbox.post({ ...pack, readings });
   }
 
   async idle(): Promise<void> {

@@ -31,14 +31,19 @@ function compactRecordsOf({ deviceId, unit, metrics, readings }: Pack): readonly
   return [{ bn: `${deviceId}:`, bt: baseUs / 1e6, bu: unit, ...first }, ...others];
 }
 
-function plainRecordsOf({ deviceId, unit, metrics, readings }: Pack): readonly SenmlRecord[] {
+function plainRecordsOf({ deviceId, unit, metrics, booleanMetrics, readings }: Pack): readonly SenmlRecord[] {
   const baseUs = readings[0]?.[1] ?? 0;
-  return readings.map(([metricIndex, timeUs, value], index) => ({
-    ...(index === 0 && { bn: `${deviceId}:`, bt: baseUs / 1e6, bu: unit }),
-    n: metrics[metricIndex] ?? '',
-    v: value,
-    ...(timeUs !== baseUs && { t: (timeUs - baseUs) / 1e6 }),
-  }));
+  // A base unit would apply to the booleans too.
+  const [baseUnit, ownUnit] = booleanMetrics === undefined ? [{ bu: unit }, {}] : [{}, { u: unit }];
+  return readings.map(([metricIndex, timeUs, value], index) => {
+    const name = metrics[metricIndex] ?? '';
+    return {
+      ...(index === 0 && { bn: `${deviceId}:`, bt: baseUs / 1e6, ...baseUnit }),
+      n: name,
+      ...(booleanMetrics?.includes(name) === true ? { vb: value === 1 } : { v: value, ...ownUnit }),
+      ...(timeUs !== baseUs && { t: (timeUs - baseUs) / 1e6 }),
+    };
+  });
 }
 
 export function encodeSenml(pack: Pack): Uint8Array {

@@ -9,7 +9,10 @@ import { CommandFailure } from '../../runtime/process/failure.ts';
 /** Generous, because the embedded database alone needs ten seconds of an idle core to start. */
 const READY_DEADLINE_MS = 180_000;
 const LISTENING_DEADLINE_MS = 60_000;
-const START = 'npm start -- --no-sim';
+const START = 'npm start';
+/** The warning of `rules apply` depends on which metrics the demo has stored. */
+const UNTIL_DEMO_STORED =
+  'until npx --no-install telltale devices show demo-51-fridge | grep ^temperature; do sleep 1; done';
 const SHOWN_OF_START = /^(\$ .*|Telltale is ready\.| {2}(telemetry|alerts) .*)$/;
 
 const DEFAULT_PORTS = {
@@ -43,6 +46,8 @@ export async function generateFirstAlertPage(
     await platform.until(/^Ctrl-C stops everything\.$/m, READY_DEADLINE_MS);
     await using listener = await open('the second terminal', listen, workFolder);
     await listener.until(/^listening to /m, LISTENING_DEADLINE_MS);
+    await using probe = await open('the demo check', [UNTIL_DEMO_STORED], workFolder);
+    await probe.until(/^temperature/m, LISTENING_DEADLINE_MS);
     await using actor = await open('the third terminal', act, workFolder);
     await actor.ended();
     await listener.until(/ raised /, LISTENING_DEADLINE_MS);
@@ -73,7 +78,7 @@ function formatPage(platform: string, listener: string, actor: string): string {
 What the commands of the [README](../README.md#your-own-device) print. \`npm run docs:transcript\` runs them on a private platform and
 writes this page. Your keys, times and ids differ.
 
-The platform runs in the first terminal, here without its simulated fleet:
+The platform runs in the first terminal, with its demo:
 
 \`\`\`text
 ${platform}\`\`\`
@@ -83,7 +88,7 @@ The second terminal shows alerts as they happen. Ctrl-C ends it:
 \`\`\`text
 ${listener}\`\`\`
 
-The third terminal acts as the device:
+The third terminal acts as the device. The warning is expected, because the rule is applied before the device's first reading:
 
 \`\`\`text
 ${actor}\`\`\`

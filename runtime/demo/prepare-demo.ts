@@ -12,7 +12,7 @@ import type { DatabaseStore, Stores } from '../../control/stores.ts';
 import { readTextFile } from '../../platform/files/read-text-file.ts';
 import { withStartPool } from '../database/with-start-pool.ts';
 import { projectFilePath } from '../settings/compiled.ts';
-import { DEMO_FLEET_ARGS } from './demo-fleet.ts';
+import { DEMO_FLEET_ARGS } from './demo-simulator.ts';
 import type { StackConnections } from '../settings/environment.ts';
 import type { LocalStack } from '../stack.ts';
 import { deleteRule } from '../../control/alerting/rules/delete-rule.ts';

@@ -31,7 +31,7 @@ export function formatReadyMessage(settings: StackSettings, run: StartedRun, mqt
     `  logs       ${shownFolder}/logs`,
     'skippedBecause' in run.demo
       ? `  demo       off (${run.demo.skippedBecause})`
-      : '  demo       a simulated earthquake in 15 s, then every 3 minutes; "telltale demo remove" deletes the demo',
+      : '  demo       a simulated fridge and tank, and an earthquake in 15 s, then every 3 minutes; "telltale demo remove" deletes the demo',
     ...(anonymous === 'everything' || tokens !== undefined
       ? []
       : [

@@ -13,6 +13,7 @@ const TOOLS = [
   'scripts/admin.js',
   'scripts/backtest.js',
   'scripts/broker-logins.js',
+  'scripts/demo.js',
   'scripts/dlq.js',
   'scripts/init.js',
   'scripts/migrate.js',

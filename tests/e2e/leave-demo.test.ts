@@ -7,7 +7,7 @@ import { connectAsync } from 'mqtt';
 import { says } from '../../testbed/browser/console-browser.ts';
 import { openCertificates } from '../support/certificates.ts';
 import { runTelltale } from '../support/command-line.ts';
-import { assertForEverybody, clickOn, openConsoleBrowser, press } from '../support/console-browser.ts';
+import { assertForEverybody, clickOn, openConsoleBrowser, press, shows } from '../support/console-browser.ts';
 import { eventually } from '../support/eventually.ts';
 import { npmStart } from '../support/npm-start.ts';
 import { findPlatformPorts } from '../support/platform-ports.ts';
@@ -59,7 +59,7 @@ async function mutualTlsSettings(): Promise<ServiceSettings> {
   };
 }
 
-test('with a private alert stream and mutual TLS, npm start runs and one button removes the demo', async () => {
+test('with a private alert stream and mutual TLS, npm start runs, one button opens the fridge and one removes the demo', async () => {
   const privateStream = { TELLTALE_BROADCASTER_JWKS_PATH: join(folder, 'tokens/jwks.json') };
   await using start = await npmStart(['--json'], { ...settings, ...privateStream, ...(await mutualTlsSettings()) });
   const anonymous = await fetch(`http://127.0.0.1:${settings['TELLTALE_BROADCASTER_PORT']!}/v1/alerts/active`);
@@ -73,10 +73,15 @@ test('with a private alert stream and mutual TLS, npm start runs and one button 
   {
     await using browser = await openConsoleBrowser(new URL(start.link).origin);
     const page = await browser.open(start.link);
+    await says(page, 'This is a demo: all sensors are simulated.');
+    await shows(page, 'Demo', '.status-indicator');
+    await press(page, 'Open fridge door');
+    await shows(page, /Exercise: (Door left open|Too warm)/, '[data-device="demo-51-fridge"]');
+    await shows(page, /%/, '[data-device="demo-52-tank"]');
     await press(page, 'Remove demo');
-    await says(page, '50 simulated devices and their readings');
+    await says(page, '52 simulated devices and their readings');
     await assertForEverybody(page);
-    assert.equal(await count('devices WHERE NOT disabled'), 50);
+    assert.equal(await count('devices WHERE NOT disabled'), 52);
     await clickOn(page, 'dialog .btn.main');
     await page.waitForSelector('dialog', { hidden: true });
     assert.deepEqual(browser.faults, []);

@@ -21,7 +21,7 @@ import { texts, userLocale } from '../../i18n/texts.ts';
 import { health, capitalise } from '../../live/health.ts';
 import { alertStreamStatus } from '../../live/live-alerts.ts';
 import { AlertCard } from './alert-card.tsx';
-import { DemoRow } from './demo.tsx';
+import { DemoIntro, DemoRow } from './demo.tsx';
 import { MapDeviceList } from './map-device-list.tsx';
 import { NoActiveAlerts } from './no-active-alerts.tsx';
 import { ProblemSummary } from './problem-summary.tsx';
@@ -142,6 +142,8 @@ export function AlertsAndProblemsList(props: Props) {
   const hasNoAlerts = alerts !== undefined && active.length === 0 && !isDisconnected && !isStale;
   return (
     <>
+      {/* A real alert must not be taken for part of the demo. */}
+      {platform?.demo && !active.some(({ status }) => status === 'Actual') && <DemoIntro />}
       <div class="list">
         {isDisconnected && <DisconnectedNotice />}
         {alerts === undefined && (error === undefined ? <Loading /> : <LoadFailure error={error} reload={reload} />)}

@@ -1,4 +1,4 @@
-import { demoRemovalSchema } from '../demo.ts';
+import { demoDoorOpeningSchema, demoRemovalSchema } from '../demo.ts';
 import { declareEndpoints } from '../endpoint.ts';
 import { demoQuakeSchema } from '../platform.ts';
 
@@ -12,6 +12,10 @@ export const demoApi = {
   }),
   startQuake: operator('POST /v1/demo/quakes', 'Start a simulated earthquake now', {
     reply: demoQuakeSchema,
+    status: 202,
+  }),
+  openFridgeDoor: operator('POST /v1/demo/door-openings', "Open the simulated fridge's door, which closes by itself", {
+    reply: demoDoorOpeningSchema,
     status: 202,
   }),
 };

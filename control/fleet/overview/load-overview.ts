@@ -3,6 +3,7 @@ import type { Overview, SetupProgress } from '../../../contracts/api/overview.ts
 import { isEarthquakeRule } from '../../../core/alerts/earthquake.ts';
 import type { Actor } from '../../actor.ts';
 import { IS_USED_BY_ROUTE } from '../../notifications/channels/channel-scope.ts';
+import { hasOnlyDemo } from '../../system/demo/demo-manifest.ts';
 import type { DeviceDetailStores } from '../devices/load-device-details.ts';
 import type { FleetRoster, RosterDevice } from './fleet-roster.ts';
 
@@ -23,6 +24,7 @@ export async function loadOverview({ database, roster, rules }: OverviewStores, 
     mobile: devices.filter(({ is_mobile: isMobile }) => isMobile).length,
     // A zone without stations must not learn that another zone detects earthquakes.
     detects_earthquakes: hasEarthquakeRule && (actor.zones === null || stations > 0),
+    ...(actor.zones === null && (await hasOnlyDemo(database)) && { only_demo: true }),
     setup: actor.role === 'admin' && actor.zones === null ? await loadSetupProgress(database) : null,
   };
 }

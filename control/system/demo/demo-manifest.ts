@@ -18,6 +18,16 @@ export async function loadDemoInstallation(database: Queryable): Promise<DemoIns
   return rows[0];
 }
 
+/** Whether the demo is installed, and the user has no device or rule of their own. */
+export async function hasOnlyDemo(database: Queryable): Promise<boolean> {
+  const { rowCount } = await database.query(
+    `SELECT FROM demo WHERE state = 'installed' AND EXISTS (TABLE demo_devices)
+       AND NOT EXISTS (SELECT FROM devices WHERE retired_at IS NULL AND id NOT IN (TABLE demo_devices))
+       AND NOT EXISTS (SELECT FROM rules WHERE id NOT IN (SELECT rule_id FROM demo_rules))`,
+  );
+  return rowCount === 1;
+}
+
 export async function setDemoState(client: PoolClient, state: DemoState): Promise<void> {
   await client.query(
     `INSERT INTO demo (state) VALUES ($1)

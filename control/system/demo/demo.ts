@@ -1,6 +1,8 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import {
+  DOOR_OPEN_S,
   nextSimulatedQuakeMs,
+  OPEN_DEMO_DOOR_COMMAND,
   parseDemoStatus,
   START_DEMO_QUAKE_COMMAND,
   MAX_QUAKE_START_DELAY_MS,
@@ -36,10 +38,33 @@ export const nextDemoQuakeMs = nextSimulatedQuakeMs;
  * Starts a simulated earthquake now, without changing stored data.
  * @returns its start time in Unix milliseconds
  */
-export async function startDemoQuake({ redis }: Pick<Stores, 'redis'>, actor: Actor): Promise<Outcome<number>> {
+export async function startDemoQuake(stores: Pick<Stores, 'redis'>, actor: Actor): Promise<Outcome<number>> {
+  const sent = await commandSimulator(stores, actor, START_DEMO_QUAKE_COMMAND);
+  return sent.ok ? successResult(Date.now() + MAX_QUAKE_START_DELAY_MS) : sent;
+}
+
+/**
+ * Opens the simulated fridge's door, without changing stored data.
+ * @returns when it closes, in Unix milliseconds
+ */
+export async function openDemoFridgeDoor(stores: Pick<Stores, 'redis'>, actor: Actor): Promise<Outcome<number>> {
+  const sent = await commandSimulator(stores, actor, OPEN_DEMO_DOOR_COMMAND);
+  return sent.ok ? successResult(Date.now() + DOOR_OPEN_S * 1000) : sent;
+}
+
+/** A command names no device and reaches only the simulator, so it cannot affect a real one. */
+async function commandSimulator(
+  { redis }: Pick<Stores, 'redis'>,
+  actor: Actor,
+  command: string,
+): Promise<Outcome<undefined>> {
   const forbidden = checkRole('operator', actor);
   if (forbidden !== undefined) return { ok: false, error: forbidden };
-  const listeners = await redis.publish(databaseScopedChannel(redis, redisChannels.demo), START_DEMO_QUAKE_COMMAND);
-  if (listeners === 0) return errorOutcome('not-found', 'the demo is not running: start it with "npm start -- --demo"');
-  return successResult(Date.now() + MAX_QUAKE_START_DELAY_MS);
+  const listeners = await redis.publish(databaseScopedChannel(redis, redisChannels.demo), command);
+  // A cluster counts only the subscribers of one node.
+  if (listeners > 0 || (redis.isCluster && (await redis.exists(redisKeys.demo)) === 1)) return successResult(undefined);
+  return errorOutcome(
+    'not-found',
+    'the demo is not running: start it with "npm start -- --demo" or "docker compose --profile demo up -d"',
+  );
 }

@@ -55,7 +55,7 @@ const RELEASED_DEMO_RULES: readonly Rule[] = [
 
 export interface DemoManifest {
   readonly devices: readonly DeviceRegistration[];
-  /** The rules as shipped, without a device scope. */
+  /** The rules as shipped. One that names no device watches those that no other rule names. */
   readonly rules: readonly Rule[];
 }
 
@@ -94,8 +94,12 @@ export async function installDemo(
     const { rows: taken } = await client.query<{ id: string }>('SELECT DISTINCT id FROM rules WHERE id <> ALL($1)', [
       own.map(({ rule }) => rule),
     ]);
-    const rules = manifest.rules.filter(({ id }) => !taken.some((rule) => rule.id === id));
-    const written = await writeScopedRules(client, actor, rules, version);
+    // Only the rules of the added devices: an upgrade must not restore others that the user has deleted or disabled.
+    const addedIds = missing.map(({ id }) => id);
+    const rules = manifest.rules.filter(
+      (rule) => !taken.some(({ id }) => id === rule.id) && watchedBy(rule, manifest, addedIds).length > 0,
+    );
+    const written = await writeScopedRules(client, actor, manifest, rules, version);
     return written.ok ? successResult({ result: {}, audit: [...audit, ...written.value] }) : written;
   });
 }
@@ -126,7 +130,7 @@ export async function adoptDemo(
       const found = stored.find((each) => each.rule === rule.id);
       return found?.kept === null ? [{ ...rule, enabled: found.enabled }] : [];
     });
-    const written = await writeScopedRules(client, actor, rules, version);
+    const written = await writeScopedRules(client, actor, manifest, rules, version);
     return written.ok ? successResult({ result: {}, audit: written.value }) : written;
   });
 }
@@ -154,21 +158,35 @@ async function recordUnscopedRules(client: PoolClient, rules: readonly Rule[], i
   return rows.length;
 }
 
-/** Writes the rules for the demo's devices only, or disabled if it has none. */
+/** Writes the rules for the demo's devices only, or disabled if it has none for them. */
 async function writeScopedRules(
   client: PoolClient,
   actor: Actor,
+  manifest: DemoManifest,
   rules: readonly Rule[],
   registryVersion: string,
 ): Promise<Outcome<readonly AuditEvent[]>> {
-  const devices = [...((await loadDemoInstallation(client))?.devices ?? [])];
-  const scoped = rules.map((rule) => (devices.length === 0 ? { ...rule, enabled: false } : scopeTo(rule, devices)));
+  const installed = (await loadDemoInstallation(client))?.devices ?? [];
+  const scoped = rules.map((rule) => {
+    const devices = watchedBy(rule, manifest, installed);
+    return devices.length === 0 ? { ...rule, enabled: false } : scopeTo(rule, devices);
+  });
   await client.query(
     `INSERT INTO demo_rules SELECT * FROM json_to_recordset($1) AS given (id text, definition jsonb)
      ON CONFLICT (rule_id) DO UPDATE SET definition = excluded.definition`,
     [formatDefinitions(scoped)],
   );
   return await insertRuleVersions(client, actor, scoped, registryVersion);
+}
+
+const devicesNamedBy = (rule: Rule): readonly string[] | undefined =>
+  'scope' in rule ? rule.scope.devices : undefined;
+
+/** Those of the given demo devices that a shipped rule is meant for. */
+function watchedBy(rule: Rule, { rules }: DemoManifest, devices: readonly string[]): string[] {
+  const named = devicesNamedBy(rule);
+  if (named !== undefined) return devices.filter((id) => named.includes(id));
+  return devices.filter((id) => !rules.some((other) => devicesNamedBy(other)?.includes(id) === true));
 }
 
 /** A quorum has no scope of its own: it sees only what its trigger rules see. */

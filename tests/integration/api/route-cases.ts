@@ -350,6 +350,15 @@ export const ROUTE_CASES: Readonly<Record<string, RouteCases>> = {
       check: ({ code }: { code: string }) => assert.equal(code, 'not-found'),
     },
   },
+  'POST /v1/demo/door-openings': {
+    isGlobal: true,
+    needs: 'operator',
+    right: {
+      path: '/v1/demo/door-openings',
+      status: 404,
+      check: ({ detail }: { detail: string }) => assert.match(detail, /the demo is not running/),
+    },
+  },
   // What changes something comes last.
   'POST /v1/devices': {
     needs: 'operator',

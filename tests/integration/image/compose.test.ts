@@ -160,7 +160,7 @@ describe('the image under Docker Compose', { skip }, () => {
   });
 
   test('the admin container removes the demo', async () => {
-    assert.match(await telltale('demo', 'remove', '--yes'), /50 /);
+    assert.match(await telltale('demo', 'remove', '--yes'), /52 /);
   });
 
   test('the first admin signs in with the printed link, gets the console, the manual and live alerts, and adds devices', async () => {

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
 import { readRulesToApply } from '../../../cli/rules-file.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { loadDemoInstallation } from '../../../control/system/demo/demo-manifest.ts';
+import { hasOnlyDemo, loadDemoInstallation } from '../../../control/system/demo/demo-manifest.ts';
 import { adoptDemo, installDemo } from '../../../control/system/demo/install-demo.ts';
 import { previewDemoRemoval, removeDemo } from '../../../control/system/demo/remove-demo.ts';
 import { registerDevices } from '../../../control/fleet/devices/register-devices.ts';
@@ -11,7 +11,9 @@ import { applyRules } from '../../../control/alerting/rules/apply-rules.ts';
 import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
 import { listRules } from '../../../control/alerting/rules/visible-rules.ts';
 import { parseRules } from '../../../control/alerting/rules/parse-rules.ts';
+import { publishPageSettings } from '../../../control/residents/settings.ts';
 import { DAY_MS, MINUTE_MS } from '../../../core/time/units.ts';
+import { APPLIANCE_PLACEMENTS } from '../../../firmware-sim/appliances/appliances.ts';
 import { listPartitions } from '../../../platform/postgres/partitioned-tables.ts';
 import { findReasonToSkipDemo } from '../../../runtime/demo/prepare-demo.ts';
 import { AlertStore } from '../../../control/alerting/alerts/alert-store.ts';
@@ -34,6 +36,11 @@ const DEMO_IDS = ['sim-0001', 'sim-0002'];
 const DEMO = {
   devices: DEMO_IDS.map((id) => deviceRegistration(id, { status: 'Exercise' })),
   rules: readRulesToApply('deploy/demo/rules.json'),
+};
+const APPLIANCE_IDS = APPLIANCE_PLACEMENTS.map(({ id }) => id);
+const WITH_APPLIANCES = {
+  ...DEMO,
+  devices: [...DEMO.devices, ...APPLIANCE_IDS.map((id) => deviceRegistration(id, { status: 'Exercise' }))],
 };
 /** The user's own device, with the name and status of a simulated one. */
 const LOOKALIKE = deviceRegistration('sim-0003', { status: 'Exercise' });
@@ -169,6 +176,55 @@ test('a deleted demo rule does not come back at the next start', async () => {
   valueOf(await deleteRule(stores, ADMIN, 'demo-earthquake'));
   valueOf(await installDemo(stores, ADMIN, DEMO));
   assert.deepEqual(await column(stores, 'SELECT id FROM rules'), ['demo-shaking']);
+});
+
+test('an upgrade adds the fridge and the tank with rules for them alone, and leaves the seismic rules as they are', async () => {
+  await using stores = await openStores();
+  const previous = { ...DEMO, rules: DEMO.rules.slice(0, 2) };
+  const scopes = async () =>
+    (await listRules(stores, ADMIN)).map(({ rule, version, definition }) => [
+      `${rule} v${version}`,
+      (definition['scope'] as { devices?: string[] } | undefined)?.devices,
+    ]);
+  valueOf(await installDemo(stores, ADMIN, previous));
+  valueOf(await deleteRule(stores, ADMIN, 'demo-earthquake'));
+  assert.equal(await hasOnlyDemo(stores.database), true);
+  valueOf(await registerDevices(stores, ADMIN, [deviceRegistration('fridge'), deviceRegistration('tank')]));
+  assert.equal(await hasOnlyDemo(stores.database), false);
+  valueOf(await installDemo(stores, ADMIN, WITH_APPLIANCES));
+  const upgraded = [
+    ['demo-fridge-door v1', ['demo-51-fridge']],
+    ['demo-fridge-warm v1', ['demo-51-fridge']],
+    ['demo-shaking v1', DEMO_IDS],
+    ['demo-tank-low v1', ['demo-52-tank']],
+  ];
+  assert.deepEqual(await scopes(), upgraded);
+
+  valueOf(await deleteRule(stores, ADMIN, 'demo-tank-low'));
+  for (const manifest of [previous, WITH_APPLIANCES]) valueOf(await installDemo(stores, ADMIN, manifest));
+  assert.deepEqual(await scopes(), upgraded.slice(0, -1));
+
+  valueOf(await removeDemo(stores, ADMIN));
+  await finishRemoval(stores);
+  assert.deepEqual(await column(stores, 'SELECT id FROM devices UNION SELECT id FROM rules'), ['fridge', 'tank']);
+  valueOf(await adoptDemo(stores, ADMIN, WITH_APPLIANCES));
+  assert.match((await findReasonToSkipDemo(stores, 'auto')) ?? '', /it was removed/);
+  valueOf(await installDemo(stores, ADMIN, WITH_APPLIANCES));
+  assert.deepEqual(await scopes(), [['demo-earthquake v1', undefined], ...upgraded]);
+});
+
+test("an edited fridge rule is kept, and only an edited seismic rule closes the demo's public page", async () => {
+  await using stores = await openStores();
+  const edit = async (id: string) => {
+    valueOf(await applyRules(stores, ADMIN, [{ ...DEMO.rules.find((rule) => rule.id === id)!, headline: 'Mine' }]));
+    valueOf(await installDemo(stores, ADMIN, WITH_APPLIANCES));
+    return (await publishPageSettings(stores)).mode;
+  };
+  valueOf(await installDemo(stores, ADMIN, WITH_APPLIANCES));
+  assert.equal(await edit('demo-fridge-warm'), 'demo');
+  const { kept } = valueOf(await previewDemoRemoval(stores, ADMIN));
+  assert.deepEqual(kept.rules, [{ rule: 'demo-fridge-warm', reason: 'edited' }]);
+  assert.equal(await edit('demo-shaking'), 'off');
 });
 
 test('the demo neither joins an installation that has devices nor takes over a device with one of its ids', async () => {

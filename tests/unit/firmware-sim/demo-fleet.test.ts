@@ -92,8 +92,9 @@ test("an earlier release's demo keeps its devices, keys and positions", async (t
   assert.equal(manifestOf('demo'), earlier);
 });
 
-test("the demo's rules are the shipped ones, with a baseline that is ready for the first earthquake", () => {
+test("the demo's seismic rules are the shipped ones, with a baseline that is ready for the first earthquake", () => {
   const values = (path: string) =>
     readRulesToApply(path).map((rule) => ({ ...rule, id: '', status: '', triggers: [], cap: {}, long_s: 0 }));
-  assert.deepEqual(values('deploy/demo/rules.json'), values('deploy/rules/earthquake.json'));
+  const seismic = values('deploy/demo/rules.json').filter(({ kind }) => kind !== 'threshold');
+  assert.deepEqual(seismic, values('deploy/rules/earthquake.json'));
 });
