@@ -149,11 +149,23 @@ describe('the image under Docker Compose', { skip }, () => {
     );
   });
 
-  test('the demo profile registers a fleet whose readings are accepted and stored', async () => {
+  test('the demo profile registers a fleet whose readings are accepted and stored, and whose fridge can be opened', async () => {
     await project.start('demo');
     await eventually(async () => {
       assert.ok(sumMetric(await readMetrics('worker'), 'persist_rows_total') > 0, 'nothing is stored');
     }, DEADLINE_MS);
+    // Nobody has signed in yet, so call the API's operation directly.
+    const openDoor = `
+      const { withRedis } = await import('./dist/cli/stores/with-stores.js');
+      const { requireRedisUrl } = await import('./dist/cli/stores/find-stores.js');
+      const { localOperator } = await import('./dist/cli/operator.js');
+      const { openDemoFridgeDoor } = await import('./dist/control/system/demo/demo.js');
+      console.log(await withRedis(await requireRedisUrl(), (redis) => openDemoFridgeDoor({ redis }, localOperator())));`;
+    assert.match(await project.run('admin', ['node', '--input-type=module', '-e', openDoor]), /ok: true/);
+    await eventually(
+      async () => assert.match(await telltale('devices', 'show', 'demo-51-fridge'), /^door +true/m),
+      DEADLINE_MS,
+    );
     const fleet = project.container('demo').process;
     await project.stop('demo');
     z.object({ accepted: z.int().positive(), rejected: z.literal(0) }).parse(JSON.parse(fleet.result));
