@@ -17,6 +17,8 @@ export function Form({ onSubmit = () => undefined, ...props }: FormProps) {
       {...props}
       onSubmit={(event) => {
         event.preventDefault();
+        // A dialog can be opened from within another form.
+        event.stopPropagation();
         if (isPending.current) return;
         isPending.current = true;
         void withErrorToast(onSubmit)(new FormData(event.currentTarget)).finally(() => (isPending.current = false));

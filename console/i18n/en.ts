@@ -320,7 +320,7 @@ export const en = {
     copy: 'Copy',
     copied: 'Copied',
     waiting: 'Waiting for the first reading',
-    waitingHint: 'This updates automatically. You can close the panel.',
+    waitingHint: 'This updates automatically.',
     firstReadingReceived: 'First reading received',
     view: 'View device',
   },

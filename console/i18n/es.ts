@@ -327,7 +327,7 @@ export const es: Texts = {
     copy: 'Copiar',
     copied: 'Copiado',
     waiting: 'Esperando la primera lectura',
-    waitingHint: 'Se actualiza automáticamente. Puede cerrar el panel.',
+    waitingHint: 'Se actualiza automáticamente.',
     firstReadingReceived: 'Primera lectura recibida',
     view: 'Ver dispositivo',
   },

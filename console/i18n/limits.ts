@@ -9,6 +9,7 @@ const en = {
   limits: 'Limits',
   range: (min: string, max: string) => `${min} to ${max}`,
   choices: { fridge: 'Fridge', freezer: 'Freezer', other: 'Other limits', none: 'No limits' },
+  atOnce: 'Alert at once, on the first reading outside the limits',
   notNow: 'Not now',
   now: (value: string) => `Current value: ${value}`,
   outside: 'This is already outside these limits, and raises an alert if it stays there.',
@@ -17,7 +18,8 @@ const en = {
   otherZones:
     'A rule that also covers other zones watches this device. Ask an operator of all zones to set its limits.',
   changes: {
-    created: (rule: string) => `Creates the rule ${rule}, which alerts after 10 minutes outside the limits.`,
+    created: (rule: string, isAtOnce: boolean) =>
+      `Creates the rule ${rule}, which alerts ${isAtOnce ? 'at once' : 'after 10 minutes outside the limits'}.`,
     joined: (rule: string) => `Adds this device to the rule ${rule}.`,
     left: (rule: string) => `Removes this device from the rule ${rule}.`,
     narrowed: (rule: string) =>
@@ -55,6 +57,7 @@ const es: typeof en = {
   limits: 'Límites',
   range: (min, max) => `${min} a ${max}`,
   choices: { fridge: 'Nevera', freezer: 'Congelador', other: 'Otros límites', none: 'Sin límites' },
+  atOnce: 'Avisar de inmediato, con la primera lectura fuera de los límites',
   notNow: 'Ahora no',
   now: (value) => `Valor actual: ${value}`,
   outside: 'Ya está fuera de estos límites, y emitirá una alerta si sigue así.',
@@ -63,7 +66,8 @@ const es: typeof en = {
   otherZones:
     'Una regla que también abarca otras zonas vigila este dispositivo. Pida a un operador de todas las zonas que fije sus límites.',
   changes: {
-    created: (rule) => `Crea la regla ${rule}, que avisa tras 10 minutos fuera de los límites.`,
+    created: (rule, isAtOnce) =>
+      `Crea la regla ${rule}, que avisa ${isAtOnce ? 'de inmediato' : 'tras 10 minutos fuera de los límites'}.`,
     joined: (rule) => `Añade este dispositivo a la regla ${rule}.`,
     left: (rule) => `Quita este dispositivo de la regla ${rule}.`,
     narrowed: (rule) =>

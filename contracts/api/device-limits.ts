@@ -10,6 +10,12 @@ export const setLimitsSchema = z.strictObject({
     .strictObject({ min: celsius, max: celsius })
     .refine(({ min, max }) => min < max, { path: ['min'], error: 'must be less than max' })
     .nullable(),
+  at_once: z
+    .boolean()
+    .optional()
+    .describe(
+      'Whether the rule must alert on the first reading outside the range, or must wait. If omitted, an existing rule may do either, and a new one waits 10 minutes.',
+    ),
   /** The alert title, if a rule has to be created. */
   headline: z.string().min(1).max(160).optional(),
 });
@@ -42,6 +48,7 @@ export const deviceLimitsSchema = z.object({
       metric: z.string(),
       /** The values, in the metric's unit, that no enabled threshold rule alerts on; null if there is no such rule. */
       band: z.object({ min: z.number().nullable(), max: z.number().nullable() }).nullable(),
+      at_once: z.literal(true).optional().describe('Present if a rule with both limits alerts without a delay.'),
       detects_silence: z.boolean(),
     }),
   ),

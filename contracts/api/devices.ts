@@ -298,6 +298,15 @@ export const addDeviceResponseSchema = z.object({
   enrolment_expires_at: timestampSchema.nullable(),
 });
 
+/** Response of `GET /v1/ingest-address`. */
+export const ingestAddressSchema = z.object({
+  url: z.string(),
+  is_configured: z
+    .boolean()
+    .describe('False if `url` is derived from the address of the API, and so may be wrong behind a proxy.'),
+});
+export type IngestAddress = z.infer<typeof ingestAddressSchema>;
+
 /** Body of `PATCH /v1/devices/{id}`, with `If-Match`. Omitted fields stay unchanged; null clears a field. */
 export const updateDeviceSchema = z.strictObject({
   ...described,

@@ -70,7 +70,9 @@ export const apiSettings = {
   TELLTALE_API_INGEST_PUBLIC_URL: z
     .url({ protocol: /^https?$/, error: 'must be an http:// or https:// URL' })
     .optional()
-    .describe("URL at which gateways reach ingest; by default the console's scheme and host with the port of ingest"),
+    .describe(
+      "URL at which devices and gateways reach ingest; by default the console's scheme and host with the port of ingest",
+    ),
   TELLTALE_API_ALERTS_AUDIENCE: z
     .string()
     .min(1)

@@ -108,7 +108,7 @@ export async function addApiRoutes(server: FastifyInstance, parts: ApiParts): Pr
   };
   const coverage = new CoverageService(fleet);
   addDeviceFileRoutes(operations, fleet, jobs);
-  addDeviceRoutes(operations, fleet);
+  addDeviceRoutes(operations, fleet, config);
   addCredentialRoutes(operations, fleet);
   addOverviewRoutes(operations, fleet, coverage);
   addIngestProxyRoutes(operations, config.TELLTALE_API_INGEST_URL);

@@ -78,6 +78,7 @@ test('a newcomer adds a device, and sees its first reading', async () => {
   await type(ana, 'Longitude', '-99.13');
   await press(ana, 'Add device');
   await ana.waitForSelector('.labels svg.qr');
+  await says(ana, 'For an accelerometer, build the seismic node');
   const commands = await textOf(ana, '.add .shell code');
   assert.ok(commands.includes(await textOf(ana, '.labels code')), 'the command has the token of the QR code');
   apiKeys.set(OWN, (await runInShell(`${commands}\necho "$API_KEY"`)).split('\n').at(-1) ?? '');

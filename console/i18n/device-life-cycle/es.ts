@@ -29,13 +29,15 @@ export const lifeCycle: typeof en = {
   zoomOut: 'Alejar',
   degreesInvalid: (limit) => `Escriba grados entre −${limit} y ${limit}, como 42,793.`,
   tokenMethod: 'Token',
+  tokenMethodHint: 'Recibirá un token y código para Python o un ESP32.',
+  seismicNode: 'Nodo sísmico',
   addDevice: 'Añadir dispositivo',
   added: (name) => `Se añadió ${name}`,
   addAnother: 'Añadir otro',
   earlierTokens: (count) => `Tokens de alta de los ${count} dispositivos`,
-  tokenOnce:
-    'El dispositivo se da de alta con este token. Es de un solo uso, vale una semana y no se volverá a mostrar.',
-  tryInShell: 'Probar desde una terminal',
+  tokenOnce: (expiry) =>
+    `El dispositivo se da de alta con este token. Es de un solo uso y no se volverá a mostrar. Caduca: ${expiry}.`,
+  tryInShell: 'Probar con curl',
   rejected: 'Rechazado',
   record: (ordinal) => `Registro ${ordinal}`,
   rejectedTitle: (reason) => `Sus mensajes se rechazan: ${reason}`,

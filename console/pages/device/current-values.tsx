@@ -71,6 +71,7 @@ export function CurrentValues({ device, mayChange }: { readonly device: Device; 
       {edited !== undefined && (
         <LimitsDialog
           {...{ device: device.id, name: device.name ?? device.id, probe: edited, band: edited.band }}
+          wasAtOnce={edited.at_once}
           onClose={() => {
             setEditing(undefined);
             limits.reload();

@@ -6,10 +6,11 @@ import { devicePathParam } from '../../../core/identity/derive-device-id.ts';
 import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
 import { ApiError } from '../../api/api-error.ts';
 import { callApi } from '../../api/api.ts';
+import { useApi } from '../../api/use-api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { describeError, showToast } from '../../app/toast.tsx';
 import { Dialog } from '../../components/dialog.tsx';
-import { SelectField, TextField } from '../../components/form.tsx';
+import { Checkbox, SelectField, TextField } from '../../components/form.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { formatReading } from '../../format/measures.ts';
 import { limitTexts } from '../../i18n/limits.ts';
@@ -37,13 +38,42 @@ interface Props {
   readonly probe: Probe;
   /** The present limits, in the probe's unit; undefined for a sensor that was just adopted. */
   readonly band?: AllowedBand | null | undefined;
+  /** Whether the present limits alert without a delay. */
+  readonly wasAtOnce?: boolean | undefined;
   readonly onClose: () => void;
 }
 
 const PRESETS = ['fridge', 'freezer'] as const;
 
+/** Opens `LimitsDialog` with the probe's present limits. */
+export function SetLimitsButton(props: Pick<Props, 'device' | 'name' | 'probe'>) {
+  const [isOpen, setOpen] = useState(false);
+  const limits = useApi(rulesApi.listLimits, { params: { id: devicePathParam(props.device) } });
+  const present = limits.data.value?.items.find(({ metric }) => metric === props.probe.metric);
+  const close = (): void => {
+    setOpen(false);
+    limits.reload();
+  };
+  return (
+    <>
+      <button type="button" class="btn" onClick={() => setOpen(true)}>
+        {limitTexts.value.set}
+      </button>
+      {isOpen && (
+        <LimitsDialog
+          key={present?.metric}
+          {...props}
+          band={present?.band}
+          wasAtOnce={present?.at_once}
+          onClose={close}
+        />
+      )}
+    </>
+  );
+}
+
 /** Chooses a probe's temperature range, and shows beforehand which rules that changes. */
-export function LimitsDialog({ device, name, probe, band, onClose }: Props) {
+export function LimitsDialog({ device, name, probe, band, wasAtOnce = false, onClose }: Props) {
   const t = limitTexts.value;
   const { fields } = texts.value.rule;
   const toCelsius = (value: number): number =>
@@ -58,12 +88,13 @@ export function LimitsDialog({ device, name, probe, band, onClose }: Props) {
     if (typed === undefined) return celsius < -5 ? 'freezer' : 'fridge';
     return PRESETS.find((id) => TEMPERATURE_RANGES[id].min === min && TEMPERATURE_RANGES[id].max === max) ?? 'other';
   });
+  const [isAtOnce, setAtOnce] = useState(wasAtOnce);
   const preset = PRESETS.find((id) => id === choice);
   const range = choice === 'none' ? null : preset === undefined ? typed : TEMPERATURE_RANGES[preset];
   const headline = language.value === 'es' ? TEMPLATE_HEADLINES_ES['temperature-range'] : undefined;
   const request = {
     params: { id: devicePathParam(device) },
-    body: { metric: probe.metric, range: range ?? null, headline },
+    body: { metric: probe.metric, range: range ?? null, at_once: isAtOnce, headline },
   };
   const key = range === undefined ? undefined : JSON.stringify(request);
   const checked = useResource(key, async (signal) => ({
@@ -118,6 +149,7 @@ export function LimitsDialog({ device, name, probe, band, onClose }: Props) {
           />
         </div>
       )}
+      {range !== null && <Checkbox label={t.atOnce} checked={isAtOnce} onToggle={setAtOnce} />}
       <div class="field" role="status">
         {warnings.map((warning) => (
           <p key={warning} class="flagged">
@@ -127,7 +159,7 @@ export function LimitsDialog({ device, name, probe, band, onClose }: Props) {
         {range === undefined && <small>{t.invalid}</small>}
         {check?.changes.length === 0 && <small>{t.unchanged}</small>}
         {check?.changes.map(({ rule, headline: title, change }) => (
-          <small key={rule}>{t.changes[change](`“${title}” (${rule})`)}</small>
+          <small key={rule}>{t.changes[change](`“${title}” (${rule})`, isAtOnce)}</small>
         ))}
       </div>
     </Dialog>

@@ -7,7 +7,7 @@ import { Dialog } from '../../components/dialog.tsx';
 import { Checkbox } from '../../components/form.tsx';
 import { texts } from '../../i18n/texts.ts';
 import { exampleReadingFor } from '../devices/commands.ts';
-import { EnrolmentToken } from '../devices/enrolment-token.tsx';
+import { EnrolmentToken, type IssuedToken } from '../devices/enrolment-token.tsx';
 
 /** A revocation takes effect at once, so its time is not compared with the browser's estimate of the server's clock. */
 export const hasValidKey = ({ keys }: Device): boolean =>
@@ -23,12 +23,14 @@ interface ReplaceDialogProps {
 export function ReplaceDialog({ device, onChanged, onClose }: ReplaceDialogProps) {
   const t = texts.value.lifeCycle;
   const [isReplacement] = useState(hasValidKey(device));
-  const issued = useRef<string>();
-  const [token, setToken] = useState<string>();
+  const [example] = useState(exampleReadingFor(device.metrics));
+  const issued = useRef<IssuedToken>();
+  const [token, setToken] = useState<IssuedToken>();
   const name = device.name ?? device.id;
   const issue = async (form: FormData): Promise<void> => {
     const body = { keep_calibration: form.has('keep') || undefined };
-    issued.current = (await callApi(credentialsApi.replaceHardware, { params: { id: device.id }, body })).token;
+    const reply = await callApi(credentialsApi.replaceHardware, { params: { id: device.id }, body });
+    issued.current = { device: device.id, token: reply.token, expiresAt: reply.expires_at };
     onChanged();
   };
   if (token !== undefined) {
@@ -42,7 +44,7 @@ export function ReplaceDialog({ device, onChanged, onClose }: ReplaceDialogProps
         onClose={onClose}
       >
         {device.state === 'disabled' && <p>{t.enableFirst}</p>}
-        <EnrolmentToken labels={[{ device: device.id, token }]} example={exampleReadingFor(device.metrics)} />
+        <EnrolmentToken labels={[token]} example={example} />
       </Dialog>
     );
   }

@@ -1,12 +1,11 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { deviceIdSchema, type DeviceListItem } from '../../../contracts/api/devices.ts';
 import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
-import { deriveDeviceId, devicePathSegment, RESERVED_DEVICE_IDS } from '../../../core/identity/derive-device-id.ts';
+import { deriveDeviceId, RESERVED_DEVICE_IDS } from '../../../core/identity/derive-device-id.ts';
 import { callApi } from '../../api/api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { navigate } from '../../app/router.ts';
 import { CopyableCode } from '../../components/copyable-code.tsx';
-import type { EnrolmentLabel } from '../../components/enrolment-labels.tsx';
 import { CaseWarnings } from '../../components/case-warnings.tsx';
 import { Form, SelectField, TextField } from '../../components/form.tsx';
 import { Icon } from '../../components/icon.tsx';
@@ -22,13 +21,12 @@ import {
   type Quantity,
 } from './commands.ts';
 import { MAX_TEXT_LENGTH, nextNameInSeries, NO_POSITION, parseTags, TAGS_PATTERN, toPoint } from './device-form.ts';
-import { EnrolmentToken } from './enrolment-token.tsx';
+import { EnrolmentToken, type IssuedToken } from './enrolment-token.tsx';
+import { FirstReading } from './first-reading.tsx';
 import { PhoneSensorSetup } from './phone-sensor-setup.tsx';
 import { PositionField } from './position-field.tsx';
+import { searchDevices } from './search-devices.ts';
 
-const REFRESH_INTERVAL_MS = 2000;
-/** Page size when looking up a device: the search matches every id that contains the text. */
-const SEARCH_LIMIT = 200;
 const LOOKUP_DELAY_MS = 250;
 const QUANTITIES = Object.keys(EXAMPLE_READINGS) as Quantity[];
 
@@ -42,7 +40,7 @@ export function AddDeviceDrawer({ onAdded }: { readonly onAdded: () => void }) {
   const [quantity, setQuantity] = useState<Quantity>('temperature');
   const [draft, setDraft] = useState(EMPTY_DRAFT);
   const [isIdEdited, setIdEdited] = useState(false);
-  const [tokens, setTokens] = useState<readonly EnrolmentLabel[]>([]);
+  const [tokens, setTokens] = useState<readonly IssuedToken[]>([]);
   const [added, setAdded] = useState<DeviceListItem>();
   const { run, isBusy, error } = useAction();
   const drawer = useRef<HTMLElement>(null);
@@ -83,7 +81,8 @@ export function AddDeviceDrawer({ onAdded }: { readonly onAdded: () => void }) {
     // The server also knows the ids of retired devices and of other zones.
     const body = { ...device, id: isIdEdited && id !== '' ? id : undefined };
     const reply = await callApi(devicesApi.add, { body });
-    setTokens([{ device: reply.device.id, token: reply.enrolment_token ?? '' }, ...tokens]);
+    const issued = { token: reply.enrolment_token ?? '', expiresAt: reply.enrolment_expires_at ?? '' };
+    setTokens([{ device: reply.device.id, ...issued }, ...tokens]);
     setAdded(reply.device);
     onAdded();
   };
@@ -100,7 +99,7 @@ export function AddDeviceDrawer({ onAdded }: { readonly onAdded: () => void }) {
       class="drawer add"
       aria-labelledby="add-title"
       onKeyDown={(event) => {
-        if (event.key === 'Escape') close();
+        if (event.key === 'Escape' && !drawer.current?.querySelector('dialog[open]')) close();
       }}
     >
       <header>
@@ -114,7 +113,6 @@ export function AddDeviceDrawer({ onAdded }: { readonly onAdded: () => void }) {
           <button class="btn main add-another" onClick={addAnother}>
             <Icon name="plus" /> {lifeCycle.addAnother}
           </button>
-          <FirstReading id={added.id} />
           <EnrolmentToken labels={tokens} example={example} />
         </div>
       )}
@@ -151,7 +149,10 @@ export function AddDeviceDrawer({ onAdded }: { readonly onAdded: () => void }) {
               hint={isMotion ? lifeCycle.oneVote : lifeCycle.measuresHint}
               value={quantity}
               options={QUANTITIES.map((each) => [each, lifeCycle.quantities[each]])}
-              onValueChange={(value) => setQuantity(value as Quantity)}
+              onValueChange={(value) => {
+                setQuantity(value as Quantity);
+                if (method === 'esp32') setMethod('here');
+              }}
             />
           )}
           <div class="field-pair">
@@ -189,7 +190,7 @@ export function AddDeviceDrawer({ onAdded }: { readonly onAdded: () => void }) {
               { value: 'here', text: lifeCycle.tokenMethod },
               { value: 'cli', text: t.commandLine },
               { value: 'shell', text: t.curlTab },
-              { value: 'esp32', text: 'ESP32' },
+              ...(quantity === 'motion' ? [{ value: 'esp32', text: lifeCycle.seismicNode } as const] : []),
               { value: 'phone', text: texts.value.phone.tab },
             ]}
             onChange={(chosen) => {
@@ -199,6 +200,7 @@ export function AddDeviceDrawer({ onAdded }: { readonly onAdded: () => void }) {
           />
           {method === 'here' ? (
             <>
+              {!isMotion && <p class="small soft">{lifeCycle.tokenMethodHint}</p>}
               {error !== undefined && <p role="alert">{error}</p>}
               <button class="btn main" disabled={isBusy || idError !== undefined}>
                 {lifeCycle.addDevice}
@@ -223,7 +225,7 @@ export function AddDeviceDrawer({ onAdded }: { readonly onAdded: () => void }) {
                   </div>
                 )}
                 {method === 'esp32' && <p>{t.serialApiKeyHint}</p>}
-                <FirstReading id={id} />
+                <FirstReading id={id} isRegistered={false} />
               </>
             )
           )}
@@ -241,24 +243,4 @@ function useSimilarDevices(text: string): readonly DeviceListItem[] {
     return () => clearTimeout(timer);
   }, [text]);
   return useResource(settled || undefined, (signal) => searchDevices(settled, signal)).data.value ?? [];
-}
-
-async function searchDevices(text: string, signal: AbortSignal): Promise<readonly DeviceListItem[]> {
-  return (
-    await callApi(devicesApi.list, { query: { text: text.slice(0, MAX_TEXT_LENGTH), limit: SEARCH_LIMIT }, signal })
-  ).items;
-}
-
-function FirstReading({ id }: { readonly id: string }) {
-  const t = texts.value.devices;
-  const similar = useResource(id, (signal) => searchDevices(id, signal), REFRESH_INTERVAL_MS);
-  const found = similar.data.value?.find((device) => device.id === id);
-  const hasReported = found !== undefined && found.heard_at !== null;
-  return (
-    <div class={`wait${hasReported ? ' reported' : ''}`} role="status">
-      <Icon name={hasReported ? 'online' : 'silent'} />
-      <b>{hasReported ? t.firstReadingReceived : t.waiting}</b>
-      <p>{hasReported ? <a href={`/devices/${devicePathSegment(id)}`}>{t.view}</a> : t.waitingHint}</p>
-    </div>
-  );
 }

@@ -39,7 +39,8 @@ export interface NewDevice {
 type WithExample<T> = T & { readonly example: ExampleReading };
 
 /** Quotes a word for a POSIX shell. */
-const quote = (text: string): string => (/^[\w%+./:=-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`);
+export const quote = (text: string): string =>
+  /^[\w%+./:=-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 
 export function deviceSetupCommands(kind: Exclude<DeviceSetupMethod, 'here'>, device: WithExample<NewDevice>): string {
   const { id, name, site, owner, tags, position, example } = device;
@@ -69,8 +70,16 @@ function postCommand({ id, example }: WithExample<Pick<NewDevice, 'id'>>): strin
   return `examples/device.sh post ${id} ${example.map((word) => quote(String(word))).join(' ')}`;
 }
 
-export function enrolmentCommands(device: WithExample<Pick<NewDevice, 'id'>>, token: string): string {
-  return [`export API_KEY=$(examples/device.sh enrol ${device.id} ${token})`, postCommand(device)].join('\n');
+export function enrolmentCommands(
+  device: WithExample<Pick<NewDevice, 'id'>>,
+  token: string,
+  ingestUrl: string,
+): string {
+  return [
+    `export INGEST_URL=${quote(ingestUrl)}`,
+    `export API_KEY=$(examples/device.sh enrol ${device.id} ${token})`,
+    postCommand(device),
+  ].join('\n');
 }
 
 /** Commands for the serial console of clients/c, up to the public key that `devices add` registers. */

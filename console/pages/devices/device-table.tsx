@@ -156,7 +156,7 @@ function describeState(device: DeviceOverview, nowMs: number, t: Texts): string 
     : t.devices.statusDuration(t.span(roundDuration((nowMs - Date.parse(lastSeenAt)) / 1000)));
 }
 
-function ActiveAlertLink({ alert }: { readonly alert: NonNullable<DeviceOverview['alert']> }) {
+export function ActiveAlertLink({ alert }: { readonly alert: NonNullable<DeviceOverview['alert']> }) {
   const t = texts.value;
   const { id, headline, severity, status } = alert;
   return (

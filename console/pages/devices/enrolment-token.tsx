@@ -1,30 +1,35 @@
+import { serverNowMs } from '../../api/clock.ts';
 import { CopyableCode } from '../../components/copyable-code.tsx';
 import { EnrolmentLabels, type EnrolmentLabel } from '../../components/enrolment-labels.tsx';
-import { texts } from '../../i18n/texts.ts';
-import { enrolmentCommands, type ExampleReading } from './commands.ts';
+import { formatDateTime, formatTimeZone } from '../../format/times.ts';
+import { texts, userLocale } from '../../i18n/texts.ts';
+import type { ExampleReading } from './commands.ts';
+import { DeviceCode } from './device-code.tsx';
+import { FirstReading } from './first-reading.tsx';
 import './device-forms.css';
+
+export interface IssuedToken extends EnrolmentLabel {
+  readonly expiresAt: string;
+}
 
 interface EnrolmentTokenProps {
   /** Newest first. Earlier ones stay visible, because they cannot be shown again. */
-  readonly labels: readonly EnrolmentLabel[];
+  readonly labels: readonly IssuedToken[];
   readonly example: ExampleReading;
 }
 
 export function EnrolmentToken({ labels, example }: EnrolmentTokenProps) {
-  const { lifeCycle: t, devices } = texts.value;
+  const t = texts.value.lifeCycle;
   const [newest] = labels;
   if (newest === undefined) return null;
+  const expiresMs = Date.parse(newest.expiresAt);
+  const expiry = formatDateTime(expiresMs, userLocale.value, serverNowMs());
   return (
     <div class="enrolment-token">
-      <p>{t.tokenOnce}</p>
+      <FirstReading id={newest.device} isRegistered />
+      <p>{t.tokenOnce(`${expiry} ${formatTimeZone(expiresMs, userLocale.value)}`)}</p>
       <CopyableCode text={newest.token} />
-      <details>
-        <summary>{t.tryInShell}</summary>
-        <div class="field shell">
-          {devices.commandHint}
-          <CopyableCode text={enrolmentCommands({ id: newest.device, example }, newest.token)} />
-        </div>
-      </details>
+      <DeviceCode id={newest.device} token={newest.token} reading={example} />
       {labels.length > 1 && <b>{t.earlierTokens(labels.length)}</b>}
       <EnrolmentLabels labels={labels} />
     </div>

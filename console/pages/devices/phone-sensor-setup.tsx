@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import { describeError } from '../../app/toast.tsx';
 import { QrCode } from '../../components/qr-code.tsx';
+import { isLoopback } from '../../format/public-address.ts';
 import { texts } from '../../i18n/texts.ts';
 import {
   startPhoneSensor,
@@ -57,7 +58,7 @@ export function PhoneSensorSetup({ device }: { readonly device: NewDevice }) {
 /** Shown if the browser has no motion sensor: explains how to open the console on a phone. */
 function NoMotionSensor() {
   const t = texts.value.phone;
-  const isReachable = location.protocol === 'https:' && !/^(localhost|127\.|\[::1\])/.test(location.hostname);
+  const isReachable = location.protocol === 'https:' && !isLoopback(location.hostname);
   const address = `${location.origin}/devices#add`;
   return (
     <div role="alert">

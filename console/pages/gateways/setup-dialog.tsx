@@ -6,6 +6,7 @@ import { now } from '../../api/clock.ts';
 import { CopyableCode } from '../../components/copyable-code.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { Checkbox, TextField } from '../../components/form.tsx';
+import { isLoopback } from '../../format/public-address.ts';
 import { formatDateTime } from '../../format/times.ts';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { userLocale } from '../../i18n/texts.ts';
@@ -39,7 +40,7 @@ export function SetupDialog({ added, onClose }: { readonly added: AddedGateway; 
       </div>
       {broker.trim() !== '' && <p class="small">{t.brokerLogin}</p>}
       {feed === '' && <p class="small">{t.feedHint}</p>}
-      {['localhost', '127.0.0.1', '[::1]'].includes(location.hostname) && <p class="small">{t.localOnly}</p>}
+      {isLoopback(location.hostname) && <p class="small">{t.localOnly}</p>}
     </Dialog>
   );
 }

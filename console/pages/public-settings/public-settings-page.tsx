@@ -6,14 +6,13 @@ import { AsyncContent } from '../../components/async-content.tsx';
 import { CopyableCode } from '../../components/copyable-code.tsx';
 import { ConfirmButton } from '../../components/dialog.tsx';
 import { PageLayout, Panel } from '../../components/layout.tsx';
+import { isLoopback } from '../../format/public-address.ts';
 import { POSTER_TEXTS, publicSettingsTexts } from '../../i18n/public-settings.ts';
 import { texts } from '../../i18n/texts.ts';
 import { PosterPanel } from './poster-panel.tsx';
 import { SubscribersPanel } from './subscribers-panel.tsx';
 import { TownForm } from './town-form.tsx';
 import './public-settings.css';
-
-const LOOPBACK = /^(localhost|127\.[\d.]+|\[::1\])$/;
 
 export function PublicSettingsPage() {
   const t = publicSettingsTexts.value;
@@ -65,7 +64,7 @@ interface SwitchPanelProps {
 function SwitchPanel({ settings: { mode, enabled, forced }, url, onSwitch }: SwitchPanelProps) {
   const t = publicSettingsTexts.value;
   const label = enabled ? t.switchOff : t.switchOn;
-  const warning = LOOPBACK.test(url.hostname) ? t.localOnly : url.protocol === 'https:' ? undefined : t.notHttps;
+  const warning = isLoopback(url.hostname) ? t.localOnly : url.protocol === 'https:' ? undefined : t.notHttps;
   return (
     <Panel title={t.modes[mode]}>
       <div class="body">

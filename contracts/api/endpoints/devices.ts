@@ -13,6 +13,7 @@ import {
   deviceRejectionsSchema,
   deviceSchema,
   devicesQuerySchema,
+  ingestAddressSchema,
   mapDevicesQuerySchema,
   mapDevicesSchema,
   readingsQuerySchema,
@@ -50,6 +51,9 @@ export const devicesApi = {
     reply: addDeviceResponseSchema,
     status: 201,
     secret: true,
+  }),
+  getIngestAddress: operator('GET /v1/ingest-address', 'Get the address to which devices send readings', {
+    reply: ingestAddressSchema,
   }),
   listOnMap: viewer('GET /v1/devices/map', 'List the position and state of all devices', {
     query: mapDevicesQuerySchema,

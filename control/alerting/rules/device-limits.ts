@@ -44,7 +44,14 @@ export async function listDeviceLimits(
   const active = await loadActiveRules(database);
   const items = target.series.map(({ name, unit }) => {
     const rules = rulesOn(active, target, name);
-    return { metric: name, band: allowedBand(selectBandRules(rules), unit), detects_silence: detectsSilence(rules) };
+    const bandRules = selectBandRules(rules);
+    const isAtOnce = bandRules.some((rule) => rule.or_below !== undefined && rule.duration_s === 0);
+    return {
+      metric: name,
+      band: allowedBand(bandRules, unit),
+      ...(isAtOnce && { at_once: true as const }),
+      detects_silence: detectsSilence(rules),
+    };
   });
   return successResult({ items });
 }
@@ -101,7 +108,7 @@ async function loadPlan(database: Pick<PoolClient, 'query'>, actor: Actor, id: s
   const stored = rows.flatMap(({ definition }) => ignoringUnknownFields(ruleSchema).safeParse(definition).data ?? []);
   const mayChange = (rule: string): boolean => rows.find((row) => row.id === rule)?.is_within ?? true;
   const planned = planLimits(
-    { ...input, target },
+    { ...input, target, isAtOnce: input.at_once },
     {
       rules: stored,
       takenIds: new Set(rows.map((row) => row.id)),

@@ -14,6 +14,8 @@ interface LimitsRequest {
   readonly target: RuleTargetDevice;
   readonly metric: string;
   readonly range: TemperatureRange | null;
+  /** Whether the rule must have no duration, or must have one. Undefined accepts both. */
+  readonly isAtOnce?: boolean | undefined;
   readonly headline?: string | undefined;
 }
 
@@ -30,12 +32,14 @@ const TOLERANCE = 1e-6;
 
 /** The rules to save so that exactly one range, or none, watches the metric. */
 export function planLimits(request: LimitsRequest, registry: Registry): readonly PlannedRule[] {
-  const { target, metric, range } = request;
+  const { target, metric, range, isAtOnce } = request;
   const thresholds = registry.rules
     .filter((rule) => rule.kind === 'threshold')
     .filter(({ emits, status, scope }) => emits === 'alert' && status === 'Actual' && scope.metrics.includes(metric));
   const watching = thresholds.filter((rule) => rule.enabled && isDeviceInRuleScope(rule, target));
-  const fitting = thresholds.filter((rule) => range !== null && hasRange(rule, range));
+  const fitting = thresholds
+    .filter((rule) => range !== null && hasRange(rule, range))
+    .filter((rule) => isAtOnce === undefined || isAtOnce === (rule.duration_s === 0));
   const kept = fitting.find((rule) => watching.includes(rule));
   const removals = watching
     .filter((rule) => rule !== kept && isReplacedBy(range, rule))
@@ -67,7 +71,7 @@ function withoutDevice(rule: ThresholdRule, device: string, { devicesOf }: Regis
 }
 
 function withDevice(
-  { target: { device }, metric, range, headline }: LimitsRequest & { readonly range: TemperatureRange },
+  { target: { device }, metric, range, headline, isAtOnce }: LimitsRequest & { readonly range: TemperatureRange },
   fitting: readonly ThresholdRule[],
   { takenIds, mayChange }: Registry,
 ): PlannedRule {
@@ -78,8 +82,10 @@ function withDevice(
   });
   const scope = { metrics: [metric], devices: [...new Set([...(shared?.scope.devices ?? []), device])] };
   if (shared !== undefined) return { change: 'joined', rule: { ...shared, enabled: true, scope } };
-  const name = slugifyName(`${metric.slice(0, 24)} ${`${range.min} to ${range.max}`.replaceAll('-', 'minus ')}`);
+  const limits = `${range.min} to ${range.max}`.replaceAll('-', 'minus ');
+  const name = slugifyName(`${metric.slice(0, 24)} ${limits}${isAtOnce ? ' at once' : ''}`);
   let id = name;
   for (let number = 2; takenIds.has(id); number += 1) id = `${name.slice(0, 56)}-${number}`;
-  return { change: 'created', rule: { ...temperatureRangeRule(range), id, scope, ...(headline && { headline }) } };
+  const chosen = { ...(headline && { headline }), ...(isAtOnce && { duration_s: 0 }) };
+  return { change: 'created', rule: { ...temperatureRangeRule(range), id, scope, ...chosen } };
 }

@@ -19,10 +19,15 @@ import type { OperationRouter } from '../http/operation.ts';
 import { andThen, mapOutcome, whenProjected } from '../http/outcomes.ts';
 import { setVersionEtag } from '../http/versions.ts';
 import { addRequestedDevice, applyDeviceUpdate } from './device-changes.ts';
+import { ingestAddressForDevices, type IngestUrls } from './ingest-address.ts';
 import { listDeviceCalibrations } from '../../../control/fleet/calibrations/list-calibrations.ts';
 import { recordCalibration } from '../../../control/fleet/calibrations/record-calibration.ts';
 
-export function addDeviceRoutes(operations: OperationRouter, stores: DeviceDetailStores & SnapshotStores): void {
+export function addDeviceRoutes(
+  operations: OperationRouter,
+  stores: DeviceDetailStores & SnapshotStores,
+  config: IngestUrls,
+): void {
   const find = (actor: Actor, id: string, corrected?: boolean) =>
     mapOutcome(loadDeviceDetails(stores, actor, id, corrected), ({ device, version }) => ({ ...device, version }));
 
@@ -39,6 +44,7 @@ export function addDeviceRoutes(operations: OperationRouter, stores: DeviceDetai
           return { device, ...secrets };
         });
       }),
+    getIngestAddress: async ({ request }) => successResult(ingestAddressForDevices(request.headers.host, config)),
     listOnMap: async ({ actor, query }) => {
       const page = await listMapDevices(stores, actor, query);
       return page.ok ? { ...page, etag: mapEtag(page.value) } : page;

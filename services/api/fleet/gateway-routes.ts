@@ -1,6 +1,4 @@
-import type { FastifyRequest } from 'fastify';
 import { gatewayProtocolApi, gatewaysApi } from '../../../contracts/api/endpoints/gateways.ts';
-import { SERVICES } from '../../../contracts/services.ts';
 import type { Actor } from '../../../control/actor.ts';
 import type { RegistryWriteResult } from '../../../control/change-registry.ts';
 import { adoptSensor } from '../../../control/fleet/gateways/adopt-sensor.ts';
@@ -12,14 +10,9 @@ import type { Outcome } from '../../../control/outcome.ts';
 import { waitForProjection } from '../../../control/projection.ts';
 import type { Stores } from '../../../control/stores.ts';
 import { successResult } from '../../../core/result.ts';
-import type { ApiConfig } from '../config.ts';
 import type { OperationRouter } from '../http/operation.ts';
 import { mapOutcome, PROJECTION_TIMEOUT_MS, whenCommitted, whenProjected } from '../http/outcomes.ts';
-
-export type IngestUrls = Pick<
-  ApiConfig,
-  'TELLTALE_API_PUBLIC_URL' | 'TELLTALE_API_INGEST_URL' | 'TELLTALE_API_INGEST_PUBLIC_URL'
->;
+import { ingestUrlFor, type IngestUrls } from './ingest-address.ts';
 
 export function addGatewayRoutes(operations: OperationRouter, stores: Stores, config: IngestUrls): void {
   /** Responds once the services see the change. It is committed, so a Redis failure does not fail the request. */
@@ -43,24 +36,15 @@ export function addGatewayRoutes(operations: OperationRouter, stores: Stores, co
     enrol: ({ body, request, address }) =>
       mapOutcome(enrolGateway(stores, body, address()), (gateway) => ({
         gateway,
-        ingest_url: ingestUrlFor(request, config),
+        ingest_url: ingestUrlFor(request.headers.host, config),
       })),
     sync: async ({ actor, body, request }) =>
-      successResult({ ...(await syncGateway(stores, idOf(actor), body)), ingest_url: ingestUrlFor(request, config) }),
+      successResult({
+        ...(await syncGateway(stores, idOf(actor), body)),
+        ingest_url: ingestUrlFor(request.headers.host, config),
+      }),
     registerKeys: ({ actor, body }) => whenProjected(stores, registerGatewayKeys(stores, actor, idOf(actor), body)),
   });
 }
 
 const idOf = ({ name }: Actor): string => name.slice(name.indexOf(':') + 1);
-
-/** By default ingest is on its own port of the host that the gateway reached, with the same scheme: never a downgrade. */
-function ingestUrlFor({ headers }: FastifyRequest, config: IngestUrls): string {
-  const { TELLTALE_API_PUBLIC_URL: publicUrl, TELLTALE_API_INGEST_URL: internalUrl } = config;
-  if (config.TELLTALE_API_INGEST_PUBLIC_URL !== undefined) return config.TELLTALE_API_INGEST_PUBLIC_URL;
-  // The host guard admits only the public host and loopback names.
-  const reached = new URL(`http://${headers.host ?? '127.0.0.1'}`);
-  const url =
-    publicUrl !== undefined && new URL(publicUrl).hostname === reached.hostname ? new URL(publicUrl) : reached;
-  url.port = (internalUrl && new URL(internalUrl).port) || String(SERVICES.ingest.port);
-  return url.origin;
-}

@@ -110,6 +110,13 @@ export const ROUTE_CASES: Readonly<Record<string, RouteCases>> = {
     needs: 'viewer',
     right: { path: '/v1/troubles', check: (body) => assert.deepEqual(body, { items: [] }) },
   },
+  'GET /v1/ingest-address': {
+    needs: 'operator',
+    right: {
+      path: '/v1/ingest-address',
+      check: (body) => assert.deepEqual(body, { url: 'http://127.0.0.1:8080', is_configured: false }),
+    },
+  },
   'GET /v1/devices': {
     needs: 'viewer',
     right: { path: '/v1/devices', check: (body) => assert.deepEqual(ids(body), ['north-1']) },

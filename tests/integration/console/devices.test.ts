@@ -12,9 +12,11 @@ import {
   assertForEverybody,
   clickOn,
   enableMaps,
+  fill,
   openConsoleBrowser,
   PHONE,
   press,
+  shows,
   textOf,
   type,
 } from '../../support/console-browser.ts';
@@ -119,7 +121,13 @@ test('devices are added by name in a row, with a position only if one is picked'
   await type(page, 'Tags', 'cold');
   await press(page, 'Add device');
   await says(page, 'Cámara 1 added');
+  await says(page, 'Try it with curl');
   assert.match(await textOf(page, '.add .shell code'), /enrol camara-1 te_.*post camara-1 temperature Cel/s);
+  await press(page, 'Arduino');
+  await says(page, 'A board cannot reach 127.0.0.1');
+  await fill(page, 'Address for readings', 'https://sensors.example.org/');
+  await shows(page, /setCACert.*begin\("https:\/\/sensors.example.org", "camara-1", "te_[\w-]{43}"\)/, '.example-code');
+  assert.equal(await page.$('.example-code .flagged'), null);
   await press(page, 'Add another');
   await using _maps = await enableMaps(page);
   await press(page, 'Pick on map');
@@ -182,7 +190,9 @@ test('the device page says why messages are rejected, clears a position, and rep
   await press(page, 'Replace hardware');
   await submitDialog();
   await page.waitForSelector('dialog[open] .labels svg.qr');
+  await shows(page, 'device.add("temperature", -5.1, "Cel")', 'dialog');
   await assertForEverybody(page);
+  await shows(page, 'Waiting for the first reading', 'dialog');
   await submitDialog();
   await says(page, 'Hardware replaced');
   await says(page, 'Waiting for enrolment');

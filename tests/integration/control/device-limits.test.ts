@@ -27,8 +27,9 @@ async function set(
   device: string,
   range: typeof fridge | typeof freezer | null,
   metric = 'temperature',
+  atOnce?: boolean,
 ) {
-  const { changes } = resultOf(await setDeviceLimits(stores, ADMIN, device, { metric, range }));
+  const { changes } = resultOf(await setDeviceLimits(stores, ADMIN, device, { metric, range, at_once: atOnce }));
   return changes.map(({ change, rule }) => `${change} ${rule}`);
 }
 
@@ -89,6 +90,23 @@ test('devices share a rule per range, and each change leaves exactly one range',
   assert.deepEqual(await band(), { min: null, max: 60 });
   assert.deepEqual(await set(stores, 'north-1', freezer), [`joined ${cold}`]);
   assert.deepEqual(await band(), freezer);
+});
+
+test('limits that alert at once have their own rule, which a device with a delay neither joins nor stays on', async () => {
+  await using stores = await openWorkerStores();
+  const region = await ObservedRegion.open(stores, []);
+  const [delayed, immediate] = ['temperature-2-to-8', 'temperature-2-to-8-at-once'];
+  assert.deepEqual(await set(stores, 'north-1', fridge, 'temperature', true), [`created ${immediate}`]);
+  assert.deepEqual(await set(stores, 'south-1', fridge, 'temperature', false), [`created ${delayed}`]);
+  await region.project();
+  await region.send(pack('north-1', { temperature: 9 }), pack('south-1', { temperature: 9 }));
+  const alerted = (await readTransitions(stores.redis)).map(({ transition }) => transition.subject);
+  assert.deepEqual(alerted, ['north-1']);
+  assert.equal(valueOf(await listDeviceLimits(stores, ADMIN, 'north-1')).items[0]?.at_once, true);
+  assert.deepEqual(await set(stores, 'north-1', fridge, 'temperature', false), [
+    `joined ${delayed}`,
+    `disabled ${immediate}`,
+  ]);
 });
 
 test('limits are refused without any change if they would not work, or would affect other zones or probes', async () => {

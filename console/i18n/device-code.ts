@@ -1,0 +1,55 @@
+import { computed } from '@preact/signals';
+import { language } from './texts.ts';
+
+const en = {
+  address: 'Address for readings',
+  addressDerived:
+    'Derived from the console’s address. Behind a proxy it may differ: correct it here, or set TELLTALE_API_INGEST_PUBLIC_URL.',
+  addressInvalid: 'Enter an address that starts with http:// or https://, such as http://192.168.1.20:8080.',
+  client: 'Example code',
+  paste: (folder: string, isLocal: boolean) =>
+    `Paste this into a terminal${isLocal ? ' on this computer' : ''}. It saves sensor.py and the device’s key in ${folder}, and sends an example value until you press Ctrl-C.`,
+  scriptOnly: 'Only the script, for Windows',
+  download: (file: string) => `Download ${file}`,
+  besideScript:
+    'and save this script beside it. The script writes the device’s private key to the folder in which you run it.',
+  addLibrary:
+    'and add it in the Arduino IDE: Sketch → Include Library → Add .ZIP Library. Enter your Wi-Fi name and password, and upload this to an ESP32.',
+  pasteCertificate: 'The sketch also needs the certificate of your server’s certificate authority.',
+  copyToBoard: 'and copy it to the board. Enter your Wi-Fi name and password, and save this there as main.py.',
+  copyCertificate: 'Also copy the certificate of your server’s certificate authority, as ca.pem.',
+  loopback: (host: string) =>
+    `A board cannot reach ${host}. Enter this computer’s network address above and copy the code, then turn on LAN access. That needs a restart, after which the token still works.`,
+  lanAccess: 'How to turn on LAN access',
+  seismicNode: 'For an accelerometer, build the seismic node',
+  tryAlert: 'To try an alert, set limits that exclude this value, and tick “Alert at once”.',
+  addRule: 'Add a rule',
+};
+
+const es: typeof en = {
+  address: 'Dirección para las lecturas',
+  addressDerived:
+    'Se deduce de la dirección de la consola. Detrás de un proxy puede ser otra: corríjala aquí o defina TELLTALE_API_INGEST_PUBLIC_URL.',
+  addressInvalid: 'Escriba una dirección que empiece por http:// o https://, como http://192.168.1.20:8080.',
+  client: 'Código de ejemplo',
+  paste: (folder, isLocal) =>
+    `Pegue esto en una terminal${isLocal ? ' de este equipo' : ''}. Guarda sensor.py y la clave del dispositivo en ${folder}, y envía un valor de ejemplo hasta que pulse Ctrl-C.`,
+  scriptOnly: 'Solo el script, para Windows',
+  download: (file) => `Descargue ${file}`,
+  besideScript:
+    'y guarde este script en la misma carpeta. El script escribe la clave privada del dispositivo en la carpeta desde la que lo ejecute.',
+  addLibrary:
+    'y añádalo en el IDE de Arduino: Sketch → Incluir biblioteca → Añadir biblioteca .ZIP. Escriba el nombre y la contraseña de su wifi, y cargue esto en un ESP32.',
+  pasteCertificate: 'El sketch también necesita el certificado de la autoridad de certificación de su servidor.',
+  copyToBoard:
+    'y cópielo a la placa. Escriba el nombre y la contraseña de su wifi, y guarde esto en ella como main.py.',
+  copyCertificate: 'Copie también el certificado de la autoridad de certificación de su servidor, como ca.pem.',
+  loopback: (host) =>
+    `Una placa no puede conectarse a ${host}. Escriba arriba la dirección de red de este equipo, copie el código y active el acceso por LAN. Hace falta reiniciar, pero el token sigue valiendo.`,
+  lanAccess: 'Cómo activar el acceso por LAN',
+  seismicNode: 'Para un acelerómetro, construya el nodo sísmico',
+  tryAlert: 'Para probar una alerta, fije límites que excluyan este valor y marque «Avisar de inmediato».',
+  addRule: 'Añadir una regla',
+};
+
+export const deviceCodeTexts = computed(() => (language.value === 'es' ? es : en));

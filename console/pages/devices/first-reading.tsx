@@ -1,0 +1,65 @@
+import type { Device } from '../../../contracts/api/devices.ts';
+import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
+import { devicePathParam, devicePathSegment } from '../../../core/identity/derive-device-id.ts';
+import { callApi } from '../../api/api.ts';
+import { useResource } from '../../api/use-resource.ts';
+import { Icon } from '../../components/icon.tsx';
+import { deviceCodeTexts } from '../../i18n/device-code.ts';
+import { texts } from '../../i18n/texts.ts';
+import { isThermometer, SetLimitsButton } from '../device/limits-dialog.tsx';
+import { isMotion, ValueList } from '../gateways/gateway-status.tsx';
+import { ActiveAlertLink } from './device-table.tsx';
+import { searchDevices } from './search-devices.ts';
+import './device-forms.css';
+
+const REFRESH_INTERVAL_MS = 2000;
+
+interface FirstReadingProps {
+  readonly id: string;
+  /** False while a command has yet to add the device. */
+  readonly isRegistered: boolean;
+}
+
+/** Waits for a device's readings and shows them, then offers limits and shows the alert that they raise. */
+export function FirstReading({ id, isRegistered }: FirstReadingProps) {
+  const t = texts.value.devices;
+  const next = deviceCodeTexts.value;
+  const load = async (signal: AbortSignal) => {
+    const listed = (await searchDevices(id, signal)).find((device) => device.id === id);
+    if (listed === undefined && !isRegistered) return undefined;
+    const device = await callApi(devicesApi.get, { params: { id: devicePathParam(id) }, signal });
+    return { name: device.name, values: valuesOfPresentHardware(device), alert: listed?.alert };
+  };
+  const { name, values = [], alert } = useResource(id, load, REFRESH_INTERVAL_MS).current() ?? {};
+  const hasReported = values.length > 0;
+  const probe = values.find(isThermometer);
+  return (
+    <div class={`wait${hasReported ? ' reported' : ''}`}>
+      <Icon name={hasReported ? 'online' : 'silent'} />
+      <b role="status">{hasReported ? t.firstReadingReceived : t.waiting}</b>
+      {!hasReported && <p>{t.waitingHint}</p>}
+      {hasReported && (
+        <>
+          <p class="values">
+            <ValueList values={values} />
+          </p>
+          <p role="status">{alert ? <ActiveAlertLink alert={alert} /> : probe && next.tryAlert}</p>
+          <div class="next">
+            {probe && <SetLimitsButton device={id} name={name ?? id} probe={probe} />}
+            {!probe && !values.some(({ metric }) => isMotion(metric)) && <a href="/rules#add">{next.addRule}</a>}
+            <a href={`/devices/${devicePathSegment(id)}`}>{t.view}</a>
+          </div>
+        </>
+      )}
+    </div>
+  );
+}
+
+/** A replaced device keeps its old readings, and the old hardware's clock may have been ahead. */
+function valuesOfPresentHardware({ metrics, keys, replaced_at: replacedAt }: Device) {
+  if (keys.every((key) => key.revoked_at !== null)) return [];
+  const sinceMs = replacedAt === undefined ? -Infinity : Date.parse(replacedAt);
+  return metrics.flatMap(({ name, unit, value, at }) =>
+    value !== null && at !== null && Date.parse(at) > sinceMs ? { metric: name, unit, value } : [],
+  );
+}

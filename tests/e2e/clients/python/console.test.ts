@@ -1,0 +1,75 @@
+import assert from 'node:assert/strict';
+import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { appendFile, mkdir, readdir, readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { choose, click, fill, openConsoleBrowser, press, shows, textOf } from '../../../support/console-browser.ts';
+import { startPlatform } from '../../../support/platform.ts';
+
+/** Runs the commands as if pasted into a terminal. Disposing of the result ends them. */
+function paste(commands: string, home: string): AsyncDisposable {
+  const shell = spawn('bash', {
+    cwd: home,
+    env: { PATH: process.env['PATH'], HOME: home },
+    detached: true,
+    stdio: ['pipe', 'ignore', 'inherit'],
+  });
+  const closed = once(shell, 'close');
+  shell.stdin.end(commands);
+  return {
+    async [Symbol.asyncDispose]() {
+      if (shell.pid !== undefined && shell.exitCode === null) process.kill(-shell.pid);
+      await closed;
+    },
+  };
+}
+
+test('one paste from the console leads to an alert, and works again for replaced hardware', async () => {
+  await using platform = await startPlatform();
+  await platform.start('api');
+  const home = join(platform.folder, 'my home');
+  await mkdir(home);
+  execFileSync('git', ['init', '--quiet'], { cwd: home });
+  await using browser = await openConsoleBrowser(platform.consoleUrl);
+  const page = await browser.open(await platform.createWelcomeLink());
+  const copy = async (): Promise<string> => {
+    await shows(page, 'python3 sensor.py');
+    return await textOf(page, '.example-code code');
+  };
+
+  await browser.go(page, '/devices#add');
+  await fill(page, 'Device ID', 'shelf:1');
+  await click(page, 'Add device');
+  const commands = await copy();
+  const devices = join(home, 'telltale-devices');
+  const folder = join(devices, 'shelf+1');
+  {
+    await using _script = paste(commands, home);
+    await shows(page, 'First reading received temperature 4.5 °C', '.wait');
+  }
+  await click(page, 'Set limits');
+  await choose(page, 'Limits', 'Freezer');
+  await click(page, 'Alert at once');
+  await shows(page, 'which alerts at once', 'dialog');
+  await click(page, 'Save');
+  await shows(page, 'Limits saved');
+  await appendFile(join(folder, 'sensor.py'), '# My edit\n');
+  {
+    await using _script = paste(commands.replace(', 4.5,', ', 6.5,'), home);
+    await shows(page, '6.5 °C Severe Temperature out of range', '.wait');
+  }
+  const backup = (await readdir(folder)).find((name) => name.startsWith('sensor.py.old-')) ?? assert.fail('no backup');
+  assert.match(await readFile(join(folder, backup), 'utf8'), /My edit/);
+
+  await click(page, 'View device');
+  await press(page, 'Replace hardware');
+  await click(page, 'Revoke keys and create token');
+  await using _script = paste((await copy()).replace(', 6.5,', ', 7.5,'), home);
+  assert.equal(
+    await shows(page, /First reading received temperature [\d.]+/, '.wait'),
+    'First reading received temperature 7.5',
+  );
+  assert.equal((await readdir(devices)).length, 2, 'the old folder is kept');
+  assert.equal(execFileSync('git', ['status', '--porcelain'], { cwd: home, encoding: 'utf8' }), '');
+});
