@@ -7,10 +7,32 @@ const ESP_CHIP_IDS = new Map(
 const ESP_CHIP_ID_AT = 12;
 /** The image's magic byte, and that of the application description, which a bootloader or merged image lacks there. */
 const ESP_APPLICATION = /^\xe9.{31}\x32\x54\xcd\xab/s;
+/** `version` of `esp_app_desc_t`, which ends with a NUL. */
+const ESP_VERSION_AT = 48;
+const ESP_VERSION_BYTES = 32;
 
-/** Why a board probably cannot run this file. Only a warning: board names are free text, and merely suggest the chip. */
-export function findImageWarnings(board: string, image: Uint8Array): string[] {
-  const start = String.fromCharCode(...image.subarray(0, 64));
+/**
+ * Why a board probably cannot run or keep this file. Only warnings: board names are free text, and merely suggest the
+ * chip, and firmware may report another version than the one in its description.
+ */
+export function findImageWarnings(
+  { board, version }: { readonly board: string; readonly version: string },
+  image: Uint8Array,
+): string[] {
+  const start = String.fromCharCode(...image.subarray(0, ESP_VERSION_AT + ESP_VERSION_BYTES));
+  return [...findBoardWarnings(board, start), ...findVersionWarnings(version, start)];
+}
+
+function findVersionWarnings(version: string, start: string): string[] {
+  if (!ESP_APPLICATION.test(start)) return [];
+  const [built = ''] = start.slice(ESP_VERSION_AT).split('\0');
+  // Unless a project sets its version, ESP-IDF writes "1" or the output of `git describe`.
+  if (built === version || !/^\d+\.\d+\.\d+$/.test(built)) return [];
+  const fix = `sign it as ${built}, or build it again as ${version}`;
+  return [`the image is built as version ${built}, not ${version}, so devices may roll it back: ${fix}`];
+}
+
+function findBoardWarnings(board: string, start: string): string[] {
   if (/^(\xef\xbb\xbf)?\s*<(!doctype|html|\?xml)/i.test(start))
     return ['the image is a web page, not firmware: download or build it again'];
   const esp = /esp32(?:[-_.]?([chps]\d+))?/.exec(board);

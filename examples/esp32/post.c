@@ -1,6 +1,6 @@
 /*
  * A device on a Linux machine: reads its key, signs one reading and posts it. It is not firmware: for an ESP32 with
- * Wi-Fi, TLS and a sensor, see clients/c.
+ * Wi-Fi, TLS and a sensor, start with the Arduino library in clients/arduino, as docs/build-a-sensor.md shows.
  *
  *   post <host> <port> <device id> <key id> <key.pem> <api key> <content> [<created> <last nonce>]
  *

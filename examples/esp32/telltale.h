@@ -1,8 +1,11 @@
 /*
  * Signing for Telltale on a small device: fills the five-line template of docs/protocol.md and signs it with mbedTLS.
- * It has no clock, network, enrolment or queue: clients/c is the complete client. The two share their signing code, so
- * use this folder in place, or copy clients/c with it. Tested on Linux with Mbed TLS 2.28 to 4, but never built with
- * ESP-IDF. With Mbed TLS 4 the firmware calls psa_crypto_init() once, before anything here.
+ * It has no clock, network, enrolment or queue. The short way to a working sensor is the Arduino library in
+ * clients/arduino: see docs/build-a-sensor.md. The complete client in C is clients/c.
+ *
+ * This example shares its signing code with clients/c, so use this folder in place, or copy clients/c with it. Tested
+ * on Linux with Mbed TLS 2.28 to 4, but never built with ESP-IDF. With Mbed TLS 4 the firmware calls psa_crypto_init()
+ * once, before anything here.
  */
 #ifndef TELLTALE_H
 #define TELLTALE_H

@@ -43,7 +43,7 @@ export function runSign(file: string, options: SignOptions): void {
   } catch (error) {
     throw new CommandFailure(`${path} cannot be written: ${error instanceof Error ? error.message : String(error)}`);
   }
-  printWarnings(findImageWarnings(manifest.board, image));
+  printWarnings(findImageWarnings(manifest, image));
   const line = `wrote ${path}, for devices with the public key ${publicKey}`;
   printConfirmation(options, { file: path, public_key: publicKey, ...signed }, line);
 }

@@ -95,7 +95,7 @@ static void run_status(telltale_provisioning *console, const char *value) {
     telltale_command_print(console, "%s: %s\n", setting->name, field[0] == '\0' ? "(not set)" : shown);
   }
   if (console->config.describe != NULL) {
-    char text[160] = "";
+    char text[224] = "";
     console->config.describe(console->config.context, text, sizeof text);
     telltale_command_print(console, "%s", text);
   }
@@ -147,10 +147,12 @@ static void run_factory_reset(telltale_provisioning *console, const char *value)
 
 static void run_help(telltale_provisioning *console, const char *value);
 
+typedef void (*command_handler)(telltale_provisioning *console, const char *value);
+
 static const struct {
   const char *name;
   int needs_client;
-  void (*run)(telltale_provisioning *console, const char *value);
+  command_handler run;
   const char *help;
 } COMMANDS[] = {
     {"status", 0, run_status, "show settings, connection and sensor"},
@@ -174,6 +176,17 @@ static void run_help(telltale_provisioning *console, const char *value) {
   telltale_command_print(console, "ok\n");
 }
 
+static void run_with_client(telltale_provisioning *console, command_handler run, const char *value) {
+  const telltale_provisioning_config *config = &console->config;
+  if (config->client == NULL) {
+    telltale_command_print(console, "error: not started; set server and device, then restart\n");
+    return;
+  }
+  if (config->lock_client != NULL) config->lock_client(config->context);
+  run(console, value);
+  if (config->unlock_client != NULL) config->unlock_client(config->context);
+}
+
 void telltale_command_run(telltale_provisioning *console, const char *name, const char *value) {
   const telltale_setting *setting = find_setting(name, strlen(name));
   if (setting != NULL) {
@@ -182,8 +195,8 @@ void telltale_command_run(telltale_provisioning *console, const char *name, cons
   }
   for (size_t i = 0; i < COMMAND_COUNT; i++) {
     if (strcmp(COMMANDS[i].name, name) != 0) continue;
-    if (COMMANDS[i].needs_client && console->config.client == NULL) {
-      telltale_command_print(console, "error: not started; set server and device, then restart\n");
+    if (COMMANDS[i].needs_client) {
+      run_with_client(console, COMMANDS[i].run, value);
     } else {
       COMMANDS[i].run(console, value);
     }

@@ -12,6 +12,7 @@ static struct {
   size_t record_length;
 } flash;
 static int storage_fails;
+static int shows_lock;
 static telltale_provisioning console;
 static telltale_client client;
 static telltale_node node;
@@ -57,6 +58,16 @@ static void no_disconnect(void *context) {}
 static int no_transfer(void *context, const uint8_t *tx, size_t tx_length, uint8_t *rx, size_t rx_length) { return -1; }
 static void no_delay(void *context, uint32_t ms) {}
 
+static void lock_client(void *context) { puts("[lock]"); }
+static void unlock_client(void *context) {
+  puts(strlen(console.output) > 1 ? "[unlock]" : "[unlock before the reply]");
+}
+
+/* The longest description that a platform can give. */
+static void describe(void *context, char *text, size_t capacity) {
+  (void)snprintf(text, capacity, "%-*s\n", (int)capacity - 2, "platform:");
+}
+
 static void boot(void) {
   static uint8_t queue[4096];
   static telltale_server server;
@@ -83,6 +94,11 @@ static void boot(void) {
   console.settings = settings = flash.settings;
   console.config.save = save_setting;
   console.config.erase = erase;
+  console.config.describe = describe;
+  if (shows_lock) {
+    console.config.lock_client = lock_client;
+    console.config.unlock_client = unlock_client;
+  }
   if (telltale_parse_servers(settings.server, 0, &server) < 0 || telltale_init(&client, &config, &port) != 0) return;
   printf("boot: tls=%d host=%s port=%d authority=%s\n", server.tls, server.host, server.port, server.authority);
   printf("boot: wifi=[%s] password=%zu ca=%zu\n", settings.wifi_name, strlen(settings.wifi_password),
@@ -93,6 +109,7 @@ static void boot(void) {
 
 int main(int argc, char **argv) {
   storage_fails = argc > 1 && strcmp(argv[1], "--storage-fails") == 0;
+  shows_lock = argc > 1 && strcmp(argv[1], "--show-lock") == 0;
   boot();
   for (int byte; (byte = getchar()) != EOF;) {
     (void)fputs(telltale_provisioning_feed(&console, (char)byte), stdout);

@@ -64,7 +64,7 @@ export async function uploadFirmwareImage(
       await client.query('INSERT INTO firmware_pieces VALUES ($1, $2, $3)', [sha256, start, piece]);
     }
     const subject = `firmware:${board}/${version}`;
-    const warnings = findImageWarnings(board, image);
+    const warnings = findImageWarnings({ board, version }, image);
     return successResult({
       result: warnings.length === 0 ? created : { ...created, warnings },
       audit: [{ action: 'firmware.add', subject, before: null, after: { size, sha256 } }],

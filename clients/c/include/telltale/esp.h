@@ -28,6 +28,7 @@ typedef struct {
   struct esp_tls *connection;
   void *mutex;
   void *session;
+  uint32_t logged_failures[4]; /* since the last connection, newest first; each of three servers can have its own */
 } telltale_esp;
 
 /*

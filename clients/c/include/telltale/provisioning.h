@@ -23,6 +23,12 @@ typedef struct {
   void (*describe)(void *context, char *text, size_t capacity);
   telltale_client *client; /* NULL until the device has started with a server and a device id */
   telltale_node *node;     /* may be NULL */
+  /*
+   * Optional, both or neither: a mutex that the task that calls telltale_poll also holds while it polls. Only the
+   * commands that use the client's keys take it, so the others never wait for the network.
+   */
+  void (*lock_client)(void *context);
+  void (*unlock_client)(void *context);
 } telltale_provisioning_config;
 
 /* Caller-allocated and zero-initialised. Set `config` and load `settings` before the first call. */
@@ -45,7 +51,7 @@ typedef struct {
 /*
  * Handles one received byte and returns the text to print: its echo, with secrets masked, and the reply at the end of a
  * command. The text is valid until the next call. A CR or LF may call the client, so it must not run concurrently with
- * telltale_poll.
+ * telltale_poll, unless `lock_client` and the lock of the client's port are set.
  */
 const char *telltale_provisioning_feed(telltale_provisioning *console, char byte);
 

@@ -1,5 +1,6 @@
 /* The connection to ingest, through esp-tls for both https and http. */
 #include <stdbool.h>
+#include <stdio.h>
 #include <string.h>
 #include <time.h>
 
@@ -48,6 +49,25 @@ static void close_connection(void *context) {
   esp->connection = NULL;
 }
 
+static void log_new_failure(telltale_esp *esp) {
+  esp_tls_error_handle_t errors;
+  if (esp_tls_get_error_handle(esp->connection, &errors) != ESP_OK) return;
+  int tls_code = 0;
+  const esp_err_t error = esp_tls_get_and_clear_last_error(errors, &tls_code, NULL);
+  if (error == ESP_OK) return;
+  const uint32_t failure = (uint32_t)error << 16 | (uint16_t)tls_code;
+  uint32_t *logged = esp->logged_failures;
+  for (size_t i = 0; i < sizeof esp->logged_failures / sizeof *logged; i++) {
+    if (logged[i] == failure) return;
+  }
+  memmove(logged + 1, logged, sizeof esp->logged_failures - sizeof *logged);
+  logged[0] = failure;
+  char detail[32] = "";
+  /* esp-tls stores the code without its sign. */
+  if (tls_code != 0) snprintf(detail, sizeof detail, ", Mbed TLS error -0x%04X", (unsigned)tls_code);
+  ESP_LOGW(TAG, "cannot connect to %s: %s%s", esp->server.authority, esp_err_to_name(error), detail);
+}
+
 static int open_connection(void *context, uint32_t timeout_ms) {
   telltale_esp *esp = context;
   close_connection(esp);
@@ -83,6 +103,7 @@ static int open_connection(void *context, uint32_t timeout_ms) {
   const int no_delay = 1;
   if (esp_tls_conn_new_sync(host, (int)strlen(host), esp->server.port, &config, esp->connection) != 1 ||
       set_option(esp, IPPROTO_TCP, TCP_NODELAY, &no_delay, sizeof no_delay) != 0) {
+    log_new_failure(esp);
 #ifdef CONFIG_ESP_TLS_CLIENT_SESSION_TICKETS
     /* The ticket survives a network outage, but not a failed handshake, which it may have caused. */
     esp_tls_conn_state_t state;
@@ -91,6 +112,7 @@ static int open_connection(void *context, uint32_t timeout_ms) {
     close_connection(esp);
     return -1;
   }
+  memset(esp->logged_failures, 0, sizeof esp->logged_failures);
 #ifdef CONFIG_ESP_TLS_CLIENT_SESSION_TICKETS
   /* TLS 1.2, ESP-IDF's default, delivers the ticket during the handshake. */
   if (esp->server.tls) replace_session(esp, esp_tls_get_client_session(esp->connection));

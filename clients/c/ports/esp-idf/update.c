@@ -12,6 +12,8 @@
 /* Above the application's tasks, so that a busy loop in one cannot prevent the rollback. */
 #define TRIAL_PRIORITY 17
 #define TRIAL_STACK_BYTES 6144
+/* Lets the last log line leave the console's transmit buffer. */
+#define RESTART_DELAY_MS 100
 
 static const esp_partition_t *free_slot(void) { return esp_ota_get_next_update_partition(NULL); }
 
@@ -49,6 +51,7 @@ static int confirm(void *context) {
 
 static void restart(void *context) {
   (void)context;
+  vTaskDelay(pdMS_TO_TICKS(RESTART_DELAY_MS));
   esp_restart();
 }
 
@@ -71,7 +74,7 @@ static void end_trial(void *argument) {
   (void)argument;
   vTaskDelay(pdMS_TO_TICKS(TELLTALE_TRIAL_S * 1000));
   if (is_on_trial()) {
-    ESP_LOGE(TAG, "no reading was accepted; returning to the previous firmware");
+    ESP_LOGE(TAG, "the new firmware was not confirmed; returning to the previous firmware");
     esp_ota_mark_app_invalid_rollback_and_reboot();
   }
   vTaskDelete(NULL);

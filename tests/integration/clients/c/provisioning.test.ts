@@ -72,6 +72,16 @@ test('an operator reads the public key and writes the API key; only a confirmed 
   assert.match(output, /^sensor: not responding; check the wiring/m);
 });
 
+test('only the commands that use keys wait for the task that sends', () => {
+  const keyCommands = ['public-key', 'api-key', 'rotate-key'];
+  const others = ['status', 'help', 'ntp a.example', `ca ${certificate}`, 'unknown', '', 'restart'];
+  const output = type(['public-key', ...STARTED, ...others, ...keyCommands], { args: ['--show-lock'] });
+  assert.deepEqual(
+    output.match(/^.*\[lock\]\n.*/gm)?.map((lines) => lines.replace('\n', '')),
+    keyCommands.map((command) => `${command}[lock][unlock]`),
+  );
+});
+
 test('an invalid value gets one error that says what is expected, and changes nothing', () => {
   const urls = ['', 'ingest.example', 'ftp://a', 'http://', 'http://a:', 'http://a:0', 'http://a:65536'];
   const invalid = [

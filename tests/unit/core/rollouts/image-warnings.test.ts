@@ -23,7 +23,7 @@ test('a file that its board cannot run gets a warning', () => {
     ['aarch64-linux-gnu', espImage(5), /not a Linux program/],
     ['my-board', page, /web page/],
   ] as const)
-    assert.match(findImageWarnings(board, image).join(), warning, board);
+    assert.match(findImageWarnings({ board, version: '1.5.0' }, image).join(), warning, board);
 });
 
 test('a fitting file, or one for an unknown board or chip, gets none', () => {
@@ -36,5 +36,24 @@ test('a fitting file, or one for an unknown board or chip, gets none', () => {
     ['linux', elf],
     ['my-board', Buffer.from('<\x00\x01')],
   ] as const)
-    assert.deepEqual(findImageWarnings(board, image), [], board);
+    assert.deepEqual(findImageWarnings({ board, version: '1.5.0' }, image), [], board);
+});
+
+function findVersionWarnings(board: string, version: string, built: string): string[] {
+  const image = espImage(5);
+  image.write(built, 48);
+  image.write('seismic-node', 80);
+  return findImageWarnings({ board, version }, image);
+}
+
+test('an ESP-IDF application that was built as another version gets a warning, whatever its board is called', () => {
+  assert.match(findVersionWarnings('esp32c3', '9.9.9', '0.6.0').join(), /built as version 0\.6\.0, not 9\.9\.9/);
+  assert.match(findVersionWarnings('roof', '1.5.1', '1.5.10').join(), /built as version 1\.5\.10, not 1\.5\.1/);
+  assert.equal(findVersionWarnings('esp32s3', '9.9.9', '0.6.0').length, 2);
+  assert.deepEqual(findVersionWarnings('esp32c3', '65535.65535.65535', '65535.65535.65535'), []);
+});
+
+test('the description that ESP-IDF writes by default is not taken for the version', () => {
+  for (const built of ['1', '8fc7c286', '1234567', '8fc7c286-dirty', 'v0.5.0', '0.5.0-3-g8fc7c286', ''])
+    assert.deepEqual(findVersionWarnings('esp32c3', '1.5.0', built), [], built);
 });

@@ -9,6 +9,7 @@ endif()
 
 project(seismic-node)
 
-# Make SNTP subtract the network's delay and check that a reply matches its request. menuconfig has neither option.
+# Make SNTP subtract the network's delay, check that a reply matches its request, and retry after 15 s instead of
+# backing off to 150 s: TLS waits for the time, and the queue holds about 70 s. menuconfig has none of these options.
 idf_component_get_property(lwip lwip COMPONENT_LIB)
-target_compile_definitions(${lwip} PRIVATE SNTP_COMP_ROUNDTRIP=1 SNTP_CHECK_RESPONSE=2)
+target_compile_definitions(${lwip} PRIVATE SNTP_COMP_ROUNDTRIP=1 SNTP_CHECK_RESPONSE=2 SNTP_RETRY_TIMEOUT_EXP=0)

@@ -1,5 +1,6 @@
 /* Seismic node: one task samples, one sends, one manages, and the main task serves the provisioning console. */
 #include <stdio.h>
+#include <string.h>
 
 #include "esp_heap_caps.h"
 #include "esp_log.h"
@@ -24,11 +25,18 @@
 #define SENDING_PRIORITY 5
 #define MANAGING_PRIORITY 4
 #define SAMPLING_STACK_BYTES 4096
-#define SENDING_STACK_BYTES 12288
+/* On an emulator, with TLS, sending used 3,472 bytes and managing 3,128. */
+#define SENDING_STACK_BYTES 8192
 #define MANAGING_STACK_BYTES 8192
 /* An estimate of the peak, during the handshake, with ESP-IDF's default buffers of 16 and 4 kB. */
 #define TLS_CONNECTION_BYTES (42 * 1024)
+/* Sockets and Wi-Fi buffers are allocated on demand. */
+#define NETWORK_RESERVE_BYTES (24 * 1024)
 #define MAX_SLEEP_MS 1000
+
+#ifdef CONFIG_APP_PROJECT_VER_FROM_CONFIG
+#error "In menuconfig, switch off 'Get the project version from Kconfig', and set the version under 'Seismic node'."
+#endif
 
 #ifdef CONFIG_NODE_SENSOR_ADXL355
 #define DRIVER telltale_adxl355
@@ -45,9 +53,23 @@ static telltale_node node;
 static telltale_manager manager;
 static bool is_managed;
 static uint8_t queue[CONFIG_NODE_QUEUE_KB * 1024];
-/* Serialises telltale_poll and console commands. The sampling task never takes it. */
+/* Serialises telltale_poll and the console commands that use keys. The sampling task never takes it. */
 static SemaphoreHandle_t client_mutex;
 static TaskHandle_t sending_task, managing_task;
+/* Heap that the trial of a new image holds for its first two minutes. */
+static size_t trial_bytes;
+
+static size_t free_bytes(void) { return heap_caps_get_free_size(MALLOC_CAP_8BIT); }
+
+static void lock_client(void *context) {
+  (void)context;
+  xSemaphoreTake(client_mutex, portMAX_DELAY);
+}
+
+static void unlock_client(void *context) {
+  (void)context;
+  xSemaphoreGive(client_mutex);
+}
 
 /* At least one tick, so that lower priorities run, and short enough for the watchdog. */
 static TickType_t sleep_ticks(uint32_t ms) {
@@ -70,9 +92,9 @@ static void run_sending(void *argument) {
   (void)argument;
   ESP_ERROR_CHECK(esp_task_wdt_add(NULL));
   for (;;) {
-    xSemaphoreTake(client_mutex, portMAX_DELAY);
+    lock_client(NULL);
     const uint32_t wait_ms = is_managed ? telltale_manager_poll(&manager) : telltale_poll(&client);
-    xSemaphoreGive(client_mutex);
+    unlock_client(NULL);
     if (managing_task != NULL) xTaskNotifyGive(managing_task);
     esp_task_wdt_reset();
     ulTaskNotifyTake(pdTRUE, sleep_ticks(wait_ms));
@@ -132,10 +154,14 @@ static int apply_settings(void *context, uint32_t sample_rate_mhz, uint32_t send
 
 /* The manager's connection must not take the memory that the sender needs to reconnect. */
 static bool open_manager_link(void) {
-  const size_t needed = 2 * TLS_CONNECTION_BYTES + SAMPLING_STACK_BYTES + SENDING_STACK_BYTES + MANAGING_STACK_BYTES;
-  if (heap_caps_get_free_size(MALLOC_CAP_8BIT) >= needed)
-    return telltale_esp_init(&manager_link, settings.server, settings.ca) == ESP_OK;
-  ESP_LOGW(TAG, "too little memory for a second connection, so management can delay readings; use a smaller queue");
+  const size_t stacks = SAMPLING_STACK_BYTES + SENDING_STACK_BYTES + MANAGING_STACK_BYTES;
+  const size_t needed = 2 * TLS_CONNECTION_BYTES + NETWORK_RESERVE_BYTES + stacks;
+  const size_t available = free_bytes() + trial_bytes;
+  if (available >= needed) return telltale_esp_init(&manager_link, settings.server, settings.ca) == ESP_OK;
+  ESP_LOGW(TAG,
+           "too little memory for a second connection (%u of %u bytes), so management can delay readings; "
+           "in menuconfig, switch off the WiFi IRAM speed optimizations or use a smaller queue",
+           (unsigned)available, (unsigned)needed);
   return false;
 }
 
@@ -166,31 +192,34 @@ static int save_setting(void *context, const char *name, const char *value) {
   return telltale_esp_setting_save(name, value);
 }
 
+/* Keeps the lock until the restart, so that the client does not go on with the erased key. */
 static int erase_storage(void *context) {
-  (void)context;
-  return nvs_flash_erase();
+  lock_client(context);
+  const esp_err_t error = nvs_flash_erase();
+  if (error != ESP_OK) unlock_client(context);
+  return error;
 }
 
-static void describe_network(void *context, char *text, size_t capacity) {
+static void describe_platform(void *context, char *text, size_t capacity) {
   (void)context;
   telltale_esp_network_describe(text, capacity);
+  const size_t used = strlen(text);
+  snprintf(text + used, capacity - used, "heap: %u bytes free, lowest %u\n", (unsigned)free_bytes(),
+           (unsigned)heap_caps_get_minimum_free_size(MALLOC_CAP_8BIT));
 }
 
 static void serve_console(void) {
   console.settings = settings;
   console.config.save = save_setting;
   console.config.erase = erase_storage;
-  console.config.describe = describe_network;
+  console.config.describe = describe_platform;
+  console.config.lock_client = lock_client;
+  console.config.unlock_client = unlock_client;
   vTaskPrioritySet(NULL, CONSOLE_PRIORITY);
   serial_start();
   puts("Telltale seismic node, " CONFIG_NODE_BOARD " " CONFIG_NODE_VERSION ". Type help or status.");
   while (!console.restart_requested) {
-    const char byte = serial_read();
-    const bool may_run_command = byte == '\r' || byte == '\n';
-    if (may_run_command) xSemaphoreTake(client_mutex, portMAX_DELAY);
-    const char *output = telltale_provisioning_feed(&console, byte);
-    if (may_run_command && !console.restart_requested) xSemaphoreGive(client_mutex);
-    fputs(output, stdout);
+    fputs(telltale_provisioning_feed(&console, serial_read()), stdout);
     fflush(stdout);
   }
   /* Let the reply leave the transmit buffer. */
@@ -198,8 +227,23 @@ static void serve_console(void) {
   esp_restart();
 }
 
-void app_main(void) {
+/* These log every failed retry. The port logs each cause once instead. */
+static void mute_tls_logs(void) {
+  esp_log_level_set("esp-tls", ESP_LOG_NONE);
+  esp_log_level_set("esp-tls-mbedtls", ESP_LOG_NONE);
+  esp_log_level_set("esp-x509-crt-bundle", ESP_LOG_NONE);
+}
+
+static void limit_trial(void) {
+  const size_t before = free_bytes();
   telltale_esp_limit_trial();
+  const size_t after = free_bytes();
+  if (after < before) trial_bytes = before - after;
+}
+
+void app_main(void) {
+  limit_trial();
+  mute_tls_logs();
   client_mutex = xSemaphoreCreateMutex();
   ESP_ERROR_CHECK(client_mutex == NULL ? ESP_ERR_NO_MEM : ESP_OK);
   /* The console starts whatever fails, so that the cause can be fixed. Storage holds the key: never erase it unasked.
