@@ -3,7 +3,7 @@ import { language } from './texts.ts';
 
 const en = {
   intro: 'This is a demo: all sensors are simulated.',
-  introBesideOwn: 'The demo is running, with simulated sensors.',
+  introBesideOwn: 'A demo with simulated sensors is running.',
   appliances: 'Fridge and tank',
   openDoor: 'Open fridge door',
   doorOpened: "The fridge's door is open, and closes by itself. Watch it warm up.",
@@ -28,7 +28,7 @@ const en = {
 
 const es: typeof en = {
   intro: 'Esto es una demo con sensores simulados.',
-  introBesideOwn: 'La demo sigue activa, con sensores simulados.',
+  introBesideOwn: 'Hay una demo con sensores simulados.',
   appliances: 'Nevera y tanque',
   openDoor: 'Abrir la nevera',
   doorOpened: 'La nevera está abierta y se cerrará sola. Vea cómo se calienta.',
