@@ -14,6 +14,7 @@ const TEST_TOOLS = [
 const { buildah, mmdebstrap, iproute, netcat, socat, systemd } = systemPackages;
 /** Only root can build and run the image, and boot systemd in a container. */
 const IMAGE_TOOLS = process.getuid?.() === 0 ? [buildah, mmdebstrap, iproute, netcat, socat, systemd] : [];
+const ARDUINO_TOOLS = [systemPackages.arduino, systemPackages.unzip];
 const { firefox, webkit, xvfb } = systemPackages;
 /** Their test is skipped without them, so do not require them of non-root users. */
 const OTHER_BROWSERS = process.getuid?.() === 0 ? [firefox, webkit, xvfb] : [];
@@ -63,7 +64,10 @@ export const COMMANDS = {
   // The test runner calls one of these, once it knows which files were selected.
   'prepare-quick-tests': { built: true, packages: [chromium] },
   'prepare-full-tests': { built: true, packages: TEST_TOOLS },
-  'prepare-release-tests': { built: true, packages: [...TEST_TOOLS, ...IMAGE_TOOLS, ...OTHER_BROWSERS] },
+  'prepare-release-tests': {
+    built: true,
+    packages: [...TEST_TOOLS, ...IMAGE_TOOLS, ...OTHER_BROWSERS, ...ARDUINO_TOOLS],
+  },
   check: {
     built: false,
     script: 'scripts/check.ts',

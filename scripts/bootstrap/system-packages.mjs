@@ -97,6 +97,12 @@ export const systemPackages = {
     debian: 'qemu-system-misc',
     isPresent: () => hasProgram('qemu-system-riscv32'),
   },
+  arduino: {
+    title: "Arduino's headers",
+    debian: 'arduino-core-avr',
+    isPresent: () => existsSync('/usr/share/arduino/hardware/arduino/avr/cores/arduino/Client.h'),
+  },
+  unzip: { title: 'unzip', debian: 'unzip', isPresent: () => hasProgram('unzip') },
   mbedtls: {
     title: 'mbedTLS',
     debian: 'libmbedtls-dev',

@@ -5,7 +5,7 @@ import { waitForExit } from '../../runtime/process/exit-status.ts';
 
 type Write = (text: string) => void;
 
-const FOLDERS = ['clients/c', 'examples', 'measure', 'tests'];
+const FOLDERS = ['clients/arduino', 'clients/c', 'examples', 'measure', 'tests'];
 /** Output of ESP-IDF and PlatformIO. */
 const GENERATED = /(^|\/)(build|managed_components|\.pio)\//;
 
@@ -15,7 +15,7 @@ type Tool = keyof typeof REFERENCE_VERSIONS;
 
 /** Cppcheck needs no system headers, so it also checks the ESP-IDF port. */
 const CPPCHECK_OPTIONS = [
-  ...['--quiet', '--error-exitcode=1', '--template=gcc', '--inline-suppr', '--language=c', '--std=c99'],
+  ...['--quiet', '--error-exitcode=1', '--template=gcc', '--inline-suppr'],
   ...['--enable=warning,style,performance,portability', '--library=posix', '-Iclients/c/include'],
   // Matters of taste, two POSIX functions that host programs may use, and false reports of pointers to an array end.
   ...['variableScope', 'redundantContinue', 'usleepCalled', 'strtokCalled', 'ctuPointerArith'].map(
@@ -23,10 +23,13 @@ const CPPCHECK_OPTIONS = [
   ),
 ];
 
+const C_OPTIONS = ['--language=c', '--std=c99'];
+const CPP_OPTIONS = ['--language=c++', '--std=c++11', '-Iclients/arduino/src'];
+
 function listCFiles(): string[] {
   return FOLDERS.flatMap((folder) =>
     readdirSync(folder, { recursive: true, encoding: 'utf8' })
-      .filter((path) => /\.[ch]$/.test(path) && !GENERATED.test(path))
+      .filter((path) => /\.(c|h|cpp|ino)$/.test(path) && !GENERATED.test(path))
       .map((path) => join(folder, path)),
   );
 }
@@ -59,7 +62,11 @@ export async function lintC(write: Write): Promise<boolean> {
   const sources = listCFiles().filter((path) => path.endsWith('.c'));
   const versioned = sources.filter((path) => readFileSync(path, 'utf8').includes('MBEDTLS_VERSION_MAJOR'));
   // Cppcheck tries both branches of an #ifdef, but not of a version comparison.
-  const runs = [sources, ...[3, 4].map((major) => [`-DMBEDTLS_VERSION_MAJOR=${major}`, ...versioned])];
+  const runs = [
+    [...C_OPTIONS, ...sources],
+    ...[3, 4].map((major) => [...C_OPTIONS, `-DMBEDTLS_VERSION_MAJOR=${major}`, ...versioned]),
+    [...CPP_OPTIONS, ...listCFiles().filter((path) => /\.(cpp|ino)$/.test(path))],
+  ];
   let passed = true;
   for (const args of runs) passed = (await succeeds('cppcheck', [...CPPCHECK_OPTIONS, ...args], write)) && passed;
   return passed || findingsAreAdvisory('cppcheck', write);

@@ -43,7 +43,7 @@ export const TEST_GROUPS: readonly TestGroup[] = [
     load: 'servers',
     paths: /^integration\/(backup\/|move\/|(archive(-minio)?|cluster|worker\/pooler|platform\/frozen-locks)\.)/,
   },
-  { name: 'C sanitizers', suite: 'release', load: 'servers', paths: /^\w+\/clients\/c\// },
+  { name: 'C sanitizers', suite: 'release', load: 'servers', paths: /^\w+\/clients\/(arduino|c)\// },
   { name: 'Python', suite: 'release', load: 'servers', paths: /^\w+\/clients\/python\// },
   { name: 'end-to-end', suite: 'full', load: 'platform', paths: /^e2e\// },
   {

@@ -10,7 +10,7 @@ const run = promisify(execFile);
 const LIBRARY = 'clients/c';
 const CACHE = join(tmpdir(), `telltale-c-build-${userInfo().uid}`);
 const STRICT = ['-std=c99', '-Wall', '-Wextra', '-Werror', '-g'];
-const SANITIZERS = ['-fsanitize=address,undefined', '-fno-sanitize-recover=all'];
+export const SANITIZERS = ['-fsanitize=address,undefined', '-fno-sanitize-recover=all'];
 
 interface BuildOptions {
   /** Extra compiler flags for `sources`, such as `-D` and `-I`. */

@@ -101,7 +101,10 @@ double Telltale::toDecimal(float value) {
 }
 
 bool Telltale::addReading(const String &name, double value, const String &unit, bool isBoolean) {
-  if (!isStarted) return refuse("dropping readings, because begin() has failed or was not called. Reset to see why.");
+  if (!isStarted) {
+    logNotStarted();
+    return false;
+  }
   const int error = queueReading(client, name, value, unit, isBoolean);
   if (error != 0) logInvalidReading(error, name, unit);
   const int64_t startUs = nowUs();

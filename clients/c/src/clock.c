@@ -47,13 +47,19 @@ bool tt_clock_update(telltale_client *client) {
   return clock->offset_us != 0;
 }
 
-/* Clears Unix times that were assigned by a clock which ingest would not have accepted. */
-static void clear_wrong_times(telltale_client *client) {
+/*
+ * Clears Unix times that were assigned by a clock which ingest would not have accepted. Times from before a restart
+ * differ by the drift of the sleep timer, and ingest may have stored them: they are wrong only if they lie ahead.
+ */
+static void clear_wrong_times(telltale_client *client, bool is_after_restart) {
   telltale_queue *queue = &client->queue;
+  int64_t now_us = tt_now(client);
   tt_lock(client);
   for (size_t at = 0; at < queue->used;) {
     tt_entry entry = tt_queue_entry(queue, at);
-    if (entry.offset_us != 0 && tt_distance(entry.offset_us, client->clock.offset_us) > MAX_SKEW_US) {
+    int64_t error_us = is_after_restart ? entry.start_us + entry.offset_us - (now_us + client->clock.offset_us)
+                                        : tt_distance(entry.offset_us, client->clock.offset_us);
+    if (entry.offset_us != 0 && error_us > MAX_SKEW_US) {
       entry.offset_us = 0;
       tt_queue_update(queue, at, &entry);
     }
@@ -65,15 +71,16 @@ static void clear_wrong_times(telltale_client *client) {
 bool tt_clock_set_server_time(telltale_client *client, int64_t server_us, int64_t monotonic_us) {
   telltale_clock *clock = &client->clock;
   if (!is_plausible(server_us)) return false;
+  bool is_first = clock->offset_us == 0;
   bool stepped = tt_distance(server_us - monotonic_us, clock->offset_us) > MAX_SKEW_US;
-  distrust_port_clock(client, clock->offset_us == 0 ? "using the server's clock: the device's is not synchronised"
-                                                    : "using the server's clock: the device's is wrong");
+  distrust_port_clock(client, is_first ? "using the server's clock: the device's is not synchronised"
+                                       : "using the server's clock: the device's is wrong");
   clock->offset_us = server_us - monotonic_us;
   clock->server_due_us = monotonic_us + SERVER_REFRESH_US;
   if (stepped) {
     /* A nonce from a clock far ahead, once accepted, would lock out the next boot. */
     clock->nonce = 0;
-    clear_wrong_times(client);
+    clear_wrong_times(client, is_first);
   }
   return true;
 }

@@ -8,7 +8,8 @@ extern "C" {
 
 #define ERASE_KEY                                                                                                      \
   "To erase the key, upload once with Tools > Erase All Flash Before Sketch Upload (PlatformIO: pio run -t erase)."
-#define ENROL_AGAIN "Use Replace hardware on the device's page, put its token in begin(), and erase the key. " ERASE_KEY
+#define ENROL_AGAIN                                                                                                    \
+  "Erase the key, and put a new token in begin(): from Replace hardware, if the device still exists. " ERASE_KEY
 
 namespace telltale_arduino {
 namespace {
@@ -50,6 +51,7 @@ struct {
   int64_t expiresUs;
 } printed[MAX_LINES];
 bool isOutagePrinted;
+String lastLine;
 
 } // namespace
 
@@ -65,8 +67,11 @@ bool logLine(const String &line) {
   *oldest = {checksum, timeUs + REPEAT_US};
   Serial.print("Telltale: ");
   Serial.println(line);
+  lastLine = line;
   return true;
 }
+
+void logNotStarted() { logLine(lastLine.length() > 0 ? lastLine : String("call begin() before add().")); }
 
 void logFromCore(const char *message) {
   if (strcmp(message, "recovered") == 0) return;

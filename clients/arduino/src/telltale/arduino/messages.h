@@ -10,6 +10,8 @@ namespace telltale_arduino {
 
 // Prints the line unless it was printed in the last five minutes. Returns whether it did.
 bool logLine(const String &line);
+// Repeats why begin failed, for somebody who opens the Serial Monitor later.
+void logNotStarted();
 void logFromCore(const char *message);
 void logInvalidReading(int error, const String &name, const String &unit);
 void logChangedDevice(const String &owner, const String &device);
