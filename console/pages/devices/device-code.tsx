@@ -37,14 +37,14 @@ export function DeviceCode(device: Omit<ExampleValues, 'ingestUrl'>) {
   const address = typed ?? suggested.data.value?.url ?? '';
   const isValid = /^https?:\/\//i.test(address) && URL.canParse(address);
   const values = isValid ? { ...device, ingestUrl: new URL(address).origin } : undefined;
-  const origin = suggested.data.value?.is_configured ? undefined : t.addressDerived;
+  const addressHint = suggested.data.value?.is_configured ? undefined : t.addressDerived;
   const [metric] = device.reading;
   return (
     <>
       {error !== undefined && <p role="alert">{describeError(error)}</p>}
       <TextField
         label={t.address}
-        hint={isValid ? origin : t.addressInvalid}
+        hint={isValid ? addressHint : t.addressInvalid}
         value={address}
         spellcheck={false}
         aria-invalid={!isValid}
@@ -57,7 +57,7 @@ export function DeviceCode(device: Omit<ExampleValues, 'ingestUrl'>) {
           {t.seismicNode}
         </a>
       )}
-      {values && !isMotion(metric) && <Examples values={values} />}
+      {values && !isMotion(metric) && <Examples values={values} suggestedUrl={suggested.data.value?.url ?? address} />}
       {values && (
         <details>
           <summary>{texts.value.lifeCycle.tryInShell}</summary>
@@ -73,10 +73,12 @@ export function DeviceCode(device: Omit<ExampleValues, 'ingestUrl'>) {
   );
 }
 
-function Examples({ values }: { readonly values: ExampleValues }) {
+function Examples({ values, suggestedUrl }: { readonly values: ExampleValues; readonly suggestedUrl: string }) {
   const t = deviceCodeTexts.value;
   const [client, setClient] = useState<(typeof CLIENTS)[number]>('Python');
   const { protocol, hostname } = new URL(values.ingestUrl);
+  // Typing another address does not turn on LAN access, so the advice stays.
+  const loopback = [hostname, new URL(suggestedUrl).hostname].find(isLoopback);
   const isSecure = protocol === 'https:';
   const clientLink = (
     <a href={PYTHON_CLIENT} download>
@@ -91,9 +93,9 @@ function Examples({ values }: { readonly values: ExampleValues }) {
         choices={CLIENTS.map((value) => ({ value, text: value }))}
         onChange={setClient}
       />
-      {client !== 'Python' && isLoopback(hostname) && (
+      {client !== 'Python' && loopback !== undefined && (
         <p class="flagged">
-          <Icon name="moderate" /> {t.loopback(hostname)}{' '}
+          <Icon name="moderate" /> {t.loopback(loopback)}{' '}
           <a href="/manual/get-started.html#lan-access" target="_blank">
             {t.lanAccess}
           </a>

@@ -32,6 +32,7 @@ export function FirstReading({ id, isRegistered }: FirstReadingProps) {
   };
   const { name, values = [], alert } = useResource(id, load, REFRESH_INTERVAL_MS).current() ?? {};
   const hasReported = values.length > 0;
+  const devicePage = `/devices/${devicePathSegment(id)}`;
   const probe = values.find(isThermometer);
   return (
     <div class={`wait${hasReported ? ' reported' : ''}`}>
@@ -47,7 +48,7 @@ export function FirstReading({ id, isRegistered }: FirstReadingProps) {
           <div class="next">
             {probe && <SetLimitsButton device={id} name={name ?? id} probe={probe} />}
             {!probe && !values.some(({ metric }) => isMotion(metric)) && <a href="/rules#add">{next.addRule}</a>}
-            <a href={`/devices/${devicePathSegment(id)}`}>{t.view}</a>
+            {location.pathname !== devicePage && <a href={devicePage}>{t.view}</a>}
           </div>
         </>
       )}

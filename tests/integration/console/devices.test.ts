@@ -127,7 +127,7 @@ test('devices are added by name in a row, with a position only if one is picked'
   await says(page, 'A board cannot reach 127.0.0.1');
   await fill(page, 'Address for readings', 'https://sensors.example.org/');
   await shows(page, /setCACert.*begin\("https:\/\/sensors.example.org", "camara-1", "te_[\w-]{43}"\)/, '.example-code');
-  assert.equal(await page.$('.example-code .flagged'), null);
+  await says(page, 'How to turn on LAN access');
   await press(page, 'Add another');
   await using _maps = await enableMaps(page);
   await press(page, 'Pick on map');
