@@ -44,7 +44,8 @@ export function addDeviceRoutes(
           return { device, ...secrets };
         });
       }),
-    getIngestAddress: async ({ request }) => successResult(ingestAddressForDevices(request.headers.host, config)),
+    getIngestAddress: ({ request }) =>
+      Promise.resolve(successResult(ingestAddressForDevices(request.headers.host, config))),
     listOnMap: async ({ actor, query }) => {
       const page = await listMapDevices(stores, actor, query);
       return page.ok ? { ...page, etag: mapEtag(page.value) } : page;
