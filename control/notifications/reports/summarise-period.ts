@@ -30,9 +30,11 @@ export async function selectDevices(
 ): Promise<Outcome<string[]>> {
   const checked = await checkSelection(database, actor, { device: devices });
   if (!checked.ok) return checked;
+  // A report on all devices leaves out the demo's, unless there are no others.
   const { rows } = await database.query<{ id: string }>(
     `SELECT id FROM devices d WHERE ${deviceVisibleSql('$1')} AND (retired_at IS NULL OR retired_at > $4)
-       AND (id = ANY($2::text[]) OR tags && $3::text[] OR cardinality($2) + cardinality($3) = 0)
+       AND (id = ANY($2::text[]) OR tags && $3::text[] OR cardinality($2) + cardinality($3) = 0
+         AND (id NOT IN (TABLE demo_devices) OR NOT EXISTS (SELECT FROM devices WHERE id NOT IN (TABLE demo_devices))))
      ORDER BY id LIMIT ${MAX_REPORT_DEVICES + 1}`,
     [actor.zones, devices, tags, new Date(fromMs)],
   );

@@ -11,6 +11,7 @@ import { applyRules } from '../../../control/alerting/rules/apply-rules.ts';
 import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
 import { listRules } from '../../../control/alerting/rules/visible-rules.ts';
 import { parseRules } from '../../../control/alerting/rules/parse-rules.ts';
+import { selectDevices } from '../../../control/notifications/reports/summarise-period.ts';
 import { publishPageSettings } from '../../../control/residents/settings.ts';
 import { DAY_MS, MINUTE_MS } from '../../../core/time/units.ts';
 import { APPLIANCE_PLACEMENTS } from '../../../firmware-sim/appliances/appliances.ts';
@@ -199,6 +200,8 @@ test('an upgrade adds the fridge and the tank with rules for them alone, and lea
     ['demo-tank-low v1', ['demo-52-tank']],
   ];
   assert.deepEqual(await scopes(), upgraded);
+  const reported = valueOf(await selectDevices(stores, ADMIN, { devices: [], tags: [] }, 0));
+  assert.deepEqual(reported, ['fridge', 'tank']);
 
   valueOf(await deleteRule(stores, ADMIN, 'demo-tank-low'));
   for (const manifest of [previous, WITH_APPLIANCES]) valueOf(await installDemo(stores, ADMIN, manifest));
