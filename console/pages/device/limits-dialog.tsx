@@ -49,6 +49,8 @@ const PRESETS = ['fridge', 'freezer'] as const;
 export function SetLimitsButton(props: Pick<Props, 'device' | 'name' | 'probe'>) {
   const [isOpen, setOpen] = useState(false);
   const limits = useApi(rulesApi.listLimits, { params: { id: devicePathParam(props.device) } });
+  // The dialog reads the present limits only when it opens.
+  const isLoaded = limits.data.value !== undefined || limits.error.value !== undefined;
   const present = limits.data.value?.items.find(({ metric }) => metric === props.probe.metric);
   const close = (): void => {
     setOpen(false);
@@ -59,14 +61,8 @@ export function SetLimitsButton(props: Pick<Props, 'device' | 'name' | 'probe'>)
       <button type="button" class="btn" onClick={() => setOpen(true)}>
         {limitTexts.value.set}
       </button>
-      {isOpen && (
-        <LimitsDialog
-          key={present?.metric}
-          {...props}
-          band={present?.band}
-          wasAtOnce={present?.at_once}
-          onClose={close}
-        />
+      {isOpen && isLoaded && (
+        <LimitsDialog {...props} band={present?.band} wasAtOnce={present?.at_once} onClose={close} />
       )}
     </>
   );

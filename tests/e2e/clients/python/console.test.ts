@@ -51,7 +51,7 @@ test('one paste from the console leads to an alert, and works again for replaced
   await click(page, 'Set limits');
   await choose(page, 'Limits', 'Freezer');
   await click(page, 'Alert at once');
-  await shows(page, 'which alerts at once', 'dialog');
+  await shows(page, 'minus-15-at-once), which alerts at once', 'dialog');
   await click(page, 'Save');
   await shows(page, 'Limits saved');
   await appendFile(join(folder, 'sensor.py'), '# My edit\n');
