@@ -24,7 +24,7 @@ const CPPCHECK_OPTIONS = [
 ];
 
 const C_OPTIONS = ['--language=c', '--std=c99'];
-const CPP_OPTIONS = ['--language=c++', '--std=c++11', '-Iclients/arduino/src'];
+const CPP_OPTIONS = ['--language=c++', '--std=c++11', '-Iclients/arduino/src', '-DRTC_NOINIT_ATTR='];
 
 function listCFiles(): string[] {
   return FOLDERS.flatMap((folder) =>

@@ -27,6 +27,10 @@ uint64_t bootRtcUs;
 bool isWifiOn;
 bool isNoiseOn;
 
+size_t rtcSize() {
+  return reinterpret_cast<uintptr_t>(__stop_rtc_noinit) - reinterpret_cast<uintptr_t>(__start_rtc_noinit);
+}
+
 size_t readFile(const String &path, void *data, size_t capacity) {
   const int file = open(path.c_str(), O_RDONLY);
   if (file < 0) return 0;
@@ -44,12 +48,12 @@ size_t writeFile(const String &path, const void *data, size_t length) {
   return written;
 }
 
-// Not instrumented, because it reads RTC memory as a whole. The test resets the board only while it waits here.
+// Not instrumented, because it reads the unused stack. The test resets the board only while it waits here.
 __attribute__((no_sanitize_address)) const char *ask(const char *event, const char *argument = "") {
   static char answer[64];
   const uint8_t *deepest = stackTop - 32768;
   while (*deepest == UNUSED_STACK) deepest++;
-  writeFile("rtc", __start_rtc_noinit, __stop_rtc_noinit - __start_rtc_noinit);
+  writeFile("rtc", __start_rtc_noinit, rtcSize());
   printf("@%s %d %s\n", event, static_cast<int>(stackTop - deepest), argument);
   fflush(stdout);
   if (fgets(answer, sizeof answer, stdin) == nullptr) _exit(0);
@@ -64,7 +68,7 @@ int fillRandom(void *, unsigned char *output, size_t length) { return getrandom(
 
 void *runSketch(void *) {
   stackTop = static_cast<uint8_t *>(__builtin_frame_address(0));
-  readFile("rtc", __start_rtc_noinit, __stop_rtc_noinit - __start_rtc_noinit);
+  readFile("rtc", __start_rtc_noinit, rtcSize());
   ask("boot");
   bootRtcUs = rtcUs;
   setup();
@@ -78,7 +82,7 @@ int main() {
   memset(stack, UNUSED_STACK, sizeof stack);
   pthread_attr_t attributes;
   pthread_attr_init(&attributes);
-  pthread_attr_setstack(&attributes, stack, sizeof stack);
+  if (pthread_attr_setstack(&attributes, stack, sizeof stack) != 0) abort();
   pthread_t task;
   pthread_create(&task, &attributes, runSketch, nullptr);
   return pthread_join(task, nullptr);
