@@ -1,4 +1,4 @@
-"""Sends signed readings to Telltale, from CPython 3.9 or later and from MicroPython 1.23 or later.
+"""Sends signed readings to Telltale, from CPython 3.9 or later and from MicroPython.
 
     device = Device("http://192.168.1.5:8080", "kitchen", token="te_...", state="telltale.json")
     device.add("temperature", 21.5, "Cel")
@@ -26,7 +26,6 @@ if TYPE_CHECKING:
     _Point = tuple[int, int, int]
     _Reading = tuple[int, int, str, str]  # clock, time, the JSON of name and unit, the JSON of the value
 
-__version__ = "0.6.0"
 __all__ = ["Device"]
 
 _MICROPYTHON = sys.implementation.name == "micropython"
@@ -34,6 +33,7 @@ _SECOND = 1_000_000
 _TIMEOUT_S = 12
 _MAX_REPLY_BYTES = 8192
 _MAX_TEXT_LENGTH = 4096
+_MAX_UNIT_LENGTH = 32
 _PACK_BYTES = 2_500 if _MICROPYTHON else 25_000
 _KEY_ID = "1"
 
@@ -279,12 +279,12 @@ class _Queue:
     def is_empty(self) -> bool:
         return self._start == self._end
 
-    def take(self) -> "tuple[list[_Reading], int]":
-        """The oldest readings that fit a message, and the position to pass to `remove`."""
+    def take(self, size: int) -> "tuple[list[_Reading], int]":
+        """The oldest readings, about `size` bytes of them, and the position to pass to `remove`."""
         readings = []
         for reading, position in self.read():
             readings.append(reading)
-            if position - self._start >= _PACK_BYTES:
+            if position - self._start >= size:
                 return readings, position
         return readings, self._end
 
@@ -434,17 +434,30 @@ class _Clock:
 # --- HTTP
 
 _X509_V_FLAG_NO_CHECK_TIME = 0x200000
+_NOT_YET_VALID = "The certificate validity starts in the future"
+_LINE_BYTES = 128
+
+
+def _read_line(stream: "Any") -> str:
+    """The start of a line. MicroPython allocates the whole limit of a read, so the limit is small."""
+    start: bytes = stream.readline(_LINE_BYTES)
+    part = start
+    for _ in range(_MAX_REPLY_BYTES // _LINE_BYTES):
+        if not part or part.endswith(b"\n"):
+            break
+        part = stream.readline(_LINE_BYTES)
+    return start.decode().strip()
 
 
 class _Reply:
     def __init__(self, stream: "Any") -> None:
-        protocol, _, rest = stream.readline(256).decode().partition(" ")
+        protocol, _, rest = _read_line(stream).partition(" ")
         if not protocol.startswith("HTTP/"):
             raise ValueError("no HTTP reply")
         self.status = int(rest[:3])
         self.headers: dict[str, str] = {}
         for _ in range(100):
-            line = stream.readline(_MAX_REPLY_BYTES).decode().strip()
+            line = _read_line(stream)
             if not line:
                 break
             name, _, value = line.partition(":")
@@ -464,11 +477,68 @@ class _Reply:
             return bytes(stream.read(min(int(self.headers.get("content-length", _MAX_REPLY_BYTES)), _MAX_REPLY_BYTES)))
         body = b""
         while True:
-            size = int(stream.readline(64).decode().split(";")[0].strip(), 16)
+            size = int(_read_line(stream).split(";")[0], 16)
             if size <= 0 or len(body) + size > _MAX_REPLY_BYTES:
                 return body
             body += stream.read(size)
             stream.read(2)
+
+
+class _CPythonTls:
+    """Verifies a certificate's authority and name, and its dates unless the clock is not set."""
+
+    def __init__(self, ca: "str | None") -> None:
+        import ssl
+
+        self._context: Any = ssl.create_default_context(cafile=ca)
+
+    def open(self, connect: "Callable[[], Any]", host: str) -> "Any":
+        self._context.verify_flags &= ~_X509_V_FLAG_NO_CHECK_TIME
+        if _wall_time() < _EARLIEST:
+            self._context.verify_flags |= _X509_V_FLAG_NO_CHECK_TIME
+        return self._context.wrap_socket(connect(), server_hostname=host)
+
+
+class _MicroPythonTls:
+    """The same, though Mbed TLS always checks the dates. It does list everything that is wrong with a certificate:
+    if that is only the date, the next connections accept exactly that certificate."""
+
+    def __init__(self, ca: str) -> None:
+        import tls  # type: ignore[import-not-found]
+
+        self._module = tls
+        self._context = tls.SSLContext(tls.PROTOCOL_TLS_CLIENT)
+        with open(ca, "rb") as file:
+            self._context.load_verify_locations(file.read())
+        self._context.verify_callback = self._see
+        self._seen: bytes | None = None
+        self._pinned: bytes | None = None
+
+    def open(self, connect: "Callable[[], Any]", host: str) -> "Any":
+        is_unset = _wall_time() < _EARLIEST
+        if self._pinned is None or not is_unset:
+            try:
+                return self._handshake(connect(), host, self._module.CERT_REQUIRED)
+            except ValueError as error:
+                if not is_unset or str(error).strip() != _NOT_YET_VALID or self._seen is None:
+                    raise
+                self._pinned = self._seen
+        stream = self._handshake(connect(), host, self._module.CERT_OPTIONAL)
+        if self._seen != self._pinned:
+            self._pinned = None
+            stream.close()
+            raise ValueError("the certificate has changed, and is checked again at the next flush")
+        return stream
+
+    def _handshake(self, connection: "Any", host: str, mode: int) -> "Any":
+        self._seen = None
+        self._context.verify_mode = mode
+        return self._context.wrap_socket(connection, server_hostname=host)
+
+    def _see(self, certificate: bytes, depth: int) -> int:
+        if depth == 0:
+            self._seen = _sha256(certificate)
+        return 0
 
 
 class _Server:
@@ -479,11 +549,11 @@ class _Server:
         if parts is None or url != url.strip() or not 0 < int(parts.group(5) or 1) < 65536:
             raise ValueError(f"{json.dumps(url)} is not valid: write it like http://192.168.1.5:8080, without a path")
         self.url = url
-        self._is_secure = parts.group(1) == "https"
+        is_secure = parts.group(1) == "https"
         self._authority = parts.group(2) + (parts.group(4) or "")
         self._host = parts.group(3) or parts.group(2)
-        self._port = int(parts.group(5) or (443 if self._is_secure else 80))
-        self._tls = self._trust(ca) if self._is_secure else None
+        self._port = int(parts.group(5) or (443 if is_secure else 80))
+        self._tls = self._trust(ca) if is_secure else None
         self.sent_at = 0
 
     def request(self, path: str, headers: str = "", body: "str | None" = None) -> _Reply:
@@ -491,14 +561,14 @@ class _Server:
         message = f"GET {head}\r\n" if body is None else f"POST {head}Content-Length: {len(body)}\r\n\r\n{body}"
         opened: list[Any] = []
         try:
-            stream = self._connect(opened)
+            stream = self._open_stream(opened)
             self.sent_at = _wall_time()
             stream.write(message.encode())
             if not _MICROPYTHON:
                 stream.flush()
             return _Reply(stream)
         except (OSError, ValueError) as error:
-            raise _FlushError(self._explain(str(error).strip()))
+            raise _FlushError(self._explain(" ".join(str(error).split())))
         finally:
             for each in reversed(opened):
                 try:
@@ -509,54 +579,46 @@ class _Server:
     def _explain(self, cause: str) -> str:
         if "certificate" not in cause.lower():
             return f"no reply from {self.url} ({cause}). Check the address and the network, and that Telltale runs"
-        fix = 'Check the host name, and pass the certificate of its authority as ca="ca.pem"'
-        if _MICROPYTHON and _wall_time() < _EARLIEST:
-            fix = "Set the clock first, with ntptime.settime()"
+        fix = 'Check the host name and the clock, and pass the certificate of its authority as ca="ca.pem"'
         return f"the certificate of {self.url} is not trusted ({cause}). {fix}"
 
     @staticmethod
-    def _trust(ca: "str | None") -> "Any":
-        import ssl
-
+    def _trust(ca: "str | None") -> "_CPythonTls | _MicroPythonTls":
         if ca is None and _MICROPYTHON:
-            raise ValueError('MicroPython knows no certificate authorities: pass the server\'s as ca="ca.pem"')
+            raise ValueError('MicroPython knows no certificate authorities: pass your server\'s as ca="ca.pem"')
         try:
-            if not _MICROPYTHON:
-                return ssl.create_default_context(cafile=ca)
-            context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-            context.verify_mode = ssl.CERT_REQUIRED
-            context.load_verify_locations(cafile=ca)
-            return context
+            return _MicroPythonTls(str(ca)) if _MICROPYTHON else _CPythonTls(ca)
         except (OSError, ValueError) as error:
             raise ValueError(f"cannot read {ca} ({error}): ca must name a file with a PEM certificate")
 
-    def _connect(self, opened: "list[Any]") -> "Any":
-        addresses = socket.getaddrinfo(self._host, self._port, 0, socket.SOCK_STREAM)
-        for index, (family, kind, _, _, address) in enumerate(addresses):
-            try:
-                opened.append(socket.socket(family, kind))
-                opened[-1].settimeout(_TIMEOUT_S)
-                opened[-1].connect(address)
-                break
-            except OSError:
-                if index == len(addresses) - 1:
-                    raise
-        if self._tls is not None:
-            opened.append(self._secure(opened[-1], self._tls))
+    def _open_stream(self, opened: "list[Any]") -> "Any":
+        if self._tls is None:
+            self._connect(opened)
+        else:
+            opened.append(self._tls.open(lambda: self._connect(opened), self._host))
         if not _MICROPYTHON:
             opened.append(opened[-1].makefile("rwb"))
         return opened[-1]
 
-    def _secure(self, connection: "Any", context: "Any") -> "Any":
-        if not _MICROPYTHON:
-            # A clock that is not set cannot judge a certificate's dates. Its authority and name are still checked.
-            context.verify_flags &= ~_X509_V_FLAG_NO_CHECK_TIME
-            if _wall_time() < _EARLIEST:
-                context.verify_flags |= _X509_V_FLAG_NO_CHECK_TIME
-        return context.wrap_socket(connection, server_hostname=self._host)
+    def _connect(self, opened: "list[Any]") -> "Any":
+        failure = OSError("the name has no address")
+        for family, kind, _, _, address in socket.getaddrinfo(self._host, self._port, 0, socket.SOCK_STREAM):
+            try:
+                opened.append(socket.socket(family, kind))
+                opened[-1].settimeout(_TIMEOUT_S)
+                opened[-1].connect(address)
+                return opened[-1]
+            except OSError as error:
+                failure = error
+        raise failure
 
 
 # --- The device
+
+
+def _senml_pack(readings: "list[_Reading]") -> bytes:
+    records = (f'{metric},{value},"t":{at // _SECOND}.{at % _SECOND:06d}' for _, at, metric, value in readings)
+    return ("[" + ",".join("{" + record + "}" for record in records) + "]").encode()
 
 
 def _print_message(message: str) -> None:
@@ -617,8 +679,8 @@ class Device:
             raise TypeError(f"the value of {name} is a {type(value).__name__}: pass a number, True, False or text")
         metric = f'"n":"{name}"'
         if unit:
-            if not isinstance(unit, str):
-                raise TypeError(f'the unit of {name} must be text, as in add("temperature", 21.5, "Cel")')
+            if not isinstance(unit, str) or len(unit) > _MAX_UNIT_LENGTH:
+                raise TypeError(f'the unit of {name} must be a short text, as in add("temperature", 21.5, "Cel")')
             metric += ',"u":' + json.dumps(unit)
         clock, moment = self._clock.stamp()
         overflowed = self._queue.overflowed
@@ -777,8 +839,6 @@ class Device:
         self._log(f"enrolled as {self._id}; the key is in {self._path}")
 
     def _post(self, readings: "list[_Reading]", api_key: str) -> _Reply:
-        records = [f'{metric},{value},"t":{at // _SECOND}.{at % _SECOND:06d}' for _, at, metric, value in readings]
-        content = _base64url(("[" + ",".join(["{" + record + "}" for record in records]) + "]").encode())
         # An earlier run with a faster clock may have used higher nonces.
         for lead_s in (0, 2, 32, 512):
             created, microseconds = divmod(self._clock.unix(self._ask_time), _SECOND)
@@ -791,8 +851,8 @@ class Device:
                 "cty": "application/senml+json",
                 "typ": "telemetry",
             }
-            signed = _base64url(json.dumps(header).encode()) + "." + content
-            envelope = signed + "." + _base64url(self._signing_key().sign(signed.encode()))
+            envelope = _base64url(json.dumps(header).encode()) + "." + _base64url(_senml_pack(readings))
+            envelope += "." + _base64url(self._signing_key().sign(envelope.encode()))
             headers = f"X-API-Key: {api_key}\r\nContent-Type: application/jose\r\n"
             reply = self._server.request("/v1/telemetry", headers, envelope)
             if reply.code not in ("nonce-too-old", "replay-detected"):
@@ -801,10 +861,19 @@ class Device:
 
     def _send_queue(self) -> bool:
         is_complete = True
+        size = _PACK_BYTES
         while not self._queue.is_empty():
             self._clock.unix(self._ask_time)
-            readings, position = self._queue.take()
-            is_complete = self._send(readings) and is_complete
+            try:
+                readings, position = self._queue.take(size)
+                is_complete = self._send(readings) and is_complete
+            except MemoryError:
+                # Otherwise a backlog would stop a small board again after every restart.
+                if size == 0:
+                    raise
+                readings = []
+                size //= 2
+                continue
             self._queue.remove(position)
             if self._queue.overflowed > self._reported_overflow:
                 self._reported_overflow = self._queue.overflowed
