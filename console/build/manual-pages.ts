@@ -6,6 +6,12 @@ import type { Plugin } from 'vite';
 
 const ROOT = fileURLToPath(new URL('../../', import.meta.url));
 const FOLDER = 'manual';
+/** The pages outside docs/, with their paths in the manual. */
+const READMES = new Map([
+  ['README.md', 'index.html'],
+  ['clients/arduino/README.md', 'arduino.html'],
+  ['clients/python/README.md', 'python.html'],
+]);
 
 interface ManualPage {
   /** Path of the Markdown file in the repository, such as `docs/rules.md`. */
@@ -16,7 +22,7 @@ interface ManualPage {
 
 /** Maps a repository path to its path in the manual; undefined if the file is not a manual page. */
 export function findManualPath(source: string): string | undefined {
-  if (source === 'README.md') return 'index.html';
+  if (READMES.has(source)) return READMES.get(source);
   return source.startsWith('docs/') && source.endsWith('.md') ? source.slice(5).replace(/\.md$/, '.html') : undefined;
 }
 
@@ -24,7 +30,7 @@ function findPages(): readonly ManualPage[] {
   const docs = readdirSync(`${ROOT}docs`, { recursive: true, encoding: 'utf8' }).map((name) =>
     posix.join('docs', name.replaceAll('\\', '/')),
   );
-  return ['README.md', ...docs].flatMap((source) => {
+  return [...READMES.keys(), ...docs].flatMap((source) => {
     const target = findManualPath(source);
     return target === undefined ? [] : [{ source, target }];
   });

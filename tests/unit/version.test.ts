@@ -14,6 +14,7 @@ const COPIES: readonly (readonly [files: readonly string[], pattern: RegExp])[] 
   [['package-lock.json'], /"name": "telltale",\s+"version": "(.+)"/g],
   [['clients/js/package.json', 'clients/c/library.json', 'clients/arduino/library.json'], /^ {2}"version": "(.+)"/gm],
   [['clients/arduino/library.properties'], /^version=(.+)/gm],
+  [['clients/python/pyproject.toml'], /^version = "(.+)"/gm],
   [['clients/c/idf_component.yml'], /^version: (.+)/gm],
   [['clients/c/ports/linux/node/version.c'], /define NODE_VERSION "(.+)"/g],
   [['clients/c/ports/esp-idf/seismic-node/main/Kconfig.projbuild'], /"Firmware version"\s+default "(.+)"/g],

@@ -35,6 +35,13 @@ test('the manual has a valid example of every channel type', () => {
   assert.deepEqual(new Set(kinds), new Set(CHANNEL_TYPES));
 });
 
+test("the manual's script and sketch are the examples that the console fills in", () => {
+  const page = readFileSync('docs/build-a-sensor.md', 'utf8');
+  for (const file of ['python/examples/thermometer.py', 'arduino/examples/Thermometer/Thermometer.ino']) {
+    assert.ok(page.includes(readFileSync(`clients/${file}`, 'utf8')), file);
+  }
+});
+
 /** What a page writes as code: lines of its blocks, and words between backticks. */
 function findCode(page: string): readonly string[] {
   const text = readFileSync(page, 'utf8');
