@@ -8,8 +8,8 @@ export function findPages(): readonly string[] {
   const docs = readdirSync('docs', { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.md'))
     .map((name) => join('docs', name));
-  const others = ['.', 'clients/js', 'console', 'control', 'testbed', 'tests'].map((folder) =>
-    join(folder, 'README.md'),
+  const others = ['.', 'clients/arduino', 'clients/js', 'clients/python', 'console', 'control', 'testbed', 'tests'].map(
+    (folder) => join(folder, 'README.md'),
   );
   return [...others, 'CHANGELOG.md', 'CONTRIBUTING.md', 'SECURITY.md', ...docs];
 }

@@ -60,7 +60,10 @@ async function change(write: (registry: Registry) => Promise<unknown>): Promise<
 }
 
 async function readCertificate(name: string) {
-  return { key: await readFile(certificates.path(`${name}.key`)), cert: await readFile(certificates.path(`${name}.pem`)) };
+  return {
+    key: await readFile(certificates.path(`${name}.key`)),
+    cert: await readFile(certificates.path(`${name}.pem`)),
+  };
 }
 
 /** A device's folder, token and link to ingest. */
@@ -164,21 +167,25 @@ for (const python of PYTHONS) {
     });
   }
 
-  test(`${python}: an expired certificate, or one of another authority or name, gets no request`, { skip }, async () => {
-    for (const [certificate, ca, clock] of [
-      ['server', 'stranger', 0],
-      ['elsewhere', 'ca', 0],
-      ['server', 'stranger', aheadTo1970()],
-      ['elsewhere', 'ca', aheadTo1970()],
-      ['server', 'ca', 400 * DAY_S],
-    ] as const) {
-      await using board = await openBoard(python, certificate);
-      await using device = await board.boot(clock, `, ca="${certificates.path(`${ca}.pem`)}"`);
-      assert.equal(await device.evaluate('d.flush()'), false);
-      assert.match(device.log.join(), /the certificate of https:\/\/localhost:\d+ is not trusted/);
-      assert.deepEqual(board.proxy.forwarded, []);
-    }
-  });
+  test(
+    `${python}: an expired certificate, or one of another authority or name, gets no request`,
+    { skip },
+    async () => {
+      for (const [certificate, ca, clock] of [
+        ['server', 'stranger', 0],
+        ['elsewhere', 'ca', 0],
+        ['server', 'stranger', aheadTo1970()],
+        ['elsewhere', 'ca', aheadTo1970()],
+        ['server', 'ca', 400 * DAY_S],
+      ] as const) {
+        await using board = await openBoard(python, certificate);
+        await using device = await board.boot(clock, `, ca="${certificates.path(`${ca}.pem`)}"`);
+        assert.equal(await device.evaluate('d.flush()'), false);
+        assert.match(device.log.join(), /the certificate of https:\/\/localhost:\d+ is not trusted/);
+        assert.deepEqual(board.proxy.forwarded, []);
+      }
+    },
+  );
 
   test(`${python}: a device without a clock checks a changed certificate too`, { skip }, async () => {
     await using board = await openBoard(python, 'server');
@@ -197,7 +204,9 @@ for (const python of PYTHONS) {
     await using device = board.start();
     await device.run(`d = Device("http://127.0.0.1:${platform.port}", "${board.id}", token="${board.token}")`);
     const text = 'caña "€"\t\n\\ 🌡';
-    await device.run(`d.add("a", 1, "m"); d.add("b", -0.25); d.add("door", True); d.add("note", ${JSON.stringify(text)})`);
+    await device.run(
+      `d.add("a", 1, "m"); d.add("b", -0.25); d.add("door", True); d.add("note", ${JSON.stringify(text)})`,
+    );
     assert.equal(await device.evaluate('d.flush()'), true, device.log.join('\n'));
     await eventually(async () => assert.equal((await board.stored()).length, 4));
     await device.run(`
@@ -259,40 +268,50 @@ for n in range(2, 40):
     const stored = await board.stored();
     const values = stored.map(({ value }) => value);
     // The time of the second is a guess.
-    assert.deepEqual([values.slice(0, 2).sort(), values.slice(2)], [[1, 2], [3, 4, 5, 6, 5, 6, 5, 6]]);
+    assert.deepEqual(
+      [values.slice(0, 2).sort(), values.slice(2)],
+      [
+        [1, 2],
+        [3, 4, 5, 6, 5, 6, 5, 6],
+      ],
+    );
     for (const { ms } of stored) assertBetween(ms, from - 1000, Date.now());
   });
 
-  test(`${python}: a refusal is logged with its fix, is not repeated at once, and loses nothing`, { skip }, async () => {
-    await using board = await openBoard(python);
-    const refusal = async (token: string): Promise<string> => {
-      await using device = board.start();
-      await device.run(`d = Device("${board.proxy.url}", "${board.id}", token="${token}"); d.add("n", 1)`);
-      assert.equal(await device.evaluate('d.flush()'), false);
-      const requests = board.proxy.forwarded.length;
-      assert.deepEqual([await device.evaluate('d.flush()'), board.proxy.forwarded.length], [false, requests]);
-      return device.log.join('\n');
-    };
-    assert.match(await refusal('te_...'), /^telltale: an enrolment token is needed/);
-    assert.match(await refusal(`te_${'A'.repeat(43)}`), /expired or for another device: create a new one/);
-    const flush = async (): Promise<void> => {
-      await using device = await board.boot();
-      assert.equal(await device.evaluate('d.flush()'), true, device.log.join('\n'));
-    };
-    await flush();
-    assert.equal((await board.stored()).length, 2);
-    await change((registry) => registry.disableDevice(board.id));
-    // Ingest accepts readings until it has learnt of the change.
-    assert.match(await eventually(() => refusal('')), /Enable the device/);
-    const before = (await board.stored()).length;
-    await change((registry) => registry.enableDevice(board.id));
-    await eventually(flush);
-    assert.equal((await board.stored()).length, before + 1);
+  test(
+    `${python}: a refusal is logged with its fix, is not repeated at once, and loses nothing`,
+    { skip },
+    async () => {
+      await using board = await openBoard(python);
+      const refusal = async (token: string): Promise<string> => {
+        await using device = board.start();
+        await device.run(`d = Device("${board.proxy.url}", "${board.id}", token="${token}"); d.add("n", 1)`);
+        assert.equal(await device.evaluate('d.flush()'), false);
+        const requests = board.proxy.forwarded.length;
+        assert.deepEqual([await device.evaluate('d.flush()'), board.proxy.forwarded.length], [false, requests]);
+        return device.log.join('\n');
+      };
+      assert.match(await refusal('te_...'), /^telltale: an enrolment token is needed/);
+      assert.match(await refusal(`te_${'A'.repeat(43)}`), /expired or for another device: create a new one/);
+      const flush = async (): Promise<void> => {
+        await using device = await board.boot();
+        assert.equal(await device.evaluate('d.flush()'), true, device.log.join('\n'));
+      };
+      await flush();
+      assert.equal((await board.stored()).length, 2);
+      await change((registry) => registry.disableDevice(board.id));
+      // Ingest accepts readings until it has learnt of the change.
+      assert.match(await eventually(() => refusal('')), /Enable the device/);
+      const before = (await board.stored()).length;
+      await change((registry) => registry.enableDevice(board.id));
+      await eventually(flush);
+      assert.equal((await board.stored()).length, before + 1);
 
-    await writeFile(board.path('telltale.json'), '{"key":"12');
-    await using device = board.start();
-    await assert.rejects(device.run(`Device("${board.proxy.url}", "${board.id}")`), /telltale.json is damaged/);
-  });
+      await writeFile(board.path('telltale.json'), '{"key":"12');
+      await using device = board.start();
+      await assert.rejects(device.run(`Device("${board.proxy.url}", "${board.id}")`), /telltale.json is damaged/);
+    },
+  );
 }
 
 test('MicroPython: a backlog goes in smaller packs when memory is short', { skip }, async () => {
