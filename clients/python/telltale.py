@@ -43,7 +43,7 @@ _BASE62 = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 
 # Slow enough never to be blocked for repeated failures.
 _REFUSAL_WAIT_S = 60
-_START_AGAIN = "If the device was deleted or replaced, delete {state} and start again with a new token"
+_START_AGAIN = "Check the address. If the device was deleted or replaced, or its key revoked, pass a new token"
 _FIXES = {
     "enrolment-token-invalid": "The token is unknown, used, expired or for another device: create a new one",
     "device-exists": "Choose another id, or replace the device's hardware in the console to get a token for it",
@@ -58,6 +58,10 @@ _FIXES = {
 
 class _FlushError(Exception):
     """Ends a flush. Its text gives the cause and the fix."""
+
+
+class _KeyRefusedError(_FlushError):
+    pass
 
 
 def _base64url(data: bytes) -> str:
@@ -173,9 +177,13 @@ class _OpenSslKey:
         return _bytes_of(*self._decode(self._key.sign(message, self._algorithm)))
 
 
-def _derive_api_key(token: str, device_id: str, seed: str) -> str:
-    """The API key that an enrolment with this seed returns."""
-    lines = f"telltale-api-key-v1\n{token}\n{device_id}\n{seed}\n".encode()
+def _api_key_seed(secret: str) -> str:
+    return _base64url(_sha256(("telltale-api-key-seed" + secret).encode()))
+
+
+def _derive_api_key(token: str, device_id: str, secret: str) -> str:
+    """The API key that an enrolment with this token and private key returns."""
+    lines = f"telltale-api-key-v1\n{token}\n{device_id}\n{_api_key_seed(secret)}\n".encode()
     digests = _sha256(lines + b"0") + _sha256(lines + b"1")
     text = "".join([_BASE62[each % 62] for each in digests[:42]])
     body = "tt_" + text[:12] + "_" + text[12:]
@@ -616,6 +624,10 @@ class _Server:
 # --- The device
 
 
+def _is_token(text: str) -> bool:
+    return len(text) == 46 and text.startswith("te_") and all(each in _BASE62 + "_-" for each in text)
+
+
 def _senml_pack(readings: "list[_Reading]") -> bytes:
     records = (f'{metric},{value},"t":{at // _SECOND}.{at % _SECOND:06d}' for _, at, metric, value in readings)
     return ("[" + ",".join("{" + record + "}" for record in records) + "]").encode()
@@ -628,8 +640,8 @@ def _print_message(message: str) -> None:
 class Device:
     """A sensor with its key and its queue. Use it from one thread at a time.
 
-    `state` names the file for the key; the queue, of at most `queue_bytes`, is beside it. `token` is needed only until
-    the device has enrolled. `ca` names a PEM file to trust instead of the system's authorities. `log` gets a line for
+    `state` names the file for the key; the queue, of at most `queue_bytes`, is beside it. `token` is needed only to
+    enrol. `ca` names a PEM file to trust instead of the system's authorities. `log` gets a line for
     each problem and recovery.
     """
 
@@ -646,7 +658,7 @@ class Device:
         _require_name("the device id", device_id, 128, ":._-")
         self._server = _Server(url, ca)
         self._id = device_id
-        self._token = token
+        self._token = (token or "").strip()
         self._path = str(state)
         self._log = log
         self._lock = _lock_file(self._path)
@@ -697,9 +709,7 @@ class Device:
             return False
         self._pause = (0, 0)
         try:
-            if "api_key" not in self._state:
-                self._enrol()
-            is_complete = self._send_queue()
+            is_complete = self._enrol_and_send()
         except _FlushError as error:
             if str(error) != self._failure:
                 self._log(f"{error}. Readings stay queued.")
@@ -709,6 +719,22 @@ class Device:
             self._log("recovered")
             self._failure = None
         return is_complete
+
+    def _enrol_and_send(self) -> bool:
+        if "api_key" in self._state:
+            try:
+                return self._send_queue()
+            except _KeyRefusedError:
+                is_spent = _derive_api_key(self._token, self._id, self._state["key"]) == self._state["api_key"]
+                if is_spent or not _is_token(self._token):
+                    raise
+            _replace_file(self._path + ".old", [json.dumps(self._state).encode()])
+            self._log(f"the key was refused, so the device enrols with its new token. {self._path}.old has the old key")
+            self._state = {}
+            self._key = None
+            self._pause = (0, 0)
+        self._enrol()
+        return self._send_queue()
 
     def _warn(self, message: str, subject: "str | None" = None) -> None:
         """At most once a minute for each subject."""
@@ -777,21 +803,19 @@ class Device:
         self._pause = (_ticks_ms(), min(pause_s, 86_400 if code else _REFUSAL_WAIT_S) * 1000)
         if code == "timestamp-skew":
             self._clock.distrust()
-        return _FlushError(text)
+        return _KeyRefusedError(text) if _FIXES.get(code) == _START_AGAIN else _FlushError(text)
 
     def _enrol(self) -> None:
         if "unconfirmed" in self._state and self._confirm_enrolment():
             return
-        token = (self._token or "").strip()
-        if len(token) != 46 or not token.startswith("te_") or any(each not in _BASE62 + "_-" for each in token):
+        token = self._token
+        if not _is_token(token):
             raise _FlushError("an enrolment token is needed: te_ and 43 characters. Add the device in the console")
         created = self._clock.unix(self._ask_time) // _SECOND
         # The server has just answered, so an ESP32's radio is on, which its random numbers need.
         secret = self._state.get("key") or hex(int.from_bytes(os.urandom(40), "big") % (_N - 1) + 1)[2:]
-        seed = _base64url(_sha256(("telltale-api-key-seed" + secret).encode()))
-        api_key = _derive_api_key(token, self._id, seed)
         may_be_enrolled = "unconfirmed" in self._state
-        self._save_state(secret, unconfirmed=api_key)
+        self._save_state(secret, unconfirmed=_derive_api_key(token, self._id, secret))
         key = self._signing_key()
         public_key = _base64url(b"\x04" + _bytes_of(*key.public_point()))
         claim = [_base64url(_sha256(token.encode())), self._id, _KEY_ID, public_key, str(created)]
@@ -803,7 +827,7 @@ class Device:
             "public_key": public_key,
             "created": created,
             "signature": _base64url(proof),
-            "api_key_seed": seed,
+            "api_key_seed": _api_key_seed(secret),
         }
         reply = self._server.request("/v1/enrolments", "Content-Type: application/json\r\n", json.dumps(fields))
         if reply.fields.get("state") == "done":

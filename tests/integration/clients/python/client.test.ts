@@ -3,6 +3,8 @@ import { appendFile, readFile, stat, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { replaceHardware } from '../../../../control/fleet/enrolment/replace-hardware.ts';
+import { ADMIN, valueOf } from '../../../../testbed/registry/control.ts';
 import { Registry } from '../../../../testbed/registry/registry.ts';
 import { thresholdRule } from '../../../../testbed/registry/threshold-rule.ts';
 import { openScratchFolder } from '../../../../testbed/stack/scratch-folder.ts';
@@ -313,6 +315,26 @@ for n in range(2, 40):
     },
   );
 }
+
+test('a device whose key is revoked enrols again, but only with a new token', { skip }, async () => {
+  await using board = await openBoard('MicroPython');
+  const send = async (token: string) => {
+    await using device = board.start();
+    await device.run(`d = Device("${board.proxy.url}", "${board.id}", token="${token}"); d.add("n", 1)`);
+    return [await device.evaluate('d.flush()'), device.log.join('\n')] as const;
+  };
+  await send(board.token);
+  const key = await readFile(board.path('telltale.json'), 'utf8');
+  const replaced = valueOf(await replaceHardware(platform.stores, ADMIN, board.id));
+  await projectNow(platform.stores, createProjector(platform.stores));
+  await eventually(async () => assert.match((await send(board.token))[1], /pass a new token/));
+  assert.equal(await readFile(board.path('telltale.json'), 'utf8'), key);
+  const before = (await board.stored()).length;
+  const [isAccepted, log] = await send(replaced.token);
+  assert.equal(isAccepted, true, log);
+  assert.equal((await board.stored()).length, before + 2);
+  assert.equal(await readFile(board.path('telltale.json.old'), 'utf8'), key);
+});
 
 test('MicroPython: a backlog goes in smaller packs when memory is short', { skip }, async () => {
   await using board = await openBoard('MicroPython');
