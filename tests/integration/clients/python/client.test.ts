@@ -330,7 +330,7 @@ test('a device whose key is revoked enrols again, but only with a new token', { 
   await eventually(async () => assert.match((await send(board.token))[1], /pass a new token/));
   assert.equal(await readFile(board.path('telltale.json'), 'utf8'), key);
   const before = (await board.stored()).length;
-  const [isAccepted, log] = await send(replaced.token);
+  const [isAccepted, log] = await send(replaced.result.token);
   assert.equal(isAccepted, true, log);
   assert.equal((await board.stored()).length, before + 2);
   assert.equal(await readFile(board.path('telltale.json.old'), 'utf8'), key);
