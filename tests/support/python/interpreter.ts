@@ -29,9 +29,9 @@ export interface Interpreter extends AsyncDisposable {
   /** Throws what Python raises. */
   evaluate(expression: string): Promise<unknown>;
   /** Runs statements until their end, or their first sleep. */
-  run(code: string): Promise<void>;
+  run(code: string): Promise<unknown>;
   /** Ends a sleep, and runs until the next. */
-  wake(): Promise<void>;
+  wake(): Promise<unknown>;
 }
 
 /** Disposing of the interpreter kills it, without a chance to save anything. */
@@ -58,8 +58,8 @@ export function startInterpreter(python: Python, cwd: string, env: NodeJS.Proces
   return {
     log,
     evaluate,
-    run: async (code) => void (await evaluate(`run(${JSON.stringify(code)})`)),
-    wake: async () => void (await evaluate('wake')),
+    run: (code) => evaluate(`run(${JSON.stringify(code)})`),
+    wake: () => evaluate('wake'),
     [Symbol.asyncDispose]: async () => {
       child.kill('SIGKILL');
       await closed;

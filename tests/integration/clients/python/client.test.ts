@@ -122,7 +122,7 @@ for (const python of PYTHONS) {
         .replace('"kitchen"', `"${board.id}"`)
         .replace('"te_..."', `"${board.token}", ca="${certificates.path('ca.pem')}"`);
       const rounds: (readonly [from: number, to: number])[] = [];
-      const round = async (act: () => Promise<void>): Promise<void> => {
+      const round = async (act: () => Promise<unknown>): Promise<void> => {
         const from = Date.now();
         await act();
         rounds.push([from, Date.now()]);
