@@ -44,6 +44,7 @@ _BASE62 = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
 # Slow enough never to be blocked for repeated failures.
 _REFUSAL_WAIT_S = 60
 _START_AGAIN = "Check the address. If the device was deleted or replaced, or its key revoked, pass a new token"
+_PENDING = "the server has not finished the enrolment yet. If this lasts, run telltale doctor there"
 _FIXES = {
     "enrolment-token-invalid": "The token is unknown, used, expired or for another device: create a new one",
     "device-exists": "Choose another id, or replace the device's hardware in the console to get a token for it",
@@ -667,7 +668,6 @@ class Device:
         self._clock = _Clock(self._queue)
         self._key: _BuiltInKey | _OpenSslKey | None = None
         self._nonce = 0
-        self._pending: str | None = None
         self._pause = (0, 0)  # its start in ticks, and its length in milliseconds
         self._logged: dict[str, int] = {}
         self._failure: str | None = None
@@ -833,8 +833,8 @@ class Device:
         if reply.fields.get("state") == "done":
             self._finish_enrolment()
         elif reply.fields.get("state") == "pending":
-            self._pending = reply.headers.get("location")
-            raise _FlushError("the server has not finished the enrolment yet")
+            self._save_state(secret, unconfirmed=self._state["unconfirmed"], pending=reply.headers.get("location", ""))
+            raise _FlushError(_PENDING)
         else:
             if reply.code in _FIXES and not may_be_enrolled:
                 self._save_state(secret)
@@ -842,12 +842,12 @@ class Device:
 
     def _confirm_enrolment(self) -> bool:
         """Whether an earlier request, which was pending or got no reply, has succeeded."""
-        if self._pending is not None:
-            reply = self._server.request(self._pending)
+        if self._state.get("pending"):
+            reply = self._server.request(self._state["pending"])
             if reply.fields.get("state") == "pending":
-                raise _FlushError("the server has not finished the enrolment yet")
-            self._pending = None
+                raise _FlushError(_PENDING)
             if reply.fields.get("state") == "refused":
+                self._save_state(self._state["key"])
                 raise self._refusal(reply)
         # The server checks the API key and the signature before it refuses an empty pack.
         reply = self._post([], self._state["unconfirmed"])

@@ -25,7 +25,7 @@ import {
   type Python,
 } from '../../../support/python/interpreter.ts';
 import { startRegistryWorker } from '../../../support/registry-worker.ts';
-import { DEFAULT_LIMITS } from '../../../support/running-ingest.ts';
+import { DEFAULT_LIMITS, startIngestHere } from '../../../support/running-ingest.ts';
 
 const DAY_S = 86_400;
 /** The error of the server's time is at most half a round trip, which a busy machine stretches. */
@@ -334,6 +334,32 @@ test('a device whose key is revoked enrols again, but only with a new token', { 
   assert.equal(isAccepted, true, log);
   assert.equal((await board.stored()).length, before + 2);
   assert.equal(await readFile(board.path('telltale.json.old'), 'utf8'), key);
+});
+
+test('an enrolment that is pending while the worker is down completes after a restart', { skip }, async () => {
+  await using ingest = await startIngestHere(platform.stores.server.url, { TELLTALE_INGEST_REQUEST_WAIT_S: '0' });
+  await using board = await openBoard('MicroPython');
+  const flush = async (): Promise<string> => {
+    await using device = board.start();
+    await device.run(`Device("http://127.0.0.1:${ingest.port}", "${board.id}", token="${board.token}").flush()`);
+    return device.log.join('\n');
+  };
+  await worker[Symbol.asyncDispose]();
+  try {
+    for (const log of [await flush(), await flush()]) assert.match(log, /has not finished the enrolment yet/);
+  } finally {
+    worker = startRegistryWorker(platform.stores);
+  }
+  await eventually(async () => assert.match(await flush(), /^telltale: enrolled as/));
+});
+
+test('a run gets past the higher nonces of an earlier one', { skip }, async () => {
+  await using board = await openBoard('MicroPython');
+  for (const leadS of [300, 0]) {
+    await using device = await board.boot();
+    await device.run(`d._nonce = ${Math.floor(Date.now() / 1000) + leadS} << 20; d.add("n", 1); assert d.flush()`);
+  }
+  assert.equal((await board.stored()).length, 2);
 });
 
 test('MicroPython: a backlog goes in smaller packs when memory is short', { skip }, async () => {
