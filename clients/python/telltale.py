@@ -586,6 +586,8 @@ class _Server:
                     pass
 
     def _explain(self, cause: str) -> str:
+        if "WRONG_VERSION_NUMBER" in cause or "INVALID_RECORD" in cause:
+            return f"{self.url} does not speak TLS. Write http:// instead, or check the port"
         if "certificate" not in cause.lower():
             return f"no reply from {self.url} ({cause}). Check the address and the network, and that Telltale runs"
         fix = 'Check the host name and the clock, and pass the certificate of its authority as ca="ca.pem"'
@@ -676,6 +678,8 @@ class Device:
     def add(self, name: str, value: "float | bool | str | None", unit: "str | None" = None) -> None:
         """Queues a reading with the current time. Logs and skips None, NaN and infinity, as from a failed sensor."""
         _require_name("the metric", name, 64, "._-")
+        if unit is not None and (not isinstance(unit, str) or len(unit) > _MAX_UNIT_LENGTH):
+            raise TypeError(f'the unit of {name} must be a short text, as in add("temperature", 21.5, "Cel")')
         if value is None or (isinstance(value, float) and not math.isfinite(value)):
             self._warn(f"skipped a reading of {name}: {value} is not a value. Check the sensor")
             return
@@ -685,14 +689,14 @@ class Device:
             label = "v"
         elif isinstance(value, str):
             label = "vs"
+            if unit:
+                raise TypeError(f"the value of {name} is text, but has a unit: use float(value), or omit the unit")
             if len(value) > _MAX_TEXT_LENGTH:
                 raise ValueError(f"the text of {name} has {len(value)} characters: send at most {_MAX_TEXT_LENGTH}")
         else:
             raise TypeError(f"the value of {name} is a {type(value).__name__}: pass a number, True, False or text")
         metric = f'"n":"{name}"'
         if unit:
-            if not isinstance(unit, str) or len(unit) > _MAX_UNIT_LENGTH:
-                raise TypeError(f'the unit of {name} must be a short text, as in add("temperature", 21.5, "Cel")')
             metric += ',"u":' + json.dumps(unit)
         clock, moment = self._clock.stamp()
         overflowed = self._queue.overflowed

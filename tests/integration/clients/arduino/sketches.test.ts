@@ -250,7 +250,7 @@ test('every kind of value and temporary strings arrive intact, and each bad read
   };
   assert.deepEqual(Object.fromEntries(values), expected, board.serial.join('\n'));
   assertPrintedOnce(board, /fridge: .*"Celsius" is not a SenML unit.*Correct the call of add/);
-  assertPrintedOnce(board, /"living room": the name .* is invalid\. A name has/);
+  assertPrintedOnce(board, /"living room": the name .*is invalid\. A name has/);
   assertPrintedOnce(board, /"broken": the value is NaN.*Check the sensor/);
   const flushes = board.serial.filter((line) => !line.startsWith('Telltale: '));
   assert.deepEqual(flushes, ['0', '1', '1']);
@@ -264,7 +264,7 @@ test('a mistake in the sketch is printed once, with its fix', async () => {
     ['thermometer', { URL: `https://localhost:${platform.port}` }, /https URL needs a WiFiClientSecure/],
     ['secureThermometer', { URL: `http://localhost:${platform.port}` }, /http URL needs a WiFiClient,/],
     ['thermometer', { URL: `http://localhost:${secureIngest.port}` }, /no valid reply from .*http or https/],
-    ['thermometer', { URL: platform.ingest.adminUrl }, /HTTP 404.*URL in begin\(\) is that of ingest/],
+    ['thermometer', { URL: platform.ingest.adminUrl }, /HTTP 404.*URL in begin\(\) is the address for readings/],
     ['secureThermometer', { AUTHORITY: stranger }, /cannot connect.*certificate in setCACert/],
     ['secureThermometer', { URL: `https://127.0.0.1:${secureIngest.port}` }, /cannot connect.*certificate/],
     ['thermometer', { DEVICE: 'my kitchen' }, /device_id must.*Change the id/],

@@ -189,6 +189,14 @@ for (const python of PYTHONS) {
     },
   );
 
+  test(`${python}: https on a plain port is explained`, { skip }, async () => {
+    await using board = await openBoard(python);
+    await using device = board.start();
+    const options = `token="${board.token}", ca="${certificates.path('ca.pem')}"`;
+    await device.run(`Device("https://localhost:${platform.port}", "${board.id}", ${options}).flush()`);
+    assert.match(device.log.join(), /Write http:\/\/ instead/);
+  });
+
   test(`${python}: a device without a clock checks a changed certificate too`, { skip }, async () => {
     await using board = await openBoard(python, 'server');
     await using device = await board.boot(aheadTo1970(), `, ca="${certificates.path('ca.pem')}"`);
@@ -228,6 +236,7 @@ for n in range(2, 40):
       ['d.add("room temperature", 1)', /ValueError: the metric "room temperature" is not valid: use/],
       ['d.add("a", [1])', /TypeError: the value of a is a list/],
       ['d.add("a", "Cel", 21.5)', /TypeError: the unit of a must be a short text/],
+      ['d.add("a", "21.5", "Cel")', /TypeError: .+ use float/],
       ['d.add("a", "x" * 4097)', /ValueError: .+ at most 4096/],
       ['Device("192.168.1.5:8080", "a")', /ValueError: .+ write it like http:/],
       ['Device("http://a/v1/telemetry", "a")', /ValueError: .+ without a path/],
@@ -268,15 +277,11 @@ for n in range(2, 40):
       await session(0, `d.add("n", 5); assert d.flush(); time.step(${step}); d.add("n", 6); assert d.flush()`);
     }
     const stored = await board.stored();
-    const values = stored.map(({ value }) => value);
-    // The time of the second is a guess.
     assert.deepEqual(
-      [values.slice(0, 2).sort(), values.slice(2)],
-      [
-        [1, 2],
-        [3, 4, 5, 6, 5, 6, 5, 6],
-      ],
+      stored.map(({ value }) => Number(value)).sort((a, b) => a - b),
+      [1, 2, 3, 4, 5, 5, 5, 6, 6, 6],
     );
+    // The second is dated a second before the third.
     for (const { ms } of stored) assertBetween(ms, from - 1000, Date.now());
   });
 

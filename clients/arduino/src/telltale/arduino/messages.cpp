@@ -7,9 +7,10 @@ extern "C" {
 }
 
 #define ERASE_KEY                                                                                                      \
-  "To erase the key, upload once with Tools > Erase All Flash Before Sketch Upload (PlatformIO: pio run -t erase)."
+  "To erase the key, upload once with Tools > Erase All Flash Before Sketch Upload, then turn that option off "        \
+  "(PlatformIO: pio run -t erase)."
 #define ENROL_AGAIN                                                                                                    \
-  "Erase the key, and put a new token in begin(): from Replace hardware, if the device still exists. " ERASE_KEY
+  "Erase the key, and have an unused token in begin(): from Replace hardware, if the device still exists. " ERASE_KEY
 
 namespace telltale_arduino {
 namespace {
@@ -30,7 +31,6 @@ const struct {
     // The refusal that follows has the fix.
     {"the token is unused", nullptr},
     {"enrolment_token must", "Copy the whole token from the console into begin()."},
-    {"not registered", "Create a token in the console, and pass it to begin()."},
     {"device_id must", "Change the id in begin()."},
     {"enrolment-token-invalid", "Create a new token in the console, and put it in begin()."},
     {"device-exists", "Change the id in begin(), or use a token from Replace hardware on that device's page."},
@@ -43,7 +43,7 @@ const struct {
     {"key is corrupt", ENROL_AGAIN},
     {"check the storage", "Choose a partition scheme with NVS, and leave space in Preferences."},
     {"dropping readings of", "Correct the call of add()."},
-    {"getting the time", "Check that the URL in begin() is that of ingest, not of the console."},
+    {"getting the time", "Check that the URL in begin() is the address for readings, not the console's."},
 };
 
 struct {
@@ -75,6 +75,11 @@ void logNotStarted() { logLine(lastLine.length() > 0 ? lastLine : String("call b
 
 void logFromCore(const char *message) {
   if (strcmp(message, "recovered") == 0) return;
+  // The C client also offers an API key, which a sketch cannot set.
+  if (strstr(message, "not registered") != nullptr) {
+    logLine("not registered. Create a token in the console, and pass it to begin().");
+    return;
+  }
   for (const auto &entry : FIXES) {
     if (strstr(message, entry.text) == nullptr) continue;
     if (entry.fix != nullptr) logLine(String(message) + ". " + entry.fix);
@@ -90,8 +95,10 @@ void logInvalidReading(int error, const String &name, const String &unit) {
   } else if (error == TELLTALE_ERR_TOO_LARGE) {
     line += "there is no room for another name until the queue is empty. Use fewer or shorter names.";
   } else {
-    line += "the name or the unit \"" + unit + "\" is invalid. A name has up to 64 letters, digits and _.- and ";
-    line += "starts with a letter or digit. Use a SenML unit such as Cel or %RH.";
+    line += "the name";
+    if (unit.length() > 0) line += " or the unit \"" + unit + "\"";
+    line += " is invalid. A name has up to 64 letters, digits and _.- and starts with a letter or digit.";
+    if (unit.length() > 0) line += " Use a SenML unit such as Cel or %RH.";
   }
   logLine(line);
 }
@@ -104,9 +111,9 @@ void logChangedDevice(const String &owner, const String &device) {
 void logOutage(const telltale_server &server, bool hasConnected) {
   String line = String(hasConnected ? "no valid reply from " : "cannot connect to ") + server.authority;
   if (hasConnected) {
-    line += ". Check that ingest is running there, and that the port, http or https, and the Client agree.";
+    line += ". Check that Telltale is running there, and that the port, http or https, and the Client agree.";
   } else {
-    line += ". Check the Wi-Fi name and password, the URL, and that ingest is reachable from this network.";
+    line += ". Check the Wi-Fi name and password, the URL, and that Telltale runs and allows LAN access.";
     if (server.tls) line += " Check the certificate in setCACert() too.";
   }
   if (logLine(line + " Readings stay queued.")) isOutagePrinted = true;
