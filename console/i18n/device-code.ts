@@ -22,7 +22,16 @@ const en = {
     `A board cannot reach ${host}. Enter this computer’s network address above and copy the code, then turn on LAN access. That needs a restart, after which the token still works.`,
   lanAccess: 'How to turn on LAN access',
   seismicNode: 'For an accelerometer, build the seismic node',
-  tryAlert: 'To try an alert, set limits that exclude this value, and tick “Alert at once”.',
+  tryAlert:
+    'To try an alert, set limits that exclude this value, and tick “Alert at once”. Set the real limits afterwards.',
+  ownCode: {
+    title: 'Already have a script or sketch? Put this token in it.',
+    steps:
+      'Restart a Python script, and it enrols again by itself. An Arduino board that already has a key must also be erased: upload once with Tools → Erase All Flash Before Sketch Upload, then turn that option off.',
+    showExample: 'Start again from example code',
+    invented:
+      'This code sends an invented value into this device’s history and rules, where it can raise a false alert or hide a real fault. Replace the value with your sensor’s reading before you run it.',
+  },
   addRule: 'Add a rule',
 };
 
@@ -48,7 +57,16 @@ const es: typeof en = {
     `Una placa no puede conectarse a ${host}. Escriba arriba la dirección de red de este equipo, copie el código y active el acceso por LAN. Hace falta reiniciar, pero el token sigue valiendo.`,
   lanAccess: 'Cómo activar el acceso por LAN',
   seismicNode: 'Para un acelerómetro, construya el nodo sísmico',
-  tryAlert: 'Para probar una alerta, fije límites que excluyan este valor y marque «Avisar de inmediato».',
+  tryAlert:
+    'Para probar una alerta, fije límites que excluyan este valor y marque «Avisar de inmediato». Después, fije los límites reales.',
+  ownCode: {
+    title: '¿Ya tiene un script o un sketch? Ponga en él este token.',
+    steps:
+      'Reinicie el script de Python y volverá a darse de alta solo. Una placa Arduino que ya tenga una clave también debe borrarse: cargue una vez con Herramientas → Erase All Flash Before Sketch Upload y desactive después esa opción.',
+    showExample: 'Empezar de nuevo con el código de ejemplo',
+    invented:
+      'Este código envía un valor inventado al historial y a las reglas de este dispositivo, donde puede causar una falsa alerta u ocultar un fallo real. Sustituya el valor por la lectura de su sensor antes de ejecutarlo.',
+  },
   addRule: 'Añadir una regla',
 };
 

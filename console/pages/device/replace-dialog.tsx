@@ -24,6 +24,7 @@ export function ReplaceDialog({ device, onChanged, onClose }: ReplaceDialogProps
   const t = texts.value.lifeCycle;
   const [isReplacement] = useState(hasValidKey(device));
   const [example] = useState(exampleReadingFor(device.metrics));
+  const [hasHistory] = useState(device.metrics.length > 0);
   const issued = useRef<IssuedToken>();
   const [token, setToken] = useState<IssuedToken>();
   const name = device.name ?? device.id;
@@ -44,7 +45,7 @@ export function ReplaceDialog({ device, onChanged, onClose }: ReplaceDialogProps
         onClose={onClose}
       >
         {device.state === 'disabled' && <p>{t.enableFirst}</p>}
-        <EnrolmentToken labels={[token]} example={example} />
+        <EnrolmentToken labels={[token]} example={example} hasHistory={hasHistory} />
       </Dialog>
     );
   }

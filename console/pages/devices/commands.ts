@@ -18,12 +18,18 @@ export const EXAMPLE_READINGS = {
 } as const satisfies Record<string, ExampleReading>;
 export type Quantity = keyof typeof EXAMPLE_READINGS;
 
-/** Repeats the last numeric reading of a known device. */
+/** Outside the limits of a fridge and of a freezer, so that a forgotten example does not pass for a healthy one. */
+const ROOM_TEMPERATURE_CEL = 21.5;
+
+/** An invented value for a known device's first numeric metric. Repeating its last real value would hide a fault. */
 export function exampleReadingFor(
   metrics: readonly { readonly name: string; readonly unit: string | null; readonly value: unknown }[],
 ): ExampleReading {
-  for (const { name, unit, value } of metrics)
-    if (unit !== null && typeof value === 'number') return [name, unit, value];
+  for (const { name, unit, value } of metrics) {
+    if (unit === null || typeof value !== 'number') continue;
+    const [, , invented] = Object.values(EXAMPLE_READINGS).find((each) => each[1] === unit) ?? EXAMPLE_READINGS.other;
+    return [name, unit, unit === 'Cel' ? ROOM_TEMPERATURE_CEL : invented];
+  }
   return EXAMPLE_READINGS.temperature;
 }
 

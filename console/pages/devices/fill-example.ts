@@ -39,19 +39,20 @@ export function fillMicroPythonExample(source: string, values: ExampleValues): s
 
 /**
  * Shell commands that download the client, and save and run the script. The device's folder holds its private key, so Git
- * ignores it. A folder from another token is set aside, because the client would go on using its revoked key. A script
- * with this token may have been edited, and is kept under another name.
+ * ignores it. A folder from another token is moved aside, with its revoked key. A script with this token may have been
+ * edited, and is kept under another name. Both moves are printed.
  */
 export function runScriptCommands(source: string, values: ExampleValues, clientUrl: string): string {
   return `(
 set -e
 folder=~/${quote(deviceFolder(values.id))}
-grep -qs ${quote(values.token)} "$folder/sensor.py" || test ! -e "$folder" || mv "$folder" "$(mktemp -d "$folder.old-XXXXXX")"
+move_aside() { mv "$1" "$2"; echo "Moved your earlier $1 to $2"; }
+grep -qs ${quote(values.token)} "$folder/sensor.py" || test ! -e "$folder" || move_aside "$folder" "$(mktemp -u "$folder.old-XXXXXX")"
 mkdir -p "$folder"
 cd "$folder"
 echo '*' >> .gitignore
 python3 -c 'import sys, urllib.request as web; web.urlretrieve(*sys.argv[1:])' ${quote(clientUrl)} telltale.py
-test ! -e sensor.py || mv sensor.py "$(mktemp sensor.py.old-XXXXXX)"
+test ! -e sensor.py || move_aside sensor.py "$(mktemp "$folder/sensor.py.old-XXXXXX")"
 cat > sensor.py <<'END'
 ${fillExample(source, values).trimEnd()}
 END

@@ -1,7 +1,9 @@
 import type { Device } from '../../../contracts/api/devices.ts';
 import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
+import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
 import { devicePathParam, devicePathSegment } from '../../../core/identity/derive-device-id.ts';
 import { callApi } from '../../api/api.ts';
+import { useApi } from '../../api/use-api.ts';
 import { useResource } from '../../api/use-resource.ts';
 import { Icon } from '../../components/icon.tsx';
 import { deviceCodeTexts } from '../../i18n/device-code.ts';
@@ -34,6 +36,12 @@ export function FirstReading({ id, isRegistered }: FirstReadingProps) {
   const hasReported = values.length > 0;
   const devicePage = `/devices/${devicePathSegment(id)}`;
   const probe = values.find(isThermometer);
+  const limits = useApi(rulesApi.listLimits, {
+    params: { id: devicePathParam(id) },
+    enabled: probe !== undefined,
+    intervalMs: REFRESH_INTERVAL_MS,
+  });
+  const hasNoLimits = limits.data.value?.items.every(({ band }) => !band);
   return (
     <div class={`wait${hasReported ? ' reported' : ''}`}>
       <Icon name={hasReported ? 'online' : 'silent'} />
@@ -44,7 +52,7 @@ export function FirstReading({ id, isRegistered }: FirstReadingProps) {
           <p class="values">
             <ValueList values={values} />
           </p>
-          <p role="status">{alert ? <ActiveAlertLink alert={alert} /> : probe && next.tryAlert}</p>
+          <p role="status">{alert ? <ActiveAlertLink alert={alert} /> : hasNoLimits && next.tryAlert}</p>
           <div class="next">
             {probe && <SetLimitsButton device={id} name={name ?? id} probe={probe} />}
             {!probe && !values.some(({ metric }) => isMotion(metric)) && <a href="/rules#add">{next.addRule}</a>}

@@ -10,6 +10,7 @@ import { numberReading } from '../../../testbed/readings/packs.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import {
   assertForEverybody,
+  click,
   clickOn,
   enableMaps,
   fill,
@@ -190,7 +191,10 @@ test('the device page says why messages are rejected, clears a position, and rep
   await press(page, 'Replace hardware');
   await submitDialog();
   await page.waitForSelector('dialog[open] .labels svg.qr');
-  await shows(page, 'device.add("temperature", -5.1, "Cel")', 'dialog');
+  await shows(page, 'Put this token in it', 'dialog');
+  assert.doesNotMatch((await visibleTexts(page, 'dialog')).join(), /device\.add/);
+  await click(page, 'Start again from example code');
+  await shows(page, /sends an invented value.*device\.add\("temperature", 21\.5, "Cel"\)/s, 'dialog');
   await assertForEverybody(page);
   await shows(page, 'Waiting for the first reading', 'dialog');
   await submitDialog();

@@ -8,16 +8,19 @@ import { choose, click, fill, openConsoleBrowser, press, shows, textOf } from '.
 import { startPlatform } from '../../../support/platform.ts';
 
 /** Runs the commands as if pasted into a terminal. Disposing of the result ends them. */
-function paste(commands: string, home: string): AsyncDisposable {
+function paste(commands: string, home: string): AsyncDisposable & { readonly output: () => string } {
   const shell = spawn('bash', {
     cwd: home,
     env: { PATH: process.env['PATH'], HOME: home },
     detached: true,
-    stdio: ['pipe', 'ignore', 'inherit'],
+    stdio: ['pipe', 'pipe', 'inherit'],
   });
   const closed = once(shell, 'close');
   shell.stdin.end(commands);
+  let output = '';
+  shell.stdout.on('data', (chunk) => (output += String(chunk)));
   return {
+    output: () => output,
     async [Symbol.asyncDispose]() {
       if (shell.pid !== undefined && shell.exitCode === null) process.kill(-shell.pid);
       await closed;
@@ -46,7 +49,7 @@ test('one paste from the console leads to an alert, and works again for replaced
   const folder = join(devices, 'shelf+1');
   {
     await using _script = paste(commands, home);
-    await shows(page, 'First reading received temperature 4.5 °C', '.wait');
+    await shows(page, 'First reading received temperature 4.5 °C To try an alert', '.wait');
   }
   await click(page, 'Set limits');
   await choose(page, 'Limits', 'Freezer');
@@ -54,10 +57,12 @@ test('one paste from the console leads to an alert, and works again for replaced
   await shows(page, 'minus-15-at-once), which alerts at once', 'dialog');
   await click(page, 'Save');
   await shows(page, 'Limits saved');
+  await shows(page, /4.5 °C Set limits/, '.wait');
   await appendFile(join(folder, 'sensor.py'), '# My edit\n');
   {
-    await using _script = paste(commands.replace(', 4.5,', ', 6.5,'), home);
+    await using script = paste(commands.replace(', 4.5,', ', 6.5,'), home);
     await shows(page, '6.5 °C Severe Temperature out of range', '.wait');
+    assert.match(script.output(), /Moved your earlier sensor\.py to .*sensor\.py\.old-/);
   }
   const backup = (await readdir(folder)).find((name) => name.startsWith('sensor.py.old-')) ?? assert.fail('no backup');
   assert.match(await readFile(join(folder, backup), 'utf8'), /My edit/);
@@ -65,11 +70,13 @@ test('one paste from the console leads to an alert, and works again for replaced
   await click(page, 'View device');
   await press(page, 'Replace hardware');
   await click(page, 'Revoke keys and create token');
-  await using _script = paste((await copy()).replace(', 6.5,', ', 7.5,'), home);
+  await click(page, 'Start again from example code');
+  await using script = paste((await copy()).replace(', 21.5,', ', 7.5,'), home);
   assert.equal(
     await shows(page, /First reading received temperature [\d.]+/, '.wait'),
     'First reading received temperature 7.5',
   );
+  assert.match(script.output(), /Moved your earlier .*shelf\+1 to .*shelf\+1\.old-/);
   assert.equal((await readdir(devices)).length, 2, 'the old folder is kept');
   assert.equal(execFileSync('git', ['status', '--porcelain'], { cwd: home, encoding: 'utf8' }), '');
 });
