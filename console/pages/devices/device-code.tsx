@@ -24,6 +24,7 @@ import {
 } from './fill-example.ts';
 
 const CLIENTS = ['Python', 'Arduino', 'MicroPython'] as const;
+type Client = (typeof CLIENTS)[number];
 const PYTHON_CLIENT = '/downloads/telltale.py';
 const ARDUINO_LIBRARY = '/downloads/Telltale.zip';
 
@@ -32,6 +33,8 @@ export function DeviceCode(device: Omit<ExampleValues, 'ingestUrl'>) {
   const t = deviceCodeTexts.value;
   const suggested = useApi(devicesApi.getIngestAddress);
   const [typed, setTyped] = useState<string>();
+  // Kept here, because the examples unmount while the address is invalid.
+  const [client, setClient] = useState<Client>('Python');
   const error = suggested.error.value;
   if (suggested.data.value === undefined && error === undefined) return null;
   const address = typed ?? suggested.data.value?.url ?? '';
@@ -57,7 +60,14 @@ export function DeviceCode(device: Omit<ExampleValues, 'ingestUrl'>) {
           {t.seismicNode}
         </a>
       )}
-      {values && !isMotion(metric) && <Examples values={values} suggestedUrl={suggested.data.value?.url ?? address} />}
+      {values && !isMotion(metric) && (
+        <Examples
+          values={values}
+          suggestedUrl={suggested.data.value?.url ?? address}
+          client={client}
+          onClientChange={setClient}
+        />
+      )}
       {values && (
         <details>
           <summary>{texts.value.lifeCycle.tryInShell}</summary>
@@ -73,9 +83,15 @@ export function DeviceCode(device: Omit<ExampleValues, 'ingestUrl'>) {
   );
 }
 
-function Examples({ values, suggestedUrl }: { readonly values: ExampleValues; readonly suggestedUrl: string }) {
+interface ExamplesProps {
+  readonly values: ExampleValues;
+  readonly suggestedUrl: string;
+  readonly client: Client;
+  readonly onClientChange: (client: Client) => void;
+}
+
+function Examples({ values, suggestedUrl, client, onClientChange }: ExamplesProps) {
   const t = deviceCodeTexts.value;
-  const [client, setClient] = useState<(typeof CLIENTS)[number]>('Python');
   const { protocol, hostname } = new URL(values.ingestUrl);
   // Typing another address does not turn on LAN access, so the advice stays.
   const loopback = [hostname, new URL(suggestedUrl).hostname].find(isLoopback);
@@ -91,7 +107,7 @@ function Examples({ values, suggestedUrl }: { readonly values: ExampleValues; re
         label={t.client}
         value={client}
         choices={CLIENTS.map((value) => ({ value, text: value }))}
-        onChange={setClient}
+        onChange={onClientChange}
       />
       {client !== 'Python' && loopback !== undefined && (
         <p class="flagged">

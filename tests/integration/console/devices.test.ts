@@ -126,6 +126,8 @@ test('devices are added by name in a row, with a position only if one is picked'
   assert.match(await textOf(page, '.add .shell code'), /enrol camara-1 te_.*post camara-1 temperature Cel/s);
   await press(page, 'Arduino');
   await says(page, 'A board cannot reach 127.0.0.1');
+  await fill(page, 'Address for readings', 'https:/');
+  await says(page, 'Enter an address that starts with');
   await fill(page, 'Address for readings', 'https://sensors.example.org/');
   await shows(page, /setCACert.*begin\("https:\/\/sensors.example.org", "camara-1", "te_[\w-]{43}"\)/, '.example-code');
   await says(page, 'How to turn on LAN access');
