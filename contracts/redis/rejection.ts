@@ -10,12 +10,16 @@ const rejectionSchema = z.object({
   at_ms: z.number(),
   since_ms: z.number(),
   count: z.number(),
+  /** By metric: when a pack with it was last rejected. `*` stands for packs whose metrics are unknown. */
+  metrics: z.record(z.string(), z.number()).optional(),
 });
 export type DeviceRejection = z.infer<typeof rejectionSchema>;
 
-/** Bounds the hash at a few hundred bytes per device. The device with the oldest rejection is evicted first. */
+/** Bounds the hash at about a kilobyte per device. The device with the oldest rejection is evicted first. */
 export const MAX_DEVICES_IN_REJECTION_LOG = 10_000;
 export const MAX_REJECTION_DETAIL_LENGTH = 200;
+/** Beyond this many, a device's rejected metrics count as unknown. */
+export const MAX_REJECTED_METRICS = 16;
 
 /** Returns the rejections newest first; empty if the device has none. */
 export function parseDeviceRejections(json: string | null): readonly DeviceRejection[] {

@@ -22,6 +22,16 @@ export interface GatewayDeviceState {
   }[];
 }
 
+/** Stands for the metrics of a pack that could not be read, which may be any. */
+export const UNKNOWN_METRICS = '*';
+
+export interface ContentRejection {
+  readonly detail: string;
+  readonly at_ms: number;
+  /** By metric: when a pack with it was last rejected. */
+  readonly metrics?: Readonly<Record<string, number>> | undefined;
+}
+
 /** The live state of devices, by id. */
 export interface DeviceStates {
   /** `late`: the device is sending, but its readings are over a minute old. */
@@ -42,8 +52,8 @@ export interface DeviceStates {
   isQuarantined(rule: QuorumRule, device: string): boolean;
   /** The devices that send through a gateway. */
   readonly adopted?: ReadonlyMap<string, GatewayDeviceState> | undefined;
-  /** Each device's last message with invalid content. */
-  readonly rejected?: ReadonlyMap<string, { detail: string; at_ms: number } | undefined>;
+  /** Each device's rejections for invalid content, newest first. */
+  readonly rejected?: ReadonlyMap<string, readonly ContentRejection[]>;
   readonly rules?: RuleStates | undefined;
   /** By device: metrics that it has stopped sending while it still sends others. */
   readonly overdue: ReadonlyMap<string, readonly { readonly metric: string; readonly isPeriodic: boolean }[]>;

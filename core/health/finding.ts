@@ -113,7 +113,8 @@ export interface DetectionFindingParams {
   'keys-invalid': LockedOutDevices;
   'readings-refused': LockedOutDevices;
   /** `reason` is that of the first device. */
-  'value-dropped': TruncatedDeviceList & { readonly reason: string };
+  /** `lost` is set if ingest rejected the first device's message: the rule's metrics that are known to have been in it. */
+  'value-dropped': TruncatedDeviceList & { readonly reason: string; readonly lost?: readonly string[] };
   'readings-too-rare': TruncatedDeviceList & ReadingGap;
   'duration-long': { readonly seconds: number };
   'duration-unmeasured': TruncatedDeviceList;

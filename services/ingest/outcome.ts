@@ -25,6 +25,8 @@ export type IngestOutcome =
       readonly allow?: string;
       /** Set if the API key is valid and the message was rejected before signature verification. */
       readonly deviceId?: string;
+      /** All metrics of the rejected pack, if it could be read. For the rejection log only. */
+      readonly metrics?: readonly string[];
     });
 
 /** Successful response to an enrolment, key or status request. */

@@ -55,12 +55,11 @@ export class PackHandler {
     if (verification === undefined) return serviceUnavailable('verify-queue-full');
     if (verification.kind === 'refused') return rejectedOutcome(verification.code, verification.extras);
     const errors = verification.warnings.filter((warning) => !matchesRegisteredMetric(device, warning));
-    if (errors.length > 0)
-      return schemaInvalid(
-        errors.slice(0, MAX_REPORTED_PACK_ERRORS).map(({ pointer, detail }) => ({ pointer, detail })),
-      );
-    const metrics = newMetricsOf(device, verification.metrics);
-    if ('kind' in metrics) return metrics;
+    const metrics =
+      errors.length > 0
+        ? schemaInvalid(errors.slice(0, MAX_REPORTED_PACK_ERRORS).map(({ pointer, detail }) => ({ pointer, detail })))
+        : newMetricsOf(device, verification.metrics);
+    if ('kind' in metrics) return { ...metrics, metrics: verification.metrics.map(({ name }) => name) };
     try {
       const admission = await this.#parts.admissions.admit({
         registryVersion,

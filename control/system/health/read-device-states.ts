@@ -48,7 +48,7 @@ async function readContentRejections(redis: Redis) {
   return new Map(
     ids.map((id, index) => [
       id,
-      parseDeviceRejections(logs[index] ?? null).find(
+      parseDeviceRejections(logs[index] ?? null).filter(
         ({ code }) => code === 'schema-invalid' || code === 'malformed-body',
       ),
     ]),

@@ -291,11 +291,21 @@ export const englishFindingTexts: FindingTranslations = {
       ? 'see the rejected messages on the page of each device; the gateway keeps retrying'
       : renewKeys(facts),
   ],
-  'value-dropped': (facts, context) => [
-    fires(context),
-    `the latest value of ${names(facts)} was discarded, so an alarm may be missed (${facts.total > 1 ? `${facts.names[0]}: ` : ''}${facts.reason})`,
-    'check the sensor on site, then correct it, its announcement or its mapping; "telltale devices show <device>" lists the drops',
-  ],
+  'value-dropped': ({ lost, ...facts }, context) => {
+    const why = `${facts.total > 1 ? `${facts.names[0]}: ` : ''}${facts.reason}`;
+    if (lost === undefined)
+      return [
+        fires(context),
+        `the latest value of ${names(facts)} was discarded, so an alarm may be missed (${why})`,
+        'check the sensor on site, then correct it, its announcement or its mapping; "telltale devices show <device>" lists the drops',
+      ];
+    const what = lost.length > 0 ? `a message with ${list(lost)}` : 'a message';
+    return [
+      fires(context),
+      `${what} from ${names(facts)} was rejected, so an alarm may be missed (${why})`,
+      'correct what the device sends: one invalid record rejects its whole message; "telltale devices show <device>" lists the rejections',
+    ];
+  },
   'readings-too-rare': (facts, context) => [
     fires(context),
     facts.field === 'over_s'

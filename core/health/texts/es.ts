@@ -298,11 +298,21 @@ export const spanishFindingTexts: FindingTranslations = {
       ? 'consulte los mensajes rechazados en la página de cada dispositivo; la pasarela sigue intentándolo'
       : renewKeys(facts),
   ],
-  'value-dropped': (facts, context) => [
-    fires(context),
-    `se descartó el último valor de ${names(facts)}, así que puede perderse una alarma (${facts.total > 1 ? `${facts.names[0]}: ` : ''}${facts.reason})`,
-    'revise el sensor en el lugar y corrija el sensor, su anuncio o su asignación de campos; "telltale devices show <dispositivo>" muestra los descartes',
-  ],
+  'value-dropped': ({ lost, ...facts }, context) => {
+    const why = `${facts.total > 1 ? `${facts.names[0]}: ` : ''}${facts.reason}`;
+    if (lost === undefined)
+      return [
+        fires(context),
+        `se descartó el último valor de ${names(facts)}, así que puede perderse una alarma (${why})`,
+        'revise el sensor en el lugar y corrija el sensor, su anuncio o su asignación de campos; "telltale devices show <dispositivo>" muestra los descartes',
+      ];
+    const what = lost.length > 0 ? `un mensaje con ${list(lost)}` : 'un mensaje';
+    return [
+      fires(context),
+      `se rechazó ${what} de ${names(facts)}, así que puede perderse una alarma (${why})`,
+      'corrija lo que envía el dispositivo: un registro no válido hace que se rechace todo el mensaje; "telltale devices show <dispositivo>" muestra los rechazos',
+    ];
+  },
   'readings-too-rare': (facts, context) => [
     fires(context),
     facts.field === 'over_s'

@@ -1,7 +1,12 @@
 import { PROBLEM_CODES, type ProblemCode } from '../../../contracts/protocol/problem.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { MAX_REJECTION_DETAIL_LENGTH, MAX_DEVICES_IN_REJECTION_LOG } from '../../../contracts/redis/rejection.ts';
+import {
+  MAX_REJECTED_METRICS,
+  MAX_REJECTION_DETAIL_LENGTH,
+  MAX_DEVICES_IN_REJECTION_LOG,
+} from '../../../contracts/redis/rejection.ts';
 import type { ApiKeyRecord } from '../../../contracts/redis/registry.ts';
+import { UNKNOWN_METRICS } from '../../../core/health/device-states.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
@@ -27,6 +32,8 @@ interface Series {
   detail: string;
   count: number;
   lastMs: number;
+  /** Time of each metric's last rejection since the previous write. */
+  metrics: Map<string, number>;
   /** Earliest time of the next write, in Unix milliseconds. */
   dueMs: number;
 }
@@ -76,6 +83,9 @@ export class RejectionLog {
     known.count += 1;
     known.lastMs = nowMs;
     known.detail = detailOf(outcome);
+    if (code !== 'schema-invalid') return;
+    for (const metric of outcome.metrics ?? [UNKNOWN_METRICS]) known.metrics.set(metric, nowMs);
+    if (known.metrics.size > MAX_REJECTED_METRICS) known.metrics = new Map([[UNKNOWN_METRICS, nowMs]]);
   }
 
   #startSeries(key: string, sender: RejectedSender, code: ProblemCode, nowMs: number): Series | undefined {
@@ -86,7 +96,7 @@ export class RejectionLog {
     )
       return undefined;
     if (isUnauthenticated) this.#unauthenticatedSeries += 1;
-    const series = { sender, code, detail: '', count: 0, lastMs: nowMs, dueMs: nowMs };
+    const series = { sender, code, detail: '', count: 0, lastMs: nowMs, metrics: new Map(), dueMs: nowMs };
     this.#series.set(key, series);
     return series;
   }
@@ -102,6 +112,7 @@ export class RejectionLog {
       }
       due.push({ ...series });
       series.count = 0;
+      series.metrics = new Map();
       series.dueMs = nowMs + REPEAT_INTERVAL_MS;
     }
     return due;
@@ -123,17 +134,17 @@ export class RejectionLog {
       this.#redis,
       due.map(({ sender }) => sender),
     );
-    const items = due.flatMap(({ code, detail, lastMs, count }, index) => {
+    const items = due.flatMap(({ code, detail, lastMs, count, metrics }, index) => {
       const found = senders[index];
       if (found === undefined) return [];
       this.#counts.add(code, found.device, count);
       const reason = code === 'unauthorized' ? explainApiKey(found.apiKey, lastMs) : detail;
-      return [[found.device, code, reason, lastMs, count]];
+      return [[found.device, code, reason, lastMs, count, Object.fromEntries(metrics)]];
     });
     if (items.length === 0) return;
     await this.#script(
       [redisKeys.rejections, redisKeys.rejectedDevices],
-      [MAX_DEVICES_IN_REJECTION_LOG, JSON.stringify(items)],
+      [MAX_DEVICES_IN_REJECTION_LOG, JSON.stringify(items), MAX_REJECTED_METRICS],
     );
   }
 }

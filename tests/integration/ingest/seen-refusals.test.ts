@@ -2,7 +2,11 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { after, before, test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { parseDeviceRejections, type DeviceRejection } from '../../../contracts/redis/rejection.ts';
+import {
+  MAX_REJECTED_METRICS,
+  parseDeviceRejections,
+  type DeviceRejection,
+} from '../../../contracts/redis/rejection.ts';
 import { createApiKey } from '../../../core/identity/api-key.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
 import { runTelltale } from '../../support/command-line.ts';
@@ -47,6 +51,21 @@ test('an operator sees why a device is refused, how often, and nothing that is s
   };
   assert.equal(refusals.length, 4);
   assert.doesNotMatch(JSON.stringify(refusals), /tt_/);
+});
+
+test('the metrics of rejected packs are remembered, up to a limit', async () => {
+  const [device, wide] = [await platform.addDevice(), await platform.addDevice()];
+  const metricsOf = async (sender: SignedDevice) => Object.keys((await refusalsOf(sender))[0]?.metrics ?? {}).sort();
+  const wrong = { n: 'soil_temp', u: 'C', v: 1 };
+  const many = Array.from({ length: MAX_REJECTED_METRICS }, (_, index) => ({ n: `m${index}`, v: 1 }));
+  const earlier = { code: 'schema-invalid', detail: '', at_ms: 1, since_ms: 1, count: 1, metrics: { leak: 1 } };
+  for (const { id } of [device, wide])
+    await platform.stores.redis.hset(redisKeys.rejections, id, JSON.stringify([earlier]));
+  await send(platform.port, device.pack([{ n: 'door', vb: true }, wrong]));
+  await send(platform.port, wide.pack([...many.slice(1), wrong]));
+  await eventually(async () => {
+    assert.deepEqual([await metricsOf(device), await metricsOf(wide)], [['door', 'leak', 'soil_temp'], ['*']]);
+  });
 });
 
 test('a flood of refusals is a few writes, and names that nobody has are not kept', async () => {

@@ -101,8 +101,25 @@ test('ongoing discarding is a problem, until a message of the device is accepted
   const levels = (given: Parameters<typeof check>[0]) => check(given).map(({ code, level }) => `${code} ${level}`);
   const dropped = [{ device: 'hall', metric: 'smoke', reason: 'It is "burning".', ongoing: true }];
   assert.deepEqual(levels({ dropped }), ['value-dropped problem']);
-  const rejected = new Map([['hall', { detail: 'smoke was sent in V', at_ms: 500 }]]);
+  const rejected = new Map([['hall', [{ detail: 'smoke was sent in V', at_ms: 500 }]]]);
   assert.deepEqual(levels({ changes: { rejected, adopted: undefined } }), ['value-dropped problem']);
   assert.deepEqual(levels({ changes: { rejected, adopted: undefined, lastSeenMs: () => 600 } }), []);
   assert.deepEqual(levels({ changes: { rejected } }), [], 'a gateway resends what it can');
+});
+
+test('a rejected pack impairs only the rules whose metrics it may have had', () => {
+  const explain = (metrics: Record<string, number>) => {
+    const rejected = new Map([['hall', [{ detail: '/1/u C is coulomb', at_ms: 500, metrics }]]]);
+    const findings = check({ changes: { rejected, adopted: undefined, lastSeenMs: () => 300 } });
+    return findings
+      .map((finding) => describeFinding(finding))
+      .map(({ cause, fix }) => `${cause}; ${fix}`)
+      .join();
+  };
+  assert.equal(explain({ soil_temp: 500, smoke: 200, '*': 200 }), '');
+  assert.match(
+    explain({ soil_temp: 500, smoke: 400 }),
+    /with smoke from hall .*\(record 2: C is coulomb\); correct what/,
+  );
+  assert.match(explain({ soil_temp: 500, '*': 400 }), /a message from hall was rejected/);
 });
