@@ -55,7 +55,7 @@ export const notifications = {
     failed: 'Failed',
     unused: 'Not used yet',
     disabled: 'Disabled',
-    noFailures: 'No recent failures',
+    noDeliveries: 'No recent deliveries',
     failures: (count: number, all: number) => `${count} of the last ${all} failed`,
     sendTest: 'Send test',
     sendingTest: 'Sending test…',
@@ -68,7 +68,7 @@ export const notifications = {
     emptyHint: 'Add a channel, then a route to choose who is notified.',
     kinds: {
       email: 'Email',
-      webhook: 'Webhook, Slack, Discord, Teams, relay',
+      webhook: 'Webhook, ntfy, Slack, Discord, Teams, relay',
       push: 'Web push',
       telegram: 'Telegram',
       pushover: 'Pushover',

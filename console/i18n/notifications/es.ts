@@ -57,7 +57,7 @@ export const notifications: typeof english = {
     failed: 'Fallida',
     unused: 'Sin usar todavía',
     disabled: 'Desactivado',
-    noFailures: 'Sin fallos recientes',
+    noDeliveries: 'Sin entregas recientes',
     failures: (count, all) => `Fallaron ${count} de los últimos ${all}`,
     sendTest: 'Enviar prueba',
     sendingTest: 'Enviando prueba…',
@@ -70,7 +70,7 @@ export const notifications: typeof english = {
     emptyHint: 'Añada un canal y una ruta que indique a quién se notifica.',
     kinds: {
       email: 'Correo electrónico',
-      webhook: 'Webhook, Slack, Discord, Teams, relé',
+      webhook: 'Webhook, ntfy, Slack, Discord, Teams, relé',
       push: 'Notificaciones push',
       telegram: 'Telegram',
       pushover: 'Pushover',

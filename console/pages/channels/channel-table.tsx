@@ -121,7 +121,7 @@ function RecentDeliveries({ recent }: { readonly recent: readonly boolean[] }) {
     <span
       class="recent-deliveries"
       role="img"
-      aria-label={failures === 0 ? t.noFailures : t.failures(failures, recent.length)}
+      aria-label={recent.length === 0 ? t.noDeliveries : t.failures(failures, recent.length)}
     >
       {recent.map((isDelivered, index) => (
         <i key={index} class={isDelivered ? undefined : 'no'} />

@@ -1,4 +1,5 @@
 import { CLOCK_SKEW_WARNING_MS } from '../../telemetry/clock-offset.ts';
+import { isPrivateAddressFailure } from '../address-failure.ts';
 import { isClockFailure } from '../clock-failure.ts';
 import type { LockedOutDevices, RouteExclusion, TruncatedDeviceList, QuorumVoteCount } from '../finding.ts';
 import {
@@ -17,6 +18,8 @@ const list = (items: readonly (string | number)[], total?: number, limit?: numbe
   formatTruncatedList(items, (count) => `and ${count} more`, total, limit);
 const names = ({ names: some, total }: TruncatedDeviceList): string => list(some, total);
 const count = (total: number, one: string, many = `${one}s`): string => `${total} ${total === 1 ? one : many}`;
+const repair = (failure: string): string =>
+  isPrivateAddressFailure(failure) ? 'allow the address and restart Telltale' : 'repair the receiver';
 const stationCount = ({ votes, needed }: QuorumVoteCount): string =>
   `${count(votes, 'eligible station')}${votes < needed ? ' of' : ','} ${needed} required`;
 const where = (zones: readonly string[] | null): string =>
@@ -676,7 +679,7 @@ export const englishFindingTexts: FindingTranslations = {
     `channel ${name} is failing`,
     `the channel ${subject} delivers nothing: ${failure}`,
     isDisabled
-      ? `repair the receiver, then run "telltale channels enable ${subject}"`
-      : `repair the receiver, or correct the channel under Settings or with "telltale channels set ${subject} <file>"`,
+      ? `${repair(failure)}, then run "telltale channels enable ${subject}"`
+      : `${repair(failure)}, or correct the channel under Settings or with "telltale channels set ${subject} <file>"`,
   ],
 };

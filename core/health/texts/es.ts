@@ -1,4 +1,5 @@
 import { CLOCK_SKEW_WARNING_MS } from '../../telemetry/clock-offset.ts';
+import { isPrivateAddressFailure } from '../address-failure.ts';
 import { isClockFailure } from '../clock-failure.ts';
 import type { LockedOutDevices, RouteExclusion, TruncatedDeviceList, QuorumVoteCount } from '../finding.ts';
 import {
@@ -17,6 +18,10 @@ const list = (items: readonly (string | number)[], total?: number, limit?: numbe
   formatTruncatedList(items, (count) => `y ${count} más`, total, limit);
 const names = ({ names: some, total }: TruncatedDeviceList): string => list(some, total);
 const count = (total: number, one: string, many = `${one}s`): string => `${total} ${total === 1 ? one : many}`;
+const repair = (failure: string): string =>
+  isPrivateAddressFailure(failure)
+    ? 'permita la dirección en TELLTALE_NOTIFIER_ALLOWED_NETWORKS, reinicie Telltale'
+    : 'repare el receptor';
 const stationCount = ({ votes, needed }: QuorumVoteCount): string =>
   `${count(votes, 'estación apta', 'estaciones aptas')}${votes < needed ? ' de' : ','} ${needed} necesarias`;
 const where = (zones: readonly string[] | null): string =>
@@ -683,7 +688,7 @@ export const spanishFindingTexts: FindingTranslations = {
     `el canal ${name} está fallando`,
     `el canal ${subject} no entrega nada: ${failure}`,
     isDisabled
-      ? `repare el receptor y ejecute "telltale channels enable ${subject}"`
-      : `repare el receptor, o corrija el canal en Ajustes o con "telltale channels set ${subject} <file>"`,
+      ? `${repair(failure)} y ejecute "telltale channels enable ${subject}"`
+      : `${repair(failure)}, o corrija el canal en Ajustes o con "telltale channels set ${subject} <file>"`,
   ],
 };

@@ -1,5 +1,6 @@
 import { isIP, type LookupFunction } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
+import { privateAddressFailure } from '../../../core/health/address-failure.ts';
 import { isInNetworks, parseIpAddress, parseCidr } from '../../http/client-address.ts';
 import { HostAddresses, type HostResolver } from './host-addresses.ts';
 
@@ -13,7 +14,7 @@ const IPV4_COMPATIBLE_NETWORKS = [parseCidr('::/96')].filter((network) => networ
 /** The destination is in a private network that the operator has not allowed. */
 export class ForbiddenAddressError extends Error {
   constructor(address: string) {
-    super(`${address} is in a private network that TELLTALE_NOTIFIER_ALLOWED_NETWORKS does not name`);
+    super(privateAddressFailure(address));
   }
 }
 
