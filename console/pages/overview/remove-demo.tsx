@@ -1,4 +1,4 @@
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import type { DemoRemoval } from '../../../contracts/api/demo.ts';
 import { demoApi } from '../../../contracts/api/endpoints/demo.ts';
 import { callApi } from '../../api/api.ts';
@@ -6,6 +6,7 @@ import { showErrorToast } from '../../app/toast.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { demoTexts } from '../../i18n/demo.ts';
+import { loadHealth } from '../../live/health.ts';
 
 /** Offers to remove the demo, whether or not its simulator is running. */
 export function RemoveDemoRow({ state }: { readonly state: 'installed' | 'removing' }) {
@@ -13,6 +14,11 @@ export function RemoveDemoRow({ state }: { readonly state: 'installed' | 'removi
   const [preview, setPreview] = useState<DemoRemoval>();
   const [isRequested, setRequested] = useState(false);
   const isRemoving = isRequested || state === 'removing';
+  // The row goes when the removal is complete. Findings about the deleted rules would stay until the next health poll.
+  useEffect(() => {
+    if (!isRemoving) return undefined;
+    return () => void loadHealth(new AbortController().signal).catch(() => undefined);
+  }, [isRemoving]);
   const remove = async (): Promise<void> => {
     await callApi(demoApi.remove);
     setRequested(true);
