@@ -9,29 +9,26 @@ import { describeBand } from '../../components/band-text.ts';
 import { Icon } from '../../components/icon.tsx';
 import { limitTexts } from '../../i18n/limits.ts';
 import { overviewTexts } from '../../i18n/overview.ts';
-import { formatValue, isMotion } from '../gateways/gateway-status.tsx';
+import { formatValue } from '../gateways/gateway-status.tsx';
 import { isThermometer, LimitsDialog } from './limits-dialog.tsx';
 
 const REFRESH_INTERVAL_MS = 5000;
-const MAX_VALUES = 4;
 
-/** The latest values with their limits: thermometers first, then watched metrics, and the battery last. */
+/** The latest value of every metric with its limits: thermometers first, then watched metrics, and the battery last. */
 export function CurrentValues({ device, mayChange }: { readonly device: Device; readonly mayChange: boolean }) {
   const [t, { tiles }] = [limitTexts.value, overviewTexts.value];
   const [editing, setEditing] = useState<string>();
   const params = { id: devicePathParam(device.id) };
   const limits = useApi(rulesApi.listLimits, { params, intervalMs: REFRESH_INTERVAL_MS });
   const all = device.metrics.flatMap(({ name: metric, unit, value }) =>
-    value === null || isMotion(metric) || unit === 'lat' || unit === 'lon'
-      ? []
-      : { metric, unit, value, ...limits.data.value?.items.find((each) => each.metric === metric) },
+    value === null ? [] : { metric, unit, value, ...limits.data.value?.items.find((each) => each.metric === metric) },
   );
   const battery = all.find(({ metric }) => metric === 'battery') ?? all.find(({ metric }) => /^batt/i.test(metric));
   const probes = all.filter(isThermometer);
   const others = all
     .filter((each) => each !== battery && !probes.includes(each))
     .sort((a, b) => Number(Boolean(b.band)) - Number(Boolean(a.band)));
-  const shown = [...probes, ...others.slice(0, Math.max(0, MAX_VALUES - probes.length)), ...(battery ? [battery] : [])];
+  const shown = [...probes, ...others, ...(battery ? [battery] : [])];
   if (shown.length === 0) return null;
   const unnoticed = probes.flatMap(({ metric, band, detects_silence: detects }) => (band && !detects ? metric : []));
   const edited = probes.find(({ metric }) => metric === editing);
@@ -46,7 +43,7 @@ export function CurrentValues({ device, mayChange }: { readonly device: Device; 
           return (
             <li key={metric}>
               <span class="soft">{metric}</span>
-              <b>{formatValue(value, unit, metric)}</b>
+              <b class={typeof value === 'string' ? 'text' : undefined}>{formatValue(value, unit, metric)}</b>
               {typeof value === 'number' && <span class="soft">{range || (isProbe && t.choices.none)}</span>}
               {side !== undefined && (
                 <span class="flagged">

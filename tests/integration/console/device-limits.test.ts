@@ -5,7 +5,7 @@ import { findVisibleRule } from '../../../control/alerting/rules/visible-rules.t
 import { recordCalibration } from '../../../control/fleet/calibrations/record-calibration.ts';
 import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
 import { visibleText, visibleTexts, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
-import { numberReading } from '../../../testbed/readings/packs.ts';
+import { metricName, numberReading } from '../../../testbed/readings/packs.ts';
 import {
   assertForEverybody,
   click,
@@ -31,6 +31,8 @@ before(async () => {
     readings: [
       numberReading('temperature', Date.now() * 1000, value, 'Cel'),
       numberReading('battery', Date.now() * 1000, 0.87, '/'),
+      ...['a', 'b', 'c'].map((metric) => numberReading(metric, Date.now() * 1000, 1, 'V')),
+      { metric: metricName('state'), timeUs: Date.now() * 1000, unit: undefined, value: `<i>${'defrost'.repeat(30)}` },
     ],
   });
   await region.send(pack('north-1', 4), pack('south-1', -19));
@@ -70,6 +72,7 @@ test('a template warns of the freezer, and a save finishes after leaving the pag
 test('the device page leads with the value and sets limits, and the rules state their conditions', async () => {
   await browser.go(page, '/devices/south-1');
   await shows(page, /−19.5 °C Allowed 2 °C to 8 °C Below the limit .* 87 %.* No rule raises/, '.current-values');
+  await shows(page, /a 1 V b 1 V c 1 V state <i>defrost/, '.current-values');
   assert.doesNotMatch(await visibleText(page), /Station code|Signing keys|Clock offset/);
   await assertForEverybody(page);
   await press(page, 'Set limits');
