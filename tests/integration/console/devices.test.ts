@@ -123,6 +123,7 @@ test('devices are added by name in a row, with a position only if one is picked'
   await press(page, 'Add device');
   await says(page, 'Cámara 1 added');
   await says(page, 'Try it with curl');
+  assert.equal(await page.evaluate('scrollY'), 0, 'the tabs stay clear of the alert strip');
   assert.match(await textOf(page, '.add .shell code'), /enrol camara-1 te_.*post camara-1 temperature Cel/s);
   await press(page, 'Arduino');
   await says(page, 'A board cannot reach 127.0.0.1');
@@ -206,6 +207,14 @@ test('the device page says why messages are rejected, clears a position, and rep
 
 test('the console credits GeoNames', async () => {
   assert.equal(await textOf(page, '.user-menu .credit'), 'Place names: GeoNames, CC BY 4.0');
+});
+
+test('on a phone, the drawer starts below the alert strip', async () => {
+  await page.setViewport(PHONE);
+  await browser.go(page, '/devices#add');
+  const strip = await (await page.waitForSelector('.alert-strip'))?.boundingBox();
+  const drawer = await (await page.waitForSelector('.add'))?.boundingBox();
+  assert.ok(strip && drawer && drawer.y >= strip.y + strip.height, JSON.stringify({ strip, drawer }));
 });
 
 test('the menu fits on a phone', async () => {
