@@ -30,7 +30,7 @@ const en = {
       'Restart a Python script, and it enrols again by itself. An Arduino board that already has a key must also be erased: upload once with Tools → Erase All Flash Before Sketch Upload, then turn that option off.',
     showExample: 'Start again from example code',
     invented:
-      'This code sends an invented value into this device’s history and rules, where it can raise a false alert or hide a real fault. Replace the value with your sensor’s reading before you run it.',
+      'This code sends an invented value into this device’s history and rules, where it can raise a false alert or hide a real fault. Put your sensor’s reading in the script or sketch first. The block for a terminal runs at once, and moves your earlier script aside.',
   },
   addRule: 'Add a rule',
 };
@@ -65,7 +65,7 @@ const es: typeof en = {
       'Reinicie el script de Python y volverá a darse de alta solo. Una placa Arduino que ya tenga una clave también debe borrarse: cargue una vez con Herramientas → Erase All Flash Before Sketch Upload y desactive después esa opción.',
     showExample: 'Empezar de nuevo con el código de ejemplo',
     invented:
-      'Este código envía un valor inventado al historial y a las reglas de este dispositivo, donde puede causar una falsa alerta u ocultar un fallo real. Sustituya el valor por la lectura de su sensor antes de ejecutarlo.',
+      'Este código envía un valor inventado al historial y a las reglas de este dispositivo, donde puede causar una falsa alerta u ocultar un fallo real. Ponga antes la lectura de su sensor en el script o sketch. El bloque para la terminal se ejecuta de inmediato y aparta su script anterior.',
   },
   addRule: 'Añadir una regla',
 };

@@ -12,7 +12,7 @@ const en = {
   atOnce: 'Alert at once, on the first reading outside the limits',
   notNow: 'Not now',
   now: (value: string) => `Current value: ${value}`,
-  outside: 'This is already outside these limits, and raises an alert if it stays there.',
+  outside: 'This is already outside these limits, so expect an alert.',
   invalid: 'Enter two numbers, the lower one first.',
   unchanged: 'No rule changes.',
   otherZones:
@@ -60,7 +60,7 @@ const es: typeof en = {
   atOnce: 'Avisar de inmediato, con la primera lectura fuera de los límites',
   notNow: 'Ahora no',
   now: (value) => `Valor actual: ${value}`,
-  outside: 'Ya está fuera de estos límites, y emitirá una alerta si sigue así.',
+  outside: 'Ya está fuera de estos límites, así que cabe esperar una alerta.',
   invalid: 'Escriba dos números, primero el menor.',
   unchanged: 'No cambia ninguna regla.',
   otherZones:
