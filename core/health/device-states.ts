@@ -22,7 +22,7 @@ export interface GatewayDeviceState {
   }[];
 }
 
-/** Stands for the metrics of a pack that could not be read, which may be any. */
+/** Wildcard for a pack that could not be parsed, and so may have contained any metric. */
 export const UNKNOWN_METRICS = '*';
 
 export interface ContentRejection {

@@ -33,7 +33,7 @@ function compactRecordsOf({ deviceId, unit, metrics, readings }: Pack): readonly
 
 function plainRecordsOf({ deviceId, unit, metrics, booleanMetrics, readings }: Pack): readonly SenmlRecord[] {
   const baseUs = readings[0]?.[1] ?? 0;
-  // A base unit would apply to the booleans too.
+  // SenML's base unit applies to every record, so a pack with booleans gives each number its own unit.
   const [baseUnit, ownUnit] = booleanMetrics === undefined ? [{ bu: unit }, {}] : [{}, { u: unit }];
   return readings.map(([metricIndex, timeUs, value], index) => {
     const name = metrics[metricIndex] ?? '';

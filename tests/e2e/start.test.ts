@@ -15,7 +15,7 @@ import { eventually } from '../support/eventually.ts';
 import { findPlatformPorts, PLATFORM_PORTS } from '../support/platform-ports.ts';
 import { startProgram, type ServiceSettings } from '../support/process.ts';
 
-/** Of all 50 accelerometers. */
+/** The combined rate of the demo's 50 accelerometers. */
 const READINGS_PER_S = 50 * 30;
 /** Devices learn for ten seconds what is quiet. */
 const QUAKE_AFTER_S = 11;

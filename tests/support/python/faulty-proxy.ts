@@ -7,7 +7,7 @@ export interface FaultyProxy extends AsyncDisposable {
   readonly url: string;
   /** The paths that reached ingest. */
   readonly forwarded: string[];
-  /** Resets every request. */
+  /** While true, the proxy closes each connection without forwarding its request. */
   isDown: boolean;
   /** The next reply for this path is lost, after ingest has sent it. */
   loseReplyTo: string | undefined;

@@ -28,7 +28,7 @@ void setup() {
   Serial.println(telltale.flush(60000));
   Serial.println(telltale.flush());
 
-  // More names than fit at once.
+  // Together, these names exceed the library's 512 bytes for names.
   for (int i = 0; i < 20; i++) telltale.add(String("a_rather_long_name_for_a_metric_") + i, i);
   Serial.println(telltale.flush());
   esp_deep_sleep(0);

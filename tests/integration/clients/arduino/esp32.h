@@ -1,4 +1,4 @@
-// What the ESP32 core and avr-libc add to Arduino's portable headers. It stands in for each of their headers.
+// Host replacements for ESP32 and avr-libc declarations. build-sketches.ts redirects those headers to this file.
 #ifndef ESP32_H
 #define ESP32_H
 

@@ -94,7 +94,7 @@ export class HostBoard implements AsyncDisposable {
 
   /** Returns the duration of the rest. */
   async #runUntilRest(value: number): Promise<number> {
-    // Ends the previous loop's delay.
+    // A running sketch is blocked in the delay() at the end of loop(), so let it continue.
     this.#answer('');
     this.#process ??= startProgram(this.#program, this.#folder, this.settings);
     for (;;) {

@@ -28,7 +28,7 @@ import { startRegistryWorker } from '../../../support/registry-worker.ts';
 import { DEFAULT_LIMITS, startIngestHere } from '../../../support/running-ingest.ts';
 
 const DAY_S = 86_400;
-/** The error of the server's time is at most half a round trip, which a busy machine stretches. */
+/** The client's estimate of the server's time can be off by half a round trip, which is long on a busy machine. */
 const TIME_TOLERANCE_MS = 1000;
 
 let platform: IngestPlatform;
@@ -378,7 +378,7 @@ gc.collect()
 ballast = [bytes(200) for _ in range((gc.mem_free() - 24_000) // 270)]`);
   assert.equal(await device.evaluate('d.flush()'), true, device.log.join('\n'));
   assert.equal((await board.stored()).length, 100);
-  // With enough memory, they take two packs.
+  // Without the ballast, the 100 readings fit in two packs.
   assert.ok(board.proxy.forwarded.filter((path) => path === '/v1/telemetry').length > 2);
 });
 

@@ -61,7 +61,7 @@ char *findName(const char *name, const char *unit) {
   return at;
 }
 
-// A String without content may have no buffer.
+// c_str() can return null for an empty String.
 const char *textOf(const String &text) { return text.length() == 0 ? "" : text.c_str(); }
 
 } // namespace
