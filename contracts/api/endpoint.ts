@@ -22,6 +22,8 @@ interface EndpointOptions {
   readonly status?: 201 | 202;
   /** Media type of a non-JSON text response. */
   readonly type?: string;
+  /** Media type of a text that a request can ask for instead of the JSON `reply`. The handler sets the header. */
+  readonly alternativeType?: string;
   /** Media type of errors, if a hook rewrites the problem documents as text. */
   readonly errorType?: string;
   readonly maxBodyBytes?: number;

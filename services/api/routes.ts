@@ -23,6 +23,7 @@ import { addCredentialRoutes } from './fleet/credential-routes.ts';
 import { addDeviceFileRoutes } from './fleet/device-files.ts';
 import { addDeviceRoutes } from './fleet/device-routes.ts';
 import { addGatewayRoutes } from './fleet/gateway-routes.ts';
+import { addLatestReadingRoutes } from './fleet/latest-reading-routes.ts';
 import { addOverviewRoutes } from './fleet/overview-routes.ts';
 import { addIngestProxyRoutes } from './fleet/pack-routes.ts';
 import { addRecordRoutes } from './fleet/records/record-routes.ts';
@@ -126,6 +127,7 @@ export async function addApiRoutes(server: FastifyInstance, parts: ApiParts): Pr
   addStatisticsRoutes(operations, { ...fleet, zoneMembership: new ZoneMembershipCache(database), coverage });
 
   const seismic = { ...stores, network: config.TELLTALE_FDSN_NETWORK };
+  addLatestReadingRoutes(operations, fleet);
   addRecordRoutes(operations, seismic, parts);
   addScheduleRoutes(operations, stores, parts.running);
   await serveFdsnServices({ ...parts, server }, seismic);

@@ -73,16 +73,23 @@ export class TestPrometheus implements AsyncDisposable {
 }
 
 /** @param targets admin addresses, by job */
-export async function startPrometheus(targets: Readonly<Record<string, string>>): Promise<TestPrometheus> {
+export function startPrometheus(targets: Readonly<Record<string, string>>): Promise<TestPrometheus> {
+  return startPrometheusWithJobs(
+    Object.entries(targets).map(([job, url]) => ({
+      job_name: job,
+      static_configs: [{ targets: [new URL(url).host] }],
+    })),
+  );
+}
+
+/** @param jobs the entries of `scrape_configs` */
+export async function startPrometheusWithJobs(jobs: readonly object[]): Promise<TestPrometheus> {
   const folder = await mkdtemp(join(tmpdir(), 'telltale-prometheus-'));
   const rules = ['recording.yml', 'alerting.yml'].map((name) => resolve('deploy/prometheus/rules', name));
   const configuration = {
     global: { scrape_interval: '1s', scrape_timeout: '1s', evaluation_interval: '1s' },
     rule_files: rules,
-    scrape_configs: Object.entries(targets).map(([job, url]) => ({
-      job_name: job,
-      static_configs: [{ targets: [new URL(url).host] }],
-    })),
+    scrape_configs: jobs,
   };
   // YAML, of which JSON is a part.
   await writeFile(join(folder, 'prometheus.yml'), JSON.stringify(configuration));

@@ -43,9 +43,11 @@ export async function withOffsets<Series extends Pick<NamedSeries, 'device' | 'n
   database: Queryable,
   series: readonly Series[],
 ): Promise<(Series & Pick<NamedSeries, 'offsets'>)[]> {
-  const all = await listCalibrations(database, [...new Set(series.map(({ device }) => device))]);
+  const byDevice = new Map(series.map(({ device }): [string, Calibration[]] => [device, []]));
+  for (const calibration of await listCalibrations(database, [...byDevice.keys()]))
+    byDevice.get(calibration.device)?.push(calibration);
   return series.map((each) => {
-    const offsets = all.filter(({ device, metric }) => device === each.device && metric === each.name);
+    const offsets = byDevice.get(each.device)?.filter(({ metric }) => metric === each.name) ?? [];
     return offsets.length === 0 ? each : { ...each, offsets };
   });
 }

@@ -41,8 +41,10 @@ interface Preconditions {
 }
 
 /** The response schema removes the fields that it does not declare. A 204 response ignores the result. */
-type ResultOf<Declared> = (Declared extends { reply: infer Schema } ? DeepReadonly<z.input<Schema>> : unknown) &
+type ReplyOf<Declared> = (Declared extends { reply: infer Schema } ? DeepReadonly<z.input<Schema>> : unknown) &
   (Declared extends { versioned: true } ? { readonly version: number } : unknown);
+
+type ResultOf<Declared> = ReplyOf<Declared> | (Declared extends { alternativeType: string } ? string : never);
 
 /** The actor has the caller's role and zones, but not their identity. */
 type SharedHandler<Declared> = (

@@ -11,9 +11,15 @@ const ERROR_RESPONSE = {
 
 export const successStatusOf = ({ reply, status }: Endpoint): number => (reply === undefined ? 204 : (status ?? 200));
 
+function successSchemaOf({ reply: schema = z.null(), type, alternativeType }: Endpoint): object {
+  if (alternativeType !== undefined)
+    return { content: { 'application/json': { schema }, [alternativeType]: { schema: z.string() } } };
+  return type === undefined ? schema : { content: { [type]: { schema } } };
+}
+
 /** The schema by which Fastify validates and serialises an endpoint, and describes it in the OpenAPI document. */
 export function toRouteSchema(endpoint: Endpoint): FastifySchema {
-  const { summary, tag, access, params, query, body, reply: schema = z.null(), type, errorType } = endpoint;
+  const { summary, tag, access, params, query, body, errorType } = endpoint;
   return {
     summary,
     tags: [tag],
@@ -22,7 +28,7 @@ export function toRouteSchema(endpoint: Endpoint): FastifySchema {
     ...(query !== undefined && { querystring: query }),
     ...(body !== undefined && { body }),
     response: {
-      [successStatusOf(endpoint)]: type === undefined ? schema : { content: { [type]: { schema } } },
+      [successStatusOf(endpoint)]: successSchemaOf(endpoint),
       default:
         errorType === undefined
           ? ERROR_RESPONSE

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import type { LatestReading } from '../../../contracts/api/latest-readings.ts';
 import type { Report } from '../../../contracts/api/records.ts';
 import type { ReportSchedule } from '../../../contracts/api/report-schedules.ts';
 import type { RouteCases } from './route-cases.ts';
@@ -53,6 +54,18 @@ export const RECORD_CASES: Readonly<Record<string, RouteCases>> = {
   },
   'POST /v1/report-schedules/{id}/emails': ofSchedule('/emails', 202),
   'DELETE /v1/report-schedules/{id}': ofSchedule('', 204),
+  'GET /v1/readings/latest': {
+    needs: 'viewer',
+    right: {
+      path: '/v1/readings/latest?metric=probe',
+      check: ({ items }: { items: LatestReading[] }) =>
+        assert.deepEqual(
+          items.map(({ device }) => device),
+          ['north-1'],
+        ),
+    },
+    bad: { path: '/v1/readings/latest?format=csv', pointer: '/format' },
+  },
   'GET /v1/readings/export': {
     needs: 'viewer',
     right: {

@@ -1,0 +1,36 @@
+import { z } from 'zod';
+import type { PageOf } from '../../../contracts/api/common.ts';
+import { deviceIdSchema } from '../../../contracts/api/devices.ts';
+import type { LatestReading } from '../../../contracts/api/latest-readings.ts';
+import { successResult } from '../../../core/result.ts';
+import { MAX_METRICS_PER_DEVICE } from '../../../core/telemetry/reading.ts';
+import { readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
+import { formatTimestamptz } from '../../../platform/postgres/readings/series-query.ts';
+import type { Actor } from '../../actor.ts';
+import { decodePageCursor, pageOfRows, type PageQuery } from '../../cursor.ts';
+import type { Outcome } from '../../outcome.ts';
+import type { DatabaseStore } from '../../stores.ts';
+import { withOffsets } from '../calibrations/list-calibrations.ts';
+import { filterSeries, positionOfSeries, type SeriesFilters } from './filter-series.ts';
+
+const cursorSchema = z.tuple([deviceIdSchema, z.int().min(0).max(MAX_METRICS_PER_DEVICE)]);
+
+/** Lists the newest stored reading of each series, however old. A series whose readings have all expired is left out. */
+export async function listLatestReadings(
+  { database }: DatabaseStore,
+  actor: Actor,
+  query: SeriesFilters & PageQuery,
+): Promise<Outcome<PageOf<LatestReading>>> {
+  const cursor = decodePageCursor(cursorSchema, query.after);
+  if (!cursor.ok) return cursor;
+  const found = await filterSeries(database, actor, query, query.limit + 1, cursor.value);
+  const page = pageOfRows(found, query.limit, { map: (series) => series, sortKey: positionOfSeries });
+  const newest = await readLatestReadings(database, await withOffsets(database, page.items));
+  const items = page.items.flatMap(({ device, name: metric, unit }, index) => {
+    const reading = newest[index];
+    const value = reading?.value ?? reading?.sum ?? null;
+    if (reading === undefined || value === null) return [];
+    return { device, metric, value, unit, time: formatTimestamptz(reading.timeUs) };
+  });
+  return successResult({ items, next: page.next });
+}
