@@ -31,6 +31,7 @@ import { persistBench } from './persist/persist-bench.ts';
 import { requestsBench } from './requests/requests-bench.ts';
 import { rulesBench } from './rules/rules-bench.ts';
 import { rv32Bench } from './rv32/rv32-bench.ts';
+import { scrapeBench } from './scrape/scrape-bench.ts';
 import { seriesBench } from './series/series-bench.ts';
 import { sizingBench } from './sizing/sizing-bench.ts';
 import { unitCostBench } from './unit-cost/unit-cost-bench.ts';
@@ -55,6 +56,7 @@ export const BENCHES: readonly Bench[] = [
   alertLatencyBench,
   rulesBench,
   seriesBench,
+  scrapeBench,
   fanOutBench,
   unitCostBench,
   endToEndBench,

@@ -1,0 +1,104 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { createBenchFleet, createBenchRule } from '../../../testbed/load/bench-fleet.ts';
+import { registerFleet } from '../../../testbed/load/register-fleet.ts';
+import { waitUntil } from '../../../testbed/load/timing.ts';
+import { withLimits } from '../../../testbed/report/limits.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import { median, round } from '../../../testbed/report/statistics.ts';
+import { unless } from '../../../testbed/report/thresholds.ts';
+import { measureAlertLatency } from '../alerts/alert-latency-bench.ts';
+import { ALERT_THRESHOLD } from '../alerts/alert-load.ts';
+import { startBenchApi, type BenchApi } from '../bench-api.ts';
+import { openBenchStack, startPipeline } from '../bench-stack.ts';
+import type { Bench, BenchContext } from '../bench.ts';
+import { Calibration, referenceSignatures } from '../calibration.ts';
+import { LargeFleet } from '../series/large-fleet.ts';
+
+const DEVICES = 10_000;
+const SERIES = 4 * DEVICES;
+const ALERTING_DEVICES = 100;
+const WARM_UP_S = 5;
+const PHASE_S = 20;
+/** Far more often than Prometheus' default of a minute, so that many alerts meet a scrape. */
+const SCRAPE_PAUSE_MS = 1000;
+const LIMITS = {
+  scrape_signatures: { atMost: referenceSignatures(1000) },
+  added_delay_signatures: { atMost: referenceSignatures(50) },
+};
+
+async function runScrapeBench(context: BenchContext): Promise<Report> {
+  const { stop, progress } = context;
+  const calibration = Calibration.measure();
+  await using stack = await openBenchStack(context);
+  const { database, redis } = stack;
+  const devices = createBenchFleet(DEVICES + ALERTING_DEVICES);
+  const alerting = devices.splice(DEVICES);
+  progress(`${DEVICES} devices send four metrics each`);
+  await registerFleet(database, devices, [], stop);
+  await database.query('UPDATE devices SET report_interval_s = 600');
+  const version = await registerFleet(database, alerting, [createBenchRule(ALERT_THRESHOLD)], stop);
+  const { ingest } = await startPipeline(stack, version, stop);
+  const fleet = new LargeFleet(redis, Number(await redis.get(redisKeys.shardCount)));
+  await Promise.all(devices.map(({ id }) => fleet.report(id, 4.25)));
+  const api = await startBenchApi(stack);
+  await waitUntil(async () => (await scrape(api)).series >= SERIES, { withinMs: 120_000, everyMs: 2000, stop });
+  await database.query('ANALYZE');
+
+  const subscriber = stack.connectRedis();
+  await subscriber.subscribe(redisChannels.alerts);
+  const timeAlerts = (seconds: number) => measureAlertLatency(ingest.port, alerting, seconds, subscriber, stop);
+  await timeAlerts(WARM_UP_S);
+  progress('timing alerts without scrapes, and then with');
+  const quiet = await timeAlerts(PHASE_S);
+  const over = new AbortController();
+  const [busy, scrapes] = await Promise.all([
+    timeAlerts(PHASE_S).finally(() => over.abort()),
+    scrapeUntil(api, over.signal),
+  ]);
+
+  const scrapeMs = median(scrapes.map(({ tookMs }) => tookMs));
+  const quietMs = quiet.latencies.percentileMs(99);
+  const busyMs = busy.latencies.percentileMs(99);
+  const fields = {
+    series: Math.min(...scrapes.map(({ series }) => series)),
+    scrape_ms: round(scrapeMs, 0),
+    scrape_max_ms: round(Math.max(...scrapes.map(({ tookMs }) => tookMs)), 0),
+    scrape_signatures: calibration.toSignatures(scrapeMs),
+    alert_p99_ms: round(quietMs, 1),
+    alert_p99_with_scrapes_ms: round(busyMs, 1),
+    added_delay_signatures: calibration.toSignatures(Math.max(0, busyMs - quietMs)),
+    ...calibration.fields,
+  };
+  const lines = [
+    `a scrape of ${fields.series} series: median ${fields.scrape_ms} ms, slowest ${fields.scrape_max_ms} ms`,
+    `from a reading to its alert, p99: ${fields.alert_p99_ms} ms, and ${fields.alert_p99_with_scrapes_ms} ms with scrapes`,
+  ];
+  const problems = [
+    ...unless(fields.series >= SERIES, `a scrape had only ${fields.series} of ${SERIES} series`),
+    ...unless(quiet.missing + busy.missing === 0, 'alerts were not received'),
+  ];
+  return withLimits({ fields, lines, problems }, LIMITS);
+}
+
+async function scrape({ url, token }: BenchApi) {
+  const startedMs = performance.now();
+  const headers = { authorization: `Bearer ${token}` };
+  const text = await (await fetch(`${url}/v1/readings/latest?format=prometheus`, { headers })).text();
+  return { tookMs: performance.now() - startedMs, series: text.split('\ntelltale_reading{').length - 1 };
+}
+
+async function scrapeUntil(api: BenchApi, over: AbortSignal) {
+  const scrapes = [];
+  while (!over.aborted) {
+    scrapes.push(await scrape(api));
+    await delay(SCRAPE_PAUSE_MS);
+  }
+  return scrapes;
+}
+
+export const scrapeBench: Bench = {
+  name: 'scrape',
+  description: "Prometheus' scrape of the values of 10,000 devices, and what it costs alerts",
+  run: runScrapeBench,
+};
