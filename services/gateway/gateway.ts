@@ -31,6 +31,8 @@ import { queueHistorySchema, StatusReporter } from './status-reporter.ts';
 const TICK_MS = 100;
 const TICKS_PER_MAINTENANCE = 10;
 const SNAPSHOT_INTERVAL_MS = 5000;
+/** The time of the last prompt message changes no revision, but bounds the times of kept ones after a crash. */
+const SNAPSHOT_MAX_AGE_MS = 600_000;
 const MAX_CLOCK_CORRECTIONS = 100;
 const DISCOVERY_NOTE_TTL_S = 600;
 
@@ -302,7 +304,9 @@ class Gateway {
     this.#ticks += 1;
     if (this.#ticks % TICKS_PER_MAINTENANCE !== 0) return;
     this.#queue.maintain();
-    if (performance.now() - this.#snapshot.atMs >= SNAPSHOT_INTERVAL_MS) void this.#saveSnapshot();
+    const isChanged = this.#decoder.revision !== this.#snapshot.revision;
+    const intervalMs = isChanged ? SNAPSHOT_INTERVAL_MS : SNAPSHOT_MAX_AGE_MS;
+    if (performance.now() - this.#snapshot.atMs >= intervalMs) void this.#saveSnapshot();
     const { diskError } = this.#queue;
     if (diskError === undefined) return this.#reporter.resolve('disk');
     const effect = 'Live readings are still sent; others wait in memory and in the broker';
@@ -328,9 +332,7 @@ class Gateway {
   }
 
   async #saveSnapshot(): Promise<void> {
-    const { revision } = this.#decoder;
-    if (revision === this.#snapshot.revision) return;
-    this.#snapshot = { revision, atMs: performance.now() };
+    this.#snapshot = { revision: this.#decoder.revision, atMs: performance.now() };
     await this.#snapshotFile.write(this.#decoder.snapshot()).catch((error: unknown) => {
       this.#snapshot.revision = -1;
       this.#onSaveError(error);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { appendFile, readdir, stat, writeFile } from 'node:fs/promises';
+import { appendFile, readdir, readFile, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { promisify } from 'node:util';
@@ -394,6 +394,35 @@ describe('gateways on one platform', { concurrency: true }, () => {
     await eventually(async () => assert.equal((await storedValues('boiler', 'motion')).at(-1), false));
     await raises('lid', 'boiler');
     await eventually(async () => assert.deepEqual(await storedValues('boiler', 'water_leak'), [true, true, false]));
+  });
+
+  test('an excursion that the broker kept while the gateway was stopped becomes a past alert', async () => {
+    await using broker = await startMosquitto();
+    await using site = await GatewaySite.open(context, 'dairy', ['--mqtt', broker.url]);
+    const nowMs = Math.floor(Date.now() / 1000) * 1000;
+    const minutesAgo = (minutes: number) => new Date(nowMs - minutes * 60_000);
+    const send = (time: Date, values: object) => {
+      const localTime = new Date(time.getTime() + 2 * 3_600_000).toISOString().slice(0, 19);
+      return publish(broker.url, [['tele/milk/SENSOR', { Time: localTime, AM2301: values }]]);
+    };
+    await site.adopt([{ sensor: 'tasmota-milk' }], () => send(new Date(), { Humidity: 50 }));
+    await site.running.stop(10_000);
+    // The gateway stopped an hour ago.
+    const path = join(site.directory, 'sensors.json');
+    await writeFile(path, (await readFile(path, 'utf8')).replace(/(?<="promptAt":)[\d.]+/, `${nowMs / 1000 - 3600}`));
+
+    await send(minutesAgo(50), { Temperature: 4 });
+    await send(minutesAgo(40), { Temperature: 25 });
+    await send(minutesAgo(30), { Temperature: 26 });
+    await send(minutesAgo(20), { Temperature: 4 });
+    await site.start();
+    await eventually(async () => {
+      const { rows } = await context.stores.database.query(
+        `SELECT past, raised_at, ended_at FROM alerts WHERE subject LIKE '%tasmota-milk%'`,
+      );
+      assert.deepEqual(rows, [{ past: true, raised_at: minutesAgo(40), ended_at: minutesAgo(20) }]);
+    });
+    assert.deepEqual(alertsOf('warm', 'tasmota-milk'), []);
   });
 
   test('messages that waited in the broker raise alarms but no quorum; the same messages live do', async () => {

@@ -23,6 +23,7 @@ const lineSchema = z
       path: z.string().nullish(),
       payload: z.string({ error: 'must be the text of the message, as a JSON string' }),
       retained: z.boolean().nullish(),
+      kept: z.boolean().nullish(),
       from: z.string().nullish(),
       configured: configuredSchema.nullish(),
     },
@@ -47,6 +48,7 @@ export class CaptureReplay {
       path: line.path ?? undefined,
       payload: line.payload,
       retained: line.retained ?? false,
+      isBacklog: line.kept ?? false,
       from: line.from ?? undefined,
     };
     if (line.configured) {

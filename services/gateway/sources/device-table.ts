@@ -11,6 +11,7 @@ import {
 } from './decoder.ts';
 import { fingerprint, toDeviceId, toMetricName } from './names.ts';
 import type { TemperatureTrend } from './plausibility.ts';
+import { findClockOffset } from './sensor-clock.ts';
 import { truncate, withLabelInName, type DeviceReport, type SourceValue } from './source.ts';
 import { ValueHistory } from './value-history.ts';
 
@@ -43,6 +44,10 @@ const storedDeviceSchema = z.object({
   family: z.string().optional(),
   successorOf: z.string().optional(),
   lastSeen: z.number(),
+  /** Arrival time of its latest MQTT message that was neither kept nor retained. */
+  promptAt: z.number().optional(),
+  /** The offset of its clock from UTC, while that clock is trusted. */
+  clockOffsetS: z.number().optional(),
   /** The first MQTT topics on which it sent values. */
   topics: z.array(z.string()).optional(),
   metrics: z.array(storedMetricSchema).max(MAX_METRICS_PER_DEVICE),
@@ -70,6 +75,8 @@ export class DeviceTable {
   /** Increases with every change that a snapshot must retain. */
   revision = 0;
   adopted: ReadonlySet<string> = new Set();
+  /** The latest `promptAt` of any device. What the broker kept was sent after that. */
+  promptAt = 0;
   /** Least recently seen first. */
   readonly #devices = new Map<string, DeviceState>();
   readonly #onRemoved: (id: string) => void;
@@ -81,6 +88,7 @@ export class DeviceTable {
       if (device === undefined) continue;
       const metrics = new Map(device.metrics.map((metric) => [metric.key, toMetricState(metric)]));
       this.#devices.set(device.id, { ...device, metrics, unmapped: [] });
+      this.promptAt = Math.max(this.promptAt, device.promptAt ?? 0);
     }
   }
 
@@ -102,13 +110,15 @@ export class DeviceTable {
   }
 
   /** Adds or updates a device. Returns undefined if the table is full of adopted devices. */
-  record(source: SourceName, report: DeviceReport, { at, topic }: SourceMessage): DeviceState | undefined {
+  record(source: SourceName, report: DeviceReport, message: SourceMessage): DeviceState | undefined {
+    const { at, topic } = message;
     const id = this.idOf(report.hardwareId);
     const device = this.#devices.get(id) ?? this.#create(id, source, report);
     if (device === undefined) return undefined;
     this.#devices.delete(id);
     this.#devices.set(id, device);
     device.lastSeen = at;
+    this.#checkClock(device, report, message);
     for (const label of ['name', 'model', 'address'] as const) {
       const given = report[label];
       if (given === undefined || given === device[label]) continue;
@@ -181,6 +191,16 @@ export class DeviceTable {
         sourceUnit,
       })),
     }));
+  }
+
+  #checkClock(device: DeviceState, { sensorTime }: DeviceReport, message: SourceMessage): void {
+    if (message.topic === undefined || message.isBacklog === true || message.retained === true) return;
+    device.promptAt = message.at;
+    this.promptAt = message.at;
+    if (sensorTime === undefined) return;
+    const offsetS = findClockOffset(sensorTime, message.at);
+    if (offsetS !== device.clockOffsetS) this.revision += 1;
+    device.clockOffsetS = offsetS;
   }
 
   #create(id: string, source: SourceName, report: DeviceReport): DeviceState | undefined {

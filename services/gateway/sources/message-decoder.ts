@@ -199,8 +199,8 @@ class SourceRouter implements MessageDecoder {
         continue;
       }
       devices.push(device.id);
-      const context = { message, table, device, readings, dropped, retainedStates, futureAlarms };
-      const { waveform, values = [] } = report;
+      const { waveform, values = [], sensorTime } = report;
+      const context = { message, table, device, sensorTime, readings, dropped, retainedStates, futureAlarms };
       if (waveform !== undefined) normalizeWaveform(waveform, context);
       if (values.length > MAX_VALUES_PER_DEVICE)
         dropped.push({ code: 'limit', message: `Only the first ${MAX_VALUES_PER_DEVICE} values are read.` });

@@ -6,6 +6,7 @@ import { metricKeyOf, type DeviceState, type DeviceTable } from './device-table.
 import { fingerprint, toMetricName } from './names.ts';
 import { checkPlausibility } from './plausibility.ts';
 import { parseScalar, parseStateWord } from './scalar.ts';
+import { dateKeptValue, type SensorTime } from './sensor-clock.ts';
 import { parseSourceUnit } from './source-units.ts';
 import { quote, textOf, type SourceValue, type SourceWaveform } from './source.ts';
 
@@ -18,6 +19,7 @@ export interface NormalizeContext {
   readonly message: SourceMessage;
   readonly table: DeviceTable;
   readonly device: DeviceState;
+  readonly sensorTime: SensorTime | undefined;
   /** Receives the results. */
   readonly readings: DecodedReading[];
   readonly dropped: DropReason[];
@@ -34,7 +36,7 @@ interface Candidate {
 
 export function normalizeValues(values: readonly SourceValue[], context: NormalizeContext): void {
   const { message, device } = context;
-  let candidates = values.flatMap((given) => toCandidate(given, context) ?? []);
+  let candidates = values.flatMap((given) => toCandidate(withKeptTime(given, context), context) ?? []);
   if (message.retained === true) {
     const alarms = candidates.filter(({ given, value }) => given.isAlarm === true && value === true);
     if (alarms.length < candidates.length)
@@ -80,6 +82,16 @@ export function normalizeWaveform(waveform: SourceWaveform, context: NormalizeCo
   if (repeated < samples.length && metric.recent.push(span) > RECENT_SPANS) metric.recent.shift();
   if (repeated > 0) drop(context, 'repeat', `${repeated} samples of ${name} were already received.`, name);
   if (missing > 0) drop(context, 'no_value', `${missing} samples of ${name} are not numbers.`, name);
+}
+
+function withKeptTime(given: SourceValue, { message, table, device, sensorTime }: NormalizeContext): SourceValue {
+  const isKept = message.isBacklog === true && message.retained !== true;
+  if (!isKept || sensorTime === undefined || device.clockOffsetS === undefined) return given;
+  const after = Math.max(table.promptAt, device.metrics.get(metricKeyOf(given))?.history.latestTime ?? 0);
+  const time = dateKeptValue(sensorTime, device.clockOffsetS, { after, arrival: message.at });
+  if (time === undefined) return given;
+  // An alarm that is still on may never be sent again, so an on/off value must not be dropped for its age.
+  return message.at - time > MAX_AGE_S && typeof interpret(given) === 'boolean' ? given : { ...given, time };
 }
 
 function toCandidate(given: SourceValue, context: NormalizeContext): Candidate | undefined {

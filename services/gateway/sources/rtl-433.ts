@@ -1,6 +1,7 @@
-/** The JSON events of rtl_433. `time` is ignored: it is local by default. */
+/** The JSON events of rtl_433. `time` is local by default. */
 import { configuredFields, mapFields } from './field-mapping.ts';
 import { fieldAt, isObject, textAt } from './json-fields.ts';
+import { parseSensorTime } from './sensor-clock.ts';
 import { dropMessage, dropNonObject, type Source, type SourceValue } from './source.ts';
 
 const SOURCE = 'rtl_433';
@@ -63,7 +64,7 @@ export const decodeRtl433: Source = (message, context) => {
     return metric === undefined ? [] : [{ key: metric, metric, value, unit }];
   });
   const isKnown = (field: string): boolean => METADATA.test(field) || presetOf(field) !== undefined;
-  const device = { hardwareId, model, family };
+  const device = { hardwareId, model, family, sensorTime: parseSensorTime(json['time']) };
   return { source: SOURCE, ...mapFields({ device, payload: json, fields, preset, isKnown }) };
 };
 

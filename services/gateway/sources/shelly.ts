@@ -1,6 +1,7 @@
-/** RPC notifications of Shelly Gen2 and later. `ts` is ignored: it may be seconds since boot. */
+/** RPC notifications of Shelly Gen2 and later. `ts` is Unix time, or seconds since boot. */
 import { configuredFields, mapFields } from './field-mapping.ts';
 import { fieldAt, formatFieldPath, isObject, textAt, type FieldPath } from './json-fields.ts';
+import { parseSensorTime } from './sensor-clock.ts';
 import { dropMessage, dropNonObject, quote, type Source, type SourceValue } from './source.ts';
 
 const SOURCE = 'shelly';
@@ -75,7 +76,11 @@ export const decodeShelly: Source = (message, context) => {
   const fields = Object.fromEntries(configured.filter(([field]) => isShellyField(field)));
   const read = new Set<string>();
   const preset = Object.entries(payload).flatMap(([component, status]) => readComponent(component, status, read));
-  const device = { hardwareId, model: /^(shelly\w{1,40})-/i.exec(hardwareId)?.[1] };
+  const device = {
+    hardwareId,
+    model: /^(shelly\w{1,40})-/i.exec(hardwareId)?.[1],
+    sensorTime: parseSensorTime(params['ts']),
+  };
   if (Object.keys(payload).length === 0)
     return { ...dropMessage(SOURCE, 'not_a_reading', 'The notification has no sensor values.'), reports: [device] };
   const isKnown = (field: string): boolean => read.has(field) || METADATA.test(field);

@@ -1,5 +1,6 @@
 /** What the decoder of one format receives and returns. Rules common to all formats are in normalize.ts. */
 import type { DecoderSettings, DiscoveredDevice, DropCode, DropReason, SourceName } from './decoder.ts';
+import type { SensorTime } from './sensor-clock.ts';
 
 export interface TextMessage {
   readonly at: number;
@@ -58,6 +59,8 @@ export interface DeviceReport extends Partial<
   readonly family?: string | undefined;
   readonly values?: readonly SourceValue[] | undefined;
   readonly waveform?: SourceWaveform | undefined;
+  /** When the message was sent, by a clock that may be wrong. It dates only messages that a broker kept. */
+  readonly sensorTime?: SensorTime | undefined;
 }
 
 export interface SourceResult {

@@ -1,8 +1,9 @@
-/** Tasmota's `SENSOR` telemetry, switch actions and discovery. `Time` is ignored: it is local, or 1970 until NTP answers. */
+/** Tasmota's `SENSOR` telemetry, switch actions and discovery. `Time` is local by default, and 1970 until NTP answers. */
 import { z } from 'zod';
 import type { DropReason } from './decoder.ts';
 import { fieldAt, isObject, leavesOf, listOf, textAt, type FieldPath, type JsonObject } from './json-fields.ts';
 import { parseScalar } from './scalar.ts';
+import { parseSensorTime } from './sensor-clock.ts';
 import {
   dropMessage,
   dropNonObject,
@@ -132,7 +133,8 @@ export class TasmotaSource {
     const isAdopted = ({ hardwareId }: typeof byName | Route) =>
       context.settings.adopted?.includes(context.idOf(hardwareId)) === true;
     const sender = route === undefined || (named !== null && isAdopted(byName) && !isAdopted(route)) ? byName : route;
-    const reports = readSensors(sender, json);
+    const sensorTime = parseSensorTime(fieldAt(message.json(), 'Time'));
+    const reports = readSensors(sender, json).map((report) => ({ ...report, sensorTime }));
     const [own, ...probes] = reports;
     if (routes.length > 1 && own?.hardwareId === sender.hardwareId) {
       // A mixed series would raise and clear false alerts. Switches are kept, because each change may be an alarm.

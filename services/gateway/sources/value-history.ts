@@ -26,6 +26,10 @@ export interface DeliveryTraits {
 export class ValueHistory {
   readonly #entries: (ReceivedValue & { readonly time: number })[] = [];
 
+  get latestTime(): number {
+    return Math.max(0, ...this.#entries.map(({ time }) => time));
+  }
+
   /** Returns the time under which to store the value, or undefined if it was received before. */
   add(received: ReceivedValue, traits: DeliveryTraits): number | undefined {
     const { sourceTime, arrival } = received;
