@@ -11,20 +11,7 @@ import type { Receipts } from './inputs/receipts.ts';
 import type { GatewayMetrics } from './metrics.ts';
 import type { DiskQueue, QueueRecord } from './queue/disk-queue.ts';
 import type { QueueEntry } from './queue/entry.ts';
-import {
-  isWarning,
-  MAX_MESSAGE_BYTES,
-  type DecodedReading,
-  type DecodeResult,
-  type MessageDecoder,
-} from './sources/decoder.ts';
-
-const TOO_LARGE: DecodeResult = {
-  source: undefined,
-  readings: [],
-  devices: [],
-  dropped: [{ code: 'too_large', message: `The message is larger than ${MAX_MESSAGE_BYTES / 1024} KiB.` }],
-};
+import { isWarning, tooLarge, type DecodedReading, type DecodeResult, type MessageDecoder } from './sources/decoder.ts';
 
 export interface MessageRouterOptions {
   readonly decoder: MessageDecoder;
@@ -61,9 +48,10 @@ export class MessageRouter {
     const at = clock.stampUs() / 1e6;
     const result =
       message.isTruncated === true
-        ? TOO_LARGE
+        ? tooLarge(message.path)
         : this.#withMissedChanges(withFutureAlarms(decoder.decode({ ...message, at })));
     inventory.record(message, at, result);
+    message.onDecoded?.(result);
     metrics.messages.labels(result.source ?? 'unknown').inc();
     for (const reason of result.dropped) if (!isWarning(reason)) metrics.decodeDrops.labels(reason.code).inc();
     const readings = result.readings.filter(({ device }) => adoptions.deviceOf(device) !== undefined);
@@ -73,10 +61,12 @@ export class MessageRouter {
   };
 
   /** Queues a newly adopted sensor's last values with their own times: it may send only changes, or sleep for a day. */
-  queueLatestValues({ sensor }: AdoptedDevice): void {
+  queueLatestValues({ sensor, fields }: AdoptedDevice): void {
     const { decoder, inventory } = this.#options;
-    if (decoder.device(sensor)?.source !== 'raspberry-shake')
-      this.#queue({ isBacklog: true }, inventory.latestValues(sensor));
+    const source = decoder.device(sensor)?.source;
+    // A plain sender's last values have suggested names and units, which its mapping may just have corrected.
+    if ((source === 'flat-json' || source === 'line-protocol') && Object.keys(fields ?? {}).length > 0) return;
+    if (source !== 'raspberry-shake') this.#queue({ isBacklog: true }, inventory.latestValues(sensor));
   }
 
   flush(): void {

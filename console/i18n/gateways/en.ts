@@ -4,7 +4,8 @@ export const en = {
   title: 'Gateways',
   hint: 'A gateway runs on your sensors’ network, reads their own formats and signs for them.',
   none: 'No gateways yet',
-  noneHint: 'Add one to connect Zigbee2MQTT, ESPHome, Tasmota, Shelly, LoRaWAN, rtl_433 or a Raspberry Shake.',
+  noneHint:
+    'Add one to connect Zigbee2MQTT, ESPHome, Tasmota, Shelly, LoRaWAN, rtl_433, a Raspberry Shake, or anything that sends JSON or InfluxDB’s line protocol.',
   add: 'Add a gateway',
   name: 'Name',
   nameHint: 'Lowercase letters, digits and hyphens, such as town-hall',

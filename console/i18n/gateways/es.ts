@@ -5,7 +5,8 @@ export const es: typeof en = {
   title: 'Pasarelas',
   hint: 'Una pasarela funciona en la red de sus sensores, lee sus formatos y firma por ellos.',
   none: 'Aún no hay pasarelas',
-  noneHint: 'Añada una para conectar Zigbee2MQTT, ESPHome, Tasmota, Shelly, LoRaWAN, rtl_433 o un Raspberry Shake.',
+  noneHint:
+    'Añada una para conectar Zigbee2MQTT, ESPHome, Tasmota, Shelly, LoRaWAN, rtl_433, un Raspberry Shake o cualquier equipo que envíe JSON o el protocolo de línea de InfluxDB.',
   add: 'Añadir una pasarela',
   name: 'Nombre',
   nameHint: 'Minúsculas, dígitos y guiones, por ejemplo escuela-1',

@@ -93,9 +93,14 @@ export function SensorsPanel({ gateway, matches, changed }: SensorsPanelProps) {
   );
 }
 
+/** The fields of these sources are read without a mapping. They are listed only so that one can be set. */
+const PLAIN_SOURCES = new Set(['flat-json', 'line-protocol']);
+
 function SensorCells({ sensor, name, heard, adoption }: SensorRow) {
   const t = gatewayTexts.value;
-  const { values = [], fields = [], last_seen: lastSeen = null } = heard ?? {};
+  const { values = [], last_seen: lastSeen = null } = heard ?? {};
+  const isRead = PLAIN_SOURCES.has(heard?.source ?? '') && values.length > 0;
+  const fields = isRead ? [] : (heard?.fields ?? []);
   const details = [
     name !== sensor && sensor,
     adoption?.model ?? heard?.product,

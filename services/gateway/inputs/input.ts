@@ -1,5 +1,5 @@
 import type { GatewayStatus } from '../../../contracts/protocol/gateway.ts';
-import type { SourceMessage } from '../sources/decoder.ts';
+import type { DecodeResult, SourceMessage } from '../sources/decoder.ts';
 
 export interface InputMessage extends Omit<SourceMessage, 'at' | 'payload'> {
   readonly payload: Buffer;
@@ -7,6 +7,8 @@ export interface InputMessage extends Omit<SourceMessage, 'at' | 'payload'> {
   readonly isTruncated?: boolean;
   /** Identifies an MQTT delivery with QoS 1. */
   readonly receipt?: string | undefined;
+  /** Receives what the message became, for an input that replies to its sender. */
+  readonly onDecoded?: (result: DecodeResult) => void;
 }
 
 /** Returns a function that resolves when the message's readings are safe. It costs an fsync: call it only to acknowledge. */

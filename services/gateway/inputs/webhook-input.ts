@@ -1,8 +1,12 @@
-import { createHash, timingSafeEqual } from 'node:crypto';
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
+import { promisify } from 'node:util';
+import { gunzip } from 'node:zlib';
 import { listen } from '../../../platform/http/listen.ts';
-import { MAX_MESSAGE_BYTES } from '../sources/decoder.ts';
+import { isWritePath, maxBytesOf } from '../sources/decoder.ts';
+import { FLAT_JSON_PATH } from '../sources/flat-json.ts';
 import type { Input, MessageHandler } from './input.ts';
+import { hasSecret, withoutLogin } from './webhook-login.ts';
+import { INFLUX_VERSION, refusal, replyToMessage, replyToProbe, replyToQuery, type Reply } from './webhook-replies.ts';
 
 const MAX_CONNECTIONS = 64;
 const REQUEST_TIMEOUT_MS = 10_000;
@@ -14,42 +18,46 @@ export interface WebhookOptions {
   readonly onMessage: MessageHandler;
 }
 
-const digest = (text: string): Buffer => createHash('sha256').update(text).digest();
+interface Body {
+  readonly payload: Buffer;
+  readonly isTruncated?: boolean;
+}
 
-/** Receives HTTP posts, such as those of LoRaWAN network servers. Responds with 202 once the readings are safe. */
+/** Receives the HTTP posts of LoRaWAN network servers and plain senders. Responds once the readings are safe. */
 export async function openWebhookInput({ host, port, secret, onMessage }: WebhookOptions): Promise<Input> {
-  const expected = digest(secret);
   let error: string | null = null;
 
-  const handle = (request: IncomingMessage, response: ServerResponse): void => {
-    const refuse = (status: number, text: string) =>
-      void response.writeHead(status, { 'content-type': 'text/plain', connection: 'close' }).end(`${text}\n`);
-    const given = /^Bearer +(\S+)$/i.exec(request.headers.authorization ?? '')?.[1] ?? '';
-    if (!timingSafeEqual(digest(given), expected)) {
+  const handle = async (request: IncomingMessage): Promise<Reply> => {
+    const { method, url = '/', headers } = request;
+    const [pathname = ''] = url.split('?');
+    const query = new URLSearchParams(url.slice(pathname.length));
+    const probe = method === 'GET' || method === 'HEAD' ? replyToProbe(pathname, query) : undefined;
+    if (probe !== undefined) return probe;
+    if (!hasSecret(secret, headers.authorization ?? '', query)) {
       error = 'The last request was refused: it needs the header "Authorization: Bearer <webhook secret>"';
-      return refuse(401, 'Send the header "Authorization: Bearer <webhook secret>".');
+      return refusal(url, 401, 'Send the header "Authorization: Bearer <webhook secret>".');
     }
     error = null;
-    if (request.method !== 'POST') return refuse(405, 'Use POST.');
-    const chunks: Buffer[] = [];
-    let bytes = 0;
-    const path = request.url ?? '/';
-    request.on('data', (chunk: Buffer) => {
-      if (bytes > MAX_MESSAGE_BYTES) return;
-      chunks.push(chunk);
-      bytes += chunk.length;
-      if (bytes <= MAX_MESSAGE_BYTES) return;
-      onMessage({ path, payload: Buffer.concat(chunks), isTruncated: true });
-      refuse(413, `A message has at most ${MAX_MESSAGE_BYTES} bytes.`);
-    });
-    request.on('end', () => {
-      if (bytes > MAX_MESSAGE_BYTES) return;
-      void onMessage({ path, payload: Buffer.concat(chunks) })().then(() => response.writeHead(202).end());
-    });
+    if (pathname === '/query' && query.has('q')) return replyToQuery(query.get('q') ?? '');
+    if (method !== 'POST') return refusal(url, 405, 'Use POST.');
+    const path = withoutLogin(url, query);
+    const body = await readBody(request, path);
+    if ('status' in body) return body;
+    if (body.isTruncated === true) {
+      onMessage({ path, ...body });
+      return refusal(path, 413, `A message has at most ${maxBytesOf(path)} bytes.`);
+    }
+    const statement = pathname === '/query' ? new URLSearchParams(body.payload.toString()).get('q') : null;
+    if (statement !== null) return replyToQuery(statement);
+    let reply: Reply = { status: 202 };
+    await onMessage({ path, ...body, onDecoded: (result) => (reply = replyToMessage(path, result)) })();
+    return reply;
   };
 
   const timeouts = { requestTimeout: REQUEST_TIMEOUT_MS, connectionsCheckingInterval: REQUEST_TIMEOUT_MS / 2 };
-  const server = createServer(timeouts, handle);
+  const server = createServer(timeouts, (request, response) => {
+    void handle(request).then((reply) => send(response, reply));
+  });
   server.maxConnections = MAX_CONNECTIONS;
   await listen(server, { host, port, setting: '--webhook-port or --listen' });
   return {
@@ -60,4 +68,44 @@ export async function openWebhookInput({ host, port, secret, onMessage }: Webhoo
         server.closeAllConnections();
       }),
   };
+}
+
+/** The size limit applies both before and after decompression. */
+async function readBody(request: IncomingMessage, path: string): Promise<Body | Reply> {
+  const maxBytes = maxBytesOf(path);
+  const body = await readBytes(request, maxBytes);
+  const encoding = request.headers['content-encoding']?.toLowerCase() || 'identity';
+  const isPlainSender = isWritePath(path) || FLAT_JSON_PATH.test(path);
+  if (!isPlainSender || encoding === 'identity' || body.isTruncated === true) return body;
+  if (encoding !== 'gzip') return refusal(path, 415, 'Compress the body with gzip, or not at all.');
+  try {
+    return { payload: await promisify(gunzip)(body.payload, { maxOutputLength: maxBytes }) };
+  } catch (error) {
+    if (error instanceof RangeError) return { payload: Buffer.alloc(0), isTruncated: true };
+    return refusal(path, 400, 'The body is not valid gzip, which its Content-Encoding announces.');
+  }
+}
+
+function readBytes(request: IncomingMessage, maxBytes: number): Promise<Body> {
+  return new Promise((resolve) => {
+    const chunks: Buffer[] = [];
+    let bytes = 0;
+    request.on('data', (chunk: Buffer) => {
+      if (bytes > maxBytes) return;
+      chunks.push(chunk);
+      bytes += chunk.length;
+      if (bytes > maxBytes) resolve({ payload: Buffer.concat(chunks), isTruncated: true });
+    });
+    request.on('end', () => resolve({ payload: Buffer.concat(chunks) }));
+  });
+}
+
+function send(response: ServerResponse, { status, body }: Reply): void {
+  response.statusCode = status;
+  // The rest of a refused request's body is not worth reading.
+  if (status > 400) response.setHeader('connection', 'close');
+  if (status === 200 || status === 204) response.setHeader('x-influxdb-version', INFLUX_VERSION);
+  if (body === undefined) response.end();
+  else if (typeof body === 'string') response.setHeader('content-type', 'text/plain').end(`${body}\n`);
+  else response.setHeader('content-type', 'application/json').end(`${JSON.stringify(body)}\n`);
 }

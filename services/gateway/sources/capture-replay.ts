@@ -5,6 +5,13 @@ import { parseJson } from './json-fields.ts';
 import { createMessageDecoder } from './message-decoder.ts';
 import { isShellyField } from './shelly.ts';
 
+const PRESET_SOURCES: ReadonlySet<DecodeResult['source']> = new Set([
+  'things-stack',
+  'chirpstack',
+  'rtl_433',
+  'line-protocol',
+]);
+
 const configuredSchema = z.object({
   device: z.string().min(1).optional(),
   model: z.string().optional(),
@@ -76,7 +83,7 @@ function withConfigured(
   if (fields === undefined) return settings;
   const { source, devices } = createMessageDecoder().decode(message);
   const isShelly = source === 'shelly' && Object.keys(fields).every(isShellyField);
-  if (isShelly || source === 'things-stack' || source === 'chirpstack' || source === 'rtl_433')
+  if (isShelly || PRESET_SOURCES.has(source))
     return { ...settings, fields: { ...settings.fields, ...Object.fromEntries(devices.map((id) => [id, fields])) } };
   const address = topic ?? path.split('?')[0] ?? '';
   const others = settings.mappings?.filter((each) => each.topic !== address) ?? [];

@@ -6,6 +6,19 @@
 
 /** Larger messages are dropped unparsed. */
 export const MAX_MESSAGE_BYTES = 256 * 1024;
+/** InfluxDB's clients send batches of up to 5,000 lines. This allows 1 KiB for each. */
+const MAX_WRITE_BYTES = 5 * 1024 * 1024;
+const WRITE_PATH = /^(?:\/api\/v2)?\/write(?:\?|$)/;
+
+/** Whether an HTTP path is one of those at which InfluxDB takes line protocol. */
+export const isWritePath = (path: string): boolean => WRITE_PATH.test(path);
+export const maxBytesOf = (path = ''): number => (isWritePath(path) ? MAX_WRITE_BYTES : MAX_MESSAGE_BYTES);
+
+export function tooLarge(path: string | undefined): DecodeResult {
+  const message = `The message is larger than ${maxBytesOf(path) / 1024} KiB.`;
+  return { source: undefined, readings: [], devices: [], dropped: [{ code: 'too_large', message }] };
+}
+
 /** At the limit, the least recently seen device that is not adopted is evicted. */
 export const MAX_DISCOVERED_DEVICES = 2000;
 
@@ -18,6 +31,8 @@ export const SOURCE_NAMES = [
   'chirpstack',
   'rtl_433',
   'json',
+  'flat-json',
+  'line-protocol',
 ] as const;
 export type SourceName = (typeof SOURCE_NAMES)[number];
 
@@ -75,7 +90,7 @@ export const SHAKE_MODELS = [
 export interface DecoderSettings {
   /** By sender address. A datagram from any other address yields a device that needs a model, and no readings. */
   readonly shakes?: Readonly<Record<string, ShakeSettings>> | undefined;
-  /** Field mappings by device id, for LoRaWAN, rtl_433, Shelly and JSON devices. They precede those of a `JsonMapping`. */
+  /** Field mappings by device id, for LoRaWAN, rtl_433, Shelly, JSON and line protocol. They precede those of a `JsonMapping`. */
   readonly fields?: Readonly<Record<string, FieldMap>> | undefined;
   /** Field mapping for LoRaWAN devices that have no entry in `fields`. */
   readonly defaultFields?: FieldMap | undefined;

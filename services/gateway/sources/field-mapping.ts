@@ -16,7 +16,7 @@ import {
 } from './source.ts';
 import { matchTopic } from './topic-filter.ts';
 
-const ALARM_METRIC = /^(?:smoke|water_leak|moisture|gas|carbon_monoxide)(?:_|$)/;
+export const ALARM_METRIC = /^(?:smoke|water_leak|moisture|gas|carbon_monoxide)(?:_|$)/;
 const MAX_FIELD_LENGTH = 100;
 const MAX_LISTED_FIELDS = 5;
 

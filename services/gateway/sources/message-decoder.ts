@@ -1,8 +1,10 @@
 /** Routes each message to the source that knows its format, and applies the common rules to what it returns. */
 import { CHIRPSTACK_TOPICS, decodeChirpStack } from './chirpstack.ts';
 import {
+  isWritePath,
   MAX_DISCOVERED_DEVICES,
-  MAX_MESSAGE_BYTES,
+  maxBytesOf,
+  tooLarge,
   type DecodedReading,
   type DecodeResult,
   type DecoderSettings,
@@ -15,8 +17,11 @@ import {
 } from './decoder.ts';
 import { DeviceTable, type DeviceState } from './device-table.ts';
 import { decodeMappedJson } from './field-mapping.ts';
+import { decodeFlatJson, FLAT_JSON_TOPICS } from './flat-json.ts';
 import { DEFAULT_DISCOVERY_PREFIX, HomeAssistantSource } from './home-assistant.ts';
+import { decodeInfluxWrite } from './influx-write.ts';
 import { fieldAt, listOf, parseJson } from './json-fields.ts';
+import { fingerprint } from './names.ts';
 import { normalizeValues, normalizeWaveform } from './normalize.ts';
 import { decodeRaspberryShake, offeredShakeId } from './raspberry-shake.ts';
 import { decodeRtl433, RTL_433_TOPICS } from './rtl-433.ts';
@@ -78,11 +83,11 @@ class SourceRouter implements MessageDecoder {
 
   decode(message: SourceMessage): DecodeResult {
     const { at, topic = '', path = '', from, payload } = message;
-    if (Buffer.byteLength(payload) > MAX_MESSAGE_BYTES)
-      return unrouted('too_large', `The message is larger than ${MAX_MESSAGE_BYTES / 1024} KiB.`);
+    if (Buffer.byteLength(payload) > maxBytesOf(path)) return tooLarge(path);
     if (topic.length + path.length > MAX_ADDRESS_LENGTH)
       return unrouted('too_large', `The topic or path is longer than ${MAX_ADDRESS_LENGTH} characters.`);
-    const text = decodePayload(payload);
+    // In a batch, bytes that are not UTF-8 cost only their own line.
+    const text = decodePayload(isWritePath(path) ? Buffer.from(payload).toString() : payload);
     if (text === undefined) return unrouted('malformed', 'The payload is not UTF-8 text.');
     let parsed: { readonly value: unknown } | undefined;
     const json = (): unknown => (parsed ??= { value: parseJson(text) }).value;
@@ -119,6 +124,7 @@ class SourceRouter implements MessageDecoder {
       ...['binary_sensor', 'device', ...(isLarge ? [] : ['sensor'])].flatMap(announcements),
       'zigbee2mqtt/#',
       ...[TASMOTA_TOPICS, SHELLY_TOPICS, THINGS_STACK_TOPICS, CHIRPSTACK_TOPICS, RTL_433_TOPICS].flat(),
+      ...FLAT_JSON_TOPICS,
     ];
     const learned = [
       ...this.#mappedTopics(),
@@ -166,6 +172,8 @@ class SourceRouter implements MessageDecoder {
       decodeChirpStack(message, context) ??
       decodeRtl433(message, context) ??
       announced ??
+      decodeFlatJson(message, context) ??
+      decodeInfluxWrite(message, context) ??
       this.#explainZigbee2Mqtt(message.topic)
     );
   }
@@ -191,6 +199,10 @@ class SourceRouter implements MessageDecoder {
     const retainedStates: DecodedReading[] = [];
     const futureAlarms: DecodedReading[] = [];
     const devices: string[] = [];
+    const isBatch = source === 'line-protocol';
+    const maxValues = isBatch ? Infinity : MAX_VALUES_PER_DEVICE;
+    // The payload is hashed for each device, and a batch can have thousands.
+    const hashed = isBatch ? { ...message, payload: fingerprint(message.payload) } : message;
     for (const report of reports) {
       const device = table.record(source, report, message);
       if (device === undefined) {
@@ -200,11 +212,13 @@ class SourceRouter implements MessageDecoder {
       }
       devices.push(device.id);
       const { waveform, values = [], sensorTime } = report;
-      const context = { message, table, device, sensorTime, readings, dropped, retainedStates, futureAlarms };
+      const context = { message: hashed, table, device, sensorTime, readings, dropped, retainedStates, futureAlarms };
       if (waveform !== undefined) normalizeWaveform(waveform, context);
-      if (values.length > MAX_VALUES_PER_DEVICE)
+      // Equal values in quick succession are a radio's repeats, but in a batch they are measurements.
+      if (isBatch) device.previous = undefined;
+      if (values.length > maxValues)
         dropped.push({ code: 'limit', message: `Only the first ${MAX_VALUES_PER_DEVICE} values are read.` });
-      if (values.length > 0) normalizeValues(values.slice(0, MAX_VALUES_PER_DEVICE), context);
+      if (values.length > 0) normalizeValues(values.slice(0, maxValues), context);
     }
     const reasons = dropped.slice(0, MAX_DROP_REASONS).map(({ key, ...reason }) => ({
       ...reason,

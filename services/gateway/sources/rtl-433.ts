@@ -68,7 +68,7 @@ export const decodeRtl433: Source = (message, context) => {
   return { source: SOURCE, ...mapFields({ device, payload: json, fields, preset, isKnown }) };
 };
 
-function presetOf(field: string): readonly [metric: string, unit?: string] | undefined {
+export function presetOf(field: string): readonly [metric: string, unit?: string] | undefined {
   const [suffix, unit] = SUFFIXES.find(([ending]) => field.length > ending.length && field.endsWith(ending)) ?? [];
   return suffix === undefined || unit === undefined ? WHOLE_NAMES.get(field) : [field.slice(0, -suffix.length), unit];
 }

@@ -5,6 +5,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { createServer, type AddressInfo } from 'node:net';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
+import { gzipSync } from 'node:zlib';
 import { connectAsync } from 'mqtt';
 import { generate, parser } from 'mqtt-packet';
 import { createLogger } from '../../../platform/log/logger.ts';
@@ -15,6 +16,7 @@ import { BrokerInput, type BrokerInputOptions } from '../../../services/gateway/
 import type { InputMessage, MessageHandler } from '../../../services/gateway/inputs/input.ts';
 import { Receipts } from '../../../services/gateway/inputs/receipts.ts';
 import { openWebhookInput } from '../../../services/gateway/inputs/webhook-input.ts';
+import { createMessageDecoder } from '../../../services/gateway/sources/message-decoder.ts';
 import { openCertificates } from '../../support/certificates.ts';
 import { endWithTests } from '../../support/end-with-tests.ts';
 import { eventually } from '../../support/eventually.ts';
@@ -214,4 +216,54 @@ test('a webhook needs the secret, is limited in size, and gets 202 after its rea
   assert.equal(await post(secret, '{}'), 202);
   assert.equal(await post(secret, 'x'.repeat(256 * 1024 + 1)), 413);
   assert.deepEqual(events, ['/up?event=up {}', 'safe', 'too large']);
+});
+
+test("plain senders log in as InfluxDB's clients do, and are told what became of their message", async () => {
+  const [port, secret, paths] = [await findFreePort(), 'a-secret-of-20-chars', new Set<string | undefined>()];
+  const decoder = createMessageDecoder({ mappings: [{ topic: '/sensors/mapped' }] });
+  const onMessage: MessageHandler = (message) => {
+    paths.add(message.path);
+    message.onDecoded?.(decoder.decode({ ...message, at: 1_800_000_000 }));
+    return () => Promise.resolve();
+  };
+  const input = await openWebhookInput({ host: '127.0.0.1', port, secret, onMessage });
+  await using _input = { [Symbol.asyncDispose]: () => input.close() };
+  const token = { authorization: `Token ${secret}` };
+  const ask = async (path: string, body?: BodyInit, headers: Record<string, string> = token) => {
+    const init = body === undefined ? {} : { method: 'POST', headers, body };
+    const response = await fetch(`http://127.0.0.1:${port}${path}`, init);
+    return `${response.status} ${await response.text()}`.trim();
+  };
+  const line = 'm,device=a v=1';
+  for (const [login, status] of [
+    [secret, /^204$/],
+    ['wrong', /^401 {"code":"unauthorized"/],
+  ] as const) {
+    for (const authorization of [`Token ${login}`, `Token ana:${login}`, `Basic ${btoa(`ana:${login}`)}`])
+      assert.match(await ask('/api/v2/write', line, { authorization }), status);
+    assert.match(await ask(`/write?db=x&u=ana&p=${login}`, line, {}), status);
+  }
+  assert.deepEqual([...paths], ['/api/v2/write', '/write?db=x']);
+
+  const gzip = { ...token, 'content-encoding': 'gzip' };
+  for (const [expected, ...request] of [
+    [/^204$/, '/ping'],
+    [/^200 /, '/ping?verbose=true'],
+    [/^200 .*"pass"/, '/health'],
+    [/^200 {"results"/, '/query', 'q=CREATE+DATABASE+%22telegraf%22'],
+    [/^400 .*only takes writes/, '/query?q=SELECT+1', ''],
+    [/^204$/, '/write', ''],
+    [/^204$/, '/write', gzipSync(line), gzip],
+    [/^400 .*"error":"partial write: Line 2: /, '/write', `${line}\nbad`],
+    [/^400 .*partial write: .*over 7 days old/, '/write?precision=s', `${line} 1700000000`],
+    [/^400 .*not valid gzip/, '/write', line, gzip],
+    [/^415 /, '/write', line, { ...token, 'content-encoding': 'zstd' }],
+    [/^413 .*5242880 bytes/, '/write', gzipSync(Buffer.alloc(5 * 2 ** 20 + 1)), gzip],
+    [/^413 .*200000 values/, '/write', 'x\n'.repeat(200_001)],
+    [/^202$/, '/sensors/a', '{"temperature": 21.5}'],
+    [/^400 .*"21,5"/, '/sensors/a', '{"temperature": "21,5"}'],
+    [/^400 .*not a JSON object/, '/sensors/a', '{temperature: 21.5}'],
+    [/^202$/, '/sensors/mapped', '{temperature: 21.5}'],
+  ] satisfies [RegExp, ...Parameters<typeof ask>][])
+    assert.match(await ask(...(request as Parameters<typeof ask>)), expected);
 });

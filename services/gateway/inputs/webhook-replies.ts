@@ -1,0 +1,49 @@
+/** What the webhook input answers, in the form that each kind of sender expects. */
+import { isWritePath, type DecodeResult, type DropCode } from '../sources/decoder.ts';
+
+export interface Reply {
+  readonly status: number;
+  /** An object is sent as JSON. */
+  readonly body?: string | object;
+}
+
+/** The first version of InfluxDB that has both write paths. Clients read it from the reply to a ping. */
+export const INFLUX_VERSION = '1.8.0';
+const CREATE_DATABASE = /^\s*CREATE DATABASE\s/i;
+/** Losses that the sender can prevent. */
+const SENDER_FAULTS: ReadonlySet<DropCode> = new Set(['malformed', 'too_old', 'in_future', 'limit', 'conflict']);
+const MAX_REASONS = 8;
+
+/** InfluxDB 1's clients read `error`, and InfluxDB 2's read `code` and `message`. */
+export function refusal(path: string, status: number, message: string): Reply {
+  if (!isWritePath(path)) return { status, body: message };
+  return { status, body: { code: status === 401 ? 'unauthorized' : 'invalid', message, error: message } };
+}
+
+/** Answers the checks that InfluxDB's clients make, without a login, before they write. */
+export function replyToProbe(pathname: string, query: URLSearchParams): Reply | undefined {
+  if (pathname === '/health') return { status: 200, body: { name: 'telltale-gateway', status: 'pass', checks: [] } };
+  if (pathname !== '/ping') return undefined;
+  return query.get('verbose') === 'true' ? { status: 200, body: { version: INFLUX_VERSION } } : { status: 204 };
+}
+
+/** Telegraf and many scripts create their database first. The gateway needs none. */
+export function replyToQuery(statement: string): Reply {
+  if (CREATE_DATABASE.test(statement)) return { status: 200, body: { results: [{ statement_id: 0 }] } };
+  return { status: 400, body: { error: "The gateway only takes writes. Read values from Telltale's API." } };
+}
+
+export function replyToMessage(path: string, { source, readings, dropped }: DecodeResult): Reply {
+  const explain = (reasons: typeof dropped): string =>
+    [...new Set(reasons.map(({ message }) => message))].slice(0, MAX_REASONS).join(' ');
+  if (source === 'flat-json') {
+    const isKept = readings.length > 0 || dropped.some(({ code }) => code === 'repeat');
+    return { status: isKept ? 202 : 400, ...(dropped.length > 0 && { body: explain(dropped) }) };
+  }
+  if (source === undefined && isWritePath(path)) return refusal(path, 400, explain(dropped));
+  if (source !== 'line-protocol') return { status: 202 };
+  if (dropped[0]?.code === 'too_large') return refusal(path, 413, explain(dropped));
+  const faults = dropped.filter(({ code }) => SENDER_FAULTS.has(code));
+  // Clients do not send a batch again after a 400 with these words.
+  return faults.length === 0 ? { status: 204 } : refusal(path, 400, `partial write: ${explain(faults)}`);
+}

@@ -1,0 +1,178 @@
+/** Parses InfluxDB's line protocol in linear time. Unlike InfluxDB, it accepts CRLF, and recovers from an unclosed quote. */
+import { quote } from './source.ts';
+
+type FieldValue = number | boolean | string;
+
+export interface Point {
+  readonly measurement: string;
+  readonly tags: ReadonlyMap<string, string>;
+  readonly fields: ReadonlyMap<string, FieldValue>;
+  /** Unix seconds, cut to microseconds. */
+  readonly time: number | undefined;
+}
+
+/** Lines count from 1. */
+export type ParsedLine = { readonly line: number } & ({ readonly point: Point } | { readonly error: string });
+
+/** Nanoseconds in each unit that the parameter `precision` can name. */
+export const PRECISIONS: ReadonlyMap<string, bigint> = new Map(
+  Object.entries({
+    n: 1n,
+    ns: 1n,
+    u: 1000n,
+    us: 1000n,
+    ms: 1_000_000n,
+    s: 1_000_000_000n,
+    m: 60_000_000_000n,
+    h: 3_600_000_000_000n,
+  }),
+);
+
+const FLOAT = /^-?(?:\d+(?:\.\d*)?|\.\d+)(?:[eE][+-]?\d+)?$/;
+const INTEGER = /^-?\d{1,30}i$/;
+const UNSIGNED = /^\d{1,30}u$/;
+const TIMESTAMP = /^-?\d{1,30}$/;
+const TRUE = /^(?:t|T|true|True|TRUE)$/;
+const FALSE = /^(?:f|F|false|False|FALSE)$/;
+const TAG_ESCAPE = /\\([, =])/g;
+const NAME_ESCAPE = /\\([, ="])/g;
+const STRING_ESCAPE = /\\(["\\])/g;
+const BLANKS = ' \t\r';
+
+const isInt64 = (value: bigint): boolean => BigInt.asIntN(64, value) === value;
+
+/** Yields each line that is neither empty nor a comment. */
+export function* parseLines(text: string, nsPerUnit: bigint): Generator<ParsedLine> {
+  let line = 1;
+  let start = 0;
+  // How far a bad line has read. Strings before it must end on their own line, so that no text is read more than twice.
+  let failedUntil = 0;
+  while (start < text.length) {
+    let end = lineEndOf(text, start);
+    const scanner = new Scanner(text, start, start < failedUntil ? end : text.length);
+    scanner.skipBlanks();
+    if (!scanner.isAtLineEnd() && !scanner.take('#')) {
+      const point = readPoint(scanner, nsPerUnit);
+      if (typeof point === 'string') {
+        failedUntil = Math.max(failedUntil, scanner.position);
+        yield { line, error: point };
+      } else {
+        yield { line, point };
+        for (; end < scanner.position; line += 1) end = lineEndOf(text, end + 1);
+      }
+    }
+    start = end + 1;
+    line += 1;
+  }
+}
+
+function lineEndOf(text: string, from: number): number {
+  const end = text.indexOf('\n', from);
+  return end < 0 ? text.length : end;
+}
+
+/** Returns a string that explains an invalid line. */
+function readPoint(scanner: Scanner, nsPerUnit: bigint): Point | string {
+  const measurement = scanner.readUntil(', ').replace(NAME_ESCAPE, '$1');
+  if (measurement === '') return 'the measurement is missing';
+  const tags = new Map<string, string>();
+  while (scanner.take(',')) {
+    const key = scanner.readUntil('=, ').replace(TAG_ESCAPE, '$1');
+    const value = scanner.take('=') ? scanner.readUntil('=, ').replace(TAG_ESCAPE, '$1') : '';
+    if (key === '' || value === '' || scanner.take('='))
+      return `the tag ${quote(key)} is not name=value. Put a backslash before a space, comma or = in it`;
+    if (tags.has(key)) return `the tag ${quote(key)} occurs twice`;
+    tags.set(key, value);
+  }
+  scanner.skipBlanks();
+  if (scanner.isAtLineEnd()) return 'it has no fields. Write measurement,device=name field=value';
+  const fields = readFields(scanner);
+  if (typeof fields === 'string') return fields;
+  scanner.skipBlanks();
+  if (scanner.isAtLineEnd()) return { measurement, tags, fields, time: undefined };
+  const timestamp = scanner.readUntil(BLANKS);
+  if (!TIMESTAMP.test(timestamp)) return `the timestamp ${quote(timestamp)} is not a whole number`;
+  const timeNs = BigInt(timestamp) * nsPerUnit;
+  if (!isInt64(timeNs)) return `the timestamp ${timestamp} is out of range. Check the parameter "precision"`;
+  scanner.skipBlanks();
+  if (!scanner.isAtLineEnd()) return 'text follows the timestamp';
+  return { measurement, tags, fields, time: Number(timeNs / 1000n) / 1e6 };
+}
+
+function readFields(scanner: Scanner): Map<string, FieldValue> | string {
+  const fields = new Map<string, FieldValue>();
+  do {
+    const key = scanner.readUntil('=, ').replace(NAME_ESCAPE, '$1');
+    if (key === '' || !scanner.take('='))
+      return `the field ${quote(key)} is not name=value. Use a decimal point, and a backslash before a space in a name`;
+    if (scanner.take('"')) {
+      const text = scanner.readString();
+      if (text === undefined) return `the text of ${quote(key)} has no closing quote`;
+      fields.set(key, text);
+    } else {
+      const token = scanner.readUntil(`,${BLANKS}`);
+      const value = parseUnquoted(token);
+      if (value === undefined)
+        return `${quote(key)} is ${quote(token)}, which is not a 64-bit number, a boolean or a text in double quotes`;
+      fields.set(key, value);
+    }
+  } while (scanner.take(','));
+  return fields;
+}
+
+function parseUnquoted(token: string): number | boolean | undefined {
+  if (FLOAT.test(token)) return Number.isFinite(Number(token)) ? Number(token) : undefined;
+  if (TRUE.test(token)) return true;
+  if (FALSE.test(token)) return false;
+  if (!INTEGER.test(token) && !UNSIGNED.test(token)) return undefined;
+  const value = BigInt(token.slice(0, -1));
+  const fits = token.endsWith('u') ? BigInt.asUintN(64, value) === value : isInt64(value);
+  return fits ? Number(value) : undefined;
+}
+
+class Scanner {
+  position: number;
+  readonly #text: string;
+  readonly #stringLimit: number;
+
+  /** @param stringLimit the position before which a string must end */
+  constructor(text: string, position: number, stringLimit: number) {
+    this.#text = text;
+    this.position = position;
+    this.#stringLimit = stringLimit;
+  }
+
+  isAtLineEnd(): boolean {
+    return this.position >= this.#text.length || this.#text[this.position] === '\n';
+  }
+
+  take(character: string): boolean {
+    if (this.#text[this.position] !== character) return false;
+    this.position += 1;
+    return true;
+  }
+
+  skipBlanks(): void {
+    while (!this.isAtLineEnd() && BLANKS.includes(this.#text.charAt(this.position))) this.position += 1;
+  }
+
+  /** Reads to the end of the line, or to a delimiter that no backslash precedes. */
+  readUntil(delimiters: string): string {
+    const start = this.position;
+    for (; !this.isAtLineEnd(); this.position += 1) {
+      if (delimiters.includes(this.#text.charAt(this.position)) && this.#text[this.position - 1] !== '\\') break;
+    }
+    return this.#text.slice(start, this.position);
+  }
+
+  /** Reads what follows an opening quote. Returns undefined unless a closing quote ends the field. */
+  readString(): string | undefined {
+    const start = this.position;
+    while (this.position < this.#stringLimit && this.#text[this.position] !== '"')
+      this.position += this.#text[this.position] === '\\' ? 2 : 1;
+    const text = this.#text.slice(start, this.position);
+    if (this.position >= this.#stringLimit || !this.take('"')) return undefined;
+    const isFieldEnd = this.isAtLineEnd() || `,${BLANKS}`.includes(this.#text.charAt(this.position));
+    return isFieldEnd ? text.replace(STRING_ESCAPE, '$1') : undefined;
+  }
+}
