@@ -71,6 +71,7 @@ export const channelSchema = z.object({
     graded_loudness: z.boolean().optional(),
     data_only: z.boolean().optional(),
     clock_time: z.boolean().optional(),
+    alert_topic: z.string().optional(),
     language: z.string().optional(),
     retry_s: z.int().optional(),
     expire_s: z.int().optional(),

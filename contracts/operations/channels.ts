@@ -126,6 +126,7 @@ export const channelUpdateSchema = z
     graded_loudness: fcmChannelSchema.shape.graded_loudness.unwrap(),
     data_only: fcmChannelSchema.shape.data_only.unwrap(),
     clock_time: fcmChannelSchema.shape.clock_time.unwrap(),
+    alert_topic: fcmChannelSchema.shape.alert_topic,
     language: fcmChannelSchema.shape.language.unwrap(),
   })
   .partial();

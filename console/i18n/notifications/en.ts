@@ -149,7 +149,7 @@ export const notifications = {
     routingKey: 'Integration key (Events API v2)',
     fcm: {
       about:
-        'Sends earthquakes and public drills to your own Android or iOS app. A test goes only to the topic quake-test.',
+        'Sends earthquakes and public drills to your own Android or iOS app. A test goes to the topic quake-test, and to the topic for other alerts.',
       serviceAccount: 'Service account key (paste the whole JSON file)',
       androidChannel: 'Android notification channel id',
       language: 'Languages that the app offers',
@@ -157,6 +157,9 @@ export const notifications = {
       gradedLoudness: 'Send weak warnings gently, and a silent message after the shaking (the app must support this)',
       dataOnly: 'Send only data to Android (the app must show the warning itself)',
       clockTime: 'Add the time of day to each warning',
+      alertTopic: 'Topic for other alerts',
+      alertTopicHint:
+        'If empty, only earthquakes are sent. Anybody with the app can join a topic, so a push names no device, place or value.',
       criticalAlerts: 'Send critical alerts on iOS (the app needs Apple’s entitlement)',
     },
     accountSid: 'Account SID',

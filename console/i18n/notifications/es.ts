@@ -151,7 +151,7 @@ export const notifications: typeof english = {
     routingKey: 'Clave de integración (Events API v2)',
     fcm: {
       about:
-        'Envía sismos y simulacros públicos a una app propia de Android o iOS. Las pruebas solo van al tema quake-test.',
+        'Envía sismos y simulacros públicos a una app propia de Android o iOS. Las pruebas van al tema quake-test y al tema para otras alertas.',
       serviceAccount: 'Clave de la cuenta de servicio (archivo JSON completo)',
       androidChannel: 'Id del canal de notificaciones de Android',
       language: 'Idiomas que ofrece la app',
@@ -159,6 +159,9 @@ export const notifications: typeof english = {
       gradedLoudness: 'Avisar con suavidad de sacudidas débiles, y en silencio cuando terminan (la app debe admitirlo)',
       dataOnly: 'Enviar solo datos a Android (la app debe mostrar el aviso)',
       clockTime: 'Añadir la hora a cada aviso',
+      alertTopic: 'Tema para otras alertas',
+      alertTopicHint:
+        'Si está vacío, solo se envían sismos. Cualquiera con la app puede unirse a un tema, así que el aviso no nombra dispositivos, lugares ni valores.',
       criticalAlerts: 'Enviar alertas críticas en iOS (la app necesita la autorización de Apple)',
     },
     accountSid: 'SID de la cuenta',

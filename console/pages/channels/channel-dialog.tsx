@@ -25,6 +25,7 @@ const CLEARABLE = new Set([
   'certificate_sha256',
   'api_url',
   'language',
+  'alert_topic',
   'concurrency',
   'rate_per_minute',
 ]);

@@ -186,6 +186,7 @@ function FcmFields({ settings }: FieldsProps) {
       <Checkbox label={t.gradedLoudness} name="graded_loudness" defaultChecked={settings?.graded_loudness === true} />
       <Checkbox label={t.dataOnly} name="data_only" defaultChecked={settings?.data_only === true} />
       <Checkbox label={t.clockTime} name="clock_time" defaultChecked={settings?.clock_time === true} />
+      <Setting label={t.alertTopic} name="alert_topic" value={settings?.alert_topic} hint={t.alertTopicHint} />
     </>
   );
 }

@@ -52,6 +52,12 @@ export const fcmChannelSchema = z.strictObject({
   clock_time: z.boolean().default(false),
   /** Publishes only to the topics of this language; null for all. */
   language: z.enum(RESIDENT_LANGUAGES).nullable().default(null),
+  /** The topic for alerts other than earthquakes. Without it, they fail. */
+  alert_topic: z
+    .string()
+    .regex(/^[\w.~-]{1,100}$/, 'must be at most 100 letters, digits, _, ., ~ or -')
+    .refine((topic) => !topic.startsWith('quake-'), 'must not start with quake-, which is for earthquake warnings')
+    .nullish(),
   api_url: apiUrlSchema,
 });
 

@@ -70,6 +70,11 @@ for (const name of ['telegram', 'pushover', 'pagerduty', 'twilio', 'fcm', 'home-
     await press(page, name);
     await save({ concurrency: 1 });
     assert.equal((await stored())['concurrency'], 1);
+    for (const topic of name === 'fcm' ? ['staff', null] : []) {
+      await press(page, name);
+      await save({ alert_topic: topic ?? '' });
+      assert.equal((await stored())['alert_topic'], topic);
+    }
     await press(page, 'Send test');
     const isUnconfirmed = name === 'twilio' || name === 'fcm' || name === 'home-assistant';
     await says(

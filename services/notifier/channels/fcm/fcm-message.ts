@@ -12,7 +12,7 @@ import type { TopicBatch } from './topic-plan.ts';
 /** Only developers' phones subscribe to it. */
 const TEST_TOPIC = 'quake-test';
 /** How long a test waits for a phone that is offline. */
-const TEST_TTL_MS = 600_000;
+export const TEST_TTL_MS = 600_000;
 
 type Settings = ChannelConfigurationOf<'fcm'>;
 
@@ -113,7 +113,7 @@ function compactEvidence({ evidence: { origin, shaking } }: PublicEarthquakeView
   return { origin, shaking: shaking && { magnitude, source, sites, warned: [], s_wave_m_s: speed } };
 }
 
-function toMessage({ data_only: isDataOnly }: Settings, notification: Notification): object {
+export function toMessage({ data_only: isDataOnly }: Settings, notification: Notification): object {
   const { topics, text, tag, expiresMs, androidChannel, loudness, isCritical, data } = notification;
   const isSilent = loudness === 'silent';
   const nowMs = Date.now();

@@ -5,6 +5,7 @@ import { RESIDENT_LANGUAGES, type ResidentLanguage } from '../../../../core/resi
 import { sendFailure, type Sent } from '../../../../platform/sending/sent.ts';
 import type { AppEarthquake, OutgoingMessage } from '../../messages/message.ts';
 import { MACHINE_CHANNEL_TRAITS, type ChannelOf, type ChannelTypeDefinition } from '../type-definition.ts';
+import { alertMessage, alertTestMessage } from './alert-message.ts';
 import { FcmApi } from './fcm-api.ts';
 import { earthquakeMessage, isCancellation, testMessage } from './fcm-message.ts';
 import { sendRequests } from './send-requests.ts';
@@ -73,8 +74,16 @@ export const fcmChannelType: ChannelTypeDefinition<'fcm'> = {
       check: async (channel) => await apiOf(channel).check(),
       async send(channel, message) {
         if (message.purpose === 'test' || message.notice !== undefined)
-          return (await apiOf(channel).send(() => testMessage(channel.configuration, message))).sent;
-        const { earthquake } = message;
+          return await sendTest(apiOf(channel), channel, message);
+        const { configuration: settings } = channel;
+        const { alert_topic: topic } = settings;
+        const { earthquake, language } = message;
+        const [content] = message.contents;
+        if (earthquake === undefined && content !== undefined && typeof topic === 'string') {
+          // A push for an acknowledgement or a lower severity would bring back a dismissed notification.
+          if (content.reason === 'updated' && content.alert.state === 'active') return { ok: true };
+          return (await apiOf(channel).send(() => alertMessage(settings, topic, content, language))).sent;
+        }
         // A failure lets the route fall back to its next channel.
         if (earthquake === undefined || !isForApps(earthquake.view, channel))
           return sendFailure('phone apps get only real earthquakes and public drills', 'recipient', { isFinal: true });
@@ -86,6 +95,13 @@ export const fcmChannelType: ChannelTypeDefinition<'fcm'> = {
     };
   },
 };
+
+async function sendTest(api: FcmApi, { configuration }: ChannelOf<'fcm'>, message: OutgoingMessage): Promise<Sent> {
+  const { alert_topic: topic } = configuration;
+  const { sent } = await api.send(() => testMessage(configuration, message));
+  if (!sent.ok || message.purpose !== 'test' || typeof topic !== 'string') return sent;
+  return (await api.send(() => alertTestMessage(configuration, topic, message.language))).sent;
+}
 
 const hasEnded = ({ kind }: AppEarthquake['view']): boolean => kind === 'cleared' || kind === 'cancelled';
 

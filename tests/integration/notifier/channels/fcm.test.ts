@@ -10,7 +10,7 @@ import { requestsField } from '../../../../services/notifier/channels/fcm/topic-
 import type { OutgoingMessage } from '../../../../services/notifier/messages/message.ts';
 import { fcmError, FcmModel, fcmProvider, keyFileOf, publicEarthquakeAt } from '../../../support/channels/fcm.ts';
 import { startProvider } from '../../../support/channels/providers.ts';
-import { channelOf, failureOf, messageOf, openTestSenders } from '../../../support/channels/senders.ts';
+import { channelOf, contentOf, failureOf, messageOf, openTestSenders } from '../../../support/channels/senders.ts';
 import { compose, track } from '../../../support/composed-alert.ts';
 import { eventually } from '../../../support/eventually.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
@@ -184,6 +184,17 @@ test('residents get no test, replay, other alert or earthquake that has passed',
   assert.deepEqual(
     fcm.model.messages.map(({ topic }) => topic),
     ['quake-test'],
+  );
+});
+
+test('the topic for other alerts gets no earthquake, and marks an exercise', async () => {
+  await using fcm = await open({ alert_topic: 'staff' });
+  assert.deepEqual(await fcm.send(quake(4.5)), { ok: true });
+  assert.equal(failureOf(await fcm.send(quake(6, { status: 'Exercise' }))).isFinal, true);
+  await fcm.send(undefined, { contents: [contentOf({ status: 'Exercise' })] });
+  assert.deepEqual(
+    fcm.model.receivedBy('staff').map(({ notification, data }) => [notification?.body, data['purpose']]),
+    [['Exercise. This is not a real alert.', 'exercise']],
   );
 });
 
