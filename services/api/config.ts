@@ -3,6 +3,7 @@ import { SERVICES } from '../../contracts/services.ts';
 import { DEFAULT_SSO_SESSION_MAX_AGE_S } from '../../control/identity/sessions/open-session.ts';
 import { fdsnNetworkSetting } from '../../contracts/operations/fdsn-network.ts';
 import { isValidCapSender } from '../../core/alerts/cap.ts';
+import { ROLES, type Role } from '../../core/roles.ts';
 import {
   otherServiceEnvPrefixes,
   integerSetting,
@@ -27,6 +28,22 @@ const countries = z.string().transform((text, context) => {
   for (const code of codes)
     if (!/^[A-Z]{2}$/.test(code)) context.addIssue(`"${code}" is not a two-letter country code, such as MX`);
   return codes;
+});
+
+const ROLE_LIMIT = /^\s*(\w+)\s*=\s*([1-9]\d{0,5})\s*$/;
+
+/** Comma-separated limits, such as `viewer=300,operator=1000`. */
+const roleLimits = z.string().transform((text, context) => {
+  const limits: Partial<Record<Role, number>> = {};
+  for (const part of text.split(',').filter((each) => each.trim() !== '')) {
+    const [, name, perMinute] = ROLE_LIMIT.exec(part) ?? [];
+    const role = ROLES.find((each) => each === name);
+    if (role === undefined)
+      context.addIssue(`"${part}" is not a role (${ROLES.join(', ')}) with a limit of 1 to 999999, such as viewer=300`);
+    else if (role in limits) context.addIssue(`${role} has two limits: remove one`);
+    else limits[role] = Number(perMinute);
+  }
+  return limits;
 });
 
 const pushServiceOrigin = z
@@ -131,6 +148,9 @@ export const apiSettings = {
   TELLTALE_API_LIMIT_PEOPLE_PER_MIN: integerSetting(1, 1_000_000)
     .default(3000)
     .describe('requests per minute per account or API token; one in 50 may be an export, import or backtest'),
+  TELLTALE_API_LIMIT_ROLES_PER_MIN: roleLimits
+    .default({})
+    .describe('[limits by role](security.md#limits-by-role), such as `viewer=300,operator=1000`; none by default'),
   TELLTALE_API_BLOCK_AFTER_REFUSED: integerSetting(1, 1_000_000)
     .default(100)
     .describe('rejected requests per hour after which a client is blocked'),

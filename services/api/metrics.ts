@@ -2,7 +2,7 @@ import type { FastifyInstance } from 'fastify';
 import type { Pool, PoolClient } from 'pg';
 import type { Counter, Histogram, Registry } from 'prom-client';
 import { LoopMetrics } from '../../platform/lifecycle/loop-metrics.ts';
-import { MetricFactory } from '../../platform/metrics/metric-factory.ts';
+import { MetricFactory, type GaugeSamples } from '../../platform/metrics/metric-factory.ts';
 
 export interface ApiMetrics {
   readonly requests: Histogram<'method' | 'route' | 'status'>;
@@ -53,6 +53,16 @@ export function registerTrafficGauges(registry: Registry, sizes: { readonly bloc
   );
 }
 
+const SIGN_IN_FAILURES = ['password', 'code', 'link', 'sso', 'rate-limited', 'blocked'] as const;
+export type SignInFailure = (typeof SIGN_IN_FAILURES)[number];
+
+export function createSignInMetrics(registry: Registry, sessions: () => GaugeSamples<'client'>) {
+  const metrics = new MetricFactory(registry);
+  metrics.labelledGauge('api_sessions', 'Active sessions of the whole installation, by client.', ['client'], sessions);
+  const help = 'Failed sign-ins, by reason.';
+  return { failures: metrics.initialisedCounter('api_sign_in_failures_total', help, 'reason', SIGN_IN_FAILURES) };
+}
+
 export function registerApiGauges(registry: Registry, sizes: ApiGauges): void {
   new MetricFactory(registry).gauge(
     'api_alert_sockets',
@@ -85,6 +95,7 @@ export function observeConnectionHoldTime(pool: Pool, { database }: ApiMetrics):
 export function registerMetricsForDocs(registry: Registry): void {
   createApiMetrics(registry);
   registerApiGauges(registry, { sockets: () => 0 });
+  createSignInMetrics(registry, () => []);
   createTrafficMetrics(registry);
   registerTrafficGauges(registry, { blocks: () => 0 });
   new LoopMetrics(registry);

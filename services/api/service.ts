@@ -54,6 +54,7 @@ import { createApiMetrics, observeConnectionHoldTime, observeRequests, registerA
 import { relayActiveAlerts } from './notifications/public/active-alerts-route.ts';
 import { PublicPageCache } from './notifications/public/page-cache.ts';
 import { PublicPageSwitch } from './notifications/public/page-switch.ts';
+import { observeSignIns } from './identity/sessions/observe-sign-ins.ts';
 import { OidcProvider } from './identity/sessions/provider.ts';
 import { OidcSignInFlow } from './identity/sessions/oidc-sign-in-flow.ts';
 import { addOidcRedirectRoutes } from './identity/sessions/provider-routes.ts';
@@ -144,6 +145,8 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
     if (denial !== undefined) await sendDenial(reply, denial);
   });
   observeRequests(server, metrics);
+  const sessionCount = observeSignIns(server, { registry, stores, log, countEveryMs: pausesMs?.['count sessions'] });
+  resources.deferBestEffort('session count', () => sessionCount.close());
   await serveOpenApi(server);
   const access: AuthenticationOptions = {
     stores,

@@ -41,6 +41,15 @@ export async function listSessions(
   });
 }
 
+/** Counts the sessions of all accounts that can still be used. */
+export async function countActiveSessions({ database }: DatabaseStore): Promise<Readonly<Record<string, number>>> {
+  const { rows } = await database.query<{ client: string; count: number }>(
+    `SELECT s.client, count(*)::int FROM sessions s JOIN accounts a ON a.id = s.account_id
+     WHERE s.ended_at IS NULL AND s.expires_at > now() AND NOT a.disabled GROUP BY s.client`,
+  );
+  return { browser: 0, script: 0, ...Object.fromEntries(rows.map(({ client, count }) => [client, count])) };
+}
+
 /**
  * Signs out and returns the number of sessions ended. Idempotent.
  * @param which one session, or `all` of the actor's account

@@ -17,6 +17,8 @@ export interface OidcRedirectRouteOptions {
 }
 
 const SIGN_IN = '/sign-in';
+/** Where a failed single sign-on ends, followed by the reason. */
+export const SSO_REFUSED_PAGE = `${SIGN_IN}?refused=`;
 const PROFILE = '/settings/profile';
 /** Values of `?refused=` that differ from the error code. */
 const REASONS: Partial<Record<OperationError['code'], string>> = {
@@ -31,12 +33,12 @@ export function addOidcRedirectRoutes(server: FastifyInstance, options: OidcRedi
 
   server.get(SSO_START_PATH, hidden, async (_request, reply) => {
     const begun = await flow.begin(reply, {});
-    return await reply.redirect(begun.ok ? begun.value.url : `${SIGN_IN}?refused=provider-away`);
+    return await reply.redirect(begun.ok ? begun.value.url : `${SSO_REFUSED_PAGE}provider-away`);
   });
 
   server.get(SSO_CALLBACK_PATH, hidden, async (request, reply) => {
     const state = flow.takeState(reply);
-    if (state === undefined) return await reply.redirect(`${SIGN_IN}?refused=not-begun`);
+    if (state === undefined) return await reply.redirect(`${SSO_REFUSED_PAGE}not-begun`);
     try {
       const identity = await flow.finish(request, state);
       return await reply.redirect(await handleIdentity(options, identity, state, addressOf(request)));

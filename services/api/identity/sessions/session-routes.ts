@@ -104,6 +104,7 @@ export function addSessionRoutes(
       if (!signedIn.ok) {
         // Log only known usernames, never the typed text: it may be a password entered in the wrong field.
         getRequestMetadata(request).tried = signedIn.error.about ?? '';
+        getRequestMetadata(request).failedMethod = body.method;
         return signedIn;
       }
       if ('opened' in signedIn.value) return { ok: true, value: await issueTokens(signedIn.value.opened, reply) };

@@ -2,6 +2,7 @@ import { redisKeys } from '../../../../contracts/redis/redis-keys.ts';
 import { RateLimitQuota, consumeQuotas } from '../../../../core/limits/rate-limit-quota.ts';
 import type { RateLimitPolicy } from '../../../../core/limits/gcra.ts';
 import { rateLimitStatusOf, type RateLimitStatus } from '../../../../core/limits/rate-limit-status.ts';
+import type { Role } from '../../../../core/roles.ts';
 import type { RateLimitScript } from '../../../../platform/redis/limit-script.ts';
 import { evictOldest } from '../../../../core/memory/evict-oldest.ts';
 
@@ -11,6 +12,9 @@ export interface ApiRateLimits {
   /** Requests per minute per account or API token. */
   readonly authenticated: number;
 }
+
+/** Requests per minute per account or API token, in place of `authenticated`. */
+type RoleLimits = Readonly<Partial<Record<Role, number>>>;
 
 export interface RateLimitDecision {
   readonly isAllowed: boolean;
@@ -36,10 +40,12 @@ const HEAVY_ROUTES = /\/(export|imports|backtests?)$/;
 export class ApiRateLimiter {
   readonly #policies: Readonly<Record<keyof ApiRateLimits, readonly RateLimitPolicy[]>>;
   readonly #heavy: readonly RateLimitPolicy[];
+  readonly #roles: RoleLimits;
   readonly #allowances = new Map<string, RateLimitQuota>();
   readonly #unshared = new Set<RateLimitQuota>();
 
-  constructor({ anonymous, authenticated }: ApiRateLimits) {
+  constructor({ anonymous, authenticated }: ApiRateLimits, roles: RoleLimits = {}) {
+    this.#roles = roles;
     this.#policies = { anonymous: policiesOf(anonymous), authenticated: policiesOf(authenticated) };
     this.#heavy = [
       { name: 'heavy', quota: Math.max(1, Math.floor(authenticated * HEAVY_SHARE)), windowS: SUSTAINED_S },
@@ -50,10 +56,22 @@ export class ApiRateLimiter {
    * Counts a request against its limits.
    * @param key an address, account or token
    * @param route the route pattern, if one matched
+   * @param role the caller's role, if its limit may apply to this request; that policy is named after the role
    */
-  consume(role: keyof ApiRateLimits, key: string, route: string | undefined, nowMs: number): RateLimitDecision {
+  consume(
+    kind: keyof ApiRateLimits,
+    key: string,
+    route: string | undefined,
+    nowMs: number,
+    role?: Role,
+  ): RateLimitDecision {
     const nowUs = nowMs * 1000;
-    const own = this.#find(key, this.#policies[role], nowUs);
+    const quota = role && this.#roles[role];
+    // A separate allowance leaves the general one to the requests that are exempt from the role's limit.
+    const own =
+      role === undefined || quota === undefined
+        ? this.#find(key, this.#policies[kind], nowUs)
+        : this.#find(`${role} ${key}`, [{ name: role, quota, windowS: SUSTAINED_S }], nowUs);
     const all = HEAVY_ROUTES.test(route ?? '') ? [own, this.#find(`heavy ${key}`, this.#heavy, nowUs)] : [own];
     const verdict = consumeQuotas(all, nowUs);
     if (verdict.allowed) {

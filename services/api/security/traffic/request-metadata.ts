@@ -11,8 +11,11 @@ export interface RequestMetadata {
   who?: string;
   /** The account of a failed sign-in; empty if the account does not exist. */
   tried?: string;
+  failedMethod?: 'password' | 'code' | 'link';
   /** The 401 is the first step of HTTP Digest, which clients repeat for every request. */
   isChallenge?: boolean;
+  /** This 429 must not lead to a block, which would also stop the caller from acknowledging alerts. */
+  isOverRoleLimit?: boolean;
   rateLimit?: RateLimitStatus;
 }
 

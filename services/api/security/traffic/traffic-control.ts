@@ -68,7 +68,8 @@ function logRequests(server: FastifyInstance, { log, places, sourceOf }: LogOpti
 
 function isRejected({ statusCode, request }: FastifyReply, route: string | null): boolean {
   if (statusCode === 404) return route === null && !FDSN_DISCOVERY.test(request.url);
-  return REJECTION_STATUSES.has(statusCode) && getRequestMetadata(request).isChallenge !== true;
+  const { isChallenge, isOverRoleLimit } = getRequestMetadata(request);
+  return REJECTION_STATUSES.has(statusCode) && isChallenge !== true && isOverRoleLimit !== true;
 }
 
 export interface TrafficControlOptions {
@@ -109,10 +110,13 @@ export async function startTrafficControl(parts: TrafficControlOptions): Promise
   const requests = new RequestLog(stores.database, (count) => metrics.unlogged.inc(count));
   const places = new GeoIpLookup(config.TELLTALE_API_GEOIP_PATH, log);
   const blocks = new ClientBlockCache(stores.database, config.TELLTALE_API_REFUSED_COUNTRIES);
-  const limits = new ApiRateLimiter({
-    anonymous: config.TELLTALE_API_LIMIT_STRANGERS_PER_MIN,
-    authenticated: config.TELLTALE_API_LIMIT_PEOPLE_PER_MIN,
-  });
+  const limits = new ApiRateLimiter(
+    {
+      anonymous: config.TELLTALE_API_LIMIT_STRANGERS_PER_MIN,
+      authenticated: config.TELLTALE_API_LIMIT_PEOPLE_PER_MIN,
+    },
+    config.TELLTALE_API_LIMIT_ROLES_PER_MIN,
+  );
   const limitScript = new RateLimitScript(stores.redis);
   const guard = new TrafficGuard({
     blocks,

@@ -3,6 +3,7 @@ import type { ClientBlock } from '../../../../contracts/api/security.ts';
 import type { Actor } from '../../../../control/actor.ts';
 import { errorOutcome, type Outcome } from '../../../../control/outcome.ts';
 import { formatRateLimitPolicy, formatRateLimitHeader } from '../../../../core/limits/rate-limit-status.ts';
+import type { Role } from '../../../../core/roles.ts';
 import type { GeoIpLookup } from '../../../../platform/geoip/geoip-lookup.ts';
 import type { RequestDenial } from '../../access/host-origin-guard.ts';
 import type { Authenticate, AuthenticatedCaller } from '../../http/operation.ts';
@@ -28,6 +29,13 @@ const RECOVERY_ROUTES: ReadonlySet<string> = new Set([
   `GET ${SIGN_IN}/ways`,
   `POST ${SIGN_IN}/refresh`,
   'POST /v1/recoveries',
+]);
+/** What it takes to open an alert, acknowledge it and stay on the alert stream. No role's limit applies to these. */
+const ALERT_RESPONSE_ROUTES: ReadonlySet<string> = new Set([
+  'GET /v1/me',
+  'GET /v1/alerts/:id',
+  'PUT /v1/alerts/:id/acknowledgement',
+  `POST ${SIGN_IN}/alerts-token`,
 ]);
 
 /**
@@ -82,11 +90,14 @@ export class TrafficGuard {
       const source = sourceOf(request);
       const caller = await authenticate(request);
       if (!caller.ok) return this.#checkAnonymous(request, source) ?? caller;
-      const { name } = caller.value.actor;
+      const { name, role } = caller.value.actor;
       getRequestMetadata(request).who = name;
       if (isLoopback(source)) return caller;
       const block = blocks.findFor(source, name);
-      return block === undefined ? (this.#limit(request, 'authenticated', name) ?? caller) : rejectBlocked(block);
+      if (block !== undefined) return rejectBlocked(block);
+      // Gateways act as viewers, but are not users.
+      const isExempt = request.routeOptions.config.access === 'gateway' || ALERT_RESPONSE_ROUTES.has(routeOf(request));
+      return this.#limit(request, 'authenticated', name, isExempt ? undefined : role) ?? caller;
     };
   }
 
@@ -110,11 +121,15 @@ export class TrafficGuard {
     return this.#limit(request, 'anonymous', source ?? '');
   }
 
-  #limit(request: FastifyRequest, role: 'anonymous' | 'authenticated', key: string): Rejected | undefined {
-    const { isAllowed, status } = this.#options.limits.consume(role, key, request.routeOptions.url, Date.now());
+  #limit(request: FastifyRequest, kind: 'anonymous' | 'authenticated', key: string, role?: Role): Rejected | undefined {
+    const { isAllowed, status } = this.#options.limits.consume(kind, key, request.routeOptions.url, Date.now(), role);
     getRequestMetadata(request).rateLimit = status;
     if (isAllowed) return undefined;
-    const rejection = errorOutcome('quota-exceeded', `too many requests: try again in ${status.resetS} s`);
+    const { name, quota } = status.policy;
+    const isOverRoleLimit = name === role;
+    getRequestMetadata(request).isOverRoleLimit = isOverRoleLimit;
+    const cause = isOverRoleLimit ? `the role ${name} is limited to ${quota} requests a minute` : 'too many requests';
+    const rejection = errorOutcome('quota-exceeded', `${cause}: try again in ${status.resetS} s`);
     return { ok: false, error: { ...rejection.error, retryAfterS: status.resetS } };
   }
 
