@@ -108,7 +108,9 @@ async function brokerOf(script: RunningProcess): Promise<number> {
 async function runContainer(): Promise<RunningProcess> {
   const path = [dirname(findMosquitto() ?? ''), process.env.PATH].join(delimiter);
   const env = { PATH: path, LOGINS: folder };
-  const args = ['deploy/docker/run-mosquitto.sh', join(folder, 'mosquitto.conf')];
+  // A container starts with a soft limit of 1,024 open files.
+  const script = 'ulimit -Sn 1024 && exec sh deploy/docker/run-mosquitto.sh "$0"';
+  const args = ['-c', script, join(folder, 'mosquitto.conf')];
   const running = await startProcess({ name: 'run-mosquitto', command: 'sh', args, env });
   endWithTests(running);
   return running;
@@ -125,7 +127,9 @@ test('the container of the broker ends with it, and reads logins that change, wh
   await eventuallyLogsIn(first);
 
   const killed = await eventually(() => brokerOf(container));
+  const limits = await readFile(`/proc/${killed}/limits`, 'utf8');
   process.kill(killed, 'SIGKILL');
+  assert.match(limits, /^Max open files +(\d+) +\1 /m);
   assert.deepEqual(await container.exited, { code: KILLED, signal: null });
   const second = await register('second');
   await eventually(async () => assert.match(await admin('/metrics'), /^broker_logins_devices\{[^}]*\} [4-9]/m));

@@ -10,6 +10,9 @@ content() { cksum "$logins/passwords" "$logins/acl" 2>/dev/null || true; }
 # SIGHUP would kill Mosquitto until it has installed its handler.
 catches_hangup() { grep -q '^SigCgt:.*[13579bdf]$' "/proc/$broker/status" 2>/dev/null; }
 
+# Each device needs an open file. Containers may start with a soft limit of 1,024, which Mosquitto does not raise.
+ulimit -Sn "$(ulimit -Hn)" || echo "Mosquitto is limited to $(ulimit -Sn) connections: raise the container's nofile limit" >&2
+
 read_content="$(content)"
 mosquitto -c "$config" &
 broker=$!
