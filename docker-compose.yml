@@ -617,11 +617,14 @@ services:
       TELLTALE_ALERTS_URL: ws://broadcaster:8081/ws/alerts
       TELLTALE_API_KEY_RING_FILE: /secrets/worker/key-ring
       TELLTALE_API_PUBLIC_URL: *console-url
+      XDG_CACHE_HOME: /tmp
     volumes: ['secrets:/secrets:ro']
-    networks: [backend, database]
+    # "telltale past-earthquakes" downloads from data centres. Its cache counts towards the memory limit.
+    tmpfs: ['/tmp:size=192m,mode=1777']
+    networks: [outward, backend, database]
     deploy:
       resources:
-        limits: { cpus: '1', memory: 512m, pids: 100 }
+        limits: { cpus: '1', memory: 1g, pids: 100 }
     depends_on:
       migrate: { condition: service_completed_successfully }
 

@@ -116,10 +116,20 @@ test('who faces devices and subscribers does not reach the database, and what ke
   assert.ok(!TLS_SERVICES.some((name) => on('database').includes(name)));
   assert.deepEqual(
     on('outward'),
-    ['jobs', 'notifier'],
+    ['jobs', 'notifier', 'admin'],
     'they ask data centres and tell people, and nobody reaches them',
   );
   assertEach(platformServices, ({ networks, network_mode: mode }) => networks.length > 0 || mode === 'none');
+});
+
+test('the containers that download earthquakes can write their cache', () => {
+  for (const name of ['jobs', 'admin']) {
+    const { environment, tmpfs } = compose.services[name] ?? assert.fail(name);
+    assert.ok(
+      tmpfs.some((mount) => mount.startsWith(`${environment['XDG_CACHE_HOME']}:`)),
+      name,
+    );
+  }
 });
 
 test('the gateway has none of the secrets or private networks of the platform, and starts without it', () => {
