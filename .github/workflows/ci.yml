@@ -29,3 +29,22 @@ jobs:
         with:
           init-shell: none
       - run: .ci/run
+
+  # Builds and runs the services with the native packages for ARM.
+  arm64:
+    runs-on: ubuntu-24.04-arm
+    timeout-minutes: 30
+    # Ubuntu has no Chromium package for the browser test, and Debian has one for arm64.
+    container:
+      image: node:20-bookworm
+      options: --init
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - name: Trust the checkout, which belongs to another user
+        run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - run: npm test
+      - name: Load uWebSockets.js, whose failure the services would hide by using node:http
+        run: node -e "require('uWebSockets.js')"
