@@ -37,6 +37,16 @@ CREATE TYPE public.packed_column AS (
 );
 
 --
+-- Name: add_offset(double precision, double precision); Type: FUNCTION; Schema: public; Owner: -
+--
+
+CREATE FUNCTION public.add_offset(raw double precision, value_offset double precision) RETURNS double precision
+    LANGUAGE sql STABLE
+    AS $$
+  SELECT CASE WHEN value_offset <> 0 THEN to_char(raw + value_offset, '9.99999999999EEEE')::float8 ELSE raw END
+$$;
+
+--
 -- Name: add_station_code(); Type: FUNCTION; Schema: public; Owner: -
 --
 
@@ -73,6 +83,59 @@ BEGIN
   END LOOP;
   RAISE EXCEPTION 'no station code is free for the device %', device;
 END $_$;
+
+--
+-- Name: calibrated_latest(text, text, timestamp with time zone, timestamp with time zone); Type: FUNCTION; Schema: public; Owner: -
+--
+
+CREATE FUNCTION public.calibrated_latest(device text, metric text, from_time timestamp with time zone DEFAULT '-infinity'::timestamp with time zone, to_time timestamp with time zone DEFAULT 'infinity'::timestamp with time zone) RETURNS TABLE("time" timestamp with time zone, value double precision, value_string text, value_bool boolean, value_sum double precision)
+    LANGUAGE plpgsql STABLE ROWS 1
+    SET plan_cache_mode TO 'force_custom_plan'
+    SET jit TO 'off'
+    AS $$
+DECLARE
+  series_id integer := (SELECT m.metric_id FROM metrics m WHERE m.device_id = device AND m.name = metric);
+  span record;
+  last_minutes timestamptz;
+BEGIN
+  -- The readings of the last hour, or of the last minute, may all be after the range, so the one before is searched too.
+  FOR span IN
+    SELECT h.time AS first_at, least(h.time + interval '1 hour', to_time) AS end_at FROM readings_hour h
+    WHERE h.device_id = device AND h.metric_id = series_id AND h.time > from_time - interval '1 hour' AND h.time < to_time
+    ORDER BY h.time DESC LIMIT 2
+  LOOP
+    SELECT m.time INTO last_minutes FROM minutes_between(device, series_id, span.first_at, span.end_at) m ORDER BY 1 DESC OFFSET 1 LIMIT 1;
+    RETURN QUERY SELECT r.time, add_offset(r.value, c.value_offset), r.value_string, r.value_bool, r.value_sum
+      FROM (SELECT * FROM readings_between(device, metric, greatest(from_time, span.first_at, last_minutes), span.end_at) newest
+            ORDER BY newest.time DESC LIMIT 1) r
+      LEFT JOIN offset_periods(device, metric) c ON r.time >= c.from_at AND r.time < c.to_at;
+    EXIT WHEN FOUND;
+  END LOOP;
+END $$;
+
+--
+-- Name: calibrated_series(text, text, timestamp with time zone, timestamp with time zone, interval); Type: FUNCTION; Schema: public; Owner: -
+--
+
+CREATE FUNCTION public.calibrated_series(device text, metric text, from_time timestamp with time zone, to_time timestamp with time zone, step interval DEFAULT NULL::interval) RETURNS TABLE("time" timestamp with time zone, value double precision, min double precision, max double precision)
+    LANGUAGE sql STABLE
+    SET jit TO 'off'
+    AS $$
+  WITH periods AS MATERIALIZED (SELECT * FROM offset_periods(device, metric))
+  -- As in rollups, the sum leaves out values that could overflow it.
+  SELECT date_bin(greatest(step, '1 microsecond'), p.time, 'epoch'),
+    CASE count(*) WHEN 1 THEN min(add_offset(p.mean, c.value_offset))
+      ELSE sum((p.mean + coalesce(c.value_offset, 0)) * p.numbers) FILTER (WHERE abs(p.mean) < 1e290) / sum(p.numbers) END,
+    min(add_offset(p.min, c.value_offset)), max(add_offset(p.max, c.value_offset))
+  FROM series_parts(device, metric, from_time, to_time) p LEFT JOIN periods c ON p.at >= c.from_at AND p.at < c.to_at
+  GROUP BY 1 ORDER BY 1
+$$;
+
+--
+-- Name: FUNCTION calibrated_series(device text, metric text, from_time timestamp with time zone, to_time timestamp with time zone, step interval); Type: COMMENT; Schema: public; Owner: -
+--
+
+COMMENT ON FUNCTION public.calibrated_series(device text, metric text, from_time timestamp with time zone, to_time timestamp with time zone, step interval) IS 'fb280824f76ebc7b420faa7830851cad774d8724261cc7a6793994c4e6d621fb';
 
 --
 -- Name: chunk_float(bigint, integer, integer); Type: FUNCTION; Schema: public; Owner: -
@@ -347,6 +410,17 @@ CREATE FUNCTION public.minutes_between(device text, metric integer, from_time ti
 END;
 
 --
+-- Name: offset_periods(text, text); Type: FUNCTION; Schema: public; Owner: -
+--
+
+CREATE FUNCTION public.offset_periods(device text, metric text) RETURNS TABLE(from_at timestamp with time zone, to_at timestamp with time zone, value_offset double precision)
+    LANGUAGE sql STABLE
+    AS $$
+  SELECT c.in_force_from, least(c.replaced_at, lead(c.in_force_from) OVER (ORDER BY c.id), 'infinity'), c.value_offset
+  FROM calibrations c JOIN metrics m USING (device_id, metric_id) WHERE m.device_id = device AND m.name = metric
+$$;
+
+--
 -- Name: chunk_ranges; Type: TABLE; Schema: public; Owner: -
 --
 
@@ -514,6 +588,53 @@ BEGIN
   INSERT INTO public.former_statuses VALUES (OLD.id, date_trunc('milliseconds', now()), OLD.status = 'Actual')
   ON CONFLICT DO NOTHING;
   RETURN NULL;
+END $$;
+
+--
+-- Name: series_parts(text, text, timestamp with time zone, timestamp with time zone); Type: FUNCTION; Schema: public; Owner: -
+--
+
+CREATE FUNCTION public.series_parts(device text, metric text, from_time timestamp with time zone, to_time timestamp with time zone) RETURNS TABLE("time" timestamp with time zone, at timestamp with time zone, numbers bigint, mean double precision, min double precision, max double precision)
+    LANGUAGE plpgsql STABLE
+    SET plan_cache_mode TO 'force_custom_plan'
+    SET jit TO 'off'
+    AS $$
+DECLARE
+  is_hourly boolean := to_time - from_time > interval '3 days';
+  series record;
+  span record;
+  hours_with_minutes timestamptz[] := '{}';
+BEGIN
+  SELECT m.metric_id, m.is_number IS FALSE AS is_state INTO series FROM metrics m WHERE m.device_id = device AND m.name = metric;
+  -- Booleans have no rollups. Fifteen minutes of a 100 Hz metric are 90,000 readings.
+  IF series.is_state OR to_time - from_time <= interval '15 minutes' THEN
+    RETURN QUERY SELECT r.time, r.time, 1::bigint, number, number, number
+      FROM readings_between(device, metric, from_time, to_time) r, coalesce(r.value, r.value_bool::integer) AS number
+      WHERE number IS NOT NULL;
+    -- Rollups can be retained longer than readings, which stay for at least a day.
+    IF FOUND OR series.is_state OR from_time > now() - interval '1 day' THEN RETURN; END IF;
+  END IF;
+  -- Minutes cover a short range, and of a long one only the hours in which the offset changes.
+  FOR span IN
+    SELECT date_bin('1 hour', from_time, 'epoch') AS first_hour, date_bin('1 hour', to_time, 'epoch') AS last_hour WHERE NOT is_hourly
+    UNION
+    SELECT hour, hour FROM offset_periods(device, metric) c, unnest(ARRAY[c.from_at, c.to_at]) AS change, date_bin('1 hour', change, 'epoch') AS hour
+    WHERE is_hourly AND hour > from_time - interval '1 hour' AND hour < to_time
+  LOOP
+    FOR at, numbers, mean, min, max IN
+      SELECT m.time, m.numbers, m.sum / m.numbers, m.min, m.max
+      FROM minutes_between(device, series.metric_id, span.first_hour, span.last_hour + interval '1 hour') m WHERE m.numbers > 0
+    LOOP
+      "time" := date_bin('1 hour', at, 'epoch');
+      IF "time" <> ALL(hours_with_minutes) THEN hours_with_minutes := hours_with_minutes || "time"; END IF;
+      IF NOT is_hourly THEN "time" := at; END IF;
+      IF is_hourly OR (at > from_time - interval '1 minute' AND at < to_time) THEN RETURN NEXT; END IF;
+    END LOOP;
+  END LOOP;
+  -- In a short range, these are the hours whose minutes have expired.
+  RETURN QUERY SELECT h.time, h.time, h.numbers, h.sum / h.numbers, h.min, h.max FROM readings_hour h
+    WHERE h.device_id = device AND h.metric_id = series.metric_id AND h.numbers > 0 AND h.time <> ALL(hours_with_minutes)
+      AND h.time >= date_bin('1 hour', from_time, 'epoch') AND h.time < to_time;
 END $$;
 
 --

@@ -6,6 +6,7 @@ import pg from 'pg';
 import { CommandFailure } from '../lifecycle/command-failure.ts';
 import { repeat } from '../lifecycle/ticks.ts';
 import { grantSelectToReaderRole } from './grant-reader.ts';
+import { installFunctions } from './install-functions.ts';
 import { isStartupOptionsError, withSessionOptions } from './session-pool.ts';
 import { PrimaryClient } from './primary-client.ts';
 import { ABANDONED_AFTER } from './transaction.ts';
@@ -33,6 +34,7 @@ export async function migrate(databaseUrl: string, log: (line: string) => void):
       verbose: false,
       logger: { debug: () => undefined, info: log, warn: log, error: log },
     });
+    await installFunctions(session, join(migrationsDirectory(), '../functions/calibrated-readings.sql'));
     await grantSelectToReaderRole(session);
   });
 }

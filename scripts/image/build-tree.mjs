@@ -24,7 +24,7 @@ const TOOLS = [
 /** The console's static files, which the API serves. */
 const SITE = 'dist/site';
 /** Non-program files in the image: the console, the migrations, the demo rules and the licence. */
-const OTHER_FILES = [SITE, 'dist/sql/migrations', 'deploy/demo/rules.json', 'LICENSE'];
+const OTHER_FILES = [SITE, 'dist/sql/functions', 'dist/sql/migrations', 'deploy/demo/rules.json', 'LICENSE'];
 
 function copy(root, tree, file) {
   mkdirSync(join(tree, dirname(file)), { recursive: true });

@@ -163,7 +163,9 @@ test('every query of every panel has an answer from a platform under load, and e
       assert.equal((await prometheus.instant(scrapedLater, Date.now() / 1000)).length, SERVICE_NAMES.length),
     );
     const dashboards = new AskedDashboards(prometheus, database, fromMs, Date.now());
-    for (const name of readdirSync(FOLDER)) await dashboards.run(readFileSync(`${FOLDER}/${name}`, 'utf8'));
+    // No device here has the wall's tag: integration/deploy/calibrated-values covers that dashboard.
+    for (const name of readdirSync(FOLDER).filter((file) => file !== 'wall.json'))
+      await dashboards.run(readFileSync(`${FOLDER}/${name}`, 'utf8'));
     const { panels, expressions, statements, failures } = dashboards;
     context.diagnostic(
       `${panels} panels, ${expressions} expressions, ${statements} statements, ${failures.length} without an answer`,

@@ -1,5 +1,5 @@
 import type pg from 'pg';
-import { dashboardSchema, fillExpression, fillStatement, type Variables } from './panel-queries.ts';
+import { dashboardSchema, fillExpression, bindStatement, type Variables } from './panel-queries.ts';
 import type { TestPrometheus } from './prometheus.ts';
 
 /** Asks what the panels of dashboards ask, as Grafana does, and notes what has no answer. */
@@ -26,7 +26,7 @@ export class AskedDashboards {
     for (const { name, query } of templating.list) {
       const values =
         typeof query === 'string'
-          ? await this.#column(fillStatement(query, variables, this.#fromMs, this.#toMs))
+          ? await this.#column(bindStatement(query, variables, this.#fromMs, this.#toMs))
           : await this.#labelValues(query.query);
       if (values.length === 0) this.failures.push(`${title}, variable ${name}: no values`);
       variables.set(name, values);
@@ -54,8 +54,8 @@ export class AskedDashboards {
     return await this.#prometheus.labelValues(label, metric);
   }
 
-  async #column(sql: string): Promise<readonly string[]> {
-    const { rows } = await this.#database.query<string[]>({ text: sql, rowMode: 'array' });
+  async #column(statement: pg.QueryConfig): Promise<readonly string[]> {
+    const { rows } = await this.#database.query<string[]>({ ...statement, rowMode: 'array' });
     return rows.map(([value = '']) => value);
   }
 
@@ -72,7 +72,7 @@ export class AskedDashboards {
   /** A time series has to have the columns that Grafana makes lines of, a map the places of its points. */
   async #isAnswered(sql: string, type: string, variables: Variables): Promise<boolean> {
     this.statements += 1;
-    const filled = fillStatement(sql, variables, this.#fromMs, this.#toMs);
+    const filled = bindStatement(sql, variables, this.#fromMs, this.#toMs);
     const { rows, fields } = await this.#database.query<Record<string, unknown>>(filled);
     const names = fields.map(({ name }) => name);
     const required = { timeseries: ['time', 'metric', 'value'], geomap: ['lat', 'lon', 'state'] }[type] ?? [];

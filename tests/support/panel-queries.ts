@@ -32,6 +32,13 @@ export const dashboardSchema = z.object({
   panels: z.array(panelSchema),
 });
 
+/** The SQL of a dashboard's variables, annotations and panels. */
+export function listStatements({ templating, annotations, panels }: z.infer<typeof dashboardSchema>): string[] {
+  const targets = [...annotations.list.map(({ target }) => target), ...panels.flatMap((panel) => panel.targets)];
+  const queries = [...templating.list.map(({ query }) => query), ...targets.map(({ rawSql }) => rawSql)];
+  return queries.filter((query) => typeof query === 'string');
+}
+
 /** Values of a variable of which all are chosen. */
 export type Variables = ReadonlyMap<string, readonly string[]>;
 
@@ -47,10 +54,10 @@ export function fillExpression(expr: string, variables: Variables, rangeS: numbe
   return filled;
 }
 
-/** As Grafana's data source for PostgreSQL fills in a statement. */
-export function fillStatement(sql: string, variables: Variables, fromMs: number, toMs: number): string {
+/** Expands the macros as the server side of Grafana's data source for PostgreSQL does. */
+export function expandMacros(sql: string, fromMs: number, toMs: number): string {
   const literal = (ms: number): string => `'${new Date(ms).toISOString()}'`;
-  let filled = sql
+  return sql
     .replaceAll(
       /\$__timeFilter\(([^)]+)\)/g,
       (_, column: string) => `${column} BETWEEN ${literal(fromMs)} AND ${literal(toMs)}`,
@@ -58,9 +65,17 @@ export function fillStatement(sql: string, variables: Variables, fromMs: number,
     .replaceAll('$__interval_ms', String(Math.ceil((toMs - fromMs) / PANEL_POINTS)))
     .replaceAll('$__timeFrom()', literal(fromMs))
     .replaceAll('$__timeTo()', literal(toMs));
-  for (const [name, values] of variables) {
-    const list = values.map((value) => `'${value.replaceAll("'", "''")}'`).join(',');
-    filled = filled.replaceAll(new RegExp(`\\$${name}\\b`, 'g'), () => list);
-  }
-  return filled;
+}
+
+/** The one form in which SQL may use a variable. */
+export const VARIABLE_ARRAY = /ARRAY\[\$\{(\w+):sqlstring\}\]::text\[\]/g;
+
+/** Binds the variables as parameters. Grafana's own quoting is tested in integration/deploy/grafana-variables. */
+export function bindStatement(sql: string, variables: Variables, fromMs: number, toMs: number) {
+  const values: unknown[] = [];
+  const text = expandMacros(sql, fromMs, toMs).replaceAll(
+    VARIABLE_ARRAY,
+    (_, name: string) => `$${values.push(variables.get(name))}::text[]`,
+  );
+  return { text, values };
 }

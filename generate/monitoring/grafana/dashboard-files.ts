@@ -4,6 +4,7 @@ import { fleetDashboard } from './dashboards/fleet.ts';
 import { measurementsDashboard } from './dashboards/measurements.ts';
 import { pipelineDashboard } from './dashboards/pipeline.ts';
 import { securityDashboard } from './dashboards/security.ts';
+import { wallDashboard } from './dashboards/wall.ts';
 
 /** Dashboards by file name in deploy/grafana/dashboards. */
 export const DASHBOARDS: Readonly<Record<string, Dashboard>> = {
@@ -12,6 +13,7 @@ export const DASHBOARDS: Readonly<Record<string, Dashboard>> = {
   security: securityDashboard,
   alerts: alertsDashboard,
   measurements: measurementsDashboard,
+  wall: wallDashboard,
 };
 
 export function formatDashboardJson(dashboard: Dashboard): string {

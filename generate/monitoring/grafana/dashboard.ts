@@ -103,8 +103,9 @@ export function createDashboard({
   };
 }
 
-function heightOf({ type }: Panel): number {
-  if (type === 'stat') return STAT_HEIGHT;
+function heightOf({ type, options }: Panel): number {
+  // Tiles, which are stats with a name each, need a full panel.
+  if (type === 'stat' && options?.['textMode'] !== 'value_and_name') return STAT_HEIGHT;
   return type === 'geomap' ? MAP_HEIGHT : PANEL_HEIGHT;
 }
 

@@ -67,6 +67,8 @@ export function quantileQueries(
   }));
 }
 
+/** Grafana's default is 25. */
+const MAX_TILES = 500;
 const GOOD: ThresholdSteps = [[null, 'green']];
 
 function promTargets(queries: readonly PromQuery[], isInstant: boolean): NonNullable<Panel['targets']> {
@@ -130,7 +132,12 @@ export function sqlTimeSeriesPanel({ sql, unit = 'short', ...text }: SqlPanel): 
 /** Like `sqlTimeSeriesPanel`, for measured values: not stacked, and free to go below zero. */
 export function sqlMeasurementPanel(panel: SqlPanel): Panel {
   const custom = { ...lineStyle(false), showPoints: 'auto' };
-  return { ...sqlTimeSeriesPanel(panel), fieldConfig: { defaults: { unit: 'none', custom }, overrides: [] } };
+  // Grafana gives each of its units an axis. A series' name ends with its SenML unit.
+  const overrides = Object.entries({ Cel: 'celsius', '%RH': 'humidity', Pa: 'suffix: Pa' }).map(([senml, unit]) => ({
+    matcher: { id: 'byRegexp', options: `/\\(${senml}\\)$/` },
+    properties: [{ id: 'unit', value: unit }],
+  }));
+  return { ...sqlTimeSeriesPanel(panel), fieldConfig: { defaults: { unit: 'none', custom }, overrides } };
 }
 
 function lineStyle(isStacked: boolean): Record<string, unknown> {
@@ -173,6 +180,17 @@ export function sqlStatPanel({
     fieldConfig: { defaults: byThreshold(unit, steps), overrides: [] },
     options: statOptions(),
   };
+}
+
+/** One tile for each row of a name and the text column `value`. A tile whose value is `warning` is orange. */
+export function sqlTilesPanel({ warning, ...panel }: SqlPanel & { readonly warning: string }): Panel {
+  const defaults: FieldConfig = {
+    mappings: [{ type: MappingType.ValueToText, options: { [warning]: { color: 'orange', index: 0 } } }],
+    color: { mode: FieldColorModeId.Fixed, fixedColor: 'dark-blue' },
+  };
+  const reduceOptions = { calcs: [], fields: '/^value$/', values: true, limit: MAX_TILES };
+  const options = { ...statOptions(), reduceOptions, textMode: 'value_and_name' };
+  return { ...sqlStatPanel(panel), fieldConfig: { defaults, overrides: [] }, options };
 }
 
 function statOptions(): Record<string, unknown> {

@@ -4,7 +4,7 @@ import pg from 'pg';
 import { z } from 'zod';
 import { HOUR_MS } from '../../../core/time/units.ts';
 import { DASHBOARDS } from '../../../generate/monitoring/grafana/dashboard-files.ts';
-import { dashboardSchema, fillStatement } from '../../support/panel-queries.ts';
+import { dashboardSchema, bindStatement } from '../../support/panel-queries.ts';
 import { createTestDatabase, type TestDatabase } from '../../support/postgres.ts';
 
 const DEVICES = 10_000;
@@ -85,7 +85,7 @@ async function fill(): Promise<void> {
 
 interface Statement {
   readonly title: string;
-  readonly sql: string;
+  readonly sql: pg.QueryConfig;
 }
 
 /** Of the panels of a dashboard, for the last hours. */
@@ -95,7 +95,7 @@ function statementsOf(name: string, hours: number, values: Readonly<Record<strin
   return panels.flatMap(({ title = '', targets }) =>
     targets.flatMap(({ rawSql }) => {
       if (rawSql === undefined) return [];
-      const sql = fillStatement(rawSql, new Map(Object.entries(values)), now - hours * HOUR_MS, now);
+      const sql = bindStatement(rawSql, new Map(Object.entries(values)), now - hours * HOUR_MS, now);
       return [{ title, sql }];
     }),
   );
@@ -108,8 +108,8 @@ function mostRowsOf(plan: unknown): number {
   return Math.max(Math.max(1, perLoop) * node['Actual Loops'], ...node.Plans.map(mostRowsOf));
 }
 
-async function explain(sql: string): Promise<{ readonly mostRows: number; readonly plan: string }> {
-  const { rows } = await client.query(`EXPLAIN (ANALYZE, TIMING OFF, FORMAT JSON) ${sql}`);
+async function explain(sql: pg.QueryConfig): Promise<{ readonly mostRows: number; readonly plan: string }> {
+  const { rows } = await client.query(`EXPLAIN (ANALYZE, TIMING OFF, FORMAT JSON) ${sql.text}`, sql.values);
   const { Plan: plan } = planSchema.parse(rows)[0]['QUERY PLAN'][0];
   return { mostRows: mostRowsOf(plan), plan: JSON.stringify(plan) };
 }

@@ -5,7 +5,7 @@ import { MINUTE_MS } from '../../../core/time/units.ts';
 import { DASHBOARDS } from '../../../generate/monitoring/grafana/dashboard-files.ts';
 import { ReadingsStore } from '../../../services/worker/persist/readings-store.ts';
 import { chunkPack, evenTimes, rowPack } from '../../../testbed/readings/waveforms.ts';
-import { dashboardSchema, fillStatement } from '../../support/panel-queries.ts';
+import { dashboardSchema, bindStatement } from '../../support/panel-queries.ts';
 import { becomeReader } from '../../support/reader-role.ts';
 import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
@@ -53,8 +53,8 @@ after(async () => {
 
 async function query(sql: unknown, variables: Record<string, string[]>, minutes: number): Promise<unknown[][]> {
   assert.ok(typeof sql === 'string');
-  const text = fillStatement(sql, new Map(Object.entries(variables)), START_MS, START_MS + minutes * MINUTE_MS);
-  return (await reader.query<unknown[]>({ text, rowMode: 'array' })).rows;
+  const statement = bindStatement(sql, new Map(Object.entries(variables)), START_MS, START_MS + minutes * MINUTE_MS);
+  return (await reader.query<unknown[]>({ ...statement, rowMode: 'array' })).rows;
 }
 
 test('the variables offer the devices, and the metrics of those that are selected', async () => {

@@ -28,7 +28,7 @@ import {
   minutelyPacks,
   packDays,
 } from '../../support/packed-days.ts';
-import { dashboardSchema, fillStatement } from '../../support/panel-queries.ts';
+import { dashboardSchema, bindStatement } from '../../support/panel-queries.ts';
 import { createReadingsStore } from '../../support/persisting.ts';
 import { becomeReader } from '../../support/reader-role.ts';
 import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
@@ -74,7 +74,7 @@ test('charts, reports, statistics, backtests, SQL and Grafana answer as with sto
   const variables = new Map(Object.entries({ device: ['dev'], metric: ['t', 'rh'], zone: ['none'] }));
   const panels = ['measurements', 'fleet']
     .flatMap((name) => dashboardSchema.parse(DASHBOARDS[name]).panels.flatMap(({ targets }) => targets))
-    .flatMap(({ rawSql = '' }) => (/minute_parts|minutes_between|readings_minute/.test(rawSql) ? rawSql : []));
+    .flatMap(({ rawSql = '' }) => (/minute_parts|calibrated_series|calibrated_latest/.test(rawSql) ? rawSql : []));
   assert.equal(panels.length, 3);
   const read = async () => {
     const [series] = await listSeries(database, ['dev']);
@@ -97,7 +97,7 @@ test('charts, reports, statistics, backtests, SQL and Grafana answer as with sto
       await dumpMinutes(reader, 'readings_minute', 'dev'),
     ];
     for (const sql of panels) {
-      const { rows } = await reader.query(fillStatement(sql, variables, atMs(1300.5), atMs(1500.001)));
+      const { rows } = await reader.query(bindStatement(sql, variables, atMs(1300.5), atMs(1500.001)));
       assert.ok(rows.length >= 2, sql);
       answers.push(rows.map((row) => JSON.stringify(row)).sort());
     }

@@ -5,7 +5,7 @@ import { parse } from 'yaml';
 import { z } from 'zod';
 import { listMetricDescriptions } from '../../../generate/docs/metrics-page.ts';
 import { DASHBOARDS, formatDashboardJson } from '../../../generate/monitoring/grafana/dashboard-files.ts';
-import { dashboardSchema, fillStatement } from '../../support/panel-queries.ts';
+import { dashboardSchema, expandMacros, listStatements, VARIABLE_ARRAY } from '../../support/panel-queries.ts';
 
 const FOLDER = 'deploy/grafana/dashboards';
 const files = readdirSync(FOLDER).map((name) => ({ name, text: readFileSync(`${FOLDER}/${name}`, 'utf8') }));
@@ -76,17 +76,20 @@ test('panels ask for metrics that there are, and use variables that the dashboar
   }
 });
 
-test('what Grafana fills into a statement is filled in here as well', () => {
-  const filled = fillStatement(
-    'SELECT $__timeFrom() WHERE $__timeFilter(a.at) AND r IN ($rule)',
-    new Map([['rule', ["o'r", 'b']]]),
-    0,
-    1000,
-  );
-  assert.equal(
-    filled,
-    "SELECT '1970-01-01T00:00:00.000Z' WHERE a.at BETWEEN '1970-01-01T00:00:00.000Z' AND '1970-01-01T00:00:01.000Z' AND r IN ('o''r','b')",
-  );
+test('SQL uses a variable only as an array with the format sqlstring', () => {
+  for (const dashboard of dashboards) {
+    const variables = new Set(dashboard.templating.list.map(({ name }) => name));
+    for (const sql of listStatements(dashboard)) {
+      const rest = expandMacros(sql, 0, 1).replaceAll(VARIABLE_ARRAY, (use, name: string) =>
+        variables.has(name) ? '' : use,
+      );
+      assert.doesNotMatch(rest, /\$[\w{]|\[\[/, `${dashboard.title}: use anySelected() in ${sql}`);
+    }
+  }
+});
+
+test('the wall has no variables, so that Grafana can share it', () => {
+  assert.deepEqual(DASHBOARDS['wall']?.templating?.list, []);
 });
 
 test('maps use a base layer that needs no API key', () => {

@@ -8,6 +8,7 @@ import {
   sqlTablePanel,
   timeSeriesPanel,
 } from '../panels.ts';
+import { anySelected } from '../sql.ts';
 
 const SEVERITIES = { Extreme: 'dark-red', Severe: 'red', Moderate: 'orange', Minor: 'yellow', Unknown: 'gray' };
 
@@ -26,7 +27,7 @@ export const alertsDashboard = createDashboard({
           sqlStatPanel({
             title: 'Active',
             description: 'Active alerts, excluding exercises and tests.',
-            sql: `SELECT count(*) AS active FROM alerts WHERE state = 'active' AND status = 'Actual' AND rule_id IN ($rule)`,
+            sql: `SELECT count(*) AS active FROM alerts WHERE state = 'active' AND status = 'Actual' AND rule_id = ${anySelected('rule')}`,
             steps: [
               [null, 'green'],
               [1, 'red'],
@@ -35,7 +36,7 @@ export const alertsDashboard = createDashboard({
           sqlStatPanel({
             title: 'Unacknowledged',
             description: 'Active alerts that are not acknowledged, excluding exercises and tests.',
-            sql: `SELECT count(*) AS open FROM alerts WHERE state = 'active' AND status = 'Actual' AND acknowledged_at IS NULL AND rule_id IN ($rule)`,
+            sql: `SELECT count(*) AS open FROM alerts WHERE state = 'active' AND status = 'Actual' AND acknowledged_at IS NULL AND rule_id = ${anySelected('rule')}`,
             steps: [
               [null, 'green'],
               [1, 'orange'],
@@ -99,7 +100,7 @@ export const alertsDashboard = createDashboard({
             sql: `SELECT ST_Y(position::geometry) AS lat, ST_X(position::geometry) AS lon, severity AS state,
        headline, rule_id AS rule, subject, status, alerts.state AS lifecycle, raised_at, ended_at
   FROM alerts
- WHERE position IS NOT NULL AND raised_at <= $__timeTo() AND (ended_at >= $__timeFrom() OR ended_at IS NULL) AND rule_id IN ($rule)`,
+ WHERE position IS NOT NULL AND raised_at <= $__timeTo() AND (ended_at >= $__timeFrom() OR ended_at IS NULL) AND rule_id = ${anySelected('rule')}`,
           }),
         ],
         [
@@ -107,7 +108,7 @@ export const alertsDashboard = createDashboard({
             title: 'Alerts',
             description: 'Newest first.',
             sql: `SELECT raised_at, severity, headline, subject, rule_id AS rule, status, state, version, acknowledged_by, ended_at, id
-  FROM alerts WHERE $__timeFilter(raised_at) AND rule_id IN ($rule) ORDER BY raised_at DESC LIMIT 200`,
+  FROM alerts WHERE $__timeFilter(raised_at) AND rule_id = ${anySelected('rule')} ORDER BY raised_at DESC LIMIT 200`,
           }),
         ],
       ],
@@ -120,7 +121,7 @@ export const alertsDashboard = createDashboard({
             title: 'Raised, by severity',
             description: 'New alerts.',
             sql: `SELECT date_bin('1 minute', raised_at, 'epoch') AS time, severity AS metric, count(*) AS value
-  FROM alerts WHERE $__timeFilter(raised_at) AND rule_id IN ($rule) GROUP BY 1, 2 ORDER BY 1`,
+  FROM alerts WHERE $__timeFilter(raised_at) AND rule_id = ${anySelected('rule')} GROUP BY 1, 2 ORDER BY 1`,
           }),
           timeSeriesPanel({
             title: 'Transitions',
@@ -150,14 +151,14 @@ export const alertsDashboard = createDashboard({
             description: 'Alerts raised per rule in the time range, and how many are still active.',
             sql: `SELECT rule_id AS rule, count(*) AS raised, count(*) FILTER (WHERE state = 'active') AS active,
        count(*) FILTER (WHERE state = 'cancelled') AS cancelled, max(raised_at) AS last_at
-  FROM alerts WHERE $__timeFilter(raised_at) AND rule_id IN ($rule) GROUP BY 1 ORDER BY 2 DESC`,
+  FROM alerts WHERE $__timeFilter(raised_at) AND rule_id = ${anySelected('rule')} GROUP BY 1 ORDER BY 2 DESC`,
           }),
           sqlTablePanel({
             title: 'Recent transitions',
             description: 'The last 100 transitions and who caused them.',
             sql: `SELECT t.decided_at, t.kind, a.severity, a.subject, a.rule_id AS rule, t.version, t.actor, t.note
   FROM alert_transitions t JOIN alerts a ON a.id = t.alert_id
- WHERE $__timeFilter(t.decided_at) AND a.rule_id IN ($rule) ORDER BY t.decided_at DESC LIMIT 100`,
+ WHERE $__timeFilter(t.decided_at) AND a.rule_id = ${anySelected('rule')} ORDER BY t.decided_at DESC LIMIT 100`,
           }),
         ],
       ],

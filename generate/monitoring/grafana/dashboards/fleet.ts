@@ -7,6 +7,7 @@ import {
   sqlTablePanel,
   timeSeriesPanel,
 } from '../panels.ts';
+import { anySelected } from '../sql.ts';
 
 /**
  * Devices in the selected zones; `none` selects those outside all zones. The join is driven from zones through the
@@ -15,12 +16,12 @@ import {
 const SELECTED_DEVICES = `(
   SELECT devices.* FROM devices
     LEFT JOIN (
-      SELECT inside.id, bool_or(z.id IN ($zone)) AS is_chosen
+      SELECT inside.id, bool_or(z.id = ${anySelected('zone')}) AS is_chosen
         FROM zones z JOIN devices inside ON ST_Covers(z.area, inside.position::geometry)
-       WHERE z.id IN ($zone) OR 'none' IN ($zone)
+       WHERE z.id = ${anySelected('zone')} OR 'none' = ${anySelected('zone')}
        GROUP BY inside.id
     ) AS placed ON placed.id = devices.id
-   WHERE coalesce(placed.is_chosen, 'none' IN ($zone))) AS d`;
+   WHERE coalesce(placed.is_chosen, 'none' = ${anySelected('zone')})) AS d`;
 
 /** Last-seen time from `device_clocks`, which has one row per device and is updated by the worker every ten seconds. */
 const LAST_SEEN =

@@ -1,0 +1,67 @@
+import { DIAGNOSTIC } from '../../../../control/fleet/overview/sensor-tiles.ts';
+import { MISSED_REPORTS } from '../../../../core/telemetry/expected-interval.ts';
+import { createDashboard } from '../dashboard.ts';
+import { sqlMeasurementPanel, sqlTablePanel, sqlTilesPanel } from '../panels.ts';
+import { CALIBRATED_SERIES } from '../sql.ts';
+
+const IS_ON_WALL = `'wall' = ANY(d.tags) AND d.retired_at IS NULL`;
+const DEVICE_NAME = 'coalesce(d.name, d.id)';
+const SILENT = 'Silent';
+
+/** Leaves out positions, diagnostics, and the metrics that a unit correction has archived. */
+const IS_SHOWN = `coalesce(m.unit, '') NOT IN ('lat', 'lon') AND m.name !~* '${DIAGNOSTIC.source}' AND m.name !~ '[.]before-[0-9]+$'`;
+
+/** The interval that detection learns is not in PostgreSQL, so this takes it from the median hour of the last day. */
+const REPORT_INTERVAL = `coalesce(d.report_interval_s * interval '1 second', (
+         SELECT interval '1 hour' / percentile_disc(0.5) WITHIN GROUP (ORDER BY readings DESC) FROM readings_hour h
+          WHERE h.device_id = d.id AND h.metric_id = m.metric_id AND h.time > now() - interval '1 day'))`;
+
+/** Seven significant digits hide the noise of 32-bit floats. A device without metrics has a tile too. */
+const CURRENT = `SELECT concat_ws(' ', ${DEVICE_NAME}, m.name) AS sensor,
+       CASE WHEN latest.time > now() - greatest(interval '5 minutes', ${MISSED_REPORTS} * ${REPORT_INTERVAL})
+            THEN concat_ws(' ', to_char(coalesce(latest.value, latest.value_sum), '9.999999EEEE')::float8,
+                           latest.value_string, latest.value_bool::text, replace(m.unit, 'Cel', '°C'))
+            ELSE '${SILENT}' END AS value
+  FROM devices d
+  LEFT JOIN metrics m ON m.device_id = d.id AND ${IS_SHOWN}
+  LEFT JOIN LATERAL calibrated_latest(d.id, m.name) AS latest ON true
+ WHERE ${IS_ON_WALL}
+ ORDER BY ${DEVICE_NAME}, d.id, m.metric_id`;
+
+/** The id keeps devices with the same name from sharing a line. */
+const HISTORY = `SELECT s.time, concat_ws(' ', d.name, d.id, m.name, '(' || m.unit || ')') AS metric, s.value
+  FROM devices d JOIN metrics m ON m.device_id = d.id
+ CROSS JOIN LATERAL ${CALIBRATED_SERIES} AS s
+ WHERE ${IS_ON_WALL} AND ${IS_SHOWN}
+ ORDER BY 1`;
+
+const ALERTS = `SELECT a.raised_at AS since, ${DEVICE_NAME} AS device, a.headline, a.severity, a.status
+  FROM alerts a JOIN devices d ON d.id = a.subject
+ WHERE a.state = 'active' AND ${IS_ON_WALL}
+ ORDER BY a.raised_at DESC`;
+
+/** It has no variables, because Grafana cannot share a dashboard with variables by link. */
+export const wallDashboard = createDashboard({
+  uid: 'telltale-wall',
+  title: 'Telltale: wall',
+  description: 'Current values, history and active alerts of the devices with the tag "wall".',
+  from: 'now-24h',
+  refresh: '1m',
+  rows: [
+    {
+      title: 'Devices with the tag "wall"',
+      lines: [
+        [
+          sqlTilesPanel({
+            title: 'Current values',
+            description: `Calibrated. "${SILENT}" replaces a value after ${MISSED_REPORTS} reporting intervals without a reading, and at least five minutes.`,
+            sql: CURRENT,
+            warning: SILENT,
+          }),
+        ],
+        [sqlMeasurementPanel({ title: 'History', description: 'Calibrated mean of each metric.', sql: HISTORY })],
+        [sqlTablePanel({ title: 'Active alerts', description: 'Alerts about these devices.', sql: ALERTS })],
+      ],
+    },
+  ],
+});
