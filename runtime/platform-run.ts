@@ -10,6 +10,8 @@ import { resolveAlertStreamAccess, type AlertStreamAccess } from './settings/ale
 import { AlertListener } from './terminal/alert-listener.ts';
 import { startDemoFleet, type DemoFleet } from './demo/demo-fleet.ts';
 import { prepareDemo, type DemoMode, type DemoPlan } from './demo/prepare-demo.ts';
+import { findStoppedGateway, localGatewayPort, startLocalGateway, type LocalGateway } from './gateway/local-gateway.ts';
+import { requireFreePort } from './servers/check-ports.ts';
 import type { StackConnections } from './settings/environment.ts';
 import { writeLocalRuntimeInfo } from '../platform/config/run-file.ts';
 import { readSettingValues } from '../platform/config/read-values.ts';
@@ -19,6 +21,7 @@ import { toConnectableUrl } from './settings/urls.ts';
 
 export interface LocalStackRunOptions {
   readonly demo: DemoMode;
+  readonly gateway: boolean;
   /** Whether to check that the demo's acknowledged readings are stored, for `finish`. */
   readonly counted: boolean;
 }
@@ -35,6 +38,7 @@ export class LocalStackRun {
   async start(): Promise<StartedRun> {
     const { settings } = this.#stack;
     const fileDigest = hashSettingsFile(settings.TELLTALE_DEV_DIR);
+    if (this.#options.gateway) await requireFreePort(localGatewayPort(settings));
     const stores = await this.#stack.start();
     const ingestUrl = toConnectableUrl('http', settings.services.ingest);
     const alertsUrl = `${toConnectableUrl('ws', settings.services.broadcaster)}/ws/alerts`;
@@ -58,6 +62,8 @@ export class LocalStackRun {
         mqtt_url: this.#stack.mqttUrl,
       }),
     );
+    const openGateway = this.#options.gateway ? startLocalGateway : findStoppedGateway;
+    const gateway = await openGateway(this.#stack, { databaseUrl: stores.databaseUrl, consoleUrl, ingestUrl });
     const { counted } = this.#options;
     const fleet =
       'fleetFolder' in demo ? await startDemoFleet(this.#stack, { ...demo, ingestUrl, stores, counted }) : undefined;
@@ -71,6 +77,7 @@ export class LocalStackRun {
       stores,
       ingestUrl,
       alertsUrl,
+      origin,
       welcome,
       publicPage,
       consoleReadyS,
@@ -79,6 +86,7 @@ export class LocalStackRun {
       alertCursor,
       demo,
       fleet,
+      gateway,
       readyAtMs,
     };
   }
@@ -117,6 +125,8 @@ export interface StartedRun {
   readonly stores: StackConnections;
   readonly ingestUrl: string;
   readonly alertsUrl: string;
+  /** The console's address for browsers. */
+  readonly origin: string;
   /** One-time sign-in link for the first admin. */
   readonly welcome: string;
   readonly publicPage: { readonly url: string; readonly mode: PublicPageMode };
@@ -127,5 +137,6 @@ export interface StartedRun {
   readonly alerts: AlertListener | undefined;
   readonly alertCursor: string;
   readonly fleet: DemoFleet | undefined;
+  readonly gateway: LocalGateway | undefined;
   readonly readyAtMs: number;
 }

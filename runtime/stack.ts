@@ -7,7 +7,7 @@ import type { CommandFailure } from './process/failure.ts';
 import { loadOrCreateSigningKeys } from '../platform/crypto/signing-keys.ts';
 import { describeExit } from './process/exit-status.ts';
 import { startOrphanProcessGuard, type OrphanProcessGuard } from './process/guard.ts';
-import { runProcess, type RunningProcess } from './process/running-process.ts';
+import { runProcess, startProcess, type ProcessSpec, type RunningProcess } from './process/running-process.ts';
 import { lowerPriority } from './process/lower-priority.ts';
 import { smallServiceOptions } from './process/small-memory.ts';
 import { hasBrokerLoginFiles, startBroker } from './servers/broker.ts';
@@ -118,6 +118,11 @@ export class LocalStack {
     const running = await start(this.#openGuard());
     this.#supervise(running);
     return running;
+  }
+
+  /** Starts a process whose exit does not stop the stack. The caller stops it. */
+  async startUnsupervised(spec: ProcessSpec): Promise<RunningProcess> {
+    return await startProcess({ ...spec, logPath: this.logPath(spec.name) }, this.#openGuard());
   }
 
   onClose(resource: AsyncDisposable): void {

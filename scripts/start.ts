@@ -44,14 +44,15 @@ async function runPlatform(options: StartOptions, stack: LocalStack, stop: Abort
   const print = options.json ? console.error : console.log;
   const isCounted = options.json || options.exitAfter !== undefined;
   const demo = options.demo ? 'on' : options.sim ? 'auto' : 'off';
-  const platform = new LocalStackRun(stack, { demo, counted: isCounted });
+  const platform = new LocalStackRun(stack, { demo, gateway: options.gateway, counted: isCounted });
   const stopped = stop.aborted ? Promise.resolve() : once(stop, 'abort');
   const failed = stack.failed.then((failure) => Promise.reject(failure));
 
   const run = await Promise.race([platform.start(), failed, stopped.then(() => undefined)]);
   if (run === undefined) return { exitCode: 130 };
-  print(formatReadyMessage(stack.settings, run, stack.mqttUrl));
-  const status = new StatusLine(stack.settings, run.alerts, options.json ? process.stderr : process.stdout);
+  const output = options.json ? process.stderr : process.stdout;
+  print(formatReadyMessage(stack.settings, run, stack.mqttUrl, output.isTTY));
+  const status = new StatusLine(stack.settings, run.alerts, output);
   stack.onClose(status);
   status.start();
 

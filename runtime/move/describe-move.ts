@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { quoteForShell } from '../../core/text/quote-for-shell.ts';
 import { settingsFilePath } from '../../platform/config/settings-file.ts';
 import type { MoveResult, MoveTargetUrls } from './move-installation.ts';
 
@@ -40,7 +41,7 @@ export function formatMoveSummary(
 
 /** Formats a shell variable assignment, quoted if needed. */
 function assign(name: string, value: string): string {
-  return `${name}=${/^[\w./:@-]+$/.test(value) ? value : `'${value.replaceAll("'", String.raw`'\''`)}'`}`;
+  return `${name}=${quoteForShell(value)}`;
 }
 
 /** Masks passwords, including those in a Redis Cluster's comma-separated URLs. */

@@ -33,10 +33,12 @@ function listPorts(settings: StackSettings): readonly RequiredPort[] {
 
 /** Checks ports up front, because uWebSockets.js would silently share a port with another process. */
 export async function requireFreePorts(settings: StackSettings, variables = /^/): Promise<void> {
-  for (const { variable, host, port } of listPorts(settings)) {
-    if (!variables.test(variable) || (await isPortFree(host, port))) continue;
-    throw new CommandFailure(
-      `Port ${port} (${variable}) is in use: is another Telltale running? Stop it or set ${variable} to another port.`,
-    );
-  }
+  for (const each of listPorts(settings)) if (variables.test(each.variable)) await requireFreePort(each);
+}
+
+export async function requireFreePort({ variable, host, port }: RequiredPort): Promise<void> {
+  if (await isPortFree(host, port)) return;
+  throw new CommandFailure(
+    `Port ${port} (${variable}) is in use: is another Telltale running? Stop it or set ${variable} to another port.`,
+  );
 }

@@ -22,6 +22,7 @@ export const stackSettingsShape = {
   TELLTALE_DEV_REDIS_PORT: port(6390).describe('port of the embedded Redis, unless you set `REDIS_URL`'),
   TELLTALE_DEV_POSTGRES_PORT: port(5440).describe('port of the embedded database, unless you set `DATABASE_URL`'),
   TELLTALE_DEV_MQTT_PORT: port(1884).describe('port of the embedded MQTT broker, unless you set `MQTT_URL`'),
+  TELLTALE_DEV_GATEWAY_PORT: port(8083).describe('HTTP port of the gateway that `--gateway` starts'),
 };
 
 /** Listen addresses by service. */

@@ -4,6 +4,7 @@ import { z } from 'zod';
 const optionsSchema = z.object({
   sim: z.boolean(),
   demo: z.boolean().default(false),
+  gateway: z.boolean().default(false),
   json: z.boolean(),
   exitAfter: z.number().optional(),
 });
@@ -23,6 +24,7 @@ export function parseStartOptions(argv: readonly string[]): StartOptions {
     .addOption(
       new Option('--demo', 'install the demo even if it was removed or there are other devices').conflicts('sim'),
     )
+    .addOption(new Option('--gateway', 'also run a gateway, for sensors that send plain HTTP'))
     .addOption(
       new Option('--exit-after <seconds>', 'exit this many seconds after the platform is ready').argParser(
         parseSeconds,

@@ -1,6 +1,7 @@
 import { relative } from 'node:path';
 import type { StartedRun } from '../platform-run.ts';
 import type { StackSettings } from '../settings/settings.ts';
+import { formatGatewayLines } from './gateway-lines.ts';
 
 const ACCESS_NOTES = {
   everything: '',
@@ -8,7 +9,12 @@ const ACCESS_NOTES = {
   nothing: '  (token required)',
 } as const;
 
-export function formatReadyMessage(settings: StackSettings, run: StartedRun, mqttUrl: string | undefined): string {
+export function formatReadyMessage(
+  settings: StackSettings,
+  run: StartedRun,
+  mqttUrl: string | undefined,
+  isTerminal: boolean,
+): string {
   const { TELLTALE_DEV_LAN_HOST: lanHost, TELLTALE_DEV_DIR: folder } = settings;
   const onLan = (url: string): string => url.replace('//127.0.0.1:', `//${lanHost ?? '127.0.0.1'}:`);
   const broker = settings.MQTT_URL === undefined && mqttUrl !== undefined ? onLan(mqttUrl) : mqttUrl;
@@ -25,6 +31,7 @@ export function formatReadyMessage(settings: StackSettings, run: StartedRun, mqt
     'Telltale is ready.',
     `  telemetry  POST ${onLan(run.ingestUrl)}/v1/telemetry`,
     broker === undefined ? '  no MQTT: install Mosquitto, or set MQTT_URL' : `  MQTT       ${broker}`,
+    ...(run.gateway === undefined ? [] : formatGatewayLines(run.gateway, run.origin, isTerminal)),
     `  alerts     ${onLan(run.alertsUrl)}${ACCESS_NOTES[anonymous]}`,
     `  residents  ${residents}`,
     `  metrics    ${admin.join('  ')}`,

@@ -3,6 +3,9 @@ import type { Command } from 'commander';
 export const GATEWAY_RUN_DESCRIPTION =
   'read off-the-shelf sensors and sign for those that are adopted, until Ctrl-C; options are saved for the next start';
 
+/** A restart cannot help after the last two, so deploy/systemd does not try. */
+export const GATEWAY_EXIT_CODES = { failure: 1, usage: 2, refused: 3 } as const;
+
 /** The value that removes a saved setting. */
 export const UNSET = 'none';
 

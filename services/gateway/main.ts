@@ -8,16 +8,11 @@ import { CommandFailure, UsageFailure } from '../../platform/lifecycle/command-f
 import { createShutdownSignal } from '../../platform/lifecycle/shutdown-signal.ts';
 import { StartupError } from '../../platform/lifecycle/startup-error.ts';
 import { createLogger } from '../../platform/log/logger.ts';
-import { addGatewayOptions, type GatewayOptions } from './config.ts';
+import { addGatewayOptions, GATEWAY_EXIT_CODES, type GatewayOptions } from './config.ts';
 import { CredentialRefused } from './control/api-client.ts';
 import { lockDataDirectory } from './data-directory.ts';
 import { runGateway } from './gateway.ts';
 import { checkOptions, loadSetup } from './setup.ts';
-
-/** deploy/systemd does not restart the gateway after the last two. */
-const EXIT_FAILURE = 1;
-const EXIT_USAGE = 2;
-const EXIT_REFUSED = 3;
 
 /** Prints log records as text: time, level, message, and any further fields. */
 const textLog = {
@@ -65,10 +60,10 @@ for (const word of ['gateway', 'run']) if (args[0] === word) args.shift();
 try {
   await command.parseAsync(args, { from: 'user' });
 } catch (error) {
-  if (error instanceof CommanderError) process.exitCode = error.exitCode === 0 ? 0 : EXIT_USAGE;
+  if (error instanceof CommanderError) process.exitCode = error.exitCode === 0 ? 0 : GATEWAY_EXIT_CODES.usage;
   else if (error instanceof CommandFailure || error instanceof StartupError) {
     process.stderr.write(`telltale: ${escapeControlCharsPerLine(error.message)}\n`);
-    if (error instanceof CredentialRefused) process.exitCode = EXIT_REFUSED;
-    else process.exitCode = error instanceof UsageFailure ? EXIT_USAGE : EXIT_FAILURE;
+    if (error instanceof CredentialRefused) process.exitCode = GATEWAY_EXIT_CODES.refused;
+    else process.exitCode = error instanceof UsageFailure ? GATEWAY_EXIT_CODES.usage : GATEWAY_EXIT_CODES.failure;
   } else throw error;
 }

@@ -49,6 +49,16 @@ const notSetUp = (directory: string) =>
       '(telltale gateway --url <console> --token <token>), or name another directory with --data',
   );
 
+function rejectDamaged(path: string): never {
+  throw new CommandFailure(
+    `${path} is damaged or from a later release: restore it, or delete it and set up again with a new token`,
+  );
+}
+
+export async function readEnrolment(directory: string): Promise<SetupFile['enrolment']> {
+  return (await new StateFile(directory, FILE_NAME, fileSchema).read(rejectDamaged))?.enrolment;
+}
+
 /** Call before the directory is created, so that a mistyped command leaves nothing behind. */
 export function checkOptions(directory: string, options: GatewayOptions, environment: NodeJS.ProcessEnv): void {
   if (existsSync(join(directory, FILE_NAME))) return;
@@ -67,11 +77,10 @@ export async function loadSetup(
     file.write(content).catch((error: unknown) => {
       throw new CommandFailure(`cannot write ${file.path} (${errorCodeOf(error)}): free space or check the disk`);
     });
-  const saved: SetupFile = (await file.read((path) => {
-    throw new CommandFailure(
-      `${path} is damaged or from a later release: restore it, or delete it and set up again with a new token`,
-    );
-  })) ?? { version: 1, clientId: `telltale${randomBytes(7).toString('hex')}` };
+  const saved: SetupFile = (await file.read(rejectDamaged)) ?? {
+    version: 1,
+    clientId: `telltale${randomBytes(7).toString('hex')}`,
+  };
   const token = tokenOf(options, environment);
   const tokenHash = createHash('sha256').update(token).digest('hex');
   let { enrolment } = saved;

@@ -12,16 +12,19 @@ import { z } from 'zod';
 import { waitForProjection } from '../../cli/stores/with-stores.ts';
 import { newApiTokenSchema } from '../../contracts/operations/tokens.ts';
 import { createLocalOperator } from '../../control/actor.ts';
+import { adoptSensor } from '../../control/fleet/gateways/adopt-sensor.ts';
+import { revokeGateway } from '../../control/fleet/gateways/change-gateways.ts';
 import { addAccount } from '../../control/identity/accounts/register-account.ts';
 import { parseInput } from '../../control/outcome.ts';
 import { addToken } from '../../control/identity/tokens/change-tokens.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
-import { isPortFree } from '../../runtime/process/free-port.ts';
+import { chooseGateway } from '../../runtime/gateway/choose-gateway.ts';
+import { findFreePort, isPortFree } from '../../runtime/process/free-port.ts';
 import { loadOrCreateSecret } from '../../runtime/settings/secrets.ts';
 import { thresholdRule } from '../../testbed/registry/threshold-rule.ts';
 import { compileApiProgram } from '../support/api-program.ts';
 import { assertNoStack } from '../support/assert-nothing-unusual.ts';
-import { valueOf } from '../../testbed/registry/control.ts';
+import { ADMIN, valueOf } from '../../testbed/registry/control.ts';
 import { eventually } from '../support/eventually.ts';
 import { findPlatformPorts } from '../support/platform-ports.ts';
 import { startProgram, type ServiceSettings, type TestProcess } from '../support/process.ts';
@@ -38,7 +41,7 @@ const summarySchema = z.looseObject({ packs_accepted: z.int().positive(), packs_
 let folder: string;
 let stores: WorkerStores;
 let settings: ServiceSettings;
-/** `npm start -- --no-sim` on a database and a Redis of somebody's own. */
+/** `npm start -- --no-sim --gateway` on a database and a Redis of somebody's own. */
 let start: TestProcess;
 before(async () => {
   folder = await mkdtemp(join(tmpdir(), 'telltale-own-stores-'));
@@ -46,10 +49,11 @@ before(async () => {
   settings = {
     ...(await findPlatformPorts()),
     TELLTALE_DEV_DIR: folder,
+    TELLTALE_DEV_GATEWAY_PORT: String(await findFreePort()),
     DATABASE_URL: stores.databaseUrl,
     REDIS_URL: stores.server.url,
   };
-  start = await startProgram('scripts/start.js', ['--no-sim'], settings);
+  start = await startProgram('scripts/start.js', ['--no-sim', '--gateway'], settings);
   await eventually(() => assert.match(lines(), /Telltale is ready/), READY_DEADLINE_MS);
 });
 after(async () => {
@@ -120,6 +124,34 @@ test('a client made from the API’s own document adds a device, hears of its al
   }
 });
 
+/** The command that the first start printed, which senders keep using. */
+let curlLine = '';
+
+async function runCurlLine(): Promise<void> {
+  const { code, errors } = await runShellExamples([{ commands: `${curlLine} --fail --noproxy '*'` }], {});
+  assert.equal(code, 0, errors);
+}
+
+async function untilStored(temperatures: readonly number[]): Promise<void> {
+  await eventually(async () => {
+    const { rows } = await stores.database.query(`SELECT value FROM all_readings WHERE device_id = 'my-sensor'`);
+    assert.deepEqual(
+      rows,
+      temperatures.map((value) => ({ value })),
+    );
+  });
+}
+
+test('the printed curl line reaches the local gateway, whose sensor can be adopted', async () => {
+  curlLine = /curl .*/.exec(lines())?.[0] ?? assert.fail(lines());
+  assert.ok(lines().includes(`http://127.0.0.1:${portOf('TELLTALE_API_PORT')}/gateways/local\n`));
+  assert.ok(!lines().includes(await loadOrCreateSecret(folder, 'gateway-secret')), 'the secret is in the log');
+  assert.ok(await isPortFree('127.0.0.2', portOf('TELLTALE_DEV_GATEWAY_PORT')), 'it listens on all addresses');
+  await runCurlLine();
+  await eventually(async () => valueOf(await adoptSensor(stores, ADMIN, 'local', { sensor: 'my-sensor' })));
+  await untilStored([21.5]);
+});
+
 test('Ctrl-C ends everything in order', async () => {
   const { code } = await start.running.stop(STOP_DEADLINE_MS, 'SIGINT');
   assert.equal(code, 0, lines());
@@ -137,7 +169,7 @@ test('the key ring is rotated by the commands in the manual', async () => {
   assert.notEqual(newest, 'first');
 
   await start[Symbol.asyncDispose]();
-  start = await startProgram('scripts/start.js', ['--no-sim'], settings);
+  start = await startProgram('scripts/start.js', ['--no-sim', '--gateway'], settings);
   await eventually(() => assert.match(lines(), /Telltale is ready/), READY_DEADLINE_MS);
   const commands = `telltale() { node dist/cli/main.js "$@"; }\n${rotate.commands}`;
   const rotated = await runShellExamples([{ ...rotate, commands }], settings);
@@ -149,6 +181,25 @@ test('the key ring is rotated by the commands in the manual', async () => {
   assert.deepEqual(rows, [{ key: newest }]);
   const url = `http://127.0.0.1:${portOf('TELLTALE_API_PORT')}/v1/accounts/ben`;
   assert.match(await (await fetch(url, { headers: { authorization: `Bearer ${token}` } })).text(), /ben@example\.org/);
+});
+
+test('the next start has the same gateway, which is restarted after a crash', async () => {
+  const { pid } = start.running;
+  const children = (await readFile(`/proc/${pid}/task/${pid}/children`, 'utf8')).trim().split(' ');
+  for (const child of children) {
+    const command = await readFile(`/proc/${child}/cmdline`, 'utf8');
+    if (command.includes('services/gateway/main.js')) process.kill(Number(child), 'SIGKILL');
+  }
+  await eventually(() => assert.match(lines(), /The gateway exited unexpectedly/));
+  await eventually(runCurlLine);
+  await untilStored([21.5, 21.5]);
+});
+
+test('a revoked gateway does not stop the platform, and is replaced by a new one', async () => {
+  valueOf(await revokeGateway(stores, ADMIN, 'local'));
+  await eventually(() => assert.match(lines(), /Telltale runs on without the gateway/));
+  const { id, replaced } = await chooseGateway(stores, join(folder, 'gateway'));
+  assert.deepEqual([id, replaced], ['local-2', 'local']);
   assert.equal((await start.running.stop(STOP_DEADLINE_MS, 'SIGINT')).code, 0, lines());
 });
 

@@ -13,8 +13,10 @@ type SecretFile = RecordOf<'file'>;
 
 const KEY_RING = 'key-ring';
 const SETTINGS = 'settings.env';
+/** The local gateway's webhook secret, credential and metric names. It replaces lost device keys by itself. */
+const GATEWAY_FILES = ['gateway-secret', 'gateway/gateway.json', 'gateway/sensors.json'];
 /** What a data folder holds besides stores, logs and generated files. */
-const IN_DATA_FOLDER = [KEY_RING, SETTINGS, 'tokens', 'fleets'];
+const IN_DATA_FOLDER = [KEY_RING, SETTINGS, 'tokens', 'fleets', ...GATEWAY_FILES];
 /** Hidden files, files that a restore replaced, and server URLs, which differ on the machine that restores. */
 const LEFT_OUT = /^\.|\.replaced-\d+$|^(database|redis|redis-cluster)-url$/;
 const MAX_BYTES = 50_000_000;

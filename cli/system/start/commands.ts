@@ -7,10 +7,11 @@ export function addStartCommand(program: Command): void {
   addCommand(program, {
     usage: 'start',
     description: 'run the whole platform on this machine, until Ctrl-C; the same as npm start',
-    examples: ['start', 'start --no-sim'],
+    examples: ['start', 'start --no-sim', 'start --gateway'],
   })
     .option('--no-sim', 'without the simulated fleet')
     .option('--demo', 'install the demo even if it was removed or there are other devices')
+    .option('--gateway', 'also run a gateway, for sensors that send plain HTTP')
     .option('--exit-after <seconds>', 'stop this many seconds after the platform is ready')
     .action(() => {
       throw new CommandFailure('this installation starts each service separately: see docs/install.md');
