@@ -89,6 +89,16 @@ module.exports = {
       to: { path: '^tests/' },
     },
     {
+      name: 'general-planning-does-not-see-earthquakes',
+      comment: 'Ask the NotificationPolicy that choose-policy.ts returns.',
+      severity: 'error',
+      from: {
+        path: '^(core/notifications|services/notifier/(dispatch|sirens))/',
+        pathNot: ['/earthquake/', '^core/notifications/choose-policy\\.ts$'],
+      },
+      to: { path: ['/earthquake/', '^core/(place-warning|seismology)/'] },
+    },
+    {
       name: 'one-adapter-for-uwebsockets',
       severity: 'error',
       from: { pathNot: '^platform/http/' },

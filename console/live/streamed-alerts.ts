@@ -1,7 +1,7 @@
 import type { AlertMessage } from '../../clients/js/src/index.ts';
 import type { Alert } from '../../contracts/api/alerts.ts';
 import type { Place } from '../../contracts/api/zones-and-rules.ts';
-import { isNewerVersion } from '../../core/place-warning/earthquake.ts';
+import { isNewerVersion } from '../../core/alerts/newer-version.ts';
 import { selectPlacesToMention } from '../../core/places/choose-places.ts';
 import { MAX_WARNED_PLACES, toWarnedPlace } from '../../contracts/api/warned-places.ts';
 import { shakingSchema, warningHistorySchema } from '../../core/seismology/shaking-schema.ts';

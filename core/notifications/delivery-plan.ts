@@ -1,5 +1,4 @@
 import { firstDueMsOf, isStateUpdate, isResend, isDeliverySettled, type Delivery } from './delivery.ts';
-import { isSeverityAtLeast } from './route-match.ts';
 import { FIXED_RECIPIENT_KEY, type FallbackChain, type ChannelRecipient } from './routing.ts';
 import type { TrackedAlert } from './tracked-alert.ts';
 
@@ -19,6 +18,8 @@ export interface DeliveryScope {
   readonly alert: TrackedAlert;
   readonly route: string | null;
   readonly everyChannel: boolean;
+  /** The fallback does not wait for a channel's queue. */
+  readonly isUrgent?: boolean;
   /** Since when the alert has had changes that no reconciliation has seen, in Unix milliseconds. */
   readonly changedMs?: number | undefined;
 }
@@ -108,14 +109,12 @@ export class DeliveryPlan {
     for (const { id, version } of tried) (version <= coveredUpTo ? this.#covered : this.#wanted).add(id);
   }
 
-  #needsFallback(delivery: Delivery, isBypassed: boolean, { alert, route }: DeliveryScope): boolean {
+  #needsFallback(delivery: Delivery, isBypassed: boolean, { isUrgent = false }: DeliveryScope): boolean {
     const { dueMs, attempts, state, inFlightSinceMs = Infinity } = delivery;
     if (dueMs > this.#nowMs) return false;
     // For an urgent alert, time spent in the channel's queue counts too, but not a notifier outage.
-    const isUrgent =
-      alert.end === null && (alert.ruleKind === 'quorum' || isSeverityAtLeast(alert.latest.severity, 'Severe'));
     const queuedMs = Math.min(inFlightSinceMs, Math.max(dueMs, this.#resumedMs));
-    const overdueMs = (isUrgent && route !== null ? queuedMs : inFlightSinceMs) + CHANNEL_FALLBACK_DELAY_MS;
+    const overdueMs = (isUrgent ? queuedMs : inFlightSinceMs) + CHANNEL_FALLBACK_DELAY_MS;
     this.wakeAt(overdueMs);
     return isBypassed || attempts > 0 || state === 'failed' || overdueMs <= this.#nowMs;
   }

@@ -95,8 +95,7 @@ export function nextNotificationForPerson(
 }
 
 /** Whether the severity rose and fell again since the last message, as when a backlog is evaluated at once. */
-const hasMissedPeak = ({ ruleKind, peak, latest }: TrackedAlert, informed: readonly Delivery[]): boolean =>
-  ruleKind !== 'quorum' &&
+const hasMissedPeak = ({ peak, latest }: TrackedAlert, informed: readonly Delivery[]): boolean =>
   !isSeverityAtLeast(latest.severity, peak.severity) &&
   informed.every((each) => isMoreSevere(peak, each) && Math.max(each.version, each.sentVersion ?? 0) < peak.version);
 

@@ -1,16 +1,7 @@
 import { isRecoveryInMaintenance } from '../alerts/continuation.ts';
-import { warningEndsMs } from './alert-warning.ts';
-import type { DeliveryPlan, RequiredNotification, DeliveryScope } from './delivery-plan.ts';
+import { policyOf } from './choose-policy.ts';
+import type { RequiredNotification, DeliveryScope } from './delivery-plan.ts';
 import { deliveryDestinationKey, isDeliverySettled, type Delivery } from './delivery.ts';
-import { PAGE_EXERCISE_RULE } from '../residents/audience.ts';
-import { adaptRouteToDrill, isDrillAlert, isInterruptedDrillAlert } from './drill-routing.ts';
-import {
-  listedPlaceIntensities,
-  nextEarthquakeUpdateForIntegration,
-  nextEarthquakeWarningForPerson,
-  shakingExposureOfZones,
-  type ShakingExposure,
-} from './earthquake-notifications.ts';
 import {
   decideHandoverEnd,
   findInheritedProgress,
@@ -18,19 +9,14 @@ import {
   type Handovers,
   type Predecessor,
 } from './handover.ts';
-import { holdForEstimate, holdLateStart, machineStartDeadlineMs } from './late-warning.ts';
-import {
-  mayHaveBeenNotified,
-  nextEscalationOrReminder,
-  nextNotificationForIntegration,
-  nextNotificationForPerson,
-} from './next-notification.ts';
+import { holdLateStart } from './late-start.ts';
+import { mayHaveBeenNotified, nextEscalationOrReminder } from './next-notification.ts';
 import type { RouteNotificationState } from './notification-log.ts';
+import type { NotificationPolicy, PlanningContext, RoutedRecipient } from './policy.ts';
 import { quietUntilMs } from './quiet-hours.ts';
-import { overlapsZones, passesRouteFilters } from './route-match.ts';
+import { isSeverityAtLeast, overlapsZones, passesRouteFilters } from './route-match.ts';
 import {
   findFallbackChains,
-  recipientLocationZones,
   accessibleZonesOf,
   type FallbackChain,
   type ChannelRecipient,
@@ -38,28 +24,15 @@ import {
   type RouteEntry,
 } from './routing.ts';
 import { applyAlertStormLimit, isSummaryTooLate } from './storm.ts';
-import {
-  firstChangeAfterMs,
-  isEarlyWarningAlert,
-  MAX_RECEIVER_LAG_MS,
-  alertVersionOrLatest,
-  toZonedAlert,
-  type TrackedAlertVersion,
-  type TrackedAlert,
-} from './tracked-alert.ts';
+import { firstChangeAfterMs, toZonedAlert, type TrackedAlertVersion, type TrackedAlert } from './tracked-alert.ts';
 
-export interface DeliveryPlanContext {
-  readonly plan: DeliveryPlan;
-  readonly routing: RoutingConfig;
+export interface DeliveryPlanContext extends PlanningContext {
   readonly handovers: Handovers;
   readonly storms: Parameters<typeof applyAlertStormLimit>[0];
-  readonly nowMs: number;
   /** The newest version that any route has sent to a destination, by alert and destination. */
   readonly sentVersions: ReadonlyMap<string, number>;
 }
 
-/** A warning delayed longer than this is dropped; the earthquake is reported once its alert ends. */
-export const MAX_EARLY_WARNING_AGE_MS = 10 * 60_000;
 /** Maximum time that an end notification waits for a mute, a schedule or a disabled channel. */
 export const MAX_END_NOTIFICATION_DELAY_MS = 7 * 86_400_000;
 
@@ -71,8 +44,7 @@ export function planRouteDeliveries(
   before: RouteNotificationState | undefined,
   evaluated: number,
 ): RouteNotificationState | undefined {
-  if (alert.rule === PAGE_EXERCISE_RULE) return before;
-  const route = isDrillAlert(alert) ? toDrillRoute(context.routing, stored) : stored;
+  const route = policyOf(alert).adaptRoute(context.routing, stored, alert);
   if (route === undefined || route.disabled) return before;
   const inherited = findInheritedProgress(route, alert, context.handovers.predecessorsOf(alert));
   const matched = before ?? inherited ?? match(context, alert, route, evaluated);
@@ -81,14 +53,6 @@ export function planRouteDeliveries(
   const atPeak = { ...alert.latest, severity: alert.peak.severity };
   if (inherited === undefined && !passes(context.routing, route, alert, atPeak)) return progress;
   return new RoutePlanner(context, alert, route, progress, firstChangeAfterMs(alert, evaluated)).run();
-}
-
-function toDrillRoute({ channels, isEarthquakeRule }: RoutingConfig, entry: RouteEntry): RouteEntry | undefined {
-  const route = adaptRouteToDrill(entry.route, {
-    isEarthquakeRule: (id) => isEarthquakeRule?.(id) === true,
-    isDefaultChannel: (id) => channels.get(id)?.getsDrills === true,
-  });
-  return route && { ...entry, route };
 }
 
 const passes = (
@@ -131,10 +95,10 @@ function match(
 class RoutePlanner {
   readonly #context: DeliveryPlanContext;
   readonly #alert: TrackedAlert;
+  readonly #policy: NotificationPolicy;
   readonly #route: RouteEntry;
   readonly #scope: DeliveryScope;
   readonly #quietUntilMs: number;
-  readonly #placeIntensities: Delivery['placeIntensities'];
   readonly #predecessors: readonly Predecessor[];
   #progress: RouteNotificationState;
 
@@ -147,12 +111,14 @@ class RoutePlanner {
   ) {
     this.#context = context;
     this.#alert = alert;
+    this.#policy = policyOf(alert);
     this.#route = route;
     this.#progress = progress;
     this.#predecessors = context.handovers.predecessorsOf(alert);
-    this.#scope = { alert, route: route.id, everyChannel: route.route.every_channel, changedMs };
+    const isUrgent =
+      alert.end === null && (this.#policy.isUrgent || isSeverityAtLeast(alert.latest.severity, 'Severe'));
+    this.#scope = { alert, route: route.id, everyChannel: route.route.every_channel, isUrgent, changedMs };
     this.#quietUntilMs = quietUntilMs(context.routing, route.route, alert, context.nowMs);
-    this.#placeIntensities = listedPlaceIntensities(alert.latest.evidence, context.routing.places ?? []);
   }
 
   run(): RouteNotificationState {
@@ -177,8 +143,7 @@ class RoutePlanner {
         decideHandoverEnd(this.#context, this.#alert, hop, this.#stateUpdateFor(hop, position)),
       );
     }
-    // Nobody needs to acknowledge a drill.
-    if (isDrillAlert(this.#alert)) return this.#progress;
+    if (!this.#policy.needsAcknowledgement(this.#alert)) return this.#progress;
     const { unacknowledged, end } = this.#alert;
     if (end === null && unacknowledged !== null && route.summary_at === undefined) {
       const version = Math.max(unacknowledged.version, this.#progress.version);
@@ -205,84 +170,60 @@ class RoutePlanner {
     );
   }
 
-  #locationOf(hop: ChannelRecipient): readonly string[] | null {
-    const { route, reach } = this.#route;
-    return recipientLocationZones(accessibleZonesOf(this.#context.routing, hop, reach), route.zones ?? reach);
+  #recipientOf(hop: ChannelRecipient): RoutedRecipient {
+    const { plan, routing, nowMs } = this.#context;
+    return { plan, routing, nowMs, alert: this.#alert, route: this.#route, hop, history: this.#historyOf(hop) };
   }
 
-  #hasShakingEnded(hop: ChannelRecipient): boolean {
-    const { routing, nowMs } = this.#context;
-    const outlines = this.#locationOf(hop)?.map((zone) => routing.zoneOutline?.(zone));
-    return nowMs >= warningEndsMs(this.#alert, outlines);
-  }
-
-  /** The recipient's expected shaking; undefined unless the alert is an active earthquake with an estimate. */
-  #exposureOf(hop: ChannelRecipient): ShakingExposure | undefined {
-    const { shaking } = this.#alert.latest.evidence;
-    if (shaking === undefined || this.#alert.end !== null) return undefined;
-    const zones = this.#locationOf(hop);
-    const exposure = shakingExposureOfZones(shaking, zones);
-    return zones === null ? { ...exposure, placeIntensities: this.#placeIntensities } : exposure;
-  }
-
-  /** Recipients who are only in the warned area cannot acknowledge, so get no escalations or reminders. */
+  /** Recipients outside the alert's own zones cannot acknowledge it, so they get no escalations or reminders. */
   #escalationFor(
     hop: ChannelRecipient,
     request: Parameters<typeof nextEscalationOrReminder>[2],
   ): RequiredNotification | undefined {
     if (!overlapsZones(accessibleZonesOf(this.#context.routing, hop, this.#route.reach), this.#alert.latest.zones))
       return undefined;
-    const need = nextEscalationOrReminder(this.#alert, this.#historyOf(hop), request);
-    const { intensity, placeIntensities } = this.#exposureOf(hop) ?? {};
-    return this.#applyQuietHours(need && { ...need, intensity, placeIntensities });
+    const recipient = this.#recipientOf(hop);
+    const need = nextEscalationOrReminder(this.#alert, recipient.history, request);
+    return this.#applyQuietHours(need && this.#policy.completeReminder(recipient, need));
   }
 
   #stateUpdateFor(hop: ChannelRecipient, position: number): RequiredNotification | undefined {
-    const { plan, routing, sentVersions, nowMs } = this.#context;
-    const alert = this.#alert;
-    const { channel, recipient } = hop;
-    const history = this.#historyOf(hop);
+    const recipient = this.#recipientOf(hop);
+    const { alert, history } = recipient;
     const isEndOwed =
-      alert.end !== null && channel.needsEnd && history.some(({ sentVersion }) => sentVersion !== undefined);
-    if (!isEndOwed && isInterruptedDrillAlert(alert)) return undefined;
-    const exposure = this.#exposureOf(hop);
-    if (!channel.isMachine) {
-      const wantsAllClear = isEndOwed || this.#route.route.all_clear;
-      const knowsPredecessor = mayHaveBeenNotified(inheritedHistoryOf(this.#predecessors, hop));
-      const need =
-        exposure === undefined
-          ? nextNotificationForPerson(alert, history, this.#progress.version, wantsAllClear, knowsPredecessor)
-          : nextEarthquakeWarningForPerson(
-              alert,
-              history,
-              Math.max(this.#progress.version, alert.levelVersion),
-              exposure,
-            );
-      // A rise after the shaking would read as a second earthquake. The closing message has the final estimate.
-      if (exposure?.hasPlace === true && need?.reason === 'worsened' && this.#hasShakingEnded(hop)) return undefined;
-      return need === undefined || isEndOwed || need.reason === 'cancelled'
-        ? need
-        : this.#applyQuietHours(holdLateStart(alert, this.#applyStormLimit(need)));
-    }
-    if (exposure !== undefined) {
-      const need = nextEarthquakeUpdateForIntegration(alert, history, exposure);
-      const deadlineMs = need?.kind === 'raised' ? machineStartDeadlineMs(routing, this.#route, alert) : Infinity;
-      plan.wakeAt(deadlineMs + 1);
-      return nowMs > deadlineMs ? undefined : this.#applyQuietHours(need);
-    }
-    const sent = sentVersions.get(`${alert.id}|${deliveryDestinationKey({ channel: channel.id, recipient })}`) ?? 0;
+      alert.end !== null && hop.channel.needsEnd && history.some(({ sentVersion }) => sentVersion !== undefined);
+    if (!isEndOwed && this.#policy.endsSilently(alert)) return undefined;
+    return hop.channel.isMachine
+      ? this.#updateForMachine(recipient, position, isEndOwed)
+      : this.#updateForPerson(recipient, isEndOwed);
+  }
+
+  #updateForPerson(recipient: RoutedRecipient, isEndOwed: boolean): RequiredNotification | undefined {
+    const need = this.#policy.nextForPerson({
+      ...recipient,
+      firstVersion: this.#progress.version,
+      wantsAllClear: isEndOwed || this.#route.route.all_clear,
+      knowsPredecessor: mayHaveBeenNotified(inheritedHistoryOf(this.#predecessors, recipient.hop)),
+    });
+    if (need === undefined || isEndOwed || need.reason === 'cancelled') return need;
+    const limited = this.#applyStormLimit(need);
+    return this.#applyQuietHours(this.#policy.isUrgent ? limited : holdLateStart(this.#alert, limited));
+  }
+
+  /** @param position the machine's place in its fallback chain */
+  #updateForMachine(
+    recipient: RoutedRecipient,
+    position: number,
+    isEndOwed: boolean,
+  ): RequiredNotification | undefined {
+    const { alert, hop, nowMs } = recipient;
+    const destination = deliveryDestinationKey({ channel: hop.channel.id, recipient: hop.recipient });
+    const sent = this.#context.sentVersions.get(`${alert.id}|${destination}`) ?? 0;
     const isLatestOnly =
-      alert.isPast === true ||
-      position > 0 ||
-      this.#quietUntilMs > nowMs ||
-      alert.latest.evidence.shaking !== undefined;
+      alert.isPast === true || position > 0 || this.#quietUntilMs > nowMs || !this.#policy.sendsEveryVersion(alert);
     const firstVersion = isLatestOnly ? alert.latest.version : Math.max(this.#progress.version, sent);
-    const need = nextNotificationForIntegration(alert, history, firstVersion, nowMs);
-    // Replan when this version becomes too old, so that the latest version replaces it.
-    if (need !== undefined && need.version < alert.latest.version) {
-      plan.wakeAt(alertVersionOrLatest(alert, need.version).decidedMs + MAX_RECEIVER_LAG_MS + 1);
-    }
-    return isEndOwed ? need : this.#applyQuietHours(holdForEstimate(this.#route, alert, need));
+    const need = this.#policy.nextForMachine({ ...recipient, firstVersion, isEndOwed });
+    return isEndOwed ? need : this.#applyQuietHours(need);
   }
 
   /** Applies the storm limit. Each version counts once per route, regardless of the number of recipients. */
@@ -306,11 +247,11 @@ class RoutePlanner {
     if (need === undefined) return undefined;
     if (need.purpose === 'summary' && this.#route.route.summary_at !== undefined) return need;
     const alert = this.#alert;
-    const liveUntilMs = Math.max(need.dueMs ?? 0, alert.detectedMs) + MAX_EARLY_WARNING_AGE_MS;
-    if (alert.end === null && isEarlyWarningAlert(alert)) this.#context.plan.wakeAt(liveUntilMs + 1);
+    const liveUntilMs = Math.max(need.dueMs ?? 0, alert.detectedMs) + this.#policy.maxDelayMs(alert);
+    if (alert.end === null) this.#context.plan.wakeAt(liveUntilMs + 1);
     const isStale =
       alert.end === null
-        ? isEarlyWarningAlert(alert) && this.#quietUntilMs > liveUntilMs
+        ? this.#quietUntilMs > liveUntilMs
         : this.#quietUntilMs > this.#context.nowMs &&
           this.#quietUntilMs - alert.latest.decidedMs > MAX_END_NOTIFICATION_DELAY_MS;
     return isStale ? undefined : { ...need, dueMs: Math.max(need.dueMs ?? 0, this.#quietUntilMs) };

@@ -1,4 +1,4 @@
-import type { DeliveryPlan } from './delivery-plan.ts';
+import { policyOf } from './choose-policy.ts';
 import {
   deliveryDestinationKey,
   isAlertEndNotification,
@@ -7,23 +7,21 @@ import {
   isDeliverySettled,
   type Delivery,
 } from './delivery.ts';
-import { machineStartDeadlineMs } from './late-warning.ts';
+import type { NotificationPolicy, PlanningContext } from './policy.ts';
 import { mayReceiveAlert, FIXED_RECIPIENT_KEY, type RoutingConfig } from './routing.ts';
-import { isMoreSevere, toZonedAlert, type TrackedAlert } from './tracked-alert.ts';
+import { toZonedAlert, type TrackedAlert } from './tracked-alert.ts';
 
 const COVERED = 'another channel delivered it';
 const COVERED_BY_FIXED = 'not sent to this person: a fallback channel delivered it to its fixed destination';
 
-interface SettleInput {
-  readonly plan: DeliveryPlan;
+interface SettleInput extends PlanningContext {
   /** Oldest first. */
   readonly alerts: readonly TrackedAlert[];
-  readonly routing: RoutingConfig;
-  readonly nowMs: number;
 }
 
 /** Skips waiting deliveries that are no longer required, and prunes finished ones that no decision depends on. */
-export function pruneDeliveries({ plan, alerts, routing, nowMs }: SettleInput): readonly Delivery[] {
+export function pruneDeliveries(context: SettleInput): readonly Delivery[] {
+  const { plan, alerts, routing, nowMs } = context;
   const all = plan.deliveries;
   const order = new Map(alerts.map(({ id }, index) => [id, index]));
   const newestSent = new Map<string, number>();
@@ -41,7 +39,7 @@ export function pruneDeliveries({ plan, alerts, routing, nowMs }: SettleInput): 
     if (alert === undefined) return [];
     const siblings = tracks.get(`${delivery.alert}|${delivery.route}|${delivery.recipient}`) ?? [];
     if (delivery.state !== 'waiting')
-      return plan.isWanted(delivery) || !isObsolete(delivery, siblings) ? [delivery] : [];
+      return plan.isWanted(delivery) || !isObsolete(delivery, siblings, policyOf(alert)) ? [delivery] : [];
     if (delivery.inFlightSinceMs !== undefined) return [delivery];
     if (routing.disabledChannels.has(delivery.channel) && plan.isWanted(delivery) && !isResend(delivery)) {
       return [delivery.note === null ? { ...delivery, note: 'waits until the channel is enabled' } : delivery];
@@ -54,7 +52,7 @@ export function pruneDeliveries({ plan, alerts, routing, nowMs }: SettleInput): 
       : isCovered
         ? explainCovered(delivery, siblings)
         : (explainUnreachable(delivery, alert, routing) ??
-          (plan.isWanted(delivery) ? undefined : explainUnwanted(delivery, siblings, alert, routing, nowMs)));
+          (plan.isWanted(delivery) ? undefined : explainUnwanted(delivery, siblings, alert, context)));
     if (note === undefined) return [delivery];
     // An overtaken message counts as covered, so that it is not planned again.
     return [{ ...delivery, state: 'skipped', note, doneMs: nowMs, isCovered: isCovered || isOvertaken || undefined }];
@@ -101,9 +99,9 @@ function explainUnwanted(
   delivery: Delivery,
   siblings: readonly Delivery[],
   alert: TrackedAlert,
-  routing: RoutingConfig,
-  nowMs: number,
+  context: PlanningContext,
 ): string {
+  const { routing } = context;
   const { end, latest, unacknowledged } = alert;
   const isSame = (other: Delivery): boolean =>
     delivery.recipient === FIXED_RECIPIENT_KEY
@@ -121,12 +119,12 @@ function explainUnwanted(
   if (!isStateUpdate(delivery) && (unacknowledged?.version ?? 0) > delivery.version)
     return 'the escalation was restarted';
   const isMachine = routing.channels.get(delivery.channel)?.isMachine === true;
-  if (isMachine && route && nowMs > machineStartDeadlineMs(routing, route, alert)) return 'the shaking had passed';
-  return 'no longer needed';
+  const missed = isMachine && route ? policyOf(alert).explainMissedStart(context, route, alert) : undefined;
+  return missed ?? 'no longer needed';
 }
 
 /** Whether a finished delivery can be pruned. This bounds the log of a long alert; PostgreSQL has the full history. */
-function isObsolete(delivery: Delivery, siblings: readonly Delivery[]): boolean {
+function isObsolete(delivery: Delivery, siblings: readonly Delivery[], policy: NotificationPolicy): boolean {
   const mayHaveArrived = isDeliverySettled(delivery) || delivery.arrived !== undefined;
   if (!mayHaveArrived && delivery.sentVersion === undefined) return delivery.route !== null || siblings[0] !== delivery;
   return siblings.some((other) => {
@@ -136,8 +134,6 @@ function isObsolete(delivery: Delivery, siblings: readonly Delivery[]): boolean 
       other.version > delivery.version ||
       (delivery.purpose === 'reminder' && other.version === delivery.version && other.step > delivery.step);
     if (!isLater || (other.sentVersion ?? 0) < (delivery.sentVersion ?? 0)) return false;
-    // An end has no intensity, and supersedes every class.
-    const isWeaker = isMoreSevere(delivery, other) || (other.intensity ?? Infinity) < (delivery.intensity ?? 0);
-    return !mayHaveArrived || (other.state === 'delivered' && !isWeaker);
+    return !mayHaveArrived || (other.state === 'delivered' && !policy.announcesLess(other, delivery));
   });
 }

@@ -1,6 +1,4 @@
-import type { Position } from '../geo/position.ts';
-import { MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
-import { shakingAt } from '../seismology/shaking.ts';
+import { policyOf } from './choose-policy.ts';
 import { deliveryDestinationKey, isStateUpdate, isResend, type Delivery } from './delivery.ts';
 import { quietUntilMs } from './quiet-hours.ts';
 import type { RoutingConfig } from './routing.ts';
@@ -17,7 +15,7 @@ export interface DueDelivery {
   readonly kind: Delivery['kind'];
   readonly reason: Delivery['reason'];
   readonly priority: SendPriority;
-  /** For a subscriber warning: when the S wave reaches the subscriber, in Unix milliseconds. */
+  /** For a public subscriber: when the message stops being useful, in Unix milliseconds. */
   readonly deadlineMs?: number | undefined;
 }
 
@@ -56,7 +54,8 @@ export function selectDueDeliveries(
         const isDue =
           delivery.dueMs <= nowMs || (index < newestDue && isHeldOnlyByStorm(delivery, alert, routing, nowMs));
         if (!isDue) return [];
-        const deadlineMs = deadlineOf(delivery, alert, homes.get(delivery.recipient));
+        const home = homes.get(delivery.recipient);
+        const deadlineMs = home && policyOf(alert).deadlineMs(alert, delivery, home);
         return [{ index, ...toSend(delivery, alert, all, routing), deadlineMs }];
       })
       .sort(
@@ -130,7 +129,7 @@ function toSend(
   const { latest, recent } = alert;
   const isReplay =
     channel?.isMachine === true &&
-    latest.evidence.shaking === undefined &&
+    policyOf(alert).sendsEveryVersion(alert) &&
     isStateUpdate(delivery) &&
     !isResend(delivery) &&
     recent.some(({ version }) => version === delivery.version);
@@ -144,18 +143,12 @@ function toSend(
   return { delivery, version: isReplay ? delivery.version : latest.version, kind, reason, priority };
 }
 
-function deadlineOf({ intensity = 0 }: Delivery, alert: TrackedAlert, home: Position | undefined): number | undefined {
-  if (home === undefined || alert.end !== null || intensity < MIN_WARNING_INTENSITY) return undefined;
-  const arrivalUs = shakingAt(alert.latest.evidence, home)?.arrivalUs;
-  return arrivalUs === undefined ? undefined : arrivalUs / 1000;
-}
-
 function priorityOf({ route, reason, purpose }: Delivery, alert: TrackedAlert, mayBeOn: boolean): SendPriority {
   if (route === null)
     return reason === 'missed' || reason === 'resolved' ? SEND_PRIORITY.publicLow : SEND_PRIORITY.public;
   if (purpose === 'summary' || ((reason === 'missed' || reason === 'resolved') && !mayBeOn)) return SEND_PRIORITY.low;
   const { severity } = alert.end === null ? alert.latest : alert.peak;
   if (alert.latest.status !== 'Actual') return SEND_PRIORITY.normal;
-  if (alert.ruleKind === 'quorum' || severity === 'Extreme') return SEND_PRIORITY.urgent;
+  if (policyOf(alert).isUrgent || severity === 'Extreme') return SEND_PRIORITY.urgent;
   return severity === 'Severe' ? SEND_PRIORITY.severe : SEND_PRIORITY.normal;
 }

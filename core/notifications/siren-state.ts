@@ -1,6 +1,6 @@
 /** Reduces the alerts of a route to the one on/off state of a siren. */
 import type { CapStatus, Severity } from '../alerts/alert.ts';
-import { compareWarnings, type PlaceWarning } from '../place-warning/decide.ts';
+import { compareRanks, type Rank } from '../compare-ranks.ts';
 import type { Delivery } from './delivery.ts';
 
 /** An alert that a route has sent to a siren. Times are Unix milliseconds. */
@@ -15,8 +15,8 @@ export interface SirenAlert {
   readonly arrivalMs?: number | undefined;
   /** Undefined if the siren sounds until the alert ends. */
   readonly endsMs?: number | undefined;
-  /** For an earthquake: the warning at the siren, which ranks it. */
-  readonly warning?: PlaceWarning;
+  /** Among alerts of one status, those with a rank lead, in its order. */
+  readonly rank?: Rank;
 }
 
 export interface SirenOn {
@@ -37,7 +37,7 @@ export function decideSirenState(alerts: readonly SirenAlert[], nowMs: number): 
     .sort(
       (a, b) =>
         STATUS_ORDER.indexOf(a.status) - STATUS_ORDER.indexOf(b.status) ||
-        (a.warning && b.warning ? compareWarnings(a.warning, b.warning) : Number(!a.warning) - Number(!b.warning)),
+        (a.rank && b.rank ? compareRanks(a.rank, b.rank) : Number(!a.rank) - Number(!b.rank)),
     );
   const [lead] = sounding;
   return (

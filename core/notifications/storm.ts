@@ -1,5 +1,6 @@
 import { isAheadMs } from '../time/clock-step.ts';
 import { nextLocalTimeOccurrenceMs } from '../time/next-time-of-day.ts';
+import { policyOf } from './choose-policy.ts';
 import type { RouteEntry } from './routing.ts';
 import { isFoundLate, type TrackedAlert } from './tracked-alert.ts';
 
@@ -23,11 +24,11 @@ export function applyAlertStormLimit(
   alert: TrackedAlert,
   nowMs: number,
 ): number | null {
-  const { ruleKind, latest, peak, end } = alert;
+  const { latest, peak, end } = alert;
   const { id, route } = routing;
   if (route.summary_at !== undefined) return nextLocalTimeOccurrenceMs(nowMs, route.summary_at, route.time_zone);
   if (isFoundLate(alert)) return nextPastSummaryMs(windows, routing, nowMs);
-  if (ruleKind === 'quorum' || (end === null ? latest : peak).severity === 'Extreme') return null;
+  if (policyOf(alert).isUrgent || (end === null ? latest : peak).severity === 'Extreme') return null;
   // Ends use a separate window, so that all-clears never delay a new alert.
   const key = `${id}|${end === null ? latest.severity : 'ended'}`;
   const lengthMs = route.storm.within_s * 1000;

@@ -3,9 +3,9 @@ import { isRecoveryInMaintenance } from '../alerts/continuation.ts';
 import { isLateDetection } from '../alerts/detection-delay.ts';
 import { endCauseOf, type AlertEndCause } from '../alerts/end-cause.ts';
 import { isLocatedAtDevice } from '../alerts/follows-device.ts';
+import { isNewerVersion } from '../alerts/newer-version.ts';
 import type { ZonedAlert } from '../alerts/warned-area.ts';
 import type { Position } from '../geo/position.ts';
-import { isNewerVersion } from '../place-warning/earthquake.ts';
 import { isSeverityAtLeast } from './route-match.ts';
 
 export interface AlertChange {
@@ -200,10 +200,6 @@ type Level = Pick<TrackedAlertVersion, 'severity' | 'status'>;
 /** Whether the severity is higher, or an exercise has become an actual alert. */
 export const isMoreSevere = (level: Level, than: Level): boolean =>
   !isSeverityAtLeast(than.severity, level.severity) || (level.status === 'Actual' && than.status !== 'Actual');
-
-/** Whether this is a located quorum alert, such as an earthquake: valid only while the waves travel. */
-export const isEarlyWarningAlert = ({ ruleKind, latest: { evidence } }: TrackedAlert): boolean =>
-  ruleKind === 'quorum' && (evidence.origin !== undefined || evidence.shaking !== undefined);
 
 export const toZonedAlert = ({ zones, evidence }: TrackedAlertVersion): ZonedAlert => ({
   zones,

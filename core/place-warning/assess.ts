@@ -115,6 +115,10 @@ export function assess(earthquake: Earthquake, place: WarnedArea | undefined): E
   };
 }
 
+/** The `intensity` for machines: the highest that was expected or, below III, the current estimate. */
+export const intensityOf = ({ intensity, estimate }: Exposure): number | undefined =>
+  intensity >= MIN_WARNING_INTENSITY ? intensity : estimate;
+
 /** Cached, because one version is assessed for thousands of cells. */
 const reaches = new WeakMap<WarningHistory, Map<RecordedOrigin, number>>();
 

@@ -1,4 +1,5 @@
 /** What a place is told about an earthquake at one moment. Routing, retries and wording are up to the caller. */
+import { compareRanks, type Rank } from '../compare-ranks.ts';
 import { intensityClass, MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
 import type { ShakingEstimate } from '../seismology/shaking.ts';
 import { remainingMs, type Exposure } from './assess.ts';
@@ -137,17 +138,17 @@ export const silence = ({ told, level = TOLD_LEVEL.unknown }: PlaceWarning): Tol
   silencedLevel: level,
 });
 
-/** Most important first: ongoing warnings, then real ones, then the strongest, then the earliest. */
-export function compareWarnings(a: PlaceWarning, b: PlaceWarning): number {
-  const keysOf = (warning: PlaceWarning): number[] => [
-    Number(isOngoing(warning)),
-    Number(warning.purpose === 'actual'),
-    warning.level ?? 0,
-    isOngoing(warning) ? -(warning.deadlineMs ?? 0) : 0,
-  ];
-  const [ofA, ofB] = [keysOf(a), keysOf(b)];
-  return ofB.map((key, index) => key - (ofA[index] ?? 0)).find(Boolean) ?? 0;
-}
+/** Ongoing warnings come first, then real ones, then the strongest, then the earliest. */
+export const rankOfWarning = (warning: PlaceWarning): Rank => [
+  Number(isOngoing(warning)),
+  Number(warning.purpose === 'actual'),
+  warning.level ?? 0,
+  isOngoing(warning) ? -(warning.deadlineMs ?? 0) : 0,
+];
+
+/** Sorts the most important first. */
+export const compareWarnings = (a: PlaceWarning, b: PlaceWarning): number =>
+  compareRanks(rankOfWarning(a), rankOfWarning(b));
 
 function isWarned({ earthquake, intensity, isReached }: Exposure, preferences: Preferences | 'routed'): boolean {
   if (preferences === 'routed') return true;

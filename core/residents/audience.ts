@@ -25,6 +25,12 @@ interface Earthquake {
 export const isPublicDrill = ({ rule, status }: Earthquake): boolean =>
   status === 'Exercise' && rule === PUBLIC_DRILL_RULE;
 
+const DEFAULT_DRILL_CHANNELS: readonly string[] = ['mqtt', 'tasmota', 'shelly', 'fcm'];
+
+/** Sirens and phone apps take part in public drills unless their route opts out. */
+export const getsDrillsByDefault = ({ kind, preset }: { readonly kind: string; readonly preset?: unknown }): boolean =>
+  DEFAULT_DRILL_CHANNELS.some((name) => name === kind || name === preset);
+
 /** Whether an earthquake reaches the public page and, unless it is a page exercise, its push subscribers. */
 export function isForResidents(mode: PublicPageMode, earthquake: Earthquake): boolean {
   if (mode === 'off') return false;

@@ -1,4 +1,4 @@
-import { isNewerVersion } from '../../../core/place-warning/earthquake.ts';
+import { isNewerVersion } from '../../../core/alerts/newer-version.ts';
 import type { AlertClient } from './alert-client.ts';
 import { Backoff } from './backoff.ts';
 import type { ClientEvents } from './client-types.ts';

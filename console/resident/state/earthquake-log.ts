@@ -2,7 +2,8 @@ import { signal } from '@preact/signals';
 import { earthquakeOfAlert } from '../../../contracts/api/alert-earthquake.ts';
 import type { PublicAlert, PublicStatusPage } from '../../../contracts/api/public.ts';
 import { assess } from '../../../core/place-warning/assess.ts';
-import { isNewerVersion, type Earthquake } from '../../../core/place-warning/earthquake.ts';
+import { isNewerVersion } from '../../../core/alerts/newer-version.ts';
+import type { Earthquake } from '../../../core/place-warning/earthquake.ts';
 
 export interface LoggedEarthquake extends Earthquake {
   /** The highest version number seen. */

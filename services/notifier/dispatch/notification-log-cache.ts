@@ -1,5 +1,4 @@
-import { carriesWarning, warningEndsMs } from '../../../core/notifications/alert-warning.ts';
-import { concernsSubscribers } from '../../../core/notifications/drill-routing.ts';
+import { policyOf } from '../../../core/notifications/choose-policy.ts';
 import type { Delivery } from '../../../core/notifications/delivery.ts';
 import type { AlertNotificationState } from '../../../core/notifications/notification-log.ts';
 import { FIXED_RECIPIENT_KEY } from '../../../core/notifications/routing.ts';
@@ -63,9 +62,9 @@ export class NotificationLogCache {
     return this.#byAlert.get(id)?.alerts.find((alert) => alert.id === id);
   }
 
-  activeEarthquakes(): readonly TrackedAlert[] {
+  activePublicAlerts(): readonly TrackedAlert[] {
     return [...this.#series.values()].flatMap(({ alerts }) =>
-      alerts.filter((alert) => alert.end === null && concernsSubscribers(alert)),
+      alerts.filter((alert) => alert.end === null && policyOf(alert).concernsSubscribers(alert)),
     );
   }
 
@@ -158,8 +157,8 @@ export class NotificationLogCache {
         const { id, end } = alert;
         const idleSinceMs = this.#idleSince.get(id) ?? nowMs;
         const isInherited = this.handovers.successorOf(alert) !== undefined;
-        if (end === null || waiting.has(id) || isInherited || (carriesWarning(alert) && nowMs < warningEndsMs(alert)))
-          this.#idleSince.delete(id);
+        const isNeeded = end === null || waiting.has(id) || isInherited;
+        if (isNeeded || nowMs < (policyOf(alert).aftermathEndsMs(alert) ?? 0)) this.#idleSince.delete(id);
         else if (nowMs - idleSinceMs < LINGER_MS) this.#idleSince.set(id, idleSinceMs);
         else expired.add(id);
       }

@@ -1,4 +1,4 @@
-import { concernsSubscribers } from '../../../core/notifications/drill-routing.ts';
+import { policyOf } from '../../../core/notifications/choose-policy.ts';
 import { rewindAlert, rewindDelivery, rewindProgress } from '../../../core/notifications/rewind-times.ts';
 import type { DueDelivery } from '../../../core/notifications/select-due-deliveries.ts';
 import { reconcileNotifications } from '../../../core/notifications/reconcile.ts';
@@ -123,7 +123,7 @@ export class NotificationReconciler {
 
   #partitionsOf(series: RuleSubjectAlerts): readonly NotificationLogPartition[] {
     const { logs, directory } = this.#context;
-    const isPublic = series.alerts.some(concernsSubscribers);
+    const isPublic = series.alerts.some((alert) => policyOf(alert).concernsSubscribers(alert));
     const names = new Set([
       ROUTE_DELIVERIES_PARTITION,
       ...series.partitions.keys(),
@@ -203,7 +203,7 @@ function toReady(partition: NotificationLogPartition, send: DueDelivery): Queued
   const isUpdate = route === null && reason === 'worsened';
   const isWarning =
     (reason === 'raised' || reason === 'worsened') &&
-    partition.series.alerts.some(({ id: alert, ruleKind }) => alert === send.delivery.alert && ruleKind === 'quorum');
+    partition.series.alerts.some((alert) => alert.id === send.delivery.alert && policyOf(alert).isUrgent);
   return {
     id,
     channel,

@@ -1,5 +1,5 @@
 import { isEarthquakeRule } from '../../../core/alerts/earthquake.ts';
-import { getsDrillsByDefault } from '../../../core/notifications/drill-routing.ts';
+import { getsDrillsByDefault } from '../../../core/residents/audience.ts';
 import type { SendResult } from '../../../core/notifications/delivery.ts';
 import type { RoutingConfig, RoutingChannel } from '../../../core/notifications/routing.ts';
 import { channelTraitsOf } from '../channels/channel-type.ts';

@@ -1,9 +1,11 @@
 import { randomUUID } from 'node:crypto';
+import { policyOf } from '../../../core/notifications/choose-policy.ts';
 import { CHANNEL_FALLBACK_DELAY_MS } from '../../../core/notifications/delivery-plan.ts';
 import {
   resetInFlightDelivery,
   applySendResult,
   firstDueMsOf,
+  isAlertEndNotification,
   markDeliveryInFlight,
   type Delivery,
 } from '../../../core/notifications/delivery.ts';
@@ -79,7 +81,7 @@ export class SendJobTracker {
   start(released: readonly Released[], nowMs: number): Pick<SendJob, 'id' | 'alerts' | 'messages'> {
     const job: JobInFlight = { id: randomUUID(), messages: new Map(), sinceMs: performance.now() };
     let active: readonly TrackedAlert[] | undefined;
-    const activeEarthquakes = () => (active ??= this.#context.logs.activeEarthquakes());
+    const activePublicAlerts = () => (active ??= this.#context.logs.activePublicAlerts());
     const messages = released.map((entries): SendJob['messages'][number] => {
       const [first] = entries;
       if (!('send' in first)) {
@@ -87,7 +89,7 @@ export class SendJobTracker {
         return { id: first.id, isOutbox: true };
       }
       const sends = entries.filter((entry) => 'send' in entry);
-      const message = this.#startAlertMessage(first, sends, nowMs, activeEarthquakes);
+      const message = this.#startAlertMessage(first, sends, nowMs, activePublicAlerts);
       const deliveries = sends.map(
         ({
           send: {
@@ -152,7 +154,7 @@ export class SendJobTracker {
     for (const message of messages.keys()) this.finish({ job: id, message, atMs: nowMs, wasStarted });
   }
 
-  /** The messages' alerts with only the versions sent: an earthquake has many, of several kilobytes each. */
+  /** The messages' alerts with only the versions sent: one can have many, of several kilobytes each. */
   #alertsOf(messages: SendJob['messages']): SendJob['alerts'] {
     const items = messages.flatMap((message) => ('items' in message ? message.items : []));
     const carried = new Set(items.map(({ alert, version }) => `${alert}|${version}`));
@@ -173,7 +175,7 @@ export class SendJobTracker {
     first: QueuedAlertMessage,
     sends: readonly QueuedAlertMessage[],
     nowMs: number,
-    activeEarthquakes: () => readonly TrackedAlert[],
+    activePublicAlerts: () => readonly TrackedAlert[],
   ): SendJobDelivery {
     const { logs, routing, reconciler } = this.#context;
     const { channel, recipient, route, purpose, dueMs, addresses, groupId = first.id } = first.send.delivery;
@@ -183,10 +185,10 @@ export class SendJobTracker {
       if (delivery.fallbacks.length > 0) reconciler.wakeAt(partition, nowMs + CHANNEL_FALLBACK_DELAY_MS);
       const current = routing.of(partition.name).routes.find(({ id }) => id === route);
       const { reach } = current ?? partition.progress[delivery.alert]?.routes[route ?? ''] ?? { reach: [] };
-      const isQuorumEnd =
-        (kind === 'cleared' || kind === 'cancelled') && logs.findAlert(delivery.alert)?.ruleKind === 'quorum';
-      const hasOtherEarthquake = isQuorumEnd && logs.isNotifiedOfAny(activeEarthquakes(), delivery);
-      return { alert: delivery.alert, kind, reason, version, reach, ...(hasOtherEarthquake && { hasOtherEarthquake }) };
+      const alert = logs.findAlert(delivery.alert);
+      const isToldOfAnother = (): boolean => logs.isNotifiedOfAny(activePublicAlerts(), delivery);
+      const facts = alert && isAlertEndNotification({ kind }) ? policyOf(alert).factsOfEnd(isToldOfAnother) : {};
+      return { alert: delivery.alert, kind, reason, version, reach, ...facts };
     });
     return { id: sends.length > 1 ? groupId : first.id, channel, recipient, route, purpose, dueMs, addresses, items };
   }

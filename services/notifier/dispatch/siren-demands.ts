@@ -3,17 +3,14 @@ import type { StoredChannel } from '../../../control/notifications/channels/stor
 import type { StoredRoute } from '../../../control/notifications/routes/stored-route.ts';
 import { intersectZones } from '../../../control/zone-scope.ts';
 import { isFalseAlarmCause } from '../../../core/alerts/false-alarm.ts';
-import { carriesWarning, earthquakeOfTracked, inZones } from '../../../core/notifications/alert-warning.ts';
+import { policyOf } from '../../../core/notifications/choose-policy.ts';
 import { recipientLocationZones } from '../../../core/notifications/routing.ts';
 import { startsSiren, type SirenAlert } from '../../../core/notifications/siren-state.ts';
 import type { TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
-import { assess } from '../../../core/place-warning/assess.ts';
-import { decide, isOngoing, NOT_TOLD } from '../../../core/place-warning/decide.ts';
 import type { RoutingDirectory } from '../directory/directory.ts';
 import type { NotifierRegistryCache } from '../directory/registry-cache.ts';
 import type { NotificationLogCache } from './notification-log-cache.ts';
 import { ROUTE_DELIVERIES_PARTITION } from './routing-config-provider.ts';
-import { intensityOf, selectRecipientZones } from '../send/earthquake-details.ts';
 import type { SirenDemand } from '../sirens/siren-output.ts';
 
 interface Sources {
@@ -51,7 +48,7 @@ export async function findSirenDemands(
 }
 
 /**
- * Alerts by `<channel>|<route>`: the active ones, and ended earthquakes, whose waves keep travelling. An alert that was
+ * Alerts by `<channel>|<route>`: the active ones, and ended ones that have an aftermath. An alert that was
  * handed over has started the siren for its successor.
  */
 function findStartedAlerts(
@@ -66,8 +63,9 @@ function findStartedAlerts(
     for (const own of alerts) {
       const alert = logs.handovers.successorOf(own) ?? own;
       // An alert that has ended cannot be cancelled, so only its cause can stop a siren.
-      if (alert.end === null || (carriesWarning(alert) && !isFalseAlarmCause(causes.get(alert.id)?.text ?? null)))
-        live.set(own.id, alert);
+      const lingers = (): boolean =>
+        policyOf(alert).aftermathEndsMs(alert) !== undefined && !isFalseAlarmCause(causes.get(alert.id)?.text ?? null);
+      if (alert.end === null || lingers()) live.set(own.id, alert);
     }
     if (live.size === 0) continue;
     for (const delivery of partitions.get(ROUTE_DELIVERIES_PARTITION)?.deliveries.values() ?? []) {
@@ -80,7 +78,7 @@ function findStartedAlerts(
   return started;
 }
 
-/** Undefined once the warning at the siren has ended. */
+/** Undefined once the alert no longer sounds at this siren. */
 async function toSirenAlert(
   registry: NotifierRegistryCache,
   alert: TrackedAlert,
@@ -88,25 +86,10 @@ async function toSirenAlert(
   { route, reach }: StoredRoute,
   nowMs: number,
 ): Promise<SirenAlert | undefined> {
-  const { id, latest } = alert;
-  const { status, severity, evidence } = latest;
-  if (!carriesWarning(alert)) return { id, status, severity, isEarthquake: false, isDrill: false };
+  const policy = policyOf(alert);
   const own = recipientLocationZones(intersectZones(reach, channel.zones), route.zones ?? reach);
-  const zones = selectRecipientZones(latest, own, Infinity);
+  const zones = policy.selectSirenZones(alert, own);
   const shapes = await registry.readZoneShapes(zones);
-  const exposure = assess(earthquakeOfTracked(alert), inZones(zones.map((zone) => shapes.get(zone)?.outline)));
-  const warning = decide(exposure, NOT_TOLD, 'routed', nowMs);
-  if (!isOngoing(warning)) return undefined;
-  return {
-    id,
-    status,
-    severity,
-    isEarthquake: true,
-    isDrill: warning.purpose === 'drill',
-    magnitude: evidence.shaking?.magnitude,
-    intensity: intensityOf(exposure),
-    arrivalMs: warning.deadlineMs,
-    endsMs: warning.endsMs,
-    warning,
-  };
+  const outlines = zones.map((zone) => shapes.get(zone)?.outline);
+  return policy.toSirenAlert(alert, outlines, nowMs);
 }

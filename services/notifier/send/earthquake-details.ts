@@ -1,17 +1,15 @@
 import { findWarnedPlaces } from '../../../control/alerting/places/alert-places.ts';
 import { findNearestTown } from '../../../control/alerting/places/gazetteer.ts';
 import type { ZoneScope } from '../../../control/zone-scope.ts';
-import { warnedIntensityInZones } from '../../../core/alerts/warned-area.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
-import { inZones } from '../../../core/notifications/alert-warning.ts';
+import { inZones, selectRecipientZones } from '../../../core/notifications/earthquake/alert-warning.ts';
 import type { NotificationReason } from '../../../core/notifications/delivery.ts';
 import type { TrackedAlertVersion } from '../../../core/notifications/tracked-alert.ts';
-import { assess, atPoint, type Exposure, type WarnedArea } from '../../../core/place-warning/assess.ts';
+import { assess, atPoint, intensityOf, type WarnedArea } from '../../../core/place-warning/assess.ts';
 import { decide, DRILL_CLASS, isOngoing, NOT_TOLD, TOLD_LEVEL } from '../../../core/place-warning/decide.ts';
 import type { Earthquake } from '../../../core/place-warning/earthquake.ts';
 import { MAX_PLACES_IN_MESSAGE } from '../../../core/places/choose-places.ts';
 import { localNameOfTown, normalisePlaceName, type Place } from '../../../core/places/place.ts';
-import { MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import type { ZoneShape } from '../directory/registry-cache.ts';
 import type { EarthquakeDetails, AffectedPlace } from '../messages/notification-details.ts';
 
@@ -27,24 +25,9 @@ const MAX_OWN_ZONES = 2;
 /** A subscriber this close to a town or a named place is said to be in it. */
 const IN_PLACE_M = 6000;
 
-/** The recipient's zones to name in a message: the affected ones with the highest intensity. */
-export function selectRecipientZones(
-  { zones, evidence: { shaking } }: TrackedAlertVersion,
-  own: ZoneScope,
-  limit = MAX_OWN_ZONES,
-): readonly string[] {
-  if (own === null || shaking === undefined) return [];
-  return own
-    .map((id) => ({ id, intensity: warnedIntensityInZones(shaking, [id]) }))
-    .filter(({ id, intensity }) => intensity >= MIN_WARNING_INTENSITY || zones.includes(id))
-    .sort((a, b) => b.intensity - a.intensity)
-    .slice(0, limit)
-    .map(({ id }) => id);
-}
-
-/** The `intensity` for machines: the highest that was expected or, below III, the current estimate. */
-export const intensityOf = ({ intensity, estimate }: Exposure): number | undefined =>
-  intensity >= MIN_WARNING_INTENSITY ? intensity : estimate;
+/** The recipient's zones to name in a message. */
+export const selectNamedZones = (version: TrackedAlertVersion, own: ZoneScope): readonly string[] =>
+  selectRecipientZones(version, own).slice(0, MAX_OWN_ZONES);
 
 /** The message is already planned, so its reason stands in for what the recipient was told. */
 const FIRST_REASONS: readonly NotificationReason[] = ['raised', 'missed', 'escalation'];

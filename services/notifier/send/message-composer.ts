@@ -12,7 +12,7 @@ import { intersectZones, type ZoneScope } from '../../../control/zone-scope.ts';
 import { isEarthquake } from '../../../core/alerts/earthquake.ts';
 import { matchAlertToZones } from '../../../core/alerts/warned-area.ts';
 import type { Position } from '../../../core/geo/position.ts';
-import { earthquakeOfTracked } from '../../../core/notifications/alert-warning.ts';
+import { earthquakeOfTracked } from '../../../core/notifications/earthquake/alert-warning.ts';
 import { overlapsZones } from '../../../core/notifications/route-match.ts';
 import { accountIdOfRecipient, recipientLocationZones } from '../../../core/notifications/routing.ts';
 import {
@@ -35,7 +35,7 @@ import type { LanguageAndTimeZone } from '../messages/format.ts';
 import type { AppEarthquake, OutgoingMessage } from '../messages/message.ts';
 import type { SendAttempt, SendJobDelivery, SendJobAlertItem, SendJob } from '../send-job.ts';
 import { wasRaiseSuppressed, withKnownStart } from './alert-start.ts';
-import { selectRecipientZones, buildEarthquakeDetails } from './earthquake-details.ts';
+import { selectNamedZones, buildEarthquakeDetails } from './earthquake-details.ts';
 import type { ExcursionLookup } from './excursion-lookup.ts';
 import { findNotificationFacts, mayHaveStartedEarlier } from './notification-facts.ts';
 import { localeOf } from './recipient-locale.ts';
@@ -344,7 +344,7 @@ function zonesOf(
     shaking?.warned_zones === undefined || matchAlertToZones([zone], { zones: snapshot.zones, shaking }) !== undefined;
   return {
     rights,
-    ownZones: selectRecipientZones(snapshot, located),
+    ownZones: selectNamedZones(snapshot, located),
     appZones: channel.configuration.kind === 'fcm' ? located?.filter(mayBeShaken) : undefined,
   };
 }

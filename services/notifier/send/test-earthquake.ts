@@ -1,5 +1,5 @@
 import type { EarthquakeTest } from '../../../control/notifications/channels/send-test.ts';
-import { earthquakeOfTracked } from '../../../core/notifications/alert-warning.ts';
+import { earthquakeOfTracked } from '../../../core/notifications/earthquake/alert-warning.ts';
 import { applyAlertChange, type AlertChange } from '../../../core/notifications/tracked-alert.ts';
 import { buildAlertContent, type AlertMessageContent } from '../messages/alert-content.ts';
 import { buildEarthquakeDetails } from './earthquake-details.ts';

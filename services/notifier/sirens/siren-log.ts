@@ -18,8 +18,9 @@ export class SirenLog {
   /** @param atMs when the state was decided */
   note(alerts: readonly SirenAlert[], atMs: number, isConfirmed: boolean): void {
     const sounding = alerts.filter((alert) => decideSirenState([alert], atMs));
-    for (const { id, warning } of sounding) {
-      if (warning === undefined || this.#started.get(id) === true) continue;
+    for (const { id, rank } of sounding) {
+      // Only a real warning has a rank: a test of the siren has no report.
+      if (rank === undefined || this.#started.get(id) === true) continue;
       if (!this.#started.has(id)) this.#tallies?.setOnce(id, `siren-due|${this.#channel}`, atMs);
       if (isConfirmed) this.#tallies?.setOnce(id, `siren-on|${this.#channel}`, Date.now());
       this.#started.set(id, isConfirmed);

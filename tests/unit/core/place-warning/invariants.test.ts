@@ -16,7 +16,8 @@ import {
   NOT_TOLD,
   silence,
 } from '../../../../core/place-warning/decide.ts';
-import { earthquakeOfTransition, isNewerVersion, purposeOf } from '../../../../core/place-warning/earthquake.ts';
+import { isNewerVersion } from '../../../../core/alerts/newer-version.ts';
+import { earthquakeOfTransition, purposeOf } from '../../../../core/place-warning/earthquake.ts';
 import { EMPTY_HISTORY } from '../../../../core/place-warning/history.ts';
 import { estimateShaking } from '../../../../core/seismology/warned-area.ts';
 import { at, DRILL, FALSE_ALARM, HOME, publish } from '../../../support/place-warning.ts';

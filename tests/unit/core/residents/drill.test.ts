@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { notificationRouteSchema } from '../../../../contracts/operations/routes.ts';
-import { adaptRouteToDrill, getsDrillsByDefault } from '../../../../core/notifications/drill-routing.ts';
+import { adaptRouteToDrill } from '../../../../core/notifications/earthquake/drill-routing.ts';
+import { getsDrillsByDefault } from '../../../../core/residents/audience.ts';
 import { createDrillTransition, drillEndsMs } from '../../../../core/residents/drill.ts';
 import { shakingAt } from '../../../../core/seismology/shaking.ts';
 

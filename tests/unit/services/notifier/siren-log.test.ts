@@ -13,7 +13,7 @@ test('a relay that refuses its stop has none in the report, also after its timer
     Promise.resolve(isAnswering ? { ok: true as const } : { ...sendFailure('500', 'channel'), isAtConnect: true });
   const output = new RelayOutput({ switch: answer, check: answer }, () => Date.now() + aheadMs);
   const demandOf = (...alerts: object[]) => ({ channel: {}, routes: [{ id: 'r', name: 'R', alerts }] }) as never;
-  const quake = { id: 'a', status: 'Actual', isEarthquake: true, endsMs: Date.now() + 600_000, warning: {} };
+  const quake = { id: 'a', status: 'Actual', isEarthquake: true, endsMs: Date.now() + 600_000, rank: [1] };
   const driver = new SirenDriver(demandOf(quake), output, new SirenLog('s', { set: record, setOnce: record }));
   await driver.flush();
   isAnswering = false;

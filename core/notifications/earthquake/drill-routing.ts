@@ -1,20 +1,11 @@
-import { isInterruptedDrill, isPublicDrill, PUBLIC_DRILL_RULE } from '../residents/audience.ts';
-import type { RoutePolicy } from './routing.ts';
-import type { TrackedAlert } from './tracked-alert.ts';
-
-const DEFAULT_DRILL_CHANNELS: readonly string[] = ['mqtt', 'tasmota', 'shelly', 'fcm'];
-
-/** Sirens and phone apps take part in public drills unless their route opts out. */
-export const getsDrillsByDefault = ({ kind, preset }: { readonly kind: string; readonly preset?: unknown }): boolean =>
-  DEFAULT_DRILL_CHANNELS.some((name) => name === kind || name === preset);
+import { isInterruptedDrill, isPublicDrill, PUBLIC_DRILL_RULE } from '../../residents/audience.ts';
+import type { RouteEntry, RoutePolicy, RoutingConfig } from '../routing.ts';
+import type { TrackedAlert } from '../tracked-alert.ts';
 
 export const isDrillAlert = ({ rule, latest: { status } }: TrackedAlert): boolean => isPublicDrill({ rule, status });
 
 export const isInterruptedDrillAlert = ({ rule, latest }: TrackedAlert): boolean =>
   isInterruptedDrill({ ...latest, rule });
-
-/** Drills never set `isPublic`: release 0.3.0 would email them to subscribers who have not opted in. */
-export const concernsSubscribers = (alert: TrackedAlert): boolean => alert.isPublic === true || isDrillAlert(alert);
 
 interface DrillLookups {
   readonly isEarthquakeRule: (id: string) => boolean;
@@ -29,4 +20,12 @@ export function adaptRouteToDrill(route: RoutePolicy, lookups: DrillLookups): Ro
   const channels = isOptedIn ? route.channels : route.channels.filter(lookups.isDefaultChannel);
   if (channels.length === 0) return undefined;
   return { ...route, status: ['Exercise'], rules: [PUBLIC_DRILL_RULE], channels };
+}
+
+export function toDrillRoute({ channels, isEarthquakeRule }: RoutingConfig, entry: RouteEntry): RouteEntry | undefined {
+  const route = adaptRouteToDrill(entry.route, {
+    isEarthquakeRule: (id) => isEarthquakeRule?.(id) === true,
+    isDefaultChannel: (id) => channels.get(id)?.getsDrills === true,
+  });
+  return route && { ...entry, route };
 }

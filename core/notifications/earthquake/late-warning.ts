@@ -1,16 +1,12 @@
 /** Keeps a late notification from announcing something that is over. */
 import { carriesWarning, warningEndsMs } from './alert-warning.ts';
-import type { RequiredNotification } from './delivery-plan.ts';
-import type { RouteEntry, RoutingConfig } from './routing.ts';
-import { MAX_RECEIVER_LAG_MS, type TrackedAlert } from './tracked-alert.ts';
+import type { RequiredNotification } from '../delivery-plan.ts';
+import { BACKLOG_HOLD_MS } from '../late-start.ts';
+import type { RouteEntry, RoutingConfig } from '../routing.ts';
+import { MAX_RECEIVER_LAG_MS, type TrackedAlert } from '../tracked-alert.ts';
 
-const BACKLOG_HOLD_MS = 5000;
-
-/** An alert from a backlog may end a moment later, so people wait briefly and then get one message. Never a quorum. */
-export function holdLateStart(alert: TrackedAlert, need: RequiredNotification): RequiredNotification {
-  if (need.kind !== 'raised' || alert.detectionDelayMs === undefined || alert.ruleKind === 'quorum') return need;
-  return { ...need, dueMs: Math.max(need.dueMs ?? 0, alert.raisedMs + BACKLOG_HOLD_MS) };
-}
+/** A warning delayed longer than this is dropped; the earthquake is reported once its alert ends. */
+export const MAX_EARLY_WARNING_AGE_MS = 10 * 60_000;
 
 /** A late quorum can be raised just before its first estimate, which `min_intensity` needs. */
 export function holdForEstimate(
@@ -18,8 +14,7 @@ export function holdForEstimate(
   alert: TrackedAlert,
   need: RequiredNotification | undefined,
 ): RequiredNotification | undefined {
-  const isLateQuorum = alert.ruleKind === 'quorum' && alert.detectionDelayMs !== undefined;
-  if (need?.kind !== 'raised' || !isLateQuorum || route.min_intensity === undefined) return need;
+  if (need?.kind !== 'raised' || alert.detectionDelayMs === undefined || route.min_intensity === undefined) return need;
   return { ...need, dueMs: alert.raisedMs + BACKLOG_HOLD_MS };
 }
 

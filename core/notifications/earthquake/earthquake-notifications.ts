@@ -1,13 +1,13 @@
 /** Decides what to send while an earthquake is active and its estimate changes about once a second. */
-import { peakWarnedIntensity, warnedIntensityInZones } from '../alerts/warned-area.ts';
-import { MAX_PLACES_IN_MESSAGE, selectPlacesToMention } from '../places/choose-places.ts';
-import type { Place } from '../places/place.ts';
-import { intensityClass, MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
-import type { ShakingEstimate, ShakingEvidence } from '../seismology/shaking.ts';
-import type { RequiredNotification } from './delivery-plan.ts';
-import { isStateUpdate, isDeliverySettled, type Delivery } from './delivery.ts';
-import { alertStateNotification, deliveriesSinceLastAllClear } from './next-notification.ts';
-import { isMoreSevere, alertVersionOrLatest, type TrackedAlertVersion, type TrackedAlert } from './tracked-alert.ts';
+import { peakWarnedIntensity, warnedIntensityInZones } from '../../alerts/warned-area.ts';
+import { MAX_PLACES_IN_MESSAGE, selectPlacesToMention } from '../../places/choose-places.ts';
+import type { Place } from '../../places/place.ts';
+import { intensityClass, MIN_WARNING_INTENSITY } from '../../seismology/intensity.ts';
+import type { ShakingEstimate, ShakingEvidence } from '../../seismology/shaking.ts';
+import type { RequiredNotification } from '../delivery-plan.ts';
+import { isStateUpdate, isDeliverySettled, type Delivery } from '../delivery.ts';
+import { alertStateNotification, deliveriesSinceLastAllClear } from '../next-notification.ts';
+import { isMoreSevere, alertVersionOrLatest, type TrackedAlertVersion, type TrackedAlert } from '../tracked-alert.ts';
 
 /** Minimum interval between routine estimate updates to a machine receiver. */
 const COALESCE_MS = 5000;
@@ -39,13 +39,15 @@ export function shakingExposureOfZones(shaking: ShakingEstimate, zones: readonly
   return toShakingExposure(warnedIntensityInZones(shaking, zones), shaking.warned_zones !== undefined);
 }
 
+const NO_PLACES: readonly Place[] = [];
+
 /** Cache: every route asks for the same estimate in every reconciliation. */
 const listedPlaces = new WeakMap<ShakingEvidence, readonly [readonly Place[], Delivery['placeIntensities']]>();
 
 /** The intensity classes of the named places that a message lists; undefined if it lists none. */
 export function listedPlaceIntensities(
   evidence: ShakingEvidence,
-  named: readonly Place[],
+  named: readonly Place[] = NO_PLACES,
 ): Delivery['placeIntensities'] {
   const known = listedPlaces.get(evidence);
   if (known?.[0] === named) return known[1];
