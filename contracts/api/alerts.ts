@@ -70,7 +70,7 @@ const warnedPlaceSchema = z.object({
   intensity: z.number(),
   /** S-wave arrival time; null until the epicentre is estimated. */
   arrives_at: timestampSchema.nullable(),
-  /** In `/v1/public`: the S wave arrived over 5 s before the alert was published. Show no countdown. */
+  /** In `/v1/public`: the S wave arrived over 5 s before this place was warned. Show no countdown. */
   warned_late: z.literal(true).optional(),
 });
 export type WarnedPlace = z.infer<typeof warnedPlaceSchema>;

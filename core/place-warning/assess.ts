@@ -58,7 +58,7 @@ const MIN_WARNING_MS = 30_000;
 const ARRIVAL_MARGIN_MS = 5000;
 const ANYWHERE: WarnedArea = { nearestM: () => 0, farthestM: () => Infinity };
 
-export const isWarningLate = (arrivalMs: number, publishedMs: number): boolean =>
+const isWarningLate = (arrivalMs: number, publishedMs: number): boolean =>
   publishedMs - arrivalMs > ARRIVAL_MARGIN_MS;
 
 /** @param place undefined for the whole warned area, which has no countdown */

@@ -2,7 +2,8 @@ import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { WarnedPlace } from '../../../contracts/api/alerts.ts';
 import type { PublicAlert } from '../../../contracts/api/public.ts';
 import { toPublicEarthquakeView, withoutZones } from '../../../core/alerts/public-view.ts';
-import { isWarningLate } from '../../../core/place-warning/assess.ts';
+import { assess, atPoint } from '../../../core/place-warning/assess.ts';
+import { earthquakeOfTransition } from '../../../core/place-warning/earthquake.ts';
 import type { Place } from '../../../core/places/place.ts';
 import { isForResidents, isPublicDrill, type PublicPageMode } from '../../../core/residents/audience.ts';
 import { intensityClassRadiusM } from '../../../core/seismology/shaking.ts';
@@ -28,10 +29,11 @@ export function toPublicAlert(
   const view = toPublicEarthquakeView(transition);
   const state = view.kind === 'cleared' || view.kind === 'cancelled' ? view.kind : 'active';
   const { places, ...estimate } = toApiShaking(view.evidence, named);
-  const markIfLate = (place: WarnedPlace): WarnedPlace =>
-    place.arrives_at !== null && isWarningLate(Date.parse(place.arrives_at), raisedMs)
-      ? { ...place, warned_late: true }
-      : place;
+  const earthquake = { ...earthquakeOfTransition(view), raisedMs };
+  const markIfLate = (place: WarnedPlace): WarnedPlace => {
+    const [lon, lat] = place.position.coordinates;
+    return assess(earthquake, atPoint({ lat, lon })).isLate ? { ...place, warned_late: true } : place;
+  };
   return {
     id: view.alert_id,
     version: view.version,
