@@ -58,8 +58,7 @@ const MIN_WARNING_MS = 30_000;
 const ARRIVAL_MARGIN_MS = 5000;
 const ANYWHERE: WarnedArea = { nearestM: () => 0, farthestM: () => Infinity };
 
-const isWarningLate = (arrivalMs: number, publishedMs: number): boolean =>
-  publishedMs - arrivalMs > ARRIVAL_MARGIN_MS;
+const isWarningLate = (arrivalMs: number, publishedMs: number): boolean => publishedMs - arrivalMs > ARRIVAL_MARGIN_MS;
 
 /** @param place undefined for the whole warned area, which has no countdown */
 export function assess(earthquake: Earthquake, place: WarnedArea | undefined): Exposure {

@@ -96,7 +96,7 @@ export function decide(
   // The end of a drill would contradict the real warning that caused it.
   const isInterrupted = purpose === 'drill' && end === 'unwatched';
   const phase = isWarned(exposure, preferences) && !isInterrupted ? stage : 'none';
-  const level = intensity >= MIN_WARNING_INTENSITY ? intensityClass(intensity) : undefined;
+  const level = levelOf(intensity);
   const expiresMs = isOngoing({ phase: stage }) ? endsMs : (withdrawnMs ?? endsMs) + CLOSING_MS;
 
   let announce: Announcement | undefined;
@@ -125,6 +125,14 @@ export function decide(
     told: toldAfter(told, announce, level),
   };
 }
+
+/** The class that a warning announces for an intensity; undefined below III. */
+export const levelOf = (intensity: number): number | undefined =>
+  intensity >= MIN_WARNING_INTENSITY ? intensityClass(intensity) : undefined;
+
+/** After the first warning, only a class above the highest one that was told is announced. */
+export const isStrongerThanTold = (level: number | undefined, toldLevel: number = TOLD_LEVEL.unknown): boolean =>
+  (level ?? 0) > toldLevel;
 
 /** The magnitude, if its range is narrow enough to show it to residents. */
 export function reliableMagnitude(shaking: ShakingEstimate | undefined): number | undefined {
@@ -168,7 +176,7 @@ export const stageAfterArrival = (deadlineMs: number, isLate: boolean | undefine
 
 function announceWarning(earthquake: Earthquake, level: number | undefined, told: Told): Announcement | undefined {
   if (told.level < TOLD_LEVEL.unknown) return earthquake.warning_history?.replaces === undefined ? 'first' : 'renewed';
-  return (level ?? 0) > told.level ? 'stronger' : undefined;
+  return isStrongerThanTold(level, told.level) ? 'stronger' : undefined;
 }
 
 function isAlarm(phase: Phase, level: number | undefined, { silencedLevel }: Told): boolean {

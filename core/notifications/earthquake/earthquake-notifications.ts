@@ -1,8 +1,9 @@
 /** Decides what to send while an earthquake is active and its estimate changes about once a second. */
 import { peakWarnedIntensity, warnedIntensityInZones } from '../../alerts/warned-area.ts';
+import { isStrongerThanTold, levelOf, TOLD_LEVEL } from '../../place-warning/decide.ts';
 import { MAX_PLACES_IN_MESSAGE, selectPlacesToMention } from '../../places/choose-places.ts';
 import type { Place } from '../../places/place.ts';
-import { intensityClass, MIN_WARNING_INTENSITY } from '../../seismology/intensity.ts';
+import { intensityClass } from '../../seismology/intensity.ts';
 import type { ShakingEstimate, ShakingEvidence } from '../../seismology/shaking.ts';
 import type { RequiredNotification } from '../delivery-plan.ts';
 import { isStateUpdate, isDeliverySettled, type Delivery } from '../delivery.ts';
@@ -13,15 +14,13 @@ import { isMoreSevere, alertVersionOrLatest, type TrackedAlertVersion, type Trac
 const COALESCE_MS = 5000;
 /** A magnitude increase of this size extends the warned radius by about a third, so it is sent without coalescing. */
 const MAGNITUDE_STEP = 0.3;
-/** All intensities below III map to this class, so that changes among them trigger no notification. */
-const UNWARNED = MIN_WARNING_INTENSITY - 1;
 /** Minimum interval between a person's updates about named places, which cross classes one after the other. */
 const PLACE_UPDATE_INTERVAL_MS = 10_000;
 /** A named place that reaches this class (V, moderate) is announced without that delay. */
 const URGENT_PLACE_CLASS = 5;
 
 export interface ShakingExposure {
-  /** Modified Mercalli intensity class. */
+  /** Modified Mercalli intensity class, or `TOLD_LEVEL.unknown` below III. */
   readonly intensity: number;
   /** False if the recipient has no location, or the intensity there is unknown. */
   readonly hasPlace: boolean;
@@ -29,7 +28,7 @@ export interface ShakingExposure {
 }
 
 export const toShakingExposure = (intensity: number, hasPlace: boolean): ShakingExposure => ({
-  intensity: Math.max(UNWARNED, intensityClass(intensity)),
+  intensity: levelOf(intensity) ?? TOLD_LEVEL.unknown,
   hasPlace,
 });
 
@@ -81,13 +80,14 @@ export function nextEarthquakeWarningForPerson(
   const places = Object.entries(placeIntensities ?? {});
   const risesSince = (delivery: Delivery) => {
     const announced = new Map(Object.entries(delivery.placeIntensities ?? {}));
-    return places.map(([id, to]) => ({ from: announced.get(id) ?? UNWARNED, to })).filter(({ from, to }) => to > from);
+    return places
+      .map(([id, to]) => ({ from: announced.get(id) ?? TOLD_LEVEL.unknown, to }))
+      .filter(({ from, to }) => isStrongerThanTold(to, from));
   };
-  const isStronger = (delivery: Delivery): boolean => intensity > (delivery.intensity ?? UNWARNED);
   const isHigherLevel = (delivery: Delivery): boolean =>
     isMoreSevere(hasPlace ? { ...latest, severity: delivery.severity } : latest, delivery);
   const isWorseThan = (delivery: Delivery): boolean =>
-    isStronger(delivery) || isHigherLevel(delivery) || risesSince(delivery).length > 0;
+    isStrongerThanTold(intensity, delivery.intensity) || isHigherLevel(delivery) || risesSince(delivery).length > 0;
   const isUrgentAfter = (delivery: Delivery): boolean =>
     places.length === 0 ||
     isHigherLevel(delivery) ||
@@ -134,7 +134,7 @@ export function nextEarthquakeUpdateForIntegration(
   const isHigher = isMoreSevere(latest, last);
   const isUrgent =
     isHigher ||
-    intensity > (last.intensity ?? UNWARNED) ||
+    isStrongerThanTold(intensity, last.intensity) ||
     hasSignificantChange(alert, alertVersionOrLatest(alert, versionOf(last)));
   const dueMs = isUrgent ? 0 : (last.doneMs ?? 0) + COALESCE_MS;
   return { ...alertStateNotification(snapshot, 'updated', isHigher ? 'worsened' : 'updated'), intensity, dueMs };
