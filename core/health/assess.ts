@@ -1,4 +1,4 @@
-import { isEarthquakeRule } from '../alerts/earthquake.ts';
+import { isEarthquakeRule } from '../alerts/is-earthquake.ts';
 import type { Rule } from '../detection/rules/rule.ts';
 import type { DeliverabilityChecker } from './delivery.ts';
 import type { DeviceStates } from './device-states.ts';

@@ -1,4 +1,4 @@
-import { isEarthquakeRule } from '../alerts/earthquake.ts';
+import { isEarthquakeRule } from '../alerts/is-earthquake.ts';
 import { adaptQuorumToDensity } from '../detection/quorum/adapt.ts';
 import { detectionTimeS, type EligibleStation } from '../detection/quorum/detection-time.ts';
 import { quorumClockToleranceS } from '../detection/engine/clock-tolerance.ts';

@@ -1,5 +1,5 @@
 import type { CapStatus } from '../alerts/alert.ts';
-import { isEarthquakeRule } from '../alerts/earthquake.ts';
+import { isEarthquakeRule } from '../alerts/is-earthquake.ts';
 import type { DeviceRule, QuorumRule, Rule } from '../detection/rules/rule.ts';
 import type { Position } from '../geo/position.ts';
 import { zoneAreaSchema } from '../geo/zone-area.ts';

@@ -6,7 +6,7 @@ import {
   shippedEarthquakeRules,
 } from '../../../control/alerting/backtest/replay-recording.ts';
 import { isoTime, summariseEarthquakes } from '../../../control/alerting/backtest/summarise-earthquakes.ts';
-import { isEarthquakeRule } from '../../../core/alerts/earthquake.ts';
+import { isEarthquakeRule } from '../../../core/alerts/is-earthquake.ts';
 import { describeBadLines } from '../../../core/seismic-formats/read-event-text.ts';
 import { originOfOfficial } from '../../../core/track-record/place-result.ts';
 import { readCatalogueFile } from '../../../platform/seismic-files/catalogue-file.ts';

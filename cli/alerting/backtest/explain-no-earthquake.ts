@@ -1,4 +1,4 @@
-import { isEarthquakeRule } from '../../../core/alerts/earthquake.ts';
+import { isEarthquakeRule } from '../../../core/alerts/is-earthquake.ts';
 import type { QuorumRule, Rule } from '../../../core/detection/rules/rule.ts';
 import type { SeismicRecording } from '../../../platform/seismic-files/open-recording.ts';
 import { formatCount } from './format-backtest.ts';

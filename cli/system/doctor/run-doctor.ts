@@ -1,6 +1,6 @@
 import type { PageSettingsInForce } from '../../../contracts/residents/settings.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { isEarthquakeRule } from '../../../core/alerts/earthquake.ts';
+import { isEarthquakeRule } from '../../../core/alerts/is-earthquake.ts';
 import { readSettingValues } from '../../../platform/config/read-values.ts';
 import { dataFolderOf } from '../../../platform/config/settings-file.ts';
 import { readFreeBytes } from '../../../platform/files/free-space.ts';

@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks';
 import type { AlertDetails } from '../../../contracts/api/alerts.ts';
 import { recordsApi } from '../../../contracts/api/endpoints/records.ts';
 import { SEISMIC_FORMATS, type SeismicFormat } from '../../../contracts/api/records.ts';
-import { P_WAVE_SPEED_RANGE } from '../../../core/alerts/earthquake.ts';
+import { isEarthquakeAlert } from '../../../core/alerts/is-earthquake.ts';
 import { ApiError } from '../../api/api-error.ts';
 import { callApi } from '../../api/api.ts';
 import { describeError } from '../../app/toast.tsx';
@@ -13,11 +13,6 @@ import { formatTimeOfDay } from '../../format/times.ts';
 import { seismicExportTexts } from '../../i18n/seismic-export.ts';
 import { userLocale } from '../../i18n/texts.ts';
 
-function isEarthquake({ shaking, wave }: AlertDetails): boolean {
-  const speed = wave?.fast_m_s ?? 0;
-  return shaking !== undefined || (speed >= P_WAVE_SPEED_RANGE.min && speed <= P_WAVE_SPEED_RANGE.max);
-}
-
 function describeExportError(error: unknown): string {
   const known: Readonly<Record<string, string>> = seismicExportTexts.value.errors;
   return (error instanceof ApiError ? known[error.problem?.code ?? ''] : undefined) ?? describeError(error);
@@ -27,7 +22,7 @@ export function DownloadsPanel({ alert }: { readonly alert: AlertDetails }) {
   const t = seismicExportTexts.value;
   const [status, setStatus] = useState('');
   const { run, isBusy, error } = useAction(describeExportError);
-  if (!isEarthquake(alert)) return null;
+  if (!isEarthquakeAlert(alert)) return null;
   const download = async (format: SeismicFormat): Promise<void> => {
     setStatus('');
     const link = await callApi(recordsApi.createAlertLink, { params: { id: alert.id }, body: { format } });

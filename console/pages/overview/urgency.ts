@@ -1,15 +1,14 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
+import { isEarthquakeAlert } from '../../../core/alerts/is-earthquake.ts';
 
 type RankedAlert = Pick<Alert, 'severity' | 'raised_at' | 'wave' | 'shaking'>;
 
 const SEVERITIES = ['Extreme', 'Severe', 'Moderate', 'Minor', 'Unknown'];
 
-const isEarthquake = ({ wave, shaking }: RankedAlert): boolean => wave !== null || shaking !== undefined;
-
 /** Sorts earthquakes first, because they leave only seconds to act; then by severity, and the newest first. */
 export function byUrgency(a: RankedAlert, b: RankedAlert): number {
   return (
-    Number(isEarthquake(b)) - Number(isEarthquake(a)) ||
+    Number(isEarthquakeAlert(b)) - Number(isEarthquakeAlert(a)) ||
     SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity) ||
     Date.parse(b.raised_at) - Date.parse(a.raised_at)
   );

@@ -10,7 +10,7 @@ import {
   type CapSenderInfo,
   type CapTransition,
 } from '../../../core/alerts/cap.ts';
-import { isEarthquake } from '../../../core/alerts/earthquake.ts';
+import { isEarthquake } from '../../../core/alerts/is-earthquake.ts';
 import { toPublicEvidence } from '../../../core/alerts/public-view.ts';
 import { type Rule, ruleSchema } from '../../../core/detection/rules/rule.ts';
 import type { Position } from '../../../core/geo/position.ts';

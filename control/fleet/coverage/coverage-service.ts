@@ -5,7 +5,7 @@ import {
   type CoverageReport,
   type PlanBasis,
 } from '../../../contracts/api/coverage.ts';
-import { isEarthquakeRule } from '../../../core/alerts/earthquake.ts';
+import { isEarthquakeRule } from '../../../core/alerts/is-earthquake.ts';
 import { CoverageMap, type CoverageGridCell } from '../../../core/detection/quorum/coverage-map.ts';
 import type { EligibleStation } from '../../../core/detection/quorum/detection-time.ts';
 import { RULE_TEMPLATES } from '../../../core/detection/rules/rule-templates.ts';

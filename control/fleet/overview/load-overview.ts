@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import type { Overview, SetupProgress } from '../../../contracts/api/overview.ts';
-import { isEarthquakeRule } from '../../../core/alerts/earthquake.ts';
+import { isEarthquakeRule } from '../../../core/alerts/is-earthquake.ts';
 import type { Actor } from '../../actor.ts';
 import { IS_USED_BY_ROUTE } from '../../notifications/channels/channel-scope.ts';
 import { hasOnlyDemo } from '../../system/demo/demo-manifest.ts';

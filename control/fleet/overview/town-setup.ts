@@ -1,6 +1,6 @@
 import type { TownSetup } from '../../../contracts/api/overview.ts';
 import { RELAY_PRESETS } from '../../../contracts/operations/siren-channels.ts';
-import { isEarthquakeRule } from '../../../core/alerts/earthquake.ts';
+import { isEarthquakeRule } from '../../../core/alerts/is-earthquake.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 import { PUBLIC_DRILL_RULE } from '../../../core/residents/audience.ts';
 import type { Stores } from '../../stores.ts';

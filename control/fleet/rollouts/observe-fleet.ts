@@ -1,6 +1,6 @@
 import { hasAlertEnded } from '../../../contracts/alerts/alert-record.ts';
 import type { StatusRecord } from '../../../contracts/redis/status-record.ts';
-import { isEarthquake } from '../../../core/alerts/earthquake.ts';
+import { isEarthquake } from '../../../core/alerts/is-earthquake.ts';
 import { canVote } from '../../../core/health/quorum-rule.ts';
 import type { ObservedDevice } from '../../../core/rollouts/follow-attempt.ts';
 import type { LiveQuorum } from '../../../core/rollouts/plan-batch.ts';

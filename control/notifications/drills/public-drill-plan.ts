@@ -9,7 +9,7 @@ import { zoneAreaSchema } from '../../../core/geo/zone-area.ts';
 import { ZoneOutline } from '../../../core/geo/zone-outline.ts';
 import { adaptRouteToDrill } from '../../../core/notifications/earthquake/drill-routing.ts';
 import { alertAffectsZones, matchesRouteAt } from '../../../core/notifications/route-match.ts';
-import { isEarthquakeRule } from '../../../core/alerts/earthquake.ts';
+import { isEarthquakeRule } from '../../../core/alerts/is-earthquake.ts';
 import { getsDrillsByDefault, PUBLIC_DRILL_RULE, REHEARSAL_RULES } from '../../../core/residents/audience.ts';
 import { createDrillTransition } from '../../../core/residents/drill.ts';
 import { successResult } from '../../../core/result.ts';

@@ -2,7 +2,7 @@ import type { Pool } from 'pg';
 import { z } from 'zod';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { PublicStatusPage } from '../../../contracts/api/public.ts';
-import { NON_SEISMIC_CATEGORIES, P_WAVE_SPEED_RANGE } from '../../../core/alerts/earthquake.ts';
+import { NON_SEISMIC_CATEGORIES, P_WAVE_SPEED_RANGE } from '../../../core/alerts/is-earthquake.ts';
 import { isFalseAlarmCause } from '../../../core/alerts/false-alarm.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import { DEMO_EARTHQUAKE_RULE, REHEARSAL_RULES, type PublicPageMode } from '../../../core/residents/audience.ts';

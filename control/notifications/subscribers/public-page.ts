@@ -1,5 +1,5 @@
 import type { PublicAlert, PublicStatusPage } from '../../../contracts/api/public.ts';
-import { isEarthquake, isEarthquakeRule } from '../../../core/alerts/earthquake.ts';
+import { isEarthquake, isEarthquakeRule } from '../../../core/alerts/is-earthquake.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { canDetectEarthquakes, countOnlineStations } from '../../../core/health/assess.ts';
 import { isSameTown, type Place } from '../../../core/places/place.ts';

@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import { NON_SEISMIC_CATEGORIES, P_WAVE_SPEED_RANGE } from '../../../core/alerts/earthquake.ts';
+import { NON_SEISMIC_CATEGORIES, P_WAVE_SPEED_RANGE } from '../../../core/alerts/is-earthquake.ts';
 import { FALSE_ALARM_CAUSE } from '../../../core/alerts/false-alarm.ts';
 import { EARTH_RADIUS_M } from '../../../core/geo/position.ts';
 import { successResult } from '../../../core/result.ts';

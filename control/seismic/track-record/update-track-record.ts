@@ -1,6 +1,6 @@
 /** Reads the catalogue, and grades the last month again. It only reads alerts, and older entries are final. */
 import type { Pool } from 'pg';
-import { isEarthquakeRule } from '../../../core/alerts/earthquake.ts';
+import { isEarthquakeRule } from '../../../core/alerts/is-earthquake.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 import type { TrackRecordEntry } from '../../../core/track-record/entry.ts';
 import { judge, MONTH_MS, originMs } from '../../../core/track-record/judge.ts';

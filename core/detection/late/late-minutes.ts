@@ -1,5 +1,5 @@
 /** Tracks the minutes for which stations have sent readings that were too late to vote in an earthquake quorum. */
-import { isEarthquakeRule } from '../../alerts/earthquake.ts';
+import { isEarthquakeRule } from '../../alerts/is-earthquake.ts';
 import type { EnvelopeTimes } from '../../telemetry/reading.ts';
 import { MINUTE_US } from '../../time/units.ts';
 import { freshReadingCutoffUs } from '../engine/reading-age.ts';

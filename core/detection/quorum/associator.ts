@@ -1,5 +1,5 @@
 /** The two ways to turn triggers into events, and the only place that chooses between them. */
-import { isEarthquakeRule } from '../../alerts/earthquake.ts';
+import { isEarthquakeRule } from '../../alerts/is-earthquake.ts';
 import type { QuorumRule } from '../rules/rule.ts';
 import type { Associator } from './associator-interface.ts';
 import { earthquakeAssociator } from './earthquake/earthquake-associator.ts';

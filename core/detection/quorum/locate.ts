@@ -1,5 +1,5 @@
 /** Turns what stations have reported, and the silence of the others, into the posterior of a source. */
-import { isEarthquakeRule } from '../../alerts/earthquake.ts';
+import { isEarthquakeRule } from '../../alerts/is-earthquake.ts';
 import { LocalPlaneProjection } from '../../geo/local-plane.ts';
 import { distanceM, type Position } from '../../geo/position.ts';
 import { inferSource } from '../../seismology/infer-source.ts';

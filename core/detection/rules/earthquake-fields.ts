@@ -1,5 +1,5 @@
 /** Validation and advice for the quorum fields that depend on a shaking estimate. */
-import { isEarthquakeRule, NON_SEISMIC_CATEGORIES, P_WAVE_SPEED_RANGE } from '../../alerts/earthquake.ts';
+import { isEarthquakeRule, NON_SEISMIC_CATEGORIES, P_WAVE_SPEED_RANGE } from '../../alerts/is-earthquake.ts';
 import { severitySchema } from '../../alerts/alert.ts';
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
 import { ACCELERATION_UNIT, motionMonitorAcceptsUnit } from '../signal/ground-motion.ts';

@@ -1,5 +1,5 @@
 /** Runs a ground-motion monitor for each device that sends acceleration to a trigger rule of an earthquake quorum. */
-import { isEarthquakeRule } from '../../alerts/earthquake.ts';
+import { isEarthquakeRule } from '../../alerts/is-earthquake.ts';
 import { LOWER_BOUND_METRIC } from '../../seismology/clipping.ts';
 import {
   processMotionSamples,

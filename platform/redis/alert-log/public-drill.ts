@@ -2,7 +2,7 @@ import { hasAlertEnded, parseLatestAlertRecord } from '../../../contracts/alerts
 import { transitionSchema, type Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { decideTransition } from '../../../core/alerts/alert-state.ts';
-import { isEarthquake } from '../../../core/alerts/earthquake.ts';
+import { isEarthquake } from '../../../core/alerts/is-earthquake.ts';
 import { REHEARSAL_FIELDS } from '../../../core/residents/drill.ts';
 import { parseJsonWithSchema } from '../../../core/text/parse-json-with.ts';
 import type { Redis } from '../open-redis.ts';

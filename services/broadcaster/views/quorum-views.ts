@@ -1,6 +1,6 @@
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { canAccessAnyZone } from '../../../core/alerts/alert-filter.ts';
-import { isEarthquake } from '../../../core/alerts/earthquake.ts';
+import { isEarthquake } from '../../../core/alerts/is-earthquake.ts';
 import { toPublicEarthquakeView, withoutZones, type PublicEarthquakeView } from '../../../core/alerts/public-view.ts';
 import { restrictEvidenceToZones, matchAlertToZones } from '../../../core/alerts/warned-area.ts';
 import { coarsenDevicePosition } from '../../../core/geo/coarsen.ts';

@@ -8,7 +8,7 @@ import {
 import { compareCursors, FIRST_CURSOR, parseCursor } from '../../../contracts/alerts/cursor.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { streamFieldValue } from '../../../contracts/redis/stream-fields.ts';
-import { isEarthquake } from '../../../core/alerts/earthquake.ts';
+import { isEarthquake } from '../../../core/alerts/is-earthquake.ts';
 import type { AlertChange } from '../../../core/notifications/tracked-alert.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';

@@ -1,4 +1,4 @@
-import { isEarthquakeRule } from '../../../core/alerts/earthquake.ts';
+import { isEarthquakeRule } from '../../../core/alerts/is-earthquake.ts';
 import { getsDrillsByDefault } from '../../../core/residents/audience.ts';
 import type { SendResult } from '../../../core/notifications/delivery.ts';
 import type { RoutingConfig, RoutingChannel } from '../../../core/notifications/routing.ts';

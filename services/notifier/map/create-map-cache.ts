@@ -1,4 +1,4 @@
-import { isEarthquakeRule } from '../../../core/alerts/earthquake.ts';
+import { isEarthquakeRule } from '../../../core/alerts/is-earthquake.ts';
 import type { ServiceContext } from '../../../platform/lifecycle/run-service.ts';
 import type { NotifierConfig } from '../config.ts';
 import type { RoutingDirectory } from '../directory/directory.ts';

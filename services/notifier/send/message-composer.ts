@@ -9,7 +9,7 @@ import {
   createSubscriberToken,
 } from '../../../control/notifications/subscribers/subscriptions.ts';
 import { intersectZones, type ZoneScope } from '../../../control/zone-scope.ts';
-import { isEarthquake } from '../../../core/alerts/earthquake.ts';
+import { isEarthquake } from '../../../core/alerts/is-earthquake.ts';
 import { matchAlertToZones } from '../../../core/alerts/warned-area.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import { earthquakeOfTracked } from '../../../core/notifications/earthquake/alert-warning.ts';

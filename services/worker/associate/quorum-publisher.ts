@@ -2,7 +2,7 @@ import type { PastAlertEntry } from '../../../contracts/redis/past-alert.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { alertIdOf } from '../../../core/alerts/alert.ts';
 import type { ReadingLogPosition } from '../../../core/alerts/alert-state.ts';
-import { isEarthquake } from '../../../core/alerts/earthquake.ts';
+import { isEarthquake } from '../../../core/alerts/is-earthquake.ts';
 import { associatorOf } from '../../../core/detection/quorum/associator.ts';
 import type { QuorumDecision } from '../../../core/detection/quorum/quorum-engine.ts';
 import type { QuorumRule } from '../../../core/detection/rules/rule.ts';

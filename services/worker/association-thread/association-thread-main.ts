@@ -1,5 +1,5 @@
 /** Entry point of the thread that associates triggers, off the event loop that evaluates device rules. */
-import { isEarthquakeRule } from '../../../core/alerts/earthquake.ts';
+import { isEarthquakeRule } from '../../../core/alerts/is-earthquake.ts';
 import { warmUpEstimates } from '../../../core/detection/quorum/earthquake/warm-up.ts';
 import { lowerThreadPriority } from '../../../platform/lifecycle/thread-priority.ts';
 import { openAlertLog } from '../alerts/open-alert-log.ts';

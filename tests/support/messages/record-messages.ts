@@ -3,7 +3,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { Registry } from 'prom-client';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { MeasuredExcursion } from '../../../control/alerting/alerts/stored-alert.ts';
-import { isEarthquake } from '../../../core/alerts/earthquake.ts';
+import { isEarthquake } from '../../../core/alerts/is-earthquake.ts';
 import { Dispatcher, type DispatcherContext } from '../../../services/notifier/dispatch/dispatcher.ts';
 import { findSirenDemands } from '../../../services/notifier/dispatch/siren-demands.ts';
 import { createNotifierMetrics } from '../../../services/notifier/metrics.ts';

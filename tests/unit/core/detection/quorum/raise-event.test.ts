@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isEarthquakeRule } from '../../../../../core/alerts/earthquake.ts';
+import { isEarthquakeRule } from '../../../../../core/alerts/is-earthquake.ts';
 import { declareFromPicks } from '../../../../../core/detection/quorum/earthquake/declare-earthquake.ts';
 import type { QuorumEvent } from '../../../../../core/detection/quorum/quorum-event.ts';
 import { raiseEventIfQuorumMet } from '../../../../../core/detection/quorum/raise-event.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { isEarthquakeRule } from '../../../../../core/alerts/earthquake.ts';
+import { isEarthquakeRule } from '../../../../../core/alerts/is-earthquake.ts';
 import { ruleValidationErrors } from '../../../../../core/detection/rules/rule-validation.ts';
 import { RULE_TEMPLATES } from '../../../../../core/detection/rules/rule-templates.ts';
 import { ruleSchema, type Rule } from '../../../../../core/detection/rules/rule.ts';

@@ -5,10 +5,13 @@ import type { Evidence, TransitionKind } from './alert.ts';
 export const P_WAVE_SPEED_RANGE = { min: 2000, max: 15_000 } as const;
 export const NON_SEISMIC_CATEGORIES: readonly string[] = ['Met', 'Fire', 'Env', 'Infra'];
 
+const isPWaveSpeed = (speedMS: number): boolean =>
+  speedMS >= P_WAVE_SPEED_RANGE.min && speedMS <= P_WAVE_SPEED_RANGE.max;
+
 export function isEarthquakeRule(rule: Rule): boolean {
   if (rule.kind !== 'quorum' || rule.wave === undefined) return false;
   if (NON_SEISMIC_CATEGORIES.includes(rule.cap?.category ?? '')) return false;
-  return rule.wave.fast_m_s >= P_WAVE_SPEED_RANGE.min && rule.wave.fast_m_s <= P_WAVE_SPEED_RANGE.max;
+  return isPWaveSpeed(rule.wave.fast_m_s);
 }
 
 /**
@@ -25,4 +28,12 @@ export function isEarthquake(
   if (rule === undefined) return isLocated;
   // The cancellation of an alert orphaned by a worker crash has no origin.
   return isEarthquakeRule(rule) && (isLocated || transition.kind === 'cancelled');
+}
+
+/** The same for an alert of the REST API. */
+export function isEarthquakeAlert(alert: {
+  readonly shaking?: object | undefined;
+  readonly wave: { readonly fast_m_s: number } | null;
+}): boolean {
+  return alert.shaking !== undefined || isPWaveSpeed(alert.wave?.fast_m_s ?? 0);
 }
