@@ -11,7 +11,7 @@ import {
   type ShakingFootprint,
   type ShakingEstimate,
 } from '../seismology/shaking.ts';
-import { extendWarnedArea } from '../seismology/warned-area.ts';
+import { extendWarnedArea } from '../seismology/estimate-shaking.ts';
 import type { Evidence } from './alert.ts';
 
 const INTENSITY_RANGE = `must be a Modified Mercalli intensity from ${MIN_WARNING_INTENSITY} (weak) to ${MAX_INTENSITY}, as a number`;

@@ -1,4 +1,4 @@
-import { distanceM, wrapLongitude, type Position } from './position.ts';
+import { distanceM, METRES_PER_DEGREE, wrapLongitude, type Position } from './position.ts';
 
 /** Bounding box in degrees, with west <= east. */
 export interface BoundingBox {
@@ -8,7 +8,6 @@ export interface BoundingBox {
   readonly north: number;
 }
 
-const METRES_PER_DEGREE = 111_194;
 /** Margin for floating-point error in distances. */
 const ROUNDING = 1 + 1e-9;
 const RADIANS = Math.PI / 180;

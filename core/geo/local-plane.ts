@@ -1,6 +1,4 @@
-import { wrapLongitude, type Position } from './position.ts';
-
-const METRES_PER_DEGREE = 111_195;
+import { METRES_PER_DEGREE, wrapLongitude, type Position } from './position.ts';
 
 /**
  * Flat projection to metres east and north of an origin. Accurate to 1 % within a few hundred kilometres, except near

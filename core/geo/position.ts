@@ -8,6 +8,9 @@ export interface Position {
 }
 
 export const EARTH_RADIUS_M = 6_371_008.8;
+/** Along a great circle. Rounded down, so that a distance in degrees is never too short. */
+export const METRES_PER_DEGREE = 111_195;
+export const KM_PER_DEGREE = METRES_PER_DEGREE / 1000;
 const RADIANS = Math.PI / 180;
 
 /** Great-circle distance in metres on the mean sphere (error below 0.6 % against the ellipsoid). */

@@ -1,11 +1,10 @@
-import { distanceM, type Position } from './position.ts';
+import { distanceM, METRES_PER_DEGREE, type Position } from './position.ts';
 
 interface IndexedItem<T> {
   readonly position: Position;
   readonly item: T;
 }
 
-const METRES_PER_DEGREE = 111_195;
 /** Latitude above which a search circle may enclose the pole. */
 const POLAR_LATITUDE = 89;
 /** Margin for floating-point error in distances. */

@@ -6,7 +6,7 @@ import { arrivalToleranceS } from '../detection/quorum/quorum-event.ts';
 import { independentVoters } from '../detection/quorum/trigger.ts';
 import { ruleUnitOf } from '../detection/rules/rule-unit.ts';
 import type { DeviceRule, QuorumRule } from '../detection/rules/rule.ts';
-import type { Position } from '../geo/position.ts';
+import { METRES_PER_DEGREE, type Position } from '../geo/position.ts';
 import { SpatialIndex } from '../geo/spatial-index.ts';
 import { gatewayOfOwner } from '../identity/gateway-owner.ts';
 import type { RuleDeviceCoverage } from './coverage.ts';
@@ -17,7 +17,6 @@ import { checkDroppedValues, describeLockedOut, isRefusedByIngest } from './gate
 import { checkRuleActive, checkUsableReadings, isLockedOut, isMutedSingly, readingIntervalS } from './rule-input.ts';
 import { metricsOfRule } from './unmonitored-devices.ts';
 
-const METRES_PER_DEGREE = 111_195;
 /** Measured offsets include network delay and up to a second of rounding, so smaller differences are noise. */
 const CLOCK_RESOLUTION_MS = 600;
 /** An S wave travels about 20 km in this time. */

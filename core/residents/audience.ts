@@ -17,12 +17,12 @@ export const DRILL_COUNTDOWN_S = 18;
 /** The demo's earthquake rule. Other exercises, such as replays and rules on trial, come from real devices. */
 export const DEMO_EARTHQUAKE_RULE = 'demo-earthquake';
 
-interface Earthquake {
+interface RuleAndStatus {
   readonly rule: string;
   readonly status: CapStatus;
 }
 
-export const isPublicDrill = ({ rule, status }: Earthquake): boolean =>
+export const isPublicDrill = ({ rule, status }: RuleAndStatus): boolean =>
   status === 'Exercise' && rule === PUBLIC_DRILL_RULE;
 
 const DEFAULT_DRILL_CHANNELS: readonly string[] = ['mqtt', 'tasmota', 'shelly', 'fcm'];
@@ -32,7 +32,7 @@ export const getsDrillsByDefault = ({ kind, preset }: { readonly kind: string; r
   DEFAULT_DRILL_CHANNELS.some((name) => name === kind || name === preset);
 
 /** Whether an earthquake reaches the public page and, unless it is a page exercise, its push subscribers. */
-export function isForResidents(mode: PublicPageMode, earthquake: Earthquake): boolean {
+export function isForResidents(mode: PublicPageMode, earthquake: RuleAndStatus): boolean {
   if (mode === 'off') return false;
   const { rule, status } = earthquake;
   if (status === 'Exercise' && REHEARSAL_RULES.includes(rule)) return true;
@@ -40,5 +40,5 @@ export function isForResidents(mode: PublicPageMode, earthquake: Earthquake): bo
 }
 
 /** Whether a real earthquake ended this drill. People are not told: "cancelled" would contradict the real warning. */
-export const isInterruptedDrill = (last: Earthquake & { readonly kind: string; readonly actor: string }): boolean =>
+export const isInterruptedDrill = (last: RuleAndStatus & { readonly kind: string; readonly actor: string }): boolean =>
   isPublicDrill(last) && last.kind === 'cancelled' && last.actor === 'detection';

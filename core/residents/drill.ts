@@ -7,7 +7,7 @@ import type { ZoneOutline } from '../geo/zone-outline.ts';
 import { waveArrivalMs } from '../seismology/arrival.ts';
 import { expectedIntensity } from '../seismology/intensity.ts';
 import { shakingEndsMs } from '../seismology/shaking-duration.ts';
-import { estimateShaking, maxWarnedDistanceM, type ShakingInput } from '../seismology/warned-area.ts';
+import { estimateShaking, maxWarnedDistanceM, type ShakingInput } from '../seismology/estimate-shaking.ts';
 import { DRILL_COUNTDOWN_S, PUBLIC_DRILL_RULE, REHEARSAL_RULES } from './audience.ts';
 
 /** Every drill has the same subject, so the alert log admits only one at a time. */

@@ -1,5 +1,5 @@
 /** Writes QuakeML 1.2. */
-import { EARTH_RADIUS_M } from '../geo/position.ts';
+import { METRES_PER_DEGREE } from '../geo/position.ts';
 import {
   CATALOG_NAME,
   EVENT_ID_PREFIX,
@@ -24,7 +24,6 @@ export const QUAKEML_END = '</eventParameters></q:quakeml>\n';
 
 /** Alerts store no scatter of station magnitudes. This is the mean error that the detection benchmark tolerates. */
 const NOMINAL_MAGNITUDE_UNCERTAINTY = 0.5;
-const METRES_PER_DEGREE = (EARTH_RADIUS_M * Math.PI) / 180;
 
 const DEPTHS = {
   estimated: ['from location', 'The depth is a weighted mean of a few trial depths.'],

@@ -9,7 +9,7 @@ import { intensityOfMotion } from './intensity.ts';
 import { credibleSites } from './measured-shaking.ts';
 import { quantileOf } from './predict-shaking.ts';
 import { faultDistanceM, lengthOf, type Posterior } from './source.ts';
-import type { ShakingInput } from './warned-area.ts';
+import type { ShakingInput } from './estimate-shaking.ts';
 
 const MIN_DEPTH_M = 20_000;
 

@@ -1,5 +1,5 @@
 /** Finds the stations around a position whose sensors the detector can read. */
-import { distanceM, type Position } from '../../core/geo/position.ts';
+import { distanceM, KM_PER_DEGREE, type Position } from '../../core/geo/position.ts';
 import { failureResult, successResult, type Result } from '../../core/result.ts';
 import { parseFdsnTime } from '../../core/seismic-formats/fdsn-time.ts';
 import { readTextTable, type TextRow } from '../../core/seismic-formats/read-text-table.ts';
@@ -20,7 +20,6 @@ const CHANNEL_ID = /^[A-Z\d]{1,8}\.[A-Z\d]{1,8}\.[A-Z\d]{0,8}\.[A-Z\d]{3}$/;
 const LOWEST_RATE_HZ = { acceleration: 25, velocity: 10 };
 const COLUMNS = ['network', 'station', 'channel', 'latitude', 'longitude'];
 const MAX_BYTES = 20e6;
-const KM_PER_DEGREE = 111.195;
 
 /** The stations that were open at a time, nearest first. */
 export async function findPublicStations(

@@ -1,5 +1,5 @@
 import type { Position } from '../../core/geo/position.ts';
-import { estimateShaking } from '../../core/seismology/warned-area.ts';
+import { estimateShaking } from '../../core/seismology/estimate-shaking.ts';
 
 /** The fields that make a transition a real earthquake, with the estimate of shaking that detection would give it. */
 export function earthquakeFields(position: Position, magnitude: number, originMs: number) {

@@ -10,7 +10,7 @@ import { CoverageMap, type CoverageGridCell } from '../../../core/detection/quor
 import type { EligibleStation } from '../../../core/detection/quorum/detection-time.ts';
 import { RULE_TEMPLATES } from '../../../core/detection/rules/rule-templates.ts';
 import type { QuorumRule } from '../../../core/detection/rules/rule.ts';
-import type { Position } from '../../../core/geo/position.ts';
+import { KM_PER_DEGREE, type Position } from '../../../core/geo/position.ts';
 import { gatewayOfOwner } from '../../../core/identity/gateway-owner.ts';
 import type { Place } from '../../../core/places/place.ts';
 import { findPoorGeometry } from '../../../core/places/station-geometry.ts';
@@ -41,7 +41,6 @@ interface Extent {
 
 const GRID_COLUMNS = 40;
 const REACH_GRID_COLUMNS = 64;
-const KM_PER_DEGREE = 111.195;
 const RADIANS = Math.PI / 180;
 
 /** Builds the grid of the area to protect: the caller's zones or, if no zones exist, the area around the devices. */

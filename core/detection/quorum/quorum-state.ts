@@ -1,5 +1,5 @@
 import type { AftershockArea } from './earthquake/aftershock-areas.ts';
-import type { Earthquake } from './earthquake/earthquake.ts';
+import type { DetectedEarthquake } from './earthquake/detected-earthquake.ts';
 import type { FalseTriggerTimesByDevice } from './quarantine.ts';
 import type { QuorumTransition } from './quorum-event.ts';
 import type { Trigger } from './trigger.ts';
@@ -8,7 +8,7 @@ import type { Trigger } from './trigger.ts';
 export interface QuorumState {
   /** Triggers that belong to no event, in arrival order. */
   readonly open: readonly Trigger[];
-  readonly events: readonly Earthquake[];
+  readonly events: readonly DetectedEarthquake[];
   readonly falseTriggers: FalseTriggerTimesByDevice;
   /** Stations that stayed silent in an earthquake that they must have felt. Their silence counts again once they move. */
   readonly unresponsive?: readonly string[] | undefined;

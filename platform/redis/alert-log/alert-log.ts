@@ -199,7 +199,7 @@ export class AlertLog {
     return state === '' ? undefined : parseAlertState(state).paused;
   }
 
-  /** Fences out older tokens. Rejects with a FencedError if a newer token has already taken over. */
+  /** Fences out older tokens. Rejects with a StaleFencingTokenError if a newer token has already taken over. */
   async takeOver(fence: LeaseFence): Promise<void> {
     const raised = await this.#raiseFence([redisKeys.alertFence], [fence.lease, fence.token]);
     if (raised !== 1) throw new StaleFencingTokenError(fence);
@@ -207,7 +207,7 @@ export class AlertLog {
 
   /**
    * Returns the published transition, or undefined if it does not apply to the alert's current state. Rejects with a
-   * FencedError if a newer token has taken over.
+   * StaleFencingTokenError if a newer token has taken over.
    */
   async append(
     { cause, transition: given, deadlineMs, isSingleEvent, isByMaintenance }: TransitionRequest,

@@ -38,7 +38,7 @@ interface Hold {
   readonly refused?: Told;
 }
 
-interface Earthquake {
+interface PushedEarthquake {
   transition: Transition;
   pushes: EarthquakePushes;
   readonly ledger: PushLedger;
@@ -49,7 +49,7 @@ interface Earthquake {
 interface Job {
   readonly due: PlaceWarning;
   readonly order: number;
-  readonly earthquake: Earthquake;
+  readonly earthquake: PushedEarthquake;
   readonly subscriber: PushSubscriber;
 }
 
@@ -66,7 +66,7 @@ const TEST_LASTS_MS = 60_000;
 /** Compares what each subscriber should know with what they were sent, and sends the difference. */
 export class PushDispatcher {
   readonly #options: PushDispatcherOptions;
-  readonly #earthquakes = new Map<string, Earthquake>();
+  readonly #earthquakes = new Map<string, PushedEarthquake>();
   readonly #lanes = new Map<string, PushLane<Job>>();
   #instructions = '';
 

@@ -25,13 +25,13 @@ export class TriggerLog {
     );
   }
 
-  /** Fences writers with older tokens. Rejects with a FencedError if a newer token has already taken over. */
+  /** Fences writers with older tokens. Rejects with a StaleFencingTokenError if a newer token has already taken over. */
   async takeOver(fence: LeaseFence): Promise<void> {
     if ((await this.#raiseFence([redisKeys.triggerFence], [fence.lease, fence.token])) !== 1)
       throw new StaleFencingTokenError(fence);
   }
 
-  /** Returns whether the trigger was new. Rejects with a FencedError if a newer token has taken over. */
+  /** Returns whether the trigger was new. Rejects with a StaleFencingTokenError if a newer token has taken over. */
   async append({ cause, logged }: TriggerAppendRequest, fence: LeaseFence): Promise<boolean> {
     const { rule, device } = logged.news.trigger;
     const reply = await this.#append(

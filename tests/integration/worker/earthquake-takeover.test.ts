@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { ReplayPack } from '../../../core/detection/engine/detection-replay.ts';
 import { shakingAt } from '../../../core/seismology/shaking.ts';
-import { peakIntensity } from '../../../core/seismology/warned-area.ts';
+import { peakIntensity } from '../../../core/seismology/estimate-shaking.ts';
 import { numberReading } from '../../../testbed/readings/packs.ts';
 import { appendPack } from '../../support/admitted-packs.ts';
 import { createAssociating } from '../../support/associating.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { serialiseDetectionCheckpoint, parseDetectionCheckpoint } from '../../../contracts/redis/detect-checkpoint.ts';
 import { serialiseQuorumStates, parseQuorumCheckpoint } from '../../../contracts/redis/quorum-checkpoint.ts';
-import { severityOfEarthquake } from '../../../core/detection/quorum/earthquake/earthquake.ts';
+import { severityOfEarthquake } from '../../../core/detection/quorum/earthquake/detected-earthquake.ts';
 import { damageEach } from '../../support/damaged-records.ts';
 import { shakingOfMagnitude } from '../../../testbed/alerts/shaking.ts';
 import { shippedRules } from '../../support/shipped-rules.ts';

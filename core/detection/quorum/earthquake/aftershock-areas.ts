@@ -1,7 +1,7 @@
 /** Around a recent earthquake, single stations often trigger on small aftershocks. That must not quarantine them. */
 import { distanceM, type Position } from '../../../geo/position.ts';
 import { eventCentreOf } from '../quorum-event.ts';
-import type { Earthquake } from './earthquake.ts';
+import type { DetectedEarthquake } from './detected-earthquake.ts';
 import { magnitudeOf } from './posterior-mean.ts';
 
 export interface AftershockArea {
@@ -17,7 +17,10 @@ const MAX_DURATION_US = 30 * 86_400e6;
 /** Areas within this distance are merged, so that a long sequence needs only a few records. */
 const SAME_AREA_M = 30_000;
 
-export function addAftershockArea(areas: readonly AftershockArea[], event: Earthquake): readonly AftershockArea[] {
+export function addAftershockArea(
+  areas: readonly AftershockArea[],
+  event: DetectedEarthquake,
+): readonly AftershockArea[] {
   const position = eventCentreOf(event);
   const durationUs = Math.min(MAX_DURATION_US, DURATION_AT_M4_US * 10 ** (magnitudeOf(event) - 4));
   const same = areas.filter((area) => distanceM(area.position, position) <= SAME_AREA_M);
@@ -30,7 +33,7 @@ export function expectsAftershocks(
   {
     events,
     aftershockAreas = [],
-  }: { events: readonly Earthquake[]; aftershockAreas?: readonly AftershockArea[] | undefined },
+  }: { events: readonly DetectedEarthquake[]; aftershockAreas?: readonly AftershockArea[] | undefined },
   place: Position,
 ): boolean {
   const centres = [...events.map(eventCentreOf), ...aftershockAreas.map(({ position }) => position)];

@@ -15,7 +15,7 @@ import {
 } from '../raise-event.ts';
 import { independentVoters, type ShakingStation, type StationNetwork, type Trigger } from '../trigger.ts';
 import { coincidenceWindowS } from '../window.ts';
-import { describeEarthquake, statusOfEarthquake, type Earthquake } from './earthquake.ts';
+import { describeEarthquake, statusOfEarthquake, type DetectedEarthquake } from './detected-earthquake.ts';
 import { eventsForStatus, EXPLAINING_RATE, isSameRupture, knownRate } from './explain.ts';
 import { findSameEarthquake, mergeEarthquakes } from './merge-earthquakes.ts';
 import { nucleate } from './nucleate.ts';
@@ -90,7 +90,7 @@ export function declareFromStrongMotion(
 function announce(
   rule: QuorumRule,
   before: QuorumState,
-  found: Earthquake,
+  found: DetectedEarthquake,
   fraction: number,
   network: StationNetwork,
 ): AssociationResult {

@@ -12,7 +12,7 @@ import { isRedundant } from '../thinning.ts';
 import { hasNewVote, healthyStations } from '../votes.ts';
 import { applyMotionReport } from './apply-motion-report.ts';
 import { declareFromPicks, declareFromStrongMotion } from './declare-earthquake.ts';
-import { describeEarthquake, shakingEndsUs, type Earthquake } from './earthquake.ts';
+import { describeEarthquake, shakingEndsUs, type DetectedEarthquake } from './detected-earthquake.ts';
 import { endEarthquakes } from './end-earthquakes.ts';
 import { eventsForStatus } from './explain.ts';
 import { isShakenBy } from './measurement.ts';
@@ -64,7 +64,7 @@ export const earthquakeAssociator: Associator = {
   describe: describeEarthquake,
   // The triggers of the other stations' later readings may still be waiting.
   silenceUntilUs: (receivedUs) => receivedUs,
-  warningEndsUs: (_rule, event: Earthquake) =>
+  warningEndsUs: (_rule, event: DetectedEarthquake) =>
     event.shaking?.magnitude === undefined ? event.shookUs + UNKNOWN_SHAKING_US : shakingEndsUs(event),
   isCoveredBy: isSameEarthquake,
 };

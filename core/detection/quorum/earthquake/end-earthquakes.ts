@@ -6,7 +6,7 @@ import type { AssociationResult, QuorumState } from '../quorum-state.ts';
 import type { StationNetwork } from '../trigger.ts';
 import { expireVotes } from '../votes.ts';
 import { addAftershockArea, expectsAftershocks } from './aftershock-areas.ts';
-import { describeEarthquake, shakingEndsUs, type Earthquake } from './earthquake.ts';
+import { describeEarthquake, shakingEndsUs, type DetectedEarthquake } from './detected-earthquake.ts';
 import { isConfirmedByMotion } from './strong-motion-quorum.ts';
 import { withUnresponsiveStations } from './unresponsive.ts';
 
@@ -28,7 +28,7 @@ export function endEarthquakes(
     const aftershockAreas = event.shaking && addAftershockArea(state.aftershockAreas ?? [], event);
     state = { ...state, ...(unresponsive?.length && { unresponsive }), ...(aftershockAreas && { aftershockAreas }) };
   }
-  const isAftershock = (event: Earthquake): boolean =>
+  const isAftershock = (event: DetectedEarthquake): boolean =>
     expectsAftershocks({ ...state, events: state.events.filter((other) => other !== event) }, eventCentreOf(event));
   return {
     state: withoutCodaOfEnded(withoutEnded(rule, state, endings, nowUs, isAftershock)),

@@ -5,12 +5,12 @@ import { AFTERSHOCKS } from '../../../seismology/infer-source.ts';
 import { predictFootprints } from '../../../seismology/predict-shaking.ts';
 import { severityIntensity } from '../../../seismology/severity-intensity.ts';
 import { expectedFootprints } from '../../../seismology/shaking.ts';
-import { estimateShaking } from '../../../seismology/warned-area.ts';
+import { estimateShaking } from '../../../seismology/estimate-shaking.ts';
 import type { QuorumRule } from '../../rules/rule.ts';
 import { SCATTERED_RATE } from './explain.ts';
 import { locate, onsetOf, representativeRecords, type StationRecord } from '../locate.ts';
 import { phaseResidualsS } from '../quorum-event.ts';
-import { statusOfEarthquake, type Earthquake, type StationMeasurement } from './earthquake.ts';
+import { statusOfEarthquake, type DetectedEarthquake, type StationMeasurement } from './detected-earthquake.ts';
 import { withoutSilenceIfThinned } from '../thinning.ts';
 import { independentVoters, SAME_ARRIVAL_US, sortedByOnset, type StationNetwork, type Trigger } from '../trigger.ts';
 import { coincidenceWindowS } from '../window.ts';
@@ -20,10 +20,10 @@ const ONSETS_TO_LOCATE = 3;
 
 export function estimateSource(
   rule: QuorumRule,
-  event: Earthquake,
+  event: DetectedEarthquake,
   network: StationNetwork,
   effort: number,
-): Earthquake {
+): DetectedEarthquake {
   const status = statusOfEarthquake(rule, event);
   // Exercise devices never influence an Actual earthquake.
   const trusted = <T extends Pick<Trigger, 'status'>>(all: readonly T[] = []): T[] =>
@@ -87,7 +87,7 @@ export function estimateSource(
 /** One for each station, earliest first. */
 function recordsOf(
   rule: QuorumRule,
-  event: Earthquake,
+  event: DetectedEarthquake,
   members: readonly Trigger[],
   measurements: readonly StationMeasurement[],
 ): StationRecord[] {
@@ -109,7 +109,11 @@ function recordsOf(
 }
 
 /** A station whose data resumed after the S wave may have missed the peak. */
-function hasPeak(rule: QuorumRule, { origin }: Earthquake, { position, peak, resumedUs }: StationMeasurement): boolean {
+function hasPeak(
+  rule: QuorumRule,
+  { origin }: DetectedEarthquake,
+  { position, peak, resumedUs }: StationMeasurement,
+): boolean {
   const isLate =
     origin !== undefined &&
     resumedUs !== undefined &&

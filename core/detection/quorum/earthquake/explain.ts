@@ -9,7 +9,7 @@ import type { QuorumRule } from '../../rules/rule.ts';
 import { onsetOf, sourceModelOf } from '../locate.ts';
 import { arrivalToleranceS, type EventOrigin } from '../quorum-event.ts';
 import type { StationNetwork, Trigger } from '../trigger.ts';
-import { statusOfEarthquake, type Earthquake } from './earthquake.ts';
+import { statusOfEarthquake, type DetectedEarthquake } from './detected-earthquake.ts';
 import { magnitudeOf, posteriorMean, posteriorOf } from './posterior-mean.ts';
 
 /** Soft ground amplifies motion by up to about this factor. */
@@ -28,9 +28,9 @@ export const EXPLAINING_RATE = IMPLAUSIBLE * SCATTERED_RATE;
 /** The events to which a device with this CAP status can be attributed. An Actual device never joins an exercise. */
 export function eventsForStatus(
   rule: QuorumRule,
-  events: readonly Earthquake[],
+  events: readonly DetectedEarthquake[],
   status: CapStatus,
-): readonly Earthquake[] {
+): readonly DetectedEarthquake[] {
   const own = leastSeriousStatus(rule.status, status);
   return events.filter(
     (event) => leastSeriousStatus(event.lastPublished.status ?? statusOfEarthquake(rule, event), own) === own,
@@ -38,7 +38,7 @@ export function eventsForStatus(
 }
 
 /** The probability, by one source, that the earthquake shakes a place this strongly. */
-function plausibilityOf(event: Earthquake, acceleration: number, growth: number) {
+function plausibilityOf(event: DetectedEarthquake, acceleration: number, growth: number) {
   const gain = SITE_GAIN * Math.max(1, event.posterior?.gain ?? 1) * growth;
   const isLong = magnitudeOf(event) >= LONG_RUPTURE_MAGNITUDE;
   return (field: Wavefield, untilS: number): number =>
@@ -50,7 +50,7 @@ function plausibilityOf(event: Earthquake, acceleration: number, growth: number)
 /** Whether the earthquake can have shaken a place this strongly by then, if its waves have arrived. */
 export function isPlausible(
   rule: QuorumRule,
-  event: Earthquake,
+  event: DetectedEarthquake,
   position: Position,
   timeUs: number,
   acceleration: number,
@@ -61,10 +61,14 @@ export function isPlausible(
   return isPlausibleWith(1) || (mayStillGrow(rule, event, timeUs) && isPlausibleWith(GROWTH_GAIN));
 }
 
-export const expectedAcceleration = (rule: QuorumRule, event: Earthquake, position: Position, timeUs: number): number =>
-  posteriorMean(rule, event, { position, timeUs }, (field) => field.acceleration);
+export const expectedAcceleration = (
+  rule: QuorumRule,
+  event: DetectedEarthquake,
+  position: Position,
+  timeUs: number,
+): number => posteriorMean(rule, event, { position, timeUs }, (field) => field.acceleration);
 
-export function hasArrived(rule: QuorumRule, event: Earthquake, position: Position, timeUs: number): boolean {
+export function hasArrived(rule: QuorumRule, event: DetectedEarthquake, position: Position, timeUs: number): boolean {
   const toleranceS = arrivalToleranceS(rule);
   const isAfter = ({ fastS }: Wavefield, timeS: number): number => Number(timeS >= fastS - toleranceS);
   return posteriorMean(rule, event, { position, timeUs }, isAfter, IMPLAUSIBLE) > IMPLAUSIBLE;
@@ -73,7 +77,7 @@ export function hasArrived(rule: QuorumRule, event: Earthquake, position: Positi
 /** Whether `timeUs` lies between the P arrival at `position` and the end of strong shaking there, with more than a probability. */
 export function isPassing(
   rule: QuorumRule,
-  event: Earthquake,
+  event: DetectedEarthquake,
   position: Position,
   timeUs: number,
   probability = IMPLAUSIBLE,
@@ -85,13 +89,18 @@ export function isPassing(
 }
 
 /** A large earthquake begins like a small one. Its size is open until its waves have passed the first station. */
-function mayStillGrow(rule: QuorumRule, event: Earthquake, timeUs: number): boolean {
+function mayStillGrow(rule: QuorumRule, event: DetectedEarthquake, timeUs: number): boolean {
   const [first] = event.members;
   return first === undefined || timeUs < first.onsetUs || isPassing(rule, event, first.position, timeUs, 0.5);
 }
 
 /** How often, per second, the earthquake causes a trigger like this one: as its P or S wave, or in its shaking. */
-export function triggerRate(rule: QuorumRule, event: Earthquake, trigger: Trigger, { moving }: StationNetwork): number {
+export function triggerRate(
+  rule: QuorumRule,
+  event: DetectedEarthquake,
+  trigger: Trigger,
+  { moving }: StationNetwork,
+): number {
   const report = moving?.get(trigger.device);
   // Only the station's latest arrival is still being measured.
   const isLatest = report !== undefined && report.onsetUs - trigger.onsetUs < 1e6;
@@ -111,7 +120,7 @@ export function triggerRate(rule: QuorumRule, event: Earthquake, trigger: Trigge
 
 export const knownRate = (
   rule: QuorumRule,
-  events: readonly Earthquake[],
+  events: readonly DetectedEarthquake[],
   trigger: Trigger,
   network: StationNetwork,
 ): number =>
@@ -121,7 +130,11 @@ export const knownRate = (
   );
 
 /** Whether a source lies on the earthquake's fault or just beyond its end, at the time when the rupture passed there. */
-export function isSameRupture(rule: QuorumRule, event: Earthquake, { position, timeUs, errorM }: EventOrigin): boolean {
+export function isSameRupture(
+  rule: QuorumRule,
+  event: DetectedEarthquake,
+  { position, timeUs, errorM }: EventOrigin,
+): boolean {
   const { centre, timeUs: fromUs, sources } = posteriorOf(event);
   const place = new LocalPlaneProjection(centre).toPoint(position);
   const alike = sources.filter((source) => {

@@ -6,7 +6,12 @@ import { maxPeakMotion, zeroPeakMotion } from '../../../seismology/motion.ts';
 import type { QuorumRule } from '../../rules/rule.ts';
 import { withEntry } from '../by-device.ts';
 import type { ShakingStation, Trigger } from '../trigger.ts';
-import { measurementOf, statusOfEarthquake, type Earthquake, type StationMeasurement } from './earthquake.ts';
+import {
+  measurementOf,
+  statusOfEarthquake,
+  type DetectedEarthquake,
+  type StationMeasurement,
+} from './detected-earthquake.ts';
 import { eventsForStatus, expectedAcceleration, GROWTH_GAIN, hasArrived, isPassing, isPlausible } from './explain.ts';
 
 /** Bounds the state. The stations that shook most are retained. */
@@ -17,14 +22,14 @@ const MAX_PER_SITE_OR_OWNER = 3;
 /** Whether the earthquake is shaking the station now, and can account for how strongly. */
 export function isShakenBy(
   rule: QuorumRule,
-  event: Earthquake,
+  event: DetectedEarthquake,
   { trigger: { position }, untilUs, recent }: ShakingStation,
 ): boolean {
   return isPassing(rule, event, position, untilUs) && isPlausible(rule, event, position, untilUs, recent.acceleration);
 }
 
 /** Motion that goes on growing without a jump has the same cause, and shows that its estimate is too small. */
-export function isStillGrowing(event: Earthquake, { trigger, whole, recent }: ShakingStation): boolean {
+export function isStillGrowing(event: DetectedEarthquake, { trigger, whole, recent }: ShakingStation): boolean {
   const known = measurementOf(event, trigger.device);
   if (known?.onset === undefined || whole.onsetUs > known.untilUs) return false;
   return recent.displacement > known.peak.displacement && recent.acceleration <= GROWTH_GAIN * known.peak.acceleration;
@@ -36,21 +41,21 @@ export function isStillGrowing(event: Earthquake, { trigger, whole, recent }: Sh
  */
 export function findEventForMotion(
   rule: QuorumRule,
-  events: readonly Earthquake[],
+  events: readonly DetectedEarthquake[],
   station: ShakingStation,
-): Earthquake | undefined {
+): DetectedEarthquake | undefined {
   const { trigger, untilUs } = station;
   const possible = eventsForStatus(rule, events, trigger.status);
   if (possible.length < 2) return possible[0];
   const shaking = possible.filter((event) => isShakenBy(rule, event, station));
-  const strength = (event: Earthquake): number => expectedAcceleration(rule, event, trigger.position, untilUs);
+  const strength = (event: DetectedEarthquake): number => expectedAcceleration(rule, event, trigger.position, untilUs);
   return (shaking.length > 0 ? shaking : possible).reduce((best, event) =>
     strength(event) > strength(best) ? event : best,
   );
 }
 
 /** The report without the part of its burst that began as one of these earthquakes. */
-export function withoutMotionOf(events: readonly Earthquake[], station: ShakingStation): ShakingStation {
+export function withoutMotionOf(events: readonly DetectedEarthquake[], station: ShakingStation): ShakingStation {
   const isTaken = events.some(
     (event) => measurementOf(event, station.trigger.device)?.onset?.timeUs === station.whole.onsetUs,
   );
@@ -60,10 +65,10 @@ export function withoutMotionOf(events: readonly Earthquake[], station: ShakingS
 /** @param isOwn the earthquake caused the motion. Otherwise only its intensity is recorded. */
 export function withStationMotion(
   rule: QuorumRule,
-  event: Earthquake,
+  event: DetectedEarthquake,
   station: ShakingStation,
   isOwn: boolean,
-): Earthquake {
+): DetectedEarthquake {
   const { measurements = [] } = event;
   const known = measurementOf(event, station.trigger.device);
   if (station.fault !== undefined)
@@ -119,7 +124,7 @@ function measuredIntensity({ intensity, strong, peak }: ShakingStation, isOwn: b
 
 /** A station's weight falls with the number of stations, unless it measures more than its place was warned of. */
 function stalenessAdded(
-  { measurements = [], shaking, posterior }: Earthquake,
+  { measurements = [], shaking, posterior }: DetectedEarthquake,
   before: StationMeasurement | undefined,
   after: StationMeasurement,
 ): number {
@@ -136,7 +141,7 @@ function stalenessAdded(
 }
 
 /** Devices that cannot influence the estimate must not evict those that can. */
-function hasRoomFor(rule: QuorumRule, event: Earthquake, { site, owner, status }: Trigger): boolean {
+function hasRoomFor(rule: QuorumRule, event: DetectedEarthquake, { site, owner, status }: Trigger): boolean {
   const alike = event.measurements?.filter(
     (other) => (site !== null && other.site === site) || (owner !== null && other.owner === owner),
   );
@@ -145,7 +150,12 @@ function hasRoomFor(rule: QuorumRule, event: Earthquake, { site, owner, status }
 }
 
 /** Motion that began before the earthquake's P wave is its background. */
-function measure(rule: QuorumRule, event: Earthquake, known: StationMeasurement | undefined, station: ShakingStation) {
+function measure(
+  rule: QuorumRule,
+  event: DetectedEarthquake,
+  known: StationMeasurement | undefined,
+  station: ShakingStation,
+) {
   const { trigger, untilUs, recent, whole } = station;
   const first = [whole, station].find(({ onsetUs }) => hasArrived(rule, event, trigger.position, onsetUs));
   const resumedUs = known?.resumedUs ?? (known?.onset === undefined ? station.resumedUs : undefined);

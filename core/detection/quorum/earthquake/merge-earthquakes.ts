@@ -6,16 +6,16 @@ import { distanceM } from '../../../geo/position.ts';
 import type { QuorumRule } from '../../rules/rule.ts';
 import { arrivalToleranceS } from '../quorum-event.ts';
 import { independentVoters, sortedByOnset } from '../trigger.ts';
-import { statusOfEarthquake, type Earthquake } from './earthquake.ts';
+import { statusOfEarthquake, type DetectedEarthquake } from './detected-earthquake.ts';
 import { isPassing } from './explain.ts';
 import { FRESH_US, MAX_PAIR_M } from './strong-motion-quorum.ts';
 
 /** The active earthquake that a new finding only repeats. An aftershock or main shock began after its alert. */
 export function findSameEarthquake(
   rule: QuorumRule,
-  found: Earthquake,
-  active: readonly Earthquake[],
-): Earthquake | undefined {
+  found: DetectedEarthquake,
+  active: readonly DetectedEarthquake[],
+): DetectedEarthquake | undefined {
   const [first] = found.members;
   if (first === undefined) return undefined;
   return active.find((known) => {
@@ -33,7 +33,7 @@ export function findSameEarthquake(
 }
 
 /** The known earthquake with the stations of both, due for a new search of its source. */
-export function mergeEarthquakes(known: Earthquake, found: Earthquake): Earthquake {
+export function mergeEarthquakes(known: DetectedEarthquake, found: DetectedEarthquake): DetectedEarthquake {
   const oneEach = <T extends { readonly device: string }>(all: readonly T[]): T[] =>
     all.filter(({ device }, at) => all.findIndex((other) => other.device === device) === at);
   const { measurements: had = [] } = known;

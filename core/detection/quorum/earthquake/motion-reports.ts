@@ -2,7 +2,7 @@ import type { QuorumState } from '../quorum-state.ts';
 import { triggerFromMotionReport } from '../trigger-messages.ts';
 import type { ShakingStation, StationMotion, Trigger, TriggerMessage } from '../trigger.ts';
 import { MAX_TRIGGER_DELAY_S } from '../window.ts';
-import { measurementOf, type Earthquake } from './earthquake.ts';
+import { measurementOf, type DetectedEarthquake } from './detected-earthquake.ts';
 
 interface ReceivedReport extends ShakingStation {
   /** Unix microseconds by the server's clock. */
@@ -82,7 +82,7 @@ export function recordMotion(
  * Whether an active earthquake was still shaking the station when this burst began. After a gap in its data, as in a
  * restart of the platform, the station's monitor starts afresh and takes the coda for noise.
  */
-function isStillShaking(events: readonly Earthquake[], device: string, { whole }: StationMotion): boolean {
+function isStillShaking(events: readonly DetectedEarthquake[], device: string, { whole }: StationMotion): boolean {
   return events.some((event) => {
     const known = measurementOf(event, device);
     if (known?.onset?.isSharp !== true || known.onset.timeUs >= whole.onsetUs) return false;

@@ -14,7 +14,7 @@ import {
 import { addVote } from '../votes.ts';
 import { MAX_TRIGGER_DELAY_S } from '../window.ts';
 import { expectsAftershocks } from './aftershock-areas.ts';
-import type { Earthquake } from './earthquake.ts';
+import type { DetectedEarthquake } from './detected-earthquake.ts';
 import { eventsForStatus, EXPLAINING_RATE, triggerRate } from './explain.ts';
 
 /** Open picks per station: the P wave, the S wave and one before them. */
@@ -68,7 +68,7 @@ export function associatePicks(
   // Without amplitudes, the locally adapted window separates a new earthquake from a second one nearby.
   const local = station === undefined ? adaptQuorumToOnlineStations(rule, trigger.position, network) : rule;
   const isMeasured = ({ device }: Trigger): boolean => network.moving?.has(device) === true;
-  const fitOf = (event: Earthquake, pick: Trigger): number => {
+  const fitOf = (event: DetectedEarthquake, pick: Trigger): number => {
     if (pick.codaOf === latest || eventsForStatus(rule, [event], pick.status).length === 0) return 0;
     if (event.measurements === undefined || !isMeasured(pick))
       return fitByArrival(local, event, pick, event.strongMotionStatus !== undefined);

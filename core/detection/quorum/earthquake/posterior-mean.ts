@@ -6,17 +6,17 @@ import { Wavefield } from '../../../seismology/wavefield.ts';
 import type { QuorumRule } from '../../rules/rule.ts';
 import { sourceModelOf } from '../locate.ts';
 import { arrivalToleranceS, eventCentreOf } from '../quorum-event.ts';
-import type { Earthquake } from './earthquake.ts';
+import type { DetectedEarthquake } from './detected-earthquake.ts';
 
 /** Assumed until a magnitude has been estimated. */
 const DEFAULT_MAGNITUDE = 5;
 /** No P wave is faster than this multiple of its speed in the crust, and no pick is this long before it. */
 const WAVEFRONT = { speedFactor: 1.4, marginS: 30 };
 
-export const magnitudeOf = ({ shaking }: Earthquake): number => shaking?.magnitude ?? DEFAULT_MAGNITUDE;
+export const magnitudeOf = ({ shaking }: DetectedEarthquake): number => shaking?.magnitude ?? DEFAULT_MAGNITUDE;
 
 /** Falls back to one point source at the origin if the event has no measured motion or was checkpointed by 0.3.0. */
-export function posteriorOf(event: Earthquake): Posterior {
+export function posteriorOf(event: DetectedEarthquake): Posterior {
   if (event.posterior !== undefined) return event.posterior;
   const point = { x: 0, y: 0, timeS: 0, east: 0, north: 1, aheadM: 0, behindM: 0 };
   const { timeUs = event.members[0]?.onsetUs ?? 0, depthM = 0 } = event.origin ?? {};
@@ -63,7 +63,7 @@ function predictorOf(rule: QuorumRule, posterior: Posterior): Predictor {
  */
 export function posteriorMean(
   rule: QuorumRule,
-  event: Earthquake,
+  event: DetectedEarthquake,
   { position, timeUs }: { readonly position: Position; readonly timeUs: number },
   valueOf: (field: Wavefield, timeS: number) => number,
   limit = NaN,

@@ -1,12 +1,17 @@
 /** Decides when an earthquake is estimated again, and whether it has changed enough for a new version of its alert. */
 import { intensityClass } from '../../../seismology/intensity.ts';
-import { peakIntensity } from '../../../seismology/warned-area.ts';
+import { peakIntensity } from '../../../seismology/estimate-shaking.ts';
 import type { QuorumRule } from '../../rules/rule.ts';
 import { hasMoreVotes, isOutdated, type Revision } from '../publish-event.ts';
 import { eventCentreOf, type EventSummary } from '../quorum-event.ts';
 import { triggeredFraction } from '../triggered-fraction.ts';
 import { independentVoters, type StationNetwork } from '../trigger.ts';
-import { describeEarthquake, severityOfEarthquake, statusOfEarthquake, type Earthquake } from './earthquake.ts';
+import {
+  describeEarthquake,
+  severityOfEarthquake,
+  statusOfEarthquake,
+  type DetectedEarthquake,
+} from './detected-earthquake.ts';
 import { estimateSource } from './estimate-source.ts';
 import { eventsForStatus, isPassing } from './explain.ts';
 import { isShakenBy, withoutMotionOf, withStationMotion } from './measurement.ts';
@@ -22,12 +27,12 @@ const PUBLISH_INTERVAL_US = 1_000_000;
 /** Completes a new earthquake with what its stations have measured so far. */
 export function startEarthquake(
   rule: QuorumRule,
-  found: Omit<Earthquake, 'lastPublished'>,
-  others: readonly Earthquake[],
+  found: Omit<DetectedEarthquake, 'lastPublished'>,
+  others: readonly DetectedEarthquake[],
   network: StationNetwork,
-): Earthquake {
+): DetectedEarthquake {
   const unpublished = { severity: rule.severity, voters: 0, position: eventCentreOf(found) };
-  let event: Earthquake = { ...found, lastPublished: unpublished };
+  let event: DetectedEarthquake = { ...found, lastPublished: unpublished };
   // When the last vote was delayed, the stations' newest reports are from after their strongest shaking.
   for (const station of [...(network.strongest?.values() ?? []), ...(network.moving?.values() ?? [])]) {
     const { position, device, status } = station.trigger;
@@ -49,8 +54,8 @@ export function startEarthquake(
 /** @param atUs time of the change. For a motion report it is by the station's clock, so that replays are repeatable. */
 export function reviseEarthquake(
   rule: QuorumRule,
-  before: Earthquake,
-  active: readonly Earthquake[],
+  before: DetectedEarthquake,
+  active: readonly DetectedEarthquake[],
   network: StationNetwork,
   atUs: number,
 ): Revision {
@@ -77,17 +82,17 @@ export function reviseEarthquake(
 }
 
 /** The end of an event's data. Dated by the server's clock instead, an estimate would hold back the reports of slow links. */
-const measuredUntilUs = ({ shookUs, measurements = [] }: Earthquake, nowUs: number): number =>
+const measuredUntilUs = ({ shookUs, measurements = [] }: DetectedEarthquake, nowUs: number): number =>
   Math.min(nowUs, Math.max(shookUs, ...measurements.map(({ untilUs }) => untilUs)));
 
-function isEstimateDue(event: Earthquake, effort: number, atUs: number): boolean {
+function isEstimateDue(event: DetectedEarthquake, effort: number, atUs: number): boolean {
   const { measurements, estimatedUs = -Infinity, staleness = 0 } = event;
   if (measurements === undefined) return hasMoreVotes(event);
   const intervalUs = Math.min(LONGEST_INTERVAL_US, ESTIMATE_INTERVAL_US / Math.min(1, 2 * effort));
   return (atUs - estimatedUs) * Math.min(1, staleness) >= intervalUs;
 }
 
-function summaryOf(rule: QuorumRule, event: Earthquake): EventSummary {
+function summaryOf(rule: QuorumRule, event: DetectedEarthquake): EventSummary {
   const voters = independentVoters(event.members).length;
   const [severity, status] = [severityOfEarthquake(rule, event), statusOfEarthquake(rule, event)];
   return { severity, status, voters, position: eventCentreOf(event) };

@@ -23,7 +23,7 @@ import {
   type StationNetwork,
   type Trigger,
 } from '../trigger.ts';
-import type { Earthquake } from './earthquake.ts';
+import type { DetectedEarthquake } from './detected-earthquake.ts';
 import { eventsForStatus, hasArrived, isPlausible } from './explain.ts';
 import { withoutMotionOf } from './measurement.ts';
 
@@ -45,10 +45,10 @@ const DEFICIT_PER_M = 1 / 40_000;
 /** Returns a new event (without measurements) if this report completes a strong-motion quorum. */
 export function detectStrongMotionEvent(
   rule: QuorumRule,
-  events: readonly Earthquake[],
+  events: readonly DetectedEarthquake[],
   newest: ShakingStation,
   network: StationNetwork,
-): Pick<Earthquake, 'subject' | 'members' | 'strongMotionStatus'> | undefined {
+): Pick<DetectedEarthquake, 'subject' | 'members' | 'strongMotionStatus'> | undefined {
   const isExplained = ({ trigger: { position, status }, untilUs, recent, strong }: ShakingStation): boolean =>
     eventsForStatus(rule, events, status).some((event) => {
       // An alert covers the spell of strong motion that raised it, however badly it is located.
@@ -87,7 +87,7 @@ export function detectStrongMotionEvent(
 }
 
 /** Whether two sites measured strong motion. Such an event is never cancelled for missing onsets. */
-export function isConfirmedByMotion({ strongMotionStatus, measurements = [] }: Earthquake): boolean {
+export function isConfirmedByMotion({ strongMotionStatus, measurements = [] }: DetectedEarthquake): boolean {
   const strong = measurements.filter(({ isStrong, isFixed }) => isStrong && isFixed);
   return strongMotionStatus !== undefined || independentVoters(strong).length >= MIN_STRONG_MOTION_SITES;
 }

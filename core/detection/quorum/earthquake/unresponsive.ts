@@ -1,11 +1,11 @@
 /** A dead sensor may go on reporting noise. Only an earthquake shows that it does not respond. */
 import { shakingAt } from '../../../seismology/shaking.ts';
-import { maxWarnedDistanceM } from '../../../seismology/warned-area.ts';
+import { maxWarnedDistanceM } from '../../../seismology/estimate-shaking.ts';
 import type { QuorumRule } from '../../rules/rule.ts';
 import type { QuorumState } from '../quorum-state.ts';
 import { isThinned } from '../thinning.ts';
 import type { StationNetwork } from '../trigger.ts';
-import { statusOfEarthquake, type Earthquake } from './earthquake.ts';
+import { statusOfEarthquake, type DetectedEarthquake } from './detected-earthquake.ts';
 
 /** Intensity IV is about ten times the noise of the noisiest usable sensor. */
 const UNMISSABLE_INTENSITY = 4;
@@ -14,7 +14,7 @@ const UNMISSABLE_INTENSITY = 4;
 export function withUnresponsiveStations(
   rule: QuorumRule,
   known: readonly string[] | undefined,
-  event: Earthquake,
+  event: DetectedEarthquake,
   network: StationNetwork,
 ): readonly string[] | undefined {
   const { origin, shaking, members, measurements = [] } = event;

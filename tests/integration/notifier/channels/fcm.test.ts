@@ -5,7 +5,7 @@ import type { PublicEarthquakeView } from '../../../../core/alerts/public-view.t
 import { pointAtBearing } from '../../../../core/geo/position.ts';
 import { EMPTY_HISTORY, extendHistory } from '../../../../core/place-warning/history.ts';
 import { PUBLIC_DRILL_RULE } from '../../../../core/residents/audience.ts';
-import { estimateShaking } from '../../../../core/seismology/warned-area.ts';
+import { estimateShaking } from '../../../../core/seismology/estimate-shaking.ts';
 import { requestsField } from '../../../../services/notifier/channels/fcm/topic-limits.ts';
 import type { OutgoingMessage } from '../../../../services/notifier/messages/message.ts';
 import { fcmError, FcmModel, fcmProvider, keyFileOf, publicEarthquakeAt } from '../../../support/channels/fcm.ts';

@@ -19,7 +19,7 @@ import {
 import { isNewerVersion } from '../../../../core/alerts/newer-version.ts';
 import { earthquakeOfTransition, purposeOf } from '../../../../core/place-warning/earthquake.ts';
 import { EMPTY_HISTORY } from '../../../../core/place-warning/history.ts';
-import { estimateShaking } from '../../../../core/seismology/warned-area.ts';
+import { estimateShaking } from '../../../../core/seismology/estimate-shaking.ts';
 import { at, DRILL, FALSE_ALARM, HOME, publish } from '../../../support/place-warning.ts';
 
 const RULE = { within_m: 1, wave: { fast_m_s: 6500, slow_m_s: 3700 } };

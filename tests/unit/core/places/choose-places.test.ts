@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { toApiNearbyPlace, findWarnedPlaces } from '../../../../control/alerting/places/alert-places.ts';
 import type { ShakingEstimate } from '../../../../core/seismology/shaking.ts';
-import { estimateShaking } from '../../../../core/seismology/warned-area.ts';
+import { estimateShaking } from '../../../../core/seismology/estimate-shaking.ts';
 import { shakingOfMagnitude } from '../../../../testbed/alerts/shaking.ts';
 import { shakingOfSites } from '../../../support/shaking-of-sites.ts';
 

@@ -12,7 +12,7 @@ import {
   PUBLIC_DRILL_RULE,
   type PublicPageMode,
 } from '../../../../core/residents/audience.ts';
-import { estimateShaking } from '../../../../core/seismology/warned-area.ts';
+import { estimateShaking } from '../../../../core/seismology/estimate-shaking.ts';
 import { sendFailure, type Sent } from '../../../../platform/sending/sent.ts';
 import { encryptWebPush } from '../../../../platform/sending/web/web-push-encryption.ts';
 import { PreparedSecrets } from '../../../../services/notifier/residents/prepared-secrets.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { peakIntensity } from '../../../../../core/seismology/warned-area.ts';
+import { peakIntensity } from '../../../../../core/seismology/estimate-shaking.ts';
 import { sumVectors } from '../../../../../firmware-sim/scenarios/field/disturbance.ts';
 import {
   alertsOf,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Earthquake } from '../../../../../core/detection/quorum/earthquake/earthquake.ts';
+import type { DetectedEarthquake } from '../../../../../core/detection/quorum/earthquake/detected-earthquake.ts';
 import { isRedundant } from '../../../../../core/detection/quorum/thinning.ts';
 import { advanceQuorum, associateTrigger } from '../../../../support/quorum-course.ts';
 import { shakingOfMagnitude } from '../../../../../testbed/alerts/shaking.ts';
@@ -16,7 +16,7 @@ import {
 
 const CENTRE = { lat: 47.05, lon: 19.07 };
 
-const eventOf = (devices: readonly TestDevice[]): Earthquake => ({
+const eventOf = (devices: readonly TestDevice[]): DetectedEarthquake => ({
   subject: '1-0',
   locatedFrom: devices.length,
   raisedUs: START_US,

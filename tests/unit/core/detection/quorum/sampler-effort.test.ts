@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Earthquake } from '../../../../../core/detection/quorum/earthquake/earthquake.ts';
+import type { DetectedEarthquake } from '../../../../../core/detection/quorum/earthquake/detected-earthquake.ts';
 import { samplerEffort } from '../../../../../core/detection/quorum/earthquake/sampler-effort.ts';
 
 /** The effort for each of some earthquakes, by their ages in seconds. */
 function effortsOf(...agesS: readonly number[]): number[] {
-  const all = agesS.map((ageS) => ({ raisedUs: -ageS * 1e6 }) as Earthquake);
+  const all = agesS.map((ageS) => ({ raisedUs: -ageS * 1e6 }) as DetectedEarthquake);
   return all.map((one) =>
     samplerEffort(
       one.raisedUs,

@@ -11,7 +11,7 @@ import type { PeakGroundMotion } from '../../../seismology/motion.ts';
 import type { ShakingEstimate } from '../../../seismology/shaking.ts';
 import type { Posterior } from '../../../seismology/source.ts';
 import { MIN_STRONG_MOTION_SITES } from '../../../seismology/strong-motion.ts';
-import { maxWarnedDistanceM } from '../../../seismology/warned-area.ts';
+import { maxWarnedDistanceM } from '../../../seismology/estimate-shaking.ts';
 import type { QuorumRule } from '../../rules/rule.ts';
 import { entryOf } from '../by-device.ts';
 import {
@@ -25,7 +25,7 @@ import {
 import { independentVoters, type Trigger } from '../trigger.ts';
 
 /** Its fields are part of the checkpoint format. */
-export interface Earthquake extends QuorumEvent {
+export interface DetectedEarthquake extends QuorumEvent {
   /** Present once stations have measured the motion. */
   readonly posterior?: Posterior | undefined;
   /** Set if strong motion raised the event: the status on which two of those sites agree. */
@@ -66,18 +66,18 @@ export interface StationMeasurement extends Pick<Trigger, 'device' | 'site' | 'o
 /** Shaking continues for this long after the S wave has arrived. */
 const AFTER_S_WAVE_S = 10;
 
-export const measurementOf = ({ measurements }: Earthquake, device: string): StationMeasurement | undefined =>
+export const measurementOf = ({ measurements }: DetectedEarthquake, device: string): StationMeasurement | undefined =>
   measurements && entryOf(measurements, device);
 
 /** When the S wave has passed the farthest warned place, Unix microseconds; 0 without an origin. */
-export function shakingEndsUs({ origin, shaking }: Earthquake): number {
+export function shakingEndsUs({ origin, shaking }: DetectedEarthquake): number {
   if (origin === undefined || shaking === undefined) return 0;
   const travelS = travelTimeS(maxWarnedDistanceM(shaking, origin.position), origin.depthM, shaking.s_wave_m_s);
   return origin.timeUs + (travelS + AFTER_S_WAVE_S) * 1e6;
 }
 
 /** Severity by expected intensity if the rule has intensity levels, otherwise by peak. It never decreases. */
-export function severityOfEarthquake(rule: QuorumRule, event: Earthquake): Severity {
+export function severityOfEarthquake(rule: QuorumRule, event: DetectedEarthquake): Severity {
   const { members, shaking, lastPublished, severityIntensity: intensity = 0 } = event;
   const levels = rule.intensity_levels?.toSorted((a, b) => b.intensity - a.intensity);
   const severity =
@@ -91,7 +91,7 @@ export function severityOfEarthquake(rule: QuorumRule, event: Earthquake): Sever
 /** The status on which `k` votes or two strong-motion sites agree, capped by the rule's status. */
 export function statusOfEarthquake(
   rule: QuorumRule,
-  { members, strongMotionStatus = 'Test' }: Pick<Earthquake, 'members' | 'strongMotionStatus'>,
+  { members, strongMotionStatus = 'Test' }: Pick<DetectedEarthquake, 'members' | 'strongMotionStatus'>,
 ): CapStatus {
   const status = mostSeriousStatusWithQuorum([statusOfVotes(rule, members), strongMotionStatus], 1);
   return leastSeriousStatus(rule.status, status);
@@ -99,7 +99,7 @@ export function statusOfEarthquake(
 
 export function describeEarthquake(
   rule: QuorumRule,
-  event: Earthquake,
+  event: DetectedEarthquake,
   kind: QuorumTransition['kind'],
   fraction: number,
 ): QuorumTransition {

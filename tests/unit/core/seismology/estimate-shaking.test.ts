@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { LocalPlaneProjection } from '../../../../core/geo/local-plane.ts';
 import { intensityAt, type ShakingEstimate } from '../../../../core/seismology/shaking.ts';
-import { estimateShaking } from '../../../../core/seismology/warned-area.ts';
+import { estimateShaking } from '../../../../core/seismology/estimate-shaking.ts';
 
 test('however the estimate moves, no place falls back to a lower class, and the alert stays small', () => {
   const plane = new LocalPlaneProjection({ lat: 16, lon: -98 });
