@@ -18,6 +18,11 @@ export type PausedAlert = z.infer<typeof pausedAlertSchema>;
 
 type Acknowledgement = Pick<PausedAlert, 'acknowledged_by' | 'acknowledged_until_us'>;
 
+export function acknowledgementFields(by: string | undefined, untilUs: number | undefined): Acknowledgement {
+  if (by === undefined) return {};
+  return { acknowledged_by: by, ...(untilUs !== undefined && { acknowledged_until_us: untilUs }) };
+}
+
 /** The acknowledgement that a new alert keeps from an earlier one. A higher severity needs a new one. */
 export function inheritAcknowledgement(
   earlier: Acknowledgement & Pick<PausedAlert, 'severity'>,

@@ -9,20 +9,13 @@ import type { TransitionAuditContext, Transition } from '../../../contracts/aler
 import { redisChannels, redisKeys, type FencingScope } from '../../../contracts/redis/redis-keys.ts';
 import {
   decideOperatorTransition,
-  decideTransition,
   eventTimeUsOf,
   type AlertState,
   type ReadingLogPosition,
   type NextTransition,
 } from '../../../core/alerts/alert-state.ts';
-import {
-  asContinuation,
-  inheritAcknowledgement,
-  pausedAlertSchema,
-  type PausedAlert,
-} from '../../../core/alerts/continuation.ts';
-import { accumulateEvidence } from '../../../core/alerts/warned-area.ts';
-import { isSeverityAtLeast } from '../../../core/notifications/route-match.ts';
+import { acknowledgementFields, type PausedAlert } from '../../../core/alerts/continuation.ts';
+import { decideDetectedTransition, type DetectedTransition } from '../../../core/alerts/decide-detected.ts';
 import { RedisCallBatcher } from '../call-batcher.ts';
 import { databaseScopedChannel } from '../scoped-channel.ts';
 import { defineLuaScript, type RedisScript } from '../script.ts';
@@ -31,15 +24,9 @@ import { waitForDurability, type DurabilityRequirement } from '../wait-for-durab
 import { evictOldest } from '../../../core/memory/evict-oldest.ts';
 
 /** A transition requested by a rule. The log assigns the alert id and version. */
-export interface TransitionRequest {
-  readonly cause: ReadingLogPosition;
-  readonly transition: Omit<Transition, 'alert_id' | 'version' | 'decided_us'>;
+export interface TransitionRequest extends DetectedTransition<Omit<Transition, 'alert_id' | 'version' | 'decided_us'>> {
   /** Redis refuses the transition after this time by its own clock, in Unix milliseconds. */
   readonly deadlineMs?: number | undefined;
-  /** The subject names one event, not a device whose condition can recur. */
-  readonly isSingleEvent?: boolean;
-  /** Maintenance cancels the alert, or its end raises it again. */
-  readonly isByMaintenance?: boolean;
 }
 
 /** A lease and its fencing token, which authorise writes. */
@@ -209,54 +196,13 @@ export class AlertLog {
    * Returns the published transition, or undefined if it does not apply to the alert's current state. Rejects with a
    * StaleFencingTokenError if a newer token has taken over.
    */
-  async append(
-    { cause, transition: given, deadlineMs, isSingleEvent, isByMaintenance }: TransitionRequest,
-    fence: LeaseFence,
-  ): Promise<Transition | undefined> {
+  async append(request: TransitionRequest, fence: LeaseFence): Promise<Transition | undefined> {
+    const { transition: given, deadlineMs } = request;
     const field = `${given.rule}|${given.subject}`;
     const replaces = given.kind === 'raised' ? given.evidence.replaces : undefined;
     const replaced = replaces === undefined ? undefined : await this.#readIfActive(`${replaces}|${given.subject}`);
-    const decide: Decide = (state, record, nowUs) => {
-      // An alert that an operator cancelled is raised again as a new alert if its severity increases.
-      const exceedsCancelled =
-        state?.cancelled === true &&
-        given.kind === 'updated' &&
-        !isSeverityAtLeast(state.cancelledSeverity ?? record?.transition.severity ?? 'Extreme', given.severity);
-      // After an outage, the complete replay of an event can outlast the provisional one that has cleared its alert.
-      const cleared = isSingleEvent === true && record?.transition.kind === 'cleared' ? record.transition : undefined;
-      if (cleared !== undefined && isSeverityAtLeast(cleared.severity, given.severity)) return undefined;
-      const exceedsCleared = cleared !== undefined && given.kind === 'updated';
-      const transition = exceedsCancelled || exceedsCleared ? { ...given, kind: 'raised' as const } : given;
-      const next = decideTransition(transition, state, transition.kind, cause);
-      const before = transition.kind === 'raised' ? undefined : record?.transition;
-      // A higher severity needs a new acknowledgement.
-      const isWorse =
-        transition.kind === 'updated' && !isSeverityAtLeast(before?.severity ?? 'Extreme', transition.severity);
-      const last = isWorse ? undefined : before;
-      const evidence = accumulateEvidence(
-        transition,
-        before?.evidence,
-        nowUs,
-        exceedsCancelled ? state.alertId : undefined,
-      );
-      const keepsSeverity =
-        before?.evidence.shaking !== undefined && isSeverityAtLeast(before.severity, transition.severity);
-      const severity = keepsSeverity ? before.severity : transition.severity;
-      const acknowledgement =
-        replaced === undefined
-          ? acknowledgementFields(last?.acknowledged_by, last?.acknowledged_until_us)
-          : inheritAcknowledgement(replaced, severity, nowUs);
-      // Triggers have the zones of their time, and a quorum may have gained others since.
-      const zones =
-        given.rule_kind === 'quorum' ? [...new Set([...given.zones, ...(before?.zones ?? [])])].sort() : given.zones;
-      if (next === undefined) return undefined;
-      const continues = before?.evidence.continues;
-      const decided = { ...transition, severity, evidence: continues ? { ...evidence, continues } : evidence, zones };
-      if (isByMaintenance === true && transition.kind === 'raised' && state?.paused !== undefined)
-        return { next, transition: asContinuation(decided, state.paused, nowUs) };
-      const paused = isByMaintenance === true && before !== undefined ? pausedAlertSchema.parse(before) : undefined;
-      return { next: { ...next, state: { ...next.state, paused } }, transition: { ...decided, ...acknowledgement } };
-    };
+    const decide: Decide = (state, record, nowUs) =>
+      decideDetectedTransition(request, { state, last: record?.transition, replaced }, nowUs);
     return await this.#write(field, fence, decide, { guess: this.#cache.get(field) ?? NEVER_RAISED, deadlineMs });
   }
 
@@ -399,12 +345,4 @@ export class AlertLog {
     if (this.#cursor === cursor) this.#cursor = undefined;
     return true;
   }
-}
-
-function acknowledgementFields(
-  by: string | undefined,
-  until: number | undefined,
-): Pick<Transition, 'acknowledged_by' | 'acknowledged_until_us'> {
-  if (by === undefined) return {};
-  return { acknowledged_by: by, ...(until !== undefined && { acknowledged_until_us: until }) };
 }
