@@ -35,7 +35,7 @@ export const TEST_GROUPS: readonly TestGroup[] = [
     suite: 'release',
     load: 'servers',
     paths:
-      /^integration\/(clients\/package|scripts\/(install-modules|unpack-programs)|deploy\/(install|kubernetes|systemd|upstream-binding|tools-of-others|workflows))\./,
+      /^integration\/(clients\/package|scripts\/(install-modules|unpack-programs)|deploy\/(grafana-variables|install|kubernetes|systemd|upstream-binding|tools-of-others|workflows))\./,
   },
   {
     name: 'other stores',
