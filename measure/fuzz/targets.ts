@@ -5,6 +5,7 @@ import { coseTarget, jwsTarget } from './targets/envelopes.ts';
 import { headersTarget, mediaTypeTarget } from './targets/headers.ts';
 import { httpSignatureTarget } from './targets/http-signature.ts';
 import { addressTarget, identifierTarget, mqttTopicTarget, publicKeyTarget } from './targets/identifiers.ts';
+import { lineProtocolTarget } from './targets/line-protocol.ts';
 import { streamEntryTarget, registryRequestTarget } from './targets/registry.ts';
 import { senmlEquivalenceTarget, senmlCborTarget, senmlJsonTarget } from './targets/senml.ts';
 import { structuredFieldsTarget } from './targets/structured-fields.ts';
@@ -27,4 +28,5 @@ export const FUZZ_TARGETS: readonly FuzzTarget[] = [
   registryRequestTarget,
   streamEntryTarget,
   chunkCodecTarget,
+  lineProtocolTarget,
 ];

@@ -15,6 +15,7 @@ const { buildah, mmdebstrap, iproute, netcat, socat, systemd } = systemPackages;
 /** Only root can build and run the image, and boot systemd in a container. */
 const IMAGE_TOOLS = process.getuid?.() === 0 ? [buildah, mmdebstrap, iproute, netcat, socat, systemd] : [];
 const ARDUINO_TOOLS = [systemPackages.arduino, systemPackages.unzip];
+const SENDER_TOOLS = [systemPackages.curl, systemPackages.influxdb, systemPackages.influxdbPython];
 const { firefox, webkit, xvfb } = systemPackages;
 /** Their test is skipped without them, so do not require them of non-root users. */
 const OTHER_BROWSERS = process.getuid?.() === 0 ? [firefox, webkit, xvfb] : [];
@@ -66,7 +67,7 @@ export const COMMANDS = {
   'prepare-full-tests': { built: true, packages: TEST_TOOLS },
   'prepare-release-tests': {
     built: true,
-    packages: [...TEST_TOOLS, ...IMAGE_TOOLS, ...OTHER_BROWSERS, ...ARDUINO_TOOLS],
+    packages: [...TEST_TOOLS, ...IMAGE_TOOLS, ...OTHER_BROWSERS, ...ARDUINO_TOOLS, ...SENDER_TOOLS],
   },
   check: {
     built: false,

@@ -69,6 +69,13 @@ export const systemPackages = {
   webkit: { title: 'WebKitGTK', debian: 'webkit2gtk-driver', isPresent: () => hasProgram('WebKitWebDriver') },
   xvfb: { title: 'Xvfb', debian: 'xvfb', isPresent: () => hasProgram('Xvfb') },
   rtl433: { title: 'rtl_433', debian: 'rtl-433', isPresent: () => hasProgram('rtl_433') },
+  curl: { title: 'curl', debian: 'curl', isPresent: () => hasProgram('curl') },
+  influxdb: { title: 'InfluxDB', debian: 'influxdb', isPresent: () => hasProgram('influxd') },
+  influxdbPython: {
+    title: "InfluxDB's Python client",
+    debian: 'python3-influxdb',
+    isPresent: () => existsSync('/usr/lib/python3/dist-packages/influxdb'),
+  },
   nginx: { title: 'nginx', debian: 'nginx', isPresent: () => hasProgram('nginx') },
   buildah: { title: 'Buildah', debian: 'buildah', isPresent: () => hasProgram('buildah') },
   mmdebstrap: { title: 'mmdebstrap', debian: 'mmdebstrap', isPresent: () => hasProgram('mmdebstrap') },

@@ -28,6 +28,8 @@ export const TEST_GROUPS: readonly TestGroup[] = [
   { name: 'image', suite: 'release', load: 'platform', paths: /^integration\/image\// },
   { name: 'other servers', suite: 'release', load: 'platform', paths: /^e2e\/(other-servers|obspy)\./ },
   { name: 'systemd', suite: 'release', load: 'platform', paths: /^e2e\/systemd\./ },
+  { name: 'plain senders', suite: 'release', load: 'platform', paths: /^e2e\/plain-senders\./ },
+  { name: 'InfluxDB', suite: 'release', load: 'servers', paths: /^integration\/gateway\/influxdb\./ },
   { name: 'ntfy', suite: 'release', load: 'servers', paths: /^integration\/notifier\/channels\/ntfy\./ },
   { name: 'other browsers', suite: 'release', load: 'browser', paths: /^integration\/console\/other-browsers\./ },
   {
