@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { InfluxDB, Point } from '@influxdata/influxdb-client';
+import { InfluxDB, Point, setLogger } from '@influxdata/influxdb-client';
 import { Redis } from 'ioredis';
 import { readRules } from '../../cli/rules-file.ts';
 import { createLogger } from '../../platform/log/logger.ts';
@@ -63,10 +63,13 @@ test("curl, mosquitto_pub and InfluxDB's clients are discovered, adopted and ale
     'home',
     ['--mqtt', broker.url, '--webhook-port', port, '--webhook-secret-file', join(folder, 'secret')],
   );
+  const logger = setLogger({ error: () => undefined, warn: () => undefined });
+  using _logger = { [Symbol.dispose]: () => void setLogger(logger) };
   const influx = new InfluxDB({ url, token: SECRET });
 
   const sendAll = async (temperature: number): Promise<void> => {
     const json = JSON.stringify({ temperature });
+    await fetch(`${url}/sensors/fahrenheit?p=${SECRET}`, { method: 'POST', body: '{"temperature": 50}' });
     await run('curl', ['-fsS', '-H', `Authorization: Bearer ${SECRET}`, '-d', json, `${url}/sensors/curl`]);
     await run('mosquitto_pub', ['-L', `${broker.url}/sensors/mosquitto`, '-m', json]);
     await run('/usr/bin/python3', ['-c', PYTHON_SENDER, port, SECRET, String(temperature)]);
@@ -75,8 +78,12 @@ test("curl, mosquitto_pub and InfluxDB's clients are discovered, adopted and ale
     await writer.close();
   };
   const senders = ['curl', 'javascript', 'mosquitto', 'python'];
+  // The sender in °F must not alert, even by the value that was taken as °C before its adoption.
   await site.adopt(
-    senders.map((sensor) => ({ sensor })),
+    [
+      ...senders.map((sensor) => ({ sensor })),
+      { sensor: 'fahrenheit', fields: { temperature: ['temperature', 'degF'] } },
+    ],
     () => sendAll(4),
   );
   await sendAll(31.5);

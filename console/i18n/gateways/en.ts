@@ -89,6 +89,8 @@ export const en = {
   renameHint: 'Rules find metrics by name. Enter a new name, or leave it empty to keep the sensor’s own.',
   mappingHint:
     'Give each field that you want a metric name and a SenML unit, such as temperature and Cel. For a state in unusual words, enter them as the unit: on=Water Leak,off=Dry.',
+  plainHint:
+    'Numbers and on/off values are stored without a mapping, and a field named temperature is taken as °C. To change that, give a field a metric name and a unit, such as temperature and degF.',
   metricOf: (field: string) => `Metric for ${field}`,
   unitOf: (field: string) => `Unit of ${field}`,
   metric: 'Metric',

@@ -40,6 +40,10 @@ const COMMON_METRICS = [
 ];
 const COMMON_UNITS = ['Cel', '%RH', '%', 'V', 'mV', 'Pa', 'hPa', 'm', 'mm', 'lx', 'ppm', 'W'];
 
+/** Its fields are read without a mapping. The gateway lists them only so that one can be set. */
+export const isPlainSender = (heard: DiscoveredSensor | undefined): boolean =>
+  heard?.source === 'flat-json' || heard?.source === 'line-protocol';
+
 export function AdoptDialog({ row: { sensor, name, heard, adoption }, onSubmit, onClose }: AdoptDialogProps) {
   const t = gatewayTexts.value;
   const resumes = adoption === undefined ? (heard?.resumes ?? undefined) : undefined;
@@ -48,6 +52,7 @@ export function AdoptDialog({ row: { sensor, name, heard, adoption }, onSubmit, 
   const canRename = heard?.suggested_names !== undefined;
   // The raw fields of such a sensor have a colon, which a metric name cannot.
   const isRename = (field: string): boolean => canRename && !field.includes(':');
+  const mappingHint = isPlainSender(heard) ? t.plainHint : t.mappingHint;
   const suggested = new Map(Object.entries(heard?.suggested_names ?? {}));
   const samples = new Map([
     ...(canRename ? heard.values : []).map(
@@ -117,9 +122,7 @@ export function AdoptDialog({ row: { sensor, name, heard, adoption }, onSubmit, 
       {fields.length > 0 && (
         <>
           <p class="small">
-            {[fields.some(isRename) && t.renameHint, !fields.every(isRename) && t.mappingHint]
-              .filter(Boolean)
-              .join(' ')}
+            {[fields.some(isRename) && t.renameHint, !fields.every(isRename) && mappingHint].filter(Boolean).join(' ')}
           </p>
           <div class="mapping">
             {fields.map((field, index) => (

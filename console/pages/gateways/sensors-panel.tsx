@@ -7,7 +7,7 @@ import { EmptyState } from '../../components/async-content.tsx';
 import { Panel, Table } from '../../components/layout.tsx';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { isThermometer, LimitsDialog, type Probe } from '../device/limits-dialog.tsx';
-import { AdoptDialog, type AdoptSettings, type SensorRow } from './adopt-dialog.tsx';
+import { AdoptDialog, isPlainSender, type AdoptSettings, type SensorRow } from './adopt-dialog.tsx';
 import { formatValue, TimeAgo, ValueList } from './gateway-status.tsx';
 import { AdoptStations, StationStatus } from './stations.tsx';
 
@@ -93,13 +93,10 @@ export function SensorsPanel({ gateway, matches, changed }: SensorsPanelProps) {
   );
 }
 
-/** The fields of these sources are read without a mapping. They are listed only so that one can be set. */
-const PLAIN_SOURCES = new Set(['flat-json', 'line-protocol']);
-
 function SensorCells({ sensor, name, heard, adoption }: SensorRow) {
   const t = gatewayTexts.value;
   const { values = [], last_seen: lastSeen = null } = heard ?? {};
-  const isRead = PLAIN_SOURCES.has(heard?.source ?? '') && values.length > 0;
+  const isRead = isPlainSender(heard) && values.length > 0;
   const fields = isRead ? [] : (heard?.fields ?? []);
   const details = [
     name !== sensor && sensor,

@@ -5,13 +5,6 @@ import { parseJson } from './json-fields.ts';
 import { createMessageDecoder } from './message-decoder.ts';
 import { isShellyField } from './shelly.ts';
 
-const PRESET_SOURCES: ReadonlySet<DecodeResult['source']> = new Set([
-  'things-stack',
-  'chirpstack',
-  'rtl_433',
-  'line-protocol',
-]);
-
 const configuredSchema = z.object({
   device: z.string().min(1).optional(),
   model: z.string().optional(),
@@ -83,7 +76,8 @@ function withConfigured(
   if (fields === undefined) return settings;
   const { source, devices } = createMessageDecoder().decode(message);
   const isShelly = source === 'shelly' && Object.keys(fields).every(isShellyField);
-  if (isShelly || PRESET_SOURCES.has(source))
+  const isLines = source === 'line-protocol' && devices.length > 0;
+  if (isShelly || isLines || source === 'things-stack' || source === 'chirpstack' || source === 'rtl_433')
     return { ...settings, fields: { ...settings.fields, ...Object.fromEntries(devices.map((id) => [id, fields])) } };
   const address = topic ?? path.split('?')[0] ?? '';
   const others = settings.mappings?.filter((each) => each.topic !== address) ?? [];

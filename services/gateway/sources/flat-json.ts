@@ -13,7 +13,8 @@ const TIME_FIELD = /^(?:time|timestamp|ts)$/i;
 const IDENTITY_FIELD = /^(?:id|device|device_id)$/i;
 /** A time before 2001 is an uptime, or comes from a clock that was never set. */
 const MIN_TIME_S = 1e9;
-const NOT_AN_OBJECT = 'The payload is not a JSON object. Send one such as {"temperature": 21.5}, with double quotes.';
+const NOT_AN_OBJECT =
+  'The payload is not a JSON object. Send one such as {"temperature": 21.5}: with double quotes, and without comments or a trailing comma.';
 
 export const decodeFlatJson: Source = (message, context) => {
   const hardwareId = TOPIC.exec(message.topic)?.[1] ?? unescape(FLAT_JSON_PATH.exec(message.path)?.[1] ?? '');

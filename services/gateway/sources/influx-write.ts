@@ -9,8 +9,10 @@ import { dropMessage, quote, type Source, type SourceContext, type SourceResult,
 
 const SOURCE = 'line-protocol';
 const DEVICE_TAGS = ['device', 'host', 'entity_id'];
-/** Bounds the time for which one request keeps the gateway busy. A bad line counts as one value. */
-const MAX_VALUES = 200_000;
+/** These bound the time for which one request keeps the gateway busy. */
+const MAX_LINES = 20_000;
+const MAX_VALUES = 100_000;
+const TOO_LARGE = `A request has at most ${MAX_LINES} lines and ${MAX_VALUES} values. Send smaller batches.`;
 const MAX_NAMED_LINES = 5;
 const MAX_FIELD_LENGTH = 100;
 /** Bounds the text that is repeated in the name of each of a line's fields. */
@@ -35,9 +37,9 @@ export const decodeInfluxWrite: Source = ({ path, text, at }, context) => {
   let badLines = 0;
   let values = 0;
   for (const parsed of parseLines(text, nsPerUnit)) {
-    values += 'point' in parsed ? parsed.point.fields.size : 1;
-    if (values > MAX_VALUES)
-      return dropMessage(SOURCE, 'too_large', `A request has at most ${MAX_VALUES} values. Send smaller batches.`);
+    if ('point' in parsed) values += parsed.point.fields.size;
+    if (points.length + badLines >= MAX_LINES || values > MAX_VALUES)
+      return dropMessage(SOURCE, 'too_large', TOO_LARGE);
     const point = 'point' in parsed ? toDevicePoint(parsed.point) : parsed.error;
     if (typeof point !== 'string') points.push(point);
     else if ((badLines += 1) <= MAX_NAMED_LINES)

@@ -95,7 +95,7 @@ function readPoint(scanner: Scanner, nsPerUnit: bigint): Point | string {
   const timeNs = BigInt(timestamp) * nsPerUnit;
   if (!isInt64(timeNs)) return `the timestamp ${timestamp} is out of range. Check the parameter "precision"`;
   scanner.skipBlanks();
-  if (!scanner.isAtLineEnd()) return 'text follows the timestamp';
+  if (!scanner.isAtLineEnd()) return 'text follows the timestamp. End each line with a line feed';
   return { measurement, tags, fields, time: Number(timeNs / 1000n) / 1e6 };
 }
 

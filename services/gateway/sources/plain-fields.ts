@@ -49,6 +49,7 @@ export function readPlainFields(
 }
 
 /** A text in place of a quantity is a fault of the sensor. Other texts, such as a firmware version, are no readings. */
-function isMeantAsReading({ value, unit }: PlainField): boolean {
-  return unit !== undefined || parseScalar(value) !== 'text' || parseStateWord(value) !== undefined;
+function isMeantAsReading({ metric, unit, value }: PlainField): boolean {
+  const isQuantity = unit !== undefined || USUAL_METRIC.test(metric);
+  return isQuantity || parseScalar(value) !== 'text' || parseStateWord(value) !== undefined;
 }
