@@ -49,6 +49,7 @@ export class CaptureReplay {
       payload: line.payload,
       retained: line.retained ?? false,
       isBacklog: line.kept ?? false,
+      infersBacklog: typeof line.kept !== 'boolean',
       from: line.from ?? undefined,
     };
     if (line.configured) {

@@ -48,6 +48,8 @@ export interface SourceMessage {
   readonly retained?: boolean | undefined;
   /** The message may have waited in a broker, so its arrival says nothing about its age. */
   readonly isBacklog?: boolean | undefined;
+  /** For a capture that does not say so: the message is a backlog if its sensor's trusted clock shows it. */
+  readonly infersBacklog?: boolean;
   /** Sender's IP address, without a port. */
   readonly from?: string | undefined;
 }

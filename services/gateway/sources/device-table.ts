@@ -11,7 +11,7 @@ import {
 } from './decoder.ts';
 import { fingerprint, toDeviceId, toMetricName } from './names.ts';
 import type { TemperatureTrend } from './plausibility.ts';
-import { findClockOffset } from './sensor-clock.ts';
+import { dateKeptValue, findClockOffset } from './sensor-clock.ts';
 import { truncate, withLabelInName, type DeviceReport, type SourceValue } from './source.ts';
 import { ValueHistory } from './value-history.ts';
 
@@ -191,6 +191,13 @@ export class DeviceTable {
         sourceUnit,
       })),
     }));
+  }
+
+  /** Whether the sensor's clock is trusted, and dates the report well before its arrival. */
+  isDelayed({ hardwareId, sensorTime }: DeviceReport, arrival: number): boolean {
+    const offsetS = this.find(this.idOf(hardwareId))?.clockOffsetS;
+    if (sensorTime === undefined || offsetS === undefined) return false;
+    return dateKeptValue(sensorTime, offsetS, { after: this.promptAt, arrival }) !== undefined;
   }
 
   #checkClock(device: DeviceState, { sensorTime }: DeviceReport, message: SourceMessage): void {

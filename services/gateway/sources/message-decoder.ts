@@ -93,7 +93,7 @@ class SourceRouter implements MessageDecoder {
     const json = (): unknown => (parsed ??= { value: parseJson(text) }).value;
     try {
       const result = this.#route({ at, topic, path, from, text, json });
-      if (result !== undefined) return this.#normalize(message, result);
+      if (result !== undefined) return this.#normalize(this.#withInferredBacklog(message, result), result);
     } catch (error) {
       // A decoder's fault must not stop the other sensors.
       return unrouted('malformed', truncate(`The decoder failed: ${String(error)}`, MAX_REASON_LENGTH));
@@ -190,6 +190,11 @@ class SourceRouter implements MessageDecoder {
     }
     const advice = 'Set "homeassistant: enabled: true" in its configuration.yaml; discovery is off by default.';
     return dropMessage('home-assistant', 'discovery_off', `Zigbee2MQTT has announced no sensors. ${advice}`);
+  }
+
+  #withInferredBacklog(message: SourceMessage, { reports }: SourceResult): SourceMessage {
+    if (message.infersBacklog !== true) return message;
+    return { ...message, isBacklog: reports.some((report) => this.#table.isDelayed(report, message.at)) };
   }
 
   #normalize(message: SourceMessage, { source, reports, dropped: early }: SourceResult): DecodeResult {

@@ -61,13 +61,16 @@ test('a capture shows the own time of kept messages of each format, and a copy i
     ['tele/a/SENSOR', (clockS: number) => ({ Time: utc(clockS), DS18B20: { Id: '01', Temperature: 4 } })],
     ['rtl_433/events', (clockS: number) => ({ time: local(clockS - HOUR).replace('T', ' '), model: 'A', humidity: 4 })],
   ] as const) {
-    const replay = new CaptureReplay();
-    const decode = (atS: number, clockS: number, kept: boolean) => {
-      const payload = JSON.stringify(body(clockS));
-      const result = replay.decodeLine(JSON.stringify({ at: START_S + atS, topic, payload, kept }));
-      return typeof result === 'string' ? result : result.readings.map(({ time }) => time - START_S);
-    };
-    assert.deepEqual([decode(0, 0, false), decode(HOUR, 60, true), decode(HOUR, 60, true)], [[0], [60], []], topic);
+    // A capture need not say which messages were kept.
+    for (const mark of [true, undefined]) {
+      const replay = new CaptureReplay();
+      const decode = (atS: number, clockS: number, kept?: boolean) => {
+        const payload = JSON.stringify(body(clockS));
+        const result = replay.decodeLine(JSON.stringify({ at: START_S + atS, topic, payload, kept }));
+        return typeof result === 'string' ? result : result.readings.map(({ time }) => time - START_S);
+      };
+      assert.deepEqual([decode(0, 0), decode(HOUR, 60, mark), decode(HOUR, 60, mark)], [[0], [60], []], topic);
+    }
   }
 });
 
