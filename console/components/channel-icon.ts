@@ -1,16 +1,6 @@
-import type { ChannelType } from '../../contracts/operations/channels.ts';
 import type { IconName } from './icon.tsx';
 
-const ICONS: Readonly<Record<ChannelType, IconName>> = {
-  email: 'mail',
-  webhook: 'hook',
-  push: 'push',
-  telegram: 'push',
-  pushover: 'push',
-  pagerduty: 'hook',
-  twilio: 'push',
-  fcm: 'push',
-  mqtt: 'hook',
-};
+const ICONS = { email: 'mail', webhook: 'hook', push: 'push' } as const satisfies Record<string, IconName>;
 
-export const channelIcon = (kind: ChannelType): IconName => ICONS[kind];
+/** For deliveries and drills, where every other channel type counts as `webhook`. */
+export const channelIcon = (kind: keyof typeof ICONS): IconName => ICONS[kind];

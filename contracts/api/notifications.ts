@@ -1,7 +1,6 @@
 import { z } from 'zod';
 import { emailSchema } from '../operations/account.ts';
-import { WEBHOOK_PRESETS } from '../operations/channel-types/webhook.ts';
-import { CHANNEL_TYPES, newChannelSchema } from '../operations/channels.ts';
+import { CHANNEL_TYPES, newChannelSchema, readableChannelFields } from '../operations/channels.ts';
 import { notificationRouteSchema } from '../operations/routes.ts';
 import { capStatusSchema, severitySchema, transitionKindSchema } from '../../core/alerts/alert.ts';
 import { timestampSchema, namedRefSchema, pageSchemaOf, pageQuerySchema } from './common.ts';
@@ -10,6 +9,27 @@ import { timestampSchema, namedRefSchema, pageSchemaOf, pageQuerySchema } from '
 
 /** Channel kind in deliveries and drills, where every type that calls an HTTP API counts as `webhook`. */
 export const channelKindSchema = z.enum(['email', 'webhook', 'push']);
+
+/** Secrets and addresses are reported only as present or absent. A field that is null is left out. */
+const channelSettingsSchema = z
+  .object(readableChannelFields)
+  .extend({
+    /** Null for a mail server without a login. */
+    user: z.string().nullable(),
+    /** Open to languages that a later release adds. */
+    language: z.string(),
+    /** Number of fixed recipients. */
+    recipients: z.int(),
+    /** Fixed recipients; only for admins who manage the channel. */
+    to: z.array(z.string()),
+    has_password: z.boolean(),
+    has_token: z.boolean(),
+    oauth: z.object({ token_url: z.string(), client_id: z.string(), scope: z.string().optional() }),
+    /** Absent if the channel type's default applies. */
+    concurrency: z.int(),
+    rate_per_minute: z.int(),
+  })
+  .partial();
 
 export const channelSchema = z.object({
   id: z.string(),
@@ -39,46 +59,7 @@ export const channelSchema = z.object({
   recent: z.array(z.boolean()),
   /** Median delay of recent deliveries, from due time to hand-over. */
   half_within_s: z.number().nullable(),
-  /** Channel settings. Secrets and addresses are reported only as present or absent. */
-  settings: z.object({
-    host: z.string().optional(),
-    port: z.int().optional(),
-    security: z.enum(['tls', 'starttls', 'none']).optional(),
-    user: z.string().nullable().optional(),
-    from: z.string().optional(),
-    /** Number of fixed recipients. */
-    recipients: z.int().optional(),
-    preset: z.enum(WEBHOOK_PRESETS).optional(),
-    /** Fixed recipients; only for admins who manage the channel. */
-    to: z.array(z.string()).optional(),
-    contact: z.string().optional(),
-    /** VAPID public key of a push channel, for `pushManager.subscribe`. */
-    public_key: z.string().optional(),
-    has_password: z.boolean().optional(),
-    has_token: z.boolean().optional(),
-    oauth: z.object({ token_url: z.string(), client_id: z.string(), scope: z.string().optional() }).optional(),
-    ca: z.string().optional(),
-    certificate_sha256: z.string().optional(),
-    follows_maintenance: z.boolean().optional(),
-    api_url: z.string().optional(),
-    /** The broker of an MQTT channel. The URL of a webhook is a secret. */
-    url: z.string().optional(),
-    topic: z.string().optional(),
-    discovery_prefix: z.string().optional(),
-    account_sid: z.string().optional(),
-    android_channel: z.string().optional(),
-    critical_alerts: z.boolean().optional(),
-    graded_loudness: z.boolean().optional(),
-    data_only: z.boolean().optional(),
-    clock_time: z.boolean().optional(),
-    alert_topic: z.string().optional(),
-    language: z.string().optional(),
-    retry_s: z.int().optional(),
-    expire_s: z.int().optional(),
-    /** Absent if the channel type's default applies. */
-    concurrency: z.int().optional(),
-    rate_per_minute: z.int().optional(),
-  }),
+  settings: channelSettingsSchema,
 });
 export type Channel = z.infer<typeof channelSchema>;
 export const channelsSchema = pageSchemaOf(channelSchema);

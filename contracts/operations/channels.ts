@@ -1,63 +1,55 @@
 import { z } from 'zod';
-import { emailChannelSchema, emailSecretFields } from './channel-types/email.ts';
-import { fcmChannelSchema, fcmSecretFields } from './channel-types/fcm.ts';
-import {
-  apiUrlSchema,
-  caCertificateSchema,
-  deliveryLimitFields,
-  textLineSchema,
-  type ChannelSecretFields,
-} from './channel-types/fields.ts';
-import { mqttChannelSchema, mqttSecretFields } from './channel-types/mqtt.ts';
-import { pagerdutyChannelSchema, pagerdutySecretFields } from './channel-types/pagerduty.ts';
-import { pushChannelSchema, pushSecretFields } from './channel-types/push.ts';
-import { pushoverChannelSchema, pushoverSecretFields } from './channel-types/pushover.ts';
-import { telegramChannelSchema, telegramSecretFields } from './channel-types/telegram.ts';
-import { twilioChannelSchema, twilioSecretFields } from './channel-types/twilio.ts';
-import { webhookChannelSchema, webhookSecretFields } from './channel-types/webhook.ts';
+import type { ChannelDeclaration, ChannelFields, ShapeOf } from './channel-types/declaration.ts';
+import { mergeFields, valueSchemaOf, withoutChecks, withoutDefault } from './channel-types/derive-fields.ts';
+import { emailChannel } from './channel-types/email.ts';
+import { fcmChannel } from './channel-types/fcm.ts';
+import { deliveryLimitFields, textLineSchema } from './channel-types/fields.ts';
+import { mqttChannel } from './channel-types/mqtt.ts';
+import { pagerdutyChannel } from './channel-types/pagerduty.ts';
+import { pushChannel } from './channel-types/push.ts';
+import { pushoverChannel } from './channel-types/pushover.ts';
+import { telegramChannel } from './channel-types/telegram.ts';
+import { twilioChannel } from './channel-types/twilio.ts';
+import { webhookChannel } from './channel-types/webhook.ts';
 import { isRelayPreset } from './siren-channels.ts';
 
 export { slugSchema } from './channel-types/fields.ts';
 
-export const CHANNEL_TYPES = [
-  'email',
-  'webhook',
-  'push',
-  'telegram',
-  'pushover',
-  'pagerduty',
-  'twilio',
-  'mqtt',
-  'fcm',
-] as const;
-export type ChannelType = (typeof CHANNEL_TYPES)[number];
-
-/** Types that are stored with the fields of their input schema. */
-export const PROVIDER_CHANNEL_SCHEMAS = [
-  telegramChannelSchema,
-  pushoverChannelSchema,
-  pagerdutyChannelSchema,
-  twilioChannelSchema,
-  mqttChannelSchema,
-  fcmChannelSchema,
+/** Every schema of a channel, and the console's form, is derived from these. */
+const DECLARATIONS = [
+  emailChannel,
+  webhookChannel,
+  pushChannel,
+  telegramChannel,
+  pushoverChannel,
+  pagerdutyChannel,
+  twilioChannel,
+  mqttChannel,
+  fcmChannel,
 ] as const;
 
-export const SECRET_FIELDS_BY_CHANNEL_TYPE: Readonly<Record<ChannelType, ChannelSecretFields>> = {
-  email: emailSecretFields,
-  webhook: webhookSecretFields,
-  push: pushSecretFields,
-  telegram: telegramSecretFields,
-  pushover: pushoverSecretFields,
-  pagerduty: pagerdutySecretFields,
-  twilio: twilioSecretFields,
-  mqtt: mqttSecretFields,
-  fcm: fcmSecretFields,
-};
+export type DeclaredChannel = (typeof DECLARATIONS)[number];
+export type ChannelType = DeclaredChannel['kind'];
+export const CHANNEL_TYPES: readonly ChannelType[] = DECLARATIONS.map(({ kind }) => kind);
+
+export function channelDeclarationOf(kind: ChannelType): ChannelDeclaration {
+  const declared = DECLARATIONS.find((each) => each.kind === kind);
+  if (declared === undefined) throw new Error(`there is no channel type ${kind}`);
+  return declared;
+}
+
+/** The entered and the generated fields of a type. */
+export function storedFieldsOf(kind: ChannelType): ChannelFields {
+  const { fields, generated } = channelDeclarationOf(kind);
+  return { ...fields, ...generated };
+}
+
+const [firstType, ...otherTypes] = DECLARATIONS;
 
 export const newChannelSchema = z
   .discriminatedUnion(
     'kind',
-    [emailChannelSchema, webhookChannelSchema, pushChannelSchema, ...PROVIDER_CHANNEL_SCHEMAS],
+    [firstType.schema, ...otherTypes.map(({ schema }) => schema)],
     `must be one of ${CHANNEL_TYPES.join(', ')}`,
   )
   .refine((channel) => channel.kind !== 'email' || !channel.oauth || channel.user !== null, {
@@ -86,6 +78,18 @@ export type WebPushSubscription = z.output<typeof webPushSubscriptionSchema>;
 export const newWebPushSubscriptionSchema = webPushSubscriptionSchema.extend({ label: textLineSchema(100) });
 export type NewWebPushSubscription = z.output<typeof newWebPushSubscriptionSchema>;
 
+/** For a union of types, the names of the fields that any of them has, and those fields. */
+type NameIn<Fields> = Fields extends unknown ? keyof Fields : never;
+type FieldIn<Fields, Name> = Fields extends unknown ? Fields[Name & keyof Fields] : never;
+
+type Entered = ShapeOf<DeclaredChannel['fields']>;
+type UpdateShape = {
+  [Name in NameIn<Entered>]: z.ZodType<z.output<FieldIn<Entered, Name>>, z.input<FieldIn<Entered, Name>>>;
+};
+
+const enteredFields = CHANNEL_TYPES.flatMap((kind) => Object.entries(channelDeclarationOf(kind).fields));
+const updateShape = mergeFields(enteredFields.map(([name, { schema }]) => [name, withoutDefault(schema)]));
+
 /** Omitted fields keep their values. The result is validated against the schema of the channel's type. */
 export const channelUpdateSchema = z
   .strictObject({
@@ -94,40 +98,31 @@ export const channelUpdateSchema = z
     disabled: z.boolean(),
     /** Zones whose admins manage it; null for a shared channel. Setting it also clears `needs_review`. */
     zones: z.array(z.string().max(64)).min(1, 'must name at least one zone, or be null').max(100).nullable(),
-    host: emailChannelSchema.shape.host,
-    port: emailChannelSchema.shape.port.unwrap(),
-    security: emailChannelSchema.shape.security.unwrap(),
-    user: emailChannelSchema.shape.user.unwrap(),
-    password: emailChannelSchema.shape.password.unwrap(),
-    oauth: emailChannelSchema.shape.oauth,
-    ca: caCertificateSchema,
-    certificate_sha256: webhookChannelSchema.shape.certificate_sha256,
-    follows_maintenance: z.boolean(),
+    ...(updateShape as UpdateShape),
+  })
+  // The types have different rules for these names, and the error of a plain union would quote the wrong type's rule.
+  .extend({
     from: z.string().max(360),
     to: z.array(z.string().max(254)).max(100, 'must have at most 100 addresses'),
+    token: webhookChannel.fields.token.schema.unwrap(),
     url: z.union(
-      [webhookChannelSchema.shape.url, mqttChannelSchema.shape.url],
+      [webhookChannel.fields.url.schema, mqttChannel.fields.url.schema],
       'must be an http(s):// URL or, for MQTT, like mqtt://host:1883',
     ),
-    topic: mqttChannelSchema.shape.topic.unwrap(),
-    discovery_prefix: mqttChannelSchema.shape.discovery_prefix.unwrap(),
-    preset: webhookChannelSchema.shape.preset.unwrap(),
-    token: webhookChannelSchema.shape.token.unwrap(),
-    contact: pushChannelSchema.shape.contact,
-    api_url: apiUrlSchema,
-    user_key: pushoverChannelSchema.shape.user_key,
-    retry_s: pushoverChannelSchema.shape.retry_s.unwrap(),
-    expire_s: pushoverChannelSchema.shape.expire_s.unwrap(),
-    routing_key: pagerdutyChannelSchema.shape.routing_key,
-    account_sid: twilioChannelSchema.shape.account_sid,
-    service_account: fcmChannelSchema.shape.service_account,
-    android_channel: fcmChannelSchema.shape.android_channel.unwrap(),
-    critical_alerts: fcmChannelSchema.shape.critical_alerts.unwrap(),
-    graded_loudness: fcmChannelSchema.shape.graded_loudness.unwrap(),
-    data_only: fcmChannelSchema.shape.data_only.unwrap(),
-    clock_time: fcmChannelSchema.shape.clock_time.unwrap(),
-    alert_topic: fcmChannelSchema.shape.alert_topic,
-    language: fcmChannelSchema.shape.language.unwrap(),
   })
   .partial();
 export type ChannelUpdate = z.output<typeof channelUpdateSchema>;
+
+type Stored = DeclaredChannel['fields'] | Extract<DeclaredChannel, { generated: unknown }>['generated'];
+type Readable<Name> = Extract<FieldIn<Stored, Name>, { access: 'readable' }>;
+type ValueOf<Name> = NonNullable<z.output<Readable<Name>['schema']>>;
+type ReadableShape = {
+  [Name in NameIn<Stored> as [Readable<Name>] extends [never] ? never : Name]: z.ZodType<ValueOf<Name>, ValueOf<Name>>;
+};
+
+/** The fields that some type declares `readable`, as the API returns them. */
+export const readableChannelFields = mergeFields(
+  CHANNEL_TYPES.flatMap((kind) => Object.entries(storedFieldsOf(kind)))
+    .filter(([, { access }]) => access === 'readable')
+    .map(([name, { schema }]) => [name, withoutChecks(valueSchemaOf(schema))]),
+) as ReadableShape;

@@ -54,3 +54,9 @@ export function findFault({ page, target }: Link): string | undefined {
   anchorsByFile.set(file, anchors);
   return anchors.has(anchor) ? undefined : `${page}: ${file} has no heading #${anchor}`;
 }
+
+/** The blocks of JSON on a page. */
+export function findJson(page: string): readonly Readonly<Record<string, unknown>>[] {
+  const blocks = readFileSync(page, 'utf8').matchAll(/^```json\n(.*?)^```$/gms);
+  return [...blocks].map(([, text = '']) => JSON.parse(text) as Record<string, unknown>);
+}

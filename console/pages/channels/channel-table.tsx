@@ -5,11 +5,11 @@ import { now } from '../../api/clock.ts';
 import { showToast, showErrorToast } from '../../app/toast.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { formatDateTime } from '../../format/times.ts';
-import { channelIcon } from '../../components/channel-icon.ts';
 import { Icon } from '../../components/icon.tsx';
 import { sendChannelTest } from '../../components/send-channel-test.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
 import { showsSeismic } from '../../live/overview.ts';
+import { CHANNEL_FORMS } from './channel-forms.ts';
 
 interface TableProps {
   readonly channels: readonly Channel[];
@@ -37,7 +37,7 @@ export function ChannelTable({ channels, edit, reload }: TableProps) {
         {channels.map((channel) => (
           <tr key={channel.id}>
             <td>
-              <Icon name={channelIcon(channel.kind)} />
+              <Icon name={CHANNEL_FORMS[channel.kind].icon} />
               {edit === undefined || channel.read_only ? (
                 <span class="name">{channel.name}</span>
               ) : (

@@ -1,5 +1,6 @@
 import type { Channel } from '../../../contracts/api/notifications.ts';
-import { isSirenChannel } from '../../../contracts/operations/siren-channels.ts';
+import { isProgramPreset, isSirenChannel } from '../../../contracts/operations/siren-channels.ts';
+import { CHANNEL_FORMS } from './channel-forms.ts';
 
 // These mirror `traits` of the channel types in services/notifier/channels, which the API does not expose.
 
@@ -9,7 +10,4 @@ export const hasFixedRecipients = ({ kind, settings }: Channel): boolean =>
 
 /** Whether the receiver is a program that tracks alert state. Such channels get no reminders or summaries. */
 export const isIntegrationChannel = ({ kind, settings: { preset = 'standard' } }: Channel): boolean =>
-  kind === 'pagerduty' ||
-  kind === 'fcm' ||
-  isSirenChannel({ kind, preset }) ||
-  (kind === 'webhook' && (preset === 'standard' || preset === 'home-assistant'));
+  CHANNEL_FORMS[kind].isMachine || isSirenChannel({ kind, preset }) || (kind === 'webhook' && isProgramPreset(preset));

@@ -1,11 +1,12 @@
 import { z } from 'zod';
 import { emailSchema } from '../account.ts';
+import { credential, declareChannelType, readable, sealed } from './declaration.ts';
 import {
   caCertificateSchema,
-  commonChannelFields,
+  passwordSchema,
   textLineSchema,
   urlWithoutCredentialsSchema,
-  type ChannelSecretFields,
+  userSchema,
 } from './fields.ts';
 
 /** Splits `Civil Protection <alerts@example.org>`. A bare address has no name. */
@@ -30,8 +31,12 @@ const mailboxSchema = z
     return formatMailbox(name, emailSchema.parse(address));
   });
 
+const hostSchema = z
+  .string()
+  .regex(/^[A-Za-z0-9.:_-]{1,253}$/, 'must be the host name or address of an SMTP server, such as smtp.example.org');
+
 /** XOAUTH2. Uses the refresh token grant if there is a refresh token, else the client credentials grant. */
-export const smtpOAuthSchema = z.strictObject({
+const smtpOAuthSchema = z.strictObject({
   token_url: urlWithoutCredentialsSchema,
   client_id: textLineSchema(500),
   client_secret: textLineSchema(1000),
@@ -39,27 +44,21 @@ export const smtpOAuthSchema = z.strictObject({
   scope: textLineSchema(500).optional(),
 });
 
-export const emailChannelSchema = z.strictObject({
-  kind: z.literal('email'),
-  ...commonChannelFields,
-  host: z
-    .string()
-    .regex(/^[A-Za-z0-9.:_-]{1,253}$/, 'must be the host name or address of an SMTP server, such as smtp.example.org'),
-  port: z.int('must be a port, such as 587').min(1).max(65_535).default(587),
-  /** `tls`: implicit TLS, usually on port 465. `starttls` is mandatory, never opportunistic. */
-  security: z.enum(['tls', 'starttls', 'none'], 'must be tls, starttls or none').default('starttls'),
-  ca: caCertificateSchema,
-  user: textLineSchema(254).nullable().default(null),
-  password: z.string().min(1).max(1000).nullable().default(null),
-  /** Used instead of `password`. */
-  oauth: smtpOAuthSchema.nullish(),
-  from: mailboxSchema,
-  /** Fixed recipients of alerts. Empty: the people that a route names. */
-  to: z.array(emailSchema).max(100, 'must have at most 100 addresses').default([]),
-});
-
-export const emailSecretFields: ChannelSecretFields = {
-  credentials: ['password', 'oauth'],
-  sealed: ['to'],
+export const emailChannel = declareChannelType({
+  kind: 'email',
+  fields: {
+    host: readable(hostSchema),
+    port: readable(z.int('must be a port, such as 587').min(1).max(65_535).default(587)),
+    /** `tls`: implicit TLS, usually on port 465. `starttls` is mandatory, never opportunistic. */
+    security: readable(z.enum(['tls', 'starttls', 'none'], 'must be tls, starttls or none').default('starttls')),
+    ca: readable(caCertificateSchema),
+    user: readable(userSchema),
+    password: credential(passwordSchema),
+    /** Used instead of `password`. */
+    oauth: credential(smtpOAuthSchema.nullish()),
+    from: readable(mailboxSchema),
+    /** Fixed recipients of alerts. Empty: the people that a route names. */
+    to: sealed(z.array(emailSchema).max(100, 'must have at most 100 addresses').default([])),
+  },
   destination: ['host', 'port', 'security', 'ca'],
-};
+});

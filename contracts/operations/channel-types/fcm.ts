@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { RESIDENT_LANGUAGES } from '../../../core/residents/wording.ts';
-import { apiUrlSchema, commonChannelFields, urlWithoutCredentialsSchema, type ChannelSecretFields } from './fields.ts';
+import { credential, declareChannelType, readable } from './declaration.ts';
+import { apiUrlSchema, urlWithoutCredentialsSchema } from './fields.ts';
 
 const KEY_HELP = 'must be the whole JSON key file from Project settings, Service accounts, in the Firebase console';
 
@@ -33,37 +34,37 @@ const serviceAccountSchema = z
     return z.NEVER;
   });
 
-export const fcmChannelSchema = z.strictObject({
-  kind: z.literal('fcm'),
-  ...commonChannelFields,
-  service_account: serviceAccountSchema,
-  /** Id of the notification channel that the Android app creates for warnings. */
-  android_channel: z
-    .string()
-    .regex(/^[\w.-]{1,100}$/, 'must be at most 100 letters, digits, _, . or -')
-    .default('earthquake'),
-  /** The iOS app needs Apple's critical alerts entitlement. */
-  critical_alerts: z.boolean().default(false),
-  /** Sends weak warnings gently, late updates and closings silently, and warnings that have no intensity yet. */
-  graded_loudness: z.boolean().default(false),
-  /** Android apps get only data, and show the warning themselves. iOS gets the text in `aps.alert`. */
-  data_only: z.boolean().default(false),
-  /** Adds a time of day to each warning's text, because its countdown is stale if FCM delivers late. */
-  clock_time: z.boolean().default(false),
-  /** Publishes only to the topics of this language; null for all. */
-  language: z.enum(RESIDENT_LANGUAGES).nullable().default(null),
-  /** The topic for alerts other than earthquakes. Without it, they fail. */
-  alert_topic: z
-    .string()
-    .regex(/^[\w.~-]{1,100}$/, 'must be at most 100 letters, digits, _, ., ~ or -')
-    .refine((topic) => !topic.startsWith('quake-'), 'must not start with quake-, which is for earthquake warnings')
-    .nullish(),
-  api_url: apiUrlSchema,
-});
-
-export const fcmSecretFields = {
-  credentials: ['service_account'],
-  sealed: [],
+export const fcmChannel = declareChannelType({
+  kind: 'fcm',
+  fields: {
+    service_account: credential(serviceAccountSchema),
+    /** Id of the notification channel that the Android app creates for warnings. */
+    android_channel: readable(
+      z
+        .string()
+        .regex(/^[\w.-]{1,100}$/, 'must be at most 100 letters, digits, _, . or -')
+        .default('earthquake'),
+    ),
+    /** The iOS app needs Apple's critical alerts entitlement. */
+    critical_alerts: readable(z.boolean().default(false)),
+    /** Sends weak warnings gently, late updates and closings silently, and warnings that have no intensity yet. */
+    graded_loudness: readable(z.boolean().default(false)),
+    /** Android apps get only data, and show the warning themselves. iOS gets the text in `aps.alert`. */
+    data_only: readable(z.boolean().default(false)),
+    /** Adds a time of day to each warning's text, because its countdown is stale if FCM delivers late. */
+    clock_time: readable(z.boolean().default(false)),
+    /** Publishes only to the topics of this language; null for all. */
+    language: readable(z.enum(RESIDENT_LANGUAGES).nullable().default(null)),
+    /** The topic for alerts other than earthquakes. Without it, they fail. */
+    alert_topic: readable(
+      z
+        .string()
+        .regex(/^[\w.~-]{1,100}$/, 'must be at most 100 letters, digits, _, ., ~ or -')
+        .refine((topic) => !topic.startsWith('quake-'), 'must not start with quake-, which is for earthquake warnings')
+        .nullish(),
+    ),
+    api_url: readable(apiUrlSchema),
+  },
   destination: ['api_url'],
   apiUrl: 'https://fcm.googleapis.com',
-} satisfies ChannelSecretFields;
+});

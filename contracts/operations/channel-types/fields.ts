@@ -61,13 +61,5 @@ export const caCertificateSchema = z
 export const recipientListSchema = (recipient: z.ZodString) =>
   z.array(recipient).min(1, 'must have at least one recipient').max(20, 'must have at most 20 recipients');
 
-export interface ChannelSecretFields {
-  /** Write-only, encrypted, and required again when a destination field changes. */
-  readonly credentials: readonly string[];
-  /** Other fields that are stored encrypted. */
-  readonly sealed: readonly string[];
-  /** Fields that determine which server receives the credentials. */
-  readonly destination: readonly string[];
-  /** The provider's default API URL. */
-  readonly apiUrl?: string;
-}
+export const userSchema = textLineSchema(254).nullable().default(null);
+export const passwordSchema = z.string().min(1).max(1000).nullable().default(null);

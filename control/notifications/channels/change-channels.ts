@@ -1,10 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import type { PoolClient } from 'pg';
+import type { WebhookSecret } from '../../../contracts/operations/channel-types/webhook.ts';
 import {
+  channelDeclarationOf,
   newChannelSchema,
   type ChannelUpdate,
   type NewChannel,
-  SECRET_FIELDS_BY_CHANNEL_TYPE,
 } from '../../../contracts/operations/channels.ts';
 import { successResult } from '../../../core/result.ts';
 import { slugifyName } from '../../../core/text/slugify-name.ts';
@@ -14,7 +15,7 @@ import { changeWithAudit } from '../../change-with-audit.ts';
 import { parseInput, errorOutcome, type Outcome } from '../../outcome.ts';
 import { diffFields, type AuditedFields } from '../../security/audit/audit-entry.ts';
 import { lockAndAuthorizeChannel, authorizeChannelZones } from './channel-scope.ts';
-import { isSealedField, type ChannelConfiguration, type WebhookSecret } from './configuration.ts';
+import { isSealedField, type ChannelConfiguration } from './configuration.ts';
 import {
   loadChannels,
   channelNotFound,
@@ -126,8 +127,6 @@ export async function changeChannel(
   });
 }
 
-const GENERATED_FIELDS = new Set(['secrets', 'public_key', 'private_key']);
-
 function applyChange(
   { name, configuration }: StoredChannel,
   change: ChannelUpdate,
@@ -135,7 +134,8 @@ function applyChange(
   const changed = Object.entries(change).filter(([, value]) => value !== undefined);
   // A channel whose settings would no longer pass validation can still be disabled.
   if (changed.length === 0) return successResult({ name, configuration });
-  const stored = Object.entries({ name, ...configuration }).filter(([field]) => !GENERATED_FIELDS.has(field));
+  const { generated = {} } = channelDeclarationOf(configuration.kind);
+  const stored = Object.entries({ name, ...configuration }).filter(([field]) => !(field in generated));
   const merged = parseInput(newChannelSchema, Object.fromEntries([...stored, ...changed]));
   return merged.ok
     ? successResult({ name: merged.value.name, configuration: configure(merged.value, configuration) })
@@ -255,7 +255,8 @@ function rejectDestinationChange(
   configuration: ChannelConfiguration,
   change: ChannelUpdate,
 ): Outcome<never> | undefined {
-  const { credentials, destination } = SECRET_FIELDS_BY_CHANNEL_TYPE[configuration.kind];
+  const { fields, destination } = channelDeclarationOf(configuration.kind);
+  const credentials = Object.keys(fields).filter((field) => fields[field]?.access === 'credential');
   const [stored, given]: readonly [Fields, Fields] = [configuration, change];
   const changed = destination.find((field) => given[field] !== undefined && given[field] !== (stored[field] ?? null));
   const missing = credentials.find((field) => (stored[field] ?? null) !== null && given[field] === undefined);

@@ -1,67 +1,31 @@
 import { z } from 'zod';
-import { formatMailbox, smtpOAuthSchema, parseMailbox } from '../../../contracts/operations/channel-types/email.ts';
+import { shapeOf, type ChannelFields, type ShapeOf } from '../../../contracts/operations/channel-types/declaration.ts';
+import { withoutChecks } from '../../../contracts/operations/channel-types/derive-fields.ts';
+import { formatMailbox, parseMailbox } from '../../../contracts/operations/channel-types/email.ts';
 import { deliveryLimitFields } from '../../../contracts/operations/channel-types/fields.ts';
-import { WEBHOOK_PRESETS } from '../../../contracts/operations/channel-types/webhook.ts';
 import {
-  SECRET_FIELDS_BY_CHANNEL_TYPE,
-  PROVIDER_CHANNEL_SCHEMAS,
+  CHANNEL_TYPES,
+  channelDeclarationOf,
+  storedFieldsOf,
   type ChannelType,
+  type DeclaredChannel,
 } from '../../../contracts/operations/channels.ts';
 
-const webhookSecretSchema = z.object({
-  /** `whsec_` followed by the base64-encoded key. */
-  secret: z.string(),
-  /** Expiry in Unix milliseconds; null for the current secret. */
-  until_ms: z.number().nullable(),
-});
-export type WebhookSecret = z.infer<typeof webhookSecretSchema>;
-
-/** Looser than the input schemas: rows that earlier releases accepted must stay readable. */
-const protocolSchema = z.discriminatedUnion('kind', [
-  z.object({
-    kind: z.literal('email'),
-    ...deliveryLimitFields,
-    host: z.string(),
-    port: z.int(),
-    security: z.enum(['tls', 'starttls', 'none']),
-    ca: z.string().nullish(),
-    user: z.string().nullable(),
-    password: z.string().nullable(),
-    oauth: smtpOAuthSchema.strip().nullish(),
-    from: z.string(),
-    to: z.array(z.string()),
-  }),
-  z.object({
-    kind: z.literal('webhook'),
-    ...deliveryLimitFields,
-    url: z.string(),
-    preset: z.enum(WEBHOOK_PRESETS),
-    token: z.string().nullable(),
-    ca: z.string().nullish(),
-    certificate_sha256: z.string().nullish(),
-    follows_maintenance: z.boolean().optional(),
-    /** Signing secrets, newest first. */
-    secrets: z.array(webhookSecretSchema),
-  }),
-  z.object({
-    kind: z.literal('push'),
-    ...deliveryLimitFields,
-    contact: z.string(),
-    public_key: z.string(),
-    private_key: z.string(),
-  }),
-]);
-
-type Unnamed<T> = T extends unknown ? Omit<T, 'id' | 'name'> : never;
-type ProviderConfiguration = Unnamed<z.output<(typeof PROVIDER_CHANNEL_SCHEMAS)[number]>>;
+type GeneratedBy<Declared> = Declared extends { generated: infer Fields extends ChannelFields }
+  ? z.output<z.ZodObject<ShapeOf<Fields>>>
+  : unknown;
+type ConfigurationBy<Declared> = Declared extends DeclaredChannel
+  ? Omit<z.output<Declared['schema']>, 'id' | 'name'> & GeneratedBy<Declared>
+  : never;
 
 /** All settings of a channel, including its secrets. */
-export type ChannelConfiguration = z.infer<typeof protocolSchema> | ProviderConfiguration;
+export type ChannelConfiguration = ConfigurationBy<DeclaredChannel>;
 export type ChannelConfigurationOf<Kind extends ChannelType> = Extract<ChannelConfiguration, { kind: Kind }>;
 
-const providerSchemas = new Map<unknown, z.ZodType>(
-  PROVIDER_CHANNEL_SCHEMAS.map(({ shape: { id: _id, name: _name, ...shape } }) => [shape.kind.value, z.object(shape)]),
-);
+const kindSchema = z.enum(CHANNEL_TYPES);
+const storedSchemaOf = (kind: ChannelType) =>
+  withoutChecks(z.object({ kind: kindSchema, ...deliveryLimitFields, ...shapeOf(storedFieldsOf(kind)) }));
+const storedSchemas = new Map(CHANNEL_TYPES.map((kind) => [kind, storedSchemaOf(kind)]));
 
 /** The columns of `channels`, with `sealed` decrypted. */
 interface Columns {
@@ -70,10 +34,8 @@ interface Columns {
   readonly secrets: object;
 }
 
-export function isSealedField(kind: ChannelType, field: string): boolean {
-  const { credentials, sealed } = SECRET_FIELDS_BY_CHANNEL_TYPE[kind];
-  return credentials.includes(field) || sealed.includes(field);
-}
+export const isSealedField = (kind: ChannelType, field: string): boolean =>
+  !(field in deliveryLimitFields) && storedFieldsOf(kind)[field]?.access !== 'readable';
 
 /**
  * Provider channels and other presets are stored as a `webhook` row, under the key `extended` of both columns. Release
@@ -123,9 +85,7 @@ export function fromChannelColumns({ kind, settings, secrets }: Columns): Channe
       : 'added' in settings && 'added' in secrets
         ? { ...(settings.added as object), ...(secrets.added as object) }
         : { kind, ...settings, ...secrets };
-  const provider = providerSchemas.get(fields['kind']);
-  if (provider !== undefined) return provider.parse(fields) as ProviderConfiguration;
-  const configuration = protocolSchema.parse(fields);
+  const configuration = storedSchemas.get(kindSchema.parse(fields['kind']))?.parse(fields) as ChannelConfiguration;
   const name = fields['from_name'];
   return configuration.kind === 'email' && typeof name === 'string'
     ? { ...configuration, from: formatMailbox(name, configuration.from) }
@@ -136,5 +96,5 @@ export function fromChannelColumns({ kind, settings, secrets }: Columns): Channe
 export function channelUrlOf(configuration: ChannelConfiguration): string | undefined {
   if ('url' in configuration) return configuration.url;
   if (configuration.kind === 'email' || configuration.kind === 'push') return undefined;
-  return configuration.api_url ?? SECRET_FIELDS_BY_CHANNEL_TYPE[configuration.kind].apiUrl;
+  return configuration.api_url ?? channelDeclarationOf(configuration.kind).apiUrl;
 }

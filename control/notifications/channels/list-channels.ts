@@ -1,4 +1,5 @@
 import type { Channel } from '../../../contracts/api/notifications.ts';
+import { storedFieldsOf } from '../../../contracts/operations/channels.ts';
 import { successResult } from '../../../core/result.ts';
 import { hasRole, checkRole, type Actor } from '../../actor.ts';
 import { idCursorSchema, pageOfRows, decodePageCursor, type PageQuery } from '../../cursor.ts';
@@ -93,27 +94,24 @@ function describe(
 }
 
 /** The part of a configuration that the API returns. Never includes credentials or webhook URLs. */
-function describeConfiguration(
+export function describeConfiguration(
   configuration: ChannelConfiguration,
   showsRecipients: boolean,
 ): Pick<Channel, 'where' | 'settings' | 'unconfirmed'> {
   const { kind, ...fields } = configuration;
   const readable = Object.entries(fields).filter(([field, value]) => !isSealedField(kind, field) && value !== null);
+  const showsTo = showsRecipients && storedFieldsOf(kind)['to']?.access !== 'credential';
   const settings: Channel['settings'] = {
     ...Object.fromEntries(readable),
-    ...('to' in fields && { recipients: fields.to.length, ...(showsRecipients && { to: fields.to }) }),
+    ...('to' in fields && { recipients: fields.to.length, ...(showsTo && { to: fields.to }) }),
+    ...('password' in fields && { has_password: fields.password !== null }),
     ...('token' in fields && { has_token: fields.token !== null }),
   };
   if (configuration.kind === 'email') {
-    const { host, user, password, oauth } = configuration;
+    const { host, user, oauth } = configuration;
     const client = oauth && { oauth: { token_url: oauth.token_url, client_id: oauth.client_id, scope: oauth.scope } };
-    return { where: host, settings: { ...settings, user, has_password: password !== null, ...client } };
+    return { where: host, settings: { ...settings, user, ...client } };
   }
-  if (configuration.kind === 'mqtt')
-    return {
-      where: new URL(configuration.url).host,
-      settings: { ...settings, has_password: configuration.password !== null },
-    };
   if (configuration.kind === 'push') return { where: 'phones and browsers', settings };
   // Success does not confirm delivery: Home Assistant returns 200 for unknown webhook ids, and Teams, Twilio and FCM
   // respond before delivering.

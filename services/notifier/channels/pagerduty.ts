@@ -1,4 +1,4 @@
-import { pagerdutySecretFields } from '../../../contracts/operations/channel-types/pagerduty.ts';
+import { pagerdutyChannel } from '../../../contracts/operations/channel-types/pagerduty.ts';
 import { alertStartedAt } from '../../../control/alerting/alerts/started-at.ts';
 import type { NotificationReason } from '../../../core/notifications/delivery.ts';
 import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
@@ -40,7 +40,7 @@ export const pagerdutyChannelType: ChannelTypeDefinition<'pagerduty'> = {
       const post = (path: string, event: object) =>
         poster.post(
           {
-            url: joinUrl(apiUrl ?? pagerdutySecretFields.apiUrl, path),
+            url: joinUrl(apiUrl ?? pagerdutyChannel.apiUrl, path),
             headers: JSON_HEADERS,
             body: JSON.stringify({ routing_key, ...event }),
             secrets: [routing_key],

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { pushoverSecretFields } from '../../../contracts/operations/channel-types/pushover.ts';
+import { pushoverChannel } from '../../../contracts/operations/channel-types/pushover.ts';
 import type { ChannelConfigurationOf } from '../../../control/notifications/channels/configuration.ts';
 import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
 import { describeHttpError, isHttpSuccess, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
@@ -23,7 +23,7 @@ export const pushoverChannelType: ChannelTypeDefinition<'pushover'> = {
       const post = (path: string, fields: Readonly<Record<string, string>>) => () =>
         poster.post(
           {
-            url: joinUrl(apiUrl ?? pushoverSecretFields.apiUrl, path),
+            url: joinUrl(apiUrl ?? pushoverChannel.apiUrl, path),
             headers: FORM_HEADERS,
             body: new URLSearchParams({ token, ...fields }).toString(),
             secrets: [token, user],

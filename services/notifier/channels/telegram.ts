@@ -1,4 +1,4 @@
-import { telegramSecretFields } from '../../../contracts/operations/channel-types/telegram.ts';
+import { telegramChannel } from '../../../contracts/operations/channel-types/telegram.ts';
 import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
 import {
   describeHttpError,
@@ -28,7 +28,7 @@ export const telegramChannelType: ChannelTypeDefinition<'telegram'> = {
           link_preview_options: { is_disabled: true },
         };
         const request = {
-          url: joinUrl(apiUrl ?? telegramSecretFields.apiUrl, `/bot${token}/sendMessage`),
+          url: joinUrl(apiUrl ?? telegramChannel.apiUrl, `/bot${token}/sendMessage`),
           headers: JSON_HEADERS,
           secrets: [token, ...to],
         };

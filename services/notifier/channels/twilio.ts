@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { twilioSecretFields } from '../../../contracts/operations/channel-types/twilio.ts';
+import { twilioChannel } from '../../../contracts/operations/channel-types/twilio.ts';
 import { basicAuthHeader } from '../../../platform/sending/basic-auth.ts';
 import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
 import { describeHttpError, classifyHttpReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
@@ -48,7 +48,7 @@ export const twilioChannelType: ChannelTypeDefinition<'twilio'> = {
           Body: renderSms(message),
           ValidityPeriod: String(validityS(message)),
         };
-        const base = joinUrl(apiUrl ?? twilioSecretFields.apiUrl, `/2010-04-01/Accounts/${sid}/Messages`);
+        const base = joinUrl(apiUrl ?? twilioChannel.apiUrl, `/2010-04-01/Accounts/${sid}/Messages`);
         const request = {
           url: `${base}.json`,
           headers: { ...FORM_HEADERS, authorization: basicAuthHeader(sid, token) },

@@ -1,8 +1,7 @@
 import { createHmac } from 'node:crypto';
 import { unescape } from 'node:querystring';
-import type { WebhookPresetName } from '../../../contracts/operations/channel-types/webhook.ts';
+import type { WebhookPresetName, WebhookSecret } from '../../../contracts/operations/channel-types/webhook.ts';
 import { isRelayPreset, type RelayPresetName } from '../../../contracts/operations/siren-channels.ts';
-import type { WebhookSecret } from '../../../control/notifications/channels/configuration.ts';
 import { basicAuthHeaderFromUrl } from '../../../platform/sending/basic-auth.ts';
 import type { Sent } from '../../../platform/sending/sent.ts';
 import { classifyHttpReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';

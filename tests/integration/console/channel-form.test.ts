@@ -71,6 +71,8 @@ for (const name of ['telegram', 'pushover', 'pagerduty', 'twilio', 'fcm', 'home-
     await save({ concurrency: 1 });
     assert.equal((await stored())['concurrency'], 1);
     for (const topic of name === 'fcm' ? ['staff', null] : []) {
+      // The dialog shows the list's copy of the channel, which may still be loading after a save.
+      await page.reload();
       await press(page, name);
       await save({ alert_topic: topic ?? '' });
       assert.equal((await stored())['alert_topic'], topic);

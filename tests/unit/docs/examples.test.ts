@@ -6,13 +6,7 @@ import { newRouteSchema } from '../../../contracts/operations/routes.ts';
 import { parseRules } from '../../../control/alerting/rules/parse-rules.ts';
 import { createProgram } from '../../../cli/program.ts';
 import { flattenCommandTree } from '../../../cli/completion/command-tree.ts';
-import { findPages } from '../../support/pages.ts';
-
-/** The blocks of JSON on a page. */
-function findJson(page: string): readonly Readonly<Record<string, unknown>>[] {
-  const blocks = readFileSync(page, 'utf8').matchAll(/^```json\n(.*?)^```$/gms);
-  return [...blocks].map(([, text = '']) => JSON.parse(text) as Record<string, unknown>);
-}
+import { findJson, findPages } from '../../support/pages.ts';
 
 test('every rule of the manual can be applied', () => {
   const rules = findJson('docs/rules.md');

@@ -1,5 +1,5 @@
 import { sign } from 'node:crypto';
-import { fcmSecretFields, type ServiceAccount } from '../../../../contracts/operations/channel-types/fcm.ts';
+import { fcmChannel, type ServiceAccount } from '../../../../contracts/operations/channel-types/fcm.ts';
 import { sendFailure, type Sent } from '../../../../platform/sending/sent.ts';
 import { classifyHttpReply, isHttpSuccess, type HttpReply } from '../../../../platform/sending/web/http-reply.ts';
 import type { SsrfSafeHttpClient } from '../../../../platform/sending/web/ssrf-safe-http-client.ts';
@@ -28,7 +28,7 @@ export class FcmApi {
 
   constructor(account: ServiceAccount, apiUrl: string | null | undefined, poster: SsrfSafeHttpClient) {
     this.#account = account;
-    this.#url = joinUrl(apiUrl ?? fcmSecretFields.apiUrl, `/v1/projects/${account.project_id}/messages:send`);
+    this.#url = joinUrl(apiUrl ?? fcmChannel.apiUrl, `/v1/projects/${account.project_id}/messages:send`);
     this.#poster = poster;
   }
 
