@@ -99,6 +99,27 @@ module.exports = {
       to: { path: ['/earthquake/', '^core/(place-warning|seismology)/'] },
     },
     {
+      name: 'general-messages-know-no-earthquakes',
+      comment: 'Put earthquake code in an earthquake/ folder, and reach it through AlertComposer or ContentSlots.',
+      severity: 'error',
+      from: {
+        path: '^services/notifier/(messages|send|channels)/',
+        pathNot: ['/earthquake/', '/channels/fcm/', '/send/choose-composer\\.ts$'],
+      },
+      to: {
+        path: ['/earthquake/', '^core/(place-warning|seismology|residents)/', '^services/notifier/(map|residents)/'],
+      },
+    },
+    {
+      name: 'only-the-channel-registry-knows-fcm',
+      severity: 'error',
+      from: {
+        path: '^services/notifier/(messages|send|channels)/',
+        pathNot: ['/channels/fcm/', '/channels/channel-type\\.ts$'],
+      },
+      to: { path: '^services/notifier/channels/fcm/' },
+    },
+    {
       name: 'one-adapter-for-uwebsockets',
       severity: 'error',
       from: { pathNot: '^platform/http/' },

@@ -35,14 +35,15 @@ import {
   registerNotifierGauges,
   registerResidentGauges,
 } from './metrics.ts';
+import { sendOutboxMessage } from './outbox/send-outbox-message.ts';
 import { HealthProbe } from './probe/health-probe.ts';
 import { InstallationProbe } from './probe/installation-probe.ts';
 import { ReportMailer } from './reports/report-mailer.ts';
 import { PUSH_LEASE_RENEWAL_MS, ResidentPush } from './residents/resident-push.ts';
+import { warmUpEarthquakeMessages, writeTestEarthquake } from './send/earthquake/test-earthquake.ts';
 import { ExcursionLookup } from './send/excursion-lookup.ts';
 import { SendJobRunner } from './send/job-runner.ts';
 import { SendQueue } from './send/send-queue.ts';
-import { warmUpEarthquakeMessages } from './send/test-earthquake.ts';
 import { NotifierStore } from './store/notifier-store.ts';
 
 export const PROBE_INTERVAL_MS = 10_000;
@@ -107,7 +108,19 @@ export async function startNotifier({
   const maps = createAlertMapCache({ ...shared, config, resources });
   warmUpEarthquakeMessages(publicUrl);
   const excursions = new ExcursionLookup(database);
-  const runner = new SendJobRunner({ ...shared, stores, sender, keyRing, publicUrl, maps, excursions });
+  const runner = new SendJobRunner({
+    ...shared,
+    sender,
+    keyRing,
+    publicUrl,
+    maps,
+    excursions,
+    sendOutboxMessage: (id, attempt) =>
+      sendOutboxMessage(
+        { stores, publicUrl, installation: shared.registry.settings, attempt, writeTestEarthquake },
+        id,
+      ),
+  });
   const queue = new SendQueue(
     { url: config.TELLTALE_JOBS_REDIS_URL ?? config.REDIS_URL, name: 'notifier jobs' },
     runner,

@@ -11,8 +11,11 @@ import { applyAlertChange, type AlertChange, type TrackedAlert } from '../../cor
 import type { NamedPlace } from '../../core/places/place.ts';
 import { KeyRing } from '../../platform/crypto/key-ring.ts';
 import { subscriberSealContext } from '../../control/notifications/subscribers/subscriptions.ts';
+import type { AlertMessageContent } from '../../services/notifier/messages/alert-content.ts';
+import type { EarthquakeDraft } from '../../services/notifier/messages/earthquake/earthquake-layout.ts';
 import { renderAlertEmail } from '../../services/notifier/messages/alert-email.ts';
 import type { Language } from '../../services/notifier/messages/texts.ts';
+import type { AppMessage } from '../../services/notifier/messages/earthquake/details.ts';
 import { MessageComposer, type MessageComposerContext } from '../../services/notifier/send/message-composer.ts';
 import type { SendJobDelivery } from '../../services/notifier/send-job.ts';
 import { SOUTH } from '../../testbed/alerts/quorums.ts';
@@ -153,8 +156,8 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
   };
   const job = { id: 'j1', term: '1', directory: '1', alerts: { [alert.id]: alert }, messages: [planned] };
   const composer = await MessageComposer.open(context, job);
-  const message = composer.compose(planned, channel);
-  const [content] = message.contents;
+  const message: AppMessage = composer.compose(planned, channel);
+  const content: (AlertMessageContent & Partial<Pick<EarthquakeDraft, 'earthquake'>>) | undefined = message.contents[0];
   assert.ok(content);
   const frame = {
     language,

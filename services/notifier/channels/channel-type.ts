@@ -4,7 +4,7 @@ import type { StoredChannel } from '../../../control/notifications/channels/stor
 import type { Sent } from '../../../platform/sending/sent.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import { emailChannelType } from './email.ts';
-import { fcmChannelType } from './fcm/fcm.ts';
+import { fcmChannelType, type FcmContext } from './fcm/fcm.ts';
 import { mqttChannelType } from './mqtt.ts';
 import { pagerdutyChannelType } from './pagerduty.ts';
 import { pushChannelType } from './push.ts';
@@ -16,7 +16,10 @@ import { webhookChannelType } from './webhook.ts';
 
 export type { ChannelLimits, ChannelRate, ChannelTraits } from './type-definition.ts';
 
-const TYPES: { readonly [Kind in ChannelType]: ChannelTypeDefinition<Kind> } = {
+/** What any of the channel types needs in order to send. */
+export type ChannelContext = FcmContext;
+
+const TYPES: { readonly [Kind in ChannelType]: ChannelTypeDefinition<Kind, ChannelContext> } = {
   email: emailChannelType,
   webhook: webhookChannelType,
   push: pushChannelType,
@@ -28,8 +31,9 @@ const TYPES: { readonly [Kind in ChannelType]: ChannelTypeDefinition<Kind> } = {
   fcm: fcmChannelType,
 };
 
-export const channelTypeDefinitionOf = <Kind extends ChannelType>(kind: Kind): ChannelTypeDefinition<Kind> =>
-  TYPES[kind];
+export const channelTypeDefinitionOf = <Kind extends ChannelType>(
+  kind: Kind,
+): ChannelTypeDefinition<Kind, ChannelContext> => TYPES[kind];
 
 /** Sends through channels. Makes one attempt; the coordinator handles retries, ordering and limits. */
 export interface ChannelSender {

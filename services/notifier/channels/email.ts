@@ -61,7 +61,7 @@ class EmailSender implements ChannelTypeSender<'email'> {
       from: { name, address },
       to,
       addresses: message.addresses,
-      ...(message.rendered ?? this.#write(message, map && { id: MAP_ID, classes: map.classes })),
+      ...(message.rendered ?? this.#write(message, map && { ...map, id: MAP_ID })),
       ...(images !== undefined && { images }),
       headers: alert && { 'X-Telltale-State': alert.state, 'X-Telltale-Version': String(alert.version) },
       unsubscribeUrl: message.unsubscribeUrl,

@@ -1,5 +1,4 @@
 import type { AlertMessageContent } from '../messages/alert-content.ts';
-import { followUpTitle } from '../messages/describe-state.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import { noticeSubject } from '../messages/notice.ts';
 import type { Urgency } from '../messages/urgency.ts';
@@ -32,9 +31,7 @@ export function toMessageText({ contents, notice, language }: OutgoingMessage): 
   const [first] = contents;
   if (first === undefined) throw new Error('a message needs an alert or a notice');
   if (contents.length === 1) {
-    const { earthquake, text, url, urgency } = first;
-    // A repeated title would read as a second earthquake.
-    const title = (earthquake && followUpTitle(first, language)) ?? first.title;
+    const { chatTitle: title = first.title, text, url, urgency } = first;
     return { title, text, url, urgency, stamp: stampOf(first) };
   }
   return {
@@ -46,14 +43,15 @@ export function toMessageText({ contents, notice, language }: OutgoingMessage): 
   };
 }
 
-/** The text for a phone: an earthquake's message is short, and links to the public page if that shows it. */
+/** The text for a phone: the alert's short message and its public page, where it has them. */
 export function toShortMessageText(message: OutgoingMessage): MessageText {
   const complete = toMessageText(message);
   const [only, ...others] = message.contents;
   if (only === undefined || others.length > 0) return complete;
-  const { short, publicPageUrl: url = complete.url } = only;
+  const { short, publicPage } = only;
+  const url = publicPage?.url ?? complete.url;
   const { title, text } = short ?? complete;
-  // Only earthquakes have a disclaimer. Residents read those, and a state and a version mean nothing to them.
+  // A message with a disclaimer is for the public, to whom a state and a version mean nothing.
   return { ...complete, title, text, stamp: only.disclaimer === undefined ? complete.stamp : '', url };
 }
 

@@ -14,15 +14,14 @@ import { ShellyRelay } from '../sirens/shelly-relay.ts';
 import type { SirenTallies } from '../sirens/siren-log.ts';
 import { Sirens } from '../sirens/sirens.ts';
 import { TasmotaRelay } from '../sirens/tasmota-relay.ts';
-import { channelTypeDefinitionOf, type ChannelSender } from './channel-type.ts';
-import type { TopicLedger } from './fcm/topic-ledger.ts';
+import { channelTypeDefinitionOf, type ChannelContext, type ChannelSender } from './channel-type.ts';
 import type { ChannelTypeSender } from './type-definition.ts';
 
 export interface SenderOptions {
   readonly config: NotifierConfig;
   readonly resources: ResourceStack;
   readonly publicUrl: string;
-  readonly topicLedger: TopicLedger;
+  readonly topicLedger: ChannelContext['topicLedger'];
   readonly tallies?: SirenTallies;
   /** Called when a push service reports that a subscription has expired. */
   readonly onPushTargetGone: (id: string) => void;

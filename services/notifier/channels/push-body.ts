@@ -1,9 +1,6 @@
-import { isOngoing } from '../../../core/place-warning/decide.ts';
-import { wordWarning } from '../../../core/residents/wording.ts';
 import { ALERT_TEXTS } from '../messages/alert-texts.ts';
 import { joinNonEmpty } from '../messages/format.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
-import { exerciseDisclaimer } from '../messages/notice.ts';
 import { escapeAndTruncate, toShortMessageText } from './message-text.ts';
 
 export interface WebPushPayload {
@@ -21,12 +18,12 @@ export interface WebPushPayload {
   readonly renotify: boolean;
   readonly state?: string;
   readonly version?: number;
-  /** Only for a live earthquake warning. Times are Unix milliseconds. */
+  /** Only for a warning that expires. Times are Unix milliseconds. */
   readonly late?: {
     /** From then on, the countdown in `body` is wrong, and this body replaces it. */
     readonly fromMs: number;
     readonly body: string;
-    /** From then on, the advice to take cover is out of date. */
+    /** From then on, the advice is out of date. */
     readonly ended: { readonly fromMs: number; readonly title: string; readonly body: string };
   };
 }
@@ -50,7 +47,7 @@ export function buildWebPushPayload(message: OutgoingMessage): WebPushPayload {
   if (alert === undefined) return { ...content, tag: id, url, status: notice?.status ?? 'Actual' };
   const status = contents.some((each) => each.alert.status === 'Actual') ? 'Actual' : alert.status;
   if (contents.length > 1) return { ...content, tag: id, url: '/alerts', status };
-  const path = contents[0]?.publicPageUrl === undefined ? `/alerts/${alert.id}` : `/public/earthquakes/${alert.id}`;
+  const path = contents[0]?.publicPage?.path ?? `/alerts/${alert.id}`;
   return {
     ...content,
     tag: alert.id,
@@ -64,13 +61,10 @@ export function buildWebPushPayload(message: OutgoingMessage): WebPushPayload {
 
 /** A push service may deliver at any time within the TTL, so the service worker gets texts for later. */
 function wordIfLate({ contents: [content], language }: OutgoingMessage): Pick<WebPushPayload, 'late'> {
-  if (content?.earthquake === undefined || !content.isWarning) return {};
-  const { marking, earthquake, instruction = '', began } = content;
-  const { warning, lastEndsMs } = earthquake;
-  const endsMs = isOngoing(warning) ? warning.endsMs : lastEndsMs;
-  const bodyWith = (advice?: string) =>
-    joinNonEmpty([exerciseDisclaimer(marking, language), advice, ALERT_TEXTS[language].began(began)], '\n');
-  const { title } = wordWarning({ purpose: warning.purpose, isCancelled: false, endsMs }, language, Infinity);
+  if (content?.expiry === undefined) return {};
+  const { exerciseNote, instruction = '', began } = content;
+  const { atMs: endsMs, title } = content.expiry;
+  const bodyWith = (advice?: string) => joinNonEmpty([exerciseNote, advice, ALERT_TEXTS[language].began(began)], '\n');
   const body = bodyWith(escapeAndTruncate(instruction, MAX_TITLE_BYTES, { unit: 'bytes' }));
   return {
     late: { fromMs: Date.now() + COUNTDOWN_VALID_MS, body, ended: { fromMs: endsMs, title, body: bodyWith() } },

@@ -30,7 +30,7 @@ class PushOutages {
   }
 }
 
-/** How long a push service keeps a message for a device that is offline. An earthquake warning expires with its advice. */
+/** How long a push service keeps a message for a device that is offline. A warning expires with its advice. */
 const TTL_S = 3600;
 
 interface ChannelState {

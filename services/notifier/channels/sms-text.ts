@@ -1,11 +1,13 @@
 import type { OutgoingMessage } from '../messages/message.ts';
-import type { ShortWarning } from '../messages/short-message.ts';
+import type { ShortWarning } from '../messages/content-slots.ts';
 import { fitsOneSegment, toGsm, toGsmCharacter as escape } from './gsm.ts';
 import { escapeAndTruncate, joinLines, toShortMessageText } from './message-text.ts';
 
 const MAX_TEXT_LENGTH = 320;
 /** A name cut any shorter may not be recognised, so the link gives way instead. */
 const MIN_PLACE_LENGTH = 16;
+/** The end of a link, such as `/alerts/<id>`, without which it still leads to the alert. */
+const COLLECTION_AND_ID = /\/[^/]+\/[^/]+$/;
 
 export const shortWarningOf = ({ contents }: OutgoingMessage): ShortWarning | undefined =>
   contents.length === 1 ? contents[0]?.short?.warning : undefined;
@@ -19,7 +21,7 @@ export function renderSms(message: OutgoingMessage): string {
 
 /** A warning takes one segment, because a sender's segments are queued and every further one delays all recipients. */
 function fitWarning(title: string, { place, wordLead, instruction }: ShortWarning, url: string | undefined): string {
-  const links = [url, url?.replace(/\/(?:earthquakes|alerts)\/[^/]+$/, ''), undefined];
+  const links = [url, url?.replace(COLLECTION_AND_ID, ''), undefined];
   // A name in another script cannot be spelled, and is left out.
   for (const names of [shortenings(toGsm(place ?? '')), [undefined]]) {
     for (const link of links) {
@@ -41,7 +43,7 @@ function shortenings(name: string): readonly (string | undefined)[] {
   return [name, ...cuts.map((length) => `${name.slice(0, length - 1).trimEnd()}.`)];
 }
 
-/** Truncates an earthquake text by whole lines, as half a countdown would mislead, and always keeps the disclaimer. */
+/** A text with a disclaimer keeps it, and is truncated by whole lines, as half a countdown would mislead. */
 function fitText(text: string, { contents }: OutgoingMessage): string {
   const disclaimer = contents.length === 1 ? contents[0]?.disclaimer : undefined;
   if (disclaimer === undefined) return escapeAndTruncate(text, MAX_TEXT_LENGTH, { escape });

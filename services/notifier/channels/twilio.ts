@@ -18,7 +18,7 @@ const TEST_WAIT_S = 4;
 /** Invalid number, region not enabled, unverified on a trial account, opted out, unreachable, not a mobile number. */
 const RECIPIENT_ERRORS = new Set<unknown>([21_211, 21_408, 21_608, 21_610, 21_612, 21_614]);
 
-/** The usual length of an SMS that is not an earthquake warning. */
+/** The usual length of an SMS that is not a short warning. */
 const LONG_SEGMENTS = 3;
 
 /**
@@ -30,7 +30,7 @@ function rateOf(recipients: number): ChannelRate {
   return { count, seconds: count * recipients, isBucket: true, requestsUnlessWarning: LONG_SEGMENTS };
 }
 
-/** An order to take cover is dropped once the shaking is over. */
+/** A warning is dropped once it is out of date. */
 function validityS(message: OutgoingMessage): number {
   const leftS = Math.ceil(((shortWarningOf(message)?.endsMs ?? 0) - Date.now()) / 1000);
   return leftS > 0 ? Math.min(VALIDITY_S, Math.max(MIN_VALIDITY_S, leftS)) : VALIDITY_S;

@@ -8,7 +8,6 @@ import type { Sent } from '../../../platform/sending/sent.ts';
 import type { SsrfSafeHttpClient } from '../../../platform/sending/web/ssrf-safe-http-client.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import type { Sirens } from '../sirens/sirens.ts';
-import type { TopicLedger } from './fcm/topic-ledger.ts';
 
 /** At most `count` requests start in any `seconds`. */
 export interface ChannelRate {
@@ -18,7 +17,7 @@ export interface ChannelRate {
   readonly isBucket?: boolean;
   /** The most requests that a message takes, where that is more than one. */
   readonly requests?: Readonly<Partial<Record<NotificationReason, number>>>;
-  /** What a message counts as, unless it is an earthquake warning, which counts as one. */
+  /** What a message counts as, unless it is a short warning, which counts as one. */
   readonly requestsUnlessWarning?: number;
 }
 
@@ -43,7 +42,6 @@ export type ChannelOf<Kind extends ChannelType> = Pick<StoredChannel, 'id' | 've
 export interface SenderContext {
   readonly poster: SsrfSafeHttpClient;
   readonly sirens: Sirens;
-  readonly topicLedger: TopicLedger;
   readonly smtpProxy: OutboundProxy | undefined;
   readonly publicUrl: string;
   readonly onPushTargetGone: (id: string) => void;
@@ -56,10 +54,10 @@ export interface ChannelTypeSender<Kind extends ChannelType> {
 }
 
 /** What the notifier needs to know about a channel type. Its schema is in contracts/operations/channel-types. */
-export interface ChannelTypeDefinition<Kind extends ChannelType> {
+export interface ChannelTypeDefinition<Kind extends ChannelType, Context = SenderContext> {
   /** Traits with the type's default limits, which a channel's settings can override. */
   traits(configuration: ChannelConfigurationOf<Kind>): ChannelTraits;
-  open(context: SenderContext): ChannelTypeSender<Kind>;
+  readonly open: (context: Context) => ChannelTypeSender<Kind>;
 }
 
 /** Traits of a channel that people read at a fixed destination, such as a chat. */

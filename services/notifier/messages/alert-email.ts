@@ -1,9 +1,7 @@
 import { html, type SafeHtml } from '../../../platform/sending/mail/html.ts';
-import { renderAlertBody, type AlertMessageContent } from './alert-content.ts';
+import type { AlertDraft, AlertMessageContent } from './alert-content.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
-import { formatIntensityClasses, formatExpectedShakingLines, summariseShaking } from './describe-shaking.ts';
-import { followUpTitle, isFollowUpReason } from './describe-state.ts';
-import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
+import type { EmailWording } from './content-slots.ts';
 import { formatTime, joinNonEmpty } from './format.ts';
 import {
   emailButton,
@@ -18,10 +16,10 @@ import {
   renderEmailLayout,
   exerciseBanner,
   emailParagraph,
+  emailParagraphs,
 } from './email-layout.ts';
-import { exerciseDisclaimer } from './notice.ts';
+import type { RenderedMap } from './message.ts';
 import { mentionsPlaceNames, placeNameAttribution } from './place-credit.ts';
-import { isFullAlert } from './recipient-alert.ts';
 import { NOTIFICATION_TEXTS, type Language } from './texts.ts';
 
 const PREVIEW_LENGTH = 200;
@@ -32,11 +30,9 @@ export interface RenderedEmail {
   readonly html: string;
 }
 
-export interface AttachedMap {
+interface AttachedMap extends Pick<RenderedMap, 'alt' | 'caption'> {
   /** Content-ID of the attached image. */
   readonly id: string;
-  /** The intensity classes that the map has rings for. */
-  readonly classes: readonly number[];
 }
 
 export interface EmailContext {
@@ -51,29 +47,26 @@ export interface EmailContext {
   readonly map?: AttachedMap | undefined;
 }
 
-/** Renders an alert email. Countdowns start at `sentMs` and include the clock time, as an email may be read late. */
 export function renderAlertEmail(content: AlertMessageContent, frame: EmailContext): RenderedEmail {
-  const timed = content.isWarning
-    ? { ...content, text: renderAlertBody(content, { ...frame, withClock: true }) }
-    : content;
+  const { subject, text, body } = content.wordEmail?.(frame.sentMs) ?? wordEmail(content);
+  const worded = { ...content, text };
+  return { subject, text: writeText(worded, frame), html: writeHtml(worded, body, frame) };
+}
+
+function wordEmail(content: AlertMessageContent): EmailWording {
+  const { text, remark, timeline, evidenceText, instruction } = content;
+  const action = instruction ? [emailCallout(instruction)] : [];
   return {
-    subject: writeSubject(content, frame),
-    text: writeText(timed, frame),
-    html: writeHtml(timed, frame),
+    subject: writeSubject(content),
+    text,
+    body: [...emailParagraphs(remark, timeline, evidenceText), ...action],
   };
 }
 
-function writeSubject(content: AlertMessageContent, frame: EmailContext): string {
-  const { language } = frame;
-  const { alert, title, severity, reason, earthquake, isWarning, otherActive } = content;
-  if (alert.state !== 'active') return joinNonEmpty([title, otherActive], '. ');
-  const subject = followUpTitle(content, language) ?? title;
-  if (content.marking === 'Drill') return joinNonEmpty([subject, content.instruction], '. ');
-  const estimate =
-    isWarning && earthquake ? summariseShaking(earthquake, { ...frame, isFollowUp: isFollowUpReason(reason) }) : '';
-  if (estimate !== '') return `${subject}: ${estimate}`;
-  // Omit the severity next to an intensity: "severe" would be read as the expected shaking.
-  return alert.status === 'Actual' && alert.shaking === undefined ? `${subject}, ${severity.toLowerCase()}` : subject;
+export function writeSubject({ alert, title, followUpTitle = title, severity }: AlertDraft): string {
+  return alert.state === 'active' && alert.status === 'Actual'
+    ? `${followUpTitle}, ${severity.toLowerCase()}`
+    : followUpTitle;
 }
 
 function writeText(
@@ -97,27 +90,10 @@ function writeText(
   return `${joinNonEmpty(blocks, '\n\n')}\n`;
 }
 
-function writeHtml(content: AlertMessageContent, frame: EmailContext): string {
+function writeHtml(content: AlertMessageContent, body: EmailWording['body'], frame: EmailContext): string {
   const { language, timeZone, sentMs, reason, unsubscribeUrl, map } = frame;
   const texts = NOTIFICATION_TEXTS[language];
-  const { title, evidenceText, remark, timeline, instruction, url, canAcknowledge, earthquake, isWarning, disclaimer } =
-    content;
-  const [headline, ...places] = earthquake
-    ? formatExpectedShakingLines(earthquake, isWarning, {
-        ...frame,
-        withClock: true,
-        isFollowUp: isFollowUpReason(content.reason),
-      })
-    : [];
-  const paragraphs = (...all: readonly (string | undefined)[]) =>
-    all.flatMap((text) => (text ? emailParagraph(text) : []));
-  const action = instruction ? [emailCallout(instruction)] : [];
-  const { nextSteps } = content;
-  const next =
-    nextSteps.length === 0 ? [] : [emailCallout(EARTHQUAKE_TEXTS[language].whatNext), ...paragraphs(...nextSteps)];
-  const body = isWarning
-    ? [...action, emailCallout(headline ?? ''), ...paragraphs(remark, ...places, evidenceText)]
-    : [...paragraphs(remark, headline, ...places, timeline, evidenceText), ...action, ...next];
+  const { title, url, canAcknowledge, disclaimer } = content;
   return renderEmailLayout({
     language,
     title,
@@ -139,10 +115,10 @@ function writeHtml(content: AlertMessageContent, frame: EmailContext): string {
                 <img
                   src="cid:${map.id}"
                   width="520"
-                  alt="${EARTHQUAKE_TEXTS[language].mapAlt}"
+                  alt="${map.alt}"
                   style="display:block;width:100%;max-width:520px;height:auto;border:0"
                 />
-                ${emailParagraph(captionOf(map, content, language))}
+                ${emailParagraph(map.caption)}
               </td>
             </tr>`,
           ]),
@@ -157,14 +133,13 @@ function writeHtml(content: AlertMessageContent, frame: EmailContext): string {
 }
 
 function banner(content: AlertMessageContent, language: Language): SafeHtml {
-  const { alert, severity, began, outcome } = content;
+  const { alert, severity, began, outcome, exerciseNote } = content;
   const { fill, shape } = outcome === undefined ? alertStyleOf(alert.status, alert.severity) : ENDED_ALERT_STYLE;
-  const warning = exerciseDisclaimer(content.marking, language);
-  if (warning !== undefined) return exerciseBanner(warning);
+  if (exerciseNote !== undefined) return exerciseBanner(exerciseNote);
   const label =
     outcome ??
     html`<span aria-hidden="true">${shape}</span>&nbsp;
-      ${isFullAlert(alert) ? severity : EARTHQUAKE_TEXTS[language].warning} &nbsp;<span style="font-weight:400"
+      ${content.bannerLabel === undefined ? severity : content.bannerLabel} &nbsp;<span style="font-weight:400"
         >${ALERT_TEXTS[language].beganAt(began)}</span
       >`;
   return html`<tr>
@@ -175,10 +150,4 @@ function banner(content: AlertMessageContent, language: Language): SafeHtml {
       ${label}
     </td>
   </tr>`;
-}
-
-function captionOf({ classes }: AttachedMap, { earthquake }: AlertMessageContent, language: Language): string {
-  const texts = EARTHQUAKE_TEXTS[language];
-  const rings = classes.length > 0 ? texts.mapRings(formatIntensityClasses(classes, language)) : undefined;
-  return joinNonEmpty([rings, earthquake?.isLocated === true ? texts.mapEpicentre : undefined], ' ');
 }

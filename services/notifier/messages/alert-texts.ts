@@ -1,7 +1,7 @@
 import type { Language } from './texts.ts';
 
 const en = {
-  /** Translates the headline of the shipped earthquake rules. Any other is the operator's own text. */
+  /** Translates the headline of the shipped rules. Any other is the operator's own text. */
   headline: (headline: string) => headline,
   near: (what: string, place: string) => `${what} near ${place}`,
   beganAt: (time: string) => `began at ${time}`,

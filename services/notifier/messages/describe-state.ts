@@ -1,16 +1,14 @@
 import type { AlertEndCause } from '../../../core/alerts/end-cause.ts';
 import type { NotificationReason } from '../../../core/notifications/delivery.ts';
-import { localiseTownName } from '../../../core/places/town-names.ts';
 import { formatMaxDuration } from '../../../core/time/format-duration.ts';
 import type { AlertEndDetails, NotificationDetails } from './notification-details.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
-import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
 import { formatDuration, joinNonEmpty, stripControlCharacters } from './format.ts';
-import { exerciseOrTestLabel, type Marking } from './notice.ts';
+import { exerciseDisclaimer, exerciseOrTestLabel } from './notice.ts';
 import { excursionOf, isFullAlert, type RecipientAlert } from './recipient-alert.ts';
 import { NOTIFICATION_TEXTS, type Language } from './texts.ts';
 
-export type AlertEndOutcome =
+type AlertEndOutcome =
   | AlertEndCause
   | 'missed'
   | 'past'
@@ -31,56 +29,50 @@ export function alertEndOutcomeOf(end: AlertEndDetails, reason: NotificationReas
 export const hasRecovered = (end: AlertEndDetails): boolean =>
   end.cause === 'resolved' && end.isByRuleChange !== true && end.isByCalibration !== true;
 
-interface MarkedAlert {
-  readonly alert: RecipientAlert;
-  readonly marking: Marking;
+/** What a message calls an alert. */
+export interface AlertNaming {
+  /** Such as `Too warm: Freezer 2`. */
+  readonly name: string;
+  /** Such as `Exercise`; undefined for a real alert. */
+  readonly exerciseLabel: string | undefined;
+  /** Such as `Exercise. This is not a real alert.` */
+  readonly exerciseNote: string | undefined;
+}
+
+export function nameAlert(alert: RecipientAlert, language: Language): AlertNaming {
+  const device = isFullAlert(alert) ? alert.device : null;
+  return {
+    name: joinNonEmpty([ALERT_TEXTS[language].headline(alert.headline), device?.name], ': '),
+    exerciseLabel: alert.status === 'Actual' ? undefined : exerciseOrTestLabel(alert.status, language),
+    exerciseNote: exerciseDisclaimer(alert.status, language),
+  };
 }
 
 /** Builds a title such as `Exercise: Resolved: Too warm: Freezer 2`. An exercise or test label always comes first. */
-export function alertTitle({ alert, marking }: MarkedAlert, prefix: string | undefined, language: Language): string {
-  const texts = ALERT_TEXTS[language];
-  const { near, wave, shaking } = alert;
-  const headline = marking === 'Drill' ? EARTHQUAKE_TEXTS[language].noEarthquake : texts.headline(alert.headline);
-  const device = isFullAlert(alert) ? alert.device : null;
-  const parts = [
-    marking === 'Actual' ? undefined : exerciseOrTestLabel(marking, language),
-    prefix,
-    marking !== 'Drill' && device === null && (wave !== null || shaking !== undefined) && near !== null
-      ? texts.near(headline, localiseTownName(near.name, language))
-      : headline,
-    device?.name,
-  ];
-  return stripControlCharacters(joinNonEmpty(parts, ': '));
-}
+export const alertTitle = ({ exerciseLabel, name }: AlertNaming, prefix?: string): string =>
+  stripControlCharacters(joinNonEmpty([exerciseLabel, prefix, name], ': '));
 
 export const isFollowUpReason = (reason: NotificationReason): reason is 'escalation' | 'reminder' =>
   reason === 'escalation' || reason === 'reminder';
 
-/** The title of an active alert's escalation or reminder, or of an earthquake's update; undefined for other messages. */
-export function followUpTitle(
-  { alert, marking, reason }: MarkedAlert & { readonly reason: NotificationReason },
-  language: Language,
+/** How the alert ended or why it is sent again; undefined for its first message. */
+export function describeState(
+  { severity }: RecipientAlert,
+  { end, measurement, hiddenDevice, earlierPeak }: NotificationDetails,
+  { reason, language }: { readonly reason: NotificationReason; readonly language: Language },
 ): string | undefined {
-  const update = reason === 'worsened' && alert.shaking !== undefined ? EARTHQUAKE_TEXTS[language].update : undefined;
-  const prefix = isFollowUpReason(reason) ? ALERT_TEXTS[language].subjectPrefixes[reason] : update;
-  return alert.state === 'active' && prefix ? alertTitle({ alert, marking }, prefix, language) : undefined;
-}
-
-/** Why an active alert is sent again; undefined for its first message. */
-export function describeNotificationReason(
-  { severity, shaking }: RecipientAlert,
-  reason: NotificationReason,
-  language: Language,
-) {
   const texts = ALERT_TEXTS[language];
-  if (reason === 'worsened' && shaking !== undefined) return EARTHQUAKE_TEXTS[language].worsened;
-  if (reason === 'worsened') return texts.worsened(NOTIFICATION_TEXTS[language].severities[severity]);
-  return isFollowUpReason(reason) ? texts[reason] : undefined;
+  if (end?.isPast === true && !measurement && !hiddenDevice) return texts.pastEvent;
+  if (end !== undefined) return describeAlertEnd(end, reason, language);
+  if (isFollowUpReason(reason)) return texts[reason];
+  // A severity that has fallen again is told as an earlier peak.
+  if (reason !== 'worsened' || earlierPeak !== undefined) return undefined;
+  return texts.worsened(NOTIFICATION_TEXTS[language].severities[severity]);
 }
 
 const asSentence = (text: string): string => (/[.!?…]$/.test(text) ? text : `${text}.`);
 
-export function describeAlertEnd(end: AlertEndDetails, reason: NotificationReason, language: Language): string {
+function describeAlertEnd(end: AlertEndDetails, reason: NotificationReason, language: Language): string {
   const texts = ALERT_TEXTS[language];
   const outcome = alertEndOutcomeOf(end, reason);
   if (outcome === 'unwatched') return texts.unwatched(texts.unwatchedBecause[end.change]);
@@ -102,8 +94,6 @@ export function formatEndedAlertTimeline(
 ): string {
   const texts = ALERT_TEXTS[language];
   if (end.cause === 'false-alarm') return texts.began(began);
-  // A quorum starts and ends at the event times of its triggers, which says nothing about how long it was active.
-  const isQuorum = !isFullAlert(alert) || alert.rule.kind === 'quorum';
   const times = excursionOf(alert) ?? hiddenDevice?.times;
   const { duration_s: durationS, started_at: startedAt = '', ended_after: endedAfter } = times ?? {};
   const activeMs = Date.parse(alert.ended_at ?? '') - Date.parse(alert.began_at);
@@ -118,7 +108,7 @@ export function formatEndedAlertTimeline(
   const bounded = (): string =>
     shortest === undefined ? withoutGap : hasMinimum ? texts.between(shortest, longest) : texts.upTo(longest);
   const start =
-    hasRecovered(end) && !isQuorum && alert.ended_at !== null && (hasMinimum || !isStartUncertain)
+    hasRecovered(end) && alert.ended_at !== null && (hasMinimum || !isStartUncertain)
       ? texts.lasted(isStartUncertain ? texts.atLeast(shortest ?? duration) : bounded(), began)
       : texts.began(began);
   return `${start} ${texts.peak(NOTIFICATION_TEXTS[language].severities[end.peakSeverity])}`;

@@ -99,6 +99,9 @@ export const emailHeading = (title: string): SafeHtml =>
 export const emailParagraph = (text: string): SafeHtml =>
   html`<p class="t2" style="margin:8px 0 0;color:#434d57;${EMAIL_FONT}font-size:15px;line-height:22px">${text}</p>`;
 
+export const emailParagraphs = (...texts: readonly (string | undefined)[]): readonly SafeHtml[] =>
+  texts.flatMap((text) => (text ? emailParagraph(text) : []));
+
 export const emailCallout = (text: string): SafeHtml =>
   html`<p class="t1" style="margin:12px 0 0;color:#12161a;${EMAIL_FONT}font-size:18px;line-height:24px;font-weight:700">
     ${text}

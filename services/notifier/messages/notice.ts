@@ -1,5 +1,4 @@
 import type { CapStatus } from '../../../core/alerts/alert.ts';
-import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
 import { NOTIFICATION_TEXTS, type Language } from './texts.ts';
 
 /** A message that is not about an alert: a test, a drill, a health notice or an account link. */
@@ -12,19 +11,15 @@ export interface SystemNotice {
   readonly action?: { readonly text: string; readonly url: string };
 }
 
-/** An alert's status, with public drills told apart from other exercises. */
-export type Marking = CapStatus | 'Drill';
+const LABELS = { Exercise: 'exercise', Test: 'test' } as const;
 
-const LABELS = { Exercise: 'exercise', Test: 'test', Drill: 'publicDrill' } as const;
-
-export const exerciseOrTestLabel = (marking: keyof typeof LABELS, language: Language): string =>
-  NOTIFICATION_TEXTS[language][LABELS[marking]];
+export const exerciseOrTestLabel = (status: keyof typeof LABELS, language: Language): string =>
+  NOTIFICATION_TEXTS[language][LABELS[status]];
 
 /** `Exercise. This is not a real alert.`; undefined for a real one. */
-export function exerciseDisclaimer(status: Marking | undefined, language: Language): string | undefined {
+export function exerciseDisclaimer(status: CapStatus | undefined, language: Language): string | undefined {
   if (status === undefined || status === 'Actual') return undefined;
-  const drill = status === 'Drill' ? ` ${EARTHQUAKE_TEXTS[language].noEarthquake}.` : '';
-  return `${exerciseOrTestLabel(status, language)}.${drill} ${NOTIFICATION_TEXTS[language].notRealAlert}`;
+  return `${exerciseOrTestLabel(status, language)}. ${NOTIFICATION_TEXTS[language].notRealAlert}`;
 }
 
 export const noticeSubject = ({ status, title }: SystemNotice, language: Language): string =>

@@ -1,8 +1,8 @@
 import type { Alert, Excursion } from '../../../contracts/api/alerts.ts';
-import type { Evidence, Severity } from '../../../core/alerts/alert.ts';
+import type { Evidence, Severity, TransitionKind } from '../../../core/alerts/alert.ts';
 import type { AlertEndCause } from '../../../core/alerts/end-cause.ts';
-import type { PlaceWarning } from '../../../core/place-warning/decide.ts';
-import type { ShakingEstimate } from '../../../core/seismology/shaking.ts';
+import type { NotificationReason } from '../../../core/notifications/delivery.ts';
+import type { LanguageAndTimeZone } from './format.ts';
 
 /** The evidence of a single-device alert. */
 export interface DeviceAlertEvidence {
@@ -23,37 +23,6 @@ export interface DeviceAlertEvidence {
   readonly zoneName: string | undefined;
   /** Whether a reading of the alert was corrected by a calibration. */
   readonly hasOffset?: boolean | undefined;
-}
-
-export interface AffectedPlace {
-  /** Place name; undefined for a subscriber's location outside any town. */
-  readonly name: string | undefined;
-  readonly isOwn: boolean;
-  /** Modified Mercalli intensity for machines, with decimals: the warning's or, once the alert has ended, the final one. */
-  readonly intensity: number | undefined;
-  readonly warning: PlaceWarning;
-}
-
-export interface EarthquakeDetails {
-  /** When the alert was raised, by the platform's clock, which devices cannot skew. */
-  readonly raisedMs: number;
-  /** For operators and machines. Residents get only `warning.magnitude`. */
-  readonly magnitude: number | undefined;
-  readonly magnitudeRange: ShakingEstimate['magnitude_range'];
-  readonly isForResidents?: boolean;
-  /** Such as `Earthquake near Ometepec.`, for a message whose title names only the recipient's place. */
-  readonly source?: string | undefined;
-  /** True if a shaking estimate exists or is pending. */
-  readonly isEstimated: boolean;
-  readonly isLocated: boolean;
-  /** True unless the recipient has had a message about this earthquake. */
-  readonly isFirst: boolean;
-  /** For a subscriber's location or the recipient's zones; without either, for the whole warned area. */
-  readonly warning: PlaceWarning;
-  /** Until when any warned place may be shaking, in Unix milliseconds. */
-  readonly lastEndsMs: number;
-  /** Places to mention, the recipient's own first. */
-  readonly places: readonly AffectedPlace[];
 }
 
 export interface AlertEndDetails {
@@ -82,20 +51,29 @@ export interface NotificationDetails {
   /** How the alert ended; undefined while it is active. */
   readonly end: AlertEndDetails | undefined;
   /** The current measurement; for an ended alert, the one at its peak severity. */
-  readonly measurement: DeviceAlertEvidence | undefined;
+  readonly measurement?: DeviceAlertEvidence | undefined;
   /** For an active single-device alert whose severity has fallen: the highest one, when it was reached, and its reading. */
   readonly earlierPeak?:
     | { readonly severity: Severity; readonly atMs: number; readonly reading: Alert['strongest'] }
     | undefined;
   readonly instruction: string | undefined;
-  /** The alert has taken over another rule's, with its acknowledgement. */
-  readonly isTakeover?: boolean | undefined;
   /** True if the condition may have begun before the start that is known. */
   readonly isStartUncertain?: boolean | undefined;
   /** Set if the device is outside the recipient's zones, as after a move. The API's view then has no excursion. */
   readonly hiddenDevice?: { readonly times: ExcursionTimes | undefined } | undefined;
   /** For an active absence alert: the device's gateway, if that is offline. */
   readonly offlineGateway?: { readonly id: string; readonly lastSeenMs: number } | undefined;
-  /** Undefined unless the alert is an earthquake. */
-  readonly earthquake: EarthquakeDetails | undefined;
+}
+
+export interface AlertContentContext extends LanguageAndTimeZone {
+  readonly publicUrl: string;
+  readonly kind: TransitionKind;
+  readonly reason: NotificationReason;
+  readonly nowMs: number;
+  /** Zero for a message that is on time. */
+  readonly lateByMs: number;
+  /** Undefined for an alert that was raised on time. */
+  readonly detectionDelayMs?: number | undefined;
+  /** A program may match the text, so it keeps the general wording of booleans. */
+  readonly isMachine?: boolean;
 }

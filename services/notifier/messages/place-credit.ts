@@ -10,10 +10,9 @@ interface FooterLines {
   readonly html: readonly SafeHtml[];
 }
 
-/** Whether the title or the expected shaking names a place from the gazetteer. */
-export const mentionsPlaceNames = ({ alert, title, earthquake }: AlertMessageContent, language: Language): boolean =>
-  (earthquake?.places.length ?? 0) > 0 ||
-  (alert.near !== null && title.includes(localiseTownName(alert.near.name, language)));
+/** Whether the title or the text names a place from the gazetteer. */
+export const mentionsPlaceNames = ({ alert, title, hasPlaceNames }: AlertMessageContent, language: Language): boolean =>
+  hasPlaceNames === true || (alert.near !== null && title.includes(localiseTownName(alert.near.name, language)));
 
 /** The attribution for an email's footer; empty if the email has no place names. */
 export function placeNameAttribution(hasPlaceNames: boolean, language: Language): FooterLines {

@@ -11,7 +11,6 @@ const en = {
     Unknown: 'Unknown severity',
   } satisfies Record<Severity, string>,
   exercise: 'Exercise',
-  publicDrill: 'DRILL',
   test: 'Test',
   notRealAlert: 'This is not a real alert.',
   placeNames: 'Place names',
@@ -26,11 +25,6 @@ const en = {
   andMore: (title: string, count: number) => `${title}, and ${count} more ${count === 1 ? 'alert' : 'alerts'}`,
   notListed: (count: number) => `${count} more ${count === 1 ? 'is' : 'are'} not listed.`,
   testMessage: 'This is a test message. The channel works.',
-  subscription: (place: string, condition: string | undefined) => ({
-    title: `Earthquakes near ${place}`,
-    text: `This address was entered to receive earthquake warnings ${condition ?? `near ${place}`}. Confirm the subscription to start them. If you did not request this, ignore this email: you will not be subscribed.`,
-    action: 'Confirm subscription',
-  }),
   drill: 'This is a drill. Please confirm that you received this message.',
 };
 
@@ -43,7 +37,6 @@ const es: typeof en = {
     Unknown: 'Gravedad desconocida',
   },
   exercise: 'Simulacro',
-  publicDrill: 'SIMULACRO',
   test: 'Prueba',
   notRealAlert: 'No es una alerta real.',
   placeNames: 'Topónimos',
@@ -58,11 +51,6 @@ const es: typeof en = {
   andMore: (title, count) => `${title}, y ${count} ${count === 1 ? 'alerta' : 'alertas'} más`,
   notListed: (count) => `Hay ${count} más sin mostrar.`,
   testMessage: 'Este es un mensaje de prueba. El canal funciona.',
-  subscription: (place, condition) => ({
-    title: `Sismos cerca de ${place}`,
-    text: `Se ha indicado esta dirección para recibir avisos de sismos ${condition ?? `cerca de ${place}`}. Confirma la suscripción para activarlos. Si no lo solicitaste, ignora este correo: no se activará la suscripción.`,
-    action: 'Confirmar suscripción',
-  }),
   drill: 'Esto es un simulacro. Confirme que ha recibido este mensaje.',
 };
 

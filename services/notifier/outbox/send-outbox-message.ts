@@ -15,11 +15,11 @@ import { intensityToRomanNumeral } from '../../../core/seismology/intensity.ts';
 import { HOUR_S } from '../../../core/time/units.ts';
 import { sendFailure } from '../../../platform/sending/sent.ts';
 import { ACCOUNT_EMAIL_TEXTS } from '../messages/account-texts.ts';
-import { intensityLabel } from '../messages/describe-shaking.ts';
-import { EARTHQUAKE_TEXTS } from '../messages/earthquake-texts.ts';
+import { intensityLabel } from '../messages/earthquake/describe-shaking.ts';
+import { EARTHQUAKE_TEXTS } from '../messages/earthquake/earthquake-texts.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import type { SystemNotice } from '../messages/notice.ts';
-import { placeQuery } from '../messages/public-link.ts';
+import { placeQuery } from '../messages/earthquake/public-link.ts';
 import { NOTIFICATION_TEXTS } from '../messages/texts.ts';
 import type { EarthquakeTest } from '../../../control/notifications/channels/send-test.ts';
 import type { AlertMessageContent } from '../messages/alert-content.ts';
@@ -174,7 +174,7 @@ async function writeNotice(stores: ChannelStores, message: OutboxMessage, public
       const query = subscriber === undefined ? '' : placeQuery(subscriber.position, undefined, language);
       const url = `${publicUrl}/public${query}#confirm=${createSubscriberToken(stores.keyRing, subscriber?.id ?? '')}`;
       const place = String(about?.['place']);
-      const { title, text, action } = texts.subscription(place, describeCondition(place, message));
+      const { title, text, action } = EARTHQUAKE_TEXTS[language].subscription(place, describeCondition(place, message));
       return {
         title,
         text: `${text} ${EARTHQUAKE_TEXTS[language].disclaimer}`,

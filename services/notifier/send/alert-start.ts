@@ -17,7 +17,7 @@ export function wasRaiseSuppressed(
   device: DeviceRecord | undefined,
 ): boolean {
   // The evidence of an absence has the length of the silence.
-  if (ruleKind === 'quorum' || ruleKind === 'absence') return false;
+  if (ruleKind === 'absence') return false;
   if (Math.abs(beganMs - (device?.maintenance_until_ms ?? Infinity)) <= SUPPRESSION_END_TOLERANCE_MS) return true;
   const beforeUs = (beganMs - SUPPRESSION_END_TOLERANCE_MS) * 1000;
   return rule !== undefined && !isRuleScheduledAndUnmuted(rule, subject, beforeUs);

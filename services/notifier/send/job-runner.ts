@@ -1,18 +1,16 @@
 import { setImmediate as nextTurn, setTimeout as delay } from 'node:timers/promises';
-import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
 import { coversZones } from '../../../control/zone-scope.ts';
 import { accountIdOfRecipient, FIXED_RECIPIENT_KEY } from '../../../core/notifications/routing.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
 import type { ChannelSender } from '../channels/channel-type.ts';
-import { sendOutboxMessage } from '../outbox/send-outbox-message.ts';
 import type { SendJobDelivery, SendAttempt, SendAttemptFunction, SendJob, JobMessageResult } from '../send-job.ts';
 import type { NotifierStore } from '../store/notifier-store.ts';
 import { MessageComposer, type MessageComposerContext } from './message-composer.ts';
-import { writeTestEarthquake } from './test-earthquake.ts';
 
 export interface SendJobRunnerContext extends MessageComposerContext {
-  readonly stores: ChannelStores;
+  /** Sends a message that is not about an alert, such as a channel's test. */
+  readonly sendOutboxMessage: (id: string, attempt: SendAttemptFunction) => Promise<SendAttempt | undefined>;
   readonly store: NotifierStore;
   readonly sender: ChannelSender;
   readonly log: Logger;
@@ -89,12 +87,8 @@ export class SendJobRunner {
   }
 
   async #send(message: SendJob['messages'][number], composer: MessageComposer): Promise<SendAttempt | undefined> {
-    const { stores, publicUrl, registry } = this.#context;
     return 'isOutbox' in message
-      ? await sendOutboxMessage(
-          { stores, publicUrl, installation: registry.settings, attempt: this.#attempt, writeTestEarthquake },
-          message.id,
-        )
+      ? await this.#context.sendOutboxMessage(message.id, this.#attempt)
       : await this.#sendAlert(message, composer);
   }
 

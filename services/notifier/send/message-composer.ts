@@ -1,4 +1,3 @@
-import { outlineExcursion } from '../../../control/alerting/excursions/excursion.ts';
 import { emailSealContext as placeOfAccountEmail } from '../../../control/identity/accounts/stored-account.ts';
 import { decryptPushSubscription } from '../../../control/notifications/channels/push-subscriptions.ts';
 import type { StoredChannel } from '../../../control/notifications/channels/stored-channel.ts';
@@ -8,85 +7,41 @@ import {
   subscriberSealContext as placeOfSubscriberEmail,
   createSubscriberToken,
 } from '../../../control/notifications/subscribers/subscriptions.ts';
-import { intersectZones, type ZoneScope } from '../../../control/zone-scope.ts';
-import { isEarthquake } from '../../../core/alerts/is-earthquake.ts';
-import { matchAlertToZones } from '../../../core/alerts/warned-area.ts';
-import type { Position } from '../../../core/geo/position.ts';
-import { earthquakeOfTracked } from '../../../core/notifications/earthquake/alert-warning.ts';
-import { overlapsZones } from '../../../core/notifications/route-match.ts';
-import { accountIdOfRecipient, recipientLocationZones } from '../../../core/notifications/routing.ts';
+import { intersectZones } from '../../../control/zone-scope.ts';
+import { accountIdOfRecipient } from '../../../core/notifications/routing.ts';
 import {
   alertVersionOrLatest,
   type ExcursionStart,
   type TrackedAlert,
 } from '../../../core/notifications/tracked-alert.ts';
 import { filterPlacesByZones } from '../../../core/places/place.ts';
-import { isForResidents, isPublicDrill } from '../../../core/residents/audience.ts';
-import { localiseTownName } from '../../../core/places/town-names.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { RoutingDirectory } from '../directory/directory.ts';
-import type { NotifierRegistryCache, ZoneShape } from '../directory/registry-cache.ts';
-import type { AlertMapCache } from '../map/alert-map-cache.ts';
-import { intensityClassesWithRings, toMapRenderRequest } from '../map/map-request.ts';
 import { channelTraitsOf } from '../channels/channel-type.ts';
-import { buildAlertContent, type AlertMessageContent } from '../messages/alert-content.ts';
-import type { NotificationDetails } from '../messages/notification-details.ts';
+import type { AlertContentContext } from '../messages/notification-details.ts';
 import type { LanguageAndTimeZone } from '../messages/format.ts';
-import type { AppEarthquake, OutgoingMessage } from '../messages/message.ts';
+import type { OutgoingMessage } from '../messages/message.ts';
+import { isFullAlert } from '../messages/recipient-alert.ts';
 import type { SendAttempt, SendJobDelivery, SendJobAlertItem, SendJob } from '../send-job.ts';
+import type { ComposedAlert, ComposeRequest, ComposeSources } from './alert-composer.ts';
 import { wasRaiseSuppressed, withKnownStart } from './alert-start.ts';
-import { selectNamedZones, buildEarthquakeDetails } from './earthquake-details.ts';
+import { chooseComposer, type ComposerResources } from './choose-composer.ts';
 import type { ExcursionLookup } from './excursion-lookup.ts';
-import { findNotificationFacts, mayHaveStartedEarlier } from './notification-facts.ts';
 import { localeOf } from './recipient-locale.ts';
-import {
-  deviceIdsOfAlert,
-  findTriggeredStations,
-  publicViewOf,
-  toExcursionSource,
-  toPublicSubscriberAlert,
-  toRedactedAlert,
-  toZoneRestrictedAlert,
-  type AlertViewContext,
-} from './recipient-view.ts';
+import { deviceIdsOfAlert, toExcursionSource } from './recipient-view.ts';
 
-export interface MessageComposerContext {
+export interface MessageComposerContext extends ComposerResources {
   readonly directory: RoutingDirectory;
-  readonly registry: NotifierRegistryCache;
-  readonly maps: AlertMapCache;
   readonly excursions: Pick<ExcursionLookup, 'find'>;
   readonly keyRing: KeyRing;
   readonly publicUrl: string;
 }
 
-interface RecipientZones {
-  /** Zones whose alerts the recipient may see in full; null for all. */
-  readonly rights: ZoneScope;
-  /** Zones that an earthquake message names as the recipient's own. */
-  readonly ownZones: readonly string[];
-  /** For an FCM channel whose route is limited to zones: those that may be shaken. */
-  readonly appZones?: readonly string[] | undefined;
-}
-
-interface Recipient extends LanguageAndTimeZone, RecipientZones {
-  readonly isMachine: boolean;
-  readonly isSubscriber: boolean;
-  readonly isUrgencyByShaking: boolean;
-  /** A subscriber's own location. */
-  readonly home: Position | undefined;
-}
-
-interface Rendered {
-  readonly content: AlertMessageContent;
-  readonly drawMap: OutgoingMessage['drawMap'];
-}
-
 /** Beyond this delay, a message states that it is late. */
-const LATE_AFTER_MS = { firstEarthquakeWarning: 15_000, other: 60_000 };
+const LATE_AFTER_MS = 60_000;
 
-type Registry = Pick<AlertViewContext, 'devices' | 'zoneNames'> & {
-  readonly shapes: ReadonlyMap<string, ZoneShape>;
-  readonly excursions: ReadonlyMap<string, AlertViewContext['excursion']>;
+type Registry = Pick<ComposeSources, 'devices' | 'zoneNames' | 'shapes'> & {
+  readonly excursions: ReadonlyMap<string, ComposeSources['excursion']>;
   readonly offlineGateways: ReadonlyMap<string, number>;
 };
 
@@ -96,7 +51,7 @@ export class MessageComposer {
   readonly #alerts: SendJob['alerts'];
   readonly #registry: Registry;
   readonly #nowMs = Date.now();
-  readonly #rendered = new Map<string, Rendered>();
+  readonly #rendered = new Map<string, ComposedAlert>();
   readonly #starts = new Map<string, ExcursionStart>();
 
   private constructor(context: MessageComposerContext, alerts: SendJob['alerts'], registry: Registry) {
@@ -107,26 +62,18 @@ export class MessageComposer {
 
   static async open(context: MessageComposerContext, { alerts, messages }: SendJob): Promise<MessageComposer> {
     const all = Object.values(alerts);
-    const ownZones = messages.flatMap((message) =>
-      'items' in message
-        ? message.items.flatMap((item) => {
-            const zones = zonesOf(context.directory, alerts, message, item);
-            return zones.appZones ?? zones.ownZones;
-          })
-        : [],
-    );
+    const zones = messages.flatMap((message) => ('items' in message ? zonesToLoad(context, alerts, message) : []));
     const hasSilentSensor = all.some(
       ({ ruleKind, subject }) => ruleKind === 'absence' && context.directory.deviceGateways.has(subject),
     );
     const [devices, zoneNames, shapes, offlineGateways] = await Promise.all([
       context.registry.readDevices(all.flatMap(deviceIdsOfAlert)),
       context.registry.readZoneNames(all.flatMap(({ latest }) => latest.zones.concat(latest.evidence.zone ?? []))),
-      context.registry.readZoneShapes(ownZones),
+      context.registry.readZoneShapes(zones),
       hasSilentSensor ? context.registry.readOfflineGateways() : new Map<string, number>(),
       context.registry.refresh(),
     ]);
-    // An earthquake warning that shares the job must not wait for readings.
-    const measured = all.some(({ ruleKind }) => ruleKind === 'quorum') ? [] : all;
+    const measured = all.every((alert) => chooseComposer(context, alert).mayWaitForReadings) ? all : [];
     const hasFirstMessage = messages.some(
       (message) => 'items' in message && message.items.some(({ reason }) => reason === 'raised' || reason === 'missed'),
     );
@@ -161,18 +108,10 @@ export class MessageComposer {
     const route = directory.routes.get(message.route ?? '');
     const choices = { account, subscriber, route: route?.route, installation: registry.settings };
     const { language, timeZone } = localeOf(choices, directory.routes);
-    const { isMachine } = channelTraitsOf(channel.configuration);
     const rendered = message.items.map((item) => {
-      const zones = zonesOf(directory, this.#alerts, message, item, channel);
-      return this.#render(item, message, {
-        ...zones,
-        isSubscriber,
-        isMachine,
-        isUrgencyByShaking: route?.route.urgency_by_shaking === true,
-        language,
-        timeZone,
-        home: subscriber?.position,
-      });
+      const request = toRequest(directory, this.#alerts, message, item, channel);
+      if (request === undefined) throw new Error(`the job lacks the alert ${item.alert}`);
+      return this.#render(request, message, { language, timeZone });
     });
     const email = subscriber
       ? keyRing.open(subscriber.email_sealed, placeOfSubscriberEmail(subscriber.id))
@@ -206,10 +145,10 @@ export class MessageComposer {
           ? (account?.push ?? []).map((row) => decryptPushSubscription(row, keyRing))
           : [],
       contents: rendered.map(({ content }) => content),
-      earthquake: channel.configuration.kind === 'fcm' ? this.#appEarthquakeOf(message, channel) : undefined,
       unsubscribeUrl: unsubscribeToken && `${publicUrl}/leave/${unsubscribeToken}`,
       acknowledgeUrl,
-      drawMap: purpose === 'summary' ? undefined : rendered[0]?.drawMap,
+      ...rendered[0]?.attachments,
+      ...(purpose === 'summary' && { drawMap: undefined }),
     };
   }
 
@@ -222,131 +161,87 @@ export class MessageComposer {
     return entries.length === 0 ? undefined : Object.fromEntries(entries);
   }
 
-  #appEarthquakeOf(message: SendJobDelivery, channel: StoredChannel): AppEarthquake | undefined {
-    const [item] = message.items;
-    const alert = this.#alerts[item?.alert ?? ''];
-    if (item === undefined || alert === undefined) return undefined;
-    const view = publicViewOf(alert, alertVersionOrLatest(alert, item.version));
-    const { rule } = this.#context.registry.rules.get(alert.rule) ?? {};
-    if (view.evidence.warning_history === undefined && !isEarthquake(view, rule)) return undefined;
-    const { appZones } = zonesOf(this.#context.directory, this.#alerts, message, item, channel);
-    const zones = appZones?.map((id) => this.#registry.shapes.get(id)?.outline);
-    const isUnwatched = alert.end === 'unwatched';
-    // If a shape is unavailable, warning too widely is safer than leaving a zone out.
-    return { view, zones: zones?.every((zone) => zone !== undefined) ? zones : null, isUnwatched };
-  }
-
-  #offlineGatewayOf({ ruleKind, subject, end }: TrackedAlert): NotificationDetails['offlineGateway'] {
+  #offlineGatewayOf({ ruleKind, subject, end }: TrackedAlert): ComposeSources['offlineGateway'] {
     const id = ruleKind === 'absence' && end === null ? this.#context.directory.deviceGateways.get(subject) : undefined;
     const lastSeenMs = this.#registry.offlineGateways.get(id ?? '');
     return id === undefined || lastSeenMs === undefined ? undefined : { id, lastSeenMs };
   }
 
-  #render(item: SendJobAlertItem, message: SendJobDelivery, viewer: Recipient): Rendered {
-    const { kind, reason, version, hasOtherEarthquake } = item;
-    const alert = this.#alerts[item.alert];
-    if (alert === undefined) throw new Error(`the job lacks the alert ${item.alert}`);
-    const snapshot = alertVersionOrLatest(alert, version);
-    const nowMs = this.#nowMs;
-    const limitMs =
-      LATE_AFTER_MS[alert.ruleKind === 'quorum' && reason === 'raised' ? 'firstEarthquakeWarning' : 'other'];
-    const lateByMs = latenessMs(message, snapshot.decidedMs, nowMs, limitMs);
-    const key = JSON.stringify([item.alert, version, kind, reason, lateByMs, hasOtherEarthquake, viewer]);
-    const known = this.#rendered.get(key);
-    if (known !== undefined) return known;
-    const { directory, registry, maps, publicUrl } = this.#context;
-    const { rights, ownZones, isSubscriber, language, timeZone, home } = viewer;
+  #sourcesOf({ alert, rights, subscriber }: ComposeRequest): ComposeSources {
+    const { directory, registry } = this.#context;
     const { definition: rule, rule: parsedRule } = registry.rules.get(alert.rule) ?? {};
-    const named = filterPlacesByZones(registry.places, isSubscriber ? null : rights);
-    const [cause, excursion] = [directory.causes.get(alert.id) ?? null, this.#registry.excursions.get(alert.id)];
-    const around = { ...this.#registry, rule, parsedRule, named, cause, excursion };
-    const isOnlyWarned = snapshot.evidence.shaking !== undefined && !overlapsZones(rights, snapshot.zones);
-    const zones = isSubscriber || isOnlyWarned ? 'public' : rights;
-    const view = isSubscriber
-      ? toPublicSubscriberAlert(alert, snapshot, around)
-      : isOnlyWarned
-        ? toRedactedAlert(alert, snapshot, around)
-        : toZoneRestrictedAlert(alert, snapshot, around, rights);
-    const { evidence } = zones === 'public' ? publicViewOf(alert, snapshot) : snapshot;
-    const recipientLocation = { home, named, zones: ownZones.flatMap((id) => this.#registry.shapes.get(id) ?? []) };
-    const earthquake = isEarthquake({ rule_kind: alert.ruleKind, kind: snapshot.kind, evidence }, parsedRule)
-      ? buildEarthquakeDetails(
-          earthquakeOfTracked(alert, { ...snapshot, evidence }, view.wave?.slow_m_s),
-          recipientLocation,
-          reason,
-          nowMs,
-        )
-      : undefined;
-    const isStartUncertain = zones !== 'public' && mayHaveStartedEarlier(alert, around, reason);
-    if (alert.ruleKind === 'threshold' && (alert.end === null || alert.replacedBy !== undefined)) {
-      const atMs = excursion?.started_ms ?? outlineExcursion(toExcursionSource(alert, rule))?.startedMs;
-      const isUncertain = mayHaveStartedEarlier(alert, around, 'updated');
-      if (atMs !== undefined) this.#starts.set(alert.id, { atMs, isUncertain });
-    }
-    const offlineGateway = this.#offlineGatewayOf(alert);
-    const facts = {
-      ...findNotificationFacts(alert, snapshot, around, zones),
-      earthquake: earthquake && {
-        ...earthquake,
-        isForResidents: isSubscriber,
-        places: earthquake.places.map((place) => ({
-          ...place,
-          name: place.name && localiseTownName(place.name, language),
-        })),
-      },
-      isStartUncertain,
-      offlineGateway,
+    return {
+      ...this.#registry,
+      rule,
+      parsedRule,
+      named: filterPlacesByZones(registry.places, subscriber ? null : rights),
+      cause: directory.causes.get(alert.id) ?? null,
+      excursion: this.#registry.excursions.get(alert.id),
+      offlineGateway: this.#offlineGatewayOf(alert),
     };
-    const context = { language, timeZone, publicUrl, kind, reason, nowMs, lateByMs, hasOtherEarthquake };
-    const audience = { rule: alert.rule, status: snapshot.status };
-    const content = buildAlertContent(view, facts, {
-      ...context,
-      isMachine: viewer.isMachine,
-      isUrgencyByShaking: viewer.isUrgencyByShaking,
-      home,
+  }
+
+  #render(request: ComposeRequest, message: SendJobDelivery, locale: LanguageAndTimeZone): ComposedAlert {
+    const { alert, snapshot, item, channel, rights } = request;
+    const composer = chooseComposer(this.#context, alert, snapshot);
+    const limitMs = (item.reason === 'raised' ? composer.firstLateAfterMs : undefined) ?? LATE_AFTER_MS;
+    const context: AlertContentContext = {
+      kind: item.kind,
+      reason: item.reason,
+      publicUrl: this.#context.publicUrl,
+      nowMs: this.#nowMs,
+      lateByMs: latenessMs(message, snapshot.decidedMs, this.#nowMs, limitMs),
       detectionDelayMs: alert.detectionDelayMs,
-      marking: isPublicDrill(audience) ? 'Drill' : snapshot.status,
-      isOnPublicPage: isForResidents(registry.settings.mode, audience),
-      townInstructions: registry.settings.instructions,
-    });
-    const drawMap = content.isWarning
-      ? async () => {
-          const request = toMapRenderRequest(
-            evidence,
-            zones === 'public' ? [] : findTriggeredStations(snapshot, around, zones),
-            named,
-          );
-          const png = request && (await maps.find(JSON.stringify([alert.id, isSubscriber, rights]), request));
-          return png && { png, classes: intensityClassesWithRings(request.footprints) };
-        }
-      : undefined;
-    this.#rendered.set(key, { content, drawMap });
-    return { content, drawMap };
+      isMachine: channelTraitsOf(channel.configuration).isMachine,
+      ...locale,
+    };
+    const key = JSON.stringify([alert.id, item.version, rights, context, composer.variantOf?.(request)]);
+    const composed =
+      this.#rendered.get(key) ?? markContinuation(composer.compose(request, this.#sourcesOf(request), context), alert);
+    this.#rendered.set(key, composed);
+    if (composed.start !== undefined) this.#starts.set(alert.id, composed.start);
+    return composed;
   }
 }
 
-function zonesOf(
-  { accounts, routes, channels }: RoutingDirectory,
+/** Undefined if the job lacks the alert. */
+function toRequest(
+  directory: RoutingDirectory,
   alerts: SendJob['alerts'],
   message: SendJobDelivery,
-  { alert: id, version, reach }: SendJobAlertItem,
-  channel = channels.get(message.channel),
-): RecipientZones {
-  const alert = alerts[id];
-  if (alert === undefined || channel === undefined || message.recipient.startsWith('subscriber:'))
-    return { rights: [], ownZones: [] };
-  const account = accounts.get(accountIdOfRecipient(message.recipient) ?? '');
-  const rights = intersectZones(account === undefined ? reach : account.zones, channel.zones);
-  const routeZones = routes.get(message.route ?? '')?.route.zones ?? reach;
-  const [snapshot, located] = [alertVersionOrLatest(alert, version), recipientLocationZones(rights, routeZones)];
-  const { shaking } = snapshot.evidence;
-  const mayBeShaken = (zone: string): boolean =>
-    shaking?.warned_zones === undefined || matchAlertToZones([zone], { zones: snapshot.zones, shaking }) !== undefined;
+  item: SendJobAlertItem,
+  channel: StoredChannel,
+): ComposeRequest | undefined {
+  const alert = alerts[item.alert];
+  if (alert === undefined) return undefined;
+  const { recipient } = message;
+  const account = directory.accounts.get(accountIdOfRecipient(recipient) ?? '');
+  const subscriber = recipient.startsWith('subscriber:')
+    ? { home: directory.findSubscriber(recipient.slice('subscriber:'.length))?.position }
+    : undefined;
   return {
-    rights,
-    ownZones: selectNamedZones(snapshot, located),
-    appZones: channel.configuration.kind === 'fcm' ? located?.filter(mayBeShaken) : undefined,
+    item,
+    alert,
+    snapshot: alertVersionOrLatest(alert, item.version),
+    channel,
+    route: directory.routes.get(message.route ?? '')?.route,
+    rights: subscriber ? [] : intersectZones(account === undefined ? item.reach : account.zones, channel.zones),
+    subscriber,
   };
+}
+
+function zonesToLoad(context: MessageComposerContext, alerts: SendJob['alerts'], message: SendJobDelivery): string[] {
+  const channel = context.directory.channels.get(message.channel);
+  return message.items.flatMap((item) => {
+    const request = channel && toRequest(context.directory, alerts, message, item, channel);
+    return (request && chooseComposer(context, request.alert, request.snapshot).zonesToLoad?.(request)) ?? [];
+  });
+}
+
+function markContinuation(composed: ComposedAlert, { raiseEvidence }: TrackedAlert): ComposedAlert {
+  const { alert } = composed.content;
+  const isContinuation = isFullAlert(alert) && (alert.continues ?? raiseEvidence?.replaces) !== undefined;
+  return { ...composed, content: { ...composed.content, isContinuation } };
 }
 
 /** The message's delay, or zero if it is on time. Summaries, escalations and reminders count from their due time. */

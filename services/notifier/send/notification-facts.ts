@@ -10,7 +10,7 @@ import { mayPrecedeBacklog, wasRaiseSuppressed } from './alert-start.ts';
 import { toZoneRestrictedAlert, type AlertViewContext } from './recipient-view.ts';
 import { offsetAt, type ProbeOffset } from '../../../core/records/calibration.ts';
 
-interface Sources extends AlertViewContext {
+export interface Sources extends AlertViewContext {
   /** Undefined if the rule is deleted or this release cannot parse it. */
   readonly parsedRule: Rule | undefined;
 }
@@ -30,19 +30,15 @@ export function findNotificationFacts(
   alert: TrackedAlert,
   snapshot: TrackedAlertVersion,
   sources: Sources,
-  zones: ZoneScope | 'public',
-): Omit<NotificationDetails, 'earthquake' | 'isStartUncertain'> {
-  const { kind } = snapshot;
-  // A machine that gets every transition may be sent an active version of an alert that has ended since.
-  const hasEnded = kind === 'cleared' || kind === 'cancelled';
-  const cause = hasEnded ? (alert.end ?? 'resolved') : undefined;
+  zones: ZoneScope,
+): NotificationDetails {
+  const end = findAlertEnd(alert, snapshot, sources);
   // An absence is dated by its first transition: an acknowledgement repeats the evidence with a later time.
   const isUndated = alert.ruleKind === 'absence' && snapshot.evidence.silent_metrics === undefined;
-  const measured = cause !== undefined || isUndated ? alert.peak : snapshot;
-  const isPublic = zones === 'public';
-  const device = isPublic || alert.ruleKind === 'quorum' ? undefined : sources.devices.get(alert.subject);
-  const isHidden = !isPublic && device !== undefined && !overlapsZones(zones, device.zones);
-  const isResolved = cause === 'resolved' && !isPublic && alert.ruleKind === 'threshold';
+  const measured = end !== undefined || isUndated ? alert.peak : snapshot;
+  const device = sources.devices.get(alert.subject);
+  const isHidden = device !== undefined && !overlapsZones(zones, device.zones);
+  const isResolved = end?.cause === 'resolved' && alert.ruleKind === 'threshold';
   // Unrestricted, because an alert's times and outcome are the same for every recipient. No value is passed on.
   const excursion =
     isHidden || isResolved ? toZoneRestrictedAlert(alert, snapshot, sources, null).excursion : undefined;
@@ -51,32 +47,50 @@ export function findNotificationFacts(
     duration_s: excursion.duration_s,
     ...(excursion.ended_after !== undefined && { ended_after: excursion.ended_after }),
   };
-  const { peak } = alert;
-  const hasEased = !hasEnded && peak.version < snapshot.version && !isSeverityAtLeast(snapshot.severity, peak.severity);
-  const atPeak =
-    hasEased && !isPublic && alert.ruleKind === 'threshold' ? findMeasurement(alert, peak, sources, zones) : undefined;
-  return {
-    earlierPeak:
-      hasEased && alert.ruleKind !== 'quorum'
-        ? { severity: peak.severity, atMs: peak.atMs, reading: atPeak?.reading ?? null }
-        : undefined,
-    isTakeover: alert.raiseEvidence?.replaces !== undefined,
-    hiddenDevice: isHidden ? { times } : undefined,
-    end: cause && {
-      cause: cause === 'unwatched' && snapshot.note === RESTORED_NOTE ? 'lost' : cause,
-      isByOperator: snapshot.actor !== 'detection',
-      note: snapshot.note,
-      change: isPublic ? 'changed' : findChange(alert, snapshot.decidedMs, sources),
-      isPast: isFoundLate(alert),
-      isHandedOver: alert.replacedBy !== undefined,
-      isByRuleChange: alert.allowedBy !== undefined || (isResolved && excursion?.ended_by_rule_change === true),
-      isByCalibration: isResolved && isEndedByCalibration(alert, snapshot, device?.calibrations ?? []),
-      isBeyondOtherLimit: isResolved && excursion?.ended_beyond_other_limit === true,
-      peakSeverity: alert.peak.severity,
-    },
-    measurement: isPublic ? undefined : findMeasurement(alert, measured, sources, zones),
-    instruction: isPublic ? undefined : sources.parsedRule?.cap?.instruction,
+  const resolution = isResolved && {
+    isByRuleChange: end.isByRuleChange === true || excursion?.ended_by_rule_change === true,
+    isByCalibration: isEndedByCalibration(alert, snapshot, device?.calibrations ?? []),
+    isBeyondOtherLimit: excursion?.ended_beyond_other_limit === true,
   };
+  return {
+    earlierPeak: end ? undefined : findEarlierPeak(alert, snapshot, sources, zones),
+    hiddenDevice: isHidden ? { times } : undefined,
+    end: end && { ...end, ...resolution },
+    measurement: findMeasurement(alert, measured, sources, zones),
+    instruction: sources.parsedRule?.cap?.instruction,
+  };
+}
+
+/** Undefined for an active version, which a machine that gets every transition may be sent after the alert has ended. */
+export function findAlertEnd(
+  alert: TrackedAlert,
+  snapshot: TrackedAlertVersion,
+  sources: Sources,
+): AlertEndDetails | undefined {
+  if (snapshot.kind !== 'cleared' && snapshot.kind !== 'cancelled') return undefined;
+  const cause = alert.end ?? 'resolved';
+  return {
+    cause: cause === 'unwatched' && snapshot.note === RESTORED_NOTE ? 'lost' : cause,
+    isByOperator: snapshot.actor !== 'detection',
+    note: snapshot.note,
+    change: findChange(alert, snapshot.decidedMs, sources),
+    isPast: isFoundLate(alert),
+    isHandedOver: alert.replacedBy !== undefined,
+    isByRuleChange: alert.allowedBy !== undefined,
+    peakSeverity: alert.peak.severity,
+  };
+}
+
+function findEarlierPeak(
+  alert: TrackedAlert,
+  snapshot: TrackedAlertVersion,
+  sources: Sources,
+  zones: ZoneScope,
+): NotificationDetails['earlierPeak'] {
+  const { peak } = alert;
+  if (peak.version >= snapshot.version || isSeverityAtLeast(snapshot.severity, peak.severity)) return undefined;
+  const atPeak = alert.ruleKind === 'threshold' ? findMeasurement(alert, peak, sources, zones) : undefined;
+  return { severity: peak.severity, atMs: peak.atMs, reading: atPeak?.reading ?? null };
 }
 
 /** Whether the reading that resolved the alert would still be beyond the recovery limit with the offset of the peak. */

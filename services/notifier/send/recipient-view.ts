@@ -1,22 +1,13 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
-import type { PublicAlert } from '../../../contracts/api/public.ts';
 import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
 import { toApiAlert } from '../../../control/alerting/alerts/to-alert-response.ts';
 import type { VisibleDevices } from '../../../control/alerting/alerts/visible-devices.ts';
 import type { ExcursionSource } from '../../../control/alerting/excursions/excursion.ts';
-import { toPublicAlert } from '../../../control/notifications/subscribers/public-alert.ts';
 import type { ZoneScope } from '../../../control/zone-scope.ts';
 import { isLocatedAtDevice } from '../../../core/alerts/follows-device.ts';
-import { toPublicEarthquakeView, type PublicEarthquakeView } from '../../../core/alerts/public-view.ts';
 import { overlapsZones } from '../../../core/notifications/route-match.ts';
-import {
-  isFoundLate,
-  toAlertChange,
-  type TrackedAlertVersion,
-  type TrackedAlert,
-} from '../../../core/notifications/tracked-alert.ts';
+import { isFoundLate, type TrackedAlertVersion, type TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
 import type { Place } from '../../../core/places/place.ts';
-import type { TriggeredStation } from '../map/map-request.ts';
 import type { FoundExcursion } from './excursion-lookup.ts';
 
 export interface AlertViewContext {
@@ -60,6 +51,26 @@ export function toZoneRestrictedAlert(
   around: AlertViewContext,
   zones: ZoneScope,
 ): Alert {
+  const device = around.devices.get(alert.subject);
+  // The alert of a device that has moved out of the zones has the new position.
+  const isCoarse = isLocatedAtDevice(alert.ruleKind) && device !== undefined && !overlapsZones(zones, device.zones);
+  return toAlertView(alert, snapshot, around, { zones, isCoarse, endedMs: snapshot.atMs });
+}
+
+interface ViewOptions {
+  readonly zones: ZoneScope;
+  /** Rounds a position that would give away a device outside the zones. */
+  readonly isCoarse: boolean;
+  /** Used only if this version ends the alert. */
+  readonly endedMs: number;
+}
+
+export function toAlertView(
+  alert: TrackedAlert,
+  snapshot: TrackedAlertVersion,
+  around: AlertViewContext,
+  { zones, isCoarse, endedMs }: ViewOptions,
+): Alert {
   const { kind, evidence, acknowledged } = snapshot;
   const visible = [...around.devices.values()].filter((device) => overlapsZones(zones, device.zones));
   const seen: VisibleDevices = new Map(
@@ -67,13 +78,6 @@ export function toZoneRestrictedAlert(
   );
   const state = kind === 'cleared' || kind === 'cancelled' ? kind : 'active';
   const { position } = alert;
-  // Without an origin, a quorum alert has the position of its first triggered station, which may be in another zone.
-  // The alert of a device that has moved out of the zones has the new position.
-  const isCoarse =
-    zones !== null &&
-    (alert.ruleKind === 'quorum'
-      ? !visible.some((device) => device.position?.lat === position?.lat && device.position?.lon === position?.lon)
-      : isLocatedAtDevice(alert.ruleKind) && around.devices.has(alert.subject) && !seen.has(alert.subject));
   const coordinate = (value: number | undefined): number | null =>
     value === undefined ? null : isCoarse ? Math.round(value * 10) / 10 : value;
   const isExpired = state === 'active' && (acknowledged?.untilMs ?? Infinity) <= Date.now();
@@ -101,13 +105,7 @@ export function toZoneRestrictedAlert(
       began_us: String(Math.round(alert.beganMs * 1000)),
       raised_ms: alert.raisedMs,
       updated_ms: snapshot.decidedMs,
-      // The event time of a quorum is its origin time in every version that detection writes.
-      ended_ms:
-        state === 'active'
-          ? null
-          : alert.ruleKind === 'quorum' && snapshot.actor === 'detection'
-            ? snapshot.decidedMs
-            : snapshot.atMs,
+      ended_ms: state === 'active' ? null : endedMs,
       acknowledged_by: isExpired ? null : (acknowledged?.by ?? null),
       acknowledged_ms: acknowledged?.atMs ?? null,
       until_ms: acknowledged?.untilMs ?? null,
@@ -123,47 +121,4 @@ export function toZoneRestrictedAlert(
     seen,
     around.named,
   );
-}
-
-/** The public view in the shape of a full alert, so that a webhook that is only in the warned area gets every field. */
-export function toRedactedAlert(alert: TrackedAlert, snapshot: TrackedAlertVersion, around: AlertViewContext): Alert {
-  const { position, evidence, subject } = publicViewOf(alert, snapshot);
-  const view = toZoneRestrictedAlert(
-    { ...alert, position, subject },
-    { ...snapshot, evidence, acknowledged: null },
-    { ...around, devices: new Map(), cause: null },
-    [],
-  );
-  return { ...view, warned_only: true };
-}
-
-export const publicViewOf = (alert: TrackedAlert, snapshot: TrackedAlertVersion): PublicEarthquakeView =>
-  toPublicEarthquakeView({ ...toAlertChange(alert, snapshot), zones: [] });
-
-export const toPublicSubscriberAlert = (
-  alert: TrackedAlert,
-  snapshot: TrackedAlertVersion,
-  around: AlertViewContext,
-): PublicAlert =>
-  toPublicAlert(
-    { ...toAlertChange(alert, snapshot), zones: [...snapshot.zones] },
-    around.rule,
-    around.named,
-    alert.raisedMs,
-  );
-
-/** The triggered stations in these zones, numbered in the order of their triggers. */
-export function findTriggeredStations(
-  { evidence }: TrackedAlertVersion,
-  { devices }: AlertViewContext,
-  zones: ZoneScope,
-): readonly TriggeredStation[] {
-  return [...evidence.readings]
-    .sort((a, b) => a.time_us - b.time_us)
-    .flatMap(({ device: id }, index) => {
-      const device = devices.get(id);
-      if (!device?.position || !overlapsZones(zones, device.zones)) return [];
-      const { lat, lon } = device.position;
-      return [{ name: device.name ?? id, position: { lat, lon }, order: index + 1 }];
-    });
 }

@@ -15,7 +15,8 @@ import type { SendFailure, Sent } from '../../../platform/sending/sent.ts';
 import { createChannelSenders } from '../../../services/notifier/channels/open-senders.ts';
 import { loadNotifierConfig } from '../../../services/notifier/config.ts';
 import type { AlertMessageContent } from '../../../services/notifier/messages/alert-content.ts';
-import type { OutgoingMessage } from '../../../services/notifier/messages/message.ts';
+import type { AppMessage } from '../../../services/notifier/messages/earthquake/details.ts';
+import { exerciseDisclaimer } from '../../../services/notifier/messages/notice.ts';
 import { MemoryTopicLedger } from './fcm.ts';
 
 export const ALERT_ID = 'daf9823d-0319-8a07-99e7-7676e891eaf2';
@@ -84,10 +85,7 @@ export function contentOf(alert: Partial<Alert> = {}, content: Partial<AlertMess
   const isActive = full.state === 'active';
   return {
     alert: full,
-    marking: full.status,
-    short: undefined,
-    nextSteps: [],
-    publicPageUrl: undefined,
+    exerciseNote: exerciseDisclaimer(full.status, 'en'),
     kind: 'raised',
     reason: 'raised',
     title: 'Earthquake',
@@ -100,16 +98,13 @@ export function contentOf(alert: Partial<Alert> = {}, content: Partial<AlertMess
     evidenceText: content.text,
     instruction: undefined,
     began: '09:11:14 UTC',
-    isWarning: isActive,
-    earthquake: undefined,
-    disclaimer: undefined,
     url: `https://alerts.example.org/alerts/${full.id}`,
     canAcknowledge: isActive,
     ...content,
   };
 }
 
-export const messageOf = (fields: Partial<OutgoingMessage> = {}): OutgoingMessage => ({
+export const messageOf = (fields: Partial<AppMessage> = {}): AppMessage => ({
   id: randomUUID(),
   purpose: 'alert',
   dueMs: 0,

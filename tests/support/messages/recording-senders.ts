@@ -5,8 +5,8 @@ import { SmtpSender } from '../../../platform/sending/mail/mail-sender.ts';
 import type { Sent } from '../../../platform/sending/sent.ts';
 import { classifyHttpReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';
 import { WebPushClient } from '../../../platform/sending/web/web-push.ts';
-import { channelTypeDefinitionOf } from '../../../services/notifier/channels/channel-type.ts';
-import type { ChannelTypeSender, SenderContext } from '../../../services/notifier/channels/type-definition.ts';
+import { channelTypeDefinitionOf, type ChannelContext } from '../../../services/notifier/channels/channel-type.ts';
+import type { ChannelTypeSender } from '../../../services/notifier/channels/type-definition.ts';
 import type { OutgoingMessage } from '../../../services/notifier/messages/message.ts';
 import { writeAttributes } from '../../../services/notifier/sirens/mqtt-messages.ts';
 import { RelayClient } from '../../../services/notifier/sirens/relay-client.ts';
@@ -65,7 +65,7 @@ export class RecordingSenders implements Disposable {
         return replyOf(url, { POWER: isOn ? 'ON' : 'OFF', ison: isOn, has_timer: isOn });
       },
     },
-  } as unknown as SenderContext;
+  } as unknown as ChannelContext;
 
   constructor() {
     SmtpSender.prototype.send = ({ to, ...mail }) => this.record(to.join(', '), mail);

@@ -3,20 +3,30 @@ import { earthquakeOfTransition } from '../../../../core/place-warning/earthquak
 import { isForResidents } from '../../../../core/residents/audience.ts';
 import { RESIDENT_LANGUAGES, type ResidentLanguage } from '../../../../core/residents/wording.ts';
 import { sendFailure, type Sent } from '../../../../platform/sending/sent.ts';
-import type { AppEarthquake, OutgoingMessage } from '../../messages/message.ts';
-import { MACHINE_CHANNEL_TRAITS, type ChannelOf, type ChannelTypeDefinition } from '../type-definition.ts';
+import type { AppEarthquake, AppMessage } from '../../messages/earthquake/details.ts';
+import type { OutgoingMessage } from '../../messages/message.ts';
+import {
+  MACHINE_CHANNEL_TRAITS,
+  type ChannelOf,
+  type ChannelTypeDefinition,
+  type SenderContext,
+} from '../type-definition.ts';
 import { alertMessage, alertTestMessage } from './alert-message.ts';
 import { FcmApi } from './fcm-api.ts';
 import { earthquakeMessage, isCancellation, testMessage } from './fcm-message.ts';
 import { sendRequests } from './send-requests.ts';
-import { arrivalField, toTopicField, VERSION_FIELD, type TopicFields } from './topic-ledger.ts';
+import { arrivalField, toTopicField, VERSION_FIELD, type TopicFields, type TopicLedger } from './topic-ledger.ts';
 import { isHeld, remainingRequests, requestsField } from './topic-limits.ts';
 import { batchTopics, EarthquakeTopics, type TopicBatch } from './topic-plan.ts';
 
 /** After an alert has ended, cells that were still shaking are closed in rounds this far apart. */
 const CLOSING_ROUND_MS = 20_000;
 
-export const fcmChannelType: ChannelTypeDefinition<'fcm'> = {
+export interface FcmContext extends SenderContext {
+  readonly topicLedger: TopicLedger;
+}
+
+export const fcmChannelType: ChannelTypeDefinition<'fcm', FcmContext> = {
   // A machine gets every significant version, and any of them can reach more topics.
   traits: () => MACHINE_CHANNEL_TRAITS,
   open({ poster, topicLedger }) {
@@ -72,7 +82,7 @@ export const fcmChannelType: ChannelTypeDefinition<'fcm'> = {
     return {
       // Also keeps a token ready for the first warning.
       check: async (channel) => await apiOf(channel).check(),
-      async send(channel, message) {
+      async send(channel, message: AppMessage) {
         if (message.purpose === 'test' || message.notice !== undefined)
           return await sendTest(apiOf(channel), channel, message);
         const { configuration: settings } = channel;

@@ -1,7 +1,7 @@
 import { escapeAndTruncate, toShortMessageText } from '../message-text.ts';
 import { MACHINE_CHANNEL_TRAITS } from '../type-definition.ts';
 import type { WebhookPreset } from './preset.ts';
-import { expectedShakingFields, buildTestWebhookBody } from './standard.ts';
+import { buildTestWebhookBody } from './standard.ts';
 
 /** A flat object, for `trigger.json` in an automation. */
 export const homeAssistantPreset: WebhookPreset = {
@@ -23,7 +23,7 @@ export const homeAssistantPreset: WebhookPreset = {
       state,
       version,
       reason,
-      ...expectedShakingFields(content),
+      ...content.machineFields,
     });
   },
 };

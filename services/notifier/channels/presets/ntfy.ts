@@ -4,19 +4,13 @@ import { escapeAndTruncate, joinLines, toShortMessageText } from '../message-tex
 import { HUMAN_CHANNEL_TRAITS } from '../type-definition.ts';
 import type { WebhookPreset } from './preset.ts';
 
-const PRIORITIES = { Extreme: 5, Severe: 5, Moderate: 4, Minor: 3, Unknown: 3 } as const;
-const [LOW, DEFAULT, TOP] = [2, 3, 5];
+const PRIORITIES = { emergency: 5, high: 4, normal: 3, quiet: 2 } as const;
 /** ntfy turns a message of more than 4,096 bytes into an attachment. */
 const MAX_TEXT_BYTES = 3500;
 
 const isReal = ({ alert }: AlertMessageContent): boolean => alert.status === 'Actual' && alert.state !== 'cancelled';
 
-function priorityOf(content: AlertMessageContent): number {
-  if (!isReal(content)) return DEFAULT;
-  if (content.urgency === 'quiet') return LOW;
-  if (content.urgency === 'emergency') return TOP;
-  return content.earthquake === undefined ? PRIORITIES[content.alert.severity] : DEFAULT;
-}
+const priorityOf = (content: AlertMessageContent): number => PRIORITIES[isReal(content) ? content.urgency : 'normal'];
 
 /** JSON is posted to the server's root and names the topic (https://docs.ntfy.sh/publish/#publish-as-json). */
 export const ntfyPreset: WebhookPreset = {
@@ -32,7 +26,7 @@ export const ntfyPreset: WebhookPreset = {
       message: joinLines(escapeAndTruncate(text, MAX_TEXT_BYTES, { unit: 'bytes' }), stamp),
     };
     const { contents } = message;
-    if (contents.length === 0) return JSON.stringify({ ...content, priority: DEFAULT });
+    if (contents.length === 0) return JSON.stringify({ ...content, priority: PRIORITIES.normal });
     const priority = Math.max(...contents.map(priorityOf));
     return JSON.stringify({ ...content, priority, tags: [contents.some(isReal) ? 'warning' : 'mega'], click });
   },

@@ -1,4 +1,3 @@
-import { PUBLIC_DRILL_RULE } from '../../../../core/residents/audience.ts';
 import type { AlertMessageContent } from '../../messages/alert-content.ts';
 import type { OutgoingMessage } from '../../messages/message.ts';
 import { isFullAlert } from '../../messages/recipient-alert.ts';
@@ -31,26 +30,13 @@ export const standardWebhookPreset: WebhookPreset = {
         title,
         url,
         alert,
-        ...expectedShakingFields(content),
+        ...content.machineFields,
       },
     });
     cache.set(content, { event, body });
     return body;
   },
 };
-
-/** For an earthquake: the magnitude and the shaking expected in the receiver's zone. Unknown values are omitted. */
-export function expectedShakingFields({ alert, earthquake }: AlertMessageContent): object {
-  const { intensity, warning } = earthquake?.places.find(({ isOwn }) => isOwn) ?? {};
-  const [arrivalMs, endsMs] = [warning?.deadlineMs, earthquake?.warning.endsMs];
-  return {
-    drill: (isFullAlert(alert) && alert.rule.id === PUBLIC_DRILL_RULE) || undefined,
-    magnitude: earthquake?.magnitude,
-    intensity: intensity && Math.floor(intensity * 10) / 10,
-    arrives_at: arrivalMs && new Date(arrivalMs).toISOString(),
-    shaking_ends_at: endsMs && new Date(endsMs).toISOString(),
-  };
-}
 
 export function buildTestWebhookBody(message: OutgoingMessage): object {
   const { title, text } = toMessageText(message);

@@ -3,7 +3,7 @@ import { after, test } from 'node:test';
 import { WEBHOOK_PRESETS } from '../../../../contracts/operations/channel-types/webhook.ts';
 import { CHANNEL_TYPES } from '../../../../contracts/operations/channels.ts';
 import { isSirenChannel } from '../../../../contracts/operations/siren-channels.ts';
-import type { OutgoingMessage } from '../../../../services/notifier/messages/message.ts';
+import type { AppMessage } from '../../../../services/notifier/messages/earthquake/details.ts';
 import { publicEarthquakeAt } from '../../../support/channels/fcm.ts';
 import { browser, formOf, PROVIDERS, startProvider, type Provider } from '../../../support/channels/providers.ts';
 import { channelOf, failureOf, messageOf, contentOf, openTestSenders } from '../../../support/channels/senders.ts';
@@ -19,7 +19,7 @@ const REASON = 'quota exhausted';
 
 /** A channel and the local server that it sends to. */
 interface Subject extends AsyncDisposable {
-  send(fields?: Partial<OutgoingMessage>): ReturnType<typeof senders.send>;
+  send(fields?: Partial<AppMessage>): ReturnType<typeof senders.send>;
   /** The last request, decoded. */
   received(): string;
   /** The parts of the last request in which the receiver would find markup. */

@@ -7,7 +7,7 @@ import { EMPTY_HISTORY, extendHistory } from '../../../../core/place-warning/his
 import { PUBLIC_DRILL_RULE } from '../../../../core/residents/audience.ts';
 import { estimateShaking } from '../../../../core/seismology/estimate-shaking.ts';
 import { requestsField } from '../../../../services/notifier/channels/fcm/topic-limits.ts';
-import type { OutgoingMessage } from '../../../../services/notifier/messages/message.ts';
+import type { AppMessage } from '../../../../services/notifier/messages/earthquake/details.ts';
 import { fcmError, FcmModel, fcmProvider, keyFileOf, publicEarthquakeAt } from '../../../support/channels/fcm.ts';
 import { startProvider } from '../../../support/channels/providers.ts';
 import { channelOf, contentOf, failureOf, messageOf, openTestSenders } from '../../../support/channels/senders.ts';
@@ -28,7 +28,7 @@ async function open(fields: object = {}) {
   const model = new FcmModel();
   const server = await startProvider(fcmProvider, model);
   const channel = channelOf({ ...fcmProvider.channel(server.url), ...fields });
-  const send = (view?: PublicEarthquakeView, message: Partial<OutgoingMessage> = {}) =>
+  const send = (view?: PublicEarthquakeView, message: Partial<AppMessage> = {}) =>
     senders.send(channel, messageOf({ earthquake: view && { view, zones: null }, ...message }));
   return Object.assign(server, { id: channel.id, model, send, check: () => senders.check(channel) });
 }

@@ -136,7 +136,7 @@ test('one Pushover emergency rings for each alert and recipient, with the latest
 
 test('the first Pushover emergency of a device alert waits for no cancel request, but its retry does', async () => {
   await using server = await open(PROVIDERS.pushover);
-  const contents = [contentOf({}, { reason: 'raised', isWarning: false })];
+  const contents = [contentOf({}, { reason: 'raised' })];
   const cancels = () => server.posts.map(({ path }) => path.includes('cancel_by_tag'));
   server.replies.push({ status: 500 });
   const sent = await server.send({ contents });

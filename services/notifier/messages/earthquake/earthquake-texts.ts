@@ -1,4 +1,4 @@
-import type { Language } from './texts.ts';
+import type { Language } from '../texts.ts';
 
 const en = {
   magnitude: (value: string, range?: string) => `M${value} (estimated${range ? `, ${range}` : ''}).`,
@@ -44,6 +44,12 @@ const en = {
   ],
   triggered: (votes: number) => `${votes} stations triggered.`,
   disclaimer: 'Telltale is not an official warning service.',
+  publicDrill: 'DRILL',
+  subscription: (place: string, condition: string | undefined) => ({
+    title: `Earthquakes near ${place}`,
+    text: `This address was entered to receive earthquake warnings ${condition ?? `near ${place}`}. Confirm the subscription to start them. If you did not request this, ignore this email: you will not be subscribed.`,
+    action: 'Confirm subscription',
+  }),
   mapAlt: 'Map of the earthquake',
   mapRings: (levels: string) => `Highest expected intensity: ${levels}.`,
   mapEpicentre: 'The cross marks the estimated epicentre.',
@@ -92,6 +98,12 @@ const es: typeof en = {
   ],
   triggered: (votes) => `Se activaron ${votes} estaciones.`,
   disclaimer: 'Telltale no es un servicio oficial de alerta.',
+  publicDrill: 'SIMULACRO',
+  subscription: (place, condition) => ({
+    title: `Sismos cerca de ${place}`,
+    text: `Se ha indicado esta dirección para recibir avisos de sismos ${condition ?? `cerca de ${place}`}. Confirma la suscripción para activarlos. Si no lo solicitaste, ignora este correo: no se activará la suscripción.`,
+    action: 'Confirmar suscripción',
+  }),
   mapAlt: 'Mapa del sismo',
   mapRings: (levels) => `Intensidad máxima prevista: ${levels}.`,
   mapEpicentre: 'La cruz marca el epicentro estimado.',

@@ -1,17 +1,17 @@
-import { findWarnedPlaces } from '../../../control/alerting/places/alert-places.ts';
-import { findNearestTown } from '../../../control/alerting/places/gazetteer.ts';
-import type { ZoneScope } from '../../../control/zone-scope.ts';
-import { distanceM, type Position } from '../../../core/geo/position.ts';
-import { inZones, selectRecipientZones } from '../../../core/notifications/earthquake/alert-warning.ts';
-import type { NotificationReason } from '../../../core/notifications/delivery.ts';
-import type { TrackedAlertVersion } from '../../../core/notifications/tracked-alert.ts';
-import { assess, atPoint, intensityOf, type WarnedArea } from '../../../core/place-warning/assess.ts';
-import { decide, DRILL_CLASS, isOngoing, NOT_TOLD, TOLD_LEVEL } from '../../../core/place-warning/decide.ts';
-import type { Earthquake } from '../../../core/place-warning/earthquake.ts';
-import { MAX_PLACES_IN_MESSAGE } from '../../../core/places/choose-places.ts';
-import { localNameOfTown, normalisePlaceName, type Place } from '../../../core/places/place.ts';
-import type { ZoneShape } from '../directory/registry-cache.ts';
-import type { EarthquakeDetails, AffectedPlace } from '../messages/notification-details.ts';
+import { findWarnedPlaces } from '../../../../control/alerting/places/alert-places.ts';
+import { findNearestTown } from '../../../../control/alerting/places/gazetteer.ts';
+import type { ZoneScope } from '../../../../control/zone-scope.ts';
+import { distanceM, type Position } from '../../../../core/geo/position.ts';
+import { inZones, selectRecipientZones } from '../../../../core/notifications/earthquake/alert-warning.ts';
+import type { NotificationReason } from '../../../../core/notifications/delivery.ts';
+import type { TrackedAlertVersion } from '../../../../core/notifications/tracked-alert.ts';
+import { assess, atPoint, intensityOf, type WarnedArea } from '../../../../core/place-warning/assess.ts';
+import { decide, DRILL_CLASS, isOngoing, NOT_TOLD, TOLD_LEVEL } from '../../../../core/place-warning/decide.ts';
+import type { Earthquake } from '../../../../core/place-warning/earthquake.ts';
+import { MAX_PLACES_IN_MESSAGE } from '../../../../core/places/choose-places.ts';
+import { localNameOfTown, normalisePlaceName, type Place } from '../../../../core/places/place.ts';
+import type { ZoneShape } from '../../directory/registry-cache.ts';
+import type { EarthquakeDetails, AffectedPlace } from '../../messages/earthquake/details.ts';
 
 /** Where a recipient is, and the named places that they may see. */
 export interface RecipientLocation {

@@ -1,5 +1,5 @@
-import type { Position } from '../../../core/geo/position.ts';
-import type { Language } from './texts.ts';
+import type { Position } from '../../../../core/geo/position.ts';
+import type { Language } from '../texts.ts';
 
 /** The query that opens the public page for a subscriber. The position is rounded to about a kilometre. */
 export function placeQuery({ lat, lon }: Position, place: string | undefined, lang: Language): string {

@@ -1,35 +1,18 @@
-import { isOngoing } from '../../../core/place-warning/decide.ts';
-import { markPurpose, toLocalWarning, wordWarning } from '../../../core/residents/wording.ts';
-import { MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
-import { describeOutcome, describeWarning, isPast, type MessageTimeContext } from './describe-shaking.ts';
+import { isOngoing } from '../../../../core/place-warning/decide.ts';
+import { markPurpose, toLocalWarning, wordWarning } from '../../../../core/residents/wording.ts';
+import { MIN_WARNING_INTENSITY } from '../../../../core/seismology/intensity.ts';
+import type { ShortMessage, ShortWarning } from '../content-slots.ts';
+import { describeOutcome, describeWarning, isPast, type SendTime } from './describe-shaking.ts';
 import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
-import { formatTime, joinNonEmpty, stripControlCharacters } from './format.ts';
-import type { AffectedPlace, EarthquakeDetails } from './notification-details.ts';
-import { NOTIFICATION_TEXTS } from './texts.ts';
-
-/** An earthquake message for a lock screen or a speaker. */
-export interface ShortMessage {
-  readonly title: string;
-  readonly text: string;
-  /** For a warning: its parts, from which an SMS takes what fits. */
-  readonly warning?: ShortWarning;
-}
-
-export interface ShortWarning {
-  readonly place: string | undefined;
-  /** The first line of the text, with another name for the place. */
-  readonly wordLead: (place: string | undefined) => string;
-  /** The rule's own instruction. */
-  readonly instruction: string | undefined;
-  /** When the advice to take cover is out of date, in Unix milliseconds. */
-  readonly endsMs: number;
-}
+import { formatTime, joinNonEmpty, stripControlCharacters } from '../format.ts';
+import type { AffectedPlace, EarthquakeDetails } from './details.ts';
+import { NOTIFICATION_TEXTS, type Language } from '../texts.ts';
 
 interface Content {
   readonly earthquake: EarthquakeDetails;
   readonly title: string;
   readonly remark: string | undefined;
-  readonly disclaimer: string | undefined;
+  readonly disclaimer?: string;
   readonly otherActive?: string | undefined;
 }
 
@@ -48,7 +31,7 @@ export const selectPlaces = ({ places }: EarthquakeDetails): readonly AffectedPl
 export function wordShortWarning(
   { earthquake, title, remark, disclaimer }: Content,
   { instruction, isRise }: ShortOptions,
-  timing: MessageTimeContext,
+  timing: SendTime,
 ): ShortMessage {
   const { language, timeZone, sentMs } = timing;
   const { warning: overall, raisedMs, isFirst } = earthquake;
@@ -95,7 +78,7 @@ export function wordShortWarning(
 export function wordClosing(
   { earthquake: { warning, places }, otherActive }: Pick<Content, 'earthquake' | 'otherActive'>,
   townInstructions: string,
-  { language }: MessageTimeContext,
+  language: Language,
 ): { readonly title: string; readonly nextSteps: readonly string[] } {
   const texts = EARTHQUAKE_TEXTS[language];
   const instructions = townInstructions.split('\n').map(stripControlCharacters).filter(Boolean);

@@ -1,12 +1,13 @@
-import type { EarthquakeTest } from '../../../control/notifications/channels/send-test.ts';
-import { earthquakeOfTracked } from '../../../core/notifications/earthquake/alert-warning.ts';
-import { applyAlertChange, type AlertChange } from '../../../core/notifications/tracked-alert.ts';
-import { buildAlertContent, type AlertMessageContent } from '../messages/alert-content.ts';
+import type { EarthquakeTest } from '../../../../control/notifications/channels/send-test.ts';
+import { earthquakeOfTracked } from '../../../../core/notifications/earthquake/alert-warning.ts';
+import { applyAlertChange, type AlertChange } from '../../../../core/notifications/tracked-alert.ts';
+import type { AlertMessageContent } from '../../messages/alert-content.ts';
+import { buildEarthquakeContent } from '../../messages/earthquake/earthquake-content.ts';
 import { buildEarthquakeDetails } from './earthquake-details.ts';
-import { findNotificationFacts } from './notification-facts.ts';
-import { toZoneRestrictedAlert } from './recipient-view.ts';
-import type { OutboxMessage } from '../outbox/load-outbox-message.ts';
-import { createWarmUpTransition } from '../warm-up-transition.ts';
+import { findAlertEnd } from '../notification-facts.ts';
+import { toQuorumAlert } from './quorum-view.ts';
+import type { OutboxMessage } from '../../outbox/load-outbox-message.ts';
+import { createWarmUpTransition } from '../../warm-up-transition.ts';
 
 /** In the open sea, so that the test names no real town. The S wave reaches the receiver after about 6 s. */
 const EPICENTRE = { lat: 0, lon: 0 };
@@ -59,15 +60,12 @@ export function writeTestEarthquake(
   const raised = applyAlertChange(undefined, start);
   const alert =
     kind === 'raised' ? raised : applyAlertChange(raised, { ...start, kind, version: 2, decided_us: endsMs * 1000 });
-  const view = toZoneRestrictedAlert(alert, alert.latest, NO_CONTEXT, null);
+  const view = toQuorumAlert(alert, alert.latest, NO_CONTEXT, null);
   const [reason, nowMs] = [kind === 'raised' ? 'raised' : 'resolved', Date.now()] as const;
   const location = { home: RECEIVER, zones: [], named: [] };
   const details = buildEarthquakeDetails(earthquakeOfTracked(alert), location, reason, nowMs);
-  const facts = {
-    ...findNotificationFacts(alert, alert.latest, NO_CONTEXT, null),
-    earthquake: { ...details, warning: { ...details.warning, endsMs } },
-  };
-  return buildAlertContent(view, facts, {
+  const facts = { end: findAlertEnd(alert, alert.latest, NO_CONTEXT), instruction: undefined };
+  return buildEarthquakeContent(view, facts, {
     language,
     timeZone,
     publicUrl,
@@ -75,8 +73,8 @@ export function writeTestEarthquake(
     reason,
     nowMs,
     lateByMs: 0,
-    marking: 'Test',
-    isOnPublicPage: false,
+    purpose: 'test',
+    earthquake: { ...details, warning: { ...details.warning, endsMs } },
     townInstructions: '',
     home: undefined,
   });
@@ -89,5 +87,5 @@ export function warmUpEarthquakeMessages(publicUrl: string): void {
   writeTestEarthquake(test, { language: 'en', time_zone: 'UTC' }, publicUrl);
   const transition = createWarmUpTransition(AMONG_MANY_TOWNS);
   const alert = transition && applyAlertChange(undefined, transition);
-  if (alert !== undefined) toZoneRestrictedAlert(alert, alert.latest, NO_CONTEXT, null);
+  if (alert !== undefined) toQuorumAlert(alert, alert.latest, NO_CONTEXT, null);
 }

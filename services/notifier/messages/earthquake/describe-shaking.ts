@@ -1,37 +1,41 @@
-import { isOngoing, stageAfterArrival, type PlaceWarning } from '../../../core/place-warning/decide.ts';
-import { intensityWord } from '../../../core/residents/wording.ts';
-import { intensityClass, intensityToRomanNumeral } from '../../../core/seismology/intensity.ts';
-import type { EarthquakeDetails, AffectedPlace } from './notification-details.ts';
+import { isOngoing, stageAfterArrival, type PlaceWarning } from '../../../../core/place-warning/decide.ts';
+import { intensityWord } from '../../../../core/residents/wording.ts';
+import { intensityClass, intensityToRomanNumeral } from '../../../../core/seismology/intensity.ts';
+import type { EarthquakeDetails, AffectedPlace } from './details.ts';
 import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
-import { formatTime, joinNonEmpty, stripControlCharacters, type LanguageAndTimeZone } from './format.ts';
-import type { Language } from './texts.ts';
+import { formatTime, joinNonEmpty, stripControlCharacters, type LanguageAndTimeZone } from '../format.ts';
+import type { Language } from '../texts.ts';
 
-export interface MessageTimeContext extends LanguageAndTimeZone {
+export interface SendTime extends LanguageAndTimeZone {
   /** Send time, in Unix milliseconds. */
   readonly sentMs: number;
+}
+
+export interface MessageTimeContext extends SendTime {
   /** Adds the clock time to a countdown, for a message that may be read late. */
   readonly withClock?: boolean;
   /** An escalation or reminder. It dates an arrival that is past, because "now" would read as a second earthquake. */
   readonly isFollowUp?: boolean;
 }
 
-/**
- * `M6.8 (estimated, 6.4 to 7.1). Light shaking expected in Puebla in 40 s.`, then a line for each further place.
- *
- * @param isWarning false once the alert has ended or is stale, which leaves out all times
- */
-export function formatExpectedShakingLines(
-  earthquake: EarthquakeDetails,
-  isWarning: boolean,
-  timing: MessageTimeContext,
-): readonly string[] {
-  const [first, ...others] = earthquake.places.flatMap(
-    (place) => (isWarning ? describeWarning(place, timing) : describeOutcome(place, earthquake, timing)) ?? [],
-  );
-  return [
-    joinNonEmpty([earthquake.source, describeSize(earthquake, isWarning, timing.language), first], ' '),
-    ...others,
-  ];
+/** `M6.8 (estimated, 6.4 to 7.1). Light shaking expected in Puebla in 40 s.`, then a line for each further place. */
+export function formatWarningLines(earthquake: EarthquakeDetails, timing: MessageTimeContext): readonly string[] {
+  const texts = EARTHQUAKE_TEXTS[timing.language];
+  const pending = earthquake.isLocated ? texts.magnitudePending : texts.notLocated;
+  const size = earthquake.isForResidents === true ? undefined : (describeSize(earthquake, timing.language) ?? pending);
+  const [first, ...others] = earthquake.places.map((place) => describeWarning(place, timing));
+  return [joinNonEmpty([size, first], ' '), ...others];
+}
+
+/** The same without any times, for an alert that has ended or is stale. */
+export function formatOutcomeLines(earthquake: EarthquakeDetails, timing: MessageTimeContext): readonly string[] {
+  const texts = EARTHQUAKE_TEXTS[timing.language];
+  const { magnitude } = earthquake.warning;
+  const reliable = magnitude === undefined ? undefined : texts.magnitude(magnitude.toFixed(1));
+  const size =
+    earthquake.isForResidents === true ? reliable : (describeSize(earthquake, timing.language) ?? texts.noMagnitude);
+  const [first, ...others] = earthquake.places.flatMap((place) => describeOutcome(place, earthquake, timing) ?? []);
+  return [joinNonEmpty([earthquake.source, size, first], ' '), ...others];
 }
 
 /**
@@ -52,15 +56,12 @@ export function summariseShaking(earthquake: EarthquakeDetails, timing: MessageT
 const formatRange = ({ magnitudeRange: range }: EarthquakeDetails, language: Language): string | undefined =>
   range && EARTHQUAKE_TEXTS[language].range(range.low.toFixed(1), range.high.toFixed(1));
 
-function describeSize(earthquake: EarthquakeDetails, isWarning: boolean, language: Language): string | undefined {
-  const { magnitude, warning, isEstimated, isLocated } = earthquake;
+/** Undefined while an estimate has no magnitude. */
+function describeSize(earthquake: EarthquakeDetails, language: Language): string | undefined {
+  const { magnitude, isEstimated } = earthquake;
   const texts = EARTHQUAKE_TEXTS[language];
-  if (earthquake.isForResidents === true)
-    return isWarning || warning.magnitude === undefined ? undefined : texts.magnitude(warning.magnitude.toFixed(1));
   if (magnitude !== undefined) return texts.magnitude(magnitude.toFixed(1), formatRange(earthquake, language));
-  if (!isEstimated) return texts.notEstimated;
-  if (!isWarning) return texts.noMagnitude;
-  return isLocated ? texts.magnitudePending : texts.notLocated;
+  return isEstimated ? undefined : texts.notEstimated;
 }
 
 /** Whether a message dates the shaking instead of saying "now". It never claims that the shaking has ended. */
@@ -73,7 +74,7 @@ export const isPast = (
 
 export function describeWarning(place: AffectedPlace, timing: MessageTimeContext): string {
   const { warning } = place;
-  const arrival = warning.deadlineMs && describeArrival(warning.deadlineMs, isPast(warning, timing), timing);
+  const arrival = warning.deadlineMs && describeArrival(warning.deadlineMs, warning, timing);
   const when = arrival && warning.isLate ? EARTHQUAKE_TEXTS[timing.language].beforeWarning(arrival) : arrival;
   return toSentence(claimOf(place, timing), when || undefined);
 }
@@ -109,23 +110,24 @@ function claimOf({ name, warning }: AffectedPlace, timing: MessageTimeContext): 
   return texts[isOver || isPast(warning, timing) ? 'estimated' : 'expected'](shaking, whereOf(name, language));
 }
 
-function describeArrival(
-  arrivalMs: number,
-  isDated: boolean,
-  { language, timeZone, sentMs, withClock = false }: MessageTimeContext,
-): string {
+function describeArrival(arrivalMs: number, warning: PlaceWarning, timing: MessageTimeContext): string {
+  const { language, timeZone, sentMs, withClock = false } = timing;
   const texts = EARTHQUAKE_TEXTS[language];
   const clock = (): string => formatTime(arrivalMs, timeZone, language);
   // Rounded down, so that a countdown never overstates the time left.
   const seconds = Math.floor((arrivalMs - sentMs) / 1000);
-  if (isDated) return texts.from(clock());
+  if (isPast(warning, timing)) return texts.from(clock());
   if (seconds < 1) return withClock ? `${texts.now} (${texts.from(clock())})` : texts.now;
   return withClock ? `${texts.inSeconds(seconds)} (${texts.at(clock())})` : texts.inSeconds(seconds);
 }
 
-/** Formats intensity classes, such as `III weak, IV light`. */
-export const formatIntensityClasses = (classes: readonly number[], language: Language): string =>
-  classes.map((each) => `${intensityToRomanNumeral(each)} ${intensityLabel(each, language)}`).join(', ');
+/** @param classes the intensity classes that the map has rings for */
+export function describeMap(classes: readonly number[], hasEpicentre: boolean, language: Language) {
+  const texts = EARTHQUAKE_TEXTS[language];
+  const levels = classes.map((each) => `${intensityToRomanNumeral(each)} ${intensityLabel(each, language)}`).join(', ');
+  const caption = joinNonEmpty([levels && texts.mapRings(levels), hasEpicentre ? texts.mapEpicentre : undefined], ' ');
+  return { alt: texts.mapAlt, caption };
+}
 
 export const intensityLabel = (intensity: number, language: Language): string =>
   intensityWord(intensityClass(intensity), language);

@@ -1,0 +1,140 @@
+/** Sentences on what a device measured. */
+import { isOpening } from '../../../core/text/boolean-words.ts';
+import { ALERT_TEXTS } from './alert-texts.ts';
+import { describeBoolean, describeDoor, isBooleanExcursion } from './describe-boolean.ts';
+import { describeCourse, describeEndGap } from './describe-course.ts';
+import { hasRecovered, isFollowUpReason } from './describe-state.ts';
+import {
+  COMPUTED_DIGITS,
+  formatDuration,
+  formatTimestamp,
+  formatValue,
+  joinNonEmpty,
+  READING_DIGITS,
+  stripControlCharacters,
+  unitSymbol,
+  type LanguageAndTimeZone,
+} from './format.ts';
+import type {
+  AlertContentContext,
+  AlertEndDetails,
+  DeviceAlertEvidence,
+  NotificationDetails,
+} from './notification-details.ts';
+import { excursionOf, isFullAlert, type RecipientAlert } from './recipient-alert.ts';
+import type { Language } from './texts.ts';
+
+/** Rule kinds whose evidence is a value, which could be mistaken for the current one after the alert has ended. */
+const VALUE_RULE_KINDS: ReadonlySet<string> = new Set(['threshold', 'rate', 'deviation']);
+const ALL_DIGITS = 17;
+
+/** `Mains meter measured 205.2 V, below 207 V.` */
+function describeMeasurement(
+  measurement: DeviceAlertEvidence,
+  locale: LanguageAndTimeZone,
+  nowMs: number,
+): string | undefined {
+  const { ruleKind, probe, evidence, reading, when, atMs, zoneName } = measurement;
+  const device = probe === undefined ? measurement.device : `${measurement.device} (${probe})`;
+  const { language } = locale;
+  const texts = ALERT_TEXTS[language];
+  const { limit, measure } = evidence;
+  if (when === 'inside' || when === 'outside') return texts.geofence(device, when, zoneName);
+  if (limit === undefined) return undefined;
+  const compare = (value: number, unit: string | null, digits: number, phrase: typeof texts.measured): string => {
+    const shownLimit = formatValue(limit, unit, language, READING_DIGITS);
+    // Rounding must not produce "207 V, below 207 V".
+    const shown = [digits, READING_DIGITS, ALL_DIGITS]
+      .map((each) => formatValue(value, unit, language, each))
+      .find((each) => each !== shownLimit);
+    // A repeated alert can be between its threshold and its recovery threshold.
+    const holds = { above: value > limit, below: value < limit, beyond: Math.abs(value) > limit };
+    const comparison = when !== undefined && holds[when] ? when : 'unknown';
+    return `${phrase(device, shown ?? shownLimit)}${texts.comparisons[comparison](shownLimit)}`;
+  };
+  if (ruleKind === 'threshold' && reading !== null) {
+    return compare(reading.value, reading.unit, READING_DIGITS, texts.measured);
+  }
+  if (measure === undefined) return undefined;
+  switch (ruleKind) {
+    case 'rate':
+      return compare(measure, `${unitSymbol(reading?.unit ?? '')}/s`, COMPUTED_DIGITS, texts.changed);
+    case 'deviation':
+      return compare(measure, null, COMPUTED_DIGITS, texts.deviated);
+    case 'absence': {
+      const probes = evidence.silent_metrics;
+      const sinceMs = (probes?.at(-1)?.since_us ?? atMs * 1000 - measure * 1e6) / 1000;
+      const name = probes ? `${device} (${probes.map(({ metric }) => metric).join(', ')})` : device;
+      return texts.silent(name, formatTimestamp(sinceMs, locale, nowMs), formatDuration(limit * 1000));
+    }
+    default:
+      return undefined;
+  }
+}
+
+/** The reading that resolved a threshold or absence alert. */
+function describeEndingReading(alert: RecipientAlert, end: AlertEndDetails, language: Language): string | undefined {
+  if (isFullAlert(alert) && alert.rule.kind === 'absence') return ALERT_TEXTS[language].reportsAgain;
+  if (!isFullAlert(alert) || alert.rule.kind !== 'threshold' || alert.strongest === null) return undefined;
+  const { value, unit } = alert.strongest;
+  return ALERT_TEXTS[language][hasRecovered(end) && end.isBeyondOtherLimit !== true ? 'recovered' : 'latest'](
+    formatValue(value, unit, language, READING_DIGITS),
+  );
+}
+
+/** `Peak: 11.5 °C, above 8 °C.` Undefined if the readings were not available. */
+export function describePeak(
+  alert: RecipientAlert,
+  storedPeak: number | undefined,
+  language: Language,
+): string | undefined {
+  const { peak, threshold, condition, measure, unit = null } = excursionOf(alert) ?? {};
+  const peakValue = peak?.value ?? storedPeak;
+  if (peakValue === undefined || typeof threshold !== 'number') return undefined;
+  const texts = ALERT_TEXTS[language];
+  const format = (value: number, digits: number): string =>
+    formatValue(value, measure === 'rate' ? `${unitSymbol(unit ?? '')}/s` : unit, language, digits);
+  const limit = format(threshold, READING_DIGITS);
+  const rounded = format(peakValue, measure === 'rate' ? COMPUTED_DIGITS : READING_DIGITS);
+  const side = condition === 'above' || condition === 'below' || condition === 'beyond' ? condition : 'unknown';
+  const shown = rounded === limit ? format(peakValue, ALL_DIGITS) : rounded;
+  return `${texts.extreme(shown, side === 'below')}${texts.comparisons[side](limit)}`;
+}
+
+export function describeEvidence(
+  alert: RecipientAlert,
+  { end, measurement, offlineGateway }: NotificationDetails,
+  context: AlertContentContext,
+): string | undefined {
+  if (end?.cause === 'false-alarm') return undefined;
+  const { language, nowMs } = context;
+  const excursion = excursionOf(alert);
+  if (measurement && excursion && isBooleanExcursion(excursion)) {
+    if (isOpening(excursion.metric ?? '') && context.isMachine !== true)
+      return stripControlCharacters(describeDoor(measurement.device, excursion, end, context));
+    return stripControlCharacters(describeBoolean(measurement.device, excursion, end, language));
+  }
+  const evidence = measurement && describeMeasurement(measurement, context, nowMs);
+  const hasOffset = measurement?.hasOffset === true && VALUE_RULE_KINDS.has(measurement.ruleKind);
+  const offsetNote = hasOffset ? ALERT_TEXTS[language].includesOffset : undefined;
+  if (end === undefined && evidence && measurement.ruleKind === 'threshold' && isFollowUpReason(context.reason))
+    return stripControlCharacters(
+      joinNonEmpty([describeCourse(alert, measurement, evidence, context), offsetNote], ' '),
+    );
+  const isPeakValue = end !== undefined && VALUE_RULE_KINDS.has(measurement?.ruleKind ?? '');
+  const sentences = [
+    end?.cause === 'resolved' ? describeEndGap(alert, context) : undefined,
+    end?.cause === 'resolved' ? describeEndingReading(alert, end, language) : undefined,
+    isPeakValue && evidence !== undefined
+      ? (describePeak(alert, measurement?.storedPeak, language) ?? ALERT_TEXTS[language].atPeak(evidence))
+      : evidence,
+    isPeakValue && evidence !== undefined && !excursion?.peak ? ALERT_TEXTS[language].peakUnknown : undefined,
+    offsetNote,
+    offlineGateway &&
+      ALERT_TEXTS[language].gatewayOffline(
+        offlineGateway.id,
+        formatTimestamp(offlineGateway.lastSeenMs, context, nowMs),
+      ),
+  ];
+  return stripControlCharacters(joinNonEmpty(sentences, ' ')) || undefined;
+}
