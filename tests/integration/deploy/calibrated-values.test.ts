@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
 import pg from 'pg';
 import { devicesApi } from '../../../contracts/api/endpoints/devices.ts';
+import { latestReadingsSchema } from '../../../contracts/api/latest-readings.ts';
 import { recordCalibration } from '../../../control/fleet/calibrations/record-calibration.ts';
 import { correctMetricUnit } from '../../../control/fleet/devices/correct-unit.ts';
 import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../core/time/units.ts';
@@ -128,7 +129,7 @@ test('a boolean is 0 or 1, also in a long range', async () => {
   assert.deepEqual(await compareSeries('south-1', 'door', CHANGE_MS - 30 * DAY_MS, NOW_MS), [1, 0]);
 });
 
-test('the alert, the API, SQL and both dashboards show the same current value', async () => {
+test('the alert, the API, Prometheus, SQL and both dashboards show the same current value', async () => {
   await using _storing = await startStoringAlerts(api.stores);
   await api.stores.database.query(`UPDATE devices SET tags = '{wall}', name = $1 WHERE id = 'north-1'`, [NAME]);
   await region.send({ device: 'north-1', readings: [temperature(Date.now() - 1000, 7.6)] });
@@ -142,9 +143,12 @@ test('the alert, the API, SQL and both dashboards show the same current value', 
   const own = await select(
     bindStatement(ownPanel.replace('fridge-1', 'north-1'), new Map(), NOW_MS - DAY_MS, Date.now()),
   );
+  const latest = '/v1/readings/latest?device=north-1&metric=temperature';
   const values = {
+    latest: latestReadingsSchema.parse(await get(latest)).items[0]?.value,
+    prometheus: Number(/^telltale_reading\S+ (.*)$/m.exec(String(await get(`${latest}&format=prometheus`)))?.[1]),
     alert: alert?.transition.evidence.readings.at(-1)?.value,
-    api: device.metrics.find(({ unit }) => unit === 'Cel')?.value,
+    console: device.metrics.find(({ unit }) => unit === 'Cel')?.value,
     ownPanel: own.at(-1)?.[1],
     table: Number((await queryPanel('measurements', 'Latest values'))[0]?.[3]),
     chart: (await queryPanel('measurements', '$metric')).at(-1)?.[2],
