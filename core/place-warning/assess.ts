@@ -114,6 +114,25 @@ export function assess(earthquake: Earthquake, place: WarnedArea | undefined): E
   };
 }
 
+/**
+ * Until when a place may be shaking even if the stations' clocks are behind: the end of its warning, had the earthquake
+ * begun only when the platform raised the alert.
+ */
+export function latestPossibleEndMs(earthquake: Earthquake, place: WarnedArea | undefined): number {
+  const { origin, warning_history: history, raisedMs = earthquake.publishedMs } = earthquake;
+  const postpone = <T extends { readonly time_us: number }>(each: T): T => ({
+    ...each,
+    time_us: Math.max(each.time_us, raisedMs * 1000),
+  });
+  const postponed = {
+    ...earthquake,
+    beganMs: Math.max(earthquake.beganMs, raisedMs),
+    origin: origin && postpone(origin),
+    warning_history: history && { ...history, origins: history.origins.map(postpone) },
+  };
+  return Math.max(assess(earthquake, place).endsMs, assess(postponed, place).endsMs);
+}
+
 /** The `intensity` for machines: the highest that was expected or, below III, the current estimate. */
 export const intensityOf = ({ intensity, estimate }: Exposure): number | undefined =>
   intensity >= MIN_WARNING_INTENSITY ? intensity : estimate;

@@ -31,6 +31,8 @@ export interface EarthquakeDetails {
   readonly warning: PlaceWarning;
   /** Until when any warned place may be shaking, in Unix milliseconds. */
   readonly lastEndsMs: number;
+  /** From then on, none of the recipient's places can be shaking, whatever the stations' clocks say. */
+  readonly surelyOverMs: number;
   /** Places to mention, the recipient's own first. */
   readonly places: readonly AffectedPlace[];
 }

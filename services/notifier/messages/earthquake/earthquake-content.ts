@@ -29,17 +29,15 @@ export interface EarthquakeContext extends QuorumContext {
   readonly townInstructions: string;
 }
 
-/** A delayed earthquake message keeps its urgency for this long. S waves travel over 600 km in it. */
-const WAVES_TRAVEL_MS = 180_000;
 const BY_LOUDNESS = { act: 'emergency', aware: 'normal', silent: 'quiet' } as const;
 
-const isRecent = ({ earthquake, nowMs }: EarthquakeContext): boolean => nowMs <= earthquake.raisedMs + WAVES_TRAVEL_MS;
+const isOver = ({ earthquake, nowMs }: EarthquakeContext): boolean => nowMs >= earthquake.surelyOverMs;
 
 /** Fresh readings with an origin whose shaking was already over: the origin is wrong, and must not withhold the advice. */
-const isMistimed = (context: EarthquakeContext): boolean =>
-  isRecent(context) &&
-  context.earthquake.lastEndsMs <= context.earthquake.raisedMs &&
-  context.detectionDelayMs === undefined;
+function isMistimed(context: EarthquakeContext): boolean {
+  const { lastEndsMs, raisedMs } = context.earthquake;
+  return lastEndsMs <= raisedMs && context.detectionDelayMs === undefined && !isOver(context);
+}
 
 const isStale = (context: EarthquakeContext): boolean =>
   context.nowMs >= context.earthquake.lastEndsMs && !isMistimed(context);
@@ -80,6 +78,7 @@ function draftEarthquakeContent(
     // A repeated title would read as a second earthquake.
     chatTitle: followUpTitle,
     urgency: urgencyOf(alert, context),
+    instruction: isOver(context) ? undefined : draft.instruction,
     otherActive: context.hasOtherEarthquake === true ? texts.otherActive : undefined,
     disclaimer: texts.disclaimer,
     url: isFullAlert(alert) ? draft.url : `${publicPage?.url ?? `${publicUrl}/public`}${query}`,
@@ -95,12 +94,12 @@ function writeWarning(
   context: EarthquakeContext,
 ): AlertMessageContent {
   const { earthquake, language } = context;
-  const { warning, lastEndsMs } = earthquake;
+  const { warning, lastEndsMs, surelyOverMs } = earthquake;
   // An update can replace the first message within a second, so it repeats the note.
   const lateDetection = isFollowUpReason(context.reason) ? undefined : describeLateDetection(context);
   const remark = joinSentences(lateDetection, describeLateMessage(context), reason, draft.otherActive);
   const advice = isMistimed(context) ? EARTHQUAKE_TEXTS[language].advice : adviceOf(earthquake, language);
-  const endsMs = isOngoing(warning) ? warning.endsMs : lastEndsMs;
+  const endsMs = isOngoing(warning) ? warning.endsMs : Math.max(lastEndsMs, surelyOverMs);
   const { title } = wordWarning({ purpose: warning.purpose, isCancelled: false, endsMs }, language, Infinity);
   const content = withShortWarning({ ...draft, remark, expiry: { atMs: endsMs, title } }, context);
   return layOutWarning({ ...content, instruction: draft.instruction ?? advice }, context);
@@ -191,7 +190,8 @@ function urgencyOf({ state, status }: RecipientAlert, context: EarthquakeContext
   // An emergency rings until its alert ends, so it is only for a real alert that has not.
   if (loudness !== undefined && (loudness !== 'act' || (state === 'active' && status === 'Actual')))
     return BY_LOUDNESS[loudness];
-  if (state !== 'active' || (isStale(context) && lateByMs > 0 && !isRecent(context))) return 'quiet';
+  // A message that is on time, such as an escalation, stays urgent after the shaking.
+  if (state !== 'active' || (isOver(context) && lateByMs > 0)) return 'quiet';
   return status === 'Actual' ? 'emergency' : 'normal';
 }
 

@@ -1,5 +1,5 @@
 import { matchAlertToZones } from '../../../../core/alerts/warned-area.ts';
-import { earthquakeOfTracked } from '../../../../core/notifications/earthquake/alert-warning.ts';
+import { earthquakeOfTracked, selectRecipientZones } from '../../../../core/notifications/earthquake/alert-warning.ts';
 import { overlapsZones } from '../../../../core/notifications/route-match.ts';
 import { recipientLocationZones } from '../../../../core/notifications/routing.ts';
 import { purposeOf } from '../../../../core/place-warning/earthquake.ts';
@@ -126,7 +126,9 @@ function findDetails(
   const { alert, snapshot, subscriber } = request;
   const earthquake = earthquakeOfTracked(alert, { ...snapshot, evidence: evidenceOf(request) }, sWaveMS);
   const zones = ownZonesOf(request).flatMap((id) => shapes.get(id) ?? []);
-  const details = buildEarthquakeDetails(earthquake, { home: subscriber?.home, named, zones }, reason, nowMs);
+  const hasMoreZones = !subscriber && selectRecipientZones(snapshot, locationOf(request)).length > zones.length;
+  const location = { home: subscriber?.home, named, zones, hasMoreZones };
+  const details = buildEarthquakeDetails(earthquake, location, reason, nowMs);
   const places = details.places.map((place) => ({
     ...place,
     name: place.name && localiseTownName(place.name, language),

@@ -5,7 +5,13 @@ import { distanceM, type Position } from '../../../../core/geo/position.ts';
 import { inZones, selectRecipientZones } from '../../../../core/notifications/earthquake/alert-warning.ts';
 import type { NotificationReason } from '../../../../core/notifications/delivery.ts';
 import type { TrackedAlertVersion } from '../../../../core/notifications/tracked-alert.ts';
-import { assess, atPoint, intensityOf, type WarnedArea } from '../../../../core/place-warning/assess.ts';
+import {
+  assess,
+  atPoint,
+  intensityOf,
+  latestPossibleEndMs,
+  type WarnedArea,
+} from '../../../../core/place-warning/assess.ts';
 import { decide, DRILL_CLASS, isOngoing, NOT_TOLD, TOLD_LEVEL } from '../../../../core/place-warning/decide.ts';
 import type { Earthquake } from '../../../../core/place-warning/earthquake.ts';
 import { MAX_PLACES_IN_MESSAGE } from '../../../../core/places/choose-places.ts';
@@ -18,6 +24,8 @@ export interface RecipientLocation {
   /** A subscriber's location; undefined for other recipients. */
   readonly home: Position | undefined;
   readonly zones: readonly ZoneShape[];
+  /** True if the earthquake affects more of the recipient's zones than `zones` has. */
+  readonly hasMoreZones?: boolean;
   readonly named: readonly Place[];
 }
 
@@ -34,7 +42,7 @@ const FIRST_REASONS: readonly NotificationReason[] = ['raised', 'missed', 'escal
 
 export function buildEarthquakeDetails(
   earthquake: Earthquake,
-  { home, zones, named }: RecipientLocation,
+  { home, zones, hasMoreZones = false, named }: RecipientLocation,
   reason: NotificationReason,
   nowMs: number,
 ): EarthquakeDetails {
@@ -64,7 +72,8 @@ export function buildEarthquakeDetails(
         !zones.some((zone) => isNamedAfter(zone, place)),
     )
     .map(({ name, position }) => ({ name, isOwn: false, ...warn(atPoint(position)) }));
-  const { warning } = warn(home ? atPoint(home) : inZones(zones.map(({ outline }) => outline)));
+  const ownArea = home ? atPoint(home) : inZones(zones.map(({ outline }) => outline));
+  const { warning } = warn(ownArea);
   return {
     raisedMs: earthquake.raisedMs ?? earthquake.publishedMs,
     magnitude: shaking?.magnitude,
@@ -74,6 +83,7 @@ export function buildEarthquakeDetails(
     isFirst,
     warning,
     lastEndsMs: Math.max(warning.endsMs, warn(undefined).warning.endsMs),
+    surelyOverMs: Math.max(warning.endsMs, latestPossibleEndMs(earthquake, hasMoreZones ? undefined : ownArea)),
     places: [...own, ...others].slice(0, MAX_PLACES_IN_MESSAGE),
   };
 }

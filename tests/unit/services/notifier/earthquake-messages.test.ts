@@ -526,3 +526,31 @@ test('only a route that opts in sends weak shaking and late rises at a lower pri
     assert.deepEqual([await priorityWith({}), await priorityWith({ urgency_by_shaking: true })], [5, priority]);
   }
 });
+
+/** An M7.1 whose S wave reaches Puebla after 69 s. The warning ends there after 169 s, and far away later. */
+const delayed = (agoS: number, detectedAfterS = 5) => track(warnsPuebla(agoS + detectedAfterS, { agoS }));
+
+test("the instruction and the urgency end with the shaking in the recipient's zones", async () => {
+  const during = (await compose(delayed(160), { ...TOWN, rule })).content;
+  assert.deepEqual([during.instruction, during.urgency], [rule.cap.instruction, 'emergency']);
+  const { content, mail } = await compose(delayed(178), { ...TOWN, rule });
+  assert.equal(content.urgency, 'quiet');
+  for (const text of [content.text, mail.text, mail.html]) assert.doesNotMatch(text, /fire station/);
+  const escalation = (await compose(delayed(600), { ...TOWN, rule, reason: 'escalation' })).content;
+  assert.deepEqual([escalation.instruction, escalation.urgency], [undefined, 'emergency']);
+});
+
+test('a warning stays while an affected zone that it does not name may be shaking', async () => {
+  const warned_zones = ['puebla', 'far'].map((zone) => ({ zone, intensity: 4 }));
+  const alert = track(quake({ ...narrow(7.1), warned_zones }, 183, { agoS: 178 }));
+  const { content } = await compose(alert, { rule, route: { zones: ['puebla', 'far'] } });
+  assert.deepEqual([content.instruction, content.urgency], [rule.cap.instruction, 'emergency']);
+});
+
+test('stations whose clocks are behind take neither the advice nor the urgency from a warning', async () => {
+  for (const behindS of [60, 600]) {
+    const { content, message } = await compose(delayed(160, behindS), { ...TOWN, rule });
+    assert.deepEqual([content.instruction, content.urgency], [rule.cap.instruction, 'emergency']);
+    assert.ok((buildWebPushPayload(message).late?.ended.fromMs ?? Infinity) > Date.now(), 'the push has not expired');
+  }
+});
