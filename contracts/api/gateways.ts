@@ -38,6 +38,10 @@ const discoveredSensorSchema = heardSensorSchema.extend({
 });
 export type DiscoveredSensor = z.infer<typeof discoveredSensorSchema>;
 
+/** Its fields are read without a mapping. The gateway lists them only so that one can be set. */
+export const isPlainSender = (heard: Pick<DiscoveredSensor, 'source'> | undefined): boolean =>
+  heard?.source === 'flat-json' || heard?.source === 'line-protocol';
+
 export const gatewayDetailsSchema = gatewaySchema.extend({
   adopted: z.array(adoptedSensorSchema),
   /**

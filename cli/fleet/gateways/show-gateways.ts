@@ -1,4 +1,4 @@
-import type { Gateway } from '../../../contracts/api/gateways.ts';
+import { isPlainSender, type Gateway } from '../../../contracts/api/gateways.ts';
 import type { HeardSensor } from '../../../contracts/protocol/gateway.ts';
 import { listGateways, loadGatewayDetails } from '../../../control/fleet/gateways/list-gateways.ts';
 import { familiarUnitOf } from '../../../core/telemetry/familiar-unit.ts';
@@ -24,7 +24,9 @@ export async function runShowGateway(id: string, options: OutputOptions): Promis
       ...(station && seenS !== null ? [`last_seen=${new Date(seenS * 1000).toISOString()}`] : []),
       ...formatStation(station),
       ...formatValues(values),
-      ...fields.map(({ field, value }) => `${field}=${value} (unmapped)`),
+      ...(isPlainSender({ source }) && values.length > 0
+        ? fields.map(({ field }) => `field ${field}`)
+        : fields.map(({ field, value }) => `${field}=${value} (unmapped)`)),
     ].join(', '),
   ]);
   const topics = gateway.topics.map(({ topic, readings, dropped }) => [

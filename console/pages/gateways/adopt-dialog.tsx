@@ -1,5 +1,5 @@
 import { Fragment } from 'preact';
-import type { AdoptedSensor, DiscoveredSensor } from '../../../contracts/api/gateways.ts';
+import { isPlainSender, type AdoptedSensor, type DiscoveredSensor } from '../../../contracts/api/gateways.ts';
 import { Dialog } from '../../components/dialog.tsx';
 import { SelectField, TextField } from '../../components/form.tsx';
 import { degreesOf, getFormText } from '../../format/form-data.ts';
@@ -40,9 +40,7 @@ const COMMON_METRICS = [
 ];
 const COMMON_UNITS = ['Cel', '%RH', '%', 'V', 'mV', 'Pa', 'hPa', 'm', 'mm', 'lx', 'ppm', 'W'];
 
-/** Its fields are read without a mapping. The gateway lists them only so that one can be set. */
-export const isPlainSender = (heard: DiscoveredSensor | undefined): boolean =>
-  heard?.source === 'flat-json' || heard?.source === 'line-protocol';
+
 
 export function AdoptDialog({ row: { sensor, name, heard, adoption }, onSubmit, onClose }: AdoptDialogProps) {
   const t = gatewayTexts.value;

@@ -1,13 +1,13 @@
 import { useState } from 'preact/hooks';
 import { gatewaysApi } from '../../../contracts/api/endpoints/gateways.ts';
-import type { GatewayDetails } from '../../../contracts/api/gateways.ts';
+import { isPlainSender, type GatewayDetails } from '../../../contracts/api/gateways.ts';
 import { callApi } from '../../api/api.ts';
 import { showToast, withErrorToast } from '../../app/toast.tsx';
 import { EmptyState } from '../../components/async-content.tsx';
 import { Panel, Table } from '../../components/layout.tsx';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { isThermometer, LimitsDialog, type Probe } from '../device/limits-dialog.tsx';
-import { AdoptDialog, isPlainSender, type AdoptSettings, type SensorRow } from './adopt-dialog.tsx';
+import { AdoptDialog, type AdoptSettings, type SensorRow } from './adopt-dialog.tsx';
 import { formatValue, TimeAgo, ValueList } from './gateway-status.tsx';
 import { AdoptStations, StationStatus } from './stations.tsx';
 

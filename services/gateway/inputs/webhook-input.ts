@@ -2,8 +2,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
 import { listen } from '../../../platform/http/listen.ts';
-import { isWritePath, maxBytesOf } from '../sources/decoder.ts';
-import { FLAT_JSON_PATH } from '../sources/flat-json.ts';
+import { FLAT_JSON_PATH, isWritePath, maxBytesOf } from '../sources/decoder.ts';
 import type { Input, MessageHandler } from './input.ts';
 import { hasSecret, withoutLogin } from './webhook-login.ts';
 import { INFLUX_VERSION, refusal, replyToMessage, replyToProbe, replyToQuery, type Reply } from './webhook-replies.ts';

@@ -41,6 +41,8 @@ export function replyToMessage(path: string, { source, readings, dropped }: Deco
     return { status: isKept ? 202 : 400, ...(dropped.length > 0 && { body: explain(dropped) }) };
   }
   if (source === undefined && isWritePath(path)) return refusal(path, 400, explain(dropped));
+  if (source === undefined && path.startsWith('/sensors/'))
+    return refusal(path, 400, `${explain(dropped)} For flat JSON, post to /sensors/<device>.`);
   if (source !== 'line-protocol') return { status: 202 };
   if (dropped[0]?.code === 'too_large') return refusal(path, 413, explain(dropped));
   const faults = dropped.filter(({ code }) => SENDER_FAULTS.has(code));

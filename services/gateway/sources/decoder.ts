@@ -8,6 +8,7 @@
 export const MAX_MESSAGE_BYTES = 256 * 1024;
 /** InfluxDB's clients send batches of up to 5,000 lines. This allows 1 KiB for each. */
 const MAX_WRITE_BYTES = 5 * 1024 * 1024;
+export const FLAT_JSON_PATH = /^\/sensors\/([^/?]+)\/?(?:\?|$)/;
 const WRITE_PATH = /^(?:\/api\/v2)?\/write(?:\?|$)/;
 
 /** Whether an HTTP path is one of those at which InfluxDB takes line protocol. */

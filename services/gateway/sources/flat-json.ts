@@ -1,5 +1,6 @@
 /** A JSON object of readings, from `POST /sensors/<device>` or the topic `sensors/<device>`. */
 import { unescape } from 'node:querystring';
+import { FLAT_JSON_PATH } from './decoder.ts';
 import { configuredFields } from './field-mapping.ts';
 import { formatFieldPath, isObject, leavesOf, parseTime } from './json-fields.ts';
 import { readPlainFields, suggestMetric } from './plain-fields.ts';
@@ -7,14 +8,13 @@ import { dropMessage, explainMissingTime, type Source } from './source.ts';
 
 const SOURCE = 'flat-json';
 export const FLAT_JSON_TOPICS = ['sensors/+'];
-export const FLAT_JSON_PATH = /^\/sensors\/([^/?]+)\/?(?:\?|$)/;
 const TOPIC = /^sensors\/([^/]+)$/;
 const TIME_FIELD = /^(?:time|timestamp|ts)$/i;
 const IDENTITY_FIELD = /^(?:id|device|device_id)$/i;
 /** A time before 2001 is an uptime, or comes from a clock that was never set. */
 const MIN_TIME_S = 1e9;
 const NOT_AN_OBJECT =
-  'The payload is not a JSON object. Send one such as {"temperature": 21.5}: with double quotes, and without comments or a trailing comma.';
+  'The payload is not a JSON object, such as {"temperature": 0.5}. Each name needs double quotes and a value, and a number starts with a digit.';
 
 export const decodeFlatJson: Source = (message, context) => {
   const hardwareId = TOPIC.exec(message.topic)?.[1] ?? unescape(FLAT_JSON_PATH.exec(message.path)?.[1] ?? '');

@@ -44,7 +44,9 @@ export function readPlainFields(
       return { key: metric, metric, unit, label, value, time, isAlarm: ALARM_METRIC.test(metric) };
     });
   const payload = Object.fromEntries(given.map(({ field, value }) => [field, value]));
-  const isInPreset = (value: unknown): boolean => typeof value !== 'string' || parseStateWord(value) !== undefined;
+  // A text in place of a quantity gets its own reason, so it does not also count as unmapped.
+  const isInPreset = (value: unknown): boolean =>
+    typeof value !== 'string' || parseStateWord(value) !== undefined || preset.some((each) => each.value === value);
   return mapFields({ device, payload, fields, time, preset, isInPreset });
 }
 

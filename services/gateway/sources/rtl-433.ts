@@ -1,4 +1,5 @@
 /** The JSON events of rtl_433. `time` is local by default. */
+import { FLAT_JSON_PATH } from './decoder.ts';
 import { configuredFields, mapFields } from './field-mapping.ts';
 import { fieldAt, isObject, textAt } from './json-fields.ts';
 import { parseSensorTime } from './sensor-clock.ts';
@@ -58,6 +59,9 @@ export const decodeRtl433: Source = (message, context) => {
     return dropMessage(SOURCE, 'not_a_reading', 'Tyre pressure sensors are ignored: most belong to passing cars.');
   const family = channel === undefined ? model : `${model}-${channel}`;
   const hardwareId = id === undefined ? family : `${family}-${id}`;
+  // A plain sender may name its model too. rtl_433 adds a text with the time, unless that is switched off.
+  const isUndated = typeof json['time'] !== 'string';
+  if (FLAT_JSON_PATH.test(message.path) && isUndated && !context.isKnown(hardwareId)) return undefined;
   const fields = configuredFields(hardwareId, context) ?? {};
   const preset = Object.entries(json).flatMap(([field, value]): SourceValue[] => {
     const [metric, unit] = (Object.hasOwn(fields, field) ? undefined : presetOf(field)) ?? [];

@@ -31,7 +31,15 @@ test('mappings, announcements and other formats win over plain senders', () => {
   assert.deepEqual(read('sensors/tank', { t: 1 }), ['level=1 m']);
   assert.deepEqual(read('/write', { t: 1 }), ['level=1 m']);
   assert.deepEqual(read('sensors/well', { t: 1 }), ['depth=1']);
-  assert.equal(send('/sensors/radio', { model: 'Nexus', temperature_C: 4 }).source, 'rtl_433');
+  const event = { model: 'Nexus', temperature_C: 4 };
+  assert.equal(send('/sensors/radio', { time: '2027-01-15 08:00:00', ...event }).source, 'rtl_433');
+  assert.equal(send('/sensors/radio', event).source, 'rtl_433');
+});
+
+test('flat JSON: a sender may name its model, and a number with a comma gets one reason', () => {
+  const { read, send } = openDecoder();
+  assert.deepEqual(send('/sensors/mist', { model: 'DS18B20', temperature: 19 }).devices, ['mist']);
+  assert.equal(read('/sensors/mist', { temperature: '11,5' }).length, 1);
 });
 
 test('a mapping at adoption corrects a suggested unit, and takes the name from another series', () => {
