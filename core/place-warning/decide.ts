@@ -64,6 +64,7 @@ export interface PlaceWarning {
 
 const NOW_MS = 10_000;
 const CLOSING_MS = 10 * 60_000;
+const MAX_CLOCK_LEAD_MS = 3 * 60_000;
 /** The alarm sounds from IV, because many places that reach VI are told no more than IV in time. */
 const ALARM_CLASS = 4;
 /** From V, the alarm goes on throughout the shaking, and a rise overrides "silence". */
@@ -133,6 +134,15 @@ export const levelOf = (intensity: number): number | undefined =>
 /** After the first warning, only a class above the highest one that was told is announced. */
 export const isStrongerThanTold = (level: number | undefined, toldLevel: number = TOLD_LEVEL.unknown): boolean =>
   (level ?? 0) > toldLevel;
+
+/**
+ * Whether a delayed message may be sent quietly. A needless alarm costs less than a quiet warning, so this allows for a
+ * sender whose clock is ahead.
+ *
+ * @param overMs from when the recipient's places cannot be shaking
+ */
+export const mayBeSentQuietly = (raisedMs: number, overMs: number, nowMs: number): boolean =>
+  nowMs >= overMs && nowMs > raisedMs + MAX_CLOCK_LEAD_MS;
 
 /** The magnitude, if its range is narrow enough to show it to residents. */
 export function reliableMagnitude(shaking: ShakingEstimate | undefined): number | undefined {

@@ -40,8 +40,6 @@ const COMMON_METRICS = [
 ];
 const COMMON_UNITS = ['Cel', '%RH', '%', 'V', 'mV', 'Pa', 'hPa', 'm', 'mm', 'lx', 'ppm', 'W'];
 
-
-
 export function AdoptDialog({ row: { sensor, name, heard, adoption }, onSubmit, onClose }: AdoptDialogProps) {
   const t = gatewayTexts.value;
   const resumes = adoption === undefined ? (heard?.resumes ?? undefined) : undefined;

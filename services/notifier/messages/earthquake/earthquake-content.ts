@@ -1,5 +1,5 @@
 /** What an earthquake's message says: a warning, a warning that came too late, or the end of the alert. */
-import { isOngoing, type Loudness } from '../../../../core/place-warning/decide.ts';
+import { isOngoing, mayBeSentQuietly, type Loudness } from '../../../../core/place-warning/decide.ts';
 import { PUBLIC_DRILL_RULE } from '../../../../core/residents/audience.ts';
 import { wordWarning } from '../../../../core/residents/wording.ts';
 import { MIN_WARNING_INTENSITY } from '../../../../core/seismology/intensity.ts';
@@ -186,12 +186,13 @@ function adviceOf({ warning, places: [first] }: EarthquakeDetails, language: Lan
 }
 
 function urgencyOf({ state, status }: RecipientAlert, context: EarthquakeContext): Urgency {
-  const { loudness, lateByMs } = context;
+  const { loudness, lateByMs, earthquake, nowMs } = context;
   // An emergency rings until its alert ends, so it is only for a real alert that has not.
   if (loudness !== undefined && (loudness !== 'act' || (state === 'active' && status === 'Actual')))
     return BY_LOUDNESS[loudness];
   // A message that is on time, such as an escalation, stays urgent after the shaking.
-  if (state !== 'active' || (isOver(context) && lateByMs > 0)) return 'quiet';
+  const isOutdated = lateByMs > 0 && mayBeSentQuietly(earthquake.raisedMs, earthquake.surelyOverMs, nowMs);
+  if (state !== 'active' || isOutdated) return 'quiet';
   return status === 'Actual' ? 'emergency' : 'normal';
 }
 

@@ -534,8 +534,9 @@ test("the instruction and the urgency end with the shaking in the recipient's zo
   const during = (await compose(delayed(160), { ...TOWN, rule })).content;
   assert.deepEqual([during.instruction, during.urgency], [rule.cap.instruction, 'emergency']);
   const { content, mail } = await compose(delayed(178), { ...TOWN, rule });
-  assert.equal(content.urgency, 'quiet');
   for (const text of [content.text, mail.text, mail.html]) assert.doesNotMatch(text, /fire station/);
+  assert.equal(content.urgency, 'emergency', "the notifier's clock may be ahead");
+  assert.equal((await compose(delayed(185), { ...TOWN, rule })).content.urgency, 'quiet');
   const escalation = (await compose(delayed(600), { ...TOWN, rule, reason: 'escalation' })).content;
   assert.deepEqual([escalation.instruction, escalation.urgency], [undefined, 'emergency']);
 });
