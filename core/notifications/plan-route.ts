@@ -303,7 +303,8 @@ class RoutePlanner {
     const everyS = this.#route.route.remind_every_s;
     const lastMs = Math.max(sinceMs, ...done.filter(isOver).map(({ doneMs = 0 }) => doneMs));
     const isAcknowledgementExpired = isExpiry && step === 0 && lastMs === sinceMs;
-    const dueMs = isAcknowledgementExpired ? sinceMs : everyS === undefined ? undefined : lastMs + everyS * 1000;
+    const periodicMs = everyS === undefined ? undefined : lastMs + everyS * 1000;
+    const dueMs = isAcknowledgementExpired ? sinceMs : periodicMs;
     if (dueMs === undefined || done.length === 0) return;
     const request = { purpose: 'reminder', version, step, dueMs } as const;
     this.#context.plan.want(this.#scope, people, (hop) => this.#escalationFor(hop, request));

@@ -47,12 +47,14 @@ export function pruneDeliveries(context: SettleInput): readonly Delivery[] {
     const isOvertaken =
       index < (newestSent.get(deliveryDestinationKey(delivery)) ?? 0) && !mayArriveLate(delivery, siblings, routing);
     const isCovered = !plan.isWanted(delivery) && plan.isCovered(delivery);
-    const note = isOvertaken
-      ? 'a later alert of the same rule and device was already sent'
-      : isCovered
-        ? explainCovered(delivery, siblings)
-        : (explainUnreachable(delivery, alert, routing) ??
-          (plan.isWanted(delivery) ? undefined : explainUnwanted(delivery, siblings, alert, context)));
+    const explainSkip = (): string | undefined => {
+      if (isOvertaken) return 'a later alert of the same rule and device was already sent';
+      if (isCovered) return explainCovered(delivery, siblings);
+      const unreachable = explainUnreachable(delivery, alert, routing);
+      if (unreachable !== undefined || plan.isWanted(delivery)) return unreachable;
+      return explainUnwanted(delivery, siblings, alert, context);
+    };
+    const note = explainSkip();
     if (note === undefined) return [delivery];
     // An overtaken message counts as covered, so that it is not planned again.
     return [{ ...delivery, state: 'skipped', note, doneMs: nowMs, isCovered: isCovered || isOvertaken || undefined }];

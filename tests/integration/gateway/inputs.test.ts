@@ -219,7 +219,9 @@ test('a webhook needs the secret, is limited in size, and gets 202 after its rea
 });
 
 test("plain senders log in as InfluxDB's clients do, and are told what became of their message", async () => {
-  const [port, secret, paths] = [await findFreePort(), 'a-secret-of-20-chars', new Set<string | undefined>()];
+  const port = await findFreePort();
+  const secret = 'a-secret-of-20-chars';
+  const paths = new Set<string | undefined>();
   const decoder = createMessageDecoder({ mappings: [{ topic: '/sensors/mapped' }] });
   const onMessage: MessageHandler = (message) => {
     paths.add(message.path);

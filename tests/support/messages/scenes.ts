@@ -22,8 +22,10 @@ export const FRIDGE_RULE = thresholdRule({
 });
 
 export function squareZone(name: string, { lat, lon }: Position, halfDegrees: number) {
-  const [west, east] = [lon - halfDegrees, lon + halfDegrees];
-  const [south, north] = [lat - halfDegrees, lat + halfDegrees];
+  const west = lon - halfDegrees;
+  const east = lon + halfDegrees;
+  const south = lat - halfDegrees;
+  const north = lat + halfDegrees;
   const ring: [number, number][] = [
     [west, south],
     [east, south],
