@@ -24,8 +24,8 @@ export async function runShowGateway(id: string, options: OutputOptions): Promis
       ...(station && seenS !== null ? [`last_seen=${new Date(seenS * 1000).toISOString()}`] : []),
       ...formatStation(station),
       ...formatValues(values),
-      ...(isPlainSender({ source }) && values.length > 0
-        ? fields.map(({ field }) => `field ${field}`)
+      ...(isPlainSender({ source }) && values.length > 0 && fields.length > 0
+        ? [`from the fields ${fields.map(({ field }) => field).join(' ')}`]
         : fields.map(({ field, value }) => `${field}=${value} (unmapped)`)),
     ].join(', '),
   ]);

@@ -2,7 +2,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { promisify } from 'node:util';
 import { gunzip } from 'node:zlib';
 import { listen } from '../../../platform/http/listen.ts';
-import { FLAT_JSON_PATH, isWritePath, maxBytesOf } from '../sources/decoder.ts';
+import { deviceOfPath, isWritePath, maxBytesOf } from '../sources/decoder.ts';
 import type { Input, MessageHandler } from './input.ts';
 import { hasSecret, withoutLogin } from './webhook-login.ts';
 import { INFLUX_VERSION, refusal, replyToMessage, replyToProbe, replyToQuery, type Reply } from './webhook-replies.ts';
@@ -74,7 +74,7 @@ async function readBody(request: IncomingMessage, path: string): Promise<Body | 
   const maxBytes = maxBytesOf(path);
   const body = await readBytes(request, maxBytes);
   const encoding = request.headers['content-encoding']?.toLowerCase() || 'identity';
-  const isPlainSender = isWritePath(path) || FLAT_JSON_PATH.test(path);
+  const isPlainSender = isWritePath(path) || deviceOfPath(path) !== '';
   if (!isPlainSender || encoding === 'identity' || body.isTruncated === true) return body;
   if (encoding !== 'gzip') return refusal(path, 415, 'Compress the body with gzip, or not at all.');
   try {

@@ -1,5 +1,5 @@
 /** What the webhook input answers, in the form that each kind of sender expects. */
-import { isWritePath, type DecodeResult, type DropCode } from '../sources/decoder.ts';
+import { isSensorsPath, isWritePath, type DecodeResult, type DropCode } from '../sources/decoder.ts';
 
 export interface Reply {
   readonly status: number;
@@ -41,8 +41,10 @@ export function replyToMessage(path: string, { source, readings, dropped }: Deco
     return { status: isKept ? 202 : 400, ...(dropped.length > 0 && { body: explain(dropped) }) };
   }
   if (source === undefined && isWritePath(path)) return refusal(path, 400, explain(dropped));
-  if (source === undefined && path.startsWith('/sensors/'))
+  if (source === undefined && isSensorsPath(path))
     return refusal(path, 400, `${explain(dropped)} For flat JSON, post to /sensors/<device>.`);
+  // A LoRaWAN server disables a webhook that fails, so another path gets only the reason.
+  if (source === undefined) return { status: 202, body: explain(dropped) };
   if (source !== 'line-protocol') return { status: 202 };
   if (dropped[0]?.code === 'too_large') return refusal(path, 413, explain(dropped));
   const faults = dropped.filter(({ code }) => SENDER_FAULTS.has(code));

@@ -3,16 +3,21 @@
  * reads no clock: the same messages in the same order give the same results. `createMessageDecoder` in
  * message-decoder.ts implements it.
  */
+import { unescape } from 'node:querystring';
 
 /** Larger messages are dropped unparsed. */
 export const MAX_MESSAGE_BYTES = 256 * 1024;
 /** InfluxDB's clients send batches of up to 5,000 lines. This allows 1 KiB for each. */
 const MAX_WRITE_BYTES = 5 * 1024 * 1024;
-export const FLAT_JSON_PATH = /^\/sensors\/([^/?]+)\/?(?:\?|$)/;
+const FLAT_JSON_PATH = /^\/sensors\/([^/?]+)\/?(?:\?|$)/;
 const WRITE_PATH = /^(?:\/api\/v2)?\/write(?:\?|$)/;
 
 /** Whether an HTTP path is one of those at which InfluxDB takes line protocol. */
 export const isWritePath = (path: string): boolean => WRITE_PATH.test(path);
+/** Whether an HTTP path is meant for flat JSON, even if it names no single device. */
+export const isSensorsPath = (path: string): boolean => path.startsWith('/sensors/');
+/** The device in `/sensors/<device>`; empty for any other path. */
+export const deviceOfPath = (path: string): string => unescape(FLAT_JSON_PATH.exec(path)?.[1] ?? '');
 export const maxBytesOf = (path = ''): number => (isWritePath(path) ? MAX_WRITE_BYTES : MAX_MESSAGE_BYTES);
 
 export function tooLarge(path: string | undefined): DecodeResult {

@@ -1,6 +1,5 @@
 /** A JSON object of readings, from `POST /sensors/<device>` or the topic `sensors/<device>`. */
-import { unescape } from 'node:querystring';
-import { FLAT_JSON_PATH } from './decoder.ts';
+import { deviceOfPath } from './decoder.ts';
 import { configuredFields } from './field-mapping.ts';
 import { formatFieldPath, isObject, leavesOf, parseTime } from './json-fields.ts';
 import { readPlainFields, suggestMetric } from './plain-fields.ts';
@@ -14,10 +13,10 @@ const IDENTITY_FIELD = /^(?:id|device|device_id)$/i;
 /** A time before 2001 is an uptime, or comes from a clock that was never set. */
 const MIN_TIME_S = 1e9;
 const NOT_AN_OBJECT =
-  'The payload is not a JSON object, such as {"temperature": 0.5}. Each name needs double quotes and a value, and a number starts with a digit.';
+  'The payload is not a JSON object, such as {"temperature": 0.5}. Each name needs double quotes and a value, and a number starts with a digit and has no decimal comma.';
 
 export const decodeFlatJson: Source = (message, context) => {
-  const hardwareId = TOPIC.exec(message.topic)?.[1] ?? unescape(FLAT_JSON_PATH.exec(message.path)?.[1] ?? '');
+  const hardwareId = TOPIC.exec(message.topic)?.[1] ?? deviceOfPath(message.path);
   if (hardwareId === '') return undefined;
   const json = message.json();
   if (!isObject(json)) return dropMessage(SOURCE, 'malformed', NOT_AN_OBJECT);

@@ -1,9 +1,16 @@
 /** The JSON events of rtl_433. `time` is local by default. */
-import { FLAT_JSON_PATH } from './decoder.ts';
+import { deviceOfPath, isSensorsPath } from './decoder.ts';
 import { configuredFields, mapFields } from './field-mapping.ts';
 import { fieldAt, isObject, textAt } from './json-fields.ts';
 import { parseSensorTime } from './sensor-clock.ts';
-import { dropMessage, dropNonObject, type Source, type SourceValue } from './source.ts';
+import {
+  dropMessage,
+  dropNonObject,
+  type Source,
+  type SourceContext,
+  type SourceValue,
+  type TextMessage,
+} from './source.ts';
 
 const SOURCE = 'rtl_433';
 /** Disjoint, and too short for the default per-field topics, `rtl_433/<host>/devices/<model>/<id>/<field>`. */
@@ -59,9 +66,7 @@ export const decodeRtl433: Source = (message, context) => {
     return dropMessage(SOURCE, 'not_a_reading', 'Tyre pressure sensors are ignored: most belong to passing cars.');
   const family = channel === undefined ? model : `${model}-${channel}`;
   const hardwareId = id === undefined ? family : `${family}-${id}`;
-  // A plain sender may name its model too. rtl_433 adds a text with the time, unless that is switched off.
-  const isUndated = typeof json['time'] !== 'string';
-  if (FLAT_JSON_PATH.test(message.path) && isUndated && !context.isKnown(hardwareId)) return undefined;
+  if (isFromPlainSender(message, hardwareId, context)) return undefined;
   const fields = configuredFields(hardwareId, context) ?? {};
   const preset = Object.entries(json).flatMap(([field, value]): SourceValue[] => {
     const [metric, unit] = (Object.hasOwn(fields, field) ? undefined : presetOf(field)) ?? [];
@@ -71,6 +76,19 @@ export const decodeRtl433: Source = (message, context) => {
   const device = { hardwareId, model, family, sensorTime: parseSensorTime(json['time']) };
   return { source: SOURCE, ...mapFields({ device, payload: json, fields, preset, isKnown }) };
 };
+
+/**
+ * A plain sender may name its model too, and rtl_433 may post to a plain sender's path. Whichever is adopted gets the
+ * message. If neither is, it must have what every event has: a time, and an id, a channel or a checksum.
+ */
+function isFromPlainSender({ path, json }: TextMessage, hardwareId: string, context: SourceContext): boolean {
+  if (!isSensorsPath(path)) return false;
+  const isAdopted = (id: string): boolean => context.settings.adopted?.includes(context.idOf(id)) === true;
+  if (isAdopted(deviceOfPath(path))) return true;
+  if (isAdopted(hardwareId)) return false;
+  const has = (field: string): boolean => fieldAt(json(), field) !== undefined;
+  return !has('time') || !['id', 'channel', 'mic'].some(has);
+}
 
 export function presetOf(field: string): readonly [metric: string, unit?: string] | undefined {
   const [suffix, unit] = SUFFIXES.find(([ending]) => field.length > ending.length && field.endsWith(ending)) ?? [];

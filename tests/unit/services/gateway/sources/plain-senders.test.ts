@@ -24,22 +24,32 @@ test('flat JSON: a time field dates the values, and an uptime does not', () => {
 
 test('mappings, announcements and other formats win over plain senders', () => {
   const fields = { t: ['level', 'm'] } as const;
-  const { read, send, announce } = openDecoder({
+  const { read, announce } = openDecoder({
     mappings: ['sensors/tank', '/write'].map((topic) => ({ topic, fields })),
   });
   announce('depth', { stat_t: 'sensors/well', val_tpl: '{{ value_json.t }}' });
   assert.deepEqual(read('sensors/tank', { t: 1 }), ['level=1 m']);
   assert.deepEqual(read('/write', { t: 1 }), ['level=1 m']);
   assert.deepEqual(read('sensors/well', { t: 1 }), ['depth=1']);
-  const event = { model: 'Nexus', temperature_C: 4 };
-  assert.equal(send('/sensors/radio', { time: '2027-01-15 08:00:00', ...event }).source, 'rtl_433');
-  assert.equal(send('/sensors/radio', event).source, 'rtl_433');
 });
 
-test('flat JSON: a sender may name its model, and a number with a comma gets one reason', () => {
-  const { read, send } = openDecoder();
-  assert.deepEqual(send('/sensors/mist', { model: 'DS18B20', temperature: 19 }).devices, ['mist']);
-  assert.equal(read('/sensors/mist', { temperature: '11,5' }).length, 1);
+test('flat JSON: a model does not make a sender an rtl_433 sensor, and a real one can still use the path', () => {
+  const { send, decoder } = openDecoder();
+  const devicesOf = (path: string, body: object) => send(path, body).devices;
+  const plain = { model: 'TH2', temperature: 19, time: new Date(START_S * 1000).toISOString() };
+  const event = { time: '2027-01-15 08:00:00', model: 'Nexus', id: 7, temperature_C: 4 };
+  assert.deepEqual(devicesOf('/sensors/mist', plain), ['mist']);
+  assert.deepEqual(devicesOf('/sensors/mist/temp', plain), []);
+  assert.deepEqual(devicesOf('/elsewhere', plain), ['TH2']);
+  assert.deepEqual(devicesOf('/sensors/mist', plain), ['mist']);
+  assert.deepEqual(devicesOf('/sensors/radio', event), ['Nexus-7']);
+  decoder.configure({ adopted: ['mist', 'Nexus-7'] });
+  assert.deepEqual(devicesOf('/sensors/mist', { ...plain, id: 1 }), ['mist']);
+  assert.deepEqual(devicesOf('/sensors/radio', { ...event, time: undefined }), ['Nexus-7']);
+});
+
+test('flat JSON: a number with a comma gets one reason', () => {
+  assert.equal(openDecoder().read('/sensors/mist', { temperature: '11,5' }).length, 1);
 });
 
 test('a mapping at adoption corrects a suggested unit, and takes the name from another series', () => {
