@@ -38,13 +38,16 @@ export function replyToMessage(path: string, { source, readings, dropped }: Deco
     [...new Set(reasons.map(({ message }) => message))].slice(0, MAX_REASONS).join(' ');
   if (source === 'flat-json') {
     const isKept = readings.length > 0 || dropped.some(({ code }) => code === 'repeat');
-    return { status: isKept ? 202 : 400, ...(dropped.length > 0 && { body: explain(dropped) }) };
+    if (!isKept) return { status: 400, body: explain(dropped) };
+    return { status: 202, ...(dropped.length > 0 && { body: `Accepted. ${explain(dropped)}` }) };
   }
   if (source === undefined && isWritePath(path)) return refusal(path, 400, explain(dropped));
-  if (source === undefined && isSensorsPath(path))
-    return refusal(path, 400, `${explain(dropped)} For flat JSON, post to /sensors/<device>.`);
-  // A LoRaWAN server disables a webhook that fails, so another path gets only the reason.
-  if (source === undefined) return { status: 202, body: explain(dropped) };
+  // Any object with a model counts as an rtl_433 event, such as a plain sender's at a mistyped path.
+  if (source === undefined || (source === 'rtl_433' && readings.length === 0)) {
+    // A LoRaWAN server disables a webhook that fails, so other paths keep their 202.
+    const status = source === undefined && isSensorsPath(path) ? 400 : 202;
+    return { status, body: `Nothing was read. ${explain(dropped)} For flat JSON, post to /sensors/<device>.` };
+  }
   if (source !== 'line-protocol') return { status: 202 };
   if (dropped[0]?.code === 'too_large') return refusal(path, 413, explain(dropped));
   const faults = dropped.filter(({ code }) => SENDER_FAULTS.has(code));

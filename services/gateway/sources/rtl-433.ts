@@ -81,12 +81,13 @@ export const decodeRtl433: Source = (message, context) => {
  * A plain sender may name its model too, and rtl_433 may post to a plain sender's path. Whichever is adopted gets the
  * message. If neither is, it must have what every event has: a time, and an id, a channel or a checksum.
  */
-function isFromPlainSender({ path, json }: TextMessage, hardwareId: string, context: SourceContext): boolean {
+function isFromPlainSender(message: TextMessage, hardwareId: string, context: SourceContext): boolean {
+  const { path } = message;
   if (!isSensorsPath(path)) return false;
   const isAdopted = (id: string): boolean => context.settings.adopted?.includes(context.idOf(id)) === true;
   if (isAdopted(deviceOfPath(path))) return true;
   if (isAdopted(hardwareId)) return false;
-  const has = (field: string): boolean => fieldAt(json(), field) !== undefined;
+  const has = (field: string): boolean => fieldAt(message.json(), field) !== undefined;
   return !has('time') || !['id', 'channel', 'mic'].some(has);
 }
 

@@ -267,7 +267,8 @@ test("plain senders log in as InfluxDB's clients do, and are told what became of
     [/^400 .*"21,5"/, '/sensors/a', '{"temperature": "21,5"}'],
     [/^400 .*not a JSON object/, '/sensors/a', '{temperature: 21.5}'],
     [/^400 .*post to \/sensors\/<device>/, '/sensors/a/back', '{"temperature": 21.5}'],
-    [/^202 No usable/, '/sensor/a', '{"temperature": 21.5}'],
+    [/^202 Nothing was read/, '/sensor/a', '{"temperature": 21.5}'],
+    [/^202 Nothing was read/, '/sensor/a', '{"model": "TH2", "temperature": 21.5}'],
     [/^202$/, '/sensors/mapped', '{temperature: 21.5}'],
   ] satisfies [RegExp, ...Parameters<typeof ask>][])
     assert.match(await ask(...(request as Parameters<typeof ask>)), expected);
