@@ -583,6 +583,7 @@ const OTHER_ACTORS: Readonly<Record<string, readonly [name: string, via: string]
 
 /** Beside them in the same files. */
 const ONLY_READ = [
+  'countActiveSessions',
   'checkDeviceLimits',
   'listDeviceLimits',
   'authenticateGateway',
