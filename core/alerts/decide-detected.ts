@@ -89,7 +89,7 @@ function withEarlierVersion<Version extends RequestedVersion>(
   const evidence = accumulateEvidence(transition, before?.evidence, nowUs, cancelledId);
   const keepsSeverity =
     before?.evidence.shaking !== undefined && isSeverityAtLeast(before.severity, transition.severity);
-  // Triggers have the zones of their time, and a quorum may have gained others since.
+  // The request lists only the zones that its triggers had when they fired. Keep those of earlier versions too.
   const zones =
     transition.rule_kind === 'quorum'
       ? [...new Set([...transition.zones, ...(before?.zones ?? [])])].sort()

@@ -29,7 +29,7 @@ export type ShapeOf<Fields extends ChannelFields> = { -readonly [Name in keyof F
 export const shapeOf = <Fields extends ChannelFields>(fields: Fields) =>
   Object.fromEntries(Object.entries(fields).map(([name, { schema }]) => [name, schema])) as ShapeOf<Fields>;
 
-/** Adds `schema`, which validates a new channel of the type. */
+/** Returns the declaration with a `schema` that validates the request to create such a channel. */
 export function declareChannelType<const Declared extends ChannelDeclaration>(
   declared: Declared & { readonly destination: readonly (keyof Declared['fields'])[] },
 ) {

@@ -38,7 +38,7 @@ export const EARTHQUAKE_POLICY: NotificationPolicy = {
   needsAcknowledgement: (alert) => !isDrillAlert(alert),
   endsSilently: isInterruptedDrillAlert,
   sendsEveryVersion: ({ latest }) => latest.evidence.shaking === undefined,
-  // A located event matters only while its waves travel.
+  // Once the alert has an origin or an estimate of shaking, it is a warning, which is useless after the waves have passed.
   maxDelayMs: ({ latest: { evidence } }) =>
     (evidence.origin ?? evidence.shaking) === undefined ? Infinity : MAX_EARLY_WARNING_AGE_MS,
 

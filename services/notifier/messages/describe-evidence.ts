@@ -72,7 +72,7 @@ function describeMeasurement(
   }
 }
 
-/** The reading that resolved a threshold or absence alert. */
+/** Describes the reading that resolved a threshold or absence alert; undefined for other kinds. */
 function describeEndingReading(alert: RecipientAlert, end: AlertEndDetails, language: Language): string | undefined {
   if (isFullAlert(alert) && alert.rule.kind === 'absence') return ALERT_TEXTS[language].reportsAgain;
   if (!isFullAlert(alert) || alert.rule.kind !== 'threshold' || alert.strongest === null) return undefined;

@@ -30,7 +30,7 @@ test('a role’s limit counts for each account, spares the response to an alert,
         await statusOf('/v1/me'),
         await statusOf('/v1/public'),
         await statusOf('/v1/sessions/alerts-token', { method: 'POST' }),
-        // There is no such alert, but these requests reach their operations.
+        // This alert does not exist, so 404 instead of 429 shows that the limit let these requests through.
         await statusOf(ALERT),
         await statusOf(`${ALERT}/acknowledgement`, { method: 'PUT', body: {} }),
       ],

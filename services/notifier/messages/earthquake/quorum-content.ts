@@ -48,7 +48,7 @@ export function draftQuorumContent(
   const evidence = hasEvidence ? joinNonEmpty([stations, describeHighest(alert, language)], ' ') : '';
   const evidenceText = stripControlCharacters(evidence) || undefined;
   const draft = draftAlertContent(alert, facts, context, { ...nameQuorum(alert, context), evidenceText });
-  // A quorum starts and ends at the event times of its triggers, which says nothing about how long it was active.
+  // The timeline has no duration: a quorum's start and end are event times, which do not show how long it was active.
   const peak = end && hasEvidence ? texts.peak(NOTIFICATION_TEXTS[language].severities[end.peakSeverity]) : undefined;
   const timeline = end && joinNonEmpty([texts.began(draft.began), peak], ' ');
   if (isFullAlert(alert)) return { ...draft, timeline };

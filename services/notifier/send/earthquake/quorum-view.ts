@@ -26,7 +26,7 @@ export function toQuorumAlert(
     ![...around.devices.values()].some(
       (device) => overlapsZones(zones, device.zones) && device.position?.lat === lat && device.position?.lon === lon,
     );
-  // The event time is the origin time in every version that detection writes.
+  // In versions that detection writes, `atMs` is the earthquake's origin time, so the end is when the version was decided.
   const endedMs = snapshot.actor === 'detection' ? snapshot.decidedMs : snapshot.atMs;
   return toAlertView(alert, snapshot, around, { zones, isCoarse, endedMs });
 }
