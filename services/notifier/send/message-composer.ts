@@ -219,13 +219,16 @@ function toRequest(
   const subscriber = recipient.startsWith('subscriber:')
     ? { home: directory.findSubscriber(recipient.slice('subscriber:'.length))?.position }
     : undefined;
+  // A fixed destination has no account, and sees what the route's author may see.
+  const ownZones = account === undefined ? item.reach : account.zones;
+  const rights = subscriber ? [] : intersectZones(ownZones, channel.zones);
   return {
     item,
     alert,
     snapshot: alertVersionOrLatest(alert, item.version),
     channel,
     route: directory.routes.get(message.route ?? '')?.route,
-    rights: subscriber ? [] : intersectZones(account === undefined ? item.reach : account.zones, channel.zones),
+    rights,
     subscriber,
   };
 }
