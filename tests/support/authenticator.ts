@@ -1,5 +1,6 @@
 import { totpCode, totpStepAt } from '../../core/access/totp.ts';
 
+export const CODE_STEP_MS = 30_000;
 const BASE32 = 'ABCDEFGHIJKLMNOPQRSTUVWXYZ234567';
 
 /** An authenticator, as people have one on their phones. */
@@ -13,8 +14,18 @@ export class Authenticator {
     this.secret = Uint8Array.from(bits.match(/.{8}/g) ?? [], (byte) => parseInt(byte, 2));
   }
 
-  /** @param stepsOff how wrong its clock is, in steps of 30 s */
-  code(stepsOff = 0): string {
-    return totpCode(this.secret, totpStepAt(Date.now()) + stepsOff);
+  /** The code that it shows now. It is accepted for at least 30 s, wherever in its step it was read. */
+  code(): string {
+    return this.codeAt(Date.now());
+  }
+
+  /** The code that it shows next, which is accepted already. */
+  nextCode(): string {
+    return this.codeAt(Date.now() + CODE_STEP_MS);
+  }
+
+  /** For a test that also sets the verifier's time. On a running clock, a past code can expire in transit. */
+  codeAt(timeMs: number): string {
+    return totpCode(this.secret, totpStepAt(timeMs));
   }
 }

@@ -294,7 +294,7 @@ test('provider sessions end after 12 hours despite refreshes, also behind a seco
   await api.ask('PUT', '/v1/me/second-factor', { token, body: { code: authenticator.code() } });
   const { challenge } = (await redeem(await new Visitor().logIn('shift'))).body;
   sessions.push(
-    await api.ask('POST', '/v1/sessions', { body: { method: 'code', challenge, code: authenticator.code(1) } }),
+    await api.ask('POST', '/v1/sessions', { body: { method: 'code', challenge, code: authenticator.nextCode() } }),
   );
   const refreshAfter = async (interval: string): Promise<readonly number[]> => {
     await ageSessions(api.stores.database, 'shift', interval);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { Authenticator } from '../../support/authenticator.ts';
+import { Authenticator, CODE_STEP_MS } from '../../support/authenticator.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 import { openApi, type Answer, type RunningApi } from '../../support/running-api.ts';
 
 let api: RunningApi;
@@ -24,7 +25,7 @@ async function guard(handle: string): Promise<Guarded> {
   await api.ask('PUT', '/v1/me/password', { token, body: { password: PASSWORD } });
   const { body: made } = await api.ask('POST', '/v1/me/second-factor', { token });
   const authenticator = new Authenticator(String(made['secret']));
-  const enabled = await api.ask('PUT', '/v1/me/second-factor', { token, body: { code: authenticator.code(-1) } });
+  const enabled = await api.ask('PUT', '/v1/me/second-factor', { token, body: { code: authenticator.code() } });
   assert.equal(enabled.status, 200, JSON.stringify(enabled.body));
   return { token, authenticator, recoveryCodes: enabled.body['recovery_codes'] as string[] };
 }
@@ -41,17 +42,19 @@ const signInByCode = async (challenge: string, code: string): Promise<Answer> =>
   await signIn({ method: 'code', challenge, code });
 
 test('a password is half, and a code of the authenticator signs in once', async () => {
+  using clock = new ManualClock('Date.now');
   const { authenticator } = await guard('tomi');
   const challenge = await challengeOf('tomi');
   // The code that has enabled it does not sign in.
-  assert.equal((await signInByCode(challenge, authenticator.code(-1))).status, 401);
+  assert.equal((await signInByCode(challenge, authenticator.code())).status, 401);
+  clock.advance(CODE_STEP_MS);
   const code = authenticator.code();
   const answers = await Promise.all(Array.from({ length: 10 }, async () => await signInByCode(challenge, code)));
   assert.equal(answers.filter(({ status }) => status === 201).length, 1);
-  const late = await signInByCode(challenge, authenticator.code(3));
+  const late = await signInByCode(challenge, authenticator.codeAt(Date.now() + 3 * CODE_STEP_MS));
   assert.equal(late.body['code'], 'code-wrong');
-  assert.match(String(late.body['detail']), new RegExp(`It is ${new Date().getUTCFullYear()}-`));
-  assert.equal((await signInByCode(challenge, authenticator.code(1))).status, 201);
+  assert.match(String(late.body['detail']), new RegExp(`It is ${new Date(Date.now()).toISOString()} here`));
+  assert.equal((await signInByCode(challenge, authenticator.nextCode())).status, 201);
 });
 
 test('a recovery code signs in once, and a link does not replace the second factor', async () => {
@@ -73,11 +76,11 @@ test('who is half signed in opens nothing else', async () => {
   assert.equal((await signIn({ method: 'link', code: challenge })).status, 401);
   const [kind, account = '', by, ends = '', proof] = challenge.split('_');
   const later = [kind, account, by, String(Number(ends) + 1), proof].join('_');
-  assert.equal((await signInByCode(later, authenticator.code())).status, 401);
+  assert.equal((await signInByCode(later, authenticator.nextCode())).status, 401);
 });
 
 test('switching it off takes a code, and an admin can for who has lost all', async () => {
-  const { token, authenticator } = await guard('lost');
+  const { token } = await guard('lost');
   const path = '/v1/me/second-factor';
   assert.equal((await api.ask('DELETE', path, { token, body: { code: '123' } })).status, 401);
   const admin = await api.signInAs({ handle: 'root', role: 'admin' });
@@ -87,7 +90,6 @@ test('switching it off takes a code, and an admin can for who has lost all', asy
   assert.equal(reset.body['has_second_factor'], false);
   assert.equal((await signIn({ method: 'password', email: 'lost', password: PASSWORD })).status, 201);
   const own = await guard('off');
-  const off = await api.ask('DELETE', path, { token: own.token, body: { code: own.authenticator.code() } });
+  const off = await api.ask('DELETE', path, { token: own.token, body: { code: own.authenticator.nextCode() } });
   assert.equal(off.status, 204);
-  assert.ok(authenticator.code() !== '');
 });

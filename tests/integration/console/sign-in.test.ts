@@ -86,7 +86,7 @@ test('a user joins, confirms the address, and resets the password by email with 
   await page.goto(await mailing.takeLink('vera@example.org'));
   await fill(page, { Code: 'wrong' }, 'Verify');
   await says(page, 'Wrong or already used code');
-  await fill(page, { Code: authenticator.code(1) }, 'Verify');
+  await fill(page, { Code: authenticator.nextCode() }, 'Verify');
   await page.waitForSelector('dialog[open]');
   await fill(page, { 'New password': NEW }, 'Set password');
   await says(page, 'Password saved');

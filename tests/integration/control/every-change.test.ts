@@ -139,7 +139,7 @@ import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import { AlertStore } from '../../../control/alerting/alerts/alert-store.ts';
 import { StoreAlertsLoop } from '../../../services/worker/alerts/store-alerts-loop.ts';
 import { transitionRequest } from '../../../testbed/alerts/alert-requests.ts';
-import { Authenticator } from '../../support/authenticator.ts';
+import { Authenticator, CODE_STEP_MS } from '../../support/authenticator.ts';
 import { ADMIN, resultOf, valueOf } from '../../../testbed/registry/control.ts';
 import { FENCE, TOKEN } from '../../support/held.ts';
 import { keepRequests } from '../../support/kept-requests.ts';
@@ -190,6 +190,7 @@ let apiKeyId = '';
 let gatewayToken = '';
 let signInCode = '';
 let authenticator: Authenticator | undefined;
+let lastCodeMs = Date.now();
 let recoveryCodes: readonly string[] = [];
 let invitation: AddedInvitation | undefined;
 let tokenId = '';
@@ -206,6 +207,12 @@ const MARIA = { ...ADMIN, name: 'operator:maria', via: 'api' } as const;
 const sha256 = createHash('sha256').update('image').digest('hex');
 const MANIFEST = { board: 'esp32c3', version: '1.0.0', size: 5, sha256, signature: 'A'.repeat(86) };
 let rollout: string;
+
+/** A code works once, so each use is dated a step after the last. */
+function takeCode(): [code: string, nowMs: number] {
+  lastCodeMs += CODE_STEP_MS;
+  return [authenticator?.codeAt(lastCodeMs) ?? '', lastCodeMs];
+}
 
 /** Each change once, in an order in which each has something to change. */
 const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
@@ -382,15 +389,15 @@ const CHANGES: Readonly<Record<string, () => Promise<unknown>>> = {
   beginTwoFactorSetup: async () => {
     authenticator = new Authenticator(valueOf(await beginTwoFactorSetup(people, MARIA)).secret);
   },
-  enableSecondFactor: async () =>
-    valueOf(await enableSecondFactor(people, MARIA, authenticator?.code(-1) ?? '', Date.now())),
+  enableSecondFactor: async () => valueOf(await enableSecondFactor(people, MARIA, ...takeCode())),
   signInByTwoFactorCode: async () => {
     const { rows } = await stores.database.query<{ id: string }>(`SELECT id FROM accounts WHERE handle = 'maria'`);
     const half = { account: rows[0]?.id ?? '', by: 'password' } as const;
-    valueOf(await signInByTwoFactorCode(people, half, authenticator?.code() ?? '', SOURCE, Date.now()));
+    const [code, nowMs] = takeCode();
+    valueOf(await signInByTwoFactorCode(people, half, code, SOURCE, nowMs));
   },
   renewRecoveryCodes: async () => {
-    recoveryCodes = valueOf(await renewRecoveryCodes(people, MARIA, authenticator?.code(1) ?? '', Date.now()));
+    recoveryCodes = valueOf(await renewRecoveryCodes(people, MARIA, ...takeCode()));
   },
   disableSecondFactor: async () =>
     valueOf(await disableSecondFactor(people, MARIA, recoveryCodes[0] ?? '', Date.now())),
