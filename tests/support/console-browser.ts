@@ -58,6 +58,20 @@ export async function stallRequests(page: Page, path: string, count = 1): Promis
   return () => eventually(() => assert.equal(stalled, count, `too few requests for ${path}`), DEADLINE_MS);
 }
 
+/** Delays this document's GET requests for the path until disposed, as a slow connection would. */
+export async function holdLoads(page: Page, path: string): Promise<AsyncDisposable> {
+  await page.evaluate(`{
+    const send = fetch;
+    const released = new Promise((resolve) => (globalThis.releaseLoads = resolve));
+    globalThis.fetch = async (url, options) => {
+      const isLoad = (options?.method ?? 'GET') === 'GET';
+      if (isLoad && new URL(url, location.href).pathname === ${JSON.stringify(path)}) await released;
+      return await send(url, options);
+    };
+  }`);
+  return { [Symbol.asyncDispose]: () => page.evaluate('releaseLoads()').then(() => undefined) };
+}
+
 /** Of the first that fits; empty without one. */
 export async function textOf(page: Page, selector: string): Promise<string> {
   return String(await page.evaluate(`document.querySelector(${JSON.stringify(selector)})?.textContent ?? ''`));

@@ -19,12 +19,13 @@ interface DialogProps {
   readonly channel: Channel | null;
   /** @param secret the signing secret of a new webhook, which the API returns only once */
   readonly saved: (secret: string | null) => void;
+  readonly updated: (channel: Channel) => void;
   readonly onClose: () => void;
 }
 
 const KINDS = Object.keys(CHANNEL_FORMS) as ChannelType[];
 
-export function ChannelDialog({ channel, saved, onClose }: DialogProps) {
+export function ChannelDialog({ channel, saved, updated, onClose }: DialogProps) {
   const t = texts.value.channels;
   const [kind, setKind] = useState<ChannelType>(channel?.kind ?? 'email');
   const [isDeleting, setDeleting] = useState(false);
@@ -36,8 +37,7 @@ export function ChannelDialog({ channel, saved, onClose }: DialogProps) {
       saved(isRelayPreset(added.channel.settings.preset) ? null : added.secret);
       return;
     }
-    await callApi(channelsApi.update, { params: { id: channel.id }, body });
-    saved(null);
+    updated(await callApi(channelsApi.update, { params: { id: channel.id }, body }));
   };
   // A siren is switched off with its channel, so it is owed no resolution.
   const isMachine =

@@ -6,6 +6,7 @@ import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
 import { zonesApi } from '../../../contracts/api/endpoints/zones.ts';
 import type { Channel } from '../../../contracts/api/notifications.ts';
 import { currentUser } from '../../api/session.ts';
+import { showSaved } from '../../api/show-saved.ts';
 import { useApi } from '../../api/use-api.ts';
 import { CopyableCode } from '../../components/copyable-code.tsx';
 import { Dialog } from '../../components/dialog.tsx';
@@ -95,6 +96,7 @@ export function ChannelsPage() {
             setSecret(newSecret);
             channels.reload();
           }}
+          updated={(channel) => showSaved(channels, channel)}
           onClose={() => edit(undefined)}
         />
       )}

@@ -18,11 +18,11 @@ interface ScheduleDialogProps {
   readonly devices: readonly string[];
   /** The installation's, where `UTC` stands for no choice. */
   readonly timeZone: string;
-  readonly reload: () => void;
+  readonly onSaved: (schedule: ReportSchedule) => void;
   readonly onClose: () => void;
 }
 
-export function ScheduleDialog({ edited, reload, onClose, ...initial }: ScheduleDialogProps) {
+export function ScheduleDialog({ edited, onSaved, onClose, ...initial }: ScheduleDialogProps) {
   const t = { ...recordTexts.value, ...scheduleTexts.value };
   const [devices, setDevices] = useState(initial.devices);
   const [tags, setTags] = useState<readonly string[]>(edited?.tags ?? []);
@@ -42,10 +42,10 @@ export function ScheduleDialog({ edited, reload, onClose, ...initial }: Schedule
       language: form.get('language') === 'es' ? 'es' : 'en',
       recipients: getFormText(form, 'recipients').match(/[^\s,;]+/g) ?? [],
     } as const;
-    await (edited
+    const saved = await (edited
       ? callApi(reportSchedulesApi.update, { params: { id: edited.id }, body })
       : callApi(reportSchedulesApi.add, { body }));
-    reload();
+    onSaved(saved);
   };
   const placeholder = devices.length + tags.length === 0 ? t.allDevices : undefined;
   return (

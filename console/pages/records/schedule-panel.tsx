@@ -3,6 +3,7 @@ import { reportSchedulesApi } from '../../../contracts/api/endpoints/report-sche
 import type { ReportSchedule } from '../../../contracts/api/report-schedules.ts';
 import { callApi } from '../../api/api.ts';
 import { hasRole } from '../../api/permissions.ts';
+import { showSaved } from '../../api/show-saved.ts';
 import { useApi } from '../../api/use-api.ts';
 import { showToast } from '../../app/toast.tsx';
 import { AsyncContent } from '../../components/async-content.tsx';
@@ -27,6 +28,7 @@ export function SchedulePanel({ devices }: { readonly devices: readonly string[]
   });
   if (!hasRole('admin')) return null;
   const { reload } = schedules;
+  const onSaved = (schedule: ReportSchedule): void => showSaved(schedules, schedule);
   const add = (
     <button class="btn" onClick={() => setAdding(true)}>
       {t.add}
@@ -38,9 +40,9 @@ export function SchedulePanel({ devices }: { readonly devices: readonly string[]
         {({ items, default_time_zone: timeZone }) => (
           <>
             {items.map((schedule) => (
-              <ScheduleRow key={schedule.id} schedule={schedule} reload={reload} />
+              <ScheduleRow key={schedule.id} schedule={schedule} reload={reload} onSaved={onSaved} />
             ))}
-            {isAdding && <ScheduleDialog {...{ devices, timeZone, reload }} onClose={() => setAdding(false)} />}
+            {isAdding && <ScheduleDialog {...{ devices, timeZone, onSaved }} onClose={() => setAdding(false)} />}
           </>
         )}
       </AsyncContent>
@@ -48,7 +50,13 @@ export function SchedulePanel({ devices }: { readonly devices: readonly string[]
   );
 }
 
-function ScheduleRow({ schedule, reload }: { readonly schedule: ReportSchedule; readonly reload: () => void }) {
+interface ScheduleRowProps {
+  readonly schedule: ReportSchedule;
+  readonly reload: () => void;
+  readonly onSaved: (schedule: ReportSchedule) => void;
+}
+
+function ScheduleRow({ schedule, reload, onSaved }: ScheduleRowProps) {
   const t = scheduleTexts.value;
   const { id, devices, tags, last_sent_at: sentAt, waiting, failure } = schedule;
   const clock = createReportClock(schedule.time_zone);
@@ -94,7 +102,7 @@ function ScheduleRow({ schedule, reload }: { readonly schedule: ReportSchedule; 
           edited={schedule}
           devices={devices}
           timeZone={schedule.time_zone}
-          reload={reload}
+          onSaved={onSaved}
           onClose={() => setEditing(false)}
         />
       )}

@@ -5,7 +5,7 @@ import { createSignInLink } from '../../../control/identity/accounts/create-sign
 import { loadChannels } from '../../../control/notifications/channels/stored-channel.ts';
 import { says, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
 import { PROVIDERS, startProvider } from '../../support/channels/providers.ts';
-import { assertForEverybody, openConsoleBrowser, press, textOf } from '../../support/console-browser.ts';
+import { assertForEverybody, holdLoads, openConsoleBrowser, press, textOf } from '../../support/console-browser.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { HookReceiver } from '../../support/hook-receiver.ts';
 import { MailServer } from '../../../testbed/stack/mail-server.ts';
@@ -71,8 +71,6 @@ for (const name of ['telegram', 'pushover', 'pagerduty', 'twilio', 'fcm', 'home-
     await save({ concurrency: 1 });
     assert.equal((await stored())['concurrency'], 1);
     for (const topic of name === 'fcm' ? ['staff', null] : []) {
-      // The dialog shows the list's copy of the channel, which may still be loading after a save.
-      await page.reload();
       await press(page, name);
       await save({ alert_topic: topic ?? '' });
       assert.equal((await stored())['alert_topic'], topic);
@@ -92,11 +90,19 @@ test('an MQTT channel is created and edited in the console, and keeps its passwo
   await press(page, 'Add a channel');
   await page.waitForSelector('dialog select');
   await page.select('dialog select', 'mqtt');
-  await save({ url: broker.url, name: 'Siren', user: 'town', password: 'secret' });
+  await save({ url: broker.url, name: 'Siren', user: 'town', password: 'secret', concurrency: 3 });
   await press(page, 'Siren');
   await save({ discovery_prefix: '' });
   const { password, topic, discovery_prefix: prefix } = await stored();
   assert.deepEqual([password, topic, prefix], ['secret', 'telltale', null]);
+  {
+    await using _held = await holdLoads(page, '/v1/channels');
+    await press(page, 'Siren');
+    await save({ concurrency: 1 });
+    await press(page, 'Siren');
+    await save({ topic: 'town' });
+    assert.equal((await stored())['concurrency'], 1, 'an edit made before the list has reloaded keeps the last one');
+  }
   await press(page, 'Sound for 3 s');
   await says(page, 'Test delivered via Siren');
   await remove('Siren');

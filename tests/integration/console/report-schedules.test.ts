@@ -1,7 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ReportSchedule } from '../../../contracts/api/report-schedules.ts';
-import { assertForEverybody, choose, click, openConsoleBrowser, shows } from '../../support/console-browser.ts';
+import {
+  assertForEverybody,
+  choose,
+  click,
+  holdLoads,
+  openConsoleBrowser,
+  shows,
+} from '../../support/console-browser.ts';
 import { openApiOnScene } from '../../support/running-api.ts';
 import { COLD_STORE } from '../../support/scenes/cold-store.ts';
 
@@ -20,6 +27,8 @@ test('editing a schedule changes only the fields that were edited', async () => 
   await shows(page, 'Second', 'dialog');
   await assertForEverybody(page);
   await choose(page, 'How often', 'Weekly');
+  // The next edit starts from this row, so it must be current before the list has reloaded.
+  await using _held = await holdLoads(page, '/v1/report-schedules');
   await click(page, 'Save schedule');
   await shows(page, 'Weekly: fridge-1, vaccines');
   const [saved] = (await api.ask('GET', '/v1/report-schedules', { token })).body['items'] as ReportSchedule[];
