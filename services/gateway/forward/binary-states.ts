@@ -37,9 +37,15 @@ export class BinaryStates {
   /** Ignores readings older than the state, and does not reopen one that was delivered. */
   record({ device, series }: QueueEntry, delivery: BinaryState['delivery'], nowUs: number): void {
     for (const each of series) {
-      if (!isBinary(each)) continue;
+      if (!('v' in each)) continue;
       const key = `${device} ${each.n}`;
       const known = this.#states.get(key);
+      if (!isBinary(each)) {
+        // A number replaces the state. A delivered off value is never restated, and its time keeps older states out.
+        if (known !== undefined && each.t > known.timeUs)
+          this.#states.set(key, { ...known, value: false, timeUs: each.t, delivery: 'delivered' });
+        continue;
+      }
       if (known?.restatedUs === each.t) {
         if (known.value === each.v) known.delivery = delivery;
         continue;

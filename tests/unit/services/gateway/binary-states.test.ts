@@ -31,3 +31,21 @@ test('a change that is dated before the last restatement is restated too', () =>
   assert.deepEqual(restated(states, 101e6), ['door false']);
   assert.deepEqual(restated(states, 102e6), []);
 });
+
+test('a state that a number has replaced is never restated, until the sensor sends a state again', () => {
+  const door = (v: boolean | number, t: number) => ({ device: 'd', series: [{ n: 'door', u: null, t, v }] });
+  const states = new BinaryStates();
+  states.record(door(true, 1e6), 'live', 1e6);
+  states.record(door(0, 2e6), 'live', 2e6);
+  states.record(door(true, 1e6), 'missed', 100e6);
+  states.record(door(0, 2e6), 'missed', 100e6);
+  for (const each of [states, new BinaryStates(structuredClone(states.list()))]) {
+    each.restateAlarms(['door']);
+    each.markDelayed(100e6);
+    assert.deepEqual(restated(each, 100e6), []);
+  }
+  states.record(door(true, 101e6), 'live', 101e6);
+  states.record(door(0, 2e6), 'delivered', 101e6);
+  states.restateAlarms(['door']);
+  assert.deepEqual(restated(states, 102e6), ['door true']);
+});
