@@ -51,7 +51,7 @@ export class MessageRouter {
         ? tooLarge(message.path)
         : this.#withMissedChanges(withFutureAlarms(decoder.decode({ ...message, at })));
     inventory.record(message, at, result);
-    message.onDecoded?.(result);
+    message.onDecoded?.(result, (sensor) => adoptions.deviceOf(sensor) !== undefined);
     metrics.messages.labels(result.source ?? 'unknown').inc();
     for (const reason of result.dropped) if (!isWarning(reason)) metrics.decodeDrops.labels(reason.code).inc();
     const readings = result.readings.filter(({ device }) => adoptions.deviceOf(device) !== undefined);

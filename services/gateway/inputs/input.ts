@@ -8,7 +8,7 @@ export interface InputMessage extends Omit<SourceMessage, 'at' | 'payload'> {
   /** Identifies an MQTT delivery with QoS 1. */
   readonly receipt?: string | undefined;
   /** Receives what the message became, for an input that replies to its sender. */
-  readonly onDecoded?: (result: DecodeResult) => void;
+  readonly onDecoded?: (result: DecodeResult, isAdopted: (sensor: string) => boolean) => void;
 }
 
 /** Returns a function that resolves when the message's readings are safe. It costs an fsync: call it only to acknowledge. */

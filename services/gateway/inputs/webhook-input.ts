@@ -34,7 +34,11 @@ export async function openWebhookInput({ host, port, secret, onMessage }: Webhoo
     if (probe !== undefined) return probe;
     if (!hasSecret(secret, headers.authorization ?? '', query)) {
       error = 'The last request was refused: it needs the header "Authorization: Bearer <webhook secret>"';
-      return refusal(url, 401, 'Send the header "Authorization: Bearer <webhook secret>".');
+      return refusal(
+        url,
+        401,
+        'The secret is missing or wrong. Send the header "Authorization: Bearer <webhook secret>".',
+      );
     }
     error = null;
     if (pathname === '/query' && query.has('q')) return replyToQuery(query.get('q') ?? '');
@@ -49,7 +53,11 @@ export async function openWebhookInput({ host, port, secret, onMessage }: Webhoo
     const statement = pathname === '/query' ? new URLSearchParams(body.payload.toString()).get('q') : null;
     if (statement !== null) return replyToQuery(statement);
     let reply: Reply = { status: 202 };
-    await onMessage({ path, ...body, onDecoded: (result) => (reply = replyToMessage(path, result)) })();
+    await onMessage({
+      path,
+      ...body,
+      onDecoded: (result, isAdopted) => (reply = replyToMessage(path, result, isAdopted)),
+    })();
     return reply;
   };
 

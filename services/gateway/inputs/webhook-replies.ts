@@ -11,8 +11,17 @@ export interface Reply {
 export const INFLUX_VERSION = '1.8.0';
 const CREATE_DATABASE = /^\s*CREATE DATABASE\s/i;
 /** Losses that the sender can prevent. */
-const SENDER_FAULTS: ReadonlySet<DropCode> = new Set(['malformed', 'too_old', 'in_future', 'limit', 'conflict']);
+const SENDER_FAULTS: ReadonlySet<DropCode> = new Set([
+  'malformed',
+  'too_old',
+  'in_future',
+  'limit',
+  'conflict',
+  'text',
+  'probe_error',
+]);
 const MAX_REASONS = 8;
+const PATHS_HINT = 'Post flat JSON to /sensors/<device>, and line protocol to /write.';
 
 /** InfluxDB 1's clients read `error`, and InfluxDB 2's read `code` and `message`. */
 export function refusal(path: string, status: number, message: string): Reply {
@@ -33,20 +42,33 @@ export function replyToQuery(statement: string): Reply {
   return { status: 400, body: { error: "The gateway only takes writes. Read values from Telltale's API." } };
 }
 
-export function replyToMessage(path: string, { source, readings, dropped }: DecodeResult): Reply {
-  const explain = (reasons: typeof dropped): string =>
-    [...new Set(reasons.map(({ message }) => message))].slice(0, MAX_REASONS).join(' ');
-  if (source === 'flat-json') {
-    const isKept = readings.length > 0 || dropped.some(({ code }) => code === 'repeat');
-    if (!isKept) return { status: 400, body: explain(dropped) };
-    return { status: 202, ...(dropped.length > 0 && { body: `Accepted. ${explain(dropped)}` }) };
+const explain = (reasons: DecodeResult['dropped']): string =>
+  [...new Set(reasons.map(({ message }) => message))].slice(0, MAX_REASONS).join(' ');
+
+function replyToFlatJson({ devices, readings, dropped }: DecodeResult, isAdopted: (sensor: string) => boolean): Reply {
+  const isKept = readings.length > 0 || dropped.some(({ code }) => code === 'repeat');
+  if (!isKept) return { status: 400, body: explain(dropped) };
+  const notes = devices
+    .filter((sensor) => !isAdopted(sensor))
+    .map((sensor) => `"${sensor}" is not adopted, so its values are not stored yet. Adopt it on the gateway's page.`);
+  if (dropped.length > 0) notes.push(explain(dropped));
+  return { status: 202, ...(notes.length > 0 && { body: `Accepted. ${notes.join(' ')}` }) };
+}
+
+export function replyToMessage(path: string, result: DecodeResult, isAdopted: (sensor: string) => boolean): Reply {
+  const { source, devices, readings, dropped } = result;
+  if (source === 'flat-json') return replyToFlatJson(result, isAdopted);
+  const [sensor] = devices;
+  if (source === 'rtl_433' && isSensorsPath(path) && sensor !== undefined && !isAdopted(sensor)) {
+    const advice = 'To send flat JSON, leave out "model" until the sender is adopted.';
+    return { status: 202, body: `The body was read as an rtl_433 event of "${sensor}". ${advice}` };
   }
   if (source === undefined && isWritePath(path)) return refusal(path, 400, explain(dropped));
   // Any object with a model counts as an rtl_433 event, such as a plain sender's at a mistyped path.
   if (source === undefined || (source === 'rtl_433' && readings.length === 0)) {
     // A LoRaWAN server disables a webhook that fails, so other paths keep their 202.
     const status = source === undefined && isSensorsPath(path) ? 400 : 202;
-    return { status, body: `Nothing was read. ${explain(dropped)} For flat JSON, post to /sensors/<device>.` };
+    return { status, body: `Nothing was read. ${explain(dropped)} ${PATHS_HINT}` };
   }
   if (source !== 'line-protocol') return { status: 202 };
   if (dropped[0]?.code === 'too_large') return refusal(path, 413, explain(dropped));

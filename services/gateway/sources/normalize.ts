@@ -110,8 +110,9 @@ function toCandidate(given: SourceValue, context: NormalizeContext): Candidate |
   return isTimeInRange(time, name, context) ? { given, value, unit: conversion?.unit ?? null, time } : undefined;
 }
 
-function interpret({ value, unit }: SourceValue): ReturnType<typeof parseScalar> {
+function interpret({ value, unit, isNumberOnly }: SourceValue): ReturnType<typeof parseScalar> {
   const scalar = parseScalar(value);
+  if (isNumberOnly === true && typeof scalar === 'boolean') return 'text';
   if (namesStateTexts(unit)) {
     const [texts, text] = [parseStateTexts(unit), textOf(value).trim().toLowerCase()];
     if (texts?.on.includes(text) === true) return true;

@@ -41,7 +41,10 @@ export function readPlainFields(
     .filter((each) => !Object.hasOwn(fields, each.field) && isMeantAsReading(each))
     .map(({ metric, unit, series, value }) => {
       const label = series === undefined ? undefined : { text: series, mayHavePlainName: !mappedNames.has(metric) };
-      return { key: metric, metric, unit, label, value, time, isAlarm: ALARM_METRIC.test(metric) };
+      const isAlarm = ALARM_METRIC.test(metric);
+      // `moisture` has a unit as a measurement, but is also a leak detector's state.
+      const isNumberOnly = unit !== undefined && !isAlarm;
+      return { key: metric, metric, unit, label, value, time, isAlarm, isNumberOnly };
     });
   const payload = Object.fromEntries(given.map(({ field, value }) => [field, value]));
   // A text in place of a quantity gets its own reason, so it does not also count as unmapped.

@@ -1,5 +1,6 @@
 /** What the decoder of one format receives and returns. Rules common to all formats are in normalize.ts. */
 import type { DecoderSettings, DiscoveredDevice, DropCode, DropReason, SourceName } from './decoder.ts';
+import { parseTime } from './json-fields.ts';
 import type { SensorTime } from './sensor-clock.ts';
 
 export interface TextMessage {
@@ -31,6 +32,8 @@ export interface SourceValue {
   readonly unit?: string | null | undefined;
   /** Unix seconds; undefined means the arrival time. */
   readonly time?: number | undefined;
+  /** On and off are faults of the sensor. */
+  readonly isNumberOnly?: boolean | undefined;
   /** An alarm is reported even from a retained message, if it is on. */
   readonly isAlarm?: boolean | undefined;
   /** An on/off value whose retained copy is the sensor's latest, or has a time that tells. */
@@ -91,11 +94,14 @@ export function withLabelInName({ key, metric }: Pick<SourceValue, 'key' | 'metr
   return { key: `${key}_${label}`, metric: `${metric}_${label}`, label: undefined };
 }
 
+function explainUnusableTime(value: unknown): string {
+  if (value === undefined) return 'is missing';
+  const reason = parseTime(value) === undefined ? 'neither ISO 8601 with a zone nor Unix time' : 'before 2001';
+  return `is ${quote(textOf(value))}, which is ${reason}`;
+}
+
 export function explainMissingTime(field: string, value: unknown): DropReason {
-  const fault =
-    value === undefined
-      ? 'is missing'
-      : `is ${quote(textOf(value))}, which is neither ISO 8601 with a zone nor Unix time`;
+  const fault = explainUnusableTime(value);
   return { code: 'no_time', message: `The time field ${quote(field)} ${fault}. The arrival time is used.` };
 }
 

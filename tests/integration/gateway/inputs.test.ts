@@ -225,7 +225,10 @@ test("plain senders log in as InfluxDB's clients do, and are told what became of
   const decoder = createMessageDecoder({ mappings: [{ topic: '/sensors/mapped' }] });
   const onMessage: MessageHandler = (message) => {
     paths.add(message.path);
-    message.onDecoded?.(decoder.decode({ ...message, at: 1_800_000_000 }));
+    message.onDecoded?.(
+      decoder.decode({ ...message, at: 1_800_000_000 }),
+      (sensor) => !['tpyo', 'TH2-1'].includes(sensor),
+    );
     return () => Promise.resolve();
   };
   const input = await openWebhookInput({ host: '127.0.0.1', port, secret, onMessage });
@@ -258,6 +261,10 @@ test("plain senders log in as InfluxDB's clients do, and are told what became of
     [/^204$/, '/write', gzipSync(line), gzip],
     [/^400 .*"error":"partial write: Line 2: /, '/write', `${line}\nbad`],
     [/^400 .*partial write: .*over 7 days old/, '/write?precision=s', `${line} 1700000000`],
+    [/^400 .*partial write: temperature is .*not a number/, '/write', 'm,device=a temperature="err"'],
+    [/^400 .*partial write: temperature is -127/, '/write', 'm,device=a temperature=-127'],
+    [/^204$/, '/write', 'm,device=a v=2,firmware="1.2.3"'],
+    [/^202 Nothing was read.* line protocol to \/write/, '/wirte', line],
     [/^400 .*not valid gzip/, '/write', line, gzip],
     [/^415 /, '/write', line, { ...token, 'content-encoding': 'zstd' }],
     [/^413 .*5242880 bytes/, '/write', gzipSync(Buffer.alloc(5 * 2 ** 20 + 1)), gzip],
@@ -265,8 +272,14 @@ test("plain senders log in as InfluxDB's clients do, and are told what became of
     [/^413 .*100000 values/, '/write', `${line},a=1,b=1,c=1,d=1,e=1\n`.repeat(17_000)],
     [/^202$/, '/sensors/a', '{"temperature": 21.5}'],
     [/^400 .*"21,5"/, '/sensors/a', '{"temperature": "21,5"}'],
+    [/^400 temperature is "true", which is not a number/, '/sensors/a', '{"temperature": true}'],
+    [/^400 temperature is "on", which is not a number/, '/sensors/a', '{"temperature_F": "on"}'],
+    [/^202$/, '/sensors/a', '{"moisture": true}'],
+    [/^202 Accepted. .*"12345", which is before 2001/, '/sensors/a', '{"level": 1, "ts": 12345}'],
+    [/^202 Accepted. "tpyo" is not adopted, so its values are not stored/, '/sensors/tpyo', '{"level": 1}'],
+    [/^202 .*an rtl_433 event of "TH2-1".*leave out "model"/, '/sensors/b', '{"model": "TH2", "id": 1, "time": 1}'],
     [/^400 .*not a JSON object/, '/sensors/a', '{temperature: 21.5}'],
-    [/^400 .*post to \/sensors\/<device>/, '/sensors/a/back', '{"temperature": 21.5}'],
+    [/^400 .*flat JSON to \/sensors\/<device>/, '/sensors/a/back', '{"temperature": 21.5}'],
     [/^202 Nothing was read/, '/sensor/a', '{"temperature": 21.5}'],
     [/^202 Nothing was read/, '/sensor/a', '{"model": "TH2", "temperature": 21.5}'],
     [/^202$/, '/sensors/mapped', '{temperature: 21.5}'],
