@@ -8,7 +8,7 @@ import { openVisitedApi } from '../../support/visited-api.ts';
 const OFFICE = '203.0.113.40';
 const ALERT = '/v1/alerts/daf9823d-0319-8a07-99e7-7676e891eaf2';
 
-test('a role’s limit counts for each account, spares the response to an alert, and leads to no block', async () => {
+test('a role’s limit counts for each account, spares the response to an alert and signing out, and leads to no block', async () => {
   await using api = await openVisitedApi({
     TELLTALE_API_LIMIT_ROLES_PER_MIN: 'operator=2',
     TELLTALE_API_PUBLIC_PAGE: 'true',
@@ -45,6 +45,7 @@ test('a role’s limit counts for each account, spares the response to an alert,
       [200, '"operator";q=2;w=60'],
       [200, '"burst";q=750;w=5'],
     ]);
+    assert.equal(await statusOf('/v1/sessions/current', { method: 'DELETE' }), 204);
   }
   await eventually(async () => {
     const { rows } = await api.running.stores.database.query('SELECT refused FROM api_requests WHERE status = 429');

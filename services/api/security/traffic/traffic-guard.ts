@@ -30,12 +30,13 @@ const RECOVERY_ROUTES: ReadonlySet<string> = new Set([
   `POST ${SIGN_IN}/refresh`,
   'POST /v1/recoveries',
 ]);
-/** What it takes to open an alert, acknowledge it and stay on the alert stream. No role's limit applies to these. */
-const ALERT_RESPONSE_ROUTES: ReadonlySet<string> = new Set([
+/** What it takes to open an alert, acknowledge it, stay on the alert stream and sign out. */
+const ROUTES_WITHOUT_ROLE_LIMIT: ReadonlySet<string> = new Set([
   'GET /v1/me',
   'GET /v1/alerts/:id',
   'PUT /v1/alerts/:id/acknowledgement',
   `POST ${SIGN_IN}/alerts-token`,
+  `DELETE ${SIGN_IN}/current`,
 ]);
 
 /**
@@ -96,7 +97,8 @@ export class TrafficGuard {
       const block = blocks.findFor(source, name);
       if (block !== undefined) return rejectBlocked(block);
       // Gateways act as viewers, but are not users.
-      const isExempt = request.routeOptions.config.access === 'gateway' || ALERT_RESPONSE_ROUTES.has(routeOf(request));
+      const isExempt =
+        request.routeOptions.config.access === 'gateway' || ROUTES_WITHOUT_ROLE_LIMIT.has(routeOf(request));
       return this.#limit(request, 'authenticated', name, isExempt ? undefined : role) ?? caller;
     };
   }
