@@ -45,7 +45,13 @@ test('a role’s limit counts for each account, spares the response to an alert 
       [200, '"operator";q=2;w=60'],
       [200, '"burst";q=750;w=5'],
     ]);
-    assert.equal(await statusOf('/v1/sessions/current', { method: 'DELETE' }), 204);
+    const signOut = { method: 'DELETE' };
+    assert.equal(await statusOf('/v1/sessions/daf9823d-0319-4a07-99e7-7676e891eaf2', signOut), 404);
+    const second = { ...signOut, token: (await api.running.signInByLink('ana')).body['access_token'] };
+    assert.deepEqual(
+      [await statusOf('/v1/sessions/current', second), await statusOf('/v1/sessions', signOut)],
+      [204, 204],
+    );
   }
   await eventually(async () => {
     const { rows } = await api.running.stores.database.query('SELECT refused FROM api_requests WHERE status = 429');

@@ -37,6 +37,8 @@ const ROUTES_WITHOUT_ROLE_LIMIT: ReadonlySet<string> = new Set([
   'PUT /v1/alerts/:id/acknowledgement',
   `POST ${SIGN_IN}/alerts-token`,
   `DELETE ${SIGN_IN}/current`,
+  `DELETE ${SIGN_IN}/:id`,
+  `DELETE ${SIGN_IN}`,
 ]);
 
 /**
