@@ -24,6 +24,8 @@ const QUAKE = { file: 'pleasant_hill_2019.jsonl.gz', originS: 1_571_117_622.81, 
 const LEAD_S = 12;
 const DEADLINE_MS = 120_000;
 const ADXL355_READINGS_PER_S = 3 * 62.5 * 1.01;
+/** Two full messages: one whose reply is lost with ingest, and one that is appended after its 503. */
+const MAX_UNCONFIRMED_READINGS = 2 * 1000;
 
 /** Seconds, x, y and z. */
 type Sample = readonly [number, number, number, number];
@@ -59,7 +61,10 @@ async function createToken({ platform }: World, input: EnrolmentTokenInput): Pro
   return token;
 }
 
-/** The samples of a stopped node, once all that it reports as accepted are stored. */
+/**
+ * The samples of a stopped node, once all that it reports as accepted are stored. A message that was stored without a
+ * confirmation can overflow before it is sent again, and then never counts as accepted.
+ */
 async function storedSamples({ database }: World, device: string, node: LinuxNode): Promise<Sample[]> {
   return await eventually(async () => {
     const { rows } = await database.query<{ sample: Sample }>(
@@ -68,7 +73,9 @@ async function storedSamples({ database }: World, device: string, node: LinuxNod
        WHERE device_id = $1 AND name IN ('acc_x', 'acc_y', 'acc_z') AND unit = 'm/s2' GROUP BY time ORDER BY time`,
       [device],
     );
-    assert.equal(rows.flatMap(({ sample }) => sample.slice(1)).length, node.counter('accepted'));
+    const unconfirmed = rows.flatMap(({ sample }) => sample.slice(1)).length - node.counter('accepted');
+    const maxUnconfirmed = Math.min(node.counter('overflowed'), MAX_UNCONFIRMED_READINGS);
+    assert.ok(unconfirmed >= 0 && unconfirmed <= maxUnconfirmed, `${device}: stored less accepted is ${unconfirmed}`);
     return rows.map(({ sample }) => sample);
   }, DEADLINE_MS);
 }
@@ -77,7 +84,7 @@ function isSameSample(a: Sample, b: Sample | undefined): boolean {
   return a.every((value, at) => Math.abs(value - (b?.[at] ?? Infinity)) < (at === 0 ? 0.015 : 0.00006));
 }
 
-/** Checks each stored sample against the model's trace. Returns the number of readings missing after the settling time. */
+/** Checks each stored sample against the model's trace. Returns the readings after the settling time that were not accepted. */
 async function countMissing(world: World, device: string, node: LinuxNode): Promise<number> {
   const stored = await storedSamples(world, device, node);
   const trace = readFileSync(String(optionsOf(world, device)['trace']), 'utf8')
@@ -93,7 +100,7 @@ async function countMissing(world: World, device: string, node: LinuxNode): Prom
     ['rejected', 'fifo_overruns', 'sensor_errors'].map((name) => node.counter(name)),
     [0, 0, 0],
   );
-  return 3 * (produced.length - first - matched);
+  return 3 * (produced.length - first) - node.counter('accepted');
 }
 
 /** Each station's motion in m/s2 with gravity, from LEAD_S before the origin. Times are relative to the origin. */
