@@ -7,7 +7,7 @@ import type { Page } from 'puppeteer-core';
 import type { JobDetails } from '../../contracts/api/jobs.ts';
 import { publicStatusPageSchema } from '../../contracts/api/public.ts';
 import type { ResidentPushPayload } from '../../contracts/residents/push-payload.ts';
-import { visibleText, type ConsoleBrowser } from '../../testbed/browser/console-browser.ts';
+import type { ConsoleBrowser } from '../../testbed/browser/console-browser.ts';
 import { PushBrowser } from '../support/channels/push-browser.ts';
 import { jsonReply } from '../support/channels/relays.ts';
 import { assertForEverybody, choose, click, fill, openConsoleBrowser, shows } from '../support/console-browser.ts';
@@ -189,8 +189,9 @@ async function followChecklist(browser: ConsoleBrowser, page: Page, relayUrl: st
   await click(page, 'Add a relay');
   await fill(page, 'URL', relayUrl);
   await click(page, 'Save');
-  await shows(page, '2 of 6 done');
-  assert.doesNotMatch(await visibleText(page), /quorum|vertices|\broute/i);
+  // Health findings, which join the page with the next health check, do use these terms.
+  const checklist = await shows(page, /^.*2 of 6 done.*Hold a drill.*$/s, '.setup');
+  assert.doesNotMatch(checklist, /quorum|vertices|\broute/i);
   await browser.go(page, '/settings/public-page');
   await click(page, 'Switch on');
   await click(page, 'Switch on');
