@@ -189,7 +189,7 @@ async function followChecklist(browser: ConsoleBrowser, page: Page, relayUrl: st
   await click(page, 'Add a relay');
   await fill(page, 'URL', relayUrl);
   await click(page, 'Save');
-  // Health findings, which join the page with the next health check, do use these terms.
+  // Checks only the checklist: health findings appear on the same page later, and do say "quorum" and "route".
   const checklist = await shows(page, /^.*2 of 6 done.*Hold a drill.*$/s, '.setup');
   assert.doesNotMatch(checklist, /quorum|vertices|\broute/i);
   await browser.go(page, '/settings/public-page');

@@ -19,7 +19,7 @@ export class Authenticator {
     return this.codeAt(Date.now());
   }
 
-  /** The code that it shows next, which is accepted already. */
+  /** The next step's code, for a second use. The server accepts it early because it tolerates clock drift. */
   nextCode(): string {
     return this.codeAt(Date.now() + CODE_STEP_MS);
   }

@@ -41,7 +41,8 @@ export class BinaryStates {
       const key = `${device} ${each.n}`;
       const known = this.#states.get(key);
       if (!isBinary(each)) {
-        // A number replaces the state. A delivered off value is never restated, and its time keeps older states out.
+        // A newer number supersedes the boolean. Store it as a delivered `false` instead of deleting it: that is never
+        // restated, and its timestamp stops an older boolean from being recorded again.
         if (known !== undefined && each.t > known.timeUs)
           this.#states.set(key, { ...known, value: false, timeUs: each.t, delivery: 'delivered' });
         continue;

@@ -32,7 +32,7 @@ export interface SourceValue {
   readonly unit?: string | null | undefined;
   /** Unix seconds; undefined means the arrival time. */
   readonly time?: number | undefined;
-  /** On and off are faults of the sensor. */
+  /** The value must be numeric: a boolean is dropped as a sensor error. */
   readonly isNumberOnly?: boolean | undefined;
   /** An alarm is reported even from a retained message, if it is on. */
   readonly isAlarm?: boolean | undefined;

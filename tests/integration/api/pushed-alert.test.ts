@@ -20,7 +20,7 @@ test('the client’s README fetches a pushed alert and its device’s values', a
     { device: 'fridge-1', metric: 'temperature', value: 4, unit: 'Cel', time: '2025-10-27T22:50:00.000000Z' },
   ]);
   assert.equal(await read(rows[0] ?? {}, api.url, await api.signInAs({ handle: 'luis', zones: [] })), null);
-  // What a role's limit does: it spares the alert, but not the values.
+  // Imitates a user over the role's rate limit: fetching the alert succeeds, but fetching its values gets 429.
   const limited = async (url: string, init: RequestInit) =>
     url.includes('/readings/') ? new Response(null, { status: 429 }) : await fetch(url, init);
   const readLimited = runInNewContext(`(${source})`, { fetch: limited }) as Read;

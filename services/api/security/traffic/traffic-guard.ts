@@ -30,7 +30,7 @@ const RECOVERY_ROUTES: ReadonlySet<string> = new Set([
   `POST ${SIGN_IN}/refresh`,
   'POST /v1/recoveries',
 ]);
-/** What it takes to open an alert, acknowledge it, stay on the alert stream and sign out. */
+/** A rate-limited user must still be able to open and acknowledge an alert, stay on the alert stream, and sign out. */
 const ROUTES_WITHOUT_ROLE_LIMIT: ReadonlySet<string> = new Set([
   'GET /v1/me',
   'GET /v1/alerts/:id',

@@ -84,7 +84,10 @@ function isSameSample(a: Sample, b: Sample | undefined): boolean {
   return a.every((value, at) => Math.abs(value - (b?.[at] ?? Infinity)) < (at === 0 ? 0.015 : 0.00006));
 }
 
-/** Checks each stored sample against the model's trace. Returns the readings after the settling time that were not accepted. */
+/**
+ * Checks each stored sample against the sensor model's trace. Returns how many readings the node produced, from the first
+ * stored one on, without getting them accepted.
+ */
 async function countMissing(world: World, device: string, node: LinuxNode): Promise<number> {
   const stored = await storedSamples(world, device, node);
   const trace = readFileSync(String(optionsOf(world, device)['trace']), 'utf8')
