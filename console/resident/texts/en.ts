@@ -1,30 +1,12 @@
-import type { Network } from '../state/network.ts';
+import { statusEn } from './status.ts';
 
 const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
-const DO_NOT_WAIT = 'If you feel shaking, do not wait for a warning.';
 
 export const en = {
   title: 'Earthquake warning',
   other: { id: 'es' as 'en' | 'es', name: 'Español' },
   pitch: 'Get seconds of warning before the shaking',
-  network: {
-    loading: ['Checking…', ''],
-    off: ['This page is switched off', `It gives no warnings. ${DO_NOT_WAIT}`],
-    unavailable: ['No connection', `This page cannot warn you now. ${DO_NOT_WAIT}`],
-    demo: ['Demonstration', 'The earthquakes on this page are simulated. It does not warn of real ones.'],
-    offline: ['The sensors are offline', `Earthquakes cannot be detected now. ${DO_NOT_WAIT}`],
-    undetected: ['Detection is not working', `Earthquakes cannot be detected now. ${DO_NOT_WAIT}`],
-    unverified: ['Detection status unknown', `We cannot confirm that earthquakes are detected. ${DO_NOT_WAIT}`],
-    uncovered: ['Your place is not covered', `It is too far from this network’s sensors to be warned. ${DO_NOT_WAIT}`],
-    distant: [
-      'Your place is far from the sensors',
-      'They will miss earthquakes near you, and warn you only of large ones near them.',
-    ],
-    delayed: ['No live connection', 'On this page, a warning may be a few seconds late.'],
-    working: ['Working', ''],
-  } satisfies Record<Network, [title: string, hint: string]>,
-  checked: (sensors: number | null, seconds: number) =>
-    `${sensors === null ? 'Checked' : `${sensors} ${sensors === 1 ? 'sensor' : 'sensors'} online, checked`} ${seconds}\u00a0s ago.`,
+  ...statusEn,
   noEarthquake: 'No earthquake detected',
   noUpdates: 'No updates',
   failed: 'That did not work. Check your connection and try again.',

@@ -1,33 +1,13 @@
 import type { Texts } from './en.ts';
+import { statusEs } from './status.ts';
 
-const DO_NOT_WAIT = 'Si sientes que tiembla, no esperes el aviso.';
 const where = (place: string | undefined): string => (place ? `en ${place}` : 'aquí');
 
 export const es: Texts = {
   title: 'Aviso de sismos',
   other: { id: 'en', name: 'English' },
   pitch: 'Recibe un aviso segundos antes de que tiemble',
-  network: {
-    loading: ['Comprobando…', ''],
-    off: ['Esta página está desactivada', `No da avisos. ${DO_NOT_WAIT}`],
-    unavailable: ['Sin conexión', `Esta página no puede avisarte ahora. ${DO_NOT_WAIT}`],
-    demo: ['Demostración', 'Los sismos de esta página son simulados. No avisa de sismos reales.'],
-    offline: ['Los sensores están desconectados', `Ahora no se pueden detectar sismos. ${DO_NOT_WAIT}`],
-    undetected: ['La detección no funciona', `Ahora no se pueden detectar sismos. ${DO_NOT_WAIT}`],
-    unverified: ['Estado de la detección desconocido', `No podemos confirmar que se detecten sismos. ${DO_NOT_WAIT}`],
-    uncovered: [
-      'Tu lugar no tiene cobertura',
-      `Está demasiado lejos de los sensores de esta red para recibir avisos. ${DO_NOT_WAIT}`,
-    ],
-    distant: [
-      'Tu lugar está lejos de los sensores',
-      'No detectarán sismos cerca de ti, y solo te avisarán de sismos grandes cerca de ellos.',
-    ],
-    delayed: ['Sin conexión en vivo', 'En esta página, un aviso puede llegar unos segundos tarde.'],
-    working: ['Funcionando', ''],
-  },
-  checked: (sensors, seconds) =>
-    `${sensors === null ? 'Comprobado' : `${sensors} ${sensors === 1 ? 'sensor' : 'sensores'} en línea, comprobado`} hace ${seconds}\u00a0s.`,
+  ...statusEs,
   noEarthquake: 'Ningún sismo detectado',
   noUpdates: 'Sin actualizar',
   failed: 'No se pudo. Revisa tu conexión e inténtalo de nuevo.',
