@@ -1,4 +1,5 @@
 /** How one version of an earthquake's alert concerns one place. The result does not depend on the time or the recipient. */
+import { coarsenResidentPosition } from '../geo/coarsen.ts';
 import { distanceM, type Position } from '../geo/position.ts';
 import { waveArrivalMs } from '../seismology/arrival.ts';
 import { MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
@@ -11,12 +12,20 @@ import { EMPTY_HISTORY, extendHistory, MAGNITUDE_JUMP, MAX_REACHED } from './his
 export interface WarnedArea {
   nearestM(from: Position): number;
   farthestM(from: Position): number;
+  /** The distance for the countdown, if it is known more exactly than the area. */
+  exactM?(from: Position): number;
 }
 
 export function atPoint(position: Position): WarnedArea {
   const awayM = (from: Position): number => distanceM(from, position);
   return { nearestM: awayM, farthestM: awayM };
 }
+
+/** Pushes are decided from a rounded position. The page uses it for all but the seconds, so that a phone has one level. */
+export const atResident = (position: Position): WarnedArea => ({
+  ...atPoint(coarsenResidentPosition(position)),
+  exactM: (from) => distanceM(from, position),
+});
 
 /** Runs at double speed for `catchUpMs` from `fromMs`, then in real time until `deadlineMs`. */
 export interface Countdown {
@@ -95,7 +104,7 @@ export function assess(earthquake: Earthquake, place: WarnedArea | undefined): E
   const [start, latest = start] = [origins[first], origin];
   if (speedMS === undefined || start === undefined || latest === undefined) return unlocated;
 
-  const firstArrivalMs = (from: typeof latest): number => waveArrivalMs(from, nearestM(from), speedMS);
+  const firstArrivalMs = (from: typeof latest): number => waveArrivalMs(from, area.exactM?.(from) ?? nearestM(from), speedMS);
   const lastArrivalMs = (from: RecordedOrigin): number => {
     const [nearM, farM] = [nearestM(from), area.farthestM(from)];
     return waveArrivalMs(from, farM > nearM ? Math.max(nearM, Math.min(farM, reachM(history, from))) : nearM, speedMS);

@@ -39,9 +39,13 @@ export interface PlaceWarning {
   readonly phase: Phase;
   /** The highest intensity class that was expected; undefined while that is unknown or below III. */
   readonly level: number | undefined;
-  /** The class by the current estimate, which can be lower. For after the shaking. */
+  /** The class by the current estimate, which can be lower. */
   readonly estimatedLevel: number | undefined;
-  /** Only after the shaking, and only if the estimate is narrow. */
+  /** The class to report afterwards: the highest so far until `isFinal`, so that it falls at most once. */
+  readonly summaryLevel: number | undefined;
+  /** No further estimate is expected. */
+  readonly isFinal: boolean;
+  /** Only after the shaking, and only if the estimate is narrow and has settled. */
   readonly magnitude: number | undefined;
   /** Whole seconds, rounded down so that the time left is never overstated. Only while the phase is `coming`. */
   readonly seconds: number | undefined;
@@ -49,6 +53,8 @@ export interface PlaceWarning {
   readonly deadlineMs: number | undefined;
   /** The S wave had arrived before the warning. */
   readonly isLate: boolean;
+  /** Late and under V, so it is told without a sound or an order to take cover. Never for a routed recipient. */
+  readonly isNews: boolean;
   /** When the warning ends or ended. */
   readonly endsMs: number;
   /** Set for a false alarm. Later than `endsMs` if the warning had already run its course. */
@@ -62,13 +68,17 @@ export interface PlaceWarning {
   readonly told: Told;
 }
 
-const NOW_MS = 10_000;
+export const NOW_MS = 10_000;
+/** While estimates keep coming, the magnitude would appear, change and vanish. */
+const SETTLED_MS = 60_000;
+/** An alert normally ends within two minutes of its last estimate, but a failover can lose the end. */
+const FINAL_MS = 3 * 60_000;
 const CLOSING_MS = 10 * 60_000;
 const MAX_CLOCK_LEAD_MS = 3 * 60_000;
 /** The alarm sounds from IV, because many places that reach VI are told no more than IV in time. */
 const ALARM_CLASS = 4;
 /** From V, the alarm goes on throughout the shaking, and a rise overrides "silence". */
-const STRONG_CLASS = 5;
+export const STRONG_CLASS = 5;
 /** A drill gives its town VI. Weaker rings reach other towns, which did not plan one. */
 export const DRILL_CLASS = 6;
 /** About 0.25 of standard deviation, which is the scatter between magnitude scales. */
@@ -76,6 +86,8 @@ const NARROW_RANGE = 0.65;
 
 const ONGOING: readonly Phase[] = ['unlocated', 'coming', 'now', 'shaking'];
 export const isOngoing = ({ phase }: Pick<PlaceWarning, 'phase'>): boolean => ONGOING.includes(phase);
+/** Whether the recipient is being told to take cover. */
+export const isOrder = (warning: PlaceWarning): boolean => isOngoing(warning) && !warning.isNews;
 
 /** @param preferences `routed` if a route or subscription has already selected the recipient */
 export function decide(
@@ -108,19 +120,28 @@ export function decide(
   }
   const isGentle =
     announce === 'first' || announce === 'renewed' || (announce === 'withdrawal' && publishedMs < exposure.endsMs);
+  const isNews = preferences !== 'routed' && isLateAndWeak(exposure);
+  const signal = isGentle && !isNews ? 'aware' : 'silent';
+  const estimatedLevel = estimate && intensityClass(estimate);
+  const unchangedMs = end === undefined ? nowMs - publishedMs : Infinity;
+  const isFinal = unchangedMs >= FINAL_MS;
+  const hasMagnitude = stage === 'over' && purpose !== 'drill' && unchangedMs >= SETTLED_MS;
   return {
     id,
     purpose,
     phase,
     level,
-    estimatedLevel: estimate && intensityClass(estimate),
-    magnitude: stage === 'over' && purpose !== 'drill' ? reliableMagnitude(earthquake.shaking) : undefined,
+    estimatedLevel,
+    summaryLevel: isFinal ? estimatedLevel : (level ?? estimatedLevel),
+    isFinal,
+    magnitude: hasMagnitude ? reliableMagnitude(earthquake.shaking) : undefined,
     seconds: phase === 'coming' ? seconds : undefined,
     deadlineMs: countdown?.deadlineMs,
     isLate,
+    isNews,
     endsMs,
     withdrawnMs,
-    loudness: isAlarm(phase, level, told) ? 'act' : isGentle ? 'aware' : 'silent',
+    loudness: isAlarm(phase, level, told) ? 'act' : signal,
     announce,
     expiresMs,
     told: toldAfter(told, announce, level),
@@ -173,6 +194,12 @@ function isWarned({ earthquake, intensity, isReached }: Exposure, preferences: P
   if (earthquake.purpose === 'drill') return preferences.drills && intensity >= DRILL_CLASS;
   if (earthquake.purpose === 'exercise' && !preferences.drills) return false;
   return preferences.minIntensity <= MIN_WARNING_INTENSITY ? isReached : intensity >= preferences.minIntensity;
+}
+
+/** Shaking of unknown strength is not taken for weak. */
+function isLateAndWeak({ isLate, intensity, estimate }: Exposure): boolean {
+  const known = levelOf(intensity) ?? estimate;
+  return isLate && known !== undefined && known < STRONG_CLASS;
 }
 
 function stageOf({ countdown, isLate }: Exposure, nowMs: number): Phase {

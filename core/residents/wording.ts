@@ -21,12 +21,16 @@ export interface LocalWarning {
   readonly intensity?: number | undefined;
   /** After `endsMs`: the class of the warning, if that was higher. */
   readonly warnedIntensity?: number | undefined;
+  /** After `endsMs`: `intensity` is only the highest estimate so far. */
+  readonly isProvisional?: boolean | undefined;
   /** Worded only after `endsMs`. */
   readonly magnitude?: number | undefined;
   /** End of the countdown; undefined while the earthquake is not located. */
   readonly arrivalMs?: number | undefined;
   /** The S wave had arrived before the warning. */
   readonly isLate?: boolean | undefined;
+  /** It gives no order to take cover. */
+  readonly isNews?: boolean | undefined;
   /** After this, the advice to take cover is out of date. */
   readonly endsMs: number;
   /** Absent in pushes of release 0.4.0. */
@@ -35,16 +39,17 @@ export interface LocalWarning {
 }
 
 export function toLocalWarning(warning: PlaceWarning, place?: string): LocalWarning {
-  const { purpose, level, estimatedLevel, magnitude, deadlineMs, withdrawnMs, announce, loudness } = warning;
+  const { purpose, level, summaryLevel, magnitude, deadlineMs, withdrawnMs, announce, loudness } = warning;
   const message = { purpose, isCancelled: withdrawnMs !== undefined, place, announce, loudness };
   const endsMs = Math.floor(warning.endsMs);
   if (message.isCancelled) return { ...message, endsMs };
   if (isOngoing(warning)) {
     const arrivalMs = deadlineMs && Math.floor(deadlineMs);
-    return { ...message, intensity: level, arrivalMs, isLate: warning.isLate || undefined, endsMs };
+    return { ...message, intensity: level, arrivalMs, isLate: warning.isLate || undefined, isNews: warning.isNews || undefined, endsMs };
   }
-  const warnedIntensity = (level ?? 0) > (estimatedLevel ?? Infinity) ? level : undefined;
-  return { ...message, intensity: estimatedLevel, warnedIntensity, magnitude, endsMs };
+  const warnedIntensity = (level ?? 0) > (summaryLevel ?? Infinity) ? level : undefined;
+  const isProvisional = !warning.isFinal || undefined;
+  return { ...message, intensity: summaryLevel, warnedIntensity, isProvisional, magnitude, endsMs };
 }
 
 /** The class from which people are told to take cover. */
@@ -64,6 +69,10 @@ const en = {
   stay: 'Stay covered until it stops.',
   warnedOf: (level: string) => `The warning was for ${level} shaking.`,
   past: 'There was an earthquake',
+  magnitude: (magnitude: string) => `estimated M${magnitude}`,
+  news: 'Earthquake detected',
+  newsRehearsal: 'No earthquake',
+  arrived: 'The waves have already arrived. Take cover if the shaking gets stronger.',
   pastRehearsal: 'Over. No earthquake',
   cancelled: 'Earthquake warning cancelled',
   withdrawn: (where: string) => `The warning${where} was withdrawn.`,
@@ -73,6 +82,7 @@ const en = {
   inSeconds: (seconds: number) => ` in ${seconds} s`,
   now: ' now',
   estimated: (level: string, where: string) => `Estimated${where}: ${level} shaking.`,
+  highest: (level: string, where: string) => `Highest estimate${where}: ${level} shaking.`,
   aftershocks: 'Aftershocks may follow.',
   nothingToDo: 'No action is needed.',
 };
@@ -90,6 +100,10 @@ const es: typeof en = {
   stay: 'Protégete hasta que deje de temblar.',
   warnedOf: (level) => `El aviso fue de sacudida ${level}.`,
   past: 'Ocurrió un sismo',
+  magnitude: (magnitude) => `magnitud estimada ${magnitude}`,
+  news: 'Sismo detectado',
+  newsRehearsal: 'No hay sismo',
+  arrived: 'Las ondas ya llegaron. Protégete si tiembla más fuerte.',
   pastRehearsal: 'Terminó. No hay sismo',
   cancelled: 'Aviso de sismo cancelado',
   withdrawn: (where) => `Se retiró el aviso${where}.`,
@@ -99,6 +113,7 @@ const es: typeof en = {
   inSeconds: (seconds) => ` en ${seconds} s`,
   now: ' ahora',
   estimated: (level, where) => `Se estima una sacudida ${level}${where}.`,
+  highest: (level, where) => `Estimación más alta${where}: sacudida ${level}.`,
   aftershocks: 'Puede haber réplicas.',
   nothingToDo: 'No hace falta hacer nada.',
 };
@@ -136,9 +151,16 @@ function wordUnmarked(warning: LocalWarning, language: ResidentLanguage, nowMs: 
   const level = intensity === undefined ? undefined : intensityWord(intensity, language);
   if (isOver) {
     const warned = warnedIntensity && texts.warnedOf(intensityWord(warnedIntensity, language));
+    const estimate = warning.isProvisional === true ? texts.highest : texts.estimated;
     return {
-      title: magnitude === undefined ? texts.past : `${texts.past} (M${magnitude.toFixed(1)})`,
-      body: joinSentences(level && texts.estimated(level, where), warned, texts.aftershocks),
+      title: magnitude === undefined ? texts.past : `${texts.past} (${texts.magnitude(magnitude.toFixed(1))})`,
+      body: joinSentences(level && estimate(level, where), warned, texts.aftershocks),
+    };
+  }
+  if (warning.isNews === true) {
+    return {
+      title: purpose === 'actual' ? texts.news : texts.newsRehearsal,
+      body: joinSentences(level && texts.estimated(level, where), texts.arrived),
     };
   }
   // An early estimate grows with the rupture, so a low one is never worded as reassurance.
@@ -150,7 +172,8 @@ function wordUnmarked(warning: LocalWarning, language: ResidentLanguage, nowMs: 
     arrivalMs === undefined || (seconds ?? 0) > 0 ? 'before' : stageAfterArrival(arrivalMs, warning.isLate, nowMs);
   const when = { before: seconds === undefined ? '' : texts.inSeconds(seconds), now: texts.now, shaking: '' }[stage];
   const isUpdate = announce === 'stronger' && level !== undefined;
-  const update = stage === 'before' ? texts.stronger : texts.strongerNow;
+  // A late warning may have been only news so far, so its reader may not be under cover.
+  const update = stage === 'before' || warning.isLate === true ? texts.stronger : texts.strongerNow;
   const lead =
     isUpdate && stage !== 'before'
       ? texts.raised(level, where)

@@ -33,6 +33,7 @@ export interface PlaceWarning {
   readonly magnitude: number | undefined;
   readonly seconds: number | undefined;
   readonly isLate: boolean;
+  readonly isNews: boolean;
   readonly endsMs: number;
   readonly loudness: 'silent' | 'aware' | 'act';
   readonly announce: 'first' | 'renewed' | 'stronger' | 'closing' | 'withdrawal' | undefined;

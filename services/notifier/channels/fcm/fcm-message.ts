@@ -55,7 +55,8 @@ export function earthquakeMessage(
   const loudChannel = isWarning ? settings.android_channel : undefined;
   // The end of a drill may have been published by a server whose clock is ahead.
   const wordedMs = isWarning ? Math.min(Date.now(), endsMs - 1) : Infinity;
-  const { title, body } = wordWarning({ ...toLocalWarning(warning), arrivalMs, endsMs }, language, wordedMs);
+  const isNews = settings.graded_loudness && warning.isNews;
+  const { title, body } = wordWarning({ ...toLocalWarning(warning), isNews, arrivalMs, endsMs }, language, wordedMs);
   const isAhead = arrivalMs !== undefined && arrivalMs > wordedMs;
   const clock = (): string =>
     `${CLOCK_WORDS[language][isAhead ? 'expected' : 'sent']} ${formatTime(isAhead ? arrivalMs : wordedMs, timeZone, language)}.`;

@@ -157,7 +157,7 @@ test('the closing gives a lower final estimate beside the warning, and the magni
     );
   };
   const estimate = 'Estimated in Acapulco: weak shaking. The warning was for moderate shaking. Aftershocks may follow.';
-  assert.equal(closing({ low: 5.5, high: 6.1 }), `There was an earthquake (M5.8) / ${estimate}`);
+  assert.equal(closing({ low: 5.5, high: 6.1 }), `There was an earthquake (estimated M5.8) / ${estimate}`);
   for (const range of [{ low: 5.5, high: 6.2 }, undefined])
     assert.equal(closing(range), `There was an earthquake / ${estimate}`);
 });
