@@ -36,6 +36,10 @@ export const publicAlertSchema = alertSchema
     /** Cancellation reason; null if the alert was not cancelled or no reason was given. */
     reason: z.string().nullable(),
     official: officialEarthquakeSchema.optional().describe('The earthquake as the official catalogue lists it'),
+    measured: z
+      .array(z.object({ lat: z.number(), lon: z.number(), intensity: z.int(), lower_bound: z.boolean() }))
+      .optional()
+      .describe('The named places for which the published report has a final measured intensity class'),
   });
 export type PublicAlert = z.infer<typeof publicAlertSchema>;
 

@@ -11,6 +11,7 @@ import { SYSTEM_ACTOR } from '../../actor.ts';
 import { findTownsAround } from '../../alerting/places/gazetteer.ts';
 import { PlaceDirectory, listNamedPlaces, toApiTown } from '../../alerting/places/list-places.ts';
 import { ALERT_RULE_SQL } from '../../alerting/rules/rule-extensions.ts';
+import { findPublishedMeasurements } from '../../seismic/report/stored-measurements.ts';
 import { findEntries, listUnwarned } from '../../seismic/track-record/read-track-record.ts';
 import { loadTrackRecordState } from '../../seismic/track-record/settings.ts';
 import type { DatabaseStore } from '../../stores.ts';
@@ -56,16 +57,21 @@ async function selectEarthquakes(database: Pool, mode: PublicPageMode, tail: str
   const rows = await queryEarthquakes(database, tail, values);
   if (rows.length === 0) return [];
   const named = mode === 'on' ? await listNamedPlaces(database, SYSTEM_ACTOR) : [];
-  const entries = await findEntries(
-    database,
-    rows.map(({ transition }) => transition.alert_id),
-  );
+  const ids = rows.map(({ transition }) => transition.alert_id);
+  const entries = await findEntries(database, ids);
+  const measurements = await findPublishedMeasurements(database, ids, named);
   return rows.flatMap(({ transition, definition, raisedMs, cause }): ResidentAlert | [] => {
     const alert = toResidentAlert(mode, transition, definition, named, raisedMs);
     if (alert === undefined) return [];
     const isFalseAlarm = alert.state === 'cleared' && isFalseAlarmCause(cause);
     const official = entries.get(alert.id)?.official;
-    return { ...alert, ...(isFalseAlarm && { end_cause: 'false-alarm' }), ...(official && { official }) };
+    const measured = measurements.get(alert.id);
+    return {
+      ...alert,
+      ...(isFalseAlarm && { end_cause: 'false-alarm' }),
+      ...(official && { official }),
+      ...(measured && { measured }),
+    };
   });
 }
 

@@ -23,6 +23,7 @@ import { loadRaisedAlerts } from '../track-record/load-alerts.ts';
 import { findEntries } from '../track-record/read-track-record.ts';
 import { loadTrackRecordState } from '../track-record/settings.ts';
 import { AFTER_S_WAVE_MS, measurePlace } from './measure-place.ts';
+import { measurementName, toApiMeasurement } from './stored-measurements.ts';
 
 type Tallies = ReadonlyMap<string, number>;
 
@@ -52,7 +53,8 @@ export async function readEarthquakeReport(stores: Stores, id: string): Promise<
   );
   const places = [];
   for (const place of named) {
-    const [name, sWaveMs = beganMs] = [`measured|${place.id}`, sWaveArrivalMs(comparison, place.position)];
+    const name = measurementName(place);
+    const sWaveMs = sWaveArrivalMs(comparison, place.position) ?? beganMs;
     const fromMs = Math.min(beganMs, Date.parse(official?.time ?? '') || Infinity);
     const measured = REHEARSAL_RULES.includes(alert.rule)
       ? 0
@@ -69,7 +71,7 @@ export async function readEarthquakeReport(stores: Stores, id: string): Promise<
       ...toApiPlace(place),
       ...result,
       levels,
-      measured: measured === 0 ? null : { intensity: Math.floor(Math.abs(measured)), lower_bound: measured < 0 },
+      measured: toApiMeasurement(measured),
     });
   }
   return {

@@ -6,7 +6,7 @@ import { earthquakeReportSchema } from '../../../contracts/api/track-record.ts';
 import { newPublicDrillSchema } from '../../../contracts/operations/drills.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { startPublicDrill } from '../../../control/notifications/drills/public-drill.ts';
-import { PublicHistoryCache } from '../../../control/notifications/subscribers/public-history.ts';
+import { findStoredEarthquake, PublicHistoryCache } from '../../../control/notifications/subscribers/public-history.ts';
 import { DataCentreClients } from '../../../control/seismic/data-centres/data-centre-clients.ts';
 import { readEarthquakeReport } from '../../../control/seismic/report/read-report.ts';
 import { readTrackRecord } from '../../../control/seismic/track-record/read-track-record.ts';
@@ -166,6 +166,22 @@ test('the record and the reports are private until they are published, and then 
   assert.doesNotMatch(record + report, DEVICE_DATA);
   assert.doesNotMatch(report, /-97\.7/);
   assert.doesNotMatch(record, /backtest|127\.0\.0\.1/);
+});
+
+test("residents get the report's measured intensities, but only while it is published", async () => {
+  const { database } = platform.stores;
+  const readMeasured = async () => (await findStoredEarthquake(database, 'on', alertId))?.measured;
+  await database.query(`INSERT INTO alert_tallies VALUES ($1, 'measured|town', 0), ($1, 'measured|gone', 5)`, [
+    alertId,
+  ]);
+  assert.equal(await readMeasured(), undefined);
+  await database.query(`UPDATE alert_tallies SET value = -3.8 WHERE name = 'measured|town'`);
+  const measured = { intensity: 3, lower_bound: true };
+  assert.deepEqual((await readEarthquakeReport(platform.stores, alertId))?.places[0]?.measured, measured);
+  assert.deepEqual(await readMeasured(), [{ lat: 16.9, lon: -98.8, ...measured }]);
+  await change({ public: false });
+  assert.equal(await readMeasured(), undefined);
+  await change({ public: true });
 });
 
 test('an earthquake that was found too late is one miss, for residents and in its report', async () => {
