@@ -1,7 +1,7 @@
 import type { ReadonlySignal } from '@preact/signals';
+import type { LocalEarthquake } from '../../core/place-warning/briefing.ts';
 import type { Preferences, Told } from '../../core/place-warning/decide.ts';
 import type { ResidentLanguage } from '../../core/residents/wording.ts';
-import type { LocalEarthquake } from './state/earthquakes.ts';
 
 export interface ResidentPlace {
   /** Undefined for a position far from any known town. */
@@ -18,7 +18,7 @@ export interface ResidentChoices {
 
 /** Made by `openLiveFeed` in live/feed.ts. */
 export interface LiveFeed {
-  /** What the place is told about each known earthquake, most important first. */
+  /** What the place is told about each known earthquake. */
   readonly earthquakes: ReadonlySignal<readonly LocalEarthquake[]>;
   setTold(id: string, told: Told): void;
   /** The server's clock in Unix milliseconds. */

@@ -43,7 +43,7 @@ export interface PlaceWarning {
   readonly estimatedLevel: number | undefined;
   /** The class to report afterwards: the highest so far until `isFinal`, so that it falls at most once. */
   readonly summaryLevel: number | undefined;
-  /** No further estimate is expected. */
+  /** The shaking is over, and no further estimate is expected. */
   readonly isFinal: boolean;
   /** Only after the shaking, and only if the estimate is narrow and has settled. */
   readonly magnitude: number | undefined;
@@ -124,7 +124,7 @@ export function decide(
   const signal = isGentle && !isNews ? 'aware' : 'silent';
   const estimatedLevel = estimate && intensityClass(estimate);
   const unchangedMs = end === undefined ? nowMs - publishedMs : Infinity;
-  const isFinal = unchangedMs >= FINAL_MS;
+  const isFinal = stage === 'over' && unchangedMs >= FINAL_MS;
   const hasMagnitude = stage === 'over' && purpose !== 'drill' && unchangedMs >= SETTLED_MS;
   return {
     id,

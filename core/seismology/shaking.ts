@@ -6,7 +6,7 @@
  */
 import { distanceM, type Position } from '../geo/position.ts';
 import { waveArrivalMs, type Origin } from './arrival.ts';
-import { expectedIntensity, intensityRadiusM, MIN_INTENSITY, MIN_WARNING_INTENSITY } from './intensity.ts';
+import { intensityProfileOf, intensityRadiusM, MIN_INTENSITY, MIN_WARNING_INTENSITY } from './intensity.ts';
 import type { IntensityRing, ShakingEstimate, ShakingFootprint, WarningHistory } from './shaking-schema.ts';
 
 export type { IntensityRing, ShakingEstimate, ShakingFootprint, WarningHistory };
@@ -94,11 +94,11 @@ export function warnedRadiusM({ rings }: ShakingFootprint): number | undefined {
 }
 
 /** The intensity at the epicentre, then one ring for each class down to I. */
-export function intensityRingsForMagnitude(magnitude: number): IntensityRing[] {
-  const peak = Math.floor(expectedIntensity(magnitude, 0) * 100) / 100;
+export function intensityRingsForMagnitude(magnitude: number, depthM = 0): IntensityRing[] {
+  const peak = Math.floor(intensityProfileOf(magnitude, depthM)(0) * 100) / 100;
   const rings = [{ intensity: peak, radius_m: 0 }];
   for (let intensity = Math.floor(peak); intensity >= MIN_INTENSITY; intensity -= 1) {
-    const radiusM = intensityRadiusM(magnitude, intensity);
+    const radiusM = intensityRadiusM(magnitude, intensity, depthM);
     if (radiusM !== undefined) rings.push({ intensity, radius_m: radiusM });
   }
   return rings;

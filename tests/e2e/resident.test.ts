@@ -31,6 +31,7 @@ const OMETEPEC = { lat: 16.69, lon: -98.41 };
 const CLOCK_ERROR_MS = 120_000;
 /** How far the phones' time moves at once, until and after "Stay covered". */
 const STEP_MS = { counting: 1000, covered: 10_000 };
+const FINAL_AFTER_MS = 200_000;
 const REPLAY_DEADLINE_MS = 90_000;
 /** The live alert and its backtest each sample the posterior, and waver by up to 0.2. */
 const MAGNITUDE_TOLERANCE = 0.45;
@@ -113,6 +114,8 @@ test('residents get one steady warning of a recorded earthquake, also without a 
     assert.ok(Math.abs(live - backtest) < MAGNITUDE_TOLERANCE, `M${live} live, and M${backtest} in a backtest`);
 
     const publishedMs = inCity.flatMap(({ record }) => record.all('version').map((each) => each.publishedMs));
+    // The summary becomes final once no further estimate is expected.
+    await Promise.all(inCity.map((each) => each.skipTo(Math.max(...publishedMs) + FINAL_AFTER_MS)));
     const report = await readReport(phone, alert);
     for (const each of inCity) {
       const { record } = each;

@@ -1,4 +1,9 @@
-import { isOngoing, type Announcement, type PlaceWarning } from '../../../core/place-warning/decide.ts';
+import {
+  compareWarnings,
+  isOngoing,
+  type Announcement,
+  type PlaceWarning,
+} from '../../../core/place-warning/decide.ts';
 import { toLocalWarning, wordWarning, type ResidentLanguage } from '../../../core/residents/wording.ts';
 import type { Sound } from './sounds.ts';
 
@@ -10,13 +15,18 @@ const COMPLAINT_MS = 3000;
 const SPEAK_AFTER_MS = 1500;
 const SPEAK_EVERY_MS = 10_000;
 
+const SECONDS = /(\d+) s\b/;
+const EXCLAMATION = /^\S+! /;
+
 const SPOKEN = {
   en: {
+    second: 'one second',
     seconds: 'seconds',
     another: 'Another earthquake.',
     offline: 'The earthquake alarm is not working. It cannot warn you.',
   },
   es: {
+    second: 'un segundo',
     seconds: 'segundos',
     another: 'Otro sismo.',
     offline: 'La alarma sísmica no funciona. No puede avisarte.',
@@ -119,8 +129,11 @@ function spoken(id: string, announce: Announcement | undefined, situation: Situa
   // The seconds on the screen, which are more than those to the deadline while the countdown catches up.
   const arrivalMs = warning.seconds === undefined ? local.arrivalMs : nowMs + warning.seconds * 1000;
   const { title, body } = wordWarning({ ...local, arrivalMs }, language, nowMs);
-  const { seconds, another } = SPOKEN[language];
+  const { second, seconds, another } = SPOKEN[language];
   // Voices spell out capitals and unit symbols.
-  const text = `${title.toLowerCase()}. ${body.replace(/(\d) s\b/, `$1 ${seconds}`)}`;
-  return warning === warnings[0] ? text : `${another} ${text.replace(/^\S+! /, '')}`;
+  const sentence = body.replace(SECONDS, (_, count: string) => (count === '1' ? second : `${count} ${seconds}`));
+  const text = `${title.toLowerCase()}. ${sentence}`;
+  // A weaker earthquake can lead with its countdown, and must not sound like a lower estimate of the strong one.
+  const [strongest] = [...warnings].sort(compareWarnings);
+  return warning === strongest ? text : `${another} ${text.replace(EXCLAMATION, '')}`;
 }

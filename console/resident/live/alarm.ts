@@ -1,7 +1,7 @@
 import { batch, computed, effect, signal, type ReadonlySignal } from '@preact/signals';
+import { selectWarnings } from '../../../core/place-warning/briefing.ts';
 import { isOngoing, silence, type PlaceWarning } from '../../../core/place-warning/decide.ts';
 import type { Alarm, LiveFeed, ResidentChoices } from '../seams.ts';
-import { selectWarnings } from '../state/earthquakes.ts';
 import { AlarmPlan } from './alarm-plan.ts';
 import { Speaker } from './speaker.ts';
 import { keepScreenOn } from './wake-lock.ts';

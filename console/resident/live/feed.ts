@@ -1,10 +1,11 @@
 import { computed, effect, signal } from '@preact/signals';
 import type { Exposure } from '../../../core/place-warning/assess.ts';
+import type { LocalEarthquake } from '../../../core/place-warning/briefing.ts';
 import { decide, DEFAULT_PREFERENCES, isOngoing, NOT_TOLD, type Told } from '../../../core/place-warning/decide.ts';
 import type { LiveFeed, ResidentChoices } from '../seams.ts';
 import type { PageClock } from '../state/clock.ts';
 import { RECENT_MS, type EarthquakeLog } from '../state/earthquake-log.ts';
-import { assessAt, createTestExposure, rankEarthquakes, type LocalEarthquake } from '../state/earthquakes.ts';
+import { assessAt, createTestExposure } from '../state/earthquakes.ts';
 import { recall, remember } from '../state/storage.ts';
 import { remember as rememberForWorker } from './worker-memory.ts';
 
@@ -32,8 +33,8 @@ export function openLiveFeed(log: EarthquakeLog, clock: PageClock, { place, pref
       return { ...decide(exposure, told.value[keyOf(id)] ?? NOT_TOLD, wanted, nowMs), exposure };
     };
     const tests = test.value !== undefined && nowMs < test.value.endsMs ? [test.value] : [];
-    const next = rankEarthquakes([...exposures.value, ...tests].map(decideAt));
-    const summary = next.map(({ phase, seconds, announce, magnitude }) => [phase, seconds, announce, magnitude]).join();
+    const next = [...exposures.value, ...tests].map(decideAt);
+    const summary = next.map((each) => [each.phase, each.seconds, each.announce, each.magnitude, each.isFinal]).join();
     if (isChanged || summary !== shown) [earthquakes.value, shown] = [next, summary];
 
     if (Math.abs(clock.offsetMs - savedOffsetMs) <= OFFSET_STEP_MS) return;

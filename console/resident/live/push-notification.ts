@@ -5,6 +5,7 @@ import { wordWarning } from '../../../core/residents/wording.ts';
 const PROMPT_MS = 3000;
 /** The `Date` header has whole seconds, and takes time to arrive. */
 const HEADER_ERROR_MS = 2000;
+const REHEARSAL_MARK = '@rehearsal';
 const ALARM_VIBRATION = [800, 200, 800, 200, 800, 200, 800, 200, 800];
 const REHEARSAL_VIBRATION = [150, 100, 150];
 
@@ -40,7 +41,8 @@ export function describeNotification(
   const text = wordWarning({ ...warning, place: place ?? warning.place }, language, nowMs);
   const body = instructions === undefined ? text.body : `${text.body}\n${instructions}`;
   const { isCancelled, loudness = isCancelled ? 'silent' : 'act' } = warning;
-  const options = { body, tag: `${tag}@${sentMs}`, lang: language, data: url };
+  const mark = warning.purpose === 'actual' ? '' : REHEARSAL_MARK;
+  const options = { body, tag: `${tag}@${sentMs}${mark}`, lang: language, data: url };
   const isOutdated = isSuperseded(options, shown) || (!isCancelled && nowMs >= warning.endsMs);
   const vibrate = warning.purpose === 'actual' ? ALARM_VIBRATION : REHEARSAL_VIBRATION;
   const attention = { act: { requireInteraction: true, vibrate }, aware: {}, silent: { silent: true } };
@@ -50,7 +52,10 @@ export function describeNotification(
 type Shown = Pick<Notification, 'tag'> & { readonly data: unknown };
 
 const sentMsOf = ({ tag }: Shown): number => Number(tag.split('@')[1] ?? 0);
+const isRehearsal = ({ tag }: Shown): boolean => tag.endsWith(REHEARSAL_MARK);
 
-/** Whether one of `others` is a later notification about the same alert. */
+/** Whether one of `others` is a later notification about the same alert, or a real one that follows a rehearsal. */
 export const isSuperseded = (shown: Shown, others: readonly Shown[]): boolean =>
-  others.some((other) => other.data === shown.data && sentMsOf(other) > sentMsOf(shown));
+  others
+    .filter((other) => sentMsOf(other) > sentMsOf(shown))
+    .some((other) => other.data === shown.data || (isRehearsal(shown) && !isRehearsal(other)));

@@ -26,6 +26,18 @@ export function AdviceAfterwards() {
   );
 }
 
+/** The same advice beneath an aftershock's warning. */
+export function AdviceAfterCover() {
+  const { after, afterCover } = texts.value.advice;
+  const [[, checks = ''] = [], ...rest] = after;
+  return (
+    <div class="afterwards">
+      {[[afterCover, checks], ...rest].map(toParagraph)}
+      <TownInstructions />
+    </div>
+  );
+}
+
 export function TownInstructions() {
   const { instructions } = town.value;
   if (!instructions) return null;

@@ -1,9 +1,9 @@
 import { useEffect, useState } from 'preact/hooks';
 import { GEONAMES_ATTRIBUTION } from '../../../contracts/api/geonames-attribution.ts';
+import { isAftermath, selectWarnings, type LocalEarthquake } from '../../../core/place-warning/briefing.ts';
 import { toLocalWarning, wordWarning } from '../../../core/residents/wording.ts';
 import type { Alarm } from '../seams.ts';
 import { chooseLanguage, language, place, texts, town } from '../state/choices.ts';
-import { selectWarnings, type LocalEarthquake } from '../state/earthquakes.ts';
 import { request } from '../state/request.ts';
 import { earthquakePath, linkTo, url } from '../state/route.ts';
 import { recall, remember } from '../state/storage.ts';
@@ -46,7 +46,17 @@ export function App(props: AppProps) {
       if (shown.purpose === 'test') feed.endTest();
       else setClosed([...closed, keyOf(shown)]);
     };
-    return <WarningScreen key={shown.id} warning={shown} others={others} status={status} alarm={alarm} close={close} />;
+    return (
+      <WarningScreen
+        key={shown.id}
+        warning={shown}
+        others={others}
+        isAftermath={isAftermath(earthquakes, nowMs)}
+        status={status}
+        alarm={alarm}
+        close={close}
+      />
+    );
   }
 
   const { pathname, hash } = url.value;

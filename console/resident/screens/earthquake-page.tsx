@@ -1,9 +1,9 @@
 import { useEffect, useState } from 'preact/hooks';
 import type { PublicAlert } from '../../../contracts/api/public.ts';
-import { decide, NOT_TOLD } from '../../../core/place-warning/decide.ts';
+import type { LocalEarthquake } from '../../../core/place-warning/briefing.ts';
 import { place, preferences, texts } from '../state/choices.ts';
 import { toLoggedEarthquake } from '../state/earthquake-log.ts';
-import { assessAt, type LocalEarthquake } from '../state/earthquakes.ts';
+import { viewFrom } from '../state/earthquakes.ts';
 import { request, type Answer } from '../state/request.ts';
 import { linkTo } from '../state/route.ts';
 import type { Status } from '../state/watch-status.ts';
@@ -30,9 +30,8 @@ export function EarthquakePage({ id, status, earthquakes }: Props) {
     if (isOlder) void request<PublicAlert>(`/v1/public/earthquakes/${id}`).then(setOlder);
   }, [isOlder]);
   const details = recent ? status.detailsOf(recent.id) : older?.ok ? older.data : undefined;
-  const exposure = recent?.exposure ?? (details && assessAt(toLoggedEarthquake(details), place.value));
   const earthquake =
-    recent ?? (exposure && { ...decide(exposure, NOT_TOLD, preferences.value, status.nowMs.value), exposure });
+    recent ?? (details && viewFrom(toLoggedEarthquake(details), place.value, preferences.value, status.nowMs.value));
   const failure = older?.ok === false ? older.status : undefined;
   return (
     <div class="stack single">

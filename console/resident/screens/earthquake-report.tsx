@@ -1,32 +1,45 @@
+import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { PublicAlert } from '../../../contracts/api/public.ts';
+import type { LocalEarthquake } from '../../../core/place-warning/briefing.ts';
 import { intensityToRomanNumeral } from '../../../core/seismology/intensity.ts';
+import { intensityRingsForMagnitude, type ShakingEvidence } from '../../../core/seismology/shaking.ts';
+import type { OfficialEarthquake } from '../../../core/track-record/entry.ts';
+import { originOfOfficial } from '../../../core/track-record/place-result.ts';
+import { summarisePlace } from '../../../core/track-record/place-summary.ts';
 import type { ShakingMap } from '../map/shaking-map.tsx';
 import { place, texts } from '../state/choices.ts';
-import type { LocalEarthquake } from '../state/earthquakes.ts';
 import { earthquakePath, linkTo } from '../state/route.ts';
 import type { Status } from '../state/watch-status.ts';
-import { describeLevel, describeOfficialAt, describeTime, formatDate, nameEarthquake } from '../texts/describe.ts';
+import {
+  describeInProgress,
+  describeLevel,
+  describeOfficialAt,
+  describeShaking,
+  describeTime,
+  formatDate,
+  nameEarthquake,
+} from '../texts/describe.ts';
 import { AdviceAfterwards, TownInstructions } from './advice.tsx';
 import { NetworkLine } from './network-line.tsx';
 import { OtherPlaces } from './other-places.tsx';
 import { PlacePicker } from './place-picker.tsx';
 
-/** Arrival times are estimates: a smaller lead or lag is not claimed. */
-const MIN_LEAD_S = 3;
 const ADVICE_MS = 7 * 86_400_000;
 
 interface Props {
   readonly earthquake: LocalEarthquake;
   readonly details: PublicAlert | undefined;
   readonly status: Status;
+  /** Goes between the advice and the map. */
+  readonly children?: ComponentChildren;
 }
 
 /** An earthquake that needs no alarm here, because it is over or too weak. */
-export function EarthquakeReport({ earthquake, details, status }: Props) {
+export function EarthquakeReport({ earthquake, details, status, children }: Props) {
   const t = texts.value;
   const { purpose, phase, endsMs, exposure } = earthquake;
-  const { beganMs, origin, shaking } = exposure.earthquake;
+  const { beganMs, shaking } = exposure.earthquake;
   // The time at which an ended alert was marked as false is not public.
   const cancelledMs = details?.state === 'cleared' ? undefined : earthquake.withdrawnMs;
   const datedMs = cancelledMs ?? beganMs;
@@ -36,9 +49,9 @@ export function EarthquakeReport({ earthquake, details, status }: Props) {
   const hasShaking = !isCancelled && purpose !== 'drill';
   const network = status.network.value;
   const towns = status.page.value?.places ?? [];
-  // Until the end, the text gives the highest level so far. Without `source`, so does the map.
-  const mapped = { origin, shaking: isOver ? shaking : shaking && { ...shaking, source: undefined } };
-  const name = nameEarthquake(earthquake, details, nowMs);
+  const official = details?.official;
+  const mapped = selectMapped(earthquake, isOver ? official : undefined);
+  const name = nameEarthquake(earthquake, details);
   return (
     <>
       {purpose !== 'actual' && (
@@ -55,16 +68,16 @@ export function EarthquakeReport({ earthquake, details, status }: Props) {
       {isCancelled && purpose === 'actual' && details && details.state !== 'active' && (
         <p>{cancelledMs === undefined ? t.quake.falseAlarm : t.quake.cancelled(details.reason)}</p>
       )}
-      {hasShaking && <LocalEffect earthquake={earthquake} isOver={isOver} />}
-      {details?.official && <p>{describeOfficialAt(details.official, exposure.isReached)}</p>}
+      {hasShaking && <LocalEffect earthquake={earthquake} details={details} isOver={isOver} />}
+      {official && <p>{describeOfficialAt(official, exposure.isReached)}</p>}
+      {!official && purpose === 'actual' && earthquake.magnitude !== undefined && <p>{t.quake.ownMagnitude}</p>}
       {place.value === undefined && <PlacePicker nearby={towns} />}
       {network !== 'working' && network !== 'loading' && <NetworkLine status={status} />}
       {purpose === 'drill' && <TownInstructions />}
       {hasShaking && isOver && exposure.isReached && nowMs - beganMs < ADVICE_MS && <AdviceAfterwards />}
+      {children}
       {hasShaking && shaking && <LazyMap earthquake={mapped} warned={details?.places ?? []} towns={towns} />}
-      {hasShaking && (
-        <OtherPlaces earthquake={exposure.earthquake} places={details?.places} by={isOver ? 'estimate' : 'intensity'} />
-      )}
+      {hasShaking && <OtherPlaces earthquake={exposure.earthquake} details={details} nowMs={nowMs} />}
       {status.page.value?.has_track_record && (
         <a {...linkTo(`${earthquakePath(earthquake.id)}/report`)}>{t.quake.report}</a>
       )}
@@ -73,33 +86,58 @@ export function EarthquakeReport({ earthquake, details, status }: Props) {
   );
 }
 
-function LocalEffect({ earthquake, isOver }: { readonly earthquake: LocalEarthquake; readonly isOver: boolean }) {
+/** The map follows the text: the highest estimate so far, then the final one, then the official earthquake. */
+function selectMapped(
+  { isFinal, exposure }: LocalEarthquake,
+  official: OfficialEarthquake | undefined,
+): ShakingEvidence {
+  const { origin, shaking } = exposure.earthquake;
+  if (shaking === undefined) return { origin };
+  if (official === undefined) return { origin, shaking: isFinal ? shaking : { ...shaking, source: undefined } };
+  const { lat, lon, magnitude, depth_m: depthM } = official;
+  const source = { lat, lon, rings: intensityRingsForMagnitude(magnitude, depthM) };
+  return { origin: originOfOfficial(official), shaking: { ...shaking, source, sites: [] } };
+}
+
+function LocalEffect({
+  earthquake,
+  details,
+  isOver,
+}: Pick<Props, 'earthquake' | 'details'> & { readonly isOver: boolean }) {
   const t = texts.value.quake;
-  const { phase, level = 0, estimatedLevel, exposure } = earthquake;
-  const name = place.value?.name;
-  if (estimatedLevel === undefined)
+  if (place.value === undefined)
     return (
       <p role="status">
-        {place.value === undefined ? t.noPlace : t.unknown(name)} {!isOver && t.mayGrow}
+        {t.noPlace} {!isOver && t.mayGrow}
       </p>
     );
-  const estimate = t.estimated(describeLevel(estimatedLevel), intensityToRomanNumeral(estimatedLevel), name);
-  if (!isOver)
+  if (!isOver) {
+    const [shaking, advice] = describeInProgress(earthquake);
     return (
       <p class="notice" role="status">
-        <b>{texts.value.warning.expected(describeLevel(level || estimatedLevel), name)}.</b> {t.mayGrow}
+        <b>{shaking}</b> {advice}
       </p>
     );
-  const seconds = Math.trunc((exposure.leadMs ?? 0) / 1000);
-  const timing = seconds >= MIN_LEAD_S ? t.before(seconds) : seconds <= -MIN_LEAD_S ? t.after(-seconds) : t.during;
+  }
+  const { phase, level: warned = 0, exposure } = earthquake;
+  const { level, basis, isProvisional, warningS } = summarisePlace(earthquake, place.value, details);
+  if (level === undefined) return <p role="status">{t.unknown(place.value.name)}</p>;
   const wasWarned = phase === 'over' && !exposure.isMissed;
   return (
     <p>
-      <b>{estimate}</b>{' '}
-      {wasWarned && level > estimatedLevel && t.warnedOf(describeLevel(level), intensityToRomanNumeral(level))}{' '}
-      {wasWarned ? exposure.leadMs !== undefined && timing : phase === 'over' && exposure.isMissed && t.missed}
+      <b>{describeShaking(level, basis)}</b> {isProvisional && t.highest}{' '}
+      {wasWarned && warned > level && t.warnedOf(describeLevel(warned), intensityToRomanNumeral(warned))}{' '}
+      {wasWarned && warningS !== undefined && describeWarningTime(warningS)}
+      {phase === 'over' && exposure.isMissed && t.missed}
     </p>
   );
+}
+
+function describeWarningTime(warningS: number): string {
+  const t = texts.value.quake;
+  const seconds = Math.round(Math.abs(warningS));
+  if (seconds === 0) return t.during;
+  return warningS > 0 ? t.before(seconds) : t.after(seconds);
 }
 
 /** The text says all that the map does, so a map that fails to load is left out. */

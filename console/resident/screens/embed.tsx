@@ -1,9 +1,9 @@
 import { assess } from '../../../core/place-warning/assess.ts';
+import { beganMs, HEADLINE_MS, selectNews, selectWarnings } from '../../../core/place-warning/briefing.ts';
 import { decide, DEFAULT_PREFERENCES, isOngoing, NOT_TOLD } from '../../../core/place-warning/decide.ts';
 import { texts } from '../state/choices.ts';
 import type { EarthquakeLog } from '../state/earthquake-log.ts';
-import { rankEarthquakes, selectNews } from '../state/earthquakes.ts';
-import { isNews, selectUnwarned } from '../state/official.ts';
+import { selectUnwarned } from '../state/official.ts';
 import { earthquakePath } from '../state/route.ts';
 import type { Status } from '../state/watch-status.ts';
 import { describeTime, nameEarthquake, nameUnwarned } from '../texts/describe.ts';
@@ -15,8 +15,9 @@ export function Embed({ log, status }: { readonly log: EarthquakeLog; readonly s
   const anywhere = log.earthquakes.value
     .map((each) => assess(each, undefined))
     .map((exposure) => ({ ...decide(exposure, NOT_TOLD, DEFAULT_PREFERENCES, nowMs), exposure }));
-  const [quake] = selectNews(rankEarthquakes(anywhere), nowMs);
-  const [missed] = selectUnwarned(status.page.value, undefined).filter((each) => isNews(each, nowMs));
+  const unwarned = selectUnwarned(status.page.value, undefined);
+  const quake = selectWarnings(anywhere, nowMs).find(isOngoing) ?? selectNews(anywhere, unwarned, nowMs).headline;
+  const missed = unwarned.find((each) => nowMs - beganMs(each) < HEADLINE_MS);
   const isDown = network !== 'working' && network !== 'loading';
   const isUrgent = quake?.purpose === 'actual' && isOngoing(quake);
   const tone = isUrgent ? 'strong' : quake && quake.purpose !== 'actual' ? 'rehearsal' : isDown ? 'light' : '';
@@ -27,7 +28,7 @@ export function Embed({ log, status }: { readonly log: EarthquakeLog; readonly s
         <a class={`embed ${tone}`} href={quake ? earthquakePath(quake.id) : '/public'} target="_top">
           <b>
             {quake
-              ? nameEarthquake(quake, status.detailsOf(quake.id), nowMs)
+              ? nameEarthquake(quake, status.detailsOf(quake.id))
               : network === 'working'
                 ? missed
                   ? nameUnwarned(missed, nowMs)

@@ -1,16 +1,16 @@
 import type { ComponentChildren } from 'preact';
-import { intensityToRomanNumeral } from '../../../core/seismology/intensity.ts';
-import type { OfficialEarthquake } from '../../../core/track-record/entry.ts';
+import { selectNews, type LocalEarthquake } from '../../../core/place-warning/briefing.ts';
 import type { Alarm, LiveFeed, Push } from '../seams.ts';
 import { place, texts, town } from '../state/choices.ts';
-import { beganMs, findRecentCancellation, selectNews, type LocalEarthquake } from '../state/earthquakes.ts';
+import { findRecentCancellation } from '../state/earthquakes.ts';
 import { decideReadiness } from '../state/network.ts';
-import { isNews, selectUnwarned } from '../state/official.ts';
-import { earthquakePath, linkTo } from '../state/route.ts';
+import { selectUnwarned } from '../state/official.ts';
+import { linkTo } from '../state/route.ts';
 import type { Status } from '../state/watch-status.ts';
-import { describeLevel, describeOfficialAt, describeTime, nameEarthquake, nameUnwarned } from '../texts/describe.ts';
+import { describeTime } from '../texts/describe.ts';
 import { Advice } from './advice.tsx';
 import { confirmed } from './confirmation.tsx';
+import { EarthquakeList } from './earthquake-list.tsx';
 import { EarthquakeReport } from './earthquake-report.tsx';
 import { EmailForm } from './email-form.tsx';
 import { NetworkLine } from './network-line.tsx';
@@ -30,22 +30,19 @@ export interface AppProps {
 export function Home({ feed, alarm, push, status }: AppProps) {
   const t = texts.value;
   const earthquakes = feed.earthquakes.value.filter(({ purpose }) => purpose !== 'test');
-  // A first visit explains the page, rather than a rehearsal.
-  const [headline, ...others] = selectNews(earthquakes, status.nowMs.value).filter(
-    ({ purpose }) => purpose === 'actual' || place.value !== undefined,
-  );
   const page = status.page.value;
+  // A first visit explains the page, rather than a rehearsal.
+  const reported = earthquakes.filter(({ purpose }) => purpose === 'actual' || place.value !== undefined);
+  const { headline, above, below } = selectNews(reported, selectUnwarned(page, place.value), status.nowMs.value);
   const network = status.network.value;
   const cancelled = findRecentCancellation(page?.alerts ?? [], status.nowMs.value);
-  const [missed] = selectUnwarned(page, place.value).filter((each) => isNews(each, status.nowMs.value));
   const apps = Object.entries({ ntfy: town.value.ntfy_url, Telegram: town.value.telegram_url }).filter(([, to]) => to);
   const appNames = apps.map(([app]) => app);
   const hasEmail = page?.sends_email !== false;
   const isOut = network === 'off' || network === 'unavailable';
-  const isInProgress = headline !== undefined && status.nowMs.value < headline.endsMs;
-  const otherNews = others.length > 0 && (
-    <div class="notice calm" role="status">
-      <EarthquakeList earthquakes={others.slice(0, MAX_OTHERS)} status={status} />
+  const otherNews = below.length > 0 && (
+    <div class="notice calm">
+      <EarthquakeList earthquakes={below.slice(0, MAX_OTHERS)} status={status} />
     </div>
   );
   return (
@@ -68,19 +65,20 @@ export function Home({ feed, alarm, push, status }: AppProps) {
               {t.quake.cancelled(cancelled.reason)}
             </p>
           )}
-        {!isInProgress && otherNews}
-        {!isInProgress && missed && (
-          <p class="notice calm" role="status">
-            <Unwarned official={missed} nowMs={status.nowMs.value} />
-          </p>
+        {above && (
+          <div class="notice calm" role="status">
+            <EarthquakeList earthquakes={[above]} status={status} />
+          </div>
         )}
         {headline ? (
-          <EarthquakeReport earthquake={headline} details={status.detailsOf(headline.id)} status={status} />
+          <EarthquakeReport earthquake={headline} details={status.detailsOf(headline.id)} status={status}>
+            {otherNews}
+          </EarthquakeReport>
         ) : (
           <h1>{isOut ? t.title : t.pitch}</h1>
         )}
-        {isInProgress && otherNews}
         {!headline && <NetworkLine status={status} />}
+        {!headline && otherNews}
         {!headline && isOut && <Advice />}
         {network === 'off' && alarm.state.value !== 'off' && (
           <button class="button" onClick={() => alarm.disable()}>
@@ -164,13 +162,12 @@ function Row({ title, children }: { readonly title: string; readonly children: C
   );
 }
 
-interface ListProps {
+interface RecentProps {
   readonly earthquakes: readonly LocalEarthquake[];
-  readonly unwarned?: readonly OfficialEarthquake[];
   readonly status: Status;
 }
 
-function Recent({ earthquakes, status }: ListProps) {
+function Recent({ earthquakes, status }: RecentProps) {
   const t = texts.value.quake;
   const isComplete = status.page.value?.history_complete === true && status.network.value !== 'unavailable';
   const unwarned = selectUnwarned(status.page.value, place.value);
@@ -178,62 +175,7 @@ function Recent({ earthquakes, status }: ListProps) {
   return (
     <>
       {!isComplete && <p>{t.incomplete}</p>}
-      <EarthquakeList earthquakes={earthquakes} unwarned={unwarned} status={status} />
+      <EarthquakeList earthquakes={[...earthquakes, ...unwarned]} status={status} />
     </>
-  );
-}
-
-function Unwarned({ official, nowMs }: { readonly official: OfficialEarthquake; readonly nowMs: number }) {
-  return (
-    <>
-      <b>{nameUnwarned(official, nowMs)}</b>
-      <small>
-        {texts.value.quake.unwarned} {describeOfficialAt(official, true)}
-      </small>
-    </>
-  );
-}
-
-/** Newest first. */
-function EarthquakeList({ earthquakes, unwarned = [], status }: ListProps) {
-  const t = texts.value;
-  const nowMs = status.nowMs.value;
-  const outcomeOf = ({
-    id,
-    withdrawnMs,
-    estimatedLevel: level,
-    purpose,
-    endsMs,
-  }: LocalEarthquake): string | undefined => {
-    if (purpose === 'drill') return `${t.warning.kind.drill} ${nowMs < endsMs ? '' : t.quake.drillOver}`;
-    if (withdrawnMs !== undefined)
-      return status.detailsOf(id)?.state === 'cleared' ? t.quake.falseAlarm : t.warning.cancelled;
-    return level === undefined
-      ? undefined
-      : t.quake.estimated(describeLevel(level), intensityToRomanNumeral(level), place.value?.name);
-  };
-  const timeOf = (each: LocalEarthquake | OfficialEarthquake) =>
-    'time' in each ? Date.parse(each.time) : beganMs(each);
-  const describe = (each: LocalEarthquake) => {
-    const details = status.detailsOf(each.id);
-    return (
-      <>
-        <a {...linkTo(earthquakePath(each.id))}>
-          {nameEarthquake(each, details, nowMs)}, {describeTime(beganMs(each), nowMs)}
-        </a>
-        <small>
-          {outcomeOf(each)} {details?.official && describeOfficialAt(details.official, each.exposure.isReached)}
-        </small>
-      </>
-    );
-  };
-  return (
-    <ul class="stack">
-      {[...earthquakes, ...unwarned]
-        .sort((a, b) => timeOf(b) - timeOf(a))
-        .map((each) => (
-          <li key={each.id}>{'time' in each ? <Unwarned official={each} nowMs={nowMs} /> : describe(each)}</li>
-        ))}
-    </ul>
   );
 }

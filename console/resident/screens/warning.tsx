@@ -1,11 +1,12 @@
 import { useEffect, useRef } from 'preact/hooks';
+import { beganMs, type LocalEarthquake } from '../../../core/place-warning/briefing.ts';
 import { isOngoing } from '../../../core/place-warning/decide.ts';
-import { intensityToRomanNumeral, MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
+import { MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import type { Alarm } from '../seams.ts';
 import { place, texts } from '../state/choices.ts';
-import type { LocalEarthquake } from '../state/earthquakes.ts';
 import type { Status } from '../state/watch-status.ts';
-import { describeLevel } from '../texts/describe.ts';
+import { describeLevel, describeShaking } from '../texts/describe.ts';
+import { AdviceAfterCover } from './advice.tsx';
 import { OtherPlaces } from './other-places.tsx';
 import { Pictograms } from './pictograms.tsx';
 
@@ -14,17 +15,21 @@ const VERY_STRONG = 7;
 
 interface Props {
   readonly warning: LocalEarthquake;
-  /** Less important warnings at the same time. */
+  /** Less urgent warnings at the same time, strongest first. */
   readonly others: readonly LocalEarthquake[];
+  readonly isAftermath: boolean;
   readonly status: Status;
   readonly alarm: Alarm;
   readonly close: () => void;
 }
 
-function toneOf({ purpose, phase, level = MIN_WARNING_INTENSITY }: LocalEarthquake): string {
-  if (purpose !== 'actual') return 'rehearsal';
-  if (phase === 'withdrawn') return 'calm';
-  return level >= VERY_STRONG ? 'violent' : level >= MODERATE ? 'strong' : 'light';
+/** By the strongest warning, which need not be the one that leads. */
+function toneOf({ warning, others }: Props): string {
+  if (warning.purpose !== 'actual') return 'rehearsal';
+  if (warning.phase === 'withdrawn') return 'calm';
+  const highest = Math.max(...[warning, ...others].filter(isOngoing).map(({ level = MIN_WARNING_INTENSITY }) => level));
+  if (highest >= VERY_STRONG) return 'violent';
+  return highest >= MODERATE ? 'strong' : 'light';
 }
 
 /** Fills the screen: the action, the time left, and the shaking at the resident's place. */
@@ -36,8 +41,9 @@ export function WarningScreen(props: Props) {
   useEffect(() => heading.current?.focus(), [warning.id, isCancelled]);
   const details = status.detailsOf(warning.id);
   const [mark, denial] = t.kind[warning.purpose].split('. ');
+  const hasAdvice = props.isAftermath && warning.purpose === 'actual';
   return (
-    <main id="main" class={`warning ${toneOf(warning)}`}>
+    <main id="main" class={`warning ${toneOf(props)}${hasAdvice ? ' aftermath' : ''}`}>
       <div class="order">
         <h1 ref={heading} tabIndex={-1}>
           {!(isCancelled && warning.purpose === 'actual') && (
@@ -67,6 +73,7 @@ export function WarningScreen(props: Props) {
         <LocalShaking {...props} />
       )}
       <Actions {...props} />
+      {hasAdvice && <AdviceAfterCover />}
     </main>
   );
 }
@@ -78,12 +85,11 @@ function LocalShaking({ warning, others, status }: Props) {
   const isPractice = purpose === 'drill' || purpose === 'test';
   const isPlaceless = place.value === undefined && !isPractice;
   const name = place.value?.name;
-  const expected =
-    level === undefined
-      ? t.possible
-      : isLate
-        ? texts.value.quake.estimated(describeLevel(level), intensityToRomanNumeral(level), name)
-        : t.expected(describeLevel(level), name);
+  const describe = (known: number): string =>
+    isLate ? describeShaking(known, 'estimated') : t.expected(describeLevel(known), name);
+  const expected = level === undefined ? t.possible : describe(level);
+  // A swarm would fill the screen, so of those without a countdown only the strongest is named.
+  const named = others.filter(isOngoing).filter((other, index) => index === 0 || other.phase === 'coming');
   return (
     <div class="local">
       {phase !== 'unlocated' && (
@@ -97,14 +103,17 @@ function LocalShaking({ warning, others, status }: Props) {
       </p>
       {isLate && <p>{t.late(name)}</p>}
       {exposure.earthquake.warning_history?.replaces !== undefined && <p>{t.renewed}</p>}
-      {!isPractice && details?.near && <p class="facts">{t.epicentre(details.near.name)}</p>}
-      {others.filter(isOngoing).map((other) => (
+      {!isPractice && details?.near && !details.official && <p class="facts">{t.epicentre(details.near.name)}</p>}
+      {named.map((other) => (
         <p key={other.id}>
-          <b>{t.another(other.level === undefined ? undefined : describeLevel(other.level), other.seconds)}</b>
+          <b>
+            {beganMs(other) < beganMs(warning) ? t.earlier : t.another}{' '}
+            {t.briefly(other.level === undefined ? undefined : describeLevel(other.level), other.seconds)}
+          </b>
         </p>
       ))}
       {status.isCutOff.value && purpose !== 'test' && <p role="status">{t.cutOff}</p>}
-      {isPlaceless && <OtherPlaces earthquake={exposure.earthquake} places={details?.places} by="intensity" />}
+      {isPlaceless && <OtherPlaces earthquake={exposure.earthquake} details={details} nowMs={status.nowMs.value} />}
     </div>
   );
 }

@@ -1,7 +1,7 @@
 import type { PublicStatusPage } from '../../../contracts/api/public.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 import type { OfficialEarthquake } from '../../../core/track-record/entry.ts';
-import { HEADLINE_MS, toPosition } from './earthquakes.ts';
+import { toPosition } from './earthquakes.ts';
 
 export const isFeltAt = (official: OfficialEarthquake, at: Position): boolean =>
   distanceM(official, at) <= official.felt_km * 1000;
@@ -13,5 +13,3 @@ export function selectUnwarned(page: PublicStatusPage | undefined, place: Positi
     .filter((official) => places.some((at) => isFeltAt(official, at)))
     .sort((a, b) => b.time.localeCompare(a.time));
 }
-
-export const isNews = ({ time }: OfficialEarthquake, nowMs: number): boolean => nowMs - Date.parse(time) < HEADLINE_MS;

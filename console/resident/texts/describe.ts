@@ -1,17 +1,43 @@
 import type { PublicAlert } from '../../../contracts/api/public.ts';
+import type { LocalEarthquake } from '../../../core/place-warning/briefing.ts';
 import { intensityWord, markPurpose } from '../../../core/residents/wording.ts';
+import { intensityToRomanNumeral, MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import type { OfficialEarthquake } from '../../../core/track-record/entry.ts';
+import type { PlaceSummary } from '../../../core/track-record/place-summary.ts';
 import { language, place, texts } from '../state/choices.ts';
-import { settledMagnitude, type LocalEarthquake } from '../state/earthquakes.ts';
 import { isFeltAt } from '../state/official.ts';
 
 export const describeLevel = (intensityClass: number): string => intensityWord(intensityClass, language.value);
 
+/** Classes I and II share their words, and get no numeral, which would change while the words stay. */
+export const withNumeral = (words: string, level: number): string =>
+  level < MIN_WARNING_INTENSITY ? words : `${words} (${intensityToRomanNumeral(level)})`;
+
+/** Such as "Light shaking (IV) estimated in Puebla." */
+export function describeShaking(level: number, basis: PlaceSummary['basis']): string {
+  const t = texts.value.quake;
+  return t[basis](withNumeral(t.shaking(describeLevel(level)), level), place.value?.name);
+}
+
+/** The shaking and the advice for an earthquake that is still under way, but does not fill the screen. */
+export function describeInProgress({ level, estimatedLevel, isLate }: LocalEarthquake): readonly [string, string] {
+  const { quake, warning } = texts.value;
+  const highest = level ?? estimatedLevel;
+  if (highest === undefined) return [quake.unknown(place.value?.name), quake.mayGrow];
+  if (isLate) return [describeShaking(highest, 'estimated'), quake.arrived];
+  return [`${warning.expected(describeLevel(highest), place.value?.name)}.`, quake.mayGrow];
+}
+
+/** The catalogue's magnitude goes only with the catalogue's place. */
+const nameOfficial = ({ magnitude, region }: OfficialEarthquake): string =>
+  [`M${magnitude.toFixed(1)}`, region].filter(Boolean).join(', ');
+
 /** Such as "M7.0 near Ometepec". A drill has neither magnitude nor place, which could be taken for real. */
-export function nameEarthquake(earthquake: LocalEarthquake, details: PublicAlert | undefined, nowMs: number): string {
-  const [{ purpose }, magnitude] = [earthquake, details?.official?.magnitude ?? settledMagnitude(earthquake, nowMs)];
+export function nameEarthquake(earthquake: LocalEarthquake, details: PublicAlert | undefined): string {
+  const { purpose, magnitude } = earthquake;
   const { quake, warning } = texts.value;
   if (purpose === 'drill') return quake.drill;
+  if (details?.official) return markPurpose(nameOfficial(details.official), purpose, language.value);
   const noun = earthquake.withdrawnMs === undefined ? quake.noun : quake.warningNoun;
   const size = magnitude === undefined ? noun : `M${magnitude.toFixed(1)}`;
   return markPurpose(details?.near ? `${size} ${warning.near(details.near.name)}` : size, purpose, language.value);
@@ -24,8 +50,8 @@ export function describeOfficialAt(official: OfficialEarthquake, wasWarned: bool
   return `${t.official(official.magnitude.toFixed(1), official.source)}${isMissed ? ` ${t.feltUnwarned}` : ''}`;
 }
 
-export const nameUnwarned = ({ magnitude, region, time }: OfficialEarthquake, nowMs: number): string =>
-  [`M${magnitude.toFixed(1)}`, region, describeTime(Date.parse(time), nowMs)].filter(Boolean).join(', ');
+export const nameUnwarned = (official: OfficialEarthquake, nowMs: number): string =>
+  `${nameOfficial(official)}, ${describeTime(Date.parse(official.time), nowMs)}`;
 
 /** The age within a day, and the date after that. */
 export function describeTime(atMs: number, nowMs: number): string {

@@ -1,6 +1,7 @@
 import { statusEn } from './status.ts';
 
 const capital = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
+const where = (place: string | undefined): string => (place ? `in ${place}` : 'here');
 
 export const en = {
   title: 'Earthquake warning',
@@ -106,6 +107,7 @@ export const en = {
       ['Expect aftershocks.', 'Check for injuries and gas leaks. Leave a damaged building.'],
       ['On the coast,', 'go to high ground after strong or long shaking. This page does not warn of tsunamis.'],
     ],
+    afterCover: 'When the shaking stops:',
     fromTown: 'Local instructions',
   },
   warning: {
@@ -118,14 +120,15 @@ export const en = {
     action: 'Drop, cover and hold on',
     now: 'Now',
     countdown: 'Time until the shaking',
-    expected: (level: string, place: string | undefined) =>
-      `${capital(level)} shaking expected ${place ? `in ${place}` : 'here'}`,
+    expected: (level: string, place: string | undefined) => `${capital(level)} shaking expected ${where(place)}`,
     possible: 'You may feel shaking',
     late: (place: string | undefined) => `The shaking ${place ? `reached ${place}` : 'got here'} before this warning`,
     stay: 'Stay covered',
     renewed: 'The cancelled warning applies again.',
-    another: (level: string | undefined, seconds: number | undefined) =>
-      `Another earthquake: ${level === undefined ? 'shaking possible' : `${level} shaking`}${seconds === undefined ? '' : ` in ${seconds}\u00a0s`}`,
+    another: 'Another earthquake:',
+    earlier: 'Earlier earthquake:',
+    briefly: (level: string | undefined, seconds: number | undefined) =>
+      `${level === undefined ? 'shaking possible' : `${level} shaking`}${seconds === undefined ? '' : ` in ${seconds}\u00a0s`}`,
     cutOff: 'No connection. This warning is not being updated.',
     practise: 'Practise now',
     noPlace: 'You have not chosen a place, so this page cannot tell if it will shake where you are.',
@@ -145,8 +148,13 @@ export const en = {
     drillOver: 'The drill is over.',
     ago: (span: string) => `${span} ago`,
     justNow: 'just now',
-    estimated: (level: string, numeral: string, place: string | undefined) =>
-      `${capital(level)} shaking (${numeral}) estimated ${place ? `in ${place}` : 'here'}.`,
+    shaking: (level: string) => `${level} shaking`,
+    estimated: (shaking: string, place: string | undefined) => `${capital(shaking)} estimated ${where(place)}.`,
+    measured: (shaking: string) => `${capital(shaking)} was measured nearby.`,
+    measuredAtLeast: (shaking: string) => `At least ${shaking} was measured nearby.`,
+    highest: 'This is the highest estimate so far.',
+    arrived: 'The waves have already arrived. Take cover if the shaking gets stronger.',
+    ownMagnitude: 'The magnitude is this network’s estimate.',
     mayGrow: 'The estimate can still grow. If you feel shaking, drop, cover and hold on.',
     warnedOf: (level: string, numeral: string) => `The warning was for ${level} shaking (${numeral}).`,
     before: (seconds: number) => `The first warning for this place came about ${seconds}\u00a0s before the shaking.`,
@@ -154,7 +162,7 @@ export const en = {
       `The first warning for this place came about ${seconds}\u00a0s after the shaking began.`,
     during: 'The first warning for this place came at about the time the shaking began.',
     missed: 'The shaking was over before this place could be warned.',
-    unknown: (place: string | undefined) => `The shaking ${place ? `in ${place}` : 'here'} is unknown.`,
+    unknown: (place: string | undefined) => `The shaking ${where(place)} is unknown.`,
     noPlace: 'Choose your place to see the shaking there.',
     cancelled: (reason: string | null) => (reason === null ? 'No reason was given.' : `Reason: ${reason}`),
     falseAlarm: 'It was a false alarm.',

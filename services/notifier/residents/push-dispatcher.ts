@@ -3,6 +3,7 @@ import type { WebPushSubscription } from '../../../contracts/operations/channels
 import type { ResidentPushPayload } from '../../../contracts/residents/push-payload.ts';
 import type { PushPreferences } from '../../../contracts/residents/push-subscriber.ts';
 import type { ResidentSettings } from '../../../contracts/residents/settings.ts';
+import { isEndWithheld, type LocalEarthquake } from '../../../core/place-warning/briefing.ts';
 import { isOngoing, TOLD_LEVEL, type PlaceWarning, type Told } from '../../../core/place-warning/decide.ts';
 import { earthquakeOfTransition } from '../../../core/place-warning/earthquake.ts';
 import { isForResidents, PAGE_EXERCISE_RULE } from '../../../core/residents/audience.ts';
@@ -112,6 +113,7 @@ export class PushDispatcher {
     const nowMs = this.#options.now();
     const jobs: Job[] = [];
     this.#instructions = fitInstructions(instructions);
+    const warningsFor = this.#createWarningLookup(mode, nowMs);
     for (const [id, earthquake] of this.#earthquakes) {
       const { transition, pushes, ledger, holds } = earthquake;
       // Warnings that were sent before the page was switched off still get their end.
@@ -124,7 +126,8 @@ export class PushDispatcher {
           const due = pushes.findDue(subscriber, ledger.toldOf(subscriber.id), nowMs);
           if (due === undefined || (hold?.refused?.level === due.told.level && hold.refused.end === due.told.end))
             continue;
-          if (mayWarn || !isOngoing(due)) jobs.push({ due, order: sendOrderOf(due, nowMs), earthquake, subscriber });
+          const isAllowed = isOngoing(due) ? mayWarn : !isEndWithheld(due, warningsFor(subscriber));
+          if (isAllowed) jobs.push({ due, order: sendOrderOf(due, nowMs), earthquake, subscriber });
         }
       }
     }
@@ -138,6 +141,21 @@ export class PushDispatcher {
       this.#lanes.set(service, lane);
       lane.replace(queue);
     }
+  }
+
+  /** Gives all of a subscriber's real warnings. Cached, because several ends can be waiting during a sequence. */
+  #createWarningLookup(mode: PushSettings['mode'], nowMs: number) {
+    const real = [...this.#earthquakes.values()].filter(
+      ({ transition }) => transition.status === 'Actual' && isForResidents(mode, transition),
+    );
+    const known = new Map<PushSubscriber, readonly LocalEarthquake[]>();
+    return (subscriber: PushSubscriber): readonly LocalEarthquake[] => {
+      const warnings =
+        known.get(subscriber) ??
+        real.map(({ pushes, ledger }) => pushes.warningFor(subscriber, ledger.toldOf(subscriber.id), nowMs));
+      known.set(subscriber, warnings);
+      return warnings;
+    };
   }
 
   async sendTest(subscriber: PushSubscriber): Promise<void> {

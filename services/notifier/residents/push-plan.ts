@@ -1,6 +1,8 @@
 /** Which residents need a push about an earthquake, and in which order. */
 import type { PushPreferences } from '../../../contracts/residents/push-subscriber.ts';
+import type { Position } from '../../../core/geo/position.ts';
 import { assess, atPoint, type Exposure } from '../../../core/place-warning/assess.ts';
+import type { LocalEarthquake } from '../../../core/place-warning/briefing.ts';
 import {
   decide,
   isOngoing,
@@ -13,8 +15,10 @@ import type { Earthquake } from '../../../core/place-warning/earthquake.ts';
 interface Decision extends Preferences {
   readonly nowMs: number;
   readonly told: Told;
-  readonly warning: PlaceWarning;
+  readonly warning: LocalEarthquake;
 }
+
+const cellOf = ({ lat, lon }: Position): number => Math.round(lat * 100) * 40_000 + Math.round(lon * 100);
 
 /** One version of an earthquake, as it concerns subscribers. */
 export class EarthquakePushes {
@@ -32,25 +36,30 @@ export class EarthquakePushes {
   }
 
   /** The push that is due, if any. It always follows this version. */
-  findDue(subscriber: PushPreferences, told: Told, nowMs: number): PlaceWarning | undefined {
-    const { position } = subscriber;
-    const cell = Math.round(position.lat * 100) * 40_000 + Math.round(position.lon * 100);
-    const exposure = this.#exposures.get(cell);
-    if (exposure !== undefined) {
-      const warning = this.#decide(exposure, subscriber, told, nowMs);
-      if (warning.announce === undefined) return undefined;
-      if (exposure.earthquake === this.earthquake) return warning;
-    }
-    this.#exposures.set(cell, assess(this.earthquake, atPoint(position)));
-    return this.findDue(subscriber, told, nowMs);
+  findDue(subscriber: PushPreferences, told: Told, nowMs: number): LocalEarthquake | undefined {
+    const cached = this.#exposures.get(cellOf(subscriber.position));
+    if (cached !== undefined && this.#decide(cached, subscriber, told, nowMs).announce === undefined) return undefined;
+    const warning = this.warningFor(subscriber, told, nowMs);
+    return warning.announce === undefined ? undefined : warning;
   }
 
-  #decide(exposure: Exposure, subscriber: PushPreferences, told: Told, nowMs: number): PlaceWarning {
+  /** By this version, whether or not a push is due. */
+  warningFor(subscriber: PushPreferences, told: Told, nowMs: number): LocalEarthquake {
+    const cell = cellOf(subscriber.position);
+    let exposure = this.#exposures.get(cell);
+    if (exposure?.earthquake !== this.earthquake) {
+      exposure = assess(this.earthquake, atPoint(subscriber.position));
+      this.#exposures.set(cell, exposure);
+    }
+    return this.#decide(exposure, subscriber, told, nowMs);
+  }
+
+  #decide(exposure: Exposure, subscriber: PushPreferences, told: Told, nowMs: number): LocalEarthquake {
     const { min_intensity: minIntensity, drills } = subscriber;
     const last = this.#decisions.get(exposure);
     const isSameMoment = last?.nowMs === nowMs && last.told.level === told.level && last.told.end === told.end;
     if (isSameMoment && last.minIntensity === minIntensity && last.drills === drills) return last.warning;
-    const warning = decide(exposure, told, { minIntensity, drills }, nowMs);
+    const warning = Object.assign(decide(exposure, told, { minIntensity, drills }, nowMs), { exposure });
     this.#decisions.set(exposure, { nowMs, told, minIntensity, drills, warning });
     return warning;
   }
@@ -67,14 +76,15 @@ const RANK_STEP_MS = 1e8;
 
 /**
  * The sort key of a push, lowest first. Real earthquakes go before rehearsals, first messages before later ones, and
- * closings last. Then come those who can still be reached before the shaking, then the rest, each by arrival. Without
+ * news and closings last. Then come those who can still be reached before the shaking, then the rest, each by arrival. Without
  * arrival times, the strongest shaking goes first.
  */
 export function sendOrderOf(warning: PlaceWarning, nowMs: number): number {
   const { purpose, announce, level = 0 } = warning;
   const arrivalMs = isOngoing(warning) ? warning.deadlineMs : undefined;
   const isReachable = arrivalMs === undefined || arrivalMs > nowMs;
-  const stage = announce === 'closing' ? 8 : announce === 'stronger' || announce === 'withdrawal' ? 2 : 0;
+  const loudStage = announce === 'stronger' || announce === 'withdrawal' ? 2 : 0;
+  const stage = announce === 'closing' || warning.isNews ? 8 : loudStage;
   const rank = (purpose === 'actual' ? 0 : 4) + stage + (isReachable ? 0 : 1);
   return rank * RANK_STEP_MS + (arrivalMs === undefined ? -level : arrivalMs - nowMs);
 }

@@ -1,14 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { AlarmPlan, type Situation } from '../../../../console/resident/live/alarm-plan.ts';
-import {
-  assessAt,
-  createTestExposure,
-  rankEarthquakes,
-  selectWarnings,
-} from '../../../../console/resident/state/earthquakes.ts';
+import { assessAt, createTestExposure } from '../../../../console/resident/state/earthquakes.ts';
 import type { Transition } from '../../../../contracts/alerts/alert-transition.ts';
 import type { Exposure } from '../../../../core/place-warning/assess.ts';
+import { selectWarnings } from '../../../../core/place-warning/briefing.ts';
 import { decide, DEFAULT_PREFERENCES, NOT_TOLD, silence, type Told } from '../../../../core/place-warning/decide.ts';
 import { earthquakeOfTransition } from '../../../../core/place-warning/earthquake.ts';
 import { at, DRILL, estimateOf, FALSE_ALARM, HOME, publish } from '../../../support/place-warning.ts';
@@ -36,7 +32,7 @@ function listen(
       for (const warning of decideAll()) told.set(warning.id, silence(warning));
       plan.silence();
     }
-    const warnings = selectWarnings(rankEarthquakes(decideAll()), at(second));
+    const warnings = selectWarnings(decideAll(), at(second));
     const { play, say, announced } = plan.step({
       ...QUIET,
       warnings,
@@ -69,6 +65,7 @@ test('strong shaking sounds the siren until its end, also outside alarm mode, an
   ]);
   assert.equal(listen(200, strong).at(-1), `${Math.ceil((strong[0]!.endsMs - at(0)) / 1000)} quiet`);
   assert.match(listen(8, strong, { language: 'es' })[1] ?? '', /en 7 segundos/);
+  assert.match(listen(13, versionsOf([[11, 6.6, 55]]).map(exposureOf))[1] ?? '', /in one second\./);
 });
 
 test('weak shaking gets one gentle signal, and a slight rise after the arrival none', () => {

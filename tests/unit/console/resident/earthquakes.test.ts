@@ -5,17 +5,12 @@ import { Listeners } from '../../../../clients/js/src/listeners.ts';
 import { followEarthquakes } from '../../../../console/resident/live/stream.ts';
 import { PageClock } from '../../../../console/resident/state/clock.ts';
 import { EarthquakeLog } from '../../../../console/resident/state/earthquake-log.ts';
-import {
-  assessAt,
-  rankEarthquakes,
-  selectNews,
-  selectWarnings,
-  settledMagnitude,
-} from '../../../../console/resident/state/earthquakes.ts';
+import { viewFrom } from '../../../../console/resident/state/earthquakes.ts';
 import type { Transition } from '../../../../contracts/alerts/alert-transition.ts';
 import type { PublicStatusPage } from '../../../../contracts/api/public.ts';
 import { toResidentAlert } from '../../../../control/notifications/subscribers/public-alert.ts';
-import { decide, DEFAULT_PREFERENCES, NOT_TOLD } from '../../../../core/place-warning/decide.ts';
+import { selectNews, selectWarnings } from '../../../../core/place-warning/briefing.ts';
+import { DEFAULT_PREFERENCES } from '../../../../core/place-warning/decide.ts';
 import { earthquakeOfTransition } from '../../../../core/place-warning/earthquake.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 import { at, DRILL, estimateOf, FALSE_ALARM, HOME, publish } from '../../../support/place-warning.ts';
@@ -27,17 +22,15 @@ const quake = (id: string, magnitude: number, km: number, originS = 0, changes =
   publish(undefined, originS + 5, estimateOf(magnitude, km, originS), { alert_id: id, ...changes });
 
 function viewOf(log: EarthquakeLog, seconds: number, place: typeof HOME | null = HOME) {
-  const ranked = rankEarthquakes(
-    log.earthquakes.value
-      .map((each) => assessAt(each, place ?? undefined))
-      .map((exposure) => ({ ...decide(exposure, NOT_TOLD, DEFAULT_PREFERENCES, at(seconds)), exposure })),
-  );
-  const screen = selectWarnings(ranked, at(seconds));
+  const all = log.earthquakes.value.map((each) => viewFrom(each, place ?? undefined, DEFAULT_PREFERENCES, at(seconds)));
+  const screen = selectWarnings(all, at(seconds));
+  const { headline, above, below } = selectNews<never>(all, [], at(seconds));
   return {
-    ranked,
+    all,
+    above: above?.id,
     screen,
     shown: screen.map(({ id, phase }) => `${id} ${phase}`),
-    news: selectNews(ranked, at(seconds)).map(({ id }) => id),
+    news: [headline, above, ...below].flatMap((each) => each?.id ?? []),
   };
 }
 const view = (seconds: number, ...transitions: Transition[]) =>
@@ -60,8 +53,16 @@ test('an aftershock is warned of and listed second, but never replaces the main 
   assert.deepEqual(view(1300, ...withAftershockAt(300)).news, ['main']);
 });
 
+test('a running countdown leads, except while stronger shaking arrives', () => {
+  const withSecondAt = (s: number) => [quake('main', 7, 20), quake('second', 5.5, 70, s)];
+  assert.deepEqual(view(26, ...withSecondAt(20)).shown, ['second coming', 'main shaking']);
+  assert.deepEqual(view(8, ...withSecondAt(2)).shown, ['main now', 'second coming']);
+});
+
 test('an earthquake in progress leads the page although it does not warn here, until its alert or shaking ends', () => {
-  const [main, far] = [quake('main', 7, 20), quake('far', 5, 9000, 3000)];
+  const [main, far] = [quake('main', 5, 40), quake('far', 5, 9000, 3000)];
+  const afterStrong = view(3010, quake('main', 7, 20), far);
+  assert.deepEqual([afterStrong.above, afterStrong.news[0]], ['far', 'main'], 'the advice stays');
   assert.deepEqual(view(3010, main, far).news, ['far', 'main']);
   assert.deepEqual(view(3100, main, publish(far, 3090, undefined, { kind: 'cleared' })).news, ['main', 'far']);
 });
@@ -74,8 +75,7 @@ test('two similar earthquakes keep their order, and a magnitude appears only onc
   const [first, second] = [quake('first', 6.9, 20), publish(undefined, 605, narrow(7), { alert_id: 'second' })];
   const wavering = publish(second, 700, narrow(6.8));
   assert.deepEqual([view(699, first, second).news[0], view(701, first, wavering).news[0]], ['second', 'second']);
-  const magnitudeAt = (seconds: number, last: Transition) =>
-    settledMagnitude(view(seconds, last).ranked[0]!, at(seconds));
+  const magnitudeAt = (seconds: number, last: Transition) => view(seconds, last).all[0]!.magnitude;
   assert.deepEqual(
     [
       magnitudeAt(701, wavering),

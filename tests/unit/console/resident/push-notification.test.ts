@@ -1,6 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { describeNotification, timeOfArrivalMs } from '../../../../console/resident/live/push-notification.ts';
+import {
+  describeNotification,
+  isSuperseded,
+  timeOfArrivalMs,
+} from '../../../../console/resident/live/push-notification.ts';
 import { handlePushEvents } from '../../../../console/resident/live/worker-push.ts';
 import type { ResidentPushPayload } from '../../../../contracts/residents/push-payload.ts';
 
@@ -58,6 +62,18 @@ test('only the latest notification of an alert stays, in whichever order its pus
   assert.deepEqual([tags(), sounded], [['b@1', 'a@20'], ['a@20']]);
   await Promise.all([push(40), push(30)]);
   assert.deepEqual(tags(), ['b@1', 'a@40']);
+});
+
+test('a real earthquake takes an earlier drill off the screen, but no drill takes a real one off', () => {
+  const drillAt = (sentMs: number) => {
+    const warning = { ...PAYLOAD.warning, purpose: 'drill' } as const;
+    return describeNotification({ ...PAYLOAD, tag: 'd', url: '/d', sentMs, warning }, sentMs, undefined).options;
+  };
+  const real = describeNotification({ ...PAYLOAD, sentMs: 20 }, 20, undefined).options;
+  assert.deepEqual(
+    [isSuperseded(drillAt(10), [real]), isSuperseded(drillAt(30), [real]), isSuperseded(real, [drillAt(30)])],
+    [true, false, false],
+  );
 });
 
 test('a warning does not wait for the list of notifications', async (t) => {

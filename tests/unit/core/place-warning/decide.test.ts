@@ -4,7 +4,13 @@ import type { Transition } from '../../../../contracts/alerts/alert-transition.t
 import { toPublicEarthquakeView } from '../../../../core/alerts/public-view.ts';
 import { pointAtBearing } from '../../../../core/geo/position.ts';
 import { assess, atPoint } from '../../../../core/place-warning/assess.ts';
-import { decide, DEFAULT_PREFERENCES, NOT_TOLD, type Preferences } from '../../../../core/place-warning/decide.ts';
+import {
+  decide,
+  DEFAULT_PREFERENCES,
+  NOT_TOLD,
+  type PlaceWarning,
+  type Preferences,
+} from '../../../../core/place-warning/decide.ts';
 import { earthquakeOfTransition } from '../../../../core/place-warning/earthquake.ts';
 import { toLocalWarning, wordWarning } from '../../../../core/residents/wording.ts';
 import { at, DRILL, estimateOf, HOME, publish } from '../../../support/place-warning.ts';
@@ -72,6 +78,20 @@ test('a place is timed from its own warning, and one that is reached after its s
     [warningAt(150, crept).phase, warningAt(150, crept).announce, exposureOf(crept).isMissed],
     ['over', undefined, true],
   );
+});
+
+test('a late warning is quiet news until it rises to V, except for a route that asks for it', () => {
+  const wordsOf = (warning: PlaceWarning) => [
+    warning.loudness,
+    wordWarning(toLocalWarning(warning), 'en', at(21)).title,
+  ];
+  const late = sequence([20, 4.5, 20]);
+  const news = warningAt(20, late);
+  assert.deepEqual(wordsOf(news), ['silent', 'Earthquake detected']);
+  const risen = warningAt(21, publish(late, 21, estimateOf(6, 20)), news.told);
+  assert.deepEqual(wordsOf(risen), ['act', 'Update: stronger shaking. Take cover']);
+  const routed = decide(exposureOf(late), NOT_TOLD, 'routed', at(20));
+  assert.deepEqual(wordsOf(routed), ['aware', 'Earthquake! Drop, cover and hold on']);
 });
 
 test('a place that is reached after the history has filled gets a steady countdown, and no claim about its warning time', () => {

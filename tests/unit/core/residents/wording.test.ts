@@ -18,7 +18,10 @@ test('a warning counts down, says "now", and stops ordering people to take cover
     [
       ['¡Sismo! Agáchate, cúbrete y sujétate', 'Sacudida fuerte en Ciudad de México en 12 s.'],
       ['¡Sismo! Agáchate, cúbrete y sujétate', 'Sacudida fuerte en Ciudad de México ahora.'],
-      ['Ocurrió un sismo (M7.2)', 'Se estima una sacudida fuerte en Ciudad de México. Puede haber réplicas.'],
+      [
+        'Ocurrió un sismo (magnitud estimada 7.2)',
+        'Se estima una sacudida fuerte en Ciudad de México. Puede haber réplicas.',
+      ],
     ],
   );
 });
