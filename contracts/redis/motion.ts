@@ -74,6 +74,7 @@ export const motionMonitorStateSchema = z.object({
       isArmed: z.boolean(),
       riseUs: n.optional(),
       tiltedUs: n.optional(),
+      shakenUs: n.optional(),
       resumedUs: n.optional(),
       current: z.object({ ...peakFields, energy: n, logEnergy: n, shift: n, frames: n }),
       seconds: z.array(z.object({ ...peakFields, energy: n, continuity: n })),

@@ -47,6 +47,8 @@ export interface MotionTrackerState {
   seconds: OneSecondMotion[];
   noise?: (PeakGroundMotion & { energy: number }) | undefined;
   tiltedUs?: number | undefined;
+  /** End of the latest second of sustained strong motion. */
+  shakenUs?: number | undefined;
   /** Start of the data, or end of its latest gap. */
   resumedUs?: number | undefined;
   burst?: Burst | undefined;
@@ -75,6 +77,8 @@ const PICK_RATIO = 7;
 const RISE_RATIO = 2;
 /** No new pick for this long, until the background includes the previous arrival. */
 const PICK_HOLD_OFF_US = 3e6;
+/** The rule's long window forgets a factor of e in each of its lengths, so strong motion saturates it for this many. */
+const SATURATED_WINDOWS = 12;
 /** Ratios of energy to the noise that begin and end a burst without an onset. */
 const BURST_RATIO = 3;
 const QUIET_RATIO = 1.5;
@@ -191,10 +195,18 @@ function pick(state: MotionTrackerState, timeUs: number, { noiseFloor, warmUpS, 
   state.isArmed ||= state.riseUs === undefined;
   if (ratio < PICK_RATIO || state.riseUs === undefined || !state.isArmed) return;
   if (burst?.isSharp === true && state.riseUs - burst.onsetUs < PICK_HOLD_OFF_US) return;
-  // The rule misses any rise that began during its warm-up. Its timing differs slightly, so the two overlap by a second.
-  const isRuleBlind = burst?.isSharp === true || state.riseUs - state.disturbedUs < (warmUpS + 1) * SECOND_US;
+  const isRuleBlind = mayRuleMiss(state, state.riseUs, warmUpS);
   const arrival = beginArrival(state, state.riseUs, true);
   arrival.isPick = canPick && isRuleBlind && !isTilted(state) && arrival.resumedUs === undefined;
+}
+
+/** Whether the trigger rule may not fire on an onset, so that the picker has to vote in its place. */
+function mayRuleMiss(state: MotionTrackerState, onsetUs: number, warmUpS: number): boolean {
+  const { burst, disturbedUs, shakenUs = -Infinity } = state;
+  // The rule misses any rise that began during its warm-up. Its timing differs slightly, so the two overlap by a second.
+  const isWarmingUp = onsetUs - disturbedUs < (warmUpS + 1) * SECOND_US;
+  const isSaturated = onsetUs - shakenUs < SATURATED_WINDOWS * warmUpS * SECOND_US;
+  return burst?.isSharp === true || isWarmingUp || isSaturated;
 }
 
 function beginArrival(state: MotionTrackerState, onsetUs: number, isSharp: boolean): Burst {
@@ -248,6 +260,7 @@ function closeSecond(state: MotionTrackerState, { noiseFloor }: PhasePickerSetti
   const overNoise = (choose: typeof Math.min): number =>
     choose(energy, previous.energy) / Math.max(noise.energy, noiseFloor ** 2);
   const intensity = isTilted(state) ? undefined : sustainedIntensity(state.seconds, noise);
+  if (intensity !== undefined) state.shakenUs = state.untilUs;
   // The seconds just after a burst still contain its tail.
   const hasEmerged = overNoise(Math.min) >= BURST_RATIO && state.untilUs - state.disturbedUs > EARLY_US;
   if (state.burst === undefined && intensity === undefined && !hasEmerged) return;
