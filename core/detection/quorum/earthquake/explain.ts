@@ -20,6 +20,8 @@ export const GROWTH_GAIN = 3;
 const LONG_RUPTURE_MAGNITUDE = 6;
 /** Onsets per second while the waves of an earthquake pass, apart from those of the P and the S wave. */
 export const SCATTERED_RATE = 0.05;
+/** Such onsets end this long after the S wave. The shaking may go on, but no longer rises abruptly. */
+const SCATTERED_AFTER_S_WAVE_S = 10;
 /** Below this probability, motion is taken to have another cause. */
 const IMPLAUSIBLE = 0.05;
 /** An earthquake explains a trigger if it causes such triggers at least this often, per second. */
@@ -113,7 +115,8 @@ export function triggerRate(
   const plausibility = plausibilityOf(event, acceleration, mayStillGrow(rule, event, untilUs) ? GROWTH_GAIN : 1);
   return posteriorMean(rule, event, at, (field, untilS) => {
     const timeS = untilS - (untilUs - trigger.onsetUs) / 1e6;
-    const scattered = timeS > field.fastS && timeS < field.endS ? SCATTERED_RATE : 0;
+    const scatteredUntilS = Math.min(field.endS, field.slowS + SCATTERED_AFTER_S_WAVE_S);
+    const scattered = timeS > field.fastS && timeS < scatteredUntilS ? SCATTERED_RATE : 0;
     return plausibility(field, untilS) * (onsetDensity(field, { timeS, kind }, 0.5, onsetErrorS) + scattered);
   });
 }
