@@ -77,7 +77,9 @@ const eventFields = z.object({
       centre: positionSchema,
       timeUs: z.number(),
       gain: z.number(),
-      mainshock: z.object({ position: positionSchema, timeUs: z.number() }).optional(),
+      mainshock: z
+        .object({ position: positionSchema, timeUs: z.number(), isInCoda: z.literal(true).optional() })
+        .optional(),
       points: z.array(z.array(z.number())),
       sources: z.array(sourceSchema).min(1),
     })

@@ -101,13 +101,18 @@ function sourceAt(point: Point, model: SourceModel, depthsM: readonly number[]) 
     aheadM: lengthM - behindM,
     behindM,
   };
-  const { mainshock } = model;
+  const gain = isAftershock(source, awayM, model) ? AFTERSHOCKS.gain : 1;
+  return { source, logPrior: Math.log(gain * rate * areaM2 * 2 * spanS) };
+}
+
+/** @param fromStationM the source's distance from the station at the centre */
+function isAftershock(source: Source, fromStationM: number, { mainshock, fast_m_s: fastMS }: SourceModel): boolean {
   // A source that began before the mainshock's waves had crossed the area would only be that earthquake again.
-  const isAftershock =
-    mainshock &&
-    source.timeS > mainshock.timeS + AFTERSHOCKS.withinM / model.fast_m_s &&
-    lengthOf(source.x - mainshock.x, source.y - mainshock.y) + depthM <= AFTERSHOCKS.withinM;
-  return { source, logPrior: Math.log((isAftershock ? AFTERSHOCKS.gain : 1) * rate * areaM2 * 2 * spanS) };
+  if (mainshock === undefined || source.timeS <= mainshock.timeS + AFTERSHOCKS.withinM / fastMS) return false;
+  const radiusM = AFTERSHOCKS.withinM - source.depthM;
+  // Passing waves also trigger earthquakes far from their own source.
+  if (mainshock.isInCoda && fromStationM <= radiusM) return true;
+  return lengthOf(source.x - mainshock.x, source.y - mainshock.y) <= radiusM;
 }
 
 function depthAt(quantile: number, depthsM: readonly number[], { isEarth }: SourceModel): number {

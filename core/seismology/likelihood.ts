@@ -5,7 +5,7 @@
  * source a bounded factor, however wrong it is.
  */
 import type { PeakGroundMotion } from './motion.ts';
-import { lengthOf, type Medium, type PlanePoint, type Source } from './source.ts';
+import { lengthOf, type Medium, type PlanePoint, type Mainshock, type Source } from './source.ts';
 import { Wavefield } from './wavefield.ts';
 
 export interface Onset {
@@ -38,7 +38,7 @@ export interface SourceModel extends Medium {
   /** Without amplitudes, the magnitude only stands for the distance at which stations still trigger. */
   readonly hasAmplitudes: boolean;
   /** An earthquake of the last minutes, whose aftershock this may be. */
-  readonly mainshock?: Pick<Source, 'x' | 'y' | 'timeS'> | undefined;
+  readonly mainshock?: (Pick<Source, 'x' | 'y' | 'timeS'> & Pick<Mainshock, 'isInCoda'>) | undefined;
 }
 
 /** The P wave breaks more clearly than the S wave, so its pick has this share of the error. */

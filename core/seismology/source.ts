@@ -43,10 +43,17 @@ export interface Posterior {
   readonly sources: readonly Source[];
   /** The samples in the sampler's unit-cube coordinates, to warm-start the next estimate. */
   readonly points: readonly (readonly number[])[];
-  /** An earlier earthquake that was still active when this one began. */
-  readonly mainshock?: { readonly position: Position; readonly timeUs: number } | undefined;
+  readonly mainshock?: Mainshock | undefined;
   /** This earthquake's accelerations, as a multiple of the usual ones. */
   readonly gain: number;
+}
+
+/** An earlier earthquake whose alert or coda had not ended when the next one began. */
+export interface Mainshock {
+  readonly position: Position;
+  readonly timeUs: number;
+  /** The pick that completed the next one's quorum was in a coda. */
+  readonly isInCoda?: true | undefined;
 }
 
 /** iasp91 (Kennett and Engdahl 1991): the mantle begins at 35 km, and is faster than the lower crust by 8.04 to 6.5. */

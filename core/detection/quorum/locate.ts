@@ -106,7 +106,11 @@ export function locate(
   const motions = records.flatMap(({ motion }) => motion ?? []);
   const model = {
     ...sourceModelOf(rule, motions.length > 0),
-    mainshock: mainshock && { ...plane.toPoint(mainshock.position), timeS: secondsOf(mainshock.timeUs) },
+    mainshock: mainshock && {
+      ...plane.toPoint(mainshock.position),
+      timeS: secondsOf(mainshock.timeUs),
+      isInCoda: mainshock.isInCoda,
+    },
   };
   const observe = (
     { position, onsets, motion }: StationRecord,

@@ -9,6 +9,7 @@ import { arrivalToleranceS } from '../quorum-event.ts';
 import type { QuorumState } from '../quorum-state.ts';
 import { triggeredFraction } from '../triggered-fraction.ts';
 import { independentVoters, SAME_ARRIVAL_US, type StationNetwork, type Trigger } from '../trigger.ts';
+import { findMainshock } from './find-mainshock.ts';
 
 /** Well above the sampling error of the odds. */
 const SURE_LOG_ODDS = 2;
@@ -32,9 +33,7 @@ export function nucleate(
   );
   if (records.every(({ motion }) => motion === undefined))
     return groupsByArrivals(rule, picks, newest, records, network);
-  const [mainshock] = state.events
-    .flatMap(({ origin }) => (origin ? { position: origin.position, timeUs: origin.timeUs } : []))
-    .sort((a, b) => distanceM(a.position, newest.position) - distanceM(b.position, newest.position));
+  const mainshock = findMainshock(rule, state, newest, network);
   const first = locate(rule, newest, records, network, { mainshock, effort });
   // A storm causes hundreds of searches, and the first to pass narrowly tends to be a lucky sample.
   const isNarrow = first.logOdds >= 0 && first.logOdds < SURE_LOG_ODDS;
