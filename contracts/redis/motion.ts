@@ -29,6 +29,7 @@ const arrivalFields = {
 export const stationMotionSchema = z.object({
   ...arrivalFields,
   untilUs: z.int(),
+  renewedUs: z.int().optional(),
   isFixed: z.boolean(),
   isLowerBound: z.literal(true).optional(),
 }) satisfies z.ZodType<StationMotion>;
@@ -79,6 +80,9 @@ export const motionMonitorStateSchema = z.object({
       current: z.object({ ...peakFields, energy: n, logEnergy: n, shift: n, frames: n }),
       seconds: z.array(z.object({ ...peakFields, energy: n, continuity: n })),
       noise: z.object({ ...peakFields, energy: n }).optional(),
+      envelope: z
+        .object({ untilUs: n, latest: n, level: n, peak: n, trough: n, troughUs: n, renewedUs: n.optional() })
+        .optional(),
       burst: z.object({ ...arrivalFields, firstVelocity: n, reportedUs: n, isOver: z.boolean() }).optional(),
     })
     .optional(),

@@ -3,6 +3,7 @@ import { capStatusSchema, severitySchema } from '../../core/alerts/alert.ts';
 import type { QuorumState } from '../../core/detection/quorum/quorum-state.ts';
 import { shakingSchema } from '../../core/seismology/shaking-schema.ts';
 import { peakGroundMotionSchema } from './motion.ts';
+import { fromStoredEvent, toStoredEvent } from './stored-renewal.ts';
 
 /**
  * Fields of the association checkpoint hash: `position` is the last processed trigger, and `state:<rule>` a quorum
@@ -96,6 +97,7 @@ const eventFields = z.object({
   }),
   required: z.int().optional(),
   strongMotionStatus: capStatusSchema.optional(),
+  isRenewal: z.literal(true).optional(),
   measurements: z.array(measurementSchema).optional(),
   shaking: shakingSchema.optional(),
   severityIntensity: z.number().optional(),
@@ -115,7 +117,7 @@ const eventSchema = eventFields.transform(({ pendingMembers = [], told: lastPubl
 
 const stateSchema = z.object({
   open: z.array(triggerSchema),
-  events: z.array(eventSchema),
+  events: z.array(eventSchema.transform(fromStoredEvent)),
   falseTriggers: z.record(z.string(), z.array(z.int())),
   unresponsive: z.array(z.string()).optional(),
   aftershockAreas: z.array(z.object({ position: positionSchema, untilUs: z.int() })).optional(),
@@ -148,7 +150,9 @@ export function parseQuorumCheckpoint(hash: Readonly<Record<string, string>>): Q
 export function serialiseQuorumStates(states: ReadonlyMap<string, QuorumState>): Record<string, string> {
   return Object.fromEntries(
     [...states].map(([rule, state]) => {
-      const events = state.events.map(({ lastPublished, ...event }) => ({ ...event, told: lastPublished }));
+      const events = state.events
+        .map(toStoredEvent)
+        .map(({ lastPublished, ...event }) => ({ ...event, told: lastPublished }));
       return [`${STATE_PREFIX}${rule}`, JSON.stringify({ ...state, events })];
     }),
   );

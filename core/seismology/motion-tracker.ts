@@ -6,6 +6,7 @@
  * the coda of another, where a trigger rule's long window is saturated.
  */
 import { MOTION_FRAME_US, type MotionFrame } from './axis-filter.ts';
+import { followEnvelope, type Envelope } from './envelope.ts';
 import { followsMissedOnset, isOnsetMissed } from './missed-onset.ts';
 import {
   maxPeakMotion,
@@ -51,6 +52,7 @@ export interface MotionTrackerState {
   shakenUs?: number | undefined;
   /** Start of the data, or end of its latest gap. */
   resumedUs?: number | undefined;
+  envelope?: Envelope | undefined;
   burst?: Burst | undefined;
 }
 
@@ -165,6 +167,7 @@ export function pollMotionReport(state: MotionTrackerState, isForced: boolean): 
   const intervalUs = untilUs - onsetUs < EARLY_US ? EARLY_REPORT_US : REPORT_US;
   if (!isForced && !isPick && !isOver && untilUs - burst.reportedUs < intervalUs) return undefined;
   if (isOver && isSharp) state.disturbedUs = untilUs;
+  state.envelope = followEnvelope(state.envelope, recent.acceleration, untilUs);
   state.burst = isOver
     ? undefined
     : { ...burst, isPick: false, recent: zeroPeakMotion(), intensity: 0, reportedUs: untilUs };
@@ -181,6 +184,7 @@ export function pollMotionReport(state: MotionTrackerState, isForced: boolean): 
     strong,
     fault,
     resumedUs: burst.resumedUs,
+    renewedUs: state.envelope.renewedUs,
   };
 }
 

@@ -59,6 +59,8 @@ export interface MotionReport extends Readonly<MotionSinceOnset> {
    * onsets are then not those of the earthquake.
    */
   readonly resumedUs?: number | undefined;
+  /** When the shaking last began to rise again, after it had died down. */
+  readonly renewedUs?: number | undefined;
   /** The sensor clipped or lacked an axis during this burst, so its peaks and intensity may be too low. */
   readonly isLowerBound?: true | undefined;
 }

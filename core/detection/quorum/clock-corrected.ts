@@ -13,13 +13,14 @@ export function withClockCorrection(message: TriggerMessage, correctionUs = 0): 
 }
 
 function shiftMotion<Report extends MotionReport>(report: Report, byUs: number): Report {
-  const { onsetUs, untilUs, whole, strong, resumedUs } = report;
+  const { onsetUs, untilUs, whole, strong, resumedUs, renewedUs } = report;
   return {
     ...report,
     onsetUs: onsetUs + byUs,
     untilUs: untilUs + byUs,
     whole: { ...whole, onsetUs: whole.onsetUs + byUs },
     ...(resumedUs !== undefined && { resumedUs: resumedUs + byUs }),
+    ...(renewedUs !== undefined && { renewedUs: renewedUs + byUs }),
     ...(strong !== undefined && { strong: { ...strong, sinceUs: strong.sinceUs + byUs } }),
   };
 }

@@ -22,6 +22,7 @@ import { nucleate } from './nucleate.ts';
 import { explainOtherwise, isHighFrequency } from './other-causes.ts';
 import { asCodaOf } from './picks.ts';
 import { reviseEarthquake, startEarthquake } from './publish-earthquake.ts';
+import { startsRenewal } from './renewal.ts';
 import { samplerEffort } from './sampler-effort.ts';
 import { detectStrongMotionEvent } from './strong-motion-quorum.ts';
 
@@ -82,7 +83,8 @@ export function declareFromStrongMotion(
 ): AssociationResult | undefined {
   const pair = detectStrongMotionEvent(rule, before.events, station, network);
   if (pair === undefined) return undefined;
-  const found = { ...pair, locatedFrom: 0, raisedUs: nowUs, shookUs: station.untilUs };
+  const isRenewal = startsRenewal(rule, before, station) || undefined;
+  const found = { ...pair, isRenewal, locatedFrom: 0, raisedUs: nowUs, shookUs: station.untilUs };
   return announce(rule, before, startEarthquake(rule, found, before.events, network), 1, network);
 }
 

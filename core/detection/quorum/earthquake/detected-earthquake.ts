@@ -30,6 +30,8 @@ export interface DetectedEarthquake extends QuorumEvent {
   readonly posterior?: Posterior | undefined;
   /** Set if strong motion raised the event: the status on which two of those sites agree. */
   readonly strongMotionStatus?: CapStatus | undefined;
+  /** Raised because strong shaking returned. It has neither origin nor magnitude until picks find its source. */
+  readonly isRenewal?: true | undefined;
   readonly measurements?: readonly StationMeasurement[] | undefined;
   /** The last published shaking estimate. */
   readonly shaking?: ShakingEstimate | undefined;

@@ -46,7 +46,8 @@ export function estimateSource(
   const isTimely = ({ onsets: [first], position }: StationRecord): boolean =>
     (first?.timeUs ?? Infinity) - event.raisedUs <=
     coincidenceWindowS(rule, distanceM(position, anchor.position)) * 1e6;
-  const isLocated = event.origin !== undefined || records.filter(isTimely).length >= ONSETS_TO_LOCATE;
+  const isLocated =
+    event.origin !== undefined || (!event.isRenewal && records.filter(isTimely).length >= ONSETS_TO_LOCATE);
   const located = {
     ...event,
     origin: isLocated ? found.origin : undefined,

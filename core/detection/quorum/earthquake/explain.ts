@@ -90,6 +90,17 @@ export function isPassing(
   return posteriorMean(rule, event, { position, timeUs }, isWithin, probability) > probability;
 }
 
+/** Whether the S wave has more probably than not reached `position` by then. */
+export function isAfterSlowWave(
+  rule: QuorumRule,
+  event: DetectedEarthquake,
+  position: Position,
+  timeUs: number,
+): boolean {
+  const isAfter = ({ slowS }: Wavefield, timeS: number): number => Number(timeS > slowS);
+  return posteriorMean(rule, event, { position, timeUs }, isAfter, 0.5) > 0.5;
+}
+
 /** A large earthquake begins like a small one. Its size is open until its waves have passed the first station. */
 function mayStillGrow(rule: QuorumRule, event: DetectedEarthquake, timeUs: number): boolean {
   const [first] = event.members;
@@ -103,6 +114,8 @@ export function triggerRate(
   trigger: Trigger,
   { moving }: StationNetwork,
 ): number {
+  // A renewal leaves all picks to the search for its source.
+  if (event.isRenewal) return 0;
   const report = moving?.get(trigger.device);
   // Only the station's latest arrival is still being measured.
   const isLatest = report !== undefined && report.onsetUs - trigger.onsetUs < 1e6;

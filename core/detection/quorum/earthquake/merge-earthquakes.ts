@@ -44,6 +44,7 @@ export function mergeEarthquakes(known: DetectedEarthquake, found: DetectedEarth
     measurements: measurements.length === 0 ? undefined : measurements,
     strongMotionStatus: known.strongMotionStatus ?? found.strongMotionStatus,
     origin: found.origin ?? known.origin,
+    isRenewal: found.origin === undefined ? known.isRenewal : undefined,
     shookUs: Math.max(known.shookUs, found.shookUs),
     locatedFrom: 0,
     staleness: 1,

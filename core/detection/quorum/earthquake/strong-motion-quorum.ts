@@ -16,6 +16,7 @@ import {
 import { isRuleScheduledAndUnmuted } from '../../rules/active-hours.ts';
 import type { QuorumRule } from '../../rules/rule.ts';
 import {
+  SAME_ARRIVAL_US,
   sortedByOnset,
   IndependentVoteCounter,
   independentVoters,
@@ -26,6 +27,7 @@ import {
 import type { DetectedEarthquake } from './detected-earthquake.ts';
 import { eventsForStatus, hasArrived, isPlausible } from './explain.ts';
 import { withoutMotionOf } from './measurement.ts';
+import { hasShakingReturned } from './renewal.ts';
 
 /** Strong motion at two sites farther apart than this is treated as a coincidence. */
 export const MAX_PAIR_M = 200_000;
@@ -49,17 +51,8 @@ export function detectStrongMotionEvent(
   newest: ShakingStation,
   network: StationNetwork,
 ): Pick<DetectedEarthquake, 'subject' | 'members' | 'strongMotionStatus'> | undefined {
-  const isExplained = ({ trigger: { position, status }, untilUs, recent, strong }: ShakingStation): boolean =>
-    eventsForStatus(rule, events, status).some((event) => {
-      // An alert covers the spell of strong motion that raised it, however badly it is located.
-      const isSameSpell = event.origin === undefined || (strong?.sinceUs ?? 0) <= event.raisedUs + FRESH_US;
-      const isNear = event.members.some((member) => distanceM(member.position, position) <= MAX_PAIR_M);
-      if (event.strongMotionStatus !== undefined && isSameSpell && isNear) return true;
-      // A coda can stay strong for long, but not stronger than the earthquake could have been.
-      return (
-        hasArrived(rule, event, position, untilUs) && isPlausible(rule, event, position, untilUs, recent.acceleration)
-      );
-    });
+  const isExplained = (station: ShakingStation): boolean =>
+    eventsForStatus(rule, events, station.trigger.status).some((event) => explainsStrongMotion(rule, event, station));
   const isCandidate = (station: ShakingStation): boolean =>
     station.isFixed &&
     network.isExcluded?.(station.trigger.device) !== true &&
@@ -84,6 +77,19 @@ export function detectStrongMotionEvent(
     };
   }
   return undefined;
+}
+
+function explainsStrongMotion(rule: QuorumRule, event: DetectedEarthquake, station: ShakingStation): boolean {
+  const { trigger, untilUs, recent, strong } = station;
+  const { position } = trigger;
+  const freshUntilUs = event.raisedUs + FRESH_US;
+  if (hasShakingReturned(rule, event, station, freshUntilUs)) return false;
+  // An alert covers the spell of strong motion that raised it, however badly it is located.
+  const isSameSpell = event.origin === undefined || (strong?.sinceUs ?? 0) <= freshUntilUs;
+  const isNear = event.members.some((member) => distanceM(member.position, position) <= MAX_PAIR_M);
+  if (event.strongMotionStatus !== undefined && isSameSpell && isNear) return true;
+  // A coda can stay strong for long, but not stronger than the earthquake could have been.
+  return hasArrived(rule, event, position, untilUs) && isPlausible(rule, event, position, untilUs, recent.acceleration);
 }
 
 /** Whether two sites measured strong motion. Such an event is never cancelled for missing onsets. */
@@ -158,9 +164,12 @@ function neighboursOf(
 
 /** Converts a station's strong motion into a vote. */
 function voteOf(station: ShakingStation): Trigger {
-  const { trigger, whole, strong } = station;
-  const beganUs = (strong?.sinceUs ?? trigger.onsetUs) - MIN_STRONG_MOTION_DURATION_S * 1e6;
-  const arrival = [whole, station].find(({ onsetUs }) => beganUs - onsetUs <= MAX_LEAD_US);
+  const { trigger, whole, strong, renewedUs = -Infinity } = station;
+  const strongFromUs = (strong?.sinceUs ?? trigger.onsetUs) - MIN_STRONG_MOTION_DURATION_S * 1e6;
+  const beganUs = Math.max(strongFromUs, renewedUs);
+  // An onset from before the shaking died down belongs to the earlier shock.
+  const earliestUs = Math.max(beganUs - MAX_LEAD_US, renewedUs - SAME_ARRIVAL_US);
+  const arrival = [whole, station].find(({ onsetUs }) => onsetUs >= earliestUs);
   const { isInCoda, ...vote } = { ...trigger, onsetUs: arrival?.onsetUs ?? beganUs };
   if (arrival?.isSharp !== true) return { ...vote, isEmergent: true };
   return arrival !== station ? vote : { ...vote, isInCoda };
