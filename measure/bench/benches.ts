@@ -32,6 +32,7 @@ import { requestsBench } from './requests/requests-bench.ts';
 import { rulesBench } from './rules/rules-bench.ts';
 import { rv32Bench } from './rv32/rv32-bench.ts';
 import { scrapeBench } from './scrape/scrape-bench.ts';
+import { sequencesBench } from './sequences/sequences-bench.ts';
 import { seriesBench } from './series/series-bench.ts';
 import { sizingBench } from './sizing/sizing-bench.ts';
 import { unitCostBench } from './unit-cost/unit-cost-bench.ts';
@@ -49,6 +50,7 @@ export const BENCHES: readonly Bench[] = [
   seedsBench,
   detectionLiveBench,
   rupturesBench,
+  sequencesBench,
   townEarthquakesBench,
   falseAlertsBench,
   associationBench,

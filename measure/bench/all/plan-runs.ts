@@ -37,6 +37,8 @@ export function planRuns(benches: readonly string[], options: BenchOptions): Pla
       ...[bench, '--json', ...(durable ? [] : ['--no-durable'])],
       ...(release !== undefined && TAKE_RELEASE.includes(bench) ? ['--release', release] : []),
     ];
+    // Its limits are for the recordings of several networks together.
+    if (bench === 'sequences' && data !== undefined) return [{ bench, args: [...args, '--data', data] }];
     const folders = chooseDatasets(bench, datasets);
     if (folders.length > 0) {
       return folders.map((folder) => ({ bench, dataset: basename(folder), args: [...args, '--data', folder] }));

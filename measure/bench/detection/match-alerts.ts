@@ -60,7 +60,7 @@ export function matchAlertsToQuakes(
   return { matched, phantoms: [...unmatched] };
 }
 
-function alertHistories(transitions: readonly ReplayTransition[]): readonly AlertHistory[] {
+export function alertHistories(transitions: readonly ReplayTransition[]): readonly AlertHistory[] {
   const ofQuorums = transitions.filter((decided) => decided.of === 'quorum');
   const byAlert = groupBy(ofQuorums, ({ rule, transition }) => `${rule.id}|${transition.subject}`);
   return [...byAlert.values()].map((all) =>

@@ -42,7 +42,7 @@ export const trueArrivalS = (quake: CataloguedQuake, place: Position): number =>
   travelTimeS(distanceM(quake, place), quake.depthM, S_WAVE_M_S);
 
 /** The versions as the alert log publishes them. */
-function toEarthquakes(history: AlertHistory): Earthquake[] {
+export function toEarthquakes(history: AlertHistory): Earthquake[] {
   let evidence: Evidence | undefined;
   return history.map((version) => {
     const { kind, status, position, atUs, publishedUs } = version;
