@@ -104,7 +104,8 @@ export function assess(earthquake: Earthquake, place: WarnedArea | undefined): E
   const [start, latest = start] = [origins[first], origin];
   if (speedMS === undefined || start === undefined || latest === undefined) return unlocated;
 
-  const firstArrivalMs = (from: typeof latest): number => waveArrivalMs(from, area.exactM?.(from) ?? nearestM(from), speedMS);
+  const firstArrivalMs = (from: typeof latest): number =>
+    waveArrivalMs(from, area.exactM?.(from) ?? nearestM(from), speedMS);
   const lastArrivalMs = (from: RecordedOrigin): number => {
     const [nearM, farM] = [nearestM(from), area.farthestM(from)];
     return waveArrivalMs(from, farM > nearM ? Math.max(nearM, Math.min(farM, reachM(history, from))) : nearM, speedMS);

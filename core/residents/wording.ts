@@ -45,7 +45,14 @@ export function toLocalWarning(warning: PlaceWarning, place?: string): LocalWarn
   if (message.isCancelled) return { ...message, endsMs };
   if (isOngoing(warning)) {
     const arrivalMs = deadlineMs && Math.floor(deadlineMs);
-    return { ...message, intensity: level, arrivalMs, isLate: warning.isLate || undefined, isNews: warning.isNews || undefined, endsMs };
+    return {
+      ...message,
+      intensity: level,
+      arrivalMs,
+      isLate: warning.isLate || undefined,
+      isNews: warning.isNews || undefined,
+      endsMs,
+    };
   }
   const warnedIntensity = (level ?? 0) > (summaryLevel ?? Infinity) ? level : undefined;
   const isProvisional = !warning.isFinal || undefined;

@@ -49,7 +49,7 @@ export function judge(
   const events = catalogue.events
     .toSorted((a, b) => originMs(a) - originMs(b))
     .filter((event, index, all) => index === 0 || !isSameEarthquake(event, all[index - 1] ?? event, 1.5, 30));
-  const { alertOf, eventOf, duplicates } = matchAlerts(alerts, events);
+  const { alertOf, eventOf, duplicates, shaken } = matchAlerts(alerts, events);
   const entryOf = (outcome: TrackRecordEntry['outcome'], alert?: RaisedAlert, official?: ListedEarthquake) => {
     const earthquake = alert?.earthquake;
     return {
@@ -72,7 +72,9 @@ export function judge(
     .filter((alert) => alert.isPast !== true && !eventOf.has(alert))
     .map((alert) => {
       const event = duplicates.get(alert);
-      return entryOf(event ? 'duplicate' : judgeUnlisted(alert, catalogue), alert, event);
+      if (event !== undefined) return entryOf('duplicate', alert, event);
+      // Catalogues overlook shocks in a larger one's waves.
+      return entryOf(shaken.has(alert) ? 'unconfirmed' : judgeUnlisted(alert, catalogue), alert);
     });
   const unwarned = events.flatMap((event) => {
     const alert = alertOf.get(event);

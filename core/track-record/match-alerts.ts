@@ -1,21 +1,18 @@
 /**
  * Pairs alerts with the earthquakes of an official catalogue. An alert belongs to an earthquake whose waves were passing
- * its stations when they voted. Its own epicentre plays no part, because that can be hundreds of kilometres off.
+ * its stations when they voted, and can have shaken them as hard as they measured. Its own epicentre need not fit, because
+ * that can be hundreds of kilometres off.
  */
+import { compareRanks } from '../compare-ranks.ts';
 import { distanceM, type Position } from '../geo/position.ts';
-import type { Earthquake } from '../place-warning/earthquake.ts';
 import { MAGNITUDE_JUMP } from '../place-warning/history.ts';
 import type { ListedEarthquake } from '../seismic-formats/read-event-text.ts';
 import type { Origin } from '../seismology/arrival.ts';
+import { MAX_EXCESS, shakingExcess } from './explain-shaking.ts';
+import type { RaisedAlert } from './raised-alert.ts';
+import { isSmallerShock, longestRuptureS, wasRaisedUnlocated } from './second-alert.ts';
 
-export interface RaisedAlert {
-  /** Its last version. */
-  readonly earthquake: Earthquake & { readonly raisedMs: number };
-  /** The triggers that raised it. */
-  readonly votes: readonly { readonly position: Position; readonly ms: number }[];
-  /** It was found afterwards, in readings that came too late for a warning. */
-  readonly isPast?: boolean;
-}
+export type { RaisedAlert };
 
 /** Kilometres and seconds of the first P wave, after the iasp91 model. */
 const P_CURVE = [
@@ -52,22 +49,41 @@ export const pWaveArrivalMs = (origin: Origin, at: Position): number =>
 export const minMagnitudeAt = (km: number): number => 2.2 * Math.log10(Math.max(10, km)) - 1.4;
 
 /** Seconds between the votes and a wave, less a second for each magnitude to spare. Infinity unless most votes fit. */
-function misfitS({ votes }: RaisedAlert, { origin, magnitude }: ListedEarthquake): number {
+function misfitS({ votes }: RaisedAlert, { origin, magnitude }: ListedEarthquake, ruptureS = 0): number {
   const misfits = votes.map(({ position, ms }) => {
     const afterS = (ms - origin.time_us / 1000) / 1000;
     if (afterS < -MARGIN_S || afterS > 7000) return Infinity;
     const km = slantKm(origin, position);
     const [pS, spare] = [pWaveS(km), magnitude - minMagnitudeAt(km)];
-    if (spare < 0 || afterS < DEEP_SHARE * pS - MARGIN_S || afterS > km / SLOWEST_KM_S + 2 * MARGIN_S) return Infinity;
+    const lastS = km / SLOWEST_KM_S + Math.max(2 * MARGIN_S, ruptureS);
+    if (spare < 0 || afterS < DEEP_SHARE * pS - MARGIN_S || afterS > lastS) return Infinity;
     return Math.min(Math.abs(afterS - pS), Math.abs(afterS - S_TO_P * pS) + 1) - spare;
   });
   return misfits.sort((a, b) => a - b)[misfits.length >> 1] ?? Infinity;
 }
 
+/** When the P wave arrived, if the alert was open by then and this earthquake explains its strongest shaking. */
+function joinedAtMs(alert: RaisedAlert, event: ListedEarthquake): number | undefined {
+  const { raisedMs, publishedMs } = alert.earthquake;
+  const arrivalMs = alert.votes[0] && pWaveArrivalMs(event.origin, alert.votes[0].position);
+  if (arrivalMs === undefined || arrivalMs < raisedMs || arrivalMs > publishedMs) return undefined;
+  return shakingExcess(alert, event, 'highest') <= MAX_EXCESS ? arrivalMs : undefined;
+}
+
+/** If a main shock explains the strongest shaking, its foreshock need only explain what raised the alert. */
+function explainsShaking(alert: RaisedAlert, event: ListedEarthquake, events: readonly ListedEarthquake[]): boolean {
+  if (shakingExcess(alert, event, 'highest') <= MAX_EXCESS) return true;
+  const isMainShock = (other: ListedEarthquake): boolean =>
+    other.magnitude > event.magnitude && joinedAtMs(alert, other) !== undefined;
+  return shakingExcess(alert, event, 'first') <= MAX_EXCESS && events.some(isMainShock);
+}
+
 /** Whether this earthquake updated an open alert instead of raising its own, as a main shock can after a foreshock. */
-function hasGrownWith({ earthquake, votes: [vote] }: RaisedAlert, { origin, magnitude }: ListedEarthquake): boolean {
-  const arrivalMs = vote && pWaveArrivalMs(origin, vote.position);
-  if (arrivalMs === undefined || arrivalMs < earthquake.raisedMs || arrivalMs > earthquake.publishedMs) return false;
+function hasGrownWith(alert: RaisedAlert, event: ListedEarthquake): boolean {
+  const { earthquake } = alert;
+  const { magnitude } = event;
+  const arrivalMs = joinedAtMs(alert, event);
+  if (arrivalMs === undefined) return false;
   const highestBy = (ms: number): number =>
     Math.max(
       0,
@@ -77,31 +93,44 @@ function hasGrownWith({ earthquake, votes: [vote] }: RaisedAlert, { origin, magn
   return after >= before + MAGNITUDE_JUMP && Math.abs(magnitude - after) < Math.abs(magnitude - before);
 }
 
+/** Each alert with each earthquake that can have raised it, until the end of its rupture. The best come first. */
+function rankPairs<Alert extends RaisedAlert>(alerts: readonly Alert[], events: readonly ListedEarthquake[]) {
+  const pairs = events.flatMap((event) => {
+    const ruptureS = longestRuptureS(event.magnitude);
+    const fitting = alerts.filter(
+      (alert) => misfitS(alert, event, ruptureS) < Infinity && explainsShaking(alert, event, events),
+    );
+    const firstMs = Math.min(...fitting.map(({ earthquake }) => earthquake.raisedMs));
+    return fitting.map((alert) => {
+      // Renewed shaking can fit a wave by chance, and must not displace the alert that gave the warning.
+      const isRenewal = alert.earthquake.raisedMs > firstMs && wasRaisedUnlocated(alert);
+      const rank = [Number(alert.isPast !== true), Number(!isRenewal), -misfitS(alert, event, ruptureS)];
+      return { alert, event, rank };
+    });
+  });
+  return pairs.sort((a, b) => compareRanks(a.rank, b.rank));
+}
+
 /**
- * Gives each earthquake at most one alert. `duplicates` are the other alerts that fit an earthquake, such as a second one
- * for its S wave.
+ * Gives each earthquake at most one alert. `duplicates` are its other alerts, such as one for its S wave or for a later
+ * part of its rupture. `shaken` has every alert whose stations a listed earthquake was shaking, even if it is neither.
  */
 export function matchAlerts<Alert extends RaisedAlert>(alerts: readonly Alert[], events: readonly ListedEarthquake[]) {
-  const pairs = alerts
-    .flatMap((alert) =>
-      events.flatMap((event) => {
-        const misfit = misfitS(alert, event);
-        return misfit === Infinity ? [] : { alert, event, misfit };
-      }),
-    )
-    .sort((a, b) => Number(a.alert.isPast ?? 0) - Number(b.alert.isPast ?? 0) || a.misfit - b.misfit);
+  const pairs = rankPairs(alerts, events);
   const [alertOf, eventOf] = [new Map<ListedEarthquake, Alert>(), new Map<Alert, ListedEarthquake>()];
   const pair = (alert: Alert, event: ListedEarthquake): void => {
     alertOf.set(event, alert);
     eventOf.set(alert, event);
   };
-  for (const { alert, event } of pairs) if (!alertOf.has(event) && !eventOf.has(alert)) pair(alert, event);
+  for (const { alert, event } of pairs)
+    if (!alertOf.has(event) && !eventOf.has(alert) && misfitS(alert, event) < Infinity) pair(alert, event);
   for (const alert of alerts)
     for (const event of events) {
       const isStronger = event.magnitude > (eventOf.get(alert)?.magnitude ?? 0);
       if (isStronger && !alertOf.has(event) && hasGrownWith(alert, event)) pair(alert, event);
     }
   const duplicates = new Map<Alert, ListedEarthquake>();
-  for (const { alert, event } of pairs.toReversed()) if (!eventOf.has(alert)) duplicates.set(alert, event);
-  return { alertOf, eventOf, duplicates };
+  for (const { alert, event } of pairs.toReversed())
+    if (!eventOf.has(alert) && alertOf.has(event) && !isSmallerShock(alert, event)) duplicates.set(alert, event);
+  return { alertOf, eventOf, duplicates, shaken: new Set(pairs.map(({ alert }) => alert)) };
 }

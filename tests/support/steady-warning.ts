@@ -110,7 +110,10 @@ function assertSpeech(record: PhoneRecord): void {
 export function assertPushes(record: PhoneRecord): void {
   const pushes = record.all('push');
   const titles = pushes.map(({ title }) => title).join('\n');
-  assert.match(titles, /^Earthquake! Drop, cover and hold on\n(Update: .+\n)*There was an earthquake( \(estimated M\d\.\d\))?$/);
+  assert.match(
+    titles,
+    /^Earthquake! Drop, cover and hold on\n(Update: .+\n)*There was an earthquake( \(estimated M\d\.\d\))?$/,
+  );
   assert.deepEqual([pushes[0]?.isSilent, pushes.at(-1)?.isSilent], [false, true]);
   for (const { title, body } of pushes.slice(0, -1)) assert.doesNotMatch(`${title} ${body}`, MAGNITUDE);
 }

@@ -5,6 +5,7 @@ import { countEntries } from '../../../core/track-record/judge.ts';
 import { toIsoTime } from '../../../core/track-record/place-result.ts';
 import { unixMsSql } from '../../alerting/alerts/stored-alert.ts';
 import { loadTrackRecordState } from './settings.ts';
+import { readEntries } from './stored-entries.ts';
 
 const MAX_ENTRIES = 200;
 /** The notifier stores its periods this late, so the time since then is not yet known to be lost. */
@@ -14,10 +15,8 @@ const STORED_WITHIN_MS = 90_000;
 export async function readTrackRecord(database: Pool, days: number, nowMs = Date.now()): Promise<TrackRecord> {
   const fromMs = nowMs - days * 86_400_000;
   const { settings, readMs, problem } = await loadTrackRecordState(database);
-  const { rows } = await database.query<{ entry: TrackRecordEntry }>(
-    'SELECT entry FROM track_record WHERE is_counted AND at >= $1 ORDER BY at DESC',
-    [new Date(fromMs)],
-  );
+  const entries = await readEntries(database, 'is_counted AND at >= $1', [new Date(fromMs)]);
+  entries.sort((a, b) => b.at.localeCompare(a.at));
   const periods = await database.query<{ startMs: number; endMs: number }>(
     `SELECT ${unixMsSql('starts_at')} AS "startMs", ${unixMsSql('ends_at')} AS "endMs" FROM detection_periods ORDER BY 1`,
   );
@@ -28,7 +27,6 @@ export async function readTrackRecord(database: Pool, days: number, nowMs = Date
     untilMs = Math.max(untilMs, endMs);
   }
   const totalMs = Math.max(untilMs, nowMs - STORED_WITHIN_MS) - firstMs;
-  const entries = rows.map(({ entry }) => entry);
   const startMs = Math.min(firstMs, Date.parse(entries.at(-1)?.at ?? '') || Infinity);
   return {
     ...countEntries(entries),
@@ -44,11 +42,9 @@ export async function readTrackRecord(database: Pool, days: number, nowMs = Date
 
 /** The entries of these alerts, by id. An alert that grew with a second earthquake gets the stronger one. */
 export async function findEntries(database: Pool, alertIds: readonly string[]) {
-  const { rows } = await database.query<{ id: string; entry: TrackRecordEntry }>(
-    `SELECT alert_id AS id, entry FROM track_record WHERE alert_id = ANY($1) ORDER BY entry#>'{official,magnitude}'`,
-    [alertIds],
-  );
-  return new Map(rows.map(({ id, entry }) => [id, entry]));
+  const entries = await readEntries(database, 'alert_id = ANY($1)', [alertIds]);
+  entries.sort((a, b) => (a.official?.magnitude ?? 0) - (b.official?.magnitude ?? 0));
+  return new Map(entries.flatMap((entry) => (entry.alert ? [[entry.alert.id, entry] as const] : [])));
 }
 
 /** The strongest earthquakes that were felt in the region without a warning. */

@@ -1,4 +1,4 @@
-/** Reads the catalogue, and grades the last month again. It only reads alerts, and older entries are final. */
+/** Reads the catalogue, and grades the last month again. It only reads alerts. Older entries change only if their match is wrong. */
 import type { Pool } from 'pg';
 import { isEarthquakeRule } from '../../../core/alerts/is-earthquake.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
@@ -16,6 +16,7 @@ import { explainStoredMiss } from './explain-stored-miss.ts';
 import { followCatalogue, loadCatalogueEvents, type Region } from './follow-catalogue.ts';
 import { loadRaisedAlerts } from './load-alerts.ts';
 import { loadTrackRecordState } from './settings.ts';
+import { MARKED_ENTRY_SQL, storeCorrections } from './stored-entries.ts';
 
 const READ_WITHIN_MS = 50_000;
 const MARGIN_KM = 300;
@@ -44,10 +45,11 @@ export async function updateTrackRecord(
   const rows = await gradeAlerts(database, region, from, nowMs);
   await inTransaction(database, async (client) => {
     await client.query('LOCK TABLE track_record IN EXCLUSIVE MODE');
+    await storeCorrections(client);
     // A revision or a new id must not make a second notice.
     await client.query(
       `WITH old AS (DELETE FROM track_record WHERE at >= $1 RETURNING *)
-       INSERT INTO track_record SELECT new.at, (entry#>>'{alert,id}')::uuid, entry, "isCounted", EXISTS (
+       INSERT INTO track_record SELECT new.at, (entry#>>'{alert,id}')::uuid, ${MARKED_ENTRY_SQL}, "isCounted", EXISTS (
          SELECT FROM old WHERE is_told AND old.entry->'outcome' = new.entry->'outcome'
            AND abs(extract(epoch FROM old.at - new.at)) <= 20)
        FROM (SELECT *, (entry->>'at')::timestamptz AS at FROM jsonb_to_recordset($2) AS r(entry jsonb, "isCounted" boolean)) new

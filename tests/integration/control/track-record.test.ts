@@ -1,6 +1,8 @@
 /** The tests share one installation and one catalogue, and build on each other. */
 import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
 import { after, before, test } from 'node:test';
+import { earthquakeOfAlert } from '../../../contracts/api/alert-earthquake.ts';
 import { publicStatusPageSchema } from '../../../contracts/api/public.ts';
 import { earthquakeReportSchema } from '../../../contracts/api/track-record.ts';
 import { newPublicDrillSchema } from '../../../contracts/operations/drills.ts';
@@ -14,6 +16,7 @@ import { changeTrackRecordSettings } from '../../../control/seismic/track-record
 import { storeCounts } from '../../../control/seismic/track-record/store-counts.ts';
 import { updateTrackRecord } from '../../../control/seismic/track-record/update-track-record.ts';
 import { pWaveArrivalMs } from '../../../core/track-record/match-alerts.ts';
+import { comparePlace, originOfOfficial } from '../../../core/track-record/place-result.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { closePostgresPool, openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { claimTrackRecordUpdate } from '../../../platform/postgres/track-record-store.ts';
@@ -73,9 +76,13 @@ after(async () => {
   for (const each of [platform, postgres.server, catalogue, clients]) await each[Symbol.asyncDispose]();
 });
 
-/** Returns the record, a line for each entry. */
 async function update(afterMs = HOUR_MS): Promise<string[]> {
   await updateTrackRecord(platform.stores.database, clients, new AbortController().signal, START_MS + afterMs);
+  return await readLines();
+}
+
+/** The record, a line for each entry. */
+async function readLines(): Promise<string[]> {
   const { entries } = await readRecord();
   return entries.map(({ outcome, official, cause }) =>
     [outcome, official?.id, official?.magnitude, cause].filter(Boolean).join(' '),
@@ -184,6 +191,18 @@ test("residents get the report's measured intensities, but only while it is publ
   await change({ public: true });
 });
 
+test("the public alert gives the report's warning time", async () => {
+  const alert = (await findStoredEarthquake(platform.stores.database, 'on', alertId)) ?? assert.fail();
+  const official = alert.official && { ...alert.official, origin: originOfOfficial(alert.official) };
+  const onPage = comparePlace(
+    { earthquake: earthquakeOfAlert(alert, 'actual'), official },
+    { name: 'Town', position: { lat: 16.9, lon: -98.8 } },
+  );
+  const inReport = (await readEarthquakeReport(platform.stores, alertId))?.places[0];
+  assert.notEqual(onPage.warning_s, null);
+  assert.deepEqual({ ...inReport, ...onPage }, inReport);
+});
+
 test('an earthquake that was found too late is one miss, for residents and in its report', async () => {
   const setPast = (isPast: boolean) => platform.stores.database.query('UPDATE alerts SET past = $1', [isPast]);
   await setPast(true);
@@ -208,6 +227,56 @@ test('an earthquake is deleted after two replies without it and a lookup, and it
   assert.match((await collectNotices()).join(), /an alert was false/);
   const { rows } = await platform.stores.database.query('SELECT version, state FROM alerts');
   assert.deepEqual(rows, [{ version: 1, state: 'active' }]);
+});
+
+test("a match must explain the amplitudes in the alert's evidence", async () => {
+  // The alert's estimate alone would allow an M3.2 here.
+  catalogue.earthquakes = [SMALL, { ...quake, magnitude: 3.2 }];
+  const setPeak = (ms2: number) =>
+    platform.stores.database.query(
+      `UPDATE alert_transitions SET evidence = jsonb_set(evidence, '{readings,1,value}', $1)`,
+      [ms2],
+    );
+  await setPeak(4.5);
+  assert.deepEqual(await update(), ['unconfirmed']);
+  await setPeak(1);
+  assert.deepEqual(await update(), ['hit a 3.2']);
+});
+
+test('matches that were stored by time alone are corrected, at any age and without a catalogue', async () => {
+  const { database } = platform.stores;
+  const [right = assert.fail()] = (await readRecord()).entries;
+  const time = new Date(START_MS - HOUR_MS / 2).toISOString();
+  const official = { ...right.official, id: 'japan', time, lat: 38, lon: 142, magnitude: 7.6 };
+  const wrong = { ...right, at: time, official };
+  const deleted = { ...right.alert, id: randomUUID() };
+  const cases = [
+    { stored: [right], expected: ['hit a 3.2'] },
+    { stored: [wrong], expected: ['unconfirmed'] },
+    { stored: [{ ...wrong, outcome: 'duplicate' }], expected: ['unconfirmed'] },
+    { stored: [right, wrong], expected: ['hit a 3.2'] },
+    { stored: [{ ...right, outcome: 'miss', alert: null }, wrong], expected: ['hit a 3.2'] },
+    { stored: [{ ...right, alert: deleted }], expected: ['hit a 3.2'] },
+    { stored: [{ ...wrong, alert: deleted }], expected: ['unconfirmed'] },
+  ];
+  await change({ catalogue: null });
+  for (const { stored, expected } of cases) {
+    await database.query('DELETE FROM track_record');
+    for (const entry of stored)
+      await database.query('INSERT INTO track_record VALUES ($1, $2, $3, true, false)', [
+        entry.at,
+        entry.alert?.id,
+        entry,
+      ]);
+    assert.deepEqual(await readLines(), expected);
+    assert.notEqual((await findStoredEarthquake(database, 'on', alertId))?.official?.id, 'japan');
+    assert.notEqual((await readEarthquakeReport(platform.stores, alertId))?.official?.id, 'japan');
+    assert.deepEqual(await update(100 * DAY_MS), expected);
+    const { rows } = await database.query('SELECT entry FROM track_record');
+    assert.doesNotMatch(JSON.stringify(rows), /japan/);
+  }
+  // The town had been measured at the time of the wrong earthquake's S wave.
+  assert.equal((await findStoredEarthquake(database, 'on', alertId))?.measured, undefined);
 });
 
 test('"I heard it" is counted while PostgreSQL is down, and is stored afterwards', async (t) => {

@@ -50,6 +50,19 @@ function alertOf(id: string, cause: Event, { kmS = 6.2, thought = cause, estimat
   };
 }
 
+type Alert = Parameters<typeof judge>[0][number];
+
+/** Each station measured these accelerations, in m/s². */
+const measuring = (alert: Alert, highest: number, first = highest): Alert => ({
+  ...alert,
+  votes: alert.votes.map((vote) => ({ ...vote, peakMS2: { first, highest } })),
+});
+
+const withoutEstimate = (alert: Alert): Alert => ({
+  ...alert,
+  earthquake: { ...alert.earthquake, origin: undefined, shaking: undefined, warning_history: undefined },
+});
+
 function grade(alerts: Parameters<typeof judge>[0], events: readonly Event[], readAfterS = 2 * DAY_S) {
   const { entries, unwarned } = judge(alerts, { source: 'X', events, readMs: START_MS + readAfterS * 1000 }, [TOWN]);
   const all = [...entries, ...unwarned.map(({ entry }) => entry).filter(({ places }) => places.length > 0)];
@@ -87,9 +100,98 @@ test('the median of two warnings lies between them', () => {
 test('a distant earthquake explains the alert minutes later, and not one at its origin time', () => {
   const distant = eventAt('distant', 0, 3000, 7.8);
   const late = alertOf('late', distant, { kmS: 8.7, thought: eventAt('', 340, 40, 5), estimates: [[0, 5]] });
-  const { lines, counts } = grade([alertOf('early', eventAt('', 0, 30, 5)), late], [distant, SMALL]);
+  const { lines, counts } = grade([alertOf('early', eventAt('', 0, 30, 5)), measuring(late, 0.005)], [distant, SMALL]);
   assert.deepEqual(lines, ['false-alert early', 'hit late distant']);
   assert.deepEqual([counts.needless, counts.places_warned_in_time], [1, 0]);
+});
+
+test('a distant earthquake does not explain a local alert, with or without amplitudes', () => {
+  const cases = [
+    { distant: eventAt('Japan', -1800, 8000, 7.4), magnitude: 4.5, peakMS2: 0.5 },
+    { distant: eventAt('Mexico', -600, 2800, 7.2), magnitude: 3.5, peakMS2: 0.02 },
+  ];
+  for (const { distant, magnitude, peakMS2 } of cases) {
+    const local = alertOf('a', eventAt('', 0, 15, magnitude));
+    for (const alert of [measuring(local, peakMS2), local, withoutEstimate(local)])
+      assert.deepEqual(grade([alert], [distant, SMALL], 3600).lines, ['unconfirmed a']);
+    const own = measuring(alertOf('own', distant, { kmS: 8 }), 0.0002);
+    assert.deepEqual(grade([own, local], [distant, SMALL], 3600).lines, [`hit own ${distant.id}`, 'unconfirmed a']);
+  }
+});
+
+test('a match must explain the strongest shaking, and not only its onset', () => {
+  const alert = measuring(alertOf('a', eventAt('', 0, 15, 4.5)), 0.9, 0.01);
+  assert.deepEqual(grade([alert], [eventAt('regional', -100, 600, 6)], 3600).lines, ['unconfirmed a']);
+});
+
+test('an alert does not grow with a distant earthquake whose P wave happens to pass', () => {
+  const local = eventAt('local', 0, 20, 5.9);
+  const alert = alertOf('a', local, {
+    estimates: [
+      [0, 4],
+      [15, 6.1],
+    ],
+  });
+  assert.deepEqual(grade([alert], [local, eventAt('distant', -770, 10_000, 7.4)]).lines, ['hit a local']);
+});
+
+test('soft basins and deep earthquakes may shake far more than the average', () => {
+  const cases = [
+    { km: 380, depthKm: 20, magnitude: 8, peakMS2: 1.7 },
+    { km: 1000, depthKm: 10, magnitude: 7.7, peakMS2: 0.2 },
+    { km: 870, depthKm: 680, magnitude: 7.9, peakMS2: 0.7 },
+    { km: 5, depthKm: 2, magnitude: 3, peakMS2: 1 },
+  ];
+  for (const { km, depthKm, magnitude, peakMS2 } of cases) {
+    const quake = eventAt('quake', 0, km, magnitude);
+    const alert = measuring(alertOf('a', quake, { kmS: 4 }), peakMS2);
+    const listed = { ...quake, origin: { ...quake.origin, depth_m: depthKm * 1000 } };
+    assert.deepEqual(grade([alert], [listed]).lines, ['hit a quake']);
+  }
+});
+
+test('a foreshock need not explain the shaking of its main shock', () => {
+  const fore = eventAt('fore', 0, 20, 3.5);
+  const alert = measuring(
+    alertOf('a', fore, {
+      estimates: [
+        [0, 3.6],
+        [25, 6.8],
+      ],
+    }),
+    5,
+    0.02,
+  );
+  assert.deepEqual(grade([alert], [fore, eventAt('main', 25, 20, 7)]).lines, ['hit a fore', 'hit a main']);
+});
+
+test("a small unlisted shock in a large one's waves is neither its duplicate nor false", () => {
+  for (const [km, afterS] of [
+    [30, 12],
+    [30, 35],
+    [350, 90],
+  ] as const) {
+    const main = eventAt('main', 0, km, 7.1);
+    const small = measuring(alertOf('b', eventAt('', afterS, 20, 4)), 0.4);
+    assert.deepEqual(grade([alertOf('a', main), small], [main, SMALL]).lines, ['hit a main', 'unconfirmed b']);
+  }
+});
+
+test("a distant earthquake's S wave is its duplicate, even if it was taken for a small local one", () => {
+  const main = eventAt('main', 0, 330, 7.2);
+  const second = measuring(alertOf('b', eventAt('', 92, 10, 3.5)), 0.04);
+  assert.deepEqual(grade([alertOf('a', main, { kmS: 7 }), second], [main]).lines, ['duplicate b main', 'hit a main']);
+});
+
+test('renewed shaking is a duplicate for as long as the rupture can last, whatever magnitude it gets later', () => {
+  const linesOf = (magnitude: number, second: Alert) => {
+    const main = eventAt('main', 0, 60, magnitude);
+    return grade([alertOf('a', main, { kmS: 8 }), measuring(second, 2)], [main, SMALL]).lines;
+  };
+  const renewedAt = (atS: number) => alertOf('b', eventAt('', atS, 10, 5), { estimates: [[8, 5]] });
+  for (const second of [renewedAt(14), renewedAt(90), withoutEstimate(renewedAt(90))])
+    assert.deepEqual(linesOf(7.8, second), ['duplicate b main', 'hit a main']);
+  assert.deepEqual(linesOf(6.5, withoutEstimate(renewedAt(90))), ['hit a main', 'unconfirmed b']);
 });
 
 test('an earthquake that is far too weak for the stations confirms nothing', () => {
