@@ -49,6 +49,8 @@ export interface Exposure {
   readonly leadMs: number | undefined;
   /** The S wave had reached all of the place well before its warning. */
   readonly isLate: boolean;
+  /** The version that reached the place had an origin and a magnitude. */
+  readonly wasEstimated: boolean;
   /** The shaking was over before any version reached the place. */
   readonly isMissed: boolean;
   /** Undefined without an origin or a place. */
@@ -92,6 +94,7 @@ export function assess(earthquake: Earthquake, place: WarnedArea | undefined): E
     warnedMs: recorded && disc && startMs,
     leadMs: undefined,
     isLate: false,
+    wasEstimated: false,
     isMissed: false,
     countdown: undefined,
     endsMs: Math.max(beganMs + UNLOCATED_MS, disc === undefined ? 0 : startMs + MIN_WARNING_MS),
@@ -118,6 +121,7 @@ export function assess(earthquake: Earthquake, place: WarnedArea | undefined): E
     warnedMs,
     leadMs: warnedMs && firstArrivalMs(latest) - warnedMs,
     isLate: disc !== undefined && isWarningLate(lastArrivalMs(start), startMs),
+    wasEstimated: start.magnitude !== undefined && start.at_us / 1000 <= startMs,
     isMissed: unlocated.warnedMs !== warnedMs,
     countdown: followArrivals(origins, first, startMs, firstArrivalMs),
     endsMs,

@@ -42,6 +42,10 @@ function firstKnownMs({ exposure: { earthquake } }: LocalEarthquake): number {
 const isReal = ({ purpose, withdrawnMs }: PlaceWarning): boolean => purpose === 'actual' && withdrawnMs === undefined;
 const isStrong = ({ level = 0 }: PlaceWarning): boolean => level >= STRONG_CLASS;
 
+/** The phase can have been decided a moment after `nowMs`. */
+export const hasPassed = ({ phase, endsMs }: PlaceWarning, nowMs: number): boolean =>
+  phase === 'over' || nowMs >= endsMs;
+
 function sortByRank(earthquakes: readonly LocalEarthquake[], rankOf: (each: LocalEarthquake) => Rank) {
   return [...earthquakes].sort((a, b) => compareRanks(rankOf(a), rankOf(b)));
 }
@@ -50,14 +54,35 @@ function sortByRank(earthquakes: readonly LocalEarthquake[], rankOf: (each: Loca
 const isOvertaken = (rehearsal: LocalEarthquake, all: readonly LocalEarthquake[]): boolean =>
   rehearsal.purpose !== 'actual' && all.some((each) => isReal(each) && firstKnownMs(each) >= firstKnownMs(rehearsal));
 
+/**
+ * After strong shaking, an aftershock under V is only news once its "now" has passed. A swarm would otherwise keep
+ * people under cover in a damaged building for minutes.
+ *
+ * @param listAll called only if needed
+ */
+export function yieldToAdvice(
+  warning: LocalEarthquake,
+  listAll: () => readonly LocalEarthquake[],
+  nowMs: number,
+): LocalEarthquake {
+  const isFading =
+    isReal(warning) && warning.phase === 'shaking' && warning.estimatedLevel !== undefined && !isStrong(warning);
+  return isFading && isAftermath(listAll(), nowMs) ? { ...warning, isNews: true, loudness: 'silent' } : warning;
+}
+
+function selectOrders(earthquakes: readonly LocalEarthquake[], nowMs: number): readonly LocalEarthquake[] {
+  return earthquakes.filter((each) => isOrder(yieldToAdvice(each, () => earthquakes, nowMs)));
+}
+
 /** What fills the screen, most urgent first: orders to take cover, then those that were just withdrawn. */
 export function selectWarnings(earthquakes: readonly LocalEarthquake[], nowMs: number): readonly LocalEarthquake[] {
   const isJustWithdrawn = ({ phase, isNews, withdrawnMs = 0, exposure }: LocalEarthquake): boolean =>
     phase === 'withdrawn' && !isNews && withdrawnMs < exposure.endsMs && nowMs < withdrawnMs + WITHDRAWAL_SHOWN_MS;
-  const hasRealOrder = earthquakes.some((each) => isReal(each) && isOrder(each));
-  const shown = earthquakes
-    .filter((each) => isOrder(each) || isJustWithdrawn(each))
-    .filter((each) => (hasRealOrder ? each.purpose === 'actual' : !isOvertaken(each, earthquakes)));
+  const orders = selectOrders(earthquakes, nowMs);
+  const hasRealOrder = orders.some(isReal);
+  const shown = [...orders, ...earthquakes.filter(isJustWithdrawn)].filter((each) =>
+    hasRealOrder ? each.purpose === 'actual' : !isOvertaken(each, earthquakes),
+  );
   const ranked = sortByRank(shown, (each) => [Number(isOngoing(each)), each.level ?? 0, firstKnownMs(each)]);
   const leader = findMostUrgent(ranked, nowMs);
   return leader === undefined ? ranked : [leader, ...ranked.filter((each) => each !== leader)];
@@ -84,7 +109,7 @@ export const isAftermath = (earthquakes: readonly LocalEarthquake[], nowMs: numb
   earthquakes.some((each) => needsAdvice(each, nowMs));
 
 const needsAdvice = (each: LocalEarthquake, nowMs: number): boolean =>
-  isReal(each) && isStrong(each) && nowMs >= each.endsMs && nowMs - beganMs(each) < HEADLINE_MS;
+  isReal(each) && isStrong(each) && hasPassed(each, nowMs) && nowMs - beganMs(each) < HEADLINE_MS;
 
 /** What the page reports while no warning fills it. A false alarm is never news. */
 export function selectNews<Entry extends CatalogueEntry>(
@@ -103,14 +128,14 @@ export function selectNews<Entry extends CatalogueEntry>(
   };
   const ranked = sortByRank(earthquakes.filter(isWorthTelling), rankOfNews);
   // The estimate of an earthquake in progress can still grow.
-  const inProgress = ranked.find((each) => isReal(each) && nowMs < each.endsMs);
+  const inProgress = ranked.find((each) => isReal(each) && !hasPassed(each, nowMs));
   const headline = ranked.find((each) => needsAdvice(each, nowMs)) ?? inProgress ?? ranked[0];
   const others = [
     ...ranked.filter((each, index) => each !== headline && (index === 0 || ageMs(each) < NEWS_MS)),
     ...unwarned.filter((each) => ageMs(each) < HEADLINE_MS),
   ].sort((a, b) => ageMs(a) - ageMs(b));
   const newer = others.filter((each) => headline === undefined || ageMs(each) < ageMs(headline));
-  const above = newer.find((each) => 'time' in each || each.exposure.isReached || nowMs < each.endsMs);
+  const above = newer.find((each) => 'time' in each || each.exposure.isReached || !hasPassed(each, nowMs));
   return { headline, above, below: others.filter((each) => each !== above) };
 }
 
@@ -122,9 +147,10 @@ function rankOfNews(each: LocalEarthquake): Rank {
 
 /**
  * Whether the end of a warning must not be announced now. "Over" and "cancelled" would be taken for the end of a real
- * warning that goes on.
+ * warning that goes on. News has no order to take back, and needs no closing if another one gives the advice.
  */
-export function isEndWithheld(ended: LocalEarthquake, earthquakes: readonly LocalEarthquake[]): boolean {
-  const warned = earthquakes.filter(({ phase }) => phase !== 'none');
-  return isOvertaken(ended, warned) || warned.some((each) => isReal(each) && isOrder(each));
+export function isEndWithheld(ended: LocalEarthquake, earthquakes: readonly LocalEarthquake[], nowMs: number): boolean {
+  const warned = earthquakes.filter((each) => isReal(each) && each.phase !== 'none');
+  const isNeedless = ended.isNews && ended.announce === 'closing' && warned.some(({ isNews }) => !isNews);
+  return isNeedless || isOvertaken(ended, warned) || selectOrders(earthquakes, nowMs).some(isReal);
 }

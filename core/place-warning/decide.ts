@@ -62,6 +62,8 @@ export interface PlaceWarning {
   readonly loudness: Loudness;
   /** What the recipient has yet to hear. */
   readonly announce: Announcement | undefined;
+  /** The announcement reopens a warning of V or more that the recipient was told is over. */
+  readonly isResumed: boolean;
   /** Until when the announcement is worth delivering. */
   readonly expiresMs: number;
   /** To be stored once the announcement is delivered. */
@@ -73,6 +75,10 @@ export const NOW_MS = 10_000;
 const SETTLED_MS = 60_000;
 /** An alert normally ends within two minutes of its last estimate, but a failover can lose the end. */
 const FINAL_MS = 3 * 60_000;
+/** A closed warning that has this long to run was reopened by another shock, and not just extended by a late version. */
+const RESUMED_MS = 15_000;
+/** Ledgers take a warning for closed until its level rises, so one that resumes in its class rises by this fraction. */
+const RESUMED_STEP = 1 / 64;
 const CLOSING_MS = 10 * 60_000;
 const MAX_CLOCK_LEAD_MS = 3 * 60_000;
 /** The alarm sounds from IV, because many places that reach VI are told no more than IV in time. */
@@ -112,8 +118,11 @@ export function decide(
   const level = levelOf(intensity);
   const expiresMs = isOngoing({ phase: stage }) ? endsMs : (withdrawnMs ?? endsMs) + CLOSING_MS;
 
+  const isResumed =
+    told.end === 'closed' && isOngoing({ phase }) && intensity >= STRONG_CLASS && endsMs - nowMs >= RESUMED_MS;
   let announce: Announcement | undefined;
-  if (isOngoing({ phase })) announce = announceWarning(earthquake, level, told);
+  if (isResumed) announce = 'stronger';
+  else if (isOngoing({ phase })) announce = announceWarning(earthquake, level, told);
   else if (told.level > TOLD_LEVEL.nothing && !isInterrupted && nowMs < expiresMs) {
     if (stage === 'withdrawn' && told.end !== 'withdrawn') announce = 'withdrawal';
     if (stage === 'over' && told.end === undefined) announce = 'closing';
@@ -143,6 +152,7 @@ export function decide(
     withdrawnMs,
     loudness: isAlarm(phase, level, told) ? 'act' : signal,
     announce,
+    isResumed,
     expiresMs,
     told: toldAfter(told, announce, level),
   };
@@ -196,11 +206,9 @@ function isWarned({ earthquake, intensity, isReached }: Exposure, preferences: P
   return preferences.minIntensity <= MIN_WARNING_INTENSITY ? isReached : intensity >= preferences.minIntensity;
 }
 
-/** Shaking of unknown strength is not taken for weak. */
-function isLateAndWeak({ isLate, intensity, estimate }: Exposure): boolean {
-  const known = levelOf(intensity) ?? estimate;
-  return isLate && known !== undefined && known < STRONG_CLASS;
-}
+/** A warning that began without an estimate was an order, and is not taken back. */
+const isLateAndWeak = ({ isLate, wasEstimated, intensity }: Exposure): boolean =>
+  isLate && wasEstimated && intensity < STRONG_CLASS;
 
 function stageOf({ countdown, isLate }: Exposure, nowMs: number): Phase {
   if (countdown === undefined) return 'unlocated';
@@ -227,5 +235,5 @@ function toldAfter(told: Told, announce: Announcement | undefined, level: number
   if (announce === 'closing' || announce === 'withdrawal')
     return { ...told, end: announce === 'closing' ? 'closed' : 'withdrawn' };
   // A main shock can reopen its foreshock's warning, which then needs another closing.
-  return { ...told, level: level ?? TOLD_LEVEL.unknown, end: undefined };
+  return { ...told, level: Math.max(level ?? TOLD_LEVEL.unknown, told.level + RESUMED_STEP), end: undefined };
 }

@@ -31,6 +31,8 @@ export interface LocalWarning {
   readonly isLate?: boolean | undefined;
   /** It gives no order to take cover. */
   readonly isNews?: boolean | undefined;
+  /** Its reader was told that it is over, and needs the whole order again. */
+  readonly isResumed?: boolean | undefined;
   /** After this, the advice to take cover is out of date. */
   readonly endsMs: number;
   /** Absent in pushes of release 0.4.0. */
@@ -51,6 +53,7 @@ export function toLocalWarning(warning: PlaceWarning, place?: string): LocalWarn
       arrivalMs,
       isLate: warning.isLate || undefined,
       isNews: warning.isNews || undefined,
+      isResumed: warning.isResumed || undefined,
       endsMs,
     };
   }
@@ -178,7 +181,7 @@ function wordUnmarked(warning: LocalWarning, language: ResidentLanguage, nowMs: 
   const stage =
     arrivalMs === undefined || (seconds ?? 0) > 0 ? 'before' : stageAfterArrival(arrivalMs, warning.isLate, nowMs);
   const when = { before: seconds === undefined ? '' : texts.inSeconds(seconds), now: texts.now, shaking: '' }[stage];
-  const isUpdate = announce === 'stronger' && level !== undefined;
+  const isUpdate = announce === 'stronger' && level !== undefined && warning.isResumed !== true;
   // A late warning may have been only news so far, so its reader may not be under cover.
   const update = stage === 'before' || warning.isLate === true ? texts.stronger : texts.strongerNow;
   const lead =

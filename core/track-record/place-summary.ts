@@ -1,7 +1,8 @@
 /** What the public page says about a place after an earthquake. Its figures are those of the report. */
 import { distanceM, type Position } from '../geo/position.ts';
 import type { LocalEarthquake } from '../place-warning/briefing.ts';
-import { intensityClass } from '../seismology/intensity.ts';
+import { intensityClass, intensityProfileOf } from '../seismology/intensity.ts';
+import { ruptureLengthM } from '../seismology/source.ts';
 import type { OfficialEarthquake } from './entry.ts';
 import { comparePlace, originOfOfficial } from './place-result.ts';
 
@@ -35,16 +36,27 @@ export function summarisePlace(local: LocalEarthquake, position: Position, findi
   return { ...estimated, level: nearest.intensity, basis, isProvisional: false };
 }
 
+/**
+ * Keeps the network's own class within what the official earthquake can cause. A catalogue gives only the epicentre, and
+ * a long rupture may have run towards the place.
+ */
+function limitByOfficial(own: number | undefined, official: OfficialEarthquake, position: Position): number {
+  const profile = intensityProfileOf(official.magnitude, official.depth_m);
+  const awayM = distanceM(official, position);
+  const highest = profile(Math.max(0, awayM - ruptureLengthM(official.magnitude)));
+  return intensityClass(Math.min(highest, Math.max(profile(awayM), own ?? 0)));
+}
+
 function estimateAt(
   { summaryLevel, isFinal, exposure: { earthquake } }: LocalEarthquake,
   position: Position,
   listed: OfficialEarthquake | undefined,
 ): PlaceSummary {
   const official = listed && { origin: originOfOfficial(listed), magnitude: listed.magnitude };
-  const { expected, warning_s: warningS } = comparePlace({ earthquake, official }, { name: '', position });
+  const { warning_s: warningS } = comparePlace({ earthquake, official }, { name: '', position });
   const isProvisional = official === undefined && !isFinal;
   return {
-    level: expected === null ? summaryLevel : intensityClass(expected),
+    level: listed === undefined ? summaryLevel : limitByOfficial(summaryLevel, listed, position),
     basis: 'estimated',
     isProvisional,
     warningS: isProvisional || warningS === null ? undefined : warningS,

@@ -1,5 +1,5 @@
 import type { PublicAlert } from '../../../contracts/api/public.ts';
-import { beganMs, type LocalEarthquake } from '../../../core/place-warning/briefing.ts';
+import { beganMs, hasPassed, type LocalEarthquake } from '../../../core/place-warning/briefing.ts';
 import type { OfficialEarthquake } from '../../../core/track-record/entry.ts';
 import { summarisePlace } from '../../../core/track-record/place-summary.ts';
 import { place, texts } from '../state/choices.ts';
@@ -62,11 +62,12 @@ function listDetected(earthquake: LocalEarthquake, details: PublicAlert | undefi
 
 function describeOutcome(earthquake: LocalEarthquake, details: PublicAlert | undefined, nowMs: number): string {
   const t = texts.value;
-  const { purpose, withdrawnMs, endsMs } = earthquake;
-  if (purpose === 'drill') return `${t.warning.kind.drill} ${nowMs < endsMs ? '' : t.quake.drillOver}`;
+  const { purpose, withdrawnMs } = earthquake;
+  const isOver = hasPassed(earthquake, nowMs);
+  if (purpose === 'drill') return `${t.warning.kind.drill} ${isOver ? t.quake.drillOver : ''}`;
   if (withdrawnMs !== undefined) return details?.state === 'cleared' ? t.quake.falseAlarm : t.warning.cancelled;
   if (place.value === undefined) return '';
-  if (nowMs < endsMs) return describeInProgress(earthquake).join(' ');
+  if (!isOver) return describeInProgress(earthquake).join(' ');
   const { level, basis } = summarisePlace(earthquake, place.value, details);
   return level === undefined ? '' : describeShaking(level, basis);
 }

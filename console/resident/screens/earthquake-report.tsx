@@ -1,7 +1,7 @@
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { PublicAlert } from '../../../contracts/api/public.ts';
-import type { LocalEarthquake } from '../../../core/place-warning/briefing.ts';
+import { hasPassed, type LocalEarthquake } from '../../../core/place-warning/briefing.ts';
 import { intensityToRomanNumeral } from '../../../core/seismology/intensity.ts';
 import { intensityRingsForMagnitude, type ShakingEvidence } from '../../../core/seismology/shaking.ts';
 import type { OfficialEarthquake } from '../../../core/track-record/entry.ts';
@@ -9,6 +9,7 @@ import { originOfOfficial } from '../../../core/track-record/place-result.ts';
 import { summarisePlace } from '../../../core/track-record/place-summary.ts';
 import type { ShakingMap } from '../map/shaking-map.tsx';
 import { place, texts } from '../state/choices.ts';
+import { isSecondAlert } from '../state/official.ts';
 import { earthquakePath, linkTo } from '../state/route.ts';
 import type { Status } from '../state/watch-status.ts';
 import {
@@ -38,14 +39,14 @@ interface Props {
 /** An earthquake that needs no alarm here, because it is over or too weak. */
 export function EarthquakeReport({ earthquake, details, status, children }: Props) {
   const t = texts.value;
-  const { purpose, phase, endsMs, exposure } = earthquake;
+  const { purpose, exposure } = earthquake;
   const { beganMs, shaking } = exposure.earthquake;
   // The time at which an ended alert was marked as false is not public.
   const cancelledMs = details?.state === 'cleared' ? undefined : earthquake.withdrawnMs;
   const datedMs = cancelledMs ?? beganMs;
   const nowMs = status.nowMs.value;
   const isCancelled = earthquake.withdrawnMs !== undefined;
-  const isOver = phase === 'over' || nowMs >= endsMs;
+  const isOver = hasPassed(earthquake, nowMs);
   const hasShaking = !isCancelled && purpose !== 'drill';
   const network = status.network.value;
   const towns = status.page.value?.places ?? [];
@@ -68,7 +69,7 @@ export function EarthquakeReport({ earthquake, details, status, children }: Prop
       {isCancelled && purpose === 'actual' && details && details.state !== 'active' && (
         <p>{cancelledMs === undefined ? t.quake.falseAlarm : t.quake.cancelled(details.reason)}</p>
       )}
-      {hasShaking && <LocalEffect earthquake={earthquake} details={details} isOver={isOver} />}
+      {hasShaking && <LocalEffect earthquake={earthquake} details={details} status={status} />}
       {official && <p>{describeOfficialAt(official, exposure.isReached)}</p>}
       {!official && purpose === 'actual' && earthquake.magnitude !== undefined && <p>{t.quake.ownMagnitude}</p>}
       {place.value === undefined && <PlacePicker nearby={towns} />}
@@ -86,24 +87,21 @@ export function EarthquakeReport({ earthquake, details, status, children }: Prop
   );
 }
 
-/** The map follows the text: the highest estimate so far, then the final one, then the official earthquake. */
-function selectMapped(
-  { isFinal, exposure }: LocalEarthquake,
-  official: OfficialEarthquake | undefined,
-): ShakingEvidence {
+/** The map follows the text: the highest estimate so far, then the final one, or the official earthquake if that corrects it. */
+function selectMapped(earthquake: LocalEarthquake, official: OfficialEarthquake | undefined): ShakingEvidence {
+  const { isFinal, summaryLevel, exposure } = earthquake;
   const { origin, shaking } = exposure.earthquake;
   if (shaking === undefined) return { origin };
-  if (official === undefined) return { origin, shaking: isFinal ? shaking : { ...shaking, source: undefined } };
+  const isConfirmed = place.value && summarisePlace(earthquake, place.value, { official }).level === summaryLevel;
+  if (official === undefined || isConfirmed === true)
+    return { origin, shaking: isFinal ? shaking : { ...shaking, source: undefined } };
   const { lat, lon, magnitude, depth_m: depthM } = official;
   const source = { lat, lon, rings: intensityRingsForMagnitude(magnitude, depthM) };
   return { origin: originOfOfficial(official), shaking: { ...shaking, source, sites: [] } };
 }
 
-function LocalEffect({
-  earthquake,
-  details,
-  isOver,
-}: Pick<Props, 'earthquake' | 'details'> & { readonly isOver: boolean }) {
+function LocalEffect({ earthquake, details, status }: Props) {
+  const isOver = hasPassed(earthquake, status.nowMs.value);
   const t = texts.value.quake;
   if (place.value === undefined)
     return (
@@ -122,12 +120,13 @@ function LocalEffect({
   const { phase, level: warned = 0, exposure } = earthquake;
   const { level, basis, isProvisional, warningS } = summarisePlace(earthquake, place.value, details);
   if (level === undefined) return <p role="status">{t.unknown(place.value.name)}</p>;
+  const isFirst = details === undefined || !isSecondAlert(details, status.page.value?.alerts ?? []);
   const wasWarned = phase === 'over' && !exposure.isMissed;
   return (
     <p>
       <b>{describeShaking(level, basis)}</b> {isProvisional && t.highest}{' '}
       {wasWarned && warned > level && t.warnedOf(describeLevel(warned), intensityToRomanNumeral(warned))}{' '}
-      {wasWarned && warningS !== undefined && describeWarningTime(warningS)}
+      {wasWarned && isFirst && warningS !== undefined && describeWarningTime(warningS)}
       {phase === 'over' && exposure.isMissed && t.missed}
     </p>
   );

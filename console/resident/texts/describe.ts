@@ -20,11 +20,16 @@ export function describeShaking(level: number, basis: PlaceSummary['basis']): st
 }
 
 /** The shaking and the advice for an earthquake that is still under way, but does not fill the screen. */
-export function describeInProgress({ level, estimatedLevel, isLate }: LocalEarthquake): readonly [string, string] {
+export function describeInProgress({
+  level,
+  estimatedLevel,
+  isLate,
+  phase,
+}: LocalEarthquake): readonly [string, string] {
   const { quake, warning } = texts.value;
   const highest = level ?? estimatedLevel;
   if (highest === undefined) return [quake.unknown(place.value?.name), quake.mayGrow];
-  if (isLate) return [describeShaking(highest, 'estimated'), quake.arrived];
+  if (isLate || phase === 'shaking') return [describeShaking(highest, 'estimated'), quake.arrived];
   return [`${warning.expected(describeLevel(highest), place.value?.name)}.`, quake.mayGrow];
 }
 

@@ -3,7 +3,7 @@ import type { WebPushSubscription } from '../../../contracts/operations/channels
 import type { ResidentPushPayload } from '../../../contracts/residents/push-payload.ts';
 import type { PushPreferences } from '../../../contracts/residents/push-subscriber.ts';
 import type { ResidentSettings } from '../../../contracts/residents/settings.ts';
-import { isEndWithheld, type LocalEarthquake } from '../../../core/place-warning/briefing.ts';
+import { isEndWithheld, yieldToAdvice, type LocalEarthquake } from '../../../core/place-warning/briefing.ts';
 import { isOngoing, TOLD_LEVEL, type PlaceWarning, type Told } from '../../../core/place-warning/decide.ts';
 import { earthquakeOfTransition } from '../../../core/place-warning/earthquake.ts';
 import { isForResidents, PAGE_EXERCISE_RULE } from '../../../core/residents/audience.ts';
@@ -123,10 +123,10 @@ export class PushDispatcher {
         for (const subscriber of subscribers) {
           const hold = holds.get(subscriber.id);
           if ((hold?.untilMs ?? 0) > nowMs) continue;
-          const due = pushes.findDue(subscriber, ledger.toldOf(subscriber.id), nowMs);
-          if (due === undefined || (hold?.refused?.level === due.told.level && hold.refused.end === due.told.end))
-            continue;
-          const isAllowed = isOngoing(due) ? mayWarn : !isEndWithheld(due, warningsFor(subscriber));
+          const alone = pushes.findDue(subscriber, ledger.toldOf(subscriber.id), nowMs);
+          if (alone === undefined || isRefused(alone, hold)) continue;
+          const due = yieldToAdvice(alone, () => warningsFor(subscriber), nowMs);
+          const isAllowed = isOngoing(due) ? mayWarn : !isEndWithheld(due, warningsFor(subscriber), nowMs);
           if (isAllowed) jobs.push({ due, order: sendOrderOf(due, nowMs), earthquake, subscriber });
         }
       }
@@ -208,6 +208,9 @@ export class PushDispatcher {
     return this.#options.send(subscriber, { payload, ttlS, topic: tag.replaceAll('-', '') });
   }
 }
+
+const isRefused = ({ told }: PlaceWarning, hold: Hold | undefined): boolean =>
+  hold?.refused?.level === told.level && hold.refused.end === told.end;
 
 /** Truncates by the size in JSON. */
 function fitInstructions(text: string): string {

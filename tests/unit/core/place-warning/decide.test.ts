@@ -114,6 +114,20 @@ test('after the end, a wavering estimate does not bring the warning back, but a 
   assert.deepEqual([phase, loudness, announce], ['shaking', 'act', 'stronger']);
 });
 
+test('a shock that reopens a closed warning of V gives the whole order again, once, also in the same class', () => {
+  const first = sequence([3, 5, 10]);
+  const closed = warningAt(60, first, warningAt(3, first).told);
+  const second = publish(first, 70, estimateOf(5.6, 30));
+  const resumed = warningAt(70, second, closed.told);
+  assert.deepEqual([closed.announce, resumed.level, resumed.announce], ['closing', closed.level, 'stronger']);
+  assert.equal(wordWarning(toLocalWarning(resumed), 'en', at(70)).title, 'Earthquake! Drop, cover and hold on');
+  assert.ok(resumed.told.level > closed.told.level, 'a ledger would still take it for closed');
+  assert.deepEqual(
+    [71, 120].map((seconds) => warningAt(seconds, second, resumed.told).announce),
+    [undefined, 'closing'],
+  );
+});
+
 test('without a magnitude there is a gentle warning within 100 km, without a countdown, for two minutes', () => {
   const unlocatedAt = (km: number) => {
     const position = pointAtBearing(HOME, 90, km * 1000);

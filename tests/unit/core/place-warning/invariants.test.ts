@@ -163,11 +163,11 @@ function assertSteady(steps: readonly Step[]): void {
 }
 
 function assertAnnouncements(steps: readonly Step[]): void {
-  const levels = steps.filter((each) => isOngoing(each) && each.announce !== undefined).map(({ level = 0 }) => level);
-  assert.ok(
-    levels.every((level, index) => level > (levels[index - 1] ?? -1)),
-    '6: no class is announced twice',
-  );
+  const warnings = steps.filter((each) => isOngoing(each) && each.announce !== undefined);
+  for (const [index, { level = 0, before }] of warnings.slice(1).entries()) {
+    const isReopened = before.end === 'closed' && level >= 5;
+    assert.ok(level > (warnings[index]?.level ?? 0) || isReopened, '6: no class is announced twice before its closing');
+  }
   const ends = steps.filter(({ announce }) => announce === 'closing' || announce === 'withdrawal');
   const { purpose, end } = steps.at(-1)!.exposure.earthquake;
   if (purpose === 'drill' && end === 'unwatched') return;

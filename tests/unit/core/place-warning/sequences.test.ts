@@ -127,9 +127,12 @@ type Moment = Awaited<ReturnType<typeof recordPhone>>[number];
 type Check = (promise: string, isKept: boolean) => void;
 
 function checkScreen({ real, screen }: Moment, check: Check): void {
+  const isAfterStrong = real.some(({ phase, level = 0 }) => phase === 'over' && level >= 5);
   for (const each of real.filter(isOngoing)) {
     const isLateAndWeak = each.isLate && (each.level ?? 0) < 5;
     if (isLateAndWeak) check('late and weak is quiet', !screen.includes(each) && each.loudness === 'silent');
+    else if (isAfterStrong && each.phase === 'shaking' && each.level! < 5)
+      check('a fading aftershock yields', !screen.includes(each));
     else check('any other warning is shown', screen.includes(each) && screen[0]?.purpose === 'actual');
   }
   const [first, ...others] = screen;
@@ -168,20 +171,29 @@ function checkPushes({ all, real, screen, pushes }: Moment, check: Check): void 
   }
 }
 
+function checkAlarms(moments: readonly Moment[], check: Check): void {
+  const latest = new Map<string, ResidentPushPayload>();
+  for (const { pushes, screen } of moments) {
+    for (const push of pushes) latest.set(push.tag, push);
+    for (const { id } of screen.filter(({ loudness }) => loudness === 'act'))
+      check('no alarm sounds without its push', TAKE_COVER.test(latest.get(id)?.title ?? ''));
+  }
+}
+
 function checkAfterwards(moments: readonly Moment[], check: Check): void {
-  for (const { id, phase } of moments.at(-1)!.real) {
+  for (const { id, phase, isNews } of moments.at(-1)!.real) {
     if (phase === 'none') continue;
     const pushed = moments.flatMap(({ pushes }) => pushes).findLast(({ tag }) => tag === id);
-    if (pushed) check('every warning is closed', pushed.warning.announce === 'closing');
+    if (pushed && !isNews) check('every order is closed', pushed.warning.announce === 'closing');
     const summaries = moments.flatMap(({ real, official }) => {
       const over = real.find((each) => each.id === id && each.phase === 'over');
       const entry = official.find((each) => each.id === id);
-      return over ? { ...summarisePlace(over, PHONE, { official: entry }), entry } : [];
+      return over ? { ...summarisePlace(over, PHONE, { official: entry }), entry, isFinal: over.isFinal } : [];
     });
     for (const [index, next] of summaries.slice(1).entries()) {
       const last = summaries[index]!;
-      if (next.entry !== last.entry || (last.isProvisional && !next.isProvisional)) continue;
-      if (next.isProvisional) check('a provisional summary never falls', next.level! >= last.level!);
+      if (next.entry !== last.entry || next.isFinal !== last.isFinal) continue;
+      if (!next.isFinal) check('a provisional summary never falls', next.level! >= last.level!);
       else check('a final one holds still', next.level === last.level && next.warningS === last.warningS);
     }
   }
@@ -201,9 +213,10 @@ test('a phone puts first what matters now, and its page and pushes agree', async
         checkOrder(moment, check);
         checkPushes(moment, check);
       }
+      checkAlarms(moments, check);
       checkAfterwards(moments, check);
     }),
     { numRuns: Number(process.env['TELLTALE_TEST_RUNS'] ?? 40) },
   );
-  assert.equal(reached.size, 16, `the scenarios reach only: ${[...reached].join('; ')}`);
+  assert.equal(reached.size, 18, `the scenarios reach only: ${[...reached].join('; ')}`);
 });
