@@ -9,6 +9,7 @@ import { intensityAreas, intensityContours } from '../../map/intensity-rings.ts'
 import { MAX_TILE_ZOOM, TILE_EXTENT } from '../../map/world.ts';
 import { toPosition } from '../state/earthquakes.ts';
 import { readLand } from './read-tile.ts';
+import { spaceLabels } from './space-labels.ts';
 import './shaking-map.css';
 
 const SIZE = { width: 360, height: 260 };
@@ -21,6 +22,13 @@ const GAP_PX = { warned: 10, other: 40 };
 const NUMERAL = { w: 20, h: 14 };
 const LETTER_PX = 7;
 const RADIANS = Math.PI / 180;
+const MARKERS = {
+  own: { radiusPx: 4.5, clearPx: 3 },
+  official: { radiusPx: 7, clearPx: 6 },
+  town: { radiusPx: 2.5, clearPx: 3 },
+};
+
+const kindOf = (id: string): keyof typeof MARKERS => (id === 'own' || id === 'official' ? id : 'town');
 
 /** Web Mercator, in tiles from the north. */
 const tileY = (lat: number): number => (TILES * (1 - Math.asinh(Math.tan(lat * RADIANS)) / Math.PI)) / 2;
@@ -33,17 +41,20 @@ interface Props {
   readonly towns: readonly Place[];
   /** Stands out, and is kept in view. */
   readonly own: (Position & { readonly name: string }) | undefined;
+  /** The catalogue's epicentre, which is kept in view too. */
+  readonly official?: Props['own'];
   readonly label: string;
 }
 
-export function ShakingMap({ earthquake: { origin, shaking }, warned, towns, own, label: title }: Props) {
+export function ShakingMap({ earthquake: { origin, shaking }, warned, towns, own, official, label: title }: Props) {
   const areas = intensityAreas(shaking);
   const discs = areas[0]?.discs ?? [];
   const centre = origin ?? discs[0]?.centre;
   if (centre === undefined) return null;
-  const ownM = own ? distanceM(own, centre) * 1.2 : 0;
+  const marks = Object.entries({ own, official }).flatMap(([id, at]) => (at ? { id, name: at.name, at } : []));
+  const marksM = marks.map(({ at }) => distanceM(at, centre) * 1.2).filter((awayM) => awayM < REACH_M.max);
   const edgesM = discs.map((disc) => distanceM(disc.centre, centre) + disc.radiusM);
-  const reachM = Math.min(REACH_M.max, Math.max(REACH_M.min, ...edgesM, ownM < REACH_M.max ? ownM : 0));
+  const reachM = Math.min(REACH_M.max, Math.max(REACH_M.min, ...edgesM, ...marksM));
   const pxPerM = SIZE.height / 2 / reachM;
   const tilePx = (pxPerM * EQUATOR_M * Math.cos(centre.lat * RADIANS)) / TILES;
   const project = ({ lat, lon }: Position) => ({
@@ -74,15 +85,18 @@ export function ShakingMap({ earthquake: { origin, shaking }, warned, towns, own
     }
   }
   const candidates = [
-    ...(own ? [{ id: 'own', name: own.name, at: own }] : []),
+    ...marks,
     ...[...warned, ...towns].map(({ id, name, position }) => ({ id, name, at: toPosition(position) })),
-  ].map(({ id, name, at }) => ({ id, lines: [name], radius: 3, ...project(at) }));
-  // Each town hides the smaller ones around it, so that a suburb never stands in for its city.
-  const spaced: typeof candidates = [];
-  for (const town of candidates) {
-    const gapPx = warned.some(({ id }) => id === town.id) ? GAP_PX.warned : GAP_PX.other;
-    if (spaced.every(({ x, y }) => Math.hypot(x - town.x, y - town.y) > gapPx)) spaced.push(town);
-  }
+  ].map(({ id, name, at }) => ({
+    id,
+    lines: [name],
+    radius: MARKERS[kindOf(id)].clearPx,
+    isRequired: kindOf(id) !== 'town',
+    ...project(at),
+  }));
+  const spaced = spaceLabels(candidates, (town) =>
+    warned.some(({ id }) => id === town.id) ? GAP_PX.warned : GAP_PX.other,
+  );
   const taken = [
     ...[middle, ...spaced].map(({ x, y }) => ({ x: x - 5, y: y - 5, w: 10, h: 10 })),
     ...numerals.map(({ x, y }) => ({ x: x - NUMERAL.w / 2, y: y - NUMERAL.h, ...NUMERAL })),
@@ -116,8 +130,8 @@ export function ShakingMap({ earthquake: { origin, shaking }, warned, towns, own
       ))}
       {origin && <path class="epicentre" d={`M${middle.x - 5} ${middle.y - 5}l10 10m0-10-10 10`} />}
       {labels.map(({ label, x, y, anchor }) => (
-        <g key={label.id} class={label.id === 'own' ? 'own' : 'town'}>
-          <circle cx={label.x} cy={label.y} r={label.id === 'own' ? 4.5 : 2.5} />
+        <g key={label.id} class={kindOf(label.id)}>
+          <circle cx={label.x} cy={label.y} r={MARKERS[kindOf(label.id)].radiusPx} />
           <text x={x} y={y} text-anchor={anchor}>
             {label.lines[0]}
           </text>

@@ -1,10 +1,11 @@
 import type { EarthquakeReport } from '../../../contracts/api/track-record.ts';
-import { localiseTownName } from '../../../core/places/town-names.ts';
 import { intensityWord } from '../../../core/residents/wording.ts';
 import { intensityToRomanNumeral } from '../../../core/seismology/intensity.ts';
 import { describeOfficial } from '../../../core/track-record/wording.ts';
 import { ShakingMap } from '../map/shaking-map.tsx';
+import { toPosition } from '../state/earthquakes.ts';
 import { describeWarning, Figures } from './parts.tsx';
+import { affectedPlaces, titlePlaceOf } from './report-places.ts';
 import { formatDateAndTime, formatTime, RECORD_TEXTS, type Reader } from './texts.ts';
 
 type Props = Reader & { readonly report: EarthquakeReport };
@@ -14,13 +15,16 @@ const CLOCK = { hour: '2-digit', minute: '2-digit', second: '2-digit', fractiona
 export function ReportView(props: Props) {
   const { report, language } = props;
   const t = RECORD_TEXTS[language];
-  const { purpose, near, outcome, official, shaking, places } = report;
+  const { purpose, outcome, official, shaking, places } = report;
+  const titlePlace = titlePlaceOf(report, language);
+  const affected = affectedPlaces(places);
+  const [mostShaken] = affected;
   const level = (intensity: number) => `${intensityToRomanNumeral(intensity)} (${intensityWord(intensity, language)})`;
   return (
     <article class="after" lang={language}>
       <h1>
         {t.titles[purpose]}
-        {purpose !== 'drill' && near !== null && `: ${localiseTownName(near, language)}`}
+        {titlePlace && `: ${titlePlace}`}
       </h1>
       <p>
         <b>{formatDateAndTime(official?.time ?? report.raised_at, props)}.</b> {purpose !== 'actual' && t.noEarthquake}{' '}
@@ -70,9 +74,10 @@ export function ReportView(props: Props) {
           <figure>
             <ShakingMap
               earthquake={report}
-              warned={places}
-              towns={[]}
-              own={official ? { ...official, name: t.officialEpicentre } : undefined}
+              warned={affected}
+              towns={places}
+              own={mostShaken && { ...toPosition(mostShaken.position), name: mostShaken.name }}
+              official={official ? { ...official, name: t.officialEpicentre } : undefined}
               label={t.map}
             />
             <figcaption>
@@ -136,13 +141,11 @@ function Timeline(props: Props) {
   const events: readonly (readonly [at: string | null | undefined, text: string])[] = [
     [purpose === 'actual' && (official || !(withdrawn || outcome === 'false-alert')) ? began : null, t.began],
     [raisedAt, t.raised],
-    ...places
-      .filter(({ warned, expected }) => warned || (expected ?? 0) >= 3)
-      .flatMap(({ name, warned_at, s_wave_at, levels }) => [
-        [warned_at, t.placeWarned(name)] as const,
-        ...levels.slice(1).map(({ at, level }) => [at, t.raisedTo(name, intensityToRomanNumeral(level))] as const),
-        [s_wave_at, purpose === 'actual' ? t.placeShaken(name) : t.countedDown(name)] as const,
-      ]),
+    ...affectedPlaces(places).flatMap(({ name, warned_at, s_wave_at, levels }) => [
+      [warned_at, t.placeWarned(name)] as const,
+      ...levels.slice(1).map(({ at, level }) => [at, t.raisedTo(name, intensityToRomanNumeral(level))] as const),
+      [s_wave_at, purpose === 'actual' ? t.placeShaken(name) : t.countedDown(name)] as const,
+    ]),
     [counts?.pushes.first_at, t.firstPush],
     ...(counts?.sirens ?? []).flatMap(({ name, started_at, stopped_at }) => [
       [started_at, t.sirenOn(name)] as const,
