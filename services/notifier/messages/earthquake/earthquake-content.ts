@@ -139,7 +139,15 @@ function writeEnd(draft: EarthquakeDraft, end: AlertEndDetails, context: Earthqu
   const earthquake = end.cause === 'false-alarm' ? undefined : draft.earthquake;
   const report = layOutReport({ ...draft, remark, earthquake }, context);
   const outcome = alertEndOutcomeOf(end, context.reason);
-  if (outcome === 'false-alarm' || outcome === 'past') return report;
+  if (outcome === 'false-alarm') return report;
+  if (outcome === 'past') {
+    const forResidents = earthquake && { ...earthquake, isForResidents: true };
+    const { title, text } = layOutReport(
+      { ...draft, remark, earthquake: forResidents, evidenceText: undefined },
+      context,
+    );
+    return { ...report, short: context.publicPage && { title, text } };
+  }
   // Subscribers, and phones while the earthquake is public, read what to do next instead of an alert's resolution.
   const closing = writeClosing(draft, context);
   const short = { title: closing.title, text: closing.text };

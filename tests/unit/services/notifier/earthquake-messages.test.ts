@@ -513,6 +513,25 @@ test('a closing gives a lower final estimate beside the warning, and a magnitude
   assert.match(mail.text, /M6\.5 \(estimated, 5\.9 to 7\.1\)/);
 });
 
+test('after the shaking, phones and subscribers get only a settled, narrow magnitude, marked as an estimate', async () => {
+  const ended = (width: number) => track(quake(narrow(6.5, width), 300), { kind: 'cleared' });
+  for (const [alert, reason, isShown] of [
+    [ended(0.4), 'resolved', true],
+    [ended(1.2), 'resolved', false],
+    [{ ...ended(0.4), isPast: true }, 'missed', true],
+    [{ ...ended(1.2), isPast: true }, 'missed', false],
+    [track(quake(narrow(6.5), 400, { agoS: 395 })), 'raised', true],
+    [track(quake(narrow(6.5), 400, { agoS: 395 }), { agoS: 5 }), 'raised', false],
+  ] as const) {
+    const { message } = await compose(alert, { ...TOWN, reason });
+    const { mail } = await compose(alert, { rule, home: PUEBLA, reason });
+    const { title, text } = toShortMessageText(message);
+    for (const words of [title + text, mail.subject + mail.text]) assert.equal(words.includes('M6.5'), isShown, words);
+    const unmarked = /(?<!estimated )M6\.5(?! \(estimated)/;
+    assert.doesNotMatch(title + text + renderSms(message) + mail.html, isShown ? unmarked : /M6\.5/);
+  }
+});
+
 test('only a route that opts in sends weak shaking and late rises at a lower priority', async () => {
   for (const [alert, reason, priority] of [
     [revised(10, WEAK), 'raised', 3],
