@@ -10,6 +10,7 @@ import {
 } from './report-values.ts';
 import type { RecordingScore } from './score-recording.ts';
 import { reportTold } from './score-told.ts';
+import { checkSecondAlert } from './second-alert.ts';
 
 const TARGETS = {
   epicentreKm: 25,
@@ -33,7 +34,7 @@ export function buildRecordingsReport(scores: readonly ScoreWithBaseline[]): Rep
   return {
     fields: { ...totals, ...told.fields, per_recording: scores },
     lines: [...linesOf(totals), ...(totals.detected === 0 ? [] : told.lines)],
-    problems: [...problemsOf(totals, scores), ...told.problems],
+    problems: [...problemsOf(totals, scores), ...scores.flatMap(checkSecondAlert), ...told.problems],
   };
 }
 

@@ -36,7 +36,7 @@ export function scoreRupture({ quake, devices }: EarthquakeCase, score: Recordin
   const reached = [...inTime, ...late, ...missed].filter(isOutside).length;
   return {
     rupture: quake.recording,
-    alerts: Number(score.detected) + score.false_alerts,
+    alerts: Number(score.detected) + Number(score.second_alert !== null) + score.false_alerts,
     magnitude_final: score.magnitude_final,
     sites_at_vi: reached,
     told_in_time: inTime.filter(isOutside).length,

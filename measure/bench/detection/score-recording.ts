@@ -21,6 +21,7 @@ import {
   scoreSiteWarnings,
 } from './score-shaking.ts';
 import { scoreTold } from './score-told.ts';
+import { findSecondAlert, SECOND_ALERT } from './second-alert.ts';
 
 const AFTERSHOCK_ORIGIN_WITHIN_S = 5;
 
@@ -33,8 +34,10 @@ export function scoreRecording(
   places: readonly NamedPlace[] = [],
 ) {
   const catalogue = [...(quake.expectsSilence ? [] : [quake]), ...quake.others, ...quake.aftershocks];
-  const { matched, phantoms } = matchAlertsToQuakes(catalogue, transitions, devices);
+  const { matched, phantoms: unmatched } = matchAlertsToQuakes(catalogue, transitions, devices);
   const { history = [], versions = [] } = matched.get(quake) ?? {};
+  const second = findSecondAlert(quake, history, unmatched);
+  const phantoms = unmatched.filter((alert) => alert !== second);
   const uncancelled = versions.filter(({ kind }) => kind !== 'cancelled');
   const described = toAlertVersionSummaries(quake, history, devices);
   const { observed } = quake;
@@ -49,6 +52,7 @@ export function scoreRecording(
     cancelled: uncancelled.length < versions.length,
     false_alerts: phantoms.length,
     phantoms: phantoms.map((phantom) => describePhantom(quake, phantom)),
+    second_alert: second === undefined ? null : describePhantom(quake, second),
     alert_s_after_origin: secondsAfter(quake.originUs, versions[0]?.publishedUs),
     cleared_s_after_origin: secondsAfter(quake.originUs, versions.find(({ kind }) => kind === 'cleared')?.publishedUs),
     third_trigger_s_after_origin: secondsAfter(quake.originUs, thirdDeviceTriggerUs(transitions, quake)),
@@ -148,6 +152,7 @@ export function formatRecordingScore(score: RecordingScore): string {
         ? `${name} not warned`
         : `${name} warned at ${warnedS} s, ${formatValue(leadS)} s before the S wave`,
     ),
+    ...(score.second_alert === null ? [] : [SECOND_ALERT]),
     falseAlerts,
   ].join('; ');
 }

@@ -148,7 +148,7 @@ export function buildTownsReport(runs: readonly { readonly score: RecordingScore
       (score) => Math.abs(score.magnitude_error_final ?? Infinity) <= TARGETS.magnitudeError,
     ),
     magnitude_error_mean_final: meanAbsolute(alerted.map((score) => score.magnitude_error_final)),
-    one_alert: share((score) => score.detected && score.false_alerts === 0),
+    one_alert: share((score) => score.detected && score.false_alerts === 0 && score.second_alert === null),
     ...siteTotalsOf(scores),
   };
   const told = reportTold(scores, TARGETS.lateCountdowns);

@@ -88,6 +88,21 @@ test('an alert for a foreshock or a distant earthquake is not taken for the main
   assert.deepEqual([found.alert_s_after_origin, found.false_alerts], [9, 1]);
 });
 
+test('one more alert during a long rupture is not false, but is a problem unless it is known', () => {
+  const again = (atS: number): Version => ({ subject: `again-${atS}`, atS, originS: null, onsetS: atS - 3 });
+  const great = { magnitude: 7.8, recording: 'kaikoura_2016' };
+  const scored = score(great, { atS: 9 }, again(80));
+  assert.deepEqual([scored.false_alerts, scored.second_alert?.raised_s_after_origin], [0, 80]);
+  const report = buildRecordingsReport([{ ...scored, delay_s_against_sparse_rules: null }]);
+  assert.match(report.problems.join(), /a second alert/);
+  assert.doesNotMatch(separateKnownMisses(report, [great.recording]).problems.join(), /a second alert/);
+
+  assert.equal(score(great, { atS: 9 }, again(60), again(80)).false_alerts, 1);
+  assert.equal(score(great, { atS: 9 }, again(200)).false_alerts, 1);
+  assert.equal(score(great, { atS: 9 }, { ...again(80), position: { lat: 5, lon: 0 } }).false_alerts, 1);
+  assert.equal(score({ magnitude: 7.2 }, { atS: 9 }, again(30)).false_alerts, 1);
+});
+
 test('an aftershock counts as found only with its own alert and an origin time within 5 s', () => {
   const aftershocks = [100, 200, 300].map((afterS) => ({ ...QUAKE, originUs: us(afterS) }));
   const alerts = [{ atS: 9 }, { subject: 'a', atS: 108, originS: 101 }, { subject: 'b', atS: 215, originS: 207 }];
