@@ -148,6 +148,26 @@ test('a restored earthquake keeps its severity, whatever the peak of its rings',
   );
 });
 
+test('a renewal is restored with its time, even if an earlier release has dropped its flag', () => {
+  const { states } = parseQuorumCheckpoint({ 'state:quake': JSON.stringify(QUORUM) });
+  const state = states.get('quake') ?? assert.fail();
+  const { origin: _, ...unlocated } = state.events[0] ?? assert.fail();
+  const ordinary = { ...unlocated, strongMotionStatus: 'Actual' } as const;
+  const events = [ordinary, { ...ordinary, isRenewal: true } as const];
+  const stored = serialiseQuorumStates(new Map([['quake', { ...state, events }]]))['state:quake'] ?? '';
+  for (const json of [stored, stored.replace('isRenewal', 'dropped')])
+    assert.deepEqual(parseQuorumCheckpoint({ 'state:quake': json }).states.get('quake')?.events, events);
+});
+
+test('a restored aftershock still knows that it began in a coda', () => {
+  const source = { x: 0, y: 0, depthM: 0, timeS: 0, magnitude: 5, east: 0, north: 1, aheadM: 0, behindM: 0 };
+  const mainshock = { position: TRIGGER.position, timeUs: 0, isInCoda: true };
+  const posterior = { centre: TRIGGER.position, timeUs: US, gain: 1, points: [], sources: [source], mainshock };
+  const state = { ...QUORUM, events: [{ ...QUORUM.events[0], posterior }] };
+  const { states } = parseQuorumCheckpoint({ 'state:quake': JSON.stringify(state) });
+  assert.deepEqual(states.get('quake')?.events[0]?.posterior, posterior);
+});
+
 test('the votes that 0.3.0 kept apart are members of their event, each station once', () => {
   const other = { ...TRIGGER, device: 'dev-3' };
   const state = { ...QUORUM, events: [{ ...QUORUM.events[0], pendingMembers: [TRIGGER, other] }] };

@@ -126,6 +126,14 @@ test('a checkpoint after each message, a repeated message and axes sent apart ch
   assert.deepEqual(apart.at(-1)?.peak, reportsOf(messages).at(-1)?.peak);
 });
 
+test('a checkpoint keeps all that a shaken monitor knows', () => {
+  reportsOf(messagesOf(tone), (state) => {
+    const stored: unknown = JSON.parse(JSON.stringify(state));
+    assert.deepEqual(motionMonitorStateSchema.parse(stored), stored);
+    return state;
+  });
+});
+
 test('after a gap the integration restarts, and invents no displacement', () => {
   const messages = messagesOf(tone);
   const whole = reportsOf(messages).at(-1)?.peak.displacement ?? 0;

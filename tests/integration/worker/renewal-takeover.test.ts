@@ -1,0 +1,6 @@
+import { test } from 'node:test';
+import { assertOneRenewal, createWorker } from '../../support/renewal-takeovers.ts';
+
+test('shaking that returns gets one alert, without a magnitude, although workers take over before and after it', async (t) => {
+  await assertOneRenewal(t, { 30: createWorker, 34: createWorker, 40: createWorker, 44: createWorker });
+});
