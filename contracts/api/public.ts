@@ -43,6 +43,16 @@ export const publicAlertSchema = alertSchema
   });
 export type PublicAlert = z.infer<typeof publicAlertSchema>;
 
+const sensorAreaSchema = z.object({
+  lat: z.number(),
+  lon: z.number(),
+  state: z
+    .enum(['working', 'sparse', 'offline'])
+    .describe('A live station here has a quorum within 150 km, only further away, or not at all'),
+  stations: z.int().describe('Stations here that are sending and can vote'),
+});
+export type SensorArea = z.infer<typeof sensorAreaSchema>;
+
 export const publicStatusPageSchema = z.object({
   /** Alerts of the last 30 days, newest first. */
   alerts: z.array(publicAlertSchema),
@@ -54,6 +64,10 @@ export const publicStatusPageSchema = z.object({
   online: z.int(),
   /** Online stations of earthquake rules. Null without such a rule, and while readings do not reach the rules. */
   stations_online: z.int().nullable(),
+  sensor_areas: z
+    .array(sensorAreaSchema)
+    .optional()
+    .describe('The cells of a 0.5° grid that have stations, by their centres'),
   /** Named places, then the towns around the devices by population. */
   places: z.array(placeSchema),
   /** Time of the last successful end-to-end probe; null if there was none. */

@@ -206,6 +206,16 @@ test('healthy set-ups are green everywhere', async () => {
   await eventually(async () =>
     assert.equal((await api.call<PublicStatusPage>('GET', '/public')).stations_online, stations),
   );
+  await eventually(async () => {
+    const response = await fetch(`${platform.consoleUrl}/v1/public`);
+    const { sensor_areas: areas = [] } = (await response.json()) as PublicStatusPage;
+    assert.deepEqual(new Set(areas.map(({ state }) => state)), new Set(['working']));
+    assert.equal(
+      areas.reduce((sum, area) => sum + area.stations, 0),
+      stations,
+    );
+    assert.ok(Number(response.headers.get('x-telltale-recheck-ms')) > 0, 'no time to ask again');
+  });
   await eventually(async () =>
     assert.match(await (await fetch(metricsUrl)).text(), /notify_health_status\{status="ok"[^}]*\} 1/),
   );

@@ -1,23 +1,9 @@
 import type { PublicStatusPage } from '../../../contracts/api/public.ts';
-import { distanceM, type Position } from '../../../core/geo/position.ts';
-import { toPosition } from './earthquakes.ts';
+import type { Position } from '../../../core/geo/position.ts';
+import { decideCoverage, type Coverage } from './coverage.ts';
 
-/**
- * Only `working` promises a warning. `delayed`: detection works, but the page has to poll. `distant` and `uncovered`: it
- * works, but far from the resident's place.
- */
-export type Network =
-  | 'loading'
-  | 'off'
-  | 'unavailable'
-  | 'demo'
-  | 'offline'
-  | 'undetected'
-  | 'unverified'
-  | 'uncovered'
-  | 'distant'
-  | 'delayed'
-  | 'working';
+/** Only `working` promises a warning. `delayed`: detection works, but the page has to poll. */
+export type Network = Coverage | 'loading' | 'off' | 'unavailable' | 'demo' | 'unverified' | 'delayed';
 
 export interface Observation {
   readonly page: PublicStatusPage | undefined;
@@ -38,25 +24,20 @@ export interface Observation {
 const START_MS = 5000;
 const STALE_MS = { polling: 10_000, live: 30_000 };
 
-/** The listed places lie around the sensors. Few earthquakes are detected beyond the first distance, and none is felt beyond the second. */
-const REACH_M = { distant: 300_000, uncovered: 1_500_000 };
-
 export function decideNetwork({ page, place, isDetecting, failure, ageMs, visibleMs, isLive }: Observation): Network {
   const unlessStarting = (network: Network): Network => (visibleMs < START_MS ? 'loading' : network);
   if (failure !== undefined) return failure;
   if (page === undefined || ageMs > STALE_MS[isLive === true ? 'live' : 'polling'])
     return unlessStarting('unavailable');
   if (page.site?.mode === 'demo') return 'demo';
-  const isBeyond = (limitM: number): boolean =>
-    place !== undefined &&
-    page.places.length > 0 &&
-    page.places.every(({ position }) => distanceM(place, toPosition(position)) > limitM);
-  if (isBeyond(REACH_M.uncovered)) return 'uncovered';
+  const coverage = decideCoverage(page, place);
+  if (coverage === 'uncovered') return coverage;
   if (page.stations_online === 0) return 'offline';
   // An earthquake can overload the health check while detection goes on.
   if (page.detection === 'unavailable') return isDetecting === true ? 'unverified' : 'undetected';
+  if (decideReadiness(coverage) === 'cannotWarn') return isDetecting === true ? 'unverified' : coverage;
   if (page.detection === 'unknown') return unlessStarting('unverified');
-  if (isBeyond(REACH_M.distant)) return 'distant';
+  if (coverage !== 'working') return coverage;
   return isLive === false ? unlessStarting('delayed') : 'working';
 }
 
@@ -65,7 +46,7 @@ export type Readiness = 'on' | 'mayNotWarn' | 'cannotWarn';
 
 export function decideReadiness(network: Network): Readiness {
   if (network === 'working' || network === 'demo' || network === 'loading' || network === 'delayed') return 'on';
-  return network === 'unverified' || network === 'distant' ? 'mayNotWarn' : 'cannotWarn';
+  return network === 'unverified' || network === 'distant' || network === 'sparse' ? 'mayNotWarn' : 'cannotWarn';
 }
 
 /** A live stream still warns while polls fail. */

@@ -1,16 +1,16 @@
 import { batch, computed, signal, type ReadonlySignal } from '@preact/signals';
 import type { PublicAlert, PublicStatusPage } from '../../../contracts/api/public.ts';
+import { RECHECK_HEADER } from '../../../contracts/residents/recheck.ts';
 import type { Stream } from '../live/stream.ts';
 import { language, place, town } from './choices.ts';
 import type { PageClock } from './clock.ts';
 import { listAlerts, type EarthquakeLog } from './earthquake-log.ts';
 import { localisePage } from './localise.ts';
 import { decideNetwork, type Network, type Observation } from './network.ts';
+import { decideLivePauseMs, POLL_MS } from './poll-pace.ts';
 import { request } from './request.ts';
 import { remember } from './storage.ts';
 
-/** `off` is slow because the API blocks an address that collects 404s. */
-const POLL_MS = { fast: 2000, live: 15_000, off: 120_000 };
 /** The server caches the page's data, so the first answer after a change may not have it yet. */
 const FAST_AFTER_CHANGE_MS = 6000;
 const DETECTING_MS = 30_000;
@@ -40,6 +40,7 @@ export function watchStatus(
   const [tickMs, visibleAtMs, loadedAtMs] = [signal(Date.now()), signal(Date.now()), signal(0)];
   const nowMs = signal(clock.nowMs());
   let [requestedAtMs, changedAtMs, isLoading] = [0, 0, false];
+  let livePauseMs = POLL_MS.live;
 
   async function load(): Promise<void> {
     [requestedAtMs, isLoading] = [Date.now(), true];
@@ -49,7 +50,8 @@ export function watchStatus(
       failure.value = answer.ok ? undefined : answer.status === 404 ? 'off' : 'unavailable';
       if (failure.value === 'off') [page.value, log.earthquakes.value] = [undefined, []];
       if (!answer.ok) return;
-      const { data, serverMs } = answer;
+      const { data, serverMs, headers } = answer;
+      livePauseMs = decideLivePauseMs(Number(headers.get(RECHECK_HEADER)) || undefined, Math.random());
       clock.learnFromHeader(serverMs, requestedAtMs);
       nowMs.value = clock.nowMs();
       log.recordPage(data, nowMs.peek());
@@ -66,10 +68,10 @@ export function watchStatus(
     const isCalm = stream?.isLive.peek() === true && !hasChanged;
     const isWanted = !document.hidden || hasChanged || isAlarmMode?.peek() === true;
     const isWell = failure.peek() === undefined && page.peek()?.detection !== 'unknown';
-    const pace =
-      failure.peek() === 'off' && stream?.isLive.peek() !== true ? 'off' : isCalm && isWell ? 'live' : 'fast';
+    const isOff = failure.peek() === 'off' && stream?.isLive.peek() !== true;
+    const pauseMs = isCalm && isWell ? livePauseMs : POLL_MS.fast;
     // The absolute value survives a clock that is set back.
-    if (!isLoading && isWanted && Math.abs(atMs - requestedAtMs) >= POLL_MS[pace]) void load();
+    if (!isLoading && isWanted && Math.abs(atMs - requestedAtMs) >= (isOff ? POLL_MS.off : pauseMs)) void load();
   }
 
   stream?.revision.subscribe(() => (changedAtMs = Date.now()));

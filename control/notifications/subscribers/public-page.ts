@@ -13,6 +13,7 @@ import { toApiPlace, toApiTown } from '../../alerting/places/list-places.ts';
 import type { DeviceStores } from '../../fleet/devices/presence.ts';
 import { getHealthMonitor, type HealthMonitor } from '../../system/health/monitor.ts';
 import { toProbeStatus } from '../../system/health/present.ts';
+import type { HealthReport } from '../../system/health/report.ts';
 import { toResidentAlert, type ResidentAlert } from './public-alert.ts';
 import {
   PUBLIC_HISTORY_WINDOW_MS,
@@ -21,6 +22,7 @@ import {
   MAX_PUBLIC_PLACES,
   PublicHistoryCache,
 } from './public-history.ts';
+import { PublicSensors } from './public-sensors.ts';
 
 const REFRESH_AFTER_MS = 3000;
 /** Maximum time that a request waits for the refresh it triggered. */
@@ -34,6 +36,8 @@ type PublicState = Pick<PublicStatusPage, 'detection' | 'proved_at' | 'stations_
 
 /** Detection status for the public page. Stale-while-revalidate, so no warning waits for a health check. */
 class PublicHealth {
+  /** The last report, however old. */
+  report: HealthReport | undefined;
   readonly #monitor: HealthMonitor;
   /** Selects the rules to describe; undefined for the real network. */
   readonly #counts: ((rule: Rule) => boolean) | undefined;
@@ -60,6 +64,7 @@ class PublicHealth {
     const report = await this.#monitor.report().catch(() => undefined);
     this.#isRefreshing = false;
     if (report === undefined) return;
+    this.report = report;
     this.#state = {
       detection: DETECTION[canDetectEarthquakes(report.rules, this.#counts)],
       proved_at: toProbeStatus(report).proved_at,
@@ -98,6 +103,7 @@ export class PublicPageService {
   readonly mode: PublicPageMode;
   readonly #history: PublicHistoryCache;
   readonly #health: PublicHealth;
+  readonly #sensors: PublicSensors;
   #shown: readonly ResidentAlert[] = [];
 
   /** @param onOutage called once per database outage */
@@ -106,18 +112,21 @@ export class PublicPageService {
     this.#stores = stores;
     this.#history = new PublicHistoryCache(stores, mode, onOutage);
     this.#health = new PublicHealth(getHealthMonitor(stores), mode);
+    this.#sensors = new PublicSensors(stores.redis);
   }
 
   /** Rejects if Redis is down: without it, "no earthquake" would be a guess. */
-  async load(): Promise<PublicStatusPage> {
+  async load(): Promise<PublicStatusPage & { readonly areasHoldUntilMs: number }> {
     const [history, named, health] = await Promise.all([
       this.#history.read(),
       readPublicNamedPlaces(this.#stores.redis, this.mode),
       this.#health.read(),
     ]);
-    const [live, { online }] = await Promise.all([
+    const report = this.mode === 'on' ? this.#health.report : undefined;
+    const [live, { online }, sensors] = await Promise.all([
       readLiveEarthquakes(this.#stores.redis, this.mode, named),
       this.#stores.contacts.read(),
+      report && this.#sensors.read(report),
     ]);
     // Redis drops an alert an hour after it ends, and a database outage can last longer.
     const remembered = this.#shown.filter(({ id }) => !history.isComplete || live.some((alert) => alert.id === id));
@@ -153,6 +162,8 @@ export class PublicPageService {
       online: this.mode === 'on' ? online.length : (health.stations_online ?? 0),
       places: [...named.map(toApiPlace), ...towns.filter((town) => !isNamed(town))],
       ...health,
+      sensor_areas: sensors?.areas,
+      areasHoldUntilMs: sensors?.holdsUntilMs ?? Infinity,
     };
   }
 }

@@ -17,6 +17,8 @@ interface CachedPage {
   readonly json: Buffer;
   readonly gzip: Buffer;
   readonly etag: string;
+  /** When an answer can first show that stations have fallen silent. Infinite if there are none to lose. */
+  readonly recheckAtMs: number;
 }
 
 /** `GET /v1/public`, loaded, serialised and compressed once for all viewers. */
@@ -59,10 +61,12 @@ export class PublicPageCache {
       );
     }
     try {
-      const page = publicStatusPageSchema.parse({ ...(await this.#pages.load()), site });
+      const { areasHoldUntilMs, ...loaded } = await this.#pages.load();
+      const page = publicStatusPageSchema.parse({ ...loaded, site });
       const json = Buffer.from(JSON.stringify(page));
       this.#isFailing = false;
-      return { page, json, gzip: gzipSync(json), etag: `W/"${createHash('sha256').update(json).digest('base64url')}"` };
+      const etag = `W/"${createHash('sha256').update(json).digest('base64url')}"`;
+      return { page, json, gzip: gzipSync(json), etag, recheckAtMs: areasHoldUntilMs + TTL_MS };
     } catch (error) {
       if (!this.#isFailing) this.#log.warn({ err: error }, 'cannot load the public page');
       this.#isFailing = true;

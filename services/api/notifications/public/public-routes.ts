@@ -1,5 +1,6 @@
 import { publicPageApi } from '../../../../contracts/api/endpoints/public-page.ts';
 import type { PublicAlert } from '../../../../contracts/api/public.ts';
+import { RECHECK_HEADER } from '../../../../contracts/residents/recheck.ts';
 import { findNearestPlace, searchPlaces } from '../../../../control/alerting/places/search-places.ts';
 import type { ChannelStores } from '../../../../control/notifications/channels/stored-channel.ts';
 import { findStoredEarthquake } from '../../../../control/notifications/subscribers/public-history.ts';
@@ -32,6 +33,8 @@ export function addPublicPageRoutes(
       const cached = await cache.read();
       if (cached === undefined) return unavailable('the current earthquake status');
       const isGzip = ACCEPTS_GZIP.test(request.headers['accept-encoding'] ?? '');
+      const recheckMs = Math.max(1, Math.ceil(cached.recheckAtMs - Date.now()));
+      if (Number.isFinite(recheckMs)) void reply.header(RECHECK_HEADER, recheckMs);
       void reply
         .type('application/json; charset=utf-8')
         .headers({ etag: cached.etag, 'cache-control': 'no-cache', vary: 'accept-encoding' })

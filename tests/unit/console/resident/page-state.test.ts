@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { countSensors } from '../../../../console/resident/state/coverage.ts';
 import { countAlerts, findRecentCancellation } from '../../../../console/resident/state/earthquakes.ts';
 import {
   canWarn,
@@ -8,8 +9,9 @@ import {
   type Observation,
 } from '../../../../console/resident/state/network.ts';
 import { findLanguage, parseLinkPlace, parsePreferences } from '../../../../console/resident/state/parse-choices.ts';
-import type { PublicAlert, PublicStatusPage } from '../../../../contracts/api/public.ts';
+import type { PublicAlert, PublicStatusPage, SensorArea } from '../../../../contracts/api/public.ts';
 import { residentSettingsSchema } from '../../../../contracts/residents/settings.ts';
+import { pointAtBearing } from '../../../../core/geo/position.ts';
 import { shakingOfMagnitude } from '../../../../testbed/alerts/shaking.ts';
 import { shakingOfSites } from '../../../support/shaking-of-sites.ts';
 
@@ -46,6 +48,43 @@ test('the page says that it works only with fresh data, working detection and a 
     const healthy = { page: { ...PAGE, ...page }, failure: undefined, ageMs: 2000, visibleMs: 60_000, isLive: true };
     assert.equal(decideNetwork({ ...healthy, ...seen }), expected, JSON.stringify([seen, page]));
   }
+});
+
+const TOWN = { lat: 0, lon: 0 };
+const area = (km: number, state: SensorArea['state'], stations = 5): SensorArea => ({
+  ...pointAtBearing(TOWN, 0, km * 1000),
+  state,
+  stations,
+});
+
+test('the status is about the sensors that could warn the place', () => {
+  const cases: [SensorArea[], Partial<Observation>, string][] = [
+    [[area(20, 'working'), area(400, 'offline')], {}, 'working'],
+    [[area(20, 'offline'), area(400, 'working')], {}, 'offlineHere'],
+    [[area(20, 'offline'), area(400, 'working')], { place: undefined }, 'working'],
+    [[area(20, 'offline'), area(400, 'working')], { isDetecting: true }, 'unverified'],
+    [[area(20, 'offline'), area(250, 'working')], {}, 'sparse'],
+    [[area(20, 'sparse'), area(250, 'working')], {}, 'sparse'],
+    [[area(20, 'offline', 0)], {}, 'offline'],
+    [[area(20, 'offline', 0)], { place: undefined }, 'offline'],
+    [[area(20, 'offline', 2)], {}, 'undetected'],
+    [[area(320, 'working')], {}, 'distant'],
+    [[area(320, 'offline'), area(420, 'working')], {}, 'distant'],
+    [[area(320, 'offline'), area(900, 'working')], {}, 'offlineHere'],
+    [[area(2000, 'working')], {}, 'uncovered'],
+  ];
+  for (const [areas, seen, expected] of cases) {
+    const page = { ...PAGE, sensor_areas: areas };
+    const healthy = { page, place: TOWN, failure: undefined, ageMs: 2000, visibleMs: 60_000, isLive: true };
+    assert.equal(decideNetwork({ ...healthy, ...seen }), expected, JSON.stringify([areas, seen]));
+  }
+  assert.deepEqual([decideReadiness('offlineHere'), decideReadiness('sparse')], ['cannotWarn', 'mayNotWarn']);
+});
+
+test('the page counts the sensors around the place, or all if the server lists no areas', () => {
+  const page = { ...PAGE, stations_online: 27, sensor_areas: [area(20, 'working'), area(400, 'working', 22)] };
+  assert.deepEqual([countSensors(page, TOWN), countSensors(page, undefined)], [5, 27]);
+  assert.equal(countSensors({ ...page, sensor_areas: undefined }, TOWN), 27);
 });
 
 test('alarm mode and push say that they cannot warn while nothing is detected or nothing would arrive', () => {
