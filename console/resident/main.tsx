@@ -1,9 +1,13 @@
 import { computed, effect } from '@preact/signals';
 import { render } from 'preact';
+import { assess } from '../../core/place-warning/assess.ts';
 import { createAlarm, isAlarmMode } from './live/alarm.ts';
 import { openLiveFeed } from './live/feed.ts';
 import { createPush } from './live/push.ts';
 import { openStream } from './live/stream.ts';
+import { followReleases } from './release/follow-releases.ts';
+import { isEarthquakeRecent } from './release/reload-safety.ts';
+import { UpdateNotice } from './release/update-notice.tsx';
 import { App } from './screens/app.tsx';
 import { Embed } from './screens/embed.tsx';
 import { adoptLink, language, place, preferences } from './state/choices.ts';
@@ -25,7 +29,15 @@ effect(() => {
 
 if (location.pathname === '/embed') {
   const log = new EarthquakeLog();
-  render(<Embed log={log} status={watchStatus(log, new PageClock(0, () => undefined))} />, root);
+  const status = watchStatus(log, new PageClock(0, () => undefined));
+  followReleases(
+    () =>
+      status.isCutOff.value ||
+      log.earthquakes.value.some((each) =>
+        isEarthquakeRecent({ purpose: each.purpose, endsMs: assess(each, undefined).endsMs }, status.nowMs.value),
+      ),
+  );
+  render(<Embed log={log} status={status} />, root);
 } else {
   // Without a worker, as over plain HTTP, the page still works while it is online.
   if ('serviceWorker' in navigator)
@@ -42,5 +54,14 @@ if (location.pathname === '/embed') {
     choices,
     computed(() => canWarn(status.network.value, stream.isLive.value)),
   );
-  render(<App feed={feed} alarm={alarm} push={createPush(choices)} status={status} />, root);
+  const isBusy = computed(
+    () => status.isCutOff.value || feed.earthquakes.value.some((each) => isEarthquakeRecent(each, status.nowMs.value)),
+  );
+  render(
+    <>
+      <UpdateNotice follower={followReleases(() => isBusy.value, alarm)} isBusy={isBusy} />
+      <App feed={feed} alarm={alarm} push={createPush(choices)} status={status} />
+    </>,
+    root,
+  );
 }

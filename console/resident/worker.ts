@@ -1,5 +1,6 @@
 /** The service worker of `/public`. It stores the page's code, and never an answer of the API. */
 import { handlePushEvents } from './live/worker-push.ts';
+import { parseRelease } from './release/release.ts';
 
 /** Set by build/resident-app.ts. */
 declare const OFFLINE: { readonly version: string; readonly files: readonly string[] };
@@ -21,7 +22,14 @@ const on = (type: string, handle: (event: WorkerEvent) => void): void =>
   addEventListener(type, (event) => handle(event as WorkerEvent));
 
 async function install(): Promise<void> {
-  await (await caches.open(CACHE)).addAll([PAGE, ...OFFLINE.files]);
+  const page = await fetch(PAGE, { cache: 'reload' });
+  const needed = parseRelease(await page.clone().text());
+  // During an upgrade, the page can come from another release than this worker, and would not start offline.
+  if (needed.length === 0 || needed.some((path) => !OFFLINE.files.includes(path)))
+    throw new Error('the page is not of this release');
+  const cache = await caches.open(CACHE);
+  await cache.addAll([...OFFLINE.files]);
+  await cache.put(PAGE, page);
   await scope.skipWaiting();
 }
 

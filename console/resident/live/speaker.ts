@@ -13,6 +13,11 @@ export class Speaker {
   #output: { readonly context: AudioContext; readonly volume: GainNode } | undefined;
   #playing: { readonly sound: Sound; readonly source: AudioBufferSourceNode } | undefined;
 
+  constructor() {
+    // A tap can outlast a reload.
+    if ('userActivation' in navigator && navigator.userActivation.hasBeenActive) this.unlock();
+  }
+
   unlock(): void {
     if (this.isUnlocked.peek() || !('AudioContext' in globalThis)) return;
     if (this.#output === undefined) {
