@@ -45,7 +45,7 @@ export interface PlaceWarning {
   readonly summaryLevel: number | undefined;
   /** The shaking is over, and no further estimate is expected. */
   readonly isFinal: boolean;
-  /** Only after the shaking, and only if the estimate is narrow and has settled. */
+  /** Only if the estimate is final and narrow. Before that, it would appear, change and vanish. */
   readonly magnitude: number | undefined;
   /** Whole seconds, rounded down so that the time left is never overstated. Only while the phase is `coming`. */
   readonly seconds: number | undefined;
@@ -71,8 +71,6 @@ export interface PlaceWarning {
 }
 
 export const NOW_MS = 10_000;
-/** While estimates keep coming, the magnitude would appear, change and vanish. */
-const SETTLED_MS = 60_000;
 /** An alert normally ends within two minutes of its last estimate, but a failover can lose the end. */
 const FINAL_MS = 3 * 60_000;
 /** A closed warning that has this long to run was reopened by another shock, and not just extended by a late version. */
@@ -132,9 +130,7 @@ export function decide(
   const isNews = preferences !== 'routed' && isLateAndWeak(exposure);
   const signal = isGentle && !isNews ? 'aware' : 'silent';
   const estimatedLevel = estimate && intensityClass(estimate);
-  const unchangedMs = end === undefined ? nowMs - publishedMs : Infinity;
-  const isFinal = stage === 'over' && unchangedMs >= FINAL_MS;
-  const hasMagnitude = stage === 'over' && purpose !== 'drill' && unchangedMs >= SETTLED_MS;
+  const isFinal = stage === 'over' && (end !== undefined || nowMs - publishedMs >= FINAL_MS);
   return {
     id,
     purpose,
@@ -143,7 +139,7 @@ export function decide(
     estimatedLevel,
     summaryLevel: isFinal ? estimatedLevel : (level ?? estimatedLevel),
     isFinal,
-    magnitude: hasMagnitude ? reliableMagnitude(earthquake.shaking) : undefined,
+    magnitude: isFinal && purpose !== 'drill' ? reliableMagnitude(earthquake.shaking) : undefined,
     seconds: phase === 'coming' ? seconds : undefined,
     deadlineMs: countdown?.deadlineMs,
     isLate,

@@ -70,7 +70,7 @@ export class AlarmPlan {
     if (canWarn || !isAlarmMode) this.#outage = undefined;
     else this.#outage ??= { complainAtMs: uptimeMs + COMPLAIN_AFTER_MS, playsUntilMs: 0, hasComplained: false };
 
-    const alarm = warnings.find(({ loudness }) => loudness === 'act');
+    const alarm = warnings.find(({ loudness, endsMs }) => loudness === 'act' && nowMs < endsMs);
     const announced = warnings.find(({ announce }) => announce !== undefined);
     if (announced !== undefined && announced.loudness !== 'silent') {
       const { id, purpose, announce, loudness } = announced;

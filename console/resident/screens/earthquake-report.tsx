@@ -73,9 +73,9 @@ export function EarthquakeReport({ earthquake, details, status, children }: Prop
       {official && <p>{describeOfficialAt(official, exposure.isReached)}</p>}
       {!official && purpose === 'actual' && earthquake.magnitude !== undefined && <p>{t.quake.ownMagnitude}</p>}
       {place.value === undefined && <PlacePicker nearby={towns} />}
-      {network !== 'working' && network !== 'loading' && <NetworkLine status={status} />}
       {purpose === 'drill' && <TownInstructions />}
       {hasShaking && isOver && exposure.isReached && nowMs - beganMs < ADVICE_MS && <AdviceAfterwards />}
+      {network !== 'working' && network !== 'loading' && <NetworkLine status={status} />}
       {children}
       {hasShaking && shaking && <LazyMap earthquake={mapped} warned={details?.places ?? []} towns={towns} />}
       {hasShaking && <OtherPlaces earthquake={exposure.earthquake} details={details} nowMs={nowMs} />}

@@ -132,12 +132,12 @@ export class PublicPageService {
     const remembered = this.#shown.filter(({ id }) => !history.isComplete || live.some((alert) => alert.id === id));
     // Only the history knows a cause that was recorded after the end.
     const falseAlarms = history.alerts.filter(({ end_cause: cause }) => cause === 'false-alarm');
-    const officials = new Map(history.alerts.map(({ id, official }) => [id, official]));
+    const stored = new Map(history.alerts.map((alert) => [alert.id, alert]));
     const recent = mergeVersions([...remembered, ...history.alerts, ...live, ...falseAlarms])
-      .map(({ official: _, ...alert }) => ({
-        ...alert,
-        ...(officials.get(alert.id) && { official: officials.get(alert.id) }),
-      }))
+      .map(({ official: _official, measured: _measured, ...alert }) => {
+        const { official, measured } = stored.get(alert.id) ?? {};
+        return { ...alert, ...(official && { official }), ...(measured && { measured }) };
+      })
       .filter(({ began_at: beganAt }) => Date.parse(beganAt) >= Date.now() - PUBLIC_HISTORY_WINDOW_MS)
       .sort((a, b) => b.began_at.localeCompare(a.began_at));
     const newest = (status: PublicAlert['status'], limit: number): ResidentAlert[] =>

@@ -80,9 +80,10 @@ test('two similar earthquakes keep their order, and a magnitude appears only onc
     [
       magnitudeAt(701, wavering),
       magnitudeAt(761, wavering),
+      magnitudeAt(881, wavering),
       magnitudeAt(711, publish(wavering, 710, undefined, { kind: 'cleared' })),
     ],
-    [undefined, 6.8, 6.8],
+    [undefined, undefined, 6.8, 6.8],
   );
 });
 
