@@ -85,9 +85,9 @@ test('a town without a sensor plans and connects public stations, warns its resi
     () => assert.ok(switchedMs.off && announcements().includes('closing'), 'the warning goes on'),
     DEADLINE_MS,
   );
-  await shows(phone, /M4\.5 near .* Official magnitude: 4\.5 \(127\.0\.0\.1\)\./);
+  await shows(phone, /M4\.5, <img src=x> Pleasant Hill, .* Official magnitude: 4\.5 \(127\.0\.0\.1\)\./);
   await click(phone, 'Report');
-  await shows(phone, 'Earthquake report');
+  await shows(phone, 'Earthquake report: <img src=x> Pleasant Hill');
 
   await click(page, 'Report');
   await shows(page, 'Official: M4.5, <img src=x> Pleasant Hill (127.0.0.1).');
