@@ -147,6 +147,8 @@ export const redisKeys = {
   tallies: 'tt:{alerts}:tallies',
   /** Hash: start to end of the recent periods in which earthquakes could be detected, Unix milliseconds. */
   detectionPeriods: 'tt:{alerts}:detection-periods',
+  /** JSON: see platform/redis/official-listings.ts. */
+  officialListings: 'tt:{alerts}:official-listings',
 
   /** Hash: which notifier process coordinates, until when, and the revision of its last write. */
   notifyLease: 'tt:{alerts}:notify:lease',

@@ -7,6 +7,12 @@ import type { ShakingEvidence } from '../seismology/shaking.ts';
 /** `exercise` is a simulated earthquake, such as the demo's; `test` checks one phone or channel. */
 export type WarningPurpose = 'actual' | 'drill' | 'exercise' | 'test';
 
+/** A catalogue's magnitude, which is only ever given with its own name for the place. */
+export interface OfficialListing {
+  readonly magnitude: number;
+  readonly region: string;
+}
+
 /** The latest version of an earthquake's alert, whatever it came from. Times are Unix milliseconds. */
 export interface Earthquake extends ShakingEvidence {
   readonly id: string;

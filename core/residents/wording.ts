@@ -5,7 +5,7 @@ import {
   type Loudness,
   type PlaceWarning,
 } from '../place-warning/decide.ts';
-import type { WarningPurpose } from '../place-warning/earthquake.ts';
+import type { OfficialListing, WarningPurpose } from '../place-warning/earthquake.ts';
 import { localiseTownName } from '../places/town-names.ts';
 
 export const RESIDENT_LANGUAGES = ['en', 'es'] as const;
@@ -25,6 +25,8 @@ export interface LocalWarning {
   readonly isProvisional?: boolean | undefined;
   /** Worded only after `endsMs`. */
   readonly magnitude?: number | undefined;
+  /** Takes the place of `magnitude`. */
+  readonly official?: OfficialListing | undefined;
   /** End of the countdown; undefined while the earthquake is not located. */
   readonly arrivalMs?: number | undefined;
   /** The S wave had arrived before the warning. */
@@ -40,7 +42,7 @@ export interface LocalWarning {
   readonly loudness?: Loudness | undefined;
 }
 
-export function toLocalWarning(warning: PlaceWarning, place?: string): LocalWarning {
+export function toLocalWarning(warning: PlaceWarning, place?: string, official?: OfficialListing): LocalWarning {
   const { purpose, level, summaryLevel, magnitude, deadlineMs, withdrawnMs, announce, loudness } = warning;
   const message = { purpose, isCancelled: withdrawnMs !== undefined, place, announce, loudness };
   const endsMs = Math.floor(warning.endsMs);
@@ -59,7 +61,8 @@ export function toLocalWarning(warning: PlaceWarning, place?: string): LocalWarn
   }
   const warnedIntensity = (level ?? 0) > (summaryLevel ?? Infinity) ? level : undefined;
   const isProvisional = !warning.isFinal || undefined;
-  return { ...message, intensity: summaryLevel, warnedIntensity, isProvisional, magnitude, endsMs };
+  const size = official === undefined ? { magnitude } : { official };
+  return { ...message, intensity: summaryLevel, warnedIntensity, isProvisional, ...size, endsMs };
 }
 
 /** The class from which people are told to take cover. */
@@ -80,6 +83,7 @@ const en = {
   warnedOf: (level: string) => `The warning was for ${level} shaking.`,
   past: 'There was an earthquake',
   magnitude: (magnitude: string) => `estimated M${magnitude}`,
+  official: 'Official:',
   news: 'Earthquake detected',
   newsRehearsal: 'No earthquake',
   arrived: 'The waves have already arrived. Take cover if the shaking gets stronger.',
@@ -111,6 +115,7 @@ const es: typeof en = {
   warnedOf: (level) => `El aviso fue de sacudida ${level}.`,
   past: 'Ocurrió un sismo',
   magnitude: (magnitude) => `magnitud estimada ${magnitude}`,
+  official: 'Dato oficial:',
   news: 'Sismo detectado',
   newsRehearsal: 'No hay sismo',
   arrived: 'Las ondas ya llegaron. Protégete si tiembla más fuerte.',
@@ -140,6 +145,12 @@ export function intensityWord(intensityClass: number, language: ResidentLanguage
 export const markPurpose = (title: string, purpose: WarningPurpose, language: ResidentLanguage): string =>
   purpose === 'actual' ? title : `${TEXTS[language].marks[purpose]}: ${title}`;
 
+export const nameOfficial = ({ magnitude, region }: OfficialListing): string =>
+  [`M${magnitude.toFixed(1)}`, region].filter(Boolean).join(', ');
+
+export const wordOfficial = (official: OfficialListing, language: ResidentLanguage): string =>
+  `${TEXTS[language].official} ${nameOfficial(official)}.`;
+
 interface WarningText {
   readonly title: string;
   readonly body: string;
@@ -153,7 +164,7 @@ export function wordWarning(warning: LocalWarning, language: ResidentLanguage, n
 
 function wordUnmarked(warning: LocalWarning, language: ResidentLanguage, nowMs: number): WarningText {
   const texts = TEXTS[language];
-  const { purpose, place, intensity, warnedIntensity, magnitude, arrivalMs, announce } = warning;
+  const { purpose, place, intensity, warnedIntensity, magnitude, official, arrivalMs, announce } = warning;
   const where = place === undefined ? '' : texts.where(localiseTownName(place, language));
   const isOver = warning.isCancelled || nowMs >= warning.endsMs;
   if (isOver && purpose !== 'actual') return { title: texts.pastRehearsal, body: texts.nothingToDo };
@@ -164,7 +175,12 @@ function wordUnmarked(warning: LocalWarning, language: ResidentLanguage, nowMs: 
     const estimate = warning.isProvisional === true ? texts.highest : texts.estimated;
     return {
       title: magnitude === undefined ? texts.past : `${texts.past} (${texts.magnitude(magnitude.toFixed(1))})`,
-      body: joinSentences(level && estimate(level, where), warned, texts.aftershocks),
+      body: joinSentences(
+        level && estimate(level, where),
+        warned,
+        official && wordOfficial(official, language),
+        texts.aftershocks,
+      ),
     };
   }
   if (warning.isNews === true) {

@@ -8,6 +8,7 @@ import type { Stores } from '../../control/stores.ts';
 import { RunLoop } from '../../platform/lifecycle/run-loop.ts';
 import type { Logger } from '../../platform/log/logger.ts';
 import { claimTrackRecordUpdate } from '../../platform/postgres/track-record-store.ts';
+import { writeOfficialListings } from '../../platform/redis/official-listings.ts';
 import { registerTrackRecordGauges } from './metrics.ts';
 
 const PAUSE_MS = 10_000;
@@ -23,7 +24,9 @@ export function createTrackRecordLoop(stores: Stores, clients: DataCentreClients
     if (!isClaimed && performance.now() - measuredMs < MEASURE_EVERY_MS) return;
     record = await readTrackRecord(stores.database, 365);
     measuredMs = performance.now();
-    if (isClaimed) await finishReports(stores);
+    if (!isClaimed) return;
+    await writeOfficialListings(stores.redis, record.entries);
+    await finishReports(stores);
   };
   return new RunLoop({ name: 'update the track record', log, pauseMs: PAUSE_MS, pass });
 }

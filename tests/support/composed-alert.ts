@@ -73,6 +73,7 @@ export interface Setting {
   readonly named?: readonly NamedPlace[];
   readonly hasOtherEarthquake?: boolean;
   readonly routeTimeZones?: readonly string[];
+  readonly official?: { readonly magnitude: number; readonly region: string };
   readonly zoneName?: string;
   readonly settings?: Partial<ResidentSettings>;
   /** Makes the recipient the fixed destination of this route. */
@@ -127,6 +128,7 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
       findSubscriber: () => subscriber,
     },
     registry: {
+      listings: new Map(setting.official && [[alert.id, setting.official]]),
       rules: new Map(rule ? [[alert.rule, { definition: rule, rule: ruleSchema.parse(rule) }]] : []),
       settings: residentSettingsSchema.parse(setting.settings ?? {}),
       places: setting.named ?? [],

@@ -1,6 +1,6 @@
 import type { PublicAlert } from '../../../contracts/api/public.ts';
 import type { LocalEarthquake } from '../../../core/place-warning/briefing.ts';
-import { intensityWord, markPurpose } from '../../../core/residents/wording.ts';
+import { intensityWord, markPurpose, nameOfficial } from '../../../core/residents/wording.ts';
 import { intensityToRomanNumeral, MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import type { OfficialEarthquake } from '../../../core/track-record/entry.ts';
 import type { PlaceSummary } from '../../../core/track-record/place-summary.ts';
@@ -32,10 +32,6 @@ export function describeInProgress({
   if (isLate || phase === 'shaking') return [describeShaking(highest, 'estimated'), quake.arrived];
   return [`${warning.expected(describeLevel(highest), place.value?.name)}.`, quake.mayGrow];
 }
-
-/** The catalogue's magnitude goes only with the catalogue's place. */
-const nameOfficial = ({ magnitude, region }: OfficialEarthquake): string =>
-  [`M${magnitude.toFixed(1)}`, region].filter(Boolean).join(', ');
 
 /** Such as "M7.0 near Ometepec". A drill has neither magnitude nor place, which could be taken for real. */
 export function nameEarthquake(earthquake: LocalEarthquake, details: PublicAlert | undefined): string {

@@ -11,6 +11,7 @@ import { GATEWAY_OFFLINE_AFTER_MS } from '../../../core/health/gateways.ts';
 import type { NamedPlace } from '../../../core/places/place.ts';
 import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
+import { readOfficialListings, type OfficialListings } from '../../../platform/redis/official-listings.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readDevices, readNamedPlaces, readRuleRecords } from '../../../platform/redis/read-projection.ts';
 import { readResidentSettings } from '../../../platform/redis/resident-settings.ts';
@@ -42,6 +43,7 @@ export class NotifierRegistryCache {
   places: readonly NamedPlace[] = [];
   /** The installation's language and time zone, and what it tells residents. */
   settings: ResidentSettings = residentSettingsSchema.parse({});
+  listings: OfficialListings = new Map();
   readonly #redis: Redis;
   readonly #log: Logger;
   #isFailing = false;
@@ -55,11 +57,15 @@ export class NotifierRegistryCache {
   }
 
   async refresh(): Promise<void> {
-    await this.#orElse(Promise.all([this.#readRules(), this.#readSettings()]), undefined);
+    await this.#orElse(Promise.all([this.#readRules(), this.#readSettings(), this.#readListings()]), undefined);
   }
 
   async #readSettings(): Promise<void> {
     this.settings = await readResidentSettings(this.#redis);
+  }
+
+  async #readListings(): Promise<void> {
+    this.listings = await readOfficialListings(this.#redis);
   }
 
   async #readRules(): Promise<void> {

@@ -8,6 +8,7 @@ import { isOngoing, TOLD_LEVEL, type PlaceWarning, type Told } from '../../../co
 import { earthquakeOfTransition } from '../../../core/place-warning/earthquake.ts';
 import { isForResidents, PAGE_EXERCISE_RULE } from '../../../core/residents/audience.ts';
 import { toLocalWarning, wordWarning, type LocalWarning } from '../../../core/residents/wording.ts';
+import type { OfficialListings } from '../../../platform/redis/official-listings.ts';
 import type { TallyWriter } from '../../../platform/redis/tallies.ts';
 import type { Sent } from '../../../platform/sending/sent.ts';
 import type { WebPush } from '../../../platform/sending/web/web-push.ts';
@@ -66,6 +67,7 @@ const TEST_LASTS_MS = 60_000;
 
 /** Compares what each subscriber should know with what they were sent, and sends the difference. */
 export class PushDispatcher {
+  listings: OfficialListings = new Map();
   readonly #options: PushDispatcherOptions;
   readonly #earthquakes = new Map<string, PushedEarthquake>();
   readonly #lanes = new Map<string, PushLane<Job>>();
@@ -170,7 +172,8 @@ export class PushDispatcher {
     const failures = holds.get(subscriber.id)?.failures ?? 0;
     holds.set(subscriber.id, { untilMs: Infinity, failures });
     const sentMs = now();
-    const sent = await this.#send(subscriber, toLocalWarning(due, subscriber.place), due.id, due.expiresMs);
+    const warning = toLocalWarning(due, subscriber.place, this.listings.get(due.id));
+    const sent = await this.#send(subscriber, warning, due.id, due.expiresMs);
     this.#count(due, subscriber, sentMs, sent.ok);
     if (sent.ok || sent.mayHaveArrived === true) {
       const [hash, level] = toLedgerEntry(sent.ok ? due.told : { level: TOLD_LEVEL.maybe });

@@ -7,6 +7,7 @@ import { PushSubscriberStore } from '../../../control/residents/push-store.ts';
 import { readRedisClockMs } from '../../../control/system/health/read-pipeline-state.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
+import { readOfficialListings } from '../../../platform/redis/official-listings.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readStreams } from '../../../platform/redis/read-streams.ts';
 import { readResidentSettings } from '../../../platform/redis/resident-settings.ts';
@@ -146,6 +147,7 @@ export class PushSender {
     await this.#cache.refresh();
     if (!this.#isWarm) this.#isWarm = warmUpPlanning(this.#cache.subscribers);
     if (this.#cache.unreadable > 0) await this.#reportHealth(UNREADABLE);
+    if (this.#dispatcher.alertIds.length > 0) this.#dispatcher.listings = await readOfficialListings(redis);
   }
 
   /** Every notifier prepares secrets, because it may become the leader during an earthquake. */

@@ -20,7 +20,9 @@ import { comparePlace, originOfOfficial } from '../../../core/track-record/place
 import { createLogger } from '../../../platform/log/logger.ts';
 import { closePostgresPool, openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { claimTrackRecordUpdate } from '../../../platform/postgres/track-record-store.ts';
+import { writeOfficialListings } from '../../../platform/redis/official-listings.ts';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
+import { NotifierRegistryCache } from '../../../services/notifier/directory/registry-cache.ts';
 import { tellOfFailures } from '../../../services/notifier/health/track-record-notice.ts';
 import { ReadingsStore } from '../../../services/worker/persist/readings-store.ts';
 import { EPICENTRE, quorumOf, storeQuorums } from '../../../testbed/alerts/quorums.ts';
@@ -186,9 +188,19 @@ test("residents get the report's measured intensities, but only while it is publ
   const measured = { intensity: 3, lower_bound: true };
   assert.deepEqual((await readEarthquakeReport(platform.stores, alertId))?.places[0]?.measured, measured);
   assert.deepEqual(await readMeasured(), [{ lat: 16.9, lon: -98.8, ...measured }]);
+  await eventually(async () => assert.deepEqual((await readPage()).alerts[0]?.measured, await readMeasured()));
   await change({ public: false });
   assert.equal(await readMeasured(), undefined);
   await change({ public: true });
+});
+
+test('the notifier can read the official magnitudes that the page shows', async () => {
+  const { database, redis } = platform.stores;
+  const { magnitude, region } = (await findStoredEarthquake(database, 'on', alertId))?.official ?? assert.fail();
+  await writeOfficialListings(redis, (await readRecord()).entries);
+  const notifier = new NotifierRegistryCache(redis, createLogger('test', 'silent'));
+  await notifier.refresh();
+  assert.deepEqual([...notifier.listings], [[alertId, { magnitude, region }]]);
 });
 
 test("the public alert gives the report's warning time", async () => {

@@ -85,6 +85,7 @@ export function loadInstallation(installation: Installation) {
     refresh: () => undefined,
     readDevices: (ids: readonly string[]) => pick(devices, ids),
     readZoneNames: (ids: readonly string[]) => new Map(ids.map((id) => [id, zones.get(id)?.name])),
+    listings: new Map(),
     readZoneShapes: (ids: readonly string[]) => pick(zones, ids),
     peekZoneShape: (id: string) => zones.get(id),
   };

@@ -4,6 +4,7 @@ import type { Position } from '../../../../core/geo/position.ts';
 import { isOngoing, type Loudness, type PlaceWarning } from '../../../../core/place-warning/decide.ts';
 import { toLocalWarning, wordWarning, type ResidentLanguage } from '../../../../core/residents/wording.ts';
 import { intensityAt } from '../../../../core/seismology/shaking.ts';
+import type { AppEarthquake } from '../../messages/earthquake/details.ts';
 import { formatTime } from '../../messages/format.ts';
 import type { OutgoingMessage } from '../../messages/message.ts';
 import { escapeAndTruncate, toMessageText } from '../message-text.ts';
@@ -41,7 +42,7 @@ const CLOCK_WORDS = {
 
 export function earthquakeMessage(
   settings: Settings,
-  view: PublicEarthquakeView,
+  { view, official }: Pick<AppEarthquake, 'view' | 'official'>,
   { language, timeZone }: { readonly language: ResidentLanguage; readonly timeZone: string },
   batch: TopicBatch,
 ): object {
@@ -56,7 +57,11 @@ export function earthquakeMessage(
   // The end of a drill may have been published by a server whose clock is ahead.
   const wordedMs = isWarning ? Math.min(Date.now(), endsMs - 1) : Infinity;
   const isNews = settings.graded_loudness && warning.isNews;
-  const { title, body } = wordWarning({ ...toLocalWarning(warning), isNews, arrivalMs, endsMs }, language, wordedMs);
+  const { title, body } = wordWarning(
+    { ...toLocalWarning(warning, undefined, official), isNews, arrivalMs, endsMs },
+    language,
+    wordedMs,
+  );
   const isAhead = arrivalMs !== undefined && arrivalMs > wordedMs;
   const clock = (): string =>
     `${CLOCK_WORDS[language][isAhead ? 'expected' : 'sent']} ${formatTime(isAhead ? arrivalMs : wordedMs, timeZone, language)}.`;

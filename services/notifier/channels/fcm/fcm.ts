@@ -58,7 +58,9 @@ export const fcmChannelType: ChannelTypeDefinition<'fcm', FcmContext> = {
         message.id,
         { requests, waiting },
         ({ language, batch }) =>
-          apiOf(channel).send(() => earthquakeMessage(settings, view, { language, timeZone: message.timeZone }, batch)),
+          apiOf(channel).send(() =>
+            earthquakeMessage(settings, earthquake, { language, timeZone: message.timeZone }, batch),
+          ),
         async ({ batch }, sent) => {
           const fields = fieldsAfter(batch, sent, ledger);
           if (fields.size > 0) await topicLedger.write(id, view.alert_id, fields);

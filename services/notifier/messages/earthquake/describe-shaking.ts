@@ -1,5 +1,5 @@
 import { isOngoing, stageAfterArrival, type PlaceWarning } from '../../../../core/place-warning/decide.ts';
-import { intensityWord } from '../../../../core/residents/wording.ts';
+import { intensityWord, wordOfficial } from '../../../../core/residents/wording.ts';
 import { intensityClass, intensityToRomanNumeral } from '../../../../core/seismology/intensity.ts';
 import type { EarthquakeDetails, AffectedPlace } from './details.ts';
 import { EARTHQUAKE_TEXTS } from './earthquake-texts.ts';
@@ -35,7 +35,9 @@ export function formatOutcomeLines(earthquake: EarthquakeDetails, timing: Messag
   const size =
     earthquake.isForResidents === true ? reliable : (describeSize(earthquake, timing.language) ?? texts.noMagnitude);
   const [first, ...others] = earthquake.places.flatMap((place) => describeOutcome(place, earthquake, timing) ?? []);
-  return [joinNonEmpty([earthquake.source, size, first], ' '), ...others];
+  const official = earthquake.isForResidents === true ? earthquake.official : undefined;
+  const source = official === undefined ? [earthquake.source, size] : [wordOfficial(official, timing.language)];
+  return [joinNonEmpty([...source, first], ' '), ...others];
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { PublicEarthquakeView } from '../../../../core/alerts/public-view.ts';
 import type { ZoneOutline } from '../../../../core/geo/zone-outline.ts';
 import type { PlaceWarning } from '../../../../core/place-warning/decide.ts';
+import type { OfficialListing } from '../../../../core/place-warning/earthquake.ts';
 import type { ShakingEstimate } from '../../../../core/seismology/shaking.ts';
 import type { OutgoingMessage } from '../message.ts';
 
@@ -18,6 +19,8 @@ export interface EarthquakeDetails {
   readonly raisedMs: number;
   /** For operators and machines. Residents get only `warning.magnitude`. */
   readonly magnitude: number | undefined;
+  /** Residents get this instead, once it is known. */
+  readonly official?: OfficialListing | undefined;
   readonly magnitudeRange: ShakingEstimate['magnitude_range'];
   readonly isForResidents?: boolean;
   /** Such as `Earthquake near Ometepec.`, for a message whose title names only the recipient's place. */
@@ -44,6 +47,7 @@ export interface AppEarthquake {
   readonly zones: readonly ZoneOutline[] | null;
   /** True if it was cancelled without being a false alarm, so the waves may still be on their way. */
   readonly isUnwatched?: boolean;
+  readonly official?: OfficialListing | undefined;
 }
 
 export interface AppMessage extends OutgoingMessage {

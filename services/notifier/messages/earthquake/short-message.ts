@@ -38,7 +38,7 @@ export function wordShortWarning(
   const [first, ...others] = selectPlaces(earthquake);
   const word = (place: AffectedPlace | undefined, name: string | undefined, isUpdate: boolean) => {
     const { warning = overall } = place ?? {};
-    const local = toLocalWarning(warning, name && stripControlCharacters(name));
+    const local = toLocalWarning(warning, name && stripControlCharacters(name), earthquake.official);
     const message = {
       ...local,
       // The peak intensity is nobody's own, unless it is too low to take cover.

@@ -61,14 +61,16 @@ export const createEarthquakeComposer = (resources: EarthquakeResources): AlertC
 });
 
 function composeEarthquake(
-  { registry: { settings }, maps }: EarthquakeResources,
+  { registry: { settings, listings }, maps }: EarthquakeResources,
   request: ComposeRequest,
   sources: ComposeSources,
   context: AlertContentContext,
 ): ComposedAlert {
   const { alert, snapshot, route, item } = request;
   const view = viewOf(request, sources);
-  const earthquake = findDetails(request, sources, context, view.wave?.slow_m_s);
+  const official = listings.get(alert.id);
+  const earthquake = { ...findDetails(request, sources, context, view.wave?.slow_m_s), official };
+  const forApps = toAppEarthquake(request, sources);
   const path = `/public/earthquakes/${alert.id}`;
   const isOnPublicPage = isForResidents(settings.mode, { rule: alert.rule, status: snapshot.status });
   const content = buildEarthquakeContent(view, findFacts(request, sources), {
@@ -82,7 +84,7 @@ function composeEarthquake(
   const attachments: Attachments = {
     // Only a live warning has an expiry, and a map.
     drawMap: content.expiry && (() => drawMap(maps, request, sources, context)),
-    earthquake: toAppEarthquake(request, sources),
+    earthquake: forApps && { ...forApps, official },
   };
   return { content, attachments };
 }

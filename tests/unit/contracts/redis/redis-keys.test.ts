@@ -120,6 +120,7 @@ test('what is stored is found under the same names by every release', () => {
     overdueNotices: 'tt:{alerts}:overdue-notices',
     tallies: 'tt:{alerts}:tallies',
     detectionPeriods: 'tt:{alerts}:detection-periods',
+    officialListings: 'tt:{alerts}:official-listings',
     registryNamedVersion: 'tt:{registry}:named-version',
     notifyLease: 'tt:{alerts}:notify:lease',
     notifyProcesses: 'tt:{alerts}:notify:processes',

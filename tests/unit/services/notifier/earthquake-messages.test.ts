@@ -532,6 +532,17 @@ test('after the shaking, phones and subscribers get only a settled, narrow magni
   }
 });
 
+test("a closing gives the official magnitude instead, with the catalogue's place", async () => {
+  const ended = track(quake(narrow(6.5), 300), { kind: 'cleared' });
+  const official = { magnitude: 7.2, region: 'Oaxaca' };
+  const { message } = await compose(ended, { ...TOWN, reason: 'resolved', official });
+  const { mail } = await compose(ended, { rule, home: PUEBLA, reason: 'resolved', official });
+  for (const words of [toShortMessageText(message).text, mail.text, mail.html]) {
+    assert.match(words, /Official: M7\.2, Oaxaca\./);
+    assert.doesNotMatch(words, /M6\.5/);
+  }
+});
+
 test('only a route that opts in sends weak shaking and late rises at a lower priority', async () => {
   for (const [alert, reason, priority] of [
     [revised(10, WEAK), 'raised', 3],

@@ -129,6 +129,14 @@ test('a cleared earthquake runs to its end, and only those who were warned get o
   assert.deepEqual([await next.after(300_000), await next.after(1000)], [['300 km'], []]);
 });
 
+test('a closing gives the official magnitude once that is known', async () => {
+  const town = new Town(at(50));
+  await town.receive('raised', 6).after();
+  town.dispatcher.listings = new Map([[town.pushes[0]!.tag, { magnitude: 6.4, region: 'Gulf of Guinea' }]]);
+  await town.after(100_000);
+  assert.match(town.pushes[1]?.body ?? '', / Official: M6\.4, Gulf of Guinea\. /);
+});
+
 test('a main shock reopens a closed warning, which is then closed again', async () => {
   const town = new Town(at(50));
   await town.receive('raised', 5).after();
