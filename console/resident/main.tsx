@@ -57,9 +57,13 @@ if (location.pathname === '/embed') {
   const isBusy = computed(
     () => status.isCutOff.value || feed.earthquakes.value.some((each) => isEarthquakeRecent(each, status.nowMs.value)),
   );
+  const follower = followReleases(() => isBusy.value, alarm);
+  stream.isLive.subscribe((isLive) => {
+    if (isLive) follower.checkSoon();
+  });
   render(
     <>
-      <UpdateNotice follower={followReleases(() => isBusy.value, alarm)} isBusy={isBusy} />
+      <UpdateNotice follower={follower} isBusy={isBusy} />
       <App feed={feed} alarm={alarm} push={createPush(choices)} status={status} />
     </>,
     root,

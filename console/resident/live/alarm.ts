@@ -9,7 +9,8 @@ import { keepScreenOn } from './wake-lock.ts';
 const STORAGE_KEY = 'telltale-alarm-mode';
 const TICK_MS = 1000;
 
-export const isAlarmMode = signal(withStorage((storage) => storage.getItem(STORAGE_KEY)) === 'on');
+export const isAlarmModeStored = (): boolean => withStorage((storage) => storage.getItem(STORAGE_KEY)) === 'on';
+export const isAlarmMode = signal(isAlarmModeStored());
 
 function setAlarmMode(isOn: boolean): void {
   isAlarmMode.value = isOn;

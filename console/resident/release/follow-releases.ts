@@ -1,3 +1,4 @@
+import { isAlarmModeStored } from '../live/alarm.ts';
 import type { Alarm } from '../seams.ts';
 import { place, preferences } from '../state/choices.ts';
 import { parsePlace, parsePreferences } from '../state/parse-choices.ts';
@@ -6,10 +7,10 @@ import { ReleaseFollower } from './release-follower.ts';
 import { parseRelease } from './release.ts';
 import { keepsSoundOnReload } from './reload-safety.ts';
 
-const ALARM_MODE_KEY = 'telltale-alarm-mode';
 const TICK_MS = 1000;
 const DOWNLOAD_TIMEOUT_MS = 30_000;
-const AFTER_INPUT_MS = 300_000;
+/** How long the page counts as in use after each event. A reload would lose what was typed. */
+const IN_USE_MS = { input: 120_000, pointerdown: 30_000 };
 
 /** Kept in the history entry, because a frame may have no storage. Read before `adoptLink` replaces that. */
 const RELOADS = Number((history.state as { reloads?: unknown } | null)?.reloads) || 0;
@@ -36,14 +37,6 @@ function areChoicesStored(): boolean {
   return isSamePlace && minIntensity === preferences.value.minIntensity && drills === preferences.value.drills;
 }
 
-function isAlarmModeStored(): boolean {
-  try {
-    return localStorage.getItem(ALARM_MODE_KEY) === 'on';
-  } catch {
-    return false;
-  }
-}
-
 function survivesReload({ state }: Alarm): boolean {
   if (!areChoicesStored()) return false;
   if (state.value === 'off') return true;
@@ -54,9 +47,11 @@ function survivesReload({ state }: Alarm): boolean {
 
 /** @param alarm undefined for the embedded line, which has nothing to lose */
 export function followReleases(isBusy: () => boolean, alarm?: Alarm): ReleaseFollower {
-  let usedAtMs = -Infinity;
-  for (const type of ['input', 'pointerdown'])
-    document.addEventListener(type, () => (usedAtMs = performance.now()), { capture: true });
+  let usedUntilMs = 0;
+  for (const [type, forMs] of Object.entries(IN_USE_MS)) {
+    const note = (): void => void (usedUntilMs = Math.max(usedUntilMs, performance.now() + forMs));
+    document.addEventListener(type, note, { capture: true });
+  }
   const follower = new ReleaseFollower({
     running: parseRelease(document.head.innerHTML),
     reloads: RELOADS,
@@ -66,7 +61,7 @@ export function followReleases(isBusy: () => boolean, alarm?: Alarm): ReleaseFol
     loadServed: async () => parseRelease(await download(location.pathname, 'reload')),
     preload: async (release) => !(await Promise.all(release.map((path) => download(path, 'default')))).includes(''),
     isBusy,
-    isInUse: () => performance.now() - usedAtMs < AFTER_INPUT_MS,
+    isInUse: () => performance.now() < usedUntilMs,
     survivesReload: () => alarm === undefined || survivesReload(alarm),
     reload(reloads) {
       history.replaceState({ reloads }, '');

@@ -36,6 +36,7 @@ export class ReleaseFollower {
   /** Another release is ready, but the page would not survive a reload unattended. */
   readonly needsTap = signal(false);
   readonly #page: OpenPage;
+  readonly #backoffMs: number;
   #candidate: Release = [];
   #sightings = 0;
   #dueMs: number;
@@ -43,7 +44,15 @@ export class ReleaseFollower {
   constructor(page: OpenPage) {
     this.#page = page;
     const backoffMs = page.reloads === 0 ? 0 : BACKOFF_MS.first * 2 ** (page.reloads - 1);
-    this.#dueMs = Math.min(backoffMs, BACKOFF_MS.max) + this.#spread(PAUSE_MS.usual);
+    this.#backoffMs = Math.min(backoffMs, BACKOFF_MS.max);
+    this.#dueMs = this.#backoffMs + this.#spread(PAUSE_MS.usual);
+  }
+
+  /** Call it when the server may have restarted. */
+  checkSoon(): void {
+    const soonMs = Math.max(this.#backoffMs, this.#page.uptimeMs()) + this.#spread(PAUSE_MS.confirming);
+    const isChecking = this.#dueMs === Infinity;
+    if (!isChecking) this.#dueMs = Math.min(this.#dueMs, soonMs);
   }
 
   /** Call it every few seconds. */

@@ -3,6 +3,7 @@ const AFTER_EARTHQUAKE_MS = 1_800_000;
 const AFTER_REHEARSAL_MS = 120_000;
 /** The oldest version in which sound was seen to survive a reload. */
 const MIN_CHROME = 150;
+const DESKTOP_CHROME = /^(?!.*Android).*Gecko\) (?:Headless)?Chrome\/(\d+)\S* Safari\/\S+$/;
 
 interface RecentEarthquake {
   readonly purpose: string;
@@ -15,9 +16,9 @@ export const isEarthquakeRecent = ({ purpose, endsMs, withdrawnMs = 0 }: RecentE
 
 /**
  * Chrome passes a tap on to the next document when a page reloads itself. No API tells that beforehand. Browsers that
- * add their own name, such as Edge, Samsung Internet and web views, can have other rules for sound.
+ * add their own name, such as Edge, Samsung Internet and web views, can have other rules for sound, and so can Android.
  */
 export function keepsSoundOnReload(userAgent: string): boolean {
-  const version = /Gecko\) (?:Headless)?Chrome\/(\d+)\S* (?:Mobile )?Safari\/\S+$/.exec(userAgent)?.[1];
+  const version = DESKTOP_CHROME.exec(userAgent)?.[1];
   return Number(version) >= MIN_CHROME;
 }

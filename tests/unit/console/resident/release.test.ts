@@ -38,6 +38,12 @@ test('pages take up another release, spread over five minutes', async () => {
   assert.deepEqual(await openPage({ chance: () => 1 }).run(), { atMinute: 7.5, reloads: 1 });
 });
 
+test('a page whose server has restarted looks sooner, unless it has just reloaded', async () => {
+  const pages = [openPage({ chance: () => 1 }), openPage({ chance: () => 1, reloads: 1 })];
+  for (const { follower } of pages) follower.checkSoon();
+  assert.deepEqual([(await pages[0]!.run())?.atMinute, (await pages[1]!.run())?.atMinute], [2, 17]);
+});
+
 test('a page stays as it is unless a reload is needed and safe', async () => {
   let turn = 0;
   let isWarning = false;
@@ -86,9 +92,10 @@ test('an earthquake holds a reload back for 30 minutes, and a drill for two', ()
   assert.ok(isEarthquakeRecent({ purpose: 'actual', endsMs: 0, withdrawnMs: 40 * MINUTE_MS }, 41 * MINUTE_MS));
 });
 
-test('only a recent Chrome is trusted to keep its sound', () => {
-  const trusted = ['Chrome/150.0.0.0 Safari/537.36', 'Chrome/151.0.0.0 Mobile Safari/537.36'];
+test('only a recent desktop Chrome is trusted to keep its sound', () => {
+  const trusted = ['Chrome/150.0.0.0 Safari/537.36'];
   const others = [
+    'Chrome/151.0.0.0 Mobile Safari/537.36',
     'Chrome/138.0.0.0 Safari/537.36',
     'Chrome/150.0.0.0 Safari/537.36 Edg/150.0.0.0',
     'Version/4.0 Chrome/150.0.0.0 Mobile Safari/537.36',
