@@ -21,11 +21,14 @@ export type CreateWorker = typeof createWorker;
 
 const STEP_S = 2;
 
-/** @param takeovers by even second. The shaking is weakest at about 30 s, and is announced again by 40 s. */
+/**
+ * @param takeovers by even second. The shaking is weakest at about 30 s, and is announced again as IV by 40 s.
+ * @returns the renewal's highest intensity
+ */
 export async function assertOneRenewal(
   t: TestContext,
   takeovers: Readonly<Record<number, CreateWorker>>,
-): Promise<void> {
+): Promise<number> {
   const startUs = (Math.floor(Date.now() / 1000) - RENEWED_UNTIL_S) * 1e6;
   const transitions = await play(t, startUs, takeovers);
   const [mainshock, renewal, ...others] = transitions.filter(({ kind }) => kind !== 'updated');
@@ -33,8 +36,7 @@ export async function assertOneRenewal(
   assert.ok((renewal?.decided_us ?? Infinity) < startUs + SECOND_PEAK_S * 1e6);
   const versions = transitions.filter(({ alert_id: id }) => id === renewal?.alert_id).map(({ evidence }) => evidence);
   for (const { origin, shaking } of versions) assert.deepEqual([shaking?.magnitude, origin], [undefined, undefined]);
-  const intensities = versions.map(({ shaking }) => peakIntensity(shaking?.warned ?? []));
-  assert.ok(Math.max(...intensities) >= 5, `intensities ${intensities.join(', ')}`);
+  return peakIntensity(versions.at(-1)?.shaking?.warned ?? []);
 }
 
 async function play(t: TestContext, startUs: number, takeovers: Readonly<Record<number, CreateWorker>>) {

@@ -1,6 +1,13 @@
+import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { assertOneRenewal, createWorker } from '../../support/renewal-takeovers.ts';
 
 test('shaking that returns gets one alert, without a magnitude, although workers take over before and after it', async (t) => {
-  await assertOneRenewal(t, { 30: createWorker, 34: createWorker, 40: createWorker, 44: createWorker });
+  const intensity = await assertOneRenewal(t, {
+    30: createWorker,
+    34: createWorker,
+    40: createWorker,
+    44: createWorker,
+  });
+  assert.ok(intensity >= 5, `intensity ${intensity}`);
 });

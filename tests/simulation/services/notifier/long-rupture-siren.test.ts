@@ -41,13 +41,13 @@ function openTown(place: Position, startUs: number) {
   world.zoneShapes.set('town', { name: 'Town', outline });
   world.setRoute('town', { zones: ['town'], min_intensity: 4, channels: ['relay'] });
   const published = new Map<string, Evidence>();
-  const publish = ({ kind, subject, severity, position, atUs, evidence: found }: AlertVersion): void => {
+  const publish = ({ kind, subject, severity, position, evidence: found }: AlertVersion): void => {
     const shaking = found.shaking ?? assert.fail();
     const zones = mergeWarnedZones(shaking.warned.map((footprint) => zonesReachedBy(footprint, [['town', outline]])));
     const zoned = { ...found, shaking: { ...shaking, warned_zones: zones } };
     const evidence = accumulateEvidence({ evidence: zoned, position }, published.get(subject), world.nowMs * 1000);
     published.set(subject, evidence);
-    world.report(severity, subject, { kind, rule: 'earthquake', rule_kind: 'quorum', position, at_us: atUs, evidence });
+    world.report(severity, subject, { kind, rule: 'earthquake', rule_kind: 'quorum', position, evidence });
   };
   return { world, publish };
 }
@@ -84,7 +84,7 @@ test('an alert for shaking that returns prolongs the siren that is sounding', as
   await assertOneRunForTwoAlerts(versions, atKm(0, 0), START_US);
 });
 
-test("the second alert in Kaikōura's rupture starts no second siren", { skip }, async () => {
+test("the second alert in Kaikōura's rupture prolongs the sirens at the stations", { skip }, async () => {
   const { devices, quakes } = readRecordedDataset(RECORDINGS);
   const quake = quakes.find(({ recording }) => recording === 'kaikoura_2016') ?? assert.fail();
   const alerts = alertHistories(replayRecording(await loadRecording(quake), devices, earthquakeRules()));
