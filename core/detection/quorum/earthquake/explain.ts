@@ -90,14 +90,14 @@ export function isPassing(
   return posteriorMean(rule, event, { position, timeUs }, isWithin, probability) > probability;
 }
 
-/** Whether the S wave has more probably than not reached `position` by then. */
+/** Whether the S wave has passed `position` by then. It can take seconds after its arrival to rise out of the P wave's coda. */
 export function isAfterSlowWave(
   rule: QuorumRule,
   event: DetectedEarthquake,
   position: Position,
   timeUs: number,
 ): boolean {
-  const isAfter = ({ slowS }: Wavefield, timeS: number): number => Number(timeS > slowS);
+  const isAfter = ({ slowS }: Wavefield, timeS: number): number => Number(timeS > slowS + SCATTERED_AFTER_S_WAVE_S);
   return posteriorMean(rule, event, { position, timeUs }, isAfter, 0.5) > 0.5;
 }
 
