@@ -49,8 +49,8 @@ export interface Exposure {
   readonly leadMs: number | undefined;
   /** The S wave had reached all of the place well before its warning. */
   readonly isLate: boolean;
-  /** The version that reached the place had an origin and a magnitude. */
-  readonly wasEstimated: boolean;
+  /** It was known to be late from the start, with a magnitude, and no estimate since has had the S wave still to come. */
+  readonly isSurelyLate: boolean;
   /** The shaking was over before any version reached the place. */
   readonly isMissed: boolean;
   /** Undefined without an origin or a place. */
@@ -94,7 +94,7 @@ export function assess(earthquake: Earthquake, place: WarnedArea | undefined): E
     warnedMs: recorded && disc && startMs,
     leadMs: undefined,
     isLate: false,
-    wasEstimated: false,
+    isSurelyLate: false,
     isMissed: false,
     countdown: undefined,
     endsMs: Math.max(beganMs + UNLOCATED_MS, disc === undefined ? 0 : startMs + MIN_WARNING_MS),
@@ -116,12 +116,15 @@ export function assess(earthquake: Earthquake, place: WarnedArea | undefined): E
   const endsMs = latestEndMs(origins, startUs === undefined ? 0 : first, lastArrivalMs);
   const warnedMs = startMs < endsMs ? unlocated.warnedMs : undefined;
   if (place === undefined) return { ...unlocated, warnedMs, endsMs };
+  const isLate = disc !== undefined && isWarningLate(lastArrivalMs(start), startMs);
+  const wasEstimated = start.magnitude !== undefined && start.at_us / 1000 <= startMs;
   return {
     ...unlocated,
     warnedMs,
     leadMs: warnedMs && firstArrivalMs(latest) - warnedMs,
-    isLate: disc !== undefined && isWarningLate(lastArrivalMs(start), startMs),
-    wasEstimated: start.magnitude !== undefined && start.at_us / 1000 <= startMs,
+    isLate,
+    isSurelyLate:
+      isLate && wasEstimated && origins.slice(first).every((each) => lastArrivalMs(each) < each.at_us / 1000),
     isMissed: unlocated.warnedMs !== warnedMs,
     countdown: followArrivals(origins, first, startMs, firstArrivalMs),
     endsMs,

@@ -1,13 +1,25 @@
 /** Which of a place's earthquakes comes first. `decide` sees only one of them, and this sees them together. */
 import { compareRanks, type Rank } from '../compare-ranks.ts';
 import { intensityClass } from '../seismology/intensity.ts';
+import { MIN_SHAKING_S } from '../seismology/shaking-duration.ts';
 import { maxIntensityInArea } from '../seismology/shaking.ts';
 import type { Exposure } from './assess.ts';
-import { isOngoing, isOrder, NOW_MS, rankOfWarning, STRONG_CLASS, type PlaceWarning } from './decide.ts';
+import {
+  DRILL_CLASS,
+  isOngoing,
+  isOrder,
+  levelOf,
+  NOW_MS,
+  rankOfWarning,
+  STRONG_CLASS,
+  type PlaceWarning,
+} from './decide.ts';
 
 /** An earthquake, seen from one place. */
 export interface LocalEarthquake extends PlaceWarning {
   readonly exposure: Exposure;
+  /** The class that the summary gives, which a catalogue or a measurement may have corrected. */
+  readonly reportedLevel?: number | undefined;
 }
 
 /** An earthquake of the official catalogue that was felt at the place, and has no alert. */
@@ -55,7 +67,7 @@ const isOvertaken = (rehearsal: LocalEarthquake, all: readonly LocalEarthquake[]
   rehearsal.purpose !== 'actual' && all.some((each) => isReal(each) && firstKnownMs(each) >= firstKnownMs(rehearsal));
 
 /**
- * After strong shaking, an aftershock under V is only news once its "now" has passed. A swarm would otherwise keep
+ * After strong shaking, an aftershock under V is only news once it is fading. A swarm would otherwise keep
  * people under cover in a damaged building for minutes.
  *
  * @param listAll called only if needed
@@ -65,10 +77,22 @@ export function yieldToAdvice(
   listAll: () => readonly LocalEarthquake[],
   nowMs: number,
 ): LocalEarthquake {
-  const isFading =
-    isReal(warning) && warning.phase === 'shaking' && warning.estimatedLevel !== undefined && !isStrong(warning);
-  return isFading && isAftermath(listAll(), nowMs) ? { ...warning, isNews: true, loudness: 'silent' } : warning;
+  const mayYield =
+    isReal(warning) && warning.estimatedLevel !== undefined && !isStrong(warning) && isFading(warning, nowMs);
+  return mayYield && isAftermath(listAll(), nowMs) ? { ...warning, isNews: true, loudness: 'silent' } : warning;
 }
+
+/** A countdown can end well before a distant earthquake's waves arrive, so only the margin of its warning is left out. */
+function isFading({ phase, endsMs, exposure: { warnedMs = Infinity } }: LocalEarthquake, nowMs: number): boolean {
+  const marginMs = MIN_SHAKING_S * 1000;
+  return phase === 'unlocated' ? nowMs >= warnedMs + marginMs : phase === 'shaking' && nowMs >= endsMs - marginMs;
+}
+
+/** Whether people could take a real warning for the next stage of a drill. */
+export const isAfterDrill = (earthquakes: readonly LocalEarthquake[], nowMs: number): boolean =>
+  earthquakes.some(
+    (each) => each.purpose === 'drill' && each.exposure.intensity >= DRILL_CLASS && nowMs - beganMs(each) < NEWS_MS,
+  );
 
 function selectOrders(earthquakes: readonly LocalEarthquake[], nowMs: number): readonly LocalEarthquake[] {
   return earthquakes.filter((each) => isOrder(yieldToAdvice(each, () => earthquakes, nowMs)));
@@ -109,7 +133,10 @@ export const isAftermath = (earthquakes: readonly LocalEarthquake[], nowMs: numb
   earthquakes.some((each) => needsAdvice(each, nowMs));
 
 const needsAdvice = (each: LocalEarthquake, nowMs: number): boolean =>
-  isReal(each) && isStrong(each) && hasPassed(each, nowMs) && nowMs - beganMs(each) < HEADLINE_MS;
+  isReal(each) &&
+  Math.max(each.level ?? 0, each.reportedLevel ?? 0) >= STRONG_CLASS &&
+  hasPassed(each, nowMs) &&
+  nowMs - beganMs(each) < HEADLINE_MS;
 
 /** What the page reports while no warning fills it. A false alarm is never news. */
 export function selectNews<Entry extends CatalogueEntry>(
@@ -135,14 +162,17 @@ export function selectNews<Entry extends CatalogueEntry>(
     ...unwarned.filter((each) => ageMs(each) < HEADLINE_MS),
   ].sort((a, b) => ageMs(a) - ageMs(b));
   const newer = others.filter((each) => headline === undefined || ageMs(each) < ageMs(headline));
-  const above = newer.find((each) => 'time' in each || each.exposure.isReached || !hasPassed(each, nowMs));
+  const mayLead = (each: LocalEarthquake): boolean =>
+    isReal(each) ? each.exposure.isReached || !hasPassed(each, nowMs) : !isAftermath(earthquakes, nowMs);
+  const above = newer.find((each) => 'time' in each || mayLead(each));
   return { headline, above, below: others.filter((each) => each !== above) };
 }
 
 /** Among equals at the place, the larger earthquake leads, and then the newer one. No key wavers. */
 function rankOfNews(each: LocalEarthquake): Rank {
+  const reported = each.reportedLevel === undefined ? each.level : levelOf(each.reportedLevel);
   const peak = maxIntensityInArea(each.exposure.earthquake.shaking?.warned ?? [], () => 0);
-  return [...rankOfWarning(each), intensityClass(peak), firstKnownMs(each)];
+  return [...rankOfWarning({ ...each, level: reported }), each.level ?? 0, intensityClass(peak), firstKnownMs(each)];
 }
 
 /**

@@ -127,7 +127,7 @@ export function decide(
   }
   const isGentle =
     announce === 'first' || announce === 'renewed' || (announce === 'withdrawal' && publishedMs < exposure.endsMs);
-  const isNews = preferences !== 'routed' && isLateAndWeak(exposure);
+  const isNews = preferences !== 'routed' && exposure.isSurelyLate && intensity < STRONG_CLASS;
   const signal = isGentle && !isNews ? 'aware' : 'silent';
   const estimatedLevel = estimate && intensityClass(estimate);
   const isFinal = stage === 'over' && (end !== undefined || nowMs - publishedMs >= FINAL_MS);
@@ -201,10 +201,6 @@ function isWarned({ earthquake, intensity, isReached }: Exposure, preferences: P
   if (earthquake.purpose === 'exercise' && !preferences.drills) return false;
   return preferences.minIntensity <= MIN_WARNING_INTENSITY ? isReached : intensity >= preferences.minIntensity;
 }
-
-/** A warning that began without an estimate was an order, and is not taken back. */
-const isLateAndWeak = ({ isLate, wasEstimated, intensity }: Exposure): boolean =>
-  isLate && wasEstimated && intensity < STRONG_CLASS;
 
 function stageOf({ countdown, isLate }: Exposure, nowMs: number): Phase {
   if (countdown === undefined) return 'unlocated';

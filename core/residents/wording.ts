@@ -35,6 +35,8 @@ export interface LocalWarning {
   readonly isNews?: boolean | undefined;
   /** Its reader was told that it is over, and needs the whole order again. */
   readonly isResumed?: boolean | undefined;
+  /** A real order then says that it is none. */
+  readonly isAfterDrill?: boolean | undefined;
   /** After this, the advice to take cover is out of date. */
   readonly endsMs: number;
   /** Absent in pushes of release 0.4.0. */
@@ -59,10 +61,11 @@ export function toLocalWarning(warning: PlaceWarning, place?: string, official?:
       endsMs,
     };
   }
+  // The page corrects the estimate by the official earthquake, so a message would contradict it.
+  if (official !== undefined) return { ...message, warnedIntensity: level, official, endsMs };
   const warnedIntensity = (level ?? 0) > (summaryLevel ?? Infinity) ? level : undefined;
   const isProvisional = !warning.isFinal || undefined;
-  const size = official === undefined ? { magnitude } : { official };
-  return { ...message, intensity: summaryLevel, warnedIntensity, isProvisional, ...size, endsMs };
+  return { ...message, intensity: summaryLevel, warnedIntensity, isProvisional, magnitude, endsMs };
 }
 
 /** The class from which people are told to take cover. */
@@ -84,9 +87,10 @@ const en = {
   past: 'There was an earthquake',
   magnitude: (magnitude: string) => `estimated M${magnitude}`,
   official: 'Official:',
+  notDrill: 'This is not a drill.',
   news: 'Earthquake detected',
   newsRehearsal: 'No earthquake',
-  arrived: 'The waves have already arrived. Take cover if the shaking gets stronger.',
+  arrived: 'The waves have probably arrived already. Take cover if the shaking gets stronger.',
   pastRehearsal: 'Over. No earthquake',
   cancelled: 'Earthquake warning cancelled',
   withdrawn: (where: string) => `The warning${where} was withdrawn.`,
@@ -116,9 +120,10 @@ const es: typeof en = {
   past: 'Ocurrió un sismo',
   magnitude: (magnitude) => `magnitud estimada ${magnitude}`,
   official: 'Dato oficial:',
+  notDrill: 'Esto no es un simulacro.',
   news: 'Sismo detectado',
   newsRehearsal: 'No hay sismo',
-  arrived: 'Las ondas ya llegaron. Protégete si tiembla más fuerte.',
+  arrived: 'Es probable que las ondas ya hayan llegado. Protégete si tiembla más fuerte.',
   pastRehearsal: 'Terminó. No hay sismo',
   cancelled: 'Aviso de sismo cancelado',
   withdrawn: (where) => `Se retiró el aviso${where}.`,
@@ -206,7 +211,12 @@ function wordUnmarked(warning: LocalWarning, language: ResidentLanguage, nowMs: 
       : `${claim.charAt(0).toUpperCase()}${claim.slice(1)}${where}${when}.`;
   return {
     title: purpose !== 'actual' ? texts.rehearse : isUpdate ? update : isLow ? texts.beReady : texts.takeCover,
-    body: joinSentences(lead, stage === 'shaking' && !isUpdate && texts.stay, announce === 'renewed' && texts.renewed),
+    body: joinSentences(
+      purpose === 'actual' && warning.isAfterDrill === true && texts.notDrill,
+      lead,
+      stage === 'shaking' && !isUpdate && texts.stay,
+      announce === 'renewed' && texts.renewed,
+    ),
   };
 }
 

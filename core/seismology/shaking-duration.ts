@@ -1,4 +1,4 @@
-const MIN_SHAKING_S = 30;
+export const MIN_SHAKING_S = 30;
 /** Assumed while the magnitude is unknown. */
 const DEFAULT_MAGNITUDE = 7;
 

@@ -40,7 +40,7 @@ export function summarisePlace(local: LocalEarthquake, position: Position, findi
  * Keeps the network's own class within what the official earthquake can cause. A catalogue gives only the epicentre, and
  * a long rupture may have run towards the place.
  */
-function limitByOfficial(own: number | undefined, official: OfficialEarthquake, position: Position): number {
+export function limitByOfficial(own: number | undefined, official: OfficialEarthquake, position: Position): number {
   const profile = intensityProfileOf(official.magnitude, official.depth_m);
   const awayM = distanceM(official, position);
   const highest = profile(Math.max(0, awayM - ruptureLengthM(official.magnitude)));

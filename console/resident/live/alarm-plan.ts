@@ -39,6 +39,7 @@ export interface Situation {
   readonly place: string | undefined;
   /** False without any connection, and while the server is known to detect nothing for this place. */
   readonly canWarn: boolean;
+  readonly isAfterDrill?: boolean;
   readonly isAlarmMode: boolean;
   readonly language: ResidentLanguage;
   /** The server's clock. */
@@ -121,14 +122,14 @@ export class AlarmPlan {
 }
 
 function spoken(id: string, announce: Announcement | undefined, situation: Situation): string | undefined {
-  const { warnings, place, language, nowMs } = situation;
+  const { warnings, place, language, isAfterDrill, nowMs } = situation;
   const warning = warnings.find((each) => each.id === id);
   // "Cancelled" would be taken for the end of the warning that goes on.
   if (warning === undefined || (announce === 'withdrawal' && warnings.some(isOngoing))) return undefined;
   const local = toLocalWarning({ ...warning, announce }, place);
   // The seconds on the screen, which are more than those to the deadline while the countdown catches up.
   const arrivalMs = warning.seconds === undefined ? local.arrivalMs : nowMs + warning.seconds * 1000;
-  const { title, body } = wordWarning({ ...local, arrivalMs }, language, nowMs);
+  const { title, body } = wordWarning({ ...local, arrivalMs, isAfterDrill }, language, nowMs);
   const { second, seconds, another } = SPOKEN[language];
   // Voices spell out capitals and unit symbols.
   const sentence = body.replace(SECONDS, (_, count: string) => (count === '1' ? second : `${count} ${seconds}`));

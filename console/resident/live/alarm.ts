@@ -1,5 +1,5 @@
 import { batch, computed, effect, signal, type ReadonlySignal } from '@preact/signals';
-import { selectWarnings } from '../../../core/place-warning/briefing.ts';
+import { isAfterDrill, selectWarnings } from '../../../core/place-warning/briefing.ts';
 import { isOngoing, silence, type PlaceWarning } from '../../../core/place-warning/decide.ts';
 import type { Alarm, LiveFeed, ResidentChoices } from '../seams.ts';
 import { AlarmPlan } from './alarm-plan.ts';
@@ -29,6 +29,7 @@ export function createAlarm(feed: LiveFeed, choices: ResidentChoices, canWarn: R
     const step = plan.step({
       warnings: warnings(),
       place: choices.place.value?.name,
+      isAfterDrill: isAfterDrill(feed.earthquakes.value, feed.nowMs()),
       canWarn: canWarn.value,
       isAlarmMode: isAlarmMode.value,
       language,

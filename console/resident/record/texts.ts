@@ -70,7 +70,7 @@ const en = {
   },
   inTime: 'Shaken places that were warned in time',
   median: 'Median of those warnings',
-  detecting: 'Time in which detection was confirmed to work',
+  detecting: 'Time in which detection was confirmed to work somewhere in the network',
   recordHint:
     'A miss is an earthquake without an alert that should have caused intensity III or more at a named place. Shaken places count once for each earthquake. An unconfirmed alert is not in the catalogue, but is too recent or too small to be called false.',
   empty: 'No alert or miss in this period.',
@@ -149,7 +149,7 @@ const es: typeof en = {
   },
   inTime: 'Lugares sacudidos que recibieron el aviso a tiempo',
   median: 'Mediana de esos avisos',
-  detecting: 'Tiempo en que se comprobó que la detección funcionaba',
+  detecting: 'Tiempo en que se comprobó que la detección funcionaba en alguna parte de la red',
   recordHint:
     'Un sismo no detectado es uno sin alerta que debió causar intensidad III o mayor en un lugar definido. Cada lugar sacudido cuenta una vez por sismo. Una alerta sin confirmar no está en el catálogo, pero es demasiado reciente o pequeña para considerarla falsa.',
   empty: 'No hubo alertas ni sismos no detectados en este periodo.',

@@ -1,6 +1,11 @@
 import { useEffect, useState } from 'preact/hooks';
 import { GEONAMES_ATTRIBUTION } from '../../../contracts/api/geonames-attribution.ts';
-import { isAftermath, selectWarnings, type LocalEarthquake } from '../../../core/place-warning/briefing.ts';
+import {
+  isAfterDrill,
+  isAftermath,
+  selectWarnings,
+  type LocalEarthquake,
+} from '../../../core/place-warning/briefing.ts';
 import { toLocalWarning, wordWarning } from '../../../core/residents/wording.ts';
 import type { Alarm } from '../seams.ts';
 import { chooseLanguage, language, place, texts, town } from '../state/choices.ts';
@@ -51,6 +56,7 @@ export function App(props: AppProps) {
         key={shown.id}
         warning={shown}
         others={others}
+        isAfterDrill={isAfterDrill(earthquakes, nowMs)}
         isAftermath={isAftermath(earthquakes, nowMs)}
         status={status}
         alarm={alarm}

@@ -1,7 +1,7 @@
 import type { PublicAlert } from '../../../contracts/api/public.ts';
 import { beganMs, hasPassed, type LocalEarthquake } from '../../../core/place-warning/briefing.ts';
 import type { OfficialEarthquake } from '../../../core/track-record/entry.ts';
-import { summarisePlace } from '../../../core/track-record/place-summary.ts';
+import { limitByOfficial, summarisePlace } from '../../../core/track-record/place-summary.ts';
 import { place, texts } from '../state/choices.ts';
 import { earthquakePath, linkTo } from '../state/route.ts';
 import type { Status } from '../state/watch-status.ts';
@@ -40,6 +40,7 @@ function listUnwarned(official: OfficialEarthquake, nowMs: number) {
     <>
       <b>{nameUnwarned(official, nowMs)}</b>
       <small>
+        {place.value && describeShaking(limitByOfficial(undefined, official, place.value), 'estimated')}{' '}
         {texts.value.quake.unwarned} {describeOfficialAt(official, true)}
       </small>
     </>
@@ -55,6 +56,10 @@ function listDetected(earthquake: LocalEarthquake, details: PublicAlert | undefi
       <small>
         {describeOutcome(earthquake, details, nowMs)}{' '}
         {details?.official && describeOfficialAt(details.official, earthquake.exposure.isReached)}
+        {!details?.official &&
+          earthquake.purpose === 'actual' &&
+          earthquake.magnitude !== undefined &&
+          texts.value.quake.ownMagnitude}
       </small>
     </>
   );

@@ -1,8 +1,7 @@
-import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import type { PublicAlert } from '../../../contracts/api/public.ts';
 import { hasPassed, type LocalEarthquake } from '../../../core/place-warning/briefing.ts';
-import { intensityToRomanNumeral } from '../../../core/seismology/intensity.ts';
+import { intensityToRomanNumeral, MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { intensityRingsForMagnitude, type ShakingEvidence } from '../../../core/seismology/shaking.ts';
 import type { OfficialEarthquake } from '../../../core/track-record/entry.ts';
 import { originOfOfficial } from '../../../core/track-record/place-result.ts';
@@ -32,12 +31,10 @@ interface Props {
   readonly earthquake: LocalEarthquake;
   readonly details: PublicAlert | undefined;
   readonly status: Status;
-  /** Goes between the advice and the map. */
-  readonly children?: ComponentChildren;
 }
 
 /** An earthquake that needs no alarm here, because it is over or too weak. */
-export function EarthquakeReport({ earthquake, details, status, children }: Props) {
+export function EarthquakeReport({ earthquake, details, status }: Props) {
   const t = texts.value;
   const { purpose, exposure } = earthquake;
   const { beganMs, shaking } = exposure.earthquake;
@@ -51,6 +48,7 @@ export function EarthquakeReport({ earthquake, details, status, children }: Prop
   const network = status.network.value;
   const towns = status.page.value?.places ?? [];
   const official = details?.official;
+  const wasFelt = exposure.isReached || (earthquake.reportedLevel ?? 0) >= MIN_WARNING_INTENSITY;
   const mapped = selectMapped(earthquake, isOver ? official : undefined);
   const name = nameEarthquake(earthquake, details);
   return (
@@ -74,9 +72,8 @@ export function EarthquakeReport({ earthquake, details, status, children }: Prop
       {!official && purpose === 'actual' && earthquake.magnitude !== undefined && <p>{t.quake.ownMagnitude}</p>}
       {place.value === undefined && <PlacePicker nearby={towns} />}
       {purpose === 'drill' && <TownInstructions />}
-      {hasShaking && isOver && exposure.isReached && nowMs - beganMs < ADVICE_MS && <AdviceAfterwards />}
+      {hasShaking && isOver && wasFelt && nowMs - beganMs < ADVICE_MS && <AdviceAfterwards />}
       {network !== 'working' && network !== 'loading' && <NetworkLine status={status} />}
-      {children}
       {hasShaking && shaking && <LazyMap earthquake={mapped} warned={details?.places ?? []} towns={towns} />}
       {hasShaking && <OtherPlaces earthquake={exposure.earthquake} details={details} nowMs={nowMs} />}
       {status.page.value?.has_track_record && (

@@ -40,7 +40,9 @@ export function Embed({ log, status }: { readonly log: EarthquakeLog; readonly s
               {network === 'unavailable' ? t.noUpdates : describeTime(quake.exposure.earthquake.beganMs, nowMs)}
             </span>
           )}
-          {quake && !isUrgent && (network === 'offline' || network === 'undetected') && <b>{t.network[network][0]}</b>}
+          {quake && !isUrgent && (network === 'offline' || network === 'undetected' || network === 'partial') && (
+            <b>{t.network[network][0]}</b>
+          )}
         </a>
       </div>
     </main>

@@ -4,11 +4,11 @@ import type { Alarm, LiveFeed, Push } from '../seams.ts';
 import { place, texts, town } from '../state/choices.ts';
 import { findRecentCancellation } from '../state/earthquakes.ts';
 import { decideReadiness } from '../state/network.ts';
-import { selectUnwarned } from '../state/official.ts';
+import { selectUnwarned, withFindings } from '../state/official.ts';
 import { linkTo } from '../state/route.ts';
 import type { Status } from '../state/watch-status.ts';
 import { describeTime } from '../texts/describe.ts';
-import { Advice } from './advice.tsx';
+import { Advice, AdviceAfterwards } from './advice.tsx';
 import { confirmed } from './confirmation.tsx';
 import { EarthquakeList } from './earthquake-list.tsx';
 import { EarthquakeReport } from './earthquake-report.tsx';
@@ -29,8 +29,9 @@ export interface AppProps {
 
 export function Home({ feed, alarm, push, status }: AppProps) {
   const t = texts.value;
-  const earthquakes = feed.earthquakes.value.filter(({ purpose }) => purpose !== 'test');
   const page = status.page.value;
+  const known = feed.earthquakes.value.filter(({ purpose }) => purpose !== 'test');
+  const earthquakes = withFindings(known, page?.alerts ?? [], place.value, status.nowMs.value);
   // A first visit explains the page, rather than a rehearsal.
   const reported = earthquakes.filter(({ purpose }) => purpose === 'actual' || place.value !== undefined);
   const { headline, above, below } = selectNews(reported, selectUnwarned(page, place.value), status.nowMs.value);
@@ -40,14 +41,15 @@ export function Home({ feed, alarm, push, status }: AppProps) {
   const appNames = apps.map(([app]) => app);
   const hasEmail = page?.sends_email !== false;
   const isOut = network === 'off' || network === 'unavailable';
-  const otherNews = below.length > 0 && (
-    <div class="notice calm">
-      <EarthquakeList earthquakes={below.slice(0, MAX_OTHERS)} status={status} />
-    </div>
-  );
+  const needsOwnAdvice = above !== undefined && 'time' in above && headline?.exposure.isReached !== true;
   return (
     <div class="columns">
       <div class="stack">
+        {(headline ?? above) && decideReadiness(network) === 'cannotWarn' && (
+          <p class="notice">
+            <b>{t.network[network][0]}.</b>
+          </p>
+        )}
         {confirmed.value !== undefined && (
           <p class="notice good" role="status">
             {confirmed.value}{' '}
@@ -70,15 +72,18 @@ export function Home({ feed, alarm, push, status }: AppProps) {
             <EarthquakeList earthquakes={[above]} status={status} />
           </div>
         )}
+        {needsOwnAdvice && <AdviceAfterwards />}
         {headline ? (
-          <EarthquakeReport earthquake={headline} details={status.detailsOf(headline.id)} status={status}>
-            {otherNews}
-          </EarthquakeReport>
+          <EarthquakeReport earthquake={headline} details={status.detailsOf(headline.id)} status={status} />
         ) : (
           <h1>{isOut ? t.title : t.pitch}</h1>
         )}
         {!headline && <NetworkLine status={status} />}
-        {!headline && otherNews}
+        {below.length > 0 && (
+          <div class="notice calm">
+            <EarthquakeList earthquakes={below.slice(0, MAX_OTHERS)} status={status} />
+          </div>
+        )}
         {!headline && isOut && <Advice />}
         {network === 'off' && alarm.state.value !== 'off' && (
           <button class="button" onClick={() => alarm.disable()}>

@@ -2,7 +2,7 @@ import type { PublicAlert } from '../../../contracts/api/public.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 import { DEFAULT_PREFERENCES } from '../../../core/place-warning/decide.ts';
 import type { Earthquake } from '../../../core/place-warning/earthquake.ts';
-import { intensityClass } from '../../../core/seismology/intensity.ts';
+import { intensityClass, MIN_WARNING_INTENSITY } from '../../../core/seismology/intensity.ts';
 import { summarisePlace } from '../../../core/track-record/place-summary.ts';
 import { choosePlace, place, texts } from '../state/choices.ts';
 import { toPosition, viewFrom } from '../state/earthquakes.ts';
@@ -38,7 +38,9 @@ export function OtherPlaces({ earthquake, details, nowMs }: Props) {
           ) : (
             <span>{name}</span>
           )}{' '}
-          {withNumeral(describeLevel(level), level)}
+          {level < MIN_WARNING_INTENSITY
+            ? texts.value.quake.shaking(describeLevel(level))
+            : withNumeral(describeLevel(level), level)}
         </li>
       ))}
     </ul>

@@ -17,6 +17,7 @@ interface Props {
   readonly warning: LocalEarthquake;
   /** Less urgent warnings at the same time, strongest first. */
   readonly others: readonly LocalEarthquake[];
+  readonly isAfterDrill: boolean;
   readonly isAftermath: boolean;
   readonly status: Status;
   readonly alarm: Alarm;
@@ -40,7 +41,8 @@ export function WarningScreen(props: Props) {
   const isCancelled = warning.phase === 'withdrawn';
   useEffect(() => heading.current?.focus(), [warning.id, isCancelled]);
   const details = status.detailsOf(warning.id);
-  const [mark, denial] = t.kind[warning.purpose].split('. ');
+  const kind = props.isAfterDrill && warning.purpose === 'actual' ? t.notDrill : t.kind[warning.purpose];
+  const [mark, denial] = kind.split('. ');
   const hasAdvice = props.isAftermath && warning.purpose === 'actual';
   return (
     <main id="main" class={`warning ${toneOf(props)}${hasAdvice ? ' aftermath' : ''}`}>

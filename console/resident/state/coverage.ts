@@ -5,8 +5,17 @@ import { toPosition } from './earthquakes.ts';
 /**
  * What the sensors can do for a place. `sparse`: too few work near it, but others can warn it of large earthquakes.
  * `distant`: likewise, and it has none of its own. `offlineHere`: those that could warn it are lost, and others work.
+ * `partial`: the page has no place, and a named one is `offlineHere`.
  */
-export type Coverage = 'working' | 'sparse' | 'distant' | 'offlineHere' | 'offline' | 'undetected' | 'uncovered';
+export type Coverage =
+  | 'working'
+  | 'partial'
+  | 'sparse'
+  | 'distant'
+  | 'offlineHere'
+  | 'offline'
+  | 'undetected'
+  | 'uncovered';
 
 const NEAR_M = 150_000;
 /** Sensors at this distance still warn of damaging earthquakes, as the coast warns Mexico City. */
@@ -30,10 +39,16 @@ export function decideCoverage(page: PublicStatusPage, place: Position | undefin
   const live = areas.filter(({ state }) => state !== 'offline');
   if (live.length === 0) return countStations(areas) === 0 ? 'offline' : 'undetected';
   const working = live.filter(({ state }) => state === 'working');
-  if (place === undefined || nearestM(working, place) <= NEAR_M) return 'working';
+  if (place === undefined) return hasLostNamedPlace(page) ? 'partial' : 'working';
+  if (nearestM(working, place) <= NEAR_M) return 'working';
   if (nearestM(live, place) > Math.max(REGION_M, installedM + NEAR_M)) return 'offlineHere';
   return installedM <= NEAR_M ? 'sparse' : 'distant';
 }
+
+const hasLostNamedPlace = (page: PublicStatusPage): boolean =>
+  page.places.some(
+    ({ named, position }) => named === true && decideCoverage(page, toPosition(position)) === 'offlineHere',
+  );
 
 /** For a server that lists no areas. */
 function guessFromTowns({ places }: PublicStatusPage, place: Position | undefined): Coverage {

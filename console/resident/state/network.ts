@@ -44,9 +44,11 @@ export function decideNetwork({ page, place, isDetecting, failure, ageMs, visibl
 /** What alarm mode and push say of themselves. */
 export type Readiness = 'on' | 'mayNotWarn' | 'cannotWarn';
 
+const DOUBTFUL: readonly Network[] = ['unverified', 'distant', 'sparse', 'partial'];
+
 export function decideReadiness(network: Network): Readiness {
   if (network === 'working' || network === 'demo' || network === 'loading' || network === 'delayed') return 'on';
-  return network === 'unverified' || network === 'distant' || network === 'sparse' ? 'mayNotWarn' : 'cannotWarn';
+  return DOUBTFUL.includes(network) ? 'mayNotWarn' : 'cannotWarn';
 }
 
 /** A live stream still warns while polls fail. */

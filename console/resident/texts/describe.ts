@@ -23,13 +23,13 @@ export function describeShaking(level: number, basis: PlaceSummary['basis']): st
 export function describeInProgress({
   level,
   estimatedLevel,
-  isLate,
+  exposure,
   phase,
 }: LocalEarthquake): readonly [string, string] {
   const { quake, warning } = texts.value;
   const highest = level ?? estimatedLevel;
   if (highest === undefined) return [quake.unknown(place.value?.name), quake.mayGrow];
-  if (isLate || phase === 'shaking') return [describeShaking(highest, 'estimated'), quake.arrived];
+  if (exposure.isSurelyLate || phase === 'shaking') return [describeShaking(highest, 'estimated'), quake.arrived];
   return [`${warning.expected(describeLevel(highest), place.value?.name)}.`, quake.mayGrow];
 }
 

@@ -3,8 +3,13 @@ import type { WebPushSubscription } from '../../../contracts/operations/channels
 import type { ResidentPushPayload } from '../../../contracts/residents/push-payload.ts';
 import type { PushPreferences } from '../../../contracts/residents/push-subscriber.ts';
 import type { ResidentSettings } from '../../../contracts/residents/settings.ts';
-import { isEndWithheld, yieldToAdvice, type LocalEarthquake } from '../../../core/place-warning/briefing.ts';
-import { isOngoing, TOLD_LEVEL, type PlaceWarning, type Told } from '../../../core/place-warning/decide.ts';
+import {
+  isAfterDrill,
+  isEndWithheld,
+  yieldToAdvice,
+  type LocalEarthquake,
+} from '../../../core/place-warning/briefing.ts';
+import { isOngoing, NOT_TOLD, TOLD_LEVEL, type PlaceWarning, type Told } from '../../../core/place-warning/decide.ts';
 import { earthquakeOfTransition } from '../../../core/place-warning/earthquake.ts';
 import { isForResidents, PAGE_EXERCISE_RULE } from '../../../core/residents/audience.ts';
 import { toLocalWarning, wordWarning, type LocalWarning } from '../../../core/residents/wording.ts';
@@ -72,6 +77,7 @@ export class PushDispatcher {
   readonly #earthquakes = new Map<string, PushedEarthquake>();
   readonly #lanes = new Map<string, PushLane<Job>>();
   #instructions = '';
+  #drills: readonly PushedEarthquake[] = [];
 
   constructor(options: PushDispatcherOptions) {
     this.#options = options;
@@ -115,6 +121,7 @@ export class PushDispatcher {
     const nowMs = this.#options.now();
     const jobs: Job[] = [];
     this.#instructions = fitInstructions(instructions);
+    this.#drills = [...this.#earthquakes.values()].filter(({ pushes }) => pushes.earthquake.purpose === 'drill');
     const warningsFor = this.#createWarningLookup(mode, nowMs);
     for (const [id, earthquake] of this.#earthquakes) {
       const { transition, pushes, ledger, holds } = earthquake;
@@ -173,7 +180,9 @@ export class PushDispatcher {
     holds.set(subscriber.id, { untilMs: Infinity, failures });
     const sentMs = now();
     const warning = toLocalWarning(due, subscriber.place, this.listings.get(due.id));
-    const sent = await this.#send(subscriber, warning, due.id, due.expiresMs);
+    const drills = this.#drills.map(({ pushes }) => pushes.warningFor(subscriber, NOT_TOLD, sentMs));
+    const worded = isAfterDrill(drills, sentMs) ? { ...warning, isAfterDrill: true } : warning;
+    const sent = await this.#send(subscriber, worded, due.id, due.expiresMs);
     this.#count(due, subscriber, sentMs, sent.ok);
     if (sent.ok || sent.mayHaveArrived === true) {
       const [hash, level] = toLedgerEntry(sent.ok ? due.told : { level: TOLD_LEVEL.maybe });

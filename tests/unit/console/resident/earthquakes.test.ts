@@ -6,6 +6,7 @@ import { followEarthquakes } from '../../../../console/resident/live/stream.ts';
 import { PageClock } from '../../../../console/resident/state/clock.ts';
 import { EarthquakeLog } from '../../../../console/resident/state/earthquake-log.ts';
 import { viewFrom } from '../../../../console/resident/state/earthquakes.ts';
+import { withFindings } from '../../../../console/resident/state/official.ts';
 import type { Transition } from '../../../../contracts/alerts/alert-transition.ts';
 import type { PublicStatusPage } from '../../../../contracts/api/public.ts';
 import { toResidentAlert } from '../../../../control/notifications/subscribers/public-alert.ts';
@@ -14,6 +15,7 @@ import { DEFAULT_PREFERENCES } from '../../../../core/place-warning/decide.ts';
 import { earthquakeOfTransition } from '../../../../core/place-warning/earthquake.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 import { at, DRILL, estimateOf, FALSE_ALARM, HOME, publish } from '../../../support/place-warning.ts';
+import { shakingOfSites } from '../../../support/shaking-of-sites.ts';
 
 const streamed = (transition: Transition) => ({ ...earthquakeOfTransition(transition), version: transition.version });
 const polled = (...transitions: Transition[]) =>
@@ -51,6 +53,33 @@ test('an aftershock is warned of and listed second, but never replaces the main 
   assert.deepEqual(view(306, ...withAftershockAt(300)).shown, ['aftershock now']);
   assert.deepEqual(view(600, ...withAftershockAt(300)).news, ['main', 'aftershock']);
   assert.deepEqual(view(1300, ...withAftershockAt(300)).news, ['main']);
+});
+
+test('after strong shaking, a light warning gives the screen back early, but not while its waves can still come', () => {
+  const shownAt = (seconds: number, later: Transition) => view(seconds, quake('main', 7, 20), later).shown;
+  assert.deepEqual(shownAt(316, quake('near', 4.5, 20, 300)), []);
+  const farther = publish(quake('far', 6.7, 180, 300), 320, estimateOf(7, 256, 300));
+  assert.deepEqual(shownAt(365, farther), ['far shaking']);
+  const evidence = { rule_version: 1, readings: [], shaking: shakingOfSites([HOME], 4.5) };
+  const renewed = publish(undefined, 300, evidence, { position: HOME, at_us: at(298) * 1000 });
+  assert.deepEqual([shownAt(329, renewed), shownAt(331, renewed)], [['a unlocated'], []]);
+});
+
+test('a warning that seemed late becomes an order if its waves turn out to be on their way', () => {
+  const late = publish(undefined, 20, estimateOf(4.5, 20));
+  assert.deepEqual(
+    [view(21, late).shown, view(23, publish(late, 22, estimateOf(6.5, 150))).shown],
+    [[], ['a shaking']],
+  );
+});
+
+test('the catalogue merges two alerts for one earthquake, and can give an underestimated one the headline', () => {
+  const versions = [quake('old', 6.5, 40), quake('cut', 5, 20, 200), quake('again', 5, 20, 230)];
+  const official = { ...estimateOf(7.5, 20).origin!, id: 'e', magnitude: 7.5, time: new Date(at(200)).toISOString() };
+  const alerts = polled(...versions).alerts.map((each) => (each.id === 'old' ? each : { ...each, official }));
+  const known = withFindings(view(600, ...versions).all, alerts as PublicStatusPage['alerts'], HOME, at(600));
+  const { headline, above, below } = selectNews<never>(known, [], at(600));
+  assert.deepEqual([above, headline?.id, below.map(({ id }) => id)], [undefined, 'cut', ['old']]);
 });
 
 test('a running countdown leads, except while stronger shaking arrives', () => {

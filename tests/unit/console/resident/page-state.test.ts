@@ -81,6 +81,14 @@ test('the status is about the sensors that could warn the place', () => {
   assert.deepEqual([decideReadiness('offlineHere'), decideReadiness('sparse')], ['cannotWarn', 'mayNotWarn']);
 });
 
+test('a page without a place does not say that it works while a named place has lost its sensors', () => {
+  const places = [
+    { id: 'town', name: 'Town', named: true, position: { type: 'Point', coordinates: [TOWN.lon, TOWN.lat] } },
+  ];
+  const page = { ...PAGE, places, sensor_areas: [area(20, 'offline'), area(400, 'working')] } as typeof PAGE;
+  assert.equal(decideNetwork({ page, failure: undefined, ageMs: 0, visibleMs: 60_000, isLive: undefined }), 'partial');
+});
+
 test('the page counts the sensors around the place, or all if the server lists no areas', () => {
   const page = { ...PAGE, stations_online: 27, sensor_areas: [area(20, 'working'), area(400, 'working', 22)] };
   assert.deepEqual([countSensors(page, TOWN), countSensors(page, undefined)], [5, 27]);

@@ -126,12 +126,12 @@ type Moment = Awaited<ReturnType<typeof recordPhone>>[number];
 /** Asserts a promise, and notes that a scenario has reached it. */
 type Check = (promise: string, isKept: boolean) => void;
 
-function checkScreen({ real, screen }: Moment, check: Check): void {
+function checkScreen({ real, screen, nowMs }: Moment, check: Check): void {
   const isAfterStrong = real.some(({ phase, level = 0 }) => phase === 'over' && level >= 5);
   for (const each of real.filter(isOngoing)) {
     const isLateAndWeak = each.isLate && (each.level ?? 0) < 5;
     if (isLateAndWeak) check('late and weak is quiet', !screen.includes(each) && each.loudness === 'silent');
-    else if (isAfterStrong && each.phase === 'shaking' && each.level! < 5)
+    else if (isAfterStrong && each.phase === 'shaking' && each.level! < 5 && each.endsMs - nowMs <= 30_000)
       check('a fading aftershock yields', !screen.includes(each));
     else check('any other warning is shown', screen.includes(each) && screen[0]?.purpose === 'actual');
   }
@@ -157,11 +157,13 @@ function checkOrder({ all, real, unwarned, screen, news: { above, headline }, no
 }
 
 function checkPushes({ all, real, screen, pushes }: Moment, check: Check): void {
-  for (const { tag, title, warning } of pushes) {
+  for (const { tag, title, body, warning } of pushes) {
     const shown = all.find(({ id }) => id === tag)!;
     if (isOngoing(shown)) {
       check('push and page have one level', warning.intensity === shown.level);
       if (real.includes(shown)) check('and give the same order', TAKE_COVER.test(title) === screen.includes(shown));
+      if (screen.includes(shown) && all.some(({ purpose }) => purpose === 'drill'))
+        check('a real order says that it is no drill', body.includes('not a drill') === real.includes(shown));
       continue;
     }
     check('no end is pushed during an order', !screen.some((each) => real.includes(each)));
@@ -218,5 +220,5 @@ test('a phone puts first what matters now, and its page and pushes agree', async
     }),
     { numRuns: Number(process.env['TELLTALE_TEST_RUNS'] ?? 40) },
   );
-  assert.equal(reached.size, 18, `the scenarios reach only: ${[...reached].join('; ')}`);
+  assert.equal(reached.size, 19, `the scenarios reach only: ${[...reached].join('; ')}`);
 });
