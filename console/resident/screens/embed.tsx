@@ -1,12 +1,15 @@
 import { assess } from '../../../core/place-warning/assess.ts';
-import { beganMs, HEADLINE_MS, selectNews, selectWarnings } from '../../../core/place-warning/briefing.ts';
+import { beganMs, HEADLINE_MS, selectNews } from '../../../core/place-warning/briefing.ts';
 import { decide, DEFAULT_PREFERENCES, isOngoing, NOT_TOLD } from '../../../core/place-warning/decide.ts';
 import { texts } from '../state/choices.ts';
 import type { EarthquakeLog } from '../state/earthquake-log.ts';
+import type { Network } from '../state/network.ts';
 import { selectUnwarned } from '../state/official.ts';
 import { earthquakePath } from '../state/route.ts';
 import type { Status } from '../state/watch-status.ts';
 import { describeTime, nameEarthquake, nameUnwarned } from '../texts/describe.ts';
+
+const OUTAGES: readonly Network[] = ['offline', 'undetected', 'partial'];
 
 /** One line for other sites to embed. */
 export function Embed({ log, status }: { readonly log: EarthquakeLog; readonly status: Status }) {
@@ -16,7 +19,11 @@ export function Embed({ log, status }: { readonly log: EarthquakeLog; readonly s
     .map((each) => assess(each, undefined))
     .map((exposure) => ({ ...decide(exposure, NOT_TOLD, DEFAULT_PREFERENCES, nowMs), exposure }));
   const unwarned = selectUnwarned(status.page.value, undefined);
-  const quake = selectWarnings(anywhere, nowMs).find(isOngoing) ?? selectNews(anywhere, unwarned, nowMs).headline;
+  // An earlier earthquake's waves travel for minutes, so the newest leads.
+  const [newest] = anywhere
+    .filter((each) => each.purpose === 'actual' && each.withdrawnMs === undefined)
+    .sort((a, b) => beganMs(b) - beganMs(a));
+  const quake = newest && isOngoing(newest) ? newest : selectNews(anywhere, unwarned, nowMs).headline;
   const missed = unwarned.find((each) => nowMs - beganMs(each) < HEADLINE_MS);
   const isDown = network !== 'working' && network !== 'loading';
   const isUrgent = quake?.purpose === 'actual' && isOngoing(quake);
@@ -26,6 +33,7 @@ export function Embed({ log, status }: { readonly log: EarthquakeLog; readonly s
       <h1 class="sr">{t.title}</h1>
       <div role="status">
         <a class={`embed ${tone}`} href={quake ? earthquakePath(quake.id) : '/public'} target="_top">
+          {quake && !isUrgent && OUTAGES.includes(network) && <b class="outage">{t.network[network][0]}</b>}
           <b>
             {quake
               ? nameEarthquake(quake, status.detailsOf(quake.id))
@@ -39,9 +47,6 @@ export function Embed({ log, status }: { readonly log: EarthquakeLog; readonly s
             <span>
               {network === 'unavailable' ? t.noUpdates : describeTime(quake.exposure.earthquake.beganMs, nowMs)}
             </span>
-          )}
-          {quake && !isUrgent && (network === 'offline' || network === 'undetected' || network === 'partial') && (
-            <b>{t.network[network][0]}</b>
           )}
         </a>
       </div>

@@ -41,11 +41,12 @@ export function Home({ feed, alarm, push, status }: AppProps) {
   const appNames = apps.map(([app]) => app);
   const hasEmail = page?.sends_email !== false;
   const isOut = network === 'off' || network === 'unavailable';
+  const isImpaired = decideReadiness(network) !== 'on' && network !== 'distant';
   const needsOwnAdvice = above !== undefined && 'time' in above && headline?.exposure.isReached !== true;
   return (
     <div class="columns">
       <div class="stack">
-        {(headline ?? above) && decideReadiness(network) === 'cannotWarn' && (
+        {(headline ?? above) && isImpaired && (
           <p class="notice">
             <b>{t.network[network][0]}.</b>
           </p>

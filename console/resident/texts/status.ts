@@ -14,7 +14,7 @@ export const statusEn = {
       'The sensors for your place are not working',
       `Earthquakes near you cannot be detected now. ${DO_NOT_WAIT}`,
     ],
-    partial: ['Some places have no working sensors', 'Choose your place to see whether it can be warned.'],
+    partial: ['Some sensors are down', 'Choose your place to see whether it can be warned.'],
     sparse: [
       'Too few sensors work near your place',
       `An earthquake near you may be missed or detected late. ${DO_NOT_WAIT}`,
@@ -49,7 +49,7 @@ export const statusEs: typeof statusEn = {
       'Los sensores de tu zona no funcionan',
       `Ahora no se pueden detectar sismos cerca de ti. ${NO_ESPERES}`,
     ],
-    partial: ['Hay lugares sin sensores en servicio', 'Elige tu lugar para saber si puede recibir avisos.'],
+    partial: ['Fallan algunos sensores', 'Elige tu lugar para saber si puede recibir avisos.'],
     sparse: [
       'Funcionan muy pocos sensores cerca de ti',
       `Un sismo cercano podría detectarse tarde o no detectarse. ${NO_ESPERES}`,
