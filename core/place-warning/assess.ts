@@ -3,7 +3,7 @@ import { coarsenResidentPosition } from '../geo/coarsen.ts';
 import { distanceM, type Position } from '../geo/position.ts';
 import { waveArrivalMs } from '../seismology/arrival.ts';
 import { MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
-import { shakingEndsMs } from '../seismology/shaking-duration.ts';
+import { MIN_SHAKING_S, shakingEndsMs } from '../seismology/shaking-duration.ts';
 import { expectedFootprints, maxIntensityInArea, type WarningHistory } from '../seismology/shaking.ts';
 import type { Earthquake } from './earthquake.ts';
 import { EMPTY_HISTORY, extendHistory, MAGNITUDE_JUMP, MAX_REACHED } from './history.ts';
@@ -55,6 +55,8 @@ export interface Exposure {
   readonly isMissed: boolean;
   /** Undefined without an origin or a place. */
   readonly countdown: Countdown | undefined;
+  /** When the main shaking should be over: the end without its margin. Once it has passed, it never moves. */
+  readonly fadesMs: number;
   /** Until when the place may be shaking. */
   readonly endsMs: number;
 }
@@ -67,6 +69,8 @@ const UNLOCATED_MS = 120_000;
 const MIN_WARNING_MS = 30_000;
 /** Arrival times are estimates, so a warning that follows one more closely still says "now". */
 const ARRIVAL_MARGIN_MS = 5000;
+/** The first estimates can take a distant earthquake for a near one. */
+const FIRST_ESTIMATES_MS = 10_000;
 const ANYWHERE: WarnedArea = { nearestM: () => 0, farthestM: () => Infinity };
 
 const isWarningLate = (arrivalMs: number, publishedMs: number): boolean => publishedMs - arrivalMs > ARRIVAL_MARGIN_MS;
@@ -97,6 +101,7 @@ export function assess(earthquake: Earthquake, place: WarnedArea | undefined): E
     isSurelyLate: false,
     isMissed: false,
     countdown: undefined,
+    fadesMs: startMs + MIN_WARNING_MS,
     endsMs: Math.max(beganMs + UNLOCATED_MS, disc === undefined ? 0 : startMs + MIN_WARNING_MS),
   };
   const speedMS = shaking?.s_wave_m_s ?? earthquake.sWaveMS;
@@ -113,7 +118,7 @@ export function assess(earthquake: Earthquake, place: WarnedArea | undefined): E
     const [nearM, farM] = [nearestM(from), area.farthestM(from)];
     return waveArrivalMs(from, farM > nearM ? Math.max(nearM, Math.min(farM, reachM(history, from))) : nearM, speedMS);
   };
-  const endsMs = latestEndMs(origins, startUs === undefined ? 0 : first, lastArrivalMs);
+  const { fadesMs, endsMs } = followEnds(origins, startUs === undefined ? 0 : first, lastArrivalMs);
   const warnedMs = startMs < endsMs ? unlocated.warnedMs : undefined;
   if (place === undefined) return { ...unlocated, warnedMs, endsMs };
   const isLate = disc !== undefined && isWarningLate(lastArrivalMs(start), startMs);
@@ -127,6 +132,7 @@ export function assess(earthquake: Earthquake, place: WarnedArea | undefined): E
       isLate && wasEstimated && origins.slice(first).every((each) => lastArrivalMs(each) < each.at_us / 1000),
     isMissed: unlocated.warnedMs !== warnedMs,
     countdown: followArrivals(origins, first, startMs, firstArrivalMs),
+    fadesMs,
     endsMs,
   };
 }
@@ -169,12 +175,13 @@ function reachM(history: WarningHistory, from: RecordedOrigin): number {
  * The latest end by any estimate since the warning. Once that has passed, only a much larger magnitude extends it: a main
  * shock can update its foreshock's alert, whose origin time is then too early.
  */
-function latestEndMs(
+function followEnds(
   origins: readonly RecordedOrigin[],
   first: number,
   arrivalMs: (origin: RecordedOrigin) => number,
-): number {
+): Pick<Exposure, 'fadesMs' | 'endsMs'> {
   let [endsMs, highest] = [-Infinity, 0];
+  let fadesMs = (origins[first]?.at_us ?? 0) / 1000 + FIRST_ESTIMATES_MS;
   for (const [index, origin] of origins.entries()) {
     const { at_us: atUs, time_us: timeUs, magnitude } = origin;
     const isJump = highest > 0 && (magnitude ?? 0) >= highest + MAGNITUDE_JUMP;
@@ -183,8 +190,9 @@ function latestEndMs(
     if (index < first) continue;
     const shakingMs = shakingEndsMs(timeUs / 1000, arrivalMs(origin), magnitude);
     endsMs = Math.max(endsMs, shakingMs, isJump ? atUs / 1000 + MIN_WARNING_MS : 0);
+    if (atUs / 1000 < fadesMs) fadesMs = Math.max(fadesMs, shakingMs - MIN_SHAKING_S * 1000);
   }
-  return endsMs;
+  return { fadesMs, endsMs };
 }
 
 /**

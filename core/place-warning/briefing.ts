@@ -1,7 +1,6 @@
 /** Which of a place's earthquakes comes first. `decide` sees only one of them, and this sees them together. */
 import { compareRanks, type Rank } from '../compare-ranks.ts';
 import { intensityClass } from '../seismology/intensity.ts';
-import { MIN_SHAKING_S } from '../seismology/shaking-duration.ts';
 import { maxIntensityInArea } from '../seismology/shaking.ts';
 import type { Exposure } from './assess.ts';
 import {
@@ -82,11 +81,9 @@ export function yieldToAdvice(
   return mayYield && isAftermath(listAll(), nowMs) ? { ...warning, isNews: true, loudness: 'silent' } : warning;
 }
 
-/** A countdown can end well before a distant earthquake's waves arrive, so only the margin of its warning is left out. */
-function isFading({ phase, endsMs, exposure: { warnedMs = Infinity } }: LocalEarthquake, nowMs: number): boolean {
-  const marginMs = MIN_SHAKING_S * 1000;
-  return phase === 'unlocated' ? nowMs >= warnedMs + marginMs : phase === 'shaking' && nowMs >= endsMs - marginMs;
-}
+/** The phase is not enough, because a countdown can end well before a distant earthquake's waves arrive. */
+const isFading = ({ phase, exposure }: LocalEarthquake, nowMs: number): boolean =>
+  (phase === 'shaking' || phase === 'unlocated') && nowMs >= exposure.fadesMs;
 
 /** Whether people could take a real warning for the next stage of a drill. */
 export const isAfterDrill = (earthquakes: readonly LocalEarthquake[], nowMs: number): boolean =>

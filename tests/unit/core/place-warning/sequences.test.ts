@@ -131,7 +131,7 @@ function checkScreen({ real, screen, nowMs }: Moment, check: Check): void {
   for (const each of real.filter(isOngoing)) {
     const isLateAndWeak = each.isLate && (each.level ?? 0) < 5;
     if (isLateAndWeak) check('late and weak is quiet', !screen.includes(each) && each.loudness === 'silent');
-    else if (isAfterStrong && each.phase === 'shaking' && each.level! < 5 && each.endsMs - nowMs <= 30_000)
+    else if (isAfterStrong && each.phase === 'shaking' && each.level! < 5 && nowMs >= each.exposure.fadesMs)
       check('a fading aftershock yields', !screen.includes(each));
     else check('any other warning is shown', screen.includes(each) && screen[0]?.purpose === 'actual');
   }
