@@ -44,7 +44,7 @@ export const KNOWN_DATA_CENTRES: readonly DataCentre[] = [
   known('EarthScope', 'service.earthscope.org', 'seedlinks://rtserve.earthscope.org', false),
   known('GEOFON', 'geofon.gfz.de', 'geofon.gfz.de'),
   known('GeoNet', 'service.geonet.org.nz', 'link.geonet.org.nz'),
-  known('Epos-France', 'ws.resif.fr', 'rtserve.resif.fr', false),
+  known('Epos-France', 'seisdata.epos-france.fr', 'rtserve.resif.fr', false),
   known('USGS', 'earthquake.usgs.gov', null),
   known('EMSC', 'www.seismicportal.eu', null),
   known('INGV', 'webservices.ingv.it', null),
