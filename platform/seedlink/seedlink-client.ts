@@ -1,6 +1,7 @@
 import { parseRecordHeader } from '../seismic-files/record-header.ts';
 import { listStreams } from './list-streams.ts';
 import { requestStations, stationOf } from './request-stations.ts';
+import { RetrySchedule } from './retry-schedule.ts';
 import type { SeedLinkAddress } from './seedlink-address.ts';
 import { SeedLinkConnection } from './seedlink-connection.ts';
 
@@ -28,18 +29,17 @@ const SILENCE_S = 45;
 const KEEP_ALIVE_MS = 240_000;
 /** Older data is useless for a warning, and after a longer outage the numbers may be another server's. */
 const RESUME_MS = 60_000;
-const FIRST_WAIT_MS = 1000;
-const MAX_WAIT_MS = 60_000;
+const COMBINE_CHANGES_MS = 1000;
 
 /** Streams the subscribed channels over one connection, and reconnects until it is disposed of. */
 export class SeedLinkClient {
   readonly #options: SeedLinkOptions;
   readonly #listings = new Set<SeedLinkConnection>();
   readonly #sequences = new Map<string, bigint>();
+  readonly #retries = new RetrySchedule();
   #channels = new Set<string>();
   #connection: SeedLinkConnection | undefined;
   #timer: NodeJS.Timeout | undefined;
-  #waitMs = FIRST_WAIT_MS;
   #lastRecordMs = -Infinity;
   #isDisposed = false;
 
@@ -58,7 +58,7 @@ export class SeedLinkClient {
     this.#channels = channels;
     const stations = new Set([...channels].map(stationOf));
     for (const station of this.#sequences.keys()) if (!stations.has(station)) this.#sequences.delete(station);
-    this.#connectIn(this.#connection === undefined ? 0 : FIRST_WAIT_MS);
+    this.#connectIn(this.#connection === undefined ? 0 : COMBINE_CHANGES_MS);
   }
 
   /**
@@ -104,10 +104,9 @@ export class SeedLinkClient {
       if (this.#connection !== connection) return;
       // Resuming would meet the same damage again.
       if (connection.isDamaged && this.#lastRecordMs < startedMs) this.#sequences.clear();
-      // A server that drops each connection after a few records must not reset the backoff.
-      if (this.#lastRecordMs - startedMs >= this.#waitMs) this.#waitMs = FIRST_WAIT_MS;
-      this.#connectIn(this.#waitMs * (0.5 + Math.random() / 2));
-      this.#waitMs = Math.min(MAX_WAIT_MS, this.#waitMs * 2);
+      const { wasGreeted } = connection;
+      const failed = { startedMs, endedMs: performance.now(), wasGreeted, lastRecordMs: this.#lastRecordMs };
+      this.#connectIn(this.#retries.nextWaitMs(failed));
       this.#options.onState({ isConnected: false, reason: connection.explain(error) });
     }
   }

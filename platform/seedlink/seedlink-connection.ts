@@ -22,6 +22,7 @@ const MAX_RECORD_BYTES = 2 ** 14;
 
 export class SeedLinkConnection {
   version: 3 | 4 = 3;
+  wasGreeted = false;
   /** Reading stopped at bytes that are not a packet. */
   isDamaged = false;
   readonly #address: SeedLinkAddress;
@@ -44,6 +45,7 @@ export class SeedLinkConnection {
     this.send(['HELLO']);
     const software = await this.readLine();
     if (!/^SeedLink/i.test(software)) throw new Error('it is not a SeedLink server. Check the port');
+    this.wasGreeted = true;
     await this.readLine();
     if (!software.includes('SLPROTO:4.0')) return;
     this.send(['SLPROTO 4.0']);

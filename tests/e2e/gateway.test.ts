@@ -282,6 +282,10 @@ describe('gateways on one platform', { concurrency: true }, () => {
       assert.match((await site.details()).status?.notes.join() ?? '', /Cannot update the stations: .* 503/);
     });
     assert.equal(await site.metric('gateway_readings_received_total'), 601);
+
+    second.disconnect();
+    const recovery = new RegExp(`${second.address}: .*connected to the SeedLink server ${second.address}`);
+    await eventually(() => assert.match(site.running.lastLines(Infinity).join(), recovery));
   });
 
   test('kill -9 and a broker restart during an outage lose no reading and store none twice', async () => {

@@ -50,6 +50,7 @@ export class StationFeed {
   /** The stations that `--stations` names without a wildcard. */
   readonly #named: readonly string[];
   #logged: readonly string[] = [];
+  #connected: readonly string[] = [];
 
   constructor({ directory, settings }: GatewaySetup, parts: FeedParts) {
     this.#parts = parts;
@@ -65,7 +66,7 @@ export class StationFeed {
         onRecord: (record) => this.#receive(record, server),
         onState: (state) => {
           server.state = state;
-          this.#logProblems();
+          this.#logChanges();
         },
       });
       const server: Server = { address: text, client, streams: new Set(), listError: CONNECTING };
@@ -162,6 +163,18 @@ export class StationFeed {
     return notes;
   }
 
+  #logChanges(): void {
+    this.#logConnections();
+    this.#logProblems();
+  }
+
+  #logConnections(): void {
+    const addresses = this.inputs().flatMap(({ address, connected }) => (connected ? address : []));
+    for (const address of addresses)
+      if (!this.#connected.includes(address)) this.#parts.log.info(`connected to the SeedLink server ${address}`);
+    this.#connected = addresses;
+  }
+
   #logProblems(): void {
     const errors = this.inputs().flatMap(({ error }) => (error === null || error === CONNECTING ? [] : error));
     const problems = [...errors, ...this.notes()];
@@ -184,7 +197,7 @@ export class StationFeed {
       if (this.#stop.signal.aborted) return;
       report(error);
       this.update();
-      this.#logProblems();
+      this.#logChanges();
       failures = error === undefined ? 0 : failures + 1;
       const waitMs = failures === 0 ? everyMs : Math.min(MAX_RETRY_MS, FIRST_RETRY_MS * 2 ** failures);
       await delay(waitMs, undefined, { signal }).catch(() => undefined);

@@ -137,7 +137,7 @@ for (const [version, dialect] of [
     feed.server.publish(recordOf(3));
     feed.clock.advance(45_000);
     await feed.fails(/nothing arrived/);
-    await feed.connectsAfter(4000);
+    await feed.connectsAfter(1000);
     feed.server.publish(recordOf(4));
     await feed.receives(recordOf(4));
   });
@@ -219,6 +219,24 @@ test('a server that refuses every station is not asked for all of its data, and 
     await feed.fails(/refused every station/);
     assert.deepEqual(feed.commands.splice(0), ['HELLO', 'SLPROTO 4.0', 'STATION XX_GONE']);
   }
+});
+
+test('a server that is down is retried every 2 s, and after hours once a minute', async (t) => {
+  t.mock.method(Math, 'random', () => 1);
+  await using proxy = await listen(createServer((socket) => socket.end()));
+  await using opened = openClient(proxy.address);
+  opened.client.subscribe([sensor('A')]);
+  for (const waitMs of [1, 2000, 2000, 2000, 2000, 2000]) {
+    opened.clock.advance(waitMs);
+    await opened.fails(/closed the connection/);
+  }
+  opened.clock.advance(7_200_000);
+  await opened.fails(/nothing arrived/);
+  opened.clock.advance(59_999);
+  await assert.rejects(opened.client.listStreams());
+  assert.deepEqual(opened.states, []);
+  opened.clock.advance(1);
+  await opened.fails(/closed the connection/);
 });
 
 test('a wrong, silent or untrusted server is named with the cause and the fix', async () => {
