@@ -8,6 +8,7 @@ const PAGES = {
   '/drills': 'notifications.html#drills',
   '/gateways': 'sensors.html',
   '/plan': 'public-stations.html',
+  '/plan/connect': 'public-stations.html#connect-the-stations',
   '/plan/earthquakes': 'public-stations.html#what-would-have-happened',
   '/records': 'cold-store.html#export-readings',
   '/rules': 'rules.html',

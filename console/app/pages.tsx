@@ -83,6 +83,12 @@ export const PAGES: readonly ConsolePage[] = [
     Page: lazy(async () => (await import('../pages/plan/plan-page.tsx')).PlanPage),
   },
   {
+    path: '/plan/connect',
+    section: 'devices',
+    isAllowed: () => hasGlobalRole('operator'),
+    Page: lazy(async () => (await import('../pages/connect-stations/connect-page.tsx')).ConnectPage),
+  },
+  {
     path: '/plan/earthquakes',
     section: 'devices',
     isAllowed: () => hasGlobalRole('operator'),

@@ -11,7 +11,7 @@ const MAX_TOWNS = 12;
  * Selects the places to label on a map: all named places, then the largest towns that are far enough apart.
  * @param places in API order (largest first)
  */
-export function selectLandmarks(places: readonly Place[]): readonly Place[] {
+export function selectLandmarks(places: readonly Place[], minSpacingM = MIN_SPACING_M): readonly Place[] {
   const own = places.filter(({ named }) => named === true);
   const towns: Place[] = [];
   for (const place of places.filter(({ named }) => named !== true)) {
@@ -19,8 +19,7 @@ export function selectLandmarks(places: readonly Place[]): readonly Place[] {
     const position = pointToPosition(place.position);
     if (own.some((each) => isSameTown({ ...each, position: pointToPosition(each.position) }, { ...place, position })))
       continue;
-    if (towns.every((other) => distanceM(pointToPosition(other.position), position) >= MIN_SPACING_M))
-      towns.push(place);
+    if (towns.every((other) => distanceM(pointToPosition(other.position), position) >= minSpacingM)) towns.push(place);
   }
   return [...own, ...towns];
 }

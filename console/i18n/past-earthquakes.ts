@@ -8,16 +8,25 @@ const en = {
   start: 'Replay past earthquakes',
   plan: 'Back to the plan',
   none: 'The catalogue lists no earthquake of magnitude 4 or more within 300 km.',
-  columns: ['Date', 'Magnitude', 'Distance', 'Stations', 'Warning', 'Expected intensity', 'Measured intensity'],
+  columns: [
+    'Earthquake',
+    'Date',
+    'Magnitude',
+    'Distance',
+    'Stations',
+    'Warning',
+    'Expected intensity',
+    'Measured intensity',
+  ],
+  tooLate: (seconds: string) => `Too late by ${seconds} s`,
   outcomes: {
-    'too-late': 'Too late',
     'not-warned': 'Not warned',
     'not-detected': 'Not detected',
     'no-data': 'No data, or too little',
   },
   noStation: 'No station with data within',
   assumed: (seconds: number) =>
-    `The warning runs until the strong shaking (S wave). Stations send each record when it is full, and it is assumed to travel ${seconds} s. Delivery to people takes longer.`,
+    `The warning runs until the strong shaking (S wave). Stations send each record when it is full, and it is assumed to travel ${seconds} s. Delivery to people takes longer. These results are kept for a day.`,
 };
 
 const es: typeof en = {
@@ -27,16 +36,25 @@ const es: typeof en = {
   start: 'Reproducir terremotos pasados',
   plan: 'Volver al plan',
   none: 'El catálogo no tiene terremotos de magnitud 4 o más en 300 km.',
-  columns: ['Fecha', 'Magnitud', 'Distancia', 'Estaciones', 'Aviso', 'Intensidad prevista', 'Intensidad medida'],
+  columns: [
+    'Terremoto',
+    'Fecha',
+    'Magnitud',
+    'Distancia',
+    'Estaciones',
+    'Aviso',
+    'Intensidad prevista',
+    'Intensidad medida',
+  ],
+  tooLate: (seconds) => `${seconds} s demasiado tarde`,
   outcomes: {
-    'too-late': 'Demasiado tarde',
     'not-warned': 'Sin aviso',
     'not-detected': 'No detectado',
     'no-data': 'Sin datos suficientes',
   },
   noStation: 'Ninguna estación con datos en',
   assumed: (seconds) =>
-    `El aviso cuenta hasta la sacudida fuerte (onda S). Las estaciones envían cada registro al llenarse, y se supone que tarda ${seconds} s en llegar. Avisar a las personas lleva más tiempo.`,
+    `El aviso cuenta hasta la sacudida fuerte (onda S). Las estaciones envían cada registro al llenarse, y se supone que tarda ${seconds} s en llegar. Avisar a las personas lleva más tiempo. Estos resultados se conservan un día.`,
 };
 
 export const pastEarthquakeTexts = computed(() => ({ en, es })[language.value]);

@@ -21,7 +21,9 @@ const en = {
   blind: (radius: string) =>
     `Blind zone (shaded): within at least ${radius} of the epicentre, the shaking comes first.`,
   assumptions: (k: number, s: number) =>
-    `Assumes ${k} reporting stations, their delays, and ${s} s for one-second messages and delivery. The higher figure needs a strong, shallow earthquake within about 80 km of them; otherwise they may trigger only on the slow wave, or not at all.`,
+    `Assumes ${k} reporting stations, their delays, and ${s} s for one-second messages and delivery.`,
+  higherFigure:
+    'The higher figure needs a strong, shallow earthquake within about 80 km of them; otherwise they may trigger only on the slow wave, or not at all.',
   cluster: 'The stations are too close together to locate an earthquake. Spread them over tens of kilometres.',
   line: 'The stations are in a line, so they cannot tell on which side an earthquake is. Add one off the line.',
   site: 'Best next site',
@@ -41,13 +43,19 @@ const en = {
   seedlink: 'SeedLink address (optional)',
   addCentre: 'Add data centre',
   find: 'Find public stations',
+  findAgain: 'Search again',
   found: (count: number, total: number) =>
-    `Stations found: ${total}.${count < total ? ` The list above has ${count} of them.` : ''}`,
+    `Stations found: ${total}.${count < total ? ` The list below has ${count} of them.` : ''}`,
   next: 'Next steps',
   past: 'See what would have happened',
-  connect: 'Set up a gateway',
-  options: 'Its command will have these options:',
-  noFeed: 'These data centres have no SeedLink address.',
+  connect: 'Connect these stations',
+  connectHint: (count: number) =>
+    `Public stations ticked: ${count}. This prepares a gateway for them. Nothing is trusted until an admin confirms it.`,
+  noneChosen: 'No public station is ticked.',
+  pastEpicentre: 'Epicentre of a past earthquake',
+  otherEpicentre: 'Another epicentre',
+  noCatalogue: 'To choose among past epicentres, also tick a data centre that lists earthquakes, such as USGS.',
+  noEarthquakes: 'The catalogue lists no earthquake of magnitude 4 or more within 300 km since 2010.',
   map: 'Map of the plan',
 };
 
@@ -68,8 +76,9 @@ const es: typeof en = {
   tooFew: (k, km) => `Sin aviso: hacen falta ${k} estaciones independientes a menos de ${km} km del epicentro`,
   warning: (min, max) => (max === 0 ? 'Sin aviso antes de la sacudida' : `De ${min} a ${max} s de aviso`),
   blind: (radius) => `Zona ciega (sombreada): al menos hasta ${radius} del epicentro, la sacudida llega antes.`,
-  assumptions: (k, s) =>
-    `Supone ${k} estaciones, sus retrasos y ${s} s para mensajes de un segundo y la entrega. La cifra mayor exige un sismo fuerte y poco profundo a menos de unos 80 km de ellas; si no, quizá solo se activen con la onda lenta, o nunca.`,
+  assumptions: (k, s) => `Supone ${k} estaciones, sus retrasos y ${s} s para mensajes de un segundo y la entrega.`,
+  higherFigure:
+    'La cifra mayor exige un sismo fuerte y poco profundo a menos de unos 80 km de ellas; si no, quizá solo se activen con la onda lenta, o nunca.',
   cluster: 'Las estaciones están demasiado juntas para localizar un sismo. Repártalas en decenas de kilómetros.',
   line: 'Las estaciones están en línea y no distinguen de qué lado ocurre un sismo. Añada una fuera de la línea.',
   site: 'Mejor sitio siguiente',
@@ -89,13 +98,19 @@ const es: typeof en = {
   seedlink: 'Dirección SeedLink (opcional)',
   addCentre: 'Añadir centro de datos',
   find: 'Buscar estaciones públicas',
+  findAgain: 'Buscar de nuevo',
   found: (count, total) =>
     `Estaciones encontradas: ${total}.${count < total ? ` La lista tiene ${count} de ellas.` : ''}`,
   next: 'Pasos siguientes',
   past: 'Ver qué habría pasado',
-  connect: 'Configurar una pasarela',
-  options: 'Su comando tendrá estas opciones:',
-  noFeed: 'Estos centros no tienen dirección SeedLink.',
+  connect: 'Conectar estas estaciones',
+  connectHint: (count) =>
+    `Estaciones públicas marcadas: ${count}. Se prepara una pasarela para ellas. No se confía en nada hasta que un administrador lo confirme.`,
+  noneChosen: 'No hay ninguna estación pública marcada.',
+  pastEpicentre: 'Epicentro de un terremoto pasado',
+  otherEpicentre: 'Otro epicentro',
+  noCatalogue: 'Para elegir entre epicentros pasados, marque también un centro de datos con sismos, como USGS.',
+  noEarthquakes: 'El catálogo no tiene terremotos de magnitud 4 o más en 300 km desde 2010.',
   map: 'Mapa del plan',
 };
 

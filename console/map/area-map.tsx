@@ -1,4 +1,5 @@
 import type { Feature, Geometry } from 'geojson';
+import type { Map as MapLibre } from 'maplibre-gl';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import type { MapDevice } from '../../contracts/api/devices.ts';
 import type { Place } from '../../contracts/api/zones-and-rules.ts';
@@ -9,6 +10,7 @@ import { toScenePlaces } from './alert-scene.ts';
 import { PolygonLayer } from './area-layer.ts';
 import { MapView, type MapBounds } from './map-view.tsx';
 import type { AlertMarker } from './scene.ts';
+import { ZoomButtons } from './zoom-buttons.tsx';
 import './area-map.css';
 
 interface AreaMapProps {
@@ -16,6 +18,8 @@ interface AreaMapProps {
   readonly view: MapBounds | undefined;
   readonly areas: Feature[];
   readonly places: readonly Place[] | null | undefined;
+  /** Labelled after the named places, for orientation. */
+  readonly towns?: readonly Place[];
   readonly devices?: readonly MapDevice[];
   /** The devices to label; all by default. */
   readonly labelled?: readonly { readonly id: string }[];
@@ -29,8 +33,9 @@ const PADDING = { top: 32, right: 32, bottom: 32, left: 32 };
 export const shaded = (geometry: object | undefined): Feature[] =>
   geometry ? [{ type: 'Feature', properties: { shade: 0.15 }, geometry: geometry as Geometry }] : [];
 
-export function AreaMap({ label, view, areas, places, devices = [], labelled, markers, onPick }: AreaMapProps) {
+export function AreaMap({ label, view, areas, places, towns, devices = [], labelled, markers, onPick }: AreaMapProps) {
   const layer = useRef<PolygonLayer>();
+  const shownMap = useRef<MapLibre>();
   const pick = useRef(onPick);
   pick.current = onPick;
   // The map's own effect, which creates the layer, runs first.
@@ -43,13 +48,16 @@ export function AreaMap({ label, view, areas, places, devices = [], labelled, ma
       isSmall: false,
       votes: [],
       alerts: markers ?? [],
-      places: toScenePlaces(undefined, places?.map((place) => ({ ...place, named: true })) ?? []),
+      places: toScenePlaces(undefined, [
+        ...(places ?? []).map((place) => ({ ...place, named: true })),
+        ...(towns ?? []),
+      ]),
       devices: devices.flatMap(({ id, name, position, state }) => {
         const text = labelled?.every((each) => each.id !== id) ? undefined : (name ?? id);
         return position ? { id, position: pointToPosition(position), name: text, note: undefined, state } : [];
       }),
     }),
-    [devices, places, labelled, markers],
+    [devices, places, towns, labelled, markers],
   );
   return (
     <MapView
@@ -59,6 +67,7 @@ export function AreaMap({ label, view, areas, places, devices = [], labelled, ma
       padding={PADDING}
       label={label}
       onReady={(map) => {
+        shownMap.current = map;
         layer.current = new PolygonLayer(map, { outlined: !!onPick });
         map.on('click', ({ point: { x, y } }) => {
           const below = (pixels: number): Position => {
@@ -68,6 +77,8 @@ export function AreaMap({ label, view, areas, places, devices = [], labelled, ma
           pick.current?.(below(0), distanceM(below(0), below(12)));
         });
       }}
-    />
+    >
+      <ZoomButtons map={shownMap} />
+    </MapView>
   );
 }

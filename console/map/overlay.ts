@@ -102,10 +102,12 @@ export class MapOverlay {
     if (this.#front !== undefined) taken.push(this.#front.draw(serverNowMs(), this.#project));
     // Separate layers let the stacking order of markers differ from the priority of their labels.
     const [deviceLayer, placeLayer, voteLayer] = [appendSvg(svg, 'g'), appendSvg(svg, 'g'), appendSvg(svg, 'g')];
+    const alertLayer = appendSvg(svg, 'g');
     for (const alert of alerts) {
       const { x, y } = at(alert.position);
       if (x < -MARGIN || y < -MARGIN || x > size.width + MARGIN || y > size.height + MARGIN) continue;
-      drawAlert(svg, alert, x, y);
+      // The first marker is the most important one, and lies on top.
+      alertLayer.prepend(drawAlert(alertLayer, alert, x, y));
       taken.push({ x: x - 9, y: y - 9, w: 18, h: 18 });
       label(['highlighted', ''], { id: `alert ${alert.id}`, x, y, radius: 9, lines: [alert.title] });
     }
@@ -196,10 +198,11 @@ function drawOrigin(svg: SVGElement, { x, y }: Point): PixelBox {
   return { x: x - 9, y: y - 9, w: 18, h: 18 };
 }
 
-function drawAlert(svg: SVGElement, { icon, className: look }: AlertMarker, x: number, y: number): void {
+function drawAlert(svg: SVGElement, { icon, className: look }: AlertMarker, x: number, y: number): SVGElement {
   const mark = appendSvg(svg, 'g', { class: look });
   appendSvg(mark, 'circle', { cx: x, cy: y, r: 11, fill: 'var(--land)' });
   appendSvg(mark, 'use', { href: `#i-${icon}`, x: x - 8, y: y - 8, width: 16, height: 16 });
+  return mark;
 }
 
 function drawStation(svg: SVGElement, { severity }: TriggeredStationMarker, { x, y }: Point): void {

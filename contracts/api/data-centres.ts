@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { geoJsonPointSchema, singleLineSchema } from './common.ts';
+import { geoJsonPointSchema, singleLineSchema, timestampSchema } from './common.ts';
 
 const MAX_DATA_CENTRES = 8;
 export const SEARCH_RADIUS_KM = 300;
@@ -50,9 +50,12 @@ export const KNOWN_DATA_CENTRES: readonly DataCentre[] = [
   known('INGV', 'webservices.ingv.it', null),
 ];
 
-export const publicStationsQuerySchema = z.object({
+export const positionQuerySchema = z.object({
   lat: z.coerce.number().min(-85).max(85),
   lon: z.coerce.number().min(-180).max(180),
+});
+
+export const publicStationsQuerySchema = positionQuerySchema.extend({
   radius_km: z.coerce.number().min(1).max(SEARCH_RADIUS_KM).default(SEARCH_RADIUS_KM),
 });
 
@@ -79,3 +82,21 @@ export const publicStationsSchema = z.object({
   problems: z.array(z.string()),
 });
 export type PublicStations = z.infer<typeof publicStationsSchema>;
+
+export const pastEpicentresSchema = z.object({
+  /** Up to ten, at least 10 km apart, strongest expected shaking first. Of magnitude 4 or more, since 2010, within 300 km. */
+  items: z.array(
+    z.object({
+      id: z.string(),
+      time: timestampSchema,
+      magnitude: z.number(),
+      /** As the catalogue names it; may be empty. */
+      region: z.string(),
+      position: geoJsonPointSchema,
+      distance_km: z.number(),
+    }),
+  ),
+  /** One sentence for each catalogue that could not be read completely. */
+  problems: z.array(z.string()),
+});
+export type PastEpicentres = z.infer<typeof pastEpicentresSchema>;

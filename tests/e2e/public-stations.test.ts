@@ -50,10 +50,9 @@ test('a town without a sensor plans and connects public stations, warns its resi
 
   await planTown(page, centre);
   const backtestMs = await replayPastEarthquake(page);
-  const command = await addGateway(page);
-  const args = [...command, '--data', join(folder, 'gateway')];
+  const args = await prepareGateway(page, folder);
   await using _gateway = await startProgram('services/gateway/main.js', args, {});
-  await adoptAndTrust(page);
+  await trustStations(page);
   await followChecklist(browser, page, relay.url);
   const phone = await browser.open('/public?place=Walnut Creek&lat=37.906&lon=-122.065');
   await shows(phone, 'Your place: Walnut Creek');
@@ -125,11 +124,6 @@ async function planTown(page: Page, { fdsn, seedlink }: Centre): Promise<void> {
   await fill(page, 'Find a town', 'Walnut Creek');
   await click(page, 'Walnut Creek');
   await shows(page, 'Plan: Walnut Creek');
-  await click(page, 'Epicentre');
-  await fill(page, 'Latitude', String(PLEASANT_HILL.lat));
-  await fill(page, 'Longitude', String(PLEASANT_HILL.lon));
-  await click(page, 'Put here');
-  await shows(page, 'No warning: it takes 3 independent stations');
   await shows(page, 'Their terms apply, and they guarantee nothing.');
   assert.deepEqual(fdsn.requests, []);
 
@@ -137,9 +131,18 @@ async function planTown(page: Page, { fdsn, seedlink }: Centre): Promise<void> {
   await fill(page, 'FDSN address', fdsn.url);
   await fill(page, 'SeedLink address', seedlink.address);
   await click(page, 'Add data centre');
-  await click(page, 'Find public stations');
   await shows(page, `Stations found: ${STATIONS}.`);
-  await shows(page, /No warning before the shaking Blind zone.* public, 6\.0 s delay \(assumed/);
+  await shows(page, /M4\.5 \(2019\) · .* km · Pleasant Hill, CA/);
+  const result = await shows(page, /No warning before the shaking Blind zone.* public, 6\.0 s delay \(assumed/);
+  assert.doesNotMatch(result, /higher figure/);
+
+  await click(page, 'Epicentre');
+  await fill(page, 'Latitude', '35');
+  await fill(page, 'Longitude', '-120');
+  await click(page, 'Put here');
+  await shows(page, 'No warning: it takes 3 independent stations');
+  await choose(page, 'Epicentre of a past earthquake', 'M4.5');
+  await shows(page, 'No warning before the shaking');
 }
 
 /** Returns the time of the backtest's alert. */
@@ -150,11 +153,11 @@ async function replayPastEarthquake(page: Page): Promise<number> {
   });
   await click(page, 'See what would have happened');
   await click(page, 'Replay past earthquakes');
-  await shows(
-    page,
-    new RegExp(`2019 4\\.5 .* ${STATIONS} Too late [IV]+ [IV]+ \\(`),
-    '[aria-label="Past earthquakes"]',
-  );
+  const row = new RegExp(`Pleasant Hill, CA .*2019 4\\.5 .* ${STATIONS} Too late by [\\d.]+ s [IV]+ [IV]+ \\(`);
+  await shows(page, row, '[aria-label="Past earthquakes"]');
+  // The result is still there for somebody who comes back without the job's link.
+  await page.goto(new URL('/plan/earthquakes?public=1', page.url()).href);
+  await shows(page, row, '[aria-label="Past earthquakes"]');
   return await eventually(() => {
     assert.ok(job?.result?.kind === 'past-earthquakes', 'the job has no result');
     return Date.parse(job.result.earthquakes[0]?.alerted_at ?? assert.fail('the backtest has no alert'));
@@ -162,30 +165,23 @@ async function replayPastEarthquake(page: Page): Promise<number> {
 }
 
 /** Returns the arguments of the command that the console shows. */
-async function addGateway(page: Page): Promise<string[]> {
+async function prepareGateway(page: Page, home: string): Promise<string[]> {
   await click(page, 'Back to the plan');
-  await shows(page, '--seedlink', '.command code');
-  await click(page, 'Set up a gateway');
-  await click(page, 'Add a gateway');
-  await fill(page, 'Name', 'feed');
-  await click(page, 'Add a gateway');
-  const command = await shows(page, /(?<=^telltale gateway )--url \S+ --token \S+ --seedlink .+/, '.command code');
-  await click(page, 'Done');
-  return command.split(' ');
+  await click(page, 'Connect these stations');
+  const command = await shows(page, /(?<=^telltale gateway )--url \S+ --token \S+ .+/, '.command code');
+  return command.split(' ').map((word) => word.replace(/^~/, home));
 }
 
-async function adoptAndTrust(page: Page): Promise<void> {
-  await click(page, `Adopt ${STATIONS} stations`);
-  await shows(page, 'These stations are one vote');
-  await click(page, 'Trust');
+async function trustStations(page: Page): Promise<void> {
+  await shows(page, `The gateway has found ${STATIONS} of ${STATIONS}.`);
+  await shows(page, 'can raise a false earthquake warning');
   await click(page, 'I accept this risk');
-  await click(page, 'Trust');
-  await shows(page, 'Trusted: one per device');
+  await click(page, `Trust ${STATIONS} stations and switch detection on`);
+  await shows(page, `${STATIONS} stations are adopted and trusted. Detection is on.`);
+  await click(page, 'Continue on the overview');
 }
 
 async function followChecklist(browser: ConsoleBrowser, page: Page, relayUrl: string): Promise<void> {
-  await browser.go(page, '/');
-  await click(page, 'Switch detection on');
   await click(page, 'Add a relay');
   await fill(page, 'URL', relayUrl);
   await click(page, 'Save');

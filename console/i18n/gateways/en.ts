@@ -2,10 +2,11 @@ import { plural } from '../plural.ts';
 
 export const en = {
   title: 'Gateways',
-  hint: 'A gateway runs on your sensors’ network, reads their own formats and signs for them.',
+  hint: 'A gateway reads your sensors’ own formats, or a data centre’s feed of public seismic stations, and signs for them.',
+  publicLink: 'Choose public stations on the plan',
   none: 'No gateways yet',
   noneHint:
-    'Add one to connect Zigbee2MQTT, ESPHome, Tasmota, Shelly, LoRaWAN, rtl_433, a Raspberry Shake, or anything that sends JSON or InfluxDB’s line protocol.',
+    'Add one to connect public seismic stations, Zigbee2MQTT, ESPHome, Tasmota, Shelly, LoRaWAN, rtl_433, a Raspberry Shake, or anything that sends JSON or InfluxDB’s line protocol.',
   add: 'Add a gateway',
   name: 'Name',
   nameHint: 'Lowercase letters, digits and hyphens, such as town-hall',
@@ -47,6 +48,8 @@ export const en = {
   trustTitle: (id: string) => `Trust ${id}?`,
   trustWarning:
     'A gateway’s inputs are unauthenticated. Anybody who can reach its broker or UDP port, or who controls its machine or feed, can send readings as any of its sensors. Once its devices vote separately, that is enough to raise a false earthquake warning.',
+  feedTrustWarning:
+    'Each station will have its own vote. The data centre does not sign its data, and without TLS it can be altered on the way. Whoever controls the feed, the station service or the gateway’s machine can raise a false earthquake warning. Trust also covers inputs and sensors that are added to this gateway later.',
   trustConfirm: 'I accept this risk',
   untrust: 'Stop trusting',
   untrustHint: 'Its devices will count as one vote. A quorum that depends on them can then no longer be reached.',
@@ -60,6 +63,7 @@ export const en = {
   values: 'Latest values',
   noSensors: 'No sensors heard yet',
   noSensorsHint: 'A sensor appears with its next message. If it does not, look for its topic below.',
+  noStationsHint: 'A station appears once the station service describes it and the feed lists it.',
   noValues: 'No values yet',
   needsModel: 'Needs a model',
   unmapped: 'not mapped',
@@ -100,7 +104,8 @@ export const en = {
   outcome: 'Result',
   noTopics: 'No messages yet',
   announcement: 'No readings: an announcement',
-  feedHint: 'For public stations, leave the broker empty and add --seedlink <server> --fdsn <url> --near <lat,lon>.',
+  feedHint:
+    'For public stations, the Plan page prepares the whole command. To write it yourself, leave the broker empty and add --seedlink <server> --fdsn <url> --near <lat,lon>.',
   feedVote:
     'These stations are one vote, too few for a warning, until an admin trusts this gateway. The data centre does not sign its data, and without TLS it can be altered on the way.',
   adoptStations: (count: number) => `Adopt ${count} ${plural(count, 'station', 'stations')}`,

@@ -3,10 +3,11 @@ import type { en } from './en.ts';
 
 export const es: typeof en = {
   title: 'Pasarelas',
-  hint: 'Una pasarela funciona en la red de sus sensores, lee sus formatos y firma por ellos.',
+  hint: 'Una pasarela lee los formatos de sus sensores, o el flujo de estaciones sísmicas públicas de un centro de datos, y firma por ellos.',
+  publicLink: 'Elegir estaciones públicas en el plan',
   none: 'Aún no hay pasarelas',
   noneHint:
-    'Añada una para conectar Zigbee2MQTT, ESPHome, Tasmota, Shelly, LoRaWAN, rtl_433, un Raspberry Shake o cualquier equipo que envíe JSON o el protocolo de línea de InfluxDB.',
+    'Añada una para conectar estaciones sísmicas públicas, Zigbee2MQTT, ESPHome, Tasmota, Shelly, LoRaWAN, rtl_433, un Raspberry Shake o cualquier equipo que envíe JSON o el protocolo de línea de InfluxDB.',
   add: 'Añadir una pasarela',
   name: 'Nombre',
   nameHint: 'Minúsculas, dígitos y guiones, por ejemplo escuela-1',
@@ -49,6 +50,8 @@ export const es: typeof en = {
   trustTitle: (id) => `¿Confiar en ${id}?`,
   trustWarning:
     'Las entradas de una pasarela no están autenticadas. Quien alcance su bróker o su puerto UDP, o controle su equipo o su flujo de datos, puede enviar lecturas en nombre de cualquiera de sus sensores. Si sus dispositivos votan por separado, eso basta para emitir una falsa alerta sísmica.',
+  feedTrustWarning:
+    'Cada estación tendrá su propio voto. El centro de datos no firma sus datos, y sin TLS pueden alterarse en el camino. Quien controle el flujo de datos, el servicio de estaciones o el equipo de la pasarela puede emitir una falsa alerta sísmica. La confianza también abarca las entradas y los sensores que se añadan después a esta pasarela.',
   trustConfirm: 'Acepto este riesgo',
   untrust: 'Dejar de confiar',
   untrustHint: 'Sus dispositivos contarán como un voto. Un quórum que dependa de ellos ya no podrá alcanzarse.',
@@ -63,6 +66,7 @@ export const es: typeof en = {
   values: 'Últimos valores',
   noSensors: 'Aún no se ha detectado ningún sensor',
   noSensorsHint: 'Un sensor aparece con su próximo mensaje. Si no aparece, busque su tema más abajo.',
+  noStationsHint: 'Una estación aparece cuando el servicio de estaciones la describe y el flujo de datos la ofrece.',
   noValues: 'Aún sin valores',
   needsModel: 'Falta el modelo',
   unmapped: 'sin asignar',
@@ -105,7 +109,7 @@ export const es: typeof en = {
   noTopics: 'Aún no hay mensajes',
   announcement: 'Sin lecturas: es un anuncio',
   feedHint:
-    'Para estaciones públicas, deje el bróker vacío y añada --seedlink <servidor> --fdsn <url> --near <lat,lon>.',
+    'Para estaciones públicas, la página Plan prepara el comando completo. Para escribirlo usted, deje el bróker vacío y añada --seedlink <servidor> --fdsn <url> --near <lat,lon>.',
   feedVote:
     'Estas estaciones son un solo voto, insuficiente para una alerta, hasta que un administrador confíe en esta pasarela. El centro de datos no firma sus datos, y sin TLS pueden alterarse en el camino.',
   adoptStations: (count) => `Adoptar ${count} ${plural(count, 'estación', 'estaciones')}`,

@@ -1,6 +1,3 @@
-/** The options for the public stations of the plan that led here. Not in the URL, where a link could set them. */
-export const plannedFeed = { options: '' };
-
 interface GatewaySetup {
   readonly url: string;
   readonly token: string;
@@ -11,7 +8,8 @@ interface GatewaySetup {
 
 const SHAKE_PORT = 8888;
 
-const quote = (word: string): string => (/^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`);
+export const quote = (word: string): string =>
+  /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 
 export function gatewayCommand({ url, token, broker, hasShake }: GatewaySetup): string {
   const address = broker.trim();

@@ -13,7 +13,7 @@ import { PageLayout, Panel } from '../../components/layout.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { userLocale } from '../../i18n/texts.ts';
-import { formatQueue, GatewayStateBadge, isMotion, TimeAgo } from './gateway-status.tsx';
+import { formatQueue, GatewayStateBadge, hasOnlyFeeds, isMotion, TimeAgo } from './gateway-status.tsx';
 import { SensorsPanel } from './sensors-panel.tsx';
 import { requestGatewayToken, SetupDialog } from './setup-dialog.tsx';
 import { TopicsPanel } from './topics-panel.tsx';
@@ -68,7 +68,7 @@ export function GatewayPage({ id }: { readonly id: string }) {
         </>
       )}
       {state !== 'pending' && <SensorsPanel gateway={gateway} matches={matches} changed={reload} />}
-      {(state === 'online' || state === 'offline') && (
+      {(state === 'online' || state === 'offline') && !hasOnlyFeeds(gateway) && (
         <TopicsPanel topics={gateway.topics.filter(({ topic, readings }) => matches(topic, readings[0]?.sensor))} />
       )}
       {added !== undefined && <SetupDialog added={added} onClose={() => setAdded(undefined)} />}
@@ -111,7 +111,7 @@ function Actions({ gateway, changed }: ActionsProps) {
             key="trust"
             label={t.trust}
             title={t.trustTitle(id)}
-            hint={t.trustWarning}
+            hint={hasOnlyFeeds(gateway) ? t.feedTrustWarning : t.trustWarning}
             submitLabel={t.trust}
             onSubmit={() =>
               callApi(gatewaysApi.trust, { params, body: { accept_unauthenticated_inputs: true } }).then(changed)

@@ -54,6 +54,9 @@ export function formatQueue({ status, state }: Gateway): string {
   ].join(', ');
 }
 
+export const hasOnlyFeeds = ({ status }: Pick<Gateway, 'status'>): boolean =>
+  status !== null && status.inputs.length > 0 && status.inputs.every(({ kind }) => kind === 'seedlink');
+
 export const isMotion = (metric: string): boolean => /^(acc|vel)_[xyz]$/.test(metric);
 
 export function formatValue(

@@ -45,6 +45,11 @@ export function GatewaysPage() {
   return (
     <PageLayout title={t.title} class="gateways" header={mayChange && addButton}>
       <p class="soft">{t.hint}</p>
+      <p>
+        <a class="link" href="/plan">
+          {t.publicLink}
+        </a>
+      </p>
       <section class="panel" aria-label={t.title}>
         <AsyncList from={gateways} empty={<EmptyState title={t.none} hint={t.noneHint} />}>
           {(found) => (

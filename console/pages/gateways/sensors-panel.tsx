@@ -8,7 +8,7 @@ import { Panel, Table } from '../../components/layout.tsx';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { isThermometer, LimitsDialog, type Probe } from '../device/limits-dialog.tsx';
 import { AdoptDialog, type AdoptSettings, type SensorRow } from './adopt-dialog.tsx';
-import { formatValue, TimeAgo, ValueList } from './gateway-status.tsx';
+import { formatValue, hasOnlyFeeds, TimeAgo, ValueList } from './gateway-status.tsx';
 import { AdoptStations, StationStatus } from './stations.tsx';
 
 const MAX_ROWS = 100;
@@ -55,11 +55,12 @@ export function SensorsPanel({ gateway, matches, changed }: SensorsPanelProps) {
     const probe = adoption === undefined && !settings.resume ? findProbe(row, settings) : undefined;
     if (probe !== undefined) setAdopted({ device, name: settings.name || row.name, probe });
   };
+  const emptyHint = hasOnlyFeeds(gateway) ? t.noStationsHint : t.noSensorsHint;
   return (
     <Panel title={t.sensors} aside={t.adoptedCount(gateway.devices)}>
       <AdoptStations gateway={gateway.id} rows={rows} changed={changed} />
       {rows.length === 0 ? (
-        <EmptyState title={t.noSensors} hint={gateway.state === 'revoked' ? undefined : t.noSensorsHint} />
+        <EmptyState title={t.noSensors} hint={gateway.state === 'revoked' ? undefined : emptyHint} />
       ) : (
         <Table class="cards sensors" columns={[t.sensor, t.values, [t.lastSeen, 'num'], null]}>
           {rows.slice(0, MAX_ROWS).map((row) => (

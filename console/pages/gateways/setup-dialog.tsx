@@ -10,7 +10,7 @@ import { isLoopback } from '../../format/public-address.ts';
 import { formatDateTime } from '../../format/times.ts';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { userLocale } from '../../i18n/texts.ts';
-import { gatewayCommand, plannedFeed } from './gateway-command.ts';
+import { gatewayCommand } from './gateway-command.ts';
 
 /** Adds a gateway, or replaces the token of a pending one. */
 export const requestGatewayToken = async (id: string): Promise<AddedGateway> =>
@@ -19,27 +19,24 @@ export const requestGatewayToken = async (id: string): Promise<AddedGateway> =>
 /** Shows the set-up command. The broker's address, which may have a password, never leaves the browser. */
 export function SetupDialog({ added, onClose }: { readonly added: AddedGateway; readonly onClose: () => void }) {
   const t = gatewayTexts.value;
-  const feed = plannedFeed.options;
-  const [broker, setBroker] = useState(feed === '' ? 'mqtt://localhost:1883' : '');
+  const [broker, setBroker] = useState('mqtt://localhost:1883');
   const [hasShake, setShake] = useState(false);
   return (
     <Dialog
       title={t.setUp(added.id)}
       submitLabel={t.done}
       cancelLabel={null}
-      onSubmit={() => void (plannedFeed.options = '')}
+      onSubmit={() => undefined}
       onClose={onClose}
     >
       <TextField label={t.broker} value={broker} spellcheck={false} onValueChange={setBroker} />
       <Checkbox label={t.hasShake} checked={hasShake} onToggle={setShake} />
       <p>{t.runCommand(formatDateTime(Date.parse(added.token_expires_at), userLocale.value, now.value))}</p>
       <div class="gateway-command">
-        <CopyableCode
-          text={`${gatewayCommand({ url: location.origin, token: added.token, broker, hasShake })} ${feed}`.trim()}
-        />
+        <CopyableCode text={gatewayCommand({ url: location.origin, token: added.token, broker, hasShake })} />
       </div>
       {broker.trim() !== '' && <p class="small">{t.brokerLogin}</p>}
-      {feed === '' && <p class="small">{t.feedHint}</p>}
+      <p class="small">{t.feedHint}</p>
       {isLoopback(location.hostname) && <p class="small">{t.localOnly}</p>}
     </Dialog>
   );

@@ -19,6 +19,7 @@ import { MIN_DEVICES_TO_CLUSTER } from '../../map/clustering.ts';
 import { intensityAreas } from '../../map/intensity-rings.ts';
 import { MapView, type MapBounds } from '../../map/map-view.tsx';
 import type { MapScene, AlertMarker, TriggeredStationMarker } from '../../map/scene.ts';
+import { ZoomButtons } from '../../map/zoom-buttons.tsx';
 import { DemoBanner } from './demo.tsx';
 
 interface SceneInput {
@@ -176,14 +177,7 @@ export function LiveMap({ alerts, devices, places, notes, demo, sheet }: LiveMap
       label={t.map}
       onReady={(ready) => (map.current = ready)}
     >
-      <div class="over zoom">
-        <button class="btn square" aria-label={t.zoomIn} onClick={() => map.current?.zoomIn()}>
-          <Icon name="plus" />
-        </button>
-        <button class="btn square" aria-label={t.zoomOut} onClick={() => map.current?.zoomOut()}>
-          <Icon name="minus" />
-        </button>
-      </div>
+      <ZoomButtons map={map} />
       <MapLegend hasVotes={votes.length > 0} hasOrigin={Boolean(focus?.wave)} isExercise={scene.isExercise} />
       {demo !== null && <DemoBanner demo={demo} />}
     </MapView>

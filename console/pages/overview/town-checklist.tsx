@@ -33,6 +33,7 @@ export const useTownSetup = (isAdmin: boolean) =>
     5000,
   );
 
+const loadDetection = () => import('../rules/enable-detection.ts');
 const loadActions = () => import('./town-actions.ts');
 
 export function TownChecklist({ onChange }: { readonly onChange: () => void }) {
@@ -67,7 +68,7 @@ export function TownChecklist({ onChange }: { readonly onChange: () => void }) {
           href={stations === 'untrusted' ? '/gateways' : stations === 'stopped' ? '/devices' : '/plan'}
         >
           {stations === 'off' && (
-            <Form onSubmit={async () => (await loadActions()).enableDetection().then(onChange)}>
+            <Form onSubmit={async () => (await loadDetection()).enableDetection().then(onChange)}>
               <button class="btn">{t.enable}</button>
             </Form>
           )}

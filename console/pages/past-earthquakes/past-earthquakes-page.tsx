@@ -23,8 +23,10 @@ export function PastEarthquakesPage() {
   const { exercise, play } = publicDrillTexts.value;
   const mayPlay = hasGlobalRole('admin');
   const query = currentUrl.value.searchParams;
-  const params = { id: query.get('job') ?? '' };
   const place = useApi(placesApi.listNamed).data.value?.items.find(({ id }) => id === (query.get('place') ?? id));
+  const jobs = useApi(jobsApi.list, { enabled: !query.has('job') }).data.value?.items;
+  const latest = jobs?.find(({ kind, about }) => kind === 'past-earthquakes' && about === place?.id);
+  const params = { id: query.get('job') ?? latest?.id ?? '' };
   const job = useApi(jobsApi.get, { params, enabled: params.id !== '', intervalMs }).current();
   const result = job?.result?.kind === 'past-earthquakes' && job.result;
   const { run, error = job?.problem } = useAction();
@@ -89,17 +91,24 @@ function exerciseLinkOf({ magnitude, origin, time, alerted_at, warned_at: at = a
   return `/drills?magnitude=${magnitude}&lat=${origin.lat}&lon=${origin.lon}&depth_km=${origin.depth_m / 1000}&alert_after_s=${after}`;
 }
 
+function describeOutcome({ outcome, warning_s: warningS = 0 }: PastEarthquake): string {
+  const t = pastEarthquakeTexts.value;
+  const seconds = formatNumber(Math.abs(warningS), userLocale.value.locale, 1);
+  if (outcome === 'warned') return `${seconds} s`;
+  return outcome === 'too-late' ? t.tooLate(seconds) : t.outcomes[outcome];
+}
+
 function cellsOf(earthquake: PastEarthquake): string[] {
   const t = pastEarthquakeTexts.value;
   const { locale } = userLocale.value;
-  const { outcome, warning_s: warningS = 0 } = earthquake;
   const km = (value: number): string => formatKm(value * 1000, locale);
   return [
+    earthquake.region || '–',
     formatShortDate(Date.parse(earthquake.time), userLocale.value, 0),
     formatNumber(earthquake.magnitude, locale, 1),
     km(earthquake.distance_km),
     String(earthquake.stations.length),
-    outcome === 'warned' ? `${formatNumber(warningS, locale, 1)} s` : t.outcomes[outcome],
+    describeOutcome(earthquake),
     ...formatIntensities(earthquake, km, t.noStation),
   ];
 }

@@ -9,7 +9,12 @@ import { Checkbox, TextField } from '../../components/form.tsx';
 import { getFormText } from '../../format/form-data.ts';
 import { planTexts } from '../../i18n/plan.ts';
 
-export function DataCentres({ from }: { readonly from: AsyncResource<{ items: DataCentre[] }> }) {
+interface DataCentresProps {
+  readonly from: AsyncResource<{ items: DataCentre[] }>;
+  readonly onSaved: () => void;
+}
+
+export function DataCentres({ from, onSaved }: DataCentresProps) {
   const t = planTexts.value;
   const chosen = from.data.value?.items;
   if (chosen === undefined) return null;
@@ -18,6 +23,7 @@ export function DataCentres({ from }: { readonly from: AsyncResource<{ items: Da
     const body = { items: [...chosen.filter(({ url }) => url !== centre.url), ...(isOn ? [centre] : [])] };
     from.mutate(() => body);
     await callApi(dataCentresApi.set, { body }).finally(from.reload);
+    onSaved();
   };
   const add = (form: FormData): Promise<void> => {
     const url = getFormText(form, 'url');

@@ -15,28 +15,43 @@ import { useApi } from '../../api/use-api.ts';
 import { currentUrl, navigate, updateQueryParams } from '../../app/router.ts';
 import { showToast, withErrorToast } from '../../app/toast.tsx';
 import { pointToPosition } from '../../components/arrivals.ts';
-import { AsyncContent, LoadingPage } from '../../components/async-content.tsx';
-import { CopyableCode } from '../../components/copyable-code.tsx';
+import { LoadingPage } from '../../components/async-content.tsx';
 import { Checkbox, Form, TextField } from '../../components/form.tsx';
 import { Icon, type IconName } from '../../components/icon.tsx';
+import { selectLandmarks } from '../../components/landmarks.ts';
 import { useDocumentTitle } from '../../components/layout.tsx';
 import { PlaceAttribution } from '../../components/place-credit.tsx';
 import { SegmentedControl } from '../../components/segmented-control.tsx';
 import { TownSearch } from '../../components/town-search.tsx';
+import { useAction } from '../../components/use-action.ts';
 import { getFormText } from '../../format/form-data.ts';
 import { formatKm, formatNumber, formatPosition } from '../../format/measures.ts';
 import { planTexts } from '../../i18n/plan.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import { AreaMap, shaded } from '../../map/area-map.tsx';
+import type { MapBounds } from '../../map/map-view.tsx';
 import { geodesicCircle } from '../../map/ring.ts';
-import { plannedFeed } from '../gateways/gateway-command.ts';
+import { prepareFeedGateway } from '../connect-stations/prepare-gateway.ts';
+import { withFeeds } from '../connect-stations/feeds.ts';
 import { PlaceDialog } from '../places/places-page.tsx';
-import { DataCentres } from './data-centres.tsx';
-import { formatPositions, gatewayOptions, isInReach, LIMITS, parsePosition } from './plan-text.ts';
+import { findPastEpicentre, labelEpicentre, PastEpicentreField } from './past-epicentres.tsx';
+import { formatPositions, isInReach, LIMITS, parsePosition } from './plan-text.ts';
+import { PublicData } from './public-data.tsx';
 import { ICONS, usePlan } from './use-plan.ts';
 import './plan.css';
 
 const TOOLS = ['town', 'station', 'epicentre'] as const;
+
+const TOWN_SPACING_M = 25_000;
+const WORLD: MapBounds = [-170, -55, 180, 70];
+const EPICENTRE_MARGIN_DEGREES = 0.3;
+
+/** One degree to each side of the town, or more to include the epicentre. */
+function viewAround({ lat, lon }: Position, epicentre: Position = { lat, lon }): MapBounds {
+  const offset = Math.max(Math.abs(epicentre.lat - lat), Math.abs(wrapLongitude(epicentre.lon - lon)));
+  const reach = Math.max(1, offset + EPICENTRE_MARGIN_DEGREES);
+  return [lon - reach, lat - reach, lon + reach, lat + reach];
+}
 
 function disc(centre: Position, radiusM: number) {
   const ring = geodesicCircle(centre, radiusM).map(([lon, lat]): [number, number] => [lon, lat]);
@@ -63,9 +78,14 @@ function Planner({ basis }: { readonly basis: PlanBasis }) {
   const named = places.data.value?.items ?? [];
   const place = named.find(({ id }) => id === query.get('place')) ?? named[0];
   const town = place && pointToPosition(place.position);
-  const { planned, epicentre, stations, listed, chosen, search, without, isUsed, isCut } = usePlan(basis, town);
+  const { planned, epicentre, stations, listed, chosen, search, past, without, isUsed, isCut } = usePlan(basis, town);
   const [wanted, setTool] = useState<(typeof TOOLS)[number]>('station');
   const [newTown, setNewTown] = useState<Position>();
+  const { run, isBusy: isConnecting, error: connectError } = useAction();
+  const nearby = useApi(placesApi.listNearby, { query: town ?? { lat: 0, lon: 0 }, enabled: town !== undefined });
+  const towns = selectLandmarks([...named, ...(nearby.current()?.items ?? [])], TOWN_SPACING_M).slice(named.length);
+  const pastEpicentres = past.current()?.items ?? [];
+  const selectedPast = findPastEpicentre(pastEpicentres, epicentre);
   const tool = town ? wanted : 'town';
   const plan = town && epicentre && { rule: basis.rule, town, epicentre, stations };
   const [result, site, geometry] = [plan && assessPlan(plan), plan && suggestSite(plan), findPoorGeometry(stations)];
@@ -95,7 +115,16 @@ function Planner({ basis }: { readonly basis: PlanBasis }) {
   };
   const marker = (position: Position | undefined, title: string, icon: IconName) =>
     position ? [{ id: title, position, title, icon, className: icon }] : [];
-  const options = gatewayOptions(chosen, centres.data.value?.items ?? []);
+  const findPublicData = (): void => {
+    if (!currentUrl.value.searchParams.has('public')) return update({ public: '1' });
+    search.reload();
+    past.reload();
+  };
+  const planQuery = () => new URLSearchParams({ ...Object.fromEntries(query), place: place?.id ?? '' });
+  const connect = async (): Promise<void> => {
+    await prepareFeedGateway();
+    navigate(`/plan/connect?${withFeeds(planQuery(), chosen).toString()}`);
+  };
   return (
     <main id="main" class="map-page editor plan" tabIndex={-1}>
       <div class="sidebar">
@@ -105,7 +134,15 @@ function Planner({ basis }: { readonly basis: PlanBasis }) {
         </h1>
         <p>{t.intro}</p>
         <TownSearch onChoose={(found) => void chooseTown(found)} />
+        {town && <PublicData centres={centres} search={search} past={past} onSearch={findPublicData} />}
         <h2>{t.place}</h2>
+        {town && (
+          <PastEpicentreField
+            items={pastEpicentres}
+            selected={selectedPast}
+            onChoose={(at) => update({ epicentre: formatPositions([at]) })}
+          />
+        )}
         {town && (
           <SegmentedControl
             label={t.place}
@@ -142,7 +179,8 @@ function Planner({ basis }: { readonly basis: PlanBasis }) {
             </div>
             {result && (
               <p>
-                {t.assumptions(result.k, ASSUMED_LATENCY_S)} {stations.some(({ delayS }) => delayS) && t.sooner}
+                {t.assumptions(result.k, ASSUMED_LATENCY_S)} {result.maxS > 0 && t.higherFigure}{' '}
+                {stations.some(({ delayS }) => delayS) && t.sooner}
               </p>
             )}
             {plan && <p>{site ? `${t.site}: ${where(site)}, ${t.orLand}.` : t.noSite}</p>}
@@ -177,49 +215,31 @@ function Planner({ basis }: { readonly basis: PlanBasis }) {
                 </li>
               ))}
             </ul>
-            <h2>{t.publicStations}</h2>
-            <p>{t.terms}</p>
-            <DataCentres from={centres} />
-            <button
-              class="btn"
-              disabled={!hasGlobalRole('operator') || !centres.data.value?.items.some((each) => each.stations)}
-              onClick={() => (query.has('public') ? search.reload() : update({ public: '1' }))}
-            >
-              {t.find}
-            </button>
-            {query.has('public') && (
-              <AsyncContent from={search}>
-                {({ items, total, problems }) => (
-                  <p role="status">
-                    {t.found(items.length, total)} {problems.join(' ')}
-                  </p>
-                )}
-              </AsyncContent>
-            )}
             <h2>{t.next}</h2>
-            <a
-              class="link"
-              href={`/plan/earthquakes?${new URLSearchParams({ ...Object.fromEntries(query), place: place.id }).toString()}`}
-            >
+            <button class="btn main" disabled={chosen.length === 0 || isConnecting} onClick={() => void run(connect)}>
+              {t.connect}
+            </button>
+            <p>{chosen.length > 0 ? t.connectHint(chosen.length) : t.noneChosen}</p>
+            {connectError && <p role="alert">{connectError}</p>}
+            <a class="link" href={`/plan/earthquakes?${planQuery().toString()}`}>
               {t.past}
             </a>
-            <a class="link" href="/gateways" onClick={() => (plannedFeed.options = options)}>
-              {t.connect}
-            </a>
-            {chosen.length > 0 && <p>{options ? t.options : t.noFeed}</p>}
-            {options && <CopyableCode text={options} />}
           </>
         )}
         <PlaceAttribution />
       </div>
       <AreaMap
         label={t.map}
-        view={town ? [town.lon - 1, town.lat - 1, town.lon + 1, town.lat + 1] : [-170, -55, 180, 70]}
+        view={town ? viewAround(town, selectedPast && epicentre) : WORLD}
         places={named}
+        towns={towns}
         markers={[
           ...marker(epicentre, t.tools.epicentre, 'cross'),
           ...marker(site, t.site, 'search'),
           ...stations.flatMap(({ position, name, kind }) => marker(position, name, ICONS[kind])),
+          ...pastEpicentres
+            .filter((each) => each !== selectedPast)
+            .flatMap((each) => marker(pointToPosition(each.position), labelEpicentre(each), 'wave')),
         ]}
         areas={shaded(epicentre && result && disc(epicentre, result.blindM))}
         onPick={pick}

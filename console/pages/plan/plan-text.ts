@@ -1,4 +1,3 @@
-import type { DataCentre } from '../../../contracts/api/data-centres.ts';
 import { distanceM, wrapLongitude, type Position } from '../../../core/geo/position.ts';
 import { parseDegrees } from '../devices/device-form.ts';
 
@@ -24,19 +23,4 @@ export function readPlan(query: URLSearchParams, town: Position) {
   const [planned, [epicentre]] = [read('stations').slice(0, LIMITS.stations), read('epicentre')];
   const isCut = parts('stations').length > planned.length || (query.has('epicentre') && !epicentre);
   return { planned, epicentre, isCut, without: parts('without') };
-}
-
-/** Leaves out stations without a feed, and codes that a shell could interpret. */
-export function gatewayOptions(
-  stations: readonly { id: string; centre: string }[],
-  centres: readonly DataCentre[],
-): string {
-  return centres
-    .flatMap(({ url, seedlink }) => {
-      const ids = stations
-        .filter(({ id, centre }) => centre === url && /^[A-Z\d]+\.[A-Z\d]+$/.test(id))
-        .map(({ id }) => id);
-      return seedlink && ids.length > 0 ? `--seedlink ${seedlink} --fdsn ${url} --stations ${ids.join()}` : [];
-    })
-    .join(' ');
 }

@@ -18,13 +18,15 @@ interface Station extends EligibleStation {
 
 const MAX_REGISTERED = 200;
 
-/** The plan in the URL, with the registered and public stations around the town. */
+/** The plan in the URL, with the stations and past epicentres around the town. The strongest epicentre is the default. */
 export function usePlan(basis: PlanBasis, town: Position | undefined) {
   const query = currentUrl.value.searchParams;
   const centre = town ?? { lat: 0, lon: 0 };
   const plan = readPlan(query, centre);
   const search = useApi(dataCentresApi.findStations, { query: centre, enabled: query.has('public') && !!town });
   const found = search.current()?.items ?? [];
+  const past = useApi(dataCentresApi.findEpicentres, { query: centre, enabled: query.has('public') && !!town });
+  const strongest = past.current()?.items[0];
   const listed: Station[] = [
     ...plan.planned.map((position, index) => {
       const name = planTexts.value.planned(index + 1);
@@ -55,6 +57,8 @@ export function usePlan(basis: PlanBasis, town: Position | undefined) {
   const isUsed = (id: string): boolean => !plan.without.includes(id);
   return {
     ...plan,
+    epicentre: plan.epicentre ?? (strongest && pointToPosition(strongest.position)),
+    past,
     search,
     listed,
     isUsed,

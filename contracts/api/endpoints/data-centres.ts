@@ -1,4 +1,10 @@
-import { dataCentresSchema, publicStationsQuerySchema, publicStationsSchema } from '../data-centres.ts';
+import {
+  dataCentresSchema,
+  pastEpicentresSchema,
+  positionQuerySchema,
+  publicStationsQuerySchema,
+  publicStationsSchema,
+} from '../data-centres.ts';
 import { declareEndpoints } from '../endpoint.ts';
 
 const { viewer, operator, admin } = declareEndpoints('Places', 'global');
@@ -10,5 +16,9 @@ export const dataCentresApi = {
   findStations: operator('GET /v1/public-stations', 'Ask the data centres for their stations near a position', {
     query: publicStationsQuerySchema,
     reply: publicStationsSchema,
+  }),
+  findEpicentres: operator('GET /v1/past-epicentres', 'Ask the data centres for past earthquakes near a position', {
+    query: positionQuerySchema,
+    reply: pastEpicentresSchema,
   }),
 };

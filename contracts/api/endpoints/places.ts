@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { RESIDENT_LANGUAGES } from '../../../core/residents/wording.ts';
 import { placeInputSchema } from '../../operations/places.ts';
 import { pageQuerySchema } from '../common.ts';
+import { positionQuerySchema } from '../data-centres.ts';
 import { declareEndpoints } from '../endpoint.ts';
 import { jobSchema } from '../jobs.ts';
 import { foundPlacesSchema, placeSchema, placesSchema } from '../zones-and-rules.ts';
@@ -18,6 +19,10 @@ export const placesApi = {
   search: viewer('GET /v1/towns', 'Search named places and towns by name', {
     query: z.object({ q: z.string().max(100), language: z.enum(RESIDENT_LANGUAGES).default('en') }),
     reply: foundPlacesSchema,
+  }),
+  listNearby: viewer('GET /v1/nearby-towns', 'List the largest towns within 150 km of a position', {
+    query: positionQuerySchema,
+    reply: placesSchema,
   }),
   listNamed: viewer('GET /v1/named-places', 'List the named places in your zones', { reply: placesSchema }),
   add: operator('POST /v1/named-places', 'Add a named place, which earthquake warnings list first', {

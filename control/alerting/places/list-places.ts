@@ -46,6 +46,11 @@ const CELL_DEGREES = 0.25;
 const MAX_CELLS = 2000;
 const CACHE_TTL_MS = 60_000;
 
+const MAX_NEARBY_TOWNS = 200;
+
+export const listNearbyTowns = (position: Position): Place[] =>
+  findTownsAround([position], SEARCH_RADIUS_M).slice(0, MAX_NEARBY_TOWNS).map(toApiTown);
+
 /** Lists the named places visible to the actor, then the towns around the actor's devices by population. */
 export class PlaceDirectory {
   readonly #cache = new TtlCache<readonly Town[]>(CACHE_TTL_MS);

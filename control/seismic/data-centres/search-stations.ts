@@ -3,11 +3,9 @@ import { distanceM, type Position } from '../../../core/geo/position.ts';
 import { assumedFeedDelayS } from '../../../core/seismology/feed-delay.ts';
 import { findPublicStations, spreadOut, type PublicStation } from '../../../platform/fdsn/find-stations.ts';
 import type { DataCentreClients } from './data-centre-clients.ts';
+import { interactiveQueryOptions, timeoutAsFailure } from './interactive-query.ts';
 
 const MAX_STATIONS = 100;
-/** Somebody waits for the answer. */
-const PAUSES_MS = [1000];
-const DEADLINE_MS = 25_000;
 
 /** Asks all data centres at once. The first that lists a station names it. */
 export async function searchStations(
@@ -17,15 +15,14 @@ export async function searchStations(
   measuredDelaysS: ReadonlyMap<string, number>,
 ): Promise<PublicStations> {
   const search = { position, radiusKm, atUs: Date.now() * 1000 };
-  const options = { pausesMs: PAUSES_MS, signal: AbortSignal.timeout(DEADLINE_MS) };
+  const options = interactiveQueryOptions();
   const answers = await Promise.all(
     centres
       .filter(({ stations }) => stations)
       .map(async (centre) => {
-        const found = await findPublicStations(clients.of(centre.url), search, options).catch((error: unknown) => {
-          if (!options.signal.aborted) throw error;
-          return { ok: false, error: 'it does not answer in time. Try again later' } as const;
-        });
+        const found = await findPublicStations(clients.of(centre.url), search, options).catch(
+          timeoutAsFailure(options.signal),
+        );
         return { centre, found };
       }),
   );

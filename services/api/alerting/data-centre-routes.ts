@@ -3,6 +3,7 @@ import { dataCentresApi } from '../../../contracts/api/endpoints/data-centres.ts
 import { readStationDelays } from '../../../control/fleet/gateways/gateway-reports.ts';
 import { DataCentreClients } from '../../../control/seismic/data-centres/data-centre-clients.ts';
 import { loadDataCentres, setDataCentres } from '../../../control/seismic/data-centres/data-centres.ts';
+import { searchEpicentres } from '../../../control/seismic/data-centres/search-earthquakes.ts';
 import { searchStations } from '../../../control/seismic/data-centres/search-stations.ts';
 import type { Stores } from '../../../control/stores.ts';
 import { successResult } from '../../../core/result.ts';
@@ -20,6 +21,8 @@ export function addDataCentreRoutes(
   operations.bind(dataCentresApi, {
     list: async () => successResult({ items: await loadDataCentres(stores.database) }),
     set: ({ actor, body }) => setDataCentres(stores, actor, body.items),
+    findEpicentres: async ({ query }) =>
+      successResult(await searchEpicentres(clients, await loadDataCentres(stores.database), query)),
     findStations: async ({ query: { lat, lon, radius_km: radiusKm } }) => {
       const centres = await loadDataCentres(stores.database);
       return successResult(

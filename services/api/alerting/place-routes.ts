@@ -3,6 +3,7 @@ import { addPlace, changePlace, deletePlace } from '../../../control/alerting/pl
 import {
   findNamedPlace,
   listNamedPlaces,
+  listNearbyTowns,
   PlaceDirectory,
   toApiPlace,
 } from '../../../control/alerting/places/list-places.ts';
@@ -23,6 +24,7 @@ export function addPlaceRoutes(operations: OperationRouter, stores: Stores, jobs
       const named = await listNamedPlaces(stores.database, actor);
       return successResult({ items: searchPlaces(q, named[0]?.position, { named, language }) });
     },
+    listNearby: ({ query }) => Promise.resolve(successResult({ items: listNearbyTowns(query), next: null })),
     listNamed: async ({ actor }) =>
       successResult({ items: (await listNamedPlaces(stores.database, actor)).map(toApiPlace), next: null }),
     add: ({ actor, body }) => whenCommitted(addPlace(stores, actor, body)),

@@ -70,6 +70,12 @@ export const OVERVIEW_CASES: Readonly<Record<string, RouteCases>> = {
     right: { path: '/v1/public-stations?lat=38&lon=-122' },
     bad: { path: '/v1/public-stations?lat=98&lon=-122', pointer: '/lat' },
   },
+  'GET /v1/past-epicentres': {
+    needs: 'operator',
+    isGlobal: true,
+    right: { path: '/v1/past-epicentres?lat=38&lon=-122' },
+    bad: { path: '/v1/past-epicentres?lat=98&lon=-122', pointer: '/lat' },
+  },
   'PUT /v1/street-map': {
     needs: 'admin',
     isGlobal: true,

@@ -36,6 +36,14 @@ export const PLACE_CASES: Readonly<Record<string, RouteCases>> = {
     },
     bad: { path: `/v1/towns?q=${'a'.repeat(101)}`, pointer: '/q' },
   },
+  'GET /v1/nearby-towns': {
+    needs: 'viewer',
+    right: {
+      path: '/v1/nearby-towns?lat=37.88&lon=-122.18',
+      check: ({ items }: { items: { name: string }[] }) => assert.ok(items.some(({ name }) => name === 'Oakland')),
+    },
+    bad: { path: '/v1/nearby-towns?lat=98&lon=-122', pointer: '/lat' },
+  },
   'GET /v1/plan': {
     needs: 'viewer',
     right: {

@@ -1,21 +1,30 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Page } from 'puppeteer-core';
+import { dataCentreSchema } from '../../../contracts/api/data-centres.ts';
+import type { GatewayStatus } from '../../../contracts/protocol/gateway.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { loadActiveRules } from '../../../control/alerting/rules/active-rules.ts';
+import { loadGatewayDetails } from '../../../control/fleet/gateways/list-gateways.ts';
+import { setDataCentres } from '../../../control/seismic/data-centres/data-centres.ts';
 import { says } from '../../../testbed/browser/console-browser.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import {
   assertForEverybody,
   choose,
   click,
   clickOn,
+  fill,
+  holdLoads,
   openConsoleBrowser,
   press,
+  shows,
   textOf,
   type,
 } from '../../support/console-browser.ts';
-import { GatewayClient, heardSensor } from '../../support/gateway-client.ts';
+import { GatewayClient, HEALTHY_STATUS, heardSensor } from '../../support/gateway-client.ts';
 import { startRegistryWorker } from '../../support/registry-worker.ts';
-import { openApi } from '../../support/running-api.ts';
+import { openApi, type RunningApi } from '../../support/running-api.ts';
 import { SHARD_COUNT } from '../../support/worker-stores.ts';
 
 const PAYLOAD = '{"Name":"<img src=x onerror=alert(1)>"}';
@@ -130,4 +139,61 @@ test('an operator adds a gateway, adopts what it hears, trusts it and revokes it
   await says(page, '2 × A record is flagged as a calibration signal.');
   await press(page, 'Adopt 2 stations');
   await says(page, '2 adopted');
+
+  await connectPlannedStations(api, page);
 });
+
+/** The path from the plan, with everything that can interrupt it. `e2e/public-stations` has it with a real gateway. */
+async function connectPlannedStations(api: RunningApi, page: Page): Promise<void> {
+  const centre = dataCentreSchema.parse({ name: 'Centre', url: 'https://centre.example' });
+  valueOf(await setDataCentres(api.stores, ADMIN, [centre]));
+  await page.goto(`${api.url}/plan/connect?feed=${centre.url},CE.A,CE.B,CE.C`);
+  await fill(page, 'SeedLink address', 'feed.example:18000');
+  await press(page, 'Save address');
+  await press(page, 'Add a new gateway');
+  await shows(page, '--seedlink feed.example:18000 --fdsn https://centre.example --stations CE.A,CE.B,CE.C');
+  await page.reload();
+  await press(page, 'Create a new command');
+  const gateway = new GatewayClient(api);
+  await gateway.enrol(await shows(page, /(?<=--token )\S+/, '.command code'));
+  const feedInput = { kind: 'seedlink', address: 'feed.example:18000', connected: true, error: null };
+  const station = { lat: 38, lon: -122, delay_s: null, timing_quality: null, stalled: [], suspended: null };
+  const report = (ids: readonly string[], inputs: GatewayStatus['inputs'] = [feedInput]) => {
+    const sensors = ids.map((id) => heardSensor(id, { source: 'seedlink', values: [], station }));
+    return gateway.sync({ status: { ...HEALTHY_STATUS, inputs }, inventory: { sensors, topics: [] } });
+  };
+  const stored = async () => {
+    const { trusted, adopted } = valueOf(await loadGatewayDetails(api.stores, ADMIN, 'public-stations'));
+    const quorums = (await loadActiveRules(api.stores.database)).filter(({ kind }) => kind === 'quorum');
+    return { trusted, adopted: adopted.map(({ sensor }) => sensor), quorums: quorums.length };
+  };
+  const trust = async (label: string) => {
+    await click(page, 'I accept this risk');
+    await press(page, label);
+  };
+
+  await report(['CE.A', 'CE.B', 'CE.UNCHOSEN']);
+  await says(page, 'The gateway has found 2 of 3.');
+  await says(page, 'only 2 of these can vote');
+  await assertForEverybody(page);
+  {
+    // The gateway gains a broker, and the page has not noticed when the button is pressed.
+    await using _held = await holdLoads(page, '/v1/gateways/public-stations');
+    await report(['CE.A', 'CE.B', 'CE.UNCHOSEN'], [feedInput, ...HEALTHY_STATUS.inputs]);
+    await trust('Trust 2 stations');
+  }
+  await says(page, 'also has MQTT mqtt://127.0.0.1:1883');
+  assert.deepEqual(await stored(), { trusted: false, adopted: [], quorums: 0 });
+
+  await report(['CE.A', 'CE.B', 'CE.UNCHOSEN']);
+  await page.reload();
+  await trust('Trust 2 stations');
+  await shows(page, /2 stations are adopted and trusted.* On their own, they cannot raise one/);
+  assert.deepEqual(await stored(), { trusted: true, adopted: ['CE.A', 'CE.B'], quorums: 1 });
+
+  await report(['CE.A', 'CE.B', 'CE.C']);
+  await page.reload();
+  await trust('Trust 3 stations');
+  await says(page, '3 stations are adopted and trusted');
+  assert.deepEqual(await stored(), { trusted: true, adopted: ['CE.A', 'CE.B', 'CE.C'], quorums: 1 });
+}

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { dataCentreSchema } from '../../../contracts/api/data-centres.ts';
 import { DataCentreClients } from '../../../control/seismic/data-centres/data-centre-clients.ts';
+import { searchEpicentres } from '../../../control/seismic/data-centres/search-earthquakes.ts';
 import { searchStations } from '../../../control/seismic/data-centres/search-stations.ts';
 import { FdsnClient } from '../../../platform/fdsn/fdsn-client.ts';
 import { findPublicStations } from '../../../platform/fdsn/find-stations.ts';
@@ -56,6 +57,29 @@ test('a dense network is thinned out, and keeps its distant stations', async () 
   await using clients = new DataCentreClients(LOOPBACK);
   const { items, total } = await searchStations(clients, [centreOf('A', server)], TOWN, new Map());
   assert.deepEqual([total, items.length <= 100, items[0]?.id, items.at(-1)?.id], [401, true, 'CI.C0', 'CI.FAR']);
+});
+
+test('past epicentres come from the first catalogue that lists any, by shaking, without aftershocks', async () => {
+  await using broken = await new FdsnServer().start();
+  await using server = await new FdsnServer().start();
+  broken.intercept = (_, response) => Boolean(response.writeHead(400).end('Unknown parameter'));
+  const earthquake = (id: string, lat: number, lon: number, magnitude: number) => {
+    return { id, lat, lon, magnitude, time: '2020-01-01T00:00:00', depthKm: 10, place: id };
+  };
+  server.earthquakes = [
+    earthquake('distant', -36.5, 178, 6.5),
+    earthquake('aftershock', -38.52, 178, 5),
+    earthquake('near', -38.5, 178, 6),
+    earthquake('out of range', -41.2, 175.2, 7),
+  ];
+  await using clients = new DataCentreClients(LOOPBACK);
+  const centres = [centreOf('Broken', broken), centreOf('Working', server)];
+  const { items, problems } = await searchEpicentres(clients, centres, TOWN.position);
+  assert.deepEqual(
+    items.map(({ region }) => region),
+    ['near', 'distant'],
+  );
+  assert.match(problems.join(), /^Broken: .*Unknown parameter/);
 });
 
 test('a private address is not contacted unless it is allowed', async () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatPositions, gatewayOptions, readPlan } from '../../../console/pages/plan/plan-text.ts';
+import { formatPositions, readPlan } from '../../../console/pages/plan/plan-text.ts';
 
 const TOWN = { lat: 16.85, lon: -99.9 };
 const read = (query: Record<string, string>) => readPlan(new URLSearchParams(query), TOWN);
@@ -18,23 +18,4 @@ test('malformed, distant and surplus positions are left out and reported', () =>
   }
   const { planned, isCut } = read({ stations: formatPositions(Array.from({ length: 51 }, () => TOWN)) });
   assert.deepEqual([planned.length, isCut], [50, true]);
-});
-
-test('the gateway options name only plain codes of data centres with a feed', () => {
-  const centre = (host: string, seedlink: string | null) => ({
-    name: host,
-    url: `https://${host}`,
-    stations: true,
-    catalogue: true,
-    seedlink,
-  });
-  const stations = [
-    ...['MX.A1', 'MX.$(id)', '-x.A', 'MX.*', 'MX.B'].map((id) => ({ id, centre: 'https://a.example' })),
-    { id: 'XX.C', centre: 'https://b.example' },
-  ];
-  const centres = [centre('a.example', 'a.example:18000'), centre('b.example', null), centre('c.example', 'c.example')];
-  assert.equal(
-    gatewayOptions(stations, centres),
-    '--seedlink a.example:18000 --fdsn https://a.example --stations MX.A1,MX.B',
-  );
 });
