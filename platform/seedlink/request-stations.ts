@@ -1,8 +1,24 @@
+/**
+ * The handshake. Version 3 allows one unanswered command: SeisComP's server overwrites each unsent reply with the next.
+ * Waiting for every reply takes six minutes for 500 stations at a round trip of 150 ms, so it is the last resort.
+ */
 import { REPLY_TIMEOUT_S, type SeedLinkConnection } from './seedlink-connection.ts';
+import { dataCommand, isSafeChannel, selectCommand, stationCommand } from './station-commands.ts';
 
-/** Codes come from a data centre, so they must not be able to add a command or a wildcard. */
-const SAFE_CHANNEL = /^[\w-]+\.[\w-]+\.[\w-]*\.\w+$/;
-const VERSION_3_SEQUENCES = 2n ** 24n;
+interface StationRequest {
+  readonly station: string;
+  readonly opening: string;
+  /** Applied to the station that was opened last. */
+  readonly details: readonly string[];
+}
+
+/** Stations as `NET.STA`. */
+interface Handshake {
+  /** In whole or in part. */
+  readonly refused: readonly string[];
+  /** Requested in batch mode, in which the server replies to nothing. */
+  readonly unconfirmed: readonly string[];
+}
 
 /** `NET.STA` of `NET.STA.LOC.CHA`. */
 export function stationOf(channel: string): string {
@@ -10,52 +26,109 @@ export function stationOf(channel: string): string {
 }
 
 /**
- * Starts the stream, with one round trip per station.
+ * Starts the stream.
  *
  * @param sequences the last sequence number of each station to resume
- * @returns the stations that the server refused in whole or in part
  */
 export async function requestStations(
   connection: SeedLinkConnection,
-  channels: Iterable<string>,
+  channels: readonly string[],
   sequences: ReadonlyMap<string, bigint>,
-): Promise<string[]> {
-  const isV4 = connection.version === 4;
-  const refused = new Set<string>();
-  const selectors = new Map<string, string[]>();
-  for (const channel of channels) {
-    const [station, [, , location = '', code = '']] = [stationOf(channel), channel.split('.')];
-    const selector = isV4 ? `${location}_${code.replace(/^(.)(.)(.)$/, '$1_$2_$3')}` : `${location}${code}.D`;
-    if (SAFE_CHANNEL.test(channel)) selectors.set(station, [...(selectors.get(station) ?? []), `SELECT ${selector}`]);
-    else refused.add(station);
+): Promise<Handshake> {
+  const refused = new Set(channels.filter((channel) => !isSafeChannel(channel)).map(stationOf));
+  const requests = createRequests(connection.version, channels.filter(isSafeChannel), sequences);
+  const rest = await requestUntilAccepted(connection, requests, refused);
+  let unconfirmed: string[] = [];
+  if (connection.version === 4) {
+    await requestAtOnce(connection, rest, refused);
+  } else if (rest.length > 0 && (await ask(connection, 'BATCH'))) {
+    connection.send(rest.flatMap(commandsOf));
+    unconfirmed = rest.map(({ station }) => station);
+  } else {
+    for (const request of rest) await requestStepByStep(connection, request, refused);
   }
-  const queued: (readonly [station: string, command: string])[] = [];
-  /** Returns whether the last command was accepted. */
-  const flush = async (): Promise<boolean> => {
-    connection.setDeadline(REPLY_TIMEOUT_S);
-    connection.send(queued.map(([, command]) => command));
-    let isOk = false;
-    for (const [station] of queued.splice(0)) {
-      isOk = (await connection.readLine()).startsWith('OK');
-      if (!isOk) refused.add(station);
-    }
-    return isOk;
-  };
-  let accepted = 0;
-  for (const [station, selects] of selectors) {
-    const [codes, last] = [station.split('.'), sequences.get(station)];
-    queued.push([station, `STATION ${isV4 ? codes.join('_') : codes.reverse().join(' ')}`]);
-    // After a refusal, the server would apply SELECT and DATA to the previous station.
-    if (!(await flush())) continue;
-    accepted += 1;
-    let data = 'DATA';
-    if (last !== undefined)
-      data += ` ${isV4 ? last + 1n : ((last + 1n) % VERSION_3_SEQUENCES).toString(16).toUpperCase()}`;
-    for (const command of [...selects, data]) queued.push([station, command]);
-  }
-  await flush();
-  // Without a station, END would request all of the server's data.
-  if (accepted === 0) throw new Error('it refused every station. Check that it still offers them to this address');
   connection.send(['END']);
-  return [...refused];
+  return { refused: [...refused], unconfirmed };
+}
+
+/** Asks for the stations on a new connection, without starting a stream. */
+export async function findRefused(connection: SeedLinkConnection, stations: readonly string[]): Promise<string[]> {
+  await connection.greet();
+  const refused: string[] = [];
+  for (const station of stations) {
+    if (!(await ask(connection, stationCommand(connection.version, station)))) refused.push(station);
+  }
+  return refused;
+}
+
+/**
+ * A server may apply the details of a refused station to the previous one. Those that it has been sending therefore
+ * come last, where no refused station's `DATA` can replace their sequence number.
+ */
+function createRequests(
+  version: 3 | 4,
+  channels: readonly string[],
+  sequences: ReadonlyMap<string, bigint>,
+): StationRequest[] {
+  const selects = new Map<string, string[]>();
+  for (const channel of channels) {
+    const station = stationOf(channel);
+    selects.set(station, [...(selects.get(station) ?? []), selectCommand(version, channel)]);
+  }
+  const requests = [...selects].map(([station, commands]) => ({
+    station,
+    opening: stationCommand(version, station),
+    details: [...commands, dataCommand(version, sequences.get(station))],
+  }));
+  return requests.sort((a, b) => Number(sequences.has(a.station)) - Number(sequences.has(b.station)));
+}
+
+/** Without an accepted station, `END` would request all of the server's data. Returns the remaining requests. */
+async function requestUntilAccepted(
+  connection: SeedLinkConnection,
+  requests: readonly StationRequest[],
+  refused: Set<string>,
+): Promise<StationRequest[]> {
+  for (const [index, request] of requests.entries()) {
+    if (await requestStepByStep(connection, request, refused)) return requests.slice(index + 1);
+  }
+  throw new Error('it refused every station. Check that it still offers them to this address');
+}
+
+/** Returns whether the server accepted the station, whatever it replied to the details. */
+async function requestStepByStep(
+  connection: SeedLinkConnection,
+  { station, opening, details }: StationRequest,
+  refused: Set<string>,
+): Promise<boolean> {
+  if (!(await ask(connection, opening))) {
+    refused.add(station);
+    return false;
+  }
+  for (const command of details) if (!(await ask(connection, command))) refused.add(station);
+  return true;
+}
+
+async function requestAtOnce(
+  connection: SeedLinkConnection,
+  requests: readonly StationRequest[],
+  refused: Set<string>,
+): Promise<void> {
+  connection.send(requests.flatMap(commandsOf));
+  const stationOfEachReply = requests.flatMap((request) => commandsOf(request).map(() => request.station));
+  for (const station of stationOfEachReply) if (!(await readsOk(connection))) refused.add(station);
+}
+
+function commandsOf({ opening, details }: StationRequest): string[] {
+  return [opening, ...details];
+}
+
+function ask(connection: SeedLinkConnection, command: string): Promise<boolean> {
+  connection.send([command]);
+  return readsOk(connection);
+}
+
+async function readsOk(connection: SeedLinkConnection): Promise<boolean> {
+  connection.setDeadline(REPLY_TIMEOUT_S);
+  return (await connection.readLine()).startsWith('OK');
 }

@@ -1,6 +1,6 @@
 import { parseRecordHeader } from '../seismic-files/record-header.ts';
 import { listStreams } from './list-streams.ts';
-import { requestStations, stationOf } from './request-stations.ts';
+import { findRefused, requestStations, stationOf } from './request-stations.ts';
 import { RetrySchedule } from './retry-schedule.ts';
 import type { SeedLinkAddress } from './seedlink-address.ts';
 import { SeedLinkConnection } from './seedlink-connection.ts';
@@ -29,12 +29,14 @@ const SILENCE_S = 45;
 const KEEP_ALIVE_MS = 240_000;
 /** Older data is useless for a warning, and after a longer outage the numbers may be another server's. */
 const RESUME_MS = 60_000;
+/** Time for a working station to send its first record. */
+const FIRST_RECORD_MS = 20_000;
 const COMBINE_CHANGES_MS = 1000;
 
 /** Streams the subscribed channels over one connection, and reconnects until it is disposed of. */
 export class SeedLinkClient {
   readonly #options: SeedLinkOptions;
-  readonly #listings = new Set<SeedLinkConnection>();
+  readonly #sideConnections = new Set<SeedLinkConnection>();
   readonly #sequences = new Map<string, bigint>();
   readonly #retries = new RetrySchedule();
   #channels = new Set<string>();
@@ -65,25 +67,29 @@ export class SeedLinkClient {
    * Returns the server's channels as `NET.STA.LOC.CHA`. Uses a short-lived second connection: ringserver ignores the
    * request during a version 3 stream, and a list of megabytes would delay the records behind it.
    */
-  async listStreams(): Promise<string[]> {
-    const connection = new SeedLinkConnection(this.#options.address);
-    this.#listings.add(connection);
-    try {
-      return await listStreams(connection);
-    } catch (error) {
-      throw new Error(connection.explain(error), { cause: error });
-    } finally {
-      connection.close();
-      this.#listings.delete(connection);
-    }
+  listStreams(): Promise<string[]> {
+    return this.#askAside(listStreams);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     this.#isDisposed = true;
     clearTimeout(this.#timer);
-    for (const connection of [this.#connection, ...this.#listings]) connection?.close();
+    for (const connection of [this.#connection, ...this.#sideConnections]) connection?.close();
     this.#connection = undefined;
     return Promise.resolve();
+  }
+
+  async #askAside<Answer>(ask: (connection: SeedLinkConnection) => Promise<Answer>): Promise<Answer> {
+    const connection = new SeedLinkConnection(this.#options.address);
+    this.#sideConnections.add(connection);
+    try {
+      return await ask(connection);
+    } catch (error) {
+      throw new Error(connection.explain(error), { cause: error });
+    } finally {
+      connection.close();
+      this.#sideConnections.delete(connection);
+    }
   }
 
   #connectIn(ms: number): void {
@@ -113,8 +119,28 @@ export class SeedLinkClient {
 
   async #stream(connection: SeedLinkConnection): Promise<void> {
     await connection.greet();
-    const refused = await requestStations(connection, this.#channels, this.#sequences);
-    this.#options.onState({ isConnected: true, version: connection.version, refused });
+    const handshake = await requestStations(connection, [...this.#channels], this.#sequences);
+    this.#options.onState({ isConnected: true, version: connection.version, refused: handshake.refused });
+    const silent = new Set(handshake.unconfirmed);
+    const check = setTimeout(() => void this.#reportRefusals(connection, handshake.refused, silent), FIRST_RECORD_MS);
+    await this.#readRecords(connection, silent).finally(() => clearTimeout(check));
+  }
+
+  /** In batch mode, a refused station looks like one that is down, so the server is asked about the silent ones. */
+  async #reportRefusals(
+    connection: SeedLinkConnection,
+    known: readonly string[],
+    silent: ReadonlySet<string>,
+  ): Promise<void> {
+    if (silent.size === 0) return;
+    // The stream does not depend on the answer.
+    const found = await this.#askAside((aside) => findRefused(aside, [...silent])).catch(() => []);
+    if (found.length === 0 || connection.isClosed) return;
+    this.#options.onState({ isConnected: true, version: connection.version, refused: [...known, ...found] });
+  }
+
+  /** Removes each station that sends a record from `silent`. */
+  async #readRecords(connection: SeedLinkConnection, silent: Set<string>): Promise<void> {
     let keptAliveMs = performance.now();
     while (this.#connection === connection) {
       connection.setDeadline(SILENCE_S, 'The stations or the server may be down');
@@ -122,7 +148,11 @@ export class SeedLinkClient {
       if (sequence === undefined || this.#connection !== connection) continue;
       const header = parseRecordHeader(payload);
       if (header.ok && !this.#channels.has(header.value.channel)) continue;
-      if (header.ok) this.#sequences.set(stationOf(header.value.channel), sequence);
+      if (header.ok) {
+        const station = stationOf(header.value.channel);
+        this.#sequences.set(station, sequence);
+        silent.delete(station);
+      }
       this.#lastRecordMs = performance.now();
       this.#options.onRecord(payload);
       if (this.#lastRecordMs - keptAliveMs < KEEP_ALIVE_MS) continue;

@@ -39,6 +39,10 @@ export class SeedLinkConnection {
     this.#chunks = this.#socket[Symbol.asyncIterator]();
   }
 
+  get isClosed(): boolean {
+    return this.#socket.destroyed;
+  }
+
   /** Negotiates the newest common version. */
   async greet(): Promise<void> {
     this.setDeadline(REPLY_TIMEOUT_S, 'Check the address, and that the firewall allows its port');

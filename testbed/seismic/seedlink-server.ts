@@ -1,10 +1,9 @@
 /** A SeedLink server on loopback that can stall and disconnect. To repeat or reorder records, publish them that way. */
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
-import { createInterface } from 'node:readline';
 import { parseRecordHeader } from '../../platform/seismic-files/record-header.ts';
 
-/** What differs between the versions of the protocol. `tests/support/seedlink.ts` has version 3.1. */
+/** What differs between servers. `tests/support/seedlink.ts` has version 3.1, and SeisComP's server. */
 export interface Dialect {
   readonly hello: string;
   /** Rewrites a command as version 4. */
@@ -12,11 +11,30 @@ export interface Dialect {
   readonly packet: (record: Buffer, sequence: number, station: string) => Buffer;
   /** @param stations the `LOC_B_S_SS` of each `NET_STA` */
   readonly info: (stations: ReadonlyMap<string, ReadonlySet<string>>) => Buffer;
+  /** Of several commands that arrive together, only the last one is answered. */
+  readonly overwritesReplies?: boolean;
+  /** Accepts `BATCH`, which ends its replies to the handshake. */
+  readonly hasBatch?: boolean;
+  /** Refuses `SELECT` and `DATA` after a refused station, instead of applying them to the previous one. */
+  readonly remembersRefusal?: boolean;
+  /** Each station has its own sequence numbers. */
+  readonly numbersByStation?: boolean;
+}
+
+interface StationRequest {
+  readonly station: string;
+  readonly selectors: RegExp[];
+  from: number;
 }
 
 interface Session {
   readonly socket: Socket;
-  readonly stations: Map<string, { readonly selectors: RegExp[]; from: number }>;
+  readonly stations: Map<string, StationRequest>;
+  /** What `SELECT` and `DATA` apply to. */
+  current?: StationRequest | undefined;
+  isBatch?: boolean;
+  /** How many times commands have arrived. A client that waits for replies needs a round trip for each. */
+  reads: number;
   isStreaming: boolean;
 }
 
@@ -28,6 +46,9 @@ interface Entry {
 }
 
 const RING_RECORDS = 20_000;
+const LINE_END = /[\r\n]+/;
+const OK = 'OK\r\n';
+const ERROR = 'ERROR\r\n';
 
 export const VERSION_4: Dialect = {
   hello: 'SeedLink v4.0 (test) :: SLPROTO:4.0',
@@ -40,10 +61,11 @@ export const VERSION_4: Dialect = {
 
 export class SeedLinkServer {
   readonly sessions = new Set<Session>();
-  /** Sequence number of the next record. */
-  sequence = 1;
+  /** Sequence number of the first record. */
+  firstSequence = 1;
   address = '';
   readonly #stations = new Map<string, Set<string>>();
+  readonly #nextSequences = new Map<string, number>();
   readonly #ring: Entry[] = [];
   readonly #dialect: Dialect;
   readonly #server: Server;
@@ -70,11 +92,9 @@ export class SeedLinkServer {
   /** @param channel needed only if the record's header is damaged */
   publish(record: Buffer, channel?: string): void {
     const header = parseRecordHeader(record);
-    const entry = {
-      ...this.#offer(channel ?? (header.ok ? header.value.channel : '')),
-      sequence: this.sequence++,
-      record,
-    };
+    const { station, stream } = this.#offer(channel ?? (header.ok ? header.value.channel : ''));
+    const entry = { station, stream, sequence: this.#nextSequence(station), record };
+    this.#nextSequences.set(this.#counterOf(station), entry.sequence + 1);
     if (this.#ring.push(entry) > RING_RECORDS) this.#ring.shift();
     for (const session of this.sessions) this.#send(session, entry);
   }
@@ -94,6 +114,14 @@ export class SeedLinkServer {
     await once(this.#server.close(), 'close');
   }
 
+  #counterOf(station: string): string {
+    return this.#dialect.numbersByStation === true ? station : 'all';
+  }
+
+  #nextSequence(station: string): number {
+    return this.#nextSequences.get(this.#counterOf(station)) ?? this.firstSequence;
+  }
+
   #offer(channel: string): Pick<Entry, 'station' | 'stream'> {
     const [network, code, location, band = ''] = channel.split('.');
     const [station, stream] = [`${network}_${code}`, [location, ...band.split('')].join('_')];
@@ -109,29 +137,58 @@ export class SeedLinkServer {
   }
 
   #serve(socket: Socket): void {
-    const session: Session = { socket, stations: new Map(), isStreaming: false };
+    const session: Session = { socket, stations: new Map(), reads: 0, isStreaming: false };
     this.sessions.add(session);
     socket.on('close', () => this.sessions.delete(session));
-    createInterface(socket)
-      .on('error', () => undefined)
-      .on('line', (line) => socket.write(this.#execute(session, this.#dialect.translate?.(line) ?? line)));
+    let unfinished = '';
+    socket.on('error', () => undefined);
+    socket.on('data', (chunk) => {
+      session.reads += 1;
+      const lines = (unfinished + chunk.toString()).split(LINE_END);
+      unfinished = lines.pop() ?? '';
+      const commands = lines.filter((line) => line !== '').map((line) => this.#dialect.translate?.(line) ?? line);
+      const replies = commands.flatMap((command) => this.#execute(session, command) ?? []);
+      for (const reply of this.#dialect.overwritesReplies === true ? replies.slice(-1) : replies) socket.write(reply);
+    });
   }
 
-  #execute(session: Session, command: string): Buffer | string {
-    const [verb, argument = ''] = command.split(' ');
-    const request = [...session.stations.values()].at(-1);
+  /** Returns the reply, if there is one. */
+  #execute(session: Session, command: string): Buffer | string | undefined {
+    const [verb = '', argument = ''] = command.split(' ');
     if (verb === 'HELLO') return `${this.#dialect.hello}\r\nTelltale testbed\r\n`;
     if (verb === 'INFO') return this.#dialect.info(argument === 'ID' ? new Map() : this.#stations);
+    if (verb === 'SLPROTO') return OK;
+    if (verb === 'BATCH' && this.#dialect.hasBatch === true) {
+      session.isBatch = true;
+      return OK;
+    }
     if (verb === 'END') {
       session.isStreaming = true;
       for (const entry of this.#ring) this.#send(session, entry);
-      return '';
+      return undefined;
     }
-    if (verb === 'STATION' && this.#stations.has(argument)) session.stations.set(argument, { selectors: [], from: 0 });
-    else if (verb === 'SELECT' && request) request.selectors.push(new RegExp(`^${argument.replace(/[?*]/g, '.$&')}$`));
-    else if (verb === 'DATA' && request) request.from = Math.min(Number(argument || Infinity), this.sequence);
-    else if (verb !== 'SLPROTO') return 'ERROR\r\n';
-    return 'OK\r\n';
+    const isAccepted = verb === 'STATION' ? this.#open(session, argument) : this.#refine(session, verb, argument);
+    if (session.isBatch === true) return undefined;
+    return isAccepted ? OK : ERROR;
+  }
+
+  #open(session: Session, station: string): boolean {
+    if (!this.#stations.has(station)) {
+      if (this.#dialect.remembersRefusal === true) session.current = undefined;
+      return false;
+    }
+    session.current = { station, selectors: [], from: Infinity };
+    session.stations.set(station, session.current);
+    return true;
+  }
+
+  #refine({ current }: Session, verb: string, argument: string): boolean {
+    if (current === undefined) return false;
+    if (verb === 'SELECT') current.selectors.push(new RegExp(`^${argument.replace(/[?*]/g, '.$&')}$`));
+    else if (verb === 'DATA')
+      current.from = Math.min(Number(argument || Infinity), this.#nextSequence(current.station));
+    else return false;
+    return true;
   }
 }
 

@@ -23,6 +23,7 @@ import { findRecording } from '../support/find-recording.ts';
 import { GatewaySite, publish, watchAlerts, type GatewayPlatform } from '../../testbed/stack/gateway-site.ts';
 import { startMosquitto } from '../support/mosquitto.ts';
 import { startPlatform, type TestPlatform } from '../support/platform.ts';
+import { seisComP } from '../support/seedlink.ts';
 import {
   EXCERPT_FRAMES,
   findFreeUdpPort,
@@ -220,7 +221,7 @@ describe('gateways on one platform', { concurrency: true }, () => {
     const streamed = ['NZ.GOOD', 'NZ.FAR', 'IU.OTHER', 'NZ.RATE', 'NZ.GAIN', 'NZ.BARE'].flatMap((id) =>
       axes(`${id}..HN`),
     );
-    await using first = await SeedLinkServer.start(streamed);
+    await using first = await SeedLinkServer.start(streamed, seisComP());
     await using second = await SeedLinkServer.start(axes('NZ.GOOD..HN'));
     const feeds = ['--seedlink', first.address, '--seedlink', second.address, '--fdsn', fdsn.url];
     await using site = await GatewaySite.open(context, 'feed', [

@@ -1,4 +1,4 @@
-/** SeedLink 3.1 for the testbed's server, and a writer of miniSEED 3. */
+/** SeedLink 3 for the testbed's server, and a writer of miniSEED 3. */
 import assert from 'node:assert/strict';
 import { crc32c } from '../../platform/seismic-files/crc32c.ts';
 import { parseRecordHeader } from '../../platform/seismic-files/record-header.ts';
@@ -41,6 +41,18 @@ export function seedLink3(): Dialect {
       });
       return infoPages(`<?xml version="1.0"?><seedlink software="test">${elements.join('')}</seedlink>`);
     },
+  };
+}
+
+/** As observed with version 3.3 of SeisComP's server. Its greeting names no capability, not even `BATCH`. */
+export function seisComP(): Dialect {
+  return {
+    ...seedLink3(),
+    hello: 'SeedLink v3.3 (2024.020)',
+    overwritesReplies: true,
+    hasBatch: true,
+    remembersRefusal: true,
+    numbersByStation: true,
   };
 }
 

@@ -12,7 +12,7 @@ import { openCertificates } from '../../support/certificates.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { miniseedRecord, RECORD_START_US } from '../../support/miniseed-folder.ts';
-import { seedLink3, toMiniseed3 } from '../../support/seedlink.ts';
+import { seedLink3, seisComP, toMiniseed3 } from '../../support/seedlink.ts';
 
 const sensor = (station: string, location = '') => ({ network: 'XX', station, location, channels: ['HNZ'] });
 const recordOf = (count: number, channel = 'XX.A..HNZ'): Buffer =>
@@ -90,7 +90,8 @@ async function listen(server: Server) {
 }
 
 for (const [version, dialect] of [
-  [3, seedLink3],
+  // Without batch mode, every reply must be awaited.
+  [3, () => ({ ...seisComP(), hasBatch: false })],
   [4, () => VERSION_4],
 ] as const) {
   test(`version ${version} streams the channels that were asked for, and skips refused stations`, async () => {
@@ -101,8 +102,8 @@ for (const [version, dialect] of [
     assert.deepEqual(
       feed.commands.join().split(','),
       version === 3
-        ? 'HELLO,STATION A XX,SELECT HNZ.D,DATA,STATION GONE XX,STATION B XX,SELECT 00HNZ.D,DATA,END'.split(',')
-        : 'HELLO,SLPROTO 4.0,STATION XX_A,SELECT _H_N_Z,DATA,STATION XX_GONE,STATION XX_B,SELECT 00_H_N_Z,DATA,END'.split(
+        ? 'HELLO,STATION A XX,SELECT HNZ.D,DATA,BATCH,STATION GONE XX,STATION B XX,SELECT 00HNZ.D,DATA,END'.split(',')
+        : 'HELLO,SLPROTO 4.0,STATION XX_A,SELECT _H_N_Z,DATA,STATION XX_GONE,SELECT _H_N_Z,DATA,STATION XX_B,SELECT 00_H_N_Z,DATA,END'.split(
             ',',
           ),
     );
@@ -116,7 +117,7 @@ for (const [version, dialect] of [
 
   test(`version ${version} resumes after a stall and across a wrap, but not after a minute`, async () => {
     await using feed = await openFeed(dialect());
-    feed.server.sequence = 2 ** 24 - 1;
+    feed.server.firstSequence = 2 ** 24 - 1;
     feed.client.subscribe([sensor('A')]);
     await feed.connectsAfter(1);
     feed.server.publish(recordOf(1));
@@ -174,6 +175,44 @@ for (const [version, dialect] of [
     assert.ok(feed.commands.includes('DATA'));
     feed.inject('ERROR LIMIT too many\x1b[2J\r\n');
     await feed.fails(/it replied "ERROR LIMIT too many\\x1b\[2J"/);
+  });
+}
+
+test("SeisComP's server gets the stations in a batch, and is later asked whether it refused the silent ones", async () => {
+  await using feed = await openFeed(seisComP(), ['XX.A..HNZ', 'XX.B.1.HNZ', 'XX.DOWN..HNZ']);
+  feed.client.subscribe([sensor('A'), sensor('GONE'), sensor('B', '1'), sensor('DOWN')]);
+  assert.deepEqual(await feed.connectsAfter(1), { isConnected: true, version: 3, refused: [] });
+  feed.server.publish(recordOf(1, 'XX.B.1.HNZ'));
+  await feed.receives(recordOf(1, 'XX.B.1.HNZ'));
+  feed.commands.length = 0;
+  feed.clock.advance(20_000);
+  await eventually(() => assert.deepEqual(feed.states, [{ isConnected: true, version: 3, refused: ['XX.GONE'] }]));
+  assert.deepEqual(feed.commands, ['HELLO', 'STATION GONE XX', 'STATION DOWN XX']);
+});
+
+for (const [name, dialect] of [
+  ["SeisComP's server", seisComP],
+  ['a server of version 4', () => VERSION_4],
+] as const) {
+  test(`500 stations resume from ${name} within ten round trips, beside a refused one`, async () => {
+    const codes = Array.from({ length: 499 }, (_, index) => `S${index}`);
+    await using feed = await openFeed(
+      dialect(),
+      codes.map((code) => `XX.${code}..HNZ`),
+    );
+    feed.client.subscribe([...codes, 'GONE'].map((code) => sensor(code)));
+    await feed.connectsAfter(1);
+    const seen = [recordOf(1, 'XX.S498..HNZ'), recordOf(2, 'XX.S0..HNZ'), recordOf(3, 'XX.S0..HNZ')];
+    for (const record of seen) feed.server.publish(record);
+    await feed.receives(...seen);
+    feed.server.disconnect();
+    await feed.fails(/closed the connection/);
+    const missed = [recordOf(4, 'XX.S0..HNZ'), recordOf(5, 'XX.S498..HNZ')];
+    for (const record of missed) feed.server.publish(record);
+    await feed.connectsAfter(1000);
+    await feed.receives(...missed);
+    const reads = [...feed.server.sessions].map((session) => session.reads);
+    assert.ok(Math.max(...reads) <= 10, `the commands came in ${reads.join()} parts`);
   });
 }
 
