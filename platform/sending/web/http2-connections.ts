@@ -1,10 +1,12 @@
 import { connect, constants, type ClientHttp2Session, type IncomingHttpHeaders, type Settings } from 'node:http2';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
+import { ConnectError } from './guarded-connector.ts';
 
 /** What servers are advised to allow at least (RFC 9113, section 6.5.2). More requests get another connection. */
 const REQUESTS_PER_CONNECTION = 100;
 const MAX_CONNECTIONS = 8;
+const SETTINGS_TIMEOUT_MS = 5000;
 /** Short, because a router may forget an idle connection without telling either end. */
 const IDLE_MS = 10_000;
 /** How long a server that offered only HTTP/1.1 is not asked again. */
@@ -53,9 +55,14 @@ export class Http2Connections {
     if (url.protocol !== 'https:' || performance.now() < (this.#withoutHttp2UntilMs.get(url.origin) ?? 0))
       return undefined;
     for (let refusals = 0; refusals <= MAX_REFUSALS; refusals += 1) {
-      const connection = this.#choose(url);
-      connection.requests += 1;
+      let connection = this.#reserve(url);
       try {
+        await connection.session;
+        // A new connection's limit was a guess until now.
+        if (connection.requests > connection.limit) {
+          connection.requests -= 1;
+          connection = this.#reserve(url);
+        }
         const session = await connection.session;
         if (session === undefined) return undefined;
         const response = session.closed || session.destroyed ? 'refused' : await exchange(session, url, request);
@@ -73,6 +80,12 @@ export class Http2Connections {
     for (const session of this.#sessions) session.destroy();
   }
 
+  #reserve(url: URL): Connection {
+    const connection = this.#choose(url);
+    connection.requests += 1;
+    return connection;
+  }
+
   #choose(url: URL): Connection {
     const usable = this.#usable.get(url.origin) ?? new Set();
     this.#usable.set(url.origin, usable);
@@ -85,7 +98,7 @@ export class Http2Connections {
       session: this.#open(url, retire, (limit) => (connection.limit = Math.min(limit, REQUESTS_PER_CONNECTION))),
       retire,
       requests: 0,
-      limit: REQUESTS_PER_CONNECTION,
+      limit: Math.min(REQUESTS_PER_CONNECTION, ...[...usable].map(({ limit }) => limit)),
     };
     connection.session.then((session) => session ?? retire(), retire);
     usable.add(connection);
@@ -108,11 +121,28 @@ export class Http2Connections {
     session.setTimeout(IDLE_MS, retire);
     session.on('remoteSettings', ({ maxConcurrentStreams = Infinity }: Settings) => setLimit(maxConcurrentStreams));
     session.on('goaway', retire).on('error', retire);
-    return session.on('close', () => {
+    session.on('close', () => {
       retire();
       this.#sessions.delete(session);
     });
+    await waitForSettings(session);
+    return session;
   }
+}
+
+/** The server may allow a single request at a time, and refuses those that exceed a limit that has not arrived yet. */
+function waitForSettings(session: ClientHttp2Session): Promise<void> {
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(() => session.destroy(), SETTINGS_TIMEOUT_MS);
+    session.once('remoteSettings', () => {
+      clearTimeout(timer);
+      resolve();
+    });
+    session.once('close', () => {
+      clearTimeout(timer);
+      reject(new ConnectError(new Error('the server sent no HTTP/2 settings')));
+    });
+  });
 }
 
 function exchange(

@@ -3,9 +3,10 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createSecureServer, type Http2ServerRequest, type Http2ServerResponse } from 'node:http2';
 import { createServer as createHttp1Server } from 'node:https';
-import type { AddressInfo, Socket } from 'node:net';
+import type { AddressInfo, Server, Socket } from 'node:net';
 import { buffer } from 'node:stream/consumers';
 import { before, test } from 'node:test';
+import { createServer as createTlsServer } from 'node:tls';
 import { createVapidKeys } from '../../../platform/crypto/vapid-keys.ts';
 import { parseCidr } from '../../../platform/http/client-address.ts';
 import { HostAddresses } from '../../../platform/sending/web/host-addresses.ts';
@@ -15,6 +16,7 @@ import { WebPushClient } from '../../../platform/sending/web/web-push.ts';
 import { PushKeys } from '../../../testbed/load/push-keys.ts';
 import { openCertificates } from '../../support/certificates.ts';
 import { eventually } from '../../support/eventually.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 
 const HOST = 'push.example';
 const browser = new PushKeys();
@@ -58,9 +60,9 @@ async function openPushService({ speaksHttp2 = true, maxConcurrentStreams = 100,
     { post: (request, classify) => http.post({ ...request, ca: identity.ca }, classify) },
     { ...createVapidKeys(), contact: 'mailto:test@example.org' },
   );
-  const push = (n = 0, host = HOST) =>
+  const push = (n = 0, host = HOST, target: Server = server) =>
     client.send(
-      { endpoint: `https://${host}:${(server.address() as AddressInfo).port}/subscription`, keys: browser.keys },
+      { endpoint: `https://${host}:${(target.address() as AddressInfo).port}/subscription`, keys: browser.keys },
       { payload: { n }, ttlS: 0, topic: 'earthquake' },
     );
   return Object.assign(service, {
@@ -95,6 +97,30 @@ test('a server that allows few requests at once, and closes its connections in o
     if (service.texts.length % 25 === 0) request.stream.session?.close();
   };
   await service.pushAll(60);
+});
+
+test('a server that allows one request at a time gets each push once, over all eight connections', async () => {
+  await using service = await openPushService({ maxConcurrentStreams: 1 });
+  await service.pushAll(60);
+  assert.equal(service.sockets.length, 8);
+});
+
+test('a server that never states its limit gets no push, which therefore cannot have arrived', async (t) => {
+  const server = createTlsServer({ ...identity, ALPNProtocols: ['h2'] });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => server.close());
+  await using service = await openPushService();
+  using clock = new ManualClock('setTimeout');
+  const pushed = service.push(0, HOST, server);
+  const [socket] = (await once(server, 'secureConnection')) as [Socket];
+  await once(
+    socket.on('error', () => undefined),
+    'data',
+  );
+  clock.advance(5000);
+  const sent = await pushed;
+  assert.ok(!sent.ok && sent.mayHaveArrived !== true);
+  assert.match(sent.failure, /does not answer$/);
 });
 
 test('a server without HTTP/2 gets its pushes too', async () => {
