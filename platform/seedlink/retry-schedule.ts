@@ -27,8 +27,8 @@ export class RetrySchedule {
     return waitMs * (0.5 + Math.random() / 2);
   }
 
-  #duringOutage({ endedMs }: FailedConnection): number {
-    this.#outageStartMs ??= endedMs;
+  #duringOutage({ endedMs, lastRecordMs }: FailedConnection): number {
+    if (this.#outageStartMs === undefined || this.#outageStartMs < lastRecordMs) this.#outageStartMs = endedMs;
     const shareMs = (endedMs - this.#outageStartMs) * OUTAGE_SHARE;
     return Math.min(MAX_WAIT_MS, Math.max(OUTAGE_WAIT_MS, shareMs));
   }
