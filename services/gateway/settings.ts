@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import { isIP } from 'node:net';
 import { z } from 'zod';
+import { currentServiceUrl } from '../../core/seismic-formats/moved-services.ts';
 import { namesStateTexts, parseStateTexts, STATE_TEXTS_SYNTAX } from '../../core/telemetry/state-texts.ts';
 import { readTextFile } from '../../platform/files/read-text-file.ts';
 import { readJsonFile } from '../../platform/files/read-json-file.ts';
@@ -203,7 +204,9 @@ export function mergeSettings(
   set('metricsPort', 'metricsPort', port);
   set('metricsHost', 'metricsHost', parseAddress);
   if (merged['url'] === undefined) fail("--url is missing: give the console's address");
-  return validate(settingsSchema.parse(merged));
+  const settings = settingsSchema.parse(merged);
+  if (settings.fdsn !== undefined) settings.fdsn = [...new Set(settings.fdsn.map(currentServiceUrl))];
+  return validate(settings);
 }
 
 /** Says what a change of broker has removed and the options have not given again. */

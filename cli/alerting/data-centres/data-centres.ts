@@ -1,6 +1,7 @@
 import { dataCentresSchema, KNOWN_DATA_CENTRES, type DataCentre } from '../../../contracts/api/data-centres.ts';
 import { parseInput } from '../../../control/outcome.ts';
 import { loadDataCentres, setDataCentres } from '../../../control/seismic/data-centres/data-centres.ts';
+import { currentServiceUrl } from '../../../core/seismic-formats/moved-services.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
 import { printResult, type OutputOptions } from '../../output/print.ts';
@@ -12,7 +13,7 @@ const KNOWN_NAMES = KNOWN_DATA_CENTRES.map(({ name }) => name).join(', ');
 
 /** @param texts the names of known data centres, or URLs */
 export function parseDataCentres(texts: readonly string[]): readonly DataCentre[] {
-  const items = texts.map((text) => {
+  const items = texts.map(currentServiceUrl).map((text) => {
     const known = KNOWN_DATA_CENTRES.find(({ name, url }) => [name.toLowerCase(), url].includes(text.toLowerCase()));
     const name = URL.parse(text)?.hostname;
     if (known === undefined && !name) {

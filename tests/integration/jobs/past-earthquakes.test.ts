@@ -73,6 +73,10 @@ test('a job replays past earthquakes, behind the address guard and never beside 
   await using api = await openApi();
   const token = await api.signInAs({ handle: 'dora', role: 'admin' });
   await api.ask('POST', '/v1/named-places', { token, body: { name: 'Town', lat: 0.1, lon: 0.1 } });
+  const french = { name: 'Epos-France', stations: true, catalogue: false, seedlink: 'rtserve.resif.fr' };
+  const stored = ['https://ws.resif.fr', 'https://seisdata.epos-france.fr'].map((url) => ({ ...french, url }));
+  await api.stores.database.query('INSERT INTO data_centres (definition) VALUES ($1)', [{ items: stored }]);
+  assert.deepEqual((await api.ask('GET', '/v1/data-centres', { token })).body, { items: stored.slice(1) });
   await api.ask('PUT', '/v1/data-centres', { token, body: { items: [{ name: 'Local', url: centre.url }] } });
   const start = () => api.ask('POST', '/v1/named-places/town/past-earthquakes', { token });
   const finish = async (settings: Readonly<Record<string, string>>) => {

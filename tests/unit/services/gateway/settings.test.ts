@@ -23,6 +23,13 @@ test('further addresses are saved beside the first, and replaced with it', () =>
   assert.deepEqual([otherUrls, otherIngestUrls], [[], undefined]);
 });
 
+test('a station service that has moved is replaced, whether it was saved or is given again', () => {
+  const fdsn = ['https://ws.resif.fr', 'https://ws.resif.fr.example', 'https://seisdata.epos-france.fr'];
+  const current = ['https://seisdata.epos-france.fr', 'https://ws.resif.fr.example'];
+  assert.deepEqual(mergeSettings({ url, fdsn }, {}, {}).fdsn, current);
+  assert.deepEqual(mergeSettings({}, { url, fdsn: fdsn.join() }, {}).fdsn, current);
+});
+
 test('a change of broker says which settings it has removed', () => {
   const saved = mergeSettings({}, { url, mqtt: 'mqtts://ana:secret@127.0.0.1' }, {});
   const warningAfter = (mqtt: string) => explainRemovedLogin(saved, mergeSettings(saved, { mqtt }, {}));
