@@ -1,10 +1,10 @@
 /** Finds the stations around a position whose sensors the detector can read. */
 import { distanceM, KM_PER_DEGREE, type Position } from '../../core/geo/position.ts';
 import { failureResult, successResult, type Result } from '../../core/result.ts';
-import { parseFdsnTime } from '../../core/seismic-formats/fdsn-time.ts';
-import { readTextTable, type TextRow } from '../../core/seismic-formats/read-text-table.ts';
-import { parseGroundMotionUnit } from '../seismic-files/calibrate-channel.ts';
+import { parseGroundMotionUnit } from '../seismic-files/ground-motion-unit.ts';
+import { findDescriptionConflict } from '../seismic-files/metadata-conflicts.ts';
 import { bestSensor, type SensorChannel } from '../seismic-files/select-sensor.ts';
+import { parseStationText } from '../seismic-files/station-text.ts';
 import type { ChannelEpoch } from '../seismic-files/station-xml.ts';
 import type { FdsnClient, FdsnQueryOptions } from './fdsn-client.ts';
 
@@ -12,21 +12,43 @@ export interface PublicStation extends NonNullable<ReturnType<typeof bestSensor<
   /** `NET.STA` */
   readonly id: string;
   readonly position: Position;
+  /** Why the station must not vote: its best sensor has a channel whose description is contradicted. */
+  readonly conflict?: string | undefined;
+  /** The same about a sensor that was passed over for that reason. */
+  readonly avoidedConflict?: string | undefined;
 }
+
+interface StationSearch {
+  readonly position: Position;
+  readonly radiusKm: number;
+  readonly atUs: number;
+}
+
+type SearchOptions = Omit<FdsnQueryOptions, 'maxBytes'>;
 
 /** Accelerometers and seismometers at 10 Hz or more. */
 export const GROUND_MOTION_CHANNELS = 'HN?,HL?,HG?,EN?,BN?,HH?,EH?,BH?,SH?';
 const CHANNEL_ID = /^[A-Z\d]{1,8}\.[A-Z\d]{1,8}\.[A-Z\d]{0,8}\.[A-Z\d]{3}$/;
 const LOWEST_RATE_HZ = { acceleration: 25, velocity: 10 };
-const COLUMNS = ['network', 'station', 'channel', 'latitude', 'longitude'];
 const MAX_BYTES = 20e6;
 
-/** The stations that were open at a time, nearest first. */
+/** The stations that were open at a time and can vote, nearest first. */
 export async function findPublicStations(
   client: FdsnClient,
-  { position, radiusKm, atUs }: { readonly position: Position; readonly radiusKm: number; readonly atUs: number },
-  options: Omit<FdsnQueryOptions, 'maxBytes'> = {},
+  search: StationSearch,
+  options: SearchOptions = {},
 ): Promise<Result<readonly PublicStation[], string>> {
+  const listed = await listPublicStations(client, search, options);
+  return listed.ok ? successResult(listed.value.stations.filter(({ conflict }) => conflict === undefined)) : listed;
+}
+
+/** Also has the stations with a conflict, and names the lines that could not be read. */
+export async function listPublicStations(
+  client: FdsnClient,
+  { position, radiusKm, atUs }: StationSearch,
+  options: SearchOptions = {},
+): Promise<Result<{ readonly stations: readonly PublicStation[]; readonly problems: readonly string[] }, string>> {
+  const problems: string[] = [];
   const day = (offsetMs: number): string => new Date(atUs / 1000 + offsetMs).toISOString().slice(0, 10);
   const query = { level: 'channel', format: 'text', channel: GROUND_MOTION_CHANNELS };
   let epochs: readonly ChannelEpoch[] = [];
@@ -34,34 +56,64 @@ export async function findPublicStations(
     const parameters = { ...query, ...box, starttime: day(0), endtime: day(86_400_000) };
     const reply = await client.query('station', parameters, { ...options, maxBytes: MAX_BYTES });
     if (!reply.ok) return reply;
-    const table = readTextTable(reply.value.toString(), COLUMNS);
-    if (!table.ok) return failureResult(`the answer of the station service ${table.error}`);
-    epochs = epochs.concat(table.value.flatMap(toEpoch));
+    const read = await parseStationText(reply.value, 'the station service');
+    if (!read.ok) return failureResult(`the answer of the station service ${read.error}`);
+    if (read.value.problem !== undefined) problems.push(`the answer of the station service ${read.value.problem}`);
+    epochs = epochs.concat(read.value.epochs);
   }
   const awayM = (station: PublicStation): number => distanceM(position, station.position);
   const near = stationsOfEpochs(epochs, atUs).filter((station) => awayM(station) <= radiusKm * 1000);
-  return successResult(near.sort((a, b) => awayM(a) - awayM(b)));
+  return successResult({ stations: near.sort((a, b) => awayM(a) - awayM(b)), problems });
 }
 
 /** Each station with its best sensor. Codes that are not plain letters and digits are left out. */
 export function stationsOfEpochs(epochs: readonly ChannelEpoch[], atUs: number): PublicStation[] {
-  const stations = new Map<string, Map<string, SensorChannel>>();
-  // A later epoch replaces one that was left open.
-  for (const epoch of epochs.toSorted((a, b) => a.startUs - b.startUs)) {
-    const { channel: id, rateHz = 0, sensitivity } = epoch;
-    const quantity = parseGroundMotionUnit(epoch.inputUnit)?.quantity;
-    if (!CHANNEL_ID.test(id) || epoch.startUs > atUs || epoch.endUs <= atUs) continue;
-    if (quantity === undefined || sensitivity === undefined || rateHz < LOWEST_RATE_HZ[quantity]) continue;
-    const station = id.split('.', 2).join('.');
-    stations.set(
-      station,
-      (stations.get(station) ?? new Map<string, SensorChannel>()).set(id, { id, quantity, epoch, rateHz }),
-    );
+  const current = epochs.filter(
+    ({ channel, startUs, endUs }) => startUs <= atUs && atUs < endUs && CHANNEL_ID.test(channel),
+  );
+  return [...groupBy(current, ({ channel }) => channel.split('.', 2).join('.'))].flatMap(
+    ([id, own]) => toStation(id, own) ?? [],
+  );
+}
+
+/** Prefers a sensor without a conflict. */
+function toStation(id: string, epochs: readonly ChannelEpoch[]): PublicStation | undefined {
+  const channels: SensorChannel[] = [];
+  const conflictOfSensor = new Map<string, string>();
+  const sensorOf = (channel: SensorChannel): string => channel.id.slice(0, -1);
+  for (const simultaneous of groupBy(epochs, ({ channel }) => channel).values()) {
+    const channel = simultaneous.map(toSensorChannel).findLast((each) => each !== undefined);
+    if (channel === undefined) continue;
+    channels.push(channel);
+    const others = simultaneous.filter((epoch) => epoch !== channel.epoch);
+    const conflict = findDescriptionConflict(channel.epoch, others);
+    if (conflict !== undefined) conflictOfSensor.set(sensorOf(channel), `${channel.id} ${conflict}`);
   }
-  return [...stations].flatMap(([id, channels]) => {
-    const sensor = bestSensor([...channels.values()]);
-    return sensor === undefined ? [] : { id, position: sensor.main.epoch.position, ...sensor };
-  });
+  const sensor = bestSensor(channels, (channel) => Number(conflictOfSensor.has(sensorOf(channel))));
+  if (sensor === undefined) return undefined;
+  const conflict = conflictOfSensor.get(sensorOf(sensor.main));
+  const preferred = conflictOfSensor.size === 0 ? undefined : bestSensor(channels);
+  const avoidedConflict =
+    preferred && conflict === undefined ? conflictOfSensor.get(sensorOf(preferred.main)) : undefined;
+  return { id, position: sensor.main.epoch.position, ...sensor, conflict, avoidedConflict };
+}
+
+function toSensorChannel(epoch: ChannelEpoch): SensorChannel | undefined {
+  const { channel: id, rateHz = 0, sensitivity } = epoch;
+  const quantity = parseGroundMotionUnit(epoch.inputUnit)?.quantity;
+  if (quantity === undefined || sensitivity === undefined || rateHz < LOWEST_RATE_HZ[quantity]) return undefined;
+  return { id, quantity, epoch, rateHz };
+}
+
+function groupBy<Item>(items: readonly Item[], keyOf: (item: Item) => string): Map<string, Item[]> {
+  const groups = new Map<string, Item[]>();
+  for (const item of items) {
+    const key = keyOf(item);
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [item]);
+    else group.push(item);
+  }
+  return groups;
 }
 
 /**
@@ -98,26 +150,4 @@ export function boxesAround({ lat, lon }: Position, radiusKm: number): readonly 
       minlongitude: west.toFixed(3),
       maxlongitude: east.toFixed(3),
     }));
-}
-
-function toEpoch(row: TextRow): ChannelEpoch[] {
-  const [lat = NaN, lon = NaN] = [row.number('latitude'), row.number('longitude')];
-  if (!(Math.abs(lat) <= 90 && Math.abs(lon) <= 180)) return [];
-  const timeUs = (column: string, open: number): number => (parseFdsnTime(row.text(column)) ?? open) * 1000;
-  const location = row.text('location').replace('--', '');
-  return [
-    {
-      file: 'the station service',
-      channel: [row.text('network'), row.text('station'), location, row.text('channel')].join('.'),
-      startUs: timeUs('starttime', -Infinity),
-      endUs: timeUs('endtime', Infinity),
-      position: { lat, lon },
-      depthM: row.number('depth') ?? 0,
-      dip: row.number('dip'),
-      rateHz: row.number('samplerate'),
-      sensitivity: row.number('scale') || undefined,
-      inputUnit: row.text('scaleunits'),
-      isTest: false,
-    },
-  ];
 }

@@ -2,6 +2,7 @@
 import { isSameRate } from '../../core/seismic-formats/sample-rate.ts';
 import { CommandFailure } from '../lifecycle/command-failure.ts';
 import type { CalibratedChannel, CalibratedRecord } from './calibrate-channel.ts';
+import { findSampleConflict } from './metadata-conflicts.ts';
 import { readRecordSamples } from './miniseed-file.ts';
 import { recordEndUs, TEAR_SAMPLES } from './record-header.ts';
 
@@ -13,6 +14,8 @@ export interface ChannelInspection {
   readonly peak: number;
   readonly peakUs: number;
   readonly problems: ReadonlySet<SampleProblem>;
+  /** By channel id, because a channel may be joined from several: how the samples contradict the description. */
+  readonly conflicts: ReadonlyMap<string, string>;
 }
 
 export type SampleProblem = 'gap' | 'duplicate' | 'overlap' | 'nan' | 'zeroFill' | 'corrected';
@@ -32,6 +35,7 @@ const VALUE_TOLERANCE = 1e-6;
 
 export function inspectSamples({ id, records, epoch }: CalibratedChannel): ChannelInspection {
   const problems = new Set<SampleProblem>();
+  const conflicts = new Map<string, string>();
   const startUs = records[0]?.header.startUs ?? 0;
   let [sum, samples, maxCount, hasFraction] = [0, 0, 0, false];
   let [lowest, lowestUs, highest, highestUs] = [Infinity, startUs, -Infinity, startUs];
@@ -39,6 +43,8 @@ export function inspectSamples({ id, records, epoch }: CalibratedChannel): Chann
   let latest: DecodedRecord | undefined;
   for (const stored of records) {
     const record = { ...stored, counts: readRecordSamples(stored) };
+    const conflict = record.header.isCalibration ? undefined : findSampleConflict(record.epoch, record.counts);
+    if (conflict !== undefined) conflicts.set(record.header.channel, conflict);
     const problem = latest && compareRecords(latest, record);
     if (problem !== undefined) problems.add(problem);
     if (latest === undefined || recordEndUs(record.header) > recordEndUs(latest.header)) latest = record;
@@ -69,7 +75,8 @@ export function inspectSamples({ id, records, epoch }: CalibratedChannel): Chann
   const mean = samples === 0 ? 0 : sum / samples;
   const peak = Math.max(0, highest - mean, mean - lowest);
   const peakUs = highest - mean >= mean - lowest ? highestUs : lowestUs;
-  return { id, startUs, endUs: latest === undefined ? startUs : recordEndUs(latest.header), peak, peakUs, problems };
+  const endUs = latest === undefined ? startUs : recordEndUs(latest.header);
+  return { id, startUs, endUs, peak, peakUs, problems, conflicts };
 }
 
 function compareRecords(earlier: DecodedRecord, later: DecodedRecord): SampleProblem | undefined {

@@ -1,7 +1,8 @@
 /** Indexes a folder of miniSEED and StationXML. Only record headers are kept; samples are decoded during the replay. */
 import { matchesCode } from '../../core/seismic-formats/code-patterns.ts';
 import { CommandFailure } from '../lifecycle/command-failure.ts';
-import { calibrateChannel, parseGroundMotionUnit, type CalibratedChannel } from './calibrate-channel.ts';
+import { calibrateChannel, findRecordsConflict, type CalibratedChannel } from './calibrate-channel.ts';
+import { parseGroundMotionUnit } from './ground-motion-unit.ts';
 import { inspectSamples, type ChannelInspection, type SampleProblem } from './inspect-samples.ts';
 import { readRecordHeaders, type StoredRecord } from './miniseed-file.ts';
 import { recordEndUs } from './record-header.ts';
@@ -26,6 +27,18 @@ export interface SeismicRecording extends RecordingPeriod {
   readonly stations: readonly RecordedStation[];
   /** What was skipped or assumed, as sentences. */
   readonly notes: readonly string[];
+  /** The notes about channels that were skipped because their metadata is contradicted. */
+  readonly conflicts: readonly string[];
+}
+
+/** Every channel that could have voted has a conflict. */
+export class ConflictFailure extends CommandFailure {
+  readonly conflicts: readonly string[];
+
+  constructor(folder: string, conflicts: readonly string[], notes: readonly string[]) {
+    super([`${folder} has no usable channel. Correct its StationXML, or download it again.`, ...notes].join('\n'));
+    this.conflicts = conflicts;
+  }
 }
 
 /** The index takes about 300 bytes a record. Entries are files and folders. */
@@ -62,22 +75,27 @@ export function openSeismicRecording(folder: string, period: RecordingSelection,
   noteList('Skipped on request', [...skipped]);
   for (const pattern of period.skip ?? [])
     if (![...skipped].some((id) => matchesChannel(pattern, id))) notes.push(`--skip ${pattern} matches no channel.`);
-  const { byStation, unneeded } = calibrateStations(byChannel, files.stationXml, unusable);
+  const conflictOf = new Map<string, string>();
+  const { byStation, unneeded } = calibrateStations(byChannel, files.stationXml, unusable, conflictOf);
   noteList('Skipped seismometer channels that cannot be used, at stations with an accelerometer', unneeded);
   const usable = `ground motion at ${RATE_HZ.min} to ${RATE_HZ.max} Hz`;
   noteList(`Skipped logs and other channels that are not ${usable}`, [...unusable]);
 
-  const stations = [...byStation.keys()].sort().flatMap((id) => selectSensor(id, byStation.get(id) ?? [], notes) ?? []);
+  const inspected = [...byStation.keys()]
+    .sort()
+    .flatMap((id) => inspectBestSensor(id, byStation.get(id) ?? [], notes, conflictOf) ?? []);
+  const stations = inspected.map(({ station }) => station);
+  const conflicts = describeConflicts(conflictOf);
+  notes.push(...conflicts);
+  if (stations.length === 0 && conflicts.length > 0) throw new ConflictFailure(folder, conflicts, notes);
   if (stations.length === 0) {
     throw new CommandFailure(
       [`${folder} has no usable channel. Add channels with ${usable}, such as HNZ, HNN and HNE.`, ...notes].join('\n'),
     );
   }
-  const channels = stations.flatMap(channelsOf);
-  const spans = channels.map((channel) => ({
-    ...inspectSamples(channel),
-    unit: channel.quantity === 'acceleration' ? 'm/s²' : 'm/s',
-  }));
+  const spans = inspected.flatMap(({ station, inspections }) =>
+    inspections.map((each) => ({ ...each, unit: station.quantity === 'acceleration' ? 'm/s²' : 'm/s' })),
+  );
   for (const [problem, text] of Object.entries(PROBLEM_NOTES))
     noteList(
       text,
@@ -94,17 +112,54 @@ export function openSeismicRecording(folder: string, period: RecordingSelection,
   const fromUs = Math.max(period.fromUs, Math.min(...spans.map(({ startUs }) => startUs)));
   const toUs = Math.min(period.toUs, Math.max(...spans.map(({ endUs }) => endUs)));
   const [strongest] = spans.toSorted((a, b) => Number(a.unit === 'm/s') - Number(b.unit === 'm/s') || b.peak - a.peak);
-  return { stations, strongest, notes, fromUs, toUs };
+  return { stations, strongest, notes, conflicts, fromUs, toUs };
+}
+
+/**
+ * Chooses again without the channels whose samples contradict their description, so that no other sensor is decoded.
+ * @param conflictOf receives those channels
+ */
+function inspectBestSensor(
+  id: string,
+  channels: readonly CalibratedChannel[],
+  notes: string[],
+  conflictOf: Map<string, string>,
+): { readonly station: RecordedStation; readonly inspections: readonly ChannelInspection[] } | undefined {
+  const choiceNotes: string[] = [];
+  const station = selectSensor(id, channels, choiceNotes);
+  const inspections = station === undefined ? [] : channelsOf(station).map(inspectSamples);
+  const found = inspections.flatMap(({ conflicts }) => [...conflicts]);
+  if (found.length === 0) {
+    notes.push(...choiceNotes);
+    return station && { station, inspections };
+  }
+  for (const [channel, conflict] of found) conflictOf.set(channel, conflict);
+  const others = channels.filter((channel) => !conflictOf.has(channel.id));
+  return others.length === 0 ? undefined : inspectBestSensor(id, others, notes, conflictOf);
+}
+
+/** One sentence for the channels of a station that have the same conflict. */
+function describeConflicts(conflictOf: ReadonlyMap<string, string>): string[] {
+  const groups = new Map<string, { readonly id: string; readonly conflict: string }[]>();
+  for (const [id, conflict] of conflictOf) add(groups, `${stationOf(id)} ${conflict}`, { id, conflict });
+  return [...groups.values()]
+    .map((group) => {
+      const ids = group.map(({ id }) => id).join(', ');
+      return `Skipped ${ids}: ${group.length === 1 ? 'it' : 'each'} ${group[0]?.conflict}.`;
+    })
+    .sort();
 }
 
 /**
  * Groups the channels by `NET.STA`. Fails with all channels that cannot be calibrated, so that one run shows them all.
  * @param unusable receives the channels that do not measure ground motion
+ * @param conflictOf receives the channels whose description is contradicted
  */
 function calibrateStations(
   byChannel: ReadonlyMap<string, StoredRecord[]>,
   stationXmlFiles: readonly string[],
   unusable: Set<string>,
+  conflictOf: Map<string, string>,
 ) {
   const inventory = new Map<string, ChannelEpoch[]>();
   for (const file of stationXmlFiles) for (const epoch of readStationXml(file)) add(inventory, epoch.channel, epoch);
@@ -116,8 +171,10 @@ function calibrateStations(
     const [first, ...later] = records.sort((a, b) => a.header.startUs - b.header.startUs);
     const isGroundMotion =
       GROUND_MOTION_CODE.test(id) || epochs.some(({ inputUnit }) => parseGroundMotionUnit(inputUnit) !== undefined);
+    const conflict = findRecordsConflict(records, epochs);
     try {
       if (first === undefined || !isGroundMotion) unusable.add(id);
+      else if (conflict !== undefined) conflictOf.set(id, conflict);
       else add(byStation, stationOf(id), calibrateChannel([first, ...later], epochs, listed));
     } catch (error) {
       if (!(error instanceof CommandFailure)) throw error;

@@ -1,7 +1,9 @@
 /** Chooses the one sensor with which a station votes, and assigns its channels to axes. */
 import { distanceM, type Position } from '../../core/geo/position.ts';
-import { MOVED_M, type CalibratedChannel, type GroundMotionQuantity } from './calibrate-channel.ts';
+import type { CalibratedChannel } from './calibrate-channel.ts';
+import type { GroundMotionQuantity } from './ground-motion-unit.ts';
 import { joinBands } from './join-bands.ts';
+import { MOVED_M } from './metadata-conflicts.ts';
 
 export interface RecordedStation {
   /** `NET.STA` */
@@ -87,7 +89,7 @@ const durationS = ({ records }: CalibratedChannel): number =>
 /** Detection uses the length of the vector, so the horizontals need no rotation to north and east. */
 function assignAxes<Channel extends SensorChannel>(channels: readonly Channel[]): Axes<Channel> {
   const isNumbered = ({ id }: Channel): number => Number(/\d$/.test(id));
-  const sorted = channels.toSorted((a, b) => isNumbered(a) - isNumbered(b) || a.id.localeCompare(b.id, 'en'));
+  const sorted = channels.toSorted((a, b) => isNumbered(a) - isNumbered(b) || (a.id < b.id ? -1 : 1));
   const z =
     sorted.find(({ epoch }) => Math.abs(epoch.dip ?? 0) > VERTICAL_DIP) ??
     sorted.find(({ id }) => id.endsWith('Z')) ??

@@ -3,6 +3,7 @@ import { statSync } from 'node:fs';
 import type { Element } from '@xmldom/xmldom';
 import type { Position } from '../../core/geo/position.ts';
 import { parseFdsnTime } from '../../core/seismic-formats/fdsn-time.ts';
+import { parseDecimal } from '../../core/seismic-formats/read-text-table.ts';
 import { readFileBytes } from '../files/read-text-file.ts';
 import { CommandFailure } from '../lifecycle/command-failure.ts';
 import { attribute, children, parseRoot, textAt } from './xml.ts';
@@ -21,13 +22,27 @@ export interface ChannelEpoch {
   /** Counts per input unit. Undefined if the response is missing. */
   readonly sensitivity: number | undefined;
   readonly inputUnit: string;
+  /** The sensitivity's, if the source gives it. */
+  readonly outputUnit?: string | undefined;
+  /** The product of the stages' gains, if each stage has one. */
+  readonly stages?: StageProduct | undefined;
+  /** Telltale exported it: one gain holds at every rate, and a short-lived rate gets no epoch. */
+  readonly allowsOtherRates?: boolean | undefined;
   /** Telltale exported it as a demo, test or exercise device. */
   readonly isTest: boolean;
 }
 
+interface StageProduct {
+  readonly sensitivity: number;
+  /** Of the first stage. */
+  readonly inputUnit: string;
+  /** Of the last stage. */
+  readonly outputUnit?: string | undefined;
+}
+
+export const TEST_MARK = '[TEST]';
 /** The document tree takes some tens of times the file's size in memory. */
 const MAX_FILE_MB = 20;
-const DECIMAL = /^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/i;
 
 export function readStationXml(file: string): readonly ChannelEpoch[] {
   if (statSync(file).size > MAX_FILE_MB * 1e6) {
@@ -40,11 +55,14 @@ export function readStationXml(file: string): readonly ChannelEpoch[] {
 
 /** @param file the path or host that errors name */
 export function parseStationXml(bytes: Uint8Array, file: string): readonly ChannelEpoch[] {
-  return children(parseRoot(bytes, file), 'Network').flatMap((network) =>
+  const root = parseRoot(bytes, file);
+  const epochs = children(root, 'Network').flatMap((network) =>
     children(network, 'Station').flatMap((station) =>
       children(station, 'Channel').map((channel) => toEpoch(file, network, station, channel)),
     ),
   );
+  const isOwnExport = textAt(root, ['Source']) === 'Telltale';
+  return isOwnExport ? epochs.map((epoch) => ({ ...epoch, allowsOtherRates: true })) : epochs;
 }
 
 function toEpoch(file: string, network: Element, station: Element, element: Element): ChannelEpoch {
@@ -58,8 +76,9 @@ function toEpoch(file: string, network: Element, station: Element, element: Elem
   const number = (parent: Element | undefined, ...path: string[]): number | undefined => {
     const text = textAt(parent, path);
     if (text === '' || text === 'NaN') return undefined;
-    if (DECIMAL.test(text) && Number.isFinite(Number(text))) return Number(text);
-    return fail(`has the ${path.join('/')} "${text}". Write it as a decimal number, such as 12.5`);
+    return (
+      parseDecimal(text) ?? fail(`has the ${path.join('/')} "${text}". Write it as a decimal number, such as 12.5`)
+    );
   };
   const degrees = (name: string, limit: number): number => {
     const value = number(element, name) ?? number(station, name) ?? NaN;
@@ -75,10 +94,13 @@ function toEpoch(file: string, network: Element, station: Element, element: Elem
   const [response] = children(element, 'Response');
   const [overall] = children(response, 'InstrumentSensitivity');
   const stages = children(response, 'Stage');
-  const stageProduct = (): number =>
-    stages.reduce((product, stage) => product * (number(stage, 'StageGain', 'Value') ?? 0), Math.sign(stages.length));
-  const units = [overall, ...children(stages[0])].map((parent) => textAt(parent, ['InputUnits', 'Name']));
-  const sensitivity = number(overall, 'Value') ?? stageProduct();
+  const stageInputUnit = unitOf(children(stages[0]), 'InputUnits');
+  const stageOutputUnit = unitOf(children(stages.at(-1)), 'OutputUnits');
+  const inputUnit = unitOf([overall], 'InputUnits') ?? stageInputUnit ?? '';
+  const gains = stages.map((stage) => number(stage, 'StageGain', 'Value') ?? 0);
+  const product = gains.length === 0 ? 0 : gains.reduce((total, gain) => total * gain);
+  const overallValue = number(overall, 'Value');
+  const sensitivity = overallValue ?? product;
   return {
     file,
     channel,
@@ -87,9 +109,18 @@ function toEpoch(file: string, network: Element, station: Element, element: Elem
     position: { lat: degrees('Latitude', 90), lon: degrees('Longitude', 180) },
     depthM: number(element, 'Depth') ?? 0,
     dip: number(element, 'Dip'),
-    rateHz: number(element, 'SampleRate'),
+    rateHz: number(element, 'SampleRate') || undefined,
     sensitivity: sensitivity === 0 ? undefined : sensitivity,
-    inputUnit: units.find((unit) => unit !== '') ?? '',
-    isTest: textAt(station, ['Site', 'Name']).startsWith('[TEST]'),
+    inputUnit,
+    outputUnit: overallValue === undefined ? stageOutputUnit : unitOf([overall], 'OutputUnits'),
+    stages:
+      product === 0 || !Number.isFinite(product)
+        ? undefined
+        : { sensitivity: product, inputUnit: stageInputUnit ?? inputUnit, outputUnit: stageOutputUnit },
+    isTest: textAt(station, ['Site', 'Name']).startsWith(TEST_MARK),
   };
+}
+
+function unitOf(parents: readonly (Element | undefined)[], side: 'InputUnits' | 'OutputUnits'): string | undefined {
+  return parents.map((parent) => textAt(parent, [side, 'Name'])).find((unit) => unit !== '');
 }

@@ -3,9 +3,12 @@ import { DOMParser, type Element } from '@xmldom/xmldom';
 import { createTextDecoder } from '../../core/text/decode-text.ts';
 import { CommandFailure } from '../lifecycle/command-failure.ts';
 
+/** Data centres also send ISO-8859-1, in names that do not matter here. */
+export const decodeLeniently = (bytes: Uint8Array): string =>
+  new TextDecoder(createTextDecoder(bytes).encoding).decode(bytes).replaceAll('\ufffd', '?');
+
 export function parseRoot(bytes: Uint8Array, file: string): Element | undefined {
-  // Lenient, because data centres also send ISO-8859-1.
-  const text = new TextDecoder(createTextDecoder(bytes).encoding).decode(bytes).replaceAll('\ufffd', '?');
+  const text = decodeLeniently(bytes);
   let problem: string | undefined;
   const onError = (_level: string, message: string): never => {
     problem ??= message.split('\n')[0]?.slice(0, 200);

@@ -13,6 +13,8 @@ export interface ServedChannel {
   readonly sensitivity: number;
   /** `M/S**2` unless given. */
   readonly unit?: string;
+  /** `COUNTS` unless given. The text format does not have it. */
+  readonly outputUnit?: string;
   readonly start?: string;
   readonly end?: string;
 }
@@ -37,6 +39,8 @@ export class FdsnServer implements AsyncDisposable {
   earthquakes: readonly ServedEarthquake[] = [];
   /** miniSEED records, which dataselect filters by their headers. */
   records: readonly Buffer[] = [];
+  /** As in StationXML that ObsPy writes, only `level=response` has the sensitivity. */
+  omitsChannelSensitivity = false;
   /** Returns true if it has answered the request, as a faulty server would. */
   intercept: (url: URL, response: ServerResponse) => boolean = () => false;
   readonly requests: URL[] = [];
@@ -67,7 +71,8 @@ export class FdsnServer implements AsyncDisposable {
           query.overlaps(utcMs(channel.start ?? OPENED), channel.end === undefined ? Infinity : utcMs(channel.end)),
       );
       if (channels.length === 0) return '';
-      return searchParams.get('format') === 'text' ? channelText(channels) : stationXml(channels);
+      if (searchParams.get('format') === 'text') return channelText(channels);
+      return stationXml(channels, !this.omitsChannelSensitivity || searchParams.get('level') === 'response');
     }
     if (pathname === '/fdsnws/event/1/query') {
       const earthquakes = this.earthquakes.filter(
@@ -137,15 +142,20 @@ function channelText(channels: readonly ServedChannel[]): string {
   return [header, ...lines, ''].join('\n');
 }
 
-function stationXml(channels: readonly ServedChannel[]): string {
-  const networks = channels.map(({ id, lat, lon, sensitivity, unit = 'M/S**2', rateHz, start = OPENED, end }) => {
+function responseXml({ sensitivity, unit = 'M/S**2', outputUnit = 'COUNTS' }: ServedChannel): string {
+  return `<Response><InstrumentSensitivity><Value>${sensitivity}</Value><Frequency>1</Frequency><InputUnits><Name>${unit}</Name></InputUnits>
+<OutputUnits><Name>${outputUnit}</Name></OutputUnits></InstrumentSensitivity></Response>`;
+}
+
+function stationXml(channels: readonly ServedChannel[], hasResponses: boolean): string {
+  const networks = channels.map((served) => {
+    const { id, lat, lon, rateHz, start = OPENED, end } = served;
     const [network, station, location, channel] = id.split('.');
     const position = `<Latitude>${lat}</Latitude><Longitude>${lon}</Longitude><Elevation>0</Elevation>`;
     const epoch = `startDate="${start}"${end === undefined ? '' : ` endDate="${end}"`}`;
     return `<Network code="${network}"><Station code="${station}">${position}<Site><Name>${station}</Name></Site>
 <Channel code="${channel}" locationCode="${location}" ${epoch}>${position}<Depth>0</Depth><Dip>${dipOf(id)}</Dip><SampleRate>${rateHz}</SampleRate>
-<Response><InstrumentSensitivity><Value>${sensitivity}</Value><Frequency>1</Frequency><InputUnits><Name>${unit}</Name></InputUnits>
-<OutputUnits><Name>COUNTS</Name></OutputUnits></InstrumentSensitivity></Response></Channel></Station></Network>`;
+${hasResponses ? responseXml(served) : ''}</Channel></Station></Network>`;
   });
   return `<?xml version="1.0" encoding="UTF-8"?>
 <FDSNStationXML xmlns="http://www.fdsn.org/xml/station/1" schemaVersion="1.1"><Source>Test</Source><Created>${OPENED}</Created>

@@ -277,6 +277,8 @@ describe('gateways on one platform', { concurrency: true }, () => {
       assert.equal((await readStationDelays(redis)).get('NZ.GOOD'), station.delay_s);
       assert.match(heard.get('NZ.RATE')?.station?.suspended ?? '', /sends 100 Hz, but is listed with 50 Hz/);
       assert.match(heard.get('NZ.GAIN')?.station?.suspended ?? '', /has two descriptions/);
+      const log = site.running.lastLines(Infinity).join('\n');
+      assert.match(log, /Suspended NZ\.GAIN: .* has two descriptions[^]*Suspended NZ\.RATE: .* sends 100 Hz/);
       const values = await storedValues('NZ.GOOD', 'acc_z');
       assert.deepEqual([values.length, values[0], values[199]], [200, 0.002, 8.388607]);
       assert.deepEqual(await storedValues('NZ.GOOD', 'lower_bound'), [1]);

@@ -4,6 +4,8 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
 export const RECORD_START_US = Date.UTC(2020, 1, 1) * 1000;
+/** The default sensitivity. A power of two, so that scaled samples are exact. */
+export const COUNTS_PER_UNIT = 2 ** 25;
 
 interface RecordFields {
   /** `NET.STA.LOC.CHA` */
@@ -37,6 +39,10 @@ interface ChannelFields {
   readonly code?: string;
   readonly sensitivity?: number;
   readonly unit?: string;
+  readonly outputUnit?: string;
+  /** The gain and output unit of each stage. */
+  readonly stages?: readonly (readonly [number, string])[];
+  readonly rateHz?: number;
   readonly dip?: number;
   readonly dates?: string;
 }
@@ -44,12 +50,26 @@ interface ChannelFields {
 /** The inventory of the station XX.A. */
 export function stationXml(...channels: readonly ChannelFields[]): string {
   const position = '<Latitude>10</Latitude><Longitude>20</Longitude>';
+  const optional = (name: string, content: string | number | undefined): string =>
+    content === undefined ? '' : `<${name}>${content}</${name}>`;
+  const output = (unit: string | undefined): string => optional('OutputUnits', unit && `<Name>${unit}</Name>`);
+  const stage = ([gain, unit]: readonly [number, string]): string =>
+    `<Stage><PolesZeros>${output(unit)}</PolesZeros><StageGain><Value>${gain}</Value></StageGain></Stage>`;
   const elements = channels.map(
-    ({ code = 'HNZ', sensitivity = 1, unit = 'M/S**2', dip, dates = '' }) => `
-    <Channel code="${code}" locationCode="" ${dates}>${position}${dip === undefined ? '' : `<Dip>${dip}</Dip>`}
+    ({
+      code = 'HNZ',
+      sensitivity = COUNTS_PER_UNIT,
+      unit = 'M/S**2',
+      outputUnit,
+      stages = [],
+      rateHz,
+      dip,
+      dates = '',
+    }) => `
+    <Channel code="${code}" locationCode="" ${dates}>${position}${optional('Dip', dip)}${optional('SampleRate', rateHz)}
       <Response><InstrumentSensitivity>
-        <Value>${sensitivity}</Value><InputUnits><Name>${unit}</Name></InputUnits>
-      </InstrumentSensitivity></Response>
+        <Value>${sensitivity}</Value><InputUnits><Name>${unit}</Name></InputUnits>${output(outputUnit)}
+      </InstrumentSensitivity>${stages.map(stage).join('')}</Response>
     </Channel>`,
   );
   return `<FDSNStationXML xmlns="http://www.fdsn.org/xml/station/1">

@@ -5,9 +5,12 @@ import { join } from 'node:path';
 import { SEARCH_RADIUS_KM, type DataCentre } from '../../../contracts/api/data-centres.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 import type { Origin } from '../../../core/seismology/arrival.ts';
-import { findPublicStations, type PublicStation } from '../../../platform/fdsn/find-stations.ts';
+import type { Result } from '../../../core/result.ts';
+import type { FdsnClient } from '../../../platform/fdsn/fdsn-client.ts';
+import { listPublicStations, type PublicStation } from '../../../platform/fdsn/find-stations.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
-import { openSeismicRecording } from '../../../platform/seismic-files/open-recording.ts';
+import { ConflictFailure, openSeismicRecording } from '../../../platform/seismic-files/open-recording.ts';
+import { parseStationXml } from '../../../platform/seismic-files/station-xml.ts';
 import type { DataCentreClients } from '../data-centres/data-centre-clients.ts';
 import { openCachedFolder } from './download-cache.ts';
 
@@ -21,10 +24,8 @@ export interface Download {
 
 /** Many listed stations have no waveforms, so more are asked than are used. */
 const STATIONS = { used: 10, asked: 30, failedInARow: 5 };
-const FILES = [
-  ['dataselect', 'waveforms.mseed', 2e6, {}],
-  ['station', 'station.xml', 500e3, { level: 'channel' }],
-] as const;
+const WAVEFORMS = { file: 'waveforms.mseed', maxBytes: 2e6 };
+const METADATA = { file: 'station.xml', maxBytes: 500e3 };
 /** Until then, an archive may still receive what it lacks. */
 const FINAL_AFTER_US = 7 * 86_400e6;
 
@@ -44,7 +45,13 @@ export async function downloadEarthquake(
   const marker = join(folder, '.complete');
   let isComplete = atUs < Date.now() * 1000 - FINAL_AFTER_US;
 
-  /** Returns a problem, if any. */
+  /** The data centre may correct it, so a later call asks again. */
+  function reportConflict(note: string): void {
+    report(note);
+    isComplete = false;
+  }
+
+  /** Returns a problem of the data centre, if any. A conflict in the metadata is the station's own, and is reported here. */
   async function fetchStation({ id, used }: PublicStation, url: string): Promise<string | undefined> {
     const [network = '', station = '', location] = used[0]?.id.split('.') ?? [];
     const channel = used.map((each) => each.id.slice(-3)).join();
@@ -58,17 +65,23 @@ export async function downloadEarthquake(
     };
     const part = await mkdtemp(join(folder, '.part-'));
     try {
-      for (const [service, file, maxBytes, extra] of FILES) {
-        const reply = await clients.of(url).query(service, { ...query, ...extra }, { maxBytes, signal });
-        if (!reply.ok) return reply.error;
-        if (service === 'dataselect' && reply.value.length === 0) return undefined;
-        await writeFile(join(part, file), reply.value);
-      }
+      const client = clients.of(url);
+      const waveforms = await client.query('dataselect', query, { maxBytes: WAVEFORMS.maxBytes, signal });
+      if (!waveforms.ok) return waveforms.error;
+      if (waveforms.value.length === 0) return undefined;
+      const metadata = await fetchMetadata(client, query, signal);
+      if (!metadata.ok) return metadata.error;
+      await writeFile(join(part, WAVEFORMS.file), waveforms.value);
+      await writeFile(join(part, METADATA.file), metadata.value);
       if (openSeismicRecording(part, period).stations.some((each) => each.id !== id)) return 'another station was sent';
       if (!existsSync(join(folder, id))) await rename(part, join(folder, id));
       return undefined;
     } catch (error) {
       if (!(error instanceof CommandFailure)) throw error;
+      if (error instanceof ConflictFailure) {
+        for (const conflict of error.conflicts) reportConflict(conflict.replaceAll(`${part}/`, ''));
+        return undefined;
+      }
       // Only the cause: the advice that follows is for a user's own files.
       return error.message
         .replaceAll(`${part}/`, '')
@@ -82,15 +95,16 @@ export async function downloadEarthquake(
   const listed = [];
   for (const { name, url, stations } of existsSync(marker) ? [] : centres) {
     if (!stations) continue;
-    const found = await findPublicStations(
+    const found = await listPublicStations(
       clients.of(url),
       { position: place, radiusKm: SEARCH_RADIUS_KM, atUs },
       { signal },
     );
     const centre = { url, failed: 0 };
-    if (found.ok) listed.push(...found.value.map((station) => ({ ...station, centre })));
-    else report(`${name}: ${found.error}.`);
-    isComplete &&= found.ok;
+    const problems = found.ok ? found.value.problems : [found.error];
+    if (found.ok) listed.push(...found.value.stations.map((station) => ({ ...station, centre })));
+    for (const problem of problems) report(`${name}: ${problem}.`);
+    isComplete &&= problems.length === 0;
   }
   const used = new Set<string>();
   for (let asked = 0; asked < STATIONS.asked && used.size < STATIONS.used; asked += 1) {
@@ -98,8 +112,10 @@ export async function downloadEarthquake(
     const target = asked % 3 === 0 ? place : origin;
     const station = listed.sort((a, b) => distanceM(target, a.position) - distanceM(target, b.position)).shift();
     if (station === undefined) break;
-    const { id, centre } = station;
-    if (!existsSync(join(folder, id)) && centre.failed < STATIONS.failedInARow) {
+    const { id, centre, conflict, avoidedConflict } = station;
+    if (avoidedConflict !== undefined) report(`${id} uses another sensor, because ${avoidedConflict}.`);
+    if (conflict !== undefined) reportConflict(`Skipped ${id}: ${conflict}.`);
+    else if (!existsSync(join(folder, id)) && centre.failed < STATIONS.failedInARow) {
       const problem = await fetchStation(station, centre.url);
       if (problem) report(`${id}: ${problem}.`);
       centre.failed = problem ? centre.failed + 1 : 0;
@@ -109,5 +125,30 @@ export async function downloadEarthquake(
     await onProgress(used.size / STATIONS.used);
   }
   if (isComplete) await writeFile(marker, '');
-  return (await readdir(folder)).some((name) => name[0] !== '.') ? openSeismicRecording(folder, period) : undefined;
+  if ((await readdir(folder)).every((name) => name.startsWith('.'))) return undefined;
+  try {
+    const recording = openSeismicRecording(folder, period);
+    for (const conflict of recording.conflicts) report(conflict);
+    return recording;
+  } catch (error) {
+    // An earlier release may have saved these stations.
+    if (!(error instanceof ConflictFailure)) throw error;
+    for (const conflict of error.conflicts) report(conflict);
+    return undefined;
+  }
+}
+
+/** Services differ in whether `level=channel` includes the sensitivity. `level=response` does, but is many times larger. */
+async function fetchMetadata(
+  client: FdsnClient,
+  query: Readonly<Record<string, string>>,
+  signal: AbortSignal,
+): Promise<Result<Buffer, string>> {
+  const options = { maxBytes: METADATA.maxBytes, signal };
+  const reply = await client.query('station', { ...query, level: 'channel' }, options);
+  if (!reply.ok || reply.value.length === 0) return reply;
+  const lacksSensitivity = parseStationXml(reply.value, METADATA.file).some(
+    ({ sensitivity }) => sensitivity === undefined,
+  );
+  return lacksSensitivity ? await client.query('station', { ...query, level: 'response' }, options) : reply;
 }

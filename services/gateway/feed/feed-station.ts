@@ -3,9 +3,11 @@ import type { HeardSensor } from '../../../contracts/protocol/gateway.ts';
 import { LOWER_BOUND_METRIC, reachesFullScale } from '../../../core/seismology/clipping.ts';
 import { StationAligner, type Axis, type RecordDrop } from '../../../core/seismology/station-aligner.ts';
 import type { PublicStation } from '../../../platform/fdsn/find-stations.ts';
-import { parseGroundMotionUnit } from '../../../platform/seismic-files/calibrate-channel.ts';
 import { decodeSamples } from '../../../platform/seismic-files/decode-samples.ts';
+import { parseGroundMotionUnit } from '../../../platform/seismic-files/ground-motion-unit.ts';
+import { describeRateConflict, findSampleConflict } from '../../../platform/seismic-files/metadata-conflicts.ts';
 import type { RecordHeader } from '../../../platform/seismic-files/record-header.ts';
+import type { ChannelEpoch } from '../../../platform/seismic-files/station-xml.ts';
 import { toCompactSeries } from '../forward/series.ts';
 import type { Series } from '../queue/entry.ts';
 import type { DropCode } from '../sources/decoder.ts';
@@ -21,16 +23,23 @@ const ALIGNER_DROPS: Readonly<Record<RecordDrop, Drop>> = {
   rate: ['conflict', 'has another sample rate than the station service lists'],
 };
 const DELAY_WINDOW_S = 300;
+/** With a wrong gain, the quieter records between the impossible ones are just as wrong. */
+const SAMPLE_CONFLICT_US = 3600e6;
+
+interface SampleConflict {
+  readonly text: string;
+  readonly epoch: ChannelEpoch;
+  readonly untilUs: number;
+}
 
 export class FeedStation {
   sensor: PublicStation;
-  /** Why its gain is in doubt. */
-  conflict: string | undefined;
   dueUs = Infinity;
   readonly #aligner: StationAligner;
   readonly #axes: readonly Axis[];
-  /** By channel: the rate of its latest record, if that is not the listed one. */
-  readonly #wrongRates = new Map<string, number>();
+  /** By channel, if its latest record has another rate than the listed one. */
+  readonly #rateConflicts = new Map<string, string>();
+  readonly #sampleConflicts = new Map<string, SampleConflict>();
   #values: HeardSensor['values'] = [];
   #lastSeenS: number | null = null;
   #timingQuality: number | undefined;
@@ -44,29 +53,50 @@ export class FeedStation {
   }
 
   get suspension(): string | undefined {
-    const [wrong] = this.#wrongRates;
-    const rate = wrong && `${wrong[0]} sends ${wrong[1]} Hz, but is listed with ${this.sensor.main.rateHz} Hz`;
-    return this.conflict ?? rate;
+    const [rate] = this.#rateConflicts.values();
+    const [samples] = this.#sampleConflicts.values();
+    return this.sensor.conflict ?? rate ?? samples?.text;
   }
 
   add(header: RecordHeader, record: Buffer, arrivedUs: number): Drop | undefined {
     const { channel, startUs, rateHz } = header;
     const axis = this.#axes.find((each) => this.sensor.axes[each]?.id === channel);
-    if (axis === undefined || header.samples === 0) return undefined;
+    const epoch = axis && this.sensor.axes[axis]?.epoch;
+    if (axis === undefined || epoch === undefined || header.samples === 0) return undefined;
     this.#lastSeenS = arrivedUs / 1e6;
     this.#timingQuality = header.timingQuality;
     if (header.isCalibration) return ['calibration', 'is flagged as a calibration signal'];
     if (header.isTimeQuestionable) return ['bad_timing', 'is flagged as having a questionable time'];
     const counts = decodeSamples(header, record);
     if (!counts.ok) return ['malformed', counts.error];
-    const { inputUnit = '', sensitivity = NaN } = this.sensor.axes[axis]?.epoch ?? {};
+    this.#checkSamples(epoch, counts.value, arrivedUs);
+    const { inputUnit, sensitivity = NaN } = epoch;
     const scale = (parseGroundMotionUnit(inputUnit)?.toSi ?? NaN) / sensitivity;
     const samples = counts.value.map((count) => count * scale);
     const isClipped = header.isClipped || reachesFullScale(counts.value);
     const drop = this.#aligner.add({ axis, startUs, rateHz, samples, arrivedUs, isClipped });
-    if (drop === 'rate') this.#wrongRates.set(channel, rateHz);
-    else if (drop === undefined) this.#wrongRates.delete(channel);
+    // Axes are aligned sample by sample, so the aligner tolerates less than a backtest does.
+    if (drop === 'rate')
+      this.#rateConflicts.set(channel, `${channel} ${describeRateConflict(this.sensor.main.rateHz, rateHz)}`);
+    else if (drop === undefined) this.#rateConflicts.delete(channel);
     return drop && ALIGNER_DROPS[drop];
+  }
+
+  #checkSamples(epoch: ChannelEpoch, counts: readonly number[], nowUs: number): void {
+    const { channel, sensitivity, inputUnit } = epoch;
+    const conflict = findSampleConflict(epoch, counts);
+    if (conflict !== undefined) {
+      this.#sampleConflicts.set(channel, {
+        text: `${channel} ${conflict}`,
+        epoch,
+        untilUs: nowUs + SAMPLE_CONFLICT_US,
+      });
+      return;
+    }
+    const known = this.#sampleConflicts.get(channel);
+    if (known === undefined) return;
+    const isCorrected = known.epoch.sensitivity !== sensitivity || known.epoch.inputUnit !== inputUnit;
+    if (isCorrected || nowUs >= known.untilUs) this.#sampleConflicts.delete(channel);
   }
 
   /** Returns the series of each pack that is due. A suspended station's are discarded. */

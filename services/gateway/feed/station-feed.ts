@@ -8,7 +8,6 @@ import type { Logger } from '../../../platform/log/logger.ts';
 import { stationOf } from '../../../platform/seedlink/request-stations.ts';
 import { parseSeedLinkAddress } from '../../../platform/seedlink/seedlink-address.ts';
 import { SeedLinkClient, type SeedLinkState } from '../../../platform/seedlink/seedlink-client.ts';
-import { findConflict } from '../../../platform/seismic-files/calibrate-channel.ts';
 import { parseRecordHeader } from '../../../platform/seismic-files/record-header.ts';
 import { StateFile } from '../data-directory.ts';
 import type { InputStatus } from '../inputs/input.ts';
@@ -37,6 +36,8 @@ const CONNECTING = 'connecting';
 const FIRST_RETRY_MS = 2000;
 const MAX_RETRY_MS = 900_000;
 
+const describeAvoided = (conflict: string): string => `A station uses another sensor, because ${conflict}.`;
+
 export class StationFeed {
   readonly #parts: FeedParts;
   readonly #catalogue: StationCatalogue;
@@ -49,7 +50,7 @@ export class StationFeed {
   #stations = new Map<string, FeedStation>();
   /** The stations that `--stations` names without a wildcard. */
   readonly #named: readonly string[];
-  #logged: readonly string[] = [];
+  #logged: ReadonlySet<string> = new Set();
   #connected: readonly string[] = [];
 
   constructor({ directory, settings }: GatewaySetup, parts: FeedParts) {
@@ -102,17 +103,19 @@ export class StationFeed {
     const saved = this.#servers.map(({ address, streams }) => [address, ids.filter((id) => streams.has(id))] as const);
     this.#streamsFile.write(Object.fromEntries(saved)).catch(() => undefined);
     const isAdopted = ({ id }: PublicStation): boolean => adoptions.deviceOf(id) !== undefined;
+    const offered = stationsOfEpochs(streamed, nowUs);
+    const offeredIds = new Set(offered.map(({ id }) => id));
+    const others = epochs.filter(({ channel }) => !offeredIds.has(stationOf(channel)));
     // An adopted station stays while no server lists it, because it may only be down.
-    const sensors = [...stationsOfEpochs(epochs, nowUs).filter(isAdopted), ...stationsOfEpochs(streamed, nowUs)];
+    const sensors = [...stationsOfEpochs(others, nowUs).filter(isAdopted), ...offered];
     const layout = ({ used, main }: PublicStation): string =>
       [main.rateHz, main.quantity, ...used.map(({ id }) => id)].join();
     const before = this.#stations;
     this.#stations = new Map();
-    for (const sensor of new Map(sensors.map((each) => [each.id, each])).values()) {
+    for (const sensor of sensors) {
       const known = before.get(sensor.id);
       const station = known && layout(known.sensor) === layout(sensor) ? known : new FeedStation(sensor);
       station.sensor = sensor;
-      station.conflict = sensor.used.map(({ epoch }) => findConflict(epoch, epochs)).find(Boolean);
       this.#stations.set(sensor.id, station);
     }
     const adopted = [...this.#stations.values()].map(({ sensor }) => sensor).filter(isAdopted);
@@ -150,9 +153,12 @@ export class StationFeed {
   }
 
   notes(): string[] {
-    const notes = [...this.#catalogueErrors.values()];
+    const notes = [...this.#catalogueErrors.values(), ...this.#catalogue.problems.values()];
     const suspended = [...this.#stations].flatMap(([id, { suspension }]) => (suspension === undefined ? [] : id));
     if (suspended.length > 0) notes.push(`Suspended stations: ${suspended.join(', ')}.`);
+    const [avoided, ...more] = [...this.#stations.values()].flatMap(({ sensor }) => sensor.avoidedConflict ?? []);
+    const others = more.length === 0 ? '' : ` The log names ${more.length} more.`;
+    if (avoided !== undefined) notes.push(describeAvoided(avoided) + others);
     for (const { address, state } of this.#servers)
       if (state?.isConnected && state.refused.length > 0) notes.push(`${address} refuses ${state.refused.join(', ')}.`);
     if (this.#catalogue.epochs.length === 0 || this.#servers.some(({ listError }) => listError)) return notes;
@@ -177,9 +183,16 @@ export class StationFeed {
 
   #logProblems(): void {
     const errors = this.inputs().flatMap(({ error }) => (error === null || error === CONNECTING ? [] : error));
-    const problems = [...errors, ...this.notes()];
-    for (const problem of problems) if (!this.#logged.includes(problem)) this.#parts.log.warn(problem);
+    const problems = new Set([...errors, ...this.notes(), ...this.#conflicts()]);
+    for (const problem of problems) if (!this.#logged.has(problem)) this.#parts.log.warn(problem);
     this.#logged = problems;
+  }
+
+  *#conflicts(): Generator<string> {
+    for (const [id, { suspension, sensor }] of this.#stations) {
+      if (suspension !== undefined) yield `Suspended ${id}: ${suspension}.`;
+      if (sensor.avoidedConflict !== undefined) yield describeAvoided(sensor.avoidedConflict);
+    }
   }
 
   async close(): Promise<void> {
@@ -216,7 +229,9 @@ export class StationFeed {
     const station = this.#stations.get(stationOf(channel));
     if (station === undefined) return;
     const nowUs = clock.nowUs();
+    const wasSuspended = station.suspension !== undefined;
     const [code, reason] = station.add(header.value, record, nowUs) ?? [];
+    if (wasSuspended !== (station.suspension !== undefined)) this.#logProblems();
     if (code !== undefined) {
       metrics.decodeDrops.labels(code).inc();
       inventory.recordDrop(station.sensor.id, nowUs / 1e6, { code, message: `A record of ${channel} ${reason}.` });

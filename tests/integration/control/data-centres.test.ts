@@ -23,10 +23,12 @@ test('a search lists each usable station once, nearest first, also across the da
   await using broken = await new FdsnServer().start();
   first.channels = [
     ...sensor('NZ.EAST..BH', -38.7, -179.5, { unit: 'm/s', rateHz: 40 }),
+    ...sensor('NZ.EAST..HN', -38.7, -179.5, { unit: 'm/s' }),
     ...sensor('NZ.BOTH.10.HH', -38.6, 178, { unit: 'm/s' }),
     ...sensor('NZ.BOTH.20.HN', -38.6, 178),
     ...sensor('NZ.SHUT..HN', -38.5, 178, { end: '2020-01-01T00:00:00' }),
     ...sensor('NZ.VOLT..HN', -38.5, 178, { unit: 'V' }),
+    ...sensor('NZ.GAIN..HN', -38.5, 178, { sensitivity: 1.02, outputUnit: 'V' }),
     ...sensor('NZ.$(X)..HN', -38.5, 178),
     ...sensor('NZ.EDGE..HN', -41.3, 175),
   ];

@@ -18,16 +18,19 @@ test('an oversized, empty or broken list of stations is refused with its fix, an
       lat: 1,
       lon: 1,
       rateHz: 100,
-      sensitivity: 1,
+      sensitivity: 1e5,
     }));
     return catalogue.refresh(fdsn.url, Date.now() * 1000, new AbortController().signal);
   };
   await refresh(2);
   await assert.rejects(refresh(501), /501 stations match.*--near or --stations/);
   await assert.rejects(refresh(0), /lists no such stations/);
-  fdsn.intercept = (_url, response) => Boolean(response.end(Buffer.alloc(11e6)));
+  fdsn.intercept = (_url, response) => Boolean(response.end(Buffer.alloc(2e6 + 1)));
   await assert.rejects(refresh(1), /too much data.*--near or --stations/);
   fdsn.intercept = (_url, response) => Boolean(response.end('<FDSNStationXML><Network'));
   await assert.rejects(refresh(1), /not well-formed/);
+  fdsn.intercept = (_url, response) => Boolean(response.end('<FDSNStationXML>'.padEnd(500e3 + 1)));
+  await assert.rejects(refresh(1), /ignores format=text.*--near or --stations/);
   assert.equal(catalogue.epochs.length, 2);
+  assert.ok(fdsn.requests.every(({ searchParams }) => searchParams.get('format') === 'text'));
 });

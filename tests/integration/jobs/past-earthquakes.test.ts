@@ -33,6 +33,18 @@ test('the command resumes after a bad station, and its folder gives the same ale
   assert.deepEqual(readdirSync(folder), ['XX.C', 'XX.D']);
 
   centre.intercept = () => false;
+  centre.omitsChannelSensitivity = true;
+  const { channels } = centre;
+  const faults: Readonly<Record<string, object>> = { 'XX.A': { sensitivity: 1.02 }, 'XX.B': { outputUnit: 'V' } };
+  centre.channels = channels.map((channel) => ({ ...channel, ...faults[channel.id.slice(0, 4)] }));
+  const contradicted = await run('Far,1.2,0');
+  assert.deepEqual(contradicted.stations, ['XX.C', 'XX.D']);
+  assert.match(
+    contradicted.problems.join(),
+    /Skipped XX\.A: .* may be in volts.*Skipped XX\.B\..* needs one in counts/,
+  );
+
+  centre.channels = channels;
   centre.requests.length = 0;
   const second = await run('Far,1.2,0');
   const downloads = centre.requests.filter(({ pathname }) => pathname.includes('dataselect'));

@@ -15,8 +15,8 @@ const backtest = (...args: readonly string[]) => runTelltale(['backtest', ...arg
 test('no earthquake is a normal result with reasons, and --rule replaces the shipped rules', async () => {
   const rule = { kind: 'threshold', id: 'high', headline: 'High', scope: { metrics: ['acc_z'] }, severity: 'Minor' };
   using folder = temporaryFolderWith({
-    data: miniseedRecord([1, 9]),
-    xml: stationXml({}),
+    data: miniseedRecord([1000, 9000]),
+    xml: stationXml({ sensitivity: 1000 }),
     rule: JSON.stringify({ ...rule, when: 'above', limit: 5, clear_limit: 4 }),
   });
   const shipped = await backtest('--miniseed', folder.path);

@@ -9,6 +9,7 @@ import { writeStationXml } from '../../../../core/seismic-formats/station-xml.ts
 import { openSeismicRecording } from '../../../../platform/seismic-files/open-recording.ts';
 import { recordingPacks } from '../../../../platform/seismic-files/recording-packs.ts';
 import {
+  COUNTS_PER_UNIT,
   miniseedRecord,
   RECORD_START_US,
   stationXml,
@@ -17,13 +18,14 @@ import {
 } from '../../../support/miniseed-folder.ts';
 import { toMiniseed3 } from '../../../support/seedlink.ts';
 
+/** `values` are in counts of the default sensitivity. */
 function read(files: FolderContent, metric = 'acc_z') {
   using folder = temporaryFolderWith(files);
   const recording = openSeismicRecording(folder.path, { fromUs: -Infinity, toUs: Infinity });
   const readings = [...recordingPacks(recording)].flatMap((pack) => pack.readings.filter((r) => r.metric === metric));
   return {
     notes: recording.notes.join('\n'),
-    values: readings.map(({ value }) => value),
+    values: readings.map(({ value }) => value * COUNTS_PER_UNIT),
     timesUs: readings.map(({ timeUs }) => timeUs - RECORD_START_US),
   };
 }
@@ -83,11 +85,11 @@ test('records are merged across subfolders: duplicates count once, gaps stay, lo
 
 test('each record is scaled by the response and unit of its epoch', () => {
   const xml = stationXml(
-    { sensitivity: 2, unit: 'cm/s**2', dates: 'endDate="2020-02-01T00:00:05"' },
+    { sensitivity: 2 * COUNTS_PER_UNIT, unit: 'cm/s**2', dates: 'endDate="2020-02-01T00:00:05"' },
     { sensitivity: 4, unit: 'NM/S/S', dates: 'startDate="2020-02-01T01:00:05+01:00"' },
   );
   const data = [miniseedRecord([200]), miniseedRecord([2e9], { second: 5 })];
-  assert.deepEqual(read({ data, xml }).values, [1, 0.5]);
+  assert.deepEqual(read({ data, xml }).values, [1, 0.5 * COUNTS_PER_UNIT]);
 });
 
 test('a station uses its accelerometer before its seismometer, and the dip finds the vertical', () => {
@@ -103,7 +105,7 @@ test('a station uses its accelerometer before its seismometer, and the dip finds
 });
 
 test('StationXML is read with a byte order mark, as UTF-16 or Latin-1, and with prefixes', () => {
-  const xml = stationXml({ sensitivity: 2 });
+  const xml = stationXml({ sensitivity: 2 * COUNTS_PER_UNIT });
   for (const variant of [
     `\ufeff${xml.replaceAll('\n', '\r\n')}`,
     Buffer.from(`\ufeff${xml}`, 'utf16le'),
@@ -125,7 +127,8 @@ test("Telltale's own export reads back within a count and half a sample", () => 
     device: 'a',
     deviceName: 'R&D',
     ...({ metric: 'acc', metricId: 1, sensor: 'accelerometer', unit: 'm/s2', countsPerUnit: 1e6 } as const),
-    rateHz: 31.25,
+    // A short-lived rate gets no epoch of its own.
+    rateHz: 50,
     azimuth: null,
     dip: null,
     position: { lat: 1, lon: 2, altitudeM: null },
@@ -146,7 +149,7 @@ test("Telltale's own export reads back within a count and half a sample", () => 
   });
   assert.deepEqual([values.length, notes], [sentUs.length, '']);
   for (const [index, us] of sentUs.entries()) {
-    assert.ok(Math.abs(Number(values[index]) - 2 - Math.sin(us)) <= 1e-6);
+    assert.ok(Math.abs(Number(values[index]) / COUNTS_PER_UNIT - 2 - Math.sin(us)) <= 1e-6);
     assert.ok(Math.abs(Number(timesUs[index]) - us) <= 0.5e6 / 30.1);
   }
 });
@@ -173,7 +176,7 @@ test('bad input names the file, the cause and the fix', () => {
     [{ xml: INVENTORY.replace(/<Response>[^]*<\/Response>/, '') }, /data: .* no response: .*xml gives no sensitivity/],
     [{ xml: stationXml({ dates: 'endDate="2019-01-01"' }) }, /xml has no epoch for it at 2020-02-01/],
     [{ xml: stationXml({ unit: 'V' }) }, /xml for the unit "V"\. Give one for acceleration/],
-    [{ xml2: stationXml({ sensitivity: 10 }) }, /xml gives 1 counts per M.*xml2 gives 10 counts per M.* Remove/],
+    [{ xml2: stationXml({ sensitivity: 1e5 }) }, /Correct[^]*xml gives 33554400 counts .*xml2 gives 100000 counts/],
     [{ xml2: INVENTORY.replaceAll('>10<', '>11<') }, /xml gives .* at 10, 20, and .*xml2 gives .* at 11, 20/],
     [{ data2: miniseedRecord([0.1, 0.2], { encoding: 4 }) }, /data and .*data2 have different samples for .*HNZ/],
     [{ data: miniseedRecord([1], { id: 'XX.A.00.HNZ' }) }, /If it is XX\.A\.\.HNZ, which is listed/],
@@ -207,9 +210,67 @@ test('copies of an inventory may differ in unit, rounding and level of detail', 
   const copies = {
     a: INVENTORY.replace(/<Response>[^]*<\/Response>/, ''),
     b: INVENTORY,
-    c: stationXml({ sensitivity: 0.010001, unit: 'cm/s**2' }),
+    c: stationXml({ sensitivity: 0.010001 * COUNTS_PER_UNIT, unit: 'cm/s**2' }),
   };
   assert.deepEqual(read({ data: RECORD, ...copies }).values, [1, 2]);
+});
+
+test('a channel whose metadata is contradicted does not vote, and is named', () => {
+  const steady = (count: number) => miniseedRecord(Array<number>(10).fill(count));
+  const seismometer = miniseedRecord([5, 6], { id: 'XX.A..HHZ' });
+  const later = 'startDate="2020-01-01"';
+  const stages = [
+    [0.5, 'V'],
+    [4e5, 'COUNTS'],
+  ] as const;
+  for (const [epochs, data, conflict] of [
+    [[{}, { sensitivity: 25_000, dates: later }], RECORD, /two descriptions .* gives 25000 counts/],
+    [[{ rateHz: 50 }, { rateHz: 10, dates: later }], RECORD, /two descriptions .* 10 Hz .* 50 Hz/],
+    [[{ rateHz: 200 }], RECORD, /sends 10 Hz, but is listed with 200 Hz/],
+    [[{ sensitivity: 1500, outputUnit: 'V' }], RECORD, /1500 V per M.*needs one in counts/],
+    [[{ unit: 'M/S' }], RECORD, /code of an accelerometer \(N\), but a sensitivity for velocity/],
+    [[{ sensitivity: 4e5, stages }], RECORD, /400000 counts .* stages multiply to 200000/],
+    [[{ sensitivity: 1.02 }], RECORD, /too low for any digitiser/],
+    [[{ sensitivity: 4e5, unit: 'nm/s**2' }], RECORD, /too high for any sensor/],
+    [[{ sensitivity: 1 }], RECORD, /whole counts, but a sensitivity of 1 count/],
+    [[{ sensitivity: 400 }], steady(46_000), /reads over 50 m\/s²/],
+  ] as const) {
+    const files = { data, seismometer, xml: stationXml(...epochs, { code: 'HHZ', unit: 'M/S' }) };
+    const { values, notes } = read(files, 'vel_z');
+    assert.deepEqual(values, [5, 6]);
+    assert.match(notes, new RegExp(`^Skipped XX.A..HNZ: it .*${conflict.source}`, 'm'));
+  }
+  const stagesOnly = stationXml({ stages: [[1500, 'V']] }).replace(
+    /<InstrumentSensitivity>[^]*?<InputUnits>/,
+    '<InstrumentSensitivity><InputUnits>',
+  );
+  assert.throws(() => read({ data: RECORD, stagesOnly }), /no usable channel\. Correct[^]*1500 V per/);
+});
+
+test('metadata that is unusual but consistent is no conflict', () => {
+  const change = '"2020-02-01T00:00:00.150"';
+  for (const [epochs, data] of [
+    [[{ code: 'HLZ', outputUnit: 'count' }], miniseedRecord([1], { id: 'XX.A..HLZ' })],
+    [
+      [
+        {
+          sensitivity: -2e5,
+          stages: [
+            [0.35, 'V'],
+            [4e5, 'COUNTS'],
+          ],
+        },
+      ],
+      RECORD,
+    ],
+    [[{ sensitivity: 2e5, stages: [[0.5, 'V']] }], RECORD],
+    [[{ sensitivity: 1, outputUnit: 'm/s**2' }], miniseedRecord([0.01, -0.2], { encoding: 4 })],
+    [[{ sensitivity: 104, rateHz: 10.4 }], miniseedRecord([1, 2e9, 1])],
+    [[{ dates: `endDate=${change}` }, { sensitivity: 1e5, dates: `startDate=${change}` }], RECORD],
+    [[{}, { sensitivity: 1.02, dates: 'endDate="2019-01-01"' }], RECORD],
+  ] as const) {
+    assert.doesNotMatch(read({ data, xml: stationXml(...epochs) }).notes, /Skipped/);
+  }
 });
 
 test('samples that would mislead get a note, and ordinary ones none', () => {
@@ -278,5 +339,6 @@ test('a test station gets a note, and a station that moved says when', () => {
   assert.match(read({ data: RECORD, xml }).notes, /test or exercise.*: XX\.A\./);
   const moved = stationXml({ dates: 'startDate="2020-02-01T00:00:04"' }).replaceAll('>10<', '>11<');
   const data = [RECORD, miniseedRecord([3], { second: 5 })];
-  assert.match(read({ data, xml: INVENTORY, moved }).notes, /XX\.A moved at 2020-02-01T00:00:04/);
+  const before = stationXml({ dates: 'endDate="2020-02-01T00:00:04"' });
+  assert.match(read({ data, before, moved }).notes, /XX\.A moved at 2020-02-01T00:00:04/);
 });
