@@ -53,6 +53,11 @@ export function* readCsvRows(
   }
 }
 
+/** The separator that the text's `sep=` line names, if it has one. */
+export function declaredSeparatorOf(text: string): string | undefined {
+  return SEPARATOR_DIRECTIVE.exec(text)?.[1];
+}
+
 function detectSeparator(line: string): string {
   const count = (separator: string): number => line.split(separator).length;
   return SEPARATORS.reduce((best, each) => (count(each) > count(best) ? each : best));

@@ -3,6 +3,7 @@ import type { NamedPlace } from '../../../control/alerting/backtest/summarise-ea
 import { parseFdsnTime } from '../../../core/seismic-formats/fdsn-time.ts';
 import type { Origin } from '../../../core/seismology/arrival.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
+import type { Assignment } from './readings/options.ts';
 
 export interface BacktestOptions {
   /** Path of a JSON file with one rule or a list of rules. */
@@ -61,6 +62,16 @@ function collectChannels(text: string, earlier: readonly string[] = []): readonl
     throw new InvalidArgumentError('It must list stations or channels, such as NC.CRH,BK.BRIB.01.HN?.');
   }
   return [...earlier, ...patterns];
+}
+
+/** The name may contain `=` itself, as a heading with labels does. */
+export function collectAssignment(text: string, earlier: readonly Assignment[] = []): readonly Assignment[] {
+  const at = text.lastIndexOf('=');
+  const name = text.slice(0, Math.max(at, 0)).trim();
+  const value = text.slice(at + 1).trim();
+  if (name === '' || value === '')
+    throw new InvalidArgumentError('It must be a name and a value, with = between them.');
+  return [...earlier, { name, value }];
 }
 
 export function parseFeedDelay(text: string): number {

@@ -1,6 +1,7 @@
 import { Option, type Command } from 'commander';
-import { parseTimestampUs } from '../backtest/backtest-options.ts';
-import { addCommand, addCommandGroup } from '../../command.ts';
+import { collectAssignment, parseTimestampUs } from '../backtest/backtest-options.ts';
+import { DATE_ORDERS, DECIMAL_SIGNS, TIME_UNITS } from '../backtest/readings/options.ts';
+import { collectRepeatedOption, addCommand, addCommandGroup } from '../../command.ts';
 import type { OutputOptions } from '../../output/print.ts';
 import type { deleteRule, muteRule } from './change-rules.ts';
 import type { testRules } from './test-rules.ts';
@@ -34,14 +35,27 @@ export function addRuleCommands(program: Command): void {
     examples: [
       'rules test rules.json --from 2026-11-21T00:00:00Z --to 2026-11-22T00:00:00Z',
       'rules test rules.json --readings readings.jsonl',
+      'rules test rules.json --readings logger.csv --column "Probe *=temperature" --unit temperature=degF',
     ],
   })
     .addOption(new Option('--from <time>', 'readings received at this time or later').argParser(parseTimestampUs))
     .addOption(new Option('--to <time>', 'readings measured and received before this time').argParser(parseTimestampUs))
     .option('--readings <file>', "a logger's CSV export, or JSON or CSV with device, metric, time and value")
     .option('--device <id>', 'device of a CSV file that names none')
+    .option('--sensor <name>', 'only the rows of this sensor; * is a wildcard')
+    .option(
+      '--column <heading=metric>',
+      'the metric of a column or series, or time, sensor or ignore; * is a wildcard; repeatable',
+      collectAssignment,
+    )
+    .option('--unit <metric=unit>', 'the unit of a metric or column, or none; repeatable', collectAssignment)
+    .option('--missing <value>', 'a value that stands for a missing one, or none; repeatable', collectRepeatedOption)
+    .addOption(new Option('--decimal <sign>', 'for numbers such as 1,234').choices(DECIMAL_SIGNS))
     .option('--time-zone <name>', 'for times without an offset, such as Europe/Madrid or UTC+01:00')
-    .addOption(new Option('--date-order <order>', 'for dates such as 03/04/26').choices(['dmy', 'mdy', 'ymd']))
+    .addOption(new Option('--date-order <order>', 'for dates such as 03/04/26').choices(DATE_ORDERS))
+    .addOption(
+      new Option('--time-unit <unit>', 'times that are numbers count this unit since 1970').choices(TIME_UNITS),
+    )
     .action(async (file: string, options: Parameters<typeof testRules>[1]) =>
       (await import('./test-rules.ts')).testRules(file, options),
     );

@@ -4,7 +4,7 @@ import { configuredFields } from './field-mapping.ts';
 import { parseLines, PRECISIONS, type Point } from './line-protocol.ts';
 import { fingerprint, toMetricName } from './names.ts';
 import { readPlainFields, suggestMetric, USUAL_METRIC, type PlainField } from './plain-fields.ts';
-import { parseSourceUnit } from './source-units.ts';
+import { parseSourceUnit } from '../../../core/telemetry/source-units.ts';
 import { dropMessage, quote, type Source, type SourceContext, type SourceResult, type SourceValue } from './source.ts';
 
 const SOURCE = 'line-protocol';

@@ -7,7 +7,7 @@ import { fingerprint, toMetricName } from './names.ts';
 import { checkPlausibility } from './plausibility.ts';
 import { parseScalar, parseStateWord } from './scalar.ts';
 import { dateKeptValue, type SensorTime } from './sensor-clock.ts';
-import { parseSourceUnit } from './source-units.ts';
+import { parseSourceUnit } from '../../../core/telemetry/source-units.ts';
 import { quote, textOf, type SourceValue, type SourceWaveform } from './source.ts';
 
 const MAX_AGE_S = 7 * 86_400;

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseReadingsFile, type ReadingsFileOptions } from '../../../cli/alerting/backtest/readings-file.ts';
+import type { ReadingsFileOptions, WantedMetrics } from '../../../cli/alerting/backtest/readings/options.ts';
 import { ReadingsCsvFormatter } from '../../../core/records/readings-csv.ts';
+import { parseReadingsFile } from '../../support/readings-file.ts';
 
-const WANTED = new Map([['temperature', 'Cel']]);
+const WANTED: WantedMetrics = new Map([['temperature', 'Cel']]);
 const MADRID = { timeZone: 'Europe/Madrid' };
 
 const parse = (lines: readonly string[], options: ReadingsFileOptions = MADRID, wanted = WANTED) =>
@@ -63,13 +64,15 @@ test('the notes say how each column, the times and each other line were read', (
   assert.deepEqual(
     [...notes],
     [
+      'the header is line 1; cells are separated by commas',
       'the device is d (--device)',
       'column "Time (UTC+02:00)": time',
       'column "Temp C": temperature in Cel',
       'column "RH (%)": humidity in %RH',
       'column "Battery": not used',
-      'line 3 is not a reading',
       'times are read as mdy in UTC+02:00',
+      'line 3 is not a reading',
+      'the readings are from 2026-11-19T22:00:00Z to 2026-11-19T22:00:00Z',
     ],
   );
 });
@@ -131,4 +134,193 @@ test('a second column of temperatures is not passed over quietly', () => {
     [...notes].filter((note) => note.includes('NOT TESTED')).map((note) => note.split(':')[0]),
     ['column "Probe (°C)"'],
   );
+});
+
+const LEVEL: WantedMetrics = new Map([['level', 'm']]);
+const POWER: WantedMetrics = new Map([['power', 'W']]);
+const DOOR: WantedMetrics = new Map([['door', undefined]]);
+const T1 = '2026-11-17T09:00:00Z';
+const T2 = '2026-11-17T09:10:00Z';
+const T3 = '2026-11-17T09:20:00Z';
+const T4 = '2026-11-17T09:30:00Z';
+
+const assign = (name: string, value: string) => [{ name, value }];
+/** Each reading as its device, time of day in UTC, and value. */
+const readDevices = (...args: Parameters<typeof parse>): string[] =>
+  parse(...args).readings.map(
+    ({ device, timeUs, value }) => `${device} ${new Date(timeUs / 1000).toISOString().slice(11, 16)} ${value}`,
+  );
+const valuesOf = (...args: Parameters<typeof parse>): number[] => parse(...args).readings.map(({ value }) => value);
+
+test("Campbell's TOA5 is read with its units, its missing values and its 24:00", () => {
+  const lines = [
+    '"TOA5","Barn","CR1000X","7","CR1000X.Std.07","CPU:update_time.CR1X","99","Hourly"',
+    '"TIMESTAMP","RECORD","BattV_Min","AirTF_Avg","AirTF_Max","Flow"',
+    '"TS","RN","Volts","Deg F","Deg F","m3/s"',
+    '"","","Min","Avg","Max","Smp"',
+    '"2026-11-16 23:00:00",0,12.6,41,50,1',
+    '"2026-11-16 24:00:00",1,12.6,"NAN",50,1',
+    '"2026-11-17 01:00:00",2,12.6,-7999,50,1',
+  ];
+  assert.deepEqual(read(lines, { timeZone: 'UTC' }), [
+    '2026-11-16T23:00 5',
+    '2026-11-17T00:00 NaN',
+    '2026-11-17T01:00 NaN',
+  ]);
+});
+
+test("USGS's RDB is read by its legend, site by site, in each row's zone", () => {
+  const site = (id: string, series: string, ...rows: string[]) => [
+    `# Data provided for site ${id}`,
+    '#            TS   parameter     Description',
+    '#         11       00060     Discharge, cubic feet per second',
+    `#         ${series}       00065     Gage height, feet`,
+    '#',
+    `agency_cd\tsite_no\tdatetime\ttz_cd\t11_00060\t11_00060_cd\t${series}_00065\t${series}_00065_cd`,
+    '5s\t15s\t20d\t6s\t14n\t10s\t14n\t10s',
+    ...rows.map((row) => `USGS\t${id}\t2026-11-01 ${row}`),
+  ];
+  const lines = [
+    ...site('001', '12', '01:30\tCDT\t100\tP\t10\tP', '01:30\tCST\tIce\tP\t20\tP'),
+    ...site('002', '13', '02:00\tEST\t200\tP\tEqp\tP'),
+  ];
+  assert.deepEqual(readDevices(lines, {}, LEVEL), ['001 06:30 3.048', '002 07:00 NaN', '001 07:30 6.096']);
+  assert.deepEqual(valuesOf(lines, {}, new Map([['flow', 'm3/s']])), [2.8316846592, 5.6633693184, NaN]);
+});
+
+test("Home Assistant's history has a device for each entity, and a thermostat's setpoint is no temperature", () => {
+  const lines = [
+    'entity_id,state,last_changed,current_temperature,hvac_action,temperature',
+    `sensor.fridge_temperature,4.2,${T1}`,
+    `sensor.fridge_temperature,unavailable,${T2}`,
+    `sensor.fridge_temperature_battery,87,${T1}`,
+    `climate.hall,heat,${T3},17.5,heating,21`,
+    `binary_sensor.back_door,on,${T1}`,
+    `binary_sensor.back_door,off,${T2}`,
+  ];
+  assert.deepEqual(readDevices(lines, {}), [
+    'sensor.fridge_temperature 09:00 4.2',
+    'sensor.fridge_temperature 09:10 NaN',
+    'climate.hall 09:20 17.5',
+  ]);
+  assert.deepEqual(readDevices(lines, { device: 'd' }, DOOR), ['d 09:00 1', 'd 09:10 0']);
+  assert.deepEqual(readDevices(lines, { device: 'd', sensor: 'climate.*' }), ['d 09:20 17.5']);
+  assert.throws(() => parse(lines, { device: 'd' }), /--device names one device.*choose one with --sensor/);
+});
+
+test("Grafana's exports are read with a unit in each cell, and with labels or names as sensors", () => {
+  assert.deepEqual(valuesOf(['"Time","Power"', `${T1},800 W`, `${T2},4.40 kW`], {}, POWER), [800, 4400]);
+  const expected = ['a 09:00 4', 'b 09:00 5'];
+  for (const lines of [
+    ['sep=,', '"Time","temperature{job=""x"", room=""a""}","temperature{job=""x"", room=""b""}"', '1794906000000,4,5'],
+    ['"Time","temperature {room: a}","temperature {room: b}"', `${T1},4,5`],
+    ['"Time","Metric","Value"', `${T1},"temperature{room=""a""}",4`, `${T1},"temperature{room=""b""}",5`],
+  ]) {
+    assert.deepEqual(readDevices(lines, {}), expected, lines[0]);
+  }
+  const byName = ['"Time","a","b"', `${T1},4 °C,5 °C`];
+  assert.deepEqual(readDevices(byName, { column: assign('*', 'temperature') }), expected);
+});
+
+test("InfluxDB's exports are split by their tags, through tables with different columns", () => {
+  const flux = [
+    '#group,false,false,true,true,false,false,true,true,true',
+    '#datatype,string,long,dateTime:RFC3339,dateTime:RFC3339,dateTime:RFC3339,double,string,string,string',
+    '#default,_result,,,,,,,,',
+    ',result,table,_start,_stop,_time,_value,_field,_measurement,shelf',
+    `,,0,${T4},${T4},${T1},4,temperature,air,a`,
+    `,,1,${T4},${T4},${T1},50,humidity,air,a`,
+    '',
+    '#group,false,false,false,true,true,true,false',
+    '#datatype,string,long,dateTime:RFC3339,string,string,string,long',
+    '#default,_result,,,,,,',
+    ',result,table,_time,shelf,_field,_measurement,_value',
+    `,,2,${T1},b,temperature,air,5`,
+  ];
+  const version1 = ['name,tags,time,temperature', 'air,a,1794906000000000000,4', 'air,b,1794906000000000000,5'];
+  for (const lines of [flux, version1]) assert.deepEqual(readDevices(lines, {}), ['a 09:00 4', 'b 09:00 5']);
+  const ofHomeAssistant = [',result,table,_time,_value,_field,_measurement,entity_id', `,,0,${T1},41,value,°F,cellar`];
+  assert.deepEqual(valuesOf(ofHomeAssistant, {}), [5]);
+});
+
+test('a unit is found wherever a file states it', () => {
+  for (const [lines, wanted, value] of [
+    [['Time,"Water Level, feet (LGR S/N: 1)"', `${T1},10`], LEVEL, 3.048],
+    [['Time,level_cm_avg', `${T1},10`], LEVEL, 0.1],
+    [['Time,power_kW', `${T1},4.4`], POWER, 4400],
+    [['Time,flow_gal_h', `${T1},3600`], new Map([['flow', 'l/s']]), 3.785411784],
+    [['Time,Unit,temperature', `${T1},F,41`], WANTED, 5],
+    [['Time,RH,Unit,Temp,Unit', `${T1},50,%,41,degF`], WANTED, 5],
+    [['Time,TempF', `${T1},41`], WANTED, 5],
+    [['Temperature unit: °F', 'Time,Temperature', `${T1},41`], WANTED, 5],
+    [['Time,Temp A', `${T1},41`], WANTED, 41],
+    // The device sends kW as plain numbers, so the rule's limits are in kW too.
+    [['Time,power_kw', `${T1},4.4`], new Map([['power_kw', undefined]]), 4.4],
+  ] as const) {
+    assert.deepEqual(valuesOf(lines, {}, wanted), [value], lines.join('\n'));
+  }
+});
+
+test('numbers that stand for no value are left out and noted, but not where they are ordinary', () => {
+  const { readings, notes } = parse(['Time,Temp (°C)', `${T1},12`, `${T2},-9999`, `${T3},---`], {});
+  assert.deepEqual(
+    readings.map(({ value }) => value),
+    [12, NaN, NaN],
+  );
+  assert.ok(notes.includes('"Temp (°C)" of logger: 2 values are read as missing (---, -9999)'), notes.join('\n'));
+  assert.deepEqual(valuesOf(['Time,Power', `${T1},-1010`, `${T2},-999`, `${T3},999`], {}, POWER), [-1010, -999, 999]);
+  const own = parse(['device,metric,time,value', `d,temperature,${T1},4`, `d,temperature,${T2},-9999`], {});
+  assert.match(own.warnings.join(), /is -9999 in line 3, which is tested as a value.*--missing=-9999/);
+});
+
+test('dates in digits, and years that come first, are not taken for other times', () => {
+  assert.deepEqual(read(['device,metric,time,value', 'd,t,202611050810,4'], { timeZone: 'UTC' }), [
+    '2026-11-05T08:10 4',
+  ]);
+  assert.deepEqual(read(['Time,Temp', '26/11/17 23:50,4', '26/11/18 00:00,5'], { timeZone: 'UTC' }), [
+    '2026-11-17T23:50 4',
+    '2026-11-18T00:00 5',
+  ]);
+  assert.match(parse(['Time,Temp', '2000-01-01 00:10,4']).warnings.join(), /clock may not have been set/);
+  assert.match(parse(['Time,Temp', '2096-01-01 00:10,4']).warnings.join(), /in the future/);
+});
+
+test('each refusal names the option that settles it, and the file is then read', () => {
+  const turns = ['Time,Where,Temp', `${T1},a,4`, `${T2},b,-19`, `${T3},a,4`, `${T4},b,-19`];
+  const blocks = ['Time,No,Temp', `${T1},7,4`, `${T2},7,4`, `${T1},8,-19`, `${T2},8,-19`];
+  for (const [lines, why, options, values, wanted = WANTED] of [
+    [['Time,Level (fathoms)', `${T1},1`], /"fathoms".*--unit/, { unit: assign('level', 'ft') }, [0.3048], LEVEL],
+    [['Time,level_in', `${T1},1`], /not clear from "in".*--unit/, { unit: assign('level_in', 'm') }, [1], LEVEL],
+    [['Time,Power', `${T1},800`, `${T2},1.2 K`], /only some values.*--unit/, { missing: ['1.2 K'] }, [800, NaN], POWER],
+    [['Time,Temp (°C)', `${T1},41 °F`], /says Cel, but its rows say degF/, { unit: assign('*', 'degF') }, [5]],
+    [['Time,Temp', `${T1},4`, `${T2},-127`], /line 3.*\n.*--missing=-127/, { missing: ['-127'] }, [4, NaN]],
+    [['Time,Power', `${T1},40`, `${T2},9999`], /--missing none/, { missing: ['none'] }, [40, 9999], POWER],
+    [['Time;Power', `${T1};987`, `${T2};1.012`], /line 3.*\n.*--decimal/, { decimal: 'comma' }, [987, 1012], POWER],
+    [['Time,Power', `${T1},"1,012.5"`], /is ambiguous.*--decimal/, { decimal: 'point' }, [1012.5], POWER],
+    [['Time,Temp', '26/11/17 23:50Z,4'], /--date-order dmy or ymd/, { dateOrder: 'ymd' }, [4]],
+    [['Time,Temp', '600000,4'], /would be in 1970.*--time-unit/, { timeUnit: 'ms' }, [4]],
+    [['Time,Temp', '2026-11-17 09:00 IST,4'], /"IST".*--time-zone/, { timeZone: 'Asia/Kolkata' }, [4]],
+    [['Time,Temp 1,Temp 2', `${T1},4,5`], /--column "Temp 1=/, { column: assign('temp 2', 'temperature') }, [5]],
+    [turns, /--column "Where=sensor"/, { column: assign('Where', 'sensor'), sensor: 'a' }, [4, 4]],
+    [blocks, /--column "No=ignore"/, { column: assign('No', 'ignore') }, [4, -19, 4, -19]],
+  ] as const) {
+    assert.throws(() => parse(lines, {}, wanted), { name: 'CommandFailure', message: why });
+    assert.deepEqual(valuesOf(lines, options, wanted), values, lines.join('\n'));
+  }
+});
+
+test('a row with a value is not left out for its time, and an option is not ignored', () => {
+  for (const [lines, options, why] of [
+    [['Time,Temp', `${T1},4`, ',12', `${T3},4`], {}, /line 3.*\n.*is not a timestamp/],
+    [['entity_id,state,last_changed', `temp,4,${T1}`, 'temp,12,never'], {}, /line 3.*\n.*"never" is not a timestamp/],
+    [['Time,Temp', '1970-01-01T00:00Z,4', `${T1},4`], {}, /no readings between 1970-01-01.* and 2026-11-17/],
+    [['Time,Temp', '1.79491E+12,4'], {}, /was rounded by a spreadsheet/],
+    [['Time,Temp', `${T1},>70`], {}, /line 2.*\n.*">70" is not a number/],
+    [['Time,Temp', `${T1},4`], { column: assign('Tmp', 'temperature') }, /no column or series "Tmp". It has "Temp"/],
+    [['Time,Temp', `${T1},4`], { column: assign('Temp', 'heat') }, /no rule reads the metric "heat"/],
+    [['Time,Temp', `${T1},4`], { unit: assign('Tmp', 'degF') }, /"Tmp" is neither/],
+    [['Time,Temp', `${T1},4`], { unit: assign('Temp', 'hot') }, /"hot" is not a known unit/],
+  ] as const) {
+    assert.throws(() => parse(lines, options), { name: 'CommandFailure', message: why });
+  }
 });

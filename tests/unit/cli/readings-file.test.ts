@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseReadingsFile } from '../../../cli/alerting/backtest/readings-file.ts';
+import { parseReadingsFile } from '../../support/readings-file.ts';
 
 const AT = Date.parse('2026-11-22T10:00:00Z') * 1000;
 const line = (changes: object): string =>

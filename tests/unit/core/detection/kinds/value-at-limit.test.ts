@@ -4,7 +4,7 @@ import fc from 'fast-check';
 import { deviceRuleSchema } from '../../../../../core/detection/rules/rule.ts';
 import { compatibleUnits, converterBetween } from '../../../../../core/telemetry/unit-conversion.ts';
 import { SENML_UNITS } from '../../../../../core/telemetry/units.ts';
-import { parseSourceUnit } from '../../../../../services/gateway/sources/source-units.ts';
+import { parseSourceUnit } from '../../../../../core/telemetry/source-units.ts';
 import { evaluateReading, replayHistory } from '../../../../support/rule-history.ts';
 
 const COMMON = { id: 'limit', version: 1, scope: { metrics: ['x'] }, severity: 'Severe', headline: 'Out of range' };

@@ -1,6 +1,6 @@
 /** Converts the units that sensors announce to primary SenML units. */
-import { converterBetween, suggestUnit } from '../../../core/telemetry/unit-conversion.ts';
-import { primaryUnitOf } from '../../../core/telemetry/units.ts';
+import { converterBetween, suggestUnit } from './unit-conversion.ts';
+import { primaryUnitOf } from './units.ts';
 
 export interface SourceUnit {
   readonly unit: string;

@@ -1,0 +1,117 @@
+import { dryRunRules, unregisteredDevice } from '../../../control/alerting/backtest/dry-run-rules.ts';
+import { loadBacktestFleet } from '../../../control/alerting/backtest/stream-stored-packs.ts';
+import type { ReplayDevice, ReplayPack } from '../../../core/detection/engine/detection-replay.ts';
+import { POSITION_METRIC } from '../../../core/detection/engine/reading-evaluation.ts';
+import { isDeviceInRuleScope } from '../../../core/detection/engine/rule-index.ts';
+import { ruleUnitOf } from '../../../core/detection/rules/rule-unit.ts';
+import type { DeviceRule, Rule } from '../../../core/detection/rules/rule.ts';
+import { inputMetricsOf } from '../../../core/detection/signal/geophone.ts';
+import { localOperator } from '../../operator.ts';
+import { printNotice, printResult, printWarnings, type OutputOptions } from '../../output/print.ts';
+import { resolveStoreUrls } from '../../stores/find-stores.ts';
+import { withCommandStores } from '../../stores/with-stores.ts';
+import { formatBacktest, formatCount } from './format-backtest.ts';
+import type { ReadingsFileOptions, WantedMetrics } from './readings/options.ts';
+import { readReadings } from './readings/read-readings.ts';
+import type { ReadingList } from './readings/reading-list.ts';
+import { openTextSource } from './readings/text-source.ts';
+
+/** The readings that one rule could not use, by reason. */
+interface RuleSkips {
+  readonly rule: DeviceRule;
+  readonly metrics: readonly string[];
+  readonly skipped: Map<string, number>;
+}
+
+/** Backtests rules against a readings file, and prints how the file was read. */
+export async function backtestFile(
+  rules: readonly Rule[],
+  file: string,
+  options: OutputOptions & ReadingsFileOptions,
+): Promise<void> {
+  const deviceRules = rules.filter((rule) => rule.kind !== 'quorum');
+  const source = openTextSource(file);
+  const onLargeFile = () => printNotice(`Reading ${Math.round(source.sizeBytes / 1e6)} MB, which can take minutes.`);
+  const { readings, decisions } = readReadings(source, { options, wanted: wantedMetricsOf(deviceRules), onLargeFile });
+  const { devices, areas } = await loadDevicesAndZones(readings.devices());
+  const skips = deviceRules.map((rule) => ({
+    rule,
+    metrics: rule.kind === 'geofence' ? [POSITION_METRIC] : inputMetricsOf(rule),
+    skipped: new Map<string, number>(),
+  }));
+  const packs = packsOf(readings, devices, skips);
+  const result = await dryRunRules({ rules, devices: [...devices.values()], areas, packs });
+  if (result === undefined) return;
+  for (const { device, calibrations } of devices.values()) {
+    if (calibrations?.length) decisions.note(`the calibrations of ${device} are applied`);
+  }
+  const usages = skips.map((each) => usageOf(each, readings.length));
+  const usage = usages.map(({ json }) => json);
+  const idle = usage.filter(({ used }) => used === 0).map(({ rule }) => `rule ${rule} could use none of the readings`);
+  printWarnings([...idle, ...decisions.warnings]);
+  const verdict = idle.length < usage.length ? formatBacktest(result) : [explainNothingTested(readings)];
+  const notes = [...decisions.notes, ...decisions.warnings];
+  printResult(options, { ...result, usage, notes }, [
+    ...decisions.notes,
+    ...usages.map(({ line }) => line),
+    ...verdict,
+  ]);
+}
+
+function wantedMetricsOf(rules: readonly DeviceRule[]): WantedMetrics {
+  const wanted = new Map<string, string | undefined>();
+  for (const rule of rules) {
+    for (const metric of inputMetricsOf(rule)) wanted.set(metric, wanted.get(metric) ?? ruleUnitOf(rule));
+  }
+  return wanted;
+}
+
+/** Makes a message of each reading, and counts those that a rule skips. */
+function* packsOf(
+  readings: ReadingList,
+  devices: ReadonlyMap<string, ReplayDevice>,
+  counts: readonly RuleSkips[],
+): Generator<ReplayPack> {
+  const byRule = new Map(counts.map(({ rule, skipped }) => [rule.id, skipped]));
+  const skip = (id: string, reason: string, _metric?: string, count = 1): void => {
+    const skipped = byRule.get(id);
+    skipped?.set(reason, (skipped.get(reason) ?? 0) + count);
+  };
+  const skips = { skip };
+  for (const reading of readings) {
+    const { device, metric, timeUs, value } = reading;
+    const target = devices.get(device);
+    for (const { rule, metrics } of counts) {
+      if (!metrics.includes(metric)) skip(rule.id, 'other_metric');
+      else if (!target || Number.isNaN(value)) skip(rule.id, 'not_a_number');
+      else if (!isDeviceInRuleScope(rule, target)) skip(rule.id, 'out_of_scope');
+    }
+    if (!Number.isNaN(value)) yield { device, arrivedUs: timeUs, readings: [reading], skips };
+  }
+}
+
+function usageOf({ rule, metrics, skipped }: RuleSkips, total: number) {
+  const used = [...skipped.values()].reduce((left, count) => left - count, total);
+  const reasons = [...skipped].map(([reason, count]) => `; skipped ${count}: ${reason.replaceAll('_', ' ')}`);
+  return {
+    json: { rule: rule.id, used, skipped: Object.fromEntries(skipped) },
+    line: `rule ${rule.id} (${metrics.join(', ')}) used ${formatCount(used, 'reading')}${reasons.join('')}`,
+  };
+}
+
+function explainNothingTested({ series }: ReadingList): string {
+  const found = [...new Set(series.map(({ metric }) => metric))].join(', ') || 'none';
+  return `No rule was tested. Metrics read: ${found}. To give a column a rule's metric, add --column "<heading>=<metric>".`;
+}
+
+/** Loads devices and zones from the registry if it is reachable. Unregistered devices get no zones or tags. */
+async function loadDevicesAndZones(ids: ReadonlySet<string>) {
+  const { databaseUrl } = await resolveStoreUrls();
+  const fleet =
+    databaseUrl === undefined
+      ? undefined
+      : await withCommandStores((stores) => loadBacktestFleet(stores, localOperator()));
+  const devices = new Map([...ids].map((id) => [id, unregisteredDevice(id)]));
+  for (const known of fleet?.devices ?? []) if (devices.has(known.device)) devices.set(known.device, known);
+  return { devices, areas: fleet?.areas ?? new Map() };
+}

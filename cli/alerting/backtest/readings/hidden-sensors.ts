@@ -1,0 +1,71 @@
+/** Notices a column that tells sensors apart under a heading that does not say so. Their rows would be one series. */
+import type { ValueColumn } from './column-roles.ts';
+
+const MAX_SENSORS = 500;
+const MIN_ROWS = 4;
+const NUMBER_START = /^[-+]?[.,]?\d/;
+const WHOLE_NUMBER = /^\d+$/;
+
+type Step = 'forward' | 'back' | 'none';
+
+interface Watched {
+  readonly column: ValueColumn;
+  readonly names: Set<string>;
+  /** How often the cell differed from the one above, by what the time did there. */
+  readonly changes: Record<Step, number>;
+  isText: boolean;
+}
+
+/** Watches the unused columns of one table. */
+export class HiddenSensorSearch {
+  #watched: readonly Watched[];
+  readonly #steps: Record<Step, number> = { forward: 0, back: 0, none: 0 };
+  readonly #previous = new Map<unknown, { readonly timeUs: number; readonly cells: readonly string[] }>();
+
+  constructor(columns: readonly ValueColumn[]) {
+    this.#watched = columns.map((column) => ({
+      column,
+      names: new Set(),
+      changes: { forward: 0, back: 0, none: 0 },
+      isText: true,
+    }));
+  }
+
+  /** @param sensor identifies the sensor as far as the table is known to name it */
+  add(sensor: unknown, timeUs: number, cells: readonly string[]): void {
+    if (this.#watched.length === 0) return;
+    const previous = this.#previous.get(sensor);
+    this.#previous.set(sensor, { timeUs, cells });
+    const step = previous && stepBetween(previous.timeUs, timeUs);
+    if (step !== undefined) this.#steps[step] += 1;
+    this.#watched = this.#watched.filter((watched) => {
+      const cell = cells[watched.column.at] ?? '';
+      if (step !== undefined && cell !== previous?.cells[watched.column.at]) watched.changes[step] += 1;
+      watched.isText &&= !NUMBER_START.test(cell) || /[a-f:]{2}.*\d/i.test(cell);
+      return cell !== '' && (watched.isText || WHOLE_NUMBER.test(cell)) && watched.names.add(cell).size <= MAX_SENSORS;
+    });
+  }
+
+  /** The first column that behaves like a sensor's name, with the names. */
+  find(): { readonly heading: string; readonly names: readonly string[] } | undefined {
+    const found = this.#watched.find((watched) => this.#namesSensors(watched));
+    return found && { heading: found.column.heading, names: [...found.names] };
+  }
+
+  /** Either the time repeats or starts again just where the column changes, or its few names keep taking turns. */
+  #namesSensors({ names, changes, isText }: Watched): boolean {
+    const { forward, back, none } = this.#steps;
+    const rows = forward + back + none + 1;
+    if (rows < MIN_ROWS || names.size < 2 || names.size > rows / 2) return false;
+    const against = forward >= back ? 'back' : 'forward';
+    const breaks = this.#steps[against] + none;
+    const allChanges = changes.forward + changes.back + changes.none;
+    const explainsBreaks = changes[against] + changes.none === breaks && allChanges <= 2 * breaks;
+    return explainsBreaks || (isText && allChanges >= rows * 0.4 && allChanges >= names.size + 1);
+  }
+}
+
+function stepBetween(previousUs: number, timeUs: number): Step {
+  if (timeUs === previousUs) return 'none';
+  return timeUs > previousUs ? 'forward' : 'back';
+}

@@ -1,0 +1,105 @@
+/** Decides the unit of a logger's series from its heading, its cells and the options. */
+import { compatibleUnits } from '../../../../core/telemetry/unit-conversion.ts';
+import { CommandFailure } from '../../../../platform/lifecycle/command-failure.ts';
+import { quoteArgument, type Decisions } from './decisions.ts';
+import { unitOfHeading, wordsOf, type HeadingUnit } from './headings.ts';
+import { assignedTo, matchesName, type ReadingsFileOptions } from './options.ts';
+import type { Series } from './split-series.ts';
+import { convertsTo, parseUnit, parseUnitFor, type FileUnit } from './unit-names.ts';
+
+/** The argument of `--unit` for values that are to be compared as they are written. */
+const NO_UNIT = 'none';
+const MAX_EXAMPLE_UNITS = 8;
+
+export interface SeriesInFile {
+  readonly series: Series;
+  readonly metric: string;
+  readonly ruleUnit: string | undefined;
+  /** The units that stand in or beside its cells. The empty text is for values without one. */
+  readonly spellings: ReadonlySet<string>;
+}
+
+/** The unit of a series' values, by the spelling that comes with them. Undefined leaves a value as it is. */
+export type SeriesUnits = ReadonlyMap<string, FileUnit | undefined>;
+
+export function checkChosenUnits(options: ReadingsFileOptions): void {
+  const unknown = options.unit?.find(({ value }) => value !== NO_UNIT && parseUnit(value) === undefined);
+  if (unknown === undefined) return;
+  throw new CommandFailure(
+    `--unit: "${unknown.value}" is not a known unit. Give one such as degF, ft or kW, or convert the values in the file`,
+  );
+}
+
+/** Refuses a `--unit` that would have no effect. */
+export function checkUnitTargets(names: readonly string[], options: ReadingsFileOptions): void {
+  const idle = options.unit?.find((each) => !names.some((name) => matchesName(each.name, name)));
+  if (idle !== undefined) throw new CommandFailure(`--unit: "${idle.name}" is neither a rule's metric nor a column`);
+}
+
+export function decideUnits(found: SeriesInFile, options: ReadingsFileOptions, decisions: Decisions): SeriesUnits {
+  const { series, metric, ruleUnit, spellings } = found;
+  const chosen = assignedTo(options.unit, metric, series.name, series.heading);
+  if (chosen !== undefined)
+    return withChosenUnit(found, chosen === NO_UNIT ? undefined : parseUnitFor(ruleUnit, chosen));
+  const heading = unitOfSeries(found);
+  const units = new Map<string, FileUnit | undefined>();
+  for (const spelling of spellings) {
+    const own = spelling === '' ? heading : unitOfCell(spelling, ruleUnit);
+    if (own.kind === 'unclear') reportUnclear(found, own.text, decisions);
+    units.set(spelling, own.kind === 'stated' ? own.unit : undefined);
+  }
+  refuseConflicts(found, units, heading);
+  return units;
+}
+
+/** A value that states a unit of the same quantity keeps it, as when 800 W is followed by 4.4 kW. */
+function withChosenUnit({ spellings, ruleUnit }: SeriesInFile, chosen: FileUnit | undefined): SeriesUnits {
+  const unitOf = (spelling: string): FileUnit | undefined => {
+    const own = parseUnitFor(ruleUnit, spelling);
+    return own !== undefined && chosen !== undefined && convertsTo(chosen.unit, own) ? own : chosen;
+  };
+  return new Map([...spellings].map((spelling) => [spelling, unitOf(spelling)]));
+}
+
+function unitOfCell(spelling: string, ruleUnit: string | undefined): HeadingUnit {
+  const unit = parseUnitFor(ruleUnit, spelling);
+  return unit === undefined ? { kind: 'unclear', text: spelling } : { kind: 'stated', unit };
+}
+
+function unitOfSeries({ series, metric, ruleUnit }: SeriesInFile): HeadingUnit {
+  // A device that sends `power_kw` without a unit has its limits in kW, so the name must convert nothing.
+  if (ruleUnit === undefined && series.name.toLowerCase() === metric.toLowerCase()) return { kind: 'absent' };
+  const found = series.unitSources.map((text) => unitOfHeading(text, ruleUnit));
+  const stated = found.find((each) => each.kind !== 'absent') ?? { kind: 'absent' };
+  const isOnlyInTitle = stated.kind === 'stated' && found.indexOf(stated) > series.unitSources.indexOf(series.name);
+  // A title's unit is that of the logger's main quantity, which may be another.
+  const isForeign = isOnlyInTitle && !(ruleUnit ? convertsTo(ruleUnit, stated.unit) : isTemperatureMetric(metric));
+  return isForeign ? { kind: 'absent' } : stated;
+}
+
+const isTemperatureMetric = (metric: string): boolean => wordsOf(metric).includes('temperature');
+
+/** A rule without a unit compares plain numbers, so they can still be tested. */
+function reportUnclear(found: SeriesInFile, text: string, decisions: Decisions): void {
+  const problem = `the unit of "${found.series.name}" is not clear from "${text}"`;
+  if (found.ruleUnit !== undefined || found.spellings.size > 1) throw unitFailure(found, problem);
+  decisions.warn(`${problem}: its values are compared as they are written. To convert them, add --unit`);
+}
+
+function refuseConflicts(found: SeriesInFile, units: SeriesUnits, heading: HeadingUnit): void {
+  const { name } = found.series;
+  const known = [...units.values()].filter((unit) => unit !== undefined);
+  const [first] = known;
+  if (first === undefined) return;
+  if (known.length < units.size) throw unitFailure(found, `only some values of "${name}" have a unit, ${first.name}`);
+  const other = known.find((unit) => !convertsTo(first.unit, unit));
+  if (other !== undefined) throw unitFailure(found, `"${name}" has values in ${first.name} and in ${other.name}`);
+  if (heading.kind !== 'stated' || known.some((unit) => unit.name === heading.unit.name)) return;
+  throw unitFailure(found, `the heading of "${name}" says ${heading.unit.name}, but its rows say ${first.name}`);
+}
+
+function unitFailure({ metric, ruleUnit }: SeriesInFile, problem: string): CommandFailure {
+  const option = `--unit ${quoteArgument(`${metric}=<unit>`)}`;
+  const examples = ruleUnit === undefined ? [NO_UNIT] : compatibleUnits(ruleUnit).slice(0, MAX_EXAMPLE_UNITS);
+  return new CommandFailure(`${problem}: state the file's unit with ${option}, such as ${examples.join(', ')}`);
+}
