@@ -1,10 +1,6 @@
 import { SEARCH_RADIUS_KM, type DataCentre, type PastEpicentres } from '../../../contracts/api/data-centres.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
-import {
-  describeBadLines,
-  readEventText,
-  type ListedEarthquake,
-} from '../../../core/seismic-formats/read-event-text.ts';
+import { readEventText, type ListedEarthquake } from '../../../core/seismic-formats/read-event-text.ts';
 import { intensityProfileOf } from '../../../core/seismology/intensity.ts';
 import type { FdsnQueryOptions } from '../../../platform/fdsn/fdsn-client.ts';
 import { boxesAround } from '../../../platform/fdsn/find-stations.ts';
@@ -54,7 +50,6 @@ async function readCatalogue(
       continue;
     }
     earthquakes = earthquakes.concat(read.value.earthquakes);
-    if (read.value.badLines.length > 0) problems.push(describeBadLines(read.value.badLines));
   }
   return { earthquakes, problems };
 }
