@@ -3,6 +3,7 @@ import type { ImpliedUnit } from '../detection/rules/rule-warnings.ts';
 import type { Position } from '../geo/position.ts';
 import type { KeyValidity } from '../identity/key-validity.ts';
 import type { ReadingSkipReason } from '../sensor-health/skipped-readings.ts';
+import type { EntryDefect } from '../seismic-formats/unusable-entry.ts';
 import type { ProbeOffset } from '../records/calibration.ts';
 
 /**
@@ -87,6 +88,12 @@ export interface SystemFindingParams {
   'backup-stale': { readonly lastMs: number | undefined };
   'backup-unscheduled': NoFacts;
   'packing-failed': { readonly failure: string };
+  'catalogue-cut-off': { readonly source: string };
+  'catalogue-entries-unusable': {
+    readonly source: string;
+    readonly count: number;
+    readonly defects: readonly EntryDefect[];
+  };
   'api-down': NoFacts;
   'notices-unreachable': NoFacts;
   'push-service-failing': { readonly service: string; readonly failure: string };

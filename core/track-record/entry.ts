@@ -37,6 +37,8 @@ export const trackRecordEntrySchema = z.object({
   official: officialEarthquakeSchema.nullable(),
   /** The named places that were warned, or should have been. */
   places: z.array(placeResultSchema),
+  /** For an unconfirmed alert: its earthquake may be a catalogue entry that is incomplete or unreadable. */
+  near_incomplete_entry: z.literal(true).optional(),
   /** The likely cause of a miss. */
   cause: z.enum(['few-stations', 'offline', 'late', 'not-detecting', 'overlap', 'weak']).optional(),
   /** For a miss: the rule and period that replay the stored waveforms. */

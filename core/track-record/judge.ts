@@ -1,14 +1,17 @@
 /** Grades alerts against an official catalogue, for the live record and for backtests. */
 import { distanceM, type Position } from '../geo/position.ts';
 import type { ListedEarthquake } from '../seismic-formats/read-event-text.ts';
+import type { UnusableEntry } from '../seismic-formats/unusable-entry.ts';
 import { intensityRadiusM, MIN_WARNING_INTENSITY } from '../seismology/intensity.ts';
 import type { OfficialEarthquake, TrackRecordCounts, TrackRecordEntry } from './entry.ts';
 import { matchAlerts, type RaisedAlert } from './match-alerts.ts';
 import { comparePlace, isShaken, toIsoTime } from './place-result.ts';
+import { knownPartOf, mayHaveTriggered } from './unusable-entries.ts';
 
 export interface Catalogue {
   readonly source: string;
   readonly events: readonly ListedEarthquake[];
+  readonly unusable?: readonly UnusableEntry[];
   /** When it was last read whole. */
   readonly readMs: number;
 }
@@ -68,13 +71,19 @@ export function judge(
         .filter((place) => place.warned || isShaken(place)),
     } satisfies TrackRecordEntry;
   };
+  // At its true depth, an earthquake may fit an alert that it does not fit at the assumed one.
+  const withoutDepth = events.filter((event) => event.isDepthAssumed && !alertOf.has(event));
+  const incomplete = [...(catalogue.unusable ?? []), ...withoutDepth.map(knownPartOf)];
   const entries: TrackRecordEntry[] = alerts
     .filter((alert) => alert.isPast !== true && !eventOf.has(alert))
     .map((alert) => {
       const event = duplicates.get(alert);
       if (event !== undefined) return entryOf('duplicate', alert, event);
       // Catalogues overlook shocks in a larger one's waves.
-      return entryOf(shaken.has(alert) ? 'unconfirmed' : judgeUnlisted(alert, catalogue), alert);
+      if (shaken.has(alert)) return entryOf('unconfirmed', alert);
+      const isInDoubt = alert.votes.some((vote) => incomplete.some((entry) => mayHaveTriggered(entry, vote)));
+      if (isInDoubt) return { ...entryOf('unconfirmed', alert), near_incomplete_entry: true };
+      return entryOf(judgeUnlisted(alert, catalogue), alert);
     });
   const unwarned = events.flatMap((event) => {
     const alert = alertOf.get(event);

@@ -30,9 +30,11 @@ const MARGIN_S = 5;
 /** From a great depth, the P wave takes this share of the curve's time. */
 const DEEP_SHARE = 0.8;
 /** Surface waves come last. */
-const SLOWEST_KM_S = 3;
+export const SLOWEST_KM_S = 3;
 /** An alert has grown with a second earthquake within this time. */
 const GROWTH_MS = 30_000;
+/** The least magnitude that can trigger a station, as a line over the logarithm of the distance. */
+const TRIGGER_LIMIT = { perDecade: 2.2, atOneKm: -1.4, minKm: 10 };
 
 const slantKm = (origin: Origin, at: Position): number => Math.hypot(distanceM(origin, at), origin.depth_m) / 1000;
 
@@ -46,7 +48,12 @@ export const pWaveArrivalMs = (origin: Origin, at: Position): number =>
   origin.time_us / 1000 + pWaveS(slantKm(origin, at)) * 1000;
 
 /** Below this, an earthquake is some ten times too weak to trigger a station: M3 at 100 km, M5.2 at 1,000 km. */
-export const minMagnitudeAt = (km: number): number => 2.2 * Math.log10(Math.max(10, km)) - 1.4;
+export const minMagnitudeAt = (km: number): number =>
+  TRIGGER_LIMIT.perDecade * Math.log10(Math.max(TRIGGER_LIMIT.minKm, km)) + TRIGGER_LIMIT.atOneKm;
+
+/** The inverse of `minMagnitudeAt`. */
+export const maxTriggerKm = (magnitude: number): number =>
+  Math.max(TRIGGER_LIMIT.minKm, 10 ** ((magnitude - TRIGGER_LIMIT.atOneKm) / TRIGGER_LIMIT.perDecade));
 
 /** Seconds between the votes and a wave, less a second for each magnitude to spare. Infinity unless most votes fit. */
 function misfitS({ votes }: RaisedAlert, { origin, magnitude }: ListedEarthquake, ruptureS = 0): number {

@@ -12,6 +12,7 @@ const en = {
   } satisfies Record<TrackRecordEntry['outcome'], string>,
   failures: ['an earthquake was missed', 'an alert was false'],
   withdrawn: 'The warning was withdrawn as a false alarm.',
+  nearIncompleteEntry: 'The catalogue has an incomplete or unreadable entry that may be this earthquake.',
   cause: 'Likely cause',
   causes: {
     'few-stations': 'too few stations were in range',
@@ -34,6 +35,7 @@ const es: typeof en = {
   },
   failures: ['no se detectó un sismo', 'una alerta fue falsa'],
   withdrawn: 'El aviso se retiró por ser una falsa alarma.',
+  nearIncompleteEntry: 'El catálogo tiene una entrada incompleta o ilegible que puede ser este sismo.',
   cause: 'Causa probable',
   causes: {
     'few-stations': 'había muy pocas estaciones cerca',
@@ -51,8 +53,15 @@ export const TRACK_RECORD_WORDS = { en, es };
 export const describeOfficial = ({ magnitude, region, source }: OfficialEarthquake): string =>
   `M${magnitude.toFixed(1)}${region && `, ${region}`} (${source})`;
 
-export function describeEntry({ outcome, official, alert, cause }: TrackRecordEntry, language: 'en' | 'es'): string {
+export function describeEntry(entry: TrackRecordEntry, language: 'en' | 'es'): string {
+  const { outcome, official, alert, cause } = entry;
   const t = TRACK_RECORD_WORDS[language];
   const size = official ? describeOfficial(official) : alert?.magnitude && `M${alert.magnitude.toFixed(1)} (Telltale)`;
-  return `${t.outcomes[outcome]}${size ? `: ${size}` : ''}.${cause ? ` ${t.cause}: ${t.causes[cause]}.` : ''}${alert?.withdrawn ? ` ${t.withdrawn}` : ''}`;
+  const sentences = [
+    size ? `${t.outcomes[outcome]}: ${size}.` : `${t.outcomes[outcome]}.`,
+    cause && `${t.cause}: ${t.causes[cause]}.`,
+    entry.near_incomplete_entry && t.nearIncompleteEntry,
+    alert?.withdrawn && t.withdrawn,
+  ];
+  return sentences.filter(Boolean).join(' ');
 }

@@ -36,16 +36,17 @@ function toFields(event: Element): EventFields {
   };
   const origin = preferred('origin', 'preferredOriginID');
   const value = (name: string): string => textAt(origin, [name, 'value']);
+  const type = textAt(event, ['type']);
+  const isSuspected = textAt(event, ['typeCertainty']) === 'suspected';
   return {
     line: event.lineNumber ?? 0,
     id: attribute(event, 'publicID'),
-    type: textAt(event, ['type'])
-      .replace(/^null$/, '')
-      .replaceAll('_', ' '),
+    type: isSuspected ? `suspected ${type}` : type,
     time: value('time'),
     lat: value('latitude'),
     lon: value('longitude'),
-    depthKm: value('depth') === '' ? undefined : Number(value('depth')) / 1000,
+    depth: value('depth'),
+    metresPerDepthUnit: 1,
     magnitude: textAt(preferred('magnitude', 'preferredMagnitudeID'), ['mag', 'value']),
     region: textAt(event, ['description', 'text']),
   };

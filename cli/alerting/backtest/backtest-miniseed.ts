@@ -7,7 +7,8 @@ import {
 } from '../../../control/alerting/backtest/replay-recording.ts';
 import { isoTime, summariseEarthquakes } from '../../../control/alerting/backtest/summarise-earthquakes.ts';
 import { isEarthquakeRule } from '../../../core/alerts/is-earthquake.ts';
-import { describeBadLines } from '../../../core/seismic-formats/read-event-text.ts';
+import { ASSUMED_DEPTH_M } from '../../../core/seismic-formats/read-event-text.ts';
+import { describeUnusableEntries } from '../../../core/seismic-formats/unusable-entry.ts';
 import { originOfOfficial } from '../../../core/track-record/place-result.ts';
 import { readCatalogueFile } from '../../../platform/seismic-files/catalogue-file.ts';
 import { openSeismicRecording } from '../../../platform/seismic-files/open-recording.ts';
@@ -27,6 +28,7 @@ const ASSUMPTIONS = [
   "Distances and the S wave, at the rule's slow_m_s, start from --origin or else Telltale's final origin.",
   'Seconds of warning run until the S wave.',
 ];
+const MAX_NAMED_TYPES = 10;
 
 /** Runs the live detection code over a folder of miniSEED and StationXML. Uses no database. */
 export async function backtestMiniseed(folder: string, options: BacktestOptions): Promise<void> {
@@ -109,12 +111,18 @@ export async function backtestMiniseed(folder: string, options: BacktestOptions)
 }
 
 function readCatalogue(file: string, places: readonly unknown[]) {
-  const { earthquakes: events, badLines, dismissed } = readCatalogueFile(file);
+  const { earthquakes: events, unusable, dismissed } = readCatalogueFile(file);
+  const otherTypes = [...new Set(dismissed.map(({ type }) => type))].slice(0, MAX_NAMED_TYPES).join(', ');
+  const withoutDepth = events.filter(({ isDepthAssumed }) => isDepthAssumed).length;
   const notes = [
-    badLines.length > 0 && `${file}: ${describeBadLines(badLines)}.`,
-    dismissed.length > 0 && `${file}: left out events of other types than earthquakes: ${dismissed.length}.`,
-    events.length === 0 && `${file} lists no earthquake, so no alert is checked.`,
+    unusable.length > 0 &&
+      `${file}: ${describeUnusableEntries(unusable)}. An alert near such an entry is unconfirmed, and a miss may go uncounted.`,
+    dismissed.length > 0 &&
+      `${file}: left out events of other types than earthquakes: ${dismissed.length} (${otherTypes}).`,
+    withoutDepth > 0 &&
+      `${file}: assumed a depth of ${ASSUMED_DEPTH_M / 1000} km for ${formatCount(withoutDepth, 'earthquake')} without one.`,
+    events.length === 0 && `${file} lists no usable earthquake, so no alert can be confirmed.`,
     places.length === 0 && 'Without --place, no earthquake counts as a miss.',
   ];
-  return { source: basename(file), events, notes: notes.filter((note) => note !== false) };
+  return { source: basename(file), events, unusable, notes: notes.filter((note) => note !== false) };
 }

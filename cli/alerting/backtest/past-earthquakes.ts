@@ -55,7 +55,7 @@ export async function runPastEarthquakes(options: PastEarthquakesOptions): Promi
   printResult(options, { ...result, assumptions, folder: cache }, [
     ...(earthquakes.length > 0
       ? formatTable(HEADERS, earthquakes.map(toRow))
-      : ['The catalogue lists no earthquake of magnitude 4 or more within 300 km.']),
+      : ['The catalogue lists no usable earthquake of magnitude 4 or more within 300 km.']),
     '',
     ...problems,
     ...assumptions,

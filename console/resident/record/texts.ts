@@ -12,7 +12,8 @@ const en = {
   estimate: 'Telltale’s estimate',
   verdicts: {
     'false-alert': 'False alert: the official catalogue lists no such earthquake.',
-    unconfirmed: 'Unconfirmed: the official catalogue does not list it, but may be late or omit small earthquakes.',
+    unconfirmed:
+      'Unconfirmed: no entry of the official catalogue matches it. The catalogue may be late or incomplete, or omit small earthquakes.',
     'not-checked': 'Not checked against an official catalogue.',
     duplicate: 'This was a second alert for that earthquake.',
   },
@@ -72,7 +73,7 @@ const en = {
   median: 'Median of those warnings',
   detecting: 'Time in which detection was confirmed to work somewhere in the network',
   recordHint:
-    'A miss is an earthquake without an alert that should have caused intensity III or more at a named place. Shaken places count once for each earthquake. An unconfirmed alert is not in the catalogue, but is too recent or too small to be called false.',
+    'A miss is an earthquake without an alert that should have caused intensity III or more at a named place. Shaken places count once for each earthquake. An unconfirmed alert has no match in the catalogue, but cannot be called false: it is too recent, too small, or near an incomplete entry.',
   empty: 'No alert or miss in this period.',
   report: 'Report',
 };
@@ -92,7 +93,8 @@ const es: typeof en = {
   estimate: 'Estimación de Telltale',
   verdicts: {
     'false-alert': 'Alerta falsa: el catálogo oficial no registra ese sismo.',
-    unconfirmed: 'Sin confirmar: el catálogo oficial no lo registra, pero puede tardar u omitir sismos pequeños.',
+    unconfirmed:
+      'Sin confirmar: no coincide con ninguna entrada del catálogo oficial, que puede tardar, estar incompleto u omitir sismos pequeños.',
     'not-checked': 'No se ha comprobado con un catálogo oficial.',
     duplicate: 'Fue una segunda alerta de ese sismo.',
   },
@@ -151,7 +153,7 @@ const es: typeof en = {
   median: 'Mediana de esos avisos',
   detecting: 'Tiempo en que se comprobó que la detección funcionaba en alguna parte de la red',
   recordHint:
-    'Un sismo no detectado es uno sin alerta que debió causar intensidad III o mayor en un lugar definido. Cada lugar sacudido cuenta una vez por sismo. Una alerta sin confirmar no está en el catálogo, pero es demasiado reciente o pequeña para considerarla falsa.',
+    'Un sismo no detectado es uno sin alerta que debió causar intensidad III o mayor en un lugar definido. Cada lugar sacudido cuenta una vez por sismo. Una alerta sin confirmar no coincide con el catálogo, pero no puede considerarse falsa: es demasiado reciente o pequeña, o está cerca de una entrada incompleta.',
   empty: 'No hubo alertas ni sismos no detectados en este periodo.',
   report: 'Informe',
 };

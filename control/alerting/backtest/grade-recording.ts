@@ -1,9 +1,8 @@
 /** The track record of a replayed recording, by the matching of the live one. */
 import type { QuorumRule } from '../../../core/detection/rules/rule.ts';
 import { distanceM } from '../../../core/geo/position.ts';
-import type { ListedEarthquake } from '../../../core/seismic-formats/read-event-text.ts';
 import { explainMiss, triggerReachM } from '../../../core/track-record/explain-miss.ts';
-import { countEntries, judge } from '../../../core/track-record/judge.ts';
+import { countEntries, judge, type Catalogue } from '../../../core/track-record/judge.ts';
 import { pWaveArrivalMs, type RaisedAlert } from '../../../core/track-record/match-alerts.ts';
 import type { SeismicRecording } from '../../../platform/seismic-files/open-recording.ts';
 import { recordEndUs } from '../../../platform/seismic-files/record-header.ts';
@@ -16,7 +15,7 @@ export function gradeRecording(
   { stations, fromUs, toUs }: SeismicRecording,
   transitions: readonly BacktestTransition[],
   rule: QuorumRule | undefined,
-  catalogue: { readonly source: string; readonly events: readonly ListedEarthquake[] },
+  catalogue: Omit<Catalogue, 'readMs'>,
   places: readonly NamedPlace[],
 ) {
   const alerts = groupVersions(transitions).flatMap((versions, index): RaisedAlert | [] => {

@@ -1,123 +1,98 @@
-/** Keeps a copy of the catalogue's recent earthquakes, through revisions, changed ids and deletions. */
+/** Keeps the stored copy of the catalogue up to date. */
 import type { Pool } from 'pg';
-import { distanceM, type Position } from '../../../core/geo/position.ts';
-import {
-  describeBadLines,
-  readEventText,
-  type ListedEarthquake,
-} from '../../../core/seismic-formats/read-event-text.ts';
+import type { EventListing } from '../../../core/seismic-formats/read-event-text.ts';
+import { describeUnusableEntries, isCutOff } from '../../../core/seismic-formats/unusable-entry.ts';
 import { DAY_MS } from '../../../core/time/units.ts';
-import { isSameEarthquake, MONTH_MS, originMs, REGION_M } from '../../../core/track-record/judge.ts';
-import { minMagnitudeAt } from '../../../core/track-record/match-alerts.ts';
-import type { FdsnClient } from '../../../platform/fdsn/fdsn-client.ts';
-import { boxesAround } from '../../../platform/fdsn/find-stations.ts';
-import { inTransaction } from '../../../platform/postgres/transaction.ts';
-import { fdsnTime } from '../past-earthquakes/download-earthquake.ts';
-import { loadTrackRecordState, type TrackRecordState } from './settings.ts';
+import { MONTH_MS } from '../../../core/track-record/judge.ts';
+import { chooseLookups, reviseCatalogue, type CatalogueRead } from '../../../core/track-record/revise-catalogue.ts';
+import { originPeriodOf } from '../../../core/track-record/unusable-entries.ts';
+import { loadCatalogueEvents, storeProblem, storeUpdate } from './catalogue-copy.ts';
+import { CatalogueError, type CatalogueReader } from './catalogue-reader.ts';
+import { loadLeftOut, type LeftOut } from './left-out-row.ts';
+import { queryEarthquakes } from './query-earthquakes.ts';
+import type { TrackRecordState } from './settings.ts';
 
-/** A circle around the named places and stations, with a margin. */
-export interface Region extends Position {
-  readonly radiusKm: number;
-}
+const RECENT_MS = 2 * DAY_MS;
+/** The catalogue's clock may be ahead. */
+const CLOCK_MARGIN_MS = 60_000;
+/** Each costs a request, and a read must end within its time limit. */
+const MAX_UNMATCHED_ALERTS = 20;
 
-const MIN_MAGNITUDE = { region: 2, world: 4 };
-const MAX_LOOKUPS = 10;
 const EMPTY = 'it lists no earthquake in the last 30 days. Check that it covers your region';
+const CUT_OFF = 'its reply was cut off, so entries may be missing. No alert becomes false until a reply is whole';
+const CONSEQUENCE = 'An alert near such an entry is never called false, and a miss may go uncounted';
 
-class CatalogueError extends Error {}
-
-export const loadCatalogueEvents = async (database: Pool) =>
-  (await database.query<{ event: ListedEarthquake; absences: number }>('SELECT event, absences FROM catalogue_events'))
-    .rows;
-
-/** A failure or an empty catalogue is recorded as the problem, and changes nothing else. */
+/** A failure is recorded as the problem, and changes nothing else. */
 export async function followCatalogue(
   database: Pool,
-  client: FdsnClient,
-  { settings, monthReadMs }: TrackRecordState,
-  {
-    region,
-    nowMs,
-    signal,
-  }: { readonly region: Region | undefined; readonly nowMs: number; readonly signal: AbortSignal },
+  reader: CatalogueReader,
+  state: TrackRecordState,
+  nowMs: number,
 ): Promise<void> {
-  const ask = async (query: Readonly<Record<string, string | number>>, emptyStatuses: readonly number[] = []) => {
-    const options = { maxBytes: 20e6, signal, pausesMs: [1000], emptyStatuses };
-    const reply = await client.query('event', { ...query, format: 'text' }, options);
-    const read = reply.ok ? readEventText(reply.value.toString()) : reply;
-    if (!read.ok) throw new CatalogueError(`${reply.ok ? 'its reply ' : ''}${read.error}`);
-    return read.value;
-  };
-  const readFrom = async (fromMs: number, around: Region) => {
-    const period = { starttime: fdsnTime(fromMs * 1000), endtime: fdsnTime((nowMs + 60_000) * 1000) };
-    const replies = [await ask({ ...period, minmagnitude: MIN_MAGNITUDE.world })];
-    for (const box of boxesAround(around, around.radiusKm))
-      replies.push(await ask({ ...period, ...box, minmagnitude: MIN_MAGNITUDE.region }));
-    return {
-      fromMs,
-      listed: new Map(replies.flatMap(({ earthquakes }) => earthquakes.map((event) => [event.id, event]))),
-      gone: new Set(replies.flatMap(({ dismissed }) => dismissed)),
-      badLines: replies.flatMap(({ badLines }) => badLines),
-    };
-  };
-  /** Stores nothing if another catalogue has been chosen meanwhile. */
-  const save = (statements: readonly (readonly [string, ...unknown[]])[]) =>
-    inTransaction(database, async (session) => {
-      await session.query('LOCK TABLE track_record_settings IN EXCLUSIVE MODE');
-      if ((await loadTrackRecordState(session)).settings.catalogue?.url !== settings.catalogue?.url) return;
-      for (const [sql, ...values] of statements) await session.query(sql, values);
-    });
-
   try {
-    if (region === undefined) throw new CatalogueError('it is not asked until you name a place');
-    const days = nowMs - (monthReadMs ?? 0) < DAY_MS ? await readFrom(nowMs - 2 * DAY_MS, region) : undefined;
-    const { fromMs, listed, gone, badLines } = days?.listed.size ? days : await readFrom(nowMs - MONTH_MS, region);
-    const known = await loadCatalogueEvents(database);
-    const isEmpty = listed.size === 0;
-    const knownIds = new Set(known.map(({ event }) => event.id));
-    const fresh = [...listed.values()].filter(({ id }) => !knownIds.has(id));
-    const absent = known.filter(
-      ({ event }) => originMs(event) > fromMs + 60_000 && !listed.has(event.id) && !gone.has(event.id),
-    );
-    for (const { event } of absent)
-      if (fresh.some((other) => isSameEarthquake(event, other, 20, 200))) gone.add(event.id);
-    const doubtful = absent.filter(({ event, absences }) => absences > 0 && !gone.has(event.id));
-    for (const { event } of doubtful.sort((a, b) => a.absences - b.absences).slice(0, MAX_LOOKUPS)) {
-      // USGS answers 409 for a deleted event. From an empty catalogue, a mere lack proves nothing.
-      const reply = await ask({ eventid: event.id }, [404, 409]).catch(() => undefined);
-      if (reply === undefined || reply.badLines.length > 0 || (isEmpty && reply.dismissed.length === 0)) continue;
-      const [current] = reply.earthquakes.length === 1 ? reply.earthquakes : [];
-      if (current !== undefined) listed.set(current.id, current);
-      if (current?.id !== event.id) gone.add(event.id);
-    }
-    const relevant = [...listed.values()].filter(({ id, origin, magnitude }) => {
-      const awayM = distanceM(origin, region);
-      const isRelevant = awayM <= REGION_M || magnitude >= minMagnitudeAt(awayM / 1000 - region.radiusKm);
-      if (!isRelevant) gone.add(id);
-      return isRelevant;
-    });
-    const problem = badLines.length > 0 ? describeBadLines(badLines) : isEmpty ? EMPTY : null;
-    const [now, isMonth] = [new Date(nowMs), fromMs === nowMs - MONTH_MS];
-    await save([
-      ['UPDATE catalogue_events SET absences = absences + 1 WHERE id = ANY($1)', absent.map(({ event }) => event.id)],
-      [
-        `INSERT INTO catalogue_events (id, at, event)
-         SELECT e->>'id', to_timestamp((e#>>'{origin,time_us}')::float8 / 1e6), e FROM jsonb_array_elements($1) e
-         ON CONFLICT (id) DO UPDATE SET at = excluded.at, event = excluded.event, absences = 0
-         WHERE catalogue_events.event <> excluded.event OR catalogue_events.absences > 0`,
-        JSON.stringify(relevant),
-      ],
-      ['DELETE FROM catalogue_events WHERE id = ANY($1) OR at < $2', [...gone], new Date(nowMs - 2 * MONTH_MS)],
-      [
-        'UPDATE track_record_settings SET problem = $1, read_at = coalesce($2, read_at), month_read_at = coalesce($3, month_read_at)',
-        problem,
-        isEmpty ? null : now,
-        isEmpty || !isMonth ? null : now,
-      ],
-    ]);
+    await updateCopy(database, reader, state, nowMs);
   } catch (error) {
-    if (!(error instanceof CatalogueError) && !signal.aborted) throw error;
-    const problem = error instanceof CatalogueError ? error.message : 'it did not answer in time';
-    await save([['UPDATE track_record_settings SET problem = $1', problem]]);
+    if (!(error instanceof CatalogueError)) throw error;
+    await storeProblem(database, reader.url, error.message);
   }
+}
+
+async function updateCopy(database: Pool, reader: CatalogueReader, state: TrackRecordState, nowMs: number) {
+  const before = await loadLeftOut(database);
+  const lastMonthReadMs = before.readMs === state.readMs ? state.monthReadMs : null;
+  const listed = await readPeriod(reader, nowMs - (lastMonthReadMs ?? 0) >= DAY_MS, nowMs);
+  const read = await searchAroundAlerts(database, reader, listed);
+  const known = await loadCatalogueEvents(database);
+  const lookups = await lookUpAll(reader, chooseLookups(known, read));
+  const { unusable, ...changes } = reviseCatalogue({ known, unusable: before.entries }, read, lookups, reader.region);
+
+  const isReplyCutOff = read.unusable.some(isCutOff);
+  // Only a whole reply shows that an alert is not listed.
+  const isWhole = read.earthquakes.length > 0 && !isReplyCutOff;
+  const readMs = isWhole ? nowMs : state.readMs;
+  const monthReadMs = isWhole && read.isMonth ? nowMs : lastMonthReadMs;
+  const entries = unusable.filter(({ timeMs = nowMs }) => timeMs >= nowMs - MONTH_MS - DAY_MS);
+  const leftOut = { entries, isCutOff: isReplyCutOff, readMs };
+  const problem = describeProblem(read, leftOut);
+  await storeUpdate(database, reader.url, { ...changes, leftOut, problem, readMs, monthReadMs }, nowMs);
+}
+
+/** If the last days are empty, the month shows whether the catalogue covers the region at all. */
+async function readPeriod(reader: CatalogueReader, isMonth: boolean, nowMs: number): Promise<CatalogueRead> {
+  const fromMs = nowMs - (isMonth ? MONTH_MS : RECENT_MS);
+  const listing = await reader.list({ fromMs, toMs: nowMs + CLOCK_MARGIN_MS });
+  if (!isMonth && listing.earthquakes.length === 0) return await readPeriod(reader, true, nowMs);
+  return { ...listing, fromMs, isMonth };
+}
+
+async function searchAroundAlerts(database: Pool, reader: CatalogueReader, read: CatalogueRead) {
+  const unmatched = await queryEarthquakes(
+    database,
+    `a.status = 'Actual' AND NOT a.past AND a.raised_at >= $2 AND NOT EXISTS (
+       SELECT FROM track_record WHERE alert_id = a.id AND entry->>'outcome' IN ('hit', 'duplicate'))
+     ORDER BY a.raised_at DESC LIMIT $3`,
+    [new Date(read.fromMs), MAX_UNMATCHED_ALERTS],
+  );
+  let listing: EventListing = read;
+  for (const { raisedMs } of unmatched) {
+    if (originPeriodOf(raisedMs).fromMs >= read.fromMs) listing = await reader.addHiddenEntries(listing, raisedMs);
+  }
+  return { ...read, ...listing };
+}
+
+async function lookUpAll(reader: CatalogueReader, ids: readonly string[]): Promise<Map<string, EventListing>> {
+  const replies = new Map<string, EventListing>();
+  for (const id of ids) {
+    const reply = await reader.lookUp(id);
+    if (reply !== undefined) replies.set(id, reply);
+  }
+  return replies;
+}
+
+function describeProblem(read: CatalogueRead, leftOut: LeftOut): string | null {
+  const problems: string[] = [];
+  if (leftOut.isCutOff) problems.push(CUT_OFF);
+  if (leftOut.entries.length > 0) problems.push(`Telltale ${describeUnusableEntries(leftOut.entries)}`, CONSEQUENCE);
+  if (problems.length > 0) return problems.join('. ');
+  return read.earthquakes.length === 0 ? EMPTY : null;
 }

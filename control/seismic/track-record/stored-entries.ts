@@ -14,7 +14,9 @@ type Database = Pick<Pool, 'query'>;
 
 const MARK = 'shaking_checked';
 export const MARKED_ENTRY_SQL = `entry || '{"${MARK}": true}'`;
-const ENTRY_SQL = `entry - '${MARK}'`;
+/** Marks a false alert that has had its last check against the catalogue. */
+const RECHECK_MARK = 'catalogue_rechecked';
+const ENTRY_SQL = `entry - '${MARK}' - '${RECHECK_MARK}'`;
 const IS_DOUBTED_SQL = `alert_id IS NOT NULL AND NOT entry ? '${MARK}'
   AND entry->>'outcome' IN ('hit', 'duplicate', 'miss', 'false-alert')`;
 /** An earthquake's waves have passed every station by then. */
@@ -69,4 +71,23 @@ export async function storeCorrections(session: Database): Promise<void> {
     [JSON.stringify(added)],
   );
   await session.query(`UPDATE track_record SET entry = ${MARKED_ENTRY_SQL} WHERE ${IS_DOUBTED_SQL}`);
+}
+
+/** Newest first. */
+export async function listUncheckedFalseAlerts(database: Database, before: Date, limit: number) {
+  const { rows } = await database.query<{ alertId: string; entry: TrackRecordEntry }>(
+    `SELECT alert_id AS "alertId", ${ENTRY_SQL} AS entry FROM track_record
+     WHERE at < $1 AND entry->>'outcome' = 'false-alert' AND NOT entry ? '${RECHECK_MARK}' ORDER BY at DESC LIMIT $2`,
+    [before, limit],
+  );
+  return rows;
+}
+
+/** Replaces a false alert. If that has become a hit, its earthquake is no longer a miss. */
+export async function storeRecheckedAlert(database: Database, alertId: string, entry: TrackRecordEntry): Promise<void> {
+  await database.query(
+    `WITH missed AS (DELETE FROM track_record WHERE alert_id IS NULL AND entry#>>'{official,id}' = $4)
+     UPDATE track_record SET at = $2, entry = $3 WHERE alert_id = $1 AND entry->>'outcome' = 'false-alert'`,
+    [alertId, entry.at, { ...entry, [MARK]: true, [RECHECK_MARK]: true }, entry.official?.id],
+  );
 }

@@ -1,4 +1,4 @@
-/** Reads the catalogue, and grades the last month again. It only reads alerts. Older entries change only if their match is wrong. */
+/** Reads the catalogue, and grades the last month again. It only reads alerts. Older entries change only if they are wrong. */
 import type { Pool } from 'pg';
 import { isEarthquakeRule } from '../../../core/alerts/is-earthquake.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
@@ -12,9 +12,13 @@ import { unixMsSql } from '../../alerting/alerts/stored-alert.ts';
 import { listNamedPlaces } from '../../alerting/places/list-places.ts';
 import { loadActiveRules } from '../../alerting/rules/active-rules.ts';
 import type { DataCentreClients } from '../data-centres/data-centre-clients.ts';
+import { loadCatalogueEvents, storeProblem } from './catalogue-copy.ts';
+import { CatalogueReader, type Region } from './catalogue-reader.ts';
 import { explainStoredMiss } from './explain-stored-miss.ts';
-import { followCatalogue, loadCatalogueEvents, type Region } from './follow-catalogue.ts';
+import { followCatalogue } from './follow-catalogue.ts';
+import { LEFT_OUT_AT_SQL, loadLeftOut } from './left-out-row.ts';
 import { loadRaisedAlerts } from './load-alerts.ts';
+import { recheckFalseAlerts } from './recheck-false-alerts.ts';
 import { loadTrackRecordState } from './settings.ts';
 import { MARKED_ENTRY_SQL, storeCorrections } from './stored-entries.ts';
 
@@ -37,18 +41,22 @@ export async function updateTrackRecord(
   const region = await findRegion(database);
   const before = await loadTrackRecordState(database);
   const { catalogue } = before.settings;
-  if (catalogue !== null) {
-    const signal = AbortSignal.any([stop, AbortSignal.timeout(READ_WITHIN_MS)]);
-    await followCatalogue(database, clients.of(catalogue.url), before, { region, nowMs, signal });
-  }
   const from = new Date(nowMs - MONTH_MS);
+  if (catalogue !== null && region === undefined) {
+    await storeProblem(database, catalogue.url, 'it is not asked until you name a place');
+  } else if (catalogue !== null && region !== undefined) {
+    const signal = AbortSignal.any([stop, AbortSignal.timeout(READ_WITHIN_MS)]);
+    const reader = new CatalogueReader(clients.of(catalogue.url), catalogue.url, region, signal);
+    await followCatalogue(database, reader, before, nowMs);
+    await recheckFalseAlerts(database, reader, catalogue.name, from);
+  }
   const rows = await gradeAlerts(database, region, from, nowMs);
   await inTransaction(database, async (client) => {
     await client.query('LOCK TABLE track_record IN EXCLUSIVE MODE');
     await storeCorrections(client);
     // A revision or a new id must not make a second notice.
     await client.query(
-      `WITH old AS (DELETE FROM track_record WHERE at >= $1 RETURNING *)
+      `WITH old AS (DELETE FROM track_record WHERE at >= $1 AND at < ${LEFT_OUT_AT_SQL} RETURNING *)
        INSERT INTO track_record SELECT new.at, (entry#>>'{alert,id}')::uuid, ${MARKED_ENTRY_SQL}, "isCounted", EXISTS (
          SELECT FROM old WHERE is_told AND old.entry->'outcome' = new.entry->'outcome'
            AND abs(extract(epoch FROM old.at - new.at)) <= 20)
@@ -66,7 +74,8 @@ async function gradeAlerts(database: Pool, region: Region | undefined, from: Dat
     new Date(+from - 86_400_000),
   ]);
   const places = await listNamedPlaces(database, SYSTEM_ACTOR);
-  const catalogue = { source: settings.catalogue?.name ?? '', events, readMs: readMs ?? 0 };
+  const { entries: unusable } = await loadLeftOut(database);
+  const catalogue = { source: settings.catalogue?.name ?? '', events, unusable, readMs: readMs ?? 0 };
   const { entries, unwarned } = judge(alerts, catalogue, places);
   const rows = entries.map((entry) => ({ entry, isCounted: true }));
   if (region === undefined || unwarned.length === 0) return rows;

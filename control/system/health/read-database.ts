@@ -1,7 +1,9 @@
 import type { Pool } from 'pg';
 import type { PipelineStage } from '../../../contracts/api/probe.ts';
+import type { LeftOutEntries } from '../../../core/health/left-out-entries.ts';
 import { IS_EMBEDDED_SQL } from '../../../platform/postgres/catalog.ts';
 import { SCHEDULE_FAILURE_SQL } from '../../notifications/reports/stored-schedule.ts';
+import { SELECT_LEFT_OUT_SQL } from '../../seismic/track-record/left-out-row.ts';
 import type { ZoneScope } from '../../zone-scope.ts';
 import { loadActiveGateways, type ActiveGateway } from './read-gateways.ts';
 import { loadRoutingRows, type RoutingRows } from './read-routing.ts';
@@ -29,6 +31,7 @@ export interface DatabaseHealthInputs {
   readonly probeLinks: readonly StoredProbeStage[];
   readonly stuckDeliveries: number;
   readonly unsentReports: readonly UnsentReport[];
+  readonly leftOutEntries: LeftOutEntries | undefined;
   readonly gateways: readonly ActiveGateway[];
   readonly isEmbedded: boolean;
 }
@@ -41,6 +44,7 @@ export async function loadDatabaseHealthInputs(database: Pool, withClocks: boole
     stuck: number;
     embedded: boolean;
     reports: UnsentReport[];
+    left_out: LeftOutEntries | null;
   }>(
     `SELECT ${IS_EMBEDDED_SQL} AS embedded,
        (SELECT coalesce(json_agg(json_build_array(device_id, offset_ms)), '[]') FROM device_clocks
@@ -50,6 +54,7 @@ export async function loadDatabaseHealthInputs(database: Pool, withClocks: boole
             extract(epoch FROM now() - looked_at) * 1000 AS age_ms FROM proofs) p) AS links,
        (SELECT coalesce(json_agg(r), '[]') FROM (SELECT zones, ${SCHEDULE_FAILURE_SQL} AS failure FROM report_schedules s) r
         WHERE failure IS NOT NULL) AS reports,
+       (${SELECT_LEFT_OUT_SQL}) AS left_out,
        (SELECT count(*)::int FROM deliveries WHERE state = 'waiting' AND queued_at IS NULL
           AND due_at < now() - interval '${STUCK_AFTER_S} seconds') AS stuck`,
     [withClocks],
@@ -61,6 +66,7 @@ export async function loadDatabaseHealthInputs(database: Pool, withClocks: boole
     probeLinks: links,
     stuckDeliveries: stuck,
     unsentReports: reports,
+    leftOutEntries: rows[0]?.left_out ?? undefined,
     isEmbedded: embedded,
     gateways: await loadActiveGateways(database),
   };

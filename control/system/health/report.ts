@@ -9,6 +9,7 @@ import {
 import { calibratedProbes } from '../../../core/health/calibrations.ts';
 import { withDevicesOnline } from '../../../core/health/gateways.ts';
 import { checkInstallation } from '../../../core/health/installation.ts';
+import { checkLeftOutEntries } from '../../../core/health/left-out-entries.ts';
 import { findZonesWithOfflineDevices } from '../../../core/health/offline-zones.ts';
 import { hasRole, type Actor } from '../../actor.ts';
 import { channelVisibleSql } from '../../notifications/channels/channel-scope.ts';
@@ -60,6 +61,7 @@ export async function buildHealthReport(
     }),
     ...(unsent ? [{ code: 'report-unsent', level: 'warning', facts: { failure: unsent.failure } } as const] : []),
     ...(isGlobalAdmin ? (snapshot.machineLoss ?? []) : []),
+    ...(isGlobalAdmin ? checkLeftOutEntries(snapshot.leftOutEntries, snapshot.nowMs) : []),
     ...(snapshot.routing === undefined ? [{ code: 'routing-unknown', level: 'unknown', facts: {} } as const] : []),
     ...(isRegistryKnown ? findIncompleteSetup(rules, snapshot) : []),
     ...model.registry.unreadableRules.map((id): Finding => ({

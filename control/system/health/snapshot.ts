@@ -5,6 +5,7 @@ import type { DeviceStates } from '../../../core/health/device-states.ts';
 import type { Finding } from '../../../core/health/finding.ts';
 import { withGatewayOutages, type GatewayHealth } from '../../../core/health/gateways.ts';
 import type { InstallationState } from '../../../core/health/installation.ts';
+import type { LeftOutEntries } from '../../../core/health/left-out-entries.ts';
 import { checkMachineLoss } from '../../../core/health/machine-loss.ts';
 import {
   checkSystemHealth,
@@ -54,6 +55,7 @@ export interface HealthSnapshot extends RuleHealthContext {
   /** Undefined while the database is down. */
   readonly isEmbedded?: boolean | undefined;
   readonly unsentReports?: readonly UnsentReport[] | undefined;
+  readonly leftOutEntries?: LeftOutEntries | undefined;
   /** Empty on a single machine. */
   readonly machineLoss?: readonly Finding[] | undefined;
   readonly routing: NotificationRoutingState | undefined;
@@ -120,6 +122,7 @@ export class HealthSnapshotReader {
       installation: live?.installation ?? {},
       isEmbedded: stored?.isEmbedded,
       unsentReports: stored?.unsentReports,
+      leftOutEntries: stored?.leftOutEntries,
       machineLoss: live && (await machineLoss),
       hasChannels: (rows?.channels.length ?? 0) > 0,
       isStreamOnly: probe?.isStreamOnly ?? false,

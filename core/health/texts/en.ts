@@ -1,3 +1,4 @@
+import { DEFECT_WORDS } from '../../seismic-formats/unusable-entry.ts';
 import { CLOCK_SKEW_WARNING_MS } from '../../telemetry/clock-offset.ts';
 import { isPrivateAddressFailure } from '../address-failure.ts';
 import { isClockFailure } from '../clock-failure.ts';
@@ -186,6 +187,16 @@ export const englishFindingTexts: FindingTranslations = {
     'old readings are not being packed',
     `${failure}; no reading is lost, but the database grows faster`,
     "fix the cause, which the worker's log has in full; packing is retried every two minutes",
+  ],
+  'catalogue-cut-off': ({ source }) => [
+    'the track record may lack earthquakes',
+    `the last reply of ${source} was cut off; warnings are not affected`,
+    'it is asked again every five minutes; if this lasts, choose another catalogue under Alerts, Track record',
+  ],
+  'catalogue-entries-unusable': ({ source, count, defects }) => [
+    'the track record leaves out entries of its catalogue',
+    `${count === 1 ? '1 entry' : `${count} entries`} of ${source} cannot be used (${defects.map((defect) => DEFECT_WORDS.en[defect]).join(', ')}), so a miss may go uncounted; warnings are not affected`,
+    'see which under Alerts, Track record; if the catalogue does not correct them, tell its operator or choose another',
   ],
   'machine-loss-survivable': ({ machines }) => [
     'the installation would survive the loss of any one machine',

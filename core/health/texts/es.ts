@@ -1,3 +1,4 @@
+import { DEFECT_WORDS } from '../../seismic-formats/unusable-entry.ts';
 import { CLOCK_SKEW_WARNING_MS } from '../../telemetry/clock-offset.ts';
 import { isPrivateAddressFailure } from '../address-failure.ts';
 import { isClockFailure } from '../clock-failure.ts';
@@ -195,6 +196,16 @@ export const spanishFindingTexts: FindingTranslations = {
     'las lecturas antiguas no se están compactando',
     `${failure}; no se pierde ninguna lectura, pero la base de datos crece más rápido`,
     'corrija la causa, que figura en el registro del worker; se reintenta cada dos minutos',
+  ],
+  'catalogue-cut-off': ({ source }) => [
+    'pueden faltar sismos en el historial de avisos',
+    `la última respuesta de ${source} llegó cortada; los avisos no se ven afectados`,
+    'se consulta de nuevo cada cinco minutos; si persiste, elija otro catálogo en Alertas, Historial de avisos',
+  ],
+  'catalogue-entries-unusable': ({ source, count, defects }) => [
+    'el historial de avisos omite entradas de su catálogo',
+    `${count === 1 ? 'no se puede usar 1 entrada' : `no se pueden usar ${count} entradas`} de ${source} (${defects.map((defect) => DEFECT_WORDS.es[defect]).join(', ')}), así que un sismo no detectado puede quedar sin contar; los avisos no se ven afectados`,
+    'vea cuáles en Alertas, Historial de avisos; si el catálogo no las corrige, avise a su operador o elija otro',
   ],
   'machine-loss-survivable': ({ machines }) => [
     'la instalación resistiría la pérdida de cualquier máquina',

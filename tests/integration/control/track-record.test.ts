@@ -11,10 +11,13 @@ import { startPublicDrill } from '../../../control/notifications/drills/public-d
 import { findStoredEarthquake, PublicHistoryCache } from '../../../control/notifications/subscribers/public-history.ts';
 import { DataCentreClients } from '../../../control/seismic/data-centres/data-centre-clients.ts';
 import { readEarthquakeReport } from '../../../control/seismic/report/read-report.ts';
+import { CatalogueReader } from '../../../control/seismic/track-record/catalogue-reader.ts';
 import { readTrackRecord } from '../../../control/seismic/track-record/read-track-record.ts';
 import { changeTrackRecordSettings } from '../../../control/seismic/track-record/settings.ts';
 import { storeCounts } from '../../../control/seismic/track-record/store-counts.ts';
 import { updateTrackRecord } from '../../../control/seismic/track-record/update-track-record.ts';
+import { HealthMonitor } from '../../../control/system/health/monitor.ts';
+import { describeFinding } from '../../../core/health/describe-finding.ts';
 import { pWaveArrivalMs } from '../../../core/track-record/match-alerts.ts';
 import { comparePlace, originOfOfficial } from '../../../core/track-record/place-result.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
@@ -239,6 +242,112 @@ test('an earthquake is deleted after two replies without it and a lookup, and it
   assert.match((await collectNotices()).join(), /an alert was false/);
   const { rows } = await platform.stores.database.query('SELECT version, state FROM alerts');
   assert.deepEqual(rows, [{ version: 1, state: 'active' }]);
+});
+
+/** Serves these rows whatever the period. As a real service does, it hides one without a magnitude from a search by magnitude. */
+function serveRows(...rows: readonly string[]): void {
+  catalogue.intercept = ({ searchParams }, response) => {
+    const id = searchParams.get('eventid');
+    const served = [rowOf(SMALL), ...rows]
+      .filter((row) => id === null || row.startsWith(`${id}|`))
+      .filter((row) => !searchParams.has('minmagnitude') || row.split('|')[5] !== '');
+    return Boolean(
+      response.end(['#EventID|Time|Latitude|Longitude|Depth/km|Magnitude|EventType', ...served].join('\n')),
+    );
+  };
+}
+
+function rowOf(event: typeof SMALL, change: Readonly<Record<string, string>> = {}): string {
+  const { id, time, lat, lon, depthKm, magnitude, type } = { type: 'unknown', ...event, ...change };
+  return [id, time, lat, lon, depthKm, magnitude, type].join('|');
+}
+
+async function readCatalogueFindings(): Promise<string[]> {
+  const { findings } = await new HealthMonitor(platform.stores).report();
+  return findings.filter(({ code }) => code.startsWith('catalogue-')).map((each) => describeFinding(each).cause);
+}
+
+test('an alert near an unusable entry is not false, and the record and health say what was left out', async () => {
+  for (const change of [{ magnitude: '' }, { lat: '' }, { time: 'noon' }]) {
+    serveRows(rowOf(quake, change));
+    assert.deepEqual(await update(1.1 * DAY_MS), ['unconfirmed']);
+    const { problem, entries } = await readRecord();
+    assert.match(problem ?? '', /left out 1 entry that cannot be used: a /);
+    assert.equal(entries[0]?.near_incomplete_entry, true);
+  }
+  assert.match((await readCatalogueFindings()).join(), /1 entry of SSN cannot be used \(no valid time\)/);
+  serveRows(rowOf(quake, { type: 'quarry blast' }));
+  assert.deepEqual(await update(1.1 * DAY_MS), ['false-alert']);
+  assert.deepEqual([(await readRecord()).problem, await readCatalogueFindings()], [null, []]);
+});
+
+test('an earthquake is not withdrawn by an entry that has become unusable, or by a reply that is cut off', async () => {
+  const missed = listed('m', START_MS - 5 * HOUR_MS, 5);
+  const expected = ['hit a 5.5', 'miss m 5 offline'];
+  serveRows(rowOf(quake), rowOf(missed));
+  assert.deepEqual(await update(1.1 * DAY_MS), expected);
+  serveRows(rowOf(quake, { time: 'noon' }), rowOf(missed, { magnitude: '' }));
+  for (let poll = 0; poll < 3; poll += 1) assert.deepEqual(await update(1.1 * DAY_MS), expected);
+  assert.match((await readRecord()).problem ?? '', /left out 2 entries/);
+
+  const { checked_at: checkedAt } = await readRecord();
+  serveRows('x|2020');
+  for (let poll = 0; poll < 2; poll += 1) assert.deepEqual(await update(1.2 * DAY_MS), expected);
+  assert.equal((await readRecord()).checked_at, checkedAt);
+  assert.match((await readCatalogueFindings()).join(), /reply of SSN was cut off/);
+
+  serveRows(rowOf(quake, { type: 'not existing' }), rowOf(missed, { type: 'duplicate' }));
+  assert.deepEqual(await update(1.2 * DAY_MS), ['false-alert']);
+});
+
+test('a false alert whose earthquake release 0.5 dropped is corrected at once, at any age', async () => {
+  const { database } = platform.stores;
+  const [wrong = assert.fail()] = (await readRecord()).entries;
+  catalogue.intercept = () => false;
+  catalogue.earthquakes = [SMALL, quake, listed('later', START_MS + 4 * DAY_MS, 2, 20, -100)];
+  await database.query('UPDATE track_record_settings SET read_at = $1, month_read_at = $1', [
+    new Date(START_MS + 5 * DAY_MS),
+  ]);
+  assert.deepEqual(await update(5 * DAY_MS), ['hit a 5.5']);
+  catalogue.requests.length = 0;
+  await update(5 * DAY_MS);
+  const starts = catalogue.requests.map(({ searchParams }) => Date.parse(`${searchParams.get('starttime')}Z`));
+  assert.ok(Math.min(...starts) > START_MS, 'the month is read again only once');
+
+  const deleted = { ...wrong, alert: { ...wrong.alert, id: randomUUID() } };
+  const cases = [
+    { stored: wrong, served: [SMALL], expected: 'false-alert' },
+    { stored: deleted, served: [quake], expected: 'unconfirmed' },
+    { stored: wrong, served: [quake], expected: 'hit a 5.5' },
+  ];
+  for (const { stored, served, expected } of cases) {
+    await database.query('DELETE FROM track_record');
+    const entry = { ...stored, shaking_checked: true };
+    await database.query('INSERT INTO track_record VALUES ($1, $2, $3, true, true)', [
+      entry.at,
+      entry.alert?.id,
+      entry,
+    ]);
+    catalogue.earthquakes = served;
+    assert.deepEqual(await update(40 * DAY_MS), [expected]);
+    catalogue.earthquakes = [quake];
+    assert.deepEqual(await update(40 * DAY_MS), [expected]);
+  }
+});
+
+test('only USGS is asked for earthquakes alone, and what that hides near an alert has an uncertain type', async () => {
+  assert.ok(catalogue.requests.every(({ searchParams }) => !searchParams.has('eventtype')));
+  catalogue.intercept = ({ searchParams }, response) =>
+    searchParams.get('eventtype') === 'earthquake' && Boolean(response.writeHead(204).end());
+  const region = { lat: 17, lon: -99, radiusKm: 300 };
+  const { signal } = new AbortController();
+  // The client talks to the local server; the address only selects the dialect.
+  const reader = new CatalogueReader(clients.of(catalogue.url), 'https://earthquake.usgs.gov', region, signal);
+  const listing = await reader.list({ fromMs: START_MS - DAY_MS, toMs: START_MS + DAY_MS });
+  const { earthquakes, unusable } = await reader.addHiddenEntries(listing, START_MS);
+  assert.deepEqual([earthquakes, unusable.map(({ id, defects }) => [id, defects])], [[], [['a', ['type']]]]);
+  assert.equal((await reader.lookUp('a'))?.dismissed[0]?.id, 'a');
+  catalogue.intercept = () => false;
 });
 
 test("a match must explain the amplitudes in the alert's evidence", async () => {

@@ -74,6 +74,14 @@ test('the command ranks by shaking, and does not call an earthquake without wave
   const args = ['past-earthquakes', '--place', '0,0', '--data-centre', centre.url, '--folder', cache.path];
   const { stdout } = await runTelltale([...args, '--count', '2'], {});
   assert.match(stdout, /\n2023.* no data .*no station within 30 km\n2021.* no data .*\n\n[^]*terms apply/);
+  assert.doesNotMatch(stdout, /too recent/);
+  const yesterday = new Date(Date.now() - 86_400_000).toISOString().slice(0, 19);
+  centre.earthquakes = [
+    { ...listed, id: 'new', time: yesterday, lat: 0.1, magnitude: 5 },
+    { ...listed, id: 'odd', time: '2021-01-01T00:00:00', lat: 0.1, magnitude: 7, depthKm: NaN },
+  ];
+  const explained = await runTelltale(args, {});
+  assert.match(explained.stdout, /odd M7.0 .*invalid depth[^]*too recent for the archives.* Try again after 2/);
   centre.intercept = (_url, response) => Boolean(response.writeHead(404).end());
   const failed = await runTelltale(args, {});
   assert.deepEqual([failed.code, /no catalogue could be read.*404/.test(failed.stderr)], [1, true]);

@@ -34,7 +34,10 @@ test('the shipped rules find Pleasant Hill within 10 km and one magnitude unit',
   using folder = temporaryFolderWith({ catalogue: lines.join('\n') });
   const catalogue = ['--catalogue', join(folder.path, 'catalogue')];
   const { code, stdout } = await backtest('--miniseed', PLEASANT_HILL, '--json', ...places, ...catalogue);
-  assert.match(stdout, /"track_record":\{"hits":1,"misses":1,"false_alerts":0,"unconfirmed":0,.*: 1, at line 5/);
+  assert.match(
+    stdout,
+    /"track_record":\{"hits":1,"misses":1,"false_alerts":0,"unconfirmed":0,.*bad M6.0 in line 5 \(no valid time/,
+  );
   assert.deepEqual([code, stdout.trimEnd().includes('\n')], [0, false]);
   const [found, ...others] = (JSON.parse(stdout) as { earthquakes: BacktestEarthquake[] }).earthquakes;
   assert.ok(found !== undefined && others.length === 0);

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { pointAtBearing, distanceM } from '../../../../core/geo/position.ts';
 import { EMPTY_HISTORY, extendHistory } from '../../../../core/place-warning/history.ts';
 import { DAY_S } from '../../../../core/time/units.ts';
-import { countEntries, judge } from '../../../../core/track-record/judge.ts';
+import { countEntries, judge, type Catalogue } from '../../../../core/track-record/judge.ts';
 import { shakingOfMagnitude } from '../../../../testbed/alerts/shaking.ts';
 
 const TOWN = { name: 'Town', position: { lat: 17, lon: -99 } };
@@ -230,4 +230,28 @@ test('a withdrawn alert says so at once, and claims no seconds of warning', () =
   const alert = alertOf('a', eventAt('', 0, 60, 6));
   const [entry] = grade([{ ...alert, earthquake: { ...alert.earthquake, end: 'false-alarm' } }], []).entries;
   assert.deepEqual([entry?.outcome, entry?.alert?.withdrawn, entry?.places[0]?.warning_s], ['not-checked', true, null]);
+});
+
+test('an alert is unconfirmed if an incomplete entry may be its earthquake, and otherwise still false', () => {
+  const alert = alertOf('a', eventAt('', 0, 30, 5));
+  const outcomeWith = (catalogue: Partial<Catalogue>) =>
+    judge([alert], { source: 'X', events: [SMALL], readMs: Infinity, ...catalogue }, [TOWN]).entries[0]?.outcome;
+  const here = TOWN.position;
+  const far = pointAtBearing(here, 0, 3_000_000);
+  const cases = [
+    { known: {}, outcome: 'unconfirmed' },
+    { known: { timeMs: START_MS, position: here }, outcome: 'unconfirmed' },
+    { known: { timeMs: START_MS, magnitude: 5 }, outcome: 'unconfirmed' },
+    { known: { position: here, magnitude: 5 }, outcome: 'unconfirmed' },
+    { known: { timeMs: START_MS - 400_000, position: far, magnitude: 8 }, outcome: 'unconfirmed' },
+    { known: { timeMs: START_MS - 3_600_000, position: here }, outcome: 'false-alert' },
+    { known: { timeMs: START_MS + 600_000 }, outcome: 'false-alert' },
+    { known: { timeMs: START_MS, position: far }, outcome: 'false-alert' },
+    { known: { position: far, magnitude: 4 }, outcome: 'false-alert' },
+  ];
+  for (const { known, outcome } of cases)
+    assert.equal(outcomeWith({ unusable: [{ id: 'x', defects: [], ...known }] }), outcome, JSON.stringify(known));
+  const deep = eventAt('deep', -70, 30, 6.5);
+  assert.equal(outcomeWith({ events: [SMALL, deep] }), 'false-alert');
+  assert.equal(outcomeWith({ events: [SMALL, { ...deep, isDepthAssumed: true }] }), 'unconfirmed');
 });

@@ -17,15 +17,17 @@ const magnitudeOf = (id: string, value: number) =>
 test('QuakeML gives the preferred origin and magnitude, and names the line of a bad event', () => {
   const catalogue = read(`\ufeff<?xml version="1.0"?>
 <q:quakeml xmlns:q="http://quakeml.org/xmlns/quakeml/1.2" xmlns="http://quakeml.org/xmlns/bed/1.2"><eventParameters publicID="p">
-<event publicID="smi:a/1"><description><text>Cook &lt;b&gt;Strait</text></description>${originOf('first', '0')}${originOf('o', '-41.5')}${magnitudeOf('first', 4)}${magnitudeOf('m', 5.2)}<preferredOriginID>o</preferredOriginID><preferredMagnitudeID>m</preferredMagnitudeID></event>
+<event publicID="smi:a/1"><type>other</type><description><text>Cook &lt;b&gt;Strait</text></description>${originOf('first', '0')}${originOf('o', '-41.5')}${magnitudeOf('first', 4)}${magnitudeOf('m', 5.2)}<preferredOriginID>o</preferredOriginID><preferredMagnitudeID>m</preferredMagnitudeID></event>
 <event publicID="bad">${originOf('o', 'north')}${magnitudeOf('m', 4)}</event>
 <event publicID="gone"><type>not existing</type></event>
 </eventParameters></q:quakeml>`);
   const origin = { time_us: Date.UTC(2020, 1, 1, 10, 0, 0, 500) * 1000, lat: -41.5, lon: 174, depth_m: 12_500 };
   assert.deepEqual(catalogue, {
     earthquakes: [{ id: 'smi:a/1', origin, magnitude: 5.2, region: 'Cook <b>Strait' }],
-    badLines: [4],
-    dismissed: ['gone'],
+    unusable: [
+      { id: 'bad', defects: ['position'], line: 4, timeMs: origin.time_us / 1000, position: undefined, magnitude: 4 },
+    ],
+    dismissed: [{ id: 'gone', type: 'not existing' }],
   });
 });
 
