@@ -28,6 +28,7 @@ import { limitsBench } from './limits/limits-bench.ts';
 import { endToEndBench } from './path/path-bench.ts';
 import { peersBench } from './peers/peers-bench.ts';
 import { persistBench } from './persist/persist-bench.ts';
+import { readingsFileBench } from './rules/readings-file-bench.ts';
 import { requestsBench } from './requests/requests-bench.ts';
 import { rulesBench } from './rules/rules-bench.ts';
 import { rv32Bench } from './rv32/rv32-bench.ts';
@@ -57,6 +58,7 @@ export const BENCHES: readonly Bench[] = [
   groundMotionBench,
   alertLatencyBench,
   rulesBench,
+  readingsFileBench,
   seriesBench,
   scrapeBench,
   fanOutBench,

@@ -251,6 +251,7 @@ test('a unit is found wherever a file states it', () => {
     [['Time,flow_gal_h', `${T1},3600`], new Map([['flow', 'l/s']]), 3.785411784],
     [['Time,Unit,temperature', `${T1},F,41`], WANTED, 5],
     [['Time,RH,Unit,Temp,Unit', `${T1},50,%,41,degF`], WANTED, 5],
+    [['Time,Temp（℉）', `${T1},４１`], WANTED, 5],
     [['Time,TempF', `${T1},41`], WANTED, 5],
     [['Temperature unit: °F', 'Time,Temperature', `${T1},41`], WANTED, 5],
     [['Time,Temp A', `${T1},41`], WANTED, 41],

@@ -3,6 +3,7 @@ import { failureResult, type Result } from '../../../../core/result.ts';
 import { CsvNumberParser } from '../../../../core/text/decimal-comma.ts';
 import type { Decisions } from './decisions.ts';
 import type { DecimalSign } from './options.ts';
+import { toPlainText } from './unit-names.ts';
 
 const STATES: ReadonlyMap<string, number> = new Map([
   ...['true', 'on', 'yes', 'open', 'wet', 'detected'].map((word) => [word, 1] as const),
@@ -11,10 +12,10 @@ const STATES: ReadonlyMap<string, number> = new Map([
 
 const PLAIN_NUMBER = /^-?\d+(?:[.,]\d+)?$/;
 const NUMBER_WITH_UNIT =
-  /^(?<number>[-+]?[.,]?\d(?:[\d.,'’]|\s(?=\d{3}(?!\d)))*(?:e[-+]?\d+)?)\s*(?<unit>[\p{L}°%℃℉*].*)?$/iu;
+  /^(?<number>[-+]?[.,]?\d(?:[\d.,'’]|\s(?=\d{3}(?!\d)))*(?:e[-+]?\d+)?)\s*(?<unit>[\p{L}°%*].*)?$/iu;
 const MINUS_SIGNS = /^[−–]/;
-/** Such as `<0.5` or `$12`: not a plain number, but too much like one to leave out. */
-const ALMOST_NUMBER = /^[^\p{L}\d]{0,2}\d/u;
+/** Such as `<0.5` or `about 4.2`: not a plain number, but too much like one to leave out. */
+const ALMOST_NUMBER = /^[^\p{L}\d]{0,2}\d|\s-?\d+[.,]\d/u;
 const MAX_VALUE_LENGTH = 80;
 
 export type CellValue =
@@ -28,10 +29,11 @@ export function parseCell(cell: string): CellValue {
   if (PLAIN_NUMBER.test(cell)) return { kind: 'number', text: cell, unit: '' };
   const value = STATES.get(cell.toLowerCase());
   if (value !== undefined) return { kind: 'state', value };
-  const parts = cell.length > MAX_VALUE_LENGTH ? null : NUMBER_WITH_UNIT.exec(cell.replace(MINUS_SIGNS, '-'));
+  const plain = toPlainText(cell).replace(MINUS_SIGNS, '-');
+  const parts = plain.length > MAX_VALUE_LENGTH ? null : NUMBER_WITH_UNIT.exec(plain);
   const { number, unit = '' } = parts?.groups ?? {};
   if (number !== undefined) return { kind: 'number', text: number, unit };
-  return { kind: ALMOST_NUMBER.test(cell) ? 'malformed' : 'word' };
+  return { kind: ALMOST_NUMBER.test(plain) ? 'malformed' : 'word' };
 }
 
 /** `1.234` and `1,234` have three decimals, or a thousands separator. */

@@ -19,7 +19,7 @@ export const RDB_ZONE_HEADING = 'tz_cd';
 
 /** RDB states each column's width and type below the header, such as `5s 15s 20d`. */
 export function isRdbFormatRow(cells: Cells): boolean {
-  return cells.every((cell) => RDB_FORMAT.test(cell));
+  return cells.filter((cell) => RDB_FORMAT.test(cell)).length > cells.length / 2;
 }
 
 /** RDB follows each value with a column of qualification codes. */

@@ -1,9 +1,9 @@
 /** Finds the tables of a text: their separator, their header, and which lines are readings. */
 import { declaredSeparatorOf, readCsvRows, type CsvRow } from '../../../../core/text/parse-csv.ts';
+import { CommandFailure } from '../../../../platform/lifecycle/command-failure.ts';
 import { invalidField, invalidReading, type Decisions } from './decisions.ts';
 import { isRdbFormatRow, isToa5UnitsRow } from './dialects.ts';
 import { assignedTo, type ReadingsFileOptions } from './options.ts';
-import { JSON_EXAMPLE } from './own-format.ts';
 import type { TextSource } from './text-source.ts';
 import { isTimeText, parseTimeNumber, parseWrittenTime } from './time-text.ts';
 import { parseUnit } from './unit-names.ts';
@@ -93,10 +93,11 @@ export function findTableFormat(source: TextSource, options: ReadingsFileOptions
       return { separator, first, findTimeColumn };
     }
   }
-  throw invalidReading(
-    { file: source.file, noun: 'line', example: JSON_EXAMPLE },
-    1,
-    'or be a table that has a header and times such as 2026-11-22 10:00, or begins with the line device,metric,time,value',
+  if (head.trim() === '') throw new CommandFailure(`${source.file} is empty`);
+  throw new CommandFailure(
+    `${source.file}, line 1: invalid reading. The file has no header with rows of times below it.\n` +
+      '  A logger\'s table needs times such as 2026-11-22 10:00; to name their column, add --column "<heading>=time". ' +
+      "Telltale's own format is JSON, or begins with the line device,metric,time,value",
   );
 }
 

@@ -1,11 +1,11 @@
 /** Splits a heading such as `Water Level, feet (S/N: 1)` or `power_kW` into what was measured and its unit. */
-import { convertsTo, isTemperature, parseUnitFor, type FileUnit } from './unit-names.ts';
+import { convertsTo, isTemperature, parseUnitFor, toPlainText, type FileUnit } from './unit-names.ts';
 
 const BRACKETS = /[([]([^()[\]]*)[)\]]/g;
 /** Prometheus's and InfluxDB's labels, as Grafana puts them into a heading. */
 const LABELS = /\{[^{}]*\}/;
 const LABEL = /(?<key>[\w.]+)\s?[=:]\s?(?:"(?<quoted>[^"]*)"|(?<plain>[^,}]*))/g;
-const UNIT_SIGN = /[°º*]\s?[CFK]\b|[℃℉]|%\s?(?:RH)?/i;
+const UNIT_SIGN = /[°*]\s?[CFK]\b|%\s?(?:RH)?/i;
 /** Such as `TempF` and `tempc`. */
 const GLUED_SCALE = /(?<=temp(?:erature)?)(?=[cf]\b|[cf]_)/gi;
 const CAMEL_CASE = /(?<=[a-z]{2})(?=[A-Z][a-z])/g;
@@ -33,7 +33,7 @@ export type HeadingUnit =
   | { readonly kind: 'unclear'; readonly text: string };
 
 function splitHeading(heading: string): { readonly name: string; readonly qualifiers: readonly string[] } {
-  const text = heading.slice(0, MAX_HEADING_LENGTH).replace(LABELS, ' ');
+  const text = toPlainText(heading.slice(0, MAX_HEADING_LENGTH)).replace(LABELS, ' ');
   const bracketed = [...text.matchAll(BRACKETS)].flatMap(([, inside = '']) => inside.split(','));
   const [start = '', ...afterCommas] = text.replace(BRACKETS, ' ').split(',');
   const parts = [...bracketed, ...afterCommas].map((part) => part.trim()).filter((part) => part !== '');
@@ -44,7 +44,7 @@ function splitHeading(heading: string): { readonly name: string; readonly qualif
 
 /** `probe °F` is in °F, but `0.1 °C` is not in °C. */
 function withoutWordsBeforeSign(part: string): string {
-  return part.replace(/^(?:\p{L}{2,}\s)+(?=[°º]\s?[CF]$)/u, '').replace(/^in (?=\S+$)/, '');
+  return part.replace(/^(?:\p{L}{2,}\s)+(?=°\s?[CF]$)/u, '').replace(/^in (?=\S+$)/, '');
 }
 
 /** The words of a heading's or a metric's name, in lower case and with usual abbreviations spelled out. */

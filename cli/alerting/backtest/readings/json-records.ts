@@ -3,11 +3,12 @@ import { findDuplicateJsonKey } from '../../../../core/telemetry/json-duplicate-
 import { parseJsonText } from '../../../../core/text/parse-json-text.ts';
 import { CommandFailure } from '../../../../platform/lifecycle/command-failure.ts';
 import { invalidReading, type FilePlaces } from './decisions.ts';
-import { JSON_EXAMPLE, readOwnFormat, type OwnRecord } from './own-format.ts';
+import { readOwnFormat, type OwnRecord } from './own-format.ts';
 import type { ReadingContext } from './reading-context.ts';
 import type { ReadingList } from './reading-list.ts';
 import type { TextSource } from './text-source.ts';
 
+const JSON_EXAMPLE = '{"device": "dev-1", "metric": "temperature", "time": "2026-11-22T10:00:00Z", "value": 21.5}';
 const LINE_END = /\r\n|\n|\r/;
 
 export function readJsonLines(context: ReadingContext): ReadingList {

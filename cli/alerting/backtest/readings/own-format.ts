@@ -20,8 +20,6 @@ export interface OwnRecord {
 }
 
 export const READING_FIELDS: readonly string[] = ['device', 'metric', 'time', 'value', 'unit', 'lat', 'lon'];
-export const JSON_EXAMPLE =
-  '{"device": "dev-1", "metric": "temperature", "time": "2026-11-22T10:00:00Z", "value": 21.5}';
 
 const NUMERIC_FIELDS = ['value', 'lat', 'lon'];
 const NO_VALUE = /^(?:|null|undefined|nan|na|n\/a|none)$/i;

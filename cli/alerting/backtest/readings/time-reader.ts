@@ -174,7 +174,8 @@ export class TimeReader {
   #fromWallTime(wallUs: number, statedZone: string, format: string | undefined): Instants {
     const zone = this.#clockOf(statedZone) === undefined ? this.#standInFor(statedZone) : statedZone;
     const clock = zone === undefined ? undefined : this.#clockOf(zone);
-    if (clock === undefined) return failureResult(`is in "${statedZone}", which names no single zone: use --time-zone`);
+    if (clock === undefined)
+      return failureResult(`has no time zone that is clear from "${statedZone}": use --time-zone`);
     const wallMs = Math.floor(wallUs / 1000);
     const instants = clock(wallMs).map((ms) => ms * 1000 + (wallUs - wallMs * 1000));
     if (instants.length === 0) {

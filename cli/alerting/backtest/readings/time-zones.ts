@@ -11,8 +11,8 @@ export type WallClock = (wallMs: number) => readonly number[];
 const HOUR_MS = 3_600_000;
 const MAX_OFFSET_MS = 14 * HOUR_MS;
 const OFFSET = /^(?:UTC|GMT)?\s?(?<sign>[+-])(?<hours>\d\d?):?(?<minutes>[0-5]\d)?$/i;
-/** Matches `GMT-05:00` and a plain `UTC`, but not `GMT 05:00`, which has lost its sign. */
-const OFFSET_IN_HEADING = /(?:UTC|GMT)(?:\s?[+-]\d\d?(?::?\d\d)?\b|(?!\W*\d))/i;
+/** Also matches `GMT 05:00`, which has lost its sign and is then no known zone. */
+const OFFSET_IN_HEADING = /(?:UTC|GMT)(?:[\W_]{0,2}\d\d?(?:[:_ ]?\d\d)?)?/i;
 
 /** Hours ahead of UTC. Abbreviations with several common meanings, such as CST, BST and IST, are left out. */
 const ABBREVIATIONS: ReadonlyMap<string, number> = new Map(

@@ -49,6 +49,9 @@ const RATE_UNITS: ReadonlyMap<string, string> = new Map([
 ]);
 const MAX_SPELLING_LENGTH = 40;
 
+/** Turns full-width letters and signs such as ℃ into their plain forms. */
+export const toPlainText = (text: string): string => text.replaceAll('º', '°').normalize('NFKC');
+
 /** Returns undefined for an unknown unit. */
 export function parseUnit(spelling: string): FileUnit | undefined {
   if (spelling.length > MAX_SPELLING_LENGTH) return undefined;
