@@ -1,7 +1,7 @@
 /** Reads the names that station metadata gives to units of ground motion. */
 export type GroundMotionQuantity = 'acceleration' | 'velocity';
 
-export interface GroundMotionUnit {
+interface GroundMotionUnit {
   readonly quantity: GroundMotionQuantity;
   readonly toSi: number;
 }
