@@ -116,7 +116,7 @@ function samplesOf(file: File) {
       sensor,
       // Sensors that have their own rows report at different times.
       ms: Date.UTC(2015, 0, 1 + file.startDay, 0, row * file.stepMinutes * 2 + (file.layout === 'rows' ? index : 0)),
-      written: values[index] == null ? undefined : (values[index] / 1000).toFixed(file.decimals),
+      written: typeof values[index] === 'number' ? (values[index] / 1000).toFixed(file.decimals) : undefined,
     })),
   );
   return file.isNewestFirst ? rows.toReversed() : rows;
@@ -124,12 +124,12 @@ function samplesOf(file: File) {
 
 function write(file: File): string {
   const { unit, unitPlace, layout, timeFormat } = file;
-  const withUnit = (name: string): string =>
-    ({
-      brackets: `${name} (${unit.spelling})`,
-      comma: `${name}, ${unit.spelling}`,
-      suffix: `${name}_${unit.spelling}`,
-    })[unitPlace as 'comma'] ?? name;
+  const unitEndings: Partial<Record<string, string>> = {
+    brackets: ` (${unit.spelling})`,
+    comma: `, ${unit.spelling}`,
+    suffix: `_${unit.spelling}`,
+  };
+  const withUnit = (name: string): string => name + (unitEndings[unitPlace] ?? '');
   const cellOf = (written: string | undefined): string => {
     const number = file.decimal === 'comma' ? written?.replace('.', ',') : written;
     if (number === undefined) return file.marker;
@@ -141,10 +141,11 @@ function write(file: File): string {
   const isWide = layout === 'one sensor' || layout === 'columns';
   const rows = isWide ? samples : singles.map((sample) => [sample]);
   const timeOf = (ms: number): string[] => timeFormat.write(partsOf(ms), ms);
-  const names = {
+  const namesByLayout: Partial<Record<string, string[]>> = {
     columns: SENSORS.map((sensor) => `${sensor} ${file.name}`),
     entities: ['state'],
-  }[layout as 'columns'] ?? [file.name];
+  };
+  const names = namesByLayout[layout] ?? [file.name];
   const before = [
     ...(file.hasRowNumbers ? ['No.'] : []),
     ...(timeOf(0).length === 2 ? ['Date', 'Time'] : ['Timestamp']),

@@ -95,7 +95,7 @@ export class TableLayout {
   zoneOf(cells: readonly string[]): string | undefined {
     const zone = this.#zoneColumn && cells[this.#zoneColumn.at];
     if (!zone) return this.#headingZone;
-    return this.#zoneColumn?.heading === RDB_ZONE_HEADING ? usgsZoneOf(zone) : zone;
+    return this.#zoneColumn.heading === RDB_ZONE_HEADING ? usgsZoneOf(zone) : zone;
   }
 
   sensorOf(cells: readonly string[]): readonly string[] {

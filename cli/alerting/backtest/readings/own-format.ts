@@ -27,7 +27,8 @@ const BOOLEAN = /^(?:true|false)$/i;
 const UNKNOWN_UNIT = 'is not a SenML unit such as Cel, %RH, hPa or km/h, nor another unit of rules such as degF';
 
 const textOf = (value: unknown): string => (typeof value === 'string' ? value.trim() : '');
-const isGiven = (value: unknown): boolean => value !== undefined && !NO_VALUE.test(String(value).trim());
+const isGiven = (value: unknown): boolean =>
+  typeof value === 'string' ? !NO_VALUE.test(value.trim()) : value !== undefined && value !== null;
 
 /** @param records called twice: once to survey the times and numbers, and once to read them */
 export function readOwnFormat(

@@ -17,9 +17,30 @@ const OFFSET_IN_HEADING = /(?:UTC|GMT)(?:[\W_]{0,2}\d\d?(?:[:_ ]?\d\d)?)?/i;
 /** Hours ahead of UTC. Abbreviations with several common meanings, such as CST, BST and IST, are left out. */
 const ABBREVIATIONS: ReadonlyMap<string, number> = new Map(
   Object.entries({
-    ...{ Z: 0, UTC: 0, GMT: 0, WET: 0, WEST: 1, CET: 1, CEST: 2, EET: 2, EEST: 3 },
-    ...{ EST: -5, EDT: -4, CDT: -5, MST: -7, MDT: -6, PST: -8, PDT: -7, AKST: -9, AKDT: -8, HST: -10 },
-    ...{ JST: 9, AEST: 10, AEDT: 11, NZST: 12, NZDT: 13 },
+    Z: 0,
+    UTC: 0,
+    GMT: 0,
+    WET: 0,
+    WEST: 1,
+    CET: 1,
+    CEST: 2,
+    EET: 2,
+    EEST: 3,
+    EST: -5,
+    EDT: -4,
+    CDT: -5,
+    MST: -7,
+    MDT: -6,
+    PST: -8,
+    PDT: -7,
+    AKST: -9,
+    AKDT: -8,
+    HST: -10,
+    JST: 9,
+    AEST: 10,
+    AEDT: 11,
+    NZST: 12,
+    NZDT: 13,
   }),
 );
 
