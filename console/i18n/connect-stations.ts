@@ -22,6 +22,7 @@ const en = {
   notOnlyPlan: 'The gateway has more than these stations',
   hasOthers: (id: string, others: readonly string[]) =>
     `The gateway ${id} also has ${nameSome(others)}. Trust covers the whole gateway, so this page does not use it. Give these stations a gateway of their own, or decide on the gateway’s page.`,
+  oldStays: 'A new gateway changes nothing about this one, which keeps its sensors and any trust until you revoke it.',
   openGateway: (id: string) => `Open the gateway ${id}`,
   commandTitle: '1. Start the gateway',
   run: (until: string) =>
@@ -46,6 +47,7 @@ const en = {
   tooFew: (count: number, required: number) =>
     `A warning takes at least ${required} stations, and only ${count} of these can vote. On their own, they cannot raise one.`,
   confirm: (count: number) => `Trust ${count} ${plural(count, 'station', 'stations')} and switch detection on`,
+  confirmNone: 'Trust the stations and switch detection on',
   retry: 'It is safe to try again: what has been done is kept.',
   done: (count: number) =>
     `${count} ${plural(count, 'station is', 'stations are')} adopted and trusted. Detection is on.`,
@@ -72,6 +74,8 @@ const es: typeof en = {
   notOnlyPlan: 'La pasarela tiene algo más que estas estaciones',
   hasOthers: (id, others) =>
     `La pasarela ${id} también tiene ${nameSome(others)}. La confianza abarca toda la pasarela, así que esta página no la usa. Dé a estas estaciones una pasarela propia, o decida en la página de la pasarela.`,
+  oldStays:
+    'Una pasarela nueva no cambia esta, que conserva sus sensores y la confianza que tenga hasta que la revoque.',
   openGateway: (id) => `Abrir la pasarela ${id}`,
   commandTitle: '1. Inicie la pasarela',
   run: (until) =>
@@ -103,6 +107,7 @@ const es: typeof en = {
   tooFew: (count, required) =>
     `Un aviso requiere al menos ${required} estaciones, y de estas solo ${plural(count, 'puede', 'pueden')} votar ${count}. Por sí solas no pueden emitirlo.`,
   confirm: (count) => `Confiar en ${count} ${plural(count, 'estación', 'estaciones')} y activar la detección`,
+  confirmNone: 'Confiar en las estaciones y activar la detección',
   retry: 'Puede reintentarlo sin riesgo: lo ya hecho se conserva.',
   done: (count) =>
     `${count} ${plural(count, 'estación adoptada', 'estaciones adoptadas')} y de confianza. La detección está activada.`,

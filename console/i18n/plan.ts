@@ -50,7 +50,7 @@ const en = {
   past: 'See what would have happened',
   connect: 'Connect these stations',
   connectHint: (count: number) =>
-    `Public stations ticked: ${count}. This prepares a gateway for them. Nothing is trusted until an admin confirms it.`,
+    `Public stations ticked: ${count}. Nothing is trusted until an admin confirms it on the next page.`,
   noneChosen: 'No public station is ticked.',
   pastEpicentre: 'Epicentre of a past earthquake',
   otherEpicentre: 'Another epicentre',
@@ -105,7 +105,7 @@ const es: typeof en = {
   past: 'Ver qué habría pasado',
   connect: 'Conectar estas estaciones',
   connectHint: (count) =>
-    `Estaciones públicas marcadas: ${count}. Se prepara una pasarela para ellas. No se confía en nada hasta que un administrador lo confirme.`,
+    `Estaciones públicas marcadas: ${count}. No se confía en nada hasta que un administrador lo confirme en la página siguiente.`,
   noneChosen: 'No hay ninguna estación pública marcada.',
   pastEpicentre: 'Epicentro de un terremoto pasado',
   otherEpicentre: 'Otro epicentro',

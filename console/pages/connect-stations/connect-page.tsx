@@ -84,6 +84,7 @@ function Steps({ id, feeds, onAdd }: StepsProps) {
               <div class="body">
                 <h2>{t.notOnlyPlan}</h2>
                 <p role="alert">{t.hasOthers(id, progress.others)}</p>
+                <p>{t.oldStays}</p>
                 <AddGateway onAdd={onAdd} />
                 <a class="link" href={`/gateways/${id}`}>
                   {t.openGateway(id)}

@@ -64,7 +64,7 @@ export function TrustPanel({ gateway, feeds, progress: { usable, toAdopt }, onCh
                 <input type="checkbox" required /> {gatewayTexts.value.trustConfirm}
               </label>
               <button class="btn main" disabled={!isReady || isBusy}>
-                {t.confirm(usable)}
+                {usable > 0 ? t.confirm(usable) : t.confirmNone}
               </button>
             </>
           ) : (

@@ -216,14 +216,16 @@ function Planner({ basis }: { readonly basis: PlanBasis }) {
               ))}
             </ul>
             <h2>{t.next}</h2>
-            <button class="btn main" disabled={chosen.length === 0 || isConnecting} onClick={() => void run(connect)}>
-              {t.connect}
-            </button>
-            <p>{chosen.length > 0 ? t.connectHint(chosen.length) : t.noneChosen}</p>
-            {connectError && <p role="alert">{connectError}</p>}
             <a class="link" href={`/plan/earthquakes?${planQuery().toString()}`}>
               {t.past}
             </a>
+            <div class={chosen.length > 0 ? 'connect-action pinned' : 'connect-action'}>
+              <button class="btn main" disabled={chosen.length === 0 || isConnecting} onClick={() => void run(connect)}>
+                {t.connect}
+              </button>
+              <p>{chosen.length > 0 ? t.connectHint(chosen.length) : t.noneChosen}</p>
+              {connectError && <p role="alert">{connectError}</p>}
+            </div>
           </>
         )}
         <PlaceAttribution />
