@@ -1,15 +1,15 @@
 import { SEARCH_RADIUS_KM, type DataCentre, type PastEpicentres } from '../../../contracts/api/data-centres.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
-import { readEventText, type ListedEarthquake } from '../../../core/seismic-formats/read-event-text.ts';
+import type { EventListing, ListedEarthquake } from '../../../core/seismic-formats/read-event-text.ts';
+import { describeUnusableEntries } from '../../../core/seismic-formats/unusable-entry.ts';
 import { intensityProfileOf } from '../../../core/seismology/intensity.ts';
-import type { FdsnQueryOptions } from '../../../platform/fdsn/fdsn-client.ts';
 import { boxesAround } from '../../../platform/fdsn/find-stations.ts';
 import { toPoint } from '../../alerting/alerts/wire.ts';
+import { mergeListings, queryEvents, typeFilterOf } from '../track-record/catalogue-service.ts';
 import type { DataCentreClients } from './data-centre-clients.ts';
 import { interactiveQueryOptions, timeoutAsFailure } from './interactive-query.ts';
 
-const CATALOGUE_QUERY = { format: 'text', minmagnitude: 4, starttime: '2010-01-01T00:00:00' };
-const MAX_BYTES = 20e6;
+const CATALOGUE_QUERY = { minmagnitude: 4, starttime: '2010-01-01T00:00:00' };
 const MAX_EPICENTRES = 10;
 /** Keeps the aftershocks of one earthquake from filling the list. */
 const MIN_SPACING_M = 10_000;
@@ -21,43 +21,28 @@ export async function searchEpicentres(
   place: Position,
 ): Promise<PastEpicentres> {
   const options = interactiveQueryOptions();
+  const isNear = (position: Position): boolean => distanceM(place, position) <= SEARCH_RADIUS_KM * 1000;
   const problems: string[] = [];
-  for (const centre of centres.filter(({ catalogue }) => catalogue)) {
-    const read = await readCatalogue(clients, centre, place, options);
-    problems.push(...read.problems.map((problem) => `${centre.name}: ${problem}.`));
-    const items = chooseEpicentres(read.earthquakes, place);
-    if (items.length > 0) return { items, problems };
+  for (const { name, url } of centres.filter(({ catalogue }) => catalogue)) {
+    const listings: EventListing[] = [];
+    for (const box of boxesAround(place, SEARCH_RADIUS_KM)) {
+      const query = { ...CATALOGUE_QUERY, ...box, ...typeFilterOf(url) };
+      const reply = await queryEvents(clients.of(url), query, options).catch(timeoutAsFailure(options.signal));
+      if (reply.ok) listings.push(reply.value);
+      else problems.push(`${name}: ${reply.error}.`);
+    }
+    const { earthquakes, unusable } = mergeListings(listings);
+    const leftOut = unusable.filter(({ position }) => position === undefined || isNear(position));
+    if (leftOut.length > 0) problems.push(`${name}: ${describeUnusableEntries(leftOut)}.`);
+    const near = earthquakes.filter(({ origin }) => isNear(origin));
+    if (near.length > 0) return { items: chooseEpicentres(near, place), problems };
   }
   return { items: [], problems };
-}
-
-async function readCatalogue(
-  clients: DataCentreClients,
-  { url }: DataCentre,
-  place: Position,
-  options: Omit<FdsnQueryOptions, 'maxBytes'> & { readonly signal: AbortSignal },
-) {
-  let earthquakes: readonly ListedEarthquake[] = [];
-  const problems: string[] = [];
-  for (const box of boxesAround(place, SEARCH_RADIUS_KM)) {
-    const reply = await clients
-      .of(url)
-      .query('event', { ...CATALOGUE_QUERY, ...box }, { ...options, maxBytes: MAX_BYTES })
-      .catch(timeoutAsFailure(options.signal));
-    const read = reply.ok ? readEventText(reply.value.toString()) : reply;
-    if (!read.ok) {
-      problems.push(reply.ok ? `the catalogue ${read.error}` : read.error);
-      continue;
-    }
-    earthquakes = earthquakes.concat(read.value.earthquakes);
-  }
-  return { earthquakes, problems };
 }
 
 function chooseEpicentres(earthquakes: readonly ListedEarthquake[], place: Position): PastEpicentres['items'] {
   const ranked = earthquakes
     .map((each) => ({ ...each, awayM: distanceM(place, each.origin) }))
-    .filter(({ awayM }) => awayM <= SEARCH_RADIUS_KM * 1000)
     .map((each) => ({ ...each, intensity: intensityProfileOf(each.magnitude, each.origin.depth_m)(each.awayM) }))
     .sort((a, b) => b.intensity - a.intensity);
   const chosen: typeof ranked = [];
