@@ -1,4 +1,5 @@
 /** Finds the stations around a position whose sensors the detector can read. */
+import { groupBy } from '../../core/group-by.ts';
 import { distanceM, KM_PER_DEGREE, type Position } from '../../core/geo/position.ts';
 import { failureResult, successResult, type Result } from '../../core/result.ts';
 import { parseGroundMotionUnit } from '../seismic-files/ground-motion-unit.ts';
@@ -103,17 +104,6 @@ function toSensorChannel(epoch: ChannelEpoch): SensorChannel | undefined {
   const quantity = parseGroundMotionUnit(epoch.inputUnit)?.quantity;
   if (quantity === undefined || sensitivity === undefined || rateHz < LOWEST_RATE_HZ[quantity]) return undefined;
   return { id, quantity, epoch, rateHz };
-}
-
-function groupBy<Item>(items: readonly Item[], keyOf: (item: Item) => string): Map<string, Item[]> {
-  const groups = new Map<string, Item[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key);
-    if (group === undefined) groups.set(key, [item]);
-    else group.push(item);
-  }
-  return groups;
 }
 
 /**

@@ -7,19 +7,16 @@ import type { EventListing, ListedEarthquake } from '../../../core/seismic-forma
 import { describeUnusableEntries } from '../../../core/seismic-formats/unusable-entry.ts';
 import { ASSUMED_TRAVEL_S } from '../../../core/seismology/feed-delay.ts';
 import { intensityProfileOf } from '../../../core/seismology/intensity.ts';
-import { DAY_MS } from '../../../core/time/units.ts';
 import { boxesAround } from '../../../platform/fdsn/find-stations.ts';
 import { isoTime } from '../../alerting/backtest/summarise-earthquakes.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
 import { mergeListings, queryEvents, typeFilterOf } from '../track-record/catalogue-service.ts';
-import { downloadEarthquake, fdsnTime, type Download } from './download-earthquake.ts';
+import { downloadEarthquake, fdsnTime, SLOWEST_ARCHIVE_MS, type Download } from './download-earthquake.ts';
 import { distanceKm, replayEarthquake } from './replay-earthquake.ts';
 
 const CATALOGUE_QUERY = { minmagnitude: 4, starttime: '2010-01-01T00:00:00' };
 /** Archives receive their data with a delay. */
 const SETTLED_MS = 3_600_000;
-/** GeoNet's archive lags by seven days, and is filled a day at a time. */
-const SLOWEST_ARCHIVE_MS = 8 * DAY_MS;
 
 /** Returns undefined if interrupted. */
 export async function backtestPastEarthquakes(

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { SEARCH_RADIUS_KM, type DataCentre } from '../../../contracts/api/data-centres.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 import type { Origin } from '../../../core/seismology/arrival.ts';
+import { DAY_MS } from '../../../core/time/units.ts';
 import type { Result } from '../../../core/result.ts';
 import type { FdsnClient } from '../../../platform/fdsn/fdsn-client.ts';
 import { listPublicStations, type PublicStation } from '../../../platform/fdsn/find-stations.ts';
@@ -26,8 +27,8 @@ export interface Download {
 const STATIONS = { used: 10, asked: 30, failedInARow: 5 };
 const WAVEFORMS = { file: 'waveforms.mseed', maxBytes: 2e6 };
 const METADATA = { file: 'station.xml', maxBytes: 500e3 };
-/** Until then, an archive may still receive what it lacks. */
-const FINAL_AFTER_US = 7 * 86_400e6;
+/** Until then, an archive may still receive what it lacks. GeoNet's lags by seven days, and is filled a day at a time. */
+export const SLOWEST_ARCHIVE_MS = 8 * DAY_MS;
 
 export const fdsnTime = (us: number): string => new Date(us / 1000).toISOString().slice(0, 19);
 
@@ -43,7 +44,7 @@ export async function downloadEarthquake(
   const period = { fromUs: atUs - 60e6, toUs: atUs + (60 + distanceM(origin, place) / 3500) * 1e6 };
   const folder = await openCachedFolder(cache, fdsnTime(atUs), [place.lat, place.lon, centres]);
   const marker = join(folder, '.complete');
-  let isComplete = atUs < Date.now() * 1000 - FINAL_AFTER_US;
+  let isComplete = atUs / 1000 < Date.now() - SLOWEST_ARCHIVE_MS;
 
   /** The data centre may correct it, so a later call asks again. */
   function reportConflict(note: string): void {

@@ -1,7 +1,7 @@
 import type { ReplayDevice, ReplayTransition } from '../../../core/detection/engine/detection-replay.ts';
 import type { QuorumTransition } from '../../../core/detection/quorum/quorum-event.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
-import { groupBy } from './group-by.ts';
+import { groupBy } from '../../../core/group-by.ts';
 import type { CataloguedQuake } from './network-folder.ts';
 import { MATCH_WINDOW } from './replay-recording.ts';
 

@@ -2,7 +2,7 @@
 import { HighPassFilter } from '../../../core/detection/signal/high-pass.ts';
 import { intensityOfMotion } from '../../../core/seismology/intensity.ts';
 import type { RecordedSecond } from '../../../firmware-sim/replay/recording.ts';
-import { groupBy } from './group-by.ts';
+import { groupBy } from '../../../core/group-by.ts';
 import type { CataloguedQuake, SiteIntensityObservation } from './network-folder.ts';
 import type { Recording } from './replay-recording.ts';
 

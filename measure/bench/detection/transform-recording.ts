@@ -2,7 +2,7 @@
 import { gaussianAt } from '../../../firmware-sim/random.ts';
 import type { RecordedSecond } from '../../../firmware-sim/replay/recording.ts';
 import { interpolatedQuantile } from '../../../testbed/report/statistics.ts';
-import { groupBy } from './group-by.ts';
+import { groupBy } from '../../../core/group-by.ts';
 import type { Recording } from './replay-recording.ts';
 
 const AXES = ['x', 'y', 'z'] as const;

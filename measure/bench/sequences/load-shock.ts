@@ -1,7 +1,7 @@
 /** Turns a recording into evenly sampled traces, which can be added to each other. */
 import type { ReplayDevice } from '../../../core/detection/engine/detection-replay.ts';
 import { median, sum } from '../../../testbed/report/statistics.ts';
-import { groupBy } from '../detection/group-by.ts';
+import { groupBy } from '../../../core/group-by.ts';
 import type { RecordedQuake } from '../detection/network-folder.ts';
 import { loadRecording, type Recording } from '../detection/replay-recording.ts';
 import { LEAD_S, type Shock, type Trace } from './shock.ts';

@@ -1,7 +1,7 @@
 import { checkLimits } from '../../../testbed/report/limits.ts';
 import { mergeReports, type Report } from '../../../testbed/report/report.ts';
 import { sum } from '../../../testbed/report/statistics.ts';
-import { groupBy } from '../detection/group-by.ts';
+import { groupBy } from '../../../core/group-by.ts';
 import { formatValue, roundOrNull, withoutNulls } from '../detection/report-values.ts';
 import type { SequenceScore, Timing } from './score-sequence.ts';
 import type { SequenceKind } from './sequence-case.ts';

@@ -1,6 +1,7 @@
 /** The channel descriptions of the gateway's station services, cached so that a restart needs none of them. */
 import { z } from 'zod';
 import { distanceM } from '../../../core/geo/position.ts';
+import { currentServiceUrl } from '../../../core/seismic-formats/moved-services.ts';
 import { FdsnClient } from '../../../platform/fdsn/fdsn-client.ts';
 import { boxesAround, GROUND_MOTION_CHANNELS, stationsOfEpochs } from '../../../platform/fdsn/find-stations.ts';
 import { parseStationText } from '../../../platform/seismic-files/station-text.ts';
@@ -48,8 +49,10 @@ export class StationCatalogue {
   }
 
   async load(): Promise<void> {
-    this.epochs =
-      (await this.#file.read(() => undefined))?.filter(({ file }) => this.#settings.fdsn?.includes(file)) ?? [];
+    const saved = (await this.#file.read(() => undefined)) ?? [];
+    this.epochs = saved
+      .map((epoch) => ({ ...epoch, file: currentServiceUrl(epoch.file) }))
+      .filter(({ file }) => this.#settings.fdsn?.includes(file));
   }
 
   /** @throws with a message for the operator; the previous descriptions then stay */

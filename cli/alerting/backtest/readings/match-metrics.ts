@@ -1,4 +1,5 @@
 /** Decides which of a logger's series stands for each metric of the rules, and as which device it is tested. */
+import { groupBy } from '../../../../core/group-by.ts';
 import { parseDeviceId } from '../../../../core/identity/ids.ts';
 import { slugifyName } from '../../../../core/text/slugify-name.ts';
 import { CommandFailure } from '../../../../platform/lifecycle/command-failure.ts';
@@ -81,17 +82,6 @@ export function matchMetrics({ all, withValues }: FoundSeries, wanted: WantedMet
 }
 
 const sensorKeyOf = ({ sensor }: Series): string => JSON.stringify([...sensor.values()]);
-
-function groupBy<Item>(items: Iterable<Item>, keyOf: (item: Item) => string): ReadonlyMap<string, readonly Item[]> {
-  const groups = new Map<string, Item[]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = groups.get(key) ?? [];
-    group.push(item);
-    groups.set(key, group);
-  }
-  return groups;
-}
 
 function selectSensor(all: readonly Series[], pattern: string | undefined): readonly Series[] {
   if (pattern === undefined) return all;
