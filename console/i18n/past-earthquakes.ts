@@ -7,7 +7,7 @@ const en = {
     'What public stations alone would have told the town in the earthquakes that shook it most since 2010. The data centres’ terms apply, and they guarantee nothing.',
   start: 'Replay past earthquakes',
   plan: 'Back to the plan',
-  none: 'The catalogue lists no earthquake of magnitude 4 or more within 300 km.',
+  none: 'The catalogue lists no usable earthquake of magnitude 4 or more within 300 km.',
   columns: [
     'Earthquake',
     'Date',
@@ -35,7 +35,7 @@ const es: typeof en = {
     'Lo que las estaciones públicas por sí solas habrían avisado a la localidad en los terremotos que más se sintieron allí desde 2010. Rigen las condiciones de los centros de datos, que no garantizan nada.',
   start: 'Reproducir terremotos pasados',
   plan: 'Volver al plan',
-  none: 'El catálogo no tiene terremotos de magnitud 4 o más en 300 km.',
+  none: 'El catálogo no tiene terremotos utilizables de magnitud 4 o más en 300 km.',
   columns: [
     'Terremoto',
     'Fecha',

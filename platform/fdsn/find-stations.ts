@@ -33,17 +33,7 @@ const CHANNEL_ID = /^[A-Z\d]{1,8}\.[A-Z\d]{1,8}\.[A-Z\d]{0,8}\.[A-Z\d]{3}$/;
 const LOWEST_RATE_HZ = { acceleration: 25, velocity: 10 };
 const MAX_BYTES = 20e6;
 
-/** The stations that were open at a time and can vote, nearest first. */
-export async function findPublicStations(
-  client: FdsnClient,
-  search: StationSearch,
-  options: SearchOptions = {},
-): Promise<Result<readonly PublicStation[], string>> {
-  const listed = await listPublicStations(client, search, options);
-  return listed.ok ? successResult(listed.value.stations.filter(({ conflict }) => conflict === undefined)) : listed;
-}
-
-/** Also has the stations with a conflict, and names the lines that could not be read. */
+/** The stations that were open at a time, nearest first, and the lines of the answer that could not be read. */
 export async function listPublicStations(
   client: FdsnClient,
   { position, radiusKm, atUs }: StationSearch,

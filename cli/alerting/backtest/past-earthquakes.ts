@@ -68,6 +68,12 @@ const toRow = (each: PastEarthquake): string[] => [
   each.magnitude.toFixed(1),
   `${each.distance_km} km`,
   String(each.stations.length),
-  each.outcome === 'warned' ? `${each.warning_s} s` : each.outcome.replace('-', ' '),
+  formatOutcome(each),
   ...formatIntensities(each, (km) => `${km} km`, 'no station within'),
 ];
+
+function formatOutcome({ outcome, warning_s: warningS }: PastEarthquake): string {
+  if (outcome === 'warned') return `${warningS} s`;
+  if (outcome === 'too-late' && warningS !== undefined) return `too late by ${Math.abs(warningS)} s`;
+  return outcome.replace('-', ' ');
+}

@@ -1,11 +1,12 @@
 import type { DataCentre, PublicStations } from '../../../contracts/api/data-centres.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 import { assumedFeedDelayS } from '../../../core/seismology/feed-delay.ts';
-import { findPublicStations, spreadOut, type PublicStation } from '../../../platform/fdsn/find-stations.ts';
+import { listPublicStations, spreadOut, type PublicStation } from '../../../platform/fdsn/find-stations.ts';
 import type { DataCentreClients } from './data-centre-clients.ts';
 import { interactiveQueryOptions, timeoutAsFailure } from './interactive-query.ts';
 
 const MAX_STATIONS = 100;
+const MAX_NAMED_CONFLICTS = 3;
 
 /** Asks all data centres at once. The first that lists a station names it. */
 export async function searchStations(
@@ -20,7 +21,7 @@ export async function searchStations(
     centres
       .filter(({ stations }) => stations)
       .map(async (centre) => {
-        const found = await findPublicStations(clients.of(centre.url), search, options).catch(
+        const found = await listPublicStations(clients.of(centre.url), search, options).catch(
           timeoutAsFailure(options.signal),
         );
         return { centre, found };
@@ -29,8 +30,10 @@ export async function searchStations(
   const problems: string[] = [];
   const stations = new Map<string, PublicStation & { readonly centre: string; readonly awayM: number }>();
   for (const { centre, found } of answers) {
-    if (!found.ok) problems.push(`${centre.name}: ${found.error}.`);
-    for (const station of found.ok ? found.value : []) {
+    const listed = found.ok ? found.value : { stations: [], problems: [found.error] };
+    const notes = [...listed.problems, ...describeConflicts(listed.stations)];
+    problems.push(...notes.map((note) => `${centre.name}: ${note}.`));
+    for (const station of listed.stations.filter(({ conflict }) => conflict === undefined)) {
       const awayM = distanceM(position, station.position);
       if (!stations.has(station.id)) stations.set(station.id, { ...station, centre: centre.url, awayM });
     }
@@ -49,4 +52,12 @@ export async function searchStations(
     }),
   );
   return { items, total: stations.size, problems };
+}
+
+/** Names the nearest stations that are left out. */
+function describeConflicts(stations: readonly PublicStation[]): string[] {
+  const left = stations.filter(({ conflict }) => conflict !== undefined);
+  const named = left.slice(0, MAX_NAMED_CONFLICTS).map(({ id, conflict }) => `${id} is left out, because ${conflict}`);
+  const more = left.length - named.length;
+  return more === 0 ? named : [...named, `more distant stations that are left out for such reasons: ${more}`];
 }

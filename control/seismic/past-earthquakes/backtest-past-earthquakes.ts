@@ -1,20 +1,14 @@
 /** What public stations alone would have told a place in the earthquakes that shook it most. */
-import { SEARCH_RADIUS_KM } from '../../../contracts/api/data-centres.ts';
 import type { PastEarthquake, PastEarthquakes } from '../../../contracts/api/past-earthquakes.ts';
-import { distanceM, type Position } from '../../../core/geo/position.ts';
 import { successResult } from '../../../core/result.ts';
-import type { EventListing, ListedEarthquake } from '../../../core/seismic-formats/read-event-text.ts';
-import { describeUnusableEntries } from '../../../core/seismic-formats/unusable-entry.ts';
 import { ASSUMED_TRAVEL_S } from '../../../core/seismology/feed-delay.ts';
-import { intensityProfileOf } from '../../../core/seismology/intensity.ts';
-import { boxesAround } from '../../../platform/fdsn/find-stations.ts';
 import { isoTime } from '../../alerting/backtest/summarise-earthquakes.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
-import { mergeListings, queryEvents, typeFilterOf } from '../track-record/catalogue-service.ts';
+import { listEarthquakesAround } from '../data-centres/list-earthquakes.ts';
+import { queryEvents } from '../track-record/catalogue-service.ts';
 import { downloadEarthquake, fdsnTime, SLOWEST_ARCHIVE_MS, type Download } from './download-earthquake.ts';
 import { distanceKm, replayEarthquake } from './replay-earthquake.ts';
 
-const CATALOGUE_QUERY = { minmagnitude: 4, starttime: '2010-01-01T00:00:00' };
 /** Archives receive their data with a delay. */
 const SETTLED_MS = 3_600_000;
 
@@ -71,26 +65,11 @@ function explainArchiveLag(archivedMs: number): string {
   return `this earthquake may be too recent for the archives: some, such as GeoNet's, lag by seven days. Try again after ${day}.`;
 }
 
-/** Uses the first catalogue that lists any, strongest expected shaking first. Undefined if none could be read. */
 async function findEarthquakes({ place, centres, clients, signal }: Download, problems: string[]) {
-  const query = { ...CATALOGUE_QUERY, endtime: fdsnTime((Date.now() - SETTLED_MS) * 1000) };
-  const isNear = (position: Position): boolean => distanceKm(place, position) <= SEARCH_RADIUS_KM;
-  let found: ListedEarthquake[] | undefined;
-  for (const { name, url, catalogue } of centres) {
-    if (!catalogue || found?.length) continue;
-    const listings: EventListing[] = [];
-    for (const box of boxesAround(place, SEARCH_RADIUS_KM)) {
-      const reply = await queryEvents(clients.of(url), { ...query, ...box, ...typeFilterOf(url) }, { signal });
-      if (reply.ok) listings.push(reply.value);
-      else problems.push(`${name}: ${reply.error}.`);
-    }
-    if (listings.length === 0) continue;
-    const { earthquakes, unusable } = mergeListings(listings);
-    found = earthquakes.filter(({ origin }) => isNear(origin));
-    const leftOut = unusable.filter(({ position }) => position === undefined || isNear(position));
-    if (leftOut.length > 0) problems.push(`${name}: ${describeUnusableEntries(leftOut)}.`);
-  }
-  const shaking = ({ magnitude, origin }: ListedEarthquake): number =>
-    intensityProfileOf(magnitude, origin.depth_m)(distanceM(place, origin));
-  return found?.sort((a, b) => shaking(b) - shaking(a));
+  const endtime = fdsnTime((Date.now() - SETTLED_MS) * 1000);
+  const listed = await listEarthquakesAround(place, centres, (url, query) =>
+    queryEvents(clients.of(url), { ...query, endtime }, { signal }),
+  );
+  problems.push(...listed.problems);
+  return listed.earthquakes;
 }

@@ -5,7 +5,7 @@ import { DataCentreClients } from '../../../control/seismic/data-centres/data-ce
 import { searchEpicentres } from '../../../control/seismic/data-centres/search-earthquakes.ts';
 import { searchStations } from '../../../control/seismic/data-centres/search-stations.ts';
 import { FdsnClient } from '../../../platform/fdsn/fdsn-client.ts';
-import { findPublicStations } from '../../../platform/fdsn/find-stations.ts';
+import { listPublicStations } from '../../../platform/fdsn/find-stations.ts';
 import { parseCidr } from '../../../platform/http/client-address.ts';
 import { FdsnServer, type ServedChannel } from '../../../testbed/seismic/fdsn-server.ts';
 
@@ -47,7 +47,9 @@ test('a search lists each usable station once, nearest first, also across the da
       ['NZ.EAST', 'velocity', 10.5, false, first.url],
     ],
   );
-  assert.match(problems.join(), /^Broken: .* is not an FDSN text table/);
+  assert.equal(problems.length, 2, problems.join('\n'));
+  assert.match(problems[0]!, /^First: NZ\.GAIN is left out, because NZ\.GAIN\.\.HN. has a sensitivity of 1\.02/);
+  assert.match(problems[1]!, /^Broken: .* is not an FDSN text table/);
 });
 
 test('a dense network is thinned out, and keeps its distant stations', async () => {
@@ -87,7 +89,7 @@ test('past epicentres come from the first catalogue that lists any, by shaking, 
 test('a private address is not contacted unless it is allowed', async () => {
   await using server = await new FdsnServer().start();
   await using clients = new DataCentreClients({ TELLTALE_NOTIFIER_ALLOWED_NETWORKS: [] });
-  const found = await findPublicStations(clients.of(server.url), { ...TOWN, atUs: 0 });
+  const found = await listPublicStations(clients.of(server.url), { ...TOWN, atUs: 0 });
   assert.match(found.ok ? '' : found.error, /private network/);
   assert.deepEqual(server.requests, []);
 });
