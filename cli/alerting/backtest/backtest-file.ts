@@ -1,8 +1,13 @@
-import { dryRunRules, unregisteredDevice } from '../../../control/alerting/backtest/dry-run-rules.ts';
+import {
+  RuleDryRunner,
+  unregisteredDevice,
+  type RuleDryRunInput,
+} from '../../../control/alerting/backtest/dry-run-rules.ts';
 import { loadBacktestFleet } from '../../../control/alerting/backtest/stream-stored-packs.ts';
 import type { ReplayDevice, ReplayPack } from '../../../core/detection/engine/detection-replay.ts';
 import { POSITION_METRIC } from '../../../core/detection/engine/reading-evaluation.ts';
 import { isDeviceInRuleScope } from '../../../core/detection/engine/rule-index.ts';
+import { ARRIVAL_GRACE_US } from '../../../core/detection/engine/timers.ts';
 import { ruleUnitOf } from '../../../core/detection/rules/rule-unit.ts';
 import type { DeviceRule, Rule } from '../../../core/detection/rules/rule.ts';
 import { inputMetricsOf } from '../../../core/detection/signal/geophone.ts';
@@ -40,13 +45,23 @@ export async function backtestFile(
     skipped: new Map<string, number>(),
   }));
   const packs = packsOf(readings, devices, skips);
-  const result = await dryRunRules({ rules, devices: [...devices.values()], areas, packs });
-  if (result === undefined) return;
+  const { result, pending } = replay({ rules, devices: [...devices.values()], areas }, packs, readings.endUs);
+  for (const { rule, subject, at } of pending) {
+    decisions.warn(
+      `${subject} is beyond the limit of rule ${rule} when the file ends: if that lasted, it alerted at ${at}`,
+    );
+  }
   for (const { device, calibrations } of devices.values()) {
     if (calibrations?.length) decisions.note(`the calibrations of ${device} are applied`);
   }
   const usages = skips.map((each) => usageOf(each, readings.length));
   const usage = usages.map(({ json }) => json);
+  for (const { rule, skipped } of skips) {
+    const count = skipped.get('same_time');
+    if (count === undefined) continue;
+    const cause = 'unless rows are repeated, a column for the sensor or the time of day was not recognised (--column)';
+    decisions.warn(`rule ${rule.id} skipped ${formatCount(count, 'reading')} with the time of another: ${cause}`);
+  }
   const idle = usage.filter(({ used }) => used === 0).map(({ rule }) => `rule ${rule} could use none of the readings`);
   printWarnings([...idle, ...decisions.warnings]);
   const verdict = idle.length < usage.length ? formatBacktest(result) : [explainNothingTested(readings)];
@@ -56,6 +71,26 @@ export async function backtestFile(
     ...usages.map(({ line }) => line),
     ...verdict,
   ]);
+}
+
+/** `pending` are the alerts that the last values would raise after the end, by lasting for their rule's duration. */
+function replay(input: Omit<RuleDryRunInput, 'packs'>, packs: Iterable<ReplayPack>, endUs: number) {
+  const run = new RuleDryRunner(input);
+  let readings = 0;
+  for (const pack of packs) {
+    run.receive(pack);
+    readings += 1;
+  }
+  if (readings > 0) run.endAt(endUs);
+  const transitions = [...run.transitions];
+  const durationsS = input.rules.map((rule) => ('duration_s' in rule ? rule.duration_s : 0));
+  if (readings > 0) run.skipTo(endUs + Math.max(0, ...durationsS) * 1e6 + 2 * ARRIVAL_GRACE_US);
+  const later = run.transitions.slice(transitions.length);
+  const raised = transitions.filter(({ kind }) => kind === 'raised').length;
+  return {
+    result: { rules: input.rules.length, devices: input.devices.length, readings, raised, transitions },
+    pending: later.filter(({ kind, rule_kind: ruleKind }) => kind === 'raised' && ruleKind !== 'absence'),
+  };
 }
 
 function wantedMetricsOf(rules: readonly DeviceRule[]): WantedMetrics {

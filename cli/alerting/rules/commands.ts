@@ -45,7 +45,7 @@ export function addRuleCommands(program: Command): void {
     .option('--sensor <name>', 'only the rows of this sensor; * is a wildcard')
     .option(
       '--column <heading=metric>',
-      'the metric of a column or series, or time, sensor or ignore; * is a wildcard; repeatable',
+      'the metric of a column or series, or time, sensor, unit or ignore; * is a wildcard; repeatable',
       collectAssignment,
     )
     .option('--unit <metric=unit>', 'the unit of a metric or column, or none; repeatable', collectAssignment)

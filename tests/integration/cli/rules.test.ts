@@ -130,6 +130,13 @@ test('a rule that is tried says which readings it used, and a file that no rule 
   const unused = await run(logger, '--time-zone', 'UTC+01:00');
   assert.match(unused.stdout, /used 0 readings; skipped 1: out of scope\nNo rule was tested/);
   assert.match(unused.stderr, /^warning: rule \S+ could use none of the readings/);
+  await writeFile(join(folder, 'tried.json'), JSON.stringify({ ...rule, duration_s: 600 }));
+  const tooWarm = 'Time,Temp\n2026-11-20T10:00Z,12\n';
+  const died = await run(`${tooWarm}2026-11-20T11:00Z,NAN`, '--device', 'd');
+  assert.match(died.stdout, /2026-11-20T10:10:00.000Z .* raised/);
+  const ended = await run(tooWarm, '--device', 'd');
+  assert.match(ended.stdout, /0 alerts/);
+  assert.match(ended.stderr, /^warning: d is beyond the limit .* when the file ends.* at 2026-11-20T10:10:00/);
   assert.match((await run(logger, '--time-zone', 'CET')).stderr, /--time-zone: .* Europe\/Berlin/);
 });
 

@@ -42,6 +42,11 @@ test('the layouts of loggers and spreadsheets give the same reading', () => {
     ],
     ['Index,Date,Time,Temp (°C)', '1,20-Nov-2026,13:30:00,4.5'],
     ['No.,Time,Temperature℃', '1,46346.5625,4.5', 'Max,9.5,9.5'],
+    ['Päivä;Aika;Lämpötila (°C)', '20.11.2026;13.30;4,5'],
+    ['Date,Time,Temp', '11/20/2026,1330,4.5'],
+    ['Date;Time;Temp', '46346;0,5625;4,5'],
+    ['Zeit;Temp. Soll;Raumtemperatur;End Of File', '20.11.2026 13:30 Uhr;5;4,5;1'],
+    ['parameter_code,time,value,unit_of_measure', '00010,2026-11-20 12:30:00+00:00,40.1,degF'],
     ['device,timestamp,temp', 'd,1795177800,4.5'],
     ['Readings of November', 'device,metric,time,value,unit', 'd,temperature,2026-11-20 13:30,40.1,F', 'Total,,,40.1,'],
     ['device;metric;time;value;unit', 'd;temperature;46346,5625;4,5;°C'],
@@ -65,14 +70,14 @@ test('the notes say how each column, the times and each other line were read', (
     [...notes],
     [
       'the header is line 1; cells are separated by commas',
-      'the device is d (--device)',
+      'the device is d',
       'column "Time (UTC+02:00)": time',
       'column "Temp C": temperature in Cel',
       'column "RH (%)": humidity in %RH',
       'column "Battery": not used',
       'times are read as mdy in UTC+02:00',
       'line 3 is not a reading',
-      'the readings are from 2026-11-19T22:00:00Z to 2026-11-19T22:00:00Z',
+      'the rows are from 2026-11-19T22:00:00Z to 2026-11-19T22:00:00Z',
     ],
   );
 });
@@ -288,6 +293,7 @@ test('dates in digits, and years that come first, are not taken for other times'
 
 test('each refusal names the option that settles it, and the file is then read', () => {
   const turns = ['Time,Where,Temp', `${T1},a,4`, `${T2},b,-19`, `${T3},a,4`, `${T4},b,-19`];
+  const cycle = [0, 1, 2, 3, 4, 5].map((row) => `${1_795_000_000 + row},${1 + (row % 2)},${4 + (row % 2)}`);
   const blocks = ['Time,No,Temp', `${T1},7,4`, `${T2},7,4`, `${T1},8,-19`, `${T2},8,-19`];
   for (const [lines, why, options, values, wanted = WANTED] of [
     [['Time,Level (fathoms)', `${T1},1`], /"fathoms".*--unit/, { unit: assign('level', 'ft') }, [0.3048], LEVEL],
@@ -302,6 +308,9 @@ test('each refusal names the option that settles it, and the file is then read',
     [['Time,Temp', '600000,4'], /would be in 1970.*--time-unit/, { timeUnit: 'ms' }, [4]],
     [['Time,Temp', '2026-11-17 09:00 IST,4'], /"IST".*--time-zone/, { timeZone: 'Asia/Kolkata' }, [4]],
     [['Time,Temp 1,Temp 2', `${T1},4,5`], /--column "Temp 1=/, { column: assign('temp 2', 'temperature') }, [5]],
+    [['Time,No,Temp', ...cycle], /--column "No=sensor"/, { column: assign('No', 'sensor'), sensor: '2' }, [5, 5, 5]],
+    [['Time,RH,Time,Temp', `${T1},50,${T2},4`], /--column "Time #2=time"/, { column: assign('Time #2', 'time') }, [4]],
+    [['Time,Temp', `${T1},4`, `${T2},85`], /--missing=85/, { missing: ['85'] }, [4, NaN]],
     [turns, /--column "Where=sensor"/, { column: assign('Where', 'sensor'), sensor: 'a' }, [4, 4]],
     [blocks, /--column "No=ignore"/, { column: assign('No', 'ignore') }, [4, -19, 4, -19]],
   ] as const) {
@@ -315,6 +324,8 @@ test('a row with a value is not left out for its time, and an option is not igno
     [['Time,Temp', `${T1},4`, ',12', `${T3},4`], {}, /line 3.*\n.*is not a timestamp/],
     [['entity_id,state,last_changed', `temp,4,${T1}`, 'temp,12,never'], {}, /line 3.*\n.*"never" is not a timestamp/],
     [['Time,Temp', '1970-01-01T00:00Z,4', `${T1},4`], {}, /no readings between 1970-01-01.* and 2026-11-17/],
+    [['Time,Temp', `${T1},4`, `${T3},4`, 'Time,Temp', `${T2},12`], {}, /tables in lines 1 and 4.*two sensors/],
+    [['Time,Temp', `${T1},4`, `${T2},09. Jun`], { unit: assign('Temp', 'Cel') }, /"09. Jun" is not a number/],
     [['Time,Temp', '1.79491E+12,4'], {}, /was rounded by a spreadsheet/],
     [['Time,Temp', `${T1},>70`], {}, /line 2.*\n.*">70" is not a number/],
     [['Time,Temp', `${T1},4`], { column: assign('Tmp', 'temperature') }, /no column or series "Tmp". It has "Temp"/],
@@ -324,4 +335,19 @@ test('a row with a value is not left out for its time, and an option is not igno
   ] as const) {
     assert.throws(() => parse(lines, options), { name: 'CommandFailure', message: why });
   }
+});
+
+test('what can be read but may be wrong causes a warning', () => {
+  for (const [lines, options, warning, wanted = WANTED] of [
+    [['Time,Temp', `${T1},4`, '2025-11-17T09:10Z,4', `${T3},4`], {}, /jumps from 2026.* to 2025.* in line 3/],
+    [['Time,Temp', `${T1},4`, `${T2},HI`], {}, /"HI", which is left out but may be an excursion/],
+    [['Time,Temp (°F)', `${T1},4`], { unit: assign('temperature', 'Cel') }, /in degF by the file, but is read as Cel/],
+    [['Time,Level (%)', `${T1},8`], {}, /8 % is compared as 8/, new Map([['level', undefined]])],
+    [['Time zone:,UTC +08:00', 'Time,Temp', '2026-11-17 09:00,4'], MADRID, /mentions the time zone UTC \+08:00/],
+    [['Time,Temp', `${T1},4`, `${T2},5`, 'Time,Temp', `${T2},5`, `${T3},6`], {}, /^$/],
+    [['Date-Time (CET),Temp', '2026-11-17 09:00,4'], MADRID, /^$/],
+  ] as const) {
+    assert.match(parse(lines, options, wanted).warnings.join(), warning);
+  }
+  assert.deepEqual(read(['Date-Time (EST),Temp', '2026-11-17 09:00,4'], {}), ['2026-11-17T14:00 4']);
 });

@@ -6,14 +6,12 @@ import {
   isRdbCodeColumn,
   isRdbFormatRow,
   isSetpoint,
-  RDB_ZONE_HEADING,
   readRdbLegend,
-  usgsZoneOf,
 } from './dialects.ts';
-import type { Table } from './find-table.ts';
+import { numberRepeats, type Table } from './find-table.ts';
 import { assignedTo, type ReadingsFileOptions } from './options.ts';
-import { parseTimeNumber, parseWrittenTime } from './time-text.ts';
-import { zoneInHeading } from './time-zones.ts';
+import { TimeColumns } from './time-columns.ts';
+import { parseTimeNumber } from './time-text.ts';
 import { parseUnit } from './unit-names.ts';
 
 /** `quantity` names what a row's value is, as InfluxDB's `_field` does. */
@@ -31,15 +29,11 @@ export interface ValueColumn extends Column {
   readonly unitAt: number | undefined;
 }
 
-const CLOCK = /^\d\d?:\d\d/;
-const HALF_DAY = /^[ap]\.?m\.?$/i;
-const MIDNIGHT = /[T\s]+0?0:00(?::00)?$/;
-const ZONE_HEADING = /^(?:tz|tz_cd|time[ _]?zone|utc[ _]?offset)$/i;
-const UNIT_HEADING = /^(?:(?<of>.+)[ _.-])?(?:units?|uom|unit_of_measurement|einheit|unidad)(?: #\d+)?$/i;
+const UNIT_HEADING = /^(?:(?<of>.+)[ _.-])?(?:units?|uom|unit_of_measure(?:ment)?|einheit|unidad)(?: #\d+)?$/i;
 const SENSOR_NOUN =
-  'device|sensor|entity|logger|probe|channel|node|station|site|location|room|host|instance|topic|mac|dispositivo';
+  'device|sensor|entity|logger|probe|channel|node|station|site|(?:monitoring_)?location|room|host|instance|topic|mac|dispositivo';
 const SENSOR_HEADING = new RegExp(`^(?:(?:${SENSOR_NOUN})(?:[ _-]?(?:id|name|no|number))?|name|tags|series)$`, 'i');
-const QUANTITY_HEADING = /^(?:_?field|metric|parameter|variable|quantity|measurement|type|key|__name__)$/i;
+const QUANTITY_HEADING = /^(?:_?field|metric|parameter(?:_code)?|variable|quantity|measurement|type|key|__name__)$/i;
 /** A heading that does not say what was measured, with or without a unit. */
 const GENERIC_HEADING = /^(?:(?:mean_)?_?value|state|reading|mean|wert|valor)(?:\s?[([,].*|[ _](?<suffix>.+))?$/i;
 const DECIMAL = /^-?\d+[.,]\d+$/;
@@ -51,55 +45,37 @@ export function isGenericHeading(heading: string): boolean {
 }
 
 export class TableLayout {
+  readonly time: TimeColumns;
   readonly columns: readonly Column[];
   readonly values: readonly ValueColumn[];
   readonly sensors: readonly Column[];
   readonly quantity: Column | undefined;
-  readonly #timeAt: number;
-  /** The columns that continue the date: the time of day, and AM or PM. */
-  readonly #clockColumns: readonly Column[];
-  readonly #zoneColumn: Column | undefined;
-  readonly #headingZone: string | undefined;
   readonly #sensorDefaults: readonly string[];
 
   constructor(table: Table, options: ReadingsFileOptions) {
-    const clockAt = findClockColumns(table);
-    const headings = fullHeadingsOf(table);
-    this.columns = headings.map((heading, at) => ({
+    this.time = new TimeColumns(table, options);
+    this.columns = fullHeadingsOf(table).map((heading, at) => ({
       at,
       heading,
-      role: at === table.timeAt || clockAt.includes(at) ? 'time' : roleOf(table, at, heading, options),
+      role: timeRoleOf(this.time, at) ?? roleOf(table, at, heading, options),
     }));
     const values = this.#withRole('value');
     this.values = values.map((column) => ({ ...column, unitAt: unitColumnOf(column, values, this.#withRole('unit')) }));
     this.sensors = this.#withRole('sensor');
     this.quantity = this.#withRole('quantity')[0];
-    this.#timeAt = table.timeAt;
-    this.#clockColumns = this.columns.filter(({ at }) => clockAt.includes(at));
-    this.#zoneColumn = this.#withRole('time zone')[0];
-    this.#headingZone = zoneInHeading(
-      this.#withRole('time')
-        .map(({ heading }) => heading)
-        .join(' and '),
-    );
     this.#sensorDefaults = this.sensors.map(({ at }) => fluxDefaultOf(table.preamble, at));
-  }
-
-  timeOf(cells: readonly string[]): string {
-    const date = cells[this.#timeAt] ?? '';
-    if (this.#clockColumns.length === 0) return date;
-    return [date.replace(MIDNIGHT, ''), ...this.#clockColumns.map(({ at }) => cells[at] ?? '')].join(' ');
-  }
-
-  /** The zone that the table states for a row, if any. */
-  zoneOf(cells: readonly string[]): string | undefined {
-    const zone = this.#zoneColumn && cells[this.#zoneColumn.at];
-    if (!zone) return this.#headingZone;
-    return this.#zoneColumn.heading === RDB_ZONE_HEADING ? usgsZoneOf(zone) : zone;
   }
 
   sensorOf(cells: readonly string[]): readonly string[] {
     return this.sensors.map(({ at }, index) => cells[at] || (this.#sensorDefaults[index] ?? ''));
+  }
+
+  /** The column of times that stands before a value, if other values part it from the times that are read. */
+  otherTimeOf({ at }: Column): Column | undefined {
+    const nearestAt = Math.max(-1, ...[...this.time.parts, ...this.time.others].filter((each) => each < at));
+    const readAt = Math.max(...this.time.parts);
+    const isBetween = (value: Column): boolean => (value.at - nearestAt) * (value.at - readAt) < 0;
+    return this.time.others.includes(nearestAt) && this.values.some(isBetween) ? this.columns[nearestAt] : undefined;
   }
 
   #withRole(role: Role): readonly Column[] {
@@ -107,19 +83,10 @@ export class TableLayout {
   }
 }
 
-function findClockColumns({ firstRow, timeAt }: Table): readonly number[] {
-  const date = firstRow[timeAt] ?? '';
-  const hasClock = date.includes(':') && !MIDNIGHT.test(date);
-  const isUnixTime = (parseTimeNumber(date) ?? 0) >= 1e8;
-  const clockAt = hasClock || isUnixTime ? -1 : findNearest(firstRow, timeAt, (cell) => CLOCK.test(cell));
-  const halfDayAt = Math.max(timeAt, clockAt) + 1;
-  return [clockAt, HALF_DAY.test(firstRow[halfDayAt] ?? '') ? halfDayAt : -1].filter((at) => at >= 0);
-}
-
-/** The first match after `from`, or else the last before it. */
-function findNearest(cells: readonly string[], from: number, matches: (cell: string) => boolean): number {
-  const after = cells.findIndex((cell, at) => at > from && matches(cell));
-  return after >= 0 ? after : cells.findLastIndex((cell, at) => at < from && matches(cell));
+function timeRoleOf({ parts, zoneAt, others }: TimeColumns, at: number): Role | undefined {
+  if (parts.includes(at)) return 'time';
+  if (at === zoneAt) return 'time zone';
+  return others.includes(at) ? 'ignore' : undefined;
 }
 
 /** Joins each heading with its unit or description from elsewhere in the file. */
@@ -127,17 +94,14 @@ function fullHeadingsOf({ headings, annotations, preamble }: Table): readonly st
   const rows = annotations.filter((cells) => !isRdbFormatRow(cells) && cells.length > 1);
   const units = rows.find((cells) => cells.some((cell) => parseUnit(cell) !== undefined)) ?? rows[0] ?? [];
   const legend = readRdbLegend(preamble);
-  const seen = new Map<string, number>();
-  return headings.map((name, at) => {
+  const joined = headings.map((name, at) => {
     const description = legend.get(name);
     const unit = units[at]?.replace(/^[([](.*)[)\]]$/, '$1');
-    let heading = isSetpoint(headings, name) ? `${name} setpoint` : name;
-    if (description !== undefined) heading = `${description} [${name}]`;
-    else if (unit) heading = `${heading} (${unit})`;
-    const count = (seen.get(heading) ?? 0) + 1;
-    seen.set(heading, count);
-    return count === 1 ? heading : `${heading} #${count}`;
+    if (description !== undefined) return `${description} [${name}]`;
+    const heading = isSetpoint(headings, name) ? `${name} setpoint` : name;
+    return unit ? `${heading} (${unit})` : heading;
   });
+  return numberRepeats(joined);
 }
 
 function roleOf(table: Table, at: number, heading: string, options: ReadingsFileOptions): Role {
@@ -145,10 +109,9 @@ function roleOf(table: Table, at: number, heading: string, options: ReadingsFile
   const name = headings[at] ?? '';
   const cell = firstRow[at] ?? '';
   const chosen = assignedTo(options.column, heading, name);
-  if (chosen === 'sensor' || chosen === 'ignore') return chosen;
-  if (ZONE_HEADING.test(name)) return 'time zone';
+  if (chosen === 'sensor' || chosen === 'unit' || chosen === 'ignore') return chosen;
   if (UNIT_HEADING.test(name) && parseTimeNumber(cell) === undefined) return 'unit';
-  if (isFluxBookkeeping(headings, at) || isRdbCodeColumn(name) || parseWrittenTime(cell) !== undefined) return 'ignore';
+  if (isFluxBookkeeping(headings, at) || isRdbCodeColumn(name)) return 'ignore';
   if (isFluxTag(headings, preamble, at) || name === '_measurement') return 'sensor';
   if (headings.length === 2 || DECIMAL.test(cell)) return 'value';
   if (QUANTITY_HEADING.test(name) && headings.some(isGenericHeading)) {

@@ -2,7 +2,7 @@
 import type { Column, TableLayout } from './column-roles.ts';
 import type { Decisions } from './decisions.ts';
 import type { LoggerSeries, SeriesUse } from './logger-series.ts';
-import { isProbe } from './match-metrics.ts';
+import { DEFAULT_DEVICE, type FoundSeries } from './match-metrics.ts';
 import type { Series } from './split-series.ts';
 
 const ROLES: Readonly<Record<Column['role'], string>> = {
@@ -18,16 +18,16 @@ const UNTESTED_PROBE = 'NOT TESTED, although it is a temperature: to test it, gi
 
 export function describeColumns(
   layouts: readonly TableLayout[],
-  all: readonly Series[],
+  { all, probes }: FoundSeries,
   readers: ReadonlyMap<Series, LoggerSeries>,
   decisions: Decisions,
 ): void {
   const devices = new Set([...readers.values()].map(({ use }) => use.device));
   const [onlyDevice] = devices;
-  if (devices.size === 1) decisions.note(`the device is ${onlyDevice} (--device)`);
+  if (devices.size === 1 && onlyDevice !== undefined) decisions.note(describeDevice(onlyDevice));
   const describe = (series: Series): string => {
     const use = readers.get(series)?.use;
-    if (use === undefined) return isProbe(series) ? UNTESTED_PROBE : ROLES.value;
+    if (use === undefined) return probes.has(series) ? UNTESTED_PROBE : ROLES.value;
     return `${describeUse(use)}${devices.size > 1 ? `, as the device ${use.device}` : ''}`;
   };
   const columns = new Map(layouts.flatMap((layout) => layout.columns.map((column) => [column.heading, column])));
@@ -42,9 +42,13 @@ export function describeColumns(
   }
 }
 
+export function describeDevice(device: string): string {
+  return `the device is ${device}${device === DEFAULT_DEVICE ? '; to name another, add --device' : ''}`;
+}
+
 function describeUse({ metric, ruleUnit, units }: SeriesUse): string {
   const names = new Set([...units.values()].flatMap((unit) => unit?.name ?? []));
   if (names.size > 0) return `${metric} in ${[...names].join(' and ')}`;
   if (ruleUnit === undefined) return `${metric}, without a unit`;
-  return `${metric} in the rule's unit, ${ruleUnit}, because the file states none (--unit)`;
+  return `${metric} in the rule's unit, ${ruleUnit}, because the file states none`;
 }

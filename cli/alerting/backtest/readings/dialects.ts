@@ -27,6 +27,17 @@ export const isRdbCodeColumn = (heading: string): boolean => heading.endsWith('_
 
 export const usgsZoneOf = (abbreviation: string): string => USGS_ZONES.get(abbreviation) ?? abbreviation;
 
+const USGS_PARAMETERS: ReadonlyMap<string, string> = new Map([
+  ['00010', 'Temperature'],
+  ['00060', 'Discharge'],
+  ['00065', 'Gage height'],
+]);
+
+/** The USGS's CSV names a quantity only by its code. */
+export function describeQuantity(heading: string | undefined, cell: string): string {
+  return (heading === 'parameter_code' ? USGS_PARAMETERS.get(cell) : undefined) ?? cell;
+}
+
 /** The descriptions of RDB's numbered columns, by heading, from the comments above the table. */
 export function readRdbLegend(preamble: readonly Cells[]): ReadonlyMap<string, string> {
   const legend = new Map<string, string>();

@@ -44,7 +44,8 @@ const SEPARATORS: ReadonlyMap<string, string> = new Map([
 ]);
 const MAX_PREAMBLE_ROWS = 5000;
 const MAX_ANNOTATION_ROWS = 3;
-const TIME_HEADING = /date|time|observed|datum|zeit|fecha|hora|last_changed|created|recorded|epoch|^ts$/i;
+const TIME_HEADING =
+  /date|time|observed|datum|zeit|fecha|hora|heure|aika|^tid$|^ora$|last_changed|created|recorded|epoch|^ts$/i;
 const OTHER_TIME_HEADING = /^_?(?:start|stop|elapsed)|uptime|run ?time|zone/i;
 const SUMMARY = /^(?:total|sum|min|max|av|mean|median|count|std|mittel|promedio)/i;
 /** Too short for a Unix time or a spreadsheet's day number. */
@@ -54,12 +55,16 @@ const LINE_END = /\r\n|\n|\r/g;
 
 const isDate = (cell: string): boolean => parseWrittenTime(cell) !== undefined;
 const isNumber = (cell: string): boolean => parseTimeNumber(cell) !== undefined;
-const isTimeHeading = (heading: string): boolean => TIME_HEADING.test(heading) && !OTHER_TIME_HEADING.test(heading);
+export const isTimeHeading = (heading: string): boolean =>
+  TIME_HEADING.test(heading) && !OTHER_TIME_HEADING.test(heading);
 
 /** A column with a time's heading, and preferably with a date. Telltale's export has `time` beside `local_time`. */
 function findByHeading(headings: Cells, row: Cells): number {
   const columns = [...headings.keys()].filter((at) => isTimeHeading(headings[at] ?? '') && isTimeText(row[at] ?? ''));
   const dated = columns.filter((at) => isDate(row[at] ?? ''));
+  // Such as 14.15, which is the time of day for a date under a heading in another language.
+  const isClockOnly = columns.length > 0 && columns.every((at) => SHORT_NUMBER.test(row[at] ?? ''));
+  if (isClockOnly && row.some(isDate)) return row.findIndex(isDate);
   return dated.find((at) => /^_?time$/i.test(headings[at] ?? '')) ?? dated[0] ?? columns[0] ?? -1;
 }
 
@@ -74,10 +79,26 @@ function findUnreadable(headings: Cells, row: Cells): number {
   return headings.findIndex((heading, at) => isTimeHeading(heading) && /\d/.test(row[at] ?? ''));
 }
 
+/** Makes headings unique: the second `Time` becomes `Time #2`. */
+export function numberRepeats(headings: Cells): Cells {
+  const seen = new Map<string, number>();
+  return headings.map((heading) => {
+    const count = (seen.get(heading) ?? 0) + 1;
+    seen.set(heading, count);
+    return count === 1 || heading === '' ? heading : `${heading} #${count}`;
+  });
+}
+
 function findersFor({ column = [] }: ReadingsFileOptions): readonly TimeColumnFinder[] {
-  if (!column.some(({ value }) => value === 'time')) return [findByHeading, findByContent, findUnreadable];
-  const isChosen = (heading: string): boolean => assignedTo(column, heading) === 'time';
-  return [(headings, row) => headings.findIndex((heading, at) => isChosen(heading) && /\d/.test(row[at] ?? ''))];
+  const usual = [findByHeading, findByContent, findUnreadable];
+  if (!column.some(({ value }) => value === 'time')) return usual;
+  // A chosen column may hold only the time of day. The date is then found as usual.
+  const findChosen: TimeColumnFinder = (headings, row) =>
+    numberRepeats(headings).findIndex((heading, at) => {
+      const cell = row[at] ?? '';
+      return assignedTo(column, heading) === 'time' && isTimeText(cell) && !SHORT_NUMBER.test(cell);
+    });
+  return [findChosen, ...usual];
 }
 
 export function findTableFormat(source: TextSource, options: ReadingsFileOptions, decisions: Decisions): TableFormat {
@@ -196,7 +217,7 @@ export function* readTableRows(source: TextSource, format: TableFormat, decision
       line,
       'time',
       cells[table.timeAt] ?? '',
-      'is not a timestamp: correct or remove the row',
+      `is not a timestamp: correct "${table.headings[table.timeAt]}" in this row, or remove the row`,
     );
   }
 }

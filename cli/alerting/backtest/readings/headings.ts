@@ -20,9 +20,10 @@ const DOUBTFUL_SUFFIX = /^(?:in|meter|yard)$/i;
 const MAX_HEADING_LENGTH = 300;
 
 const SYNONYMS: readonly (readonly [pattern: RegExp, word: string])[] = [
-  [/\btemp(?:eratur[ae]?)?(?=\d|\b)/g, 'temperature '],
+  [/(?:\btemp|temperatur[ae]?)(?=\d|\b)/g, ' temperature '],
   [/\b(?:rh|hum(?:id\w*|edad)?)(?=\d|\b)/g, 'humidity '],
-  [/\b(?:gau?ge height|stage)\b/g, 'level'],
+  [/\b(?:gau?ge height|stage|lvl)\b/g, 'level'],
+  [/\bpress?\b/g, 'pressure'],
   [/\b(?:discharge|streamflow)\b/g, 'flow'],
 ];
 

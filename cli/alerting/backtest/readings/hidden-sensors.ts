@@ -3,16 +3,23 @@ import type { ValueColumn } from './column-roles.ts';
 
 const MAX_SENSORS = 500;
 const MIN_ROWS = 4;
+const MIN_CYCLES = 3;
 const NUMBER_START = /^[-+]?[.,]?\d/;
+const HEX_ADDRESS = /^[\da-f]{2}[\da-f:-]{10,}$/i;
+/** These repeat in turns too. */
+const CALENDAR_HEADING = /^(?:second|minute|hour|(?:week)?day|month)s?$/i;
 const WHOLE_NUMBER = /^\d+$/;
 
 type Step = 'forward' | 'back' | 'none';
 
 interface Watched {
   readonly column: ValueColumn;
-  readonly names: Set<string>;
+  /** Each name, with the one that followed it last. */
+  readonly names: Map<string, string | undefined>;
   /** How often the cell differed from the one above, by what the time did there. */
   readonly changes: Record<Step, number>;
+  /** How often a name was followed by another one than before. */
+  irregularTurns: number;
   isText: boolean;
 }
 
@@ -23,12 +30,15 @@ export class HiddenSensorSearch {
   readonly #previous = new Map<unknown, { readonly timeUs: number; readonly cells: readonly string[] }>();
 
   constructor(columns: readonly ValueColumn[]) {
-    this.#watched = columns.map((column) => ({
-      column,
-      names: new Set(),
-      changes: { forward: 0, back: 0, none: 0 },
-      isText: true,
-    }));
+    this.#watched = columns
+      .filter(({ heading }) => !CALENDAR_HEADING.test(heading))
+      .map((column) => ({
+        column,
+        names: new Map(),
+        irregularTurns: 0,
+        changes: { forward: 0, back: 0, none: 0 },
+        isText: true,
+      }));
   }
 
   /** @param sensor identifies the sensor as far as the table is known to name it */
@@ -40,20 +50,22 @@ export class HiddenSensorSearch {
     if (step !== undefined) this.#steps[step] += 1;
     this.#watched = this.#watched.filter((watched) => {
       const cell = cells[watched.column.at] ?? '';
-      if (step !== undefined && cell !== previous?.cells[watched.column.at]) watched.changes[step] += 1;
-      watched.isText &&= !NUMBER_START.test(cell) || /[a-f:]{2}.*\d/i.test(cell);
-      return cell !== '' && (watched.isText || WHOLE_NUMBER.test(cell)) && watched.names.add(cell).size <= MAX_SENSORS;
+      const above = previous?.cells[watched.column.at];
+      if (step !== undefined && above !== undefined) noteTurn(watched, step, above, cell);
+      if (!watched.names.has(cell)) watched.names.set(cell, undefined);
+      watched.isText &&= !NUMBER_START.test(cell) || HEX_ADDRESS.test(cell);
+      return cell !== '' && (watched.isText || WHOLE_NUMBER.test(cell)) && watched.names.size <= MAX_SENSORS;
     });
   }
 
   /** The first column that behaves like a sensor's name, with the names. */
   find(): { readonly heading: string; readonly names: readonly string[] } | undefined {
     const found = this.#watched.find((watched) => this.#namesSensors(watched));
-    return found && { heading: found.column.heading, names: [...found.names] };
+    return found && { heading: found.column.heading, names: [...found.names.keys()] };
   }
 
   /** Either the time repeats or starts again just where the column changes, or its few names keep taking turns. */
-  #namesSensors({ names, changes, isText }: Watched): boolean {
+  #namesSensors({ names, changes, irregularTurns, isText }: Watched): boolean {
     const { forward, back, none } = this.#steps;
     const rows = forward + back + none + 1;
     if (rows < MIN_ROWS || names.size < 2 || names.size > rows / 2) return false;
@@ -61,8 +73,17 @@ export class HiddenSensorSearch {
     const breaks = this.#steps[against] + none;
     const allChanges = changes.forward + changes.back + changes.none;
     const explainsBreaks = changes[against] + changes.none === breaks && allChanges <= 2 * breaks;
-    return explainsBreaks || (isText && allChanges >= rows * 0.4 && allChanges >= names.size + 1);
+    const takesTurns = allChanges >= rows * 0.4 && allChanges > names.size;
+    // Measured numbers also change often, but not in a fixed cycle.
+    const isCycle = rows >= MIN_CYCLES * names.size && irregularTurns <= rows / 10;
+    return explainsBreaks || (takesTurns && (isText || isCycle));
   }
+}
+
+function noteTurn(watched: Watched, step: Step, above: string, cell: string): void {
+  if (cell !== above) watched.changes[step] += 1;
+  if ((watched.names.get(above) ?? cell) !== cell) watched.irregularTurns += 1;
+  watched.names.set(above, cell);
 }
 
 function stepBetween(previousUs: number, timeUs: number): Step {

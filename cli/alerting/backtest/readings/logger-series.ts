@@ -3,6 +3,7 @@ import { invalidField, type FilePlaces } from './decisions.ts';
 import type { ReadingContext } from './reading-context.ts';
 import { createMissingTest, isConventionalMarker, MarkerSurvey } from './missing-values.ts';
 import type { ReadingList } from './reading-list.ts';
+import { RowOrder, type TimedRow } from './row-order.ts';
 import type { SeriesUnits } from './series-units.ts';
 
 export interface SeriesUse {
@@ -13,14 +14,6 @@ export interface SeriesUse {
   readonly units: SeriesUnits;
 }
 
-interface Cell {
-  readonly line: number;
-  readonly timeUs: number;
-  readonly cell: string;
-  /** From the row's unit column. */
-  readonly unit: string | undefined;
-}
-
 /** Where the values with one spelling of their unit go. */
 interface Target {
   readonly id: number;
@@ -28,6 +21,8 @@ interface Target {
   readonly markers: MarkerSurvey;
 }
 
+/** What loggers write for a value beyond their range. */
+const OUT_OF_RANGE = /^[-+]?(?:hi|high|lo|low|ol|inf|(?:over|under)[ _-]?(?:range|flow)?)$/i;
 const MAX_LISTED_WORDS = 5;
 const MAX_WORD_LENGTH = 30;
 const unchanged = (value: number): number => value;
@@ -43,11 +38,15 @@ export class LoggerSeries {
   readonly #isListedAsMissing: ReturnType<typeof createMissingTest>;
   readonly #stateWords = new Map<string, number>();
   readonly #missingWords = new Set<string>();
+  readonly #subject: string;
+  readonly #order: RowOrder;
   #missingCount = 0;
 
   constructor(use: SeriesUse, list: ReadingList, context: ReadingContext) {
     const { device, metric, ruleUnit, units } = use;
     this.use = use;
+    this.#subject = `"${use.name}" of ${device}`;
+    this.#order = new RowOrder(this.#subject);
     this.#list = list;
     this.#context = context;
     this.#places = { file: context.source.file, noun: 'line' };
@@ -60,7 +59,13 @@ export class LoggerSeries {
     }
   }
 
-  add({ line, timeUs, cell, unit = '' }: Cell, readNumber: NumberReader): void {
+  /** @param unit from the row's unit column */
+  add(row: TimedRow, cell: string, unit: string, readNumber: NumberReader): void {
+    this.#addCell(row, cell, unit, readNumber);
+    this.#order.add(row, () => this.#list.isLastRepeated());
+  }
+
+  #addCell({ line, timeUs }: TimedRow, cell: string, unit: string, readNumber: NumberReader): void {
     const value = parseCell(cell);
     if (value.kind === 'word' || this.#isListedAsMissing(cell)) return this.#addMissing(timeUs, cell);
     if (value.kind === 'state') return this.#addState(timeUs, cell, value.value);
@@ -69,7 +74,13 @@ export class LoggerSeries {
     if (number?.ok === false) throw invalidField(this.#places, line, 'value', cell, number.error);
     if (target === undefined && isConventionalMarker(Number(cell))) return this.#addMissing(timeUs, cell);
     if (number === undefined || target === undefined) {
-      throw invalidField(this.#places, line, 'value', cell, 'is not a number: correct it, or list it with --missing');
+      throw invalidField(
+        this.#places,
+        line,
+        'value',
+        cell,
+        'is not a number in a known unit: replace it with one, or leave it out with --missing',
+      );
     }
     if (this.#isListedAsMissing(cell, number.value)) return this.#addMissing(timeUs, cell);
     const stored = target.convert(number.value);
@@ -93,7 +104,8 @@ export class LoggerSeries {
         this.#countMissing(String(written), count);
       }
     }
-    const subject = `"${this.use.name}" of ${this.use.device}`;
+    const subject = this.#subject;
+    this.#order.report(decisions);
     const states = [...this.#stateWords].map(([word, value]) => `${word} is read as ${value}`);
     if (states.length > 0) decisions.noteOneOf('series with words', `${subject}: ${states.join(', ')}`);
     if (this.#missingCount > 0) {
@@ -113,6 +125,9 @@ export class LoggerSeries {
   }
 
   #addMissing(timeUs: number, text: string): void {
+    if (OUT_OF_RANGE.test(text)) {
+      this.#context.decisions.warn(`${this.#subject} has "${text}", which is left out but may be an excursion`);
+    }
     this.#countMissing(text, 1);
     this.#list.add(this.#unitlessId, timeUs, NaN);
   }

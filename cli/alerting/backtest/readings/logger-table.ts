@@ -7,7 +7,8 @@ import { describeColumns } from './describe-columns.ts';
 import { readTableRows, type TableFormat } from './find-table.ts';
 import { HiddenSensorSearch } from './hidden-sensors.ts';
 import { LoggerSeries } from './logger-series.ts';
-import { checkChosenColumns, matchMetrics, nameDevices } from './match-metrics.ts';
+import { checkChosenColumns, isProbe, matchMetrics, nameDevices } from './match-metrics.ts';
+import { withMentionedZone } from './mentioned-zone.ts';
 import { createMissingTest, isConventionalMarker } from './missing-values.ts';
 import { assignedTo, type ReadingsFileOptions } from './options.ts';
 import type { ReadingContext } from './reading-context.ts';
@@ -37,16 +38,24 @@ export function readLoggerTable(context: ReadingContext, format: TableFormat): R
   checkUnitTargets([...names, ...wanted.keys()], options);
 
   const withValues = new Set(all.filter((series) => surveys.get(series)?.hasValues));
-  const metrics = matchMetrics({ all, withValues }, wanted, options);
+  const probes = new Set([...withValues].filter((series) => isProbe(series, surveys.get(series)?.spellings ?? [])));
+  const found = { all, withValues, probes };
+  const metrics = matchMetrics(found, wanted, options);
+  for (const layout of splitter.layouts) refuseOtherTimes(layout, [...metrics.keys()], options);
   const used = [...surveys].filter(([series]) => metrics.has(series));
   const list = new ReadingList(used.reduce((sum, [, { cells }]) => sum + cells, 0));
   const numberSurveys = used.map(([, { numbers }]) => numbers);
   const readers = createSeriesReaders(context, metrics, surveys, list);
-  describeColumns(splitter.layouts, all, readers, decisions);
+  describeColumns(splitter.layouts, found, readers, decisions);
 
-  const timeReader = new TimeReader(times, { options, decisions, allowsEarlyUnixTimes: false });
+  const timeReader = new TimeReader(times, {
+    options: withMentionedZone(context, format.first),
+    decisions,
+    allowsEarlyUnixTimes: false,
+  });
   const readNumber = createNumberReader(numberSurveys, options.decimal, decisions);
-  readValues(context, splitter.split(readTableRows(source, format, decisions)), readers, timeReader, readNumber);
+  const rows = splitter.split(readTableRows(source, format, decisions));
+  readValues(context, rows, { list, readers, times: timeReader, readNumber });
   list.discard(new Map([...readers.values()].flatMap((reader) => reader.finish())));
   return list;
 }
@@ -56,7 +65,7 @@ function survey(rows: Iterable<SplitRow>, options: ReadingsFileOptions) {
   const times = new TimeSurvey();
   const isMissing = createMissingTest(options.missing);
   for (const { layout, cells, series: ofRow } of rows) {
-    times.add(layout.timeOf(cells));
+    times.add(layout.time.timeOf(cells));
     for (const [index, { at, unitAt }] of layout.values.entries()) {
       const cell = cells[at];
       const series = ofRow[index];
@@ -103,26 +112,29 @@ function createSeriesReaders(
   return readers;
 }
 
-function readValues(
-  context: ReadingContext,
-  rows: Iterable<SplitRow>,
-  readers: ReadonlyMap<Series, LoggerSeries>,
-  times: TimeReader,
-  readNumber: NumberReader,
-): void {
+interface ValueReaders {
+  readonly list: ReadingList;
+  readonly readers: ReadonlyMap<Series, LoggerSeries>;
+  readonly times: TimeReader;
+  readonly readNumber: NumberReader;
+}
+
+function readValues(context: ReadingContext, rows: Iterable<SplitRow>, parts: ValueReaders): void {
+  const { list, readers, times, readNumber } = parts;
   const places = { file: context.source.file, noun: 'line' } as const;
   const searches = new Map<TableLayout, HiddenSensorSearch>();
   for (const row of rows) {
     const { layout, line, cells, series: ofRow } = row;
+    const text = layout.time.timeOf(cells);
+    const time = times.read(text, ofRow, layout.time.zoneOf(cells));
+    if (time.ok) list.extendTo(time.value);
     if (!ofRow.some((series) => readers.has(series))) continue;
-    const text = layout.timeOf(cells);
-    const time = times.read(text, ofRow, layout.zoneOf(cells));
     if (!time.ok) throw invalidField(places, line, 'time', text, time.error);
+    const timed = { line, tableLine: row.table.line, timeUs: time.value };
     for (const [index, series] of ofRow.entries()) {
       const column = layout.values[index];
       const cell = column && cells[column.at];
-      if (cell)
-        readers.get(series)?.add({ line, timeUs: time.value, cell, unit: cells[column.unitAt ?? -1] }, readNumber);
+      if (cell) readers.get(series)?.add(timed, cell, cells[column.unitAt ?? -1] ?? '', readNumber);
     }
     if (!searches.has(layout)) searches.set(layout, searchAmongUnused(row, readers, context.options));
     searches.get(layout)?.add(ofRow, time.value, cells);
@@ -138,6 +150,18 @@ function searchAmongUnused(
   const isUnused = (each: Series | undefined): boolean =>
     each !== undefined && !readers.has(each) && assignedTo(options.column, each.heading) === undefined;
   return new HiddenSensorSearch(layout.values.filter((_, index) => isUnused(series[index])));
+}
+
+function refuseOtherTimes(layout: TableLayout, used: readonly Series[], options: ReadingsFileOptions): void {
+  for (const column of layout.values.filter(({ heading }) => used.some((series) => series.heading === heading))) {
+    const other = layout.otherTimeOf(column);
+    if (other === undefined || assignedTo(options.column, other.heading) === 'ignore') continue;
+    const option = (role: string): string => `--column ${quoteArgument(`${other.heading}=${role}`)}`;
+    throw new CommandFailure(
+      `"${column.heading}" may belong to the times in "${other.heading}": test it by itself with ${option('time')}, ` +
+        `or add ${option('ignore')} if it does not`,
+    );
+  }
 }
 
 function refuseHiddenSensors(search: HiddenSensorSearch): void {

@@ -13,7 +13,9 @@ export const DEFAULT_DEVICE = 'logger';
 
 /** Words of a column that accompanies a measurement, but is not one. */
 const COMPANION_WORD =
-  /^(?:dew\w*|heat(?:index)?|min(?:imum)?|max(?:imum)?|abs\w*|set\w*|target|alarm\w*|limit\w*|batt\w*|signal|rssi|status|offset|calibration|std)$/;
+  /^(?:dew\w*|heat(?:index)?|min(?:imum)?|max(?:imum)?|abs\w*|set\w*|target|soll\w*|consign[ae]|panel|ptemp|alarm\w*|limit\w*|batt\w*|signal|rssi|status|offset|calibration|std)$/;
+const EXTREME_IN_BRACKETS = /\((?:min|max)imum\)/i;
+const DEGREE_SIGN = /^°\s?[CF]$/;
 const AVERAGE_WORD = /^(?:avg|average)$/;
 
 /** How well a series fits a metric, best first. */
@@ -27,22 +29,30 @@ const FITS = [
 ] as const;
 type Fit = (typeof FITS)[number];
 
-export function isProbe(series: Series): boolean {
+/** @param spellings the units in or beside the series' cells */
+export function isProbe(series: Series, spellings: Iterable<string>): boolean {
   if (wordsOf(series.name).some((word) => COMPANION_WORD.test(word))) return false;
-  return series.unitSources.some((text) => {
-    const found = unitOfHeading(text, 'Cel');
-    return found.kind === 'stated' && isTemperature(found.unit.unit);
-  });
+  const inHeadings = series.unitSources.map((text) => unitOfHeading(text, 'Cel'));
+  return (
+    inHeadings.some((found) => found.kind === 'stated' && isTemperature(found.unit.unit)) ||
+    [...spellings].some((spelling) => DEGREE_SIGN.test(spelling))
+  );
 }
 
-function fitOf(series: Series, metric: string, ruleUnit: string | undefined, options: ReadingsFileOptions) {
+/** Whether `--column` decides, and what. */
+function chosenFitOf(series: Series, metric: string, options: ReadingsFileOptions): Fit | 'excluded' | undefined {
   const chosen = assignedTo(options.column, series.name, series.heading);
-  const isMetricChosen = options.column?.some(({ value }) => value === metric) === true;
-  if (chosen !== undefined || isMetricChosen) return chosen === metric ? 'chosen' : undefined;
-  return fitByName(series, metric, ruleUnit);
+  if (chosen === metric) return 'chosen';
+  return chosen !== undefined || options.column?.some(({ value }) => value === metric) ? 'excluded' : undefined;
 }
 
-function fitByName(series: Series, metric: string, ruleUnit: string | undefined): Fit | undefined {
+function fitByName(
+  series: Series,
+  metric: string,
+  ruleUnit: string | undefined,
+  isInDegrees: boolean,
+): Fit | undefined {
+  if (EXTREME_IN_BRACKETS.test(series.name)) return undefined;
   const words = wordsOf(series.name);
   const metricWords = wordsOf(metric);
   if (words.join(' ') === metricWords.join(' ')) return 'same name';
@@ -53,25 +63,32 @@ function fitByName(series: Series, metric: string, ruleUnit: string | undefined)
     return isAverage ? 'average with name' : 'contains name';
   }
   const wantsTemperature = isTemperature(ruleUnit) || metricWords.includes('temperature');
-  if (!wantsTemperature || !isProbe(series)) return undefined;
+  if (!wantsTemperature || !isInDegrees) return undefined;
   return isAverage ? 'average temperature' : 'temperature';
 }
 
-interface FoundSeries {
+export interface FoundSeries {
   readonly all: readonly Series[];
   /** The others have only words: remarks, or a sensor that was broken throughout. */
   readonly withValues: ReadonlySet<Series>;
+  /** Those that `isProbe` accepts. */
+  readonly probes: ReadonlySet<Series>;
 }
 
 /** The metric of each series that a rule reads. Each sensor has one series for a metric, unless more were chosen. */
-export function matchMetrics({ all, withValues }: FoundSeries, wanted: WantedMetrics, options: ReadingsFileOptions) {
+export function matchMetrics(
+  { all, withValues, probes }: FoundSeries,
+  wanted: WantedMetrics,
+  options: ReadingsFileOptions,
+) {
   const metrics = new Map<Series, string>();
   for (const ofSensor of groupBy(selectSensor(all, options.sensor), sensorKeyOf).values()) {
     const open = new Map(wanted);
     for (const fit of FITS) {
       for (const [metric, ruleUnit] of open) {
-        const fits = (each: Series): boolean => !metrics.has(each) && fitOf(each, metric, ruleUnit, options) === fit;
-        const candidates = ofSensor.filter(fits);
+        const fitOf = (each: Series) =>
+          chosenFitOf(each, metric, options) ?? fitByName(each, metric, ruleUnit, probes.has(each));
+        const candidates = ofSensor.filter((each) => !metrics.has(each) && fitOf(each) === fit);
         const fitting = fit === 'chosen' ? candidates : onlyOne(candidates, withValues, metric);
         for (const series of fitting) metrics.set(series, metric);
         if (fitting.length > 0) open.delete(metric);

@@ -11,7 +11,9 @@ const SUSPICIOUS: ReadonlySet<number> = new Set([
   -99, -99.9, -99.99, -127, -196.6, -3276.8, -32_768, 999, 999.9, 999.99, 3276.7, 6553.5, 6999, 7999, 9999, 9999.9,
   32_767, 65_535, 99_999, 999_999,
 ]);
-/** A marker is far from the other values if it is this many times the largest of them. */
+/** What a DS18B20 thermometer sends after a reset. */
+const RESET_VALUE_CEL = 85;
+/** A marker is far from the other values if it is this many times the nearest of them. */
 const FAR_FACTOR = 4;
 const ABSOLUTE_ZERO_CEL = -273.15;
 /** Humidity sensors overshoot by a few per cent. */
@@ -41,17 +43,23 @@ function possibleRangeOf(unit: string | undefined): { readonly min: number; read
 export class MarkerSurvey {
   readonly #range: ReturnType<typeof possibleRangeOf>;
   readonly #markers = new Map<number, Marker>();
-  #largestOther: number | undefined;
+  readonly #isTemperature: boolean;
+  /** The range of the values that are no markers. */
+  #min = Infinity;
+  #max = -Infinity;
 
   /** @param unit that of the stored values, or the rule's if they have none */
   constructor(unit: string | undefined) {
     this.#range = possibleRangeOf(unit);
+    this.#isTemperature = isTemperature(unit);
   }
 
   add(written: number, stored: number, at: number): void {
     const isImpossible = stored < this.#range.min || stored > this.#range.max;
-    if (!isImpossible && !CONVENTIONAL.has(written) && !SUSPICIOUS.has(written)) {
-      this.#largestOther = Math.max(this.#largestOther ?? 0, Math.abs(written));
+    const isSuspicious = SUSPICIOUS.has(written) || (this.#isTemperature && stored === RESET_VALUE_CEL);
+    if (!isImpossible && !CONVENTIONAL.has(written) && !isSuspicious) {
+      this.#min = Math.min(this.#min, written);
+      this.#max = Math.max(this.#max, written);
       return;
     }
     const known = this.#markers.get(written);
@@ -62,11 +70,16 @@ export class MarkerSurvey {
 
   /** The markers that cannot be measurements, and those that may be. */
   judge(): { readonly missing: readonly Marker[]; readonly doubtful: readonly Marker[] } {
-    const isFar = ({ written }: Marker): boolean => Math.abs(written) > FAR_FACTOR * (this.#largestOther ?? 0);
+    const largest = Math.max(0, this.#max, -this.#min);
+    // Power and flow may change their sign, but a thermometer that has only been above zero does not reach -127.
+    const nearestTo = (written: number): number => (this.#isTemperature && written < 0 ? -this.#min : largest);
+    const isFar = ({ written }: Marker): boolean => Math.abs(written) > FAR_FACTOR * nearestTo(written);
     const outliers = [...this.#markers.values()].filter((marker) => marker.isImpossible || isFar(marker));
-    const isMissing = (marker: Marker): boolean =>
-      CONVENTIONAL.has(marker.written) || (marker.isImpossible && SUSPICIOUS.has(marker.written));
-    const isDoubtful = (marker: Marker): boolean => marker.isImpossible || this.#largestOther !== undefined;
+    const isMissing = ({ written, isImpossible }: Marker): boolean =>
+      isImpossible
+        ? CONVENTIONAL.has(written) || SUSPICIOUS.has(written)
+        : CONVENTIONAL.has(written) && Math.abs(written) > FAR_FACTOR * largest;
+    const isDoubtful = (marker: Marker): boolean => marker.isImpossible || this.#min <= this.#max;
     return {
       missing: outliers.filter(isMissing),
       doubtful: outliers.filter((marker) => !isMissing(marker) && isDoubtful(marker)),

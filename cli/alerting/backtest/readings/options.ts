@@ -28,7 +28,7 @@ export interface ReadingsFileOptions {
   readonly timeUnit?: TimeUnit | undefined;
 }
 
-export const COLUMN_ROLES: readonly string[] = ['time', 'sensor', 'ignore'];
+export const COLUMN_ROLES: readonly string[] = ['time', 'sensor', 'unit', 'ignore'];
 
 /** The metrics that rules read, each with a rule's unit. */
 export type WantedMetrics = ReadonlyMap<string, string | undefined>;

@@ -1,5 +1,6 @@
 /** Reads a table with Telltale's own fields, such as its export. */
 import { parseMetricName } from '../../../../core/telemetry/reading.ts';
+import { describeDevice } from './describe-columns.ts';
 import { readTableRows, type Table, type TableFormat } from './find-table.ts';
 import { DEFAULT_DEVICE } from './match-metrics.ts';
 import type { ReadingsFileOptions } from './options.ts';
@@ -24,7 +25,7 @@ export function isOwnTable(table: Table, options: ReadingsFileOptions): boolean 
 export function readOwnTable(context: ReadingContext, format: TableFormat): ReadingList {
   const { source, options, decisions } = context;
   const device = options.device ?? DEFAULT_DEVICE;
-  if (!namesOf(format.first).includes('device')) decisions.note(`the device is ${device} (--device)`);
+  if (!namesOf(format.first).includes('device')) decisions.note(describeDevice(device));
 
   function* records(isLastPass: boolean): Generator<OwnRecord> {
     let layout = layoutOf(format.first);

@@ -20,6 +20,7 @@ import type { ReadingContext } from './reading-context.ts';
 import type { ReadingList } from './reading-list.ts';
 import { checkChosenUnits } from './series-units.ts';
 import { JSON_ARRAY_START, requireSizeWithin, SIZE_LIMITS, type TextSource } from './text-source.ts';
+import { formatTime } from './time-text.ts';
 
 const JSON_OBJECT_START = /^\s*\{/;
 const DAY_US = DAY_MS * 1000;
@@ -67,14 +68,12 @@ function chooseReader(context: ReadingContext): () => ReadingList {
   return () => readLoggerTable(context, format);
 }
 
-const formatTime = (timeUs: number): string => new Date(timeUs / 1000).toISOString().replace(/\.\d+Z$/, 'Z');
-
 function checkPeriod(readings: ReadingList, file: string, decisions: Decisions): void {
   if (readings.length === 0) return;
   const firstUs = readings.timeUsAt(0);
   let lastUs = firstUs;
-  for (let rank = 1; rank < readings.length; rank += 1) {
-    const timeUs = readings.timeUsAt(rank);
+  for (let rank = 1; rank <= readings.length; rank += 1) {
+    const timeUs = rank < readings.length ? readings.timeUsAt(rank) : readings.endUs;
     if (timeUs - lastUs > MAX_PAUSE_YEARS * 365 * DAY_US) {
       throw new CommandFailure(
         `${file} has no readings between ${formatTime(lastUs)} and ${formatTime(timeUs)}, over ${MAX_PAUSE_YEARS} years: ` +
@@ -83,7 +82,7 @@ function checkPeriod(readings: ReadingList, file: string, decisions: Decisions):
     }
     lastUs = timeUs;
   }
-  decisions.note(`the readings are from ${formatTime(firstUs)} to ${formatTime(lastUs)}`);
+  decisions.note(`the rows are from ${formatTime(firstUs)} to ${formatTime(lastUs)}`);
   if (lastUs > Date.now() * 1000 + DAY_US) {
     decisions.warn(`the last reading is in the future, at ${formatTime(lastUs)}: check the clock, or --date-order`);
   }

@@ -20,6 +20,7 @@ export class ReadingList implements Iterable<NumericReading> {
   #order: Uint32Array | undefined;
   #isSorted = true;
   #length = 0;
+  #endUs = -Infinity;
 
   constructor(capacity: number) {
     if (capacity > MAX_READINGS) {
@@ -56,12 +57,32 @@ export class ReadingList implements Iterable<NumericReading> {
     this.#values[at] = value;
     this.#seriesOf[at] = seriesId;
     this.#length += 1;
+    this.extendTo(timeUs);
   }
 
   addPosition(seriesId: number, timeUs: number, { lat, lon }: Position): void {
     this.#longitudes ??= new Float64Array(this.#values.length).fill(NaN);
     this.#longitudes[this.#length] = lon;
     this.add(seriesId, timeUs, lat);
+  }
+
+  /** Whether an earlier reading equals the one that was added last. Searches them all. */
+  isLastRepeated(): boolean {
+    const last = this.#length - 1;
+    const isSame = (timeUs: number, at: number): boolean =>
+      timeUs === this.#timesUs[last] &&
+      this.#seriesOf[at] === this.#seriesOf[last] &&
+      Object.is(this.#values[at], this.#values[last]);
+    return this.#timesUs.subarray(0, last).some(isSame);
+  }
+
+  /** Notes that the file goes on until this time, perhaps with other sensors or without values. */
+  extendTo(timeUs: number): void {
+    this.#endUs = Math.max(this.#endUs, timeUs);
+  }
+
+  get endUs(): number {
+    return this.#endUs;
   }
 
   /** Turns the given values of each series into missing ones. */

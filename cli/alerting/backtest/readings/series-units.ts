@@ -39,9 +39,8 @@ export function checkUnitTargets(names: readonly string[], options: ReadingsFile
 export function decideUnits(found: SeriesInFile, options: ReadingsFileOptions, decisions: Decisions): SeriesUnits {
   const { series, metric, ruleUnit, spellings } = found;
   const chosen = assignedTo(options.unit, metric, series.name, series.heading);
-  if (chosen !== undefined)
-    return withChosenUnit(found, chosen === NO_UNIT ? undefined : parseUnitFor(ruleUnit, chosen));
   const heading = unitOfSeries(found);
+  if (chosen !== undefined) return withChosenUnit(found, chosen, heading, decisions);
   const units = new Map<string, FileUnit | undefined>();
   for (const spelling of spellings) {
     const own = spelling === '' ? heading : unitOfCell(spelling, ruleUnit);
@@ -49,16 +48,37 @@ export function decideUnits(found: SeriesInFile, options: ReadingsFileOptions, d
     units.set(spelling, own.kind === 'stated' ? own.unit : undefined);
   }
   refuseConflicts(found, units, heading);
+  if (ruleUnit === undefined && [...units.values()].some(isPerCent) && !wordsOf(metric).includes('humidity')) {
+    const option = `--unit ${quoteArgument(`${metric}=/100`)}`;
+    decisions.warn(
+      `"${series.name}" is in %, and the rule has no unit: 8 % is compared as 8. If its limit is 0.08, add ${option}`,
+    );
+  }
   return units;
 }
 
-/** A value that states a unit of the same quantity keeps it, as when 800 W is followed by 4.4 kW. */
-function withChosenUnit({ spellings, ruleUnit }: SeriesInFile, chosen: FileUnit | undefined): SeriesUnits {
-  const unitOf = (spelling: string): FileUnit | undefined => {
-    const own = parseUnitFor(ruleUnit, spelling);
-    return own !== undefined && chosen !== undefined && convertsTo(chosen.unit, own) ? own : chosen;
-  };
-  return new Map([...spellings].map((spelling) => [spelling, unitOf(spelling)]));
+const isPerCent = (unit: FileUnit | undefined): boolean => unit?.unit === '%';
+
+/**
+ * The option replaces a unit that the whole series has. Of several, those of its quantity stay, as when 800 W is followed
+ * by 4.4 kW. The others get no unit, so that their values are refused.
+ */
+function withChosenUnit(found: SeriesInFile, choice: string, heading: HeadingUnit, decisions: Decisions): SeriesUnits {
+  const { series, spellings, ruleUnit } = found;
+  const chosen = choice === NO_UNIT ? undefined : parseUnitFor(ruleUnit, choice);
+  const units = new Map<string, FileUnit | undefined>();
+  for (const spelling of spellings) {
+    const stated = spelling === '' ? heading : unitOfCell(spelling, ruleUnit);
+    const own = stated.kind === 'stated' ? stated.unit : undefined;
+    if (spelling === '' || spellings.size === 1) {
+      units.set(spelling, chosen);
+      if (own === undefined || own.name === chosen?.name) continue;
+      decisions.warn(`"${series.name}" is in ${own.name} by the file, but is read as ${choice} (--unit)`);
+    } else if (own !== undefined && chosen !== undefined && convertsTo(chosen.unit, own)) {
+      units.set(spelling, own);
+    }
+  }
+  return units;
 }
 
 function unitOfCell(spelling: string, ruleUnit: string | undefined): HeadingUnit {
@@ -70,14 +90,13 @@ function unitOfSeries({ series, metric, ruleUnit }: SeriesInFile): HeadingUnit {
   // A device that sends `power_kw` without a unit has its limits in kW, so the name must convert nothing.
   if (ruleUnit === undefined && series.name.toLowerCase() === metric.toLowerCase()) return { kind: 'absent' };
   const found = series.unitSources.map((text) => unitOfHeading(text, ruleUnit));
-  const stated = found.find((each) => each.kind !== 'absent') ?? { kind: 'absent' };
-  const isOnlyInTitle = stated.kind === 'stated' && found.indexOf(stated) > series.unitSources.indexOf(series.name);
-  // A title's unit is that of the logger's main quantity, which may be another.
-  const isForeign = isOnlyInTitle && !(ruleUnit ? convertsTo(ruleUnit, stated.unit) : isTemperatureMetric(metric));
-  return isForeign ? { kind: 'absent' } : stated;
+  const stated = found.find((each) => each.kind !== 'absent');
+  if (stated !== undefined) return stated;
+  const quantityUnit = ruleUnit ?? (wordsOf(metric).includes('temperature') ? 'Cel' : undefined);
+  const titleUnits = series.titleUnits.flatMap((spelling) => parseUnitFor(ruleUnit, spelling) ?? []);
+  const unit = titleUnits.find((each) => quantityUnit !== undefined && convertsTo(quantityUnit, each));
+  return unit === undefined ? { kind: 'absent' } : { kind: 'stated', unit };
 }
-
-const isTemperatureMetric = (metric: string): boolean => wordsOf(metric).includes('temperature');
 
 /** A rule without a unit compares plain numbers, so they can still be tested. */
 function reportUnclear(found: SeriesInFile, text: string, decisions: Decisions): void {
@@ -91,7 +110,10 @@ function refuseConflicts(found: SeriesInFile, units: SeriesUnits, heading: Headi
   const known = [...units.values()].filter((unit) => unit !== undefined);
   const [first] = known;
   if (first === undefined) return;
-  if (known.length < units.size) throw unitFailure(found, `only some values of "${name}" have a unit, ${first.name}`);
+  if (known.length < units.size) {
+    const hint = first.name === 'K' ? ". If that is Grafana's thousands, export without formatting. Otherwise" : '';
+    throw unitFailure(found, `only some values of "${name}" have a unit, ${first.name}${hint}`);
+  }
   const other = known.find((unit) => !convertsTo(first.unit, unit));
   if (other !== undefined) throw unitFailure(found, `"${name}" has values in ${first.name} and in ${other.name}`);
   if (heading.kind !== 'stated' || known.some((unit) => unit.name === heading.unit.name)) return;

@@ -1,10 +1,11 @@
 /** Splits a logger's table into series: one for each sensor and quantity, whether columns or cells name them. */
+import { CommandFailure } from '../../../../platform/lifecycle/command-failure.ts';
 import { isGenericHeading, TableLayout, type ValueColumn } from './column-roles.ts';
+import { describeQuantity } from './dialects.ts';
 import type { Table, TableRow } from './find-table.ts';
 import { splitLabels } from './headings.ts';
 import type { ReadingsFileOptions } from './options.ts';
 import { parseUnit } from './unit-names.ts';
-import { CommandFailure } from '../../../../platform/lifecycle/command-failure.ts';
 
 export interface Series {
   /** What was measured: the heading, or the cells that say it if the heading is only "value". */
@@ -15,6 +16,8 @@ export interface Series {
   readonly sensor: ReadonlyMap<string, string>;
   /** Texts that may hold the unit, most specific first. */
   readonly unitSources: readonly string[];
+  /** Units that the titles above the table state, for one of its quantities. */
+  readonly titleUnits: readonly string[];
 }
 
 /** A row's series, in the order of the table's value columns. */
@@ -92,7 +95,8 @@ interface RowNames {
 
 function describeSeries(table: Table, layout: TableLayout, { heading }: ValueColumn, row: RowNames): Series {
   const isGeneric = isGenericHeading(heading);
-  const { name: ownName, labels } = splitLabels((isGeneric && row.quantity) || heading);
+  const quantity = describeQuantity(layout.quantity?.heading, row.quantity ?? '');
+  const { name: ownName, labels } = splitLabels((isGeneric && quantity) || heading);
   const sensor = new Map(layout.sensors.map((column, index) => [column.heading, row.sensor[index] ?? '']));
   for (const [key, value] of labels) sensor.set(key, value);
   const parts = [...sensor.values()].filter((part) => part !== '' && !part.startsWith('_'));
@@ -100,8 +104,8 @@ function describeSeries(table: Table, layout: TableLayout, { heading }: ValueCol
   const unitParts = [sensor.get('_measurement'), sensor.get('name'), sensor.get('unit')].filter(isUnit);
   const isNamedBySensor = ownName === '' || isGenericHeading(ownName) || (isGeneric && isUnit(ownName));
   const name = (isNamedBySensor && parts.filter((part) => !unitParts.includes(part)).join(' ')) || ownName;
-  const unitSources = [...unitParts.map((unit) => `(${unit})`), heading, ownName, name, ...unitsInTitles(table)];
-  return { name, heading, sensor, unitSources: [...new Set(unitSources)] };
+  const unitSources = [...unitParts.map((unit) => `(${unit})`), heading, ownName, name];
+  return { name, heading, sensor, unitSources: [...new Set(unitSources)], titleUnits: unitsInTitles(table) };
 }
 
 function isUnit(text: string | undefined): text is string {
@@ -110,5 +114,5 @@ function isUnit(text: string | undefined): text is string {
 
 function unitsInTitles({ preamble }: Table): readonly string[] {
   const units = preamble.map((cells) => UNIT_IN_TITLE.exec(cells.join(' ').trim())?.groups?.['unit']);
-  return units.filter(isUnit).map((unit) => `(${unit})`);
+  return units.filter(isUnit);
 }

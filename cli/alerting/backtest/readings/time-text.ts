@@ -21,11 +21,11 @@ export interface WrittenTime {
 const MONTHS = ['jan', 'feb', 'mar', 'apr', 'may', 'jun', 'jul', 'aug', 'sep', 'oct', 'nov', 'dec'];
 const MONTH_NAME = `(?:${MONTHS.join('|')})[a-z]{0,6}\\.?`;
 const WEEKDAY = String.raw`(?:(?:mon|tue|wed|thu|fri|sat|sun)[a-z]{0,6},?\s)?`;
-const CLOCK = String.raw`(?<hour>\d\d?):(?<minute>[0-5]\d)(?::(?<second>[0-5]\d)(?:[.,](?<fraction>\d+))?)?`;
+const CLOCK = String.raw`(?<hour>\d\d?)[:.h](?<minute>[0-5]\d)(?:[:.](?<second>[0-5]\d)(?:[.,](?<fraction>\d+))?)?`;
 const COMPACT_CLOCK = String.raw`(?<hour>\d\d)(?::?(?<minute>[0-5]\d)(?::?(?<second>[0-5]\d)(?:\.(?<fraction>\d+))?)?)?`;
 const HALF_DAY = String.raw`(?:\s?(?<half>[ap])\.?\s?m\.?)?`;
 const ZONE = String.raw`(?:\s?(?<zone>(?:UTC|GMT)?\s?[+-]\d\d?(?::?\d\d)?|[a-z]{1,5}|[a-z]+/[a-z_/-]+))?`;
-const TIME_OF_DAY = String.raw`(?:(?:[T,\s]+|\sat\s)${CLOCK}${HALF_DAY}${ZONE})?`;
+const TIME_OF_DAY = String.raw`(?:(?:[T,\s]+|\sat\s)${CLOCK}(?:\s?(?:Uhr|hrs?|h)\b)?${HALF_DAY}${ZONE})?`;
 
 interface DateForm {
   readonly pattern: RegExp;
@@ -91,6 +91,8 @@ export const parseCompactTime = (text: string): WrittenTime | undefined => match
 export function parseTimeNumber(text: string): number | undefined {
   return NUMBER.test(text) ? Number(text.replace(',', '.')) : undefined;
 }
+
+export const formatTime = (timeUs: number): string => new Date(timeUs / 1000).toISOString().replace(/\.\d+Z$/, 'Z');
 
 export function isTimeText(text: string): boolean {
   return NUMBER.test(text) || (parseWrittenTime(text) ?? parseCompactTime(text)) !== undefined;

@@ -40,7 +40,8 @@ const WORDS: ReadonlyMap<string, string> = new Map(
   }).flatMap(([symbol, spellings]) => spellings.map((spelling) => [spelling, symbol])),
 );
 
-const DEGREES = /^(?:deg(?:ree)?s?|grad|[°º*o])[\s._]*(?<scale>[cfk]|celsius|centigrade|fahrenheit|kelvin)$/i;
+const DEGREES = /^(?:deg(?:ree)?s?|grad|[°º*])[\s._]*(?<scale>[cfk]|celsius|centigrade|fahrenheit|kelvin)$/i;
+const LETTER_AS_DEGREE_SIGN = /^o(?=[CF]$)/;
 const RATE = /^(?<amount>[^/]+?)(?:\/| per )(?<time>[^/]+)$/;
 const RATE_UNITS: ReadonlyMap<string, string> = new Map([
   ['m', 'm/s'],
@@ -55,7 +56,7 @@ export const toPlainText = (text: string): string => text.replaceAll('º', '°')
 /** Returns undefined for an unknown unit. */
 export function parseUnit(spelling: string): FileUnit | undefined {
   if (spelling.length > MAX_SPELLING_LENGTH) return undefined;
-  const text = spelling.trim();
+  const text = spelling.trim().replace(LETTER_AS_DEGREE_SIGN, '°');
   const scale = DEGREES.exec(text)?.groups?.['scale'];
   const symbol = scale === undefined ? symbolOf(text) : suggestUnit(`°${scale.toUpperCase()}`);
   if (symbol === undefined) return undefined;
