@@ -4,6 +4,7 @@ import { successResult, type Result } from '../result.ts';
 import type { Origin } from '../seismology/arrival.ts';
 import { classifyEventType } from './event-type.ts';
 import { parseFdsnTime } from './fdsn-time.ts';
+import { isPlaceholderPosition } from './placeholder-position.ts';
 import { readTextTable, type TextRow } from './read-text-table.ts';
 import type { EntryDefect, UnusableEntry } from './unusable-entry.ts';
 
@@ -64,7 +65,7 @@ function parsePosition(fields: EventFields): Position | undefined {
   const lon = parseDecimal(fields.lon);
   // Some catalogues count longitudes from 0° to 360°.
   const isValid = Math.abs(lat) <= 90 && Math.abs(lon) <= 360;
-  if (!isValid) return undefined;
+  if (!isValid || isPlaceholderPosition({ lat, lon })) return undefined;
   return { lat, lon: Math.abs(lon) > 180 ? lon - 360 * Math.sign(lon) : lon };
 }
 

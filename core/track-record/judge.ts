@@ -14,6 +14,8 @@ export interface Catalogue {
   readonly unusable?: readonly UnusableEntry[];
   /** When it was last read whole. */
   readonly readMs: number;
+  /** Whether it is known to cover a time. By default, it covers all. */
+  readonly covers?: (timeMs: number) => boolean;
 }
 
 /** A catalogue shows how small an earthquake it would list by those within this distance and time. */
@@ -94,8 +96,9 @@ export function judge(
   return { entries, unwarned };
 }
 
-function judgeUnlisted({ earthquake, votes: [vote] }: RaisedAlert, { events, readMs }: Catalogue) {
+function judgeUnlisted({ earthquake, votes: [vote] }: RaisedAlert, { events, readMs, covers }: Catalogue) {
   const { raisedMs, shaking, end } = earthquake;
+  if (covers?.(raisedMs) === false) return 'not-checked';
   const at = vote?.position;
   const smallest = events
     .filter(

@@ -18,6 +18,9 @@ export interface Comparison {
 export const toIsoTime = (ms: number): string => new Date(ms).toISOString();
 const roundDown = (value: number): number => Math.floor(value * 10) / 10;
 
+/** Rounds down to a tenth, so that a warning is never overstated. Negative is too late. */
+export const warningSeconds = (warnedMs: number, arrivalMs: number): number => roundDown((arrivalMs - warnedMs) / 1000);
+
 export const originOfOfficial = ({ lat, lon, depth_m, time }: OfficialEarthquake): Origin => {
   return { lat, lon, depth_m, time_us: Date.parse(time) * 1000 };
 };
@@ -47,7 +50,7 @@ export function comparePlace(comparison: Comparison, { name, position }: { name:
     told: warned && intensity >= MIN_WARNING_INTENSITY ? intensityClass(intensity) : null,
     warned_at: warnedMs === undefined ? null : toIsoTime(warnedMs),
     s_wave_at: arrivalMs === undefined ? null : toIsoTime(arrivalMs),
-    warning_s: warnedMs === undefined || arrivalMs === undefined ? null : roundDown((arrivalMs - warnedMs) / 1000),
+    warning_s: warnedMs === undefined || arrivalMs === undefined ? null : warningSeconds(warnedMs, arrivalMs),
   } satisfies PlaceResult;
 }
 

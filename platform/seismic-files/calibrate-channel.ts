@@ -58,7 +58,7 @@ function calibrateRecord(stored: StoredRecord, epochs: readonly ChannelEpoch[]) 
   const matches = epochsOfRecord(header, epochs);
   const epoch = matches.find(({ sensitivity }) => sensitivity !== undefined);
   if (epoch?.sensitivity === undefined) {
-    throw fail(`has no response: ${explainMissingResponse(header.startUs, epochs, matches)}. ${ADD_RESPONSE}`);
+    throw fail(`has no response: ${explainMissingResponse(header.startUs, epochs, matches)}`);
   }
   const unit = parseGroundMotionUnit(epoch.inputUnit);
   if (unit === undefined) {
@@ -111,6 +111,7 @@ function explainMissingResponse(
   [known]: readonly ChannelEpoch[],
   [match]: readonly ChannelEpoch[],
 ): string {
-  if (match !== undefined) return `${match.file} gives no sensitivity for it`;
-  return `${known?.file} has no epoch for it at ${new Date(timeUs / 1000).toISOString()}`;
+  if (match !== undefined) return `${match.file} gives no sensitivity for it. ${ADD_RESPONSE}`;
+  const time = new Date(timeUs / 1000).toISOString();
+  return `${known?.file} has no epoch for it at ${time}. Request StationXML for that time, or correct the channel's startDate and endDate`;
 }

@@ -15,6 +15,8 @@ interface Gain {
 
 /** Smaller differences between epochs are corrections of the coordinates. */
 export const MOVED_M = 100;
+/** The sensors of an array or a borehole may share a station code, and lie some kilometres from its position. */
+const MAX_FROM_STATION_KM = 20;
 /** Up to this ratio, two sensitivities are the same one, rounded differently. */
 const SAME_GAIN_RATIO = 1.01;
 /** Stages may give their gain at another frequency, such as a sensor's corner (1.41). The usual mistake is a factor of 2. */
@@ -82,11 +84,19 @@ function findEpochConflict(epoch: ChannelEpoch): string | undefined {
   const gain = gainOf(epoch);
   if (gain === undefined) return undefined;
   return (
+    findPositionConflict(epoch) ??
     findOutputConflict(epoch) ??
     findInstrumentConflict(epoch, gain) ??
     findStageConflict(epoch, gain) ??
     findImplausibleGain(epoch, gain)
   );
+}
+
+function findPositionConflict({ position, stationPosition: station }: ChannelEpoch): string | undefined {
+  if (station === undefined) return undefined;
+  const km = Math.round(distanceM(position, station) / 1000);
+  if (km <= MAX_FROM_STATION_KM) return undefined;
+  return `is at ${position.lat}, ${position.lon}, but its station is ${km} km away, at ${station.lat}, ${station.lon}`;
 }
 
 function findOutputConflict(epoch: ChannelEpoch): string | undefined {

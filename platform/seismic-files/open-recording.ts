@@ -2,6 +2,7 @@
 import { matchesCode } from '../../core/seismic-formats/code-patterns.ts';
 import { CommandFailure } from '../lifecycle/command-failure.ts';
 import { calibrateChannel, findRecordsConflict, type CalibratedChannel } from './calibrate-channel.ts';
+import { describeDistantGroups, findSharedPositions, GROUP_GAP_KM } from './doubtful-positions.ts';
 import { parseGroundMotionUnit } from './ground-motion-unit.ts';
 import { inspectSamples, type ChannelInspection, type SampleProblem } from './inspect-samples.ts';
 import { readRecordHeaders, type StoredRecord } from './miniseed-file.ts';
@@ -63,9 +64,9 @@ const PROBLEM_NOTES: Readonly<Record<SampleProblem, string>> = {
 export function openSeismicRecording(folder: string, period: RecordingSelection, limits = LIMITS): SeismicRecording {
   const files = scanSeismicFolder(folder, limits.entries);
   const notes: string[] = [];
-  const noteList = (text: string, names: readonly string[]): void => {
+  const noteList = (text: string, names: readonly string[], separator = ', '): void => {
     const more = names.length > MAX_LISTED ? ` and ${names.length - MAX_LISTED} more` : '';
-    if (names.length > 0) notes.push(`${text}: ${names.slice(0, MAX_LISTED).join(', ')}${more}.`);
+    if (names.length > 0) notes.push(`${text}: ${names.slice(0, MAX_LISTED).join(separator)}${more}.`);
   };
   noteList('Skipped files that are neither miniSEED nor StationXML', files.other);
   noteList('Skipped broken links', files.brokenLinks);
@@ -108,6 +109,15 @@ export function openSeismicRecording(folder: string, period: RecordingSelection,
   noteList(
     'Demo, test or exercise stations, whose data may not be real ground motion (--skip leaves them out)',
     stations.filter(({ isTest }) => isTest).map(({ id }) => id),
+  );
+  noteList(
+    `The stations form groups over ${GROUP_GAP_KM} km apart. If coordinates are wrong, as by a lost minus sign, so are the results`,
+    describeDistantGroups(stations),
+    '; ',
+  );
+  noteList(
+    'Stations with the same position as another. If it is a placeholder or a copy, the results are wrong',
+    findSharedPositions(stations),
   );
   const fromUs = Math.max(period.fromUs, Math.min(...spans.map(({ startUs }) => startUs)));
   const toUs = Math.min(period.toUs, Math.max(...spans.map(({ endUs }) => endUs)));

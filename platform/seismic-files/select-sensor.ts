@@ -1,5 +1,6 @@
 /** Chooses the one sensor with which a station votes, and assigns its channels to axes. */
 import { distanceM, type Position } from '../../core/geo/position.ts';
+import { isPlaceholderPosition } from '../../core/seismic-formats/placeholder-position.ts';
 import type { CalibratedChannel } from './calibrate-channel.ts';
 import type { GroundMotionQuantity } from './ground-motion-unit.ts';
 import { joinBands } from './join-bands.ts';
@@ -72,7 +73,7 @@ export function selectSensor(
   if (main.quantity === 'acceleration' && used.length < 3) {
     notes.push(`${id} has ${used.length} of 3 axes. The missing ones count as zero, which lowers its magnitude.`);
   }
-  if (position.lat === 0 && position.lon === 0) notes.push(`${id} is at 0° N, 0° E, which is probably a placeholder.`);
+  if (isPlaceholderPosition(position)) notes.push(`${id} is at 0° N, 0° E, which is probably a placeholder.`);
   const moved = main.records.find(({ epoch }) => distanceM(epoch.position, position) > MOVED_M);
   if (moved !== undefined) {
     const { startUs } = moved.epoch.startUs > main.epoch.startUs ? moved.epoch : moved.header;

@@ -3,6 +3,7 @@ import { statSync } from 'node:fs';
 import type { Element } from '@xmldom/xmldom';
 import type { Position } from '../../core/geo/position.ts';
 import { parseFdsnTime } from '../../core/seismic-formats/fdsn-time.ts';
+import { isPlaceholderPosition } from '../../core/seismic-formats/placeholder-position.ts';
 import { parseDecimal } from '../../core/seismic-formats/read-text-table.ts';
 import { readFileBytes } from '../files/read-text-file.ts';
 import { CommandFailure } from '../lifecycle/command-failure.ts';
@@ -15,6 +16,8 @@ export interface ChannelEpoch {
   readonly startUs: number;
   readonly endUs: number;
   readonly position: Position;
+  /** The position of the enclosing station, if the source gives one. */
+  readonly stationPosition?: Position | undefined;
   readonly depthM: number;
   /** Degrees below the horizontal: -90 is up. */
   readonly dip: number | undefined;
@@ -107,6 +110,7 @@ function toEpoch(file: string, network: Element, station: Element, element: Elem
     startUs: timeUs('startDate') ?? -Infinity,
     endUs: timeUs('endDate') ?? Infinity,
     position: { lat: degrees('Latitude', 90), lon: degrees('Longitude', 180) },
+    stationPosition: positionOfStation(station),
     depthM: number(element, 'Depth') ?? 0,
     dip: number(element, 'Dip'),
     rateHz: number(element, 'SampleRate') || undefined,
@@ -119,6 +123,13 @@ function toEpoch(file: string, network: Element, station: Element, element: Elem
         : { sensitivity: product, inputUnit: stageInputUnit ?? inputUnit, outputUnit: stageOutputUnit },
     isTest: textAt(station, ['Site', 'Name']).startsWith(TEST_MARK),
   };
+}
+
+function positionOfStation(station: Element): Position | undefined {
+  const lat = parseDecimal(textAt(station, ['Latitude']));
+  const lon = parseDecimal(textAt(station, ['Longitude']));
+  if (lat === undefined || lon === undefined || isPlaceholderPosition({ lat, lon })) return undefined;
+  return { lat, lon };
 }
 
 function unitOf(parents: readonly (Element | undefined)[], side: 'InputUnits' | 'OutputUnits'): string | undefined {

@@ -46,7 +46,7 @@ export async function backtestMiniseed(folder: string, options: BacktestOptions)
   const catalogue = options.catalogue === undefined ? undefined : readCatalogue(options.catalogue, places);
   const { stations } = recording;
   const notes = [...recording.notes, ...(catalogue?.notes ?? [])];
-  if (!options.json) for (const note of notes) printNotice(`note: ${note}`);
+  printNotes(notes, options);
   const triggered = new Set<string>();
   const seconds = Math.ceil((recording.toUs - recording.fromUs) / 1e6);
   using progress = openProgressBar('seconds', seconds);
@@ -66,7 +66,9 @@ export async function backtestMiniseed(folder: string, options: BacktestOptions)
   const otherTransitions = result.transitions.filter(({ rule }) => !earthquakeRules.has(rule));
   const transitions = result.transitions.filter(({ rule }) => earthquakeRules.has(rule));
   const quorum = rules.filter((rule) => rule.kind === 'quorum').find(isEarthquakeRule);
-  const record = catalogue && gradeRecording(recording, transitions, quorum, catalogue, places);
+  const { record, notes: gradeNotes = [] } =
+    (catalogue && gradeRecording(recording, transitions, quorum, catalogue, places)) ?? {};
+  printNotes(gradeNotes, options);
   const listed = record?.entries.flatMap(({ alert, official }) =>
     alert && official ? [[Number(alert.id), originOfOfficial(official)] as const] : [],
   );
@@ -91,7 +93,7 @@ export async function backtestMiniseed(folder: string, options: BacktestOptions)
     missed_origins: missed,
     no_earthquake_reasons: reasons,
     assumptions,
-    notes,
+    notes: [...notes, ...gradeNotes],
     ...result,
   };
   const channels = formatCount(stations.flatMap(channelsOf).length, 'channel');
@@ -108,6 +110,10 @@ export async function backtestMiniseed(folder: string, options: BacktestOptions)
       ? ['No earthquake was detected.', ...reasons.map((reason) => `  ${reason}`)]
       : [...assumptions, ...footer]),
   ]);
+}
+
+function printNotes(notes: readonly string[], { json }: BacktestOptions): void {
+  if (!json) for (const note of notes) printNotice(`note: ${note}`);
 }
 
 function readCatalogue(file: string, places: readonly unknown[]) {

@@ -13,6 +13,7 @@ import {
   type ShakingEstimate,
   type ShakingEvidence,
 } from '../../../core/seismology/shaking.ts';
+import { warningSeconds } from '../../../core/track-record/place-result.ts';
 import type { BacktestTransition } from './describe-transition.ts';
 
 export interface NamedPlace extends Position {
@@ -187,7 +188,7 @@ function warningAt(place: NamedPlace, versions: readonly Earthquake[], final: Sh
     max_intensity: roundIntensity(Math.max(0, ...estimated.flatMap((each) => [each.intensity, each.estimate ?? 0]))),
     warned_at: warnedMs === undefined ? null : isoTime(warnedMs * 1000),
     s_wave_at: arrivalUs === undefined ? null : isoTime(arrivalUs),
-    warning_s: isTimed ? round(arrivalUs / 1e6 - warnedMs / 1000, 1) : null,
+    warning_s: isTimed ? warningSeconds(warnedMs, arrivalUs / 1000) : null,
   };
 }
 

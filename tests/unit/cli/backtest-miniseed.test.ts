@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { formatTransitions } from '../../../cli/alerting/backtest/format-backtest.ts';
 import { formatEarthquake } from '../../../cli/alerting/backtest/format-earthquake.ts';
+import { gradeRecording } from '../../../control/alerting/backtest/grade-recording.ts';
 import { summariseEarthquakes } from '../../../control/alerting/backtest/summarise-earthquakes.ts';
 import type { BacktestTransition } from '../../../control/alerting/backtest/describe-transition.ts';
 import type { Evidence } from '../../../core/alerts/alert.ts';
@@ -83,6 +84,37 @@ test('a catalogue origin times the S wave of the nearest alert only', () => {
   const known = { ...QUAKE_EPICENTRE, depth_m: 0, time_us: ORIGIN_US + 28e6 };
   const [first, second] = summariseEarthquakes(alerts, [{ name: 'Epicentre', ...QUAKE_EPICENTRE }], [known]);
   assert.deepEqual([first?.catalogue, second?.catalogue?.off_s, second?.places[0]?.warning_s], [null, 2, 28]);
+});
+
+test('seconds of warning are rounded down, as in the track record', () => {
+  const known = { ...QUAKE_EPICENTRE, depth_m: 0, time_us: ORIGIN_US + 2.58e6 };
+  const places = [{ name: 'Epicentre', ...QUAKE_EPICENTRE }];
+  const [quake] = summariseEarthquakes([version('raised', quakeEvidence(7))], places, [known]);
+  assert.equal(quake?.places[0]?.warning_s, 2.5);
+});
+
+test('an alert is false only if the entries of the catalogue file span its time', () => {
+  const evidence = quakeEvidence(7);
+  const stations = evidence.readings.map(({ device }) => ({
+    id: device,
+    position: QUAKE_EPICENTRE,
+    isTest: false,
+    quantity: 'acceleration' as const,
+    axes: {},
+  }));
+  const recording = { stations, fromUs: ORIGIN_US, toUs: ORIGIN_US + 60e6 };
+  const gradeWithEntriesOn = (...days: readonly number[]) => {
+    const events = days.map((day) => {
+      const origin = { ...QUAKE_EPICENTRE, depth_m: 0, time_us: ORIGIN_US + day * 86_400e6 };
+      return { id: String(day), origin, magnitude: 2, region: '' };
+    });
+    const catalogue = { source: 'a.txt', events };
+    const { record, notes } = gradeRecording(recording, [version('raised', evidence)], undefined, catalogue, []);
+    return [record.entries[0]?.outcome, ...notes].join(': ');
+  };
+  assert.equal(gradeWithEntriesOn(-7, 2), 'false-alert');
+  assert.match(gradeWithEntriesOn(-7), /^not-checked: a\.txt has entries only at \S+Z, so it may not cover/);
+  assert.match(gradeWithEntriesOn(3, 2), /^not-checked: a\.txt has entries only from \S+Z to \S+Z, so/);
 });
 
 test('wrong options and a missing folder are explained', async () => {

@@ -50,6 +50,7 @@ test('an unusable entry keeps what can be read, and the rest is used', () => {
     { text: line('2020-02-01'), defect: 'time' },
     { text: line().replace('smi:a/1', ''), defect: 'id' },
     { text: line().replace('-41.5', '141'), defect: 'position' },
+    { text: line().replace('-41.5|174', '0|0.0'), defect: 'position' },
     { text: line().replace('12.5', '12500'), defect: 'depth' },
     ...['', '0.0', '-9', '9.99'].map((value) => ({ text: line().replace('5.2', value), defect: 'magnitude' })),
     ...['sm', 'suspected explosion'].map((type) => ({ text: line(undefined, type), defect: 'type' })),

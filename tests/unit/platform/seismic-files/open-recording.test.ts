@@ -174,7 +174,10 @@ test('bad input names the file, the cause and the fix', () => {
     [{ data: miniseedRecord([1], { encoding: 30 }) }, /data: .* unsupported encoding 30\. Convert/],
     [{ xml: stationXml() }, /data: channel XX\.A\.\.HNZ has no response: no StationXML file lists it\. Add/],
     [{ xml: INVENTORY.replace(/<Response>[^]*<\/Response>/, '') }, /data: .* no response: .*xml gives no sensitivity/],
-    [{ xml: stationXml({ dates: 'endDate="2019-01-01"' }) }, /xml has no epoch for it at 2020-02-01/],
+    [
+      { xml: stationXml({ dates: 'endDate="2019-01-01"' }) },
+      /xml has no epoch for it at 2020-02-01\S+ Request StationXML for that time/,
+    ],
     [{ xml: stationXml({ unit: 'V' }) }, /xml for the unit "V"\. Give one for acceleration/],
     [{ xml2: stationXml({ sensitivity: 1e5 }) }, /Correct[^]*xml gives 33554400 counts .*xml2 gives 100000 counts/],
     [{ xml2: INVENTORY.replaceAll('>10<', '>11<') }, /xml gives .* at 10, 20, and .*xml2 gives .* at 11, 20/],
@@ -245,6 +248,32 @@ test('a channel whose metadata is contradicted does not vote, and is named', () 
     '<InstrumentSensitivity><InputUnits>',
   );
   assert.throws(() => read({ data: RECORD, stagesOnly }), /no usable channel\. Correct[^]*1500 V per/);
+});
+
+test('a channel far from its own station is a conflict, unless the station has no position', () => {
+  const withStationAt = (lat: number | string, lon: number) => ({
+    data: RECORD,
+    xml: INVENTORY.replace('>10<', `>${lat}<`).replace('>20<', `>${lon}<`),
+  });
+  assert.throws(
+    () => read(withStationAt(11, 20)),
+    /XX\.A\.\.HNZ: it is at 10, 20, but its station is 111 km away, at 11, 20/,
+  );
+  for (const files of [withStationAt(10.1, 20), withStationAt(0, 0), withStationAt('unknown', 20)])
+    assert.deepEqual(read(files).values, [1, 2]);
+});
+
+test('stations that lie far from the rest, or share a position, get a note', () => {
+  const notesAt = (...latitudes: readonly number[]): string => {
+    const files = latitudes.flatMap((lat, index) => [
+      [`data${index}`, miniseedRecord([1, 2], { id: `XX.S${index}..HNZ` })] as const,
+      [`xml${index}`, INVENTORY.replace('"A"', `"S${index}"`).replaceAll('>10<', `>${lat}<`)] as const,
+    ]);
+    return read(Object.fromEntries<string | Buffer>(files)).notes.replace(/.*1 of 3 axes.*\n?/g, '');
+  };
+  assert.match(notesAt(-41, 41.1, -41.2), /minus sign.*: XX\.S1 at 41\.1, 20; XX\.S0 at -41, 20 with 1 more\.$/);
+  assert.match(notesAt(41, 41.1, 41), /same position.*: XX\.S0, XX\.S2\.$/);
+  assert.equal(notesAt(30, 38, 34), '');
 });
 
 test('metadata that is unusual but consistent is no conflict', () => {
