@@ -13,6 +13,7 @@ import type { DeviceRule, Rule } from '../../../core/detection/rules/rule.ts';
 import { inputMetricsOf } from '../../../core/detection/signal/geophone.ts';
 import { localOperator } from '../../operator.ts';
 import { printNotice, printResult, printWarnings, type OutputOptions } from '../../output/print.ts';
+import { openProgressBar } from '../../output/progress.ts';
 import { resolveStoreUrls } from '../../stores/find-stores.ts';
 import { withCommandStores } from '../../stores/with-stores.ts';
 import { formatBacktest, formatCount } from './format-backtest.ts';
@@ -20,6 +21,8 @@ import type { ReadingsFileOptions, WantedMetrics } from './readings/options.ts';
 import { readReadings } from './readings/read-readings.ts';
 import type { ReadingList } from './readings/reading-list.ts';
 import { openTextSource } from './readings/text-source.ts';
+
+const READINGS_PER_PROGRESS = 10_000;
 
 /** The readings that one rule could not use, by reason. */
 interface RuleSkips {
@@ -45,7 +48,7 @@ export async function backtestFile(
     skipped: new Map<string, number>(),
   }));
   const packs = packsOf(readings, devices, skips);
-  const { result, pending } = replay({ rules, devices: [...devices.values()], areas }, packs, readings.endUs);
+  const { result, pending } = await replay({ rules, devices: [...devices.values()], areas }, packs, readings);
   for (const { rule, subject, at } of pending) {
     decisions.warn(
       `${subject} is beyond the limit of rule ${rule} when the file ends: if that lasted, it alerted at ${at}`,
@@ -74,12 +77,15 @@ export async function backtestFile(
 }
 
 /** `pending` are the alerts that the last values would raise after the end, by lasting for their rule's duration. */
-function replay(input: Omit<RuleDryRunInput, 'packs'>, packs: Iterable<ReplayPack>, endUs: number) {
+async function replay(input: Omit<RuleDryRunInput, 'packs'>, packs: Iterable<ReplayPack>, list: ReadingList) {
+  const { endUs } = list;
+  using progress = openProgressBar('readings', list.length);
   const run = new RuleDryRunner(input);
   let readings = 0;
   for (const pack of packs) {
     run.receive(pack);
     readings += 1;
+    if (readings % READINGS_PER_PROGRESS === 0) await progress.advance(readings);
   }
   if (readings > 0) run.endAt(endUs);
   const transitions = [...run.transitions];
