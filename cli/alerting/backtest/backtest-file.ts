@@ -59,12 +59,6 @@ export async function backtestFile(
   }
   const usages = skips.map((each) => usageOf(each, readings.length));
   const usage = usages.map(({ json }) => json);
-  for (const { rule, skipped } of skips) {
-    const count = skipped.get('same_time');
-    if (count === undefined) continue;
-    const cause = 'unless rows are repeated, a column for the sensor or the time of day was not recognised (--column)';
-    decisions.warn(`rule ${rule.id} skipped ${formatCount(count, 'reading')} with the time of another: ${cause}`);
-  }
   const idle = usage.filter(({ used }) => used === 0).map(({ rule }) => `rule ${rule} could use none of the readings`);
   printWarnings([...idle, ...decisions.warnings]);
   const verdict = idle.length < usage.length ? formatBacktest(result) : [explainNothingTested(readings)];

@@ -3,6 +3,7 @@ import { NEAR_STATION_KM, type PastEarthquake } from '../../../contracts/api/pas
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 import { waveArrivalMs, type Origin } from '../../../core/seismology/arrival.ts';
 import { measureRecordedIntensity } from '../../../core/seismology/recorded-intensity.ts';
+import { warningSeconds } from '../../../core/track-record/place-result.ts';
 import { liveRecords } from '../../../platform/seismic-files/live-records.ts';
 import type { SeismicRecording } from '../../../platform/seismic-files/open-recording.ts';
 import { channelsOf, type RecordedStation } from '../../../platform/seismic-files/select-sensor.ts';
@@ -46,7 +47,7 @@ export async function replayEarthquake(
     const missed = alert ? 'not-warned' : 'not-detected';
     return { ...detected, outcome: recorded(P_M_S).length < MIN_STATIONS ? 'no-data' : missed };
   }
-  const seconds = Math.round((arrivalMs(place, S_M_S) - Date.parse(warnedAt)) / 100) / 10;
+  const seconds = warningSeconds(Date.parse(warnedAt), arrivalMs(place, S_M_S));
   return { ...detected, outcome: seconds < 0 ? 'too-late' : 'warned', warned_at: warnedAt, warning_s: seconds };
 }
 

@@ -223,6 +223,7 @@ test("Grafana's exports are read with a unit in each cell, and with labels or na
   ]) {
     assert.deepEqual(readDevices(lines, {}), expected, lines[0]);
   }
+  assert.throws(() => parse(['Time,Power', `${T1},1.25 K`], {}, POWER), /shortened with "K".*Formatted data/);
   const byName = ['"Time","a","b"', `${T1},4 °C,5 °C`];
   assert.deepEqual(readDevices(byName, { column: assign('*', 'temperature') }), expected);
 });
@@ -298,7 +299,13 @@ test('each refusal names the option that settles it, and the file is then read',
   for (const [lines, why, options, values, wanted = WANTED] of [
     [['Time,Level (fathoms)', `${T1},1`], /"fathoms".*--unit/, { unit: assign('level', 'ft') }, [0.3048], LEVEL],
     [['Time,level_in', `${T1},1`], /not clear from "in".*--unit/, { unit: assign('level_in', 'm') }, [1], LEVEL],
-    [['Time,Power', `${T1},800`, `${T2},1.2 K`], /only some values.*--unit/, { missing: ['1.2 K'] }, [800, NaN], POWER],
+    [
+      ['Time,Power', `${T1},800`, `${T2},1.2 kW`],
+      /only some values.*--unit/,
+      { unit: assign('*', 'W') },
+      [800, 1200],
+      POWER,
+    ],
     [['Time,Temp (°C)', `${T1},41 °F`], /says Cel, but its rows say degF/, { unit: assign('*', 'degF') }, [5]],
     [['Time,Temp', `${T1},4`, `${T2},-127`], /line 3.*\n.*--missing=-127/, { missing: ['-127'] }, [4, NaN]],
     [['Time,Power', `${T1},40`, `${T2},9999`], /--missing none/, { missing: ['none'] }, [40, 9999], POWER],
@@ -326,6 +333,9 @@ test('a row with a value is not left out for its time, and an option is not igno
     [['Time,Temp', '1970-01-01T00:00Z,4', `${T1},4`], {}, /no readings between 1970-01-01.* and 2026-11-17/],
     [['Time,Temp', `${T1},4`, `${T3},4`, 'Time,Temp', `${T2},12`], {}, /tables in lines 1 and 4.*two sensors/],
     [['Time,Temp', `${T1},4`, `${T2},09. Jun`], { unit: assign('Temp', 'Cel') }, /"09. Jun" is not a number/],
+    [['Time,Temp', `${T1},4`, `${T2},-127`, `${T3},85`], { missing: ['-127'] }, /--missing=85/],
+    [['Date,Time,Temp', '2026-11-17,8,4'], MADRID, /"2026-11-17 8" is not a timestamp/],
+    [['Time,No,Temp', ...[1, 2, 1, 1, 2, 1, 1, 2].map((no, row) => `${1_795_000_000 + row},${no},4`)], {}, /"No" may/],
     [['Time,Temp', '1.79491E+12,4'], {}, /was rounded by a spreadsheet/],
     [['Time,Temp', `${T1},>70`], {}, /line 2.*\n.*">70" is not a number/],
     [['Time,Temp', `${T1},4`], { column: assign('Tmp', 'temperature') }, /no column or series "Tmp". It has "Temp"/],
@@ -342,12 +352,17 @@ test('what can be read but may be wrong causes a warning', () => {
     [['Time,Temp', `${T1},4`, '2025-11-17T09:10Z,4', `${T3},4`], {}, /jumps from 2026.* to 2025.* in line 3/],
     [['Time,Temp', `${T1},4`, `${T2},HI`], {}, /"HI", which is left out but may be an excursion/],
     [['Time,Temp (°F)', `${T1},4`], { unit: assign('temperature', 'Cel') }, /in degF by the file, but is read as Cel/],
-    [['Time,Level (%)', `${T1},8`], {}, /8 % is compared as 8/, new Map([['level', undefined]])],
+    [['Time,Level (%)', `${T1},8`], {}, /40 % is compared as 40/, new Map([['level', undefined]])],
     [['Time zone:,UTC +08:00', 'Time,Temp', '2026-11-17 09:00,4'], MADRID, /mentions the time zone UTC \+08:00/],
     [['Time,Temp', `${T1},4`, `${T2},5`, 'Time,Temp', `${T2},5`, `${T3},6`], {}, /^$/],
+    [['Time,Temp', `${T1},4`, `${T1},5`], {}, /time of another but a different value, and are skipped: 1/],
+    [['Time,Temp', '2026-09-12 10:00,4', '13/12/2026 10:00,4'], MADRID, /written in two ways/],
+    [['sensor,Shelf,Time,Temp', ...[T1, T2].flatMap((time) => [`a,x,${time},4`, `b,y,${time},4`])], {}, /^$/],
     [['Date-Time (CET),Temp', '2026-11-17 09:00,4'], MADRID, /^$/],
   ] as const) {
     assert.match(parse(lines, options, wanted).warnings.join(), warning);
   }
+  const pair = ['Date,Time,RH,Date,Time,Temp', '2026-11-17,09:00,50,2026-11-18,10:00,4'];
+  assert.deepEqual(read(pair, { timeZone: 'UTC', column: assign('Time #2', 'time') }), ['2026-11-18T10:00 4']);
   assert.deepEqual(read(['Date-Time (EST),Temp', '2026-11-17 09:00,4'], {}), ['2026-11-17T14:00 4']);
 });

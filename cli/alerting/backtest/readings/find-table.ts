@@ -92,12 +92,13 @@ export function numberRepeats(headings: Cells): Cells {
 function findersFor({ column = [] }: ReadingsFileOptions): readonly TimeColumnFinder[] {
   const usual = [findByHeading, findByContent, findUnreadable];
   if (!column.some(({ value }) => value === 'time')) return usual;
-  // A chosen column may hold only the time of day. The date is then found as usual.
-  const findChosen: TimeColumnFinder = (headings, row) =>
-    numberRepeats(headings).findIndex((heading, at) => {
-      const cell = row[at] ?? '';
-      return assignedTo(column, heading) === 'time' && isTimeText(cell) && !SHORT_NUMBER.test(cell);
-    });
+  const findChosen: TimeColumnFinder = (headings, row) => {
+    const chosenAt = numberRepeats(headings).findIndex((heading) => assignedTo(column, heading) === 'time');
+    const cell = row[chosenAt] ?? '';
+    if (isTimeText(cell) && !SHORT_NUMBER.test(cell)) return chosenAt;
+    // It has only the time of day, which belongs to the nearest date before it.
+    return row.findLastIndex((each, at) => at < chosenAt && isDate(each));
+  };
   return [findChosen, ...usual];
 }
 

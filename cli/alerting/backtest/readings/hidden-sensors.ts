@@ -1,13 +1,16 @@
 /** Notices a column that tells sensors apart under a heading that does not say so. Their rows would be one series. */
 import type { ValueColumn } from './column-roles.ts';
+import { unitOfHeading, wordsOf } from './headings.ts';
 
 const MAX_SENSORS = 500;
 const MIN_ROWS = 4;
 const MIN_CYCLES = 3;
 const NUMBER_START = /^[-+]?[.,]?\d/;
 const HEX_ADDRESS = /^[\da-f]{2}[\da-f:-]{10,}$/i;
-/** These repeat in turns too. */
-const CALENDAR_HEADING = /^(?:second|minute|hour|(?:week)?day|month)s?$/i;
+/** Whole numbers that change often, but name no sensor. */
+const MEASURED_WORD = /^(?:second|minute|hour|(?:week)?day|month|temperature|humidity|batt\w*|signal|quality|count)s?$/;
+/** Up to so many numbers that take turns are doubted even if they follow no cycle. */
+const FEW_NUMBERS = 9;
 const WHOLE_NUMBER = /^\d+$/;
 
 type Step = 'forward' | 'back' | 'none';
@@ -31,7 +34,7 @@ export class HiddenSensorSearch {
 
   constructor(columns: readonly ValueColumn[]) {
     this.#watched = columns
-      .filter(({ heading }) => !CALENDAR_HEADING.test(heading))
+      .filter(({ heading }) => !isMeasurement(heading))
       .map((column) => ({
         column,
         names: new Map(),
@@ -72,12 +75,20 @@ export class HiddenSensorSearch {
     const against = forward >= back ? 'back' : 'forward';
     const breaks = this.#steps[against] + none;
     const allChanges = changes.forward + changes.back + changes.none;
-    const explainsBreaks = changes[against] + changes.none === breaks && allChanges <= 2 * breaks;
+    const explainsBreaks = breaks > 0 && changes[against] + changes.none === breaks && allChanges <= 2 * breaks;
     const takesTurns = allChanges >= rows * 0.4 && allChanges > names.size;
     // Measured numbers also change often, but not in a fixed cycle.
     const isCycle = rows >= MIN_CYCLES * names.size && irregularTurns <= rows / 10;
-    return explainsBreaks || (takesTurns && (isText || isCycle));
+    const areFew = rows >= MIN_CYCLES * names.size && names.size <= FEW_NUMBERS;
+    const isSwitch = names.size === 2 && names.has('0') && names.has('1');
+    return explainsBreaks || (takesTurns && !isSwitch && (isText || isCycle || areFew));
   }
+}
+
+function isMeasurement(heading: string): boolean {
+  return (
+    unitOfHeading(heading, undefined).kind === 'stated' || wordsOf(heading).some((word) => MEASURED_WORD.test(word))
+  );
 }
 
 function noteTurn(watched: Watched, step: Step, above: string, cell: string): void {

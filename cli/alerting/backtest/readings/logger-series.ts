@@ -1,7 +1,7 @@
 import { parseCell, type NumberReader } from './cell-values.ts';
 import { invalidField, type FilePlaces } from './decisions.ts';
 import type { ReadingContext } from './reading-context.ts';
-import { createMissingTest, isConventionalMarker, MarkerSurvey } from './missing-values.ts';
+import { createMissingTest, isConventionalMarker, keepsMarkers, MarkerSurvey } from './missing-values.ts';
 import type { ReadingList } from './reading-list.ts';
 import { RowOrder, type TimedRow } from './row-order.ts';
 import type { SeriesUnits } from './series-units.ts';
@@ -79,7 +79,7 @@ export class LoggerSeries {
         line,
         'value',
         cell,
-        'is not a number in a known unit: replace it with one, or leave it out with --missing',
+        'is not a number in a known unit: replace it with one. If it is no excursion, --missing leaves it out',
       );
     }
     if (this.#isListedAsMissing(cell, number.value)) return this.#addMissing(timeUs, cell);
@@ -92,7 +92,7 @@ export class LoggerSeries {
   finish(): readonly (readonly [number, ReadonlySet<number>])[] {
     const { decisions, options } = this.#context;
     const discarded = new Map<number, Set<number>>();
-    for (const { id, markers } of options.missing === undefined ? this.#targets.values() : []) {
+    for (const { id, markers } of keepsMarkers(options.missing) ? [] : this.#targets.values()) {
       const { missing, doubtful } = markers.judge();
       for (const { at, written, isImpossible } of doubtful) {
         const problem = isImpossible ? 'is physically impossible in its unit' : 'may stand for a missing value';

@@ -158,7 +158,8 @@ function refuseOtherTimes(layout: TableLayout, used: readonly Series[], options:
     if (other === undefined || assignedTo(options.column, other.heading) === 'ignore') continue;
     const option = (role: string): string => `--column ${quoteArgument(`${other.heading}=${role}`)}`;
     throw new CommandFailure(
-      `"${column.heading}" may belong to the times in "${other.heading}": test it by itself with ${option('time')}, ` +
+      `"${column.heading}" may belong to the times in "${other.heading}": test one logger at a time, ` +
+        `choosing only its column with --column and adding ${option('time')}, ` +
         `or add ${option('ignore')} if it does not`,
     );
   }

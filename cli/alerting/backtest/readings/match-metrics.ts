@@ -13,7 +13,7 @@ export const DEFAULT_DEVICE = 'logger';
 
 /** Words of a column that accompanies a measurement, but is not one. */
 const COMPANION_WORD =
-  /^(?:dew\w*|heat(?:index)?|min(?:imum)?|max(?:imum)?|abs\w*|set\w*|target|soll\w*|consign[ae]|panel|ptemp|alarm\w*|limit\w*|batt\w*|signal|rssi|status|offset|calibration|std)$/;
+  /^(?:dew\w*|heat(?:index)?|min(?:imum)?|max(?:imum)?|abs\w*|set\w*|sp|target|soll\w*|consign[ae]|panel|ptemp|alarm\w*|limit\w*|batt\w*|signal|rssi|status|offset|calibration|std)$/;
 const EXTREME_IN_BRACKETS = /\((?:min|max)imum\)/i;
 const DEGREE_SIGN = /^°\s?[CF]$/;
 const AVERAGE_WORD = /^(?:avg|average)$/;

@@ -94,3 +94,6 @@ export function createMissingTest(listed: readonly string[] = []): (text: string
   if (texts.size === 0) return () => false;
   return (text, number) => texts.has(text) || (number !== undefined && numbers.has(number));
 }
+
+/** With `--missing none`, only the listed values are missing. */
+export const keepsMarkers = (listed: readonly string[] = []): boolean => listed.includes('none');

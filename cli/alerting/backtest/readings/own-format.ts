@@ -5,7 +5,7 @@ import { parseMetricName } from '../../../../core/telemetry/reading.ts';
 import { isKnownUnit, storedUnitOf } from '../../../../core/telemetry/unit-conversion.ts';
 import { createNumberReader, NumberSurvey, type NumberReader } from './cell-values.ts';
 import { invalidField, invalidReading, type FilePlaces } from './decisions.ts';
-import { createMissingTest, MarkerSurvey } from './missing-values.ts';
+import { createMissingTest, keepsMarkers, MarkerSurvey } from './missing-values.ts';
 import { assignedTo, matchesName } from './options.ts';
 import type { ReadingContext } from './reading-context.ts';
 import { ReadingList } from './reading-list.ts';
@@ -96,7 +96,7 @@ class RecordReader {
   /** These files replay what a device sent, so a marker such as -9999 is kept, as the live rule would get it. */
   finish(): ReadingList {
     const { list } = this.#readers;
-    for (const [id, survey] of this.#context.options.missing === undefined ? this.#markers : []) {
+    for (const [id, survey] of keepsMarkers(this.#context.options.missing) ? [] : this.#markers) {
       const { missing, doubtful } = survey.judge();
       const [marker] = [...missing, ...doubtful];
       if (marker === undefined) continue;

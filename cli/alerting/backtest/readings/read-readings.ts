@@ -51,6 +51,7 @@ export function readReadings(source: TextSource, request: ReadingsRequest = {}):
   if (source.sizeBytes > LARGE_FILE_BYTES) onLargeFile?.();
   const readings = read();
   checkPeriod(readings, source.file, decisions);
+  warnOfConflicts(readings, decisions);
   return { readings, decisions };
 }
 
@@ -66,6 +67,15 @@ function chooseReader(context: ReadingContext): () => ReadingList {
     requireSizeWithin(SIZE_LIMITS.columnPerSensor, source.file, source.sizeBytes);
   }
   return () => readLoggerTable(context, format);
+}
+
+function warnOfConflicts(readings: ReadingList, decisions: Decisions): void {
+  const conflicts = readings.countConflicts();
+  if (conflicts === 0) return;
+  decisions.warn(
+    `readings that have the time of another but a different value, and are skipped: ${conflicts}. ` +
+      'If a column names the sensor or the time of day, say so with --column',
+  );
 }
 
 function checkPeriod(readings: ReadingList, file: string, decisions: Decisions): void {

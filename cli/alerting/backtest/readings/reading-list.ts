@@ -102,6 +102,21 @@ export class ReadingList implements Iterable<NumericReading> {
     return new Set(this.series.filter((_, id) => hasValue[id] === 1).map(({ device }) => device));
   }
 
+  /** How many readings have the time of the previous one of their series, but another value. */
+  countConflicts(): number {
+    const previous = new Int32Array(this.series.length).fill(-1);
+    let conflicts = 0;
+    for (let rank = 0; rank < this.#length; rank += 1) {
+      const at = this.#indexAt(rank);
+      const id = this.#seriesOf[at] ?? 0;
+      const before = previous[id] ?? -1;
+      previous[id] = at;
+      if (before < 0 || this.#timesUs[before] !== this.#timesUs[at]) continue;
+      if (!Object.is(this.#values[before], this.#values[at])) conflicts += 1;
+    }
+    return conflicts;
+  }
+
   /** The time of the reading at a position in the order of time. */
   timeUsAt(rank: number): number {
     return this.#timesUs[this.#indexAt(rank)] ?? NaN;

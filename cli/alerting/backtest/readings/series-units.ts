@@ -5,7 +5,7 @@ import { quoteArgument, type Decisions } from './decisions.ts';
 import { unitOfHeading, wordsOf, type HeadingUnit } from './headings.ts';
 import { assignedTo, matchesName, type ReadingsFileOptions } from './options.ts';
 import type { Series } from './split-series.ts';
-import { convertsTo, parseUnit, parseUnitFor, type FileUnit } from './unit-names.ts';
+import { convertsTo, isTemperature, parseUnit, parseUnitFor, type FileUnit } from './unit-names.ts';
 
 /** The argument of `--unit` for values that are to be compared as they are written. */
 const NO_UNIT = 'none';
@@ -40,6 +40,7 @@ export function decideUnits(found: SeriesInFile, options: ReadingsFileOptions, d
   const { series, metric, ruleUnit, spellings } = found;
   const chosen = assignedTo(options.unit, metric, series.name, series.heading);
   const heading = unitOfSeries(found);
+  refuseAbbreviatedNumbers(found);
   if (chosen !== undefined) return withChosenUnit(found, chosen, heading, decisions);
   const units = new Map<string, FileUnit | undefined>();
   for (const spelling of spellings) {
@@ -51,10 +52,19 @@ export function decideUnits(found: SeriesInFile, options: ReadingsFileOptions, d
   if (ruleUnit === undefined && [...units.values()].some(isPerCent) && !wordsOf(metric).includes('humidity')) {
     const option = `--unit ${quoteArgument(`${metric}=/100`)}`;
     decisions.warn(
-      `"${series.name}" is in %, and the rule has no unit: 8 % is compared as 8. If its limit is 0.08, add ${option}`,
+      `"${series.name}" is in %, but the rule has no unit, so 40 % is compared as 40. If the rule's limits are fractions, add ${option}`,
     );
   }
   return units;
+}
+
+/** Grafana shortens 1250 to `1.25 K`, which loses digits and looks like kelvin. */
+function refuseAbbreviatedNumbers({ series, metric, ruleUnit, spellings }: SeriesInFile): void {
+  const suffix = ['K', 'Mil', 'Bil'].find((each) => spellings.has(each));
+  if (suffix === undefined || isTemperature(ruleUnit) || wordsOf(metric).includes('temperature')) return;
+  throw new CommandFailure(
+    `"${series.name}" has numbers that are shortened with "${suffix}": export them from Grafana with "Formatted data" off`,
+  );
 }
 
 const isPerCent = (unit: FileUnit | undefined): boolean => unit?.unit === '%';
@@ -72,7 +82,7 @@ function withChosenUnit(found: SeriesInFile, choice: string, heading: HeadingUni
     const own = stated.kind === 'stated' ? stated.unit : undefined;
     if (spelling === '' || spellings.size === 1) {
       units.set(spelling, chosen);
-      if (own === undefined || own.name === chosen?.name) continue;
+      if (own === undefined || own.name === chosen?.name || (isPerCent(own) && choice === '/100')) continue;
       decisions.warn(`"${series.name}" is in ${own.name} by the file, but is read as ${choice} (--unit)`);
     } else if (own !== undefined && chosen !== undefined && convertsTo(chosen.unit, own)) {
       units.set(spelling, own);
@@ -110,10 +120,7 @@ function refuseConflicts(found: SeriesInFile, units: SeriesUnits, heading: Headi
   const known = [...units.values()].filter((unit) => unit !== undefined);
   const [first] = known;
   if (first === undefined) return;
-  if (known.length < units.size) {
-    const hint = first.name === 'K' ? ". If that is Grafana's thousands, export without formatting. Otherwise" : '';
-    throw unitFailure(found, `only some values of "${name}" have a unit, ${first.name}${hint}`);
-  }
+  if (known.length < units.size) throw unitFailure(found, `only some values of "${name}" have a unit, ${first.name}`);
   const other = known.find((unit) => !convertsTo(first.unit, unit));
   if (other !== undefined) throw unitFailure(found, `"${name}" has values in ${first.name} and in ${other.name}`);
   if (heading.kind !== 'stated' || known.some((unit) => unit.name === heading.unit.name)) return;
@@ -122,6 +129,7 @@ function refuseConflicts(found: SeriesInFile, units: SeriesUnits, heading: Headi
 
 function unitFailure({ metric, ruleUnit }: SeriesInFile, problem: string): CommandFailure {
   const option = `--unit ${quoteArgument(`${metric}=<unit>`)}`;
-  const examples = ruleUnit === undefined ? [NO_UNIT] : compatibleUnits(ruleUnit).slice(0, MAX_EXAMPLE_UNITS);
-  return new CommandFailure(`${problem}: state the file's unit with ${option}, such as ${examples.join(', ')}`);
+  const examples = ruleUnit === undefined ? [] : compatibleUnits(ruleUnit).slice(0, MAX_EXAMPLE_UNITS);
+  const hint = examples.length > 0 ? `such as ${examples.join(', ')}` : `or ${NO_UNIT} for plain numbers`;
+  return new CommandFailure(`${problem}: state the file's unit with ${option}, ${hint}`);
 }

@@ -8,7 +8,8 @@ import { zoneInHeading } from './time-zones.ts';
 const CLOCK = /^\d\d?:\d\d/;
 /** `14.15`, `1415` or the fraction of a day. Only a heading tells these from values. */
 const NUMERIC_CLOCK = /^(?:\d\d?[.h]\d\d(?:\.\d\d)?|\d{1,4}|\d{6}|0[.,]\d+)$/;
-const DIGITS_CLOCK = /^\d{1,4}$/;
+/** One or two digits may be hours or minutes, so they are refused. */
+const DIGITS_CLOCK = /^\d{3,4}$/;
 const HALF_DAY = /^[ap]\.?m\.?$/i;
 const MIDNIGHT = /[T\s]+0?0:00(?::00)?$/;
 const ZONE_HEADING = /^(?:tz|tz_cd|time[ _]?zone|utc[ _]?offset)$/i;

@@ -22,6 +22,7 @@ const PLAUSIBLE_UNIX_FROM_US = Date.UTC(2000, 0) * 1000;
 const FIRST_MONTH_US = Date.UTC(1970, 1) * 1000;
 const DATES_FROM_MS = Date.UTC(1900, 0);
 const DATES_TO_MS = Date.UTC(2100, 0);
+const MIXED_DATES = 'the dates are written in two ways: check that a spreadsheet has not swapped day and month in some';
 const ROUNDED_BY_SPREADSHEET = /^\d[.,]\d+e\+?\d+$/i;
 
 /** What the times that are plain numbers count. */
@@ -72,6 +73,7 @@ export class TimeReader {
   readonly #clocks = new Map<string, WallClock | undefined>();
   readonly #previousUs = new Map<unknown, number>();
   #last: { readonly text: string; readonly zone: string | undefined; readonly instants: Instants } | undefined;
+  readonly #usedOrders = new Set<DateOrder>();
   #lastNote = '';
 
   constructor(survey: TimeSurvey, settings: TimeReaderSettings) {
@@ -167,6 +169,7 @@ export class TimeReader {
     }
     const zone = written.zone ?? tableZone ?? this.#settings.options.timeZone;
     if (zone === undefined) return failureResult('has no time zone: add Z for UTC, or use --time-zone');
+    if (this.#usedOrders.add(order).size > 1) this.#settings.decisions.warn(MIXED_DATES);
     const isSelfEvident = written.zone !== undefined && written.date.orders.length === 1;
     return this.#fromWallTime(midnightMs * 1000 + written.clockUs, zone, isSelfEvident ? undefined : order);
   }
