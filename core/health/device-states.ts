@@ -38,6 +38,8 @@ export interface DeviceStates {
   connection(device: string): 'online' | 'late' | 'offline';
   /** Unix milliseconds; undefined if the device has never sent anything. */
   lastSeenMs(device: string): number | undefined;
+  /** Time of the device's newest reading, Unix milliseconds by its own clock. */
+  newestReadingMs?(device: string): number | undefined;
   /** Time between the device's messages; undefined while unknown, and for a device that sends only on/off changes. */
   reportIntervalS(device: string): number | undefined;
   /** Mean number of readings in the device's messages. */

@@ -215,12 +215,24 @@ export interface DeliveryFindingParams {
   'channel-failing': { readonly name: string; readonly failure: string; readonly isDisabled: boolean };
 }
 
+export interface FeedOutage {
+  /** Null if every feed is connected, but silent. */
+  readonly feed: { readonly address: string; readonly error: string | null } | null;
+  /** The stations that are lost so far. */
+  readonly stations: number;
+  /** The rules that cannot fire as a result. */
+  readonly rules?: readonly string[];
+  readonly stopsDetection?: boolean;
+}
+
 export interface GatewayFindingParams {
   /** `rules`: those that cannot fire as a result. */
   'gateway-offline': { readonly sensors: number; readonly rules?: readonly string[] };
   'gateway-revoked': TruncatedDeviceList;
   'gateway-not-delivering': { readonly sensors: number; readonly error: string };
-  'gateway-input-down': { readonly address: string; readonly error: string | null; readonly isRefused?: boolean };
+  'gateway-input-down':
+    | { readonly address: string; readonly error: string | null; readonly isRefused?: boolean }
+    | FeedOutage;
   'gateway-queue-full': { readonly percent: number };
   'gateway-dropping': { readonly readings: number };
 }
@@ -267,6 +279,7 @@ export const findingKey = ({ code, subject, facts }: Finding): string =>
     subject?.id,
     'link' in facts && facts.link,
     'stream' in facts && facts.stream,
+    'feed' in facts && 'feed',
     code === 'push-service-failing' && facts.service,
   ]
     .filter(Boolean)

@@ -1,8 +1,11 @@
 import type { DeviceStates, GatewayDeviceState } from './device-states.ts';
+import { findStationsLostWithFeed, type GatewayFeeds } from './feeds.ts';
 import type { Finding } from './finding.ts';
 
 /** A gateway syncs every 2 s; this allows for a restart of the gateway or the API. */
 export const GATEWAY_OFFLINE_AFTER_MS = 30_000;
+/** Applies once all its public stations are lost, so that their feed is not blamed for a stopped gateway. */
+const OFFLINE_WITH_STATIONS_AFTER_MS = 10_000;
 const QUEUE_WARNING_SHARE = 0.8;
 /** How long a discarded reading stays a finding. */
 const DROPPING_FOR_MS = 3_600_000;
@@ -15,6 +18,9 @@ export interface GatewayHealth {
   readonly devices: readonly string[];
   /** Time of its last sync or, without one, of its enrolment. Unix milliseconds. */
   readonly lastSeenMs: number;
+  /** Undefined without a SeedLink input. */
+  readonly feeds?: GatewayFeeds | undefined;
+  /** The first broken input that is not a feed. */
   readonly brokenInput:
     | { readonly address: string; readonly error: string | null; readonly isRefused?: boolean }
     | undefined;
@@ -47,21 +53,39 @@ export function checkGateways(gateways: readonly GatewayHealth[], context: Gatew
     const devices = gateway.devices.filter((device) => visible?.has(device) ?? true);
     const outage = findOutage({ ...gateway, devices }, context);
     if (visible !== undefined && (devices.length === 0 || outage?.code !== 'gateway-offline')) continue;
-    // A refused subscription may silence only some devices, so it does not explain the others.
-    const isPartial = outage?.code === 'gateway-input-down' && gateway.brokenInput?.isRefused === true;
-    if (outage !== undefined && !isPartial) for (const device of devices) cutOff.add(device);
+    if (outage !== undefined) for (const device of devicesBehind(outage, { ...gateway, devices })) cutOff.add(device);
+    const lost = findStationsLostWithFeed(gateway.feeds, context.states, context.nowMs);
+    const isRunning = outage === undefined || outage.code === 'gateway-input-down';
+    const feed = isRunning ? checkFeeds(gateway, lost.length, context.nowMs) : undefined;
+    if (feed !== undefined) for (const device of lost) cutOff.add(device);
     const queue =
       outage?.code === 'gateway-offline' || gateway.isRevoked ? undefined : checkQueue(gateway, context.nowMs);
-    for (const finding of [outage, queue]) {
+    for (const finding of [outage, feed, queue]) {
       if (finding !== undefined) findings.push({ ...finding, subject: { type: 'gateway', id: gateway.id } });
     }
   }
   return { findings, cutOff };
 }
 
+/** The devices whose silence an outage explains. */
+function devicesBehind({ code }: Finding, { devices, brokenInput, feeds }: GatewayHealth): readonly string[] {
+  if (code !== 'gateway-input-down') return devices;
+  // A refused subscription may silence only some devices, so it does not explain the others.
+  if (brokenInput?.isRefused === true) return [];
+  const stations = new Set(feeds?.stations.map(({ device }) => device));
+  return devices.filter((device) => !stations.has(device));
+}
+
+function checkFeeds({ devices, feeds, lastSeenMs }: GatewayHealth, lost: number, nowMs: number): Finding | undefined {
+  if (lastSeenMs < nowMs - GATEWAY_OFFLINE_AFTER_MS || (feeds?.down === undefined && lost === 0)) return undefined;
+  const level = devices.length === 0 ? 'warning' : 'problem';
+  return { code: 'gateway-input-down', level, facts: { feed: feeds?.down ?? null, stations: lost } };
+}
+
 /** Readings bypass the API, so a gateway whose devices still send has only lost the API. */
-function isOffline({ devices, lastSeenMs }: GatewayHealth, states: DeviceStates, nowMs: number): boolean {
-  const staleBeforeMs = nowMs - GATEWAY_OFFLINE_AFTER_MS;
+function isOffline({ devices, lastSeenMs, feeds }: GatewayHealth, states: DeviceStates, nowMs: number): boolean {
+  const hasLostStations = findStationsLostWithFeed(feeds, states, nowMs).length > 0;
+  const staleBeforeMs = nowMs - (hasLostStations ? OFFLINE_WITH_STATIONS_AFTER_MS : GATEWAY_OFFLINE_AFTER_MS);
   return lastSeenMs < staleBeforeMs && devices.every((device) => (states.lastSeenMs(device) ?? 0) < staleBeforeMs);
 }
 
@@ -89,14 +113,21 @@ function checkQueue({ dropped, queueShare }: GatewayHealth, nowMs: number): Find
   };
 }
 
-/** Marks the devices of offline gateways as offline at once: a slow sensor would take hours to miss three reports. */
+/**
+ * Marks the devices of offline gateways and lost feeds as offline at once: to miss three reports, a public station would
+ * take a minute, and a slow sensor hours.
+ */
 export function withGatewayOutages(
   states: DeviceStates,
   gateways: readonly GatewayHealth[],
   nowMs: number,
 ): DeviceStates {
   const cutOff = new Set(
-    gateways.filter((each) => each.isRevoked || isOffline(each, states, nowMs)).flatMap(({ devices }) => devices),
+    gateways.flatMap((each) =>
+      each.isRevoked || isOffline(each, states, nowMs)
+        ? each.devices
+        : findStationsLostWithFeed(each.feeds, states, nowMs),
+    ),
   );
   if (cutOff.size === 0) return states;
   return { ...states, connection: (device) => (cutOff.has(device) ? 'offline' : states.connection(device)) };

@@ -27,7 +27,10 @@ interface Pace {
 }
 
 /** When a station counts as lost unless it sends again, in Unix milliseconds. */
-export function decideLostAtMs(presence: DevicePresence, { intervalS = Infinity, delayS }: Pace): number {
+export function decideLostAtMs(
+  presence: Pick<DevicePresence, 'atUs' | 'untilUs' | 'periodUs'>,
+  { intervalS = Infinity, delayS }: Pace,
+): number {
   const heardMs = presence.atUs / 1000;
   const intervalMs = Math.min((presence.periodUs ?? 0) / 1000, intervalS * 1000);
   const lostAtMs = heardMs + Math.max(SILENCE_MS, intervalMs + SLACK_MS);

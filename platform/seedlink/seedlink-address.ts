@@ -4,8 +4,6 @@ export interface SeedLinkAddress {
   readonly host: string;
   readonly port: number;
   readonly isTls: boolean;
-  /** `host:port`, for messages. */
-  readonly name: string;
 }
 
 const [PLAIN_PORT, TLS_PORT] = [18_000, 18_500];
@@ -19,5 +17,5 @@ export function parseSeedLinkAddress(text: string): Result<SeedLinkAddress, stri
     return failureResult('must be host, host:port, or seedlinks://host:port for TLS');
   }
   const isTls = secure === undefined ? port === TLS_PORT : secure === 's';
-  return successResult({ host: host.replace(/[[\]]/g, ''), port, isTls, name: `${host}:${port}` });
+  return successResult({ host: host.replace(/[[\]]/g, ''), port, isTls });
 }

@@ -25,14 +25,13 @@ export class SeedLinkConnection {
   wasGreeted = false;
   /** Reading stopped at bytes that are not a packet. */
   isDamaged = false;
-  readonly #address: SeedLinkAddress;
   readonly #socket: Socket;
   readonly #chunks: AsyncIterator<Buffer, undefined>;
   #buffer: Buffer = Buffer.alloc(0);
   #deadline: NodeJS.Timeout | undefined;
 
   constructor(address: SeedLinkAddress) {
-    const { host, port, isTls } = (this.#address = address);
+    const { host, port, isTls } = address;
     this.#socket = isTls ? connectTls({ host, port, servername: isIP(host) ? '' : host }) : connect(port, host);
     // The next read reports the error.
     this.#socket.setNoDelay().on('error', () => undefined);
@@ -92,7 +91,7 @@ export class SeedLinkConnection {
     return { sequence, payload: await this.#takeRecord(), isContinued: text.endsWith('*') };
   }
 
-  /** Names the server, the cause and the fix. */
+  /** Names the cause and the fix, but not the server. */
   explain(error: unknown): string {
     const { code = '', message } = error as NodeJS.ErrnoException;
     let cause = code === '' ? message : `the connection failed (${code}). Check the address and the firewall`;
@@ -101,7 +100,7 @@ export class SeedLinkConnection {
     if (/CERT|SIGNATURE/.test(code)) {
       cause = `its certificate is not valid (${code}). Check the host name, or name a private authority in NODE_EXTRA_CA_CERTS`;
     }
-    return `SeedLink server ${this.#address.name}: ${cause}`;
+    return cause;
   }
 
   close(): void {

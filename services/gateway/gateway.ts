@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
 import type { GatewayStatus } from '../../contracts/protocol/gateway.ts';
 import { AdminServer } from '../../platform/http/admin-server.ts';
@@ -16,7 +17,7 @@ import { BinaryStates, binaryStateSchema } from './forward/binary-states.ts';
 import { Forwarder } from './forward/forwarder.ts';
 import { Uplink } from './forward/uplink.ts';
 import { BrokerInput } from './inputs/broker-input.ts';
-import type { Input, InputStatus } from './inputs/input.ts';
+import { describeDisconnection, isConnecting, type Input, type InputStatus } from './inputs/input.ts';
 import { Receipts } from './inputs/receipts.ts';
 import { openUdpInput } from './inputs/udp-input.ts';
 import { openWebhookInput } from './inputs/webhook-input.ts';
@@ -29,6 +30,8 @@ import { createMessageDecoder } from './sources/message-decoder.ts';
 import { queueHistorySchema, StatusReporter } from './status-reporter.ts';
 
 const TICK_MS = 100;
+/** The longest that the first status waits for the first connection attempts. */
+const FIRST_STATUS_WAIT_MS = 3000;
 const TICKS_PER_MAINTENANCE = 10;
 const SNAPSHOT_INTERVAL_MS = 5000;
 /** The time of the last prompt message changes no revision, but bounds the times of kept ones after a crash. */
@@ -182,6 +185,7 @@ class Gateway {
       this.#tick();
       const inputs = this.#inputStatuses().map(({ kind, address }) => `${kind} ${address}`);
       this.#log.info({ gateway: this.#setup.gateway, data: this.#setup.directory, inputs }, 'ready');
+      await this.#awaitFirstAttempts(signal);
       await this.#sync.run(signal);
     } finally {
       clearInterval(timer);
@@ -194,6 +198,13 @@ class Gateway {
       await this.#queue.close();
       await Promise.all([this.#saveCheckpoint().catch(this.#onSaveError), this.#saveSnapshot(), admin?.close()]);
     }
+  }
+
+  /** The platform would show a connection that is still being opened as a fault. */
+  async #awaitFirstAttempts(signal: AbortSignal): Promise<void> {
+    const deadlineMs = performance.now() + FIRST_STATUS_WAIT_MS;
+    const isPending = () => this.#uplink.isConnecting || this.#inputStatuses().some(isConnecting);
+    while (isPending() && !signal.aborted && performance.now() < deadlineMs) await delay(TICK_MS);
   }
 
   #createQueue(): DiskQueue {
@@ -222,10 +233,7 @@ class Gateway {
     const unready = () => {
       const { inputs, ingest_error: error } = this.#status();
       const down = inputs.filter(({ connected }) => !connected);
-      return [
-        ...(error === null ? [] : [error]),
-        ...down.map((input) => input.error ?? `connecting to the ${input.kind === 'seedlink' ? 'feed' : 'broker'}`),
-      ];
+      return [...(error === null ? [] : [error]), ...down.map(describeDisconnection)];
     };
     return new AdminServer({ host, port, setting: '--metrics-port', registry: this.#registry, unready });
   }

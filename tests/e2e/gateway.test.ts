@@ -251,7 +251,13 @@ describe('gateways on one platform', { concurrency: true }, () => {
     first.disconnect();
     second.disconnect();
     fdsn.intercept = (_url, response) => Boolean(response.writeHead(503).end());
+    await redis.hdel(redisKeys.gatewayReports, 'feed');
     await site.start();
+    const firstStatus = await eventually(async () => (await site.details()).status ?? assert.fail('no status'));
+    assert.deepEqual(
+      [firstStatus.ingest_error, ...firstStatus.inputs.map((each) => each.connected)],
+      [null, true, true],
+    );
     await eventually(() => assert.deepEqual([first.subscribed, second.subscribed], [3, 1]));
     const startUs = (Math.floor(Date.now() / 1000) - 12) * 1e6;
     const recordOf = (channel: string, atS: number, count: number) =>

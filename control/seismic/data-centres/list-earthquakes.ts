@@ -6,6 +6,7 @@ import { describeUnusableEntries } from '../../../core/seismic-formats/unusable-
 import { intensityProfileOf } from '../../../core/seismology/intensity.ts';
 import { boxesAround } from '../../../platform/fdsn/find-stations.ts';
 import { mergeListings, typeFilterOf, type EventQuery } from '../track-record/catalogue-service.ts';
+import { describeProblem } from './describe-problem.ts';
 
 const CATALOGUE_QUERY = { minmagnitude: 4, starttime: '2010-01-01T00:00:00' };
 
@@ -29,7 +30,7 @@ export async function listEarthquakesAround(
     for (const box of boxesAround(place, SEARCH_RADIUS_KM)) {
       const reply = await send(url, { ...CATALOGUE_QUERY, ...box, ...typeFilterOf(url) });
       if (reply.ok) listings.push(reply.value);
-      else problems.push(`${name}: ${reply.error}.`);
+      else problems.push(describeProblem(name, reply.error));
     }
     if (listings.length === 0) continue;
     const { earthquakes, unusable } = mergeListings(listings);

@@ -3,6 +3,7 @@ import { distanceM, type Position } from '../../../core/geo/position.ts';
 import { assumedFeedDelayS } from '../../../core/seismology/feed-delay.ts';
 import { listPublicStations, spreadOut, type PublicStation } from '../../../platform/fdsn/find-stations.ts';
 import type { DataCentreClients } from './data-centre-clients.ts';
+import { describeProblem } from './describe-problem.ts';
 import { interactiveQueryOptions, timeoutAsFailure } from './interactive-query.ts';
 
 const MAX_STATIONS = 100;
@@ -32,7 +33,7 @@ export async function searchStations(
   for (const { centre, found } of answers) {
     const listed = found.ok ? found.value : { stations: [], problems: [found.error] };
     const notes = [...listed.problems, ...describeConflicts(listed.stations)];
-    problems.push(...notes.map((note) => `${centre.name}: ${note}.`));
+    problems.push(...notes.map((note) => describeProblem(centre.name, note)));
     for (const station of listed.stations.filter(({ conflict }) => conflict === undefined)) {
       const awayM = distanceM(position, station.position);
       if (!stations.has(station.id)) stations.set(station.id, { ...station, centre: centre.url, awayM });

@@ -1,4 +1,5 @@
-import type { RuleHealth } from '../../../core/health/assess.ts';
+import { isEarthquakeRule } from '../../../core/alerts/is-earthquake.ts';
+import { canDetectEarthquakes, type RuleHealth } from '../../../core/health/assess.ts';
 import { findingKey, type Finding } from '../../../core/health/finding.ts';
 import { checkGateways, withDevicesOnline, type GatewayCheck } from '../../../core/health/gateways.ts';
 import type { ZoneScope } from '../../zone-scope.ts';
@@ -25,13 +26,28 @@ export function assessGateways(
     zones === null ? undefined : new Set(coverageAnalyserForZones(model, zones).registry.devices.map(({ id }) => id));
   const { findings, cutOff } = checkGateways(gateways, { states, nowMs, visible });
   const symptoms = findSymptoms(snapshot, zones, rules, cutOff);
-  const withRules = findings.map((finding): Finding => {
-    if (finding.code !== 'gateway-offline') return finding;
-    const own = gateways.find(({ id }) => id === finding.subject?.id)?.devices.filter((device) => cutOff.has(device));
+  const rulesStoppedBy = ({ subject: gateway }: Finding): string[] => {
+    const own = gateways.find(({ id }) => id === gateway?.id)?.devices.filter((device) => cutOff.has(device));
     const caused = own?.length === cutOff.size ? symptoms : findSymptoms(snapshot, zones, rules, new Set(own));
-    return { ...finding, facts: { ...finding.facts, rules: [...caused].flatMap(({ subject }) => subject?.id ?? []) } };
+    return [...caused].flatMap(({ subject }) => subject?.id ?? []);
+  };
+  const withRules = findings.map((finding): Finding => {
+    if (finding.code === 'gateway-offline')
+      return { ...finding, facts: { ...finding.facts, rules: rulesStoppedBy(finding) } };
+    if (finding.code !== 'gateway-input-down' || !('feed' in finding.facts)) return finding;
+    return { ...finding, facts: { ...finding.facts, ...describeLoss(rulesStoppedBy(finding), rules) } };
   });
   return { findings: withRules, cutOff, symptoms };
+}
+
+/** Which of the affected rules cannot fire, and whether residents are told that earthquakes cannot be detected. */
+function describeLoss(affected: readonly string[], rules: readonly RuleHealth[]) {
+  const stopped = rules.flatMap(({ rule, canFire }) => (canFire === 'no' && affected.includes(rule.id) ? rule : []));
+  const hasEarthquakeRule = stopped.some((rule) => rule.status === 'Actual' && isEarthquakeRule(rule));
+  return {
+    rules: stopped.map(({ id }) => id),
+    stopsDetection: hasEarthquakeRule && canDetectEarthquakes(rules) === 'no',
+  };
 }
 
 /** The findings of rules that would go away if the cut-off devices were online. */

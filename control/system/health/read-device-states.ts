@@ -88,6 +88,10 @@ export function toDeviceStates(stored: StoredDeviceStates, nowMs: number): Devic
       const contact = fleet.find(device);
       return contact && contact.atUs / 1000;
     },
+    newestReadingMs: (device) => {
+      const newestUs = fleet.find(device)?.newestUs;
+      return newestUs && newestUs / 1000;
+    },
     reportIntervalS: (device) => {
       const intervalUs = fleet.reportIntervalUs(device);
       return intervalUs && intervalUs / 1e6;

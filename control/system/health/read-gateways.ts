@@ -1,9 +1,19 @@
 import type { Pool } from 'pg';
 import type { GatewayDeviceState } from '../../../core/health/device-states.ts';
+import type { GatewayFeeds } from '../../../core/health/feeds.ts';
 import { GATEWAY_OFFLINE_AFTER_MS, type GatewayHealth } from '../../../core/health/gateways.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { findRefusedDevices, readGatewayReports, type GatewayReport } from '../../fleet/gateways/gateway-reports.ts';
+import {
+  findRefusedDevices,
+  readGatewayInventory,
+  readGatewayReports,
+  type GatewayReport,
+} from '../../fleet/gateways/gateway-reports.ts';
 import { GATEWAY_KEY_REVOKED_SQL } from '../../fleet/gateways/stored-gateway.ts';
+import type { TtlCache } from '../../ttl-cache.ts';
+
+/** A gateway's public stations by sensor id, each with its measured delay in seconds. */
+export type StationDelays = ReadonlyMap<string, number | undefined>;
 
 export interface ActiveGateway {
   readonly id: string;
@@ -31,25 +41,50 @@ export async function loadActiveGateways(database: Pool): Promise<readonly Activ
 export async function readGatewayHealth(
   redis: Redis,
   gateways: readonly ActiveGateway[],
+  stationCache: TtlCache<StationDelays>,
 ): Promise<readonly GatewayHealth[]> {
   if (gateways.length === 0) return [];
   const reports = await readGatewayReports(redis);
+  const feeds = new Map<string, GatewayFeeds>();
+  for (const gateway of gateways) {
+    const inputs = reports.get(gateway.id)?.status.inputs.filter(isFeed) ?? [];
+    if (inputs.length === 0) continue;
+    const delays = await stationCache.get(gateway.id, () => readStations(redis, gateway.id));
+    feeds.set(gateway.id, { stations: adoptedStations(gateway, delays), down: inputs.find((each) => !each.connected) });
+  }
   return gateways.map(({ id, enrolled_at: enrolledAt, revoked: isRevoked, devices, adoptions }) => {
     const { at_ms: lastSeenMs = enrolledAt.getTime(), status } = reports.get(id) ?? {};
     const { bytes = 0, max_bytes: maxBytes = 0, dropped = 0, last_dropped_at: droppedS = null } = status?.queue ?? {};
-    const input = status?.inputs.find(({ connected, refused }) => !connected || refused === true);
+    const input = status?.inputs.find((each) => !isFeed(each) && (!each.connected || each.refused === true));
     return {
       id,
       isRevoked,
       devices,
       lastSeenMs,
       adopted: toGatewayDeviceStates({ id, adoptions }, reports.get(id), Date.now()),
+      feeds: feeds.get(id),
       brokenInput: input && { address: input.address, error: input.error, ...(input.connected && { isRefused: true }) },
       ingestError: status?.ingest_error ?? null,
       queueShare: maxBytes === 0 ? 0 : bytes / maxBytes,
       dropped: droppedS === null ? undefined : { readings: dropped, lastMs: droppedS * 1000 },
     };
   });
+}
+
+const isFeed = ({ kind }: { readonly kind: string }): boolean => kind === 'seedlink';
+
+async function readStations(redis: Redis, gateway: string): Promise<StationDelays> {
+  // An unreadable inventory must not look like an outage of Redis.
+  const inventory = await readGatewayInventory(redis, gateway).catch(() => undefined);
+  const stations = inventory?.sensors.filter(({ station }) => station !== undefined);
+  return new Map(stations?.map(({ sensor, station }) => [sensor, station?.delay_s ?? undefined]));
+}
+
+function adoptedStations({ devices, adoptions }: ActiveGateway, delays: StationDelays): GatewayFeeds['stations'] {
+  const enabled = new Set(devices);
+  return adoptions
+    .filter(({ device, sensor }) => enabled.has(device) && delays.has(sensor))
+    .map(({ device, sensor }) => ({ device, delayS: delays.get(sensor) }));
 }
 
 /** A gateway names only two refused devices, and only once they send, so revoked keys count without its report. */

@@ -19,9 +19,10 @@ import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { createBacklogReader, type BacklogReader } from '../../../platform/redis/stream-backlog.ts';
 import type { DatabaseStore } from '../../stores.ts';
+import { TtlCache } from '../../ttl-cache.ts';
 import { loadDatabaseHealthInputs, type DatabaseHealthInputs, type UnsentReport } from './read-database.ts';
 import { readDeviceStates } from './read-device-states.ts';
-import { readGatewayHealth } from './read-gateways.ts';
+import { readGatewayHealth, type StationDelays } from './read-gateways.ts';
 import { readMachineLayout } from './read-machines.ts';
 import { readInstallationState, readPipelineState, readProbeResult } from './read-pipeline-state.ts';
 import { RegistryReader } from './read-registry.ts';
@@ -39,6 +40,7 @@ const STORE_TIMEOUT_MS = 5000;
 /** Stored offsets change slowly, so those of a large fleet are loaded only every few reads. */
 const CLOCKS_PER_READ = 2500;
 const MACHINES_MAX_AGE_MS = 20_000;
+const STATIONS_MAX_AGE_MS = 10_000;
 const EMPTY_MODEL = new RuleCoverageAnalyser({ rules: [], unreadableRules: [], devices: [], zones: new Map() });
 
 export interface HealthStores {
@@ -72,6 +74,7 @@ export class HealthSnapshotReader {
   readonly #registry: RegistryReader;
   readonly #readBacklog: BacklogReader;
   readonly #alerts: AlertLog;
+  readonly #stations = new TtlCache<StationDelays>(STATIONS_MAX_AGE_MS);
   /** At most one query is in flight, so that queries do not pile up on a hanging database. */
   #query: Promise<DatabaseHealthInputs | undefined> | undefined;
   #reads = 0;
@@ -163,7 +166,7 @@ export class HealthSnapshotReader {
     const [devices, rows, gateways] = await Promise.all([
       readDeviceStates(redis, this.#clockOffsetsMs, model.possibleSwitches),
       stored?.routing ?? readProjectedRoutingRows(redis),
-      readGatewayHealth(redis, stored?.gateways ?? []),
+      readGatewayHealth(redis, stored?.gateways ?? [], this.#stations),
     ]);
     const connected = withGatewayOutages(devices, gateways, Date.now());
     const adopted = new Map(gateways.flatMap((gateway) => [...(gateway.adopted ?? [])]));

@@ -2,7 +2,7 @@ import { DEFECT_WORDS } from '../../seismic-formats/unusable-entry.ts';
 import { CLOCK_SKEW_WARNING_MS } from '../../telemetry/clock-offset.ts';
 import { isPrivateAddressFailure } from '../address-failure.ts';
 import { isClockFailure } from '../clock-failure.ts';
-import type { LockedOutDevices, RouteExclusion, TruncatedDeviceList, QuorumVoteCount } from '../finding.ts';
+import type { FeedOutage, LockedOutDevices, RouteExclusion, TruncatedDeviceList, QuorumVoteCount } from '../finding.ts';
 import {
   formatMegabytes,
   formatResumeCommand,
@@ -78,6 +78,22 @@ const SKIPS = {
   not_a_number: 'they are neither numbers nor booleans',
   missing_axis: 'one of its metrics is missing',
 } as const;
+
+function describeFeedOutage({ feed, stations, rules = [], stopsDetection }: FeedOutage, gateway: string) {
+  const silence = `nothing comes from ${count(stations, 'station')}`;
+  const causes = [
+    feed === null
+      ? `it is connected, but ${silence}`
+      : `the data centre at ${feed.address} does not answer as expected${feed.error === null ? '' : ` (${feed.error})`}`,
+    ...(feed !== null && stations > 0 ? [silence] : []),
+    ...(rules.length > 0 ? [`rules that cannot fire: ${list(rules, rules.length, MAX_LISTED_RULES)}`] : []),
+  ];
+  return [
+    `${stopsDetection ? 'earthquakes cannot be detected now: ' : ''}gateway ${gateway} gets no data from a feed`,
+    causes.join('; '),
+    "the gateway retries by itself. If this lasts, see the gateway's page and the data centre's service notices",
+  ] as const;
+}
 
 export const englishFindingTexts: FindingTranslations = {
   'redis-down': () => [
@@ -472,8 +488,10 @@ export const englishFindingTexts: FindingTranslations = {
     `it queues the readings of its ${count(sensors, 'sensor')}, and reports: ${error}`,
     'make ingest reachable from the gateway, or correct TELLTALE_API_INGEST_PUBLIC_URL',
   ],
-  'gateway-input-down': ({ address, error, isRefused }, { subject }) =>
-    isRefused
+  'gateway-input-down': (facts, { subject }) => {
+    if ('feed' in facts) return describeFeedOutage(facts, subject);
+    const { address, error, isRefused } = facts;
+    return isRefused
       ? [
           `gateway ${subject} does not hear all its sensors`,
           `${address} refuses subscriptions that they need (${error})`,
@@ -483,7 +501,8 @@ export const englishFindingTexts: FindingTranslations = {
           `gateway ${subject} does not hear its sensors`,
           `it is disconnected from ${address}${error === null ? '' : ` (${error})`}`,
           "start the broker, or correct the address and login in the gateway's command",
-        ],
+        ];
+  },
   'gateway-queue-full': ({ percent }, { subject }) => [
     `the queue of gateway ${subject} is nearly full`,
     `${percent}% of it is used; readings are discarded once it is full`,

@@ -2,7 +2,7 @@ import { DEFECT_WORDS } from '../../seismic-formats/unusable-entry.ts';
 import { CLOCK_SKEW_WARNING_MS } from '../../telemetry/clock-offset.ts';
 import { isPrivateAddressFailure } from '../address-failure.ts';
 import { isClockFailure } from '../clock-failure.ts';
-import type { LockedOutDevices, RouteExclusion, TruncatedDeviceList, QuorumVoteCount } from '../finding.ts';
+import type { FeedOutage, LockedOutDevices, RouteExclusion, TruncatedDeviceList, QuorumVoteCount } from '../finding.ts';
 import {
   formatMegabytes,
   formatResumeCommand,
@@ -83,6 +83,22 @@ const SKIPS = {
   not_a_number: 'no son números ni booleanos',
   missing_axis: 'falta una de sus métricas',
 } as const;
+
+function describeFeedOutage({ feed, stations, rules = [], stopsDetection }: FeedOutage, gateway: string) {
+  const silence = `no llega nada de ${stations === 1 ? '1 estación' : `${stations} estaciones`}`;
+  const causes = [
+    feed === null
+      ? `está conectada, pero ${silence}`
+      : `el centro de datos en ${feed.address} no responde como se espera${feed.error === null ? '' : ` (${feed.error})`}`,
+    ...(feed !== null && stations > 0 ? [silence] : []),
+    ...(rules.length > 0 ? [`reglas que no pueden activarse: ${list(rules, rules.length, MAX_LISTED_RULES)}`] : []),
+  ];
+  return [
+    `${stopsDetection ? 'ahora no se pueden detectar sismos: ' : ''}la pasarela ${gateway} no recibe datos de una fuente`,
+    causes.join('; '),
+    'la pasarela reintenta por sí sola. Si esto dura, vea su página y los avisos de servicio del centro de datos',
+  ] as const;
+}
 
 export const spanishFindingTexts: FindingTranslations = {
   'redis-down': () => [
@@ -481,8 +497,10 @@ export const spanishFindingTexts: FindingTranslations = {
     `guarda en cola las lecturas de ${count(sensors, 'sensor', 'sensores')} e informa: ${error}`,
     'compruebe que la pasarela alcanza ingest, o corrija TELLTALE_API_INGEST_PUBLIC_URL',
   ],
-  'gateway-input-down': ({ address, error, isRefused }, { subject }) =>
-    isRefused
+  'gateway-input-down': (facts, { subject }) => {
+    if ('feed' in facts) return describeFeedOutage(facts, subject);
+    const { address, error, isRefused } = facts;
+    return isRefused
       ? [
           `la pasarela ${subject} no recibe a todos sus sensores`,
           `${address} rechaza suscripciones que necesitan (${error})`,
@@ -492,7 +510,8 @@ export const spanishFindingTexts: FindingTranslations = {
           `la pasarela ${subject} no recibe a sus sensores`,
           `está desconectada de ${address}${error === null ? '' : ` (${error})`}`,
           'inicie el bróker, o corrija la dirección y las credenciales en el comando de la pasarela',
-        ],
+        ];
+  },
   'gateway-queue-full': ({ percent }, { subject }) => [
     `la cola de la pasarela ${subject} está casi llena`,
     `está ocupada al ${percent} %; cuando se llene se descartarán lecturas`,

@@ -10,7 +10,7 @@ import { parseSeedLinkAddress } from '../../../platform/seedlink/seedlink-addres
 import { SeedLinkClient, type SeedLinkState } from '../../../platform/seedlink/seedlink-client.ts';
 import { parseRecordHeader } from '../../../platform/seismic-files/record-header.ts';
 import { StateFile } from '../data-directory.ts';
-import type { InputStatus } from '../inputs/input.ts';
+import { describeDisconnection, type InputStatus } from '../inputs/input.ts';
 import type { MessageRouterOptions } from '../message-router.ts';
 import { countReadings } from '../queue/entry.ts';
 import type { GatewaySetup } from '../setup.ts';
@@ -148,7 +148,7 @@ export class StationFeed {
     return this.#servers.map(({ address, state, listError }) => {
       const connected = state?.isConnected ?? listError === undefined;
       const error = state?.isConnected === false ? state.reason : connected ? undefined : listError;
-      return { kind: 'seedlink', address, connected, error: error ?? null };
+      return { kind: 'seedlink', address, connected, error: error === CONNECTING ? null : (error ?? null) };
     });
   }
 
@@ -182,7 +182,7 @@ export class StationFeed {
   }
 
   #logProblems(): void {
-    const errors = this.inputs().flatMap(({ error }) => (error === null || error === CONNECTING ? [] : error));
+    const errors = this.inputs().flatMap((input) => (input.error === null ? [] : describeDisconnection(input)));
     const problems = new Set([...errors, ...this.notes(), ...this.#conflicts()]);
     for (const problem of problems) if (!this.#logged.has(problem)) this.#parts.log.warn(problem);
     this.#logged = problems;

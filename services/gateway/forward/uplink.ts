@@ -14,6 +14,7 @@ const STALL_MS = 1500;
 const OTHERS_FIRST_MS = 2000;
 const SMALL_BODY_LENGTH = 16_384;
 const CLOCK_SYNC_INTERVAL_MS = 60_000;
+const NOT_CONNECTED_YET = 'not connected yet';
 
 const timeSchema = z.object({ server_time: z.number() });
 
@@ -35,7 +36,7 @@ export interface UplinkOptions {
  */
 export class Uplink {
   /** Why ingest is unreachable; undefined while it is reachable. */
-  error: string | undefined = 'not connected yet';
+  error: string | undefined = NOT_CONNECTED_YET;
   onUp: () => void = () => undefined;
   readonly #options: UplinkOptions;
   readonly #http = new HttpClient();
@@ -65,6 +66,11 @@ export class Uplink {
 
   get isUp(): boolean {
     return this.error === undefined;
+  }
+
+  /** Whether the first attempt to reach ingest is still under way. */
+  get isConnecting(): boolean {
+    return this.error === NOT_CONNECTED_YET;
   }
 
   get url(): string {

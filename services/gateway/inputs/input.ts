@@ -16,6 +16,15 @@ export type MessageHandler = (message: InputMessage) => () => Promise<unknown>;
 
 export type InputStatus = GatewayStatus['inputs'][number];
 
+/** Whether the input's first attempt to connect is still under way. */
+export const isConnecting = ({ connected, error }: InputStatus): boolean => !connected && error === null;
+
+/** Why an input is disconnected, for a text that does not name it otherwise. */
+export function describeDisconnection({ kind, address, error }: InputStatus): string {
+  if (kind !== 'seedlink') return error ?? 'connecting to the broker';
+  return error === null ? 'connecting to the feed' : `SeedLink server ${address}: ${error}`;
+}
+
 export interface Input {
   status(): InputStatus;
   close(): Promise<void>;

@@ -103,6 +103,16 @@ test('a lost broker, an unreachable ingest and a filling queue are reported', as
   }
 });
 
+test('a lost feed is one problem, which says that earthquakes cannot be detected', async () => {
+  const station = { lat: 0, lon: 0, delay_s: null, timing_quality: null, stalled: [], suspended: null };
+  const sensors = Array.from({ length: 10 }, (_, index) => heardSensor(`shake-${index}`, { station }));
+  const inputs = [{ kind: 'seedlink', address: 'centre:18000', connected: false, error: 'refused' }];
+  await gateway.sync({ status: { ...HEALTHY_STATUS, inputs }, inventory: { sensors, topics: [] } });
+  assert.deepEqual(await findings(), [
+    'problem: earthquakes cannot be detected now: gateway school gets no data from a feed: the data centre at centre:18000 does not answer as expected (refused); nothing comes from 10 stations; rules that cannot fire: earthquake',
+  ]);
+});
+
 test('an offline gateway names every rule that it stops, also those whose sensors are not overdue yet', async (t) => {
   const alarms = ['co2', 'door', 'freezer', 'leak', 'smoke', 'window'];
   const scope = { metrics: ['alarm'], devices: ['shake-0'] };

@@ -52,6 +52,16 @@ test('a search lists each usable station once, nearest first, also across the da
   assert.match(problems[1]!, /^Broken: .* is not an FDSN text table/);
 });
 
+test('a data centre that is named after its host is named once in an error', async () => {
+  await using server = await new FdsnServer().start();
+  server.intercept = (_, response) => Boolean(response.writeHead(403).end());
+  await using clients = new DataCentreClients(LOOPBACK);
+  const { host } = new URL(server.url);
+  const centres = [centreOf(host, server)];
+  assert.deepEqual((await searchStations(clients, centres, TOWN, new Map())).problems, [`${host} answers 403.`]);
+  assert.equal((await searchEpicentres(clients, centres, TOWN.position)).problems[0], `${host} answers 403.`);
+});
+
 test('a dense network is thinned out, and keeps its distant stations', async () => {
   await using server = await new FdsnServer().start();
   const city = Array.from({ length: 400 }, (_, at) =>

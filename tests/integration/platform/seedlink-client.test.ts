@@ -125,7 +125,7 @@ for (const [version, dialect] of [
     feed.server.stall();
     feed.server.publish(recordOf(2));
     feed.clock.advance(45_000);
-    await feed.fails(/^SeedLink server 127\.0\.0\.1:\d+: nothing arrived for 45 s/);
+    await feed.fails(/^nothing arrived for 45 s/);
     await feed.connectsAfter(1000);
     assert.ok(feed.commands.includes(version === 3 ? 'DATA 0' : `DATA ${2 ** 24}`));
     await feed.receives(recordOf(2));
