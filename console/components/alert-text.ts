@@ -11,7 +11,9 @@ type AlertSummary = Pick<
 
 /** The alert's title, such as `Earthquake near Pinotepa Nacional`, prefixed with its status unless that is Actual. */
 export function formatAlertTitle({ headline: stored, near, device, past, status }: AlertSummary, t: Texts): string {
-  const headline = t.alert.headline(stored);
+  // The status prefix already marks a drill.
+  const isMarkedDrill = status === 'Exercise' && stored === 'Drill earthquake';
+  const headline = t.alert.headline(isMarkedDrill ? 'Earthquake' : stored);
   const title =
     device !== null ? t.alert.at(headline, device.name) : near !== null ? t.alert.near(headline, near.name) : headline;
   const marked = past === true ? `${t.sensorHealth.pastAlert}: ${title}` : title;

@@ -24,6 +24,11 @@ const en = {
     `The gateway ${id} also has ${nameSome(others)}. Trust covers the whole gateway, so this page does not use it. Give these stations a gateway of their own, or decide on the gateway’s page.`,
   oldStays: 'A new gateway changes nothing about this one, which keeps its sensors and any trust until you revoke it.',
   openGateway: (id: string) => `Open the gateway ${id}`,
+  untickedTitle: 'Connected stations that are not ticked',
+  untickedHint:
+    'Unticking does not disconnect a station. To remove one, open its device, retire it, and come back to this page. To keep it, tick it on the plan.',
+  openDevice: (station: string) => `Open ${station}`,
+  restore: 'Open to restore',
   commandTitle: '1. Start the gateway',
   run: (until: string) =>
     `Run this on a machine with Telltale and internet access, such as the server itself. The gateway contacts only the addresses in the command. The token works once, until ${until}.`,
@@ -38,9 +43,16 @@ const en = {
   waiting: 'Waiting for the gateway.',
   found: (count: number, total: number) => `The gateway has found ${count} of ${total}.`,
   offline: 'The gateway is offline. Start it again.',
-  states: { missing: 'not found', found: 'found', adopted: 'adopted', suspended: 'suspended', disabled: 'disabled' },
+  states: {
+    missing: 'not found',
+    found: 'found',
+    adopted: 'adopted',
+    suspended: 'suspended',
+    disabled: 'disabled',
+    retired: 'retired',
+  },
   missingHint:
-    'The search can take a minute. A station that a data centre lists may have no live feed. You can continue without it, and add it here if it appears later.',
+    'If you ticked a station after starting the gateway, restart the gateway with the command above. The search can take a minute. A station that is still not found may have no live feed. You can continue without it, and add it here if it appears later.',
   trustTitle: '3. Trust them and switch detection on',
   action:
     'This adopts the stations that were found, trusts their gateway, and enables the standard earthquake rules unless detection is already on. The stations can then raise real warnings without anybody’s review.',
@@ -53,7 +65,9 @@ const en = {
     `${count} ${plural(count, 'station is', 'stations are')} adopted and trusted. Detection is on.`,
   working: 'Enough stations are online to raise a warning.',
   unconfirmed:
-    'It is not confirmed to work yet. If that lasts more than two minutes, check the problems on the overview.',
+    'Telltale cannot confirm at the moment that the stations can raise a warning. If that lasts more than two minutes, check the problems on the overview.',
+  gatewayDown: 'The gateway is offline, so these stations cannot raise a warning.',
+  feedDown: 'A feed is disconnected, so its stations cannot raise a warning. The gateway keeps trying to connect.',
   toOverview: 'Continue on the overview',
 };
 
@@ -77,6 +91,11 @@ const es: typeof en = {
   oldStays:
     'Una pasarela nueva no cambia esta, que conserva sus sensores y la confianza que tenga hasta que la revoque.',
   openGateway: (id) => `Abrir la pasarela ${id}`,
+  untickedTitle: 'Estaciones conectadas sin marcar',
+  untickedHint:
+    'Desmarcar una estación no la desconecta. Para quitarla, abra su dispositivo, retírelo y vuelva a esta página. Para conservarla, márquela en el plan.',
+  openDevice: (station) => `Abrir ${station}`,
+  restore: 'Abrir para restaurar',
   commandTitle: '1. Inicie la pasarela',
   run: (until) =>
     `Ejecute esto en un equipo con Telltale y acceso a internet, como el propio servidor. La pasarela solo contacta con las direcciones del comando. El token sirve una vez y caduca (${until}).`,
@@ -98,9 +117,10 @@ const es: typeof en = {
     adopted: 'adoptada',
     suspended: 'suspendida',
     disabled: 'desactivada',
+    retired: 'retirada',
   },
   missingHint:
-    'La búsqueda puede tardar un minuto. Una estación listada por un centro de datos puede no tener datos en vivo. Puede continuar sin ella y añadirla aquí si aparece después.',
+    'Si marcó una estación después de iniciar la pasarela, reiníciela con el comando de arriba. La búsqueda puede tardar un minuto. Una estación que siga sin aparecer puede no tener datos en vivo. Puede continuar sin ella y añadirla aquí si aparece después.',
   trustTitle: '3. Confíe en ellas y active la detección',
   action:
     'Esto adopta las estaciones encontradas, confía en su pasarela y activa las reglas sísmicas estándar, salvo que la detección ya esté activada. Desde entonces las estaciones pueden emitir avisos reales sin que nadie los revise.',
@@ -112,7 +132,11 @@ const es: typeof en = {
   done: (count) =>
     `${count} ${plural(count, 'estación adoptada', 'estaciones adoptadas')} y de confianza. La detección está activada.`,
   working: 'Hay suficientes estaciones en línea para emitir un aviso.',
-  unconfirmed: 'Aún no se confirma que funcione. Si sigue así más de dos minutos, revise los problemas en el resumen.',
+  unconfirmed:
+    'Telltale no puede confirmar en este momento que las estaciones puedan emitir un aviso. Si sigue así más de dos minutos, revise los problemas en el resumen.',
+  gatewayDown: 'La pasarela está sin conexión, así que estas estaciones no pueden emitir un aviso.',
+  feedDown:
+    'Una fuente de datos está desconectada, así que sus estaciones no pueden emitir un aviso. La pasarela sigue intentando conectarse.',
   toOverview: 'Continuar en el resumen',
 };
 

@@ -106,7 +106,7 @@ export const es: Texts = {
 
   alert: {
     headline: (headline) =>
-      headline === 'Drill earthquake' ? 'Simulacro de sismo' : headline === 'Earthquake' ? 'Terremoto' : headline,
+      headline === 'Drill earthquake' ? 'Simulacro de sismo' : headline === 'Earthquake' ? 'Sismo' : headline,
     near: (headline, place) => `${headline} cerca de ${place}`,
     at: (headline, device) => `${headline} en ${device}`,
     unacknowledged: 'Sin reconocer',
@@ -161,7 +161,7 @@ export const es: Texts = {
     deviceStatusUnknown: 'Estado de los dispositivos desconocido: un worker no funciona o está saturado',
     noDevice: 'Todavía no hay dispositivos',
     noDeviceInZones: 'No hay dispositivos en sus zonas',
-    noDeviceInZonesHint: 'Los terremotos detectados en otros lugares aparecen aquí si se espera que sacudan sus zonas.',
+    noDeviceInZonesHint: 'Los sismos detectados en otros lugares aparecen aquí si se espera que sacudan sus zonas.',
     noDeviceHint: 'Añada un dispositivo para empezar a recibir lecturas.',
     seeDevices: (count) => plural(count, 'Ver dispositivo', 'Ver dispositivos'),
     offlineFor: (time) => `sin conexión desde hace ${time}`,
@@ -171,9 +171,9 @@ export const es: Texts = {
     zoomIn: 'Acercar',
     zoomOut: 'Alejar',
     simulated: (devices) => plural(devices, '1 dispositivo simulado', `${devices} dispositivos simulados`),
-    nextQuake: (clock) => `, próximo terremoto en ${clock}`,
-    simulateQuake: 'Simular terremoto',
-    quakeSimulated: 'Terremoto simulado iniciado',
+    nextQuake: (clock) => `, próximo sismo en ${clock}`,
+    simulateQuake: 'Simular sismo',
+    quakeSimulated: 'Sismo simulado iniciado',
   },
 
   clockOffset: (time, isBehind) => `${time} ${isBehind ? 'atrasado' : 'adelantado'}`,
@@ -186,7 +186,7 @@ export const es: Texts = {
     cancel: 'Cancelar alerta…',
     cancelTitle: '¿Cancelar esta alerta?',
     cancelHint:
-      'Se comunica a todos los notificados que fue una falsa alarma, con su motivo. Una alerta real no se cancela: se resuelve automáticamente. Una alerta cancelada solo se vuelve a emitir si aumenta su gravedad. Si es un terremoto, el motivo también aparece en la página pública, si está activada.',
+      'Se comunica a todos los notificados que fue una falsa alarma, con su motivo. Una alerta real no se cancela: se resuelve automáticamente. Una alerta cancelada solo se vuelve a emitir si aumenta su gravedad. Si es un sismo, el motivo también aparece en la página pública, si está activada.',
     cancelDeviceHint:
       'Se comunica a todos los notificados que fue una falsa alarma, con su motivo. Esta regla no volverá a avisar de este dispositivo hasta que aumente la gravedad, o la condición termine y se repita. Si el problema es real, confirme la alerta en lugar de cancelarla.',
     cancelReason: 'Motivo',

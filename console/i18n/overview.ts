@@ -95,6 +95,7 @@ const en = {
     switchOn: 'The address is set. Switch the public page on.',
     poster: 'Its code opens the warnings for your town. It needs the public address.',
     drill: 'Announce it first, and check that a phone is warned.',
+    drillNeedsPage: 'Phones need the public page, which you can switch on when you start the drill.',
   },
 };
 
@@ -197,6 +198,7 @@ const es: typeof en = {
     switchOn: 'Ya hay dirección. Active la página pública.',
     poster: 'Su código abre los avisos de su localidad. Requiere la dirección pública.',
     drill: 'Anúncielo antes, y compruebe que un teléfono recibe el aviso.',
+    drillNeedsPage: 'Los teléfonos necesitan la página pública, que puede activar al iniciar el simulacro.',
   },
 };
 

@@ -7,6 +7,7 @@ const en = {
     'What public stations alone would have told the town in the earthquakes that shook it most since 2010. The data centres’ terms apply, and they guarantee nothing.',
   start: 'Replay past earthquakes',
   plan: 'Back to the plan',
+  earlier: 'These are the results of the last replay that succeeded.',
   none: 'The catalogue lists no usable earthquake of magnitude 4 or more within 300 km.',
   columns: [
     'Earthquake',
@@ -26,18 +27,19 @@ const en = {
   },
   noStation: 'No station with data within',
   assumed: (seconds: number) =>
-    `The warning runs until the strong shaking (S wave). Stations send each record when it is full, and it is assumed to travel ${seconds} s. Delivery to people takes longer. These results are kept for a day.`,
+    `“Warning” is the time from the alert to the arrival of the strong shaking (S wave). Stations send each record when it is full, and it is assumed to travel ${seconds} s. Delivery to people takes longer. These results are kept for a day.`,
 };
 
 const es: typeof en = {
-  title: 'Terremotos pasados',
+  title: 'Sismos pasados',
   about:
-    'Lo que las estaciones públicas por sí solas habrían avisado a la localidad en los terremotos que más se sintieron allí desde 2010. Rigen las condiciones de los centros de datos, que no garantizan nada.',
-  start: 'Reproducir terremotos pasados',
+    'Lo que las estaciones públicas por sí solas habrían avisado a la localidad en los sismos que más se sintieron allí desde 2010. Rigen las condiciones de los centros de datos, que no garantizan nada.',
+  start: 'Reproducir sismos pasados',
   plan: 'Volver al plan',
-  none: 'El catálogo no tiene terremotos utilizables de magnitud 4 o más en 300 km.',
+  earlier: 'Estos son los resultados de la última reproducción que terminó bien.',
+  none: 'El catálogo no tiene sismos utilizables de magnitud 4 o más en 300 km.',
   columns: [
-    'Terremoto',
+    'Sismo',
     'Fecha',
     'Magnitud',
     'Distancia',
@@ -54,7 +56,7 @@ const es: typeof en = {
   },
   noStation: 'Ninguna estación con datos en',
   assumed: (seconds) =>
-    `El aviso cuenta hasta la sacudida fuerte (onda S). Las estaciones envían cada registro al llenarse, y se supone que tarda ${seconds} s en llegar. Avisar a las personas lleva más tiempo. Estos resultados se conservan un día.`,
+    `«Aviso» es el tiempo entre la alerta y la llegada de la sacudida fuerte (onda S). Las estaciones envían cada registro al llenarse, y se supone que tarda ${seconds} s en llegar. Avisar a las personas lleva más tiempo. Estos resultados se conservan un día.`,
 };
 
 export const pastEarthquakeTexts = computed(() => ({ en, es })[language.value]);

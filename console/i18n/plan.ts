@@ -14,7 +14,7 @@ const en = {
   sooner:
     'Public stations often report several seconds sooner, because shaking fills their records faster. Past earthquakes show by how much.',
   cut: 'Invalid positions in the link were left out.',
-  noEpicentre: 'Choose an epicentre',
+  noEpicentre: 'To see the seconds of warning, choose an epicentre below.',
   tooFew: (k: number, km: number) => `No warning: it takes ${k} independent stations within ${km} km of the epicentre`,
   warning: (min: number, max: number) =>
     max === 0 ? 'No warning before the shaking' : `${min} to ${max} s of warning`,
@@ -51,7 +51,10 @@ const en = {
   connect: 'Connect these stations',
   connectHint: (count: number) =>
     `Public stations ticked: ${count}. Nothing is trusted until an admin confirms it on the next page.`,
-  noneChosen: 'No public station is ticked.',
+  noneChosen: 'To add public stations, find them above and tick them.',
+  connected: (count: number) => `Connected stations (${count}) and their gateway’s command`,
+  stations: 'Stations',
+  retired: 'Retired. Open its device to restore it.',
   pastEpicentre: 'Epicentre of a past earthquake',
   otherEpicentre: 'Another epicentre',
   noCatalogue: 'To choose among past epicentres, also tick a data centre that lists earthquakes, such as USGS.',
@@ -70,9 +73,9 @@ const es: typeof en = {
   limits: (count, km) => `Límite: ${count} estaciones previstas, hasta ${km} km de la localidad.`,
   tooFar: (km) => `Está a más de ${km} km de la localidad. Revise la latitud y la longitud.`,
   sooner:
-    'Las estaciones públicas suelen avisar varios segundos antes, porque la sacudida llena sus registros más rápido. Los terremotos pasados muestran cuánto.',
+    'Las estaciones públicas suelen avisar varios segundos antes, porque la sacudida llena sus registros más rápido. Los sismos pasados muestran cuánto.',
   cut: 'Se omitieron posiciones no válidas del enlace.',
-  noEpicentre: 'Elija un epicentro',
+  noEpicentre: 'Para ver los segundos de aviso, elija un epicentro más abajo.',
   tooFew: (k, km) => `Sin aviso: hacen falta ${k} estaciones independientes a menos de ${km} km del epicentro`,
   warning: (min, max) => (max === 0 ? 'Sin aviso antes de la sacudida' : `De ${min} a ${max} s de aviso`),
   blind: (radius) => `Zona ciega (sombreada): al menos hasta ${radius} del epicentro, la sacudida llega antes.`,
@@ -106,11 +109,14 @@ const es: typeof en = {
   connect: 'Conectar estas estaciones',
   connectHint: (count) =>
     `Estaciones públicas marcadas: ${count}. No se confía en nada hasta que un administrador lo confirme en la página siguiente.`,
-  noneChosen: 'No hay ninguna estación pública marcada.',
-  pastEpicentre: 'Epicentro de un terremoto pasado',
+  noneChosen: 'Para añadir estaciones públicas, búsquelas arriba y márquelas.',
+  connected: (count) => `Estaciones conectadas (${count}) y el comando de su pasarela`,
+  stations: 'Estaciones',
+  retired: 'Retirada. Abra su dispositivo para restaurarla.',
+  pastEpicentre: 'Epicentro de un sismo pasado',
   otherEpicentre: 'Otro epicentro',
   noCatalogue: 'Para elegir entre epicentros pasados, marque también un centro de datos con sismos, como USGS.',
-  noEarthquakes: 'El catálogo no tiene terremotos de magnitud 4 o más en 300 km desde 2010.',
+  noEarthquakes: 'El catálogo no tiene sismos de magnitud 4 o más en 300 km desde 2010.',
   map: 'Mapa del plan',
 };
 

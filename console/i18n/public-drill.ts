@@ -12,6 +12,9 @@ const en = {
   reaches: 'It reaches:',
   page: 'The public page, including devices in alarm mode',
   pageOff: 'The public page is off, so the drill reaches neither the page nor push subscribers.',
+  switchOn: 'Switch the public page on',
+  switchOnHint:
+    'Once it is on, anyone can see real earthquakes and your named places, and subscribe to warnings. It stays on after the drill.',
   push: (count: number) => `Push subscribers: up to ${count}`,
   email: (count: number) => `Email subscribers who opted in: up to ${count}`,
   route: (name: string, channels: string) => `“${name}”: ${channels}`,
@@ -47,6 +50,9 @@ const es: typeof en = {
   reaches: 'Llegará a:',
   page: 'La página pública, incluidos los dispositivos en modo alarma',
   pageOff: 'La página pública está desactivada: el simulacro no llegará a ella ni a los suscriptores push.',
+  switchOn: 'Activar la página pública',
+  switchOnHint:
+    'Una vez activada, cualquiera puede ver los sismos reales y sus lugares con nombre, y suscribirse a los avisos. Sigue activada después del simulacro.',
   push: (count) => `Suscriptores push: hasta ${count}`,
   email: (count) => `Suscriptores por correo que lo pidieron: hasta ${count}`,
   route: (name, channels) => `«${name}»: ${channels}`,

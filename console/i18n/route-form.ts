@@ -57,7 +57,7 @@ const es: typeof en = {
   allRules: 'Todas las reglas',
   tags: 'Solo dispositivos con estas etiquetas',
   allDevices: 'Todos los dispositivos',
-  tagsHint: 'Una ruta con etiquetas no recibe alertas de terremoto.',
+  tagsHint: 'Una ruta con etiquetas no recibe alertas de sismo.',
   withTags: (tags) => `sobre dispositivos con la etiqueta ${tags}`,
   urgencyByShaking: 'Enviar los avisos de sacudida débil con prioridad normal',
   byLink: 'Permitir que los destinatarios reconozcan la alerta desde el correo sin iniciar sesión',

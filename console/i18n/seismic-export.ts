@@ -30,9 +30,9 @@ const es: typeof en = {
     'Por ahora solo figuran las estaciones que se activaron. Vuelva a descargar en un minuto para obtener las demás.',
   partlyDeleted: 'Las primeras lecturas superaron su periodo de retención y pueden faltar.',
   errors: {
-    'readings-deleted': 'Las lecturas de este terremoto se eliminaron al terminar su periodo de retención.',
-    'readings-pending': 'Las lecturas de este terremoto aún no se han guardado. Inténtelo de nuevo en un minuto.',
-    'nothing-to-export': 'Ninguna de las estaciones que usted puede ver tiene formas de onda de este terremoto.',
+    'readings-deleted': 'Las lecturas de este sismo se eliminaron al terminar su periodo de retención.',
+    'readings-pending': 'Las lecturas de este sismo aún no se han guardado. Inténtelo de nuevo en un minuto.',
+    'nothing-to-export': 'Ninguna de las estaciones que usted puede ver tiene formas de onda de este sismo.',
   },
 };
 

@@ -16,5 +16,8 @@ export async function loadHealth(abort: AbortSignal): Promise<void> {
   }
 }
 
+/** Loads health ahead of the next poll. */
+export const refreshHealth = (): void => void loadHealth(new AbortController().signal).catch(() => undefined);
+
 /** Health findings from the API start in lower case. */
 export const capitalise = (clause: string): string => clause.charAt(0).toUpperCase() + clause.slice(1);

@@ -10,7 +10,15 @@ import type { ResidentPushPayload } from '../../contracts/residents/push-payload
 import type { ConsoleBrowser } from '../../testbed/browser/console-browser.ts';
 import { PushBrowser } from '../support/channels/push-browser.ts';
 import { jsonReply } from '../support/channels/relays.ts';
-import { assertForEverybody, choose, click, fill, openConsoleBrowser, shows } from '../support/console-browser.ts';
+import {
+  assertForEverybody,
+  choose,
+  click,
+  clickOn,
+  fill,
+  openConsoleBrowser,
+  shows,
+} from '../support/console-browser.ts';
 import { eventually } from '../support/eventually.ts';
 import { HookReceiver } from '../support/hook-receiver.ts';
 import { npmStart } from '../support/npm-start.ts';
@@ -113,6 +121,8 @@ test('a town without a sensor plans and connects public stations, warns its resi
   }
   await assertForEverybody(page);
 
+  await removeStation(browser, page);
+
   assert.deepEqual(browser.faults, []);
   await started.stop();
 });
@@ -188,10 +198,36 @@ async function followChecklist(browser: ConsoleBrowser, page: Page, relayUrl: st
   // Checks only the checklist: health findings appear on the same page later, and do say "quorum" and "route".
   const checklist = await shows(page, /^.*2 of 6 done.*Hold a drill.*$/s, '.setup');
   assert.doesNotMatch(checklist, /quorum|vertices|\broute/i);
-  await browser.go(page, '/settings/public-page');
-  await click(page, 'Switch on');
-  await click(page, 'Switch on');
-  await shows(page, 'The page is on');
+  assert.match(checklist, /Phones need the public page/);
+  await click(page, 'Hold a drill');
+  await click(page, 'Start a public drill…');
+  await click(page, 'Switch the public page on');
+  await shows(page, 'The public page, including devices in alarm mode', 'dialog');
+  await click(page, 'Cancel');
+}
+
+async function removeStation(browser: ConsoleBrowser, page: Page): Promise<void> {
+  await browser.load(page, '/plan');
+  await click(page, `Connected stations (${STATIONS}) and their gateway’s command`);
+  const command = await shows(page, /--seedlink .* --stations \S+/, '.command code');
+  const station = command.split(',').at(-1) ?? '';
+  await click(page, 'Back to the plan');
+  await click(page, 'Find public stations');
+  await shows(page, `Public stations ticked: ${STATIONS}.`);
+  await click(page, 'Connect these stations');
+  await shows(page, `${STATIONS} stations are adopted and trusted.`);
+  const allTicked = page.url();
+  await page.goto(allTicked.replace(`%2C${station}`, ''));
+  await click(page, `Open ${station}`);
+  await click(page, 'Retire…');
+  await clickOn(page, 'dialog .btn.main');
+  await shows(page, 'Restore');
+  await page.goBack();
+  await shows(page, `${STATIONS - 1} stations are adopted and trusted.`);
+  await page.goto(allTicked);
+  await shows(page, new RegExp(`${station} retired Open to restore.* ${STATIONS - 1} stations are adopted`));
+  await click(page, 'Back to the plan');
+  await shows(page, new RegExp(`Retired\\. Open its device.*Public stations ticked: ${STATIONS - 1}\\.`));
 }
 
 async function subscribe(origin: string, pushService: string): Promise<PushBrowser> {

@@ -69,12 +69,12 @@ export const earthquake: typeof en.earthquake = {
   clockCorrected: (station, offset) =>
     `El reloj de ${station} iba ${offset}. Sus horas están corregidas en esta página, pero no en las formas de onda descargadas.`,
   beforeOrigin: 'Perturbación previa',
-  triggeredBeforeOrigin: (device) => `${device} se activó por una perturbación anterior al terremoto`,
+  triggeredBeforeOrigin: (device) => `${device} se activó por una perturbación anterior al sismo`,
 };
 
 export const places: typeof en.places = {
   title: 'Lugares',
-  hint: 'Los avisos de terremoto, los mapas y la página pública mencionan primero estos lugares. El primero es el predeterminado en las suscripciones públicas.',
+  hint: 'Los avisos de sismo, los mapas y la página pública mencionan primero estos lugares. El primero es el predeterminado en las suscripciones públicas.',
   add: 'Añadir un lugar',
   search: 'Buscar una localidad',
   noTown: 'Ninguna localidad tiene ese nombre. Indique su posición.',
@@ -110,9 +110,9 @@ export const coverage: typeof en.coverage = {
   warningTimes: 'Tiempo de aviso',
   byDistance: 'según la distancia al epicentro',
   warningHint: (seconds) =>
-    `Para terremotos dentro de la cobertura, de la peor dirección a la mejor. Supone ${seconds} s para la activación y la entrega.`,
+    `Para sismos dentro de la cobertura, de la peor dirección a la mejor. Supone ${seconds} s para la activación y la entrega.`,
   noWarning: 'ninguno',
-  noneDetected: 'Sin cuenta atrás: faltan estaciones para localizar un terremoto a menos de 400 km.',
+  noneDetected: 'Sin cuenta atrás: faltan estaciones para localizar un sismo a menos de 400 km.',
   noPlaces: 'Añada un lugar para ver cuánto aviso tendría.',
   managePlaces: 'Lugares',
   range: (from, to, unit) => `${from} a ${to}${NBSP}${unit}`,

@@ -13,7 +13,7 @@ export const management: typeof english = {
     disabled: 'Desactivada',
     templates: {
       earthquake: [
-        'Terremoto',
+        'Sismo',
         'Acelerómetros a cualquier distancia: estima la magnitud y avisa a los lugares donde temblará.',
       ],
       flood: ['Inundación', 'Medidores del nivel en metros: está alto, o sube medio metro por hora.'],
@@ -156,7 +156,7 @@ export const management: typeof english = {
     kinds: {
       'rule-backtest': 'Prueba con datos históricos',
       'device-import': 'Importación',
-      'past-earthquakes': 'Terremotos pasados',
+      'past-earthquakes': 'Sismos pasados',
     },
     states: { waiting: 'En cola', running: 'En marcha', done: 'Completada', failed: 'Fallida', stopped: 'Detenida' },
     stop: 'Detener',

@@ -220,7 +220,7 @@ export const notifications = {
     peopleHint: 'People or roles. If empty: operators and admins.',
     when: 'Start time',
     whenHint: 'Leave empty to start now.',
-    nightRejected: (option: string) => `The drill would start at night. Select “${option}”, or choose another time.`,
+    nightRejected: (option: string) => `The drill would start at night. Select “${option}”, or hold it during the day.`,
     atNight: 'Allow sending at night',
     send: 'Start drill',
     exercise: 'Exercise',

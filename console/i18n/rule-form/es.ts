@@ -57,7 +57,7 @@ export const es: RuleFormTexts = {
   notSaved: 'Aún sin guardar',
   saveAndEnable: 'Guardar y activar',
   saveDisabled: 'Guardar sin activar',
-  enableEarthquakes: 'Activar la detección de terremotos',
+  enableEarthquakes: 'Activar la detección de sismos',
   enabledRules: (count) => (count === 1 ? 'La regla está activada' : `${count} reglas activadas`),
   savedDisabled: 'Guardada, pero desactivada: no emite alertas',
   include: (headline) => `Crear «${headline}»`,

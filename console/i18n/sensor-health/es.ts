@@ -11,7 +11,7 @@ export const sensorHealth: typeof en = {
     },
     stuck: {
       label: 'Sensor bloqueado',
-      cause: (value) => `Los mismos valores durante ${value} s. No cuenta en la detección de terremotos.`,
+      cause: (value) => `Los mismos valores durante ${value} s. No cuenta en la detección de sismos.`,
       fix: 'Reinicie el dispositivo y revise el cableado del sensor. Si el firmware redondea, envíe más decimales.',
     },
     scale: {

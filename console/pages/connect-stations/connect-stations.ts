@@ -4,6 +4,7 @@ import { connectTexts } from '../../i18n/connect-stations.ts';
 import { enableDetection } from '../rules/enable-detection.ts';
 import { assessFeedGateway, type FeedProgress } from './feed-gateway.ts';
 import type { Feed } from './feeds.ts';
+import { loadRetiredStations } from './retired-stations.ts';
 
 /** Adopts the chosen stations, trusts their gateway and switches detection on. A repeat does only what is missing. */
 export async function connectStations(id: string, feeds: readonly Feed[]): Promise<void> {
@@ -21,7 +22,8 @@ async function checkGateway(id: string, feeds: readonly Feed[]): Promise<FeedPro
   const t = connectTexts.value;
   const gateway = await callApi(gatewaysApi.get, { params: { id } });
   if (gateway.state !== 'online' || gateway.status === null) throw new Error(t.offline);
-  const progress = assessFeedGateway(gateway, feeds);
-  if (progress.others.length > 0) throw new Error(t.hasOthers(id, progress.others));
+  const progress = assessFeedGateway(gateway, feeds, await loadRetiredStations());
+  const unplanned = [...progress.others, ...progress.unticked.map(({ sensor }) => sensor)];
+  if (unplanned.length > 0) throw new Error(t.hasOthers(id, unplanned));
   return progress;
 }

@@ -10,7 +10,7 @@ export interface Feed {
 /** Each value is a data centre's address and its stations, separated by commas. */
 const FEED_PARAMETER = 'feed';
 /** Excludes wildcards, and everything that a shell interprets. */
-const STATION_CODE = /^[A-Z\d]{1,8}\.[A-Z\d]{1,8}$/;
+export const STATION_CODE = /^[A-Z\d]{1,8}\.[A-Z\d]{1,8}$/;
 
 export function withFeeds(
   query: URLSearchParams,

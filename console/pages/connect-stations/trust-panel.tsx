@@ -11,7 +11,7 @@ import { connectTexts } from '../../i18n/connect-stations.ts';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { ALL_RULES, isDetectionOn } from '../rules/enable-detection.ts';
 import { connectStations } from './connect-stations.ts';
-import type { FeedProgress } from './feed-gateway.ts';
+import { isReceiving, type FeedProgress } from './feed-gateway.ts';
 import type { Feed } from './feeds.ts';
 
 const HEALTH_INTERVAL_MS = 3000;
@@ -46,7 +46,8 @@ export function TrustPanel({ gateway, feeds, progress: { usable, toAdopt }, onCh
       {isDone ? (
         <div class="body">
           <p role="status">
-            <b>{t.done(usable)}</b> {isAdmin && !tooFew && <DetectionHealth />}
+            <b>{t.done(usable)}</b>{' '}
+            {isReceiving(gateway) ? isAdmin && !tooFew && <DetectionHealth /> : <Outage gateway={gateway} />}
           </p>
           {tooFew}
           <a class="btn main" href="/">
@@ -78,6 +79,15 @@ export function TrustPanel({ gateway, feeds, progress: { usable, toAdopt }, onCh
         </Form>
       )}
     </Panel>
+  );
+}
+
+function Outage({ gateway }: { readonly gateway: Gateway }) {
+  const t = connectTexts.value;
+  return (
+    <span class="flagged">
+      <Icon name="moderate" /> {gateway.state === 'online' ? t.feedDown : t.gatewayDown}
+    </span>
   );
 }
 

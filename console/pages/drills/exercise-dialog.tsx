@@ -8,6 +8,7 @@ import { Dialog } from '../../components/dialog.tsx';
 import { Checkbox, SelectField, TextField } from '../../components/form.tsx';
 import { publicDrillTexts } from '../../i18n/public-drill.ts';
 import { texts } from '../../i18n/texts.ts';
+import { PageOffNotice } from './page-off-notice.tsx';
 
 /** A link can give these, or `alert`. */
 const NUMBERS = ['magnitude', 'lat', 'lon', 'distance_km', 'depth_km', 'alert_after_s'];
@@ -57,6 +58,7 @@ export function ExerciseDialog({ onPlay, onClose }: Props) {
           defaultValue={link.get(name) ?? ''}
         />
       ))}
+      <PageOffNotice />
       <Checkbox label={texts.value.drills.atNight} name="at_night" />
     </Dialog>
   );

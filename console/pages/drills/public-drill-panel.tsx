@@ -15,6 +15,7 @@ import { publicDrillTexts } from '../../i18n/public-drill.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import { alertChangeCount } from '../../live/live-alerts.ts';
 import { ExerciseDialog } from './exercise-dialog.tsx';
+import { PageOffNotice } from './page-off-notice.tsx';
 
 const REFRESH_INTERVAL_MS = 10_000;
 const MAX_LISTED = 5;
@@ -33,6 +34,12 @@ export function PublicDrillPanel() {
   const placeId = chosen ?? places[0]?.id ?? '';
   const where = placeId === '' ? {} : { place: placeId };
   const items = drills.data.value?.items ?? [];
+  const loadPlan = () => callApi(publicDrillsApi.plan, { query: where });
+  const refreshPlan = async (): Promise<void> => {
+    const loaded = await loadPlan();
+    // The dialog may have been closed meanwhile.
+    setPlan((shown) => shown && loaded);
+  };
   const start = async (form: FormData, earthquake?: NewExercise): Promise<void> => {
     const body = { ...where, earthquake, time_zone: userLocale.value.timeZone, at_night: form.has('at_night') };
     await callApi(publicDrillsApi.start, { body }).finally(drills.reload);
@@ -44,7 +51,7 @@ export function PublicDrillPanel() {
           <button class="btn main">{items[0].exercise ? t.endExercise : t.end}</button>
         </Form>
       ) : (
-        <Form class="body start" onSubmit={async () => setPlan(await callApi(publicDrillsApi.plan, { query: where }))}>
+        <Form class="body start" onSubmit={async () => setPlan(await loadPlan())}>
           <p class="soft">{t.hint(DRILL_COUNTDOWN_S)}</p>
           <SelectField
             label={t.place}
@@ -75,6 +82,7 @@ export function PublicDrillPanel() {
       {plan !== undefined && (
         <Dialog title={t.confirmTitle} submitLabel={t.start} onSubmit={start} onClose={() => setPlan(undefined)}>
           <Reach plan={plan} />
+          <PageOffNotice onSwitched={refreshPlan} />
           <Checkbox label={texts.value.drills.atNight} name="at_night" />
         </Dialog>
       )}
@@ -97,7 +105,6 @@ function Reach({ plan }: { readonly plan: PublicDrillPlan }) {
           <li key={line}>{line}</li>
         ))}
       </ul>
-      {!plan.page && <p>{t.pageOff}</p>}
       {plan.routes.length === 0 && <p>{t.noRoutes}</p>}
     </>
   );

@@ -3,10 +3,12 @@ import { gatewaysApi } from '../../../contracts/api/endpoints/gateways.ts';
 import type { HeardSensor } from '../../../contracts/protocol/gateway.ts';
 import { callApi } from '../../api/api.ts';
 import { serverNowMs } from '../../api/clock.ts';
+import { useResource } from '../../api/use-resource.ts';
 import { withErrorToast } from '../../app/toast.tsx';
 import { formatNumber } from '../../format/measures.ts';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
 import { userLocale } from '../../i18n/texts.ts';
+import { loadRetiredStations } from '../connect-stations/retired-stations.ts';
 import type { SensorRow } from './adopt-dialog.tsx';
 
 interface AdoptStationsProps {
@@ -18,7 +20,9 @@ interface AdoptStationsProps {
 /** Adopts all stations that match the page's filter. */
 export function AdoptStations({ gateway: id, rows, changed }: AdoptStationsProps) {
   const [isBusy, setBusy] = useState(false);
-  const offered = rows.filter(({ heard, adoption }) => heard?.station && !adoption);
+  const unadopted = rows.filter(({ heard, adoption }) => heard?.station && !adoption);
+  const retired = useResource(unadopted.length > 0 ? 'retired' : undefined, loadRetiredStations).data.value;
+  const offered = unadopted.filter(({ sensor, heard }) => heard?.resumes || !retired?.has(sensor));
   if (offered.length === 0) return null;
   const adopt = async (): Promise<void> => {
     setBusy(true);

@@ -1,5 +1,5 @@
 import { signal } from '@preact/signals';
-import { useEffect, useMemo, useState } from 'preact/hooks';
+import { useEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { MapDevice } from '../../../contracts/api/devices.ts';
 import { alertsApi } from '../../../contracts/api/endpoints/alerts.ts';
@@ -17,7 +17,7 @@ import { useDocumentTitle } from '../../components/layout.tsx';
 import { loadLandmarks } from '../../components/load-landmarks.ts';
 import { roundDuration } from '../../format/times.ts';
 import { texts, type Texts } from '../../i18n/texts.ts';
-import { health } from '../../live/health.ts';
+import { health, refreshHealth } from '../../live/health.ts';
 import { alertChangeCount, latestAlertMessages } from '../../live/live-alerts.ts';
 import { fleetViews, loadOverview, overview } from '../../live/overview.ts';
 import { applyAlertMessages } from '../../live/streamed-alerts.ts';
@@ -101,10 +101,21 @@ const SensorTiles = lazy(async () => (await import('./sensor-tiles.tsx')).Sensor
 const devicePollIntervalMs = (devices: readonly MapDevice[] | undefined): number =>
   (devices?.length ?? 0) < MIN_DEVICES_TO_CLUSTER ? 5000 : 15_000;
 
+/** Health is polled less often than the device counts, so its findings would contradict them after a change. */
+function useHealthInStep(devices: { readonly online: number; readonly total: number } | undefined): void {
+  const counts = devices && `${devices.online}/${devices.total}`;
+  const previous = useRef(counts);
+  useEffect(() => {
+    if (previous.current !== undefined && previous.current !== counts) refreshHealth();
+    previous.current = counts;
+  }, [counts]);
+}
+
 export function OverviewPage() {
   const t = texts.value.now;
   const platform = useResource('platform', loadSystemStatus, 5000);
   const fleet = useResource('overview', loadOverview, 5000);
+  useHealthInStep(platform.data.value?.devices);
   const [hasLocatedAlert, setHasLocatedAlert] = useState(false);
   const hasMap = hasLocatedAlert || fleetViews.value?.includes('map') === true;
   const places = useResource(hasMap ? 'places' : undefined, loadLandmarks);

@@ -6,7 +6,7 @@ import { showErrorToast } from '../../app/toast.tsx';
 import { Dialog } from '../../components/dialog.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { demoTexts } from '../../i18n/demo.ts';
-import { loadHealth } from '../../live/health.ts';
+import { refreshHealth } from '../../live/health.ts';
 
 /** Offers to remove the demo, whether or not its simulator is running. */
 export function RemoveDemoRow({ state }: { readonly state: 'installed' | 'removing' }) {
@@ -17,7 +17,7 @@ export function RemoveDemoRow({ state }: { readonly state: 'installed' | 'removi
   // The row goes when the removal is complete. Findings about the deleted rules would stay until the next health poll.
   useEffect(() => {
     if (!isRemoving) return undefined;
-    return () => void loadHealth(new AbortController().signal).catch(() => undefined);
+    return refreshHealth;
   }, [isRemoving]);
   const remove = async (): Promise<void> => {
     await callApi(demoApi.remove);

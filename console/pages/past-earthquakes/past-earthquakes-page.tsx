@@ -28,7 +28,9 @@ export function PastEarthquakesPage() {
   const latest = jobs?.find(({ kind, about }) => kind === 'past-earthquakes' && about === place?.id);
   const params = { id: query.get('job') ?? latest?.id ?? '' };
   const job = useApi(jobsApi.get, { params, enabled: params.id !== '', intervalMs }).current();
-  const result = job?.result?.kind === 'past-earthquakes' && job.result;
+  const earlier = useLastGoodReplay(place?.id, job?.state === 'failed' || job?.state === 'stopped');
+  const shown = earlier ?? job;
+  const result = shown?.result?.kind === 'past-earthquakes' && shown.result;
   const { run, error = job?.problem } = useAction();
   const act = async (id: string): Promise<void> => {
     if (isOpen(job)) await callApi(jobsApi.cancel, { params });
@@ -55,6 +57,7 @@ export function PastEarthquakesPage() {
         </p>
       )}
       {error && <p role="alert">{error}</p>}
+      {earlier && <p>{t.earlier}</p>}
       {result && result.earthquakes.length > 0 && (
         <section class="panel" aria-label={t.title}>
           <Table class="cards labelled" columns={[...t.columns, ...(mayPlay ? [exercise] : [])]}>
@@ -83,6 +86,14 @@ export function PastEarthquakesPage() {
         ))}
     </PageLayout>
   );
+}
+
+function useLastGoodReplay(place: string | undefined, enabled: boolean): JobDetails | undefined {
+  const jobs = useApi(jobsApi.list, { enabled }).current()?.items;
+  const good = jobs?.find(
+    ({ kind, about, state }) => kind === 'past-earthquakes' && about === place && state === 'done',
+  );
+  return useApi(jobsApi.get, { params: { id: good?.id ?? '' }, enabled: good !== undefined }).current();
 }
 
 /** The exercise warns when the backtest did. */

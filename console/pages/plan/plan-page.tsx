@@ -1,6 +1,7 @@
 import { useState } from 'preact/hooks';
 import type { PlanBasis } from '../../../contracts/api/coverage.ts';
 import { dataCentresApi } from '../../../contracts/api/endpoints/data-centres.ts';
+import { gatewaysApi } from '../../../contracts/api/endpoints/gateways.ts';
 import { overviewApi } from '../../../contracts/api/endpoints/overview.ts';
 import { placesApi } from '../../../contracts/api/endpoints/places.ts';
 import { zonesApi } from '../../../contracts/api/endpoints/zones.ts';
@@ -31,6 +32,7 @@ import { texts, userLocale } from '../../i18n/texts.ts';
 import { AreaMap, shaded } from '../../map/area-map.tsx';
 import type { MapBounds } from '../../map/map-view.tsx';
 import { geodesicCircle } from '../../map/ring.ts';
+import { findFeedGateway } from '../connect-stations/feed-gateway.ts';
 import { prepareFeedGateway } from '../connect-stations/prepare-gateway.ts';
 import { withFeeds } from '../connect-stations/feeds.ts';
 import { PlaceDialog } from '../places/places-page.tsx';
@@ -70,6 +72,15 @@ export function PlanPage() {
   return data.value ? <Planner basis={data.value} /> : <LoadingPage error={error.value} reload={reload} />;
 }
 
+function RetiredNote({ device }: { readonly device: string | undefined }) {
+  if (device === undefined) return null;
+  return (
+    <a class="link" href={`/devices/${encodeURIComponent(device)}`}>
+      {planTexts.value.retired}
+    </a>
+  );
+}
+
 function Planner({ basis }: { readonly basis: PlanBasis }) {
   const [t, { places: words }, { locale }] = [planTexts.value, texts.value, userLocale.value];
   const query = currentUrl.value.searchParams;
@@ -78,7 +89,10 @@ function Planner({ basis }: { readonly basis: PlanBasis }) {
   const named = places.data.value?.items ?? [];
   const place = named.find(({ id }) => id === query.get('place')) ?? named[0];
   const town = place && pointToPosition(place.position);
-  const { planned, epicentre, stations, listed, chosen, search, past, without, isUsed, isCut } = usePlan(basis, town);
+  const { planned, epicentre, stations, listed, chosen, search, past, without, isUsed, retiredDeviceOf, isCut } =
+    usePlan(basis, town);
+  const gateways = useApi(gatewaysApi.list, { enabled: hasGlobalRole('operator') });
+  const connected = findFeedGateway(gateways.data.value?.items ?? [])?.devices ?? 0;
   const [wanted, setTool] = useState<(typeof TOOLS)[number]>('station');
   const [newTown, setNewTown] = useState<Position>();
   const { run, isBusy: isConnecting, error: connectError } = useAction();
@@ -134,6 +148,32 @@ function Planner({ basis }: { readonly basis: PlanBasis }) {
         </h1>
         <p>{t.intro}</p>
         <TownSearch onChoose={(found) => void chooseTown(found)} />
+        {place && (
+          <>
+            <div class="result" role="status">
+              {isCut && <p>{t.cut}</p>}
+              {plan ? (
+                <h2>
+                  {result ? t.warning(result.minS, result.maxS) : t.tooFew(basis.rule.k, basis.rule.within_m / 1000)}
+                </h2>
+              ) : (
+                <p>{t.noEpicentre}</p>
+              )}
+              {result && <p>{t.blind(formatKm(result.blindM, locale))}</p>}
+              {geometry && (
+                <p class="flagged">
+                  <Icon name="moderate" /> {t[geometry]}
+                </p>
+              )}
+            </div>
+            {result && (
+              <p>
+                {t.assumptions(result.k, ASSUMED_LATENCY_S)} {result.maxS > 0 && t.higherFigure}{' '}
+                {stations.some(({ delayS }) => delayS) && t.sooner}
+              </p>
+            )}
+          </>
+        )}
         {town && <PublicData centres={centres} search={search} past={past} onSearch={findPublicData} />}
         <h2>{t.place}</h2>
         {town && (
@@ -161,34 +201,13 @@ function Planner({ basis }: { readonly basis: PlanBasis }) {
         </p>
         {place && (
           <>
-            <div role="status">
-              {isCut && <p>{t.cut}</p>}
-              <h2>
-                {result
-                  ? t.warning(result.minS, result.maxS)
-                  : plan
-                    ? t.tooFew(basis.rule.k, basis.rule.within_m / 1000)
-                    : t.noEpicentre}
-              </h2>
-              {result && <p>{t.blind(formatKm(result.blindM, locale))}</p>}
-              {geometry && (
-                <p class="flagged">
-                  <Icon name="moderate" /> {t[geometry]}
-                </p>
-              )}
-            </div>
-            {result && (
-              <p>
-                {t.assumptions(result.k, ASSUMED_LATENCY_S)} {result.maxS > 0 && t.higherFigure}{' '}
-                {stations.some(({ delayS }) => delayS) && t.sooner}
-              </p>
-            )}
             {plan && <p>{site ? `${t.site}: ${where(site)}, ${t.orLand}.` : t.noSite}</p>}
             {site && (
               <button class="btn" onClick={() => pick(site, 0, 'station')}>
                 {t.addSite}
               </button>
             )}
+            {listed.length > 0 && <h2>{t.stations}</h2>}
             <ul tabIndex={0}>
               {listed.map(({ kind, device, name, position, delayS, isMeasured }, index) => (
                 <li key={device}>
@@ -197,6 +216,7 @@ function Planner({ basis }: { readonly basis: PlanBasis }) {
                     <Checkbox
                       label={name}
                       checked={isUsed(device)}
+                      disabled={retiredDeviceOf(device) !== undefined}
                       onToggle={(isOn) =>
                         kind === 'planned'
                           ? setPlanned(planned.toSpliced(index, 1))
@@ -211,6 +231,7 @@ function Planner({ basis }: { readonly basis: PlanBasis }) {
                         ? t.delay(formatNumber(delayS, locale, 1), isMeasured)
                         : kind === 'registered' && t.registered}
                     </p>
+                    <RetiredNote device={retiredDeviceOf(device)} />
                   </div>
                 </li>
               ))}
@@ -219,10 +240,21 @@ function Planner({ basis }: { readonly basis: PlanBasis }) {
             <a class="link" href={`/plan/earthquakes?${planQuery().toString()}`}>
               {t.past}
             </a>
+            {connected > 0 && (
+              <a class="link" href={`/plan/connect?${withFeeds(planQuery(), []).toString()}`}>
+                {t.connected(connected)}
+              </a>
+            )}
             <div class={chosen.length > 0 ? 'connect-action pinned' : 'connect-action'}>
-              <button class="btn main" disabled={chosen.length === 0 || isConnecting} onClick={() => void run(connect)}>
-                {t.connect}
-              </button>
+              {(chosen.length > 0 || connected === 0) && (
+                <button
+                  class="btn main"
+                  disabled={chosen.length === 0 || isConnecting}
+                  onClick={() => void run(connect)}
+                >
+                  {t.connect}
+                </button>
+              )}
               <p>{chosen.length > 0 ? t.connectHint(chosen.length) : t.noneChosen}</p>
               {connectError && <p role="alert">{connectError}</p>}
             </div>

@@ -3,9 +3,11 @@ import { dataCentresApi } from '../../../contracts/api/endpoints/data-centres.ts
 import type { EligibleStation } from '../../../core/detection/quorum/detection-time.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
 import { useApi } from '../../api/use-api.ts';
+import { useResource } from '../../api/use-resource.ts';
 import { currentUrl } from '../../app/router.ts';
 import { pointToPosition } from '../../components/arrivals.ts';
 import { planTexts } from '../../i18n/plan.ts';
+import { loadRetiredStations } from '../connect-stations/retired-stations.ts';
 import { isInReach, readPlan } from './plan-text.ts';
 
 export const ICONS = { planned: 'plus', registered: 'device', public: 'globe' } as const;
@@ -26,6 +28,7 @@ export function usePlan(basis: PlanBasis, town: Position | undefined) {
   const search = useApi(dataCentresApi.findStations, { query: centre, enabled: query.has('public') && !!town });
   const found = search.current()?.items ?? [];
   const past = useApi(dataCentresApi.findEpicentres, { query: centre, enabled: query.has('public') && !!town });
+  const retired = useResource(query.has('public') ? 'retired' : undefined, loadRetiredStations);
   const strongest = past.current()?.items[0];
   const listed: Station[] = [
     ...plan.planned.map((position, index) => {
@@ -54,7 +57,11 @@ export function usePlan(basis: PlanBasis, town: Position | undefined) {
       isMeasured,
     })),
   ];
-  const isUsed = (id: string): boolean => !plan.without.includes(id);
+  const retiredDeviceOf = (id: string): string | undefined => {
+    const isInService = basis.stations.some(({ device, site }) => id === device || id === site);
+    return isInService ? undefined : retired.data.value?.get(id);
+  };
+  const isUsed = (id: string): boolean => !plan.without.includes(id) && retiredDeviceOf(id) === undefined;
   return {
     ...plan,
     epicentre: plan.epicentre ?? (strongest && pointToPosition(strongest.position)),
@@ -62,6 +69,7 @@ export function usePlan(basis: PlanBasis, town: Position | undefined) {
     search,
     listed,
     isUsed,
+    retiredDeviceOf,
     stations: listed.filter(({ device }) => isUsed(device)),
     chosen: found.filter(({ id }) => isUsed(id)),
   };

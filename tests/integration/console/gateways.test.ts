@@ -196,4 +196,8 @@ async function connectPlannedStations(api: RunningApi, page: Page): Promise<void
   await trust('Trust 3 stations');
   await says(page, '3 stations are adopted and trusted');
   assert.deepEqual(await stored(), { trusted: true, adopted: ['CE.A', 'CE.B', 'CE.C'], quorums: 1 });
+
+  await report(['CE.A', 'CE.B', 'CE.C'], [{ ...feedInput, connected: false }]);
+  await page.reload();
+  await shows(page, 'Detection is on. A feed is disconnected, so its stations cannot raise a warning.');
 }

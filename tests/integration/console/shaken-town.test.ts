@@ -129,7 +129,7 @@ test('every page shows the active alert once, and an admin starts and ends a pub
   await shows(page, 'no siren will sound', 'dialog');
   await clickOn(page, 'dialog input[name=at_night]');
   await press(page, 'Start public drill');
-  await shows(page, /Exercise: Drill earthquake.*shaking expected in .* (in \d+\ss|now).*1 more/s, '.alert-strip');
+  await shows(page, /Exercise: Earthquake.*shaking expected in .* (in \d+\ss|now).*1 more/s, '.alert-strip');
   await page.waitForFunction('window.sounds === 2');
   await press(page, 'End public drill');
   await shows(page, 'Ended early');

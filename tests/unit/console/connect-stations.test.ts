@@ -2,7 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
   assessFeedGateway,
+  findConnectedFeeds,
   findFeedGateway,
+  isReceiving,
   nextFeedGatewayId,
 } from '../../../console/pages/connect-stations/feed-gateway.ts';
 import { feedCommand, readFeeds, withFeeds } from '../../../console/pages/connect-stations/feeds.ts';
@@ -40,7 +42,7 @@ test('the plan uses its newest gateway that is not revoked, and never reuses a n
   assert.equal(findFeedGateway(gateways.slice(2)), undefined);
 });
 
-test('suspended and disabled stations do not count, and whatever else trust would cover is named', () => {
+test('suspended, disabled and retired stations do not count, and whatever else trust would cover is named', () => {
   const heard = (sensor: string, more: object) => {
     return {
       sensor,
@@ -62,22 +64,40 @@ test('suspended and disabled stations do not count, and whatever else trust woul
   const gateway = {
     status: { inputs } as GatewayDetails['status'],
     sensors: [
-      ...['X.NEW', 'X.OLD', 'X.OFF', 'X.OFFERED'].map((id) => station(id)),
+      ...['X.NEW', 'X.OLD', 'X.OFF', 'X.OFFERED', 'X.RETIRED'].map((id) => station(id)),
       station('X.BAD', 'Its descriptions disagree.'),
       heard('fridge', { source: 'tasmota' }),
       heard('of-a-revoked-gateway', { source: '' }),
     ],
     adopted: [adoption('X.OLD'), adoption('X.OFF', true), adoption('X.UNTICKED')],
   };
-  const feeds = [{ centre: centreAt('a.example'), stations: ['X.NEW', 'X.OLD', 'X.OFF', 'X.BAD', 'X.GONE'] }];
-  const { stations, ...progress } = assessFeedGateway(gateway, feeds);
+  const feeds = [
+    { centre: centreAt('a.example'), stations: ['X.NEW', 'X.OLD', 'X.OFF', 'X.BAD', 'X.GONE', 'X.RETIRED'] },
+  ];
+  const retired = new Map([
+    ['X.RETIRED', 'X.RETIRED'],
+    ['X.OLD', 'an-earlier-device'],
+  ]);
+  const { stations, ...progress } = assessFeedGateway(gateway, feeds, retired);
   assert.deepEqual(
     stations.map(({ state }) => state),
-    ['found', 'adopted', 'disabled', 'suspended', 'missing'],
+    ['found', 'adopted', 'disabled', 'suspended', 'missing', 'retired'],
   );
   assert.deepEqual(progress, {
     toAdopt: ['X.NEW'],
     usable: 2,
-    others: ['SEEDLINK other.example', 'fridge', 'X.UNTICKED'],
+    unticked: [adoption('X.UNTICKED')],
+    others: ['SEEDLINK other.example', 'fridge'],
   });
+  assert.deepEqual(findConnectedFeeds(gateway, ['a.example', 'b.example'].map(centreAt)), [
+    { centre: centreAt('a.example'), stations: ['X.OLD', 'X.OFF', 'X.UNTICKED'] },
+  ]);
+});
+
+test('a gateway receives only while it is online and all its feeds are connected', () => {
+  const statusOf = (...feeds: boolean[]) =>
+    ({ inputs: feeds.map((connected) => ({ connected })) }) as GatewayDetails['status'];
+  assert.equal(isReceiving({ state: 'online', status: statusOf(true, true) }), true);
+  assert.equal(isReceiving({ state: 'online', status: statusOf(true, false) }), false);
+  assert.equal(isReceiving({ state: 'offline', status: statusOf(true) }), false);
 });

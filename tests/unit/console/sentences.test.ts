@@ -70,10 +70,7 @@ test('devices are not reported offline while their worker is down', () => {
 
 test('an exercise says so before anything else', () => {
   assert.equal(formatAlertTitle({ ...QUAKE, status: 'Exercise' }, en), 'Exercise: Earthquake near Pinotepa Nacional');
-  assert.equal(
-    formatAlertTitle({ ...QUAKE, status: 'Exercise' }, es),
-    'Simulacro: Terremoto cerca de Pinotepa Nacional',
-  );
+  assert.equal(formatAlertTitle({ ...QUAKE, status: 'Exercise' }, es), 'Simulacro: Sismo cerca de Pinotepa Nacional');
 });
 
 test('axes of one sensor are read as axes', () => {
