@@ -61,7 +61,7 @@ test('a town without a sensor plans and connects public stations, warns its resi
   const args = await prepareGateway(page, folder);
   await using _gateway = await startProgram('services/gateway/main.js', args, {});
   await trustStations(page);
-  await followChecklist(browser, page, relay.url);
+  await followChecklist(page, relay.url);
   const phone = await browser.open('/public?place=Walnut Creek&lat=37.906&lon=-122.065');
   await shows(phone, 'Your place: Walnut Creek');
   const keys = await subscribe(origin, pushService.url);
@@ -191,7 +191,7 @@ async function trustStations(page: Page): Promise<void> {
   await click(page, 'Continue on the overview');
 }
 
-async function followChecklist(browser: ConsoleBrowser, page: Page, relayUrl: string): Promise<void> {
+async function followChecklist(page: Page, relayUrl: string): Promise<void> {
   await click(page, 'Add a relay');
   await fill(page, 'URL', relayUrl);
   await click(page, 'Save');
