@@ -502,12 +502,12 @@ export const spanishFindingTexts: FindingTranslations = {
     const { address, error, isRefused } = facts;
     return isRefused
       ? [
-          `la pasarela ${subject} no recibe a todos sus sensores`,
+          `la pasarela ${subject} no recibe datos de todos sus sensores`,
           `${address} rechaza suscripciones que necesitan (${error})`,
           'permita que el usuario de la pasarela lea esos temas, y reinicie la pasarela',
         ]
       : [
-          `la pasarela ${subject} no recibe a sus sensores`,
+          `la pasarela ${subject} no recibe datos de sus sensores`,
           `está desconectada de ${address}${error === null ? '' : ` (${error})`}`,
           'inicie el bróker, o corrija la dirección y las credenciales en el comando de la pasarela',
         ];
