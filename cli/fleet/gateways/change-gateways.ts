@@ -72,9 +72,7 @@ export async function runAdoptStations(gateway: string, options: OutputOptions):
     for (const { sensor, station } of details.sensors) {
       if (station === undefined || details.adopted.some((each) => each.sensor === sensor)) continue;
       const written = await adoptSensor(stores, localOperator(), gateway, { sensor, resume: true });
-      if (!written.ok && written.error.code === 'device-retired')
-        printWarnings([`${sensor} is retired, and was left out`]);
-      else devices.push(unwrapOutcome(written).result.device);
+      devices.push(unwrapOutcome(written).result.device);
     }
     return details;
   });

@@ -13,7 +13,6 @@ import { errorOutcome, fieldErrorOutcome, type Outcome } from '../../outcome.ts'
 import { deviceAuditSubject, type AuditEvent } from '../../security/audit/audit-entry.ts';
 import type { Stores } from '../../stores.ts';
 import { writeDeviceRegistrations } from '../devices/register-devices.ts';
-import { rejectRetiredDevice } from '../devices/stored-device.ts';
 import { findRefusedDevices, readGatewayReports, watchGatewayInventory } from './gateway-reports.ts';
 import { withStoredMetricNames } from './resumed-metric-names.ts';
 import {
@@ -154,10 +153,7 @@ async function chooseDevice(
       `the gateway ${gateway} has not heard a sensor ${sensor}: check the id, or try again a few seconds after its next message`,
     );
   // A retired device releases its sensor, which can then be adopted under another id.
-  const released = await client.query<{ device_id: string }>(
-    'DELETE FROM gateway_devices WHERE gateway_id = $1 AND sensor = $2 RETURNING device_id',
-    [gateway, sensor],
-  );
+  await client.query('DELETE FROM gateway_devices WHERE gateway_id = $1 AND sensor = $2', [gateway, sensor]);
   if (previous?.gateway === gateway) {
     const detail = `${previous.device} has the sensor ${previous.sensor}: replace that with --resume, or choose another device id`;
     return resume ? successResult(previous.device) : errorOutcome('device-exists', detail);
@@ -172,19 +168,9 @@ async function chooseDevice(
     const detail = `${previous.device} belonged to the revoked gateway ${previous.gateway}: resume it, or choose another device id`;
     return resume ? successResult(previous.device) : errorOutcome('device-exists', detail);
   }
-  if (device !== undefined || heard?.station === undefined) return checkDeviceId(device ?? sensor, sensor);
-  // Stations are adopted in bulk, so a retired one must not come back under a generated id.
-  if (released.rows[0] !== undefined) return rejectRetiredDevice(released.rows[0].device_id);
-  const { rows } = await client.query<{ retired_at: Date | null }>('SELECT retired_at FROM devices WHERE id = $1', [
-    sensor,
-  ]);
-  if (rows[0]?.retired_at) return rejectRetiredDevice(sensor);
   // Another gateway may already send the same station.
-  return checkDeviceId(rows.length > 0 ? `${sensor}-${gateway}` : sensor, sensor);
-}
-
-function checkDeviceId(device: string, sensor: string): Outcome<string> {
-  const id = deviceIdInputSchema.safeParse(device);
+  const isTaken = heard?.station && (await client.query('SELECT FROM devices WHERE id = $1', [sensor])).rowCount;
+  const id = deviceIdInputSchema.safeParse(device ?? (isTaken ? `${sensor}-${gateway}` : sensor));
   return id.success ? successResult(id.data) : fieldErrorOutcome('device', `is needed: ${sensor} is not a device id`);
 }
 

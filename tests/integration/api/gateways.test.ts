@@ -58,7 +58,7 @@ test('a token enrols one gateway, which can repeat the request after a lost repl
   assert.equal((await other.enrol(late)).status, 401);
 });
 
-test('a public station on two trusted gateways is two devices and one vote, and stays out once retired', async () => {
+test('a public station on two trusted gateways is two devices and one vote', async () => {
   const station = { lat: 38, lon: -122, delay_s: null, timing_quality: null, stalled: [], suspended: null };
   const settings = { REDIS_URL: api.stores.server.url, DATABASE_URL: api.stores.databaseUrl };
   for (const id of ['feed-a', 'feed-b']) {
@@ -81,13 +81,6 @@ test('a public station on two trusted gateways is two devices and one vote, and 
     ['NC.ONE', 'NC.ONE-feed-b', 'NC.TWO', 'NC.TWO-feed-b'],
   );
   assert.equal(independentVoters(rows).length, 2);
-
-  await ask('DELETE', '/v1/devices/NC.ONE');
-  assert.equal((await adopt('feed-a', { sensor: 'NC.ONE', resume: true })).body['code'], 'device-retired');
-  const { stderr } = await runTelltale(['gateways', 'adopt-stations', 'feed-a'], settings);
-  assert.match(stderr, /NC\.ONE is retired.*stations adopted: 0/s);
-  await ask('PATCH', '/v1/devices/NC.ONE', { disabled: false, retired: false });
-  assert.equal((await ask('GET', '/v1/gateways/feed-a')).body['devices'], 2);
 });
 
 test('a heard sensor becomes a device only by adoption, with the settings that it needs', async () => {
