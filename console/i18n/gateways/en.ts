@@ -2,11 +2,12 @@ import { plural } from '../plural.ts';
 
 export const en = {
   title: 'Gateways',
-  hint: 'A gateway reads your sensors’ own formats, or a data centre’s feed of public seismic stations, and signs for them.',
+  hint: 'A gateway runs on your sensors’ network, reads their own formats and signs for them.',
+  publicHint: 'It can also read a data centre’s feed of public seismic stations.',
   publicLink: 'Choose public stations on the plan',
   none: 'No gateways yet',
   noneHint:
-    'Add one to connect public seismic stations, Zigbee2MQTT, ESPHome, Tasmota, Shelly, LoRaWAN, rtl_433, a Raspberry Shake, or anything that sends JSON or InfluxDB’s line protocol.',
+    'Add one to connect Zigbee2MQTT, ESPHome, Tasmota, Shelly, LoRaWAN, rtl_433, a Raspberry Shake, or anything that sends JSON or InfluxDB’s line protocol.',
   add: 'Add a gateway',
   name: 'Name',
   nameHint: 'Lowercase letters, digits and hyphens, such as town-hall',

@@ -3,11 +3,12 @@ import type { en } from './en.ts';
 
 export const es: typeof en = {
   title: 'Pasarelas',
-  hint: 'Una pasarela lee los formatos de sus sensores, o el flujo de estaciones sísmicas públicas de un centro de datos, y firma por ellos.',
+  hint: 'Una pasarela funciona en la red de sus sensores, lee sus formatos y firma por ellos.',
+  publicHint: 'También puede leer el flujo de estaciones sísmicas públicas de un centro de datos.',
   publicLink: 'Elegir estaciones públicas en el plan',
   none: 'Aún no hay pasarelas',
   noneHint:
-    'Añada una para conectar estaciones sísmicas públicas, Zigbee2MQTT, ESPHome, Tasmota, Shelly, LoRaWAN, rtl_433, un Raspberry Shake o cualquier equipo que envíe JSON o el protocolo de línea de InfluxDB.',
+    'Añada una para conectar Zigbee2MQTT, ESPHome, Tasmota, Shelly, LoRaWAN, rtl_433, un Raspberry Shake o cualquier equipo que envíe JSON o el protocolo de línea de InfluxDB.',
   add: 'Añadir una pasarela',
   name: 'Nombre',
   nameHint: 'Minúsculas, dígitos y guiones, por ejemplo escuela-1',

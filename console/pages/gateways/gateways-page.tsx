@@ -10,6 +10,7 @@ import { TextField } from '../../components/form.tsx';
 import { PageLayout, Table } from '../../components/layout.tsx';
 import { getFormText } from '../../format/form-data.ts';
 import { gatewayTexts } from '../../i18n/gateways/texts.ts';
+import { showsSeismic } from '../../live/overview.ts';
 import { formatQueue, GatewayFaults, GatewayStateBadge } from './gateway-status.tsx';
 import { requestGatewayToken, SetupDialog } from './setup-dialog.tsx';
 import './gateways.css';
@@ -45,11 +46,14 @@ export function GatewaysPage() {
   return (
     <PageLayout title={t.title} class="gateways" header={mayChange && addButton}>
       <p class="soft">{t.hint}</p>
-      <p>
-        <a class="link" href="/plan">
-          {t.publicLink}
-        </a>
-      </p>
+      {showsSeismic.value && (
+        <p>
+          {t.publicHint}{' '}
+          <a class="link" href="/plan">
+            {t.publicLink}
+          </a>
+        </p>
+      )}
       <section class="panel" aria-label={t.title}>
         <AsyncList from={gateways} empty={<EmptyState title={t.none} hint={t.noneHint} />}>
           {(found) => (

@@ -33,7 +33,7 @@ async function whileFollowed(database: Pool, url: string, write: (session: Datab
   });
 }
 
-export async function storeProblem(database: Pool, url: string, problem: string): Promise<void> {
+export async function storeCatalogueProblem(database: Pool, url: string, problem: string): Promise<void> {
   await whileFollowed(database, url, (session) =>
     session.query('UPDATE track_record_settings SET problem = $1', [problem]),
   );
@@ -49,7 +49,12 @@ async function upsertEvents(session: Database, events: readonly ListedEarthquake
   );
 }
 
-export async function storeUpdate(database: Pool, url: string, update: CatalogueUpdate, nowMs: number): Promise<void> {
+export async function storeCatalogueUpdate(
+  database: Pool,
+  url: string,
+  update: CatalogueUpdate,
+  nowMs: number,
+): Promise<void> {
   await whileFollowed(database, url, async (session) => {
     await session.query('UPDATE catalogue_events SET absences = absences + 1 WHERE id = ANY($1)', [update.absentIds]);
     await upsertEvents(session, update.current);

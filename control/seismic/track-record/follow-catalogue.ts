@@ -6,7 +6,7 @@ import { DAY_MS } from '../../../core/time/units.ts';
 import { MONTH_MS } from '../../../core/track-record/judge.ts';
 import { chooseLookups, reviseCatalogue, type CatalogueRead } from '../../../core/track-record/revise-catalogue.ts';
 import { originPeriodOf } from '../../../core/track-record/unusable-entries.ts';
-import { loadCatalogueEvents, storeProblem, storeUpdate } from './catalogue-copy.ts';
+import { loadCatalogueEvents, storeCatalogueProblem, storeCatalogueUpdate } from './catalogue-copy.ts';
 import { CatalogueError, type CatalogueReader } from './catalogue-reader.ts';
 import { loadLeftOut, type LeftOut } from './left-out-row.ts';
 import { queryEarthquakes } from './query-earthquakes.ts';
@@ -33,7 +33,7 @@ export async function followCatalogue(
     await updateCopy(database, reader, state, nowMs);
   } catch (error) {
     if (!(error instanceof CatalogueError)) throw error;
-    await storeProblem(database, reader.url, error.message);
+    await storeCatalogueProblem(database, reader.url, error.message);
   }
 }
 
@@ -54,7 +54,7 @@ async function updateCopy(database: Pool, reader: CatalogueReader, state: TrackR
   const entries = unusable.filter(({ timeMs = nowMs }) => timeMs >= nowMs - MONTH_MS - DAY_MS);
   const leftOut = { entries, isCutOff: isReplyCutOff, readMs };
   const problem = describeProblem(read, leftOut);
-  await storeUpdate(database, reader.url, { ...changes, leftOut, problem, readMs, monthReadMs }, nowMs);
+  await storeCatalogueUpdate(database, reader.url, { ...changes, leftOut, problem, readMs, monthReadMs }, nowMs);
 }
 
 /** If the last days are empty, the month shows whether the catalogue covers the region at all. */

@@ -8,6 +8,7 @@ import { isCutOff } from '../../../core/seismic-formats/unusable-entry.ts';
 import type { TrackRecordEntry } from '../../../core/track-record/entry.ts';
 import { judge } from '../../../core/track-record/judge.ts';
 import { knownPartOf, mayHaveTriggered } from '../../../core/track-record/unusable-entries.ts';
+import { inTransaction } from '../../../platform/postgres/transaction.ts';
 import { SYSTEM_ACTOR } from '../../actor.ts';
 import { listNamedPlaces } from '../../alerting/places/list-places.ts';
 import { CatalogueError, type CatalogueReader } from './catalogue-reader.ts';
@@ -24,7 +25,8 @@ export async function recheckFalseAlerts(database: Pool, reader: CatalogueReader
     const listing = await listAround(reader, Date.parse(entry.at));
     if (listing === undefined || listing.unusable.some(isCutOff)) return;
     const regraded = await gradeAgain(database, entry, listing, source);
-    await storeRecheckedAlert(database, alertId, regraded ?? gradeWithoutAlert(entry, listing, reader));
+    const graded = regraded ?? gradeWithoutAlert(entry, listing, reader);
+    await inTransaction(database, (session) => storeRecheckedAlert(session, alertId, graded));
   }
 }
 

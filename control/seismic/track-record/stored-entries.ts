@@ -84,8 +84,8 @@ export async function listUncheckedFalseAlerts(database: Database, before: Date,
 }
 
 /** Replaces a false alert. If that has become a hit, its earthquake is no longer a miss. */
-export async function storeRecheckedAlert(database: Database, alertId: string, entry: TrackRecordEntry): Promise<void> {
-  await database.query(
+export async function storeRecheckedAlert(session: Database, alertId: string, entry: TrackRecordEntry): Promise<void> {
+  await session.query(
     `WITH missed AS (DELETE FROM track_record WHERE alert_id IS NULL AND entry#>>'{official,id}' = $4)
      UPDATE track_record SET at = $2, entry = $3 WHERE alert_id = $1 AND entry->>'outcome' = 'false-alert'`,
     [alertId, entry.at, { ...entry, [MARK]: true, [RECHECK_MARK]: true }, entry.official?.id],

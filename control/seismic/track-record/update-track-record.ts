@@ -12,7 +12,7 @@ import { unixMsSql } from '../../alerting/alerts/stored-alert.ts';
 import { listNamedPlaces } from '../../alerting/places/list-places.ts';
 import { loadActiveRules } from '../../alerting/rules/active-rules.ts';
 import type { DataCentreClients } from '../data-centres/data-centre-clients.ts';
-import { loadCatalogueEvents, storeProblem } from './catalogue-copy.ts';
+import { loadCatalogueEvents, storeCatalogueProblem } from './catalogue-copy.ts';
 import { CatalogueReader, type Region } from './catalogue-reader.ts';
 import { explainStoredMiss } from './explain-stored-miss.ts';
 import { followCatalogue } from './follow-catalogue.ts';
@@ -43,7 +43,7 @@ export async function updateTrackRecord(
   const { catalogue } = before.settings;
   const from = new Date(nowMs - MONTH_MS);
   if (catalogue !== null && region === undefined) {
-    await storeProblem(database, catalogue.url, 'it is not asked until you name a place');
+    await storeCatalogueProblem(database, catalogue.url, 'it is not asked until you name a place');
   } else if (catalogue !== null && region !== undefined) {
     const signal = AbortSignal.any([stop, AbortSignal.timeout(READ_WITHIN_MS)]);
     const reader = new CatalogueReader(clients.of(catalogue.url), catalogue.url, region, signal);
