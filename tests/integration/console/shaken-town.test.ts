@@ -119,6 +119,7 @@ test('the other pages of a seismic network are accessible', async () => {
 test('every page shows the active alert once, and an admin starts and ends a public drill', async () => {
   await browser.go(page, '/drills');
   await shows(page, HEADLINE, '.alert-strip');
+  const earthquakePath = await page.evaluate(`document.querySelector('.alert-strip a').pathname`);
   await eventually(async () => assert.match(await page.title(), /^\(1 exercise\) Drills/));
   await page.waitForSelector('.nav a[href="/alerts"][data-count="1"]');
   await page.evaluate(`void (OscillatorNode.prototype.stop = () => void (window.sounds = (window.sounds ?? 0) + 1))`);
@@ -133,8 +134,10 @@ test('every page shows the active alert once, and an admin starts and ends a pub
   await page.waitForFunction('window.sounds === 2');
   await press(page, 'End public drill');
   await shows(page, 'Ended early');
-  await shows(page, HEADLINE, '.alert-strip');
-  await clickOn(page, '.alert-strip a');
+  // The drill's title starts like the earthquake's, and stays in the strip until the stream reports its end.
+  const earthquakeLink = `.alert-strip a[href="${earthquakePath}"]`;
+  await shows(page, HEADLINE, earthquakeLink);
+  await clickOn(page, earthquakeLink);
   await page.waitForSelector('.alert-strip', { hidden: true });
 });
 
