@@ -21,6 +21,10 @@ const span = ({ count, unit }: RoundedDuration): string =>
   unit === 'days' ? `${count}${NBSP}${count === 1 ? 'día' : 'días'}` : `${count}${NBSP}${unit}`;
 /** Spanish "y" becomes "e" before a word that starts with an "i" sound. */
 const and = (next: string): string => (/^h?i(?!e)/i.test(next) ? 'e' : 'y');
+const BUILT_IN_HEADLINES = new Map([
+  ['Earthquake', 'Sismo'],
+  ['Drill earthquake', 'Simulacro de sismo'],
+]);
 
 export const es: Texts = {
   ...management,
@@ -105,8 +109,7 @@ export const es: Texts = {
   },
 
   alert: {
-    headline: (headline) =>
-      headline === 'Drill earthquake' ? 'Simulacro de sismo' : headline === 'Earthquake' ? 'Sismo' : headline,
+    headline: (headline) => BUILT_IN_HEADLINES.get(headline) ?? headline,
     near: (headline, place) => `${headline} cerca de ${place}`,
     at: (headline, device) => `${headline} en ${device}`,
     unacknowledged: 'Sin reconocer',

@@ -22,5 +22,6 @@ export function parseGroundMotionUnit(name: string): GroundMotionUnit | undefine
   if (named !== undefined) return { quantity: 'acceleration', toSi: named };
   const [, length = '', squared] = /^([cmun]?m)\/s(\*\*2|\^2|2|²|\/s)?$/.exec(text) ?? [];
   const toSi = METRES[length];
-  return toSi === undefined ? undefined : { quantity: squared === undefined ? 'velocity' : 'acceleration', toSi };
+  if (toSi === undefined) return undefined;
+  return { quantity: squared === undefined ? 'velocity' : 'acceleration', toSi };
 }
