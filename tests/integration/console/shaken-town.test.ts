@@ -119,7 +119,7 @@ test('the other pages of a seismic network are accessible', async () => {
 test('every page shows the active alert once, and an admin starts and ends a public drill', async () => {
   await browser.go(page, '/drills');
   await shows(page, HEADLINE, '.alert-strip');
-  const earthquakePath = await page.evaluate(`document.querySelector('.alert-strip a').pathname`);
+  const earthquakePath = String(await page.evaluate(`document.querySelector('.alert-strip a').pathname`));
   await eventually(async () => assert.match(await page.title(), /^\(1 exercise\) Drills/));
   await page.waitForSelector('.nav a[href="/alerts"][data-count="1"]');
   await page.evaluate(`void (OscillatorNode.prototype.stop = () => void (window.sounds = (window.sounds ?? 0) + 1))`);
