@@ -2,7 +2,7 @@
 import type { DeviceStates } from './device-states.ts';
 import { decideLostAtMs } from './sensor-areas.ts';
 
-/** Fewer stations may well be down at the same time for reasons of their own. */
+/** One or two silent stations can be independent failures, so they do not indicate a feed outage. */
 const MIN_STATIONS_TO_BLAME_FEED = 3;
 
 export interface GatewayFeeds {

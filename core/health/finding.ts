@@ -218,7 +218,7 @@ export interface DeliveryFindingParams {
 export interface FeedOutage {
   /** Null if every feed is connected, but silent. */
   readonly feed: { readonly address: string; readonly error: string | null } | null;
-  /** The stations that are lost so far. */
+  /** Number of stations that the outage has taken offline so far. */
   readonly stations: number;
   /** The rules that cannot fire as a result. */
   readonly rules?: readonly string[];

@@ -1,6 +1,6 @@
 /** Classifies the event types of QuakeML, and the two-letter codes of the ISC, EMSC and SCEDC. */
 
-/** `uncertain`: the catalogue doubts that it is an earthquake, but has not ruled that out. */
+/** `uncertain`: probably not an earthquake, such as a suspected blast, but unconfirmed. */
 export type EventClass = 'earthquake' | 'other' | 'uncertain';
 
 const WITHDRAWN = /^(not existing|duplicate|deleted)$/;

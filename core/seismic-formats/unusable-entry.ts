@@ -4,12 +4,12 @@ import type { Position } from '../geo/position.ts';
 /** `rest`: the text ends inside this entry, so any number of entries may be missing after it. */
 export type EntryDefect = 'id' | 'time' | 'position' | 'depth' | 'magnitude' | 'type' | 'rest';
 
-/** Has what could be read. The live track record stores it. */
+/** The readable fields of an unusable entry. Stored by the live track record. */
 export interface UnusableEntry {
   /** Empty if it has none. */
   readonly id: string;
   readonly defects: readonly EntryDefect[];
-  /** Of a file. */
+  /** Line number, if the entry came from a file. */
   readonly line?: number | undefined;
   readonly timeMs?: number | undefined;
   readonly position?: Position | undefined;

@@ -14,7 +14,7 @@ export interface Catalogue {
   readonly unusable?: readonly UnusableEntry[];
   /** When it was last read whole. */
   readonly readMs: number;
-  /** Whether it is known to cover a time. By default, it covers all. */
+  /** Whether the catalogue is known to cover a time. Defaults to all times. */
   readonly covers?: (timeMs: number) => boolean;
 }
 
@@ -83,8 +83,8 @@ export function judge(
       if (event !== undefined) return entryOf('duplicate', alert, event);
       // Catalogues overlook shocks in a larger one's waves.
       if (shaken.has(alert)) return entryOf('unconfirmed', alert);
-      const isInDoubt = alert.votes.some((vote) => incomplete.some((entry) => mayHaveTriggered(entry, vote)));
-      if (isInDoubt) return { ...entryOf('unconfirmed', alert), near_incomplete_entry: true };
+      const hasPossibleMatch = alert.votes.some((vote) => incomplete.some((entry) => mayHaveTriggered(entry, vote)));
+      if (hasPossibleMatch) return { ...entryOf('unconfirmed', alert), near_incomplete_entry: true };
       return entryOf(judgeUnlisted(alert, catalogue), alert);
     });
   const unwarned = events.flatMap((event) => {

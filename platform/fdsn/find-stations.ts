@@ -15,7 +15,7 @@ export interface PublicStation extends NonNullable<ReturnType<typeof bestSensor<
   readonly position: Position;
   /** Why the station must not vote: its best sensor has a channel whose description is contradicted. */
   readonly conflict?: string | undefined;
-  /** The same about a sensor that was passed over for that reason. */
+  /** The metadata conflict of a sensor that was skipped in favour of another. */
   readonly avoidedConflict?: string | undefined;
 }
 

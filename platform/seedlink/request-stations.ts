@@ -14,7 +14,7 @@ interface StationRequest {
 
 /** Stations as `NET.STA`. */
 interface Handshake {
-  /** In whole or in part. */
+  /** Stations that the server refused, or of which it refused some channels. */
   readonly refused: readonly string[];
   /** Requested in batch mode, in which the server replies to nothing. */
   readonly unconfirmed: readonly string[];

@@ -13,7 +13,7 @@ export interface FailedConnection {
   readonly endedMs: number;
   /** The server introduced itself. Behind a proxy, one that is down still accepts connections. */
   readonly wasGreeted: boolean;
-  /** Of this or an earlier connection. */
+  /** Time of the last record received, on this or an earlier connection. */
   readonly lastRecordMs: number;
 }
 

@@ -2,7 +2,7 @@
 import { matchesCode } from '../../core/seismic-formats/code-patterns.ts';
 import { CommandFailure } from '../lifecycle/command-failure.ts';
 import { calibrateChannel, findRecordsConflict, type CalibratedChannel } from './calibrate-channel.ts';
-import { describeDistantGroups, findSharedPositions, GROUP_GAP_KM } from './doubtful-positions.ts';
+import { describeDistantGroups, findSharedPositions, GROUP_GAP_KM } from './position-warnings.ts';
 import { parseGroundMotionUnit } from './ground-motion-unit.ts';
 import { inspectSamples, type ChannelInspection, type SampleProblem } from './inspect-samples.ts';
 import { readRecordHeaders, type StoredRecord } from './miniseed-file.ts';

@@ -25,12 +25,12 @@ const REQUIRED_COLUMNS = [
 ];
 /** What some services write for a missing value. */
 const MISSING = /^(?:|nan|null|none)$/i;
-/** Some milliseconds of work. */
+/** Rows parsed before yielding to the event loop: a few milliseconds of work. */
 const ROWS_PER_TURN = 500;
 
 /**
- * Lets other work run in between. An error continues the sentence "the answer …".
- * @param file the service that conflicts name
+ * Yields to the event loop between batches. An error continues the sentence "the answer …".
+ * @param file the source's name, used in conflict messages
  */
 export async function parseStationText(bytes: Uint8Array, file: string): Promise<Result<StationText, string>> {
   const table = readTextTable(decodeLeniently(bytes), REQUIRED_COLUMNS);

@@ -25,7 +25,7 @@ export interface ChannelEpoch {
   /** Counts per input unit. Undefined if the response is missing. */
   readonly sensitivity: number | undefined;
   readonly inputUnit: string;
-  /** The sensitivity's, if the source gives it. */
+  /** The output unit of the sensitivity, if the source gives it. */
   readonly outputUnit?: string | undefined;
   /** The product of the stages' gains, if each stage has one. */
   readonly stages?: StageProduct | undefined;

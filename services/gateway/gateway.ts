@@ -200,7 +200,7 @@ class Gateway {
     }
   }
 
-  /** The platform would show a connection that is still being opened as a fault. */
+  /** Delays the first status report: the platform would show a connection that is still opening as a fault. */
   async #awaitFirstAttempts(signal: AbortSignal): Promise<void> {
     const deadlineMs = performance.now() + FIRST_STATUS_WAIT_MS;
     const isPending = () => this.#uplink.isConnecting || this.#inputStatuses().some(isConnecting);

@@ -91,7 +91,7 @@ function Outage({ gateway }: { readonly gateway: Gateway }) {
   );
 }
 
-/** Enabled rules do not prove that data arrives, so the health monitor has the last word. */
+/** Readiness comes from the health monitor, because enabled rules do not prove that data arrives. */
 function DetectionHealth() {
   const t = connectTexts.value;
   const setup = useApi(overviewApi.getTown, { intervalMs: HEALTH_INTERVAL_MS }).data.value;

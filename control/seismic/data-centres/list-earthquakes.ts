@@ -16,7 +16,7 @@ interface ListedAround {
   readonly problems: string[];
 }
 
-/** The past earthquakes around a place, from the first catalogue that lists any. */
+/** Queries the catalogues in order, and returns the first non-empty list of earthquakes around the place. */
 export async function listEarthquakesAround(
   place: Position,
   centres: readonly DataCentre[],

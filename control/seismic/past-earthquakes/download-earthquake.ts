@@ -27,7 +27,7 @@ export interface Download {
 const STATIONS = { used: 10, asked: 30, failedInARow: 5 };
 const WAVEFORMS = { file: 'waveforms.mseed', maxBytes: 2e6 };
 const METADATA = { file: 'station.xml', maxBytes: 500e3 };
-/** Until then, an archive may still receive what it lacks. GeoNet's lags by seven days, and is filled a day at a time. */
+/** Maximum delay before waveforms reach an archive. GeoNet's lags by seven days, and is updated daily. */
 export const SLOWEST_ARCHIVE_MS = 8 * DAY_MS;
 
 export const fdsnTime = (us: number): string => new Date(us / 1000).toISOString().slice(0, 19);
@@ -46,7 +46,7 @@ export async function downloadEarthquake(
   const marker = join(folder, '.complete');
   let isComplete = atUs / 1000 < Date.now() - SLOWEST_ARCHIVE_MS;
 
-  /** The data centre may correct it, so a later call asks again. */
+  /** Marks the download incomplete, so that a later call fetches the metadata again in case it was corrected. */
   function reportConflict(note: string): void {
     report(note);
     isComplete = false;

@@ -9,7 +9,7 @@ const MAX_REPLY_BYTES = 20e6;
 /** Its text format has no column for the type, so a quarry blast would pass for an earthquake. */
 const HOST_WITHOUT_TYPES = 'earthquake.usgs.gov';
 
-/** The parameter that leaves out blasts, where the reply cannot. Other services reject it, or drop unreviewed events. */
+/** Excludes blasts from a response that has no event types. Other services reject this, or drop unreviewed events. */
 export function typeFilterOf(url: string): EventQuery | undefined {
   return new URL(url).hostname === HOST_WITHOUT_TYPES ? { eventtype: 'earthquake' } : undefined;
 }

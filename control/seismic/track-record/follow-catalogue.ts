@@ -15,7 +15,7 @@ import type { TrackRecordState } from './settings.ts';
 const RECENT_MS = 2 * DAY_MS;
 /** The catalogue's clock may be ahead. */
 const CLOCK_MARGIN_MS = 60_000;
-/** Each costs a request, and a read must end within its time limit. */
+/** Each unmatched alert costs extra requests, and the update must finish within its timeout. */
 const MAX_UNMATCHED_ALERTS = 20;
 
 const EMPTY = 'it lists no earthquake in the last 30 days. Check that it covers your region';

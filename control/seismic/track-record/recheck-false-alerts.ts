@@ -50,7 +50,7 @@ async function gradeAgain(database: Pool, stored: TrackRecordEntry, listing: Eve
   const catalogue = { source, events: listing.earthquakes, unusable: listing.unusable, readMs: 0 };
   const { entries } = judge(alerts, catalogue, await listNamedPlaces(database, SYSTEM_ACTOR));
   const entry = entries.find(({ alert }) => alert?.id === stored.alert?.id);
-  // Without a time of reading, that is the outcome of every alert that nothing explains.
+  // This catalogue has no read time, so `not-checked` means that no earthquake matched.
   return entry?.outcome === 'not-checked' ? stored : entry;
 }
 
@@ -58,6 +58,6 @@ async function gradeAgain(database: Pool, stored: TrackRecordEntry, listing: Eve
 function gradeWithoutAlert(stored: TrackRecordEntry, listing: EventListing, { region }: CatalogueReader) {
   const vote = { position: region, ms: Date.parse(stored.at) };
   const candidates = [...listing.earthquakes.map(knownPartOf), ...listing.unusable];
-  const isInDoubt = candidates.some((candidate) => mayHaveTriggered(candidate, vote));
-  return isInDoubt ? { ...stored, outcome: 'unconfirmed' as const } : stored;
+  const hasPossibleMatch = candidates.some((candidate) => mayHaveTriggered(candidate, vote));
+  return hasPossibleMatch ? { ...stored, outcome: 'unconfirmed' as const } : stored;
 }

@@ -40,7 +40,7 @@ export function assessGateways(
   return { findings: withRules, cutOff, symptoms };
 }
 
-/** Which of the affected rules cannot fire, and whether residents are told that earthquakes cannot be detected. */
+/** Returns the affected rules that cannot fire, and whether that stops earthquake detection altogether. */
 function describeLoss(affected: readonly string[], rules: readonly RuleHealth[]) {
   const stopped = rules.flatMap(({ rule, canFire }) => (canFire === 'no' && affected.includes(rule.id) ? rule : []));
   const hasEarthquakeRule = stopped.some((rule) => rule.status === 'Actual' && isEarthquakeRule(rule));

@@ -9,7 +9,7 @@ import { parseStationXml, type ChannelEpoch } from '../../../platform/seismic-fi
 import { StateFile } from '../data-directory.ts';
 import type { GatewaySettings } from '../settings.ts';
 
-/** Of all answers of one service: about 30 channels for each of `MAX_STATIONS`. */
+/** Size limit for one service's responses together: about 30 channels for each of `MAX_STATIONS`. */
 const MAX_TEXT_BYTES = 2e6;
 /** For a service that ignores `format=text`. Parsing blocks the gateway, and takes some tens of times this in memory. */
 const MAX_XML_BYTES = 500e3;

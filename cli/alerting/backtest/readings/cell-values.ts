@@ -47,7 +47,7 @@ function shapeOf(text: string): Shape {
   return HUNDREDS.test(text) ? 'hundreds' : 'other';
 }
 
-/** One example of each way in which some numbers are written, which is all that decides their decimal sign. */
+/** Collects one example of each number format in a column, from which its decimal separator is inferred. */
 export class NumberSurvey {
   readonly examples = new Map<Shape, string>();
 
@@ -92,11 +92,11 @@ function inferDecimalSign(surveys: readonly NumberSurvey[], decisions: Decisions
   const parser = new CsvNumberParser(surveys.flatMap(({ examples }) => [...examples.values()]));
   if (parser.usesDecimalComma) decisions.note('numbers have a decimal comma');
   const hasPoints = surveys.some(({ examples }) => examples.has('point'));
-  const isPointInDoubt = !hasPoints && surveys.some((survey) => survey.suggestsThousandsPoint);
+  const isPointAmbiguous = !hasPoints && surveys.some((survey) => survey.suggestsThousandsPoint);
   return (text) => {
     const number = parser.parse(text);
     if (number === undefined) return /^[-+]?[\d.,]+['’e]/i.test(text) ? AMBIGUOUS : undefined;
-    return number.ok && !(isPointInDoubt && MAY_BE_THOUSANDS.test(text)) ? number : AMBIGUOUS;
+    return number.ok && !(isPointAmbiguous && MAY_BE_THOUSANDS.test(text)) ? number : AMBIGUOUS;
   };
 }
 

@@ -70,7 +70,7 @@ export class TableLayout {
     return this.sensors.map(({ at }, index) => cells[at] || (this.#sensorDefaults[index] ?? ''));
   }
 
-  /** The column of times that stands before a value, if other values part it from the times that are read. */
+  /** Detects loggers pasted side by side: returns this value column's own time column, if that is not the one in use. */
   otherTimeOf({ at }: Column): Column | undefined {
     const nearestAt = Math.max(-1, ...[...this.time.parts, ...this.time.others].filter((each) => each < at));
     const readAt = Math.max(...this.time.parts);

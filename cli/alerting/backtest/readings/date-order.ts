@@ -4,7 +4,7 @@ import type { WrittenDate } from './time-text.ts';
 
 /** Two-digit years below this are in the 2000s, as in POSIX. */
 const CENTURY_PIVOT = 69;
-/** Taking the day for the year stretches two consecutive days over a year. */
+/** If the day is misread as the year, consecutive days appear at least this far apart. */
 const STRETCHED_MS = 300 * DAY_MS;
 
 /** Midnight of the date as if it were in UTC; NaN if there is no such date. */
@@ -21,7 +21,7 @@ function fullYearOf(year: number): number {
   return year + (year < CENTURY_PIVOT ? 2000 : 1900);
 }
 
-/** How the dates of a file fare in one order. */
+/** The result of parsing a file's dates in one day, month and year order. */
 interface Fit {
   readonly order: DateOrder;
   /** The number of dates before the first invalid one. */

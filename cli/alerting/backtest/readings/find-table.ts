@@ -62,7 +62,7 @@ export const isTimeHeading = (heading: string): boolean =>
 function findByHeading(headings: Cells, row: Cells): number {
   const columns = [...headings.keys()].filter((at) => isTimeHeading(headings[at] ?? '') && isTimeText(row[at] ?? ''));
   const dated = columns.filter((at) => isDate(row[at] ?? ''));
-  // Such as 14.15, which is the time of day for a date under a heading in another language.
+  // If the time columns hold only a time of day (14.15), the date is under a heading that was not recognised.
   const isClockOnly = columns.length > 0 && columns.every((at) => SHORT_NUMBER.test(row[at] ?? ''));
   if (isClockOnly && row.some(isDate)) return row.findIndex(isDate);
   return dated.find((at) => /^_?time$/i.test(headings[at] ?? '')) ?? dated[0] ?? columns[0] ?? -1;

@@ -16,7 +16,7 @@ const STATISTIC = /^(?:avg|average|mean|min|max|last|total|value|#?\d+)$/i;
 /** Symbols that are also ordinary words, or the letter of a probe. */
 const WORDLIKE_SYMBOL = /^(?:[a-uw-z]|in|min|count|bar|meters?|yard|hours?|days?|seconds?)$/i;
 /** `level_in` may be in inches or at the inlet, and `flow_meter` is a device. */
-const DOUBTFUL_SUFFIX = /^(?:in|meter|yard)$/i;
+const AMBIGUOUS_SUFFIX = /^(?:in|meter|yard)$/i;
 const MAX_HEADING_LENGTH = 300;
 
 const SYNONYMS: readonly (readonly [pattern: RegExp, word: string])[] = [
@@ -69,7 +69,7 @@ interface Candidate {
   readonly text: string;
   readonly unit: FileUnit;
   /** The text may well mean something else than the unit. */
-  readonly isDoubtful: boolean;
+  readonly isAmbiguous: boolean;
 }
 
 /** @param ruleUnit tells a unit from a word that is spelled like one, such as the A of `Probe A` */
@@ -77,11 +77,11 @@ export function unitOfHeading(heading: string, ruleUnit: string | undefined): He
   const { name, qualifiers } = splitHeading(heading);
   const stated = qualifiers.flatMap((text) => {
     const unit = parseUnitFor(ruleUnit, text);
-    return unit === undefined ? [] : [{ text, unit, isDoubtful: false }];
+    return unit === undefined ? [] : [{ text, unit, isAmbiguous: false }];
   });
   const candidates = [...stated, ...unitsInName(name, ruleUnit)];
   const fitting = candidates.filter(({ unit }) => ruleUnit === undefined || convertsTo(ruleUnit, unit));
-  const certain = fitting.filter(({ isDoubtful }) => !isDoubtful);
+  const certain = fitting.filter(({ isAmbiguous }) => !isAmbiguous);
   const [first] = ruleUnit === undefined && stated.length > 0 ? stated : certain;
   if (first !== undefined) {
     const rival = certain.find(({ unit }) => isOtherScale(unit, first.unit));
@@ -98,7 +98,7 @@ function isOtherScale(a: FileUnit, b: FileUnit): boolean {
   return convertsTo(a.unit, b) && (a.unit !== b.unit || a.convert(1) !== b.convert(1));
 }
 
-/** Units among the words of a name. Only at its end does one count that the rule cannot use. */
+/** Finds units among a name's words. One that is incompatible with the rule counts only at the end of the name. */
 function unitsInName(name: string, ruleUnit: string | undefined): readonly Candidate[] {
   const words = name.split(WORD_BREAK).filter((word) => word !== '');
   for (let end = words.length; end > 0; end -= 1) {
@@ -109,10 +109,10 @@ function unitsInName(name: string, ruleUnit: string | undefined): readonly Candi
     const fits = ruleUnit === undefined ? isLast && isTemperature(found.unit.unit) : convertsTo(ruleUnit, found.unit);
     if (fits) {
       const changesValues = found.unit.name !== ruleUnit;
-      const mayBeWord = isLast ? DOUBTFUL_SUFFIX.test(found.text) : isWordlike;
-      return [{ ...found, isDoubtful: mayBeWord && changesValues }];
+      const mayBeWord = isLast ? AMBIGUOUS_SUFFIX.test(found.text) : isWordlike;
+      return [{ ...found, isAmbiguous: mayBeWord && changesValues }];
     }
-    if (isLast && !isWordlike) return [{ ...found, isDoubtful: false }];
+    if (isLast && !isWordlike) return [{ ...found, isAmbiguous: false }];
   }
   return [];
 }

@@ -9,7 +9,7 @@ const NUMBER_START = /^[-+]?[.,]?\d/;
 const HEX_ADDRESS = /^[\da-f]{2}[\da-f:-]{10,}$/i;
 /** Whole numbers that change often, but name no sensor. */
 const MEASURED_WORD = /^(?:second|minute|hour|(?:week)?day|month|temperature|humidity|batt\w*|signal|quality|count)s?$/;
-/** Up to so many numbers that take turns are doubted even if they follow no cycle. */
+/** A column that alternates among at most this many integers may be a sensor id, even without a fixed cycle. */
 const FEW_NUMBERS = 9;
 const WHOLE_NUMBER = /^\d+$/;
 
@@ -17,16 +17,16 @@ type Step = 'forward' | 'back' | 'none';
 
 interface Watched {
   readonly column: ValueColumn;
-  /** Each name, with the one that followed it last. */
+  /** The column's distinct values, each mapped to the value that most recently followed it. Used to detect a cycle. */
   readonly names: Map<string, string | undefined>;
-  /** How often the cell differed from the one above, by what the time did there. */
+  /** Number of value changes between consecutive rows, by the direction of the time step. */
   readonly changes: Record<Step, number>;
-  /** How often a name was followed by another one than before. */
+  /** Number of times that a value's successor differed from its previous successor. */
   irregularTurns: number;
   isText: boolean;
 }
 
-/** Watches the unused columns of one table. */
+/** Checks the unused columns of one table for an undeclared sensor id. */
 export class HiddenSensorSearch {
   #watched: readonly Watched[];
   readonly #steps: Record<Step, number> = { forward: 0, back: 0, none: 0 };

@@ -14,7 +14,7 @@ export interface SeriesUse {
   readonly units: SeriesUnits;
 }
 
-/** Where the values with one spelling of their unit go. */
+/** The destination series and unit conversion for values that share a unit spelling. */
 interface Target {
   readonly id: number;
   readonly convert: (value: number) => number;
@@ -93,8 +93,8 @@ export class LoggerSeries {
     const { decisions, options } = this.#context;
     const discarded = new Map<number, Set<number>>();
     for (const { id, markers } of keepsMarkers(options.missing) ? [] : this.#targets.values()) {
-      const { missing, doubtful } = markers.judge();
-      for (const { at, written, isImpossible } of doubtful) {
+      const { missing, suspected } = markers.judge();
+      for (const { at, written, isImpossible } of suspected) {
         const problem = isImpossible ? 'is physically impossible in its unit' : 'may stand for a missing value';
         const fix = `add --missing=${written} to leave it out, or --missing none to keep it`;
         throw invalidField(this.#places, at, 'value', written, `${problem}: ${fix}`);

@@ -39,7 +39,7 @@ export function isProbe(series: Series, spellings: Iterable<string>): boolean {
   );
 }
 
-/** Whether `--column` decides, and what. */
+/** Whether `--column` selects or excludes the series for this metric. Undefined if it does neither. */
 function chosenFitOf(series: Series, metric: string, options: ReadingsFileOptions): Fit | 'excluded' | undefined {
   const chosen = assignedTo(options.column, series.name, series.heading);
   if (chosen === metric) return 'chosen';
@@ -69,7 +69,7 @@ function fitByName(
 
 export interface FoundSeries {
   readonly all: readonly Series[];
-  /** The others have only words: remarks, or a sensor that was broken throughout. */
+  /** Series with at least one value. The rest hold only text: remarks, or a sensor that failed throughout. */
   readonly withValues: ReadonlySet<Series>;
   /** Those that `isProbe` accepts. */
   readonly probes: ReadonlySet<Series>;

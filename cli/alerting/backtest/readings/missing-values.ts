@@ -39,12 +39,12 @@ function possibleRangeOf(unit: string | undefined): { readonly min: number; read
   return { min: fromCelsius?.convert(ABSOLUTE_ZERO_CEL) ?? -Infinity, max: Infinity };
 }
 
-/** Watches one series. */
+/** Collects the possible missing-value markers of one series. */
 export class MarkerSurvey {
   readonly #range: ReturnType<typeof possibleRangeOf>;
   readonly #markers = new Map<number, Marker>();
   readonly #isTemperature: boolean;
-  /** The range of the values that are no markers. */
+  /** Minimum and maximum of the series, excluding possible missing-value markers. */
   #min = Infinity;
   #max = -Infinity;
 
@@ -69,7 +69,7 @@ export class MarkerSurvey {
   }
 
   /** The markers that cannot be measurements, and those that may be. */
-  judge(): { readonly missing: readonly Marker[]; readonly doubtful: readonly Marker[] } {
+  judge(): { readonly missing: readonly Marker[]; readonly suspected: readonly Marker[] } {
     const largest = Math.max(0, this.#max, -this.#min);
     // Power and flow may change their sign, but a thermometer that has only been above zero does not reach -127.
     const nearestTo = (written: number): number => (this.#isTemperature && written < 0 ? -this.#min : largest);
@@ -79,10 +79,10 @@ export class MarkerSurvey {
       isImpossible
         ? CONVENTIONAL.has(written) || SUSPICIOUS.has(written)
         : CONVENTIONAL.has(written) && Math.abs(written) > FAR_FACTOR * largest;
-    const isDoubtful = (marker: Marker): boolean => marker.isImpossible || this.#min <= this.#max;
+    const isSuspected = (marker: Marker): boolean => marker.isImpossible || this.#min <= this.#max;
     return {
       missing: outliers.filter(isMissing),
-      doubtful: outliers.filter((marker) => !isMissing(marker) && isDoubtful(marker)),
+      suspected: outliers.filter((marker) => !isMissing(marker) && isSuspected(marker)),
     };
   }
 }

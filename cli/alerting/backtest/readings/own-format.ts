@@ -97,8 +97,8 @@ class RecordReader {
   finish(): ReadingList {
     const { list } = this.#readers;
     for (const [id, survey] of keepsMarkers(this.#context.options.missing) ? [] : this.#markers) {
-      const { missing, doubtful } = survey.judge();
-      const [marker] = [...missing, ...doubtful];
+      const { missing, suspected } = survey.judge();
+      const [marker] = [...missing, ...suspected];
       if (marker === undefined) continue;
       this.#context.decisions.warn(
         `${list.series[id]?.metric} is ${marker.written} in ${this.#places.noun} ${marker.at}, which is tested as a value: ` +

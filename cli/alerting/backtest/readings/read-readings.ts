@@ -28,7 +28,7 @@ const DAY_US = DAY_MS * 1000;
 const MAX_PAUSE_YEARS = 10;
 /** Clocks that were never set start here. */
 const UNSET_CLOCK_MONTH = /^(?:1969-12|19[078]0-01|1999-12|2000-01)/;
-/** Reading takes longer than a few seconds from here. */
+/** Above this size, reading takes more than a few seconds. */
 const LARGE_FILE_BYTES = 20e6;
 
 export interface ReadingsFile {

@@ -15,7 +15,7 @@ export interface TimedRow {
 
 interface Steps {
   count: number;
-  /** The first that is too large to be a correction of the clock. */
+  /** The first time step that is too large to be a clock correction. */
   large?: { readonly from: TimedRow; readonly to: TimedRow };
 }
 

@@ -16,7 +16,7 @@ export interface Series {
   readonly sensor: ReadonlyMap<string, string>;
   /** Texts that may hold the unit, most specific first. */
   readonly unitSources: readonly string[];
-  /** Units that the titles above the table state, for one of its quantities. */
+  /** Units from the lines above the header, such as `Temperature unit: °F`. Used if `unitSources` has none. */
   readonly titleUnits: readonly string[];
 }
 

@@ -6,7 +6,7 @@ import { parseTimeNumber, parseWrittenTime } from './time-text.ts';
 import { zoneInHeading } from './time-zones.ts';
 
 const CLOCK = /^\d\d?:\d\d/;
-/** `14.15`, `1415` or the fraction of a day. Only a heading tells these from values. */
+/** A time of day as `14.15`, `1415` or a fraction of a day. These look like values, so they need a time heading. */
 const NUMERIC_CLOCK = /^(?:\d\d?[.h]\d\d(?:\.\d\d)?|\d{1,4}|\d{6}|0[.,]\d+)$/;
 /** One or two digits may be hours or minutes, so they are refused. */
 const DIGITS_CLOCK = /^\d{3,4}$/;

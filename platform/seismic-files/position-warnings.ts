@@ -1,4 +1,4 @@
-/** Compares the positions of a recording's stations. These are doubts, not conflicts: nothing tells which one is wrong. */
+/** Finds implausible station positions in a recording. They are only warnings, because the wrong one is unknown. */
 import { distanceM } from '../../core/geo/position.ts';
 import type { RecordedStation } from './select-sensor.ts';
 
