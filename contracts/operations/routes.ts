@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { capStatusSchema, severitySchema } from '../../core/alerts/alert.ts';
 import { minIntensitySchema } from '../../core/alerts/warned-area.ts';
 import { weeklyScheduleSchema } from '../../core/detection/rules/active-hours.ts';
+import { RULE_KINDS } from '../../core/detection/rules/rule-kinds.ts';
 import { TAG_PATTERN } from '../../core/detection/rules/rule-parts.ts';
 import { RESIDENT_LANGUAGES } from '../../core/residents/wording.ts';
 import { usernameSchema } from './account.ts';
@@ -42,10 +43,7 @@ export const notificationRouteSchema = z.strictObject({
   /** Matches alerts about a device with any of these tags; omit to match all. Quorum alerts have no such device. */
   tags: z.array(z.string().regex(TAG_PATTERN, 'letters, digits and _ . -, at most 64')).min(1).max(100).optional(),
   /** Rule kinds to match, such as `quorum` for earthquakes; omit to match all. */
-  kinds: z
-    .array(z.enum(['threshold', 'rate', 'deviation', 'absence', 'geofence', 'quorum']))
-    .min(1)
-    .optional(),
+  kinds: z.array(z.enum(RULE_KINDS)).min(1).optional(),
   status: z
     .array(capStatusSchema)
     .min(1)

@@ -178,7 +178,7 @@ const stateSchemas = {
       .optional(),
     burst: z.object({ onsetUs: z.int(), peak: z.number(), reported: z.number().optional() }).optional(),
   }),
-};
+} satisfies Record<RuleState['kind'], z.ZodType>;
 const additionsSchema = ruleStateExtensionsSchema(stateSchemas.threshold);
 /** States written by the first release have no `kind`: they are all thresholds. */
 const kindSchema = z.object({ kind: z.string().default('threshold') });

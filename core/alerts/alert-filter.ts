@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { RULE_KINDS } from '../detection/rules/rule-kinds.ts';
 import {
   boxContains,
   boundingBoxesOfCircle,
@@ -20,8 +21,6 @@ import {
 const MAX_ZONES = 50;
 const MAX_FILTERS = 20;
 const MAX_ZONE_ID_LENGTH = 64;
-
-const RULE_KINDS = ['threshold', 'rate', 'deviation', 'absence', 'geofence', 'quorum'] as const;
 
 const lat = z.number().min(-90).max(90);
 const lon = z.number().min(-180).max(180);

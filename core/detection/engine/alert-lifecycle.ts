@@ -11,7 +11,9 @@ import type { Evidence, Severity } from '../../alerts/alert.ts';
 import { advanceHysteresis, findBreachedMetric, type HysteresisState } from '../kinds/hysteresis.ts';
 import { isRuleScheduledAndUnmuted } from '../rules/active-hours.ts';
 import { nextRuleActiveTimeUs } from '../rules/next-active-time.ts';
+import { hasTrait, type RuleWith } from '../rules/rule-kinds.ts';
 import { isOnLowerSide } from '../rules/rule-limits.ts';
+import { ruleUnitOf } from '../rules/rule-unit.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import type { LimitCheckResult, RuleTransition } from './reading-evaluation.ts';
 
@@ -60,7 +62,7 @@ export function effectiveClearDelayS(
  * the condition nor is stronger. Before that time it is enough to call `advanceAlertLifecycle` for the last of several measures.
  */
 export function nextLifecycleCheckUs(
-  rule: Extract<DeviceRule, { readonly levels: unknown }>,
+  rule: RuleWith<'hasLimit'>,
   device: string,
   { raised, held, toldUs, toldSeverity }: Condition & AlertLifecycleState,
   fromUs: number,
@@ -150,7 +152,7 @@ function nextLevels(
   after: Condition,
   { measure, names }: LimitCheckResult,
 ): readonly HysteresisState[] | undefined {
-  if (!('levels' in rule) || rule.levels.length === 0) return undefined;
+  if (!hasTrait(rule, 'hasLimit') || rule.levels.length === 0) return undefined;
   const { duration_s, clear_after_s, when } = rule;
   return rule.levels.map((level, index) => {
     const state = before.levels?.[index] ?? NOT_RAISED;
@@ -162,7 +164,7 @@ function nextLevels(
 
 /** The highest severity among the levels that are reached. */
 function severityOf(rule: DeviceRule, levels: readonly HysteresisState[] | undefined): Severity {
-  if (levels === undefined || !('levels' in rule)) return rule.severity;
+  if (levels === undefined || !hasTrait(rule, 'hasLimit')) return rule.severity;
   return rule.levels.reduce<Severity>(
     (worst, { severity }, index) =>
       levels[index]?.raised === true && SEVERITIES.indexOf(severity) > SEVERITIES.indexOf(worst) ? severity : worst,
@@ -184,7 +186,8 @@ function evidenceOf(
   if (rule.kind === 'geofence') evidence.zone = rule.zone;
   else evidence.limit = limitOf(rule, kind, severity, measure, before);
   if (computedValue !== undefined) evidence.measure = computedValue;
-  if ('unit' in rule && rule.unit !== undefined) evidence.unit = rule.unit;
+  const unit = ruleUnitOf(rule);
+  if (unit !== undefined) evidence.unit = unit;
   return Object.assign(evidence, {
     readings: readings().map(({ device, metric, timeUs, value }) => ({ device, metric, time_us: timeUs, value })),
   });
@@ -192,13 +195,13 @@ function evidenceOf(
 
 /** The limit that was crossed: the clear limit, or the limit of the level with this severity. In a range, at the breached end. */
 function limitOf(
-  rule: Extract<DeviceRule, { readonly limit: number }>,
+  rule: RuleWith<'hasLimit'>,
   kind: RuleTransition['kind'],
   severity: Severity,
   measure: LimitCheckResult['measure'],
   before: Condition,
 ): number {
-  if (rule.kind === 'threshold' && rule.or_below !== undefined) {
+  if (hasTrait(rule, 'hasRange') && rule.or_below !== undefined) {
     const breached = before.raised ? findBreachedMetric(rule, measure, before.metrics) : undefined;
     const isLower = breached?.isLower ?? isOnLowerSide(rule, measure.value ?? NaN);
     if (isLower) return kind === 'cleared' ? rule.or_below.clear_limit : rule.or_below.limit;

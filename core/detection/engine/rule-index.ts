@@ -1,5 +1,6 @@
 import type { CapStatus } from '../../alerts/alert.ts';
 import { zoneAreaSchema, type ZoneArea } from '../../geo/zone-area.ts';
+import { namedMetricsOf } from '../rules/rule-metrics.ts';
 import { POSITION_METRIC } from './reading-evaluation.ts';
 import { NO_MAINTENANCE, type MaintenanceByDevice, type MaintenanceWindow } from '../rules/maintenance.ts';
 import type { DeviceRule, QuorumRule, Rule } from '../rules/rule.ts';
@@ -70,7 +71,7 @@ export class RuleIndex {
     this.#triggerRules = new Set(deviceRules.filter(({ emits }) => emits === 'trigger').map(({ id }) => id));
     for (const rule of deviceRules) {
       if (!rule.enabled) continue;
-      for (const metric of rule.kind === 'geofence' ? [POSITION_METRIC] : new Set(rule.scope.metrics))
+      for (const metric of rule.kind === 'geofence' ? [POSITION_METRIC] : new Set(namedMetricsOf(rule)))
         this.#add(metric, rule);
     }
   }

@@ -1,6 +1,7 @@
 import type { CapStatus } from '../../alerts/alert.ts';
 import { withActivePeriodClosed } from '../late/late-reading-evaluator.ts';
 import type { LateReadingState } from '../late/late-state.ts';
+import { hasTrait } from '../rules/rule-kinds.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import type { WatchedLimits } from '../series/handed-over-run.ts';
 import type { PendingAxisReadings } from '../signal/align-axes.ts';
@@ -162,7 +163,7 @@ export class RuleStateStore {
 
 /** Only a state with a run or an alert of a held value needs them, to tell whether its rule has changed. */
 function limitsToSave(state: RuleState, limits: WatchedLimits | undefined): WatchedLimits | undefined {
-  if (limits === undefined || (state.kind !== 'threshold' && state.kind !== 'geofence')) return undefined;
+  if (limits === undefined || !hasTrait(state, 'holdsMeasure')) return undefined;
   if (!Object.values(state.metrics).some(({ lasting }) => lasting !== undefined)) return undefined;
   const { version, when, limit, or_below: lower, zone } = limits;
   return { version, when, limit, or_below: lower, zone };

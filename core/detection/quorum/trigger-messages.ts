@@ -4,6 +4,7 @@
  */
 import type { MotionReport } from '../../seismology/motion.ts';
 import type { RuleTransition } from '../engine/reading-evaluation.ts';
+import { namedMetricsOf } from '../rules/rule-metrics.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import { withClockCorrection } from './clock-corrected.ts';
 import type { LocatedDevice } from './presence.ts';
@@ -62,7 +63,7 @@ export function toMotionTriggerMessage(
   device: VotingDevice,
   motion: MotionReport,
 ): TriggerMessage {
-  const metric = ('metrics' in rule.scope ? rule.scope.metrics.at(-1) : undefined) ?? '';
+  const metric = namedMetricsOf(rule).at(-1) ?? '';
   const message: TriggerMessage = {
     kind: 'moving',
     trigger: triggerFromMotionReport({ metric, ...voterOf(id, rule.id, device) }, motion),

@@ -1,3 +1,4 @@
+import { hasTrait } from './rule-kinds.ts';
 import { convertRuleLimits, ruleLimits } from './rule-limits.ts';
 import type { Rule, ThresholdRule } from './rule.ts';
 
@@ -32,7 +33,7 @@ export function allowedBand(rules: readonly ThresholdRule[], unit: string | null
 /** Whether a rule can alert on the values of a metric in its scope. An absence rule only notices that there are none. */
 export function watchesValues(rule: Rule, unit: string | null): boolean {
   if (rule.kind === 'quorum') return rule.enabled;
-  if (!rule.enabled || rule.emits !== 'alert' || rule.kind === 'absence') return false;
+  if (!rule.enabled || rule.emits !== 'alert' || !hasTrait(rule, 'readsValues')) return false;
   return rule.kind !== 'threshold' || allowedBand([rule], unit) !== null;
 }
 

@@ -3,6 +3,7 @@ import { isEarthquakeRule, NON_SEISMIC_CATEGORIES, P_WAVE_SPEED_RANGE } from '..
 import { severitySchema } from '../../alerts/alert.ts';
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
 import { ACCELERATION_UNIT, motionMonitorAcceptsUnit } from '../signal/ground-motion.ts';
+import { hasTrait } from './rule-kinds.ts';
 import type { MetricInScope } from './rule-warnings.ts';
 import { RECOMMENDED_SHAKING_FIELDS } from './rule-templates.ts';
 import type { QuorumRule, Rule } from './rule.ts';
@@ -83,7 +84,7 @@ function mayMeasureShaking({ triggers }: QuorumRule, sources: readonly TriggerRu
 }
 
 function explainNoAcceleration({ rule, inScope }: TriggerRuleWithMetrics): string | undefined {
-  if (!('limit' in rule)) return `${rule.id} is of the kind ${rule.kind}`;
+  if (!hasTrait(rule, 'hasLimit')) return `${rule.id} is of the kind ${rule.kind}`;
   if (rule.unit !== undefined && converterBetween(rule.unit, ACCELERATION_UNIT) === undefined) {
     return `${rule.id} is in ${rule.unit}`;
   }

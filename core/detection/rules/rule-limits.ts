@@ -1,6 +1,7 @@
 /** The limits of a threshold rule as a range of allowed values, for charts, tiles and alert texts. */
 import { z } from 'zod';
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
+import { hasTrait } from './rule-kinds.ts';
 import type { Rule } from './rule.ts';
 
 export interface RuleBound {
@@ -67,5 +68,5 @@ export function isOnLowerSide(
 
 /** A rule's `when` for an alert whose evidence names this limit: `below` if it is the lower end of a range. */
 export function comparisonOf(rule: Extract<Rule, { readonly when: string }>, crossedLimit = NaN) {
-  return rule.kind === 'threshold' && isOnLowerSide(rule, crossedLimit) ? 'below' : rule.when;
+  return hasTrait(rule, 'hasRange') && isOnLowerSide(rule, crossedLimit) ? 'below' : rule.when;
 }

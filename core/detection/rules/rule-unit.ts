@@ -11,8 +11,17 @@ export interface RuleStateUnit {
   readonly unit?: string | undefined;
 }
 
+/** The unit that a rule converts its readings to. */
 export function ruleUnitOf(rule: DeviceRule): string | undefined {
-  return 'unit' in rule ? rule.unit : undefined;
+  switch (rule.kind) {
+    case 'threshold':
+    case 'rate':
+    case 'deviation':
+      return rule.unit;
+    case 'absence':
+    case 'geofence':
+      return undefined;
+  }
 }
 
 /**

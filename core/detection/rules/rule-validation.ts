@@ -4,7 +4,8 @@
  */
 import { parseDeviceId } from '../../identity/ids.ts';
 import { earthquakeFieldErrors } from './earthquake-fields.ts';
-import type { Rule, ThresholdRule } from './rule.ts';
+import { hasTrait, type RuleWith } from './rule-kinds.ts';
+import type { Rule } from './rule.ts';
 import { TAG_PATTERN, ZONE_ID_PATTERN } from './rule-parts.ts';
 import { explainAmbiguousTimeZone } from './time-zone-name.ts';
 
@@ -45,7 +46,7 @@ export function ruleValidationErrors(rule: Rule): readonly RuleValidationError[]
     ...nameErrors('scope.tags', tags, TAG_NAME),
     ...rule.mutes.flatMap(({ devices: muted }, index) => nameErrors(`mutes[${index}].devices`, muted, DEVICE)),
     ...(rule.kind === 'quorum' ? earthquakeFieldErrors(rule) : []),
-    ...(rule.kind === 'threshold' ? rangeErrors(rule) : []),
+    ...(hasTrait(rule, 'hasRange') ? rangeErrors(rule) : []),
     ...(timeZoneError === undefined
       ? []
       : [{ member: 'schedule.time_zone', detail: `${JSON.stringify(rule.schedule?.time_zone)}: ${timeZoneError}` }]),
@@ -57,7 +58,7 @@ function rangeErrors({
   limit,
   clear_limit: clearLimit,
   or_below: lower,
-}: ThresholdRule): readonly RuleValidationError[] {
+}: RuleWith<'hasRange'>): readonly RuleValidationError[] {
   if (lower === undefined) return [];
   if (when !== 'above')
     return [{ member: 'or_below', detail: 'a range needs "when": "above", with its upper end as "limit"' }];

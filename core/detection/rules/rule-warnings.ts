@@ -2,6 +2,8 @@
 import { readsGeophones, VERTICAL_VELOCITY } from '../signal/geophone.ts';
 import { closestWord } from '../../text/closest-word.ts';
 import { converterBetween, compatibleUnits } from '../../telemetry/unit-conversion.ts';
+import { hasTrait } from './rule-kinds.ts';
+import { namedMetricsOf } from './rule-metrics.ts';
 import type { Rule } from './rule.ts';
 
 /** A metric that devices in a rule's scope have sent. */
@@ -48,7 +50,7 @@ export function checkRuleAgainstRegistry(
   ];
   const errors: string[] = [];
   // Before any device has sent a reading, unknown metric names are not suspicious.
-  for (const metric of known.metrics.size === 0 ? [] : metricsOf(rule)) {
+  for (const metric of known.metrics.size === 0 ? [] : namedMetricsOf(rule)) {
     const found = inScope.filter((each) => each.metric === metric);
     // Geophones supply the acceleration without sending it.
     if (found.length === 0 && readsGeophones(rule) && known.metrics.has(VERTICAL_VELOCITY)) continue;
@@ -67,10 +69,6 @@ export const hiddenProbeWarnings = (rule: Rule): string[] =>
   rule.kind === 'absence' && rule.per_metric === undefined && rule.scope.metrics.length > 1
     ? ['one live metric hides a dead one: give it "per_metric": true to watch each separately, or false to keep this']
     : [];
-
-function metricsOf(rule: Rule): readonly string[] {
-  return 'scope' in rule && 'metrics' in rule.scope ? rule.scope.metrics : [];
-}
 
 function unknownNameWarnings(what: string, names: readonly string[], known: ReadonlySet<string>): readonly string[] {
   return [...new Set(names)]
@@ -104,7 +102,7 @@ export function findImpliedUnit(
   storedUnits: Iterable<string | null | undefined>,
   sentUnits: readonly string[],
 ): ImpliedUnit | undefined {
-  if (!('limit' in rule) || rule.unit !== undefined) return undefined;
+  if (!hasTrait(rule, 'hasLimit') || rule.unit !== undefined) return undefined;
   for (const stored of storedUnits) {
     const sent = stored && sentUnits.find((each) => converterBetween(stored, each));
     if (stored && sent) return { metric, sent, stored };
@@ -118,7 +116,7 @@ function checkUnits(
   found: readonly MetricInScope[],
   sentUnits: readonly string[],
 ): { readonly refused: readonly string[]; readonly doubted: readonly string[] } {
-  if (!('limit' in rule)) return { refused: [], doubted: [] };
+  if (!hasTrait(rule, 'hasLimit')) return { refused: [], doubted: [] };
   const { unit } = rule;
   if (unit === undefined) {
     const implied = findImpliedUnit(

@@ -18,6 +18,7 @@ import {
   type MetricHysteresisState,
   type ObservedValue,
 } from '../kinds/hysteresis.ts';
+import { hasTrait } from '../rules/rule-kinds.ts';
 import { convertToRuleUnit, ruleUnitOf } from '../rules/rule-unit.ts';
 import { sideOf, type HandedOverRun } from './handed-over-run.ts';
 import { deviceTimeUsOf, measuredUsOf, type HeldValue } from './series-store.ts';
@@ -157,7 +158,7 @@ function withMetric<State extends HysteresisState>(state: State, name: string, m
 }
 
 function withLevels(rule: RuleWithTimers, state: ConditionRuleState, measure: ObservedValue): ConditionRuleState {
-  if (rule.kind !== 'threshold' || (rule.levels.length === 0 && state.levels === undefined)) return state;
+  if (!hasTrait(rule, 'hasLimit') || (rule.levels.length === 0 && state.levels === undefined)) return state;
   const levels = rule.levels.map((level, index) => {
     const before = state.levels?.[index] ?? NOT_RAISED;
     return withMetric(before, measure.metric, observe({ ...rule, ...level, or_below: undefined }, before, measure));

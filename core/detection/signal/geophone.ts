@@ -3,6 +3,7 @@
  * that trigger rules, ground-motion monitors and sensor health see only acceleration in m/s².
  */
 import { ReadingColumns } from '../engine/reading-columns.ts';
+import { namedMetricsOf } from '../rules/rule-metrics.ts';
 import type { Rule } from '../rules/rule.ts';
 
 /** In the order of `ACCELERATION_AXES`. */
@@ -46,10 +47,10 @@ export function readsGeophones(rule: Rule): boolean {
   return metrics.includes('acc_z') && metrics.every((metric) => ACCELERATION_AXES.includes(metric));
 }
 
-/** The metrics in a rule's scope, and those from which they can be derived. */
+/** The metrics that a rule names, and those from which they can be derived. */
 export function inputMetricsOf(rule: Rule): readonly string[] {
-  if (rule.kind === 'quorum' || rule.kind === 'geofence') return [];
-  return readsGeophones(rule) ? [...rule.scope.metrics, ...VELOCITY_AXES] : rule.scope.metrics;
+  const metrics = namedMetricsOf(rule);
+  return readsGeophones(rule) ? [...metrics, ...VELOCITY_AXES] : metrics;
 }
 
 export class GeophoneDifferentiator {

@@ -14,6 +14,8 @@ import type { TransitionWithReadingIndex } from '../engine/evaluate-message.ts';
 import { ReadingColumns } from '../engine/reading-columns.ts';
 import { isDeviceInRuleScope, type RuleIndex, type RuleTargetDevice } from '../engine/rule-index.ts';
 import { isRuleScheduledAndUnmuted } from '../rules/active-hours.ts';
+import { namedMetricsOf } from '../rules/rule-metrics.ts';
+import { ruleUnitOf } from '../rules/rule-unit.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import { isAccelerationName } from './acceleration-name.ts';
 import { readsGeophones } from './geophone.ts';
@@ -132,8 +134,8 @@ function withMotion(caused: TransitionWithReadingIndex, motion: MotionReport): T
 }
 
 function monitoredOf(rule: DeviceRule): MonitoredRule {
-  const unit = 'unit' in rule ? rule.unit : undefined;
-  const isNamed = metricsOf(rule).every(isAccelerationName);
+  const unit = ruleUnitOf(rule);
+  const isNamed = namedMetricsOf(rule).every(isAccelerationName);
   const scale = unit === undefined ? 1 : converterBetween(unit, ACCELERATION_UNIT)?.scale(1);
   const isDeviation = rule.kind === 'deviation';
   return {
@@ -147,8 +149,6 @@ function monitoredOf(rule: DeviceRule): MonitoredRule {
   };
 }
 
-const metricsOf = ({ scope }: DeviceRule): readonly string[] => ('metrics' in scope ? scope.metrics : []);
-
 /** One reusable buffer for each axis. */
 const buffers: ReadingColumns[] = [];
 
@@ -158,7 +158,7 @@ function accelerationOf({ rule, unitlessScale }: MonitoredRule, live: LiveReadin
   const readings = derived !== undefined && readsGeophones(rule) ? derived : live.readings;
   const { length, metricIds, timesUs, values } = readings;
   const axes: AxisSamples[] = [];
-  for (const metric of metricsOf(rule)) {
+  for (const metric of namedMetricsOf(rule)) {
     const id = readings.metrics.indexOf(metric);
     if (id < 0) continue;
     const unit = readings.units[id] ?? undefined;
