@@ -2,6 +2,7 @@
 import { hasTimers } from '../detection/engine/timers.ts';
 import { MAX_REFERENCE_AGE } from '../detection/kinds/rate-measure.ts';
 import { isRuleScheduledAndUnmuted, mutesAt } from '../detection/rules/active-hours.ts';
+import { namedMetricsOf } from '../detection/rules/rule-metrics.ts';
 import { findImpliedUnit } from '../detection/rules/rule-warnings.ts';
 import type { DeviceRule, Rule } from '../detection/rules/rule.ts';
 import { isKeyValidAt } from '../identity/key-validity.ts';
@@ -82,7 +83,7 @@ function checkDuration(rule: DeviceRule, devices: readonly FleetDevice[], states
 /** Only a warning: the limits may be meant in the stored unit. */
 export function checkImpliedUnit(rule: DeviceRule, devices: readonly FleetDevice[], states: DeviceStates): Finding[] {
   const code = rule.kind === 'deviation' ? 'unit-unspecified-floor' : 'unit-unspecified';
-  for (const metric of rule.kind === 'geofence' ? [] : rule.scope.metrics) {
+  for (const metric of namedMetricsOf(rule)) {
     const sent = states.sentUnits.get(metric);
     const implied =
       sent && findImpliedUnit(rule, metric, new Set(devices.map(({ metrics }) => metrics.get(metric))), sent);

@@ -1,12 +1,13 @@
 /** Finds the devices for which a rule cannot fire, even if it can for others. */
 import { classifyAgainstLimits } from '../detection/kinds/hysteresis.ts';
+import { namedMetricsOf } from '../detection/rules/rule-metrics.ts';
 import { hiddenProbeWarnings } from '../detection/rules/rule-warnings.ts';
 import type { DeviceRule, ThresholdRule } from '../detection/rules/rule.ts';
 import type { DeviceStates } from './device-states.ts';
 import { truncateDeviceList, warnOfDevices, type Finding, type FleetDevice } from './finding.ts';
 
 export const metricsOfRule = (rule: DeviceRule): readonly string[] =>
-  rule.kind === 'geofence' ? ['lat', 'lon'] : rule.scope.metrics;
+  rule.kind === 'geofence' ? ['lat', 'lon'] : namedMetricsOf(rule);
 
 export interface UnmonitoredDevices {
   readonly lacking: readonly FleetDevice[];

@@ -3,6 +3,7 @@ import type { DeviceLimits, LimitChanges, SetLimits } from '../../../contracts/a
 import { isDeviceInRuleScope } from '../../../core/detection/engine/rule-index.ts';
 import { allowedBand, selectBandRules } from '../../../core/detection/rules/allowed-band.ts';
 import { planLimits } from '../../../core/detection/rules/plan-limits.ts';
+import { namedMetricsOf } from '../../../core/detection/rules/rule-metrics.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 import type { HealthLanguage } from '../../../core/health/describe-finding.ts';
 import { successResult } from '../../../core/result.ts';
@@ -23,11 +24,7 @@ import { insertRuleVersions } from './write-rules.ts';
 
 const rulesOn = (rules: readonly Rule[], target: TargetWithSeries, metric: string): readonly Rule[] =>
   rules.filter(
-    (rule) =>
-      rule.kind !== 'quorum' &&
-      rule.kind !== 'geofence' &&
-      rule.scope.metrics.includes(metric) &&
-      isDeviceInRuleScope(rule, target),
+    (rule) => rule.kind !== 'quorum' && namedMetricsOf(rule).includes(metric) && isDeviceInRuleScope(rule, target),
   );
 
 const detectsSilence = (rules: readonly Rule[]): boolean =>
