@@ -43,7 +43,10 @@ export const notificationRouteSchema = z.strictObject({
   /** Matches alerts about a device with any of these tags; omit to match all. Quorum alerts have no such device. */
   tags: z.array(z.string().regex(TAG_PATTERN, 'letters, digits and _ . -, at most 64')).min(1).max(100).optional(),
   /** Rule kinds to match, such as `quorum` for earthquakes; omit to match all. */
-  kinds: z.array(z.enum(RULE_KINDS)).min(1).optional(),
+  kinds: z
+    .array(z.enum(RULE_KINDS).exclude(['formula']))
+    .min(1)
+    .optional(),
   status: z
     .array(capStatusSchema)
     .min(1)

@@ -91,6 +91,10 @@ const lastingSchema = z.object({
   value: z.number(),
   position: positionSchema.optional(),
   fromUs: z.int().optional(),
+  inputs: z
+    .array(z.object({ metric: z.string(), timeUs: z.int(), value: z.number(), unit: z.string().optional() }))
+    .optional(),
+  unknownFromUs: z.number().optional(),
 });
 const metricStateSchema = z.object({
   newestUs: z.int(),
@@ -137,6 +141,11 @@ const lastSeenFields = {
 const stateSchemas = {
   threshold: z.object({ kind: z.literal('threshold'), ...holdingFields }),
   geofence: z.object({ kind: z.literal('geofence'), ...holdingFields }),
+  formula: z.object({
+    kind: z.literal('formula'),
+    ...holdingFields,
+    pending: z.object({ dueUs: z.number(), isUpload: z.literal(true).optional() }).optional(),
+  }),
   absence: z.object({
     kind: z.literal('absence'),
     raised: z.boolean(),

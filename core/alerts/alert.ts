@@ -49,6 +49,19 @@ const originSchema = z.object({
   error_m: z.number(),
 });
 
+const formulaEvidenceSchema = z.object({
+  text: z.string(),
+  /** `measure` is 1 for true, and 0 for false. */
+  is_condition: z.boolean(),
+  /** The rule's label for `measure` and `limit`. */
+  unit: z.string().optional(),
+  /** Each input as the formula saw it, in order of appearance. Its value is null if it was unknown. */
+  inputs: z.array(
+    z.object({ name: z.string(), metric: z.string(), value: z.number().nullable(), unit: z.string().optional() }),
+  ),
+});
+export type FormulaEvidence = z.infer<typeof formulaEvidenceSchema>;
+
 export const evidenceSchema = z.object({
   rule_version: z.int(),
   /** The rule's threshold, if it has one. */
@@ -59,6 +72,8 @@ export const evidenceSchema = z.object({
   measure: z.number().optional(),
   /** Unit of the threshold and values (per second for a rate). If absent, each metric's primary unit applies. */
   unit: z.string().optional(),
+  /** For a formula rule. Its result is `measure`, and `readings` are its inputs, in their primary units. */
+  formula: formulaEvidenceSchema.optional(),
   /** The silent probes of an absence rule with `per_metric`, longest first. */
   silent_metrics: z.array(z.object({ metric: z.string(), since_us: z.number() })).optional(),
   /** Share of the eligible stations that triggered. */

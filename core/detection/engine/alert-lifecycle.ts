@@ -8,6 +8,7 @@
  *                           raised ──▶ updated (severity, repeats) ──▶ cleared
  */
 import type { Evidence, Severity } from '../../alerts/alert.ts';
+import { formulaEvidenceOf } from '../kinds/formula.ts';
 import { advanceHysteresis, findBreachedMetric, type HysteresisState } from '../kinds/hysteresis.ts';
 import { isRuleScheduledAndUnmuted } from '../rules/active-hours.ts';
 import { nextRuleActiveTimeUs } from '../rules/next-active-time.ts';
@@ -188,8 +189,10 @@ function evidenceOf(
   if (computedValue !== undefined) evidence.measure = computedValue;
   const unit = ruleUnitOf(rule);
   if (unit !== undefined) evidence.unit = unit;
+  const compared = readings();
+  if (rule.kind === 'formula') evidence.formula = formulaEvidenceOf(rule, compared);
   return Object.assign(evidence, {
-    readings: readings().map(({ device, metric, timeUs, value }) => ({ device, metric, time_us: timeUs, value })),
+    readings: compared.map(({ device, metric, timeUs, value }) => ({ device, metric, time_us: timeUs, value })),
   });
 }
 

@@ -2,6 +2,7 @@
 import type { ConditionState } from '../kinds/condition-state.ts';
 import {
   ownProperty,
+  hasBreachedThreshold,
   type HysteresisState,
   type MetricHysteresisState,
   type RetainedReading,
@@ -37,7 +38,15 @@ export function clampLastReadingTimes<State extends OrderedState>(
  * @param countsUs current time by the log's clock
  */
 export function resetReadingOrder<State extends OrderedState>(state: State, atUs: number, countsUs: number): State {
-  const restart = ({ fromUs: _fromUs, ...lasting }: RetainedReading) => ({ ...lasting, timeUs: atUs, countsUs });
+  const restart = ({ fromUs: _fromUs, unknownFromUs, ...lasting }: RetainedReading): RetainedReading => {
+    const stepUs = Math.round(atUs - lasting.timeUs - (countsUs - lasting.countsUs));
+    return {
+      ...lasting,
+      timeUs: atUs,
+      countsUs,
+      ...(unknownFromUs !== undefined && { unknownFromUs: unknownFromUs + stepUs }),
+    };
+  };
   const resetMetric = (metric: MetricHysteresisState): MetricHysteresisState => ({
     ...metric,
     newestUs: 0,
@@ -64,6 +73,19 @@ export function resetReadingOrder<State extends OrderedState>(state: State, atUs
 /** Drops the retained readings, so that no timer fires before the next reading. */
 export function withoutRetainedReadings<State extends HysteresisState>(state: State): State {
   return { ...state, metrics: mapMetrics(state, (metric) => ({ ...metric, lasting: undefined })) };
+}
+
+/** Ends the runs of the condition and of its levels, and drops the retained readings. Alerts stay as they are. */
+export function withoutRuns(state: OrderedState): OrderedState {
+  return { ...withoutOwnRuns(state), levels: state.levels?.map(withoutOwnRuns) };
+}
+
+function withoutOwnRuns<State extends HysteresisState>(state: State): State {
+  const metrics = mapMetrics(state, (metric) => {
+    const { newestUs, isLower } = metric;
+    return state.raised && hasBreachedThreshold(metric) ? { newestUs, isLower, alarmed: true } : { newestUs };
+  });
+  return { ...state, metrics };
 }
 
 export function mapMetrics(

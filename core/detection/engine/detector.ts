@@ -104,7 +104,7 @@ export class Detector {
     const ageOf = (timeUs: number) => readingStalenessOf(timeUs, pack);
     const context = { reachedUs, ageOf, skips: pack.skips ?? sensor.skips };
     const evaluated = this.states.evaluate(target, rules, readings, arrivedUs, context, derived?.complete);
-    this.states.series.record(target.device, pack, reachedUs);
+    this.states.series.record(target.device, pack, reachedUs, rules.formulaInputs);
     this.states.discountOutage(target.device, rules, arrivedUs);
     const live = { readings, derived: derived?.measured, fromUs, untilUs: reachedUs };
     const { caused, reports } = this.motion.observe(target, rules, live, evaluated);

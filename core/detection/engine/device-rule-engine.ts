@@ -7,6 +7,7 @@ import { reconcile, type ReconcileTime } from '../series/reconcile.ts';
 import type { RuleChanges } from '../series/rule-changes.ts';
 import { SeriesStore } from '../series/series-store.ts';
 import { cancelAndReset, recordStatus } from './cancel-alerts.ts';
+import { evaluateFormulaMessage } from './evaluate-formula.ts';
 import { evaluateMessage, type TransitionWithReadingIndex, type MessageEvaluationContext } from './evaluate-message.ts';
 import { resetRecordAfterClockStep, type DevicePastAlert } from './evaluate-record.ts';
 import { resetAfterClockStep } from './evaluate-timer.ts';
@@ -63,7 +64,7 @@ export class DeviceRuleEngine {
   }
 
   /**
-   * Evaluates the readings of one message.
+   * Evaluates the readings of one message. Call before `series` records it.
    *
    * @param arrivedUs arrival time, Unix microseconds by the server's clock
    * @param derived acceleration derived from the message's velocity, which only the geophone rules read
@@ -99,7 +100,10 @@ export class DeviceRuleEngine {
       const input = derived !== undefined && fromGeophone?.includes(entry) === true ? derived : readings;
       const { axes, late } = record;
       const before = record.state ?? initialRuleState(rule, record.isRaisedWithoutState);
-      const { state, transitions } = evaluateMessage(rule, record, before, input, context);
+      const { state, transitions } =
+        rule.kind === 'formula'
+          ? evaluateFormulaMessage(rule, before, input, this.series.valuesOf(target.device), context)
+          : evaluateMessage(rule, record, before, input, context);
       if (state !== before || record.axes !== axes || record.late !== late) this.#tracker.save(record, rule, state);
       if (transitions === undefined) continue;
       recordStatus(record, rule, target, transitions);
@@ -227,7 +231,7 @@ export class DeviceRuleEngine {
   }
 
   mayBeAffected(device: string, changes: RuleChanges): boolean {
-    return changes.mayAffect(this.#tracker.store.recordsOf(device), this.series.find(device)?.values ?? []);
+    return changes.mayAffect(this.#tracker.store.recordsOf(device), this.series.valuesOf(device));
   }
 
   knows(device: string): boolean {

@@ -3,7 +3,7 @@ import { converterBetween } from '../../telemetry/unit-conversion.ts';
 import { DEVIATION_METRIC_KEY } from '../kinds/deviation.ts';
 import { withReadingGaps } from '../late/reading-gaps.ts';
 import { ruleUnitOf } from '../rules/rule-unit.ts';
-import type { DeviceRule, ThresholdRule } from '../rules/rule.ts';
+import type { DeviceRule, ThresholdRule, FormulaRule } from '../rules/rule.ts';
 import { alignAxes, needsAxisAlignment } from '../signal/align-axes.ts';
 import { clampLastReadingTimes } from './clock-correction.ts';
 import { evaluateRecordReading, recordAlertedPeriods, type DevicePastAlert } from './evaluate-record.ts';
@@ -39,7 +39,7 @@ export interface MessageEvaluationContext extends EvaluationContext {
  * has to be buffered is evaluated on its own. Updates the record's pending axes and late-reading state.
  */
 export function evaluateMessage(
-  rule: DeviceRule,
+  rule: Exclude<DeviceRule, FormulaRule>,
   record: RuleStateRecord,
   before: RuleState,
   message: ReadingColumns,
@@ -91,7 +91,7 @@ export function evaluateMessage(
       const fired = fireTimersUntil(rule, given.device, state, (timesUs[next] ?? 0) - ARRIVAL_GRACE_US);
       const held = recordAlertedPeriods(rule, record, state, fired, past);
       state = held.state;
-      if (held.transitions.length > 0) append((transitions ??= []), rule, held, ranks[next - 1] ?? 0);
+      if (held.transitions.length > 0) appendTransitions((transitions ??= []), rule, held, ranks[next - 1] ?? 0);
     }
     const range = isLive
       ? evaluateReadingRange(rule, state, input, next, rangeEnd(rule, input.converted, next, aheadFrom), context)
@@ -108,7 +108,8 @@ export function evaluateMessage(
         : recordAlertedPeriods(rule, record, state, range, past);
     state = evaluation.state;
     next = range?.next ?? next + 1;
-    if (evaluation.transitions.length > 0) append((transitions ??= []), rule, evaluation, ranks[next - 1] ?? 0);
+    if (evaluation.transitions.length > 0)
+      appendTransitions((transitions ??= []), rule, evaluation, ranks[next - 1] ?? 0);
   }
   if (beforeAhead !== undefined && beforeAhead.kind !== 'absence' && state.kind !== 'absence') {
     state = clampLastReadingTimes(state, reachedUs, beforeAhead);
@@ -117,7 +118,7 @@ export function evaluateMessage(
 }
 
 /** A timer shares its index with a reading, and the alert log would take a second transition in one place for a replay. */
-function append(
+export function appendTransitions(
   all: TransitionWithReadingIndex[],
   rule: DeviceRule,
   { transitions }: RuleEvaluation,
@@ -155,7 +156,7 @@ const selected = new ReadingColumns();
 const scaled = new ReadingColumns();
 
 /** The readings of the rule's metrics. Valid until the next call. */
-function selectReadings(rule: DeviceRule, message: ReadingColumns): ReadingColumns {
+function selectReadings(rule: Exclude<DeviceRule, FormulaRule>, message: ReadingColumns): ReadingColumns {
   const wanted = rule.kind === 'geofence' ? POSITIONS : rule.scope.metrics;
   const isWanted = message.metrics.map((metric) => wanted.includes(metric));
   if (!isWanted.includes(false)) return message;

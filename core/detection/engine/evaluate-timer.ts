@@ -32,6 +32,8 @@ import {
 export function nextTimerDueUs(rule: DeviceRule, device: string, state: RuleState): number | undefined {
   if (rule.kind === 'absence') return state.kind === 'absence' ? absenceDueUs(rule, device, state) : undefined;
   if (state.kind === 'absence') return undefined;
+  // A pending result fires the timers that precede it.
+  if (rule.kind === 'formula' && state.kind === 'formula' && state.pending !== undefined) return state.pending.dueUs;
   const flushUs = reorderFlushDueUs(state, reorderDelayUs(rule));
   const timer = heldValueTimerOf(rule, device, state);
   return timer === undefined || (flushUs !== undefined && flushUs < timer.dueUs) ? flushUs : timer.dueUs;

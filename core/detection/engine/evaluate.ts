@@ -7,7 +7,13 @@ import { evaluateAbsence } from '../kinds/absence.ts';
 import type { ConditionState } from '../kinds/condition-state.ts';
 import { evaluateDeviation, evaluateDeviationReading } from '../kinds/deviation.ts';
 import { evaluateGeofence } from '../kinds/geofence.ts';
-import { isNewerReading, ownProperty, type ObservedValue, type MetricHysteresisState } from '../kinds/hysteresis.ts';
+import {
+  isNewerReading,
+  ownProperty,
+  type ObservedValue,
+  type MetricHysteresisState,
+  type RetainedReading,
+} from '../kinds/hysteresis.ts';
 import { fireStepTimersBefore, isSteppedRate } from '../kinds/rate-timer.ts';
 import { evaluateRate } from '../kinds/rate.ts';
 import { evaluateThreshold } from '../kinds/threshold.ts';
@@ -234,14 +240,16 @@ function withoutOtherUnit(
  *
  * @param given the evaluated reading as the device sent it
  * @param countsUs start of the reading's timers, by the log's clock
+ * @param retained what timers need, if that is more than the measure
  */
-function applyLifecycle(
+export function applyLifecycle(
   rule: ConditionRule,
   before: ConditionRuleState,
   created: ConditionState,
   measured: LimitCheckResult,
   given: NumericReading,
   countsUs: number,
+  retained?: RetainedReading,
 ): { readonly state: ConditionRuleState; readonly transition: RuleTransition | undefined } {
   const { alert, transition } = advanceAlertLifecycle(rule, given.device, before, created, measured);
   const state: Mutable<ConditionRuleState> = created;
@@ -255,7 +263,7 @@ function applyLifecycle(
   if (before.watermarkUs !== undefined) state.watermarkUs = before.watermarkUs;
   if (before.unit !== undefined) state.unit = before.unit;
   const { position } = given;
-  if (hasTimers(rule)) retainReading(state, state.raised, measured.measure, countsUs, position);
+  if (hasTimers(rule)) retainReading(state, state.raised, measured.measure, countsUs, position, retained);
   else if (isSteppedRate(rule)) retainReading(state, true, given, countsUs);
   if (transition === undefined) return { state, transition };
   const strength = triggerStrengthOf(rule, given, transition);
@@ -269,13 +277,15 @@ function retainReading(
   { metric, timeUs, value }: ObservedValue,
   countsUs: number,
   position?: Position,
+  retained?: RetainedReading,
 ): void {
   const known: Mutable<MetricHysteresisState> | undefined = ownProperty(state.metrics, metric);
   if (known === undefined || value === undefined || (!isRaised && known.beyondSinceUs === undefined)) return;
-  known.lasting = position === undefined ? { timeUs, countsUs, value } : { timeUs, countsUs, value, position };
+  if (retained !== undefined) known.lasting = retained;
+  else known.lasting = position === undefined ? { timeUs, countsUs, value } : { timeUs, countsUs, value, position };
 }
 
-function withFlappingDelay<Rule extends ConditionRule>(rule: Rule, state: AlertLifecycleState): Rule {
+export function withFlappingDelay<Rule extends ConditionRule>(rule: Rule, state: AlertLifecycleState): Rule {
   return rule.flapping === undefined ? rule : { ...rule, clear_after_s: effectiveClearDelayS(rule, state) };
 }
 

@@ -1,9 +1,13 @@
 import type { IngestDowntime } from '../../telemetry/downtime.ts';
+import { programOf } from '../formula/program.ts';
 import { absenceDueUs } from '../kinds/absence.ts';
+import { newestOf } from '../kinds/formula.ts';
 import type { DeviceRule } from '../rules/rule.ts';
-import { isKnownAt } from '../series/known-until.ts';
-import type { SeriesStore } from '../series/series-store.ts';
+import { heldInputsOf } from '../series/held-result.ts';
+import { isKnownAt, wasDelayedByOutage } from '../series/known-until.ts';
+import { measuredUsOf, type SeriesStore, type HeldValue } from '../series/series-store.ts';
 import { recordStatus } from './cancel-alerts.ts';
+import { evaluatePendingResult } from './evaluate-formula.ts';
 import { fireRecordTimer, recordTimerDueUs } from './evaluate-record.ts';
 import { heldValueTimerOf } from './evaluate-timer.ts';
 import { applyMaintenance } from './maintenance-hold.ts';
@@ -48,10 +52,9 @@ export function fireTimers(
       tracker.setTimer(record, due >= nowUs ? due : nowUs + RECHECK_US);
       return fired;
     }
-    const evaluation = fireRecordTimer(rule, record, before, due, nowUs, {
-      areaOf: (zone) => rules.areaOf(zone),
-      past: tracker.past,
-    });
+    const evaluation =
+      firePendingResult(context, rule, device, before) ??
+      fireRecordTimer(rule, record, before, due, nowUs, { areaOf: (zone) => rules.areaOf(zone), past: tracker.past });
     const { state, transitions } = evaluation;
     tracker.save(record, rule, state);
     recordStatus(record, rule, target, transitions);
@@ -72,6 +75,17 @@ export function fireTimers(
   }
 }
 
+/** Undefined unless the state is of a formula that has waited for further inputs. */
+function firePendingResult({ series, downtime }: TimerContext, rule: DeviceRule, device: string, state: RuleState) {
+  if (rule.kind !== 'formula' || state.kind !== 'formula' || state.pending === undefined) return undefined;
+  const countsUsOf = (newest: HeldValue): number =>
+    wasDelayedByOutage(newest, downtime.backlogSinceUs(newest.arrivedUs)) ? measuredUsOf(newest) : newest.arrivedUs;
+  return {
+    ...evaluatePendingResult(rule, device, state, series.valuesOf(device), countsUsOf),
+    dueUs: state.pending.dueUs,
+  };
+}
+
 /** Whether the state's next timer relies on a value that is not yet known to have held until then. */
 function awaitsBacklog(
   { series, downtime }: TimerContext,
@@ -83,9 +97,14 @@ function awaitsBacklog(
   if (rule.kind === 'absence' || state.kind === 'absence') return false;
   // The next timer then ends the wait for an upload or for unordered readings.
   if (late?.catchUp !== undefined || state.waiting !== undefined) return false;
+  if (state.kind === 'formula' && state.pending !== undefined) return false;
   const timer = heldValueTimerOf(rule, device, state);
   if (timer?.metric === undefined || timer.dueUs >= nowUs) return false;
-  return !isKnownAt(downtime, series.valueOf(device, timer.metric), timer, nowUs);
+  const held =
+    rule.kind === 'formula'
+      ? newestOf(heldInputsOf(programOf(rule), series.valuesOf(device)))
+      : series.valueOf(device, timer.metric);
+  return !isKnownAt(downtime, held, timer, nowUs);
 }
 
 /** Ingest downtime postpones an absence deadline. A timer that fires too early is set again. */

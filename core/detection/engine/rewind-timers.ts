@@ -36,6 +36,8 @@ export function rewindRuleState(state: RuleState, step: BackwardStep, reorderUs:
       return [name, { ...metric, lasting: { ...lasting, countsUs } }];
     }),
   );
+  if (state.kind === 'formula' && state.pending !== undefined)
+    return { ...state, metrics, pending: { ...state.pending, dueUs: rewind(state.pending.dueUs, step) } };
   return { ...state, metrics, arrivedUs: optional(state.arrivedUs) };
 }
 

@@ -45,6 +45,8 @@ export class RuleIndex {
   readonly quorums: readonly QuorumRule[];
   /** All per-device rules, including disabled ones. */
   readonly deviceRules: readonly DeviceRule[];
+  /** The metrics that enabled formulas read. */
+  readonly formulaInputs: ReadonlySet<string>;
   readonly #geophoneRules: readonly DeviceRule[];
   readonly #byId: ReadonlyMap<string, DeviceRule>;
   readonly #triggerRules: ReadonlySet<string>;
@@ -66,6 +68,8 @@ export class RuleIndex {
       .filter((rule): rule is DeviceRule => rule.kind !== 'quorum')
       .map((rule) => (maintenance.size === 0 ? rule : { ...rule, maintenance }));
     this.deviceRules = deviceRules;
+    const formulas = deviceRules.filter(({ kind, enabled }) => kind === 'formula' && enabled);
+    this.formulaInputs = new Set(formulas.flatMap(namedMetricsOf));
     this.#geophoneRules = deviceRules.filter((rule) => rule.enabled && readsGeophones(rule));
     this.#byId = new Map(deviceRules.map((rule) => [rule.id, rule]));
     this.#triggerRules = new Set(deviceRules.filter(({ emits }) => emits === 'trigger').map(({ id }) => id));

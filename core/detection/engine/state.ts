@@ -50,6 +50,7 @@ export function initialRuleState({ kind }: Pick<DeviceRule, 'kind'>, raised: boo
     case 'deviation':
       return { kind, raised, metrics: {}, inputs: {} };
     case 'geofence':
+    case 'formula':
       return { kind, raised, metrics: {} };
     case 'absence':
       return { kind, raised };

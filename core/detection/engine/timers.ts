@@ -1,5 +1,5 @@
 /**
- * Timer-driven transitions of `threshold` and `geofence` rules, whose last reading is assumed to hold until the next: a
+ * Timer-driven transitions of the rules whose last measure is assumed to hold until the next reading: a
  * duration or clear delay has elapsed, a repeat is due, or a suppression has ended.
  *
  *        reading time (device clock)   ├────── x ──────▶ event time of the timer
@@ -7,6 +7,7 @@
  *
  * A timer is evaluated as if the last readings were repeated at its event time.
  */
+import { RESULT_MEASURES } from '../kinds/formula.ts';
 import { geofenceLimits } from '../kinds/geofence.ts';
 import {
   advanceHysteresis,
@@ -132,8 +133,11 @@ function durationTimer(
   const lasting = ownProperty(metrics, name)?.lasting;
   if (lasting === undefined) return undefined;
   const atUs = Math.max(lasting.fromUs ?? lasting.timeUs, sinceUs + Math.ceil(lastsS * 1e6));
+  if (!isKnown(lasting, atUs)) return undefined;
   return { atUs, dueUs: lasting.countsUs + atUs - lasting.timeUs, metric: name };
 }
+
+const isKnown = ({ unknownFromUs = Infinity }: RetainedReading, atUs: number): boolean => atUs < unknownFromUs;
 
 /** The earlier timer: by event time if the rule reorders readings, otherwise by due time. */
 function earlierTimer(
@@ -171,10 +175,11 @@ export function fireRuleTimer<State extends TimerState>(
     if (known?.lasting === undefined) continue;
     const { lasting, newestUs } = known;
     const { value, position } = lasting;
-    const measure = { metric: name, timeUs: atUs, value };
+    const measure = { metric: name, timeUs: atUs, value: isKnown(lasting, atUs) ? value : NaN };
     const { raised, metrics } = advanceHysteresis(limits, state, measure, names);
     const readings = () => evidenceReadingsOf(device, name, lasting);
-    const { alert, transition } = advanceAlertLifecycle(rule, device, state, { raised }, { measure, names, readings });
+    const measured = { measure, names, readings, computedValue: lasting.inputs && value };
+    const { alert, transition } = advanceAlertLifecycle(rule, device, state, { raised }, measured);
     const next = { ...(ownProperty(metrics, name) ?? known), newestUs, lasting };
     state = { ...state, ...EMPTY_ALERT_STATE, ...alert, raised, metrics: { ...metrics, [name]: next } };
     if (transition !== undefined) transitions.push(position === undefined ? transition : { ...transition, position });
@@ -221,12 +226,13 @@ function alarmedFirst(names: readonly string[], { metrics }: HysteresisState): r
   return [...names].sort((a, b) => priorityOf(a) - priorityOf(b));
 }
 
-/** The retained reading as evidence, with its original time. A position becomes `lat` and `lon`. */
+/** The retained reading as evidence, with its original time. A position becomes `lat` and `lon`, and a result its inputs. */
 export function evidenceReadingsOf(
   device: string,
   metric: string,
-  { timeUs, value, position }: Pick<RetainedReading, 'timeUs' | 'value' | 'position'>,
+  { timeUs, value, position, inputs }: Pick<RetainedReading, 'timeUs' | 'value' | 'position' | 'inputs'>,
 ): readonly NumericReading[] {
+  if (inputs !== undefined) return inputs.map((input) => ({ ...input, device }));
   if (position === undefined) return [{ device, metric, timeUs, value }];
   return [
     { device, metric: 'lat', timeUs, value: position.lat },
@@ -237,5 +243,6 @@ export function evidenceReadingsOf(
 const GEOFENCE_MEASURES = [POSITION_METRIC];
 
 export function measureNamesOf(rule: DeviceRule): readonly string[] {
+  if (rule.kind === 'formula') return RESULT_MEASURES;
   return rule.kind === 'geofence' ? GEOFENCE_MEASURES : rule.scope.metrics;
 }

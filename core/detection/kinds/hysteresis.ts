@@ -13,6 +13,7 @@
  * towards clearing the raised side, and starts a new duration.
  */
 import type { Position } from '../../geo/position.ts';
+import type { MetricReading } from '../formula/outcome.ts';
 
 export interface HysteresisLimits {
   readonly when: 'above' | 'below' | 'beyond';
@@ -35,6 +36,10 @@ export interface RetainedReading {
   readonly position?: Position | undefined;
   /** When a change made the rule compare the value, by the device's clock. It raises and clears nothing earlier. */
   readonly fromUs?: number | undefined;
+  /** For a formula's result: the readings that it was computed from. */
+  readonly inputs?: readonly MetricReading[] | undefined;
+  /** For a formula's result: when it becomes unknown, by the device's clock. It raises and clears nothing from then on. */
+  readonly unknownFromUs?: number | undefined;
 }
 
 export interface MetricHysteresisState {

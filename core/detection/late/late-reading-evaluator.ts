@@ -28,6 +28,8 @@ import type { CatchUpState, LateReadingState } from './late-state.ts';
 /** How long to wait for the next message of an upload. It grows with the age of the readings: 3 s at an age of 90 s. */
 const HOLD = { share: 1 / 30, minUs: 2e6, maxUs: 15e6 };
 
+export const uploadWaitUs = (ageUs: number): number => Math.min(HOLD.maxUs, Math.max(HOLD.minUs, ageUs * HOLD.share));
+
 export function isAlertingConditionRule(rule: DeviceRule): rule is ConditionRule {
   return rule.emits === 'alert' && rule.kind !== 'absence';
 }
@@ -160,7 +162,7 @@ export class LateReadingEvaluator {
     if (before?.liveFromUs !== undefined) return;
     if (before !== undefined && timeUs - before.timeUs <= 2 * (arrivedUs - before.arrivedUs)) return;
     // Uses the arrival time, because a backtest does not know the signing time.
-    const holdUs = Math.min(HOLD.maxUs, Math.max(HOLD.minUs, (arrivedUs - timeUs) * HOLD.share));
+    const holdUs = uploadWaitUs(arrivedUs - timeUs);
     const untilUs = arrivedUs + Math.round(reorderDelayUs(this.#rule) + holdUs);
     this.#catchUp = { untilUs, timeUs, arrivedUs, excursion: before?.excursion };
   }

@@ -10,7 +10,8 @@ const FIELDS_BY_KIND: ReadonlyMap<string, readonly string[]> = new Map(
 /** Names of the fields of nested objects. */
 const NESTED_FIELDS = (
   'metrics devices zones tags time_zone windows days from to until severity limit clear_limit peak raises within_s triggers ' +
-  'intensity fast_m_s slow_m_s depths_m category event response_type description instruction expires_after_s radius_m'
+  'intensity fast_m_s slow_m_s depths_m category event response_type description instruction expires_after_s radius_m ' +
+  'metric unit max_age_s'
 ).split(' ');
 /** Field names used by other monitoring systems, mapped to ours. */
 const FIELD_ALIASES: ReadonlyMap<string, string> = new Map([

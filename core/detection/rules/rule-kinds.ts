@@ -69,6 +69,15 @@ const TRAITS = {
     dependsOnArrival: false,
     isLocatedAtDevice: false,
   },
+  formula: {
+    hasLimit: true,
+    hasRange: true,
+    computesMeasure: true,
+    holdsMeasure: true,
+    readsValues: true,
+    dependsOnArrival: false,
+    isLocatedAtDevice: true,
+  },
   quorum: {
     hasLimit: false,
     hasRange: false,

@@ -1,3 +1,4 @@
+import { programOf } from '../formula/program.ts';
 import type { Rule } from './rule.ts';
 
 const NO_METRICS: readonly string[] = [];
@@ -10,6 +11,8 @@ export function namedMetricsOf(rule: Rule): readonly string[] {
     case 'deviation':
     case 'absence':
       return rule.scope.metrics;
+    case 'formula':
+      return programOf(rule).metrics;
     case 'geofence':
     case 'quorum':
       return NO_METRICS;

@@ -5,7 +5,7 @@ import { isKnownUnit, suggestUnit } from '../../telemetry/unit-conversion.ts';
 import { muteWindowSchema, weeklyScheduleSchema } from './active-hours.ts';
 
 export const ruleIdSchema = z.string().regex(/^[a-z0-9][a-z0-9-]{0,63}$/, 'lower case letters, digits and hyphens');
-const metricName = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}$/, 'not a metric name');
+export const metricNameSchema = z.string().regex(/^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}$/, 'not a metric name');
 export const ZONE_ID_PATTERN = /^[a-z0-9][a-z0-9-]{0,63}$/;
 export const TAG_PATTERN = /^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}$/;
 export const zoneIdSchema = z.string().regex(ZONE_ID_PATTERN, 'lower case letters, digits and hyphens');
@@ -16,7 +16,7 @@ const deviceSelectors = {
   zones: z.array(z.string()).optional(),
   tags: z.array(z.string()).optional(),
 };
-const scopeSchema = z.strictObject({ metrics: z.array(metricName).min(1).max(16), ...deviceSelectors });
+const scopeSchema = z.strictObject({ metrics: z.array(metricNameSchema).min(1).max(16), ...deviceSelectors });
 export const deviceScopeSchema = z.strictObject(deviceSelectors);
 
 /** CAP 1.2 texts and codes for the rule's alerts. */
@@ -98,7 +98,7 @@ export const numericRuleFields = {
   unit: unitSchema.optional(),
 };
 
-export const levelLimits = {
+const levelLimits = {
   limit: z.number(),
   /** Recovery threshold (hysteresis): the alert clears only on the safe side of this value. */
   clear_limit: z.number(),
@@ -113,6 +113,14 @@ export const thresholdFields = {
     .array(z.strictObject({ severity: severitySchema, ...levelLimits }))
     .max(4)
     .default([]),
+};
+
+export const rangeFields = {
+  /**
+   * Makes a rule with `when: above` a range rule, which also alerts below this limit. `levels` apply only above. With
+   * another `when`, which an edit in release 0.2.0 may have left, it is ignored.
+   */
+  or_below: z.strictObject(levelLimits).optional(),
 };
 
 interface RuleLimits {

@@ -18,6 +18,8 @@ export function ruleUnitOf(rule: DeviceRule): string | undefined {
     case 'rate':
     case 'deviation':
       return rule.unit;
+    // A formula converts each input by itself, and its `unit` is a label.
+    case 'formula':
     case 'absence':
     case 'geofence':
       return undefined;

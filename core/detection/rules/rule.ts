@@ -1,13 +1,14 @@
 import { z } from 'zod';
 import { severitySchema } from '../../alerts/alert.ts';
+import { formulaRuleSchema } from './formula-rule.ts';
 import {
   deviceScopeSchema,
   conditionFields,
   thresholdFields,
   commonRuleFields,
   deviceRuleFields,
-  levelLimits,
   numericRuleFields,
+  rangeFields,
   ruleIdSchema,
   unitSchema,
   withThresholdChecks,
@@ -20,11 +21,7 @@ const thresholdRuleSchema = withThresholdChecks(
     kind: z.literal('threshold'),
     ...numericRuleFields,
     ...thresholdFields,
-    /**
-     * Makes a rule with `when: above` a range rule, which also alerts below this limit. `levels` apply only above. With
-     * another `when`, which an edit in release 0.2.0 may have left, it is ignored.
-     */
-    or_below: z.strictObject(levelLimits).optional(),
+    ...rangeFields,
   }),
 );
 export type ThresholdRule = z.infer<typeof thresholdRuleSchema>;
@@ -114,6 +111,8 @@ const geofenceRuleSchema = z.strictObject({
 });
 export type GeofenceRule = z.infer<typeof geofenceRuleSchema>;
 
+export type FormulaRule = z.infer<typeof formulaRuleSchema>;
+
 /** Per-device rules, which are evaluated by the worker that owns the device's shard. */
 export const deviceRuleSchema = z.discriminatedUnion('kind', [
   thresholdRuleSchema,
@@ -121,6 +120,7 @@ export const deviceRuleSchema = z.discriminatedUnion('kind', [
   deviationRuleSchema,
   absenceRuleSchema,
   geofenceRuleSchema,
+  formulaRuleSchema,
 ]);
 export type DeviceRule = z.infer<typeof deviceRuleSchema>;
 

@@ -5,22 +5,17 @@
 import type { ZoneArea } from '../../geo/zone-area.ts';
 import { DAY_US } from '../../time/units.ts';
 import { withoutRetainedReadings } from '../engine/clock-correction.ts';
-import type { ConditionRuleState } from '../engine/state.ts';
+import { isSameRuleState, type ConditionRuleState } from '../engine/state.ts';
 import { measureNamesOf, type RuleWithTimers } from '../engine/timers.ts';
+import { programOf } from '../formula/program.ts';
+import { isIdle } from '../kinds/formula.ts';
 import { geofenceLimits, geofenceMeasureOf } from '../kinds/geofence.ts';
-import {
-  advanceHysteresis,
-  classifyAgainstLimits,
-  hasBreachedThreshold,
-  ownProperty,
-  type HysteresisLimits,
-  type HysteresisState,
-  type MetricHysteresisState,
-  type ObservedValue,
-} from '../kinds/hysteresis.ts';
-import { hasTrait } from '../rules/rule-kinds.ts';
+import { classifyAgainstLimits, hasBreachedThreshold, ownProperty } from '../kinds/hysteresis.ts';
 import { convertToRuleUnit, ruleUnitOf } from '../rules/rule-unit.ts';
+import type { FormulaRule } from '../rules/rule.ts';
 import { sideOf, type HandedOverRun } from './handed-over-run.ts';
+import { heldResultOf, isRetainedResultOf, withUnknownResult, type HeldResult } from './held-result.ts';
+import { observe, withLevels, withMetric } from './observe-measure.ts';
 import { deviceTimeUsOf, measuredUsOf, type HeldValue } from './series-store.ts';
 
 export interface ComparisonContext {
@@ -50,7 +45,6 @@ interface Comparison {
 
 /** An older value starts no run: its sensor is probably gone. */
 const MAX_STARTING_AGE_US = DAY_US;
-const NOT_RAISED: HysteresisState = { raised: false, metrics: {} };
 
 /** @param isEdited the rule has changed since the state was computed */
 export function compareHeldValues(
@@ -59,6 +53,7 @@ export function compareHeldValues(
   isEdited: boolean,
   context: ComparisonContext,
 ): Comparison {
+  if (rule.kind === 'formula') return compareResult(rule, before, isEdited, context);
   const unit = ruleUnitOf(rule);
   const state = before.unit === unit ? before : { ...withoutRetainedReadings(before), unit };
   let comparison: Comparison = { state, isChanged: false, started: [] };
@@ -75,6 +70,34 @@ export function compareHeldValues(
   return comparison;
 }
 
+/** A formula's result is compared like a held value, unless it is unknown. */
+function compareResult(
+  rule: FormulaRule,
+  known: ConditionRuleState,
+  isEdited: boolean,
+  context: ComparisonContext,
+): Comparison {
+  const program = programOf(rule);
+  const state = withPendingFrom(known, context.nowUs);
+  const comparison: Comparison = { state, isChanged: state !== known, started: [] };
+  // The store already has the inputs that the pending result will be computed from.
+  if (state.kind === 'formula' && state.pending !== undefined && !isEdited) return comparison;
+  const held = heldResultOf(program, context.valueOf);
+  const hasExpired = held !== undefined && deviceTimeUsOf(held, context.nowUs) >= (held.unknownFromUs ?? Infinity);
+  if (held !== undefined && !hasExpired)
+    return compareValue(rule, comparison, { held, value: held.value, isEdited, mayClear: true }, context);
+  // A timer from before the expiry may still be due.
+  if (isIdle(state) || (hasExpired && !isEdited)) return comparison;
+  const unknown = withUnknownResult(isRetainedResultOf(program, state) ? state : withoutRetainedReadings(state));
+  return { ...comparison, state: unknown, isChanged: isEdited || !isSameRuleState(unknown, known) };
+}
+
+/** The alert log would take a transition that was due before the ones of this comparison for a replay. */
+function withPendingFrom(state: ConditionRuleState, nowUs: number): ConditionRuleState {
+  if (state.kind !== 'formula' || state.pending === undefined || state.pending.dueUs >= nowUs) return state;
+  return { ...state, pending: { ...state.pending, dueUs: nowUs } };
+}
+
 /** The number that the rule compares with its limits; undefined if it cannot read the value. */
 function measureOf(rule: RuleWithTimers, held: HeldValue, areaOf: ComparisonContext['areaOf']): number | undefined {
   if (rule.kind === 'geofence') return geofenceMeasureOf(rule, held.position, areaOf(rule.zone));
@@ -83,7 +106,7 @@ function measureOf(rule: RuleWithTimers, held: HeldValue, areaOf: ComparisonCont
 
 /** False if the value is certainly not beyond the rule's limits. */
 export function mayBreach(rule: RuleWithTimers, held: HeldValue | undefined): boolean {
-  if (held === undefined || rule.kind === 'geofence') return held !== undefined;
+  if (held === undefined || rule.kind !== 'threshold') return held !== undefined;
   const value = convertToRuleUnit(rule, { ...held, device: '' })?.value;
   return value !== undefined && classifyAgainstLimits(rule, value) === 'beyond';
 }
@@ -95,7 +118,7 @@ function hasNewerReading({ metrics, waiting = [] }: ConditionRuleState, { metric
 }
 
 interface ComparedValue {
-  readonly held: HeldValue;
+  readonly held: HeldResult;
   /** In the rule's unit. */
   readonly value: number;
   readonly isEdited: boolean;
@@ -109,7 +132,7 @@ function compareValue(
   { runs, nowUs, isBehind }: ComparisonContext,
 ): Comparison {
   const { state, started } = comparison;
-  const { metric, timeUs, position } = held;
+  const { metric, timeUs, position, inputs, unknownFromUs } = held;
   const limits = rule.kind === 'geofence' ? geofenceLimits(rule) : rule;
   const measure = { metric, value, timeUs: deviceTimeUsOf(held, nowUs) };
   const known = ownProperty(state.metrics, metric);
@@ -137,33 +160,19 @@ function compareValue(
   const mustWait = !isSame && inherited === undefined && (isBehind || isTooOld || (isCalm && !mayClear));
   if (mustWait) return { ...comparison, state: withMetric(state, metric, idle) };
 
-  const lasting = { timeUs, countsUs: measuredUsOf(held), value, position, fromUs: measure.timeUs };
+  const lasting = {
+    timeUs,
+    countsUs: measuredUsOf(held),
+    value,
+    position,
+    inputs,
+    unknownFromUs,
+    fromUs: measure.timeUs,
+  };
   const compared = { ...next, lasting, ...(inherited && { beyondSinceUs: inherited.sinceUs }) };
   return {
     state: withLevels(rule, withMetric(state, metric, compared), measure),
     isChanged: true,
     started: isNewRun ? [...started, { metric, side, atUs: measure.timeUs }] : started,
   };
-}
-
-/** A metric's state after a measure that may start or end runs, but neither raise nor clear. */
-function observe(limits: HysteresisLimits, state: HysteresisState, measure: ObservedValue): MetricHysteresisState {
-  const withoutEnd = { ...limits, duration_s: Infinity, clear_after_s: Infinity };
-  const { metrics } = advanceHysteresis(withoutEnd, state, measure, []);
-  return ownProperty(metrics, measure.metric) ?? { newestUs: measure.timeUs };
-}
-
-function withMetric<State extends HysteresisState>(state: State, name: string, metric: MetricHysteresisState): State {
-  return { ...state, metrics: { ...state.metrics, [name]: metric } };
-}
-
-function withLevels(rule: RuleWithTimers, state: ConditionRuleState, measure: ObservedValue): ConditionRuleState {
-  if (!hasTrait(rule, 'hasLimit') || (rule.levels.length === 0 && state.levels === undefined)) return state;
-  const levels = rule.levels.map((level, index) => {
-    const before = state.levels?.[index] ?? NOT_RAISED;
-    return withMetric(before, measure.metric, observe({ ...rule, ...level, or_below: undefined }, before, measure));
-  });
-  // A level that was removed has no timer, so the severity is checked as if an update were waiting.
-  const untoldUs = state.untoldUs ?? (state.toldSeverity === undefined ? undefined : measure.timeUs);
-  return { ...state, levels: levels.length === 0 ? undefined : levels, untoldUs };
 }

@@ -8,7 +8,9 @@ import type { ConditionRuleState, RuleState } from '../engine/state.ts';
 import type { TimerCausedTransition } from '../engine/timer-caused-transition.ts';
 import { hasTimers, measureNamesOf } from '../engine/timers.ts';
 import { namesOnlyRemovedProbes, type AbsenceState } from '../kinds/absence-state.ts';
+import { retainedResultOf, type FormulaState } from '../kinds/formula.ts';
 import { hasBreachedThreshold, ownProperty, type HysteresisState } from '../kinds/hysteresis.ts';
+import { namedMetricsOf } from '../rules/rule-metrics.ts';
 import { convertToRuleUnit } from '../rules/rule-unit.ts';
 import type { AbsenceRule, DeviceRule } from '../rules/rule.ts';
 import { mayBreach } from './compare-held-values.ts';
@@ -80,8 +82,14 @@ function readsSeries(rule: DeviceRule, metric: string, held: HeldValue | undefin
 function isAbandoned(rule: DeviceRule, state: RuleState | undefined, target: RuleTargetDevice): boolean {
   if (state === undefined) return false;
   if (state.kind === 'absence') return rule.kind === 'absence' && isSilenceUnwatched(rule, state, target);
+  if (state.kind === 'formula') return hasOnlyOtherInputs(rule, state);
   // Release 0.5.0 keeps such a state for a device that has left the scope.
   return state.held === true && state.untoldUs === undefined && state.kind !== 'deviation' && state.kind !== 'rate';
+}
+
+function hasOnlyOtherInputs(rule: DeviceRule, state: FormulaState): boolean {
+  const metrics = namedMetricsOf(rule);
+  return retainedResultOf(state)?.inputs?.every(({ metric }) => !metrics.includes(metric)) === true;
 }
 
 function isSilenceUnwatched(rule: AbsenceRule, state: AbsenceState, { device, metrics }: RuleTargetDevice): boolean {

@@ -23,17 +23,21 @@ export function isKnownAt(
   return timer.dueUs < (downtime.backlogSinceUs(nowUs, promptUs) ?? Infinity);
 }
 
+export const wasDelayedByOutage = (held: HeldValue, outageFromUs = Infinity): boolean =>
+  held.ageUs > 0 && measuredUsOf(held) >= outageFromUs;
+
 /**
  * Timers count from a reading's arrival, because its successors may be just as late. After an outage they wait for those
  * anyway, so the readings that it delayed count from their measurement. Returns `state` itself if there are none.
  */
 export function withoutOutageDelay(state: RuleState, { values }: DeviceSeries, outageFromUs: number): RuleState {
   if (state.kind === 'absence') return state;
-  const delayed = values.filter((held) => held.ageUs > 0 && measuredUsOf(held) >= outageFromUs);
+  const delayed = values.filter((held) => wasDelayedByOutage(held, outageFromUs));
   if (delayed.length === 0) return state;
   const metrics = mapMetrics(state, (metric, name) => {
     const { lasting } = metric;
-    const held = delayed.find((each) => each.metric === name && each.timeUs === lasting?.timeUs);
+    const sources = lasting?.inputs?.map((input) => input.metric) ?? [name];
+    const held = delayed.find((each) => sources.includes(each.metric) && each.timeUs === lasting?.timeUs);
     return lasting && held ? { ...metric, lasting: { ...lasting, countsUs: measuredUsOf(held) } } : metric;
   });
   return { ...state, metrics };

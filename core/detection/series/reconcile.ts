@@ -10,6 +10,7 @@ import type { RuleStateTracker } from '../engine/rule-state-tracker.ts';
 import { initialRuleState } from '../engine/state.ts';
 import type { TimerCausedTransition } from '../engine/timer-caused-transition.ts';
 import { hasTimers, measureNamesOf, type RuleWithTimers } from '../engine/timers.ts';
+import { isIdle } from '../kinds/formula.ts';
 import { ownProperty } from '../kinds/hysteresis.ts';
 import { compareHeldValues, type ComparisonContext } from './compare-held-values.ts';
 import { endWatches } from './end-watches.ts';
@@ -31,8 +32,9 @@ export function reconcile(
   const { device } = target;
   // The database's clock dates a replacement, so the log's is only consulted about a backlog.
   forgetReplacedHardware(tracker, series, target, rules, isBehind ? nowUs : Infinity);
+  series.forgetWaveforms(device, rules.formulaInputs);
   const records = tracker.store.recordsOf(device);
-  const values = [...(series.find(device)?.values ?? []), ...retainedValuesOf(records, target, rules)];
+  const values = [...series.valuesOf(device), ...retainedValuesOf(records, target, rules)];
   const valueOf = (metric: string): HeldValue | undefined => values.find((held) => held.metric === metric);
 
   const ended: EndedAlert[] = [];
@@ -57,6 +59,11 @@ export function reconcile(
   const runs = series.find(device)?.runs ?? [];
   const context = { valueOf, runs, areaOf: (zone: string) => rules.areaOf(zone), nowUs, isBehind };
   const watching = new Set(values.flatMap(({ metric }) => rules.rulesFor(metric, target)));
+  // A formula whose inputs are no longer held must not keep its run.
+  for (const { rule: id, state } of records) {
+    const rule = rules.find(id);
+    if (rule?.kind === 'formula' && state?.kind === 'formula' && !isIdle(state)) watching.add(rule);
+  }
   const successors = [...watching].filter(hasTimers).flatMap((rule) => compare(tracker, rule, device, context));
   const handedOver = ended.length === 0 ? [] : takeOverAlerts(tracker, target, rules, ended, successors);
   const suspended = suspendForMaintenance(tracker, device, rules, nowUs);

@@ -1,8 +1,7 @@
 /** What a removed sensor last measured says nothing about now. Its alerts stay until its replacement's readings end them. */
-import { mapMetrics } from '../engine/clock-correction.ts';
+import { withoutRuns } from '../engine/clock-correction.ts';
 import type { RuleIndex, RuleTargetDevice } from '../engine/rule-index.ts';
 import type { RuleStateTracker } from '../engine/rule-state-tracker.ts';
-import { hasBreachedThreshold, type HysteresisState } from '../kinds/hysteresis.ts';
 import type { SeriesStore } from './series-store.ts';
 
 /** The next time, by the log's clock, at which `forgetReplacedHardware` may find something new; Infinity if none. */
@@ -32,15 +31,6 @@ export function forgetReplacedHardware(
     const { state } = record;
     const rule = rules.find(record.rule);
     if (rule === undefined || state === undefined || state.kind === 'absence') continue;
-    const levels = state.levels?.map(withoutRuns);
-    tracker.save(record, rule, { ...withoutRuns(state), levels, waiting: undefined });
+    tracker.save(record, rule, { ...withoutRuns(state), waiting: undefined });
   }
-}
-
-function withoutRuns<State extends HysteresisState>(state: State): State {
-  const metrics = mapMetrics(state, (metric) => {
-    const { newestUs, isLower } = metric;
-    return state.raised && hasBreachedThreshold(metric) ? { newestUs, isLower, alarmed: true } : { newestUs };
-  });
-  return { ...state, metrics };
 }

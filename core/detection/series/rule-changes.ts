@@ -3,6 +3,7 @@ import type { RuleStateRecord } from '../engine/rule-state-store.ts';
 import { hasTimers, measureNamesOf, type RuleWithTimers } from '../engine/timers.ts';
 import { hasBreachedThreshold } from '../kinds/hysteresis.ts';
 import { metricsOf } from '../late/excursions.ts';
+import { namedMetricsOf } from '../rules/rule-metrics.ts';
 import { mayBreach } from './compare-held-values.ts';
 import type { HeldValue } from './series-store.ts';
 
@@ -22,7 +23,7 @@ export class RuleChanges {
       this.#ids.add(rule.id);
       this.#hasAbsenceRule ||= rule.kind === 'absence';
       if (!rule.enabled || !hasTimers(rule)) continue;
-      for (const metric of measureNamesOf(rule))
+      for (const metric of rule.kind === 'formula' ? namedMetricsOf(rule) : measureNamesOf(rule))
         this.#byMetric.set(metric, [...(this.#byMetric.get(metric) ?? []), rule]);
     }
   }

@@ -42,6 +42,8 @@ interface SeriesRecord {
 
 /** The next sample replaces these within a second, so saving them would only slow the checkpoints. */
 const WAVEFORM_METRICS: ReadonlySet<string> = new Set(['acc_x', 'acc_y', 'acc_z', 'vel_x', 'vel_y', 'vel_z']);
+const NO_VALUES: readonly HeldValue[] = [];
+const NO_INPUTS: ReadonlySet<string> = new Set();
 const NO_RUNS: readonly HandedOverRun[] = [];
 
 export const isHeldMetric = (metric: string): boolean => !WAVEFORM_METRICS.has(metric);
@@ -72,6 +74,10 @@ export class SeriesStore {
     return this.#byDevice.get(device);
   }
 
+  valuesOf(device: string): readonly HeldValue[] {
+    return this.#byDevice.get(device)?.values ?? NO_VALUES;
+  }
+
   valueOf(device: string, metric: string): HeldValue | undefined {
     return this.#byDevice.get(device)?.values.find((held) => held.metric === metric);
   }
@@ -80,14 +86,15 @@ export class SeriesStore {
    * Takes the newest reading of each metric from a message, unless a newer one is already held.
    *
    * @param reachedUs latest plausible reading time; a reading dated after it must not hide later ones
+   * @param formulaInputs metrics that are held even if they are waveforms
    */
-  record(device: string, message: SeriesMessage, reachedUs: number): void {
+  record(device: string, message: SeriesMessage, reachedUs: number, formulaInputs = NO_INPUTS): void {
     const { readings, arrivedUs } = message;
     // The signing time of an envelope that waited in a queue says nothing about the device's clock.
     const sentUs = isDelayedEnvelope(message) ? message.receivedUs : message.createdUs;
     for (let id = 0; id < readings.metrics.length; id += 1) {
       const metric = readings.metrics[id] ?? '';
-      const index = isHeldMetric(metric) ? newestIndexOf(readings, id) : -1;
+      const index = isHeldMetric(metric) || formulaInputs.has(metric) ? newestIndexOf(readings, id) : -1;
       if (index < 0) continue;
       const { timeUs, value, unit, position } = readings.at(index);
       // Geofence rules skip late positions, and must not meet them later as the held one.
@@ -118,6 +125,15 @@ export class SeriesStore {
     this.fill(device, held);
     const series = this.#recordOf(device);
     series.runs = withRun(series.runs, run);
+    this.#changed.add(device);
+  }
+
+  /** Drops the waveform values that no formula reads any more, because `record` no longer updates them. */
+  forgetWaveforms(device: string, formulaInputs: ReadonlySet<string>): void {
+    const series = this.#byDevice.get(device);
+    const values = series?.values.filter(({ metric }) => isHeldMetric(metric) || formulaInputs.has(metric));
+    if (series === undefined || values === undefined || values.length === series.values.length) return;
+    this.#byDevice.set(device, { ...series, values });
     this.#changed.add(device);
   }
 

@@ -1,0 +1,51 @@
+/** A formula's result as a held value. It is derived from the series store, and kept only in the rule's state. */
+import { withoutRuns } from '../engine/clock-correction.ts';
+import type { ConditionRuleState } from '../engine/state.ts';
+import type { FormulaProgram } from '../formula/program.ts';
+import { newestOf, readingOf, RESULT_METRIC, resultAt, retainedInputsOf, retainedResultOf } from '../kinds/formula.ts';
+import { ownProperty, type RetainedReading } from '../kinds/hysteresis.ts';
+import { withMetric } from './observe-measure.ts';
+import type { HeldValue } from './series-store.ts';
+
+/** A held value, with what a formula's result has in addition. */
+export type HeldResult = HeldValue & Pick<RetainedReading, 'inputs' | 'unknownFromUs'>;
+
+export function heldInputsOf({ metrics }: FormulaProgram, held: readonly HeldValue[]): HeldValue[] {
+  const inputs: HeldValue[] = [];
+  for (const metric of metrics) {
+    const input = readingOf(held, metric);
+    if (input !== undefined) inputs.push(input);
+  }
+  return inputs;
+}
+
+/** Has the times of the newest input. Undefined if the result was unknown then. */
+export function heldResultOf(
+  program: FormulaProgram,
+  valueOf: (metric: string) => HeldValue | undefined,
+): HeldResult | undefined {
+  const readings = program.metrics.flatMap((metric) => valueOf(metric) ?? []);
+  const newest = newestOf(readings);
+  const value = newest === undefined ? NaN : resultAt(program, readings, newest.timeUs);
+  if (newest === undefined || Number.isNaN(value)) return undefined;
+  const { timeUs, arrivedUs, ageUs } = newest;
+  return { metric: RESULT_METRIC, timeUs, arrivedUs, ageUs, value, ...retainedInputsOf(program, readings, timeUs) };
+}
+
+/** False if an edit has made the state's result untrue for its inputs. */
+export function isRetainedResultOf(program: FormulaProgram, state: ConditionRuleState): boolean {
+  const { inputs = [], value } = retainedResultOf(state) ?? {};
+  return resultAt(program, inputs, newestOf(inputs)?.timeUs ?? 0) === value;
+}
+
+export function withRetainedResult(state: ConditionRuleState, lasting: RetainedReading): ConditionRuleState {
+  const known = ownProperty(state.metrics, RESULT_METRIC);
+  return withMetric(state, RESULT_METRIC, { newestUs: lasting.timeUs, ...known, lasting });
+}
+
+/** An unknown result ends all runs, and clears nothing. An alert keeps its last known result, for its repeats. */
+export function withUnknownResult(state: ConditionRuleState): ConditionRuleState {
+  const retained = state.raised ? retainedResultOf(state) : undefined;
+  const ended = withoutRuns(state);
+  return retained === undefined ? ended : withRetainedResult(ended, { ...retained, unknownFromUs: retained.timeUs });
+}
