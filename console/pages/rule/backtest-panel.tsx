@@ -1,4 +1,5 @@
 import type { BacktestPeriod, BacktestResult, BacktestAlert } from '../../../contracts/api/jobs.ts';
+import { kindHas } from '../../../core/detection/rules/rule-kinds.ts';
 import { now } from '../../api/clock.ts';
 import { describeError } from '../../app/toast.tsx';
 import { Table } from '../../components/layout.tsx';
@@ -80,8 +81,6 @@ export function BacktestPanel({
   );
 }
 
-const WITH_LIMIT = new Set(['threshold', 'rate', 'deviation']);
-
 function limitOf(
   definition: RuleDraft,
   stored: RuleDraft,
@@ -89,7 +88,7 @@ function limitOf(
 ): DraggableThreshold | undefined {
   const [value, activeValue, unit] = [getAtPath(definition, 'limit'), getAtPath(stored, 'limit'), definition['unit']];
   const kind = String(definition['kind']);
-  if (!WITH_LIMIT.has(kind) || typeof value !== 'number') return undefined;
+  if (!kindHas(kind, 'hasLimit') || typeof value !== 'number') return undefined;
   return {
     value,
     // Other rule kinds compare a derived value, whose unit differs from that of the readings.

@@ -1,3 +1,4 @@
+import { isRuleKind, type RuleKind } from '../../../core/detection/rules/rule-kinds.ts';
 import { formatBoolean } from '../../format/booleans.ts';
 import { displayUnitOf } from '../../format/display-units.ts';
 import { formatDurationText } from '../../format/duration-text.ts';
@@ -25,12 +26,13 @@ export function describeCondition(rule: RuleDraft): string {
   const [kind, limit, operator] = [String(rule['kind']), number('limit'), operatorOf(rule, true)];
   const [metric = ''] = namesOf(getAtPath(rule, 'scope/metrics'));
   const compare = t[rule['when'] === 'below' || rule['when'] === 'beyond' ? rule['when'] : 'above'];
-  const conditions: Readonly<Record<string, (() => string) | undefined>> = {
+  const conditions: Readonly<Record<RuleKind, () => string>> = {
     threshold: () => {
       if (operator === 'range') return t.outside(formatRange({ min: number('or_below/limit'), max: limit }, unit));
       if (isBooleanOperator(operator)) return `${metric}: ${formatBoolean(operator === 'isTrue', metric, texts.value)}`;
       return compare(formatReading(limit, unit, locale, metric));
     },
+    formula: () => kind,
     rate: () =>
       t.rate(compare(withUnit(formatSignificant(limit * number('over_s'), locale, 2), unit)), duration('over_s')),
     deviation: () => t.deviation(compare(formatSignificant(limit, locale))),
@@ -38,7 +40,7 @@ export function describeCondition(rule: RuleDraft): string {
     geofence: () => t.geofence(rule['when'] === 'inside', String(rule['zone'])),
     quorum: () => t.quorum(number('k'), formatKm(number('within_m'), locale)),
   };
-  const condition = conditions[kind]?.() ?? kind;
+  const condition = isRuleKind(kind) ? conditions[kind]() : kind;
   const text = number('duration_s') > 0 ? t.lasting(condition, duration('duration_s')) : condition;
   return kind === 'threshold' && isBooleanOperator(operator) ? text : capitalise(text);
 }

@@ -1,3 +1,4 @@
+import type { RuleKind } from '../../../core/detection/rules/rule-kinds.ts';
 import { formatDurationText, isAmbiguousNumber, parseDurationText } from '../../format/duration-text.ts';
 import type { Texts } from '../../i18n/en.ts';
 import { withValueAtPath, type RuleDraft, type FieldPath } from './definition.ts';
@@ -33,8 +34,10 @@ export const RANGE_FIELDS = [
   half('clear_limit', 'upperClearLimit', 'unit'),
 ];
 
-/** A threshold rule's fields depend on its operator: see threshold-fields.tsx. */
-export const RULE_FIELDS_BY_KIND: Readonly<Record<string, readonly RuleFormField[]>> = {
+/** The limits of the kinds with a range depend on the operator: see threshold-fields.tsx. */
+export const RULE_FIELDS_BY_KIND: Readonly<Record<RuleKind, readonly RuleFormField[]>> = {
+  threshold: [],
+  formula: [],
   rate: [
     { path: 'when', label: 'when', input: 'text', choices: ['above', 'below', 'beyond'], isHalf: true },
     half('over_s', 'over'),

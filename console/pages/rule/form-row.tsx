@@ -1,3 +1,4 @@
+import { kindHas } from '../../../core/detection/rules/rule-kinds.ts';
 import { SelectField } from '../../components/form.tsx';
 import { unitSymbol } from '../../format/measures.ts';
 import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
@@ -27,7 +28,7 @@ export function FormRow({ field, form }: { readonly field: RuleFormField; readon
   const { path, input, after, choices, isHalf = false } = field;
   const value = getAtPath(draft, path);
   const className = `${isHalf ? 'half' : ''} ${isJsonEqual(value, getAtPath(stored, path)) ? '' : 'changed'}`;
-  const movesRecovery = draft['kind'] === 'threshold' && /(^|\/)limit$/.test(path);
+  const movesRecovery = kindHas(String(draft['kind']), 'hasRange') && /(^|\/)limit$/.test(path);
   const set = (next: unknown): void =>
     change(movesRecovery ? withLimit(draft, path, next, stored) : withValueAtPath(draft, path, next));
   if (choices !== undefined) {

@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks';
 import { capStatusSchema, severitySchema } from '../../../core/alerts/alert.ts';
+import { isRuleKind, kindHas } from '../../../core/detection/rules/rule-kinds.ts';
 import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
 import { MetricPicker, useDeviceScope, type ScopeMetric } from '../../components/fleet-pickers.tsx';
 import { Checkbox, Form } from '../../components/form.tsx';
@@ -55,8 +56,8 @@ export function RuleForm({ title, draft, stored, errors, change }: RuleFormProps
     else change(next);
   };
 
-  const fields = RULE_FIELDS_BY_KIND[kind] ?? [];
-  const hasLevels = ['threshold', 'rate', 'deviation'].includes(kind) && !isBoolean;
+  const fields = isRuleKind(kind) ? RULE_FIELDS_BY_KIND[kind] : [];
+  const hasLevels = kindHas(kind, 'hasLimit') && !isBoolean;
   const shownPaths = [
     ...['headline', 'scope', 'triggers', 'intensity_levels', 'strong_motion/intensity'],
     ...(kind === 'threshold' ? [...LIMIT_FIELDS, ...RANGE_FIELDS, DURATION_FIELD] : fields).map(({ path }) => path),
