@@ -6,6 +6,7 @@ import type { RuleTransition } from './reading-evaluation.ts';
 import type { RuleTargetDevice } from './rule-index.ts';
 import type { RuleStateRecord } from './rule-state-store.ts';
 import type { RuleStateTracker } from './rule-state-tracker.ts';
+import type { ConditionRuleState } from './state.ts';
 import { cancellation, type TimerCausedTransition } from './timer-caused-transition.ts';
 
 /** The rule no longer applies to the device: resets its state and cancels its alert. */
@@ -40,12 +41,18 @@ export function cancelOutdated(
   const status = statusOf(rule, target);
   const isPublished = state.held !== true && late?.catchUp?.excursion === undefined;
   if (!isPublished || leastSeriousStatus(status, raisedAs) === status) return [];
-  const ended = { ...withoutRetainedReadings(state), raised: false };
+  const ended = { ...withPendingFrom(withoutRetainedReadings(state), nowUs), raised: false };
   record.raisedAs = undefined;
   record.late = late && withActivePeriodClosed(late, ended);
   tracker.save(record, rule, ended);
   const cancelled = cancellation(rule, target.device, nowUs);
   return [{ ...cancelled, transition: { ...cancelled.transition, status: raisedAs } }];
+}
+
+/** The alert log would take a raise that was due before the cancellation for a replay. */
+function withPendingFrom(state: ConditionRuleState, nowUs: number): ConditionRuleState {
+  if (state.kind !== 'formula' || state.pending === undefined) return state;
+  return { ...state, pending: { ...state.pending, dueUs: Math.max(state.pending.dueUs, nowUs) } };
 }
 
 export const statusOf = (rule: DeviceRule, { status = 'Actual' }: RuleTargetDevice): CapStatus =>

@@ -102,7 +102,7 @@ export function evaluateFormulaMessage(
     const isLate = ageOf(timesUs[index] ?? 0)?.isLate === true;
     if (isLate) pending = awaitUpload(pending, readingOf(held, reading.metric), reading, arrivedUs);
     if (readings.length < program.metrics.length || readings.some((each) => each.timeUs < timeUs)) {
-      pending ??= { dueUs: arrivedUs };
+      pending ??= { arrivedUs, dueUs: arrivedUs };
     } else if (isLate) {
       decide('in-upload', rank);
     } else {
@@ -170,7 +170,7 @@ function awaitUpload(
 ): PendingResult {
   const isCatchingUp = held === undefined || timeUs - held.timeUs > 2 * (arrivedUs - held.arrivedUs);
   if (pending?.isUpload === true && !isCatchingUp) return pending;
-  return { dueUs: arrivedUs + Math.round(uploadWaitUs(arrivedUs - timeUs)), isUpload: true };
+  return { arrivedUs, dueUs: arrivedUs + Math.round(uploadWaitUs(arrivedUs - timeUs)), isUpload: true };
 }
 
 function evaluateRow(

@@ -36,8 +36,11 @@ export function rewindRuleState(state: RuleState, step: BackwardStep, reorderUs:
       return [name, { ...metric, lasting: { ...lasting, countsUs } }];
     }),
   );
-  if (state.kind === 'formula' && state.pending !== undefined)
-    return { ...state, metrics, pending: { ...state.pending, dueUs: rewind(state.pending.dueUs, step) } };
+  if (state.kind === 'formula' && state.pending !== undefined) {
+    const { arrivedUs, dueUs } = state.pending;
+    const byUs = arrivedUs - rewind(arrivedUs, step);
+    return { ...state, metrics, pending: { ...state.pending, arrivedUs: arrivedUs - byUs, dueUs: dueUs - byUs } };
+  }
   return { ...state, metrics, arrivedUs: optional(state.arrivedUs) };
 }
 

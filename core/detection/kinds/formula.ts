@@ -20,7 +20,8 @@ export const RESULT_MEASURES: readonly string[] = [RESULT_METRIC];
 
 /** Inputs have changed, and the result waits for others that may be about to arrive. */
 export interface PendingResult {
-  /** When it is computed at the latest, by the log's clock. */
+  /** When the wait began, and when the result is computed at the latest, by the log's clock. */
+  readonly arrivedUs: number;
   readonly dueUs: number;
   /** Late readings were skipped, so what the result was since it was last computed is not known. */
   readonly isUpload?: true | undefined;

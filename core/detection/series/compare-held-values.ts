@@ -73,13 +73,12 @@ export function compareHeldValues(
 /** A formula's result is compared like a held value, unless it is unknown. */
 function compareResult(
   rule: FormulaRule,
-  known: ConditionRuleState,
+  state: ConditionRuleState,
   isEdited: boolean,
   context: ComparisonContext,
 ): Comparison {
   const program = programOf(rule);
-  const state = withPendingFrom(known, context.nowUs);
-  const comparison: Comparison = { state, isChanged: state !== known, started: [] };
+  const comparison: Comparison = { state, isChanged: false, started: [] };
   // The store already has the inputs that the pending result will be computed from.
   if (state.kind === 'formula' && state.pending !== undefined && !isEdited) return comparison;
   const held = heldResultOf(program, context.valueOf);
@@ -89,13 +88,7 @@ function compareResult(
   // A timer from before the expiry may still be due.
   if (isIdle(state) || (hasExpired && !isEdited)) return comparison;
   const unknown = withUnknownResult(isRetainedResultOf(program, state) ? state : withoutRetainedReadings(state));
-  return { ...comparison, state: unknown, isChanged: isEdited || !isSameRuleState(unknown, known) };
-}
-
-/** The alert log would take a transition that was due before the ones of this comparison for a replay. */
-function withPendingFrom(state: ConditionRuleState, nowUs: number): ConditionRuleState {
-  if (state.kind !== 'formula' || state.pending === undefined || state.pending.dueUs >= nowUs) return state;
-  return { ...state, pending: { ...state.pending, dueUs: nowUs } };
+  return { ...comparison, state: unknown, isChanged: isEdited || !isSameRuleState(unknown, state) };
 }
 
 /** The number that the rule compares with its limits; undefined if it cannot read the value. */

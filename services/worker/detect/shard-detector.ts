@@ -334,7 +334,7 @@ function clockOf({ key, nonce, created_us: createdUs }: AdmittedPack): SenderClo
   return { key: key.slice(0, 8), nonce, createdUs };
 }
 
-function targetOf(record: DeviceRecord): RuleTargetDevice {
+export function targetOf(record: DeviceRecord): RuleTargetDevice {
   const {
     id,
     zones,

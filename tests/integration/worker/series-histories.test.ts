@@ -13,7 +13,7 @@ import {
   type Detecting,
 } from '../../support/detecting.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
-import { histories } from '../../support/series/histories.ts';
+import { histories, WITH_FORMULAS } from '../../support/series/histories.ts';
 import {
   DEVICE,
   playAgainstOracle,
@@ -107,16 +107,19 @@ function shardInRedis(redis: Redis, clock: ManualClock): ShardUnderTest {
 test('alerts follow the readings through Redis, whenever workers are killed', async () => {
   await using stores = await openWorkerStores('postgres://unused');
   using clock = new ManualClock('performance.now');
-  await fc.assert(
-    fc.asyncProperty(histories(MAX_COMMANDS), async (events) => {
-      await stores.redis.flushdb();
-      const shard = shardInRedis(stores.redis, clock);
-      try {
-        for (const step of playAgainstOracle(events, shard)) await step;
-      } finally {
-        await shard.kill();
-      }
-    }),
-    { numRuns: RUNS },
-  );
+  const check = async (drawn: ReturnType<typeof histories>, numRuns: number) =>
+    fc.assert(
+      fc.asyncProperty(drawn, async (events) => {
+        await stores.redis.flushdb();
+        const shard = shardInRedis(stores.redis, clock);
+        try {
+          for (const step of playAgainstOracle(events, shard)) await step;
+        } finally {
+          await shard.kill();
+        }
+      }),
+      { numRuns },
+    );
+  await check(histories(MAX_COMMANDS), RUNS);
+  await check(histories(MAX_COMMANDS, WITH_FORMULAS), Math.ceil(RUNS / 4));
 });

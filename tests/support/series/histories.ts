@@ -1,7 +1,29 @@
 /** Random histories of one device with two metrics. Times are even seconds, so that the timers' second of grace never decides. */
 import fc from 'fast-check';
 
+type Input = number | undefined;
+
+function either(first: boolean | undefined, second: boolean | undefined, decisive: boolean): number | undefined {
+  if (first === decisive || second === decisive) return Number(decisive);
+  return first === undefined || second === undefined ? undefined : Number(!decisive);
+}
+
+const above = (input: Input, limit: number) => (input === undefined ? undefined : input > limit);
+
+/** Formulas over the fridge `a` and the freezer `b`, with their results. Undefined stands for unknown. */
+export const FORMULAS = {
+  'a - b + 4': (a: Input, b: Input) => (a === undefined || b === undefined ? undefined : a - b + 4),
+  '48 / abs(a - b)': (a: Input, b: Input) =>
+    a === undefined || b === undefined || a === b ? undefined : 48 / Math.abs(a - b),
+  'a > 6 && b > 6': (a: Input, b: Input) => either(above(a, 6), above(b, 6), false),
+  'a > 8 || b > 8': (a: Input, b: Input) => either(above(a, 8), above(b, 8), true),
+};
+
 export interface Limits {
+  /** Makes the rule a formula over both metrics. */
+  readonly formula?: keyof typeof FORMULAS;
+  /** Of the formula's input `b`. */
+  readonly maxAgeS?: number | undefined;
   readonly metric: string;
   readonly when: 'above' | 'below' | 'range';
   readonly limit: number;
@@ -47,7 +69,7 @@ const LOW = -3;
 /** Within every range, also when calibrated. */
 const NORMAL = 3;
 const OUTAGE_NOTICED_S = 6;
-const LATE_S = 60;
+export const LATE_S = 60;
 /** Whether late readings yield a live or a past alert is not the oracle's concern, so it waits until that is settled. */
 const AFTER_LATE_UPLOAD_S = 76;
 const SETTLE_S = 400;
@@ -70,6 +92,17 @@ const limits = fc
     return { ...rule, clearLimit: rule.limit - band, clearAfterS: rule.when === 'range' ? 0 : rule.clearAfterS };
   });
 
+const formulaLimits = fc
+  .tuple(
+    limits,
+    fc.constantFrom(...(Object.keys(FORMULAS) as (keyof typeof FORMULAS)[])),
+    fc.constantFrom(undefined, 10, 120),
+  )
+  .map(([rule, formula, maxAgeS]): Limits => {
+    const when = rule.when === 'range' ? 'above' : rule.when;
+    return { ...rule, when, formula, maxAgeS, ...(formula.includes('>') && { limit: 0.5, clearLimit: 0.5 }) };
+  });
+
 /** How often each command is drawn. */
 const WEIGHTS = {
   measure: 10,
@@ -82,8 +115,29 @@ const WEIGHTS = {
   'toggle ingest': 2,
   'lose worker': 3,
   checkpoint: 1,
+  'measure both': 0,
+  'save formula': 0,
 };
 type CommandKind = keyof typeof WEIGHTS;
+type Weights = Readonly<Record<CommandKind, number>>;
+
+export const WITH_FORMULAS: Weights = {
+  ...WEIGHTS,
+  'save rule': 1,
+  'replace rules': 0,
+  'measure both': 8,
+  'save formula': 3,
+};
+/** A backtest has one version of each rule, and does not know about outages. */
+export const WITH_FIXED_FORMULA: Weights = {
+  ...WITH_FORMULAS,
+  'save rule': 0,
+  'save formula': 0,
+  'toggle rule': 0,
+  'toggle tag': 0,
+  'replace hardware': 0,
+  'toggle ingest': 0,
+};
 
 const isKilled = fc.constantFrom(false, false, true);
 const rawValue = fc.constantFrom(NORMAL, 7, 8, 9, 14, LOW);
@@ -99,6 +153,13 @@ const ARGUMENTS: Record<CommandKind, fc.Arbitrary<Partial<Command>>> = {
   'toggle ingest': fc.record({ retryS: fc.constantFrom(2, 20, 60), isBatched: fc.boolean() }),
   'lose worker': fc.record({ isGraceful: fc.boolean(), isReplaced: fc.boolean() }),
   checkpoint: fc.constant({}),
+  'measure both': fc.record({
+    raw: rawValue,
+    otherRaw: rawValue,
+    count: fc.constantFrom(1, 1, 4),
+    arrival: fc.constantFrom('together', 'fridge first', 'freezer first'),
+  }),
+  'save formula': fc.record({ ruleId, limits: formulaLimits, isKilled }),
 };
 
 /** A command has only the fields that its kind uses. */
@@ -106,6 +167,8 @@ interface Command {
   readonly kind: CommandKind;
   readonly metric: string;
   readonly raw: number;
+  readonly otherRaw: number;
+  readonly arrival: 'together' | 'fridge first' | 'freezer first';
   readonly count: number;
   readonly ruleId: string;
   readonly limits: Limits;
@@ -117,12 +180,12 @@ interface Command {
   readonly isReplaced: boolean;
 }
 
-const commands = fc.oneof(
-  ...(Object.keys(WEIGHTS) as CommandKind[]).map((kind) => ({
-    weight: WEIGHTS[kind],
-    arbitrary: ARGUMENTS[kind].map((fields) => ({ kind, ...fields }) as Command),
-  })),
-);
+const commandOf = (kind: CommandKind) => ARGUMENTS[kind].map((fields) => ({ kind, ...fields }) as Command);
+
+function commandsBy(weights: Weights): fc.Arbitrary<Command> {
+  const kinds = (Object.keys(weights) as CommandKind[]).filter((kind) => weights[kind] > 0);
+  return fc.oneof(...kinds.map((kind) => ({ weight: weights[kind], arbitrary: commandOf(kind) })));
+}
 
 const gapS = fc.constantFrom(2, 2, 2, 4, 4, 10, 10, 10, 30, 30, 90, 90, 200, 90_000);
 
@@ -146,7 +209,10 @@ class HistoryBuilder {
     switch (next.kind) {
       case 'measure':
         return this.#measure(next.metric, next.raw, next.count);
+      case 'measure both':
+        return this.#measureBoth(next);
       case 'save rule':
+      case 'save formula':
         return this.#change({ rules: { ...rules, ...saved(next.ruleId, next.limits, true) } }, next.isKilled);
       case 'toggle rule':
         if (known === undefined) return undefined;
@@ -203,16 +269,36 @@ class HistoryBuilder {
   }
 
   #measure(name: string, raw: number, count: number): void {
-    // A value passes through a range on its way from one end to the other.
-    const isJump = (raw === LOW) !== (this.#isLow.get(name) ?? false);
-    this.#isLow.set(name, raw === LOW);
-    const values = [...(isJump ? [NORMAL] : []), ...Array.from({ length: count }, () => raw)];
-    for (const value of values) {
-      const sample = { metric: name, timeS: this.#atS, raw: value };
-      if (this.#downSinceS === undefined) this.#send([[sample]]);
-      else this.#queue.push(sample);
-      this.#atS += count === 1 ? 2 : 10;
+    const values = [...(this.#isJump(name, raw) ? [NORMAL] : []), ...Array.from({ length: count }, () => raw)];
+    for (const value of values) this.#sendOrQueue([[{ metric: name, timeS: this.#atS, raw: value }]], count);
+  }
+
+  #measureBoth({ raw, otherRaw, count, arrival }: Command): void {
+    const jumps = [this.#isJump('fridge', raw), this.#isJump('freezer', otherRaw)];
+    const rows = Array.from({ length: count }, () => [raw, otherRaw] as const);
+    for (const [first, second] of jumps.includes(true) ? [[NORMAL, NORMAL] as const, ...rows] : rows) {
+      const fridge = { metric: 'fridge', timeS: this.#atS, raw: first };
+      const freezer = { metric: 'freezer', timeS: this.#atS, raw: second };
+      const messages = {
+        together: [[fridge, freezer]],
+        'fridge first': [[fridge], [freezer]],
+        'freezer first': [[freezer], [fridge]],
+      };
+      this.#sendOrQueue(messages[arrival], count);
     }
+  }
+
+  /** A value passes through a range on its way from one end to the other. */
+  #isJump(name: string, raw: number): boolean {
+    const wasLow = this.#isLow.get(name) ?? false;
+    this.#isLow.set(name, raw === LOW);
+    return (raw === LOW) !== wasLow;
+  }
+
+  #sendOrQueue(messages: readonly (readonly Sample[])[], count: number): void {
+    if (this.#downSinceS === undefined) this.#send(messages);
+    else this.#queue.push(...messages.flat());
+    this.#atS += count === 1 ? 2 : 10;
   }
 
   #send(messages: readonly (readonly Sample[])[]): void {
@@ -238,9 +324,13 @@ class HistoryBuilder {
   }
 }
 
-export function histories(maxCommands: number): fc.Arbitrary<readonly HistoryEvent[]> {
-  return fc.array(fc.tuple(gapS, commands), { minLength: 3, maxLength: maxCommands, size: 'max' }).map((steps) => {
+/** A history that measures both metrics starts with a formula. */
+export function histories(maxCommands: number, weights: Weights = WEIGHTS): fc.Arbitrary<readonly HistoryEvent[]> {
+  const first = weights['measure both'] > 0 ? commandOf('save formula') : fc.constant(undefined);
+  const later = fc.array(fc.tuple(gapS, commandsBy(weights)), { minLength: 3, maxLength: maxCommands, size: 'max' });
+  return fc.tuple(first, later).map(([formula, steps]) => {
     const builder = new HistoryBuilder();
+    if (formula !== undefined) builder.run(2, formula);
     for (const [waitS, next] of steps) builder.run(waitS, next);
     return builder.finish();
   });

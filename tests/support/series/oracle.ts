@@ -2,7 +2,7 @@
 import { LOWER_LIMIT, type HistoryEvent, type Registry, type RuleVersion, type Sample } from './histories.ts';
 
 const BACKLOG_WAIT_S = 75;
-const DAY_S = 86_400;
+export const DAY_S = 86_400;
 /** A reading that arrives within this time shows that its device has no backlog. */
 const PROMPT_S = 2;
 
@@ -19,8 +19,19 @@ interface Watch {
   beganS?: number | undefined;
 }
 
+export interface Held {
+  readonly timeS: number;
+  readonly arrivedS: number;
+  readonly value: number;
+}
+
+export interface Outage {
+  readonly fromS: number;
+  toS: number;
+}
+
 interface Series {
-  held?: { readonly timeS: number; readonly arrivedS: number; readonly value: number } | undefined;
+  held?: Held | undefined;
   handedOver: { readonly side: Side; readonly runS: number; readonly limit: number }[];
   readonly watches: Map<string, Watch>;
 }
@@ -36,24 +47,36 @@ function limitOf(rule: RuleVersion, side: Side): number {
 const exceeds = (side: Side, limit: number, value: number): boolean =>
   side === 'high' ? value > limit : value < limit;
 
-function isBeyond(rule: RuleVersion, value: number): boolean {
+export function isBeyond(rule: RuleVersion, value: number): boolean {
   const side = sideOf(rule, value);
   return exceeds(side, limitOf(rule, side), value);
 }
 
-const isCalm = (rule: RuleVersion, value: number): boolean =>
+export const isCalm = (rule: RuleVersion, value: number): boolean =>
   !isBeyond(rule, value) && !exceeds(rule.when === 'below' ? 'low' : 'high', rule.clearLimit, value);
 
+/** Rule 2. */
+export function knownUntilS(outages: readonly Outage[], held: Held | undefined, nowS: number): number {
+  const promptS = held !== undefined && held.arrivedS - held.timeS <= PROMPT_S ? held.arrivedS : -Infinity;
+  const outage = outages.find(({ toS }) => nowS - 1 < toS + BACKLOG_WAIT_S && promptS < toS);
+  return outage === undefined ? nowS - 1 : Math.max(outage.fromS - 1, held?.timeS ?? -Infinity);
+}
+
+export function calibrated({ calibrations }: Registry, { metric, timeS, raw }: Sample): number {
+  return raw + (calibrations.findLast((each) => each.metric === metric && each.fromS <= timeS)?.offset ?? 0);
+}
+
+/** Covers the threshold rules of a history. */
 export class Oracle {
   /** Every transition so far, as `<rule> <kind>@<second>`. */
   readonly told: string[] = [];
   readonly #series = new Map<string, Series>();
-  readonly #outages: { readonly fromS: number; toS: number }[] = [];
+  readonly #outages: Outage[] = [];
   #registry: Registry = { rules: {}, hasTag: true, calibrations: [] };
 
   /** Lets time pass up to, but not including, this second. */
   advanceTo(nowS: number): void {
-    for (const series of this.#series.values()) this.#decide(series, this.#knownUntilS(series, nowS));
+    for (const series of this.#series.values()) this.#decide(series, knownUntilS(this.#outages, series.held, nowS));
   }
 
   apply(event: HistoryEvent): void {
@@ -70,19 +93,12 @@ export class Oracle {
     return series;
   }
 
-  /** Rule 2. */
-  #knownUntilS({ held }: Series, nowS: number): number {
-    const promptS = held !== undefined && held.arrivedS - held.timeS <= PROMPT_S ? held.arrivedS : -Infinity;
-    const outage = this.#outages.find(({ toS }) => nowS - 1 < toS + BACKLOG_WAIT_S && promptS < toS);
-    return outage === undefined ? nowS - 1 : Math.max(outage.fromS - 1, held?.timeS ?? -Infinity);
-  }
-
   /** Rules 4 and 5. */
-  #decide({ watches }: Series, knownUntilS: number): void {
+  #decide({ watches }: Series, untilS: number): void {
     for (const watch of watches.values()) {
       const { rule, runS = Infinity, calmS = Infinity, beganS, fromS } = watch;
       const atS = Math.max(fromS, beganS === undefined ? runS + rule.durationS : calmS + rule.clearAfterS);
-      if (atS > knownUntilS) continue;
+      if (atS > untilS) continue;
       if (beganS === undefined) this.#raise(watch, atS);
       else this.#end(watch, 'cleared', Math.max(beganS, atS));
     }
@@ -105,10 +121,10 @@ export class Oracle {
   }
 
   /** Rule 1. */
-  #measure({ metric, timeS, raw }: Sample, arrivedS: number): void {
+  #measure(sample: Sample, arrivedS: number): void {
+    const { metric, timeS } = sample;
     const series = this.#seriesOf(metric);
-    const calibration = this.#registry.calibrations.findLast((each) => each.metric === metric && each.fromS <= timeS);
-    const value = raw + (calibration?.offset ?? 0);
+    const value = calibrated(this.#registry, sample);
     this.#decide(series, timeS - 1);
     series.held = { timeS, arrivedS, value };
     series.handedOver = series.handedOver.filter(({ side, limit }) => exceeds(side, limit, value));
@@ -126,7 +142,7 @@ export class Oracle {
     for (const [metric, series] of this.#series) {
       if (isReplaced) this.#forget(series);
       const watching = Object.entries(registry.rules).filter(
-        ([, rule]) => rule.enabled && rule.metric === metric && (registry.hasTag || !rule.needsTag),
+        ([, rule]) => rule.enabled && !rule.formula && rule.metric === metric && (registry.hasTag || !rule.needsTag),
       );
       const ended = [...series.watches.values()].filter(({ id }) => !watching.some(([other]) => other === id));
       for (const watch of ended) this.#handOver(series, watch);

@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import type { AdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import type { DeviceRecordJson } from '../../../contracts/redis/registry.ts';
+import type { Evidence } from '../../../core/alerts/alert.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
+import { FormulaOracle } from './formula-oracle.ts';
 import { LOWER_LIMIT, type HistoryEvent, type Registry, type RuleVersion, type Sample } from './histories.ts';
 import { Oracle } from './oracle.ts';
 
@@ -14,7 +16,7 @@ export interface ToldTransition {
   readonly rule: string;
   readonly kind: string;
   readonly at_us: number;
-  readonly evidence: { readonly replaced_by?: string | undefined };
+  readonly evidence: Partial<Evidence>;
 }
 
 /** A shard, its log and its worker, on a clock that the history sets. Times are Unix microseconds. */
@@ -39,6 +41,19 @@ const msOf = (timeS: number): number => (START_S + timeS) * 1000;
 const usOf = (timeS: number): number => msOf(timeS) * 1000;
 
 function ruleOf(id: string, rule: RuleVersion): Rule {
+  const limits = thresholdOf(id, rule);
+  if (rule.formula === undefined) return limits;
+  const inputs = { a: { metric: 'fridge' }, b: { metric: 'freezer', unit: 'Cel', max_age_s: rule.maxAgeS } };
+  return {
+    ...limits,
+    kind: 'formula',
+    formula: rule.formula,
+    inputs,
+    scope: rule.needsTag ? { tags: ['cold'] } : {},
+  } as Rule;
+}
+
+function thresholdOf(id: string, rule: RuleVersion): Rule {
   return {
     ...BASE_RULE,
     id,
@@ -115,7 +130,7 @@ function assertNoGapInHandovers(told: readonly ToldTransition[]): void {
  * neither early nor late.
  */
 export function* playAgainstOracle(events: readonly HistoryEvent[], shard: ShardUnderTest): Steps {
-  const oracle = new Oracle();
+  const oracles = [new Oracle(), new FormulaOracle()];
   const outages: [number, number][] = [];
   let isWorkerUp = true;
   let nonce = 0;
@@ -123,15 +138,15 @@ export function* playAgainstOracle(events: readonly HistoryEvent[], shard: Shard
   for (const event of events) {
     const nowUs = usOf(event.atS);
     isWorkerUp ||= event.kind === 'start';
-    oracle.advanceTo(event.atS);
+    for (const oracle of oracles) oracle.advanceTo(event.atS);
     if (isWorkerUp) {
       yield shard.work(nowUs);
       const told = shard.told.map(describe).sort();
-      const expected = oracle.told.toSorted();
+      const expected = oracles.flatMap((oracle) => oracle.told).sort();
       if (told.join() !== expected.join())
         assert.fail(`by ${event.atS} s: ${told.join()} instead of ${expected.join()}`);
     }
-    oracle.apply(event);
+    for (const oracle of oracles) oracle.apply(event);
     if (event.kind === 'messages')
       for (const samples of event.messages) yield shard.append(packOf(samples, event.atS, (nonce += 1)));
     if (event.kind === 'change') yield* change(shard, event, nowUs);

@@ -1,127 +1,68 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import type { AdmittedPack } from '../../../../../contracts/redis/admitted-pack.ts';
-import { parseDetectionCheckpoint } from '../../../../../contracts/redis/detect-checkpoint.ts';
-import type { DeviceRecord, DeviceRecordJson } from '../../../../../contracts/redis/registry.ts';
-import { decideTransition, eventTimeUsOf, type AlertState } from '../../../../../core/alerts/alert-state.ts';
-import type { RuleTransition } from '../../../../../core/detection/engine/reading-evaluation.ts';
-import { RuleIndex } from '../../../../../core/detection/engine/rule-index.ts';
-import type { Rule } from '../../../../../core/detection/rules/rule.ts';
-import type { SensorHealthState } from '../../../../../core/sensor-health/sensor-monitor.ts';
-import { IngestDowntime, type IngestOutage } from '../../../../../core/telemetry/downtime.ts';
-import { ShardDetector, type DetectionOutput } from '../../../../../services/worker/detect/shard-detector.ts';
-import { histories } from '../../../../support/series/histories.ts';
+import { RuleDryRunner } from '../../../../../control/alerting/backtest/dry-run-rules.ts';
+import { toNumericReadings } from '../../../../../contracts/redis/pack-readings.ts';
 import {
-  playAgainstOracle,
-  DEVICE,
-  type ShardUnderTest,
-  type ToldTransition,
-} from '../../../../support/series/play-history.ts';
+  histories,
+  WITH_FIXED_FORMULA,
+  WITH_FORMULAS,
+  type HistoryEvent,
+} from '../../../../support/series/histories.ts';
+import { playAgainstOracle } from '../../../../support/series/play-history.ts';
+import { ShardInMemory } from '../../../../support/series/shard-in-memory.ts';
 
 /** TELLTALE_TEST_RUNS asks for more histories, and for longer ones. */
 const ASKED_RUNS = process.env['TELLTALE_TEST_RUNS'];
 const RUNS = Number(ASKED_RUNS ?? 2000);
+const FORMULA_RUNS = Number(ASKED_RUNS ?? 400);
 const MAX_COMMANDS = ASKED_RUNS === undefined ? 11 : 24;
 
-/** The worker's detector, with arrays and maps in place of Redis. */
-class ShardInMemory implements ShardUnderTest {
-  readonly #log: AdmittedPack[] = [];
-  readonly #alerts = new Map<string, AlertState>();
-  readonly told: ToldTransition[] = [];
-  readonly #pastAlerts = new Set<string>();
-  readonly #saved: Record<string, string> = {};
-  readonly #sensors = new Map<string, SensorHealthState>();
-  #downtime = IngestDowntime.NONE;
-  #rules = new RuleIndex([]);
-  #device!: DeviceRecord;
-  #detector: ShardDetector | undefined;
-  #needsSweep = true;
-
-  project(rules: readonly Rule[], device: DeviceRecordJson): void {
-    this.#rules = new RuleIndex(rules);
-    this.#device = { ...device, keys: new Map(), metrics: new Map() } as DeviceRecord;
-    this.#needsSweep = true;
-  }
-
-  setOutages(outages: readonly IngestOutage[]): void {
-    this.#downtime = new IngestDowntime(outages);
-  }
-
-  append(pack: AdmittedPack): void {
-    this.#log.push(pack);
-    if (this.#detector !== undefined) this.#evaluateLog(this.#detector);
-  }
-
-  work(nowUs: number): void {
-    const detector = (this.#detector ??= this.#takeOver());
-    this.#evaluateLog(detector);
-    this.#advance(detector, nowUs);
-    detector.catchUp(this.#rules);
-    if (this.#needsSweep) this.#publish(detector.reconcile([{ id: DEVICE, record: this.#device }], this.#rules, nowUs));
-    this.#needsSweep = false;
-    for (const { rule, raised, cleared } of detector.states.takePastAlerts()) this.#notePast(rule.id, raised, cleared);
-  }
-
-  checkpoint(): void {
-    Object.assign(this.#saved, this.#detector?.takeCheckpoint());
-    for (const [id, state] of this.#detector?.sensors.takeChanged() ?? []) this.#sensors.set(id, state);
-  }
-
-  kill(): void {
-    this.#detector = undefined;
-  }
-
-  #takeOver(): ShardDetector {
-    this.#needsSweep = true;
-    const active = new Set([...this.#alerts].filter(([, state]) => state.active).map(([key]) => key));
-    const ends = new Map([...this.#alerts].filter(([key]) => !active.has(key)).map(([key, { cause }]) => [key, cause]));
-    const takeover = { active, ends, cancelled: new Set<string>(), emitsTriggers: () => false, presence: new Map() };
-    return new ShardDetector(parseDetectionCheckpoint(this.#saved), { ...takeover, sensors: this.#sensors });
-  }
-
-  #evaluateLog(detector: ShardDetector): void {
-    for (let next = Number(detector.position.split('-')[1] ?? 0); next < this.#log.length; next += 1) {
-      const pack = this.#log[next]!;
-      const id = `${pack.received_us / 1000}-${next + 1}`;
-      this.#advance(detector, pack.received_us);
-      this.#publish(detector.evaluate(id, pack, this.#device, this.#rules));
-      detector.advance(id);
-    }
-  }
-
-  #advance(detector: ShardDetector, nowUs: number): void {
-    detector.states.downtime = this.#downtime;
-    this.#publish(detector.advanceTime(nowUs, this.#rules, () => this.#device) as DetectionOutput);
-  }
-
-  #publish({ transitions }: DetectionOutput): void {
-    for (const { cause, transition } of transitions) {
-      const key = `${transition.rule}|${DEVICE}`;
-      const next = decideTransition(transition, this.#alerts.get(key), transition.kind, cause);
-      if (next === undefined) continue;
-      this.#alerts.set(key, next.state);
-      this.told.push({ ...transition, at_us: eventTimeUsOf(next, transition.at_us) });
-    }
-  }
-
-  #notePast(rule: string, ...transitions: [RuleTransition, RuleTransition]): void {
-    const id = `${rule}@${transitions[0].atUs}`;
-    if (this.#pastAlerts.has(id)) return;
-    this.#pastAlerts.add(id);
-    this.told.push(...transitions.map(({ kind, atUs }) => ({ rule, kind, at_us: atUs, evidence: {} })));
-  }
+function play(events: readonly HistoryEvent[]): ShardInMemory {
+  const shard = new ShardInMemory();
+  for (const step of playAgainstOracle(events, shard)) assert.equal(step, undefined);
+  return shard;
 }
 
 test('alerts follow the readings, whatever happens to rules, devices and processes', () => {
   const kinds = new Set<string>();
   fc.assert(
     fc.property(histories(MAX_COMMANDS), (events) => {
-      const shard = new ShardInMemory();
-      for (const step of playAgainstOracle(events, shard)) assert.equal(step, undefined);
-      for (const { kind, evidence } of shard.told) kinds.add(evidence.replaced_by === undefined ? kind : 'replaced');
+      for (const { kind, evidence } of play(events).told)
+        kinds.add(evidence.replaced_by === undefined ? kind : 'replaced');
     }),
     { numRuns: RUNS },
   );
   assert.deepEqual([...kinds].sort(), ['cancelled', 'cleared', 'raised', 'replaced']);
+});
+
+test('so do the alerts of formulas, whose inputs arrive together or apart, in either order, or stop', () => {
+  const kinds = new Set<string>();
+  fc.assert(
+    fc.property(histories(MAX_COMMANDS, WITH_FORMULAS), (events) => {
+      for (const { kind, evidence } of play(events).told) if (evidence.formula) kinds.add(kind);
+    }),
+    { numRuns: FORMULA_RUNS },
+  );
+  assert.deepEqual([...kinds].sort(), ['cleared', 'raised']);
+});
+
+test('a backtest of a formula finds the alerts of live detection, with the same evidence', () => {
+  let compared = 0;
+  fc.assert(
+    fc.property(histories(MAX_COMMANDS, WITH_FIXED_FORMULA), (events) => {
+      const shard = play(events);
+      const backtest = new RuleDryRunner({ rules: shard.rules, devices: [shard.replayDevice], areas: new Map() });
+      for (const pack of shard.log)
+        backtest.receive({ device: pack.device, arrivedUs: pack.received_us, readings: toNumericReadings(pack) });
+      backtest.skipTo(shard.nowUs);
+      assert.deepEqual(
+        backtest.transitions.map(({ kind, at, evidence }) => [kind, Date.parse(at) * 1000, evidence]),
+        shard.told.map(({ kind, at_us: atUs, evidence }) => [kind, atUs, evidence]),
+      );
+      compared += shard.told.length;
+    }),
+    { numRuns: FORMULA_RUNS / 4 },
+  );
+  assert.ok(compared > 0);
 });

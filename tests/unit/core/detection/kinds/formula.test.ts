@@ -1,0 +1,179 @@
+/** What the random histories of series-histories.test.ts leave out: levels, ranges, mutes, units, uploads and clocks. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { parseDetectionCheckpoint } from '../../../../../contracts/redis/detect-checkpoint.ts';
+import { DetectionReplay } from '../../../../../core/detection/engine/detection-replay.ts';
+import { RuleIndex } from '../../../../../core/detection/engine/rule-index.ts';
+import { DeviceRuleEngine } from '../../../../../core/detection/engine/device-rule-engine.ts';
+import { Detector } from '../../../../../core/detection/engine/detector.ts';
+import { ReadingColumns } from '../../../../../core/detection/engine/reading-columns.ts';
+import { ruleSchema } from '../../../../../core/detection/rules/rule.ts';
+import { unregisteredDevice } from '../../../../../control/alerting/backtest/dry-run-rules.ts';
+import { tellHistory, type HistoryStep } from '../../../../support/shard-history.ts';
+
+const INPUTS = { s: { metric: 'supply' }, r: { metric: 'return' } };
+const EXPIRING = { ...INPUTS, r: { metric: 'return', max_age_s: 30 } };
+const COMMON = { kind: 'formula', id: 'rule', version: 1, severity: 'Minor', headline: 'Rule' };
+const DIFFERENCE = { formula: 's - r', inputs: INPUTS, when: 'above', limit: 20, clear_limit: 18 };
+
+const rule = (changes = {}) => ruleSchema.parse({ ...COMMON, ...DIFFERENCE, ...changes });
+const edit = (at: number, changes = {}): HistoryStep => ({ at, rules: [rule({ version: at, ...changes })] });
+
+function send(at: number, values: Record<string, number>, timeS = at): HistoryStep {
+  return { at, readings: Object.entries(values).map(([metric, value]) => [metric, timeS, value]) };
+}
+
+/** Also with a takeover after every step. */
+async function assertAlerts(steps: readonly HistoryStep[], expected: readonly string[], endS = 1000) {
+  const all = [...steps, { at: (steps.at(-1)?.at ?? 0) + endS }];
+  assert.deepEqual(await tellHistory([], all), expected);
+  assert.deepEqual(await tellHistory([], all, { keptBehind: 0 }), expected);
+}
+
+test('the result has hysteresis, levels and a range', async () => {
+  const limits = {
+    levels: [{ severity: 'Severe', limit: 30, clear_limit: 28 }],
+    or_below: { limit: 2, clear_limit: 3 },
+  };
+  const steps = [21, 19, 31, 27, 18, 1, 3].map((difference, index) =>
+    send(10 * (index + 1), { supply: 40 + difference, return: 40 }),
+  );
+  const expected = ['raised@10', 'updated@30 Severe', 'updated@40', 'cleared@50', 'raised@60', 'cleared@70'];
+  await assertAlerts([edit(1, limits), ...steps], expected);
+});
+
+test('a test alert becomes a real one although its result is waiting for an input', async () => {
+  const steps = [
+    edit(1, { status: 'Test' }),
+    send(2, { supply: 70, return: 40 }),
+    send(10, { supply: 71 }),
+    edit(10.5),
+  ];
+  await assertAlerts(steps, ['raised@2 Test', 'cancelled@10.5 Test', 'raised@10']);
+});
+
+test('a pulse of one input raises, however short it is', async () => {
+  const steps = [send(2, { supply: 50, return: 45 }), send(4, { supply: 80 }), send(4.2, { supply: 50 })];
+  await assertAlerts([edit(1), ...steps], ['raised@4', 'cleared@4.2']);
+});
+
+test('an input that arrives behind a newer one of another metric still counts', async () => {
+  const steps = [send(2, { supply: 50, return: 45 }), send(20, { supply: 60 }), send(25, { return: 30 }, 10)];
+  await assertAlerts([edit(1), ...steps], ['raised@20']);
+});
+
+test('an alert whose result is unknown goes on repeating, and is published when its mute ends', async () => {
+  const start = send(2, { supply: 70, return: 40 });
+  await assertAlerts(
+    [edit(1, { inputs: EXPIRING, repeat_every_s: 100 }), start, { at: 110 }],
+    ['raised@2', 'updated@102'],
+    1,
+  );
+  const muted = { formula: 's / r', mutes: [{ until: '2023-11-14T22:14:20Z' }] };
+  const dividedByZero = [send(2, { supply: 70, return: 1 }), send(10, { supply: 70, return: 0 })];
+  await assertAlerts([edit(1, muted), ...dividedByZero], ['raised@60']);
+});
+
+test('a backlog that arrives metric by metric is judged only once it is complete', async () => {
+  const backlog = (at: number, metric: string, value: number): HistoryStep => ({
+    at,
+    readings: [100, 200, 300].map((timeS) => [metric, timeS, value]),
+  });
+  const start = [edit(1), send(2, { supply: 50, return: 45 })];
+  await assertAlerts([...start, backlog(600, 'supply', 80), backlog(605, 'return', 75)], []);
+  await assertAlerts([...start, backlog(600, 'supply', 80), backlog(605, 'return', 55)], ['raised@300']);
+});
+
+test('a device whose readings are always late does not postpone its alert', async () => {
+  const steps = [0, 1, 2, 3, 4, 5].map((second) => send(100 + second, { supply: 70, return: 40 }, second));
+  await assertAlerts([edit(1), ...steps], ['raised@4'], 0.1);
+});
+
+test('an edit that leaves none of the inputs cancels the alert, and one that adds a missing input keeps it', async () => {
+  const start = [edit(1), send(2, { supply: 70, return: 40 })];
+  const others = { s: { metric: 'inlet' }, r: { metric: 'outlet' } };
+  await assertAlerts([...start, edit(10, { inputs: others })], ['raised@2', 'cancelled@10']);
+  await assertAlerts([...start, edit(10, { inputs: { ...INPUTS, r: others.r } })], ['raised@2']);
+});
+
+test('axes of an accelerometer are held while a formula reads them, and no longer', async () => {
+  const tilt = { inputs: { s: { metric: 'acc_x' }, r: { metric: 'acc_y' } } };
+  const steps = [edit(1, tilt), send(2, { acc_y: 1 }), send(4, { acc_x: 30 }), { at: 6 }];
+  await assertAlerts(steps, ['raised@4']);
+  const limits = { scope: { metrics: ['acc_x'] }, when: 'above', limit: 20, clear_limit: 20 };
+  const threshold = ruleSchema.parse({ ...COMMON, kind: 'threshold', id: 'other', ...limits });
+  const later = [edit(10, { ...tilt, enabled: false }), send(12, { acc_x: 0 }), { at: 20, rules: [threshold] }];
+  await assertAlerts([...steps, ...later], ['raised@4', 'cancelled@10']);
+});
+
+test('an input expires on time although the clock of its device is set back', async () => {
+  const setBack: HistoryStep = { at: 510, created: 410, readings: [['other', 410, 0]] };
+  const history = (durationS: number) => [
+    edit(1, { inputs: EXPIRING, duration_s: durationS }),
+    send(500, { supply: 70, return: 40 }),
+    setBack,
+  ];
+  await assertAlerts(history(15), ['raised@425']);
+  await assertAlerts(history(25), []);
+});
+
+test('a duration stops if the held values are lost, as after a worker of release 0.5.0', () => {
+  const rules = new RuleIndex([rule({ duration_s: 60 })]);
+  const device = unregisteredDevice('dev-1');
+  const readings = new ReadingColumns().load([
+    { device: 'dev-1', metric: 'supply', timeUs: 1e6, value: 70 },
+    { device: 'dev-1', metric: 'return', timeUs: 1e6, value: 40 },
+  ]);
+  const raisesAfterTakeover = (keepsSeries: boolean): number => {
+    const first = new Detector(new DeviceRuleEngine());
+    first.receive(device, rules, { arrivedUs: 1e6, receivedUs: 1e6, createdUs: 1e6, readings });
+    const saved = [...first.states.takeChanged()].map(([key, state]) => [`state:${key}`, JSON.stringify(state)]);
+    const { states } = parseDetectionCheckpoint(Object.fromEntries(saved));
+    const passing = new Detector(
+      new DeviceRuleEngine(states, keepsSeries ? first.states.series : undefined),
+    ).advanceTime(rules, 100e6);
+    let step = passing.next();
+    while (step.done !== true) step = passing.next(device);
+    return step.value.length;
+  };
+  assert.deepEqual([raisesAfterTakeover(true), raisesAfterTakeover(false)], [1, 0]);
+});
+
+test('inputs are converted, the result is not, and the evidence has both forms of each input', () => {
+  const inputs = { s: { metric: 'supply', unit: 'degF' }, r: { metric: 'return', unit: 'degF' } };
+  const replay = new DetectionReplay([rule({ inputs, unit: 'degF', duration_s: 5 })], [unregisteredDevice('dev-1')]);
+  const receive = (metric: string, timeUs: number, value: number) =>
+    replay.receive({
+      device: 'dev-1',
+      arrivedUs: timeUs,
+      readings: [{ device: 'dev-1', metric, timeUs, value, unit: 'Cel' }],
+    });
+  receive('return', 1e6, 45);
+  receive('supply', 3e6, 60);
+  assert.deepEqual(
+    replay.advanceTo(10e6).map(({ transition }) => [transition.atUs, transition.evidence]),
+    [
+      [
+        8e6,
+        {
+          rule_version: 1,
+          limit: 20,
+          measure: 27,
+          formula: {
+            text: 's - r',
+            is_condition: false,
+            unit: 'degF',
+            inputs: [
+              { name: 's', metric: 'supply', value: 140, unit: 'degF' },
+              { name: 'r', metric: 'return', value: 113, unit: 'degF' },
+            ],
+          },
+          readings: [
+            { device: 'dev-1', metric: 'supply', time_us: 3e6, value: 60 },
+            { device: 'dev-1', metric: 'return', time_us: 1e6, value: 45 },
+          ],
+        },
+      ],
+    ],
+  );
+});
