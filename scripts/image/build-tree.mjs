@@ -1,10 +1,10 @@
 import { cpSync, existsSync, mkdirSync, readFileSync, readdirSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { transform } from 'esbuild';
 import { BootstrapFailure } from '../bootstrap/failure.mjs';
 import { pruneModules } from './prune-modules.mjs';
 import { findReachable } from './reachable-files.mjs';
-import { stripComments } from './strip-comments.mjs';
 
 /** Command-line tools included in the image alongside the services, if the build has them. */
 const TOOLS = [
@@ -25,6 +25,11 @@ const TOOLS = [
 const SITE = 'dist/site';
 /** Non-program files in the image: the console, the migrations, the demo rules and the licence. */
 const OTHER_FILES = [SITE, 'dist/sql/functions', 'dist/sql/migrations', 'deploy/demo/rules.json', 'LICENSE'];
+/**
+ * Only comments and whitespace are removed, because esbuild's other minifications change or drop the function names in
+ * stack traces. Lines stay short, so that a line number locates the code and Node can quote it in an uncaught error.
+ */
+const MINIFICATION = { minifyWhitespace: true, legalComments: 'none', lineLimit: 120 };
 
 function copy(root, tree, file) {
   mkdirSync(join(tree, dirname(file)), { recursive: true });
@@ -50,6 +55,11 @@ function copyModules(root, tree) {
   }
 }
 
+async function minify(path) {
+  const { code } = await transform(readFileSync(path, 'utf8'), MINIFICATION);
+  writeFileSync(path, code);
+}
+
 function sizeOf(folder) {
   return readdirSync(folder, { recursive: true, withFileTypes: true })
     .filter((entry) => entry.isFile())
@@ -71,9 +81,7 @@ async function buildTree(root, tree) {
   copyModules(root, tree);
   pruneModules(join(tree, 'node_modules'));
   for (const file of [...files.map((name) => join('dist', name)), ...OTHER_FILES]) copy(root, tree, file);
-  // The image needs neither comments nor source maps.
-  for (const path of files.filter((name) => name.endsWith('.js')).map((name) => join(tree, 'dist', name)))
-    writeFileSync(path, stripComments(readFileSync(path, 'utf8')));
+  await Promise.all(files.filter((name) => name.endsWith('.js')).map((name) => minify(join(tree, 'dist', name))));
   const { name, version, license, type, engines } = manifest;
   // platform/version.ts needs this export.
   const reduced = { name, version, license, type, engines, exports: { './package.json': './package.json' } };
