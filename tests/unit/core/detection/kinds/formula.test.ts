@@ -17,7 +17,7 @@ const COMMON = { kind: 'formula', id: 'rule', version: 1, severity: 'Minor', hea
 const DIFFERENCE = { formula: 's - r', inputs: INPUTS, when: 'above', limit: 20, clear_limit: 18 };
 
 const rule = (changes = {}) => ruleSchema.parse({ ...COMMON, ...DIFFERENCE, ...changes });
-const edit = (at: number, changes = {}): HistoryStep => ({ at, rules: [rule({ version: at, ...changes })] });
+const edit = (at: number, changes = {}): HistoryStep => ({ at, rules: [rule({ version: Math.ceil(at), ...changes })] });
 
 function send(at: number, values: Record<string, number>, timeS = at): HistoryStep {
   return { at, readings: Object.entries(values).map(([metric, value]) => [metric, timeS, value]) };
