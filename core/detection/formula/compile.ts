@@ -38,14 +38,26 @@ interface Term {
   readonly evaluate: Evaluate;
 }
 
-/** Names that spreadsheets have. */
+/** Functions of spreadsheets, where LOG has base 10, and ATAN2 takes x first. */
 const FUNCTION_SPELLINGS: ReadonlyMap<string, string> = new Map([
-  ['if', 'condition ? value if true : value if false'],
+  ['if', 'x > y ? a : b'],
   ['ln', 'log'],
+  ['log', 'log10'],
+  ['atan2', 'atan2(y, x)'],
+  ['mod', 'x % y'],
   ['power', 'pow'],
+]);
+const CONSTANT_SPELLINGS: ReadonlyMap<string, string> = new Map([
+  ['pi', 'pi'],
+  ['π', 'pi'],
+  ['true', 'true'],
+  ['on', 'true'],
+  ['false', 'false'],
+  ['off', 'false'],
 ]);
 const MIN_SIMILAR_LENGTH = 3;
 const BRACKETS_AND_SPACES = /^[\s()]*/;
+const END_OF_FORMULA = /^[\s)]*$/;
 
 /** @param inputs the names that the formula may read */
 export function compileFormula(text: string, inputs: readonly string[]): Compilation {
@@ -71,7 +83,7 @@ class Compiler {
 
   compile(): CompiledFormula {
     const { type, evaluate } = this.#term(parseFormula(this.#text));
-    if (this.#nextIndex() < this.#text.length) throw this.#unexpected();
+    if (!END_OF_FORMULA.test(this.#text.slice(this.#index))) throw this.#unexpected();
     if (this.#names.length === 0) throw new FormulaError('no-input', 0, this.#text, this.#inputs.join(', '));
     return {
       names: this.#names,
@@ -146,7 +158,7 @@ class Compiler {
     if (constant !== undefined) return { type: 'number', evaluate: () => constant };
     const called = FORMULA_FUNCTIONS.get(name);
     if (called !== undefined) throw new FormulaError('wrong-arguments', index, name, signatureOf(name, called));
-    const similar = similarName(name, [...this.#inputs, ...FORMULA_CONSTANTS.keys(), 'true', 'false']);
+    const similar = CONSTANT_SPELLINGS.get(name.toLowerCase()) ?? similarInput(name, this.#inputs);
     if (similar !== undefined) throw new FormulaError('misspelt', index, name, similar);
     throw new FormulaError('unknown-input', index, name, this.#inputs.join(', '));
   }
@@ -203,7 +215,7 @@ class Compiler {
     }
     const index = this.#take(name);
     const called = FORMULA_FUNCTIONS.get(name);
-    if (called === undefined) throw this.#inputs.includes(name) ? this.#unexpected() : unknownFunction(name, index);
+    if (called === undefined) throw this.#notAFunction(name, index);
     const [first, ...others] = given.map((argument, place) => {
       if (place > 0) this.#take(',');
       return this.#term(argument).evaluate;
@@ -223,6 +235,19 @@ class Compiler {
     };
     return { type: 'number', evaluate };
   }
+
+  #notAFunction(name: string, index: number): FormulaError {
+    // Spreadsheets write constants as calls, such as PI().
+    const constant = CONSTANT_SPELLINGS.get(name.toLowerCase());
+    if (constant !== undefined && this.#text.startsWith('()', this.#index))
+      return new FormulaError('misspelt', index, `${name}()`, constant);
+    if (this.#inputs.includes(name) || FORMULA_CONSTANTS.has(name)) return this.#unexpected();
+    // A function with a similar name computes something else, as `round` does for `count`, so none is suggested.
+    const known = [...FORMULA_FUNCTIONS.keys()];
+    const meant = FUNCTION_SPELLINGS.get(name.toLowerCase()) ?? known.find((each) => isSameWord(each, name));
+    if (meant !== undefined) return new FormulaError('misspelt', index, name, meant);
+    return new FormulaError('unknown-function', index, name, known.join(', '));
+  }
 }
 
 function commonType(a: ValueType, b: ValueType): ValueType {
@@ -230,15 +255,15 @@ function commonType(a: ValueType, b: ValueType): ValueType {
   return a === 'number' || b === 'number' ? 'number' : 'either';
 }
 
-/** Any two short names are similar, so among those only a difference in case counts. */
-function similarName(name: string, known: readonly string[]): string | undefined {
-  if (name.length >= MIN_SIMILAR_LENGTH) return closestWord(name, known);
-  return known.find((each) => each.toLowerCase() === name.toLowerCase());
+function isSameWord(a: string, b: string): boolean {
+  return a.replaceAll('_', '').toLowerCase() === b.replaceAll('_', '').toLowerCase();
 }
 
-function unknownFunction(name: string, index: number): FormulaError {
-  const known = [...FORMULA_FUNCTIONS.keys()];
-  const similar = FUNCTION_SPELLINGS.get(name.toLowerCase()) ?? similarName(name, known);
-  if (similar !== undefined) return new FormulaError('misspelt', index, name, similar);
-  return new FormulaError('unknown-function', index, name, known.join(', '));
+const digitsOf = (name: string): string => name.replaceAll(/\D/g, '');
+
+/** Any two short names are similar, and `temp2` is another sensor than `temp1`, so neither counts as a typing error. */
+function similarInput(name: string, inputs: readonly string[]): string | undefined {
+  const candidates = inputs.filter((input) => digitsOf(input) === digitsOf(name));
+  if (name.length >= MIN_SIMILAR_LENGTH) return closestWord(name, candidates);
+  return candidates.find((input) => isSameWord(input, name));
 }

@@ -8,10 +8,12 @@ export const INPUT_NAME_PATTERN = new RegExp(`^${NAME.source}$`, 'u');
 /** The words that jsep does not parse as names, and those that are explained as operators. */
 export const RESERVED_NAMES: readonly string[] = ['true', 'false', 'null', 'this', 'and', 'or', 'not'];
 
-/** Includes any letters and points that follow, as in `2x` or `1.2.3`. */
-const NUMBER_LIKE = /\.?\d(?:[eE][-+]\d|[\p{L}\d_.])*/u;
+/** Degrees, or a percent sign that no name, number or bracket follows. `80% - 5` would otherwise be a remainder. */
+const UNIT_SIGN = / ?(?:°\p{L}?|%(?!\s*[\p{L}\d.(]))/u;
+/** Includes any letters, points and unit that follow, as in `2x`, `1.2.3` or `5 °C`. */
+const NUMBER_LIKE = new RegExp(String.raw`\.?\d(?:[eE][-+]\d|[\p{L}\d_.])*(?:${UNIT_SIGN.source})?`, 'u');
 const NUMBER = /^(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?$/;
-const LONG_SYMBOL = /[=!]==|>>>?|=[<>]|<[<>]|[<>=!]=|&&|\|\||\*\*|\?\?/;
+const LONG_SYMBOL = /[=!]==|>>>?|=[<>]|<[<>]|[<>=!] ?=|&&|\|\||\*\*|\?\?/;
 const TOKEN = new RegExp(`(${NAME.source})|(${NUMBER_LIKE.source})|${LONG_SYMBOL.source}|[^ \\t\\r\\n]`, 'gu');
 const PUNCTUATION: ReadonlySet<string> = new Set(['(', ')', ',', '?', ':', '!']);
 const INVISIBLE = /^[\p{C}\p{Z}\p{M}]$/u;
@@ -19,14 +21,15 @@ const INVISIBLE = /^[\p{C}\p{Z}\p{M}]$/u;
 /** How spreadsheets, other languages and typeset text write what a formula writes differently. */
 const SPELLINGS: ReadonlyMap<string, string> = new Map(
   Object.entries({
-    'pow(x, y)': ['^', '**'],
+    'pow(x, y)': ['^', '**', '²', '³'],
+    'sqrt(x)': ['√'],
     '&&': ['&', 'and'],
     '||': ['|', 'or'],
     '!': ['not'],
-    '==': ['=', '==='],
-    '!=': ['<>', '!==', '≠'],
-    '<=': ['=<', '≤'],
-    '>=': ['=>', '≥'],
+    '==': ['=', '===', '= ='],
+    '!=': ['<>', '!==', '! =', '≠'],
+    '<=': ['=<', '< =', '≤'],
+    '>=': ['=>', '> =', '≥'],
     '-': ['−', '–'],
     '*': ['×', '·'],
     '/': ['÷'],
@@ -54,6 +57,9 @@ function checkTokens(text: string): void {
     const spelling = SPELLINGS.get(token.toLowerCase());
     if (spelling !== undefined) throw new FormulaError('misspelt', index, token, spelling);
     if (number !== undefined && !isNumber(number)) throw new FormulaError('bad-number', index, token);
+    // jsep reads `?.` as optional chaining, even before a digit.
+    if (number !== undefined && text.startsWith('?.', index - 1))
+      throw new FormulaError('misspelt', index, token, `0${token}`);
     const isKnown = (name ?? number) !== undefined || BINARY_OPERATORS.has(token) || PUNCTUATION.has(token);
     if (!isKnown) throw new FormulaError('not-allowed', index, visible(token));
     if (token === '(') opened.push(index);
@@ -76,5 +82,8 @@ function syntaxErrorOf(error: unknown, text: string): FormulaError {
   const message = error instanceof Error ? error.message : '';
   if (message.startsWith('Expected :')) return new FormulaError('missing-else', index);
   if (message.startsWith('Unexpected ":"')) return new FormulaError('missing-else', index, ':');
-  return new FormulaError(message.startsWith('Expected comma') ? 'missing-operator' : 'missing-value', index);
+  // jsep reads the point of `t .5` as member access.
+  if (/^Unexpected \d/.test(message)) return new FormulaError('missing-operator', index - 1);
+  const followsArgument = message.startsWith('Expected comma') && !/[(,]\s*$/.test(text.slice(0, index));
+  return new FormulaError(followsArgument ? 'missing-operator' : 'missing-value', index);
 }
