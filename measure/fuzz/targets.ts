@@ -2,6 +2,7 @@ import type { FuzzTarget } from './fuzz-target.ts';
 import { cborTarget } from './targets/cbor.ts';
 import { chunkCodecTarget } from './targets/chunks.ts';
 import { coseTarget, jwsTarget } from './targets/envelopes.ts';
+import { formulaTarget } from './targets/formula.ts';
 import { headersTarget, mediaTypeTarget } from './targets/headers.ts';
 import { httpSignatureTarget } from './targets/http-signature.ts';
 import { addressTarget, identifierTarget, mqttTopicTarget, publicKeyTarget } from './targets/identifiers.ts';
@@ -29,4 +30,5 @@ export const FUZZ_TARGETS: readonly FuzzTarget[] = [
   streamEntryTarget,
   chunkCodecTarget,
   lineProtocolTarget,
+  formulaTarget,
 ];
