@@ -1,13 +1,19 @@
+import { isRuleKind, type RuleKind } from '../detection/rules/rule-kinds.ts';
 import type { Evidence } from './alert.ts';
 
-/** Unit suffix by rule kind. Other kinds measure ratios, counts or seconds, not the rule's unit. */
-const UNIT_SUFFIXES: ReadonlyMap<string, string> = new Map([
-  ['threshold', ''],
-  ['rate', ' per s'],
-]);
+/** Unit suffix by rule kind. Undefined if the measure is not in the unit of the readings. */
+const UNIT_SUFFIXES: Readonly<Record<RuleKind, string | undefined>> = {
+  threshold: '',
+  rate: ' per s',
+  deviation: undefined,
+  absence: undefined,
+  geofence: undefined,
+  formula: undefined,
+  quorum: undefined,
+};
 
 export function appendMeasureUnit(value: string, ruleKind: string, { unit }: Pick<Evidence, 'unit'>): string {
-  const suffix = UNIT_SUFFIXES.get(ruleKind);
+  const suffix = isRuleKind(ruleKind) ? UNIT_SUFFIXES[ruleKind] : undefined;
   return unit === undefined || suffix === undefined ? value : `${value} ${unit}${suffix}`;
 }
 

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import type { Excursion } from '../../../contracts/api/alerts.ts';
 import type { Evidence } from '../../../core/alerts/alert.ts';
+import { isRuleKind, type RuleKind } from '../../../core/detection/rules/rule-kinds.ts';
 import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
 import type { MeasuredExcursion, StoredAlert } from '../alerts/stored-alert.ts';
 import { toIsoTimestamp, toIsoTimestampOrNull } from '../alerts/wire.ts';
@@ -61,18 +62,20 @@ export interface ExcursionOutline extends Pick<Excursion, 'measure' | 'condition
   readonly windowS: number | undefined;
 }
 
-const MEASURES: Readonly<Record<string, Excursion['measure']>> = {
+const MEASURES: Readonly<Record<RuleKind, Excursion['measure'] | undefined>> = {
   threshold: 'value',
   rate: 'rate',
   deviation: 'score',
   absence: 'silence',
   geofence: 'position',
+  formula: undefined,
+  quorum: undefined,
 };
 
 /** Returns undefined for a quorum alert, and if the transition that raised the alert is unknown. */
 export function outlineExcursion(alert: ExcursionSource): ExcursionOutline | undefined {
   const { raise_evidence: raise, began_ms: beganMs } = alert;
-  const measure = MEASURES[alert.rule_kind];
+  const measure = isRuleKind(alert.rule_kind) ? MEASURES[alert.rule_kind] : undefined;
   if (measure === undefined || raise === null || raise === undefined) return undefined;
   const parsed = ruleSchema.safeParse(alert.rule).data;
   const rule = parsed ?? ruleSchema.parse({});

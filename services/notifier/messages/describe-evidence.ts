@@ -1,4 +1,5 @@
 /** Sentences on what a device measured. */
+import { isRuleKind, kindHas } from '../../../core/detection/rules/rule-kinds.ts';
 import { isOpening } from '../../../core/text/boolean-words.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
 import { describeBoolean, describeDoor, isBooleanExcursion } from './describe-boolean.ts';
@@ -24,8 +25,6 @@ import type {
 import { excursionOf, isFullAlert, type RecipientAlert } from './recipient-alert.ts';
 import type { Language } from './texts.ts';
 
-/** Rule kinds whose evidence is a value, which could be mistaken for the current one after the alert has ended. */
-const VALUE_RULE_KINDS: ReadonlySet<string> = new Set(['threshold', 'rate', 'deviation']);
 const ALL_DIGITS = 17;
 
 /** `Mains meter measured 205.2 V, below 207 V.` */
@@ -55,7 +54,7 @@ function describeMeasurement(
   if (ruleKind === 'threshold' && reading !== null) {
     return compare(reading.value, reading.unit, READING_DIGITS, texts.measured);
   }
-  if (measure === undefined) return undefined;
+  if (measure === undefined || !isRuleKind(ruleKind)) return undefined;
   switch (ruleKind) {
     case 'rate':
       return compare(measure, `${unitSymbol(reading?.unit ?? '')}/s`, COMPUTED_DIGITS, texts.changed);
@@ -67,7 +66,10 @@ function describeMeasurement(
       const name = probes ? `${device} (${probes.map(({ metric }) => metric).join(', ')})` : device;
       return texts.silent(name, formatTimestamp(sinceMs, locale, nowMs), formatDuration(limit * 1000));
     }
-    default:
+    case 'threshold':
+    case 'geofence':
+    case 'formula':
+    case 'quorum':
       return undefined;
   }
 }
@@ -115,13 +117,14 @@ export function describeEvidence(
     return stripControlCharacters(describeBoolean(measurement.device, excursion, end, language));
   }
   const evidence = measurement && describeMeasurement(measurement, context, nowMs);
-  const hasOffset = measurement?.hasOffset === true && VALUE_RULE_KINDS.has(measurement.ruleKind);
+  const hasOffset = measurement?.hasOffset === true && kindHas(measurement.ruleKind, 'hasLimit');
   const offsetNote = hasOffset ? ALERT_TEXTS[language].includesOffset : undefined;
   if (end === undefined && evidence && measurement.ruleKind === 'threshold' && isFollowUpReason(context.reason))
     return stripControlCharacters(
       joinNonEmpty([describeCourse(alert, measurement, evidence, context), offsetNote], ' '),
     );
-  const isPeakValue = end !== undefined && VALUE_RULE_KINDS.has(measurement?.ruleKind ?? '');
+  // After the alert has ended, its value could be mistaken for the current one.
+  const isPeakValue = end !== undefined && kindHas(measurement?.ruleKind ?? '', 'hasLimit');
   const sentences = [
     end?.cause === 'resolved' ? describeEndGap(alert, context) : undefined,
     end?.cause === 'resolved' ? describeEndingReading(alert, end, language) : undefined,
