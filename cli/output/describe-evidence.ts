@@ -1,12 +1,15 @@
 import type { Evidence } from '../../core/alerts/alert.ts';
 import { appendMeasureUnit, appendReadingUnit } from '../../core/alerts/evidence-text.ts';
+import { formulaResultOf, type FormulaEvidenceFields } from '../../core/alerts/formula-result.ts';
 import type { ShakingEstimate } from '../../core/seismology/shaking.ts';
+import { describeFormulaResult, PLAIN_FORMULA_STYLE } from '../../core/text/formula-words.ts';
 
-type PrintedEvidence = Pick<Evidence, 'limit' | 'measure' | 'unit'> & {
-  readonly silent_metrics?: Readonly<Evidence['silent_metrics']>;
-  readonly shaking?: Pick<ShakingEstimate, 'magnitude' | 'magnitude_range'> | undefined;
-  readonly readings: Readonly<Evidence['readings']>;
-};
+type PrintedEvidence = Pick<Evidence, 'unit'> &
+  FormulaEvidenceFields & {
+    readonly silent_metrics?: Readonly<Evidence['silent_metrics']>;
+    readonly shaking?: Pick<ShakingEstimate, 'magnitude' | 'magnitude_range'> | undefined;
+    readonly readings: Readonly<Evidence['readings']>;
+  };
 
 /**
  * Describes the value that a rule compared with its threshold. Absence and quorum rules compare a duration or a device
@@ -29,6 +32,10 @@ export function describeEvidence(evidence: PrintedEvidence, ruleKind: string): r
       ...(measure === undefined ? [] : [`${measure} ${measure === 1 ? 'device' : 'devices'} triggered`]),
       ...(limit === undefined ? [] : [`${limit} required`]),
     ];
+  }
+  if (ruleKind === 'formula') {
+    const result = formulaResultOf(evidence);
+    return result === undefined ? [] : [describeFormulaResult(result, { tense: 'was' }, PLAIN_FORMULA_STYLE)];
   }
   const last = readings.at(-1);
   return [

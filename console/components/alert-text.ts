@@ -1,12 +1,13 @@
+import { periodOf } from '../../contracts/alerts/alert-period.ts';
 import type { Alert, StationEvidence } from '../../contracts/api/alerts.ts';
 import { NBSP, formatKm, formatQuantity, formatNumber, formatReading } from '../format/measures.ts';
 import type { Texts } from '../i18n/en.ts';
 import { describeMagnitude } from './earthquake.ts';
-import { describeExcursion } from './excursion-text.ts';
+import { describeExcursion, describeFormulaExcursion } from './excursion-text.ts';
 
 type AlertSummary = Pick<
   Alert,
-  'headline' | 'near' | 'device' | 'agreement' | 'strongest' | 'excursion' | 'state' | 'past' | 'status'
+  'headline' | 'near' | 'device' | 'agreement' | 'strongest' | 'excursion' | 'formula' | 'state' | 'past' | 'status'
 >;
 
 /** The alert's title, such as `Earthquake near Pinotepa Nacional`, prefixed with its status unless that is Actual. */
@@ -59,12 +60,13 @@ export function describeQuorum(
 }
 
 export function describePeakReading(
-  { strongest, excursion, device, state }: AlertSummary,
+  { strongest, excursion, formula, device, state }: AlertSummary,
   t: Texts,
   locale: string,
   nowMs?: number,
 ): string | undefined {
   if (excursion !== undefined) return describeExcursion(excursion, state === 'active', t, locale, nowMs);
+  if (formula !== undefined) return describeFormulaExcursion(formula, t, locale);
   if (strongest === null) return undefined;
   const { value, unit } = strongest;
   if (device === null) return t.alert.peakAt(strongest.device.name, formatQuantity(value, unit, locale));
@@ -84,7 +86,7 @@ export function summariseAlertEvidence(
 
 /** The time under which an alert is listed: when its cause began, where that is known. */
 export const startedMsOf = (alert: Alert): number =>
-  Date.parse(alert.excursion?.started_at ?? (alert.past === true ? alert.began_at : alert.raised_at));
+  Date.parse(periodOf(alert)?.started_at ?? (alert.past === true ? alert.began_at : alert.raised_at));
 
 /** Why the platform cancelled the alert; undefined if it did not. */
 export function describePlatformCancellation(

@@ -1,4 +1,6 @@
-import type { Excursion } from '../../contracts/api/alerts.ts';
+import type { AlertPeriod } from '../../contracts/alerts/alert-period.ts';
+import type { Excursion, FormulaExcursion } from '../../contracts/api/alerts.ts';
+import { describeFormulaResult, type FormulaStyle } from '../../core/text/formula-words.ts';
 import { formatBoolean } from '../format/booleans.ts';
 import { displayUnitOf } from '../format/display-units.ts';
 import { formatDisplayValue, formatSignificant, unitSymbol, withUnit } from '../format/measures.ts';
@@ -9,6 +11,10 @@ import { isOpening } from '../../core/text/boolean-words.ts';
 
 /** Significant digits of rates and scores, as in notifications. */
 const COMPUTED_DIGITS = 3;
+/** A formula's result has this many significant digits. */
+const FORMULA_DIGITS = 12;
+/** The alert's page has the whole formula. */
+const MAX_FORMULA_LENGTH = 80;
 
 /** How the threshold, value and peak of an excursion are shown: all in one unit. */
 export function excursionDisplayOf({ measure, unit, metric, threshold, value, window_s: windowS = 1 }: Excursion) {
@@ -65,13 +71,32 @@ export function describeExcursion(
 ): string {
   const { duration_s: durationS } = excursion;
   const duration = durationS === null ? undefined : qualifyDuration(durationS, excursion, t);
-  const ending = excursion.ended_by_rule_change === true && t.excursion.endedByRuleChange;
-  const crossing = excursion.ended_beyond_other_limit === true && t.excursion.endedBeyondOtherLimit;
   const door = describeDoor(excursion, isActive ? timeSince(excursion, nowMs) : duration, isActive, t);
   const facts = door
     ? [door]
     : [describeCondition(excursion, isActive, t, locale), duration && t.excursion.lasted(duration)];
-  return [...facts, ending, crossing].filter(Boolean).join(' ');
+  return [...facts, ...describeEnding(excursion, t)].filter(Boolean).join(' ');
+}
+
+const describeEnding = (period: AlertPeriod, t: Texts) => [
+  period.ended_by_rule_change === true && t.excursion.endedByRuleChange,
+  period.ended_beyond_other_limit === true && t.excursion.endedBeyondOtherLimit,
+];
+
+/** Ignores the user's temperature unit: an input in °F would not fit a formula that computes in °C. */
+export const formulaStyleOf = (t: Texts, locale: string): FormulaStyle => ({
+  words: t.formulaWords,
+  format: (value, unit) => withUnit(formatSignificant(value, locale, FORMULA_DIGITS), unit),
+});
+
+/** `When raised: s - r was 23 K, above 20 K (supply 68 °C, return 45 °C). Lasted 25 min.` */
+export function describeFormulaExcursion(formula: FormulaExcursion, t: Texts, locale: string): string {
+  const { raised, condition, duration_s: durationS } = formula;
+  const sentence = { tense: 'was', when: condition, maxFormulaLength: MAX_FORMULA_LENGTH } as const;
+  const result = describeFormulaResult(raised, sentence, formulaStyleOf(t, locale));
+  const duration = durationS !== null && t.excursion.lasted(formatExactDuration(durationS));
+  const sentences = [`${t.excursion.formula.whenRaised}: ${result}.`, duration, ...describeEnding(formula, t)];
+  return sentences.filter(Boolean).join(' ');
 }
 
 function timeSince({ started_at: startedAt }: Excursion, nowMs: number | undefined): string | undefined {

@@ -2,6 +2,7 @@ import type { DeviceState } from '../../contracts/api/devices.ts';
 import type { NoTriggerReason } from '../../contracts/api/alerts.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
 import { BOOLEAN_WORDS } from '../../core/text/boolean-words.ts';
+import { FORMULA_WORDS } from '../../core/text/formula-words.ts';
 import { NBSP } from '../format/measures.ts';
 import type { RoundedDuration } from '../format/times.ts';
 import { management } from './management/en.ts';
@@ -32,6 +33,7 @@ export const en = {
   lifeCycle,
   excursion,
   booleans: BOOLEAN_WORDS.en,
+  formulaWords: FORMULA_WORDS.en,
   profile,
   signIn,
   security,

@@ -2,6 +2,7 @@ import type { DeviceState } from '../../contracts/api/devices.ts';
 import type { NoTriggerReason } from '../../contracts/api/alerts.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
 import { BOOLEAN_WORDS } from '../../core/text/boolean-words.ts';
+import { FORMULA_WORDS } from '../../core/text/formula-words.ts';
 import { NBSP } from '../format/measures.ts';
 import type { RoundedDuration } from '../format/times.ts';
 import type { Texts } from './en.ts';
@@ -38,6 +39,7 @@ export const es: Texts = {
   lifeCycle,
   excursion,
   booleans: BOOLEAN_WORDS.es,
+  formulaWords: FORMULA_WORDS.es,
   profile,
   signIn,
   security,

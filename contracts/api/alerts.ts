@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { capStatusSchema, evidenceSchema, severitySchema, transitionKindSchema } from '../../core/alerts/alert.ts';
+import { formulaResultSchema } from '../../core/alerts/formula-result.ts';
 import { shakingSchema, warningHistorySchema } from '../../core/seismology/shaking-schema.ts';
 import {
   singleLineSchema,
@@ -111,6 +112,25 @@ export const excursionSchema = z.object({
 });
 export type Excursion = z.infer<typeof excursionSchema>;
 
+/** The period in which a formula's result was beyond its limit. Results are not stored, so it has no peak. */
+const formulaExcursionSchema = excursionSchema
+  .pick({
+    condition: true,
+    threshold: true,
+    started_at: true,
+    ended_by_rule_change: true,
+    ended_beyond_other_limit: true,
+    ended_at: true,
+    duration_s: true,
+  })
+  .extend({
+    /** The result that raised the alert. */
+    raised: formulaResultSchema,
+    /** The result in the newest evidence. For a resolved alert, that is the result that resolved it. */
+    latest: formulaResultSchema,
+  });
+export type FormulaExcursion = z.infer<typeof formulaExcursionSchema>;
+
 export const alertSchema = z.object({
   id: z.string(),
   version: z.int(),
@@ -144,10 +164,15 @@ export const alertSchema = z.object({
   /** Cause recorded by an operator, such as "lorry"; null if not recorded. */
   cause: z.object({ text: z.string(), by: z.string(), ...tokenNameField, at: timestampSchema }).nullable(),
   agreement: quorumSummarySchema.nullable(),
-  /** The largest value in the newest evidence, and its device. For a resolved alert, that is the reading that resolved it. */
+  /**
+   * The largest value in the newest evidence, and its device. For a resolved alert, that is the reading that resolved it.
+   * Null for a formula's alert.
+   */
   strongest: z.object({ device: namedRefSchema, value: z.number(), unit: z.string().nullable() }).nullable(),
-  /** Absent for a quorum alert. */
+  /** Absent for a quorum alert, and for a formula's. */
   excursion: excursionSchema.optional(),
+  /** Takes the place of `excursion` in a formula's alert. */
+  formula: formulaExcursionSchema.optional(),
   /** Estimated epicentre and origin time, if the quorum rule models a wave. `slow_m_s` is the S-wave speed. */
   wave: z
     .object({

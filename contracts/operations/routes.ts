@@ -23,6 +23,9 @@ export type RouteRecipients = z.output<typeof routeRecipientsSchema>;
 
 export const routeChannelsSchema = z.array(slugSchema).min(1, 'must name at least one channel').max(10);
 
+const FORMULA_KIND_HINT =
+  'the alerts of formulas match the kind threshold: write "threshold", or name the formula rules in "rules"';
+
 export const notificationRouteSchema = z.strictObject({
   name: z
     .string()
@@ -42,9 +45,13 @@ export const notificationRouteSchema = z.strictObject({
   rules: z.array(z.string().max(64)).min(1).max(100).optional(),
   /** Matches alerts about a device with any of these tags; omit to match all. Quorum alerts have no such device. */
   tags: z.array(z.string().regex(TAG_PATTERN, 'letters, digits and _ . -, at most 64')).min(1).max(100).optional(),
-  /** Rule kinds to match, such as `quorum` for earthquakes; omit to match all. */
+  /** Rule kinds to match, such as `quorum` for earthquakes; omit to match all. `threshold` includes formulas. */
   kinds: z
-    .array(z.enum(RULE_KINDS).exclude(['formula']))
+    .array(
+      z
+        .enum(RULE_KINDS)
+        .exclude(['formula'], { error: ({ input }) => (input === 'formula' ? FORMULA_KIND_HINT : undefined) }),
+    )
     .min(1)
     .optional(),
   status: z

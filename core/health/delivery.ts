@@ -1,7 +1,8 @@
 import { leastSeriousStatus, severitySchema, type Severity } from '../alerts/alert.ts';
 import type { ZonedAlert } from '../alerts/warned-area.ts';
+import { hasTrait } from '../detection/rules/rule-kinds.ts';
 import type { Rule } from '../detection/rules/rule.ts';
-import { isSeverityAtLeast, passesRouteFilters, type RoutedAlert } from '../notifications/route-match.ts';
+import { isSeverityAtLeast, passesRouteFilters, routeKindOf, type RoutedAlert } from '../notifications/route-match.ts';
 import {
   accountIdOfRecipient,
   findFallbackChains,
@@ -89,7 +90,7 @@ export class DeliverabilityChecker {
         const [highest, base] = [results[0], results.at(-1)];
         const findings = highest ? [highest] : [];
         // Levels apply only to the upper end of a range.
-        if (base && rule.kind === 'threshold' && rule.when === 'above' && rule.or_below)
+        if (base && hasTrait(rule, 'hasRange') && rule.when === 'above' && rule.or_below)
           findings.push({ ...base, below: `${rule.or_below.limit} ${rule.unit ?? ''}`.replace('Cel', '°C').trim() });
         const first = results.findIndex(Boolean);
         const [routed, severity] = [severities[first - 1], severities[first]];
@@ -277,7 +278,7 @@ const isTrigger = (rule: Rule): boolean => rule.kind !== 'quorum' && rule.emits 
 /** Finds trigger rules that a route selects in place of their quorum: by their kind, or by id among working rules. */
 function checkSelectedTriggers({ rules: ids, kinds }: RoutePolicy, enabledRules: readonly Rule[]): Finding[] {
   if (ids === undefined) {
-    const selected = enabledRules.filter(({ kind }) => kinds?.includes(kind));
+    const selected = enabledRules.filter(({ kind }) => kinds?.some((each) => each === routeKindOf(kind)));
     if (selected.length === 0 || !selected.every(isTrigger)) return [];
     return [
       { code: 'route-no-alerts', level: 'warning', facts: { rules: selected.map(({ id }) => id), areTriggers: true } },

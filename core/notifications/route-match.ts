@@ -22,6 +22,9 @@ export interface RoutedAlert extends ZonedAlert {
   readonly status: CapStatus;
 }
 
+/** The entry of a route's `kinds` that matches a rule. Release 0.5.0 cannot read a route that lists `formula`. */
+export const routeKindOf = (ruleKind: string): string => (ruleKind === 'formula' ? 'threshold' : ruleKind);
+
 const SEVERITIES = severitySchema.options;
 
 export const isSeverityAtLeast = (severity: Severity, minimum: Severity): boolean =>
@@ -56,7 +59,7 @@ export function passesRouteFilters(route: RouteFilters, reach: readonly string[]
     (minimum === undefined || isSeverityAtLeast(alert.severity, minimum)) &&
     (rules === undefined || rules.includes(alert.rule)) &&
     (tags === undefined || (alert.rule_kind !== 'quorum' && tags.some((tag) => alert.tags?.includes(tag)))) &&
-    (kinds === undefined || kinds.includes(alert.rule_kind)) &&
+    (kinds === undefined || kinds.includes(routeKindOf(alert.rule_kind))) &&
     alertAffectsZones(zones ?? null, alert, minIntensity) &&
     alertAffectsZones(reach, alert, minIntensity)
   );

@@ -1,3 +1,4 @@
+import { periodOf } from '../../../contracts/alerts/alert-period.ts';
 import { listAlerts } from '../../../control/alerting/alerts/list-alerts.ts';
 import { alertStartedAt } from '../../../control/alerting/alerts/started-at.ts';
 import { localOperator } from '../../operator.ts';
@@ -20,7 +21,7 @@ export async function printAlertHistory(options: HistoryOptions): Promise<void> 
   const { items } = await withDatabaseAndRedis((stores) => listAlerts(stores, localOperator(), query));
   const rows = items.map((alert) => [
     alertStartedAt(alert),
-    alert.excursion?.ended_at ?? alert.ended_at ?? '',
+    periodOf(alert)?.ended_at ?? alert.ended_at ?? '',
     alert.past === true ? 'past' : alert.state,
     alert.status === 'Actual' ? alert.severity : `${alert.severity} (${alert.status})`,
     alert.headline,

@@ -4,7 +4,7 @@
 export type Severity = 'Extreme' | 'Severe' | 'Moderate' | 'Minor' | 'Unknown';
 /** CAP 1.2 status. Only `Actual` alerts call for action. */
 export type CapStatus = 'Actual' | 'Exercise' | 'Test';
-export type RuleKind = 'threshold' | 'rate' | 'deviation' | 'absence' | 'geofence' | 'quorum';
+export type RuleKind = 'threshold' | 'rate' | 'deviation' | 'absence' | 'geofence' | 'formula' | 'quorum';
 
 /** All given fields must match. Omitted fields match everything, but `status` defaults to `['Actual']`. */
 export interface AlertFilter {
@@ -77,6 +77,23 @@ export interface Evidence {
   readonly measure?: number | undefined;
   /** Unit of the values, if the rule specifies one. */
   readonly unit?: string | undefined;
+  /** For a formula rule. Its result is `measure`, and `readings` are its inputs in their primary units. */
+  readonly formula?:
+    | {
+        readonly text: string;
+        /** `measure` is 1 for true, and 0 for false. */
+        readonly is_condition: boolean;
+        /** A free-text label for `measure` and `limit`. */
+        readonly unit?: string | undefined;
+        /** Each input as the formula saw it. Its value is null if it was unknown. */
+        readonly inputs: readonly {
+          readonly name: string;
+          readonly metric: string;
+          readonly value: number | null;
+          readonly unit?: string | undefined;
+        }[];
+      }
+    | undefined;
   readonly silent_metrics?: readonly { readonly metric: string; readonly since_us: number }[] | undefined;
   readonly fraction?: number | undefined;
   readonly origin?:

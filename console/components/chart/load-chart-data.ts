@@ -1,3 +1,4 @@
+import { periodOf } from '../../../contracts/alerts/alert-period.ts';
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { Device, ReadingsResponse } from '../../../contracts/api/devices.ts';
 import { alertsApi } from '../../../contracts/api/endpoints/alerts.ts';
@@ -39,10 +40,12 @@ export async function loadReadings(
 }
 
 /** The period of an alert, from the crossing of the threshold to the recovery. */
-export function spanOfAlert({ excursion, began_at: beganAt, ended_at: endedAt, severity, status }: Alert): ChartSpan {
-  const end = excursion?.ended_at ?? endedAt;
+export function spanOfAlert(alert: Alert): ChartSpan {
+  const { excursion, began_at: beganAt, ended_at: endedAt, severity, status } = alert;
+  const period = periodOf(alert);
+  const end = period?.ended_at ?? endedAt;
   return {
-    fromMs: Date.parse(excursion?.started_at ?? beganAt),
+    fromMs: Date.parse(period?.started_at ?? beganAt),
     toMs: end === null ? Infinity : Date.parse(end),
     colour: status === 'Actual' ? severity.toLowerCase() : 'exercise',
     metric: excursion?.measure === 'silence' ? undefined : (excursion?.metric ?? undefined),

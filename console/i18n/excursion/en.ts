@@ -14,6 +14,7 @@ export const excursion = {
     rate: 'Rate when raised',
     score: 'Deviation score when raised',
   },
+  formula: { title: 'Formula', whenRaised: 'When raised', whenEnded: 'When ended', lastUpdate: 'At the last update' },
   started: 'Started',
   lastSeen: 'No readings since',
   ended: 'Ended',

@@ -16,6 +16,12 @@ export const excursion: typeof en = {
     rate: 'Tasa al activarse',
     score: 'Índice de desviación al activarse',
   },
+  formula: {
+    title: 'Fórmula',
+    whenRaised: 'Al activarse',
+    whenEnded: 'Al terminar',
+    lastUpdate: 'En la última actualización',
+  },
   started: 'Inicio',
   lastSeen: 'Sin lecturas desde',
   ended: 'Fin',

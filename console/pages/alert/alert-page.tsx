@@ -1,4 +1,5 @@
 import { useEffect, useMemo } from 'preact/hooks';
+import { periodOf } from '../../../contracts/alerts/alert-period.ts';
 import type { Alert, AlertDetails } from '../../../contracts/api/alerts.ts';
 import { alertsApi } from '../../../contracts/api/endpoints/alerts.ts';
 import type { Delivery } from '../../../contracts/api/notifications.ts';
@@ -38,6 +39,7 @@ import { CommentsPanel } from './comments-panel.tsx';
 import { DeliveriesPanel } from './deliveries-panel.tsx';
 import { DownloadsPanel } from './downloads-panel.tsx';
 import { ExcursionPanel } from './excursion-panel.tsx';
+import { FormulaPanel } from './formula-panel.tsx';
 import { RecordSection } from './record-section.tsx';
 import { buildTimeline } from './timeline-events.ts';
 import { TriggeredStationsPanel } from './triggered-stations-panel.tsx';
@@ -118,7 +120,7 @@ function AlertTimeline({ alert, deliveries }: TimelineProps) {
     <Panel id="line" title={t.alertPage.timeline} aside={formatTimeZone(Date.parse(alert.began_at), localeSettings)}>
       <ol class="line">
         {events.map(({ atMs, text, more, isKey }) => {
-          const clock = formatTimeOfDay(atMs, localeSettings, alert.excursion === undefined ? 'tenth' : 'second');
+          const clock = formatTimeOfDay(atMs, localeSettings, periodOf(alert) === undefined ? 'tenth' : 'second');
           return (
             <li key={`${atMs} ${text}`} class={isKey ? 'key' : undefined}>
               <time dateTime={new Date(atMs).toISOString()}>{clock}</time>
@@ -146,7 +148,7 @@ function detailsIntervalMs(alert: AlertDetails | undefined): number {
 export function AlertPage({ id }: { readonly id: string }) {
   const t = texts.value;
   const details = useApi(alertsApi.get, { params: { id }, intervalMs: detailsIntervalMs });
-  const enabled = details.data.value?.excursion === undefined;
+  const enabled = details.data.value === undefined || periodOf(details.data.value) === undefined;
   const waveforms = useApi(alertsApi.getWaveforms, { params: { id }, enabled, intervalMs: WAVEFORMS_INTERVAL_MS });
   const isComplete = waveforms.data.value?.complete === true;
   useEffect(() => {
@@ -175,11 +177,9 @@ export function AlertPage({ id }: { readonly id: string }) {
           <div>
             <ExpectedShaking alert={alert} />
             <TriggeredStationsPanel alert={alert} waveforms={traces} />
-            {alert.excursion === undefined ? (
-              <RecordSection alert={alert} waveforms={traces} />
-            ) : (
-              <ExcursionPanel alert={alert} excursion={alert.excursion} />
-            )}
+            {periodOf(alert) === undefined && <RecordSection alert={alert} waveforms={traces} />}
+            {alert.excursion && <ExcursionPanel alert={alert} excursion={alert.excursion} />}
+            {alert.formula && <FormulaPanel alert={alert} formula={alert.formula} />}
             <DownloadsPanel key={alert.id} alert={alert} />
             <AlertSourceLinks alert={alert} />
           </div>

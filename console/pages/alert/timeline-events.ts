@@ -1,8 +1,11 @@
+import { periodOf } from '../../../contracts/alerts/alert-period.ts';
 import type { AlertDetails, AlertTransition } from '../../../contracts/api/alerts.ts';
+import { formulaResultOf } from '../../../core/alerts/formula-result.ts';
+import { formatFormulaValue } from '../../../core/text/formula-words.ts';
 import { formatQuantity } from '../../format/measures.ts';
 import { describePlatformCancellation } from '../../components/alert-text.ts';
 import { formatMagnitude } from '../../components/earthquake.ts';
-import { formatExcursionValue, peakLabelOf } from '../../components/excursion-text.ts';
+import { formatExcursionValue, formulaStyleOf, peakLabelOf } from '../../components/excursion-text.ts';
 import type { Texts } from '../../i18n/en.ts';
 
 export interface TimelineEvent {
@@ -70,6 +73,7 @@ export function buildTimeline(
     const { measure, readings, unit } = transition.evidence;
     const isWorse =
       alert.excursion === undefined &&
+      alert.rule.kind !== 'formula' &&
       index > 0 &&
       transition.kind === 'updated' &&
       isKey &&
@@ -79,13 +83,15 @@ export function buildTimeline(
     const more = isWorse
       ? t.alertPage.peakUpTo(formatQuantity(strongest, unit ?? alert.strongest?.unit ?? null, locale))
       : undefined;
+    const result = alert.formula && isKey ? formulaResultOf(transition.evidence) : undefined;
+    const resultText = result && formatFormulaValue(result, formulaStyleOf(t, locale));
     const foreign = index === 0 && foreignVotes > 0 ? t.alertPage.triggeredOutsideZones(foreignVotes) : undefined;
     const at = alert.past === true ? transition.at : transition.decided_at;
     // A past alert has the worst severity of its excursion, which may have begun with a lower one.
     const isPastRaise = alert.past === true && transition.kind === 'raised';
     const usual = transition.kind === 'cancelled' ? (describePlatformCancellation(alert, t) ?? text) : text;
     const line = isPastRaise ? t.sensorHealth.pastAlertBegan(t.severity[transition.severity]) : usual;
-    if (line !== '') addEvent(at, line, isKey, transition.note ?? more ?? foreign);
+    if (line !== '') addEvent(at, line, isKey, transition.note ?? more ?? resultText ?? foreign);
   });
   if (alert.past === true)
     addEvent(alert.raised_at, t.sensorHealth[alert.rule.kind === 'quorum' ? 'pastEventFound' : 'pastAlertFound']);
@@ -99,14 +105,18 @@ export function buildTimeline(
 }
 
 /** The start, peak and end of an excursion. */
-function excursionEventsOf({ excursion }: AlertDetails, t: Texts, locale: string): TimelineEvent[] {
-  if (excursion === undefined) return [];
-  const { measure, peak, started_at: startedAt, ended_at: endedAt } = excursion;
+function excursionEventsOf(alert: AlertDetails, t: Texts, locale: string): TimelineEvent[] {
+  const period = periodOf(alert);
+  if (period === undefined) return [];
+  const { started_at: startedAt, ended_at: endedAt } = period;
+  const { excursion } = alert;
+  const peak = excursion?.peak ?? null;
   const event = (at: string, text: string): TimelineEvent => ({ atMs: Date.parse(at), text, isKey: false });
-  const peakText = peak && `${peakLabelOf(excursion, t)}: ${formatExcursionValue(excursion, peak.value, t, locale)}`;
+  const peakText =
+    excursion && peak && `${peakLabelOf(excursion, t)}: ${formatExcursionValue(excursion, peak.value, t, locale)}`;
   return [
-    event(startedAt, measure === 'silence' ? t.excursion.lastSeenEvent : t.excursion.startedEvent),
-    ...(peak === null || peakText === null ? [] : [event(peak.at, peakText)]),
+    event(startedAt, excursion?.measure === 'silence' ? t.excursion.lastSeenEvent : t.excursion.startedEvent),
+    ...(peak && peakText ? [event(peak.at, peakText)] : []),
     ...(endedAt === null ? [] : [event(endedAt, t.excursion.endedEvent)]),
   ];
 }

@@ -1,4 +1,5 @@
-import type { Alert, Excursion } from '../../../contracts/api/alerts.ts';
+import { periodOf } from '../../../contracts/alerts/alert-period.ts';
+import type { Alert, Excursion, FormulaExcursion } from '../../../contracts/api/alerts.ts';
 import { alertsApi } from '../../../contracts/api/endpoints/alerts.ts';
 import { callApi } from '../../api/api.ts';
 import type { QueryOf } from '../../api/url.ts';
@@ -49,15 +50,24 @@ function toRow(alert: Alert): (string | number)[] {
     alert.zones.map(({ name }) => name).join(', '),
     ...[alert.acknowledged?.by, alert.cause?.text, alert.id, alert.device?.id],
     ...(alert.excursion === undefined ? [] : excursionCells(alert.excursion)),
+    ...(alert.formula === undefined ? [] : formulaCells(alert.formula)),
   ];
   return [...COLUMNS.map((_, index) => cells[index] ?? ''), outcomeOf(alert)];
 }
 
-function outcomeOf({ state, unmonitored, replaced_by: replacedBy, excursion }: Alert): string {
+function outcomeOf(alert: Alert): string {
+  const { state, unmonitored, replaced_by: replacedBy } = alert;
   if (replacedBy !== undefined) return 'handed_over';
-  if (excursion?.ended_by_rule_change === true) return 'rule_changed';
+  if (periodOf(alert)?.ended_by_rule_change === true) return 'rule_changed';
   if (state === 'cancelled') return unmonitored === true ? 'monitoring_stopped' : 'false_alarm';
   return state === 'active' ? state : 'resolved';
+}
+
+/** A formula has no metric and no peak. Its result and inputs are in the alert's summary. */
+function formulaCells(formula: FormulaExcursion) {
+  const { started_at: startedAt, ended_at: endedAt, duration_s: durationS, condition, threshold, raised } = formula;
+  const limit = typeof raised.value === 'boolean' ? [null, null] : [condition, threshold];
+  return [null, startedAt, endedAt, durationS, ...limit, null, null, raised.unit];
 }
 
 /** Numbers are in the unit that the alert's page shows. */

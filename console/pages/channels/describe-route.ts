@@ -1,5 +1,7 @@
 import type { Channel } from '../../../contracts/api/notifications.ts';
 import type { RouteRecipients, NotificationRoute } from '../../../contracts/operations/routes.ts';
+import { RULE_KINDS } from '../../../core/detection/rules/rule-kinds.ts';
+import { routeKindOf } from '../../../core/notifications/route-match.ts';
 import { ROLES } from '../../../core/roles.ts';
 import type { Texts } from '../../i18n/en.ts';
 import { hasFixedRecipients, isIntegrationChannel } from './channel-traits.ts';
@@ -27,7 +29,8 @@ export class RouteFormatter {
   filter(): string {
     const { min_severity: severity, kinds } = this.#route;
     const { routes: t, rule } = this.#t;
-    const types = kinds?.map((kind) => (kind === 'quorum' ? t.earthquakeType : (rule.kinds[kind] ?? kind)));
+    const matched = kinds?.flatMap((listed) => RULE_KINDS.filter((kind) => routeKindOf(kind) === listed));
+    const types = matched?.map((kind) => (kind === 'quorum' ? t.earthquakeType : (rule.kinds[kind] ?? kind)));
     return [severity === undefined ? t.every : t.above(this.#t.severity[severity]), types && t.ofType(t.or(types))]
       .filter(Boolean)
       .join(' ');

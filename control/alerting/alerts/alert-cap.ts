@@ -10,11 +10,13 @@ import {
   type CapSenderInfo,
   type CapTransition,
 } from '../../../core/alerts/cap.ts';
+import { formulaResultOf, withoutFormulaResult } from '../../../core/alerts/formula-result.ts';
 import { isEarthquake } from '../../../core/alerts/is-earthquake.ts';
 import { toPublicEvidence } from '../../../core/alerts/public-view.ts';
 import { type Rule, ruleSchema } from '../../../core/detection/rules/rule.ts';
 import type { Position } from '../../../core/geo/position.ts';
 import { successResult } from '../../../core/result.ts';
+import { describeFormulaResult, PLAIN_FORMULA_STYLE } from '../../../core/text/formula-words.ts';
 import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import type { Actor } from '../../actor.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
@@ -75,9 +77,16 @@ export function summariseTransition(transition: Omit<CapAlertTransition, 'positi
   const cause =
     kind === 'quorum'
       ? `${evidence.measure ?? 'Several'} devices agree.`
-      : `Device ${subject}, by a rule of the kind ${kind}.${formatReading(evidence)}`;
+      : `Device ${subject}, by a rule of the kind ${kind}.${kind === 'formula' ? formatResult(transition) : formatReading(evidence)}`;
   const what = evidence.shaking === undefined ? cause : summariseShaking(evidence.shaking, transition.kind);
   return note === undefined ? what : `${what} ${note}`;
+}
+
+function formatResult({ kind, evidence }: Pick<CapAlertTransition, 'kind' | 'evidence'>): string {
+  const result = formulaResultOf(evidence);
+  if (result === undefined) return '';
+  const shown = kind === 'cleared' ? { ...result, limit: null } : result;
+  return ` ${describeFormulaResult(shown, { tense: 'was' }, PLAIN_FORMULA_STYLE)}.`;
 }
 
 /** Omits a value that has no unit, since a bare number means little to a recipient. */
@@ -145,6 +154,7 @@ export async function loadAlertCapXml(
     status,
     headline,
     note: last.note ?? undefined,
+    ...(kind === 'formula' && alert.is_coarse && { evidence: withoutFormulaResult(last.evidence) }),
     ...(alert.is_outside === true && { note: undefined, evidence: toPublicEvidence(last.evidence) }),
     position: lat === null || lon === null ? null : { lat, lon },
     zones: zones.map((zone) => zone.id),

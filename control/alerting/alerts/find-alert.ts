@@ -1,6 +1,7 @@
 import type { Pool } from 'pg';
 import type { AlertDetails, AlertTransition } from '../../../contracts/api/alerts.ts';
 import type { Evidence } from '../../../core/alerts/alert.ts';
+import { withoutFormulaResult } from '../../../core/alerts/formula-result.ts';
 import { toPublicEvidence } from '../../../core/alerts/public-view.ts';
 import { restrictEvidenceToZones } from '../../../core/alerts/warned-area.ts';
 import { successResult } from '../../../core/result.ts';
@@ -42,9 +43,13 @@ export async function findAlert(stores: Stores, actor: Actor, id: string): Promi
   const devices = transitions.flatMap(({ evidence }) => evidence.readings.map(({ device }) => device));
   const visible = await loadVisibleDevices(database, actor, [alert.subject, ...devices]);
   const current = alert.is_excursion_final === true ? alert : await withMeasuredExcursion(database, alert);
+  const isResultHidden = alert.rule_kind === 'formula' && !visible.has(alert.subject);
+  const shown = isResultHidden
+    ? transitions.map((each) => ({ ...each, evidence: withoutFormulaResult(each.evidence) }))
+    : transitions;
   return successResult({
     ...toApiAlert(current, visible, named, ownZones),
-    transitions: transitions.map((transition) => describeTransition(transition, visible)),
+    transitions: shown.map((transition) => describeTransition(transition, visible)),
     witnesses: await loadStationEvidence(database, actor, alert),
     comments: await loadComments(database, id),
     delay: await loadDelayFromOfflineStations(database, actor, alert),

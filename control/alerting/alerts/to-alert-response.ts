@@ -3,6 +3,7 @@ import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { Place } from '../../../core/places/place.ts';
 import type { Actor } from '../../actor.ts';
 import { toApiExcursion } from '../excursions/excursion.ts';
+import { toApiFormula } from '../excursions/formula-excursion.ts';
 import { withCurrentExcursions } from '../excursions/measure-excursion.ts';
 import { toApiNearbyPlace, toApiShaking } from '../places/alert-places.ts';
 import { listNamedPlaces } from '../places/list-places.ts';
@@ -46,6 +47,7 @@ export function toApiAlert(
   // The stored position is the first estimate; prefer the latest one.
   const position = wave?.origin ?? (lat === null || lon === null ? null : toPoint({ lat, lon }));
   const excursion = device && toApiExcursion(stored, device.units);
+  const formula = device && toApiFormula(stored, device.switches);
   return {
     // V8 is many times slower to add properties after a leading spread.
     id,
@@ -84,8 +86,10 @@ export function toApiAlert(
             at: toIsoTimestamp(stored.cause_ms ?? 0),
           },
     agreement: toApiQuorumSummary(stored.rule, evidence, (voter) => visible.has(voter)),
-    strongest: findStrongest(evidence, visible),
+    // A formula's inputs are different quantities, so none of them is the largest.
+    strongest: stored.rule_kind === 'formula' ? null : findStrongest(evidence, visible),
     ...(excursion && { excursion }),
+    ...(formula && { formula }),
     wave,
     ...(stored.past === true && { past: true as const }),
     ...(evidence.continues && { continues: evidence.continues.alert }),

@@ -6,6 +6,8 @@ import { deviceVisibleSql, type Actor } from '../../actor.ts';
 interface VisibleDevice extends NamedRef {
   /** Unit of each metric; null for a unitless metric. */
   readonly units: Readonly<Record<string, string | null>>;
+  /** The metrics that are not numbers. */
+  readonly switches: readonly string[];
 }
 
 /** Devices that are visible to an actor, by id. */
@@ -19,7 +21,8 @@ export async function loadVisibleDevices(
   const { rows } = await queryPrepared<VisibleDevice>(
     database,
     `SELECT d.id, coalesce(d.name, d.id) AS name,
-       (SELECT coalesce(json_object_agg(m.name, m.unit), '{}') FROM metrics m WHERE m.device_id = d.id) AS units
+       (SELECT coalesce(json_object_agg(m.name, m.unit), '{}') FROM metrics m WHERE m.device_id = d.id) AS units,
+       ARRAY(SELECT m.name FROM metrics m WHERE m.device_id = d.id AND m.is_number IS false) AS switches
      FROM devices d WHERE d.id = ANY($2) AND ${deviceVisibleSql('$1')}`,
     [zones, [...new Set(ids)]],
   );

@@ -2,6 +2,7 @@
 import { z } from 'zod';
 import type { Excursion } from '../../../contracts/api/alerts.ts';
 import type { Evidence } from '../../../core/alerts/alert.ts';
+import { resultOfRaisingFormula } from '../../../core/alerts/raising-formula.ts';
 import { isRuleKind, type RuleKind } from '../../../core/detection/rules/rule-kinds.ts';
 import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
 import type { MeasuredExcursion, StoredAlert } from '../alerts/stored-alert.ts';
@@ -41,8 +42,12 @@ const ruleSchema = z.looseObject({
   counter: z.boolean().optional(),
 });
 
+/** `result` is a formula's. The API's list of measures is closed, so it reports such an excursion in a field of its own. */
+type Measure = Excursion['measure'] | 'result';
+
 /** An excursion as far as it is known without readings. Times are Unix milliseconds. */
-export interface ExcursionOutline extends Pick<Excursion, 'measure' | 'condition' | 'threshold' | 'value' | 'metric'> {
+export interface ExcursionOutline extends Pick<Excursion, 'condition' | 'threshold' | 'value' | 'metric'> {
+  readonly measure: Measure;
   readonly raise: Evidence;
   /** All metrics of the rule. */
   readonly metrics: readonly string[];
@@ -62,13 +67,13 @@ export interface ExcursionOutline extends Pick<Excursion, 'measure' | 'condition
   readonly windowS: number | undefined;
 }
 
-const MEASURES: Readonly<Record<RuleKind, Excursion['measure'] | undefined>> = {
+const MEASURES: Readonly<Record<RuleKind, Measure | undefined>> = {
   threshold: 'value',
   rate: 'rate',
   deviation: 'score',
   absence: 'silence',
   geofence: 'position',
-  formula: undefined,
+  formula: 'result',
   quorum: undefined,
 };
 
@@ -79,7 +84,7 @@ export function outlineExcursion(alert: ExcursionSource): ExcursionOutline | und
   if (measure === undefined || raise === null || raise === undefined) return undefined;
   const parsed = ruleSchema.safeParse(alert.rule).data;
   const rule = parsed ?? ruleSchema.parse({});
-  const reading = measure === 'position' ? undefined : raise.readings.at(-1);
+  const reading = measure === 'position' || measure === 'result' ? undefined : raise.readings.at(-1);
   const value = measure === 'silence' ? undefined : measure === 'value' ? reading?.value : raise.measure;
   const { limit } = raise;
   const isUpperLimit = [rule, ...rule.levels].some((level) => level.limit === limit);
@@ -95,7 +100,7 @@ export function outlineExcursion(alert: ExcursionSource): ExcursionOutline | und
     raise.replaces === undefined ? beganMs - heldMs : Math.min(beganMs, (reading?.time_us ?? Infinity) / 1000);
   const recoveryThreshold = (lower ?? rule).clear_limit;
   const isEndedByRuleChange =
-    measure === 'value' &&
+    (measure === 'value' || measure === 'result') &&
     (alert.is_allowed === true || isClearedByNewLimits(alert, raise, condition, recoveryThreshold));
   const clearDelayMs = measure === 'silence' || isEndedByRuleChange ? 0 : rule.clear_after_s * 1000;
   const clearedMs = alert.state === 'cleared' || isEndedByRuleChange ? alert.ended_ms : null;
@@ -125,7 +130,7 @@ export function outlineExcursion(alert: ExcursionSource): ExcursionOutline | und
 
 /** If the rule is unknown, the side of the limit comes from the value that raised the alert. */
 function conditionOf(
-  measure: Excursion['measure'],
+  measure: Measure,
   when: string | undefined,
   value: number | undefined,
   limit: number | undefined,
@@ -140,15 +145,20 @@ function conditionOf(
 
 /** Whether a later version of the rule resolved the alert at a value that the original one would not have accepted. */
 function isClearedByNewLimits(
-  { state, evidence }: ExcursionSource,
+  { state, evidence, rule_kind: kind }: ExcursionSource,
   raise: Evidence,
   condition: Excursion['condition'],
   recovery: number | undefined,
 ): boolean {
   const reading = evidence.readings.at(-1);
   if (state !== 'cleared' || reading === undefined || evidence.rule_version === raise.rule_version) return false;
-  const value = converterBetween(evidence.unit ?? '', raise.unit ?? '')?.convert(reading.value);
+  const value =
+    kind === 'formula'
+      ? resultOfRaisingFormula(raise, evidence)
+      : converterBetween(evidence.unit ?? '', raise.unit ?? '')?.convert(reading.value);
   if (value === undefined) return false;
+  // An unknown result is no recovery.
+  if (Number.isNaN(value)) return true;
   const isPast = (limit: number): boolean =>
     condition === 'below' ? value < limit : (condition === 'beyond' ? Math.abs(value) : value) > limit;
   // Without the original rule, as in a notification while PostgreSQL is down, the evidence still has its limit.
@@ -157,7 +167,7 @@ function isClearedByNewLimits(
 
 function isEndedBeyondOtherLimit({ state, evidence }: ExcursionSource, outline: ExcursionOutline): boolean {
   const { condition, raise, oppositeThreshold: limit } = outline;
-  const value = evidence.readings.at(-1)?.value;
+  const value = outline.measure === 'result' ? evidence.measure : evidence.readings.at(-1)?.value;
   if (state !== 'cleared' || value === undefined || limit === undefined || evidence.unit !== raise.unit) return false;
   return condition === 'below' ? value > limit : value < limit;
 }
@@ -171,20 +181,34 @@ function pastPeakOf(
   return reading === undefined ? null : { metric: reading.metric, value: reading.value, at_ms: reading.time_us / 1000 };
 }
 
-/** @param units the device's unit of each metric */
-export function toApiExcursion(
-  alert: ExcursionSource,
-  units: Readonly<Record<string, string | null>>,
-): Excursion | undefined {
-  const outline = outlineExcursion(alert);
-  if (outline === undefined) return undefined;
-  const { measure, condition, metric, threshold, value, raise } = outline;
+/** When an excursion started and ended, and how. */
+export function toApiPeriod(alert: ExcursionSource, outline: ExcursionOutline) {
   const measured = alert.excursion ?? undefined;
   const isCurrent = measured?.version === alert.version;
   const startedMs = measured?.started_ms ?? outline.startedMs;
   const knownEndMs = isCurrent && alert.state !== 'cancelled' ? measured.ended_ms : outline.endedMs;
   const endedMs = knownEndMs === null ? null : Math.max(startedMs, knownEndMs);
   const endedAfterMs = isCurrent ? measured.ended_after_ms : undefined;
+  return {
+    ...(outline.isEndedByRuleChange && { ended_by_rule_change: true as const }),
+    ...(isEndedBeyondOtherLimit(alert, outline) && { ended_beyond_other_limit: true as const }),
+    ...(endedAfterMs !== undefined && { ended_after: toIsoTimestamp(endedAfterMs) }),
+    started_at: toIsoTimestamp(startedMs),
+    ended_at: toIsoTimestampOrNull(endedMs),
+    duration_s: endedMs === null ? null : Math.max(0, Math.round(endedMs - startedMs)) / 1000,
+  };
+}
+
+/** @param units the device's unit of each metric */
+export function toApiExcursion(
+  alert: ExcursionSource,
+  units: Readonly<Record<string, string | null>>,
+): Excursion | undefined {
+  const outline = outlineExcursion(alert);
+  if (outline === undefined || outline.measure === 'result') return undefined;
+  const { measure, condition, metric, threshold, value, raise } = outline;
+  const measured = alert.excursion ?? undefined;
+  const isCurrent = measured?.version === alert.version;
   // A peak from before the alert ended may have been exceeded since.
   const peak = isCurrent || alert.state === 'active' ? measured?.peak : pastPeakOf(alert, outline);
   const hasUnit = metric !== null && (measure === 'value' || measure === 'rate');
@@ -200,12 +224,7 @@ export function toApiExcursion(
     value,
     unit: hasUnit ? (raise.unit ?? (Object.hasOwn(units, metric) ? units[metric] : null) ?? null) : null,
     ...(outline.windowS !== undefined && { window_s: outline.windowS }),
-    ...(outline.isEndedByRuleChange && { ended_by_rule_change: true as const }),
-    ...(isEndedBeyondOtherLimit(alert, outline) && { ended_beyond_other_limit: true as const }),
-    ...(endedAfterMs !== undefined && { ended_after: toIsoTimestamp(endedAfterMs) }),
-    started_at: toIsoTimestamp(startedMs),
-    ended_at: toIsoTimestampOrNull(endedMs),
-    duration_s: endedMs === null ? null : Math.max(0, Math.round(endedMs - startedMs)) / 1000,
+    ...toApiPeriod(alert, outline),
     peak: peak ? { metric: peak.metric, value: peak.value, at: toIsoTimestamp(peak.at_ms) } : null,
   };
 }

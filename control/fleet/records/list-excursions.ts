@@ -2,6 +2,7 @@ import type { Pool } from 'pg';
 import type { Alert, Excursion } from '../../../contracts/api/alerts.ts';
 import type { ReportAction, ReportExcursion } from '../../../contracts/api/records.ts';
 import type { Severity } from '../../../core/alerts/alert.ts';
+import type { RuleKind } from '../../../core/detection/rules/rule-kinds.ts';
 import { isSeverityAtLeast } from '../../../core/notifications/route-match.ts';
 import { successResult } from '../../../core/result.ts';
 import { DAY_MS } from '../../../core/time/units.ts';
@@ -16,6 +17,8 @@ import { knownUntilMs, type AlertExcursion } from './alert-excursion.ts';
 import { joinExcursions, type JoinedExcursion } from './join-excursions.ts';
 import { budgetOf } from './select-series.ts';
 
+/** Their alerts are not excursions of a device's readings. */
+const UNLISTED_KINDS: readonly RuleKind[] = ['quorum', 'formula'];
 const MAX_ALERTS = 2000;
 /** `toApiAlerts` measures at most this many excursions that the worker has not saved. */
 const ALERTS_PER_STATEMENT = 10;
@@ -85,7 +88,7 @@ async function findAlerts(
     `WITH own AS (
        SELECT a.id, a.rule_id, a.raised_at, a.ended_at, a.raised_at >= to_timestamp($4::float8) AS is_later,
          coalesce(a.ended_at < to_timestamp($3::float8), false) AS is_earlier
-       FROM alerts a WHERE a.subject = $2 AND a.rule_kind IS DISTINCT FROM 'quorum' AND ${alertVisibleSql('$1')})
+       FROM alerts a WHERE a.subject = $2 AND coalesce(a.rule_kind, '') <> ALL($7::text[]) AND ${alertVisibleSql('$1')})
      (SELECT id, true AS is_within FROM own WHERE NOT is_earlier AND NOT is_later
         AND ($5::text[] IS NULL OR rule_id = ANY($5) OR (SELECT evidence->'readings'->-1->>'metric'
           FROM alert_transitions WHERE alert_id = own.id AND version = 1) = ANY($6::text[]))
@@ -99,6 +102,7 @@ async function findAlerts(
       toMs / 1000,
       relatedTo?.map(({ rule }) => rule) ?? null,
       relatedTo?.map(({ excursion }) => excursion.metric) ?? null,
+      UNLISTED_KINDS,
     ],
   );
   return rows;

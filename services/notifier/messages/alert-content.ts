@@ -6,6 +6,7 @@ import { ALERT_TEXTS } from './alert-texts.ts';
 import type { ContentSlots } from './content-slots.ts';
 import { describeEarlierPeak } from './describe-course.ts';
 import { describeEvidence, describePeak } from './describe-evidence.ts';
+import { describeFormula, SHORT_FORMULA_LENGTH } from './describe-formula.ts';
 import {
   alertEndOutcomeOf,
   alertTitle,
@@ -66,7 +67,11 @@ export function buildAlertContent(
   const evidenceText = describeEvidence(alert, facts, context);
   const draft = draftAlertContent(alert, facts, context, { ...nameAlert(alert, language), evidenceText });
   const timeline = facts.end && formatEndedAlertTimeline(alert, facts.end, draft.began, facts, language);
-  return { ...draft, timeline, text: renderAlertBody(draft, timeline ?? describeStart(draft, context)) };
+  const start = timeline ?? describeStart(draft, context);
+  const content = { ...draft, timeline, text: renderAlertBody(draft, start) };
+  if (alert.rule.kind !== 'formula') return content;
+  const abbreviated = { ...draft, evidenceText: describeFormula(facts, context, SHORT_FORMULA_LENGTH) };
+  return { ...content, short: { title: draft.title, text: renderAlertBody(abbreviated, start) } };
 }
 
 /** What the messages of every kind of alert have in common. */

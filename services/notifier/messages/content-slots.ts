@@ -25,7 +25,7 @@ export interface EmailWording {
   readonly body: readonly SafeHtml[];
 }
 
-/** What a composer may add to an alert's content. A device's alert needs none of it. */
+/** What a composer may add to an alert's content. */
 export interface ContentSlots {
   readonly short?: ShortMessage | undefined;
   /** Replaces `title` in chats and on phones. */

@@ -4,8 +4,10 @@ import { isOpening } from '../../../core/text/boolean-words.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
 import { describeBoolean, describeDoor, isBooleanExcursion } from './describe-boolean.ts';
 import { describeCourse, describeEndGap } from './describe-course.ts';
+import { describeFormula } from './describe-formula.ts';
 import { hasRecovered, isFollowUpReason } from './describe-state.ts';
 import {
+  ALL_DIGITS,
   COMPUTED_DIGITS,
   formatDuration,
   formatTimestamp,
@@ -24,8 +26,6 @@ import type {
 } from './notification-details.ts';
 import { excursionOf, isFullAlert, type RecipientAlert } from './recipient-alert.ts';
 import type { Language } from './texts.ts';
-
-const ALL_DIGITS = 17;
 
 /** `Mains meter measured 205.2 V, below 207 V.` */
 function describeMeasurement(
@@ -105,10 +105,12 @@ export function describePeak(
 
 export function describeEvidence(
   alert: RecipientAlert,
-  { end, measurement, offlineGateway }: NotificationDetails,
+  facts: NotificationDetails,
   context: AlertContentContext,
 ): string | undefined {
+  const { end, measurement, offlineGateway } = facts;
   if (end?.cause === 'false-alarm') return undefined;
+  if (isFullAlert(alert) && alert.rule.kind === 'formula') return describeFormula(facts, context);
   const { language, nowMs } = context;
   const excursion = excursionOf(alert);
   if (measurement && excursion && isBooleanExcursion(excursion)) {

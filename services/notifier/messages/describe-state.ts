@@ -1,3 +1,4 @@
+import { periodOf } from '../../../contracts/alerts/alert-period.ts';
 import type { AlertEndCause } from '../../../core/alerts/end-cause.ts';
 import type { NotificationReason } from '../../../core/notifications/delivery.ts';
 import { formatMaxDuration } from '../../../core/time/format-duration.ts';
@@ -94,7 +95,7 @@ export function formatEndedAlertTimeline(
 ): string {
   const texts = ALERT_TEXTS[language];
   if (end.cause === 'false-alarm') return texts.began(began);
-  const times = excursionOf(alert) ?? hiddenDevice?.times;
+  const times = (isFullAlert(alert) ? periodOf(alert) : undefined) ?? hiddenDevice?.times;
   const { duration_s: durationS, started_at: startedAt = '', ended_after: endedAfter } = times ?? {};
   const activeMs = Date.parse(alert.ended_at ?? '') - Date.parse(alert.began_at);
   const durationMs = typeof durationS === 'number' ? durationS * 1000 : Math.max(0, activeMs);

@@ -68,5 +68,7 @@ export const joinNonEmpty = (parts: readonly (string | undefined)[], separator: 
 
 /** Significant digits of a 32-bit float; further digits are noise from encoding or unit conversion. */
 export const READING_DIGITS = 7;
+/** Significant digits that show any number exactly. */
+export const ALL_DIGITS = 17;
 /** Significant digits for rates, scores and other computed values. */
 export const COMPUTED_DIGITS = 3;

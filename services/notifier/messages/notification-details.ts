@@ -1,6 +1,7 @@
 import type { Alert, Excursion } from '../../../contracts/api/alerts.ts';
 import type { Evidence, Severity, TransitionKind } from '../../../core/alerts/alert.ts';
 import type { AlertEndCause } from '../../../core/alerts/end-cause.ts';
+import type { FormulaResult } from '../../../core/alerts/formula-result.ts';
 import type { NotificationReason } from '../../../core/notifications/delivery.ts';
 import type { LanguageAndTimeZone } from './format.ts';
 
@@ -12,6 +13,8 @@ export interface DeviceAlertEvidence {
   readonly device: string;
   readonly evidence: Evidence;
   readonly reading: Alert['strongest'];
+  /** Takes the place of `reading` for a formula. */
+  readonly result?: FormulaResult | undefined;
   /** The newest stored reading, in the excursion's unit. */
   readonly latest?: { readonly value: number; readonly atMs: number } | undefined;
   /** The most extreme stored reading or rate, in the excursion's unit. Later readings may not be stored yet. */
@@ -52,6 +55,8 @@ export interface NotificationDetails {
   readonly end: AlertEndDetails | undefined;
   /** The current measurement; for an ended alert, the one at its peak severity. */
   readonly measurement?: DeviceAlertEvidence | undefined;
+  /** The formula's result that resolved the alert. */
+  readonly endingResult?: FormulaResult | undefined;
   /** For an active single-device alert whose severity has fallen: the highest one, when it was reached, and its reading. */
   readonly earlierPeak?:
     | { readonly severity: Severity; readonly atMs: number; readonly reading: Alert['strongest'] }

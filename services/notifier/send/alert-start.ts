@@ -1,6 +1,7 @@
 /** How far a message can rely on the start of a single-device alert. */
 import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
 import { isRuleScheduledAndUnmuted } from '../../../core/detection/rules/active-hours.ts';
+import { kindHas } from '../../../core/detection/rules/rule-kinds.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
 import type { FoundExcursion } from './excursion-lookup.ts';
@@ -9,6 +10,10 @@ import type { FoundExcursion } from './excursion-lookup.ts';
 const SUPPRESSION_END_TOLERANCE_MS = 5000;
 /** A reading that is evaluated this late may be the front of a backlog whose older readings are still to come. */
 const BACKLOG_AGE_MS = 10_000;
+
+/** Whether the alert is about a value that crossed a limit and stayed beyond it, so that it has a start and a recovery. */
+export const isAboutHeldValue = (ruleKind: string): boolean =>
+  kindHas(ruleKind, 'hasLimit') && kindHas(ruleKind, 'holdsMeasure');
 
 /** Whether maintenance, a mute or a schedule held the alert back, so that only stored readings have its start. */
 export function wasRaiseSuppressed(
@@ -31,7 +36,7 @@ export function withKnownStart(
   { ruleKind, start, end, raiseEvidence }: TrackedAlert,
   found: FoundExcursion | undefined,
 ): FoundExcursion | undefined {
-  if (start === undefined || ruleKind !== 'threshold') return found;
+  if (start === undefined || !isAboutHeldValue(ruleKind)) return found;
   const known = { started_ms: start.atMs, isStartAfterGap: start.isUncertain, isStartObserved: !start.isUncertain };
   if (found === undefined) return { version: NO_VERSION, ended_ms: null, is_boolean: false, peak: null, ...known };
   const isTakeover = end === null && raiseEvidence?.replaces !== undefined;
@@ -39,4 +44,4 @@ export function withKnownStart(
 }
 
 export const mayPrecedeBacklog = ({ ruleKind, beganMs, raisedMs }: TrackedAlert): boolean =>
-  ruleKind === 'threshold' && raisedMs - beganMs > BACKLOG_AGE_MS;
+  isAboutHeldValue(ruleKind) && raisedMs - beganMs > BACKLOG_AGE_MS;

@@ -2,6 +2,7 @@ import { outlineExcursion } from '../../../control/alerting/excursions/excursion
 import type { ExcursionStart, TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
 import { buildAlertContent } from '../messages/alert-content.ts';
 import type { AlertComposer } from './alert-composer.ts';
+import { isAboutHeldValue } from './alert-start.ts';
 import { findNotificationFacts, mayHaveStartedEarlier, type Sources } from './notification-facts.ts';
 import { toExcursionSource, toZoneRestrictedAlert } from './recipient-view.ts';
 
@@ -20,7 +21,7 @@ export const generalComposer: AlertComposer = {
 };
 
 function findStart(alert: TrackedAlert, sources: Sources): ExcursionStart | undefined {
-  if (alert.ruleKind !== 'threshold' || (alert.end !== null && alert.replacedBy === undefined)) return undefined;
+  if (!isAboutHeldValue(alert.ruleKind) || (alert.end !== null && alert.replacedBy === undefined)) return undefined;
   const atMs = sources.excursion?.started_ms ?? outlineExcursion(toExcursionSource(alert, sources.rule))?.startedMs;
   return atMs === undefined ? undefined : { atMs, isUncertain: mayHaveStartedEarlier(alert, sources, 'updated') };
 }

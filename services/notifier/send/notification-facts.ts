@@ -1,13 +1,16 @@
+import { periodOf } from '../../../contracts/alerts/alert-period.ts';
 import { RESTORED_NOTE } from '../../../contracts/alerts/alert-transition.ts';
+import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
 import type { ZoneScope } from '../../../control/zone-scope.ts';
+import { formulaResultOf } from '../../../core/alerts/formula-result.ts';
 import { comparisonOf } from '../../../core/detection/rules/rule-limits.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { isSeverityAtLeast, overlapsZones } from '../../../core/notifications/route-match.ts';
 import { isFoundLate, type TrackedAlert, type TrackedAlertVersion } from '../../../core/notifications/tracked-alert.ts';
 import type { AlertEndDetails, DeviceAlertEvidence, NotificationDetails } from '../messages/notification-details.ts';
 import type { SendJobAlertItem } from '../send-job.ts';
-import { mayPrecedeBacklog, wasRaiseSuppressed } from './alert-start.ts';
-import { toZoneRestrictedAlert, type AlertViewContext } from './recipient-view.ts';
+import { isAboutHeldValue, mayPrecedeBacklog, wasRaiseSuppressed } from './alert-start.ts';
+import { switchesOf, toZoneRestrictedAlert, type AlertViewContext } from './recipient-view.ts';
 import { offsetAt, type ProbeOffset } from '../../../core/records/calibration.ts';
 
 export interface Sources extends AlertViewContext {
@@ -22,7 +25,7 @@ export function mayHaveStartedEarlier(
 ): boolean {
   if (sources.excursion?.isStartAfterGap === true) return true;
   if (reason === 'raised' && mayPrecedeBacklog(alert) && sources.excursion?.isStartObserved !== true) return true;
-  const isMeasured = alert.ruleKind === 'threshold' && sources.excursion !== undefined;
+  const isMeasured = isAboutHeldValue(alert.ruleKind) && sources.excursion !== undefined;
   return !isMeasured && wasRaiseSuppressed(alert, sources.parsedRule, sources.devices.get(alert.subject));
 }
 
@@ -38,10 +41,10 @@ export function findNotificationFacts(
   const measured = end !== undefined || isUndated ? alert.peak : snapshot;
   const device = sources.devices.get(alert.subject);
   const isHidden = device !== undefined && !overlapsZones(zones, device.zones);
-  const isResolved = end?.cause === 'resolved' && alert.ruleKind === 'threshold';
+  const isResolved = end?.cause === 'resolved' && isAboutHeldValue(alert.ruleKind);
   // Unrestricted, because an alert's times and outcome are the same for every recipient. No value is passed on.
   const excursion =
-    isHidden || isResolved ? toZoneRestrictedAlert(alert, snapshot, sources, null).excursion : undefined;
+    isHidden || isResolved ? periodOf(toZoneRestrictedAlert(alert, snapshot, sources, null)) : undefined;
   const times = excursion && {
     started_at: excursion.started_at,
     duration_s: excursion.duration_s,
@@ -49,7 +52,8 @@ export function findNotificationFacts(
   };
   const resolution = isResolved && {
     isByRuleChange: end.isByRuleChange === true || excursion?.ended_by_rule_change === true,
-    isByCalibration: isEndedByCalibration(alert, snapshot, device?.calibrations ?? []),
+    isByCalibration:
+      alert.ruleKind === 'threshold' && isEndedByCalibration(alert, snapshot, device?.calibrations ?? []),
     isBeyondOtherLimit: excursion?.ended_beyond_other_limit === true,
   };
   return {
@@ -57,6 +61,7 @@ export function findNotificationFacts(
     hiddenDevice: isHidden ? { times } : undefined,
     end: end && { ...end, ...resolution },
     measurement: findMeasurement(alert, measured, sources, zones),
+    endingResult: isResolved && !isHidden ? findResult(alert, snapshot, device) : undefined,
     instruction: sources.parsedRule?.cap?.instruction,
   };
 }
@@ -119,6 +124,9 @@ function findChange(
   return endedMs < (device?.maintenance_until_ms ?? 0) ? 'maintenance' : 'changed';
 }
 
+const findResult = ({ ruleKind }: TrackedAlert, { evidence }: TrackedAlertVersion, device: DeviceRecord | undefined) =>
+  ruleKind === 'formula' && device !== undefined ? formulaResultOf(evidence, switchesOf(device)) : undefined;
+
 function findMeasurement(
   alert: TrackedAlert,
   snapshot: TrackedAlertVersion,
@@ -141,6 +149,7 @@ function findMeasurement(
     probe: hasProbes && strongest?.unit === 'Cel' ? evidence.readings.at(-1)?.metric : undefined,
     evidence,
     reading: strongest,
+    result: findResult(alert, snapshot, sources.devices.get(alert.subject)),
     latest: sources.excursion?.latest,
     storedPeak: sources.excursion?.peak?.value,
     hasOffset: [...evidence.readings, ...alert.latest.evidence.readings].some(({ metric, time_us: timeUs }) =>

@@ -44,6 +44,10 @@ export const deviceIdsOfAlert = ({ subject, latest, recent, peak }: TrackedAlert
   ...[latest, peak, ...recent].flatMap(({ evidence }) => evidence.readings.map(({ device }) => device)),
 ];
 
+/** The metrics that are not numbers. */
+export const switchesOf = ({ metrics, numbers = [] }: DeviceRecord): string[] =>
+  [...metrics.keys()].filter((metric) => metrics.get(metric) === null && !numbers.includes(metric));
+
 /** The alert as the API would show it to an account of these zones. */
 export function toZoneRestrictedAlert(
   alert: TrackedAlert,
@@ -74,7 +78,10 @@ export function toAlertView(
   const { kind, evidence, acknowledged } = snapshot;
   const visible = [...around.devices.values()].filter((device) => overlapsZones(zones, device.zones));
   const seen: VisibleDevices = new Map(
-    visible.map(({ id, name = id, metrics }) => [id, { id, name, units: Object.fromEntries(metrics) }]),
+    visible.map((device) => {
+      const { id, name = id, metrics } = device;
+      return [id, { id, name, units: Object.fromEntries(metrics), switches: switchesOf(device) }];
+    }),
   );
   const state = kind === 'cleared' || kind === 'cancelled' ? kind : 'active';
   const { position } = alert;

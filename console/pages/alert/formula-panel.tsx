@@ -1,0 +1,74 @@
+import type { AlertDetails, FormulaExcursion } from '../../../contracts/api/alerts.ts';
+import type { ReadingsResponse } from '../../../contracts/api/devices.ts';
+import type { FormulaResult } from '../../../core/alerts/formula-result.ts';
+import { formatFormulaInput, formatFormulaValue, formatWithLabel } from '../../../core/text/formula-words.ts';
+import { toChartLane, type ChartLane } from '../../components/chart/chart-model.ts';
+import { formulaStyleOf } from '../../components/excursion-text.ts';
+import { texts, userLocale } from '../../i18n/texts.ts';
+import { AlertChartPanel } from './alert-chart-panel.tsx';
+import { AlertFacts } from './alert-facts.tsx';
+
+interface FormulaPanelProps {
+  readonly alert: AlertDetails;
+  readonly formula: FormulaExcursion;
+}
+
+/** A formula's results, and a chart of its inputs. The limit applies to the result, so no lane has it. */
+export function FormulaPanel({ alert, formula }: FormulaPanelProps) {
+  const words = texts.value.excursion;
+  const { raised, latest } = formula;
+  const readMetrics = alert.transitions.flatMap(({ evidence }) => evidence.readings.map(({ metric }) => metric));
+  const metrics = [...new Set([...raised.inputs.map(({ metric }) => metric), ...readMetrics])];
+  const lanesOf = (readings: ReadingsResponse): ChartLane[] =>
+    readings.series.map((series) => {
+      const input = raised.inputs.find(({ metric }) => metric === series.metric);
+      return toChartLane([{ label: series.metric, readings, series }], [], input?.unit);
+    });
+  const hasLaterResult = JSON.stringify(latest) !== JSON.stringify(raised);
+  return (
+    <AlertChartPanel {...{ alert, metrics, lanesOf }} title={words.formula.title}>
+      <AlertFacts alert={alert} period={formula} facts={[[words.threshold, describeLimit(formula)]]} />
+      <div class="formula-results">
+        <ResultTable caption={words.formula.whenRaised} result={raised} />
+        {hasLaterResult && (
+          <ResultTable
+            caption={words.formula[alert.state === 'cleared' ? 'whenEnded' : 'lastUpdate']}
+            result={latest}
+          />
+        )}
+      </div>
+    </AlertChartPanel>
+  );
+}
+
+/** Undefined for a condition, whose limit only separates true from false. */
+function describeLimit({ raised, threshold, condition }: FormulaExcursion): string | undefined {
+  if (threshold === null || typeof raised.value === 'boolean') return undefined;
+  const t = texts.value;
+  const limit = formatWithLabel(threshold, raised.unit, formulaStyleOf(t, userLocale.value.locale));
+  const hasSide = condition === 'above' || condition === 'below' || condition === 'beyond';
+  return hasSide ? t.excursion.conditions[condition](limit) : limit;
+}
+
+function ResultTable({ caption, result }: { readonly caption: string; readonly result: FormulaResult }) {
+  const style = formulaStyleOf(texts.value, userLocale.value.locale);
+  return (
+    <table>
+      <caption>{caption}</caption>
+      <tbody>
+        <tr class="result">
+          <th scope="row">{result.text === null ? style.words.unnamed : <code>{result.text}</code>}</th>
+          <td>{formatFormulaValue(result, style)}</td>
+        </tr>
+        {result.inputs.map((input) => (
+          <tr key={input.name}>
+            <th scope="row">
+              <code>{input.name}</code> {input.name !== input.metric && <span class="soft">{input.metric}</span>}
+            </th>
+            <td>{formatFormulaInput(input, style)}</td>
+          </tr>
+        ))}
+      </tbody>
+    </table>
+  );
+}

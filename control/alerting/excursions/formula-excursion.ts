@@ -1,0 +1,18 @@
+/** A formula's results are not stored, so its excursion has only what detection has put in the transitions. */
+import type { FormulaExcursion } from '../../../contracts/api/alerts.ts';
+import { formulaResultOf } from '../../../core/alerts/formula-result.ts';
+import { outlineExcursion, toApiPeriod, type ExcursionSource } from './excursion.ts';
+
+/**
+ * Undefined for other kinds of rule.
+ * @param switches the device's boolean metrics
+ */
+export function toApiFormula(alert: ExcursionSource, switches: readonly string[]): FormulaExcursion | undefined {
+  if (alert.rule_kind !== 'formula') return undefined;
+  const outline = outlineExcursion(alert);
+  const raised = outline && formulaResultOf(outline.raise, switches);
+  if (outline === undefined || raised === undefined) return undefined;
+  const { condition, threshold } = outline;
+  const latest = formulaResultOf(alert.evidence, switches) ?? raised;
+  return { condition, threshold, ...toApiPeriod(alert, outline), raised, latest };
+}
