@@ -50,7 +50,7 @@ export interface QuorumVoteCount {
 }
 
 /** The time between a device's readings, and the longest that the rule's `field` allows. */
-interface ReadingGap {
+export interface ReadingGap {
   readonly intervalS: number;
   readonly maxS: number;
   readonly field: 'over_s' | 'long_s';

@@ -7,7 +7,7 @@ import { findImpliedUnit } from '../detection/rules/rule-warnings.ts';
 import type { DeviceRule, Rule } from '../detection/rules/rule.ts';
 import { isKeyValidAt } from '../identity/key-validity.ts';
 import type { DeviceStates } from './device-states.ts';
-import { truncateDeviceList, warnOfDevices, type Finding, type FleetDevice } from './finding.ts';
+import { truncateDeviceList, warnOfDevices, type Finding, type FleetDevice, type ReadingGap } from './finding.ts';
 import { checkBooleanThreshold, checkOverdueMetrics } from './unmonitored-devices.ts';
 
 /** Ingest may accept a revoked key until the revocation reaches it. */
@@ -40,10 +40,18 @@ export function isLockedOut(
 }
 
 /** The longest gap between readings across which the rule measures as intended; undefined if any will do. */
-function maxGapOf(rule: DeviceRule) {
-  if (rule.kind === 'rate' && rule.sends_changes !== true)
-    return { field: 'over_s', maxS: MAX_REFERENCE_AGE * rule.over_s } as const;
-  return rule.kind === 'deviation' ? ({ field: 'long_s', maxS: rule.long_s } as const) : undefined;
+function maxGapOf(rule: DeviceRule): Pick<ReadingGap, 'field' | 'maxS'> | undefined {
+  switch (rule.kind) {
+    case 'rate':
+      return rule.sends_changes === true ? undefined : { field: 'over_s', maxS: MAX_REFERENCE_AGE * rule.over_s };
+    case 'deviation':
+      return { field: 'long_s', maxS: rule.long_s };
+    case 'formula':
+    case 'threshold':
+    case 'absence':
+    case 'geofence':
+      return undefined;
+  }
 }
 
 /** A lower bound: a message may hold several readings of one metric, besides one of each other. */

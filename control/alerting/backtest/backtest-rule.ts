@@ -1,6 +1,7 @@
 import type { BacktestPeriod, BacktestResult, BacktestAlert } from '../../../contracts/api/jobs.ts';
 import type { ReplayDevice } from '../../../core/detection/engine/detection-replay.ts';
 import { isDeviceInRuleScope } from '../../../core/detection/engine/rule-index.ts';
+import { hasTrait } from '../../../core/detection/rules/rule-kinds.ts';
 import type { DeviceRule, Rule } from '../../../core/detection/rules/rule.ts';
 import { successResult } from '../../../core/result.ts';
 import { DAY_S } from '../../../core/time/units.ts';
@@ -87,14 +88,11 @@ export async function backtestRule(
     count_in_force: activeAlerts.length,
     told: newestOf(told).map(explain),
     no_longer_told: newestOf(dropped).map(explain),
-    peaks: DERIVED_VALUE_KINDS.has(rule.kind)
+    peaks: hasTrait(rule, 'computesMeasure')
       ? derivedPeaksOf(rule, [...told, ...dropped])
       : await loadPeakReadings(stores, rule, { devices: watched, ...span }, pace),
   });
 }
-
-/** Rule kinds whose threshold applies to a derived value rather than to raw readings. */
-const DERIVED_VALUE_KINDS: ReadonlySet<Rule['kind']> = new Set(['rate', 'deviation']);
 
 /** Returns the peak derived value of each alert, oldest first. */
 function derivedPeaksOf(rule: Rule, alerts: readonly BacktestAlert[]): BacktestResult['peaks'] {

@@ -1,8 +1,6 @@
+import { kindHas } from '../../../core/detection/rules/rule-kinds.ts';
 import { isoTime, type BacktestTransition } from './describe-transition.ts';
 import type { ReplayPeriod } from './period-history.ts';
-
-/** Rule kinds whose transitions after the period would need the readings after it. */
-const ARRIVAL_KINDS: ReadonlySet<string> = new Set(['absence', 'quorum']);
 
 /** Identifies a transition's alert. A past alert can be found while a live one is active. */
 export const alertKeyOf = ({ rule, subject, past }: BacktestTransition): string =>
@@ -20,7 +18,8 @@ export function clipToPeriod(all: readonly BacktestTransition[], period: ReplayP
   const activeAtStart = new Map<string, BacktestTransition>();
   for (const transition of all) {
     const { at, decided_at: decidedAt, kind, rule_kind: ruleKind } = transition;
-    if (decidedAt > to && (at >= to || ARRIVAL_KINDS.has(ruleKind))) continue;
+    // A transition that depends on arrivals would need the readings after the period.
+    if (decidedAt > to && (at >= to || kindHas(ruleKind, 'dependsOnArrival'))) continue;
     const key = alertKeyOf(transition);
     const isEnd = kind === 'cleared' || kind === 'cancelled';
     const isEarlier = at < from && (isEnd || decidedAt < from || decidedAt > to);

@@ -38,8 +38,17 @@ export function historyFilterForRules(rules: readonly Rule[]): ReadingHistoryFil
 
 /** Undefined for a rule that starts with the period. */
 function leadInSOf(rule: Rule): number | undefined {
-  if (rule.kind === 'quorum' || rule.kind === 'deviation' || rule.emits === 'trigger') return undefined;
-  if (rule.kind === 'absence') return 0;
-  const windowS = rule.kind === 'rate' ? MAX_REFERENCE_AGE * rule.over_s : 0;
-  return windowS + Math.max(rule.duration_s, rule.clear_after_s);
+  if (rule.kind === 'quorum' || rule.emits === 'trigger') return undefined;
+  switch (rule.kind) {
+    case 'deviation':
+      return undefined;
+    case 'absence':
+      return 0;
+    case 'rate':
+      return MAX_REFERENCE_AGE * rule.over_s + Math.max(rule.duration_s, rule.clear_after_s);
+    case 'threshold':
+    case 'geofence':
+    case 'formula':
+      return Math.max(rule.duration_s, rule.clear_after_s);
+  }
 }

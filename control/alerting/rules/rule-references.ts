@@ -1,4 +1,5 @@
 import type { Pool } from 'pg';
+import { namedMetricsOf } from '../../../core/detection/rules/rule-metrics.ts';
 import type { KnownRuleReferences, MetricInScope } from '../../../core/detection/rules/rule-warnings.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { deviceVisibleSql } from '../../actor.ts';
@@ -37,8 +38,9 @@ export async function readMetricsInScope(
   rule: Rule,
   actorZones: ZoneScope,
 ): Promise<readonly MetricInScope[]> {
-  if (!('scope' in rule) || !('metrics' in rule.scope)) return [];
-  const { metrics, devices, zones, tags } = rule.scope;
+  const metrics = namedMetricsOf(rule);
+  if (rule.kind === 'quorum' || metrics.length === 0) return [];
+  const { devices, zones, tags } = rule.scope;
   const { rows } = await database.query<MetricInScope>(
     `SELECT m.name AS metric, m.unit, count(*)::int AS devices, min(d.id) AS example
      FROM metrics m JOIN devices d ON d.id = m.device_id
