@@ -80,6 +80,15 @@ const backtestSkipSchema = z.object({
 });
 export type BacktestSkip = z.infer<typeof backtestSkipSchema>;
 
+const untestedFormulaSchema = z.object({
+  rule: z.string(),
+  /** What the most complete device lacked. Empty if it had every input, but the result was undefined. */
+  inputs: z.array(
+    z.object({ name: z.string(), metric: z.string(), status: z.enum(['missing', 'expired', 'wrong-unit']) }),
+  ),
+});
+export type UntestedFormula = z.infer<typeof untestedFormulaSchema>;
+
 export const backtestResultSchema = z.object({
   kind: z.literal('rule-backtest'),
   /** Start of the replayed range. The range is shortened if it has too many readings to replay in time. */
@@ -89,6 +98,8 @@ export const backtestResultSchema = z.object({
   readings: z.int(),
   /** Readings that the tested version did not evaluate. Absent from the results of earlier releases. */
   skipped: z.array(backtestSkipSchema).optional(),
+  /** Present only for a formula that never had all its inputs and a result, so that a count of 0 proves nothing. */
+  untested: z.array(untestedFormulaSchema).optional(),
   devices: z.int(),
   /** The active rule version used for comparison; null for a new rule. */
   version_in_force: z.int().nullable(),

@@ -1,7 +1,8 @@
 import { POSITION_METRIC } from '../detection/engine/reading-evaluation.ts';
 import { isDeviceInRuleScope, RuleIndex } from '../detection/engine/rule-index.ts';
+import { hasEveryInput, needsEveryInput } from '../detection/rules/formula-inputs.ts';
 import { convertToRuleUnit, ruleUnitOf } from '../detection/rules/rule-unit.ts';
-import type { DeviceRule, Rule } from '../detection/rules/rule.ts';
+import type { DeviceRule, FormulaRule, Rule } from '../detection/rules/rule.ts';
 import { readsGeophones, VELOCITY_UNIT, VERTICAL_VELOCITY } from '../detection/signal/geophone.ts';
 import { ACCELERATION_UNIT } from '../detection/signal/ground-motion.ts';
 import { coordinateKindOf } from '../telemetry/position-record.ts';
@@ -17,18 +18,27 @@ export interface RuleDevicesByEligibility {
   readonly disabled: readonly FleetDevice[];
   /** Devices that the rule selects by id or tag, but that have never sent any of its metrics. */
   readonly lacking: readonly FleetDevice[];
+  /** Devices that have sent some of a formula's inputs, but not all. They are `usable` only if it can do without one. */
+  readonly incomplete: readonly FleetDevice[];
   /** Devices that the rule would watch if tags matched regardless of case. */
   readonly mistagged: readonly FleetDevice[];
 }
 
 type Collected = Record<keyof RuleDevicesByEligibility, FleetDevice[]>;
 
-const noDevices = (): Collected => ({ usable: [], wrongUnit: [], disabled: [], lacking: [], mistagged: [] });
+const noDevices = (): Collected => ({
+  usable: [],
+  wrongUnit: [],
+  disabled: [],
+  lacking: [],
+  incomplete: [],
+  mistagged: [],
+});
 const NO_DEVICES: RuleDevicesByEligibility = noDevices();
 
-/** Rules with the same key see the same readings. */
+/** Rules with the same key see the same readings. Each formula has its own. */
 const inputKeyOf = (rule: DeviceRule): string =>
-  JSON.stringify([rule.scope, ruleUnitOf(rule), rule.status, readsGeophones(rule)]);
+  JSON.stringify([rule.scope, ruleUnitOf(rule), rule.status, readsGeophones(rule), rule.kind === 'formula' && rule.id]);
 
 /** Which devices each enabled rule evaluates, by the worker's own index and unit conversion. Valid for one registry version. */
 export class RuleDeviceCoverage {
@@ -69,6 +79,7 @@ export class RuleDeviceCoverage {
     for (const device of disabled) {
       for (const [rule, fits] of matchRules(index, device)) if (fits) distinct.get(rule)?.disabled.push(device);
     }
+    for (const [rule, found] of distinct) if (rule.kind === 'formula') separateIncomplete(rule, found);
   }
 
   /** The devices of a rule. Rules with the same input share one result object. */
@@ -80,6 +91,14 @@ export class RuleDeviceCoverage {
   pendingDevicesOf(rule: DeviceRule): readonly FleetDevice[] {
     return this.devices.filter((device) => device.metrics.size === 0 && isDeviceInRuleScope(rule, targetOf(device)));
   }
+}
+
+function separateIncomplete(rule: FormulaRule, found: Collected): void {
+  const isComplete = ({ metrics }: FleetDevice): boolean => hasEveryInput(rule, metrics);
+  found.incomplete = found.usable.filter((device) => !isComplete(device));
+  if (!needsEveryInput(rule)) return;
+  found.usable = found.usable.filter(isComplete);
+  found.disabled = found.disabled.filter(isComplete);
 }
 
 const targetOf = ({ id, zones, tags }: FleetDevice) => ({ device: id, zones, tags });

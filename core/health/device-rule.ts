@@ -4,6 +4,7 @@ import type { DeviceRule } from '../detection/rules/rule.ts';
 import type { RuleDevicesByEligibility } from './coverage.ts';
 import type { DeviceStates } from './device-states.ts';
 import { truncateDeviceList, type Finding, type FleetDevice } from './finding.ts';
+import { checkFormulaFaults, checkUnsentInputs } from './formula-rule.ts';
 import { checkDroppedValues, describeLockedOut, isRefusedByIngest } from './gateway-devices.ts';
 import { checkImpliedUnit, checkUsableReadings, isMutedSingly } from './rule-input.ts';
 import {
@@ -43,11 +44,14 @@ export function checkDeviceRuleHealth(rule: DeviceRule, input: DeviceRuleHealthI
     wrongUnit.length === 0
       ? []
       : [{ code: 'unit-mismatch', level, facts: { ...truncateDeviceList(wrongUnit), unit: ruleUnitOf(rule) ?? '' } }];
+  const incomplete = input.incomplete.filter((device) => canDeviceRaiseStatus(rule.status, device));
+  const unsent = checkUnsentInputs(rule, incomplete, eligible.length === 0);
   if (eligible.length === 0) {
     if (unitFindings.length > 0) return unitFindings;
     const { disabled } = input.leftOut;
     if (disabled.length > 0)
       return [{ code: 'devices-disabled', level: 'problem', facts: truncateDeviceList(disabled) }];
+    if (unsent.length > 0) return [...unsent, ...checkUnmonitoredDevices(rule, input.leftOut)];
     const missing = input.isNewInstallation ? 'setup' : 'problem';
     return [
       usable.length > 0
@@ -57,6 +61,7 @@ export function checkDeviceRuleHealth(rule: DeviceRule, input: DeviceRuleHealthI
   }
   const configured = [
     ...unitFindings,
+    ...unsent,
     ...checkUnmonitoredDevices(rule, input.leftOut),
     ...checkHiddenProbes(rule, eligible),
   ];
@@ -89,7 +94,7 @@ export function checkDeviceRuleHealth(rule: DeviceRule, input: DeviceRuleHealthI
     ...checkDroppedValues(metricsOfRule(rule), watched, states),
   );
   if (isAbsence || isTotal) return configured;
-  const checks = [checkReadings, checkUsableReadings, checkImpliedUnit];
+  const checks = [checkReadings, checkFormulaFaults, checkUsableReadings, checkImpliedUnit];
   return [...checks.flatMap((check) => check(rule, watched, states)), ...configured];
 }
 
@@ -99,7 +104,10 @@ function checkReadings(rule: DeviceRule, devices: readonly FleetDevice[], states
     return [{ code: 'devices-offline', level: 'problem', facts: truncateDeviceList(devices) }];
   const reasons = states.skipped.get(rule.id);
   if (reasons === undefined) return [];
-  const skipped = devices.filter((device) => reasons.has(device.id) && isSending(device));
+  // A formula's own finding names the input whose unit does not fit.
+  const isNamedElsewhere = ({ id }: FleetDevice): boolean =>
+    rule.kind === 'formula' && reasons.get(id) === 'wrong_unit';
+  const skipped = devices.filter((device) => reasons.has(device.id) && isSending(device) && !isNamedElsewhere(device));
   const reason = reasons.get(skipped[0]?.id ?? '');
   if (reason === undefined) return [];
   const level = skipped.length === devices.filter(isSending).length ? 'problem' : 'warning';

@@ -1,4 +1,5 @@
-import type { QuorumRule } from '../detection/rules/rule.ts';
+import type { FormulaOutcome } from '../detection/formula/outcome.ts';
+import type { FormulaRule, QuorumRule } from '../detection/rules/rule.ts';
 import type { ReadingSkipReason } from '../sensor-health/skipped-readings.ts';
 
 /** The detection states that keep a rule from alerting for a device. */
@@ -7,6 +8,14 @@ export interface RuleStates {
   readonly suppressed: ReadonlyMap<string, ReadonlySet<string>>;
   /** Whether an absence rule has had a reading to count from. Read only for offline devices. */
   hasAbsenceTimer(rule: string, device: string): boolean;
+}
+
+/** An outcome with an unknown input or result, or `old-worker` if the device's worker cannot evaluate formulas. */
+export type FormulaFault = FormulaOutcome | 'old-worker';
+
+/** By rule object and device, so that an edited rule does not inherit the faults of its previous version. */
+export interface FormulaFaults {
+  get(rule: FormulaRule): ReadonlyMap<string, FormulaFault> | undefined;
 }
 
 export interface GatewayDeviceState {
@@ -57,6 +66,7 @@ export interface DeviceStates {
   /** Each device's rejections for invalid content, newest first. */
   readonly rejected?: ReadonlyMap<string, readonly ContentRejection[]>;
   readonly rules?: RuleStates | undefined;
+  readonly formulaFaults?: FormulaFaults | undefined;
   /** By device: metrics that it has stopped sending while it still sends others. */
   readonly overdue: ReadonlyMap<string, readonly { readonly metric: string; readonly isPeriodic: boolean }[]>;
   /** By device: the metrics whose last value was a boolean. Read only for `RuleCoverageAnalyser.possibleSwitches`. */

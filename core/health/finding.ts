@@ -1,4 +1,5 @@
 import type { CapStatus } from '../alerts/alert.ts';
+import type { FormulaInput } from '../detection/formula/program.ts';
 import type { ImpliedUnit } from '../detection/rules/rule-warnings.ts';
 import type { Position } from '../geo/position.ts';
 import type { KeyValidity } from '../identity/key-validity.ts';
@@ -44,6 +45,11 @@ export interface LockedOutDevices extends TruncatedDeviceList {
   readonly hasOwnKeys?: boolean;
 }
 
+export interface UnknownInputs extends TruncatedDeviceList {
+  /** Each input of the formula that is unknown, with the devices for which it is. */
+  readonly inputs: readonly (FormulaInput & TruncatedDeviceList)[];
+}
+
 export interface QuorumVoteCount {
   readonly votes: number;
   readonly needed: number;
@@ -53,7 +59,7 @@ export interface QuorumVoteCount {
 export interface ReadingGap {
   readonly intervalS: number;
   readonly maxS: number;
-  readonly field: 'over_s' | 'long_s';
+  readonly field: 'over_s' | 'long_s' | `inputs.${string}.max_age_s`;
 }
 
 /** How many would be left after the loss of the worst machine. */
@@ -145,6 +151,14 @@ export interface DetectionFindingParams {
   'devices-in-maintenance': TruncatedDeviceList;
   'devices-disabled': TruncatedDeviceList;
   'limit-unreachable': TruncatedDeviceList & { readonly limit: number };
+  'formula-input-unsent': UnknownInputs;
+  /** The device has sent the metric, but detection holds no value of it. */
+  'formula-input-missing': UnknownInputs;
+  'formula-input-expired': UnknownInputs;
+  'formula-input-unit': UnknownInputs;
+  /** `values` are the inputs of the first device, such as `flow = 0`. */
+  'formula-undefined': TruncatedDeviceList & { readonly values: readonly string[] };
+  'formula-old-worker': TruncatedDeviceList;
   'trigger-missing': { readonly triggers: readonly string[] };
   'too-few-sensors': QuorumVoteCount & { readonly unplaced: number };
   'shared-votes': QuorumVoteCount & { readonly devices: number; readonly shared: 'owner' | 'site' | 'both' };

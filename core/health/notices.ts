@@ -41,7 +41,16 @@ export interface HealthNoticeUpdate {
   readonly notice?: { readonly kind: 'degraded' | 'recovered'; readonly state: HealthNoticeState };
 }
 
-const PROBE_FAULTS: ReadonlySet<FindingCode> = new Set(['value-dropped', 'metric-overdue', 'readings-skipped']);
+const PROBE_FAULTS: ReadonlySet<FindingCode> = new Set([
+  'value-dropped',
+  'metric-overdue',
+  'readings-skipped',
+  'formula-input-unsent',
+  'formula-input-missing',
+  'formula-input-expired',
+  'formula-input-unit',
+  'formula-undefined',
+]);
 
 /** Each faulty probe is a problem of its own, so that one that waits for a spare part does not hide the next. */
 export function problemKeysOf(finding: Finding): readonly string[] {

@@ -1,5 +1,6 @@
 /** Checks whether readings can reach a rule, and whether it can act on them. Shared by alert and trigger rules. */
 import { hasTimers } from '../detection/engine/timers.ts';
+import { programOf } from '../detection/formula/program.ts';
 import { MAX_REFERENCE_AGE } from '../detection/kinds/rate-measure.ts';
 import { isRuleScheduledAndUnmuted, mutesAt } from '../detection/rules/active-hours.ts';
 import { namedMetricsOf } from '../detection/rules/rule-metrics.ts';
@@ -46,7 +47,10 @@ function maxGapOf(rule: DeviceRule): Pick<ReadingGap, 'field' | 'maxS'> | undefi
       return rule.sends_changes === true ? undefined : { field: 'over_s', maxS: MAX_REFERENCE_AGE * rule.over_s };
     case 'deviation':
       return { field: 'long_s', maxS: rule.long_s };
-    case 'formula':
+    case 'formula': {
+      const [input] = programOf(rule).inputs.toSorted((a, b) => a.maxAgeUs - b.maxAgeUs);
+      return input && { field: `inputs.${input.name}.max_age_s`, maxS: input.maxAgeUs / 1e6 };
+    }
     case 'threshold':
     case 'absence':
     case 'geofence':
@@ -75,8 +79,8 @@ function checkReadingGaps(rule: DeviceRule, devices: readonly FleetDevice[], sta
   if (gap === undefined || rare.length === 0) return [];
   const intervalS = rare.reduce((longest, device) => Math.max(longest, readingIntervalS(device, states)), 0);
   const facts = { ...truncateDeviceList(rare), ...gap, intervalS };
-  // A rate is still measured, as the slope between the readings.
-  const isTotal = rule.kind !== 'rate' && rare.length === devices.length;
+  // A rate is still measured, as the slope between the readings, and a formula has a result after each of them.
+  const isTotal = rule.kind === 'deviation' && rare.length === devices.length;
   return [{ code: 'readings-too-rare', level: 'warning', isTotal, facts }];
 }
 

@@ -34,7 +34,7 @@ export function explainSkippedReadings({
     case 'wrong_unit':
       return {
         cause: `${skips} because their unit cannot be converted to the unit of the rule.`,
-        fix: 'Change the unit of the rule, or correct the metric with "telltale devices correct-unit".',
+        fix: 'Change the unit of the rule (in a formula, of the input), or correct the metric with "telltale devices correct-unit".',
       };
     case 'not_a_number':
       return {

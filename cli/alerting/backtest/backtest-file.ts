@@ -1,3 +1,4 @@
+import { isoTime, type BacktestTransition } from '../../../control/alerting/backtest/describe-transition.ts';
 import {
   RuleDryRunner,
   unregisteredDevice,
@@ -8,6 +9,7 @@ import type { ReplayDevice, ReplayPack } from '../../../core/detection/engine/de
 import { POSITION_METRIC } from '../../../core/detection/engine/reading-evaluation.ts';
 import { isDeviceInRuleScope } from '../../../core/detection/engine/rule-index.ts';
 import { ARRIVAL_GRACE_US } from '../../../core/detection/engine/timers.ts';
+import { programOf } from '../../../core/detection/formula/program.ts';
 import { ruleUnitOf } from '../../../core/detection/rules/rule-unit.ts';
 import type { DeviceRule, Rule } from '../../../core/detection/rules/rule.ts';
 import { inputMetricsOf } from '../../../core/detection/signal/geophone.ts';
@@ -23,6 +25,10 @@ import type { ReadingList } from './readings/reading-list.ts';
 import { openTextSource } from './readings/text-source.ts';
 
 const READINGS_PER_PROGRESS = 10_000;
+/** Timers fire once their grace period is over. */
+const LAST_RESULT_WAIT_US = ARRIVAL_GRACE_US + 1;
+
+const COLUMN_HINT = `To give a column a rule's metric, add --column "<heading>=<metric>".`;
 
 /** The readings that one rule could not use, by reason. */
 interface RuleSkips {
@@ -40,7 +46,9 @@ export async function backtestFile(
   const deviceRules = rules.filter((rule) => rule.kind !== 'quorum');
   const source = openTextSource(file);
   const onLargeFile = () => printNotice(`Reading ${Math.round(source.sizeBytes / 1e6)} MB, which can take minutes.`);
-  const { readings, decisions } = readReadings(source, { options, wanted: wantedMetricsOf(deviceRules), onLargeFile });
+  const wanted = wantedMetricsOf(deviceRules);
+  const formulaInputs = new Set(rules.filter(({ kind }) => kind === 'formula').flatMap(inputMetricsOf));
+  const { readings, decisions } = readReadings(source, { options, wanted, formulaInputs, onLargeFile });
   const { devices, areas } = await loadDevicesAndZones(readings.devices());
   const skips = deviceRules.map((rule) => ({
     rule,
@@ -62,11 +70,15 @@ export async function backtestFile(
   const idle = usage.filter(({ used }) => used === 0).map(({ rule }) => `rule ${rule} could use none of the readings`);
   printWarnings([...idle, ...decisions.warnings]);
   const verdict = idle.length < usage.length ? formatBacktest(result) : [explainNothingTested(readings)];
+  const isInputAbsent =
+    idle.length < usage.length &&
+    result.untested?.some(({ inputs }) => inputs.some(({ status }) => status === 'missing'));
   const notes = [...decisions.notes, ...decisions.warnings];
   printResult(options, { ...result, usage, notes }, [
     ...decisions.notes,
     ...usages.map(({ line }) => line),
     ...verdict,
+    ...(isInputAbsent ? [COLUMN_HINT] : []),
   ]);
 }
 
@@ -82,13 +94,25 @@ async function replay(input: Omit<RuleDryRunInput, 'packs'>, packs: Iterable<Rep
     if (readings % READINGS_PER_PROGRESS === 0) await progress.advance(readings);
   }
   if (readings > 0) run.endAt(endUs);
-  const transitions = [...run.transitions];
+  const inFile = run.transitions.length;
+  // The last result of a formula may be waiting for inputs that the last row lacks.
+  if (readings > 0) run.endAt(endUs + LAST_RESULT_WAIT_US);
+  const isInFile = ({ at, rule_kind: ruleKind }: BacktestTransition, index: number): boolean =>
+    index < inFile || (ruleKind === 'formula' && at <= isoTime(endUs));
   const durationsS = input.rules.map((rule) => ('duration_s' in rule ? rule.duration_s : 0));
   if (readings > 0) run.skipTo(endUs + Math.max(0, ...durationsS) * 1e6 + 2 * ARRIVAL_GRACE_US);
-  const later = run.transitions.slice(transitions.length);
+  const transitions = run.transitions.filter(isInFile);
+  const later = run.transitions.filter((transition, index) => !isInFile(transition, index));
   const raised = transitions.filter(({ kind }) => kind === 'raised').length;
   return {
-    result: { rules: input.rules.length, devices: input.devices.length, readings, raised, transitions },
+    result: {
+      rules: input.rules.length,
+      devices: input.devices.length,
+      readings,
+      raised,
+      transitions,
+      ...run.untested.toResult(),
+    },
     pending: later.filter(({ kind, rule_kind: ruleKind }) => kind === 'raised' && ruleKind !== 'absence'),
   };
 }
@@ -96,7 +120,11 @@ async function replay(input: Omit<RuleDryRunInput, 'packs'>, packs: Iterable<Rep
 function wantedMetricsOf(rules: readonly DeviceRule[]): WantedMetrics {
   const wanted = new Map<string, string | undefined>();
   for (const rule of rules) {
-    for (const metric of inputMetricsOf(rule)) wanted.set(metric, wanted.get(metric) ?? ruleUnitOf(rule));
+    const inputs =
+      rule.kind === 'formula'
+        ? programOf(rule).inputs
+        : inputMetricsOf(rule).map((metric) => ({ metric, unit: ruleUnitOf(rule) }));
+    for (const { metric, unit } of inputs) wanted.set(metric, wanted.get(metric) ?? unit);
   }
   return wanted;
 }
@@ -136,7 +164,7 @@ function usageOf({ rule, metrics, skipped }: RuleSkips, total: number) {
 
 function explainNothingTested({ series }: ReadingList): string {
   const found = [...new Set(series.map(({ metric }) => metric))].join(', ') || 'none';
-  return `No rule was tested. Metrics read: ${found}. To give a column a rule's metric, add --column "<heading>=<metric>".`;
+  return `No rule was tested. Metrics read: ${found}. ${COLUMN_HINT}`;
 }
 
 /** Loads devices and zones from the registry if it is reachable. Unregistered devices get no zones or tags. */

@@ -56,10 +56,18 @@ export async function backtestStoredReadings(
       run.receive(pack);
       await progress.advance(Math.min(seconds, Math.max(0, Math.round((pack.arrivedUs - period.fromUs) / 1e6))));
     }
-    const { readings, transitions, skipped } = run.finish();
+    const { readings, transitions, skipped, untested } = run.finish();
     progress[Symbol.dispose]();
     const raised = transitions.filter(({ kind }) => kind === 'raised').length;
-    const result = { rules: rules.length, devices: devices.length, readings, raised, transitions, skipped };
+    const result = {
+      rules: rules.length,
+      devices: devices.length,
+      readings,
+      raised,
+      transitions,
+      skipped,
+      ...(untested && { untested }),
+    };
     printResult(options, result, [...skipped.map(formatSkip), ...formatBacktest(result)]);
     if (options.json === true) return;
     if (result.readings === 0) {

@@ -1,4 +1,4 @@
-import type { BacktestSkip } from '../../../contracts/api/jobs.ts';
+import type { BacktestSkip, UntestedFormula } from '../../../contracts/api/jobs.ts';
 import type { BacktestTransition } from '../../../control/alerting/backtest/describe-transition.ts';
 import type { DryRunResult } from '../../../control/alerting/backtest/dry-run-rules.ts';
 import type { Evidence } from '../../../core/alerts/alert.ts';
@@ -7,10 +7,25 @@ import { formatTable } from '../../output/table.ts';
 
 const HEADERS = ['time', 'delay', 'transition', 'severity', 'rule', 'subject', 'evidence'] as const;
 
-export function formatBacktest({ transitions, readings, devices, raised }: DryRunResult): readonly string[] {
+export function formatBacktest(result: DryRunResult): readonly string[] {
+  const { transitions, rules, readings, devices, raised, untested = [] } = result;
   const table = transitions.length === 0 ? [] : formatTransitions(transitions);
   const found = `${formatCount(readings, 'reading')} of ${formatCount(devices, 'device')}`;
-  return [...table, `${found}: ${formatCount(raised, 'alert')} would have been raised`];
+  const isUntested = untested.length > 0 && untested.length === rules && raised === 0;
+  const verdict = isUntested ? 'no rule could be tested' : `${formatCount(raised, 'alert')} would have been raised`;
+  return [...table, ...untested.map(formatUntested), `${found}: ${verdict}`];
+}
+
+const INPUT_FAULTS: Readonly<Record<UntestedFormula['inputs'][number]['status'], string>> = {
+  missing: 'has no readings',
+  expired: 'is older than its max_age_s',
+  'wrong-unit': "cannot be converted to the input's unit",
+};
+
+function formatUntested({ rule, inputs }: UntestedFormula): string {
+  if (inputs.length === 0) return `rule ${rule} never had a result with all its inputs: look for a division by zero`;
+  const faults = inputs.map(({ name, metric, status }) => `${metric} (input ${name}) ${INPUT_FAULTS[status]}`);
+  return `rule ${rule} never had all its inputs on one device: ${faults.join('; ')}`;
 }
 
 const SKIP_REASONS: Readonly<Record<BacktestSkip['reason'], string>> = {

@@ -81,7 +81,7 @@ const skips: Readonly<Record<ReadingSkipReason, readonly [cause: string, fix: st
   same_time: ['Same time as an earlier reading', 'Give each reading its own time, with fractions of a second.'],
   wrong_unit: [
     'Unit does not match the rule',
-    'Change the unit of the rule, or correct the metric with "telltale devices correct-unit".',
+    'Change the unit of the rule (in a formula, of the input), or correct the metric with "telltale devices correct-unit".',
   ],
   not_a_number: ['Not a number or boolean', 'Send a number (v) or a boolean (vb), not text such as "ON".'],
   missing_axis: [

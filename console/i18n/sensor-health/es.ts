@@ -77,7 +77,7 @@ export const sensorHealth: typeof en = {
     same_time: ['Misma hora que una lectura anterior', 'Dé a cada lectura su propia hora, con fracciones de segundo.'],
     wrong_unit: [
       'La unidad no coincide con la regla',
-      'Cambie la unidad de la regla o corrija la métrica con "telltale devices correct-unit".',
+      'Cambie la unidad de la regla (en una fórmula, la de la entrada) o corrija la métrica con "telltale devices correct-unit".',
     ],
     not_a_number: ['No es un número ni un booleano', 'Envíe un número (v) o un booleano (vb), no un texto como "ON".'],
     missing_axis: [

@@ -68,7 +68,7 @@ export async function backtestRule(
     : streamStoredPacks(stores, actor, span, interest, onOverflow);
   if (!(await replay(runs, packs, { span, signal, tell }))) return undefined;
 
-  const { readings, skipped, transitions } = draft.finish();
+  const { readings, skipped, transitions, untested } = draft.finish();
   const alerts = toBacktestAlerts(transitions, changed.alertingRuleIds);
   const activeAlerts = toBacktestAlerts(active?.finish().transitions ?? [], (before ?? changed).alertingRuleIds);
   const told = markMatchingAlerts(alerts, activeAlerts);
@@ -82,6 +82,7 @@ export async function backtestRule(
     shortened: fromUs > requestedFromUs,
     readings,
     skipped: [...skipped],
+    ...(untested && { untested }),
     devices: watched.length,
     version_in_force: activeRule?.version ?? null,
     count: alerts.length,

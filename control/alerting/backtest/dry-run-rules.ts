@@ -1,3 +1,4 @@
+import type { UntestedFormula } from '../../../contracts/api/jobs.ts';
 import {
   DetectionReplay,
   type ReplayDevice,
@@ -6,6 +7,7 @@ import {
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { ZoneArea } from '../../../core/geo/zone-area.ts';
 import { toBacktestTransition, type BacktestTransition } from './describe-transition.ts';
+import { UntestedFormulas } from './untested-formulas.ts';
 
 export interface RuleDryRunInput {
   readonly rules: readonly Rule[];
@@ -24,6 +26,7 @@ export interface DryRunResult {
   readonly devices: number;
   readonly readings: number;
   readonly raised: number;
+  readonly untested?: readonly UntestedFormula[];
   readonly transitions: readonly BacktestTransition[];
 }
 
@@ -60,9 +63,11 @@ export class RuleDryRunner {
   readonly #run: DetectionReplay;
   readonly #onTrigger: RuleDryRunInput['onTrigger'];
   readonly transitions: BacktestTransition[] = [];
+  readonly untested: UntestedFormulas;
 
   constructor({ rules, devices, areas, onTrigger }: Omit<RuleDryRunInput, 'packs' | 'toUs'>) {
     this.#onTrigger = onTrigger;
+    this.untested = new UntestedFormulas(rules);
     this.#devices = new Map(devices.map((device) => [device.device, device]));
     this.#run = new DetectionReplay(
       rules.map((rule) => ({ ...rule, enabled: true })),
@@ -73,6 +78,8 @@ export class RuleDryRunner {
 
   receive(pack: ReplayPack): void {
     this.#collect(this.#run.receive(pack), pack.arrivedUs);
+    const device = this.#devices.get(pack.device);
+    if (device !== undefined) this.untested.observe(device, this.#run.heldValuesOf(pack.device));
   }
 
   /** Advances time to `nowUs` and fires the timers that are due. */

@@ -1,4 +1,4 @@
-import type { BacktestSkip } from '../../../contracts/api/jobs.ts';
+import type { BacktestSkip, UntestedFormula } from '../../../contracts/api/jobs.ts';
 import type { ReplayDevice } from '../../../core/detection/engine/detection-replay.ts';
 import { isDeviceInRuleScope } from '../../../core/detection/engine/rule-index.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
@@ -15,6 +15,7 @@ export interface PeriodDryRunResult {
   readonly readings: number;
   readonly transitions: readonly BacktestTransition[];
   readonly skipped: readonly BacktestSkip[];
+  readonly untested?: UntestedFormula[];
 }
 
 /** Long enough for the verdict on an upload: see core/detection/late. */
@@ -67,7 +68,12 @@ export class PeriodDryRunner {
     this.#approach(endUs);
     this.#run.endAt(endUs);
     const transitions = clipToPeriod(this.#run.transitions, this.#period);
-    return { readings: this.#readings, transitions, skipped: [...this.#skipped.values()] };
+    return {
+      readings: this.#readings,
+      transitions,
+      skipped: [...this.#skipped.values()],
+      ...this.#run.untested.toResult(),
+    };
   }
 
   /** Outside the period, packs may be months apart, which is too far to go second by second. */

@@ -67,11 +67,12 @@ export async function checkRules(
   return checks;
 }
 
-/** A mismatch with existing metrics is attributed to a quorum's `triggers`, or otherwise to `unit`. */
-const toFieldError = ({ kind }: Rule, detail: string) => ({
-  pointer: kind === 'quorum' ? '/triggers' : '/unit',
-  detail,
-});
+/** A mismatch with existing metrics is attributed to the input that it names, to a quorum's `triggers`, or to `unit`. */
+function toFieldError({ kind }: Rule, detail: string) {
+  const input = /^inputs\.([^.]+)\.unit: /.exec(detail)?.[1];
+  if (input !== undefined) return { pointer: `/inputs/${input}/unit`, detail };
+  return { pointer: kind === 'quorum' ? '/triggers' : '/unit', detail };
+}
 
 interface RuleEnabledChange {
   readonly enabled: boolean;

@@ -4,14 +4,15 @@ import { allowedBand, selectBandRules, watchesValues } from '../../../core/detec
 import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import type { ActiveRuleCache } from '../../alerting/rules/active-rules.ts';
 
-/** Loads the tags and zones that rule scopes are matched against, in one statement. */
+/** Loads the tags, zones and metrics that rules are matched against, in one statement. */
 export async function loadRuleTargets(database: Pool, ids: readonly string[]): Promise<readonly RuleTargetDevice[]> {
-  const { rows } = await database.query<RuleTargetDevice>(
-    `SELECT d.id AS device, d.tags, ARRAY(SELECT z.id FROM zones z WHERE ST_Covers(z.area, d.position::geometry)) AS zones
+  const { rows } = await database.query<RuleTargetDevice & { units: Record<string, string | null> | null }>(
+    `SELECT d.id AS device, d.tags, ARRAY(SELECT z.id FROM zones z WHERE ST_Covers(z.area, d.position::geometry)) AS zones,
+       (SELECT json_object_agg(m.name, m.unit) FROM metrics m WHERE m.device_id = d.id) AS units
      FROM devices d WHERE d.id = ANY($1)`,
     [ids],
   );
-  return rows;
+  return rows.map(({ units, ...target }) => ({ ...target, metrics: new Map(Object.entries(units ?? {})) }));
 }
 
 /** Whether the enabled rules watch a device's metric, and which values they allow. */
@@ -25,7 +26,7 @@ export async function describeMetricWatch(
   const band = allowedBand(thresholds, unit);
   return {
     band,
-    watched: rules.some((rule) => watchesValues(rule, unit)),
+    watched: rules.some((rule) => watchesValues(rule, unit, target.metrics ?? new Map())),
     rule_unit: band === null ? null : (thresholds.find((rule) => rule.unit !== undefined)?.unit ?? null),
   };
 }

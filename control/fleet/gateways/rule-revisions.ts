@@ -6,7 +6,8 @@ export async function readRuleRevisions({ database, redis }: Stores): Promise<Re
   const { rows } = await database.query<{ metric: string; revision: number }>(
     `SELECT metric, max(registry_version)::float8 AS revision
      FROM (SELECT DISTINCT ON (id) definition, enabled, registry_version FROM rules ORDER BY id, version DESC) r,
-       jsonb_array_elements_text(definition #> '{scope,metrics}') metric
+       jsonb_array_elements_text(
+         coalesce(definition #> '{scope,metrics}', jsonb_path_query_array(definition, '$.inputs.*.metric'))) metric
      WHERE enabled GROUP BY metric ORDER BY metric`,
   );
   const projected = Number(await redis.get(redisKeys.registryVersion));

@@ -5,12 +5,16 @@ import { shardOf } from '../../../contracts/redis/shard.ts';
 import type { HeldValue } from '../../../core/detection/series/series-store.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
-/** Returns the values that rules see, by device, as of the workers' last checkpoints. They are calibrated. */
+/**
+ * Returns the values that rules see, by device, as of the workers' last checkpoints. They are calibrated. A device is
+ * absent if its worker keeps no series.
+ */
 export async function readHeldValues(
   redis: Redis,
   devices: readonly string[],
 ): Promise<ReadonlyMap<string, readonly HeldValue[]>> {
   const shards = Number((await redis.get(redisKeys.shardCount)) ?? 0);
+  if (shards === 0) return new Map(devices.map((device) => [device, []]));
   const shardOfEach = devices.map((device) => shardOf(device, shards));
   const held = new Map<string, readonly HeldValue[]>();
   const readShard = async (shard: number): Promise<void> => {
@@ -21,7 +25,8 @@ export async function readHeldValues(
     if (position !== seriesPosition) return;
     for (const [index, device] of own.entries()) {
       const record = records[index];
-      if (typeof record === 'string') held.set(device, parseDeviceSeries(record)?.values ?? []);
+      const series = typeof record === 'string' ? parseDeviceSeries(record) : undefined;
+      held.set(device, series?.values ?? []);
     }
   };
   await Promise.all(Array.from({ length: shards }, (_, shard) => readShard(shard)));

@@ -15,6 +15,7 @@ import { loadActiveRules } from '../../alerting/rules/active-rules.ts';
 import { ruleVisibleSql } from '../../alerting/rules/stored-rule.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { getHealthMonitor } from './monitor.ts';
+import { FormulaFaultReader } from './read-formula-faults.ts';
 import { loadRoutingRows, toNotificationRoutingState } from './read-routing.ts';
 import { assessRuleHealthInZones } from './zone-view.ts';
 
@@ -28,6 +29,7 @@ const NAME_CODES: ReadonlySet<FindingCode> = new Set([
   'zone-missing',
   'unit-mismatch',
   'unit-unspecified',
+  'formula-input-unit',
 ]);
 
 const fixLabel = (language?: HealthLanguage): string => (language === 'es' ? 'Solución' : 'Fix');
@@ -51,7 +53,8 @@ export async function findRuleWarnings(
   const ids = new Set(saved.map(({ id }) => id));
   const model = await analyseAsIfSaved({ database }, snapshot.model, saved);
   const switches = await readBooleanMetricNames(redis, model.possibleSwitches).catch(() => new Map<string, string[]>());
-  const states = snapshot.states && { ...snapshot.states, switches };
+  const formulaFaults = await new FormulaFaultReader(redis).read(model).catch(() => undefined);
+  const states = snapshot.states && { ...snapshot.states, switches, formulaFaults };
   const warnings = new Map<string, readonly string[]>();
   for (const { rule, findings } of assessRuleHealthInZones({ ...snapshot, model, states }, zones)) {
     const cause = ids.has(rule.id)

@@ -22,6 +22,7 @@ import type { DatabaseStore } from '../../stores.ts';
 import { TtlCache } from '../../ttl-cache.ts';
 import { loadDatabaseHealthInputs, type DatabaseHealthInputs, type UnsentReport } from './read-database.ts';
 import { readDeviceStates } from './read-device-states.ts';
+import { FormulaFaultReader } from './read-formula-faults.ts';
 import { readGatewayHealth, type StationDelays } from './read-gateways.ts';
 import { readMachineLayout } from './read-machines.ts';
 import { readInstallationState, readPipelineState, readProbeResult } from './read-pipeline-state.ts';
@@ -74,6 +75,7 @@ export class HealthSnapshotReader {
   readonly #registry: RegistryReader;
   readonly #readBacklog: BacklogReader;
   readonly #alerts: AlertLog;
+  readonly #formulas: FormulaFaultReader;
   readonly #stations = new TtlCache<StationDelays>(STATIONS_MAX_AGE_MS);
   /** At most one query is in flight, so that queries do not pile up on a hanging database. */
   #query: Promise<DatabaseHealthInputs | undefined> | undefined;
@@ -87,6 +89,7 @@ export class HealthSnapshotReader {
     this.#stores = stores;
     this.#registry = new RegistryReader(stores.redis);
     this.#alerts = new AlertLog(stores.redis);
+    this.#formulas = new FormulaFaultReader(stores.redis);
     this.#readBacklog = createBacklogReader(stores.redis);
   }
 
@@ -163,14 +166,16 @@ export class HealthSnapshotReader {
       readInstallationState(redis),
     ]);
     const model = await this.#registry.read();
-    const [devices, rows, gateways] = await Promise.all([
+    const [devices, rows, gateways, formulaFaults] = await Promise.all([
       readDeviceStates(redis, this.#clockOffsetsMs, model.possibleSwitches),
       stored?.routing ?? readProjectedRoutingRows(redis),
       readGatewayHealth(redis, stored?.gateways ?? [], this.#stations),
+      this.#formulas.read(model),
     ]);
     const connected = withGatewayOutages(devices, gateways, Date.now());
     const adopted = new Map(gateways.flatMap((gateway) => [...(gateway.adopted ?? [])]));
-    const states = { ...connected, adopted, rules: await readRuleStates(redis, this.#alerts, model, connected) };
+    const rules = await readRuleStates(redis, this.#alerts, model, connected);
+    const states = { ...connected, adopted, rules, formulaFaults };
     const isStale = stored === undefined || probe?.writeFailure !== undefined;
     return {
       pipeline,

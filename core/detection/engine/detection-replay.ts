@@ -7,6 +7,7 @@ import { QuorumEngine, type QuorumDecision } from '../quorum/quorum-engine.ts';
 import { toMotionTriggerMessage, triggerMessageOf, type VotingDevice } from '../quorum/trigger-messages.ts';
 import type { TriggerMessage } from '../quorum/trigger.ts';
 import type { DeviceRule, QuorumRule, Rule } from '../rules/rule.ts';
+import type { HeldValue } from '../series/series-store.ts';
 import { Detector, triggerActivityOf, updatedPresence, type IncomingPack } from './detector.ts';
 import type { DevicePastAlert } from './evaluate-record.ts';
 import { ReadingColumns } from './reading-columns.ts';
@@ -88,6 +89,10 @@ export class DetectionReplay {
 
   get sensors(): Detector['sensors'] {
     return this.#detector.sensors;
+  }
+
+  heldValuesOf(device: string): readonly HeldValue[] {
+    return this.#detector.states.series.valuesOf(device);
   }
 
   receive({

@@ -1,3 +1,6 @@
+import { acceptsUnit } from '../formula/outcome.ts';
+import { programOf, type FormulaInput } from '../formula/program.ts';
+import { needsEveryInput } from './formula-inputs.ts';
 import { hasTrait } from './rule-kinds.ts';
 import { convertRuleLimits, ruleLimits } from './rule-limits.ts';
 import type { Rule, ThresholdRule } from './rule.ts';
@@ -30,10 +33,18 @@ export function allowedBand(rules: readonly ThresholdRule[], unit: string | null
   return { min: min === -Infinity ? null : min, max: max === Infinity ? null : max };
 }
 
-/** Whether a rule can alert on the values of a metric in its scope. An absence rule only notices that there are none. */
-export function watchesValues(rule: Rule, unit: string | null): boolean {
+/**
+ * Whether a rule can alert on the values of a metric in its scope. An absence rule only notices that there are none.
+ * @param units of all metrics of the device
+ */
+export function watchesValues(rule: Rule, unit: string | null, units: ReadonlyMap<string, string | null>): boolean {
   if (rule.kind === 'quorum') return rule.enabled;
   if (!rule.enabled || rule.emits !== 'alert' || !hasTrait(rule, 'readsValues')) return false;
+  if (rule.kind === 'formula') {
+    const isUsable = (input: FormulaInput): boolean =>
+      units.has(input.metric) && acceptsUnit(input, units.get(input.metric) ?? undefined);
+    return !needsEveryInput(rule) || programOf(rule).inputs.every(isUsable);
+  }
   return rule.kind !== 'threshold' || allowedBand([rule], unit) !== null;
 }
 

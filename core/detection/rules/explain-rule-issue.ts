@@ -10,9 +10,9 @@ const FIELDS_BY_KIND: ReadonlyMap<string, readonly string[]> = new Map(
 /** Names of the fields of nested objects. */
 const NESTED_FIELDS = (
   'metrics devices zones tags time_zone windows days from to until severity limit clear_limit peak raises within_s triggers ' +
-  'intensity fast_m_s slow_m_s depths_m category event response_type description instruction expires_after_s radius_m ' +
-  'metric unit max_age_s'
+  'intensity fast_m_s slow_m_s depths_m category event response_type description instruction expires_after_s radius_m'
 ).split(' ');
+const INPUT_FIELDS = ['metric', 'unit', 'max_age_s'];
 /** Field names used by other monitoring systems, mapped to ours. */
 const FIELD_ALIASES: ReadonlyMap<string, string> = new Map([
   ['for', 'duration_s'],
@@ -32,6 +32,17 @@ const EXAMPLES: ReadonlyMap<string, string> = new Map([
   ['strong_motion', 'write {} or {"intensity": 4} to enable it; omit it to disable it'],
   ['intensity_levels', 'write a list such as [{"severity": "Severe", "intensity": 6}]'],
 ]);
+const INPUTS_EXAMPLE = 'name each metric in inputs, as in "inputs": {"t": {"metric": "temperature"}}';
+const LIMITS_EXAMPLE = 'for a condition, write "when": "above", "limit": 0.5, "clear_limit": 0.5';
+/** What to do about a field that a formula rule lacks, must have, or restricts. */
+const FORMULA_ADVICE: ReadonlyMap<string, string> = new Map([
+  ['when', `write above, below or beyond; ${LIMITS_EXAMPLE}`],
+  ['limit', `write the number that the result is compared with; ${LIMITS_EXAMPLE}`],
+  ['clear_limit', `write the number at which the alert clears; ${LIMITS_EXAMPLE}`],
+  ['inputs', INPUTS_EXAMPLE],
+  ['lateness_s', 'a formula does not reorder readings; remove this field'],
+  ['emits', 'a formula cannot vote in a quorum; remove this field'],
+]);
 const ROMAN_NUMERALS = ['I', 'II', 'III', 'IV', 'V', 'VI', 'VII', 'VIII', 'IX', 'X'];
 const MAX_SHOWN_LENGTH = 60;
 
@@ -48,14 +59,42 @@ export function explainRuleIssue(issue: z.core.$ZodIssue, rule: unknown): string
   if (issue.code === 'invalid_union' && issue.path.at(-1) === 'kind') {
     return explainChoice(field, value, [...FIELDS_BY_KIND.keys()]);
   }
+  const advice = valueAt(rule, ['kind']) === 'formula' ? explainFormulaIssue(issue, field, value) : undefined;
+  if (advice !== undefined) return advice;
   if (value === undefined) return `${field} is missing${issue.code === 'custom' ? `: ${issue.message}` : ''}`;
   return issue.code === 'invalid_value'
     ? explainChoice(field, value, issue.values.map(String))
     : `${field} is ${show(value)}: ${adviceOn(issue, value)}`;
 }
 
+/** Undefined if the general explanation will do. */
+function explainFormulaIssue(issue: z.core.$ZodIssue, field: string, value: unknown): string | undefined {
+  const position = Number(/^at character (\d+)/.exec(issue.message)?.[1]);
+  if (typeof value === 'string' && position > MAX_SHOWN_LENGTH / 2 && value.length > MAX_SHOWN_LENGTH)
+    return `${field} is ${show(`…${value.slice(position - MAX_SHOWN_LENGTH / 2)}`)}: ${issue.message}`;
+  if (
+    issue.code === 'invalid_type' &&
+    issue.expected === 'object' &&
+    issue.path[0] === 'inputs' &&
+    typeof value === 'string'
+  )
+    return `${field} is ${show(value)}: write {"metric": ${show(value)}}`;
+  const advice = issue.code === 'custom' ? undefined : FORMULA_ADVICE.get(field);
+  // A limit that is written wrongly gets the advice on numbers.
+  if (advice === undefined || (value !== undefined && field.endsWith('limit'))) return undefined;
+  return `${field} is ${value === undefined ? 'missing' : show(value)}: ${advice}`;
+}
+
 function explainUnknownField(name: string, location: string, rule: unknown): string {
   const kind = String(valueAt(rule, ['kind']));
+  const isInInput = location.startsWith('inputs.');
+  if (kind === 'formula' && !isInInput && /^metrics?$/.test(name))
+    return `${JSON.stringify(name)}: not a field of a formula rule or its scope; remove it, and ${INPUTS_EXAMPLE}`;
+  if (isInInput) {
+    const suggestion = closestWord(name, INPUT_FIELDS);
+    const fix = suggestion === undefined ? `an input has ${INPUT_FIELDS.join(', ')}` : `write ${suggestion}`;
+    return `${JSON.stringify(name.slice(0, MAX_SHOWN_LENGTH))}: unknown field in ${location}; ${fix}`;
+  }
   if (/^(strong_motion|intensity_levels)/.test(location) && NESTED_FIELDS.includes(name)) {
     return `${JSON.stringify(name)}: unknown field in ${location}; it takes an intensity (MMI)`;
   }

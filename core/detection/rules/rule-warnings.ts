@@ -2,9 +2,10 @@
 import { readsGeophones, VERTICAL_VELOCITY } from '../signal/geophone.ts';
 import { closestWord } from '../../text/closest-word.ts';
 import { converterBetween, compatibleUnits } from '../../telemetry/unit-conversion.ts';
+import { programOf } from '../formula/program.ts';
 import { hasTrait } from './rule-kinds.ts';
 import { namedMetricsOf } from './rule-metrics.ts';
-import type { Rule } from './rule.ts';
+import type { FormulaRule, Rule } from './rule.ts';
 
 /** A metric that devices in a rule's scope have sent. */
 export interface MetricInScope {
@@ -57,10 +58,14 @@ export function checkRuleAgainstRegistry(
     if (!known.metrics.has(metric)) warnings.push(...unknownNameWarnings('metric', [metric], known.metrics));
     else if (found.length === 0 && warnings.length === 0)
       warnings.push(`no device in its scope has sent ${metric} yet`);
-    const { refused, doubted } = checkUnits(rule, metric, found, known.sentUnits.get(metric) ?? []);
-    errors.push(...refused);
-    warnings.push(...doubted);
+    for (const { name, unit } of unitFieldsOf(rule, metric)) {
+      const { refused, doubted } = checkUnits(rule, metric, unit, found, known.sentUnits.get(metric) ?? []);
+      const locate = (text: string): string => (name === undefined ? text : `inputs.${name}.unit: ${text}`);
+      errors.push(...refused.map(locate));
+      warnings.push(...doubted.map(locate));
+    }
   }
+  if (rule.kind === 'formula') warnings.push(...formulaWarnings(rule, inScope));
   return { errors, warnings };
 }
 
@@ -69,6 +74,34 @@ export const hiddenProbeWarnings = (rule: Rule): string[] =>
   rule.kind === 'absence' && rule.per_metric === undefined && rule.scope.metrics.length > 1
     ? ['one live metric hides a dead one: give it "per_metric": true to watch each separately, or false to keep this']
     : [];
+
+/** Each pattern finds an input that is by itself that argument of `dew_point`. */
+const DEW_POINT_ARGUMENTS = [
+  { pattern: /dew_point\s*\(\s*([\p{L}\d_]+)\s*,/gu, needs: 'a temperature in Cel first', units: ['Cel'] },
+  {
+    pattern: /dew_point\s*\([^(),]*,\s*([\p{L}\d_]+)\s*\)/gu,
+    needs: 'a humidity in percent second',
+    units: ['%RH', '%', '/100'],
+  },
+];
+
+function formulaWarnings(rule: FormulaRule, inScope: readonly MetricInScope[]): readonly string[] {
+  const { inputs } = programOf(rule);
+  const unread = Object.keys(rule.inputs).filter((name) => !inputs.some((input) => input.name === name));
+  const warnings = unread.map((name) => `the formula does not read the input ${name}: use it, or remove it`);
+  for (const { pattern, needs, units } of DEW_POINT_ARGUMENTS) {
+    const names = [...rule.formula.matchAll(pattern)].map(([, name]) => name);
+    for (const { name, metric, unit } of inputs.filter((input) => names.includes(input.name))) {
+      const stored = inScope.flatMap((each) => (each.metric === metric ? (each.unit ?? []) : []));
+      const wrong = (unit === undefined ? stored : [unit]).find((each) => !units.includes(each));
+      if (wrong === undefined) continue;
+      const fitting = units.findLast((each) => converterBetween(wrong, each));
+      const fix = fitting === undefined ? 'check the order and the metric' : `give the input "unit": "${fitting}"`;
+      warnings.push(`dew_point needs ${needs}, but the input ${name} is in ${wrong}: ${fix}`);
+    }
+  }
+  return warnings;
+}
 
 function unknownNameWarnings(what: string, names: readonly string[], known: ReadonlySet<string>): readonly string[] {
   return [...new Set(names)]
@@ -93,6 +126,19 @@ export interface ImpliedUnit {
   readonly metric: string;
   readonly sent: string;
   readonly stored: string;
+  /** The name of the formula's input that lacks the unit. */
+  readonly input?: string;
+}
+
+/** Where a rule states the unit that it reads a metric in: in the named input of a formula, or else in its `unit`. */
+interface UnitField {
+  readonly name?: string;
+  readonly unit: string | undefined;
+}
+
+function unitFieldsOf(rule: Rule, metric: string): readonly UnitField[] {
+  if (rule.kind === 'formula') return programOf(rule).inputs.filter((input) => input.metric === metric);
+  return hasTrait(rule, 'hasLimit') ? [{ unit: rule.unit }] : [];
 }
 
 /** Finds that a rule without a unit works in another unit than the one in which devices send the metric. */
@@ -102,10 +148,12 @@ export function findImpliedUnit(
   storedUnits: Iterable<string | null | undefined>,
   sentUnits: readonly string[],
 ): ImpliedUnit | undefined {
-  if (!hasTrait(rule, 'hasLimit') || rule.unit !== undefined) return undefined;
+  const unitless = unitFieldsOf(rule, metric).find(({ unit }) => unit === undefined);
+  if (unitless === undefined) return undefined;
+  const { name } = unitless;
   for (const stored of storedUnits) {
     const sent = stored && sentUnits.find((each) => converterBetween(stored, each));
-    if (stored && sent) return { metric, sent, stored };
+    if (stored && sent) return { metric, sent, stored, ...(name !== undefined && { input: name }) };
   }
   return undefined;
 }
@@ -113,11 +161,10 @@ export function findImpliedUnit(
 function checkUnits(
   rule: Rule,
   metric: string,
+  unit: string | undefined,
   found: readonly MetricInScope[],
   sentUnits: readonly string[],
 ): { readonly refused: readonly string[]; readonly doubted: readonly string[] } {
-  if (!hasTrait(rule, 'hasLimit')) return { refused: [], doubted: [] };
-  const { unit } = rule;
   if (unit === undefined) {
     const implied = findImpliedUnit(
       rule,
@@ -128,7 +175,8 @@ function checkUnits(
     // The limits of a deviation rule are ratios.
     if (implied === undefined || rule.kind === 'deviation') return { refused: [], doubted: [] };
     const { sent, stored } = implied;
-    const doubt = `${metric} is sent in ${sent}, and without a unit the limits are in ${stored}: give it "unit": "${sent}"`;
+    const effect = implied.input === undefined ? 'the limits are' : 'the formula gets it';
+    const doubt = `${metric} is sent in ${sent}, and without a unit ${effect} in ${stored}: give it "unit": "${sent}"`;
     return { refused: [], doubted: [doubt] };
   }
   const errors = found.filter((one) => one.unit !== null && converterBetween(one.unit, unit) === undefined);

@@ -1,3 +1,4 @@
+import type { FormulaInput } from '../../detection/formula/program.ts';
 import { DEFECT_WORDS } from '../../seismic-formats/unusable-entry.ts';
 import { CLOCK_SKEW_WARNING_MS } from '../../telemetry/clock-offset.ts';
 import { isPrivateAddressFailure } from '../address-failure.ts';
@@ -18,6 +19,7 @@ import {
 const list = (items: readonly (string | number)[], total?: number, limit?: number): string =>
   formatTruncatedList(items, (count) => `and ${count} more`, total, limit);
 const names = ({ names: some, total }: TruncatedDeviceList): string => list(some, total);
+const inputOf = ({ name, metric }: FormulaInput): string => `${metric} (input ${name})`;
 const count = (total: number, one: string, many = `${one}s`): string => `${total} ${total === 1 ? one : many}`;
 const repair = (failure: string): string =>
   isPrivateAddressFailure(failure) ? 'allow the address and restart Telltale' : 'repair the receiver';
@@ -353,11 +355,18 @@ export const englishFindingTexts: FindingTranslations = {
     `the rule that reads ${names(facts)} needs a second reading after duration_s, and no regular reports have come`,
     'set duration_s to 0, or have the devices repeat their state regularly',
   ],
-  'unit-unspecified': ({ rule, metric, sent, stored }) => [
-    `the limits of rule ${rule} may be in the wrong unit`,
-    `${metric} is sent in ${sent}, and without a unit the limits are in ${stored}`,
-    `give the rule "unit": "${sent}", or "${stored}" if that is meant`,
-  ],
+  'unit-unspecified': ({ rule, metric, sent, stored, input }) =>
+    input === undefined
+      ? [
+          `the limits of rule ${rule} may be in the wrong unit`,
+          `${metric} is sent in ${sent}, and without a unit the limits are in ${stored}`,
+          `give the rule "unit": "${sent}", or "${stored}" if that is meant`,
+        ]
+      : [
+          `the input ${input} of rule ${rule} may be in the wrong unit`,
+          `${metric} is sent in ${sent}, and without a unit the formula gets it in ${stored}`,
+          `give the input "unit": "${sent}", or "${stored}" if that is meant`,
+        ],
   'unit-unspecified-floor': ({ rule, metric, sent, stored }) => [
     `the noise floor of rule ${rule} may be in the wrong unit`,
     `${metric} is sent in ${sent}, and without a unit noise_floor is in ${stored}`,
@@ -452,6 +461,38 @@ export const englishFindingTexts: FindingTranslations = {
     fires(context),
     `readings of ${names(facts)} are true (1) or false (0), and neither passes the limit ${facts.limit}`,
     'set "limit" and "clear_limit" to 0.5',
+  ],
+  'formula-input-unsent': ({ inputs }, context) => [
+    fires(context),
+    inputs.map((each) => `${names(each)} ${each.total === 1 ? 'has' : 'have'} never sent ${inputOf(each)}`).join('; '),
+    "compare the metric names on the page of each device with the inputs, or limit the rule's scope to devices that send them all",
+  ],
+  'formula-input-missing': ({ inputs }, context) => [
+    fires(context),
+    inputs.map((each) => `it has no value of ${inputOf(each)} from ${names(each)}`).join('; '),
+    'have each device send it again, as a number or a boolean: earlier values may not count after an upgrade, a restore or new hardware',
+  ],
+  'formula-input-expired': ({ inputs }, context) => [
+    fires(context),
+    inputs
+      .map((each) => `${inputOf(each)} of ${names(each)} is older than ${formatSeconds(each.maxAgeUs / 1e6)}`)
+      .join('; '),
+    "check the device and its probe, or raise the input's maximum age (max_age_s)",
+  ],
+  'formula-input-unit': ({ inputs }, context) => [
+    fires(context),
+    inputs.map((each) => `${inputOf(each)} of ${names(each)} cannot be converted to ${each.unit}`).join('; '),
+    'correct the unit of the input, or that of the metric with "telltale devices correct-unit"',
+  ],
+  'formula-undefined': (facts, context) => [
+    fires(context),
+    `its formula has no result for ${names(facts)}, as after a division by zero (${facts.names[0]}: ${facts.values.join(', ')})`,
+    'check these readings or, if they are normal, give the formula a result for them, as in b == 0 ? 0 : a / b',
+  ],
+  'formula-old-worker': (facts, context) => [
+    fires(context),
+    `readings of ${names(facts)} last went to a worker of an earlier release, which ignores formulas`,
+    'upgrade every worker',
   ],
   'trigger-missing': ({ triggers }, context) => [
     fires(context),

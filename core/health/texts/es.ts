@@ -1,3 +1,4 @@
+import type { FormulaInput } from '../../detection/formula/program.ts';
 import { DEFECT_WORDS } from '../../seismic-formats/unusable-entry.ts';
 import { CLOCK_SKEW_WARNING_MS } from '../../telemetry/clock-offset.ts';
 import { isPrivateAddressFailure } from '../address-failure.ts';
@@ -18,6 +19,7 @@ import {
 const list = (items: readonly (string | number)[], total?: number, limit?: number): string =>
   formatTruncatedList(items, (count) => `y ${count} más`, total, limit);
 const names = ({ names: some, total }: TruncatedDeviceList): string => list(some, total);
+const inputOf = ({ name, metric }: FormulaInput): string => `${metric} (entrada ${name})`;
 const count = (total: number, one: string, many = `${one}s`): string => `${total} ${total === 1 ? one : many}`;
 const repair = (failure: string): string =>
   isPrivateAddressFailure(failure)
@@ -362,11 +364,18 @@ export const spanishFindingTexts: FindingTranslations = {
     `la regla que lee ${names(facts)} necesita otra lectura tras duration_s, y no han llegado informes periódicos`,
     'ponga duration_s a 0, o haga que los dispositivos repitan su estado periódicamente',
   ],
-  'unit-unspecified': ({ rule, metric, sent, stored }) => [
-    `los límites de la regla ${rule} pueden estar en otra unidad`,
-    `${metric} se envía en ${sent}, y sin unidad los límites están en ${stored}`,
-    `añada a la regla "unit": "${sent}", o "${stored}" si es lo que quiere`,
-  ],
+  'unit-unspecified': ({ rule, metric, sent, stored, input }) =>
+    input === undefined
+      ? [
+          `los límites de la regla ${rule} pueden estar en otra unidad`,
+          `${metric} se envía en ${sent}, y sin unidad los límites están en ${stored}`,
+          `añada a la regla "unit": "${sent}", o "${stored}" si es lo que quiere`,
+        ]
+      : [
+          `la entrada ${input} de la regla ${rule} puede estar en otra unidad`,
+          `${metric} se envía en ${sent}, y sin unidad la fórmula recibe el valor en ${stored}`,
+          `añada a la entrada "unit": "${sent}", o "${stored}" si es lo que quiere`,
+        ],
   'unit-unspecified-floor': ({ rule, metric, sent, stored }) => [
     `el ruido mínimo de la regla ${rule} puede estar en otra unidad`,
     `${metric} se envía en ${sent}, y sin unidad noise_floor está en ${stored}`,
@@ -461,6 +470,40 @@ export const spanishFindingTexts: FindingTranslations = {
     fires(context),
     `las lecturas de ${names(facts)} son verdadero (1) o falso (0), y ninguna rebasa el límite ${facts.limit}`,
     'ponga "limit" y "clear_limit" en 0.5',
+  ],
+  'formula-input-unsent': ({ inputs }, context) => [
+    fires(context),
+    inputs.map((each) => `${names(each)} nunca ${each.total === 1 ? 'ha' : 'han'} enviado ${inputOf(each)}`).join('; '),
+    'compare los nombres de las métricas en la página de cada dispositivo con las entradas, o limite el ámbito de la regla a los dispositivos que las envían todas',
+  ],
+  'formula-input-missing': ({ inputs }, context) => [
+    fires(context),
+    inputs.map((each) => `no tiene ningún valor de ${inputOf(each)} de ${names(each)}`).join('; '),
+    'haga que cada dispositivo lo envíe de nuevo, como número o booleano: los valores anteriores pueden no contar tras una actualización, una restauración o un cambio de hardware',
+  ],
+  'formula-input-expired': ({ inputs }, context) => [
+    fires(context),
+    inputs
+      .map(
+        (each) => `${inputOf(each)} de ${names(each)} tiene más de ${formatSeconds(each.maxAgeUs / 1e6)} de antigüedad`,
+      )
+      .join('; '),
+    'revise el dispositivo y su sonda, o aumente la antigüedad máxima de la entrada (max_age_s)',
+  ],
+  'formula-input-unit': ({ inputs }, context) => [
+    fires(context),
+    inputs.map((each) => `${inputOf(each)} de ${names(each)} no se puede convertir a ${each.unit}`).join('; '),
+    'corrija la unidad de la entrada, o la de la métrica con "telltale devices correct-unit"',
+  ],
+  'formula-undefined': (facts, context) => [
+    fires(context),
+    `su fórmula no tiene resultado para ${names(facts)}, como tras una división por cero (${facts.names[0]}: ${facts.values.join(', ')})`,
+    'revise esas lecturas o, si son normales, dé a la fórmula un resultado para ellas, como en b == 0 ? 0 : a / b',
+  ],
+  'formula-old-worker': (facts, context) => [
+    fires(context),
+    `las últimas lecturas de ${names(facts)} fueron a un worker de una versión anterior, que ignora las fórmulas`,
+    'actualice todos los workers',
   ],
   'trigger-missing': ({ triggers }, context) => [
     fires(context),

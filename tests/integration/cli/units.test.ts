@@ -115,3 +115,23 @@ test('a metric that began without its unit gets it, and its first reading stays 
     );
   });
 });
+
+test("a formula's inputs are checked when it is saved, and health follows what detection holds", async () => {
+  const file = join(folder, 'formula.json');
+  const { databaseUrl, redisUrl } = platform.stores;
+  const run = (...args: string[]) => runTelltale(args, { DATABASE_URL: databaseUrl, REDIS_URL: redisUrl });
+  const apply = async (unit: string) => {
+    const inputs = { c: { metric: 'co2', unit }, n: { metric: 'people' } };
+    await writeFile(
+      file,
+      JSON.stringify({ ...RULE, id: 'each', kind: 'formula', scope: {}, formula: 'c / n', inputs }),
+    );
+    return (await run('rules', 'apply', file)).stderr;
+  };
+  assert.match(await apply('Cel'), /inputs\.c\.unit: Cel does not fit co2/);
+  assert.match(await apply('ppm'), /rule each cannot fire: room has never sent people \(input n\)/);
+  assert.equal(await send('people', '0'), '202');
+  await eventually(async () =>
+    assert.match((await run('doctor')).stdout, /rule each cannot fire: its formula has no result .*c = 1800, n = 0/),
+  );
+});

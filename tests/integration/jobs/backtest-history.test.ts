@@ -34,6 +34,14 @@ const HISTORIES: Readonly<Record<string, readonly [messages: string, alerts: str
   'due-after-end': ['55:12', ''],
 };
 
+/** The pump was switched on three weeks before the period. */
+const WELL = [
+  ['pump', -30_000, 1],
+  ['flow', -5, 4],
+  ['flow', 10, 0],
+  ['flow', 30, 4],
+] as const;
+
 let stores: WorkerStores;
 
 before(async () => {
@@ -50,6 +58,12 @@ before(async () => {
     }),
   );
   await createReadingsStore(stores.database).store(packs);
+  await new Registry(stores.database).registerDevices([deviceRegistration('well')]);
+  await createReadingsStore(stores.database).store(
+    WELL.map(([metric, minute, value]) =>
+      packOf({ device: 'well', readings: [numberReading(metric, us(minute), value)], receivedUs: us(minute) }),
+    ),
+  );
 });
 after(async () => await stores[Symbol.asyncDispose]());
 
@@ -88,4 +102,17 @@ test('a backtest says how many readings a rule skipped, and why', async () => {
   const scope = { metrics: ['x'], devices: ['uploaded-in-period', 'behind-newer'] };
   const { skipped } = await backtest({ kind: 'rate', over_s: 60, scope });
   assert.deepEqual(skipped, [{ rule: 'warm', reason: 'late', count: 5 }]);
+});
+
+test('a formula starts with the inputs from before the period, and names one that it never gets', async () => {
+  const inputs = { p: { metric: 'pump' }, f: { metric: 'flow' } };
+  const dry = { kind: 'formula', scope: {}, formula: 'p * (10 - f)', inputs, duration_s: 120 };
+  const { told, peaks, untested } = await backtest(dry);
+  assert.deepEqual(
+    told.map(({ at, ended_at: endedAt }) => [minuteOf(at), minuteOf(endedAt)]),
+    [[12, 30]],
+  );
+  assert.deepEqual([peaks, untested], [[{ at: iso(12), value: 10 }], undefined]);
+  const misnamed = await backtest({ ...dry, inputs: { ...inputs, f: { metric: 'flux' } } });
+  assert.deepEqual(misnamed.untested, [{ rule: 'warm', inputs: [{ name: 'f', metric: 'flux', status: 'missing' }] }]);
 });

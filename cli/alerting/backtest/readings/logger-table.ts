@@ -7,7 +7,7 @@ import { describeColumns } from './describe-columns.ts';
 import { readTableRows, type TableFormat } from './find-table.ts';
 import { HiddenSensorSearch } from './hidden-sensors.ts';
 import { LoggerSeries } from './logger-series.ts';
-import { checkChosenColumns, isProbe, matchMetrics, nameDevices } from './match-metrics.ts';
+import { checkChosenColumns, isProbe, joinFormulaInputs, matchMetrics, nameDevices } from './match-metrics.ts';
 import { withMentionedZone } from './mentioned-zone.ts';
 import { createMissingTest, isConventionalMarker } from './missing-values.ts';
 import { assignedTo, type ReadingsFileOptions } from './options.ts';
@@ -40,7 +40,7 @@ export function readLoggerTable(context: ReadingContext, format: TableFormat): R
   const withValues = new Set(all.filter((series) => surveys.get(series)?.hasValues));
   const probes = new Set([...withValues].filter((series) => isProbe(series, surveys.get(series)?.spellings ?? [])));
   const found = { all, withValues, probes };
-  const metrics = matchMetrics(found, wanted, options);
+  const metrics = matchMetrics(found, context);
   for (const layout of splitter.layouts) refuseOtherTimes(layout, [...metrics.keys()], options);
   const used = [...surveys].filter(([series]) => metrics.has(series));
   const list = new ReadingList(used.reduce((sum, [, { cells }]) => sum + cells, 0));
@@ -100,6 +100,7 @@ function createSeriesReaders(
 ): ReadonlyMap<Series, LoggerSeries> {
   const { options, wanted, decisions } = context;
   const devices = nameDevices(metrics, options);
+  joinFormulaInputs(devices, metrics, context.formulaInputs);
   const readers = new Map<Series, LoggerSeries>();
   for (const [series, { spellings }] of surveys) {
     const metric = metrics.get(series);

@@ -6,6 +6,7 @@ import { CommandFailure } from '../../../../platform/lifecycle/command-failure.t
 import { quoteArgument } from './decisions.ts';
 import { unitOfHeading, wordsOf } from './headings.ts';
 import { assignedTo, COLUMN_ROLES, matchesName, type ReadingsFileOptions, type WantedMetrics } from './options.ts';
+import type { ReadingContext } from './reading-context.ts';
 import type { Series } from './split-series.ts';
 import { isTemperature } from './unit-names.ts';
 
@@ -62,10 +63,12 @@ function fitByName(
   if (` ${words.join(' ')} `.includes(` ${metricWords.join(' ')} `)) {
     return isAverage ? 'average with name' : 'contains name';
   }
-  const wantsTemperature = isTemperature(ruleUnit) || metricWords.includes('temperature');
-  if (!wantsTemperature || !isInDegrees) return undefined;
+  if (!wantsTemperature(metric, ruleUnit) || !isInDegrees) return undefined;
   return isAverage ? 'average temperature' : 'temperature';
 }
+
+const wantsTemperature = (metric: string, ruleUnit: string | undefined): boolean =>
+  isTemperature(ruleUnit) || wordsOf(metric).includes('temperature');
 
 export interface FoundSeries {
   readonly all: readonly Series[];
@@ -78,16 +81,19 @@ export interface FoundSeries {
 /** The metric of each series that a rule reads. Each sensor has one series for a metric, unless more were chosen. */
 export function matchMetrics(
   { all, withValues, probes }: FoundSeries,
-  wanted: WantedMetrics,
-  options: ReadingsFileOptions,
+  { wanted, formulaInputs, options }: ReadingContext,
 ) {
   const metrics = new Map<Series, string>();
+  // Only a name can tell which of a formula's temperatures a probe has measured.
+  const temperatures = [...formulaInputs].filter((metric) => wantsTemperature(metric, wanted.get(metric)));
+  const needsName = (metric: string): boolean => temperatures.length > 1 && temperatures.includes(metric);
   for (const ofSensor of groupBy(selectSensor(all, options.sensor), sensorKeyOf).values()) {
     const open = new Map(wanted);
     for (const fit of FITS) {
       for (const [metric, ruleUnit] of open) {
         const fitOf = (each: Series) =>
-          chosenFitOf(each, metric, options) ?? fitByName(each, metric, ruleUnit, probes.has(each));
+          chosenFitOf(each, metric, options) ??
+          fitByName(each, metric, ruleUnit, probes.has(each) && !needsName(metric));
         const candidates = ofSensor.filter((each) => !metrics.has(each) && fitOf(each) === fit);
         const fitting = fit === 'chosen' ? candidates : onlyOne(candidates, withValues, metric);
         for (const series of fitting) metrics.set(series, metric);
@@ -164,6 +170,25 @@ export function nameDevices(metrics: ReadonlyMap<Series, string>, options: Readi
     }
   }
   return devices;
+}
+
+/** Puts the inputs that one sensor has measured on one device, even if the other sensors have only some of them. */
+export function joinFormulaInputs(
+  devices: Map<Series, string>,
+  metrics: ReadonlyMap<Series, string>,
+  formulaInputs: ReadonlySet<string>,
+): void {
+  const metricOf = (series: Series): string => metrics.get(series) ?? '';
+  const inputs = [...metrics.keys()].filter((series) => formulaInputs.has(metricOf(series)));
+  const byMetric = groupBy(inputs, metricOf);
+  const countOf = (series: Series): number => byMetric.get(metricOf(series))?.length ?? 0;
+  for (const ofSensor of groupBy(inputs, sensorKeyOf).values()) {
+    // Several columns that were chosen for one metric are separate devices.
+    if (new Set(ofSensor.map(metricOf)).size < ofSensor.length) continue;
+    const [commonest] = ofSensor.toSorted((a, b) => countOf(b) - countOf(a));
+    const device = commonest && devices.get(commonest);
+    if (device !== undefined) for (const series of ofSensor) devices.set(series, device);
+  }
 }
 
 function deviceCellOf({ sensor }: Series): string | undefined {

@@ -3,7 +3,7 @@ import { POSITION_METRIC } from '../../../../core/detection/engine/reading-evalu
 import { parseDeviceId } from '../../../../core/identity/ids.ts';
 import { parseMetricName } from '../../../../core/telemetry/reading.ts';
 import { isKnownUnit, storedUnitOf } from '../../../../core/telemetry/unit-conversion.ts';
-import { createNumberReader, NumberSurvey, type NumberReader } from './cell-values.ts';
+import { createNumberReader, NumberSurvey, parseCell, type NumberReader } from './cell-values.ts';
 import { invalidField, invalidReading, type FilePlaces } from './decisions.ts';
 import { createMissingTest, keepsMarkers, MarkerSurvey } from './missing-values.ts';
 import { assignedTo, matchesName } from './options.ts';
@@ -122,7 +122,7 @@ class RecordReader {
     const { fields, at } = record;
     const text = textOf(fields['value']);
     const isMissing = 'value' in fields && (!isGiven(fields['value']) || this.#isListedAsMissing(text));
-    const value = isMissing ? NaN : this.#number(record, 'value');
+    const value = isMissing ? NaN : (this.#stateOf(text, metric) ?? this.#number(record, 'value'));
     if (isMissing || this.#isListedAsMissing(text, value)) return list.add(list.idOf({ device, metric }), timeUs, NaN);
     const unit = this.#unit(record, metric);
     const id = list.idOf({ device, metric, unit: unit?.unit });
@@ -131,6 +131,13 @@ class RecordReader {
     if (!this.#context.wanted.has(metric)) return;
     if (!this.#markers.has(id)) this.#markers.set(id, new MarkerSurvey(unit?.unit ?? this.#context.wanted.get(metric)));
     this.#markers.get(id)?.add(value, stored, at);
+  }
+
+  /** A formula's input without a unit may be a switch that is written as a word, as in a logger's table. */
+  #stateOf(text: string, metric: string): number | undefined {
+    const { formulaInputs, wanted } = this.#context;
+    const cell = formulaInputs.has(metric) && wanted.get(metric) === undefined ? parseCell(text) : undefined;
+    return cell?.kind === 'state' ? cell.value : undefined;
   }
 
   #unit(record: OwnRecord, metric: string): FileUnit | undefined {

@@ -39,15 +39,16 @@ export interface ReadingsFile {
 export interface ReadingsRequest {
   readonly options?: ReadingsFileOptions;
   readonly wanted?: WantedMetrics;
+  readonly formulaInputs?: ReadonlySet<string>;
   /** Called before a large file is read, once it is known to be within its limit. */
   readonly onLargeFile?: () => void;
 }
 
 export function readReadings(source: TextSource, request: ReadingsRequest = {}): ReadingsFile {
-  const { options = {}, wanted = new Map(), onLargeFile } = request;
+  const { options = {}, wanted = new Map(), formulaInputs = new Set(), onLargeFile } = request;
   const decisions = new Decisions();
   checkChosenUnits(options);
-  const read = chooseReader({ source, options, wanted, decisions });
+  const read = chooseReader({ source, options, wanted, formulaInputs, decisions });
   if (source.sizeBytes > LARGE_FILE_BYTES) onLargeFile?.();
   const readings = read();
   checkPeriod(readings, source.file, decisions);

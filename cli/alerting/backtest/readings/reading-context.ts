@@ -7,5 +7,7 @@ export interface ReadingContext {
   readonly source: TextSource;
   readonly options: ReadingsFileOptions;
   readonly wanted: WantedMetrics;
+  /** The wanted metrics that formulas combine. */
+  readonly formulaInputs: ReadonlySet<string>;
   readonly decisions: Decisions;
 }

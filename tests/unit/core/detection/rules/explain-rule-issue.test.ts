@@ -24,7 +24,7 @@ function explain(changes: Record<string, unknown>): string {
 
 const cases: readonly (readonly [changes: Record<string, unknown>, expected: string])[] = [
   [{ kind: 'treshold' }, 'kind is "treshold": write threshold'],
-  [{ kind: undefined }, 'kind is missing: one of threshold, rate, deviation, absence, geofence, quorum'],
+  [{ kind: undefined }, 'kind is missing: one of threshold, rate, deviation, absence, geofence, formula, quorum'],
   [{ limit: undefined }, 'limit is missing'],
   [{ limit: '30 °C' }, 'limit is "30 °C": write 30, a number without quotes'],
   [{ limit: '−5,5' }, 'limit is "−5,5": write -5.5, a number without quotes'],
@@ -128,5 +128,28 @@ test('what a rule needs beside types is said in words', () => {
     [told({ mutes: [{ from: '2026-01-02T00:00:00Z', until: '2026-01-01T00:00:00Z' }] }), 'it must be later than from'],
   ] as const) {
     assert.equal(said, expected);
+  }
+});
+
+test('mistakes in a formula rule get advice that fits a formula', () => {
+  const formula = {
+    kind: 'formula',
+    scope: {},
+    formula: 't > 5',
+    inputs: { t: { metric: 'temperature' } },
+    limit: 0.5,
+    clear_limit: 0.5,
+  };
+  for (const [changes, expected] of [
+    [{ limit: undefined }, /^limit is missing: .* "limit": 0.5, "clear_limit": 0.5$/],
+    [{ scope: { metrics: ['t'] } }, /^"metrics": .* remove it, and name each metric in inputs/],
+    [{ lateness_s: 5 }, /^lateness_s is 5: .* remove this field$/],
+    [{ emits: 'trigger' }, /^emits is "trigger": a formula cannot vote/],
+    [{ inputs: ['t'] }, /^inputs is \["t"\]: name each metric in inputs/],
+    [{ inputs: { t: 'temperature' } }, /^inputs.t is "temperature": write \{"metric": "temperature"\}$/],
+    [{ inputs: { t: { metric: 't', max_age: 5 } } }, /^"max_age": unknown field in inputs.t; write max_age_s$/],
+    [{ formula: `${'t + '.repeat(30)}t ^ 2` }, /^formula is "….* t \^ 2": at character 123, \^ is not known here/],
+  ] as const) {
+    assert.match(explain({ ...formula, ...changes }), expected);
   }
 });

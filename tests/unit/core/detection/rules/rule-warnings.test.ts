@@ -168,3 +168,28 @@ test('the unit that is suggested fits the metric, also where some devices name n
   const { warnings: doubts } = checkRuleAgainstRegistry(rule(), [{ ...inCelsius, unit: null }, inCelsius], known);
   assert.match(doubts.join(), /limits are in Cel: give it "unit": "degF"/);
 });
+
+test("a formula's inputs are checked one by one, and the unit of its result is not", () => {
+  const check = (formula: string, inputs: object, known = KNOWN) =>
+    checkRuleAgainstRegistry(
+      rule({ kind: 'formula', scope: {}, unit: 'litres', formula, inputs }),
+      [inCelsius, inPascal],
+      known,
+    );
+  const inPascal = { ...inCelsius, metric: 'pressure', unit: 'Pa' };
+  const t = { metric: 'temperature' };
+  assert.deepEqual(check('t', { t }), { errors: [], warnings: [] });
+  assert.deepEqual(check('t', { t: { ...t, unit: 'hPa' } }).errors, [
+    'inputs.t.unit: hPa does not fit temperature, which boiler-1 has in Cel: use one of Cel, K, degF',
+  ]);
+  const inputs = { t: { ...t, unit: 'degF' }, h: { metric: 'humidity' }, p: { metric: 'pressure' }, spare: t };
+  assert.deepEqual(
+    check('p + dew_point(t, h)', inputs, { ...KNOWN, sentUnits: new Map([['pressure', ['hPa']]]) }).warnings,
+    [
+      'inputs.p.unit: pressure is sent in hPa, and without a unit the formula gets it in Pa: give it "unit": "hPa"',
+      'no device has sent the metric humidity yet',
+      'the formula does not read the input spare: use it, or remove it',
+      'dew_point needs a temperature in Cel first, but the input t is in degF: give the input "unit": "Cel"',
+    ],
+  );
+});
