@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { readRuleRevisions } from '../../../control/fleet/gateways/rule-revisions.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
 import { transitionRequest } from '../../../testbed/alerts/alert-requests.ts';
@@ -257,4 +258,62 @@ test('nobody is muted or listened to by a name that nothing can have', async () 
     [listed.code, /--zone "Harbour" is not a valid zone id: write "harbour"/.test(listed.stderr)],
     [2, true],
   );
+});
+
+const DRY_PUMP = {
+  ...RULE,
+  kind: 'formula',
+  id: 'dry',
+  scope: {},
+  formula: 'p && f < 1',
+  inputs: { p: { metric: 'pump' }, f: { metric: 'flow', unit: 'l/min' } },
+  limit: 0.5,
+  clear_limit: 0.5,
+};
+
+async function tryOnFile(rule: object, lines: readonly string[], ...options: readonly string[]): Promise<string> {
+  await writeFile(join(folder, 'tried.json'), JSON.stringify(rule));
+  await writeFile(join(folder, 'r.csv'), lines.join('\n'));
+  const { code, stdout, stderr } = await telltale('rules', 'test', 'tried.json', '--readings', 'r.csv', ...options);
+  assert.equal(code, 0, stderr);
+  return stdout;
+}
+
+test('a formula gives the same alerts for a column and for a row per metric, up to the last row', async () => {
+  // The second and third rows would alert between their columns, in one order each. The last row has only one input.
+  const rows = [
+    ['off', '0'],
+    ['on', '9'],
+    ['false', '0'],
+    ['true', ''],
+  ].map(([pump, flow], minute) => ({ time: `2026-11-20T10:0${minute}:00Z`, pump, flow }));
+  const wide = ['time,pump,flow', ...rows.map((row) => Object.values(row).join())];
+  const long = rows.flatMap(({ time, pump, flow }) => [`logger,flow,${time},${flow}`, `logger,pump,${time},${pump}`]);
+  const bySensor = ['room,time,pump,flow', ...wide.slice(1).map((row) => `logger,${row}`), `hall,${rows[0]?.time},on,`];
+  for (const lines of [wide, ['device,metric,time,value', ...long], bySensor]) {
+    const { transitions } = JSON.parse(await tryOnFile(DRY_PUMP, lines, '--json')) as {
+      transitions: { at: string; kind: string; subject: string }[];
+    };
+    assert.deepEqual(
+      transitions.map(({ at, kind, subject }) => [at, kind, subject]),
+      [['2026-11-20T10:03:00.000Z', 'raised', 'logger']],
+    );
+  }
+});
+
+test('a file that lacks an input has no count of alerts, and another probe does not stand in for it', async () => {
+  const inputs = { s: { metric: 'supply', unit: 'Cel' }, r: { metric: 'return', unit: 'Cel' } };
+  const lines = ['time,supply (°C),outdoor (°C)', '2026-11-20T10:00:00Z,60,5'];
+  assert.match(
+    await tryOnFile({ ...DRY_PUMP, formula: 's - r', inputs }, lines),
+    /return \(input r\) has no readings\n1 reading of 1 device: no rule could be tested\n.*--column/,
+  );
+});
+
+test('gateways learn that a formula watches its inputs', async () => {
+  assert.equal((await apply(DRY_PUMP)).code, 0);
+  await eventually(async () => {
+    const revisions = await readRuleRevisions(stores);
+    assert.ok(revisions?.['pump'] && revisions['flow']);
+  });
 });
