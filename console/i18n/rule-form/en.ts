@@ -18,6 +18,10 @@ export const en = {
   sendsChanges: 'The sensor reports every change (silence means no change)',
   skippedReadings: (count: number, rule: string, reason: string) =>
     `Rule ${rule} skipped ${count} ${plural(count, 'reading', 'readings')}: ${reason}.`,
+  formulaUntested: (lacking: readonly string[]) =>
+    lacking.length === 0
+      ? 'The formula could not be tested: it had all its inputs, but no result. Look for a division by zero.'
+      : `The formula could not be tested: no device had all its inputs. Missing, too old or in a wrong unit: ${lacking.join(', ')}.`,
   skipReasons: {
     late: 'arrived too late for this rule',
     out_of_order: 'arrived behind newer readings',

@@ -19,6 +19,10 @@ export const es: RuleFormTexts = {
   sendsChanges: 'El sensor envía cada cambio (el silencio significa que no hay cambios)',
   skippedReadings: (count, rule, reason) =>
     `La regla ${rule} omitió ${count} ${plural(count, 'lectura', 'lecturas')}: ${reason}.`,
+  formulaUntested: (lacking) =>
+    lacking.length === 0
+      ? 'No se pudo probar la fórmula: tuvo todas sus entradas, pero ningún resultado. Busque una división por cero.'
+      : `No se pudo probar la fórmula: ningún dispositivo tuvo todas sus entradas. Sin valor, con un valor demasiado antiguo o en otra unidad: ${lacking.join(', ')}.`,
   skipReasons: {
     late: 'llegada demasiado tardía para esta regla',
     out_of_order: 'llegada posterior a lecturas más recientes',

@@ -124,6 +124,14 @@ function withClear(definition: RuleDraft, limit: number): RuleDraft {
 function BacktestSummary({ result }: { readonly result: BacktestResult }) {
   const t = texts.value.rule;
   const { count, count_in_force: before, version_in_force: version } = result;
+  const lacking = result.untested?.[0]?.inputs.map(({ name, metric }) => `${metric} (${name})`);
+  const untested = lacking && ruleFormTexts.value.formulaUntested(lacking);
+  if (untested !== undefined && count === 0 && result.devices > 0)
+    return (
+      <p class="verdict" role="status">
+        {untested}
+      </p>
+    );
   const length = texts.value.span(roundDuration((Date.parse(result.to) - Date.parse(result.from)) / 1000));
   return (
     <p class="verdict" role="status">

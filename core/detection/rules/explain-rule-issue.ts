@@ -39,6 +39,7 @@ const FORMULA_ADVICE: ReadonlyMap<string, string> = new Map([
   ['when', `write above, below or beyond; ${LIMITS_EXAMPLE}`],
   ['limit', `write the number that the result is compared with; ${LIMITS_EXAMPLE}`],
   ['clear_limit', `write the number at which the alert clears; ${LIMITS_EXAMPLE}`],
+  ['formula', 'write a text that reads the inputs, such as "a - b"'],
   ['inputs', INPUTS_EXAMPLE],
   ['lateness_s', 'a formula does not reorder readings; remove this field'],
   ['emits', 'a formula cannot vote in a quorum; remove this field'],
@@ -87,6 +88,7 @@ function explainFormulaIssue(issue: z.core.$ZodIssue, field: string, value: unkn
 
 function explainUnknownField(name: string, location: string, rule: unknown): string {
   const kind = String(valueAt(rule, ['kind']));
+  if (name === 'formula' && location === '') return `"formula": not a field of ${kind} rules; write "kind": "formula"`;
   const isInInput = location.startsWith('inputs.');
   if (kind === 'formula' && !isInInput && /^metrics?$/.test(name))
     return `${JSON.stringify(name)}: not a field of a formula rule or its scope; remove it, and ${INPUTS_EXAMPLE}`;

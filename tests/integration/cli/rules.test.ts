@@ -314,6 +314,6 @@ test('gateways learn that a formula watches its inputs', async () => {
   assert.equal((await apply(DRY_PUMP)).code, 0);
   await eventually(async () => {
     const revisions = await readRuleRevisions(stores);
-    assert.ok(revisions?.['pump'] && revisions['flow']);
+    assert.ok(revisions?.['pump'] && revisions['flow'], 'both inputs have a revision');
   });
 });
