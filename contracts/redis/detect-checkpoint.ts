@@ -91,6 +91,7 @@ const lastingSchema = z.object({
   value: z.number(),
   position: positionSchema.optional(),
   fromUs: z.int().optional(),
+  dueFromUs: z.number().optional(),
   inputs: z
     .array(z.object({ metric: z.string(), timeUs: z.int(), value: z.number(), unit: z.string().optional() }))
     .optional(),

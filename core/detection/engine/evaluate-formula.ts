@@ -135,8 +135,7 @@ export function evaluatePendingResult(
   const retained = retainedResultOf(state);
   if (retained !== undefined && step.transitions.length > 0) {
     // The alert log would take a timer that is due before these transitions for a replay.
-    const fromUs = Math.round(retained.timeUs + pending.dueUs - retained.countsUs) + NEXT_TIMER_US;
-    state = withRetainedResult(state, { ...retained, fromUs });
+    state = withRetainedResult(state, { ...retained, dueFromUs: pending.dueUs + NEXT_TIMER_US });
   }
   return toEvaluation({ state, transitions: step.transitions });
 }
@@ -212,5 +211,8 @@ function evaluateRow(
   };
 }
 
-const mayHaveTimer = (rule: FormulaRule, { untoldUs }: ConditionRuleState): boolean =>
-  rule.duration_s > 0 || rule.clear_after_s > 0 || (rule.flapping ?? rule.repeat_every_s ?? untoldUs) !== undefined;
+/** Without any of these, only a reading changes the alert. */
+function mayHaveTimer(rule: FormulaRule, state: ConditionRuleState): boolean {
+  if (rule.duration_s > 0 || rule.clear_after_s > 0) return true;
+  return (rule.flapping ?? rule.repeat_every_s ?? state.untoldUs ?? retainedResultOf(state)?.fromUs) !== undefined;
+}

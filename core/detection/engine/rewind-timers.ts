@@ -32,8 +32,15 @@ export function rewindRuleState(state: RuleState, step: BackwardStep, reorderUs:
     Object.entries(state.metrics).map(([name, metric]) => {
       const { lasting } = metric;
       if (lasting === undefined) return [name, metric];
+      const { dueFromUs } = lasting;
       const countsUs = rewind(lasting.countsUs - reorderUs, step) + reorderUs;
-      return [name, { ...metric, lasting: { ...lasting, countsUs } }];
+      return [
+        name,
+        {
+          ...metric,
+          lasting: { ...lasting, countsUs, ...(dueFromUs !== undefined && { dueFromUs: rewind(dueFromUs, step) }) },
+        },
+      ];
     }),
   );
   if (state.kind === 'formula' && state.pending !== undefined) {

@@ -119,7 +119,7 @@ function repeatTimer(
   }
   const atUs = updateUs === undefined ? undefined : nextRuleActiveTimeUs(rule, device, updateUs);
   if (atUs === undefined) return undefined;
-  const dueUs = last.countsUs + atUs - last.timeUs;
+  const dueUs = dueUsOf(last, atUs);
   if (held !== true) return { atUs, dueUs };
   return { atUs, dueUs, metric: Object.keys(metrics).find((name) => ownProperty(metrics, name)?.lasting === last) };
 }
@@ -134,8 +134,11 @@ function durationTimer(
   if (lasting === undefined) return undefined;
   const atUs = Math.max(lasting.fromUs ?? lasting.timeUs, sinceUs + Math.ceil(lastsS * 1e6));
   if (!isKnown(lasting, atUs)) return undefined;
-  return { atUs, dueUs: lasting.countsUs + atUs - lasting.timeUs, metric: name };
+  return { atUs, dueUs: dueUsOf(lasting, atUs), metric: name };
 }
+
+const dueUsOf = ({ timeUs, countsUs, dueFromUs = -Infinity }: RetainedReading, atUs: number): number =>
+  Math.max(dueFromUs, countsUs + atUs - timeUs);
 
 const isKnown = ({ unknownFromUs = Infinity }: RetainedReading, atUs: number): boolean => atUs < unknownFromUs;
 

@@ -36,6 +36,8 @@ export interface RetainedReading {
   readonly position?: Position | undefined;
   /** When a change made the rule compare the value, by the device's clock. It raises and clears nothing earlier. */
   readonly fromUs?: number | undefined;
+  /** None of its timers is due earlier, by the log's clock. Their event times are not affected. */
+  readonly dueFromUs?: number | undefined;
   /** For a formula's result: the readings that it was computed from. */
   readonly inputs?: readonly MetricReading[] | undefined;
   /** For a formula's result: when it becomes unknown, by the device's clock. It raises and clears nothing from then on. */

@@ -8,13 +8,19 @@ import { withoutRetainedReadings } from '../engine/clock-correction.ts';
 import { isSameRuleState, type ConditionRuleState } from '../engine/state.ts';
 import { measureNamesOf, type RuleWithTimers } from '../engine/timers.ts';
 import { programOf } from '../formula/program.ts';
-import { isIdle } from '../kinds/formula.ts';
+import { isIdle, retainedResultOf } from '../kinds/formula.ts';
 import { geofenceLimits, geofenceMeasureOf } from '../kinds/geofence.ts';
 import { classifyAgainstLimits, hasBreachedThreshold, ownProperty } from '../kinds/hysteresis.ts';
 import { convertToRuleUnit, ruleUnitOf } from '../rules/rule-unit.ts';
 import type { FormulaRule } from '../rules/rule.ts';
 import { sideOf, type HandedOverRun } from './handed-over-run.ts';
-import { heldResultOf, isRetainedResultOf, withUnknownResult, type HeldResult } from './held-result.ts';
+import {
+  heldResultOf,
+  isRetainedResultOf,
+  withUnknownResult,
+  withRetainedResult,
+  type HeldResult,
+} from './held-result.ts';
 import { observe, withLevels, withMetric } from './observe-measure.ts';
 import { deviceTimeUsOf, measuredUsOf, type HeldValue } from './series-store.ts';
 
@@ -83,11 +89,18 @@ function compareResult(
   if (state.kind === 'formula' && state.pending !== undefined && !isEdited) return comparison;
   const held = heldResultOf(program, context.valueOf);
   const hasExpired = held !== undefined && deviceTimeUsOf(held, context.nowUs) >= (held.unknownFromUs ?? Infinity);
-  if (held !== undefined && !hasExpired)
-    return compareValue(rule, comparison, { held, value: held.value, isEdited, mayClear: true }, context);
+  const retained = retainedResultOf(state);
+  const isOutdated = retained !== undefined && !isRetainedResultOf(program, state);
+  if (held !== undefined && !hasExpired) {
+    const { value, inputs, unknownFromUs } = held;
+    // Even if the comparison has to wait, no timer may use the result of the formula that an edit has replaced.
+    const current = isOutdated ? withRetainedResult(state, { ...retained, value, inputs, unknownFromUs }) : state;
+    const start = { ...comparison, state: current, isChanged: isOutdated };
+    return compareValue(rule, start, { held, value, isEdited, mayClear: true }, context);
+  }
   // A timer from before the expiry may still be due.
   if (isIdle(state) || (hasExpired && !isEdited)) return comparison;
-  const unknown = withUnknownResult(isRetainedResultOf(program, state) ? state : withoutRetainedReadings(state));
+  const unknown = withUnknownResult(isOutdated ? withoutRetainedReadings(state) : state);
   return { ...comparison, state: unknown, isChanged: isEdited || !isSameRuleState(unknown, state) };
 }
 

@@ -246,6 +246,8 @@ class HistoryBuilder {
   finish(): readonly HistoryEvent[] {
     this.#atS += 2;
     if (this.#downSinceS !== undefined) this.#toggleIngest(2, true);
+    // A formula's result waits a second for further inputs.
+    if (Object.values(this.#registry.rules).some(({ formula }) => formula)) this.#atS += 2;
     this.#startWorker();
     this.#atS += SETTLE_S;
     this.#add({ kind: 'wait' });

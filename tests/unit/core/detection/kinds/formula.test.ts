@@ -52,6 +52,21 @@ test('a test alert becomes a real one although its result is waiting for an inpu
   await assertAlerts(steps, ['raised@2 Test', 'cancelled@10.5 Test', 'raised@10']);
 });
 
+test('an alert keeps its own time if it follows one that had waited for an input', async () => {
+  const rows = [
+    [2, 70],
+    [12, 50],
+  ].flatMap(
+    ([timeS, supply]) =>
+      [
+        ['supply', timeS, supply],
+        ['return', timeS, 40],
+      ] as const,
+  );
+  const backlog: HistoryStep = { at: 30, readings: [...rows, ['supply', 24, 70]] as HistoryStep['readings'] };
+  await assertAlerts([edit(1, { duration_s: 4, clear_after_s: 10 }), backlog], ['raised@6', 'cleared@22', 'raised@28']);
+});
+
 test('a pulse of one input raises, however short it is', async () => {
   const steps = [send(2, { supply: 50, return: 45 }), send(4, { supply: 80 }), send(4.2, { supply: 50 })];
   await assertAlerts([edit(1), ...steps], ['raised@4', 'cleared@4.2']);
