@@ -112,7 +112,7 @@ class Compiler {
   }
 
   #term(given: jsep.Expression | undefined): Term {
-    // oxlint-disable-next-line typescript/no-unsafe-type-assertion -- without plugins, jsep makes only these nodes
+    // Without plugins, jsep creates only these nodes.
     const node = given as jsep.CoreExpression | undefined;
     switch (node?.type) {
       case 'Literal':
