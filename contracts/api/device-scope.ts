@@ -19,6 +19,8 @@ export const deviceScopeSummarySchema = z.object({
       name: z.string(),
       /** The most common primary SenML unit. */
       unit: z.string().nullable(),
+      /** A secondary unit in which a metric of this name has been sent, such as `cm` for `m`. */
+      sent_unit: z.string().optional(),
       /** False for booleans and texts. */
       numeric: z.boolean(),
       devices: z.int(),

@@ -35,13 +35,17 @@ const watchedDevicesSchema = z.object({
           at: timestampSchema,
         })
         .nullable(),
+      /** The current result of a formula, whose `latest` is null. Omitted if it is unknown. */
+      result: z.number().optional(),
       is_outside: z.boolean(),
     }),
   ),
   total: z.int(),
-  /** How many devices are outside the limits of a threshold rule, and how many were not compared with them. */
+  /** How many devices are outside the limits of a threshold or formula rule, and how many were not compared with them. */
   outside: z.int(),
   unchecked: z.int(),
+  /** For a formula: how many of the compared devices have an unknown result. */
+  unknown: z.int().optional(),
 });
 export type WatchedDevices = z.infer<typeof watchedDevicesSchema>;
 

@@ -39,6 +39,19 @@ export const management: typeof english = {
         'Sin datos',
         'Una sonda no ha enviado la temperatura en diez minutos. Añada las métricas de otras sondas: se vigilan por separado.',
       ],
+      condensation: [
+        'Condensación',
+        'Una fórmula: una superficie lleva diez minutos a menos de 2 °C por encima del punto de rocío del aire.',
+      ],
+      'temperature-difference': [
+        'Diferencia de temperatura',
+        'Una fórmula: impulsión menos retorno supera los 20 °C durante diez minutos.',
+      ],
+      'tank-volume': [
+        'Volumen de un depósito',
+        'Una fórmula: menos de 200 litros durante cinco minutos, según la distancia hasta el líquido. Cambie 1.8 por la altura del sensor sobre el fondo en metros, y 0.5 por el radio de su depósito cilíndrico vertical.',
+      ],
+      'dry-running-pump': ['Bomba en seco', 'Una fórmula: la bomba lleva dos minutos encendida y sin caudal.'],
     },
   },
 

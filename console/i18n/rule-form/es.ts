@@ -110,4 +110,8 @@ export const TEMPLATE_HEADLINES_ES: Readonly<Record<string, string | undefined>>
   smoke: 'Humo',
   'warms-fast': 'La temperatura sube rápido',
   silent: 'Un dispositivo no envía datos',
+  condensation: 'Riesgo de condensación',
+  'temperature-difference': 'Gran diferencia de temperatura',
+  'tank-low': 'Nivel bajo en el depósito',
+  'pump-dry': 'La bomba funciona en seco',
 };

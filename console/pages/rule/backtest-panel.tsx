@@ -12,6 +12,8 @@ import { userLocale, texts } from '../../i18n/texts.ts';
 import { withLimit } from './condition.ts';
 import { getAtPath, withValueAtPath, type RuleDraft } from './definition.ts';
 import { BacktestPlot, type DraggableThreshold } from './backtest-plot.tsx';
+import { formatResult } from './formula/format-result.ts';
+import { resultTypeOf } from './formula/formula-draft.ts';
 import { describeSilenceBacktest } from './silence-note.ts';
 import type { BacktestRange, BacktestState } from './use-backtest.ts';
 
@@ -74,7 +76,7 @@ export function BacktestPanel({
               lower={lowerLimitOf(definition, stored, change)}
             />
           </div>
-          <ChangedAlerts result={result} />
+          <ChangedAlerts result={result} definition={definition} />
         </>
       )}
     </section>
@@ -89,6 +91,8 @@ function limitOf(
   const [value, activeValue, unit] = [getAtPath(definition, 'limit'), getAtPath(stored, 'limit'), definition['unit']];
   const kind = String(definition['kind']);
   if (!kindHas(kind, 'hasLimit') || typeof value !== 'number') return undefined;
+  // The limits of a condition are fixed, and a formula with a mistake may be one.
+  if (kind === 'formula' && resultTypeOf(definition) !== 'number') return undefined;
   return {
     value,
     // Other rule kinds compare a derived value, whose unit differs from that of the readings.
@@ -108,7 +112,7 @@ function lowerLimitOf(
   if (typeof value !== 'number') return undefined;
   return {
     value,
-    unit: typeof unit === 'string' ? unit : null,
+    unit: definition['kind'] === 'threshold' && typeof unit === 'string' ? unit : null,
     activeValue: typeof activeValue === 'number' ? activeValue : undefined,
     set: (limit) => change(withLimit(definition, path, limit, stored)),
   };
@@ -143,18 +147,34 @@ function BacktestSummary({ result }: { readonly result: BacktestResult }) {
 }
 
 /** The alerts that the draft would no longer raise (listed first, as more important) and those that it would add. */
-function ChangedAlerts({ result }: { readonly result: BacktestResult }) {
+function ChangedAlerts({ result, definition }: { readonly result: BacktestResult; readonly definition: RuleDraft }) {
   const t = texts.value.rule;
+  const format: FormatPeak = (value, unit) =>
+    definition['kind'] === 'formula'
+      ? formatResult(definition, value)
+      : formatQuantity(value, unit, userLocale.value.locale);
   const added = result.told.filter(({ told_in_force: known }) => !known);
   return (
     <>
-      <BacktestAlertTable title={t.removedAlerts} alerts={result.no_longer_told} />
-      <BacktestAlertTable title={result.version_in_force === null ? t.alerts : t.addedAlerts} alerts={added} />
+      <BacktestAlertTable title={t.removedAlerts} alerts={result.no_longer_told} format={format} />
+      <BacktestAlertTable
+        title={result.version_in_force === null ? t.alerts : t.addedAlerts}
+        alerts={added}
+        format={format}
+      />
     </>
   );
 }
 
-function BacktestAlertTable({ title, alerts }: { readonly title: string; readonly alerts: readonly BacktestAlert[] }) {
+type FormatPeak = (value: number, unit: string | null) => string;
+
+interface AlertTableProps {
+  readonly title: string;
+  readonly alerts: readonly BacktestAlert[];
+  readonly format: FormatPeak;
+}
+
+function BacktestAlertTable({ title, alerts, format }: AlertTableProps) {
   const t = texts.value.rule;
   const localeSettings = userLocale.value;
   if (alerts.length === 0) return null;
@@ -168,7 +188,7 @@ function BacktestAlertTable({ title, alerts }: { readonly title: string; readonl
           </td>
           <td class="num">
             {formatEstimate(estimate, texts.value, localeSettings.locale) ??
-              (strongest !== null && formatQuantity(strongest, unit, localeSettings.locale))}
+              (strongest !== null && format(strongest, unit))}
           </td>
           <td>{cause ?? <span class="quiet">{t.noCause}</span>}</td>
           <td class="num">{device !== null && <a href={`/devices/${encodeURIComponent(device)}`}>{t.readings}</a>}</td>

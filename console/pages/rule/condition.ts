@@ -6,7 +6,7 @@ export const OPERATORS = ['range', 'above', 'below', 'beyond', 'isTrue', 'isFals
 export type Operator = (typeof OPERATORS)[number];
 
 /** Rules evaluate true and false as 1 and 0. */
-const BOOLEAN_LIMIT = 0.5;
+export const BOOLEAN_LIMIT = 0.5;
 
 export const isBooleanOperator = (operator: Operator): boolean => operator === 'isTrue' || operator === 'isFalse';
 

@@ -48,7 +48,7 @@ export function mergeRuleDrafts(base: RuleDraft, mine: RuleDraft, theirs: RuleDr
 
 export const isJsonEqual = (a: unknown, b: unknown): boolean => JSON.stringify(sorted(a)) === JSON.stringify(sorted(b));
 
-function isRecord(value: unknown): value is RuleDraft {
+export function isRecord(value: unknown): value is RuleDraft {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 

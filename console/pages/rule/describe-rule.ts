@@ -3,12 +3,15 @@ import { formatBoolean } from '../../format/booleans.ts';
 import { displayUnitOf } from '../../format/display-units.ts';
 import { formatDurationText } from '../../format/duration-text.ts';
 import { formatInUnit, formatKm, formatReading, formatSignificant, NBSP, withUnit } from '../../format/measures.ts';
+import { formulaTexts } from '../../i18n/formula.ts';
 import { limitTexts } from '../../i18n/limits.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import { capitalise } from '../../live/health.ts';
 import { isBooleanOperator, operatorOf } from './condition.ts';
 import { getAtPath, type RuleDraft } from './definition.ts';
 import { namesOf } from './fields.ts';
+import { formatResult } from './formula/format-result.ts';
+import { alertsWhileTrue, formulaOf, resultTypeOf } from './formula/formula-draft.ts';
 
 /** `2 to 8 °C` */
 export function formatRange({ min, max }: { readonly min: number; readonly max: number }, unit: string | null): string {
@@ -26,13 +29,19 @@ export function describeCondition(rule: RuleDraft): string {
   const [kind, limit, operator] = [String(rule['kind']), number('limit'), operatorOf(rule, true)];
   const [metric = ''] = namesOf(getAtPath(rule, 'scope/metrics'));
   const compare = t[rule['when'] === 'below' || rule['when'] === 'beyond' ? rule['when'] : 'above'];
+  const describeResult = (): string => {
+    if (resultTypeOf(rule) === 'condition') return formatResult(rule, Number(alertsWhileTrue(rule)));
+    if (operator !== 'range') return compare(formatResult(rule, limit));
+    const lower = formatSignificant(number('or_below/limit'), locale);
+    return t.outside(limitTexts.value.range(lower, formatResult(rule, limit)));
+  };
   const conditions: Readonly<Record<RuleKind, () => string>> = {
     threshold: () => {
       if (operator === 'range') return t.outside(formatRange({ min: number('or_below/limit'), max: limit }, unit));
       if (isBooleanOperator(operator)) return `${metric}: ${formatBoolean(operator === 'isTrue', metric, texts.value)}`;
       return compare(formatReading(limit, unit, locale, metric));
     },
-    formula: () => kind,
+    formula: () => formulaTexts.value.describe(formulaOf(rule), describeResult()),
     rate: () =>
       t.rate(compare(withUnit(formatSignificant(limit * number('over_s'), locale, 2), unit)), duration('over_s')),
     deviation: () => t.deviation(compare(formatSignificant(limit, locale))),
@@ -42,5 +51,6 @@ export function describeCondition(rule: RuleDraft): string {
   };
   const condition = isRuleKind(kind) ? conditions[kind]() : kind;
   const text = number('duration_s') > 0 ? t.lasting(condition, duration('duration_s')) : condition;
-  return kind === 'threshold' && isBooleanOperator(operator) ? text : capitalise(text);
+  const startsWithName = kind === 'formula' || (kind === 'threshold' && isBooleanOperator(operator));
+  return startsWithName ? text : capitalise(text);
 }

@@ -19,8 +19,11 @@ export interface RuleFormState {
   readonly change: (draft: RuleDraft) => void;
 }
 
-export const limitUnitSymbol = ({ draft, metricUnit }: RuleFormState): string =>
-  unitSymbol(typeof draft['unit'] === 'string' ? draft['unit'] : (metricUnit ?? null));
+/** A formula's unit is a label, which is shown as typed. */
+export function limitUnitSymbol({ draft, metricUnit }: RuleFormState): string {
+  const unit = typeof draft['unit'] === 'string' ? draft['unit'] : undefined;
+  return draft['kind'] === 'formula' ? (unit ?? '') : unitSymbol(unit ?? metricUnit ?? null);
+}
 
 export function FormRow({ field, form }: { readonly field: RuleFormField; readonly form: RuleFormState }) {
   const t = texts.value.rule;

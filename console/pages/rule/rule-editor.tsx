@@ -145,7 +145,13 @@ export function RuleEditor({ current: loaded }: { readonly current: RuleResponse
       )}
       <div class="cols">
         <div class="stack">
-          <RuleForm draft={definition} stored={current.definition} errors={errors} change={draft.change} />
+          <RuleForm
+            draft={definition}
+            stored={current.definition}
+            errors={errors}
+            watched={check?.watched}
+            change={draft.change}
+          />
           <JsonEditor definition={definition} change={draft.change} />
         </div>
         {mayChange && (
@@ -163,7 +169,7 @@ export function RuleEditor({ current: loaded }: { readonly current: RuleResponse
               </div>
             )}
             <RuleWarnings checks={check && [check]} />
-            <WatchedDevices check={check} />
+            <WatchedDevices check={check} draft={definition} />
             <BacktestPanel
               {...{ backtest, period, setPeriod, definition }}
               stored={current.definition}

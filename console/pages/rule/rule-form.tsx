@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks';
+import type { WatchedDevices } from '../../../contracts/api/rule-sets.ts';
 import { capStatusSchema, severitySchema } from '../../../core/alerts/alert.ts';
 import { isRuleKind, kindHas } from '../../../core/detection/rules/rule-kinds.ts';
 import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
@@ -12,28 +13,40 @@ import { getAtPath, withValueAtPath, type RuleDraft } from './definition.ts';
 import { explainFieldError, isErrorAt, type RuleValidationError } from './field-errors.ts';
 import { DURATION_FIELD, LIMIT_FIELDS, RANGE_FIELDS, RULE_FIELDS_BY_KIND } from './fields.ts';
 import { FormRow, type RuleFormState } from './form-row.tsx';
+import { CurrentResult } from './formula/current-result.tsx';
+import { inputNamesOf } from './formula/formula-draft.ts';
+import { FormulaField } from './formula/formula-field.tsx';
+import { ConditionFields } from './formula/formula-limits.tsx';
+import { InputRows } from './formula/input-rows.tsx';
+import { useResultType } from './formula/use-result-type.ts';
 import { ScopeFields, scopeOf, TriggerPicker } from './scope-fields.tsx';
 import { EarthquakeFields, SeverityFields } from './severity-fields.tsx';
-import { ThresholdFields, UnitSelect } from './threshold-fields.tsx';
+import { RuleUnitSelect, ThresholdFields } from './threshold-fields.tsx';
+import './formula/formula.css';
 
 interface RuleFormProps extends Pick<RuleFormState, 'draft' | 'stored' | 'change'> {
   readonly title?: string;
   readonly errors: readonly RuleValidationError[];
+  readonly watched: WatchedDevices | undefined;
 }
 
 const MAX_METRICS = 16;
+const INPUT_FIELDS = ['metric', 'unit', 'max_age_s'];
 
-export function RuleForm({ title, draft, stored, errors, change }: RuleFormProps) {
+export function RuleForm({ title, draft, stored, errors, watched, change }: RuleFormProps) {
   const t = texts.value.rule;
   const kind = String(draft['kind']);
   const scope = scopeOf(draft);
   const { summary } = useDeviceScope(scope);
   const metric = summary?.metrics.find(({ name }) => name === scope.metrics?.[0]);
+  const { isCondition, changeFormula } = useResultType(draft, change);
   // A typed limit of 0.5 must not turn the condition into "is true".
   const [isBooleanChosen, setBooleanChosen] = useState<boolean>();
   const isStoredBoolean = isBooleanOperator(operatorOf(stored, true)) && metric?.numeric !== true;
-  const operator = operatorOf(draft, isBooleanChosen ?? isStoredBoolean);
-  const isBoolean = kind === 'threshold' && isBooleanOperator(operator);
+  const operator = operatorOf(draft, kind === 'threshold' && (isBooleanChosen ?? isStoredBoolean));
+  const isBoolean = kind === 'formula' ? isCondition : isBooleanOperator(operator);
+  const isFormulaCondition = kind === 'formula' && isCondition;
+  const hasOperator = kindHas(kind, 'hasRange') && !isFormulaCondition;
   const errorAt = (path: string): string | undefined => {
     const error = errors.find((each) => isErrorAt(each, path));
     return error && explainFieldError(draft, error, ruleFormTexts.value.errors);
@@ -60,7 +73,8 @@ export function RuleForm({ title, draft, stored, errors, change }: RuleFormProps
   const hasLevels = kindHas(kind, 'hasLimit') && !isBoolean;
   const shownPaths = [
     ...['headline', 'scope', 'triggers', 'intensity_levels', 'strong_motion/intensity'],
-    ...(kind === 'threshold' ? [...LIMIT_FIELDS, ...RANGE_FIELDS, DURATION_FIELD] : fields).map(({ path }) => path),
+    ...(hasOperator ? [...LIMIT_FIELDS, ...RANGE_FIELDS, DURATION_FIELD] : fields).map(({ path }) => path),
+    ...(kind === 'formula' ? formulaPathsOf(draft) : []),
     ...(kind === 'threshold' || kind === 'rate' ? ['unit'] : []),
   ];
   const otherErrors = errors.filter((error) => !shownPaths.some((path) => isErrorAt(error, path)));
@@ -72,7 +86,14 @@ export function RuleForm({ title, draft, stored, errors, change }: RuleFormProps
       <div class="form">
         <FormRow field={{ path: 'headline', label: 'headline', input: 'text' }} form={form} />
         {kind === 'quorum' && <TriggerPicker form={form} />}
-        {kind !== 'quorum' && kind !== 'geofence' && (
+        {kind === 'formula' && (
+          <>
+            <InputRows form={{ ...form, change: changeFormula }} summary={summary} />
+            <FormulaField form={{ ...form, change: changeFormula }} />
+            <CurrentResult draft={draft} watched={watched} />
+          </>
+        )}
+        {kind !== 'quorum' && kind !== 'geofence' && kind !== 'formula' && (
           <MetricPicker
             label={t.fields.metrics}
             values={scope.metrics ?? []}
@@ -84,8 +105,9 @@ export function RuleForm({ title, draft, stored, errors, change }: RuleFormProps
           />
         )}
         <div class="halves">
-          {kind === 'threshold' && <ThresholdFields {...{ form, operator, setOperator }} />}
-          {kind === 'rate' && <UnitSelect form={form} />}
+          {hasOperator && <ThresholdFields {...{ form, operator, setOperator }} />}
+          {isFormulaCondition && <ConditionFields form={form} />}
+          {kind === 'rate' && <RuleUnitSelect form={form} />}
           {fields.map((field) => (
             <FormRow key={field.path} field={field} form={form} />
           ))}
@@ -119,7 +141,7 @@ export function RuleForm({ title, draft, stored, errors, change }: RuleFormProps
           />
         </div>
         {otherErrors
-          .filter((error) => !isErrorAt(error, 'levels') || !hasLevelField(draft, error))
+          .filter((error) => !isErrorAt(error, 'levels') || isFormulaCondition || !hasLevelField(draft, error))
           .map((error) => (
             <small key={error.pointer} class="field-error" role="status">
               {error.detail}
@@ -128,6 +150,12 @@ export function RuleForm({ title, draft, stored, errors, change }: RuleFormProps
       </div>
     </Form>
   );
+}
+
+/** The paths whose errors a formula's own fields show. */
+function formulaPathsOf(draft: RuleDraft): readonly string[] {
+  const inputs = inputNamesOf(draft).flatMap((name) => INPUT_FIELDS.map((field) => `inputs/${name}/${field}`));
+  return ['formula', DURATION_FIELD.path, ...(inputs.length > 0 ? inputs : ['inputs'])];
 }
 
 /** Only levels above the rule's own severity have a field. */

@@ -6,15 +6,18 @@ import { CaseWarnings } from '../../components/case-warnings.tsx';
 import { DevicePicker, TagPicker, type DeviceScope } from '../../components/fleet-pickers.tsx';
 import { Icon } from '../../components/icon.tsx';
 import { Picker } from '../../components/picker.tsx';
+import { formulaTexts } from '../../i18n/formula.ts';
 import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
 import { texts } from '../../i18n/texts.ts';
 import { getAtPath, withValueAtPath, type RuleDraft } from './definition.ts';
 import { namesOf } from './fields.ts';
 import type { RuleFormState } from './form-row.tsx';
+import { readMetricsOf } from './formula/formula-draft.ts';
 
 export function scopeOf(draft: RuleDraft): DeviceScope {
   const list = (name: string): readonly string[] => namesOf(getAtPath(draft, `scope/${name}`));
-  return { devices: list('devices'), tags: list('tags'), zones: list('zones'), metrics: list('metrics') };
+  const metrics = draft['kind'] === 'formula' ? readMetricsOf(draft) : list('metrics');
+  return { devices: list('devices'), tags: list('tags'), zones: list('zones'), metrics };
 }
 
 /** Props that bind a picker to a list in the rule. An empty list is removed, because it would match nothing. */
@@ -38,6 +41,7 @@ export function ScopeFields({
   const { fields } = texts.value.rule;
   const zones = useApi(zonesApi.list, { query: { limit: 2000 } }).data.value?.items ?? [];
   const chosenZones = bindList(form, 'scope/zones');
+  const { matches, noneSending } = form.draft['kind'] === 'formula' ? formulaTexts.value : t;
   const watched = form.draft['kind'] === 'geofence' ? summary?.devices : summary?.sending;
   return (
     <>
@@ -56,7 +60,7 @@ export function ScopeFields({
         {summary !== undefined && watched !== undefined && (
           <>
             <Icon name={watched === 0 ? 'moderate' : 'device'} />
-            {watched > 0 ? t.matches(watched) : summary.devices === 0 ? t.matchesNone : t.noneSending(summary.devices)}
+            {watched > 0 ? matches(watched) : summary.devices === 0 ? t.matchesNone : noneSending(summary.devices)}
           </>
         )}
       </p>

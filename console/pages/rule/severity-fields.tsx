@@ -1,4 +1,5 @@
 import { severitySchema, type Severity } from '../../../core/alerts/alert.ts';
+import { kindHas, type KindWith } from '../../../core/detection/rules/rule-kinds.ts';
 import { Checkbox, SelectField } from '../../components/form.tsx';
 import { ruleFormTexts } from '../../i18n/rule-form/texts.ts';
 import { texts } from '../../i18n/texts.ts';
@@ -10,6 +11,14 @@ import { RuleFieldInput } from './rule-field-input.tsx';
 
 /** From the lowest to the highest. */
 const SEVERITIES: readonly Severity[] = severitySchema.options.filter((each) => each !== 'Unknown').toReversed();
+
+/** What follows a limit, given the symbol of the rule's unit. */
+const LIMIT_SIGNS: Readonly<Record<KindWith<'hasLimit'>, (symbol: string) => string>> = {
+  threshold: (symbol) => symbol,
+  formula: (symbol) => symbol,
+  rate: (symbol) => `${symbol}/s`,
+  deviation: () => '',
+};
 
 /** The rule's base severity, and optional thresholds for higher severities. */
 export function SeverityFields({ form, hasLevels }: { readonly form: RuleFormState; readonly hasLevels: boolean }) {
@@ -26,7 +35,8 @@ export function SeverityFields({ form, hasLevels }: { readonly form: RuleFormSta
     const { when: _when, ...level } = withLimit(known, 'limit', limit, { ...draft, unit: undefined });
     change(withValueAtPath(draft, 'levels', limit === undefined ? others : [...others, level]));
   };
-  const sign = { threshold: limitUnitSymbol(form), rate: `${limitUnitSymbol(form)}/s` }[String(draft['kind'])];
+  const kind = String(draft['kind']);
+  const sign = kindHas(kind, 'hasLimit') ? LIMIT_SIGNS[kind](limitUnitSymbol(form)) : undefined;
   return (
     <>
       <SelectField

@@ -6,6 +6,7 @@ import { texts } from '../../i18n/texts.ts';
 import { isBooleanOperator, OPERATORS, withUnit, type Operator } from './condition.ts';
 import { DURATION_FIELD, LIMIT_FIELDS, RANGE_FIELDS } from './fields.ts';
 import { FormRow, type RuleFormState } from './form-row.tsx';
+import { UnitLabelField } from './formula/formula-limits.tsx';
 
 interface Props {
   readonly form: RuleFormState;
@@ -15,16 +16,18 @@ interface Props {
 
 export function ThresholdFields({ form, operator, setOperator }: Props) {
   const isBoolean = isBooleanOperator(operator);
+  const isFormula = form.draft['kind'] === 'formula';
+  const operators = OPERATORS.filter((each) => !isFormula || !isBooleanOperator(each));
   const fields = operator === 'range' ? RANGE_FIELDS : [...(isBoolean ? [] : LIMIT_FIELDS), DURATION_FIELD];
   return (
     <>
       <SelectField
         label={texts.value.rule.fields.when}
         value={operator}
-        options={OPERATORS.map((each) => [each, ruleFormTexts.value.operators[each]])}
+        options={operators.map((each) => [each, ruleFormTexts.value.operators[each]])}
         onValueChange={(value) => setOperator(value as Operator)}
       />
-      {!isBoolean && <UnitSelect form={form} />}
+      {isFormula ? <UnitLabelField form={form} /> : !isBoolean && <RuleUnitSelect form={form} />}
       {fields.map((field) => (
         <FormRow key={field.path} field={field} form={form} />
       ))}
@@ -35,17 +38,33 @@ export function ThresholdFields({ form, operator, setOperator }: Props) {
 /** Offered while the metric's unit is unknown. */
 const COMMON_UNITS = ['Cel', 'degF', '%RH', '/100', 'ppm', 'hPa', 'bar', 'm', 'cm', 'V', 'A', 'W', 'km/h', 'm/s2'];
 
-export function UnitSelect({ form }: { readonly form: RuleFormState }) {
-  const t = ruleFormTexts.value;
+export function RuleUnitSelect({ form }: { readonly form: RuleFormState }) {
   const { draft, metricUnit, errorAt, change } = form;
-  const unit = typeof draft['unit'] === 'string' ? draft['unit'] : '';
+  return (
+    <UnitSelect
+      unit={typeof draft['unit'] === 'string' ? draft['unit'] : undefined}
+      metricUnit={metricUnit}
+      error={errorAt('unit')}
+      set={(unit) => change(withUnit(draft, unit, metricUnit))}
+    />
+  );
+}
+
+interface UnitSelectProps {
+  readonly unit: string | undefined;
+  readonly metricUnit: string | undefined;
+  readonly error: string | undefined;
+  readonly set: (unit: string | undefined) => void;
+}
+
+export function UnitSelect({ unit = '', metricUnit, error, set }: UnitSelectProps) {
+  const t = ruleFormTexts.value;
   const units = new Set([unit, ...(metricUnit === undefined ? COMMON_UNITS : compatibleUnits(metricUnit))]);
   const labelOf = (each: string): string => (each === '/' ? t.ratio : unitSymbol(each) || each);
   // Some units share a symbol. The rule's own unit comes first, and so is the one that is kept.
   const options = [...units]
     .filter((each, index, all) => each !== '' && all.findIndex((other) => labelOf(other) === labelOf(each)) === index)
     .map((each): SelectOption => [each, labelOf(each)]);
-  const error = errorAt('unit');
   return (
     <div class="field">
       <SelectField
@@ -53,7 +72,7 @@ export function UnitSelect({ form }: { readonly form: RuleFormState }) {
         value={unit}
         aria-invalid={error !== undefined}
         options={[...options, ['', t.metricUnit(unitSymbol(metricUnit ?? null))]]}
-        onValueChange={(value) => change(withUnit(draft, value === '' ? undefined : value, metricUnit))}
+        onValueChange={(value) => set(value === '' ? undefined : value)}
       />
       {error !== undefined && (
         <small class="field-error" role="status">

@@ -1,31 +1,49 @@
 import { useRef } from 'preact/hooks';
 import { Icon } from '../../components/icon.tsx';
 import { Panel } from '../../components/layout.tsx';
+import { formulaTexts } from '../../i18n/formula.ts';
 import { limitTexts } from '../../i18n/limits.ts';
 import { formatValue, TimeAgo } from '../gateways/gateway-status.tsx';
+import type { RuleDraft } from './definition.ts';
+import { formatResult } from './formula/format-result.ts';
+import { resultTypeOf } from './formula/formula-draft.ts';
 import type { RuleCheck } from './rule-checks.tsx';
 
-/** The devices that a draft would watch, with their latest values. */
-export function WatchedDevices({ check }: { readonly check: RuleCheck | undefined }) {
+interface Props {
+  readonly check: RuleCheck | undefined;
+  readonly draft: RuleDraft;
+}
+
+/** The devices that a draft would watch, with their latest values or a formula's results. */
+export function WatchedDevices({ check, draft }: Props) {
   const t = limitTexts.value;
   // The list stays during the next check, so that the plot below does not move while its limit is dragged.
-  const last = useRef(check?.watched);
-  if (check !== undefined) last.current = check.watched;
-  if (!last.current?.items.length) return null;
-  const { items, total, outside, unchecked } = last.current;
+  const last = useRef({ watched: check?.watched, rule: draft });
+  if (check !== undefined) last.current = { watched: check.watched, rule: draft };
+  const { watched, rule } = last.current;
+  if (!watched?.items.length) return null;
+  const { items, total, outside, unchecked, unknown = 0 } = watched;
+  const isCondition = resultTypeOf(rule) === 'condition';
+  const describeOutside = isCondition ? formulaTexts.value.alreadyMet : t.alreadyOutside;
   return (
     <Panel
-      title={outside > 0 ? t.alreadyOutside(outside) : t.watched}
+      title={outside > 0 ? describeOutside(outside) : t.watched}
       class="watched"
       aside={total > items.length && t.shownOf(items.length, total)}
     >
       <div class="warnings">
         {unchecked > 0 && <p>{t.unchecked(unchecked)}</p>}
-        {items.map(({ device, name, latest, is_outside: isOutside }) => (
+        {unknown > 0 && <p>{formulaTexts.value.unknownFor(unknown)}</p>}
+        {items.map(({ device, name, latest, result, is_outside: isOutside }) => (
           <p key={device} class={isOutside ? 'notice warning' : 'notice'}>
             <Icon name={isOutside ? 'moderate' : 'device'} />
             <span>
               <a href={`/devices/${encodeURIComponent(device)}`}>{name ?? device}</a>{' '}
+              {rule['kind'] === 'formula' && (
+                <>
+                  <b>{formatResult(rule, result)}</b> {isOutside && !isCondition && t.isOutside}
+                </>
+              )}
               {latest !== null && (
                 <>
                   <b>{formatValue(latest.value, latest.unit, latest.metric)}</b> {isOutside && `${t.isOutside} `}·{' '}

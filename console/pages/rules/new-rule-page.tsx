@@ -90,10 +90,11 @@ export function NewRulePage(props: Props) {
           draft={draft}
           stored={initial[index] ?? {}}
           errors={checkOf(draft)?.errors ?? []}
+          watched={checkOf(draft)?.watched}
           change={changeAt(index)}
         />
       )}
-      {only === undefined && quorum === undefined && <WatchedDevices check={checkOf(draft)} />}
+      {only === undefined && quorum === undefined && <WatchedDevices check={checkOf(draft)} draft={draft} />}
     </div>
   ));
 
@@ -118,12 +119,13 @@ export function NewRulePage(props: Props) {
         </>
       }
     >
+      {only?.['kind'] === 'formula' && <p class="soft">{about}</p>}
       {only !== undefined ? (
         <div class="cols">
           {forms}
           <div class="stack">
             <RuleWarnings checks={checks} />
-            <WatchedDevices check={checks?.[0]} />
+            <WatchedDevices check={checks?.[0]} draft={only} />
             <BacktestPanel
               {...{ backtest, period, setPeriod }}
               definition={only}
@@ -152,7 +154,7 @@ export function NewRulePage(props: Props) {
             </section>
           )}
           <RuleWarnings checks={checks} />
-          {quorum !== undefined && <WatchedDevices check={checkOf(quorum)} />}
+          {quorum !== undefined && <WatchedDevices check={checkOf(quorum)} draft={quorum} />}
           {quorum === undefined ? (
             <div class="side-by-side">{forms}</div>
           ) : (

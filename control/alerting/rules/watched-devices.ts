@@ -2,8 +2,12 @@ import type { Pool, PoolClient } from 'pg';
 import type { WatchedDevices } from '../../../contracts/api/rule-sets.ts';
 import type { RuleResource } from '../../../contracts/api/zones-and-rules.ts';
 import { isDeviceInRuleScope, type RuleTargetDevice } from '../../../core/detection/engine/rule-index.ts';
+import { formulaOutcomeAt, type InputReading } from '../../../core/detection/formula/outcome.ts';
+import { programOf } from '../../../core/detection/formula/program.ts';
+import { classifyAgainstLimits } from '../../../core/detection/kinds/hysteresis.ts';
 import { allowedBand, sideOfBand } from '../../../core/detection/rules/allowed-band.ts';
-import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
+import { hasTrait } from '../../../core/detection/rules/rule-kinds.ts';
+import { ruleSchema, type FormulaRule, type Rule } from '../../../core/detection/rules/rule.ts';
 import { inputMetricsOf } from '../../../core/detection/signal/geophone.ts';
 import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import { readLatestReadings, type NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
@@ -69,29 +73,53 @@ export async function listWatchedDevices(database: Pool, { zones }: Actor, draft
   const lists = new Map<string, WatchedDevices>();
   for (const rule of drafts) {
     const watched = selectWatched(rule, all, fleet);
-    const thresholds = rule.kind === 'threshold' ? [rule] : [];
-    const checked = watched.slice(0, thresholds.length > 0 ? MAX_CHECKED : MAX_LISTED);
+    const isCompared = hasTrait(rule, 'hasRange');
+    const checked = watched.slice(0, isCompared ? MAX_CHECKED : MAX_LISTED);
     const series = checked.flatMap((target) => target.series);
     const readings = await readLatestReadings(database, await withOffsets(database, series));
-    const items = new Map(
-      checked.map(({ device, name }): [string, WatchedDevices['items'][number]] => [
-        device,
-        { device, name, latest: null, is_outside: false },
-      ]),
-    );
-    for (const [index, { device, name: metric, unit }] of series.entries()) {
-      const [item, { value = null, timeUs = 0 } = {}] = [items.get(device), readings[index]];
-      if (item === undefined || item.is_outside || value === null) continue;
-      item.is_outside = sideOfBand(value, allowedBand(thresholds, unit)) !== undefined;
-      item.latest = { metric, unit, value, at: new Date(timeUs / 1000).toISOString() };
-    }
-    const sorted = [...items.values()].sort((a, b) => Number(b.is_outside) - Number(a.is_outside));
+    const readingOf = new Map(series.map((each, index) => [each, readings[index]]));
+    const items = checked.map((target): WatchedDevice => {
+      const latest = target.series.flatMap((each) => {
+        const { value = null, timeUs = 0 } = readingOf.get(each) ?? {};
+        return value === null ? [] : { metric: each.name, unit: each.unit, value, timeUs };
+      });
+      const state = rule.kind === 'formula' ? compareResult(rule, latest) : compareReadings(rule, latest);
+      return { device: target.device, name: target.name, ...state };
+    });
+    const isUnknown = (item: WatchedDevice): boolean => rule.kind === 'formula' && item.result === undefined;
+    items.sort((a, b) => Number(b.is_outside) - Number(a.is_outside) || Number(isUnknown(a)) - Number(isUnknown(b)));
     lists.set(rule.id, {
-      items: sorted.slice(0, MAX_LISTED),
+      items: items.slice(0, MAX_LISTED),
       total: watched.length,
-      outside: sorted.filter((item) => item.is_outside).length,
-      unchecked: thresholds.length > 0 ? watched.length - checked.length : 0,
+      outside: items.filter((item) => item.is_outside).length,
+      unchecked: isCompared ? watched.length - checked.length : 0,
+      ...(rule.kind === 'formula' && { unknown: items.filter(isUnknown).length }),
     });
   }
   return lists;
+}
+
+type WatchedDevice = WatchedDevices['items'][number];
+type WatchedState = Omit<WatchedDevice, 'device' | 'name'>;
+type LatestReading = Omit<NonNullable<WatchedDevice['latest']>, 'at'> & { readonly timeUs: number };
+
+/** Reports the first reading that is outside the limits of a threshold rule, or else that of the last metric. */
+function compareReadings(rule: Rule, readings: readonly LatestReading[]): WatchedState {
+  const thresholds = rule.kind === 'threshold' ? [rule] : [];
+  const outside = readings.find(({ value, unit }) => sideOfBand(value, allowedBand(thresholds, unit)) !== undefined);
+  const shown = outside ?? readings.at(-1);
+  if (shown === undefined) return { latest: null, is_outside: false };
+  const { timeUs, ...latest } = shown;
+  return { latest: { ...latest, at: new Date(timeUs / 1000).toISOString() }, is_outside: outside !== undefined };
+}
+
+function compareResult(rule: FormulaRule, readings: readonly LatestReading[]): WatchedState {
+  const readingOf = (metric: string): InputReading | undefined => {
+    const reading = readings.find((each) => each.metric === metric);
+    if (reading === undefined || typeof reading.value === 'string') return undefined;
+    return { timeUs: reading.timeUs, value: Number(reading.value), unit: reading.unit ?? undefined };
+  };
+  const { result } = formulaOutcomeAt(programOf(rule), readingOf, Date.now() * 1000);
+  if (result === undefined) return { latest: null, is_outside: false };
+  return { latest: null, result, is_outside: classifyAgainstLimits(rule, result) === 'beyond' };
 }

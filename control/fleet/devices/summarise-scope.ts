@@ -1,12 +1,14 @@
 import type { DeviceScopeQuery, DeviceScopeSummary } from '../../../contracts/api/device-scope.ts';
+import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
-import type { DatabaseStore } from '../../stores.ts';
+import { readSentUnits } from '../../alerting/rules/lint-rules.ts';
+import type { Stores } from '../../stores.ts';
 
 const MAX_NAMES = 1000;
 
 /** Counts the devices that a rule's scope selects, with their metrics, tags and sites. Retired devices are excluded. */
 export async function summariseDeviceScope(
-  { database }: DatabaseStore,
+  { database, redis }: Stores,
   actor: Actor,
   { device, tag, zone, metric }: DeviceScopeQuery,
 ): Promise<DeviceScopeSummary> {
@@ -33,5 +35,12 @@ export async function summariseDeviceScope(
           GROUP BY site ORDER BY devices DESC, site LIMIT $6) s) AS sites`,
     [actor.zones, device ?? null, tag ?? null, zone ?? null, metric ?? null, MAX_NAMES],
   );
-  return rows[0] ?? { devices: 0, sending: 0, metrics: [], tags: [], sites: [] };
+  const summary = rows[0] ?? { devices: 0, sending: 0, metrics: [], tags: [], sites: [] };
+  // The sent units are only suggestions, so the summary does not fail with Redis.
+  const sentUnits = await readSentUnits(redis).catch(() => undefined);
+  for (const each of summary.metrics) {
+    const sent = sentUnits?.get(each.name)?.find((unit) => converterBetween(each.unit ?? '', unit));
+    if (sent !== undefined) each.sent_unit = sent;
+  }
+  return summary;
 }

@@ -16,7 +16,7 @@ import {
 
 export const MAX_FORMULA_INPUTS = 8;
 const MAX_NAME_LENGTH = 64;
-const MAX_UNIT_LENGTH = 16;
+export const MAX_UNIT_LENGTH = 16;
 
 const inputSchema = z.strictObject({
   metric: metricNameSchema,

@@ -286,4 +286,92 @@ export const RULE_TEMPLATES: readonly RuleTemplate[] = [
       },
     ],
   },
+  {
+    id: 'condensation',
+    name: 'Condensation',
+    about: 'A formula: a surface has been less than 2 °C above the dew point of the air for ten minutes.',
+    rules: [
+      {
+        kind: 'formula',
+        id: 'condensation',
+        headline: 'Risk of condensation',
+        inputs: {
+          surface: { metric: 'surface_temperature', unit: 'Cel' },
+          air: { metric: 'temperature', unit: 'Cel' },
+          humidity: { metric: 'humidity', unit: '%RH' },
+        },
+        formula: 'surface - dew_point(air, humidity)',
+        unit: '°C',
+        severity: 'Moderate',
+        when: 'below',
+        limit: 2,
+        clear_limit: 3,
+        duration_s: 600,
+      },
+    ],
+  },
+  {
+    id: 'temperature-difference',
+    name: 'Temperature difference',
+    about: 'A formula: supply minus return has been above 20 °C for ten minutes.',
+    rules: [
+      {
+        kind: 'formula',
+        id: 'temperature-difference',
+        headline: 'Large temperature difference',
+        inputs: {
+          supply: { metric: 'supply_temperature', unit: 'Cel' },
+          return: { metric: 'return_temperature', unit: 'Cel' },
+        },
+        formula: 'supply - return',
+        unit: '°C',
+        severity: 'Moderate',
+        when: 'above',
+        limit: 20,
+        clear_limit: 18,
+        duration_s: 600,
+      },
+    ],
+  },
+  {
+    id: 'tank-volume',
+    name: 'Tank volume',
+    about:
+      'A formula: less than 200 litres for five minutes, from the distance down to the liquid. Replace 1.8 with the sensor’s height above the bottom in metres, and 0.5 with the radius of your upright round tank.',
+    rules: [
+      {
+        kind: 'formula',
+        id: 'tank-low',
+        headline: 'The tank is low',
+        inputs: { distance: { metric: 'distance', unit: 'm' } },
+        formula: '(1.8 - distance) * pi * pow(0.5, 2) * 1000',
+        unit: 'L',
+        severity: 'Moderate',
+        when: 'below',
+        limit: 200,
+        clear_limit: 250,
+        duration_s: 300,
+      },
+    ],
+  },
+  {
+    id: 'dry-running-pump',
+    name: 'Dry-running pump',
+    about: 'A formula: the pump has been on with no flow for two minutes.',
+    rules: [
+      {
+        kind: 'formula',
+        id: 'pump-dry',
+        headline: 'Pump is running dry',
+        inputs: { pump: { metric: 'pump' }, flow: { metric: 'flow', unit: 'l/min' } },
+        // A flow meter at rest may not read exactly 0.
+        formula: 'pump && flow < 0.1',
+        severity: 'Severe',
+        when: 'above',
+        limit: 0.5,
+        clear_limit: 0.5,
+        duration_s: 120,
+      },
+    ],
+  },
 ];

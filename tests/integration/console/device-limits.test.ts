@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { findVisibleRule } from '../../../control/alerting/rules/visible-rules.ts';
 import { recordCalibration } from '../../../control/fleet/calibrations/record-calibration.ts';
 import { updateDevice } from '../../../control/fleet/devices/change-device.ts';
@@ -20,12 +21,13 @@ import { ObservedRegion } from '../../support/observed-region.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';
 
 let api: RunningApi;
+let region: ObservedRegion;
 let browser: ConsoleBrowser;
 let page: Page;
 
 before(async () => {
   api = await openApi();
-  const region = await ObservedRegion.open(api.stores);
+  region = await ObservedRegion.open(api.stores);
   const pack = (device: string, value: number) => ({
     device,
     readings: [
@@ -115,4 +117,48 @@ test('a conflict keeps the input of the device dialog, and saving again keeps th
   await shows(page, 'another user has changed this device', 'dialog');
   await press(page, 'Save');
   await shows(page, /Vaccines.*Cellar/);
+});
+
+test('a formula shows its result and its mistakes while it is typed, keeps its limits, and stays text', async () => {
+  const timeUs = Date.now() * 1000;
+  const pump = { metric: metricName('motor'), timeUs, unit: undefined, value: true };
+  const [flow, depth] = [numberReading('flow', timeUs, 0, 'm3/s'), numberReading('depth', timeUs, 0.4, 'm')];
+  await region.send({ device: 'south-1', readings: [pump, flow, depth] }, { device: 'north-1', readings: [flow] });
+  await api.stores.redis.hset(redisKeys.sentUnits, 'depth|cm', Date.now());
+  const pick = async (label: string, text: string): Promise<void> => {
+    await fill(page, label, text);
+    await shows(page, new RegExp(`^(?!Use).*${text}`), '[role=option][aria-selected=true]');
+    await page.keyboard.press('Enter');
+  };
+  await browser.go(page, '/rules#new=dry-running-pump');
+  await shows(page, 'No matching device has sent pump yet');
+  await pick('Metric', 'motor');
+  await shows(page, /south-1 true pump yes \(1\).* flow 0 l\/min/, '.current-result');
+  await shows(page, /1 device already meets .* unknown for 1 device.* south-1 true \S+ unknown/, '.watched');
+  await pick('Current result for', 'north-1');
+  await shows(page, /unknown pump this device has sent no value/, '.current-result');
+  await pick('Current result for', 'south-1');
+
+  await fill(page, 'Formula', 'pump <img src=x>');
+  await shows(page, 'At character 14, “=” is not known here; write ==');
+  assert.deepEqual(await visibleTexts(page, '.mistake, .mistake *'), ['pump <img src=x>', '=']);
+  await pick('Add an input', 'depth');
+  await pick('Add an input', 'temperature');
+  await fill(page, 'Formula', 'depth / flow');
+  await shows(page, /unknown because the result is not a number.* depth 40 cm/, '.current-result');
+  await fill(page, 'Formula', 'depth + temperature + pump');
+  await fill(page, 'Unit of the result', '<i>Cel');
+  await shows(page, /21.5 <i>Cel .* temperature −19.5 °C/, '.current-result');
+  await type(page, 'Threshold', '30');
+  await assertForEverybody(page);
+
+  await fill(page, 'Formula', 'pump && depth > 5');
+  await shows(page, 'Alert while the formula is true');
+  await fill(page, 'Formula', 'pump * depth');
+  await type(page, 'Name', 'on');
+  await page.keyboard.press('Tab');
+  await press(page, 'Save and enable');
+  await shows(page, 'Version 1 is active');
+  await browser.go(page, '/rules');
+  await shows(page, 'on * depth is above 30 <i>Cel for 2 min · 1 device');
 });

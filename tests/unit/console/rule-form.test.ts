@@ -5,6 +5,12 @@ import { es } from '../../../console/i18n/rule-form/es.ts';
 import { OPERATORS, operatorOf, withLimit, withOperator, withUnit } from '../../../console/pages/rule/condition.ts';
 import { explainFieldError } from '../../../console/pages/rule/field-errors.ts';
 import { parseFieldText } from '../../../console/pages/rule/fields.ts';
+import {
+  inputsOf,
+  withInputAdded,
+  withInputMetric,
+  withInputRenamed,
+} from '../../../console/pages/rule/formula/formula-draft.ts';
 import { parseRuleInput } from '../../../control/alerting/rules/parse-rules.ts';
 import { RULE_TEMPLATES } from '../../../core/detection/rules/rule-templates.ts';
 
@@ -65,4 +71,20 @@ test('errors are explained without JSON names, in Spanish too', () => {
       expected,
     ]);
   }
+});
+
+test('renaming an input changes neither functions, numbers nor longer names in the formula', () => {
+  const draft = { formula: 'min(min, 1e3) + e3 + mint', inputs: { min: {}, e3: {}, mint: {} } };
+  const renamed = withInputRenamed(withInputRenamed(draft, 'min', 'mín'), 'e3', 'x');
+  assert.equal(renamed['formula'], 'min(mín, 1e3) + x + mint');
+});
+
+test('a new input gets a valid, unused name, and an input that is read keeps a unit that fits', () => {
+  const level = { name: 'level', unit: 'm', sent_unit: 'cm', numeric: true, devices: 1 };
+  const added = ['1.level', '1-level', 'or', 'pi'].reduce((draft, metric) => withInputAdded(draft, metric, level), {});
+  assert.deepEqual(Object.keys(inputsOf(added)), ['x1_level', 'x1_level2', 'or2', 'pi2']);
+  const tank = { formula: '2 - d', inputs: { d: { metric: 'distance', unit: 'm' } } };
+  assert.deepEqual(inputsOf(withInputMetric(tank, 'd', 'level', level)), { d: { metric: 'level', unit: 'm' } });
+  const ratio = { name: 'full', unit: '/', numeric: true, devices: 1 };
+  assert.deepEqual(inputsOf(withInputMetric(tank, 'd', 'full', ratio)), { d: { metric: 'full', unit: '/100' } });
 });
