@@ -9,7 +9,7 @@ import { flattenCommandTree } from '../../../cli/completion/command-tree.ts';
 import { findJson, findPages } from '../../support/pages.ts';
 
 test('every rule of the manual can be applied', () => {
-  const rules = findJson('docs/rules.md');
+  const rules = [...findJson('docs/rules.md'), ...findJson('docs/formulas.md')];
   assert.ok(rules.length >= 8);
   for (const rule of [...rules, JSON.parse(readFileSync('examples/too-warm.json', 'utf8')) as unknown]) {
     const parsed = parseRules(rule);
