@@ -4,8 +4,11 @@ import { after, before, test } from 'node:test';
 import { parseInstallationRecord } from '../../../contracts/redis/installation-record.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { HealthMonitor } from '../../../control/system/health/monitor.ts';
+import { FormulaFaultReader } from '../../../control/system/health/read-formula-faults.ts';
+import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import { describeFinding } from '../../../core/health/describe-finding.ts';
 import type { FindingCode } from '../../../core/health/finding.ts';
+import { RuleCoverageAnalyser } from '../../../core/health/rule-coverage-analyser.ts';
 import { ResourceStack } from '../../../platform/lifecycle/resource-stack.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { reportAnonymousAccess } from '../../../platform/redis/anonymous-access.ts';
@@ -93,4 +96,20 @@ test('an API that has run and stays away is a problem', async () => {
   assert.equal(await findAfter(30), 1);
   const api = await runApi();
   assert.equal(await findAfter(0).finally(() => api.close()), 0);
+});
+
+test('the formulas of a large fleet are checked in parts, and the faults of earlier parts are kept', async () => {
+  const common = { id: 'x', version: 1, severity: 'Minor', headline: 'X', when: 'above', limit: 1, clear_limit: 1 };
+  const rule = ruleSchema.parse({ ...common, kind: 'formula', formula: 'x', inputs: { x: { metric: 'x' } } });
+  assert.ok(rule.kind === 'formula');
+  const device = { site: null, owner: null, position: null, zones: [], tags: [], status: 'Actual' } as const;
+  const devices = Array.from({ length: 2500 }, (_, id) => ({
+    ...device,
+    id: `d${id}`,
+    metrics: new Map([['x', null]]),
+  }));
+  const model = new RuleCoverageAnalyser({ rules: [rule], unreadableRules: [], devices, zones: new Map() });
+  const reader = new FormulaFaultReader(stores.redis);
+  const countFaults = async () => (await reader.read(model)).get(rule)?.size;
+  assert.deepEqual([await countFaults(), await countFaults()], [2000, 2500]);
 });
