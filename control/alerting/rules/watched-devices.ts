@@ -6,6 +6,7 @@ import { formulaOutcomeAt, type InputReading } from '../../../core/detection/for
 import { programOf } from '../../../core/detection/formula/program.ts';
 import { classifyAgainstLimits } from '../../../core/detection/kinds/hysteresis.ts';
 import { allowedBand, sideOfBand } from '../../../core/detection/rules/allowed-band.ts';
+import { hasEveryInput, needsEveryInput } from '../../../core/detection/rules/formula-inputs.ts';
 import { hasTrait } from '../../../core/detection/rules/rule-kinds.ts';
 import { ruleSchema, type FormulaRule, type Rule } from '../../../core/detection/rules/rule.ts';
 import { inputMetricsOf } from '../../../core/detection/signal/geophone.ts';
@@ -54,6 +55,12 @@ function selectWatched(rule: Rule, all: readonly Rule[], fleet: readonly TargetW
     .filter(({ series }) => series.length > 0 || rule.kind === 'geofence');
 }
 
+/** A formula cannot alert on such a device. The editor still lists it, with an unknown result. */
+function lacksRequiredInput(rule: Rule, { series }: TargetWithSeries): boolean {
+  if (rule.kind !== 'formula' || !needsEveryInput(rule)) return false;
+  return !hasEveryInput(rule, new Set(series.map(({ name }) => name)));
+}
+
 /** Adds to each rule the number of visible devices that it watches, or would if it were enabled. */
 export async function withDeviceCounts(database: Pool, { zones }: Actor, resources: readonly RuleResource[]) {
   const fleet = await loadTargetsWithSeries(database, zones);
@@ -62,7 +69,9 @@ export async function withDeviceCounts(database: Pool, { zones }: Actor, resourc
   const all = rules.filter((rule) => rule !== undefined);
   return resources.map((resource, index) => {
     const rule = rules[index];
-    return rule === undefined ? resource : { ...resource, devices: selectWatched(rule, all, fleet).length };
+    if (rule === undefined) return resource;
+    const devices = selectWatched(rule, all, fleet).filter((target) => !lacksRequiredInput(rule, target));
+    return { ...resource, devices: devices.length };
   });
 }
 

@@ -154,11 +154,11 @@ test('a formula shows its result and its mistakes while it is typed, keeps its l
 
   await fill(page, 'Formula', 'pump && depth > 5');
   await shows(page, 'Alert while the formula is true');
-  await fill(page, 'Formula', 'pump * depth');
+  await fill(page, 'Formula', 'pump * depth + flow');
   await type(page, 'Name', 'on');
   await page.keyboard.press('Tab');
   await press(page, 'Save and enable');
   await shows(page, 'Version 1 is active');
   await browser.go(page, '/rules');
-  await shows(page, 'on * depth is above 30 <i>Cel for 2 min · 1 device');
+  await shows(page, 'on * depth + flow is above 30 <i>Cel for 2 min · 1 device');
 });
