@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { notificationRouteSchema } from '../../../../contracts/operations/routes.ts';
 import { toNotificationRoutingState } from '../../../../control/system/health/read-routing.ts';
 import { serialiseRouteDefinition } from '../../../../control/notifications/routes/stored-route.ts';
+import { namedMetricsOf } from '../../../../core/detection/rules/rule-metrics.ts';
 import { RULE_TEMPLATES } from '../../../../core/detection/rules/rule-templates.ts';
 import { ruleSchema, type Rule } from '../../../../core/detection/rules/rule.ts';
 import { DeliverabilityChecker } from '../../../../core/health/delivery.ts';
@@ -37,11 +38,8 @@ const square = (lon: number) => ({
 
 /** Ten sensors 2 km apart, a zone without sensors 100 km away, and one on another continent. */
 function townWith(rules: readonly Rule[]): RuleCoverageAnalyser {
-  const metrics = new Map(
-    ['acc_x', 'acc_y', 'acc_z', 'temperature', 'level', 'smoke', 'door', 'water_leak', 'battery', 'battery_low'].map(
-      (name) => [name, null],
-    ),
-  );
+  const names = RULE_TEMPLATES.flatMap(({ id }) => rulesOf(id)).flatMap(namedMetricsOf);
+  const metrics = new Map(names.map((name) => [name, null]));
   const devices = Array.from({ length: 10 }, (_, index): FleetDevice => ({
     id: String(index),
     site: null,
