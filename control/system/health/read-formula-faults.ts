@@ -6,31 +6,50 @@ import type { RuleCoverageAnalyser } from '../../../core/health/rule-coverage-an
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readHeldValues } from '../../fleet/readings/read-held-values.ts';
 
-/** Bounds the pairs of a formula and a device that one check evaluates. */
-const PAIRS_PER_READ = 2000;
+interface FormulaOnDevice {
+  readonly rule: FormulaRule;
+  readonly device: string;
+}
 
-/** Evaluates formulas over the workers' checkpoints. In a large fleet, each read renews the next part of the faults. */
+/** Bounds one request to Redis, and the pairs of a formula and a device that one check evaluates again. */
+const PAIRS_PER_BATCH = 2000;
+
+/**
+ * Evaluates formulas over the workers' checkpoints. A rule's first read covers all its devices, so that no fault is
+ * missed. In a large fleet, each later read renews the next batch.
+ */
 export class FormulaFaultReader {
   readonly #redis: Redis;
   readonly #faults = new WeakMap<FormulaRule, Map<string, FormulaFault>>();
+  readonly #covered = new WeakSet<FormulaRule>();
   #start = 0;
 
   constructor(redis: Redis) {
     this.#redis = redis;
   }
 
-  async read(model: RuleCoverageAnalyser): Promise<FormulaFaults> {
-    const pairs: { readonly rule: FormulaRule; readonly device: string }[] = [];
-    const end = this.#start + PAIRS_PER_READ;
+  /** @param ids reads only these rules */
+  async read(model: RuleCoverageAnalyser, ids?: ReadonlySet<string>): Promise<FormulaFaults> {
+    const rules = model.alerting.filter((rule) => rule.kind === 'formula').filter(({ id }) => ids?.has(id) ?? true);
+    const pairs: FormulaOnDevice[] = [];
+    const end = this.#start + PAIRS_PER_BATCH;
     let total = 0;
-    for (const rule of model.alerting.filter((each) => each.kind === 'formula')) {
+    for (const rule of rules) {
       const devices = model.eligibleDevicesOf(rule);
-      const due = devices.slice(Math.max(0, this.#start - total), Math.max(0, end - total));
-      pairs.push(...due.map(({ id }) => ({ rule, device: id })));
+      const due = this.#covered.has(rule)
+        ? devices.slice(Math.max(0, this.#start - total), Math.max(0, end - total))
+        : devices;
+      for (const { id } of due) pairs.push({ rule, device: id });
       total += devices.length;
     }
     this.#start = end < total ? end : 0;
-    if (pairs.length === 0) return this.#faults;
+    for (let first = 0; first < pairs.length; first += PAIRS_PER_BATCH)
+      await this.#evaluate(pairs.slice(first, first + PAIRS_PER_BATCH));
+    for (const rule of rules) this.#covered.add(rule);
+    return this.#faults;
+  }
+
+  async #evaluate(pairs: readonly FormulaOnDevice[]): Promise<void> {
     const held = await readHeldValues(this.#redis, [...new Set(pairs.map(({ device }) => device))]);
     const nowUs = Date.now() * 1000;
     for (const { rule, device } of pairs) {
@@ -39,6 +58,5 @@ export class FormulaFaultReader {
       if (fault === undefined) faults.delete(device);
       else faults.set(device, fault);
     }
-    return this.#faults;
   }
 }

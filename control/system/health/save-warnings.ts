@@ -53,7 +53,7 @@ export async function findRuleWarnings(
   const ids = new Set(saved.map(({ id }) => id));
   const model = await analyseAsIfSaved({ database }, snapshot.model, saved);
   const switches = await readBooleanMetricNames(redis, model.possibleSwitches).catch(() => new Map<string, string[]>());
-  const formulaFaults = await new FormulaFaultReader(redis).read(model).catch(() => undefined);
+  const formulaFaults = await new FormulaFaultReader(redis).read(model, ids).catch(() => undefined);
   const states = snapshot.states && { ...snapshot.states, switches, formulaFaults };
   const warnings = new Map<string, readonly string[]>();
   for (const { rule, findings } of assessRuleHealthInZones({ ...snapshot, model, states }, zones)) {

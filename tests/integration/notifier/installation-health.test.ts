@@ -98,7 +98,7 @@ test('an API that has run and stays away is a problem', async () => {
   assert.equal(await findAfter(0).finally(() => api.close()), 0);
 });
 
-test('the formulas of a large fleet are checked in parts, and the faults of earlier parts are kept', async () => {
+test('the first check of a formula covers a large fleet, and a later check of a part keeps the other faults', async () => {
   const common = { id: 'x', version: 1, severity: 'Minor', headline: 'X', when: 'above', limit: 1, clear_limit: 1 };
   const rule = ruleSchema.parse({ ...common, kind: 'formula', formula: 'x', inputs: { x: { metric: 'x' } } });
   assert.ok(rule.kind === 'formula');
@@ -111,5 +111,5 @@ test('the formulas of a large fleet are checked in parts, and the faults of earl
   const model = new RuleCoverageAnalyser({ rules: [rule], unreadableRules: [], devices, zones: new Map() });
   const reader = new FormulaFaultReader(stores.redis);
   const countFaults = async () => (await reader.read(model)).get(rule)?.size;
-  assert.deepEqual([await countFaults(), await countFaults()], [2000, 2500]);
+  assert.deepEqual([await countFaults(), await countFaults()], [2500, 2500]);
 });
