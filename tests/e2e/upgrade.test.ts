@@ -4,6 +4,7 @@ import { buildRelease } from '../../testbed/releases/build-release.ts';
 import { PREVIOUS_RELEASE } from '../../testbed/releases/releases.ts';
 import { assertHistoryIsComplete, Subscriber } from '../support/compat/alert-history.ts';
 import { ColdStore } from '../support/compat/cold-store.ts';
+import { FormulaAlert } from '../support/compat/formula-alert.ts';
 import { migrateWith, replaceWorker, restartWith, startLoad } from '../support/compat/rolling-upgrade.ts';
 import { Town } from '../support/compat/town.ts';
 import { startPlatform, type TestPlatform } from '../support/platform.ts';
@@ -81,19 +82,24 @@ test(
     await foundTown(after, 30);
     const active = (await released.client.active()).alerts.filter(({ rule_kind: kind }) => kind === 'quorum');
     assert.deepEqual(active.map(({ rule }) => rule).sort(), ['after', 'before', 'during']);
+    await using formula = new FormulaAlert(admin, platform);
+    await formula.raise();
 
     await switchDataPlane(platform, release, released);
     const towns = [before, during, after];
     await after.network.send('after-rollback', [1]);
     // The release moves the checkpoint past this reading, and leaves whatever else this version keeps there as it was.
     await coldStore.recoverWithoutRule();
-    const acknowledged = [...towns.flatMap(({ network }) => network.acknowledged), ...coldStore.acknowledged];
+    const acknowledged = [...towns.map(({ network }) => network), coldStore, formula].flatMap(
+      (each) => each.acknowledged,
+    );
     await assertReadingsStoredOnce(platform, fleet, acknowledged);
     await Promise.all(CONTROL_PLANE.map((service) => restartWith(platform, release, service)));
     await platform.start('jobs', release);
     for (const town of towns) await town.assertIntact();
     await after.assertPendingAreDelivered();
     await runReleasedCommand(platform, ['audit', 'verify']);
+    await formula.assertReleaseCopes();
     await coldStore.assertAlertIsActive();
     await assertHistoryIsComplete(platform.stores, [released, current]);
 
@@ -105,6 +111,7 @@ test(
     await coldStore.addFirstRule();
     await coldStore.assertAlertIsActive();
     await coldStore.endAlertByReading();
+    await formula.resolve();
     await assertHistoryIsComplete(platform.stores, [released, current]);
     await coldStore.assertRecoveredHasNoAlert();
   },

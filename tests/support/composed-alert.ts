@@ -66,7 +66,7 @@ export interface Setting {
   readonly isDeviceDisabled?: boolean;
   readonly maintenanceUntilMs?: number;
   /** The device's metrics. */
-  readonly units?: [string, string][];
+  readonly units?: [string, string | null][];
   readonly calibrations?: readonly ProbeOffset[];
   /** Makes the recipient a public subscriber. */
   readonly home?: Position;
@@ -90,7 +90,7 @@ export interface Setting {
 /** What the notifier writes for one recipient, with the directory and the registry in memory. */
 export async function compose(alert: TrackedAlert, setting: Setting) {
   const { rule, reason = 'raised', language = 'en', zones = null, home } = setting;
-  const device = (id: string, name: string, metrics: [string, string][]) =>
+  const device = (id: string, name: string, metrics: [string, string | null][]) =>
     [
       id,
       {

@@ -22,6 +22,7 @@ import type { Actor } from '../../actor.ts';
 import { errorOutcome, type Outcome } from '../../outcome.ts';
 import type { Stores } from '../../stores.ts';
 import { alertNotFound, type StoredAlert } from './stored-alert.ts';
+import { loadVisibleDevices } from './visible-devices.ts';
 import { waitUntilAlertsPersisted } from './wait-for-stored-alerts.ts';
 import { findReadableAlert } from './warned-alert.ts';
 
@@ -145,6 +146,7 @@ export async function loadAlertCapXml(
   const last = transitions.at(-1);
   if (last === undefined) return alertNotFound(id);
   const { rule_id: rule, rule_kind: kind, subject, status, headline, lat, lon, zones } = alert;
+  const isResultHidden = kind === 'formula' && !(await loadVisibleDevices(database, actor, [subject])).has(subject);
   const transition = {
     ...last,
     alert_id: id,
@@ -154,7 +156,7 @@ export async function loadAlertCapXml(
     status,
     headline,
     note: last.note ?? undefined,
-    ...(kind === 'formula' && alert.is_coarse && { evidence: withoutFormulaResult(last.evidence) }),
+    ...(isResultHidden && { evidence: withoutFormulaResult(last.evidence) }),
     ...(alert.is_outside === true && { note: undefined, evidence: toPublicEvidence(last.evidence) }),
     position: lat === null || lon === null ? null : { lat, lon },
     zones: zones.map((zone) => zone.id),

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import { ReadingsStore } from '../../../services/worker/persist/readings-store.ts';
 import { rowPack } from '../../../testbed/readings/waveforms.ts';
 import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
@@ -30,6 +31,9 @@ test(
       assert.equal(code, 0, stderr);
     };
     await new Registry(database).registerDevices([deviceRegistration('dev')]);
+    const formula = { kind: 'formula', formula: '-x', inputs: { x: { metric: 'level' } }, when: 'above', limit: 0 };
+    const named = { id: 'formula', version: 1, severity: 'Minor', headline: 'Negative', clear_limit: 0 };
+    await new Registry(database).applyRules([ruleSchema.parse({ ...formula, ...named })]);
     const pack = rowPack({ device: 'dev', timesUs: [Date.now() * 1000], metrics: { level: () => 4.5 } });
     await new ReadingsStore(database, 1).store([pack]);
 
@@ -41,5 +45,6 @@ test(
     assert.deepEqual((await database.query(`SELECT value FROM calibrated_latest('dev', 'level')`)).rows, [
       { value: 4.5 },
     ]);
+    assert.deepEqual((await database.query(`SELECT definition->>'formula' AS text FROM rules`)).rows, [{ text: '-x' }]);
   },
 );

@@ -1,16 +1,20 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
+import { alertDetailsSchema } from '../../../contracts/api/alerts.ts';
+import { reportSchema } from '../../../contracts/api/records.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { Reading } from '../../../core/telemetry/reading.ts';
 import { ExcursionLoop } from '../../../services/worker/evidence/excursion-loop.ts';
 import { says, untilLoaded, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
 import { metricName, numberReading } from '../../../testbed/readings/packs.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import { assertForEverybody, openConsoleBrowser, press, textOf } from '../../support/console-browser.ts';
 import { rateRule } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
-import { ObservedRegion } from '../../support/observed-region.ts';
+import { differenceRule } from '../../support/formula-alerts.ts';
+import { ObservedRegion, PLACES } from '../../support/observed-region.ts';
 import { openApi, type RunningApi } from '../../support/running-api.ts';
 import { startStoringAlerts } from '../../support/storing-alerts.ts';
 import { SHARD_COUNT } from '../../support/worker-stores.ts';
@@ -24,6 +28,7 @@ const COLD = [4, 4, 4.2, 4, 4, 4.1, 4, 4, 3.5, 3, 2.5, 1.5, 1, 0.5, 0.75, 1, 1, 
 const LEVEL = [1, 1, 1, 1, 1, 1, 1.1, 1.5, 2, 2.2, 2.2, 2.2, 2.2, 2.2, 2.2, 2.2, 2.2, 2.2, 2.2, 2.2];
 
 let api: RunningApi;
+let region: ObservedRegion;
 let browser: ConsoleBrowser;
 let page: Page;
 let token: string;
@@ -31,7 +36,7 @@ let token: string;
 before(async () => {
   api = await openApi();
   await api.stores.redis.set(redisKeys.shardCount, SHARD_COUNT);
-  const region = await ObservedRegion.open(api.stores, [
+  region = await ObservedRegion.open(api.stores, [
     thresholdRule({
       id: 'range',
       headline: 'Out of range',
@@ -239,4 +244,64 @@ test('a saved peak outlives the readings, and without either no peak is claimed'
   assert.ok(
     (await textsOf('.what small')).includes('Value when raised: 11.2 °C (threshold: above 8 °C). Lasted 11 min.'),
   );
+});
+
+test("a formula's alert has its result and a chart of its inputs, and is no excursion of theirs", async () => {
+  const inputs = { s: { metric: 'supply' }, r: { metric: 'return' }, pump: { metric: 'pump' } };
+  const fields = { id: 'delta', status: 'Actual', formula: 'pump ? s - r :\n0', unit: '=<b>K', duration_s: 120 };
+  await new Registry(api.stores.database).applyRules([differenceRule({ ...fields, inputs })]);
+  await region.project();
+  await using _storing = await startStoringAlerts(api.stores);
+  const packs = [60, 62, 66, 67, 68, 70, 64, 61, 60].map((supply, minute) => {
+    const timeUs = minutesAgoUs(8 - minute);
+    const pump: Reading = { metric: metricName('pump'), timeUs, unit: undefined, value: true };
+    const readings = [numberReading('supply', timeUs, supply, 'Cel'), numberReading('return', timeUs, 45, 'Cel'), pump];
+    return { device: 'north-1', readings, receivedUs: timeUs };
+  });
+  await region.send(...packs);
+  await eventually(async () =>
+    assert.deepEqual(await query(`SELECT state FROM alerts WHERE rule_id = 'delta'`), ['cleared']),
+  );
+
+  const summary =
+    'When raised: pump ? s - r : 0 was 23 =<b>K, above 20 =<b>K (pump: yes, supply 68 °C, return 45 °C). Lasted 5 min.';
+  assert.equal(await openAlert('delta', 'north-1'), summary);
+  assert.deepEqual(await textsOf('.formula-results td'), [
+    ...['23 =<b>K', 'yes', '68 °C', '45 °C'],
+    ...['16 =<b>K', 'yes', '61 °C', '45 °C'],
+  ]);
+  assert.deepEqual(await textsOf('.chart-lane > p'), ['pump', 'supply °C', 'return °C']);
+  assert.deepEqual(await textsOf('.chart .threshold'), []);
+  await assertForEverybody(page);
+
+  await browser.go(page, '/alerts');
+  await says(page, 'Lasted 5 min');
+  await page.evaluate('URL.createObjectURL = (blob) => ((window.exported = blob), "data:,")');
+  await press(page, 'Export');
+  await page.waitForFunction('window.exported');
+  const [start, end] = [6, 1].map((minutes) => new Date(minutesAgoUs(minutes) / 1000).toISOString());
+  const csv = String(await page.evaluate('exported.text()'));
+  assert.ok(csv.includes(`,north-1,,${start},${end},300,above,20,,,'=<b>K,resolved\r\n`), csv);
+
+  const [from, to] = [-1, 1].map((days) => new Date(NOW_MS + days * 86_400_000).toISOString().slice(0, 10));
+  const report = await api.ask('GET', `/v1/readings/report?device=north-1&from=${from}&to=${to}`, { token });
+  const listed = reportSchema.parse(report.body).devices.flatMap(({ excursions }) => excursions);
+  assert.deepEqual(listed.map(({ headline }) => headline).sort(), ['Door open', 'Out of range']);
+});
+
+test("a formula's result and inputs are hidden from a user whose zones the device has left", async () => {
+  const [id] = await query(`SELECT id FROM alerts WHERE rule_id = 'delta'`);
+  const headers = { authorization: `Bearer ${await api.signInAs({ handle: 'nora', zones: ['north'] })}` };
+  const read = async (path = '') =>
+    await (await fetch(`${api.url}/v1/alerts/${String(id)}${path}`, { headers })).text();
+  const { formula, excursion, strongest } = alertDetailsSchema.parse(JSON.parse(await read()));
+  assert.deepEqual([formula?.raised.value, excursion, strongest], [23, undefined, null]);
+  assert.match(await read('/cap'), /pump \? s - r : 0 was 16 =&lt;b&gt;K \(pump 1, supply 61 Cel, return 45 Cel\)/);
+
+  const position = { type: 'Point', coordinates: [PLACES.south.lon, PLACES.south.lat] };
+  assert.equal((await api.ask('PATCH', '/v1/devices/north-1', { token, body: { position } })).status, 200);
+  for (const text of [await read(), await read('/cap')]) {
+    assert.match(text, /Poor transfer/);
+    assert.doesNotMatch(text, /supply|measure|s - r/);
+  }
 });

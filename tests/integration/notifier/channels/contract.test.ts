@@ -7,7 +7,9 @@ import type { AppMessage } from '../../../../services/notifier/messages/earthqua
 import { publicEarthquakeAt } from '../../../support/channels/fcm.ts';
 import { browser, formOf, PROVIDERS, startProvider, type Provider } from '../../../support/channels/providers.ts';
 import { channelOf, failureOf, messageOf, contentOf, openTestSenders } from '../../../support/channels/senders.ts';
+import { compose, track } from '../../../support/composed-alert.ts';
 import { eventually } from '../../../support/eventually.ts';
+import { differenceRule, formulaChange } from '../../../support/formula-alerts.ts';
 import { MailServer, smtpReply } from '../../../../testbed/stack/mail-server.ts';
 import { partOf } from '../../../support/mail-parts.ts';
 
@@ -15,6 +17,12 @@ const senders = openTestSenders();
 after(() => senders[Symbol.asyncDispose]());
 
 const MARKUP = '<!channel> <@U1> @everyone <b>x</b> <https://evil.example|y> [click](https://evil.example) *bold*';
+/** Valid, and full of what chats and HTML take for markup. */
+const FORMULA = differenceRule({
+  formula: '-r_ *bold* r_ < 0 && !(bold > 99 ||\n r_ > 99) ? bold - r_ : 0',
+  inputs: { bold: { metric: 'supply' }, r_: { metric: 'return' } },
+  unit: '<b>x <!channel>',
+});
 const REASON = 'quota exhausted';
 
 /** A channel and the local server that it sends to. */
@@ -154,6 +162,12 @@ for (const [name, open] of [...SUBJECTS].filter(([each]) => each !== 'ntfy')) {
     const content = contentOf({ headline: MARKUP }, { title: MARKUP, text: MARKUP });
     assert.deepEqual(await subject.send({ contents: [content] }), { ok: true });
     assert.deepEqual(subject.markup(), []);
+    if (name === 'fcm') return;
+    const alert = track(formulaChange(FORMULA, { supply: 68, return: 45 }));
+    const { content: formula } = await compose(alert, { rule: FORMULA });
+    assert.deepEqual(await subject.send({ contents: [formula] }), { ok: true });
+    assert.deepEqual(subject.markup(), []);
+    if (name !== 'email') assert.match(subject.received(), /\*bold.+23.+return.+45.+supply.+68/);
   });
 }
 

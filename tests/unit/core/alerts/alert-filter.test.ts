@@ -102,7 +102,7 @@ for (const [what, filters] of [
   ['50 zones with names of 64 characters', [{ zones: Array.from({ length: 50 }, () => 'z'.repeat(64)) }]],
   ['the whole world', [{ bbox: [-180, -90, 180, 90] }]],
   ['a circle around it', [{ near: { lat: -90, lon: -180, radius_m: 20_100_000 } }]],
-  ['every kind', [{ kinds: ['threshold', 'rate', 'deviation', 'absence', 'geofence', 'quorum'] }]],
+  ['every kind', [{ kinds: ['threshold', 'rate', 'deviation', 'absence', 'geofence', 'formula', 'quorum'] }]],
   ['every status', [{ status: ['Actual', 'Exercise', 'Test'] }]],
 ] as const) {
   test(`filters with ${what} are taken`, () => {
@@ -167,7 +167,7 @@ test('filters that differ in one member are not the same; what asks for everythi
     { status: ['Test', 'Actual'] },
   ];
   assert.equal(new Set(different.map((filter) => canonicalFilterKey(parse(filter)))).size, different.length);
-  const everything = { kinds: ['threshold', 'rate', 'deviation', 'absence', 'geofence', 'quorum'] };
+  const everything = { kinds: ['threshold', 'rate', 'deviation', 'absence', 'geofence', 'formula', 'quorum'] };
   for (const filter of [everything, { min_severity: 'Unknown' }, { status: ['Actual', 'Actual'] }]) {
     assert.equal(canonicalFilterKey(parse(filter)), canonicalFilterKey(parse({})));
   }
@@ -292,4 +292,11 @@ test('the box of a circle has the places on its very edge', () => {
   assert.ok(filter !== undefined);
   const [box] = boundingBoxesOfFilter(filter) ?? [];
   assert.ok(box !== undefined && box.north >= 1 && box.east >= 1);
+});
+
+test("a filter that lists every kind of release 0.5.0 gets no formula's alert, and shares no subscription that does", () => {
+  const earlier = parse({ kinds: ['threshold', 'rate', 'deviation', 'absence', 'geofence', 'quorum'] });
+  const matches = (filters: AlertFilters) => matchesFilters(filters, { ...quake, rule_kind: 'formula' });
+  assert.deepEqual([earlier, parse({ kinds: ['formula'] }), parse({})].map(matches), [false, true, true]);
+  assert.notEqual(canonicalFilterKey(earlier), canonicalFilterKey(parse({})));
 });
