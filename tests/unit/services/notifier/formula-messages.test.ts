@@ -8,13 +8,15 @@ import { renderSms } from '../../../../services/notifier/channels/sms-text.ts';
 import { compose, track, type Setting } from '../../../support/composed-alert.ts';
 import { differenceRule, formulaChange } from '../../../support/formula-alerts.ts';
 
+type Change = Partial<AlertChange> & { readonly agoS?: number };
+
 const rule = differenceRule({ duration_s: 120 });
 const RAISED = { ...formulaChange(rule, { supply: 68, return: 45 }), agoS: 180 };
 const NOW = { ...RAISED, agoS: 0 };
 const CLEARED = { ...formulaChange(rule, { supply: 62.5, return: 45 }, 18), kind: 'cleared' } as const;
 
 /** Without times of day. */
-async function textOf(changes: Parameters<typeof track>, setting: Setting): Promise<string> {
+async function textOf(changes: readonly Change[], setting: Setting): Promise<string> {
   const { title, text } = (await compose(track(...changes), setting)).content;
   return `${title}\n${text}`.replaceAll(/\d\d:\d\d:\d\d UTC( (on|del) .+? \d{4})?/g, 'T');
 }
@@ -114,7 +116,7 @@ test('a route matches a formula as a threshold, and explains that to whoever lis
 });
 
 test('maintenance ends the alert with a dated result, and makes the start of the next one uncertain', async () => {
-  const cancelled = { kind: 'cancelled', evidence: { rule_version: 1, readings: [] } } satisfies Partial<AlertChange>;
+  const cancelled = { kind: 'cancelled', evidence: { rule_version: 1, readings: [] } } satisfies Change;
   assert.match(
     await textOf([RAISED, cancelled], { rule, maintenanceUntilMs: Date.now() + 60_000 }),
     /^No longer monitored: .+ in maintenance\..+\nAt T: s - r was 23 K, above 20 K \([^)]+\)\.$/s,
