@@ -62,6 +62,7 @@ export const management: typeof english = {
       deviation: 'Desviación',
       absence: 'Sin datos',
       geofence: 'Geocerca',
+      formula: 'Fórmula',
       quorum: 'Quórum',
     },
     activeVersion: (version) => `Versión ${version} activa`,

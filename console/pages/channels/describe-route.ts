@@ -30,7 +30,7 @@ export class RouteFormatter {
     const { min_severity: severity, kinds } = this.#route;
     const { routes: t, rule } = this.#t;
     const matched = kinds?.flatMap((listed) => RULE_KINDS.filter((kind) => routeKindOf(kind) === listed));
-    const types = matched?.map((kind) => (kind === 'quorum' ? t.earthquakeType : (rule.kinds[kind] ?? kind)));
+    const types = matched?.map((kind) => (kind === 'quorum' ? t.earthquakeType : rule.kinds[kind]));
     return [severity === undefined ? t.every : t.above(this.#t.severity[severity]), types && t.ofType(t.or(types))]
       .filter(Boolean)
       .join(' ');
