@@ -53,17 +53,8 @@ test('a test alert becomes a real one although its result is waiting for an inpu
 });
 
 test('an alert keeps its own time if it follows one that had waited for an input', async () => {
-  const rows = [
-    [2, 70],
-    [12, 50],
-  ].flatMap(
-    ([timeS, supply]) =>
-      [
-        ['supply', timeS, supply],
-        ['return', timeS, 40],
-      ] as const,
-  );
-  const backlog: HistoryStep = { at: 30, readings: [...rows, ['supply', 24, 70]] as HistoryStep['readings'] };
+  const rows = [send(2, { supply: 70, return: 40 }), send(12, { supply: 50, return: 40 }), send(24, { supply: 70 })];
+  const backlog = { at: 30, readings: rows.flatMap(({ readings = [] }) => readings) };
   await assertAlerts([edit(1, { duration_s: 4, clear_after_s: 10 }), backlog], ['raised@6', 'cleared@22', 'raised@28']);
 });
 
