@@ -13,10 +13,10 @@ module.exports = {
     { name: 'no-orphan-resolution', severity: 'error', from: {}, to: { couldNotResolve: true } },
     {
       name: 'core-sees-only-core',
-      comment: 'core is pure domain: zod and @noble only, no I/O, no Node.',
+      comment: 'core is pure domain: zod, @noble and the parser jsep only, no I/O, no Node.',
       severity: 'error',
       from: { path: '^core/' },
-      to: { pathNot: ['^core/', '^node_modules/zod/', '^node_modules/@noble/'] },
+      to: { pathNot: ['^core/', '^node_modules/zod/', '^node_modules/@noble/', '^node_modules/jsep/'] },
     },
     {
       name: 'contracts-see-core',

@@ -55,6 +55,8 @@ const formulaEvidenceSchema = z.object({
   is_condition: z.boolean(),
   /** The rule's label for `measure` and `limit`. */
   unit: z.string().optional(),
+  /** On a raise: since when the result has been beyond the limit without a break. */
+  since_us: z.int().optional(),
   /** Each input as the formula saw it, in order of appearance. Its value is null if it was unknown. */
   inputs: z.array(
     z.object({ name: z.string(), metric: z.string(), value: z.number().nullable(), unit: z.string().optional() }),

@@ -85,6 +85,8 @@ export interface Evidence {
         readonly is_condition: boolean;
         /** A free-text label for `measure` and `limit`. */
         readonly unit?: string | undefined;
+        /** On a raise: since when the result has been beyond the limit without a break. */
+        readonly since_us?: number | undefined;
         /** Each input as the formula saw it. Its value is null if it was unknown. */
         readonly inputs: readonly {
           readonly name: string;

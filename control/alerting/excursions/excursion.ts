@@ -96,8 +96,9 @@ export function outlineExcursion(alert: ExcursionSource): ExcursionOutline | und
   const isLevel = rule.when === condition && rule.levels.some((level) => level.limit === limit);
   const heldMs = (measure === 'silence' ? (raise.measure ?? 0) : rule.duration_s) * 1000;
   // A handover does not wait for the new rule's hold time.
-  const startedMs =
+  const estimatedStartMs =
     raise.replaces === undefined ? beganMs - heldMs : Math.min(beganMs, (reading?.time_us ?? Infinity) / 1000);
+  const startedMs = raise.formula?.since_us === undefined ? estimatedStartMs : raise.formula.since_us / 1000;
   const recoveryThreshold = (lower ?? rule).clear_limit;
   const isEndedByRuleChange =
     (measure === 'value' || measure === 'result') &&

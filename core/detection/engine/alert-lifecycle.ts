@@ -190,7 +190,10 @@ function evidenceOf(
   const unit = ruleUnitOf(rule);
   if (unit !== undefined) evidence.unit = unit;
   const compared = readings();
-  if (rule.kind === 'formula') evidence.formula = formulaEvidenceOf(rule, compared);
+  if (rule.kind === 'formula') {
+    const sinceUs = Math.min(measure.timeUs, before.metrics?.[measure.metric]?.beyondSinceUs ?? Infinity);
+    evidence.formula = formulaEvidenceOf(rule, compared, kind === 'raised' ? sinceUs : undefined);
+  }
   return Object.assign(evidence, {
     readings: compared.map(({ device, metric, timeUs, value }) => ({ device, metric, time_us: timeUs, value })),
   });

@@ -8,7 +8,8 @@
  * Readings of one time that arrive apart therefore never mix with those of the time before. A backlog may arrive metric
  * by metric, so it yields no past alerts. Its complete rows only start and end runs.
  */
-import { acceptsUnit, type MetricReading } from '../formula/outcome.ts';
+import type { MetricReading } from '../formula/input-reading.ts';
+import { acceptsUnit } from '../formula/outcome.ts';
 import { programOf, type FormulaProgram } from '../formula/program.ts';
 import {
   isIdle,

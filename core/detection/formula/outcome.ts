@@ -1,18 +1,7 @@
 /** What a formula makes of the newest readings of its inputs. Detection, health and the editor all decide it here. */
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
+import type { InputReading } from './input-reading.ts';
 import type { FormulaInput, FormulaProgram } from './program.ts';
-
-/** A calibrated reading, in the unit that its metric is stored in. A switch is 1 or 0. */
-export interface InputReading {
-  /** Unix microseconds. */
-  readonly timeUs: number;
-  readonly value: number;
-  readonly unit?: string | undefined;
-}
-
-export interface MetricReading extends InputReading {
-  readonly metric: string;
-}
 
 export type InputStatus = 'known' | 'missing' | 'expired' | 'wrong-unit';
 

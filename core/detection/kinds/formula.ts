@@ -3,13 +3,8 @@
  * hysteresis.ts for the state machine, and engine/evaluate-formula.ts for when the result is computed.
  */
 import type { FormulaEvidence } from '../../alerts/alert.ts';
-import {
-  expiryUsOf,
-  formulaOutcomeAt,
-  inputValueAt,
-  type InputReading,
-  type MetricReading,
-} from '../formula/outcome.ts';
+import type { InputReading, MetricReading } from '../formula/input-reading.ts';
+import { expiryUsOf, formulaOutcomeAt, inputValueAt } from '../formula/outcome.ts';
 import { programOf, type FormulaProgram } from '../formula/program.ts';
 import type { FormulaRule } from '../rules/rule.ts';
 import { ownProperty, type HysteresisState, type RetainedReading } from './hysteresis.ts';
@@ -80,7 +75,12 @@ export function retainedInputsOf(
   return { inputs, unknownFromUs: firstUs === Infinity ? undefined : firstUs };
 }
 
-export function formulaEvidenceOf(rule: FormulaRule, readings: readonly MetricReading[]): FormulaEvidence {
+/** @param sinceUs start of the run, for a raise */
+export function formulaEvidenceOf(
+  rule: FormulaRule,
+  readings: readonly MetricReading[],
+  sinceUs?: number,
+): FormulaEvidence {
   const program = programOf(rule);
   const { inputs } = formulaOutcomeAt(
     program,
@@ -91,6 +91,7 @@ export function formulaEvidenceOf(rule: FormulaRule, readings: readonly MetricRe
     text: rule.formula,
     is_condition: program.isCondition,
     ...(rule.unit !== undefined && { unit: rule.unit }),
+    ...(sinceUs !== undefined && { since_us: sinceUs }),
     inputs: inputs.map(({ input: { name, metric }, value = null, unit }) =>
       unit === undefined ? { name, metric, value } : { name, metric, value, unit },
     ),

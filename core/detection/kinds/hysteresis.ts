@@ -13,7 +13,7 @@
  * towards clearing the raised side, and starts a new duration.
  */
 import type { Position } from '../../geo/position.ts';
-import type { MetricReading } from '../formula/outcome.ts';
+import type { MetricReading } from '../formula/input-reading.ts';
 
 export interface HysteresisLimits {
   readonly when: 'above' | 'below' | 'beyond';

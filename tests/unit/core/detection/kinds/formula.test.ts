@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseDetectionCheckpoint } from '../../../../../contracts/redis/detect-checkpoint.ts';
+import { toApiFormula } from '../../../../../control/alerting/excursions/formula-excursion.ts';
 import { DetectionReplay } from '../../../../../core/detection/engine/detection-replay.ts';
 import { RuleIndex } from '../../../../../core/detection/engine/rule-index.ts';
 import { DeviceRuleEngine } from '../../../../../core/detection/engine/device-rule-engine.ts';
@@ -133,7 +134,9 @@ test('a duration stops if the held values are lost, as after a worker of release
   const raisesAfterTakeover = (keepsSeries: boolean): number => {
     const first = new Detector(new DeviceRuleEngine());
     first.receive(device, rules, { arrivedUs: 1e6, receivedUs: 1e6, createdUs: 1e6, readings });
-    const saved = [...first.states.takeChanged()].map(([key, state]) => [`state:${key}`, JSON.stringify(state)]);
+    const saved = [...first.states.takeChanged()].map(
+      ([key, state]) => [`state:${key}`, JSON.stringify(state)] as const,
+    );
     const { states } = parseDetectionCheckpoint(Object.fromEntries(saved));
     const passing = new Detector(
       new DeviceRuleEngine(states, keepsSeries ? first.states.series : undefined),
@@ -169,6 +172,7 @@ test('inputs are converted, the result is not, and the evidence has both forms o
             text: 's - r',
             is_condition: false,
             unit: 'degF',
+            since_us: 3e6,
             inputs: [
               { name: 's', metric: 'supply', value: 140, unit: 'degF' },
               { name: 'r', metric: 'return', value: 113, unit: 'degF' },
@@ -182,4 +186,26 @@ test('inputs are converted, the result is not, and the evidence has both forms o
       ],
     ],
   );
+});
+
+test('an alert that a mute has delayed starts when its result crossed the limit', () => {
+  const muted = rule({ duration_s: 5, mutes: [{ until: '1970-01-01T00:01:00Z' }] });
+  const replay = new DetectionReplay([muted], [unregisteredDevice('dev-1')]);
+  const readings = Object.entries({ supply: 70, return: 40 }).map(([metric, value]) => {
+    return { device: 'dev-1', metric, timeUs: 2e6, value };
+  });
+  replay.receive({ device: 'dev-1', arrivedUs: 2e6, readings });
+  const { atUs, evidence } = replay.advanceTo(100e6)[0]!.transition;
+  const alert = {
+    rule_kind: 'formula',
+    rule: muted,
+    rule_id: 'rule',
+    subject: 'dev-1',
+    state: 'active',
+    version: 1,
+    began_ms: atUs / 1000,
+    ended_ms: null,
+  } as const;
+  const { started_at: startedAt } = toApiFormula({ ...alert, evidence, raise_evidence: evidence }, [])!;
+  assert.deepEqual([atUs, startedAt], [60e6, '1970-01-01T00:00:02.000Z']);
 });
