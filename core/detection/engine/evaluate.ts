@@ -299,14 +299,18 @@ function evaluateKind(
   reachedUs: number,
 ): ConditionEvaluation<ConditionState> {
   const rule = withFlappingDelay(given, before);
-  if (rule.kind === 'threshold' && before.kind === 'threshold') {
-    return evaluateThreshold(rule, before, fullReadingRange(single.load([reading]))) ?? { state: before };
+  switch (rule.kind) {
+    case 'threshold':
+      if (before.kind !== rule.kind) return { state: before };
+      return evaluateThreshold(rule, before, fullReadingRange(single.load([reading]))) ?? { state: before };
+    case 'rate':
+      return before.kind === rule.kind ? evaluateRate(rule, before, reading) : { state: before };
+    case 'deviation':
+      return before.kind === rule.kind ? evaluateDeviationReading(rule, before, reading, reachedUs) : { state: before };
+    case 'geofence':
+      return before.kind === rule.kind ? evaluateGeofence(rule, before, reading, areaOf(rule.zone)) : { state: before };
+    // A formula takes whole messages: see evaluate-formula.ts.
+    case 'formula':
+      return { state: before };
   }
-  if (rule.kind === 'rate' && before.kind === 'rate') return evaluateRate(rule, before, reading);
-  if (rule.kind === 'deviation' && before.kind === 'deviation')
-    return evaluateDeviationReading(rule, before, reading, reachedUs);
-  if (rule.kind === 'geofence' && before.kind === 'geofence') {
-    return evaluateGeofence(rule, before, reading, areaOf(rule.zone));
-  }
-  return { state: before };
 }
