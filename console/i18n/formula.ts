@@ -65,7 +65,8 @@ const MISTAKES_ES: Readonly<Record<MistakeCode, (mistake: FormulaMistake) => str
   'unknown-input': ({ text, fix }) => `${text} no es una entrada; añádala a las entradas, o use una de estas: ${fix}`,
   'unknown-function': ({ text, fix }) => `${text} no es una función; use una de estas: ${fix}`,
   'wrong-arguments': ({ text, fix }) => `${text} tiene un número incorrecto de valores; escriba ${fix}`,
-  'bad-number': ({ text }) => `${text} no es un número; escriba uno como 2.5, sin unidad, y * para multiplicar`,
+  'bad-number': ({ text }) =>
+    `${text} no es un número; escriba uno como 2.5, sin unidad ni %, y * para multiplicar (la décima parte de x es x * 0.1)`,
   'stray-comma': () => 'la coma solo separa los valores de una función; escriba los números como en 1.5 o 1000',
   'missing-value': () => 'falta un valor; escriba una entrada o un número',
   'missing-operator': () => 'falta un operador; escriba uno como + o *, o una coma dentro de una función',

@@ -145,7 +145,7 @@ const stateSchemas = {
   formula: z.object({
     kind: z.literal('formula'),
     ...holdingFields,
-    pending: z.object({ arrivedUs: z.number(), dueUs: z.number(), isUpload: z.literal(true).optional() }).optional(),
+    pending: z.object({ arrivedUs: z.number(), dueUs: z.number(), rowFromUs: z.number().optional() }).optional(),
   }),
   absence: z.object({
     kind: z.literal('absence'),

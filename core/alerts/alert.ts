@@ -55,6 +55,8 @@ const formulaEvidenceSchema = z.object({
   is_condition: z.boolean(),
   /** The rule's label for `measure` and `limit`. */
   unit: z.string().optional(),
+  /** The result is unknown at this transition. `measure` and the inputs are the last known ones. */
+  is_outdated: z.literal(true).optional(),
   /** On a raise: since when the result has been beyond the limit without a break. */
   since_us: z.int().optional(),
   /** Each input as the formula saw it, in order of appearance. Its value is null if it was unknown. */

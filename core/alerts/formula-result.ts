@@ -7,6 +7,8 @@ export const formulaResultSchema = z.object({
   text: z.string().nullable(),
   /** A boolean if the formula is a condition. */
   value: z.union([z.number(), z.boolean()]),
+  /** Present if the result was unknown at the transition. `value` and `inputs` are then the last known ones. */
+  is_outdated: z.literal(true).optional(),
   /** The limit that `value` was compared with. For the result that resolved an alert, the recovery threshold. */
   limit: z.number().nullable(),
   /** The rule's free-text label for `value` and `limit`. Do not convert it. */
@@ -42,6 +44,7 @@ export function formulaResultOf(
   return {
     text: formula?.text ?? null,
     value: formula?.is_condition === true ? measure !== 0 : measure,
+    ...(formula?.is_outdated && { is_outdated: true }),
     limit: limit ?? null,
     unit: formula?.unit ?? null,
     inputs: (formula?.inputs ?? []).map(({ name, metric, value, unit = null }) => {

@@ -1,4 +1,5 @@
 import { compileFormula } from '../detection/formula/compile.ts';
+import { converterBetween } from '../telemetry/unit-conversion.ts';
 import type { Evidence } from './alert.ts';
 
 /**
@@ -9,9 +10,12 @@ export function resultOfRaisingFormula({ formula }: Evidence, later: Evidence): 
   if (formula === undefined || later.formula === undefined) return later.measure;
   const laterInputs = later.formula.inputs;
   // Evidence lists the inputs in the order in which the compiled formula takes them.
-  const values = formula.inputs.map(
-    ({ metric, unit }) => laterInputs.find((each) => each.metric === metric && each.unit === unit)?.value ?? NaN,
-  );
+  const values = formula.inputs.map(({ metric, unit }) => {
+    const input = laterInputs.find((each) => each.metric === metric);
+    const value = input?.value ?? NaN;
+    if (unit === undefined || input?.unit === undefined) return value;
+    return converterBetween(input.unit, unit)?.convert(value) ?? NaN;
+  });
   const compiled = compileFormula(
     formula.text,
     formula.inputs.map(({ name }) => name),

@@ -9,6 +9,7 @@ const en = {
   false: 'false',
   unknown: 'unknown',
   unnamed: 'The formula’s result',
+  outdated: 'This is the last known result; later it became unknown',
   above: (limit: string) => `above ${limit}`,
   below: (limit: string) => `below ${limit}`,
   beyond: (limit: string) => `outside ±${limit}`,
@@ -23,6 +24,7 @@ const es: typeof en = {
   false: 'falso',
   unknown: 'desconocido',
   unnamed: 'El resultado de la fórmula',
+  outdated: 'Es el último resultado conocido; después pasó a ser desconocido',
   above: (limit) => `por encima de ${limit}`,
   below: (limit) => `por debajo de ${limit}`,
   beyond: (limit) => `fuera de ±${limit}`,
@@ -93,6 +95,7 @@ export function describeFormulaResult(result: FormulaResult, sentence: FormulaSe
     `${subject} ${style.words[tense]} ${formatFormulaValue(result, style)}`,
     comparison === undefined ? '' : `, ${comparison}`,
     inputs.length === 0 ? '' : ` (${inputs.join(', ')})`,
+    result.is_outdated === true ? `. ${style.words.outdated}` : '',
   ].join('');
 }
 

@@ -85,6 +85,8 @@ export interface Evidence {
         readonly is_condition: boolean;
         /** A free-text label for `measure` and `limit`. */
         readonly unit?: string | undefined;
+        /** The result is unknown at this transition. `measure` and the inputs are the last known ones. */
+        readonly is_outdated?: true | undefined;
         /** On a raise: since when the result has been beyond the limit without a break. */
         readonly since_us?: number | undefined;
         /** Each input as the formula saw it. Its value is null if it was unknown. */

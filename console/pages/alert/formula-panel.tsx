@@ -68,6 +68,13 @@ function ResultTable({ caption, result }: { readonly caption: string; readonly r
             <td>{formatFormulaInput(input, style)}</td>
           </tr>
         ))}
+        {result.is_outdated === true && (
+          <tr>
+            <td colSpan={2} class="soft">
+              {style.words.outdated}.
+            </td>
+          </tr>
+        )}
       </tbody>
     </table>
   );

@@ -66,8 +66,8 @@ function outcomeOf(alert: Alert): string {
 /** A formula has no metric and no peak. Its result and inputs are in the alert's summary. */
 function formulaCells(formula: FormulaExcursion) {
   const { started_at: startedAt, ended_at: endedAt, duration_s: durationS, condition, threshold, raised } = formula;
-  const limit = typeof raised.value === 'boolean' ? [null, null] : [condition, threshold];
-  return [null, startedAt, endedAt, durationS, ...limit, null, null, raised.unit];
+  const period = [null, startedAt, endedAt, durationS];
+  return typeof raised.value === 'boolean' ? period : [...period, condition, threshold, null, null, raised.unit];
 }
 
 /** Numbers are in the unit that the alert's page shows. */

@@ -54,12 +54,14 @@ interface UnitSelectProps {
   readonly unit: string | undefined;
   readonly metricUnit: string | undefined;
   readonly error: string | undefined;
+  readonly isSwitch?: boolean;
   readonly set: (unit: string | undefined) => void;
 }
 
-export function UnitSelect({ unit = '', metricUnit, error, set }: UnitSelectProps) {
+export function UnitSelect({ unit = '', metricUnit, error, isSwitch = false, set }: UnitSelectProps) {
   const t = ruleFormTexts.value;
-  const units = new Set([unit, ...(metricUnit === undefined ? COMMON_UNITS : compatibleUnits(metricUnit))]);
+  const offered = metricUnit === undefined ? COMMON_UNITS : compatibleUnits(metricUnit);
+  const units = new Set([unit, ...(isSwitch ? [] : offered)]);
   const labelOf = (each: string): string => (each === '/' ? t.ratio : unitSymbol(each) || each);
   // Some units share a symbol. The rule's own unit comes first, and so is the one that is kept.
   const options = [...units]

@@ -192,7 +192,9 @@ function evidenceOf(
   const compared = readings();
   if (rule.kind === 'formula') {
     const sinceUs = Math.min(measure.timeUs, before.metrics?.[measure.metric]?.beyondSinceUs ?? Infinity);
-    evidence.formula = formulaEvidenceOf(rule, compared, kind === 'raised' ? sinceUs : undefined);
+    evidence.formula = formulaEvidenceOf(rule, compared);
+    if (Number.isNaN(measure.value)) evidence.formula.is_outdated = true;
+    else if (kind === 'raised') evidence.formula.since_us = sinceUs;
   }
   return Object.assign(evidence, {
     readings: compared.map(({ device, metric, timeUs, value }) => ({ device, metric, time_us: timeUs, value })),

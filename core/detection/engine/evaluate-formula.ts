@@ -1,12 +1,13 @@
 /**
- * Decides when a formula's result is computed. Its time is that of the newest input.
+ * Decides when a formula's result is computed. A row is one reading of each of several inputs, taken within a second. Its
+ * result has the time of the newest input.
  *
- *   every input has a reading of that time ──▶ at once
- *   only some have ──────────────────────────▶ when a later reading arrives, or after a second
- *   the readings are late ───────────────────▶ when their upload has ended
+ *   the row has every input ──▶ at once
+ *   it has only some ─────────▶ when the next row begins, or a second after its arrival
+ *   its readings are late ────▶ when their upload has ended
  *
- * Readings of one time that arrive apart therefore never mix with those of the time before. A backlog may arrive metric
- * by metric, so it yields no past alerts. Its complete rows only start and end runs.
+ * Readings that belong together but arrive apart therefore never mix with those of the row before. A backlog may arrive
+ * metric by metric, so it yields no past alerts. Its rows with one time for every input only start and end runs.
  */
 import type { MetricReading } from '../formula/input-reading.ts';
 import { acceptsUnit } from '../formula/outcome.ts';
@@ -59,6 +60,7 @@ interface Row {
 type RowOrder = 'live' | 'in-upload' | 'after-upload';
 
 const NO_TRANSITIONS: readonly RuleTransition[] = [];
+const ROW_SPAN_US = 1_000_000;
 /** The alert log orders timers by the millisecond. */
 const NEXT_TIMER_US = 1000;
 
@@ -92,7 +94,7 @@ export function evaluateFormulaMessage(
     if (given.timeUs <= (before?.timeUs ?? -Infinity)) continue;
     const reading = given.timeUs > reachedUs ? { ...given, timeUs: reachedUs } : given;
     const rank = ranks[index] ?? 0;
-    if (pending !== undefined && pending.isUpload !== true && reading.timeUs > timeUs) {
+    if (reading.timeUs > timeUs && beginsNextRow(pending, before, reading)) {
       decide('live', rank);
       pending = undefined;
     }
@@ -102,8 +104,9 @@ export function evaluateFormulaMessage(
 
     const isLate = ageOf(timesUs[index] ?? 0)?.isLate === true;
     if (isLate) pending = awaitUpload(pending, readingOf(held, reading.metric), reading, arrivedUs);
-    if (readings.length < program.metrics.length || readings.some((each) => each.timeUs < timeUs)) {
-      pending ??= { arrivedUs, dueUs: arrivedUs };
+    const rowFromUs = pending?.rowFromUs ?? timeUs;
+    if (readings.length < program.metrics.length || readings.some((each) => each.timeUs < rowFromUs)) {
+      pending ??= { arrivedUs, dueUs: arrivedUs, rowFromUs };
     } else if (isLate) {
       decide('in-upload', rank);
     } else {
@@ -112,8 +115,7 @@ export function evaluateFormulaMessage(
     }
   }
   // Most results change nothing, and so need no timer.
-  if (pending !== undefined && pending.isUpload !== true && isCalm(rule, state, resultAt(program, readings, timeUs)))
-    pending = undefined;
+  if (pending?.rowFromUs !== undefined && isCalm(rule, state, resultAt(program, readings, timeUs))) pending = undefined;
   return { state: withPending(state, pending), transitions };
 }
 
@@ -145,8 +147,16 @@ export function evaluatePendingResult(
 const isCalm = (rule: FormulaRule, state: ConditionRuleState, value: number): boolean =>
   isIdle(state) && classifyAgainstLimits(rule, value) !== 'beyond';
 
-const orderAfter = (pending: PendingResult | undefined): RowOrder =>
-  pending?.isUpload === true ? 'after-upload' : 'live';
+const isUpload = (pending: PendingResult | undefined): pending is PendingResult =>
+  pending !== undefined && pending.rowFromUs === undefined;
+
+const orderAfter = (pending: PendingResult | undefined): RowOrder => (isUpload(pending) ? 'after-upload' : 'live');
+
+/** @param before the previous reading of the same metric */
+function beginsNextRow(pending: PendingResult | undefined, before: MetricReading | undefined, next: MetricReading) {
+  const fromUs = pending?.rowFromUs;
+  return fromUs !== undefined && ((before?.timeUs ?? -Infinity) >= fromUs || next.timeUs >= fromUs + ROW_SPAN_US);
+}
 
 const toEvaluation = ({ state, transitions }: Step): RuleEvaluation => ({
   state,
@@ -169,8 +179,8 @@ function awaitUpload(
   arrivedUs: number,
 ): PendingResult {
   const isCatchingUp = held === undefined || timeUs - held.timeUs > 2 * (arrivedUs - held.arrivedUs);
-  if (pending?.isUpload === true && !isCatchingUp) return pending;
-  return { arrivedUs, dueUs: arrivedUs + Math.round(uploadWaitUs(arrivedUs - timeUs)), isUpload: true };
+  if (isUpload(pending) && !isCatchingUp) return pending;
+  return { arrivedUs, dueUs: arrivedUs + Math.round(uploadWaitUs(arrivedUs - timeUs)) };
 }
 
 function evaluateRow(

@@ -22,7 +22,8 @@ const EXPLANATIONS = {
   'unknown-input': ({ text, fix }) => `${text} is not an input; add it to the inputs, or use one of ${fix}`,
   'unknown-function': ({ text, fix }) => `${text} is not a function; use one of ${fix}`,
   'wrong-arguments': ({ text, fix }) => `${text} has the wrong number of values; write ${fix}`,
-  'bad-number': ({ text }) => `${text} is not a number; write one such as 2.5, without a unit, and * to multiply`,
+  'bad-number': ({ text }) =>
+    `${text} is not a number; write one such as 2.5, without a unit or %, and * to multiply (a tenth of x is x * 0.1)`,
   'stray-comma': () => 'a comma only separates the values of a function; write numbers as in 1.5 or 1000',
   'missing-value': () => 'a value is missing; write an input or a number',
   'missing-operator': () => 'an operator is missing; write one such as + or *, or a comma inside a function',

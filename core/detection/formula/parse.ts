@@ -13,6 +13,8 @@ const UNIT_SIGN = / ?(?:°\p{L}?|%(?!\s*[\p{L}\d.(]))/u;
 /** Includes any letters, points and unit that follow, as in `2x`, `1.2.3` or `5 °C`. */
 const NUMBER_LIKE = new RegExp(String.raw`\.?\d(?:[eE][-+]\d|[\p{L}\d_.])*(?:${UNIT_SIGN.source})?`, 'u');
 const NUMBER = /^(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?$/;
+/** In `min(x, 1,000)` the comma would pass as that of a further value. */
+const THOUSANDS_GROUP = /^\d,0\d\d/;
 const LONG_SYMBOL = /[=!]==|>>>?|=[<>]|<[<>]|[<>=!] ?=|&&|\|\||\*\*|\?\?/;
 const TOKEN = new RegExp(`(${NAME.source})|(${NUMBER_LIKE.source})|${LONG_SYMBOL.source}|[^ \\t\\r\\n]`, 'gu');
 const PUNCTUATION: ReadonlySet<string> = new Set(['(', ')', ',', '?', ':', '!']);
@@ -55,7 +57,11 @@ function checkTokens(text: string): void {
     // A spreadsheet's formula starts with an equals sign.
     if (token === '=' && text.slice(0, index).trim() === '') throw new FormulaError('not-allowed', index, token);
     const spelling = SPELLINGS.get(token.toLowerCase());
-    if (spelling !== undefined) throw new FormulaError('misspelt', index, token, spelling);
+    // A spreadsheet has AND and OR as functions.
+    const isCall = /^(and|or)\(/i.test(text.slice(index));
+    if (spelling !== undefined) throw new FormulaError('misspelt', index, token, isCall ? `a ${spelling} b` : spelling);
+    if (token === ',' && THOUSANDS_GROUP.test(text.slice(index - 1)))
+      throw new FormulaError('stray-comma', index, token);
     if (number !== undefined && !isNumber(number)) throw new FormulaError('bad-number', index, token);
     // jsep reads `?.` as optional chaining, even before a digit.
     if (number !== undefined && text.startsWith('?.', index - 1))

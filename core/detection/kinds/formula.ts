@@ -18,8 +18,8 @@ export interface PendingResult {
   /** When the wait began, and when the result is computed at the latest, by the log's clock. */
   readonly arrivedUs: number;
   readonly dueUs: number;
-  /** Late readings were skipped, so what the result was since it was last computed is not known. */
-  readonly isUpload?: true | undefined;
+  /** Time of the incomplete row's first reading, by the device's clock. Absent if the wait is for an upload. */
+  readonly rowFromUs?: number | undefined;
 }
 
 export interface FormulaState extends HysteresisState {
@@ -75,12 +75,7 @@ export function retainedInputsOf(
   return { inputs, unknownFromUs: firstUs === Infinity ? undefined : firstUs };
 }
 
-/** @param sinceUs start of the run, for a raise */
-export function formulaEvidenceOf(
-  rule: FormulaRule,
-  readings: readonly MetricReading[],
-  sinceUs?: number,
-): FormulaEvidence {
+export function formulaEvidenceOf(rule: FormulaRule, readings: readonly MetricReading[]): FormulaEvidence {
   const program = programOf(rule);
   const { inputs } = formulaOutcomeAt(
     program,
@@ -91,7 +86,6 @@ export function formulaEvidenceOf(
     text: rule.formula,
     is_condition: program.isCondition,
     ...(rule.unit !== undefined && { unit: rule.unit }),
-    ...(sinceUs !== undefined && { since_us: sinceUs }),
     inputs: inputs.map(({ input: { name, metric }, value = null, unit }) =>
       unit === undefined ? { name, metric, value } : { name, metric, value, unit },
     ),

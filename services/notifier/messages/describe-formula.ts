@@ -28,7 +28,8 @@ export function describeFormula(
   }
   if (measurement?.result !== undefined) {
     const { result, when, evidence, hasOffset } = measurement;
-    const isCurrent = end === undefined && !isFollowUpReason(reason) && lateByMs === 0 && detectionDelayMs === 0;
+    const isOnTime = lateByMs === 0 && detectionDelayMs === 0;
+    const isCurrent = end === undefined && !isFollowUpReason(reason) && isOnTime && result.is_outdated !== true;
     const text = `${describeFormulaResult(result, { tense: isCurrent ? 'is' : 'was', when, maxFormulaLength }, style)}.`;
     // An acknowledgement repeats the evidence with a later time, so the newest input dates the result.
     const atMs = Math.max(0, ...evidence.readings.map(({ time_us: timeUs }) => timeUs / 1000)) || measurement.atMs;

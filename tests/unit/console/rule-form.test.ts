@@ -86,5 +86,7 @@ test('a new input gets a valid, unused name, and an input that is read keeps a u
   const tank = { formula: '2 - d', inputs: { d: { metric: 'distance', unit: 'm' } } };
   assert.deepEqual(inputsOf(withInputMetric(tank, 'd', 'level', level)), { d: { metric: 'level', unit: 'm' } });
   const ratio = { name: 'full', unit: '/', numeric: true, devices: 1 };
+  const plain = { ...level, unit: null, sent_unit: undefined };
+  assert.deepEqual(inputsOf(withInputMetric(tank, 'd', 'level', plain)), { d: { metric: 'level', unit: 'm' } });
   assert.deepEqual(inputsOf(withInputMetric(tank, 'd', 'full', ratio)), { d: { metric: 'full', unit: '/100' } });
 });

@@ -87,7 +87,10 @@ export function withInputAdded(draft: RuleDraft, metric: string, known: ScopeMet
 export function withInputMetric(draft: RuleDraft, name: string, metric: string, known?: ScopeMetric): RuleDraft {
   const isRead = formulaOf(draft).match(WORD)?.includes(name) === true;
   const unit = textAt(draft, `inputs/${name}/unit`);
-  const fits = unit !== undefined && converterBetween(known?.unit ?? '', unit) !== undefined;
+  // A number without a unit is taken to be in the input's unit, and saving warns about that.
+  const fits =
+    unit !== undefined &&
+    (known?.unit === null ? known.numeric : converterBetween(known?.unit ?? '', unit) !== undefined);
   let next = withValueAtPath(draft, `inputs/${name}/metric`, metric);
   if (known !== undefined && !(isRead && fits)) next = withValueAtPath(next, `inputs/${name}/unit`, suggestUnit(known));
   if (isRead) return next;

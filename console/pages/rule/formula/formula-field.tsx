@@ -60,6 +60,7 @@ function Mistake({ formula, mistake, hasInputs }: MistakeProps) {
   const t = formulaTexts.value;
   const { index, text } = mistake;
   if (!hasInputs) return <small class="field-error">{t.noInputs}</small>;
+  const fix = mistake.code === 'misspelt' ? `“${mistake.fix}”` : mistake.fix;
   const end = index + (text !== '' && formula.startsWith(text, index) ? text.length : 1);
   return (
     <>
@@ -68,7 +69,7 @@ function Mistake({ formula, mistake, hasInputs }: MistakeProps) {
         <mark>{formula.slice(index, end) || ' '}</mark>
         {formula.slice(end)}
       </p>
-      <small class="field-error">{capitalise(t.explainMistake({ ...mistake, text: `“${text}”` }))}</small>
+      <small class="field-error">{capitalise(t.explainMistake({ ...mistake, text: `“${text}”`, fix }))}</small>
     </>
   );
 }

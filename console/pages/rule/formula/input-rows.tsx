@@ -92,6 +92,7 @@ function InputRow({ form, summary, name }: Props & { readonly name: string }) {
         unit={textAt(draft, `${path}/unit`)}
         metricUnit={known?.unit ?? undefined}
         error={errorAt(`${path}/unit`)}
+        isSwitch={known?.numeric === false}
         set={set(`${path}/unit`)}
       />
       <RuleFieldInput

@@ -33,6 +33,14 @@ test("a formula's alert gives the result, the limit and each input, in both lang
   assert.match(await textOf([RAISED], { rule, reason: 'reminder' }), /\nAt T: s - r was 23 K, above 20 K \(supply/);
 });
 
+test('a result that is no longer known is dated, and not given as the current one', async () => {
+  const evidence = { ...NOW.evidence, formula: { ...NOW.evidence.formula, is_outdated: true } } as const;
+  assert.match(
+    await textOf([{ ...NOW, evidence }], { rule }),
+    /\nAt T: s - r was 23 K, .+\)\. This is the last known result; later it became unknown\.$/,
+  );
+});
+
 test('the all-clear counts from the crossing, and gives the result that ended the alert', async () => {
   assert.deepEqual((await textOf([RAISED, CLEARED], { rule, reason: 'resolved' })).split('\n'), [
     'Resolved: Poor transfer: Mains meter',
@@ -76,6 +84,8 @@ test('an edit, or the other end of a range, is no recovery', async () => {
   assert.equal(await titleAfter({ formula: 'r - s' }, 68), 'Ended by a rule change');
   assert.equal(await titleAfter({ formula: 'r / 10' }, 68), 'Ended by a rule change');
   assert.equal(await titleAfter({ formula: 'r - s' }, 50), 'Resolved');
+  const inKelvin = { s: { metric: 'supply', unit: 'K' }, r: { metric: 'return', unit: 'K' } };
+  assert.equal(await titleAfter({ inputs: inKelvin }, 50), 'Resolved');
   assert.equal(await titleAfter({ version: 1, or_below: { limit: 2, clear_limit: 3 } }, 45), 'Still out of range');
 });
 

@@ -21,6 +21,7 @@ const MISTAKES: Readonly<Record<MistakeCode, readonly Mistake[]>> = {
     ['t‸^2', '^', 'pow(x, y)'],
     ['pi * t‸²', '²', 'pow(x, y)'],
     ['pump ‸AND flow == 0', 'AND', '&&'],
+    ['‸AND(pump, flow == 0)', 'AND', 'a && b'],
     ['‸not pump', 'not', '!'],
     ['max(t‸; h)', ';', ','],
     ['‸[t - h] * 2', '[', '('],
@@ -68,6 +69,7 @@ const MISTAKES: Readonly<Record<MistakeCode, readonly Mistake[]>> = {
     ['h > ‸80 % - t', '80 %'],
   ],
   'stray-comma': [
+    ['min(t * 1‸,000, h)', ','],
     ['t * 1‸,8', ','],
     ['(t - 0‸,5) * 2', ','],
   ],

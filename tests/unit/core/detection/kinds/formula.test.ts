@@ -8,7 +8,7 @@ import { RuleIndex } from '../../../../../core/detection/engine/rule-index.ts';
 import { DeviceRuleEngine } from '../../../../../core/detection/engine/device-rule-engine.ts';
 import { Detector } from '../../../../../core/detection/engine/detector.ts';
 import { ReadingColumns } from '../../../../../core/detection/engine/reading-columns.ts';
-import { ruleSchema } from '../../../../../core/detection/rules/rule.ts';
+import { ruleSchema, type Rule } from '../../../../../core/detection/rules/rule.ts';
 import { unregisteredDevice } from '../../../../../control/alerting/backtest/dry-run-rules.ts';
 import { tellHistory, type HistoryStep } from '../../../../support/shard-history.ts';
 
@@ -57,6 +57,17 @@ test('an alert keeps its own time if it follows one that had waited for an input
   const rows = [send(2, { supply: 70, return: 40 }), send(12, { supply: 50, return: 40 }), send(24, { supply: 70 })];
   const backlog = { at: 30, readings: rows.flatMap(({ readings = [] }) => readings) };
   await assertAlerts([edit(1, { duration_s: 4, clear_after_s: 10 }), backlog], ['raised@6', 'cleared@22', 'raised@28']);
+});
+
+test('inputs that are measured within a second count together, and later ones do not', async () => {
+  const history = (gapS: number) => [
+    edit(1),
+    send(2, { supply: 50, return: 45 }),
+    send(10, { supply: 80 }),
+    send(10 + gapS, { return: 75 }),
+  ];
+  await assertAlerts(history(0.2), []);
+  await assertAlerts(history(1.5), ['raised@10', 'cleared@11.5']);
 });
 
 test('a pulse of one input raises, however short it is', async () => {
@@ -188,14 +199,19 @@ test('inputs are converted, the result is not, and the evidence has both forms o
   );
 });
 
-test('an alert that a mute has delayed starts when its result crossed the limit', () => {
-  const muted = rule({ duration_s: 5, mutes: [{ until: '1970-01-01T00:01:00Z' }] });
+/** The result is 30 from 2 s on. */
+function firstTransitionOf(muted: Rule) {
   const replay = new DetectionReplay([muted], [unregisteredDevice('dev-1')]);
   const readings = Object.entries({ supply: 70, return: 40 }).map(([metric, value]) => {
     return { device: 'dev-1', metric, timeUs: 2e6, value };
   });
   replay.receive({ device: 'dev-1', arrivedUs: 2e6, readings });
-  const { atUs, evidence } = replay.advanceTo(100e6)[0]!.transition;
+  return replay.advanceTo(100e6)[0]!.transition;
+}
+
+test('an alert that a mute has delayed starts when its result crossed the limit', () => {
+  const muted = rule({ duration_s: 5, mutes: [{ until: '1970-01-01T00:01:00Z' }] });
+  const { atUs, evidence } = firstTransitionOf(muted);
   const alert = {
     rule_kind: 'formula',
     rule: muted,
@@ -208,4 +224,9 @@ test('an alert that a mute has delayed starts when its result crossed the limit'
   } as const;
   const { started_at: startedAt } = toApiFormula({ ...alert, evidence, raise_evidence: evidence }, [])!;
   assert.deepEqual([atUs, startedAt], [60e6, '1970-01-01T00:00:02.000Z']);
+});
+
+test('an alert that is published while its result is unknown says so', () => {
+  const muted = rule({ inputs: EXPIRING, mutes: [{ until: '1970-01-01T00:01:00Z' }] });
+  assert.equal(firstTransitionOf(muted).evidence.formula?.is_outdated, true);
 });
