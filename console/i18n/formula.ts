@@ -13,6 +13,8 @@ const en = {
   name: 'Name',
   metric: 'Metric',
   maxAge: 'Max. age',
+  maxAgeHint:
+    'Set a maximum age, such as 15 min, for each sensor that reports regularly. Without one, a dead sensor’s last value still counts.',
   notSent: (metric: string) => `No matching device has sent ${metric} yet. Choose the metric that yours send.`,
   nameProblems: {
     invalid: 'Start with a letter, and use only letters, digits and _. Words such as and, true and pi are reserved.',
@@ -30,8 +32,7 @@ const en = {
     ['If, then, else', 'a > 5 ? 10 : 0'],
   ],
   functions: 'Functions',
-  helpNotes:
-    'True is 1 and false is 0. Angles are in radians. An input keeps its last value, unless it has a maximum age, such as 15 min. An unknown result neither raises nor clears an alert.',
+  helpNotes: 'True is 1 and false is 0. Angles are in radians. An unknown result neither raises nor clears an alert.',
   currentResult: 'Current result for',
   chooseDevice: 'Choose a device to see its result.',
   fixFormula: 'Correct the formula to see its result.',
@@ -87,6 +88,8 @@ const es: typeof en = {
   name: 'Nombre',
   metric: 'Métrica',
   maxAge: 'Vigencia',
+  maxAgeHint:
+    'Indique una vigencia, como 15 min, para cada sensor que informe con regularidad. Sin ella, el último valor de un sensor averiado sigue contando.',
   notSent: (metric) =>
     `Ningún dispositivo seleccionado ha enviado aún ${metric}. Elija la métrica que envían los suyos.`,
   nameProblems: {
@@ -106,7 +109,7 @@ const es: typeof en = {
   ],
   functions: 'Funciones',
   helpNotes:
-    'Verdadero es 1 y falso es 0. Los ángulos van en radianes. Una entrada conserva su último valor, salvo que tenga una vigencia, como 15 min. Un resultado desconocido no genera ni resuelve alertas.',
+    'Verdadero es 1 y falso es 0. Los ángulos van en radianes. Un resultado desconocido no genera ni resuelve alertas.',
   currentResult: 'Resultado actual de',
   chooseDevice: 'Elija un dispositivo para ver su resultado.',
   fixFormula: 'Corrija la fórmula para ver su resultado.',

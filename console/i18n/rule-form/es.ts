@@ -114,4 +114,5 @@ export const TEMPLATE_HEADLINES_ES: Readonly<Record<string, string | undefined>>
   'temperature-difference': 'Gran diferencia de temperatura',
   'tank-low': 'Nivel bajo en el depósito',
   'pump-dry': 'La bomba funciona en seco',
+  formula: 'Fórmula fuera de límites',
 };

@@ -12,7 +12,7 @@ import { texts } from '../../i18n/texts.ts';
 import { getAtPath, withValueAtPath, type RuleDraft } from './definition.ts';
 import { namesOf } from './fields.ts';
 import type { RuleFormState } from './form-row.tsx';
-import { readMetricsOf } from './formula/formula-draft.ts';
+import { readMetricsOf, inputNamesOf } from './formula/formula-draft.ts';
 
 export function scopeOf(draft: RuleDraft): DeviceScope {
   const list = (name: string): readonly string[] => namesOf(getAtPath(draft, `scope/${name}`));
@@ -41,7 +41,7 @@ export function ScopeFields({
   const { fields } = texts.value.rule;
   const zones = useApi(zonesApi.list, { query: { limit: 2000 } }).data.value?.items ?? [];
   const chosenZones = bindList(form, 'scope/zones');
-  const { matches, noneSending } = form.draft['kind'] === 'formula' ? formulaTexts.value : t;
+  const { matches, noneSending } = inputNamesOf(form.draft).length > 0 ? formulaTexts.value : t;
   const watched = form.draft['kind'] === 'geofence' ? summary?.devices : summary?.sending;
   return (
     <>

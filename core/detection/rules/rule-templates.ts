@@ -337,7 +337,7 @@ export const RULE_TEMPLATES: readonly RuleTemplate[] = [
     id: 'tank-volume',
     name: 'Tank volume',
     about:
-      'A formula: less than 200 litres for five minutes, from the distance down to the liquid. Replace 1.8 with the sensor’s height above the bottom in metres, and 0.5 with the radius of your upright round tank.',
+      'A formula: less than 200 litres for five minutes, from the distance down to the liquid. Replace 1.8 with the sensor’s height above the bottom in metres, and 0.5 with the radius of your upright round tank. Keep the input in metres: centimetres are converted.',
     rules: [
       {
         kind: 'formula',
@@ -371,6 +371,24 @@ export const RULE_TEMPLATES: readonly RuleTemplate[] = [
         limit: 0.5,
         clear_limit: 0.5,
         duration_s: 120,
+      },
+    ],
+  },
+  {
+    id: 'own-formula',
+    name: 'Your own formula',
+    about: 'A value or a condition that you compute from up to eight metrics of one device.',
+    rules: [
+      {
+        kind: 'formula',
+        id: 'formula',
+        headline: 'Formula out of limits',
+        inputs: { temperature: { metric: 'temperature', unit: 'Cel' } },
+        formula: 'temperature',
+        severity: 'Moderate',
+        when: 'above',
+        limit: 30,
+        clear_limit: 30,
       },
     ],
   },

@@ -475,13 +475,18 @@ export const englishFindingTexts: FindingTranslations = {
   'formula-input-expired': ({ inputs }, context) => [
     fires(context),
     inputs
-      .map((each) => `${inputOf(each)} of ${names(each)} is older than ${formatSeconds(each.maxAgeUs / 1e6)}`)
+      .map(
+        (each) =>
+          `the value of ${inputOf(each)} from ${names(each)} is older than ${formatSeconds(each.maxAgeUs / 1e6)}`,
+      )
       .join('; '),
     "check the device and its probe, or raise the input's maximum age (max_age_s)",
   ],
   'formula-input-unit': ({ inputs }, context) => [
     fires(context),
-    inputs.map((each) => `${inputOf(each)} of ${names(each)} cannot be converted to ${each.unit}`).join('; '),
+    inputs
+      .map((each) => `the value of ${inputOf(each)} from ${names(each)} cannot be converted to ${each.unit}`)
+      .join('; '),
     'correct the unit of the input, or that of the metric with "telltale devices correct-unit"',
   ],
   'formula-undefined': (facts, context) => [

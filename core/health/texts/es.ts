@@ -485,14 +485,17 @@ export const spanishFindingTexts: FindingTranslations = {
     fires(context),
     inputs
       .map(
-        (each) => `${inputOf(each)} de ${names(each)} tiene más de ${formatSeconds(each.maxAgeUs / 1e6)} de antigüedad`,
+        (each) =>
+          `el valor de ${inputOf(each)} de ${names(each)} tiene más de ${formatSeconds(each.maxAgeUs / 1e6)} de antigüedad`,
       )
       .join('; '),
     'revise el dispositivo y su sonda, o aumente la antigüedad máxima de la entrada (max_age_s)',
   ],
   'formula-input-unit': ({ inputs }, context) => [
     fires(context),
-    inputs.map((each) => `${inputOf(each)} de ${names(each)} no se puede convertir a ${each.unit}`).join('; '),
+    inputs
+      .map((each) => `el valor de ${inputOf(each)} de ${names(each)} no se puede convertir a ${each.unit}`)
+      .join('; '),
     'corrija la unidad de la entrada, o la de la métrica con "telltale devices correct-unit"',
   ],
   'formula-undefined': (facts, context) => [

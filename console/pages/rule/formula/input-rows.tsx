@@ -35,6 +35,7 @@ export function InputRows({ form, summary }: Props) {
         // The key is not the name, so that a renamed row keeps the focus.
         <InputRow key={`${index} of ${names.length}`} {...{ form, summary, name }} />
       ))}
+      {names.length > 0 && <small class="soft">{t.maxAgeHint}</small>}
       {names.length < MAX_FORMULA_INPUTS ? (
         <MetricPicker
           label={t.addInput}
