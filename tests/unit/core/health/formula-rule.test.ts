@@ -98,8 +98,8 @@ test('an unknown input is named, even while the other one decides the result', (
   const old = { timeUs: NOW_US - 601e6, arrivedUs: NOW_US - 601e6 };
   for (const [values, cause] of [
     [[off], 'it has no value of flow (input f) from a'],
-    [[off, held('flow', 2, old)], 'flow (input f) of a is older than 600 s'],
-    [[off, held('flow', 2, { unit: 'Cel' })], 'flow (input f) of a cannot be converted to l/s'],
+    [[off, held('flow', 2, old)], 'the value of flow (input f) from a is older than 600 s'],
+    [[off, held('flow', 2, { unit: 'Cel' })], 'the value of flow (input f) from a cannot be converted to l/s'],
     [undefined, 'readings of a last went to a worker of an earlier release, which ignores formulas'],
   ] as const) {
     const a = { values, sent: ['pump', 'flow'] };
