@@ -95,7 +95,8 @@ export function describeFormulaExcursion(formula: FormulaExcursion, t: Texts, lo
   const sentence = { tense: 'was', when: condition, maxFormulaLength: MAX_FORMULA_LENGTH } as const;
   const result = describeFormulaResult(raised, sentence, formulaStyleOf(t, locale));
   const duration = durationS !== null && t.excursion.lasted(formatExactDuration(durationS));
-  const sentences = [`${t.excursion.formula.whenRaised}: ${result}.`, duration, ...describeEnding(formula, t)];
+  const label = raised.is_outdated === true ? '' : `${t.excursion.formula.whenRaised}: `;
+  const sentences = [`${label}${result}.`, duration, ...describeEnding(formula, t)];
   return sentences.filter(Boolean).join(' ');
 }
 

@@ -16,6 +16,8 @@ const en = {
   maxAgeHint:
     'Set a maximum age, such as 15 min, for each sensor that reports regularly. Without one, a dead sensor’s last value still counts.',
   notSent: (metric: string) => `No matching device has sent ${metric} yet. Choose the metric that yours send.`,
+  assumedUnit: (metric: string, unit: string) =>
+    `${metric} is sent without a unit, so it cannot be converted. Its values are taken to be in ${unit}; if they are not, change the formula.`,
   nameProblems: {
     invalid: 'Start with a letter, and use only letters, digits and _. Words such as and, true and pi are reserved.',
     taken: 'Another input has this name.',
@@ -92,6 +94,8 @@ const es: typeof en = {
     'Indique una vigencia, como 15 min, para cada sensor que informe con regularidad. Sin ella, el último valor de un sensor averiado sigue contando.',
   notSent: (metric) =>
     `Ningún dispositivo seleccionado ha enviado aún ${metric}. Elija la métrica que envían los suyos.`,
+  assumedUnit: (metric, unit) =>
+    `${metric} se envía sin unidad, así que no se puede convertir. Sus valores se toman en ${unit}; si no lo están, cambie la fórmula.`,
   nameProblems: {
     invalid: 'Empiece con una letra y use solo letras, dígitos y _. Palabras como and, true y pi están reservadas.',
     taken: 'Otra entrada tiene este nombre.',

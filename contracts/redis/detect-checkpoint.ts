@@ -96,6 +96,7 @@ const lastingSchema = z.object({
     .array(z.object({ metric: z.string(), timeUs: z.int(), value: z.number(), unit: z.string().optional() }))
     .optional(),
   unknownFromUs: z.number().optional(),
+  endedRunFromUs: z.int().optional(),
 });
 const metricStateSchema = z.object({
   newestUs: z.int(),

@@ -19,6 +19,7 @@ export const excursion: typeof en = {
   formula: {
     title: 'Fórmula',
     whenRaised: 'Al activarse',
+    lastKnown: 'Lo último que se supo, antes de desconocerse el resultado',
     whenEnded: 'Al terminar',
     lastUpdate: 'En la última actualización',
   },

@@ -49,7 +49,7 @@ export const management: typeof english = {
       ],
       'tank-volume': [
         'Volumen de un depósito',
-        'Una fórmula: menos de 200 litros durante cinco minutos, según la distancia hasta el líquido. Cambie 1.8 por la altura del sensor sobre el fondo en metros, y 0.5 por el radio de su depósito cilíndrico vertical. Deje la entrada en metros: los centímetros se convierten.',
+        'Una fórmula: menos de 200 litros durante cinco minutos, según la distancia hasta el líquido. Cambie 1.8 por la altura del sensor sobre el fondo en metros, y 0.5 por el radio de su depósito cilíndrico vertical. Deje la entrada en metros: una lectura que se envía como cm se convierte.',
       ],
       'dry-running-pump': ['Bomba en seco', 'Una fórmula: la bomba lleva dos minutos encendida y sin caudal.'],
       'own-formula': [

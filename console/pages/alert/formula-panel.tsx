@@ -54,7 +54,7 @@ function ResultTable({ caption, result }: { readonly caption: string; readonly r
   const style = formulaStyleOf(texts.value, userLocale.value.locale);
   return (
     <table>
-      <caption>{caption}</caption>
+      <caption>{result.is_outdated === true ? texts.value.excursion.formula.lastKnown : caption}</caption>
       <tbody>
         <tr class="result">
           <th scope="row">{result.text === null ? style.words.unnamed : <code>{result.text}</code>}</th>
@@ -68,13 +68,6 @@ function ResultTable({ caption, result }: { readonly caption: string; readonly r
             <td>{formatFormulaInput(input, style)}</td>
           </tr>
         ))}
-        {result.is_outdated === true && (
-          <tr>
-            <td colSpan={2} class="soft">
-              {style.words.outdated}.
-            </td>
-          </tr>
-        )}
       </tbody>
     </table>
   );

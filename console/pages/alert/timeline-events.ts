@@ -84,7 +84,8 @@ export function buildTimeline(
       ? t.alertPage.peakUpTo(formatQuantity(strongest, unit ?? alert.strongest?.unit ?? null, locale))
       : undefined;
     const result = alert.formula && isKey ? formulaResultOf(transition.evidence) : undefined;
-    const resultText = result && formatFormulaValue(result, formulaStyleOf(t, locale));
+    const resultText =
+      result && !result.is_outdated ? formatFormulaValue(result, formulaStyleOf(t, locale)) : undefined;
     const foreign = index === 0 && foreignVotes > 0 ? t.alertPage.triggeredOutsideZones(foreignVotes) : undefined;
     const at = alert.past === true ? transition.at : transition.decided_at;
     // A past alert has the worst severity of its excursion, which may have begun with a lower one.

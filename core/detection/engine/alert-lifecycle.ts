@@ -8,7 +8,7 @@
  *                           raised ──▶ updated (severity, repeats) ──▶ cleared
  */
 import type { Evidence, Severity } from '../../alerts/alert.ts';
-import { formulaEvidenceOf } from '../kinds/formula.ts';
+import { formulaEvidenceOf, runStartUsOf } from '../kinds/formula.ts';
 import { advanceHysteresis, findBreachedMetric, type HysteresisState } from '../kinds/hysteresis.ts';
 import { isRuleScheduledAndUnmuted } from '../rules/active-hours.ts';
 import { nextRuleActiveTimeUs } from '../rules/next-active-time.ts';
@@ -153,7 +153,7 @@ function nextLevels(
   after: Condition,
   { measure, names }: LimitCheckResult,
 ): readonly HysteresisState[] | undefined {
-  if (!hasTrait(rule, 'hasLimit') || rule.levels.length === 0) return undefined;
+  if (!('levels' in rule) || rule.levels.length === 0) return undefined;
   const { duration_s, clear_after_s, when } = rule;
   return rule.levels.map((level, index) => {
     const state = before.levels?.[index] ?? NOT_RAISED;
@@ -165,7 +165,7 @@ function nextLevels(
 
 /** The highest severity among the levels that are reached. */
 function severityOf(rule: DeviceRule, levels: readonly HysteresisState[] | undefined): Severity {
-  if (levels === undefined || !hasTrait(rule, 'hasLimit')) return rule.severity;
+  if (levels === undefined || !('levels' in rule)) return rule.severity;
   return rule.levels.reduce<Severity>(
     (worst, { severity }, index) =>
       levels[index]?.raised === true && SEVERITIES.indexOf(severity) > SEVERITIES.indexOf(worst) ? severity : worst,
@@ -191,10 +191,10 @@ function evidenceOf(
   if (unit !== undefined) evidence.unit = unit;
   const compared = readings();
   if (rule.kind === 'formula') {
-    const sinceUs = Math.min(measure.timeUs, before.metrics?.[measure.metric]?.beyondSinceUs ?? Infinity);
     evidence.formula = formulaEvidenceOf(rule, compared);
     if (Number.isNaN(measure.value)) evidence.formula.is_outdated = true;
-    else if (kind === 'raised') evidence.formula.since_us = sinceUs;
+    const sinceUs = kind === 'raised' ? runStartUsOf(before, measure.timeUs) : undefined;
+    if (sinceUs !== undefined) evidence.formula.since_us = sinceUs;
   }
   return Object.assign(evidence, {
     readings: compared.map(({ device, metric, timeUs, value }) => ({ device, metric, time_us: timeUs, value })),

@@ -34,6 +34,16 @@ export const retainedResultOf = ({ metrics }: HysteresisState): RetainedReading 
 export const isIdle = ({ raised, metrics }: HysteresisState): boolean =>
   !raised && metrics[RESULT_METRIC]?.beyondSinceUs === undefined;
 
+/** Start of the run that a raise at `atUs` reports. Undefined if a delayed alert's result has since left that run. */
+export function runStartUsOf(
+  { raised, metrics }: Pick<HysteresisState, 'raised'> & Partial<HysteresisState>,
+  atUs: number,
+) {
+  const { beyondSinceUs, lasting } = metrics?.[RESULT_METRIC] ?? {};
+  const sinceUs = beyondSinceUs ?? lasting?.endedRunFromUs;
+  return raised ? sinceUs : Math.min(atUs, sinceUs ?? atUs);
+}
+
 /** The reading that dates the result. */
 export function newestOf<Reading extends InputReading>(readings: readonly Reading[]): Reading | undefined {
   let newest: Reading | undefined;

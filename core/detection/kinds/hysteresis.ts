@@ -42,6 +42,8 @@ export interface RetainedReading {
   readonly inputs?: readonly MetricReading[] | undefined;
   /** For a formula's result: when it becomes unknown, by the device's clock. It raises and clears nothing from then on. */
   readonly unknownFromUs?: number | undefined;
+  /** For a formula's last known result: the start of the run that the unknown one has ended. */
+  readonly endedRunFromUs?: number | undefined;
 }
 
 export interface MetricHysteresisState {

@@ -337,7 +337,7 @@ export const RULE_TEMPLATES: readonly RuleTemplate[] = [
     id: 'tank-volume',
     name: 'Tank volume',
     about:
-      'A formula: less than 200 litres for five minutes, from the distance down to the liquid. Replace 1.8 with the sensor’s height above the bottom in metres, and 0.5 with the radius of your upright round tank. Keep the input in metres: centimetres are converted.',
+      'A formula: less than 200 litres for five minutes, from the distance down to the liquid. Replace 1.8 with the sensor’s height above the bottom in metres, and 0.5 with the radius of your upright round tank. Keep the input in metres: a reading that is sent as cm is converted.',
     rules: [
       {
         kind: 'formula',

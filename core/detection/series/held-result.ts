@@ -2,7 +2,15 @@
 import { withoutRuns } from '../engine/clock-correction.ts';
 import type { ConditionRuleState } from '../engine/state.ts';
 import type { FormulaProgram } from '../formula/program.ts';
-import { newestOf, readingOf, RESULT_METRIC, resultAt, retainedInputsOf, retainedResultOf } from '../kinds/formula.ts';
+import {
+  newestOf,
+  readingOf,
+  RESULT_METRIC,
+  resultAt,
+  retainedInputsOf,
+  retainedResultOf,
+  runStartUsOf,
+} from '../kinds/formula.ts';
 import { ownProperty, type RetainedReading } from '../kinds/hysteresis.ts';
 import { withMetric } from './observe-measure.ts';
 import type { HeldValue } from './series-store.ts';
@@ -47,5 +55,7 @@ export function withRetainedResult(state: ConditionRuleState, lasting: RetainedR
 export function withUnknownResult(state: ConditionRuleState): ConditionRuleState {
   const retained = state.raised ? retainedResultOf(state) : undefined;
   const ended = withoutRuns(state);
-  return retained === undefined ? ended : withRetainedResult(ended, { ...retained, unknownFromUs: retained.timeUs });
+  if (retained === undefined) return ended;
+  const endedRunFromUs = runStartUsOf(state, retained.timeUs);
+  return withRetainedResult(ended, { ...retained, unknownFromUs: retained.timeUs, endedRunFromUs });
 }

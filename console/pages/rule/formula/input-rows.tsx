@@ -4,6 +4,7 @@ import { MAX_FORMULA_INPUTS } from '../../../../core/detection/rules/formula-rul
 import { MetricPicker } from '../../../components/fleet-pickers.tsx';
 import { TextField } from '../../../components/form.tsx';
 import { Icon } from '../../../components/icon.tsx';
+import { unitSymbol } from '../../../format/measures.ts';
 import { formulaTexts } from '../../../i18n/formula.ts';
 import { getAtPath, withValueAtPath } from '../definition.ts';
 import type { RuleFormState } from '../form-row.tsx';
@@ -58,6 +59,7 @@ function InputRow({ form, summary, name }: Props & { readonly name: string }) {
   const set = (at: string) => (value: unknown) => change(withValueAtPath(draft, at, value));
   const metric = textAt(draft, `${path}/metric`);
   const known = summary?.metrics.find((each) => each.name === metric);
+  const unit = textAt(draft, `${path}/unit`);
   // A name is applied only when it is complete: a half-typed one could merge with another word of the formula.
   const [typed, setTyped] = useState<string>();
   const problem = typed === undefined || typed === name ? undefined : findNameProblem(draft, typed);
@@ -90,7 +92,7 @@ function InputRow({ form, summary, name }: Props & { readonly name: string }) {
         }
       />
       <UnitSelect
-        unit={textAt(draft, `${path}/unit`)}
+        unit={unit}
         metricUnit={known?.unit ?? undefined}
         error={errorAt(`${path}/unit`)}
         isSwitch={known?.numeric === false}
@@ -110,6 +112,11 @@ function InputRow({ form, summary, name }: Props & { readonly name: string }) {
         <small class="field-error" role="status">
           {t.nameProblems[problem]} {t.keepsName(name)}
         </small>
+      )}
+      {known?.unit === null && unit !== undefined && (
+        <p class="notice warning">
+          <Icon name="moderate" /> {t.assumedUnit(known.name, unitSymbol(unit) || unit)}
+        </p>
       )}
       {summary !== undefined && metric !== undefined && known === undefined && (
         <p class="notice warning">

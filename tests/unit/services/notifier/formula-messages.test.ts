@@ -37,7 +37,7 @@ test('a result that is no longer known is dated, and not given as the current on
   const evidence = { ...NOW.evidence, formula: { ...NOW.evidence.formula, is_outdated: true } } as const;
   assert.match(
     await textOf([{ ...NOW, evidence }], { rule }),
-    /\nAt T: s - r was 23 K, .+\)\. This is the last known result; later it became unknown\.$/,
+    /\nAt T: s - r was 23 K, .+\)\. After that, the result became unknown\.$/,
   );
 });
 

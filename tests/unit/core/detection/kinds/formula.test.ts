@@ -200,12 +200,14 @@ test('inputs are converted, the result is not, and the evidence has both forms o
 });
 
 /** The result is 30 from 2 s on. */
-function firstTransitionOf(muted: Rule) {
+function firstTransitionOf(muted: Rule, laterUs?: number) {
   const replay = new DetectionReplay([muted], [unregisteredDevice('dev-1')]);
   const readings = Object.entries({ supply: 70, return: 40 }).map(([metric, value]) => {
     return { device: 'dev-1', metric, timeUs: 2e6, value };
   });
   replay.receive({ device: 'dev-1', arrivedUs: 2e6, readings });
+  if (laterUs !== undefined)
+    replay.receive({ device: 'dev-1', arrivedUs: laterUs, readings: [{ ...readings[0]!, timeUs: laterUs }] });
   return replay.advanceTo(100e6)[0]!.transition;
 }
 
@@ -226,7 +228,10 @@ test('an alert that a mute has delayed starts when its result crossed the limit'
   assert.deepEqual([atUs, startedAt], [60e6, '1970-01-01T00:00:02.000Z']);
 });
 
-test('an alert that is published while its result is unknown says so', () => {
+test('an alert that is published while its result is unknown says so, and keeps its start', () => {
   const muted = rule({ inputs: EXPIRING, mutes: [{ until: '1970-01-01T00:01:00Z' }] });
-  assert.equal(firstTransitionOf(muted).evidence.formula?.is_outdated, true);
+  for (const supplyUs of [undefined, 40e6]) {
+    const { formula } = firstTransitionOf(muted, supplyUs).evidence;
+    assert.deepEqual([formula?.is_outdated, formula?.since_us], [true, 2e6]);
+  }
 });
