@@ -17,7 +17,7 @@ import {
   type RetainedReading,
 } from '../kinds/hysteresis.ts';
 import { latestDueRepeatUs, nextRuleActiveTimeUs } from '../rules/next-active-time.ts';
-import { hasTrait, type RuleWith } from '../rules/rule-kinds.ts';
+import { holdsMeasure, type RuleWith } from '../rules/rule-kinds.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import { effectiveClearDelayS, advanceAlertLifecycle, type AlertLifecycleState } from './alert-lifecycle.ts';
 import { POSITION_METRIC, type NumericReading, type RuleTransition } from './reading-evaluation.ts';
@@ -48,7 +48,7 @@ export const MAX_REORDER_DELAY_S = 60;
 export const ARRIVAL_GRACE_US = 1_000_000;
 
 export function hasTimers(rule: DeviceRule): rule is RuleWithTimers {
-  return hasTrait(rule, 'holdsMeasure') && rule.emits === 'alert' && rule.lateness_s <= MAX_REORDER_DELAY_S;
+  return holdsMeasure(rule) && rule.emits === 'alert' && rule.lateness_s <= MAX_REORDER_DELAY_S;
 }
 
 /** Returns the time (device clock) up to which no reading has arrived, extrapolated from the last reading. */

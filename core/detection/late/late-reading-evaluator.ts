@@ -150,7 +150,7 @@ export class LateReadingEvaluator {
     const earliestUs = this.#catchUp === undefined ? 0 : (this.#ledger.reported.activeSinceUs ?? 0);
     const transition = given.atUs < earliestUs ? { ...given, atUs: earliestUs } : given;
     if (transition.kind === 'raised')
-      this.#ledger.reported = { ...this.#ledger.reported, activeSinceUs: transition.atUs };
+      this.#ledger.reported = { spans: this.#ledger.reported.spans, activeSinceUs: transition.atUs };
     else if (transition.kind !== 'updated')
       this.#ledger.reported = closeAlertedPeriod(this.#ledger.reported, transition.atUs);
     this.transitions.push({ transition, place: this.transitions.length });

@@ -114,3 +114,6 @@ export function hasTrait<Subject extends { readonly kind: RuleKind }, Name exten
 ): subject is Extract<Subject, { readonly kind: KindWith<Name> }> {
   return TRAITS[subject.kind][trait];
 }
+
+/** Like `hasTrait`, which is too slow to call several times for each reading. */
+export const holdsMeasure = (rule: Rule): rule is RuleWith<'holdsMeasure'> => TRAITS[rule.kind].holdsMeasure;
