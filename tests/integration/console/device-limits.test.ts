@@ -140,7 +140,7 @@ test('a formula shows its result and its mistakes while it is typed, keeps its l
   await pick('Current result for', 'south-1');
 
   await fill(page, 'Formula', 'pump <img src=x>');
-  await shows(page, 'At character 14, “=” is not known here; write ==');
+  await shows(page, 'At character 14, “=” is not known here; write “==”');
   assert.deepEqual(await visibleTexts(page, '.mistake, .mistake *'), ['pump <img src=x>', '=']);
   await pick('Add an input', 'depth');
   await pick('Add an input', 'temperature');
