@@ -1,6 +1,7 @@
-import { request as requestHttp, type ClientRequest, type RequestOptions } from 'node:http';
+import { request as requestHttp, type ClientRequest, type IncomingMessage, type RequestOptions } from 'node:http';
 import { request as requestHttps } from 'node:https';
 import { isIP } from 'node:net';
+import { text as readText } from 'node:stream/consumers';
 import type { ServiceCertificate } from './service-certificate.ts';
 
 /** Starts a request to another service. Over `https:` it uses our client certificate and CA, if configured. */
@@ -35,4 +36,18 @@ export async function fetchServiceStatus(
     });
     request.end();
   });
+}
+
+/**
+ * Sends one request and reads the whole reply, without following redirects. It rejects on a network error or an abort.
+ * Use it instead of `fetch`, whose implementation and WebAssembly parser stay in memory after the first call.
+ */
+export async function fetchText(
+  url: URL | string,
+  { body, ...options }: Pick<RequestOptions, 'method' | 'headers' | 'signal'> & { readonly body?: string } = {},
+): Promise<{ readonly status: number; readonly text: string }> {
+  const response = await new Promise<IncomingMessage>((resolve, reject) => {
+    startServiceRequest(new URL(url), options, undefined).on('response', resolve).on('error', reject).end(body);
+  });
+  return { status: response.statusCode ?? 0, text: await readText(response) };
 }

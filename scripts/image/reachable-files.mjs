@@ -3,12 +3,13 @@ import { isBuiltin } from 'node:module';
 import { dirname, join, normalize, sep } from 'node:path';
 import { BootstrapFailure } from '../bootstrap/failure.mjs';
 
-/** Import forms in compiled output: static imports, re-exports, `import()` and `require`. */
+/** Import forms in compiled output: static imports, re-exports, `import()`, `require` and `lazyPackage`. */
 const IMPORTS = [
   /^\s*(?:import|export)\b[^'"`;]*?\bfrom\s*['"]([^'"]+)['"]/gm,
   /^\s*import\s*['"]([^'"]+)['"]/gm,
   /\bimport\(\s*['"]([^'"]+)['"]\s*\)/g,
   /\bcreateRequire\(import\.meta\.url\)\(['"]([^'"]+)['"]\)/g,
+  /\blazyPackage\(['"]([^'"]+)['"]\)/g,
 ];
 /** Lua scripts, data files and worker threads that a module references by relative path. */
 const SCRIPT_NAME = /['"]([\w./-]+\.(?:lua|tsv\.br))['"]/g;

@@ -7,6 +7,7 @@ import type { ProbeCredentials } from '../../../control/system/health/probe-iden
 import { clockFailure } from '../../../core/health/clock-failure.ts';
 import { parseJsonWithSchema } from '../../../core/text/parse-json-with.ts';
 import { nonceAt, signPack } from '../../../platform/crypto/sign-pack.ts';
+import { fetchText } from '../../../platform/http/request-service.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 
 const REQUEST_TIMEOUT_MS = 5000;
@@ -52,10 +53,9 @@ export async function sendProbeReading({ identity, redis, ingestUrl }: ProbeTarg
   try {
     const signal = AbortSignal.timeout(REQUEST_TIMEOUT_MS);
     const all = { ...headers, 'X-API-Key': apiKey };
-    const reply = await fetch(url, { method: TELEMETRY_HTTP_METHOD, headers: all, body, signal });
-    const text = await reply.text();
+    const reply = await fetchText(url, { method: TELEMETRY_HTTP_METHOD, headers: all, body, signal });
     if (reply.status === ACCEPTED) return { nonce: String(nonce) };
-    const { code = reply.status, server_time: serverS } = parseJsonWithSchema(problemSchema, text) ?? {};
+    const { code = reply.status, server_time: serverS } = parseJsonWithSchema(problemSchema, reply.text) ?? {};
     if (code !== 'timestamp-skew' || serverS === undefined)
       return { failure: `${url.host} returned ${code}`, isRejected: true };
     const aheadS = Math.round(serverS - nowUs / 1e6);
