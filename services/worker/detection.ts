@@ -51,7 +51,7 @@ export function createDetectionLoops(context: WorkerContext, registry: Detection
     loop: new DetectionLoop(connections, shards.length, { registry, alerts, triggers, times, metrics, log }),
   }));
   const reports = new DetectionLagReporter(redis, () => parts.flatMap(({ loop }) => loop.positions), times);
-  const associate = new AssociationRunner(context, registry, alerts);
+  const associate = new AssociationRunner(context, registry, alerts, () => reports.maxLagMs);
   const follower = new AlertFollower({ redis, registry, alerts, zones: associate.zones });
   const filler = new SeriesFiller(redis, context.databases.read);
   return {

@@ -20,14 +20,17 @@ export interface ReceivedTrigger {
   readonly receivedUs: number;
 }
 
-/** Triggers that are recent but not live wait this long for the other shards before the provisional state starts. */
+/** Triggers that are recent but not fresh wait this long for the other shards before the provisional state starts. */
 const MAX_HOLD_US = 2e6;
 /** Bounds memory: above this many held triggers, the oldest no longer wait for slow shards. */
 const MAX_HELD = 200_000;
 /** No warning is possible for triggers older than this. */
 const RECENT_US = 300e6;
 
-/** An event from a trigger this recent, as after a failover, is raised before the estimates of the triggers behind it. */
+/**
+ * A trigger this recent, as after a failover, does not wait for other shards, and its event is raised before the
+ * estimates of the triggers behind it.
+ */
 const FRESH_US = 10e6;
 
 const isFresh = ({ receivedUs }: ReceivedTrigger, nowUs: number): boolean => nowUs - receivedUs <= FRESH_US;
@@ -85,6 +88,11 @@ export class BacklogAssociator {
     for (const timeline of [this.#complete, this.#provisional]) timeline?.engine.setPresence(presence, isMoved);
   }
 
+  setLagging(isLagging: boolean): void {
+    this.#complete.engine.isLagging = isLagging;
+    if (this.#provisional !== undefined) this.#provisional.engine.isLagging = isLagging;
+  }
+
   /** Call before each batch of triggers, in case the wall clock was set back. */
   followClock(rules: readonly QuorumRule[], nowUs: number): readonly QuorumDecision[] {
     const provisional = this.#route(this.#provisional?.followClock(rules, nowUs) ?? [], true);
@@ -100,8 +108,8 @@ export class BacklogAssociator {
     this.#held.push({ ...trigger, sequence: (this.#sequence += 1) });
     this.#isUnsorted = true;
     if (nowUs - receivedUs > RECENT_US) return [];
-    // A live trigger does not wait at all.
-    this.#provisionalDueUs = Math.min(this.#provisionalDueUs, isLive ? -Infinity : nowUs + MAX_HOLD_US);
+    const dueUs = isFresh(trigger, nowUs) ? -Infinity : nowUs + MAX_HOLD_US;
+    this.#provisionalDueUs = Math.min(this.#provisionalDueUs, dueUs);
     if (this.#provisional !== undefined) this.#queue.push(trigger);
     return [];
   }

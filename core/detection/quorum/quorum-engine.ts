@@ -22,6 +22,8 @@ const CELLS = 4;
 
 /** Holds the states of all quorum rules, and applies triggers and time to them. */
 export class QuorumEngine {
+  /** See `StationNetwork.isLagging`. */
+  isLagging = false;
   readonly #states: Map<string, QuorumState>;
   readonly #changed = new Set<string>();
   /** By rule. Not checkpointed: `restoreMotion` rebuilds them from the trigger stream. */
@@ -99,6 +101,7 @@ export class QuorumEngine {
   fork(): QuorumEngine {
     const copy = new QuorumEngine(this.#states);
     for (const [rule, reports] of this.#motion) copy.#motion.set(rule, new MotionReports(reports));
+    copy.isLagging = this.isLagging;
     copy.#presence = this.#presence;
     copy.#indexes = this.#indexes;
     return copy;
@@ -159,7 +162,7 @@ export class QuorumEngine {
 
   #network(rule: QuorumRule, nowUs: number): StationNetwork {
     const { moving, strongest } = this.#motion.get(rule.id) ?? {};
-    return { moving, strongest, ...this.#index(rule).at(nowUs) };
+    return { moving, strongest, isLagging: this.isLagging, ...this.#index(rule).at(nowUs) };
   }
 
   #index(rule: QuorumRule): PresenceIndex {

@@ -74,6 +74,8 @@ export interface StationNetwork {
   readonly strongest?: ReadonlyMap<string, ShakingStation> | undefined;
   /** Whether a device is quarantined. Such devices are not returned by `onlineStations`, but may be in `moving`. */
   readonly isExcluded?: ((device: string) => boolean) | undefined;
+  /** Whether the worker is behind the stations' readings, so that estimates are refined less often. */
+  readonly isLagging?: boolean | undefined;
 }
 
 /** Onsets of one station within this time are one arrival, picked by both the trigger rule and the motion monitor. */

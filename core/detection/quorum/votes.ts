@@ -65,6 +65,7 @@ export function healthyStations(
   return {
     moving: network.moving,
     strongest: network.strongest,
+    isLagging: network.isLagging,
     isExcluded,
     *onlineStations(around, radiusM) {
       const dead = new Set(unresponsive);

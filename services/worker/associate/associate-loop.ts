@@ -71,6 +71,8 @@ interface AssociationState {
  * runs it.
  */
 export class TriggerAssociationLoop {
+  /** While this is set, the estimates of known earthquakes are refined less often. */
+  isLagging = false;
   readonly publisher: QuorumPublisher;
   readonly #options: TriggerAssociationOptions;
   readonly #saveCheckpoint: RedisScript;
@@ -115,6 +117,7 @@ export class TriggerAssociationLoop {
       const isIdle = !hasRules && association.isSettled && association.position === association.savedPosition;
       const entries = await this.#read(association, isIdle ? this.#options.idleBlockMs : undefined, stop);
       const { quorums: rules } = await this.#options.registry.rules();
+      associator.setLagging(this.isLagging);
       if (rules.some(({ wave }) => wave !== undefined)) void this.publisher.zones.refresh();
       if (entries.length > 0 || quorums.isBusy || associator.isCatchingUp) await this.#refreshPresence(association);
       await this.publisher.publish(fence, associator.followClock(rules, Date.now() * 1000), association.position);
@@ -122,7 +125,8 @@ export class TriggerAssociationLoop {
       // Advance time only when caught up: unread entries may be triggers of stations that appear quiet. After a pause
       // of this process, the progress is outdated too.
       const isRead = entries.length < READ_COUNT && performance.now() - readAtMs < MAX_LIVE_DELAY_US / 1000;
-      if (isRead) this.#caughtUpAtMs = readAtMs;
+      // The long wait of an idle read is not lag.
+      if (isRead) this.#caughtUpAtMs = isIdle ? performance.now() : readAtMs;
       await this.#advance(association, rules, isRead ? completeUs : -Infinity, readAtUs);
       await this.publisher.publish(fence, associator.publishDeferred(rules, Date.now() * 1000), association.position);
       await this.publisher.publishPast(associator.takePast());

@@ -12,6 +12,10 @@ import type { WarnedZoneResolver } from '../associate/warned-zone-resolver.ts';
  * next worker resumes from its last checkpoint.
  */
 const STOP_GRACE_MS = 1000;
+/** Above this detection lag, work that can wait leaves the cores to detection, which also produces the triggers. */
+const DETECT_LAG_THRESHOLD_MS = 250;
+/** Above this lag of its own, the thread does the same, because a new earthquake's triggers may be among the unread. */
+const ASSOCIATE_LAG_THRESHOLD_MS = 1000;
 
 /**
  * Runs association in its own thread from the moment that a quorum rule exists. Until then, the main thread runs the same
@@ -23,17 +27,21 @@ export class AssociationRunner {
   readonly #context: WorkerContext;
   readonly #registry: DetectionRegistryCache;
   readonly #local: ReturnType<typeof createAssociation>;
+  readonly #detectLagMs: () => number;
   #thread: ThreadHandle<AssociationCalls> | undefined;
   /** Monotonic time at which the trigger stream was last read to its end, or was another worker's. */
   #caughtUpAtMs = performance.now();
   #isStopping = false;
+  /** The value that the thread has last been sent. */
+  #isLagging = false;
 
-  constructor(context: WorkerContext, registry: DetectionRegistryCache, alerts: AlertLog) {
+  constructor(context: WorkerContext, registry: DetectionRegistryCache, alerts: AlertLog, detectLagMs: () => number) {
     const { redis, shards, metrics, log } = context;
     const reader = context.openRedis('worker-associate');
     const options = { reader, redis, shardCount: shards.length, registry, alerts, metrics, log };
     this.#context = context;
     this.#registry = registry;
+    this.#detectLagMs = detectLagMs;
     this.#local = createAssociation(options, context.databases.read);
     registry.onClear = () => this.#thread?.notify('clearRegistry', undefined);
   }
@@ -59,6 +67,7 @@ export class AssociationRunner {
     try {
       if (!this.#hasLease) this.#caughtUpAtMs = performance.now();
       await this.#startThreadIfNeeded().finally(() => (this.isStarting = false));
+      this.#reportLag();
       await whileLeaseHeld(this.#context.leases, 'triggers', (token) => this.#associate(token, stop))(stop);
     } finally {
       stop.removeEventListener('abort', onStop);
@@ -97,7 +106,15 @@ export class AssociationRunner {
     this.#thread = new ThreadHandle(file, this.#context, (error) =>
       this.#context.log.error({ err: error }, 'the association thread crashed; replacing it'),
     );
+    this.#isLagging = false;
     await this.#thread.call('loadRules', undefined);
+  }
+
+  #reportLag(): void {
+    const associateLagMs = performance.now() - this.#caughtUpAtMs;
+    const isLagging = this.#detectLagMs() > DETECT_LAG_THRESHOLD_MS || associateLagMs > ASSOCIATE_LAG_THRESHOLD_MS;
+    if (isLagging !== this.#isLagging) this.#thread?.notify('setLagging', isLagging);
+    this.#isLagging = isLagging;
   }
 
   async #associate(token: number, stop: AbortSignal): Promise<void> {

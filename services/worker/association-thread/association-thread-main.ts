@@ -1,7 +1,9 @@
-/** Entry point of the thread that associates triggers, off the event loop that evaluates device rules. */
+/**
+ * Entry point of the thread that associates triggers, off the event loop that evaluates device rules. It keeps the
+ * normal priority, because an earthquake's first estimate must not starve when all cores are busy.
+ */
 import { isEarthquakeRule } from '../../../core/alerts/is-earthquake.ts';
 import { warmUpEstimates } from '../../../core/detection/quorum/earthquake/warm-up.ts';
-import { lowerThreadPriority } from '../../../platform/lifecycle/thread-priority.ts';
 import { openAlertLog } from '../alerts/open-alert-log.ts';
 import { LATE_POOL_SIZE } from '../databases.ts';
 import { DetectionRegistryCache } from '../detect/registry-cache.ts';
@@ -14,8 +16,6 @@ const FIRST_WARM_UPS_MS = [10_000, 15_000, 20_000];
 
 const host = new ThreadHost();
 const { config, log } = host;
-// When all cores are busy, detection goes first: it also produces the triggers.
-lowerThreadPriority();
 const redis = host.openRedis('worker-quorum');
 const options = {
   redis,
@@ -26,11 +26,12 @@ const options = {
   metrics: { transitions: remoteMetric('transitions'), detectSeconds: remoteMetric('detectSeconds') },
   log,
 };
-host.serve(createAssociation(options, host.openPool('late', LATE_POOL_SIZE)).calls);
+const association = createAssociation(options, host.openPool('late', LATE_POOL_SIZE));
+host.serve(association.calls);
 
 async function warmUp(): Promise<void> {
   const rule = (await options.registry.rules()).quorums.find(isEarthquakeRule);
-  if (rule !== undefined) warmUpEstimates(rule);
+  if (rule !== undefined && !association.isLagging()) warmUpEstimates(rule);
 }
 function tryWarmUp(): void {
   warmUp().catch((error: unknown) => log.debug({ err: error }, 'the estimates were not warmed up'));

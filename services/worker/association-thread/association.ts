@@ -17,7 +17,10 @@ export function createAssociation(options: TriggerAssociationOptions, database: 
   const calls = {
     /** Returns the lag in seconds. */
     associate: (token: number, stop: AbortSignal) => live.pass(token, stop).then(() => live.lagSeconds),
-    findLate: (_: undefined, stop: AbortSignal) => late.pass(stop),
+    findLate: async (_: undefined, stop: AbortSignal) => {
+      if (!live.isLagging) await late.pass(stop);
+    },
+    setLagging: (isLagging: boolean) => void (live.isLagging = isLagging),
     checkpoint: () => live.checkpoint(),
     loadRules: async () => {
       await registry.rules();
@@ -25,5 +28,5 @@ export function createAssociation(options: TriggerAssociationOptions, database: 
     clearRegistry: () => registry.clear(),
     setDrill: (drill: Transition | undefined) => void (publisher.drill.running = drill),
   };
-  return { publisher, calls };
+  return { publisher, calls, isLagging: () => live.isLagging };
 }

@@ -21,6 +21,12 @@ import { samplerEffort } from './sampler-effort.ts';
 const ESTIMATE_INTERVAL_US = 250_000;
 /** Below half the sampler's full effort, the interval grows too, up to this. */
 const LONGEST_INTERVAL_US = 4e6;
+/**
+ * While the worker lags, refinements are at least this many intervals apart: a second for a single new earthquake. They
+ * never stop, because a growing magnitude widens the warning.
+ */
+const LAGGING_INTERVALS = 4;
+const LONGEST_LAGGING_INTERVAL_US = 8e6;
 /** Updates are published at most this often, unless a magnitude has grown by half a unit or an intensity by a class. */
 const PUBLISH_INTERVAL_US = 1_000_000;
 
@@ -61,7 +67,7 @@ export function reviseEarthquake(
 ): Revision {
   const others = active.filter(({ subject }) => subject !== before.subject);
   const effort = samplerEffort(before.raisedUs, others, atUs);
-  const isDue = isEstimateDue(before, effort, atUs);
+  const isDue = isEstimateDue(before, effort, atUs) && !isDeferred(before, effort, network, atUs);
   if (!isDue && before.measurements !== undefined) return { event: before };
   const event = isDue
     ? { ...estimateSource(rule, before, network, effort), estimatedUs: measuredUntilUs(before, atUs) }
@@ -88,9 +94,18 @@ const measuredUntilUs = ({ shookUs, measurements = [] }: DetectedEarthquake, now
 function isEstimateDue(event: DetectedEarthquake, effort: number, atUs: number): boolean {
   const { measurements, estimatedUs = -Infinity, staleness = 0 } = event;
   if (measurements === undefined) return hasMoreVotes(event);
-  const intervalUs = Math.min(LONGEST_INTERVAL_US, ESTIMATE_INTERVAL_US / Math.min(1, 2 * effort));
-  return (atUs - estimatedUs) * Math.min(1, staleness) >= intervalUs;
+  return (atUs - estimatedUs) * Math.min(1, staleness) >= estimateIntervalUs(effort);
 }
+
+/** Until an earthquake has a magnitude, each of its estimates counts as the first, which is never deferred. */
+function isDeferred(event: DetectedEarthquake, effort: number, network: StationNetwork, atUs: number): boolean {
+  const { shaking, estimatedUs = -Infinity } = event;
+  if (network.isLagging !== true || shaking?.magnitude === undefined) return false;
+  return atUs - estimatedUs < Math.min(LONGEST_LAGGING_INTERVAL_US, LAGGING_INTERVALS * estimateIntervalUs(effort));
+}
+
+const estimateIntervalUs = (effort: number): number =>
+  Math.min(LONGEST_INTERVAL_US, ESTIMATE_INTERVAL_US / Math.min(1, 2 * effort));
 
 function summaryOf(rule: QuorumRule, event: DetectedEarthquake): EventSummary {
   const voters = independentVoters(event.members).length;

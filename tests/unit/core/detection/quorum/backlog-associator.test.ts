@@ -54,15 +54,14 @@ test('live triggers raise their alert in the same pass while a shard is an hour 
   assert.deepEqual([associator.takePast(), associator.isCatchingUp], [[], false]);
 });
 
-test('a backlog of seconds raises its alert at the deciding vote, and an older one with all votes', () => {
-  for (const [nowS, expected] of [
-    [107, ['raised 3', 'updated 6']],
-    [120, ['raised 6']],
-  ] as const) {
-    const associator = start();
-    assert.deepEqual(pass(associator, [0, 1, 2, 3, 4, 5], 100, us(99), nowS), []);
-    assert.deepEqual(pass(associator, [], 0, us(99), nowS + 2), expected);
-  }
+test('a backlog of seconds raises its alert at the deciding vote, without waiting for slower shards', () => {
+  assert.deepEqual(pass(start(), [0, 1, 2, 3, 4, 5], 100, us(99), 107), ['raised 3', 'updated 6']);
+});
+
+test('an older backlog waits for slower shards, and raises its alert with all votes', () => {
+  const associator = start();
+  assert.deepEqual(pass(associator, [0, 1, 2, 3, 4, 5], 100, us(99), 120), []);
+  assert.deepEqual(pass(associator, [], 0, us(99), 122), ['raised 6']);
 });
 
 test('an alert from before an outage is cleared after it, without a new warning for what has passed', () => {
