@@ -1,10 +1,11 @@
 /** Queries a data centre's FDSN web services: one request at a time, with bounded replies. */
 import { setTimeout as delay } from 'node:timers/promises';
-import { Agent, request } from 'undici';
+import type { Agent } from 'undici';
 import { failureResult, successResult, type Result } from '../../core/result.ts';
 import type { OutboundProxy } from '../sending/outbound-proxy.ts';
 import { redactServerReply } from '../sending/redact-server-reply.ts';
 import { ConnectError, createGuardedConnector, explainConnectError } from '../sending/web/guarded-connector.ts';
+import { loadUndici } from '../sending/web/load-undici.ts';
 import { ForbiddenAddressError, type SsrfGuard } from '../sending/web/ssrf-guard.ts';
 import { VERSION } from '../version.ts';
 
@@ -47,6 +48,7 @@ export class FdsnClient implements AsyncDisposable {
     this.#base = url.replace(/\/fdsnws(\/.*)?$|\/+$/, '');
     this.#guard = guard;
     const connect = guard && { connect: createGuardedConnector(guard, proxy, undefined) };
+    const { Agent } = loadUndici();
     this.#agent = new Agent({ headersTimeout: SILENCE_MS, bodyTimeout: SILENCE_MS, ...connect });
   }
 
@@ -79,7 +81,7 @@ export class FdsnClient implements AsyncDisposable {
     const { host, hostname, pathname } = url;
     try {
       this.#guard?.checkHost(hostname);
-      const { statusCode, headers, body } = await request(url, {
+      const { statusCode, headers, body } = await loadUndici().request(url, {
         dispatcher: this.#agent,
         headers: { 'user-agent': `Telltale/${VERSION}` },
         signal: AbortSignal.any([AbortSignal.timeout(REPLY_MS), ...(signal ? [signal] : [])]),

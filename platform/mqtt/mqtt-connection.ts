@@ -1,6 +1,7 @@
 import { connect, type IClientOptions, type IPublishPacket, type MqttClient } from 'mqtt';
 import type { Logger } from '../log/logger.ts';
 import { parseBrokerUrl } from './broker-address.ts';
+import { MQTT_CLIENT_DEFAULTS } from './client-defaults.ts';
 
 export interface MqttMessage {
   readonly topic: string;
@@ -53,6 +54,7 @@ export class MqttConnection {
   constructor(options: MqttConnectionOptions) {
     this.#options = options;
     const clientOptions: IClientOptions = {
+      ...MQTT_CLIENT_DEFAULTS,
       ...parseBrokerUrl(options.url),
       clientId: options.clientId,
       protocolVersion: 5,

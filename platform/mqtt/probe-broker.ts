@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { connect } from 'mqtt';
 import { parseBrokerUrl } from './broker-address.ts';
+import { MQTT_CLIENT_DEFAULTS } from './client-defaults.ts';
 
 export type BrokerProbeResult =
   | { readonly is: 'connected' }
@@ -14,6 +15,7 @@ const LOGIN_REJECTION_CODES = [0x86, 0x87, 0x8a];
 /** Tests the broker with a short-lived connection and a clean session. */
 export async function probeBroker(url: string, timeoutMs: number): Promise<BrokerProbeResult> {
   const client = connect({
+    ...MQTT_CLIENT_DEFAULTS,
     ...parseBrokerUrl(url),
     clientId: `_telltale-try-${randomUUID()}`,
     protocolVersion: 5,

@@ -1,13 +1,19 @@
 /** Reads the XML of data centres. The parser loads no DTD and expands no custom entity. */
-import { DOMParser, type Element } from '@xmldom/xmldom';
+import type * as Xmldom from '@xmldom/xmldom';
 import { createTextDecoder } from '../../core/text/decode-text.ts';
 import { CommandFailure } from '../lifecycle/command-failure.ts';
+import { lazyPackage } from '../lifecycle/lazy-package.ts';
+
+type Element = Xmldom.Element;
+
+const loadXmldom = lazyPackage<typeof Xmldom>('@xmldom/xmldom');
 
 /** Data centres also send ISO-8859-1, in names that do not matter here. */
 export const decodeLeniently = (bytes: Uint8Array): string =>
   new TextDecoder(createTextDecoder(bytes).encoding).decode(bytes).replaceAll('\ufffd', '?');
 
 export function parseRoot(bytes: Uint8Array, file: string): Element | undefined {
+  const { DOMParser } = loadXmldom();
   const text = decodeLeniently(bytes);
   let problem: string | undefined;
   const onError = (_level: string, message: string): never => {

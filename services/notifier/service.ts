@@ -36,11 +36,12 @@ import {
   registerResidentGauges,
 } from './metrics.ts';
 import { sendOutboxMessage } from './outbox/send-outbox-message.ts';
+import { Preloader } from './preloader.ts';
 import { HealthProbe } from './probe/health-probe.ts';
 import { InstallationProbe } from './probe/installation-probe.ts';
 import { ReportMailer } from './reports/report-mailer.ts';
 import { PUSH_LEASE_RENEWAL_MS, ResidentPush } from './residents/resident-push.ts';
-import { warmUpEarthquakeMessages, writeTestEarthquake } from './send/earthquake/test-earthquake.ts';
+import { writeTestEarthquake } from './send/earthquake/test-earthquake.ts';
 import { ExcursionLookup } from './send/excursion-lookup.ts';
 import { SendJobRunner } from './send/job-runner.ts';
 import { SendQueue } from './send/send-queue.ts';
@@ -61,6 +62,8 @@ const SYNC_INTERVAL_MS = 100;
 const IDLE_INTERVAL_MS = 1000;
 const PUSH_SYNC_INTERVAL_MS = 2000;
 const TRACK_RECORD_INTERVAL_MS = 30_000;
+/** The notifier also starts without Redis, in order to report that. */
+const FIRST_READ_TIMEOUT_MS = 1000;
 /** Timeout for each shutdown phase. A send without a response by then is retried later with the same id. */
 const STOP_TIMEOUT_MS = 1000;
 
@@ -99,14 +102,19 @@ export async function startNotifier({
     onPushTargetGone: (id) =>
       void database.query('DELETE FROM push_subscriptions WHERE id = $1', [id]).catch(() => undefined),
   });
+  const preloader = new Preloader(publicUrl, log);
   const shared = {
     log,
     store: new NotifierStore(redis, randomUUID()),
-    directory: new RoutingDirectory(redis, keyRing, log),
-    registry: new NotifierRegistryCache(redis, log),
+    directory: new RoutingDirectory(redis, keyRing, log, (channels) => preloader.loadForChannels(channels)),
+    registry: new NotifierRegistryCache(redis, log, (rules) => preloader.loadForRules(rules)),
   };
   const maps = createAlertMapCache({ ...shared, config, resources });
-  warmUpEarthquakeMessages(publicUrl);
+  // Preloading blocks the event loop, so it should happen before this process takes a job or a lease.
+  await awaitWithTimeout(
+    FIRST_READ_TIMEOUT_MS,
+    Promise.allSettled([shared.directory.refresh(), shared.registry.refresh()]),
+  );
   const excursions = new ExcursionLookup(database);
   const runner = new SendJobRunner({
     ...shared,

@@ -1,7 +1,8 @@
 import type { Socket } from 'node:net';
 import { domainToASCII } from 'node:url';
-import { createTransport } from 'nodemailer';
+import type * as Nodemailer from 'nodemailer';
 import type { SendResultsByAddress } from '../../../core/notifications/delivery.ts';
+import { lazyPackage } from '../../lifecycle/lazy-package.ts';
 import { RecipientDeliveryTracker, recipientLabel } from '../address-results.ts';
 import type { OutboundProxy } from '../outbound-proxy.ts';
 import type { Sent } from '../sent.ts';
@@ -12,6 +13,8 @@ import {
   type SmtpError,
 } from './explain-smtp.ts';
 import type { OAuthTokenCache } from './oauth-tokens.ts';
+
+export const loadNodemailer = lazyPackage<typeof Nodemailer>('nodemailer');
 
 interface MailServer {
   readonly host: string;
@@ -33,7 +36,7 @@ const SOCKET_TIMEOUT_MS = 20_000;
 
 function openTransport(server: MailServer) {
   const { host, port, security, ca, user, password, tokens, proxy } = server;
-  const transport = createTransport({
+  const transport = loadNodemailer().createTransport({
     pool: true,
     maxConnections: server.connections,
     // One requeue covers a pooled connection that the server has just closed. The caller handles other retries.

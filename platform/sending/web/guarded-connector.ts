@@ -1,6 +1,7 @@
 import type { Socket } from 'node:net';
-import { buildConnector } from 'undici';
+import type { buildConnector } from 'undici';
 import { ProxyError, type OutboundProxy } from '../outbound-proxy.ts';
+import { loadUndici } from './load-undici.ts';
 import { buildPinningConnector, CertificatePinError } from './pinning-connector.ts';
 import { ForbiddenAddressError, type SsrfGuard } from './ssrf-guard.ts';
 
@@ -21,7 +22,7 @@ export function createGuardedConnector(
   { allowH2 = false, pin }: { readonly allowH2?: boolean; readonly pin?: string | null | undefined } = {},
 ): buildConnector.connector {
   const settings = { lookup: guard.lookup, timeout: CONNECT_TIMEOUT_MS, allowH2, ...(ca !== undefined && { ca }) };
-  const connect = pin === undefined ? buildConnector(settings) : buildPinningConnector(settings, pin);
+  const connect = pin === undefined ? loadUndici().buildConnector(settings) : buildPinningConnector(settings, pin);
   return (options, callback) => {
     const fail = (error: unknown): void => callback(new ConnectError(error), null);
     const { hostname, port, protocol } = options;

@@ -1,5 +1,6 @@
 import { TLSSocket } from 'node:tls';
-import { buildConnector } from 'undici';
+import type { buildConnector } from 'undici';
+import { loadUndici } from './load-undici.ts';
 
 /** Its message names the fingerprint that the server presented, so that an operator can pin it. */
 export class CertificatePinError extends Error {}
@@ -16,7 +17,7 @@ export function buildPinningConnector(
   pin: string | null,
 ): buildConnector.connector {
   // A resumed session presents no certificate.
-  const connect = buildConnector({ ...options, rejectUnauthorized: false, maxCachedSessions: 0 });
+  const connect = loadUndici().buildConnector({ ...options, rejectUnauthorized: false, maxCachedSessions: 0 });
   return (target, callback) =>
     connect(target, (...[error, socket]) => {
       if (error !== null) return callback(error, null);

@@ -1,9 +1,10 @@
-import { Agent, request } from 'undici';
+import type { Agent, request } from 'undici';
 import type { OutboundProxy } from '../outbound-proxy.ts';
 import { sendFailure, type Sent } from '../sent.ts';
 import { ConnectError, createGuardedConnector, explainConnectError, openSocket } from './guarded-connector.ts';
 import { classifyHttpReply, type HttpReply } from './http-reply.ts';
 import { Http2Connections, type RawResponse } from './http2-connections.ts';
+import { loadUndici } from './load-undici.ts';
 import { ForbiddenAddressError, type SsrfGuard } from './ssrf-guard.ts';
 
 export interface HttpPostRequest {
@@ -35,7 +36,6 @@ export class SsrfSafeHttpClient {
   constructor(guard: SsrfGuard, proxy?: OutboundProxy, { isMultiplexed = false } = {}) {
     this.#guard = guard;
     this.#proxy = proxy;
-    this.#agentFor(undefined);
     if (isMultiplexed) this.#http2 = new Map();
   }
 
@@ -134,6 +134,7 @@ export class SsrfSafeHttpClient {
 
   #agentFor(ca: string | undefined, pin?: HttpGetRequest['pin']): Agent {
     const key = pin === undefined ? ca : `${pin} ${ca}`;
+    const { Agent } = loadUndici();
     const agent =
       this.#agents.get(key) ?? new Agent({ connect: createGuardedConnector(this.#guard, this.#proxy, ca, { pin }) });
     this.#agents.set(key, agent);
@@ -142,7 +143,7 @@ export class SsrfSafeHttpClient {
 }
 
 async function requestHttp1(url: string, options: Parameters<typeof request>[1]): Promise<RawResponse> {
-  const { statusCode, headers, body } = await request(url, options);
+  const { statusCode, headers, body } = await loadUndici().request(url, options);
   return { status: statusCode, headers, text: await readBodyPrefix(body) };
 }
 

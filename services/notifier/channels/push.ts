@@ -1,6 +1,6 @@
 import { RecipientDeliveryTracker } from '../../../platform/sending/address-results.ts';
 import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
-import { WebPushClient } from '../../../platform/sending/web/web-push.ts';
+import type { WebPushClient } from '../../../platform/sending/web/web-push.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import { buildWebPushPayload } from './push-body.ts';
 import {
@@ -10,6 +10,9 @@ import {
   type ChannelTypeDefinition,
   type ChannelTypeSender,
 } from './type-definition.ts';
+
+/** The package web-push is an ES module, which `lazyPackage` cannot load before Node 22.12. */
+export const loadWebPush = async () => await import('../../../platform/sending/web/web-push.ts');
 
 /** Fewer failures may just be one person's stale subscriptions rather than an outage. */
 const MIN_FAILED_SUBSCRIPTIONS = 3;
@@ -49,6 +52,7 @@ class PushSender implements ChannelTypeSender<'push'> {
   }
 
   async send(channel: ChannelOf<'push'>, message: OutgoingMessage): Promise<Sent> {
+    const { client, outages } = await this.#stateOf(channel);
     const tracker = new RecipientDeliveryTracker(message.id, message.addresses);
     const pending = tracker.pending(message.pushTargets.map(({ id }) => id));
     const payload = buildWebPushPayload(message);
@@ -60,9 +64,9 @@ class PushSender implements ChannelTypeSender<'push'> {
       message.pushTargets
         .filter(({ id }) => pending.includes(id))
         .map(async (target) => {
-          const sent = await this.#stateOf(channel).client.send(target, push);
+          const sent = await client.send(target, push);
           if (!sent.ok && sent.isGone === true) return this.#context.onPushTargetGone(target.id);
-          this.#stateOf(channel).outages.record(new URL(target.endpoint).origin, target.id, sent.ok);
+          outages.record(new URL(target.endpoint).origin, target.id, sent.ok);
           isReached ||= sent.ok;
           tracker.record(target.id, sent.ok ? sent : { ...sent, concerns: 'recipient' });
         }),
@@ -75,10 +79,11 @@ class PushSender implements ChannelTypeSender<'push'> {
     // One service's Retry-After must hold up neither the channel nor the recipient's other devices.
     const { retryAfterS: _retryAfterS, ...withoutWait } = sent;
     if (isReached) return withoutWait;
-    return this.#stateOf(channel).outages.isTotal ? { ...withoutWait, concerns: 'channel' } : sent;
+    return outages.isTotal ? { ...withoutWait, concerns: 'channel' } : sent;
   }
 
-  #stateOf({ id, version, configuration }: ChannelOf<'push'>): ChannelState {
+  async #stateOf({ id, version, configuration }: ChannelOf<'push'>): Promise<ChannelState> {
+    const { WebPushClient } = await loadWebPush();
     const known = this.#states.get(id);
     if (known?.version === version) return known;
     const state = {

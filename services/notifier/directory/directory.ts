@@ -36,13 +36,16 @@ export class RoutingDirectory {
   readonly #redis: Redis;
   readonly #keyRing: KeyRing;
   readonly #log: Logger;
+  readonly #onChannels: (channels: Iterable<StoredChannel>) => void;
   #fingerprints: Readonly<Record<string, string>> = {};
   #refreshed: Promise<unknown> = Promise.resolve();
 
-  constructor(redis: Redis, keyRing: KeyRing, log: Logger) {
+  /** @param onChannels receives all channels whenever one has changed */
+  constructor(redis: Redis, keyRing: KeyRing, log: Logger, onChannels: (channels: Iterable<StoredChannel>) => void) {
     this.#redis = redis;
     this.#keyRing = keyRing;
     this.#log = log;
+    this.#onChannels = onChannels;
   }
 
   findSubscriber(id: string): DirectorySubscriber | undefined {
@@ -80,6 +83,7 @@ export class RoutingDirectory {
         decryptChannel({ ...row, failing_since: since === null ? null : new Date(since) }, this.#keyRing),
       );
       this.hasUnreadableChannel = channels.some(({ id, disabled }) => !disabled && !this.channels.has(id));
+      this.#onChannels(this.channels.values());
     }
     if (accounts) this.accounts = new Map(accounts.map((account) => [account.id, account]));
     if (stoppedMails) this.stoppedMails = new Set(stoppedMails.map(({ route, account }) => `${route}|${account}`));

@@ -26,6 +26,9 @@ export interface CachedRule {
   readonly rule: Rule | undefined;
 }
 
+/** Receives all rules whenever the registry has changed, and undefined when they cannot be read. */
+type RulesListener = (rules: Iterable<CachedRule> | undefined) => void;
+
 export interface ZoneShape {
   readonly name: string;
   readonly outline: ZoneOutline;
@@ -46,18 +49,22 @@ export class NotifierRegistryCache {
   listings: OfficialListings = new Map();
   readonly #redis: Redis;
   readonly #log: Logger;
+  readonly #onRules: RulesListener | undefined;
   #isFailing = false;
   readonly #zoneNames = new Map<string, string | undefined>();
   readonly #zoneShapes = new Map<string, ZoneShape>();
   #version: string | null = null;
 
-  constructor(redis: Redis, log: Logger) {
+  constructor(redis: Redis, log: Logger, onRules?: RulesListener) {
     this.#redis = redis;
     this.#log = log;
+    this.#onRules = onRules;
   }
 
   async refresh(): Promise<void> {
-    await this.#orElse(Promise.all([this.#readRules(), this.#readSettings(), this.#readListings()]), undefined);
+    const readingRules = this.#readRules();
+    readingRules.catch(() => this.#onRules?.(undefined));
+    await this.#orElse(Promise.all([readingRules, this.#readSettings(), this.#readListings()]), undefined);
   }
 
   async #readSettings(): Promise<void> {
@@ -86,6 +93,7 @@ export class NotifierRegistryCache {
     this.#zoneNames.clear();
     this.#zoneShapes.clear();
     this.#version = version;
+    this.#onRules?.(this.rules.values());
   }
 
   async readDevices(ids: readonly string[]): Promise<ReadonlyMap<string, DeviceRecord>> {

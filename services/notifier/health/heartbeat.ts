@@ -1,6 +1,7 @@
-import { EnvHttpProxyAgent, request } from 'undici';
+import type { EnvHttpProxyAgent } from 'undici';
 import type { HealthReport } from '../../../control/system/health/report.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
+import { loadUndici } from '../../../platform/sending/web/load-undici.ts';
 import type { NotifierConfig } from '../config.ts';
 
 /** Healthchecks.io rejects more than five pings a minute. */
@@ -28,6 +29,7 @@ export class HeartbeatPinger {
     const { TELLTALE_NOTIFIER_HTTP_PROXY: proxy = '', TELLTALE_NOTIFIER_NO_PROXY: noProxy = '' } = config;
     this.#url = url;
     this.#log = log;
+    const { EnvHttpProxyAgent } = loadUndici();
     this.#agent = new EnvHttpProxyAgent({ httpProxy: proxy, httpsProxy: proxy, noProxy });
   }
 
@@ -47,7 +49,7 @@ export class HeartbeatPinger {
 
   async #call(): Promise<string | undefined> {
     try {
-      const { statusCode, body } = await request(this.#url, {
+      const { statusCode, body } = await loadUndici().request(this.#url, {
         dispatcher: this.#agent,
         signal: AbortSignal.timeout(TIMEOUT_MS),
       });

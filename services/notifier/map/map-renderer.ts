@@ -1,6 +1,9 @@
 import { extname } from 'node:path';
-import { Piscina } from 'piscina';
+import type { Piscina } from 'piscina';
+import { lazyPackage } from '../../../platform/lifecycle/lazy-package.ts';
 import type { MapRenderRequest } from './map-request.ts';
+
+const loadPiscina = lazyPackage<{ readonly Piscina: typeof Piscina }>('piscina');
 
 /** Renders maps in one worker thread, which starts with the first request. */
 export class MapRenderer {
@@ -24,6 +27,7 @@ export class MapRenderer {
 }
 
 function startThread(): Piscina<MapRenderRequest, Uint8Array> {
+  const { Piscina } = loadPiscina();
   const pool = new Piscina<MapRenderRequest, Uint8Array>({
     filename: new URL(`./map-thread${extname(import.meta.url)}`, import.meta.url).href,
     minThreads: 1,

@@ -11,6 +11,7 @@ import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis } from '../../../platform/redis/open-redis.ts';
 import { OutboundProxy } from '../../../platform/sending/outbound-proxy.ts';
 import { HostAddresses } from '../../../platform/sending/web/host-addresses.ts';
+import { loadUndici } from '../../../platform/sending/web/load-undici.ts';
 import { SsrfGuard } from '../../../platform/sending/web/ssrf-guard.ts';
 import { SsrfSafeHttpClient } from '../../../platform/sending/web/ssrf-safe-http-client.ts';
 import { Activity } from '../../../platform/lifecycle/ticks.ts';
@@ -22,6 +23,8 @@ const DRAIN_MS = 200;
 
 const port = parentPort;
 if (port === null) throw new Error('this module must run in a worker thread');
+// The thread exists only to send, so the first push must not wait for the package.
+loadUndici();
 lowerThreadPriority();
 const { redisUrl: url, publicUrl, ...data } = workerData as PushThreadData;
 const log = createLogger('notifier', data.logLevel);

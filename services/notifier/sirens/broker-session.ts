@@ -1,9 +1,13 @@
 import { connect as connectTcp, isIP } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { MqttClient } from 'mqtt';
+import type * as Mqtt from 'mqtt';
 import type { ChannelConfigurationOf } from '../../../control/notifications/channels/configuration.ts';
+import { lazyPackage } from '../../../platform/lifecycle/lazy-package.ts';
 import { parseBrokerUrl } from '../../../platform/mqtt/broker-address.ts';
+import { MQTT_CLIENT_DEFAULTS } from '../../../platform/mqtt/client-defaults.ts';
 import type { SsrfGuard } from '../../../platform/sending/web/ssrf-guard.ts';
+
+export const loadMqtt = lazyPackage<typeof Mqtt>('mqtt');
 
 const TIMEOUT_MS = 5000;
 const KEEPALIVE_S = 10;
@@ -19,11 +23,12 @@ export interface BrokerSessionOptions {
 /** One MQTT 5 connection. It does not reconnect or queue: a state that is sent late would be wrong. */
 export class BrokerSession {
   readonly ready: Promise<unknown>;
-  readonly #client: MqttClient;
+  readonly #client: Mqtt.MqttClient;
   readonly #lost: Promise<never>;
   #isLost = false;
 
   constructor({ broker: { url, user, password, ca }, guard, clientId, will }: BrokerSessionOptions) {
+    const { MqttClient } = loadMqtt();
     const { host = '', protocol, port = protocol === 'mqtts' ? 8883 : 1883 } = parseBrokerUrl(url);
     guard.checkHost(host);
     const target = { host, port, lookup: guard.lookup };
@@ -33,6 +38,7 @@ export class BrokerSession {
         : connectTcp(target);
     const { topic, payload, delayS } = will;
     const client = new MqttClient(() => socket.setNoDelay(), {
+      ...MQTT_CLIENT_DEFAULTS,
       clientId,
       protocolVersion: 5,
       clean: false,

@@ -1,9 +1,8 @@
-import { ErrorWithReasonCode } from 'mqtt';
 import { decideSirenState } from '../../../core/notifications/siren-state.ts';
 import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
 import { explainConnectError } from '../../../platform/sending/web/guarded-connector.ts';
 import type { SsrfGuard } from '../../../platform/sending/web/ssrf-guard.ts';
-import { BrokerSession } from './broker-session.ts';
+import { BrokerSession, loadMqtt } from './broker-session.ts';
 import { mqttTopicsOf, writeAttributes, writeDiscovery, type MqttTopics, type MqttChannel } from './mqtt-messages.ts';
 import type { SirenOutput, SirenRoute } from './siren-output.ts';
 
@@ -168,6 +167,6 @@ export class MqttOutput implements SirenOutput {
 }
 
 function explain(host: string, error: unknown): string {
-  if (!(error instanceof ErrorWithReasonCode)) return explainConnectError(host, error);
+  if (!(error instanceof loadMqtt().ErrorWithReasonCode)) return explainConnectError(host, error);
   return `${host} refuses the request (${error.message}): check the login, its rights to the topics, and that the broker supports MQTT 5`;
 }
