@@ -8,10 +8,10 @@ import { MailServer } from '../../../testbed/stack/mail-server.ts';
 import { eventually } from '../../support/eventually.ts';
 import { HookReceiver } from '../../support/hook-receiver.ts';
 import { openNotifying } from '../../support/notifying.ts';
-import { NO_DISK_CHECK, startService } from '../../support/process.ts';
+import { startService } from '../../support/process.ts';
 
-/** The package web-push is an ES module, so its dependency asn1.js stands for it. */
-const LAZY_PARTS = ['asn1.js', 'gazetteer', 'mqtt', 'nodemailer', 'piscina', 'undici'];
+/** The package web-push is missing here because it is part of the bundle, and so not in the module cache. */
+const LAZY_PARTS = ['gazetteer', 'mqtt', 'nodemailer', 'piscina', 'undici'];
 
 test('a standby notifier loads what a channel or a rule needs when it is added, before any alert', async () => {
   await using platform = await openNotifying();
@@ -21,11 +21,9 @@ test('a standby notifier loads what a channel or a rule needs when it is added, 
   await eventually(async () => assert.ok(await platform.stores.redis.exists(redisKeys.notifyDirectoryVersions)));
   const settings = {
     ...platform.settings,
-    ...NO_DISK_CHECK,
     NODE_OPTIONS: `--require ${resolve('tests/support/report-loaded.cjs')}`,
   };
-  // A path selects the unbundled modules, whose packages are all in the module cache.
-  await using standby = await startService('notifier', settings, resolve('dist'));
+  await using standby = await startService('notifier', settings);
   const expected: string[] = [];
   const untilLoaded = async (...parts: string[]): Promise<void> => {
     expected.push(...parts);
@@ -50,7 +48,4 @@ test('a standby notifier loads what a channel or a rule needs when it is added, 
   await platform.addMailChannel(server.port);
   await platform.addChannel({ kind: 'webhook', name: 'Hook', url: receiver.url });
   await untilLoaded('gazetteer', 'nodemailer', 'undici');
-
-  await platform.addChannel({ kind: 'push', name: 'Phones', contact: 'mailto:ops@example.org' });
-  await untilLoaded('asn1.js');
 });
