@@ -34,7 +34,7 @@ import type { Machine } from './machine.ts';
 import { crossingOf, earthquakeAt, Receivers, SIREN_URL, type Heard } from './receivers.ts';
 import { Town } from './town.ts';
 
-const MAX_GAP_S = 6;
+const MAX_GAP_S = 7;
 /** Longer than the trigger's long-term average. */
 const BEFORE_MS = 15_000;
 const MIN_AWAY_MS = 20_000;
