@@ -1,7 +1,6 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import type { Logger } from '../log/logger.ts';
 import type { LoopMetrics } from './loop-metrics.ts';
-import { afterPause, type Pace } from './ticks.ts';
+import { afterPause, type Activity, type Pace } from './ticks.ts';
 
 const FIRST_WAIT_MS = 50;
 const MAX_WAIT_MS = 2000;
@@ -14,11 +13,10 @@ class Backoff {
     this.#boundMs = FIRST_WAIT_MS;
   }
 
-  /** Returns early, without an error, when the signal is aborted. */
-  async wait(signal: AbortSignal): Promise<void> {
+  nextWaitMs(): number {
     const waitMs = Math.random() * this.#boundMs;
     this.#boundMs = Math.min(MAX_WAIT_MS, this.#boundMs * 2);
-    await delay(waitMs, undefined, { signal }).catch(() => undefined);
+    return waitMs;
   }
 }
 
@@ -30,6 +28,8 @@ export interface LoopOptions {
   /** Pause after a successful pass; none by default. */
   readonly pauseMs?: number | undefined;
   readonly idle?: Pace['idle'];
+  /** Signals that a dependency is back, which ends the backoff and resets it. */
+  readonly retryOn?: Activity;
   readonly metrics?: LoopMetrics;
 }
 
@@ -62,9 +62,10 @@ export class RunLoop {
   }
 
   async #run(): Promise<void> {
-    const { log, name, pass, pauseMs, idle, metrics } = this.#options;
+    const { log, name, pass, pauseMs, idle, retryOn, metrics } = this.#options;
     const { signal } = this.#abort;
     const backoff = new Backoff();
+    let failedMs = Infinity;
     while (!signal.aborted) {
       try {
         const startedMs = performance.now();
@@ -79,9 +80,25 @@ export class RunLoop {
         if (!this.#failing) log.error({ err: error, loop: name }, 'failed, trying again');
         this.#failing = true;
         metrics?.failures.inc({ loop: name });
-        await backoff.wait(signal);
+        if (retryOn !== undefined && retryOn.lastMs >= failedMs) backoff.reset();
+        failedMs = performance.now();
+        await this.#backOff(backoff.nextWaitMs());
       }
     }
+  }
+
+  async #backOff(waitMs: number): Promise<void> {
+    const sleepers = this.#options.retryOn?.sleepers;
+    await new Promise<void>((resolve) => {
+      const end = (): void => {
+        clearTimeout(timer);
+        sleepers?.delete(end);
+        resolve();
+      };
+      const timer = setTimeout(end, waitMs);
+      sleepers?.add(end);
+      this.#endPause = end;
+    });
   }
 
   async #pause(pace: Pace, startedMs: number): Promise<void> {

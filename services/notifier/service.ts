@@ -87,6 +87,8 @@ export async function startNotifier({
   resources.defer('database', () => closePostgresPool(database));
   const redis = openRedis({ url: config.REDIS_URL, name: 'notifier', mode: 'offline-queue' }, log);
   resources.defer('Redis', () => redis.disconnect());
+  const reconnects = new Activity();
+  redis.on('ready', reconnects.note);
   reportProcess(redis, 'notifier', { config, log, resources });
   const reader = openRedis({ url: config.REDIS_URL, name: 'notifier alerts', mode: 'offline-queue' }, log);
   resources.defer('Redis of alerts', () => reader.disconnect());
@@ -269,7 +271,13 @@ export async function startNotifier({
     ] satisfies Pick<LoopOptions, 'name' | 'pass' | 'pauseMs' | 'idle'>[]
   ).map(
     (options: Pick<LoopOptions, 'name' | 'pass' | 'pauseMs'>) =>
-      new RunLoop({ ...options, pauseMs: pausesMs?.[options.name] ?? options.pauseMs, log, metrics: loopMetrics }),
+      new RunLoop({
+        ...options,
+        pauseMs: pausesMs?.[options.name] ?? options.pauseMs,
+        log,
+        retryOn: reconnects,
+        metrics: loopMetrics,
+      }),
   );
   registerNotifierGauges(registry, backlog);
   registerResidentGauges(registry, { subscribers: () => residents.subscribers });

@@ -37,6 +37,7 @@ import { PartitionCreator } from '../../platform/postgres/partitions.ts';
 import { Activity } from '../../platform/lifecycle/ticks.ts';
 import { createPersistLoops } from './persist/persist-loops.ts';
 import { startStorageThread } from './persist/storage-thread.ts';
+import { hasBacklog } from './persist/throttle.ts';
 import { CHUNK_FLAG_REFRESH_INTERVAL_MS, ChunkFeatureFlagPublisher } from './project/chunk-feature-flag.ts';
 import { MobilePositionUpdater } from './project/position-follower.ts';
 import { RegistryProjector } from './project/projector.ts';
@@ -85,6 +86,8 @@ export async function startWorker(service: ServiceContext<WorkerConfig>): Promis
   const backlogs = new StreamBacklogMonitor(redis, leases, shards);
   const clocks = new ClockSkewMonitor(context.databases.read);
   const loopMetrics = new LoopMetrics(registry);
+  const lags = { detectLagMs: detection.maxLagMs, storeLagS: () => backlogs.storeLagS };
+  const checkLeases = () => leases.check({ isStarting: detection.isStarting(), isBehind: hasBacklog(lags) });
   const loops = [
     ...(await startShardLogMaintenance(context)),
     ...createRegistryLoops(context, projector),
@@ -96,16 +99,16 @@ export async function startWorker(service: ServiceContext<WorkerConfig>): Promis
       pass: () => backlogs.refresh(),
     },
     { name: 'watch clocks', pauseMs: CLOCK_CHECK_INTERVAL_MS, pass: () => clocks.refresh() },
-    { name: 'leases', pauseMs: leases.checkIntervalMs, pass: () => leases.check(detection.isStarting()) },
-    ...createPersistLoops(context, storage, {
-      detectLagMs: detection.maxLagMs,
-      storeLagS: () => backlogs.storeLagS,
-    }),
+    { name: 'leases', ...leases.pace, pass: checkLeases },
+    ...createPersistLoops(context, storage, lags),
     ...createRetentionLoops(context),
     ...detection.loops,
     ...detection.backgroundLoops,
     ...createStreamLoops(context),
-  ].map((options) => ({ name: options.name, loop: new RunLoop({ ...options, log, metrics: loopMetrics }) }));
+  ].map((options) => ({
+    name: options.name,
+    loop: new RunLoop({ ...options, log, retryOn: context.activity.reconnects, metrics: loopMetrics }),
+  }));
   registerWorkerGauges(registry, {
     leases: () => leases.held,
     pendingEntries: () => backlogs.pendingEntries,
@@ -146,7 +149,7 @@ export async function startWorker(service: ServiceContext<WorkerConfig>): Promis
   resources.defer('admin server', () => admin.close());
   await admin.listen();
   // Acquire leases last, so that a worker that fails to start takes no shards from others.
-  await leases.check(detection.isStarting());
+  await checkLeases();
   for (const { loop } of loops) loop.start();
 }
 
@@ -156,9 +159,16 @@ async function openContext(
 ): Promise<WorkerContext> {
   const metrics = createWorkerMetrics(registry);
   const connections = new RedisMetrics(registry);
+  const activity = {
+    messages: new Activity(),
+    alerts: new Activity(),
+    changes: new Activity(),
+    reconnects: new Activity(),
+  };
   const open = (name: string): Redis => {
     const connection = openRedis({ url: config.REDIS_URL, name, mode: 'offline-queue' }, log);
     resources.defer(`Redis ${name}`, () => connection.disconnect());
+    connection.on('ready', activity.reconnects.note);
     return connections.watch(name, connection);
   };
   const redis = open('worker');
@@ -180,7 +190,6 @@ async function openContext(
     },
     { metrics, log },
   );
-  const activity = { messages: new Activity(), alerts: new Activity(), changes: new Activity() };
   return { config, log, metrics, connections, pools, redis, openRedis: open, databases, leases, activity, shards };
 }
 

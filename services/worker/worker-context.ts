@@ -24,8 +24,8 @@ export interface WorkerContext {
   readonly openRedis: (name: string) => Redis;
   readonly databases: WorkerDatabasePools;
   readonly leases: Leases;
-  /** What this worker has seen lately: messages in the log, alerts to store, and changes that operators made. */
-  readonly activity: Readonly<Record<'messages' | 'alerts' | 'changes', Activity>>;
+  /** What this worker has seen lately: messages in the log, alerts to store, operators' changes, and reconnects to Redis. */
+  readonly activity: Readonly<Record<'messages' | 'alerts' | 'changes' | 'reconnects', Activity>>;
   /** All shard numbers, including those held by other workers. */
   readonly shards: readonly number[];
 }

@@ -90,8 +90,8 @@ export class DetectionLoop {
   readonly #lateMinutes: LateMinuteQueue;
   /** Monotonic time at which each shard's log was last read to its end. A failed pass does not update it. */
   readonly #caughtUpAtMs = new Map<number, number>();
-  /** Monotonic time at which each shard's lease was acquired. */
-  readonly #ownedSinceMs = new Map<number, number>();
+  /** Each shard's fencing token, and the monotonic time at which it was acquired. */
+  readonly #acquisitions = new Map<number, { readonly token: number; readonly atMs: number }>();
   #checkpointedAtMs = performance.now();
   /** Monotonic time of the last backlog or change of shards. */
   #behindAtMs = performance.now();
@@ -124,7 +124,7 @@ export class DetectionLoop {
 
   get positions(): readonly DetectionCursor[] {
     return [...this.#shards.all].flatMap(([shard, { detector }]) => {
-      const sinceMs = this.#ownedSinceMs.get(shard);
+      const sinceMs = this.#acquisitions.get(shard)?.atMs;
       return sinceMs === undefined ? [] : [{ shard, position: detector.position, sinceMs }];
     });
   }
@@ -194,13 +194,13 @@ export class DetectionLoop {
   }
 
   async #syncShards(shards: ReadonlyMap<number, number>): Promise<void> {
-    for (const times of [this.#caughtUpAtMs, this.#ownedSinceMs]) {
+    for (const times of [this.#caughtUpAtMs, this.#acquisitions]) {
       for (const shard of times.keys()) if (!shards.has(shard)) times.delete(shard);
     }
-    for (const shard of shards.keys()) {
-      if (this.#ownedSinceMs.has(shard)) continue;
-      this.#ownedSinceMs.set(shard, performance.now());
-      this.#caughtUpAtMs.set(shard, performance.now());
+    for (const [shard, token] of shards) {
+      if (this.#acquisitions.get(shard)?.token === token) continue;
+      this.#acquisitions.set(shard, { token, atMs: performance.now() });
+      if (!this.#caughtUpAtMs.has(shard)) this.#caughtUpAtMs.set(shard, performance.now());
     }
     this.#behindAtMs = performance.now();
     await this.#shards.sync(shards);

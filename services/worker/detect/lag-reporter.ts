@@ -15,7 +15,7 @@ export interface DetectionCursor {
   readonly sinceMs: number;
 }
 
-/** No lag is reported for this long after a takeover: a dead worker's backlog is no reason to reject devices. */
+/** Ingest gets no report for this long after a takeover: a dead worker's backlog is no reason to reject devices. */
 const TAKEOVER_GRACE_MS = 10_000;
 /** Reports expire, so that a dead worker's report disappears. The TTL allows for a brief event-loop stall. */
 const REPORT_TTL_MS = 2000;
@@ -40,28 +40,29 @@ export class DetectionLagReporter {
     this.#times = times;
   }
 
-  /** Largest lag among this worker's shards at the last report, in milliseconds. */
+  /** Largest lag among this worker's shards, including those just taken over, in milliseconds. */
   get maxLagMs(): number {
     return this.#maxLagMs;
   }
 
   /** Returns whether any shard lags. */
   async send(): Promise<boolean> {
-    const ownedBeforeMs = performance.now() - TAKEOVER_GRACE_MS;
     this.#times.sample();
-    const positions = [...this.#positions()].filter(({ sinceMs }) => sinceMs <= ownedBeforeMs);
+    const positions = [...this.#positions()];
     const lags = await Promise.all(groupShardsBySlot(this.#redis, positions).map((part) => this.#reportBatch(part)));
     this.#maxLagMs = Math.max(0, ...lags.flat());
     return this.#maxLagMs >= CALM_LAG_MS;
   }
 
   async #reportBatch(positions: readonly DetectionCursor[]): Promise<readonly number[]> {
+    const ownedBeforeMs = performance.now() - TAKEOVER_GRACE_MS;
     const reply = await this.#report(
       positions.flatMap(({ shard }) => [redisKeys.readings(shard), redisKeys.detectLag(shard)]),
-      [
-        REPORT_TTL_MS,
-        ...positions.flatMap(({ shard, position }) => [position, serialiseRuleEngineLoad(this.#times.of(shard))]),
-      ],
+      positions.flatMap(({ shard, position, sinceMs }) => [
+        position,
+        serialiseRuleEngineLoad(this.#times.of(shard)),
+        sinceMs <= ownedBeforeMs ? REPORT_TTL_MS : 0,
+      ]),
     );
     return lagsSchema.parse(reply);
   }

@@ -9,8 +9,9 @@
 -- to release: the holder's token, so that a delayed request cannot end a later lease
 -- ARGV[4]  to acquire: how many leases may be taken as soon as they are free, whatever ARGV[3] says
 --
--- Returns for each lease the fencing token if the worker now holds it, else 0. Tokens increase even after data loss,
--- because none is less than the current time. An expired lease always gets a new token, even for its previous owner.
+-- Returns for each lease the fencing token if the worker now holds it, the negated milliseconds until its expiry if
+-- another worker holds it, and otherwise 0. Tokens increase even after data loss, because none is less than the current
+-- time. An expired lease always gets a new token, even for its previous owner.
 
 -- The maximum of TELLTALE_WORKER_LEASE_MS.
 local MAX_LEASE_MS = 60000
@@ -39,7 +40,10 @@ local function request(key)
   end
 
   if ends > now then
-    if owner ~= ARGV[1] or (lasts == 0 and tonumber(ARGV[3]) ~= token) then
+    if owner ~= ARGV[1] then
+      return now - ends
+    end
+    if lasts == 0 and tonumber(ARGV[3]) ~= token then
       return 0
     end
     if lasts == 0 or ARGV[3] == '' then

@@ -5,7 +5,7 @@ import type { Logger } from '../../../platform/log/logger.ts';
 import type { GaugeSamples } from '../../../platform/metrics/metric-factory.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
-import { Activity } from '../../../platform/lifecycle/ticks.ts';
+import { Activity, type Pace } from '../../../platform/lifecycle/ticks.ts';
 import { groupShardsBySlot } from '../../../platform/redis/shard-batches.ts';
 import type { WorkerMetrics } from '../metrics.ts';
 import type { WorkerObservability } from '../observers.ts';
@@ -23,6 +23,14 @@ export interface LeasesOptions {
   readonly durationMs: number;
 }
 
+/** What decides whether leases move between two working processes. Neither keeps a free lease from being taken. */
+export interface WorkerCondition {
+  /** The worker could not keep up with more work yet, so it makes no other worker hand any over. */
+  readonly isStarting?: boolean;
+  /** The worker has a backlog. After a takeover, it clears that first instead of passing it to a cold process. */
+  readonly isBehind?: boolean;
+}
+
 interface Lease {
   readonly token: number;
   /** Expiry on the local monotonic clock. */
@@ -31,8 +39,12 @@ interface Lease {
 
 /** Renewals per lease duration, so that two may fail without losing the lease. */
 const CHECKS_PER_LEASE = 3;
+/** Checks per usual interval while a lease is about to become free. */
+const HURRIED_CHECKS = 10;
 /** Lease durations for which a worker that has lost a lease hands none over. */
 const SETTLE_LEASES = 3;
+/** Lease durations after a takeover for which a backlog delays handovers. A longer one needs the other workers' help. */
+const CATCH_UP_LEASES = 20;
 /** Safety margins: the Redis clock has millisecond resolution and may run slightly faster than the local one. */
 const CLOCK_RESOLUTION_MS = 2;
 const CLOCK_DRIFT = 0.01;
@@ -49,6 +61,8 @@ const STEP_TIMEOUT_DIVISOR = 5;
 export class Leases implements HeldLeases {
   /** Leases gained or lost. Redis cannot lose its data without that. */
   readonly changes = new Activity();
+  /** Noted by each check that finds that a lease is about to become free. */
+  readonly #vacancy = new Activity();
   readonly #redis: Redis;
   readonly #options: LeasesOptions;
   readonly #metrics: WorkerMetrics;
@@ -75,9 +89,15 @@ export class Leases implements HeldLeases {
     this.#stepTimeoutMs = redis instanceof Cluster ? this.checkIntervalMs / STEP_TIMEOUT_DIVISOR : Infinity;
   }
 
-  /** The interval at which `check` must be called. */
+  /** The longest interval at which `check` must be called. */
   get checkIntervalMs(): number {
     return this.#options.durationMs / CHECKS_PER_LEASE;
+  }
+
+  /** The pace of the checks. It quickens before a takeover or handover, so that a lease is not left free for a whole interval. */
+  get pace(): Pace {
+    const pauseMs = this.checkIntervalMs / HURRIED_CHECKS;
+    return { pauseMs, idle: { pauseMs: this.checkIntervalMs, until: this.#vacancy, lingerMs: 2 * pauseMs } };
   }
 
   /** Workers on one machine check on the same ticks, so a lease ends before one, even if it was renewed a little late. */
@@ -104,20 +124,19 @@ export class Leases implements HeldLeases {
   /**
    * Renews held leases, releases those above this worker's share, and acquires free ones. Rejects if Redis is
    * unreachable.
-   *
-   * @param isStarting the worker is still busy loading. It takes free leases, but makes no other worker hand any over
    */
-  async check(isStarting = false): Promise<void> {
+  async check({ isStarting = false, isBehind = false }: WorkerCondition = {}): Promise<void> {
     const { tags } = this.#options;
     if (isStarting && this.#leases.size === 0 && !(await this.#acquireAny())) return;
     const failures = (await Promise.all([this.#renew(), this.#heartbeat()])).flat();
     if (failures.length > 0 && this.#stepTimeoutMs === Infinity) throw failures[0];
     const share = Math.ceil(tags.length / Math.max(1, this.#workers));
-    // A handover pauses a lease for seconds. That must not add to a failover, nor hit the quorums when a worker returns.
+    // A handover pauses a lease for a second. That must not add to a failover, nor hit the quorums when a worker returns.
     const held = [...this.#leases.keys()].sort((a, b) => Number(b === 'triggers') - Number(a === 'triggers'));
-    const isSettled = performance.now() - this.#lostMs > SETTLE_LEASES * this.#options.durationMs;
-    const surplus = isSettled ? held.filter((tag) => !this.#inFlight.has(tag)).slice(share) : [];
+    const surplus = this.#mayHandOver(isBehind) ? held.filter((tag) => !this.#inFlight.has(tag)).slice(share) : [];
     failures.push(...(await this.#drain(surplus)), ...(await this.#acquire(share)));
+    // The other workers hold more than their shares, so they will hand some over.
+    if (tags.length - this.#leases.size > (this.#workers - 1) * share) this.#vacancy.note();
     if (failures.length === 0) return;
     if (tags.every((tag) => this.tokenOf(tag) === undefined)) throw failures[0];
     this.#log.debug({ err: failures[0], failures: failures.length }, 'some lease requests failed');
@@ -128,6 +147,12 @@ export class Leases implements HeldLeases {
     await this.#announce([redisKeys.workers], [this.#options.worker, 0]);
     const failures = [...(await this.#drain([...this.#leases.keys()])), ...(await this.#drain([]))];
     if (failures.length > 0) throw failures[0];
+  }
+
+  #mayHandOver(isBehind: boolean): boolean {
+    const leasesSince = (atMs: number): number => (performance.now() - atMs) / this.#options.durationMs;
+    if (leasesSince(this.#lostMs) <= SETTLE_LEASES) return false;
+    return !isBehind || leasesSince(this.changes.lastMs) > CATCH_UP_LEASES;
   }
 
   async #heartbeat(): Promise<readonly unknown[]> {
@@ -210,9 +235,12 @@ export class Leases implements HeldLeases {
     // Measured from before the request, minus the clock margins, so that the lease expires locally first.
     const untilMs = performance.now() + this.#termMs * (1 - CLOCK_DRIFT) - CLOCK_RESOLUTION_MS;
     const values = [this.#options.worker, this.#termMs, freeForMs, wanted];
-    const tokens = (await this.#lease(tags.map(redisKeys.lease), values)) as readonly number[];
+    const replies = (await this.#lease(tags.map(redisKeys.lease), values)) as readonly number[];
     for (const [index, tag] of tags.entries()) {
-      const token = tokens[index] ?? 0;
+      const reply = replies[index] ?? 0;
+      // An owner that works renews its lease long before the last interval.
+      if (reply < 0 && -reply < this.checkIntervalMs) this.#vacancy.note();
+      const token = Math.max(0, reply);
       if (token !== (this.#leases.get(tag)?.token ?? 0)) this.changes.note();
       if (token > 0) this.#leases.set(tag, { token, untilMs });
       else if (this.#leases.delete(tag)) {

@@ -14,6 +14,13 @@ const MAX_STORE_LAG_S = 60;
 /** Maximum pause, as a multiple of the time the pass took. */
 const MAX_PAUSE_FACTOR = 4;
 const MAX_PAUSE_MS = 2000;
+/** Storage lag that gathering a batch does not explain. */
+const STORE_BACKLOG_S = 5;
+
+/** Whether detection or storage is behind. */
+export function hasBacklog({ detectLagMs, storeLagS }: WorkerLagGetters): boolean {
+  return detectLagMs() > DETECT_LAG_THRESHOLD_MS || storeLagS() > STORE_BACKLOG_S;
+}
 
 /** Returns how long storage should pause after a pass that took `workedMs`. */
 export function throttlePauseMs(workedMs: number, detectLagMs: number, storeLagS: number): number {

@@ -52,7 +52,7 @@ test('a report says how old the oldest entry is that rules have not seen, of sha
   assert.ok(busy > 0, 'rules have worked');
   const lagMs = (await lagOf(0)) ?? 0;
   assert.ok(lagMs >= 3000 && lagMs <= 3001 + Date.now() - nowMs, `${lagMs} ms`);
-  assert.equal(reports.maxLagMs, lagMs);
+  assert.equal(reports.maxLagMs, lagMs + 6000, 'storage also yields to a shard that was just taken over');
   assert.equal(await lagOf(1), undefined);
   assert.equal(await lagOf(2), 0);
   // Who dies says nothing any more, and what was said ends.

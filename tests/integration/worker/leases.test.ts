@@ -84,9 +84,9 @@ test('after an outage that cost every lease and one worker, the others each take
 
 test('a worker that is still loading takes free leases, but none from another worker', async () => {
   const [a, b] = [worker('a').leases, worker('b').leases];
-  await a.check(true);
+  await a.check({ isStarting: true });
   assert.deepEqual(heldBy(a), TAGS);
-  await b.check(true);
+  await b.check({ isStarting: true });
   await checkInTurns([a], 2);
   assert.deepEqual(heldBy(a), TAGS);
   await checkInTurns([b, a], 3);
@@ -115,6 +115,39 @@ test('after an outage of Redis no lease is handed over for a while, and the quor
     await checkInTurns([a, b], 3);
   }
   assert.deepEqual([countOf(a), countOf(b), b.tokenOf('triggers')], [6, 5, undefined]);
+});
+
+test('a worker hands nothing over until it has cleared the backlog of a takeover, unless that takes too long', async () => {
+  const a = worker('a').leases;
+  const b = worker('b').leases;
+  const heldAfter = async (leaseDurations: number): Promise<number> => {
+    for (let half = 0; half < 2 * leaseDurations; half += 1) {
+      await a.check({ isBehind: true });
+      await b.check();
+      await elapse(LASTS_MS / 2);
+    }
+    return heldBy(a).length;
+  };
+  assert.equal(await heldAfter(19), TAGS.length);
+  assert.equal(await heldAfter(3), TAGS.length / 2);
+});
+
+test('a worker checks more often only while a lease is about to expire or to be handed over', async () => {
+  const a = worker('a').leases;
+  const b = worker('b').leases;
+  const hurries = async (leases: Leases): Promise<boolean> => {
+    clock.advance(1);
+    await leases.check();
+    return leases.pace.idle?.until.lastMs === performance.now();
+  };
+  assert.deepEqual([await hurries(a), await hurries(b)], [false, true]);
+  await checkInTurns([a, b], 2);
+  await elapse(a.checkIntervalMs);
+  assert.deepEqual([await hurries(a), await hurries(b)], [false, false]);
+  await elapse(a.checkIntervalMs);
+  assert.equal(await hurries(b), false);
+  await elapse(a.checkIntervalMs);
+  assert.equal(await hurries(b), true);
 });
 
 test('what a worker gives back is worked on by nobody for one check, so that it can finish', async () => {
