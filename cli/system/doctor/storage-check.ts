@@ -6,7 +6,7 @@ import {
   loadStorageGrowth,
   type StorageGrowth,
 } from '../../../control/system/retention/storage-growth.ts';
-import { forecastDiskSpace } from '../../../core/health/disk-space.ts';
+import { forecastDiskSpace, isTrend, measuredBytesOf } from '../../../core/health/disk-space.ts';
 import { ArchiveError } from '../../../platform/archive/object-store.ts';
 import { setArchiveUrl } from '../../../platform/archive/read-block.ts';
 import { readFreeBytes } from '../../../platform/files/free-space.ts';
@@ -56,10 +56,15 @@ export function checkDiskFullForecast(
 
 function describeGrowth({ bytes, rate }: StorageGrowth): string {
   const size = `the database is ${formatBytes(bytes)}`;
-  if (rate === undefined) return `${size} (its growth per day will be known in a few minutes)`;
+  if (rate === undefined) return `${size} (its growth will be known in a few minutes)`;
   const minutes = Math.round(rate.measuredS / 60);
-  const basis = `(measured over ${minutes < 120 ? `${minutes} min` : `${Math.round(minutes / 60)} h`})`;
+  const period = minutes < 120 ? `${minutes} min` : `${Math.round(minutes / 60)} h`;
+  const basis = `(measured over ${period})`;
   if (rate.bytesPerDay <= 0) return `${size} and is not growing ${basis}`;
+  if (!isTrend(rate)) {
+    const grown = formatBytes(Math.round(measuredBytesOf(rate)));
+    return `${size} and grew by ${grown} in ${period} (too early to tell its daily growth)`;
+  }
   const until = rate.isTemporary ? " until the demo's data reaches its cap" : '';
   return `${size} and grows by ${formatBytes(Math.round(rate.bytesPerDay))} a day ${basis}${until}`;
 }
