@@ -64,9 +64,16 @@ const START_PARAMS = [
   ...['-c', 'shared_buffers=32MB'],
 ];
 
+/** Reads its content on demand. PGlite keeps its options, and would keep a real Blob's 49 MB with them. */
+class EmptyDatabaseArchive extends Blob {
+  override async arrayBuffer(): Promise<ArrayBuffer> {
+    const tar = await promisify(brotliDecompress)(await readFile(EMPTY_DATABASE), { chunkSize: LARGE_CHUNK_BYTES });
+    return new Uint8Array(tar).buffer;
+  }
+}
+
 export async function openPgliteFolder(dataDir: string): Promise<EmbeddedDatabase> {
-  if (existsSync(join(dataDir, INITIALISED_MARKER_FILE)))
-    return openWithPostgis({ dataDir, startParams: START_PARAMS });
-  const empty = await promisify(brotliDecompress)(await readFile(EMPTY_DATABASE), { chunkSize: LARGE_CHUNK_BYTES });
-  return openWithPostgis({ dataDir, startParams: START_PARAMS, loadDataDir: new Blob([empty]) });
+  const options = { dataDir, startParams: START_PARAMS };
+  if (existsSync(join(dataDir, INITIALISED_MARKER_FILE))) return openWithPostgis(options);
+  return openWithPostgis({ ...options, loadDataDir: new EmptyDatabaseArchive([]) });
 }

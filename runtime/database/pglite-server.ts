@@ -1,3 +1,4 @@
+import './define-navigator.ts';
 import { PGLiteSocketServer } from '@electric-sql/pglite-socket';
 import { once } from 'node:events';
 import { RunLoop } from '../../platform/lifecycle/run-loop.ts';
@@ -6,6 +7,7 @@ import { closePostgresPool, openPostgresPool } from '../../platform/postgres/ope
 import { CommandFailure, runMain } from '../process/failure.ts';
 import { runPgliteMaintenance } from './database-maintenance.ts';
 import { openPgliteFolder } from './embedded-database.ts';
+import { freeLibrariesOnceCompiled } from './free-compiled-libraries.ts';
 
 /** Room for all services' pools. Connections are cheap, because PGlite runs one statement at a time. */
 const MAX_CONNECTIONS = 100;
@@ -18,6 +20,7 @@ await runMain(async () => {
   const [folder, port] = process.argv.slice(2);
   if (folder === undefined || port === undefined) throw new CommandFailure('usage: pglite-server <folder> <port>');
   const stop = Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT')]);
+  freeLibrariesOnceCompiled();
   const db = await openPgliteFolder(folder);
   const server = new PGLiteSocketServer({ db, host: '127.0.0.1', port: Number(port), maxConnections: MAX_CONNECTIONS });
   await server.start();
