@@ -16,6 +16,7 @@ import type { StackConnections } from './settings/environment.ts';
 import { writeLocalRuntimeInfo } from '../platform/config/run-file.ts';
 import { readSettingValues } from '../platform/config/read-values.ts';
 import { hashSettingsFile } from '../platform/config/settings-file.ts';
+import { fetchText } from '../platform/http/request-service.ts';
 import type { LocalStack } from './stack.ts';
 import { toConnectableUrl } from './settings/urls.ts';
 
@@ -70,7 +71,7 @@ export class LocalStackRun {
     const origin = publicUrl === undefined ? consoleUrl : new URL(publicUrl).origin;
     const welcome = await createFirstAdminSignInUrl(stores, origin);
     const publicPage = { url: `${origin}/public`, mode: await applyPublicPageMode(stores) };
-    await fetch(consoleUrl);
+    await fetchText(consoleUrl);
     const readyAtMs = performance.now();
     const consoleReadyS = Math.round(readyAtMs / 100) / 10;
     return {

@@ -6,7 +6,7 @@ import { COMMANDS } from './bootstrap/commands.mjs';
 import { BootstrapFailure } from './bootstrap/failure.mjs';
 import { installModules } from './bootstrap/install-modules.mjs';
 import { explainUnsupportedNode } from './bootstrap/node-version.mjs';
-import { runScript } from './bootstrap/run-script.mjs';
+import { runScript, runSupervisor } from './bootstrap/run-script.mjs';
 import { programIn } from './bootstrap/sources.mjs';
 import { requireSystemPackages } from './bootstrap/system-packages.mjs';
 
@@ -23,6 +23,7 @@ async function runCommandLine([name, ...args]) {
   if (command.script === undefined) return 0;
   const script = command.built ? [programIn(join(root, 'dist'), command.script)] : ['--import', 'tsx', command.script];
   if (!existsSync(script.at(-1))) throw new BootstrapFailure(`${script.at(-1)} is missing.`);
+  if (name === 'start') return runSupervisor(script[0], args);
   return runScript(['--enable-source-maps', ...script, ...args], { cwd: root });
 }
 

@@ -50,8 +50,8 @@ async function backUpOrRestore() {
 async function startPlatform() {
   const { hasExternalRedis } = await import('./bootstrap/system-packages.mjs');
   if (!hasExternalRedis()) await requireRedisServer();
-  const { runScript } = await import('./bootstrap/run-script.mjs');
-  process.exitCode = await runScript([programIn(dist, 'scripts/start.js'), ...args], {});
+  const { runSupervisor } = await import('./bootstrap/run-script.mjs');
+  process.exitCode = await runSupervisor(programIn(dist, 'scripts/start.js'), args);
 }
 
 try {

@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { SERVICES, type ServiceName } from '../../contracts/services.ts';
+import { fetchText } from '../../platform/http/request-service.ts';
 import type { OrphanProcessGuard } from '../process/guard.ts';
 import { startProcess, type ProcessSpec, type RunningProcess } from '../process/running-process.ts';
 import { waitUntilReady } from '../process/wait-until-ready.ts';
@@ -53,7 +54,7 @@ export async function startService(options: ServiceOptions, guard?: OrphanProces
   );
   const adminUrl = `http://127.0.0.1:${adminPort}`;
   const probe = (path: string) => async (): Promise<boolean> =>
-    (await fetch(`${adminUrl}${path}`, { signal: AbortSignal.timeout(PROBE_TIMEOUT_MS) })).status === 200;
+    (await fetchText(`${adminUrl}${path}`, { signal: AbortSignal.timeout(PROBE_TIMEOUT_MS) })).status === 200;
   return {
     running,
     adminPort,

@@ -1,6 +1,4 @@
-import { once } from 'node:events';
-import { get, type IncomingMessage } from 'node:http';
-import { text as readText } from 'node:stream/consumers';
+import { fetchText } from '../../platform/http/request-service.ts';
 
 export function sumMetric(text: string, name: string): number {
   return text
@@ -14,8 +12,6 @@ export function sumMetric(text: string, name: string): number {
 /** @param name reads only this metric */
 export async function scrapeMetricsText(adminPort: number, timeoutMs = 1000, name?: string): Promise<string> {
   const url = `http://127.0.0.1:${adminPort}/metrics${name === undefined ? '' : `/${name}`}`;
-  // `fetch` takes several times the CPU, and the status line never stops asking.
-  const request = get(url, { signal: AbortSignal.timeout(timeoutMs) }).on('error', () => undefined);
-  const [response] = (await once(request, 'response')) as [IncomingMessage];
-  return await readText(response);
+  const { text } = await fetchText(url, { signal: AbortSignal.timeout(timeoutMs) });
+  return text;
 }
