@@ -66,7 +66,7 @@ export async function startIngest(context: Context): Promise<void> {
   await reportHttpServer(redis, 'ingest', loadUwsBinding(config.httpServer).description, log);
   reportProcess(redis, 'ingest', context, config.admission.safety?.replicas ?? 0);
   const caches = await watchRegistry(context, connections);
-  const pool = await openVerifyPool(context, metrics);
+  const pool = openVerifyPool(context, metrics);
   const chunkSwitch = watchChunkFeatureFlag(redis, pool, log);
   // Not awaited: an unresponsive Redis must not delay the shutdown.
   resources.defer('chunk switch', () => void chunkSwitch.close());
@@ -200,11 +200,12 @@ async function watchRegistry(
   return { watch, identities, networks };
 }
 
-/** Waits for the verification threads to start, so that the first request does not have to. */
-async function openVerifyPool({ config, resources }: Context, metrics: IngestMetrics): Promise<VerifierThreadPool> {
-  const pool = new VerifierThreadPool(config.verify, (seconds) => metrics.verifySeconds.observe(seconds));
+function openVerifyPool({ config, resources, fail }: Context, metrics: IngestMetrics): VerifierThreadPool {
+  const pool = new VerifierThreadPool(config.verify, {
+    observeSeconds: (seconds) => metrics.verifySeconds.observe(seconds),
+    onStartFailure: fail,
+  });
   resources.defer('verify threads', () => pool.close());
-  await pool.ready;
   return pool;
 }
 

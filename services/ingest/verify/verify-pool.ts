@@ -1,11 +1,14 @@
 import { extname } from 'node:path';
-import { Piscina, queueOptionsSymbol, type PiscinaTask } from 'piscina';
+import type { Piscina, PiscinaTask } from 'piscina';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import { createSignatureVerifier } from '../../../platform/crypto/create-verifier.ts';
 import type { SignatureBackend } from '../../../platform/crypto/signature-verifier.ts';
+import { lazyPackage } from '../../../platform/lifecycle/lazy-package.ts';
 import type { EnvelopeToVerify, EnvelopeMetadata, VerificationResult, EnvelopeBatch } from './envelope.ts';
 import { decodeVerificationResults, type VerificationResultBatch } from './verified-batch.ts';
 import { verifyEnvelope } from './verify-envelope.ts';
+
+const loadPiscina = lazyPackage<typeof import('piscina')>('piscina');
 
 export interface VerifierThreadPoolOptions {
   readonly verifier: SignatureBackend;
@@ -42,48 +45,42 @@ interface Lane {
   batchesInFlight: number;
 }
 
-/**
- * Worker threads that verify and parse envelopes. A device always uses the same thread, which caches its imported key.
- * Envelopes that arrive while a thread is busy form its next batch. Light traffic is verified without a thread.
- */
-export class VerifierThreadPool {
-  readonly #piscina: Piscina<EnvelopeBatch, VerificationResultBatch>;
-  readonly #lanes: readonly Lane[];
-  readonly #observeSeconds: (seconds: number) => void;
-  readonly #verifyHere: (envelope: EnvelopeToVerify) => VerificationResult;
-  #window = { untilMs: 0, spentMs: 0 };
+interface Threads {
+  readonly piscina: Piscina<EnvelopeBatch, VerificationResultBatch>;
   /** Resolves when every thread has started. Rejects if one fails to start. */
   readonly ready: Promise<unknown>;
+}
+
+interface PoolObservers {
+  /** Receives each batch's round-trip time. */
+  readonly observeSeconds: (seconds: number) => void;
+  readonly onStartFailure: (error: unknown) => void;
+}
+
+/**
+ * Worker threads that verify and parse envelopes. A device always uses the same thread, which caches its imported key.
+ * Envelopes that arrive while a thread is busy form its next batch. Light traffic is verified without a thread, so
+ * the threads start only when they are first needed.
+ */
+export class VerifierThreadPool {
+  readonly #options: VerifierThreadPoolOptions;
+  readonly #lanes: readonly Lane[];
+  readonly #observers: PoolObservers;
+  readonly #verifyHere: (envelope: EnvelopeToVerify) => VerificationResult;
+  #window = { untilMs: 0, spentMs: 0 };
+  #threads: Threads | undefined;
+  /** Whether every thread has started. */
+  hasThreads = false;
   /** Whether verified waveforms are encoded as chunks. */
   chunksEnabled = false;
 
-  /** @param observeSeconds receives each batch's round-trip time */
-  constructor(options: VerifierThreadPoolOptions, observeSeconds: (seconds: number) => void = () => undefined) {
-    this.#observeSeconds = observeSeconds;
+  constructor(options: VerifierThreadPoolOptions, observers: PoolObservers) {
+    this.#options = options;
+    this.#observers = observers;
     const verifier = createSignatureVerifier(options.verifier, INLINE.cachedKeys);
     this.#verifyHere = (envelope) =>
       verifyEnvelope(envelope, verifier, Object.assign({ chunksEnabled: this.chunksEnabled }, options));
     this.#lanes = Array.from({ length: options.threads }, () => ({ waiting: [], batchesInFlight: 0 }));
-    this.#piscina = new Piscina({
-      filename: new URL(`./verify-thread${extname(import.meta.url)}`, import.meta.url).href,
-      minThreads: options.threads,
-      maxThreads: options.threads,
-      idleTimeout: Infinity,
-      recordTiming: false,
-      concurrentTasksPerWorker: BATCHES_PER_LANE,
-      workerData: { ...options, maxCachedKeys: Math.ceil(MAX_CACHED_KEYS / options.threads) },
-      // Workers are numbered as they start. A replacement gets a higher number, so the lanes shift once.
-      loadBalancer: (task, workers) => {
-        const inOrder = workers.toSorted((a, b) => a.id - b.id);
-        return inOrder[laneOf(task) % Math.max(1, inOrder.length)] ?? null;
-      },
-    });
-    // A busy thread that dies fails its tasks. An idle one is replaced, but its unhandled error event would end the
-    // process.
-    this.#piscina.on('error', () => undefined);
-    this.ready = Promise.all(this.#lanes.map((_, lane) => this.#piscina.run(taskFor(lane, [], false))));
-    // Avoids an unhandled rejection when the pool is closed before it is ready.
-    this.ready.catch(() => undefined);
   }
 
   get threads(): number {
@@ -111,19 +108,31 @@ export class VerifierThreadPool {
 
   async close(): Promise<void> {
     // Node 20 aborts the whole process when a thread is terminated while it loads its modules.
-    await this.ready.catch(() => undefined);
-    await this.#piscina.destroy();
+    await this.#threads?.ready.catch(() => undefined);
+    await this.#threads?.piscina.destroy();
   }
 
-  /** Returns undefined if the envelope is too large, or the budget is spent. */
+  #requireThreads(): Threads {
+    if (this.#threads === undefined) {
+      this.#threads = startThreads(this.#options);
+      this.#threads.ready.then(() => (this.hasThreads = true), this.#observers.onStartFailure);
+    }
+    return this.#threads;
+  }
+
+  /** Returns undefined if the envelope is left to a thread, because it is too large or the budget is spent. */
   #verifyInline(envelope: EnvelopeToVerify): VerificationResult | undefined {
     const startedMs = performance.now();
     if (startedMs >= this.#window.untilMs) this.#window = { untilMs: startedMs + INLINE.windowMs, spentMs: 0 };
-    if (this.#window.spentMs >= INLINE.budgetMs || envelope.content.length > INLINE.maxBytes) return undefined;
+    if (this.#window.spentMs >= INLINE.budgetMs || envelope.content.length > INLINE.maxBytes) {
+      if (this.hasThreads) return undefined;
+      // The event loop goes on verifying while the threads load, so that no alert waits for them.
+      this.#requireThreads();
+    }
     const verification = this.#verifyHere(envelope);
     const tookMs = performance.now() - startedMs;
     this.#window.spentMs += tookMs;
-    this.#observeSeconds(tookMs / 1000);
+    this.#observers.observeSeconds(tookMs / 1000);
     return verification;
   }
 
@@ -143,8 +152,8 @@ export class VerifierThreadPool {
     const task = taskFor(index, batch, this.chunksEnabled);
     const startedMs = performance.now();
     try {
-      const verified = await this.#piscina.run(task, { transferList: [task.bytes.buffer] });
-      this.#observeSeconds((performance.now() - startedMs) / 1000);
+      const verified = await this.#requireThreads().piscina.run(task, { transferList: [task.bytes.buffer] });
+      this.#observers.observeSeconds((performance.now() - startedMs) / 1000);
       const verifications = decodeVerificationResults(verified);
       for (const [position, waiting] of batch.entries()) {
         const verification = verifications[position];
@@ -157,12 +166,34 @@ export class VerifierThreadPool {
   }
 }
 
+function startThreads(options: VerifierThreadPoolOptions): Threads {
+  const piscina = new (loadPiscina().Piscina)<EnvelopeBatch, VerificationResultBatch>({
+    filename: new URL(`./verify-thread${extname(import.meta.url)}`, import.meta.url).href,
+    minThreads: options.threads,
+    maxThreads: options.threads,
+    idleTimeout: Infinity,
+    recordTiming: false,
+    concurrentTasksPerWorker: BATCHES_PER_LANE,
+    workerData: { ...options, maxCachedKeys: Math.ceil(MAX_CACHED_KEYS / options.threads) },
+    // Workers are numbered as they start. A replacement gets a higher number, so the lanes shift once.
+    loadBalancer: (task, workers) => {
+      const inOrder = workers.toSorted((a, b) => a.id - b.id);
+      return inOrder[laneOf(task) % Math.max(1, inOrder.length)] ?? null;
+    },
+  });
+  // A busy thread that dies fails its tasks. An idle one is replaced, but its unhandled error event would end the
+  // process.
+  piscina.on('error', () => undefined);
+  const firstTasks = Array.from({ length: options.threads }, (_, lane) => piscina.run(taskFor(lane, [], false)));
+  return { piscina, ready: Promise.all(firstTasks) };
+}
+
 function taskFor(lane: number, batch: readonly QueuedEnvelope[], chunksEnabled: boolean) {
-  return { ...toVerifyBatch(batch), chunksEnabled, [queueOptionsSymbol]: { lane } };
+  return { ...toVerifyBatch(batch), chunksEnabled, [loadPiscina().queueOptionsSymbol]: { lane } };
 }
 
 function laneOf(task: PiscinaTask): number {
-  const options: unknown = Reflect.get(task, queueOptionsSymbol);
+  const options: unknown = Reflect.get(task, loadPiscina().queueOptionsSymbol);
   return typeof options === 'object' && options !== null && 'lane' in options ? Number(options.lane) : 0;
 }
 
