@@ -11,6 +11,8 @@ import { ADXL355 } from './waveform-messages.ts';
 
 /** The shipped trigger rule needs 20 s of uninterrupted samples. */
 const BASELINE_S = 22;
+/** A load is within the capacity only if no lag exceeds this while half of its sensors shake. */
+export const MAX_SHAKING_LAG_S = 2;
 
 export interface QuakeLoadResult {
   readonly sensors: number;

@@ -40,8 +40,10 @@ const MAX_BACKLOG_S = { admission: 0.5, detection: 0.5, storing: 1.5 };
 const END_MS = 2000;
 /** A load is given up early at this multiple of the maximum backlog. */
 const HOPELESS = 3;
-/** A probe is overloaded if the pipeline takes longer than `drainS` to finish after its last message. */
-const PROBE = { seconds: 3, drainS: 0.8, growth: 1.5 };
+/** At any load, the last batch gathers for up to this long before it is stored (`TELLTALE_WORKER_BATCH_MS`). */
+const GATHER_S = 1;
+/** A probe is overloaded if it leaves more than `backlogS` of work after its last message. */
+const PROBE = { seconds: 3, backlogS: 0.8, growth: 1.5 };
 /** Share of the probed capacity to try first, and of each load that was too high to try next. */
 const BACK_OFF = { first: 0.95, next: 0.85, attempts: 5 };
 const DRAINED_WITHIN_MS = 120_000;
@@ -93,18 +95,20 @@ export async function probeCapacity(
   firstSensors: number,
   maxSensors = MAX_SENSORS,
 ): Promise<number> {
-  let [sensors, capacity] = [firstSensors, 0];
+  const measureBacklogS = async (sensors: number): Promise<number> =>
+    Math.max(0, (await measureCatchUpSeconds(context, { sensors, seconds: PROBE.seconds })) - GATHER_S);
+  let sensors = firstSensors;
+  let capacity = 0;
   for (;;) {
     // A sensor's first message costs more: its key is imported and its metrics are registered.
     await measureCatchUpSeconds(context, { sensors, seconds: 1 });
-    const probe = { sensors, seconds: PROBE.seconds };
-    let drainS = await measureCatchUpSeconds(context, probe);
+    let backlogS = await measureBacklogS(sensors);
     // JIT compilation or one slow sync can cause a backlog too, so it must happen twice.
-    if (drainS > PROBE.drainS) drainS = Math.min(drainS, await measureCatchUpSeconds(context, probe));
-    context.progress(`  ${sensors} sensors for ${PROBE.seconds} s: drained ${drainS.toFixed(1)} s later`);
-    if (drainS > PROBE.drainS) return Math.max(capacity, (sensors * PROBE.seconds) / (PROBE.seconds + drainS / 2));
-    if (sensors === maxSensors) return sensors;
-    [sensors, capacity] = [Math.min(maxSensors, roundToWholeNetworks(sensors * PROBE.growth)), sensors];
+    if (backlogS > PROBE.backlogS) backlogS = Math.min(backlogS, await measureBacklogS(sensors));
+    context.progress(`  ${sensors} sensors for ${PROBE.seconds} s: a backlog of ${backlogS.toFixed(1)} s`);
+    capacity = Math.max(capacity, (sensors * PROBE.seconds) / (PROBE.seconds + backlogS));
+    if (backlogS > PROBE.backlogS || sensors === maxSensors) return capacity;
+    sensors = Math.min(maxSensors, roundToWholeNetworks(sensors * PROBE.growth));
   }
 }
 
@@ -122,14 +126,18 @@ export async function findSustainedLoad(
   for (let attempt = 1; ; attempt += 1) {
     await context.load.prepare([{ sensors, seconds }, ...following(sensors)]);
     const held = await holdLoad(context, sensors, seconds);
-    const lags = `detection ${held.detectLagS.toFixed(2)} s and storing ${held.storeLagS.toFixed(1)} s behind at most`;
-    const verdict = held.behind === undefined ? 'sustained' : `too much for ${held.behind}`;
-    context.progress(`  ${sensors} sensors for ${held.seconds} s: ${lags}; ${verdict}`);
+    context.progress(describeHeldLoad(held));
     if (held.behind === undefined || attempt === BACK_OFF.attempts) return { ...held, limitedBy };
     limitedBy = held.behind;
     await waitForPipelineDrain(context);
     sensors = roundToWholeNetworks(sensors * BACK_OFF.next);
   }
+}
+
+export function describeHeldLoad({ sensors, seconds, detectLagS, storeLagS, behind }: SustainedLoadResult): string {
+  const lags = `detection ${detectLagS.toFixed(2)} s and storing ${storeLagS.toFixed(1)} s behind at most`;
+  const verdict = behind === undefined ? 'sustained' : `too much for ${behind}`;
+  return `  ${sensors} sensors for ${seconds} s: ${lags}; ${verdict}`;
 }
 
 export function roundToWholeNetworks(sensors: number): number {

@@ -4,7 +4,7 @@ import type { Report } from '../../../testbed/report/report.ts';
 import { mapValues, median, round, sum } from '../../../testbed/report/statistics.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
 import { formatCpuCost } from '../cost-by-part.ts';
-import type { QuakeLoadResult } from './all-shaking.ts';
+import { MAX_SHAKING_LAG_S, type QuakeLoadResult } from './all-shaking.ts';
 import type { HistoryQueryTimes } from './history-cost.ts';
 import type { RuleCpuCost } from './rule-cpu-cost.ts';
 import type { SustainedLoadResult, ResidentBytesByService } from './sustained-load.ts';
@@ -17,21 +17,33 @@ export interface SampleStorageStatistics {
   readonly bytes: number;
 }
 
-export interface WaveformBenchResults {
+/** Retried messages by HTTP status; 0 is a broken connection. */
+type Retries = ReadonlyMap<number, number>;
+
+/** One load with chunks on. */
+export interface LoadAttempt {
   readonly chunks: SustainedLoadResult;
   readonly chunkStorage: SampleStorageStatistics;
+  /** Undefined if the load was not sustained. */
+  readonly shaking: QuakeLoadResult | undefined;
+  /** Undefined if the load is beyond the capacity. */
+  readonly history: HistoryQueryTimes | undefined;
+  readonly retried: Retries;
+}
+
+/** Its own attempt is the one at the capacity. */
+export interface WaveformBenchResults extends LoadAttempt {
+  /** These may lag, but must lose and miss nothing either. */
+  readonly otherAttempts: readonly LoadAttempt[];
+  readonly probeStorage: SampleStorageStatistics;
   readonly rows: SustainedLoadResult;
   readonly rowStorage: SampleStorageStatistics;
+  readonly rowsRetried: Retries;
   /** The same load on an earlier release, if one was given. */
   readonly release: SustainedLoadResult | undefined;
-  /** Undefined if no load was sustained. */
-  readonly shaking: QuakeLoadResult | undefined;
-  readonly history: HistoryQueryTimes | undefined;
   /** Undefined without recordings. */
   readonly recordedBytesPerSample: number | undefined;
   readonly ruleCost: RuleCpuCost;
-  /** Retried messages by HTTP status; 0 is a broken connection. */
-  readonly retried: ReadonlyMap<number, number>;
   readonly durable: boolean;
 }
 
@@ -41,8 +53,8 @@ const LIMITS = {
   bytes_per_sample: { atMost: 1.8 },
   bytes_per_sample_recorded: { atMost: 3.2 },
   shaking_cost_ratio: { atMost: 3 },
-  all_shaking_detect_lag_s: { atMost: 2, goal: 0.5 },
-  other_rule_lag_s: { atMost: 2, goal: 0.5 },
+  all_shaking_detect_lag_s: { atMost: MAX_SHAKING_LAG_S, goal: 0.5 },
+  other_rule_lag_s: { atMost: MAX_SHAKING_LAG_S, goal: 0.5 },
   memory_growth_ratio: { atMost: 1.1 },
   history_read_ratio: { atMost: 1.5 },
   lost: { atMost: 0 },
@@ -50,11 +62,11 @@ const LIMITS = {
 
 export function buildWaveformsReport(measured: WaveformBenchResults): Report {
   const fields = fieldsOf(measured);
-  const { chunks, rows, release, shaking, retried } = measured;
-  const { triggered, sensors } = shaking ?? {};
+  const { chunks, rows, release, otherAttempts, rowsRetried } = measured;
   const report = {
     fields,
     lines: [
+      `capacity: ${fields.capacity_sensors} sensors; the next load that was tried had ${fields.too_many_sensors ?? '-'}`,
       `${fields.samples_per_s} samples/s in ${fields.messages_per_s} messages/s for ${fields.seconds} s: ${fields.ratio_to_rows} times the ${fields.release_messages_per_s ?? fields.rows_messages_per_s} messages/s ${release === undefined ? 'with chunks off' : `of the earlier release (${fields.rows_messages_per_s} with chunks off)`}`,
       `bytes per sample with index: ${fields.bytes_per_sample}; ${fields.rows_bytes_per_sample} with chunks off; ${fields.bytes_per_sample_recorded ?? 'not measured'} for the recordings (--data)`,
       `CPU µs per message: ${formatCpuCost(fields.cpu_us_per_message)}`,
@@ -73,21 +85,40 @@ export function buildWaveformsReport(measured: WaveformBenchResults): Report {
         release?.behind === undefined,
         `in the earlier release, ${release?.behind} sustained none of the loads`,
       ),
-      ...unless(triggered === sensors, `${triggered} of ${sensors} shaking sensors triggered`),
-      ...checkRetries(retried),
+      ...[measured, ...otherAttempts].flatMap(checkAttempt),
+      ...otherAttempts.flatMap(checkOtherRule),
+      ...checkRetries(rowsRetried),
     ],
   };
   return withLimits(report, LIMITS);
 }
 
+function checkAttempt({ shaking, retried }: LoadAttempt): string[] {
+  const { triggered, sensors } = shaking ?? {};
+  return [
+    ...unless(triggered === sensors, `${triggered} of ${sensors} shaking sensors triggered`),
+    ...checkRetries(retried),
+  ];
+}
+
+/** At the capacity, a missed alert fails `other_rule_lag_s`. */
+function checkOtherRule({ chunks, shaking }: LoadAttempt): readonly string[] {
+  const missed = shaking?.otherRuleLagsS.filter(Number.isNaN).length ?? 0;
+  return unless(missed === 0, `${missed} alerts of another rule were missed beside ${chunks.sensors} sensors`);
+}
+
 function fieldsOf(measured: WaveformBenchResults) {
   const { chunks, chunkStorage, rows, rowStorage, shaking, history, ruleCost, recordedBytesPerSample } = measured;
-  const { release } = measured;
+  const { release, otherAttempts, probeStorage } = measured;
+  const storages = [probeStorage, rowStorage, chunkStorage, ...otherAttempts.map((other) => other.chunkStorage)];
+  const higherLoads = otherAttempts.map((other) => other.chunks.sensors).filter((load) => load > chunks.sensors);
   const [earlier, last] = chunks.memory.slice(-2);
   // Redis is left out: it keeps stored messages for 30 s, so it grows for half of the run by design.
   const servicesBytes = (memory: ResidentBytesByService | undefined): number =>
     (memory?.ingest ?? NaN) + (memory?.worker ?? NaN);
   return {
+    capacity_sensors: chunks.sensors,
+    too_many_sensors: higherLoads.length === 0 ? null : Math.min(...higherLoads),
     bytes_per_sample: round(chunkStorage.bytes / chunkStorage.stored, 2),
     bytes_per_sample_recorded: recordedBytesPerSample === undefined ? null : round(recordedBytesPerSample, 2),
     ratio_to_rows: round(chunks.messagesPerS / (release ?? rows).messagesPerS, 2),
@@ -99,7 +130,7 @@ function fieldsOf(measured: WaveformBenchResults) {
     other_rule_lag_s: shaking === undefined ? null : round(Math.max(...shaking.otherRuleLagsS), 2),
     other_rule_median_lag_s: shaking === undefined ? null : round(median(shaking.otherRuleLagsS), 3),
     // A sample stored twice counts too.
-    lost: sum([chunkStorage, rowStorage].map(({ acknowledged, stored }) => Math.abs(acknowledged - stored))),
+    lost: sum(storages.map(({ acknowledged, stored }) => Math.abs(acknowledged - stored))),
     seconds: chunks.seconds,
     durable: measured.durable,
     detect_lag_s: round(chunks.detectLagS, 2),

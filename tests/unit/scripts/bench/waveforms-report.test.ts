@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { searchCapacity } from '../../../../measure/bench/waveforms/search-capacity.ts';
 import type { SustainedLoadResult } from '../../../../measure/bench/waveforms/sustained-load.ts';
 import {
   buildWaveformsReport,
@@ -28,6 +29,9 @@ const PASSING: WaveformBenchResults = {
   chunks: held(1600),
   rows: held(640),
   release: undefined,
+  otherAttempts: [],
+  probeStorage: { acknowledged: 10, stored: 10, bytes: 18 },
+  rowsRetried: new Map(),
   durable: true,
   chunkStorage: { acknowledged: 1000, stored: 1000, bytes: 1800 },
   rowStorage: { acknowledged: 1000, stored: 1000, bytes: 140_000 },
@@ -61,10 +65,23 @@ test('each missed bar fails the run and is named', () => {
     [{ chunks: { ...held(1600), memory: [MEMORY, MEMORY, MEMORY, { ...MEMORY, worker: 3e8 }] } }, /^memory_growth/],
     [{ chunks: { ...held(1600), behind: 'storing' } }, /storing sustained none/],
     [{ retried: new Map([[0, 2]]) }, /^2 messages got a broken connection/],
+    [{ otherAttempts: [{ ...PASSING, chunkStorage: { acknowledged: 9, stored: 7, bytes: 1 } }] }, /^lost is 2/],
+    [{ otherAttempts: [{ ...PASSING, shaking: { ...SHAKING, detectLagS: 9, triggered: 799 } }] }, /^799 of 800/],
+    [{ otherAttempts: [{ ...PASSING, shaking: { ...SHAKING, otherRuleLagsS: [9, NaN] } }] }, /^1 alerts of another/],
   ];
   for (const [change, expected] of misses) {
     const { problems } = buildWaveformsReport({ ...PASSING, ...change });
     assert.equal(problems.length, 1, String(expected));
     assert.match(problems[0] ?? '', expected);
   }
+});
+
+test('the search finds the capacity to within 15 %, wherever it begins', async () => {
+  for (const capacity of [10, 30, 490, 1190, 3840]) {
+    for (const first of [1, 490, 1190, 3840]) {
+      const found = (await searchCapacity(first, (sensors) => Promise.resolve(sensors <= capacity))) ?? 0;
+      assert.ok(found <= capacity && found * 1.15 >= capacity, `${found} of ${capacity}, from ${first}`);
+    }
+  }
+  assert.equal(await searchCapacity(500, () => Promise.resolve(false)), undefined);
 });
