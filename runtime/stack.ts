@@ -1,7 +1,6 @@
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { SERVICE_NAMES, type ServiceName } from '../contracts/services.ts';
 import { signalBrokerReload } from '../services/broker-logins/signal-broker.ts';
 import type { CommandFailure } from './process/failure.ts';
 import { loadOrCreateSigningKeys } from '../platform/crypto/signing-keys.ts';
@@ -9,17 +8,11 @@ import { describeExit } from './process/exit-status.ts';
 import { startOrphanProcessGuard, type OrphanProcessGuard } from './process/guard.ts';
 import { runProcess, startProcess, type ProcessSpec, type RunningProcess } from './process/running-process.ts';
 import { lowerPriority } from './process/lower-priority.ts';
-import { smallServiceOptions } from './process/small-memory.ts';
 import { hasBrokerLoginFiles, startBroker } from './servers/broker.ts';
 import { requireFreePorts } from './servers/check-ports.ts';
 import { compiledProgramPath } from './settings/compiled.ts';
 import { findDatabaseUnreachableReason } from './database/database-outage.ts';
-import {
-  withoutTelltaleSettings,
-  serviceEnvironment,
-  type IngestBrokerConfig,
-  type StackConnections,
-} from './settings/environment.ts';
+import { withoutTelltaleSettings, type IngestBrokerConfig, type StackConnections } from './settings/environment.ts';
 import { ALL_INTERFACES } from './settings/lan-access.ts';
 import { lockFolder } from './settings/lock-folder.ts';
 import { BrokerLoginSync } from '../services/broker-logins/broker-login-sync.ts';
@@ -29,17 +22,17 @@ import { createWarningLogForwarder } from './terminal/show-important-lines.ts';
 import { startPglite } from './database/start-pglite.ts';
 import { startRedis } from './servers/start-redis.ts';
 import { shouldStartBroker } from './servers/starts-broker.ts';
-import { startService, waitForService, type StartedService } from './servers/start-service.ts';
+import { waitForService, watchService } from './servers/start-service.ts';
+import { planSeparateProcesses, planSharedProcess, type ServiceProcessPlan } from './services/plan-processes.ts';
 import { withoutCredentials } from './settings/urls.ts';
 
 const STOP_DEADLINE_MS = 10_000;
 const DATABASE_RETRY_MS = 1000;
-/** These services run at lower CPU priority, so that page views and reports cannot delay alerts. */
-const LOW_PRIORITY_SERVICES: readonly ServiceName[] = ['api', 'jobs'];
 
 export class LocalStack {
   readonly settings: StackSettings;
   readonly #print: (line: string) => void;
+  readonly #isSmall: boolean;
   readonly #closers: (() => Promise<void>)[] = [];
   readonly #uncleanStops: string[] = [];
   #guard: OrphanProcessGuard | undefined;
@@ -49,8 +42,9 @@ export class LocalStack {
   /** Resolves when a supervised process exits unexpectedly. */
   readonly failed: Promise<CommandFailure>;
 
-  constructor(settings: StackSettings, print: (line: string) => void) {
+  constructor(settings: StackSettings, print: (line: string) => void, { isSmall = false } = {}) {
     this.settings = settings;
+    this.#isSmall = isSmall;
     this.#print = print;
     this.failed = new Promise((resolve) => (this.#fail = resolve));
   }
@@ -193,6 +187,7 @@ export class LocalStack {
         port: this.settings.TELLTALE_DEV_POSTGRES_PORT,
         folder: join(this.settings.TELLTALE_DEV_DIR, 'pglite'),
         logPath: this.logPath('pglite'),
+        isSmall: this.#isSmall,
       },
       this.#openGuard(),
     );
@@ -226,31 +221,39 @@ export class LocalStack {
 
   async #startServices(stores: StackConnections, isMigrationDeferred: boolean): Promise<void> {
     this.#print('Starting the services...');
-    const guard = this.#openGuard();
-    const started: (StartedService & { readonly service: ServiceName })[] = [];
-    // Start downstream services first, so that shutdown (in reverse) stops intake before the rest drains.
-    for (const service of [...SERVICE_NAMES].reverse()) {
-      const env = serviceEnvironment(service, process.env, stores);
-      const logPath = this.logPath(service);
-      const onLine = createWarningLogForwarder(service);
-      const nodeOptions = smallServiceOptions(service);
-      const each = await startService({ service, env, logPath, onLine, nodeOptions }, guard);
-      this.#supervise(each.running);
-      started.push({ ...each, service });
-    }
+    const plans = this.#isSmall ? [planSharedProcess(process.env, stores)] : planSeparateProcesses(process.env, stores);
+    const started = [];
+    for (const plan of plans) started.push({ ...plan, running: await this.#startServiceProcess(plan) });
     if (isMigrationDeferred) await this.#migrateWhenReachable(stores);
-    for (const each of started) await waitForService(each, this.logPath(each.service), this.#print);
-    for (const { service, running } of started)
-      if (LOW_PRIORITY_SERVICES.includes(service)) await lowerPriority(running.pid);
+    for (const { name, services, running } of started) {
+      for (const service of services) {
+        const { adminPort } = this.settings.services[service];
+        await waitForService(watchService(service, running, adminPort), this.logPath(name), this.#print);
+      }
+    }
+    for (const { hasLowPriority, running } of started) if (hasLowPriority) await lowerPriority(running.pid);
   }
 
-  #supervise(running: RunningProcess): void {
+  async #startServiceProcess({ name, services, program, env, memory }: ServiceProcessPlan): Promise<RunningProcess> {
+    const running = await this.startUnsupervised({
+      name,
+      command: process.execPath,
+      args: [...memory.nodeOptions, compiledProgramPath(program)],
+      env: { ...memory.env, ...env },
+      onLine: createWarningLogForwarder(name),
+    });
+    // The services of a process stop one after another.
+    this.#supervise(running, services.length * STOP_DEADLINE_MS);
+    return running;
+  }
+
+  #supervise(running: RunningProcess, stopDeadlineMs = STOP_DEADLINE_MS): void {
     void running.exited.then((status) => {
       if (!running.isStopping) this.#fail(running.failure(`exited unexpectedly (${describeExit(status)})`));
     });
     this.onClose({
       [Symbol.asyncDispose]: async () => {
-        const status = await running.stop(STOP_DEADLINE_MS);
+        const status = await running.stop(stopDeadlineMs);
         if (status.code !== 0) this.#uncleanStops.push(`${running.name} exited with ${describeExit(status)}`);
       },
     });

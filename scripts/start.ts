@@ -77,7 +77,7 @@ await runMain(async () => {
   const settings = parseStackSettings(process.env);
   assertDataNotMoved(settings);
   const stop = createShutdownSignal();
-  const stack = new LocalStack(settings, options.json ? console.error : console.log);
+  const stack = new LocalStack(settings, options.json ? console.error : console.log, { isSmall: options.small });
   for (const note of [explainIgnoredDotenv(), explainHttpFallback()]) {
     if (note !== undefined) console.error(`Note: ${note}.`);
   }

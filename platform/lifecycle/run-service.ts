@@ -5,10 +5,11 @@ import type { EnvironmentVariables } from '../config/read-values.ts';
 import { explainIgnoredDotenv } from '../config/dotenv-warning.ts';
 import { createLogger, type Logger, type LogLevel } from '../log/logger.ts';
 import './allow-slow-handshakes.ts';
+import { awaitWithTimeout } from './await-with-timeout.ts';
 import { ResourceStack } from './resource-stack.ts';
 import { StartupError } from './startup-error.ts';
 
-/** Deadline for a graceful shutdown, after which the process exits anyway. */
+/** Deadline for a service's graceful shutdown, after which it is abandoned. */
 const DRAIN_DEADLINE_MS = 4500;
 
 export interface ServiceDefinition<Config> {
@@ -28,58 +29,90 @@ export interface ServiceContext<Config> {
   readonly pausesMs?: Readonly<Record<string, number>>;
 }
 
+/** A service whose settings have been read. */
+export interface ConfiguredService {
+  readonly log: Logger;
+  readonly resources: ResourceStack;
+  readonly start: (fail: (error: unknown) => void) => Promise<void>;
+}
+
 /**
  * Runs a service until SIGTERM or SIGINT. Exit codes: 0 after a clean shutdown, 1 after an error, 2 for invalid
  * configuration.
  */
 export async function runService<Config>(definition: ServiceDefinition<Config>): Promise<void> {
+  const service = configureService(definition, process.env);
+  await runServices([service], service.log);
+}
+
+/** Exits with code 2 if a setting is invalid. */
+export function configureService<Config>(
+  definition: ServiceDefinition<Config>,
+  environment: EnvironmentVariables,
+): ConfiguredService {
   let config: Config;
   let level: LogLevel;
   try {
-    config = definition.configuration.load(process.env);
-    ({ TELLTALE_LOG_LEVEL: level } = loadConfig({ shape: logSettings, foreignPrefixes: ['TELLTALE_'] }, process.env));
+    config = definition.configuration.load(environment);
+    ({ TELLTALE_LOG_LEVEL: level } = loadConfig({ shape: logSettings, foreignPrefixes: ['TELLTALE_'] }, environment));
   } catch (error) {
     if (!(error instanceof ConfigError)) throw error;
     process.stderr.write(`${definition.name}: ${error.message}\n`);
     process.exit(2);
   }
   const log = createLogger(definition.name, level);
-  const dotenvNotice = explainIgnoredDotenv();
-  if (dotenvNotice !== undefined) log.info(dotenvNotice);
   const resources = new ResourceStack(log);
+  return { log, resources, start: (fail) => definition.start({ config, log, resources, fail }) };
+}
+
+/**
+ * Runs services in this process. They start together. After a signal or the failure of any, all stop in the given order.
+ *
+ * @param processLog gets what belongs to no single service, such as an uncaught error
+ */
+export async function runServices(services: readonly ConfiguredService[], processLog: Logger): Promise<void> {
+  const dotenvNotice = explainIgnoredDotenv();
+  if (dotenvNotice !== undefined) processLog.info(dotenvNotice);
   let stopping = false;
 
   const stop = async (exitCode: number, reason: string): Promise<void> => {
     if (stopping) return;
     stopping = true;
-    log.info({ reason }, 'stopping');
-    const deadline = setTimeout(() => {
-      log.error({ open: resources.names() }, 'did not stop in time');
-      process.exit(1);
-    }, DRAIN_DEADLINE_MS);
-    await resources.close();
-    clearTimeout(deadline);
-    log.info('stopped');
-    process.exit(exitCode);
+    const inTime: boolean[] = [];
+    for (const service of services) inTime.push(await drain(service, reason));
+    process.exit(inTime.includes(false) ? 1 : exitCode);
   };
-  const fail = (error: unknown): void => {
+  const fail = (log: Logger, error: unknown): void => {
     log.fatal({ err: error }, 'cannot go on');
     void stop(1, 'fault');
+  };
+  const run = async ({ log, start }: ConfiguredService): Promise<void> => {
+    try {
+      await start((error) => fail(log, error));
+      log.info('ready');
+    } catch (error) {
+      if (error instanceof StartupError) {
+        log.fatal(error.message);
+        await stop(1, 'refused to start');
+      } else {
+        fail(log, error);
+      }
+    }
   };
 
   process.on('SIGTERM', () => void stop(0, 'SIGTERM'));
   process.on('SIGINT', () => void stop(0, 'SIGINT'));
-  process.on('uncaughtException', fail);
-  process.on('unhandledRejection', fail);
-  try {
-    await definition.start({ config, log, resources, fail });
-    log.info('ready');
-  } catch (error) {
-    if (error instanceof StartupError) {
-      log.fatal(error.message);
-      await stop(1, 'refused to start');
-    } else {
-      fail(error);
-    }
-  }
+  process.on('uncaughtException', (error) => fail(processLog, error));
+  process.on('unhandledRejection', (error) => fail(processLog, error));
+  await Promise.all(services.map(run));
+}
+
+/** Returns whether the service stopped in time. */
+async function drain({ log, resources }: ConfiguredService, reason: string): Promise<boolean> {
+  log.info({ reason }, 'stopping');
+  const closing = resources.close().then(() => true);
+  const isClosed = (await awaitWithTimeout(DRAIN_DEADLINE_MS, closing)) ?? false;
+  if (isClosed) log.info('stopped');
+  else log.error({ open: resources.names() }, 'did not stop in time');
+  return isClosed;
 }

@@ -60,9 +60,9 @@ const START_PARAMS = [
   ...['-c', 'min_wal_size=32MB', '-c', 'max_wal_size=64MB'],
   // A tenth of the default sample, because ANALYZE blocks all clients.
   ...['-c', 'default_statistics_target=10'],
-  // PGlite touches all of it at the start. The system's file cache holds whatever does not fit.
-  ...['-c', 'shared_buffers=32MB'],
 ];
+/** PGlite touches all of it at the start. The system's file cache holds whatever does not fit. */
+const SHARED_BUFFERS = { usual: '32MB', small: '8MB' };
 
 /** Reads its content on demand. PGlite keeps its options, and would keep a real Blob's 49 MB with them. */
 class EmptyDatabaseArchive extends Blob {
@@ -72,8 +72,9 @@ class EmptyDatabaseArchive extends Blob {
   }
 }
 
-export async function openPgliteFolder(dataDir: string): Promise<EmbeddedDatabase> {
-  const options = { dataDir, startParams: START_PARAMS };
+export async function openPgliteFolder(dataDir: string, { isSmall = false } = {}): Promise<EmbeddedDatabase> {
+  const buffers = isSmall ? SHARED_BUFFERS.small : SHARED_BUFFERS.usual;
+  const options = { dataDir, startParams: [...START_PARAMS, '-c', `shared_buffers=${buffers}`] };
   if (existsSync(join(dataDir, INITIALISED_MARKER_FILE))) return openWithPostgis(options);
   return openWithPostgis({ ...options, loadDataDir: new EmptyDatabaseArchive([]) });
 }

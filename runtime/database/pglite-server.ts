@@ -15,13 +15,14 @@ const MAINTENANCE_INTERVAL_MS = 10_000;
 /** The first vacuum of a large table can take minutes. */
 const MAINTENANCE_TIMEOUT_MS = 3_600_000;
 
-/** Serves the embedded database on a port: `node pglite-server.js <folder> <port>`, until SIGTERM. */
+/** Serves the embedded database on a port: `node pglite-server.js <folder> <port> [--small]`, until SIGTERM. */
 await runMain(async () => {
-  const [folder, port] = process.argv.slice(2);
-  if (folder === undefined || port === undefined) throw new CommandFailure('usage: pglite-server <folder> <port>');
+  const [folder, port, flag] = process.argv.slice(2);
+  if (folder === undefined || port === undefined)
+    throw new CommandFailure('usage: pglite-server <folder> <port> [--small]');
   const stop = Promise.race([once(process, 'SIGTERM'), once(process, 'SIGINT')]);
   freeLibrariesOnceCompiled();
-  const db = await openPgliteFolder(folder);
+  const db = await openPgliteFolder(folder, { isSmall: flag === '--small' });
   const server = new PGLiteSocketServer({ db, host: '127.0.0.1', port: Number(port), maxConnections: MAX_CONNECTIONS });
   await server.start();
   const log = createLogger('pglite', 'info');

@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { canConnect } from './can-connect.ts';
 import type { OrphanProcessGuard } from '../process/guard.ts';
 import { startProcess, type RunningProcess } from '../process/running-process.ts';
-import { SMALL_DATABASE_ENVIRONMENT, SMALL_DATABASE_OPTIONS } from '../process/small-memory.ts';
+import { DATABASE_MEMORY_OPTIONS, SMALL_DATABASE_MEMORY_OPTIONS } from '../process/small-memory.ts';
 import { waitUntilReady } from '../process/wait-until-ready.ts';
 import { compiledProgramPath } from '../settings/compiled.ts';
 import { withoutTelltaleSettings } from '../settings/environment.ts';
@@ -17,6 +17,8 @@ export interface PgliteOptions {
   readonly port: number;
   readonly folder: string;
   readonly logPath: string;
+  /** Trades the speed of queries for memory. The stored data is the same. */
+  readonly isSmall?: boolean;
 }
 
 export async function startPglite(
@@ -25,17 +27,20 @@ export async function startPglite(
 ): Promise<{ process: RunningProcess; url: string }> {
   await mkdir(dirname(options.folder), { recursive: true, mode: 0o700 });
   const segments = await readdir(join(options.folder, 'pg_wal')).catch(() => []);
+  const { isSmall = false } = options;
+  const memory = isSmall ? SMALL_DATABASE_MEMORY_OPTIONS : DATABASE_MEMORY_OPTIONS;
   const running = await startProcess(
     {
       name: 'pglite',
       command: process.execPath,
       args: [
-        ...SMALL_DATABASE_OPTIONS,
+        ...memory.nodeOptions,
         compiledProgramPath('runtime/database/pglite-server.js'),
         options.folder,
         String(options.port),
+        ...(isSmall ? ['--small'] : []),
       ],
-      env: { ...SMALL_DATABASE_ENVIRONMENT, ...withoutTelltaleSettings(process.env) },
+      env: { ...memory.env, ...withoutTelltaleSettings(process.env) },
       logPath: options.logPath,
     },
     guard,

@@ -1,21 +1,44 @@
-import type { ServiceName } from '../../contracts/services.ts';
-
 /**
  * Options that keep the processes of `telltale start` small. None of them limits how much memory a process can use.
  *
  * Source maps are off, because the first stack trace decodes the whole map, which takes up to 60 MB and delays the
- * service. `NODE_OPTIONS=--enable-source-maps` turns them on. Ingest and the worker get more room for young objects,
- * because collecting them is a twentieth of the work in a burst.
+ * service. `NODE_OPTIONS=--enable-source-maps` turns them on.
  */
-export const smallServiceOptions = (service: ServiceName): string[] => [
-  `--max-semi-space-size=${service === 'ingest' || service === 'worker' ? 16 : 4}`,
-];
+import type { ServiceName } from '../../contracts/services.ts';
 
-/** The database does its work in WebAssembly, which this option does not slow down. */
-export const SMALL_DATABASE_OPTIONS = ['--optimize-for-size'];
+export interface MemoryOptions {
+  readonly nodeOptions: readonly string[];
+  /** Defaults, which the user's environment overrides. */
+  readonly env: Readonly<Record<string, string>>;
+}
 
 /**
  * By default, glibc raises its threshold whenever a large block is freed, and then keeps such blocks instead of
  * returning them. It also keeps the compiler's freed memory once for each thread.
  */
-export const SMALL_DATABASE_ENVIRONMENT = { MALLOC_MMAP_THRESHOLD_: '131072', MALLOC_ARENA_MAX: '1' };
+const SMALL_MALLOC = { MALLOC_MMAP_THRESHOLD_: '131072', MALLOC_ARENA_MAX: '1' };
+
+/** Collecting young objects is a twentieth of the work in a burst, and busy threads would contend for a single arena. */
+const FOR_BURSTS: MemoryOptions = { nodeOptions: ['--max-semi-space-size=16'], env: {} };
+const FOR_LATENCY: MemoryOptions = { nodeOptions: ['--max-semi-space-size=4'], env: SMALL_MALLOC };
+/** Costs about a tenth more CPU time in JavaScript, and none in WebAssembly. */
+const FOR_SIZE: MemoryOptions = { nodeOptions: ['--optimize-for-size'], env: SMALL_MALLOC };
+
+export const SERVICE_MEMORY_OPTIONS: Readonly<Record<ServiceName, MemoryOptions>> = {
+  ingest: FOR_BURSTS,
+  worker: FOR_BURSTS,
+  broadcaster: FOR_LATENCY,
+  notifier: FOR_LATENCY,
+  api: FOR_SIZE,
+  jobs: FOR_SIZE,
+};
+
+export const SHARED_MEMORY_OPTIONS = FOR_SIZE;
+
+export const DATABASE_MEMORY_OPTIONS = FOR_SIZE;
+
+/** Without the optimising compiler, aggregates take nearly twice as long. */
+export const SMALL_DATABASE_MEMORY_OPTIONS: MemoryOptions = {
+  ...FOR_SIZE,
+  nodeOptions: [...FOR_SIZE.nodeOptions, '--liftoff-only'],
+};

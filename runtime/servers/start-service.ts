@@ -24,6 +24,7 @@ export interface ServiceOptions extends Pick<ProcessSpec, 'env' | 'logPath' | 'o
 }
 
 export interface StartedService {
+  readonly name: string;
   readonly running: RunningProcess;
   readonly adminPort: number;
   readonly adminUrl: string;
@@ -52,10 +53,16 @@ export async function startService(options: ServiceOptions, guard?: OrphanProces
     },
     guard,
   );
+  return watchService(name, running, adminPort);
+}
+
+/** For a service in a process that has been started, and that may run other services too. */
+export function watchService(name: string, running: RunningProcess, adminPort: number): StartedService {
   const adminUrl = `http://127.0.0.1:${adminPort}`;
   const probe = (path: string) => async (): Promise<boolean> =>
     (await fetchText(`${adminUrl}${path}`, { signal: AbortSignal.timeout(PROBE_TIMEOUT_MS) })).status === 200;
   return {
+    name,
     running,
     adminPort,
     adminUrl,
@@ -66,11 +73,11 @@ export async function startService(options: ServiceOptions, guard?: OrphanProces
 
 /** Has no deadline: giving up on a slow service would also stop those that already deliver alerts. */
 export async function waitForService(
-  { running, untilReady }: StartedService,
+  { name, untilReady }: StartedService,
   logPath: string,
   print: (line: string) => void,
 ): Promise<void> {
-  const message = `Still waiting for the ${running.name} to become ready; see ${logPath}.`;
+  const message = `Still waiting for the ${name} to become ready; see ${logPath}.`;
   const notice = setInterval(() => print(message), SLOW_START_NOTICE_MS);
   try {
     await untilReady(Infinity);

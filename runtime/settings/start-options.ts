@@ -5,6 +5,7 @@ const optionsSchema = z.object({
   sim: z.boolean(),
   demo: z.boolean().default(false),
   gateway: z.boolean().default(false),
+  small: z.boolean().default(false),
   json: z.boolean(),
   exitAfter: z.number().optional(),
 });
@@ -25,6 +26,9 @@ export function parseStartOptions(argv: readonly string[]): StartOptions {
       new Option('--demo', 'install the demo even if it was removed or there are other devices').conflicts('sim'),
     )
     .addOption(new Option('--gateway', 'also run a gateway, for sensors that send plain HTTP'))
+    .addOption(
+      new Option('--small', 'use less memory: run the services in one process, where a busy console can delay alerts'),
+    )
     .addOption(
       new Option('--exit-after <seconds>', 'exit this many seconds after the platform is ready').argParser(
         parseSeconds,

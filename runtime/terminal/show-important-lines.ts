@@ -6,17 +6,18 @@ const WARNING = 40;
 
 const logRecordSchema = z.object({
   level: z.number(),
+  service: z.string().optional(),
   msg: z.string().default(''),
   err: z.object({ message: z.string() }).optional(),
 });
 
-/** Forwards a service's warnings, errors and non-JSON output to stderr. */
+/** Forwards a process's warnings, errors and non-JSON output to stderr. */
 export function createWarningLogForwarder(name: string): (line: string) => void {
   return (line) => {
     const record = parseJsonWithSchema(logRecordSchema, line);
     if (record === undefined) console.error(`[${name}] ${line}`);
     else if (record.level >= WARNING) {
-      console.error(`[${name}] ${[record.msg, record.err?.message].filter(Boolean).join(': ')}`);
+      console.error(`[${record.service ?? name}] ${[record.msg, record.err?.message].filter(Boolean).join(': ')}`);
     }
   };
 }

@@ -8,6 +8,7 @@ import { BUNDLES } from './sources.mjs';
 const PROGRAMS = [
   'cli/main.js',
   'firmware-sim/main.js',
+  'runtime/services/shared-main.js',
   'scripts/admin.js',
   'scripts/backtest.js',
   'scripts/broker-logins.js',
