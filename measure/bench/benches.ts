@@ -36,6 +36,7 @@ import { scrapeBench } from './scrape/scrape-bench.ts';
 import { sequencesBench } from './sequences/sequences-bench.ts';
 import { seriesBench } from './series/series-bench.ts';
 import { sizingBench } from './sizing/sizing-bench.ts';
+import { smallBench } from './small/small-bench.ts';
 import { unitCostBench } from './unit-cost/unit-cost-bench.ts';
 import { waveformsBench } from './waveforms/waveforms-bench.ts';
 
@@ -66,6 +67,7 @@ export const BENCHES: readonly Bench[] = [
   endToEndBench,
   waveformsBench,
   peersBench,
+  smallBench,
   sizingBench,
   growthBench,
   consoleBench,

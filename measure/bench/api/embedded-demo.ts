@@ -1,9 +1,9 @@
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { sessionSchema } from '../../../contracts/api/sessions.ts';
 import { scrapeMetricsText } from '../../../runtime/terminal/read-metrics.ts';
 import { startLocalRun } from '../../../testbed/stack/local-run.ts';
 import type { BenchContext } from '../bench.ts';
+import { heaviestPaths, signIn, TABS } from './busy-console.ts';
 import { runConcurrentRequests } from './concurrent-requests.ts';
 import type { Bucket } from './histogram-share.ts';
 
@@ -13,8 +13,6 @@ const PHASE_MS = 40_000;
 const POLL_INTERVAL_MS = 500;
 /** The bench saturates the machine on purpose, so a scrape can take seconds. */
 const SCRAPE_TIMEOUT_MS = 30_000;
-/** Concurrent browser tabs, each loading the heaviest queries. */
-const TABS = 4;
 
 /** Worst processing lags observed, in seconds. */
 interface Lags {
@@ -76,33 +74,6 @@ async function measurePhase(tabs: number, { folder, guard, stop }: BenchContext)
     queryBuckets: after.map(({ upperS, count }, index) => ({ upperS, count: count - (before[index]?.count ?? 0) })),
     failures,
   };
-}
-
-async function signIn(welcome: URL): Promise<string> {
-  const code = welcome.hash.replace('#welcome=', '');
-  const response = await fetch(new URL('/v1/sessions', welcome), {
-    method: 'POST',
-    headers: { 'content-type': 'application/json' },
-    body: JSON.stringify({ method: 'link', code }),
-  });
-  return sessionSchema.parse(await response.json()).access_token;
-}
-
-/** Uses a random range on each call to avoid cache hits. */
-function heaviestPaths(): readonly string[] {
-  const nowMs = Date.now();
-  const range = (days: number): string =>
-    `from=${new Date(nowMs - days * 86_400_000 - Math.random() * 86_400_000).toISOString()}&to=${new Date(nowMs).toISOString()}`;
-  return [
-    `/v1/statistics?time_zone=Asia/Kolkata&${range(398)}`,
-    `/v1/statistics?time_zone=America/Mexico_City&${range(6)}`,
-    '/v1/devices?limit=2000',
-    '/v1/devices/map?limit=2000',
-    '/v1/alerts?limit=2000&text=quake',
-    `/v1/alerts/days?${range(30)}`,
-    '/v1/troubles',
-    '/v1/places?limit=2000',
-  ];
 }
 
 /** Parses one metric's samples from Prometheus text format. */

@@ -20,6 +20,7 @@ const IDLE_S = 40;
 /** The loads that these sides get unless --load is given. */
 const DEFAULT_LOADS: Partial<Record<SideName, readonly LoadName[]>> = {
   embedded: ['idle'],
+  'small-embedded': ['idle'],
   release: ['idle', 'readings', 'waveforms', 'readings-burst'],
   'release-embedded': ['idle'],
   'node-red-batched': LOAD_NAMES.filter((load) => load !== 'storage'),
@@ -30,7 +31,8 @@ function startSide(name: SideName, context: SideContext, { release, stop }: Benc
   if (name.startsWith('node-red')) return startNodeRed(context, name === 'node-red-batched');
   const checkout = name.startsWith('release') ? release : '.';
   if (checkout === undefined) throw new CommandFailure(`The side "${name}" needs --release.`);
-  return startTelltale(context, { checkout, database: name.endsWith('embedded') ? 'embedded' : 'postgres', stop });
+  const database = name.endsWith('embedded') ? 'embedded' : 'postgres';
+  return startTelltale(context, { checkout, database, isSmall: name.startsWith('small'), stop });
 }
 
 class PeersRun {

@@ -1,6 +1,7 @@
 export const SIDE_NAMES = [
   'telltale',
   'embedded',
+  'small-embedded',
   'release',
   'release-embedded',
   'node-red',

@@ -7,14 +7,16 @@ import { SIDE_NAMES, type LoadName, type SideName } from './peers-options.ts';
 
 export type Results = Partial<Record<SideName, Partial<Record<LoadName, Figures>>>>;
 
+/** The ratios are against release 0.5.0. */
 const LIMITS = {
-  cpu_ratio_to_release: { atMost: 0.8, goal: 0.4 },
-  burst_ratio_to_release: { atLeast: 1.3, goal: 2 },
+  cpu_ratio_to_release: { atMost: 1.05, goal: 0.5 },
+  burst_ratio_to_release: { atLeast: 0.95, goal: 2 },
   bytes_per_reading: { atMost: 10 },
   bytes_per_reading_with_rollups: { atMost: 12, goal: 3 },
   alert_p50_ratio: { atMost: 1.1, goal: 0.5 },
   idle_cpu_ratio: { atMost: 1.1, goal: 0.5 },
-  idle_memory_ratio: { atMost: 1.1, goal: 0.5 },
+  idle_memory_ratio: { atMost: 0.8, goal: 0.4 },
+  small_idle_memory_mb: { atMost: 420, goal: 200 },
 };
 
 const ROWS: readonly (readonly [title: string, load: LoadName, figure: string])[] = [
@@ -44,6 +46,7 @@ export function reportPeers(results: Results, problems: readonly string[]): Repo
     burst_ratio_to_release: ratio('telltale', 'release', 'readings-burst', 'messages_per_s'),
     idle_cpu_ratio: ratio('embedded', 'release-embedded', 'idle', 'cpu_percent'),
     idle_memory_ratio: ratio('embedded', 'release-embedded', 'idle', 'memory_mb'),
+    small_idle_memory_mb: results['small-embedded']?.idle?.['memory_mb'] ?? null,
     alert_p50_ratio: ratio('telltale', 'release', 'readings', 'alert_p50_ms'),
     bytes_per_reading: results.telltale?.storage?.['bytes_per_reading'] ?? null,
     bytes_per_reading_with_rollups: results.telltale?.storage?.['bytes_with_rollups'] ?? null,

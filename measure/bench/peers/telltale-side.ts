@@ -23,6 +23,7 @@ export interface TelltaleOptions {
   /** A built checkout of any release. */
   readonly checkout: string;
   readonly database: 'postgres' | 'embedded';
+  readonly isSmall: boolean;
   readonly stop: AbortSignal;
 }
 
@@ -45,7 +46,8 @@ export async function startTelltale(context: SideContext, options: TelltaleOptio
     ...(postgres && { DATABASE_URL: await postgres.createDatabase() }),
   };
   const command = [join(options.checkout, 'scripts/telltale.mjs'), 'start'];
-  const run = parts.use(await startLocalRun(folder, { ...supervision, command, args: ['--no-sim'], settings }));
+  const args = options.isSmall ? ['--no-sim', '--small'] : ['--no-sim'];
+  const run = parts.use(await startLocalRun(folder, { ...supervision, command, args, settings }));
   const info = await loadLocalRuntimeInfo(folder);
   if (info === undefined) throw new Error('telltale start wrote no run file');
   const database = parts.use(openDatabase(info.database_url));
