@@ -22,7 +22,7 @@ import { createWarningLogForwarder } from './terminal/show-important-lines.ts';
 import { startPglite } from './database/start-pglite.ts';
 import { startRedis } from './servers/start-redis.ts';
 import { shouldStartBroker } from './servers/starts-broker.ts';
-import { waitForService, watchService } from './servers/start-service.ts';
+import { waitForService } from './services/wait-for-service.ts';
 import { planSeparateProcesses, planSharedProcess, type ServiceProcessPlan } from './services/plan-processes.ts';
 import { withoutCredentials } from './settings/urls.ts';
 
@@ -228,7 +228,7 @@ export class LocalStack {
     for (const { name, services, running } of started) {
       for (const service of services) {
         const { adminPort } = this.settings.services[service];
-        await waitForService(watchService(service, running, adminPort), this.logPath(name), this.#print);
+        await waitForService({ name: service, running, adminPort }, this.logPath(name), this.#print);
       }
     }
     for (const { hasLowPriority, running } of started) if (hasLowPriority) await lowerPriority(running.pid);

@@ -1,9 +1,9 @@
 import { join } from 'node:path';
-import type { ServiceName } from '../../contracts/services.ts';
+import { SERVICES, type ServiceName } from '../../contracts/services.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
-import type { RunningProcess } from '../../runtime/process/running-process.ts';
+import { startProcess, type RunningProcess } from '../../runtime/process/running-process.ts';
 import { waitUntilReady } from '../../runtime/process/wait-until-ready.ts';
-import { startService as spawnService } from '../../runtime/servers/start-service.ts';
+import { compiledProgramPath } from '../../runtime/settings/compiled.ts';
 import { withoutTelltaleSettings } from '../../runtime/settings/environment.ts';
 import { Child, type Supervision } from './child.ts';
 
@@ -21,6 +21,7 @@ export interface ServiceOptions extends Supervision {
   /** Compiled tree to run from instead of this build's. */
   readonly tree?: string | undefined;
   readonly nodeOptions?: readonly string[];
+  /** A command that replaces itself with the one that follows it. */
   readonly launcher?: readonly string[];
   readonly logFolder?: string;
   readonly onLine?: (line: string) => void;
@@ -40,15 +41,21 @@ export async function startService(service: ServiceName, options: ServiceOptions
   const { name = service, tree, logFolder, onLine, nodeOptions = [], launcher = [], until = 'ready' } = options;
   const adminPort = await findFreePort();
   const adminUrl = `http://127.0.0.1:${adminPort}`;
+  const { program, settingsPrefix } = SERVICES[service];
+  const path = tree === undefined ? compiledProgramPath(program) : join(tree, program);
+  const [command, ...args] = [...launcher, process.execPath, ...nodeOptions, path];
   const spawn = async (): Promise<RunningProcess> => {
-    const env = { ...withoutTelltaleSettings(process.env), ...options.settings, ...instance.extraSettings };
+    const env = {
+      ...withoutTelltaleSettings(process.env),
+      ...options.settings,
+      ...instance.extraSettings,
+      [`${settingsPrefix}ADMIN_PORT`]: String(adminPort),
+    };
     const optional = {
-      ...(tree !== undefined && { tree }),
       ...(logFolder !== undefined && { logPath: join(logFolder, `${name}-${Date.now()}.log`) }),
       ...(onLine && { onLine }),
     };
-    return (await spawnService({ service, name, adminPort, nodeOptions, launcher, env, ...optional }, options.guard))
-      .running;
+    return await startProcess({ name, command, args, env, ...optional }, options.guard);
   };
   const probeUrl = `${adminUrl}/${until === 'alive' ? 'healthz' : 'readyz'}`;
   const probe = async (): Promise<boolean> =>

@@ -3,7 +3,8 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { test, type TestContext } from 'node:test';
-import { startService, waitForService } from '../../../runtime/servers/start-service.ts';
+import { startProcess } from '../../../runtime/process/running-process.ts';
+import { waitForService } from '../../../runtime/services/wait-for-service.ts';
 import { eventually } from '../../support/eventually.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 
@@ -17,8 +18,9 @@ async function startSlowWorker(context: TestContext) {
   context.after(() => server.close().closeAllConnections());
   await once(server, 'listening');
   const { port: adminPort } = server.address() as AddressInfo;
-  const nodeOptions = ['--eval', 'setInterval(() => {}, 1000)'];
-  const service = await startService({ service: 'worker', env: {}, adminPort, nodeOptions });
+  const args = ['--eval', 'setInterval(() => {}, 1000)'];
+  const running = await startProcess({ name: 'worker', command: process.execPath, args, env: {} });
+  const service = { name: 'worker', running, adminPort };
   context.after(() => service.running.stop(1000));
   return { admin, service };
 }

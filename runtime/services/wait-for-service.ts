@@ -1,0 +1,36 @@
+import { fetchText } from '../../platform/http/request-service.ts';
+import type { RunningProcess } from '../process/running-process.ts';
+import { waitUntilReady } from '../process/wait-until-ready.ts';
+
+const SLOW_START_NOTICE_MS = 30_000;
+const PROBE_TIMEOUT_MS = 2000;
+
+export interface StartedService {
+  readonly name: string;
+  /** Its process, which may run other services too. */
+  readonly running: RunningProcess;
+  readonly adminPort: number;
+}
+
+/**
+ * Waits for `/readyz`, and throws with the last output if the process exits. Has no deadline: giving up on a slow
+ * service would also stop those that already deliver alerts.
+ */
+export async function waitForService(
+  { name, running, adminPort }: StartedService,
+  logPath: string,
+  print: (line: string) => void,
+): Promise<void> {
+  const isReady = async (): Promise<boolean> => {
+    const signal = AbortSignal.timeout(PROBE_TIMEOUT_MS);
+    const { status } = await fetchText(`http://127.0.0.1:${adminPort}/readyz`, { signal });
+    return status === 200;
+  };
+  const message = `Still waiting for the ${name} to become ready; see ${logPath}.`;
+  const notice = setInterval(() => print(message), SLOW_START_NOTICE_MS);
+  try {
+    await waitUntilReady(running, isReady, Infinity);
+  } finally {
+    clearInterval(notice);
+  }
+}
