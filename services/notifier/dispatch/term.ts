@@ -169,7 +169,7 @@ export class CoordinatorTerm {
 
   async watchJobs({ liveProcesses }: CoordinatorHeartbeatResult): Promise<void> {
     if (this.#plannedCursor === undefined) return;
-    if (await this.#watchdog.check(liveProcesses)) this.#bypassQueueUntilMs = performance.now() + BYPASS_QUEUE_FOR_MS;
+    if (await this.#watchdog.check(liveProcesses)) this.#bypassQueue();
     this.wake();
   }
 
@@ -208,6 +208,11 @@ export class CoordinatorTerm {
     }
   }
 
+  /** Runs the next seconds' jobs in this process. */
+  #bypassQueue(): void {
+    this.#bypassQueueUntilMs = performance.now() + BYPASS_QUEUE_FOR_MS;
+  }
+
   async #takeOver(vacantMs: number): Promise<AlertStreamConsumer> {
     const { store, directory, registry } = this.#context;
     const [fields, recorded] = await Promise.all([
@@ -221,6 +226,8 @@ export class CoordinatorTerm {
     const stored = fields.get(notificationLogFields.cursor);
     const own = stored === undefined ? undefined : String(JSON.parse(stored));
     const isStale = own === undefined || vacantMs > STALE_AFTER_MS;
+    // After a failover, the queue may wake the lost process for a job, and its round trips slow down the backlog.
+    if (!isStale) this.#bypassQueue();
     // An earlier release has sent everything up to the recorded cursor.
     const feed = new AlertStreamConsumer(
       this.#context,
@@ -277,8 +284,8 @@ export class CoordinatorTerm {
     const demands = findSirenDemands(this.#context, this.dispatcher.logs, Date.now());
     await this.#commit(feed, false);
     if (!isBehind || this.#plannedCursor === undefined) this.#plannedCursor = this.#committed.cursor;
-    const isQueueStuck = performance.now() < this.#bypassQueueUntilMs;
-    for (const job of jobs) submit({ ...job, term: this.#id, directory: revision }, isQueueStuck);
+    const isLocal = performance.now() < this.#bypassQueueUntilMs;
+    for (const job of jobs) submit({ ...job, term: this.#id, directory: revision }, isLocal);
     sirens.update(await demands);
     for (const job of sirenJobs) submit({ ...job, term: this.#id, directory: revision }, true);
     if (this.dispatcher.jobs.all.length > 0) this.#context.activity.note();

@@ -188,6 +188,22 @@ test('warnings go out while the queue’s Redis is down and the main one is full
   await platform.stores.redis.config('SET', 'maxmemory', '0');
 });
 
+test('a notifier that takes over sends by itself, because the queue may still offer jobs to the lost one', async () => {
+  await using siren = await openSiren();
+  const { platform } = siren;
+  const countQueuedJobs = async () => Number(await platform.stores.redis.get('{tt:jobs}:v3:notifications:id'));
+  const first = await platform.startNotifier();
+  await platform.tell('raised');
+  await untilHistory(platform, ['raised delivered']);
+  const queued = await countQueuedJobs();
+  assert.ok(queued > 0);
+  await first.close();
+  await platform.tell('cleared');
+  await platform.startNotifier();
+  await siren.untilEvents(['raised', 'cleared']);
+  assert.equal(await countQueuedJobs(), queued);
+});
+
 test('repeating the start of an alert that has ended sends its end, so the siren stays off', async () => {
   await using siren = await openSiren();
   const { platform, receiver } = siren;
