@@ -23,7 +23,7 @@ export const TEST_GROUPS: readonly TestGroup[] = [
     name: 'installation',
     suite: 'release',
     load: 'platform',
-    paths: /^e2e\/(backup(-embedded)?|demo-to-production|installed|leave-demo|move|screenshots)\./,
+    paths: /^e2e\/(backup(-embedded)?|demo-to-production|installed|leave-demo|move|screenshots|start-small)\./,
   },
   { name: 'image', suite: 'release', load: 'platform', paths: /^integration\/image\// },
   { name: 'other servers', suite: 'release', load: 'platform', paths: /^e2e\/(other-servers|obspy)\./ },

@@ -47,6 +47,10 @@ class Account extends DeliveryCounters {
   }
 }
 
+type FleetPlatform = Pick<TestPlatform, 'folder' | 'ingestUrl' | 'register'> & {
+  readonly stores: { readonly databaseUrl: string };
+};
+
 interface Stretch {
   readonly account: Account;
   readonly devices: readonly SimulatedDevice[];
@@ -79,7 +83,7 @@ export class LiveFleet implements AsyncDisposable {
   }
 
   /** Registered when it returns. */
-  static async open(platform: TestPlatform): Promise<LiveFleet> {
+  static async open(platform: FleetPlatform): Promise<LiveFleet> {
     const options = { folder: join(platform.folder, 'live'), deviceCount: DEVICES, seed: SEED, scenario: 'calm' };
     const enlisted = prepareScenarioFleet({ ...options, attack: 'none' });
     await platform.register((registry) => registry.registerDevices(toRegistrations(enlisted.devices)));

@@ -38,6 +38,7 @@ export function createSimulatedNetwork(rules: readonly Rule[], sites: readonly S
   }
 
   return {
+    engine,
     schedule(site: SensorSite, recording: readonly RecordedMessage[], shiftUs: number): void {
       const { latencyUs, clockErrorUs, ...located } = stationOf(site);
       const station = { ...located, zones: [], status: 'Actual' as const, clockCorrectionUs: shiftUs + clockErrorUs };
