@@ -10,6 +10,7 @@ import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
 import { findCompiledTree } from '../find-compiled-tree.ts';
 import { selectCases } from '../select-cases.ts';
+import { compareCrowdLatency } from './compare-crowd-latency.ts';
 import { CONCURRENT, measureCrowd, type CrowdResult } from './crowd.ts';
 import { measureEmbeddedDemo, type EmbeddedDemoResult } from './embedded-demo.ts';
 import { shareWithin } from './histogram-share.ts';
@@ -27,6 +28,8 @@ const LIMITS = {
   statistics_p99_signatures: { atMost: 1200, goal: referenceSignatures(50) },
   day_p99_signatures: { atMost: referenceSignatures(100) },
   p99_signatures: { atMost: 25_000, goal: referenceSignatures(200) },
+  p99_ratio_to_release: { atMost: 0.6 },
+  again_p99_ratio_to_release: { atMost: 0.6 },
   /** Against a release's rate for distinct URLs, where it shares nothing. */
   shared_ratio_to_release: { atLeast: 3 },
   distinct_ratio_to_release: { atLeast: 2 },
@@ -88,6 +91,7 @@ async function runOnPostgres(
       earlier = { same: await measureTwice(false), distinct: await measureTwice(true) };
     }
     parts.push(reportCrowd({ first, again, distinct, earlier }, calibration));
+    if (tree !== undefined) parts.push(await compareCrowdLatency(stack, tree));
   }
   return parts;
 }
