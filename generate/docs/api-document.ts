@@ -22,7 +22,7 @@ const stub: unknown = new Proxy(() => undefined, {
 
 /** Builds the OpenAPI document served at `/docs/json`, without any store or port. */
 export async function createOpenApiDocument(): Promise<OpenApiDocument> {
-  const server = await createServer(pino({ enabled: false }));
+  const server = createServer(pino({ enabled: false }));
   await serveOpenApi(server);
   await addApiRoutes(server, stub as never);
   await server.ready();

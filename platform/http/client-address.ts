@@ -1,3 +1,4 @@
+import { isIPv4 } from 'node:net';
 import ipaddr from 'ipaddr.js';
 import type { Logger } from '../log/logger.ts';
 
@@ -28,6 +29,8 @@ const WARNING_INTERVAL_MS = 3_600_000;
 
 /** Parses an IP address. An IPv4-mapped IPv6 address is returned as IPv4. */
 export function parseIpAddress(text: string): Address | undefined {
+  // The library tries each notation in turn, and does so three times.
+  if (isIPv4(text)) return new ipaddr.IPv4(text.split('.').map(Number));
   return ipaddr.isValid(text) ? ipaddr.process(text) : undefined;
 }
 

@@ -133,16 +133,17 @@ export async function startApi({ config, log, resources, pausesMs }: ServiceCont
   const cookie = createRefreshTokenCookie(origin);
   const explainDenial = (request: IncomingMessage) => guard.explainDenial(request, cookie.name);
 
-  const server = await createServer(log);
+  const server = createServer(log);
   resources.defer('server', async () => await server.close());
   acceptConnectionsFirst(server);
   closeIdleConnectionsOnShutdown(server);
   serveHealthChecks(server);
   addSecurityHeaders(server, origin.isSecure);
   traffic.watch(server);
-  server.addHook('onRequest', async (request, reply) => {
+  server.addHook('onRequest', (request, reply, done) => {
     const denial = explainDenial(request.raw);
-    if (denial !== undefined) await sendDenial(reply, denial);
+    if (denial === undefined) done();
+    else sendDenial(reply, denial).catch(done);
   });
   observeRequests(server, metrics);
   const sessionCount = observeSignIns(server, { registry, stores, log, countEveryMs: pausesMs?.['count sessions'] });

@@ -1,5 +1,4 @@
 import type { IncomingMessage } from 'node:http';
-import { parseIpAddress } from '../../../platform/http/client-address.ts';
 
 export interface HostOriginGuardOptions {
   /** The API's public URL; undefined allows local access only. */
@@ -79,10 +78,14 @@ export function isNonLoopbackUrl(publicUrl: string | undefined): boolean {
 
 /** Whether the request comes directly from this machine, without a proxy. */
 export function isLocalRequest({ headers, socket }: Pick<IncomingMessage, 'headers' | 'socket'>): boolean {
-  const peer = parseIpAddress(socket.remoteAddress ?? '');
-  const isDirect = peer?.range() === 'loopback' && FORWARDING_HEADERS.every((name) => headers[name] === undefined);
+  const isDirect =
+    isLoopbackPeer(socket.remoteAddress ?? '') && FORWARDING_HEADERS.every((name) => headers[name] === undefined);
   return isDirect && isLoopback(headers.host ?? '');
 }
+
+/** A socket reports its peer in canonical form, so the address needs no parsing. */
+const isLoopbackPeer = (peer: string): boolean =>
+  peer === '::1' || peer.startsWith('127.') || peer.startsWith('::ffff:127.');
 
 const deny = (detail: string): RequestDenial => ({ status: 403, code: 'forbidden', detail });
 

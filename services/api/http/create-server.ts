@@ -1,4 +1,3 @@
-import helmet from '@fastify/helmet';
 import Fastify, {
   type FastifyError,
   type FastifyInstance,
@@ -13,6 +12,7 @@ import type { Logger } from '../../../platform/log/logger.ts';
 import { isDatabaseClosed } from '../../../platform/postgres/data-error.ts';
 import { denyUndeclaredRoutes } from './route-access-policy.ts';
 import { problemOf, sendProblem, sendOperationError } from './problem-reply.ts';
+import { addBaseSecurityHeaders } from './security-headers.ts';
 import { appendBodyHashToEtag } from './versions.ts';
 
 /** A request that fails schema validation; the error handler sends the response. */
@@ -109,7 +109,7 @@ const CODES: Readonly<Record<number, string>> = {
 };
 
 /** Creates the Fastify server with validation, security headers and error handling, but no routes. */
-export async function createServer(log: Logger): Promise<FastifyInstance> {
+export function createServer(log: Logger): FastifyInstance {
   const server = Fastify({
     bodyLimit: MAX_BODY_BYTES,
     requestTimeout: REQUEST_TIMEOUT_MS,
@@ -122,24 +122,7 @@ export async function createServer(log: Logger): Promise<FastifyInstance> {
   server.setSerializerCompiler(serializeByZod);
   server.removeContentTypeParser('text/plain');
   limitJsonBodies(server);
-  await server.register(helmet, {
-    contentSecurityPolicy: {
-      // The default `upgrade-insecure-requests` would leave a blank page without TLS.
-      useDefaults: false,
-      directives: {
-        defaultSrc: ["'self'"],
-        baseUri: ["'none'"],
-        formAction: ["'self'"],
-        frameAncestors: ["'none'"],
-        objectSrc: ["'none'"],
-        workerSrc: ["'self'", 'blob:'],
-        imgSrc: ["'self'", 'data:', 'blob:'],
-      },
-    },
-    // security-headers.ts sets HSTS, and only if the public URL uses HTTPS.
-    strictTransportSecurity: false,
-    referrerPolicy: { policy: 'no-referrer' },
-  });
+  addBaseSecurityHeaders(server);
   denyUndeclaredRoutes(server);
   handleConditionalGet(server);
   server.setNotFoundHandler(async (_request, reply) => {

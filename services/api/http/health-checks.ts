@@ -9,8 +9,9 @@ export const isHealthCheck = ({ routeOptions }: FastifyRequest): boolean => PATH
 
 /** Register before other hooks, which reject requests with an unknown Host. */
 export function serveHealthChecks(server: FastifyInstance): void {
-  server.addHook('onRequest', async (request, reply) => {
-    if (isHealthCheck(request)) await reply.header('cache-control', 'no-store').type('text/plain').send('ok\n');
+  server.addHook('onRequest', (request, reply, done) => {
+    if (!isHealthCheck(request)) return done();
+    void reply.header('cache-control', 'no-store').type('text/plain').send('ok\n');
   });
   // The hook above sends the response.
   for (const path of PATHS) server.get(path, { schema: { hide: true }, config: { access: 'public' } }, () => undefined);

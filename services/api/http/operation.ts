@@ -16,6 +16,13 @@ export interface AuthenticatedCaller {
   readonly session: string | undefined;
 }
 
+declare module 'fastify' {
+  interface FastifyRequest {
+    /** Set once the caller is authorised for the route. */
+    caller?: AuthenticatedCaller;
+  }
+}
+
 export type Authenticate = (request: FastifyRequest) => Promise<Outcome<AuthenticatedCaller>>;
 
 type Parsed<Declared, Part extends string> = Declared extends Record<Part, infer Schema> ? z.output<Schema> : undefined;
@@ -132,18 +139,19 @@ export class OperationRouter {
     if (!caller.ok) return await sendOperationError(reply, caller.error);
     const forbidden = access === 'gateway' ? undefined : checkAccess(access, caller.value.actor);
     if (forbidden !== undefined) return await sendOperationError(reply, forbidden);
-    callers.set(request, caller.value);
+    request.caller = caller.value;
     return undefined;
   }
 
   #callerOf(access: Access, reply: FastifyReply): AnonymousCaller | (AuthenticatedCaller & Preconditions) {
     const { request } = reply;
     if (access === 'public') return { address: () => this.#options.addressOf(request) };
-    const caller = authenticatedCallerOf(request);
+    const { actor, session } = authenticatedCallerOf(request);
     return {
-      ...caller,
+      actor,
+      session,
       expectedVersion: readIfMatchVersion(request),
-      once: (create) => this.#options.idempotency.once(request, reply, caller.actor, create),
+      once: (create) => this.#options.idempotency.once(request, reply, actor, create),
     };
   }
 }
@@ -175,10 +183,8 @@ function shareReads({ reply: schema }: Endpoint, handle: UntypedHandler): Untype
   };
 }
 
-const callers = new WeakMap<FastifyRequest, AuthenticatedCaller>();
-
 function authenticatedCallerOf(request: FastifyRequest): AuthenticatedCaller {
-  const caller = callers.get(request);
+  const { caller } = request;
   if (caller === undefined) throw new Error('the request was not authenticated');
   return caller;
 }

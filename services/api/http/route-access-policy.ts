@@ -19,9 +19,9 @@ declare module 'fastify' {
 
 /** Default deny: a route that does not declare its access rejects every request. */
 export function denyUndeclaredRoutes(server: FastifyInstance): void {
-  server.addHook('onRequest', async (request, reply) => {
-    if (request.is404 || request.routeOptions.config.access !== undefined) return;
-    await sendProblem(reply, problemOf(403, 'forbidden', { detail: 'this route declares no role and scope' }));
+  server.addHook('onRequest', (request, reply, done) => {
+    if (request.is404 || request.routeOptions.config.access !== undefined) return done();
+    sendProblem(reply, problemOf(403, 'forbidden', { detail: 'this route declares no role and scope' })).catch(done);
   });
 }
 

@@ -12,7 +12,7 @@ const nested = (depth: number): string => `${'['.repeat(depth)}${']'.repeat(dept
 const repeated = (count: number, item: unknown): unknown[] => Array.from({ length: count }, () => item);
 
 test('the API refuses a deeply nested body with 422', async (t) => {
-  const server = await createServer(createLogger('api', 'silent'));
+  const server = createServer(createLogger('api', 'silent'));
   t.after(() => server.close());
   server.post('/', { config: { access: 'public' }, schema: { body: z.unknown() } }, () => 'accepted');
   const post = (payload: string) =>

@@ -19,10 +19,13 @@ export interface RequestMetadata {
   rateLimit?: RateLimitStatus;
 }
 
-const notes = new WeakMap<FastifyRequest, RequestMetadata>();
+declare module 'fastify' {
+  interface FastifyRequest {
+    /** Use `getRequestMetadata`. */
+    metadata?: RequestMetadata;
+  }
+}
 
 export function getRequestMetadata(request: FastifyRequest): RequestMetadata {
-  const known = notes.get(request) ?? {};
-  notes.set(request, known);
-  return known;
+  return (request.metadata ??= {});
 }

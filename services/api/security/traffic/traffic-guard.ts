@@ -53,15 +53,17 @@ export class TrafficGuard {
   }
 
   watch(server: FastifyInstance): void {
-    server.addHook('onRequest', async (request, reply) => {
+    server.addHook('onRequest', (request, reply, done) => {
       const rejected = this.#check(request);
-      if (rejected !== undefined) await sendOperationError(reply, rejected.error);
+      if (rejected === undefined) done();
+      else sendOperationError(reply, rejected.error).catch(done);
     });
-    server.addHook('preHandler', async (request, reply) => {
+    server.addHook('preHandler', (request, reply, done) => {
       const { sourceOf, blocks } = this.#options;
-      if (routeOf(request) !== `POST ${SIGN_IN}` || !isByPassword(request.body)) return;
+      if (!isByPassword(request.body) || routeOf(request) !== `POST ${SIGN_IN}`) return done();
       const block = blocks.findForAnonymous(sourceOf(request));
-      if (block !== undefined) await sendOperationError(reply, rejectBlocked(block).error);
+      if (block === undefined) done();
+      else sendOperationError(reply, rejectBlocked(block).error).catch(done);
     });
     server.addHook('onSend', (request, reply, _payload, done) => {
       const { rateLimit } = getRequestMetadata(request);

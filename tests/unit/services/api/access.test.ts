@@ -4,7 +4,7 @@ import { createLogger } from '../../../../platform/log/logger.ts';
 import { createServer } from '../../../../services/api/http/create-server.ts';
 
 test('a route without an access declaration is refused', async () => {
-  await using server = await createServer(createLogger('api', 'silent'));
+  await using server = createServer(createLogger('api', 'silent'));
   server.get('/undeclared', () => 'private');
   server.get('/declared', { config: { access: 'public' } }, () => 'public');
   const replies = await Promise.all(
