@@ -7,8 +7,18 @@ const FULL_SCALES = [
   ...[23, 25, 31].map((bits) => [2 ** bits, 0.98 * 2 ** bits] as const),
 ] as const;
 
+/** The largest absolute value. NaN is ignored. */
+export function peakOf(values: readonly number[]): number {
+  let peak = 0;
+  for (let at = 0; at < values.length; at += 1) {
+    const size = Math.abs(values[at] ?? 0);
+    if (size > peak) peak = size;
+  }
+  return peak;
+}
+
 /** Whether a record's largest count is at the limit of a digitiser. */
 export function reachesFullScale(counts: readonly number[]): boolean {
-  const peak = counts.reduce((largest, count) => Math.max(largest, Math.abs(count) || 0), 0);
+  const peak = peakOf(counts);
   return FULL_SCALES.some(([limit, from]) => peak >= from && peak <= limit);
 }

@@ -208,13 +208,16 @@ export class StationAligner {
         else channel[channel.offset === undefined ? 'level' : 'offset'] = mean(first.samples);
       }
       if (absent.includes(channel)) return constant(channel.level);
-      const samples: number[] = [];
+      let samples: number[] = [];
       for (let head = pending[0]; head !== undefined && head.from < to; head = pending[0]) {
-        for (const value of head.samples.splice(0, to - head.from)) samples.push(value - (channel.offset ?? 0));
+        const taken = head.samples.splice(0, to - head.from);
+        samples = samples.length === 0 ? taken : samples.concat(taken);
         isLowerBound ||= head.isClipped;
         head.from = to;
         if (head.samples.length === 0) pending.shift();
       }
+      const { offset = 0 } = channel;
+      if (offset !== 0) samples = samples.map((value) => value - offset);
       channel.weight = Math.min(channel.weight, LEVEL_WINDOW_S * rateHz) + samples.length;
       channel.level += ((mean(samples) - channel.level) * samples.length) / channel.weight;
       return { metric, unit, samples };
@@ -224,7 +227,12 @@ export class StationAligner {
   }
 }
 
-const mean = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0) / values.length;
+/** `reduce` would allocate each sample and each partial sum. */
+function mean(values: readonly number[]): number {
+  let sum = 0;
+  for (let at = 0; at < values.length; at += 1) sum += values[at] ?? 0;
+  return sum / values.length;
+}
 
 /** End of the samples that follow `from` without a hole, or of the hole at `from`. */
 function spanEnd(pending: readonly Segment[], from: number): number {

@@ -40,7 +40,7 @@ export function decodeSamples(header: RecordHeader, record: Uint8Array): Result<
   }
   if (!isSteim) return successResult(values);
   // The library neither wraps its sums to 32 bits, as encoders do their differences, nor checks the last sample.
-  values = values.map((value) => value | 0);
+  for (let at = 0; at < values.length; at += 1) values[at] = (values[at] ?? 0) | 0;
   return values.at(-1) === data.getInt32(LAST_SAMPLE_OFFSET, isLittleEndian)
     ? successResult(values)
     : failureResult(`is damaged: its ${name} data fails the integrity check of the last sample`);

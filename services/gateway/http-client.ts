@@ -1,6 +1,7 @@
-import { Agent as HttpAgent, request as httpRequest, type IncomingHttpHeaders } from 'node:http';
+import { Agent as HttpAgent, request as httpRequest, type IncomingHttpHeaders, type RequestOptions } from 'node:http';
 import { Agent as HttpsAgent, request as httpsRequest } from 'node:https';
 import type { PeerCertificate } from 'node:tls';
+import { urlToHttpOptions } from 'node:url';
 import { z } from 'zod';
 import { parseJsonWithSchema } from '../../core/text/parse-json-with.ts';
 import { errorCodeOf } from './data-directory.ts';
@@ -62,11 +63,14 @@ export const explainHttpError = (url: string, error: unknown): string =>
 export class HttpClient {
   readonly #http = new HttpAgent({ keepAlive: true, timeout: IDLE_MS });
   readonly #https = new HttpsAgent({ keepAlive: true, timeout: IDLE_MS });
+  #latest: { readonly url: string; readonly parts: RequestOptions } | undefined;
 
   request({ url, headers = {}, body, timeoutMs }: HttpRequest): Promise<HttpReply> {
     return new Promise((resolve, reject) => {
       const [send, agent] = url.startsWith('https:') ? [httpsRequest, this.#https] : [httpRequest, this.#http];
-      const request = send(url, { method: body === undefined ? 'GET' : 'POST', headers, agent }, (response) => {
+      const { protocol, hostname, port, path, auth } = this.#partsOf(url);
+      const method = body === undefined ? 'GET' : 'POST';
+      const request = send({ protocol, hostname, port, path, auth, method, headers, agent }, (response) => {
         const chunks: Buffer[] = [];
         let bytes = 0;
         response.on('data', (chunk: Buffer) => {
@@ -86,6 +90,12 @@ export class HttpClient {
       request.on('error', reject);
       request.end(body);
     });
+  }
+
+  /** Given a URL, node:http parses it for each request, and copies all its parts several times. */
+  #partsOf(url: string): RequestOptions {
+    if (this.#latest?.url !== url) this.#latest = { url, parts: urlToHttpOptions(new URL(url)) };
+    return this.#latest.parts;
   }
 
   /** Fails the requests in flight. The client stays usable. */

@@ -32,6 +32,13 @@ interface SampleConflict {
   readonly untilUs: number;
 }
 
+/** Unlike an optimised `map`, this returns a packed array, from which later steps read without allocating. */
+function scaleCounts(counts: readonly number[], scale: number): number[] {
+  const samples = counts.slice();
+  for (let at = 0; at < counts.length; at += 1) samples[at] = (counts[at] ?? NaN) * scale;
+  return samples;
+}
+
 export class FeedStation {
   sensor: PublicStation;
   dueUs = Infinity;
@@ -72,7 +79,7 @@ export class FeedStation {
     this.#checkSamples(epoch, counts.value, arrivedUs);
     const { inputUnit, sensitivity = NaN } = epoch;
     const scale = (parseGroundMotionUnit(inputUnit)?.toSi ?? NaN) / sensitivity;
-    const samples = counts.value.map((count) => count * scale);
+    const samples = scaleCounts(counts.value, scale);
     const isClipped = header.isClipped || reachesFullScale(counts.value);
     const drop = this.#aligner.add({ axis, startUs, rateHz, samples, arrivedUs, isClipped });
     // Axes are aligned sample by sample, so the aligner tolerates less than a backtest does.

@@ -17,6 +17,7 @@ import type { GatewaySetup } from '../setup.ts';
 import type { StatusReporter } from '../status-reporter.ts';
 import { FeedStation } from './feed-station.ts';
 import { StationCatalogue } from './station-catalogue.ts';
+import { YoungGeneration } from './young-generation.ts';
 
 type FeedParts = Pick<MessageRouterOptions, 'clock' | 'adoptions' | 'inventory' | 'forwarder' | 'metrics'> & {
   readonly reporter: StatusReporter;
@@ -45,6 +46,7 @@ export class StationFeed {
   readonly #streamsFile: StateFile<Record<string, string[]>>;
   readonly #urls: readonly string[];
   readonly #servers: Server[] = [];
+  readonly #youngGeneration = new YoungGeneration();
   readonly #stop = new AbortController();
   readonly #catalogueErrors = new Map<string, string>();
   #stations = new Map<string, FeedStation>();
@@ -136,6 +138,7 @@ export class StationFeed {
 
   /** Releases the samples that have waited long enough for another axis. */
   tick(): void {
+    this.#youngGeneration.tick();
     const nowUs = this.#parts.clock.nowUs();
     for (const station of this.#stations.values()) if (station.dueUs <= nowUs) this.#release(station, nowUs);
   }

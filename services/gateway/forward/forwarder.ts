@@ -123,8 +123,9 @@ export class Forwarder {
   /** Call several times a second. */
   tick(): void {
     const { uplink, binaryStates, clock, isCatchingUp } = this.#options;
-    this.#live.retain(({ entry }) => this.#ageUs(entry) < LIVE_WINDOW_US);
-    binaryStates.markDelayed(clock.nowUs() - (uplink.isUp ? LIVE_WINDOW_US : RESTATE_AFTER_US));
+    const nowUs = clock.nowUs();
+    this.#live.retain(({ entry }) => this.#ageUs(entry, nowUs) < LIVE_WINDOW_US);
+    binaryStates.markDelayed(nowUs - (uplink.isUp ? LIVE_WINDOW_US : RESTATE_AFTER_US));
     if (!uplink.isUp) {
       this.#downMs = performance.now();
       return;
@@ -185,9 +186,8 @@ export class Forwarder {
     return true;
   }
 
-  #ageUs(entry: QueueEntry): number {
-    const { clock } = this.#options;
-    return clock.nowUs() - newestTimeUs(entry) - clock.correctionUs(entry.run);
+  #ageUs(entry: QueueEntry, nowUs = this.#options.clock.nowUs()): number {
+    return nowUs - newestTimeUs(entry) - this.#options.clock.correctionUs(entry.run);
   }
 
   #senderOf(device: string): DeviceSender {

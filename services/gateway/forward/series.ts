@@ -1,3 +1,4 @@
+import { peakOf } from '../../../core/seismology/clipping.ts';
 import { MAX_READINGS_PER_PACK } from '../../../core/telemetry/reading.ts';
 import { seriesLength, type Series, type WaveformSeries } from '../queue/entry.ts';
 import type { DecodedReading } from '../sources/decoder.ts';
@@ -41,10 +42,13 @@ export function toWaveformSeries(samples: readonly DecodedReading[]): Series[] {
 
 /** Very strong motion gets fewer decimals, so that its samples fit into 32 bits. */
 export function toCompactSeries(n: string, u: string, t: number, dt: number, samples: readonly number[]): Series {
-  const peak = Math.max(...samples.map(Math.abs));
+  const peak = peakOf(samples);
   const decimals = Math.min(WAVEFORM_DECIMALS.get(u) ?? 0, Math.floor(Math.log10(2e9 / peak)));
   const scale = 10 ** decimals;
-  return { n, u, t, dt, e: -decimals, vi: samples.map((value) => Math.round(value * scale) + 0) };
+  // `JSON.stringify` has a fast path for packed arrays, which `map` does not return once it is optimised.
+  const vi = samples.slice();
+  for (let at = 0; at < vi.length; at += 1) vi[at] = Math.round((vi[at] ?? 0) * scale) + 0;
+  return { n, u, t, dt, e: -decimals, vi };
 }
 
 /** Splits items, in order, into groups that fit into one pack. */
@@ -69,9 +73,11 @@ export const splitSeries = (series: readonly Series[]): Series[][] => splitIntoP
 export function encodePack(series: readonly Series[]): string {
   return JSON.stringify(
     series.map((each) => {
-      const record = { n: each.n, u: each.u ?? undefined, t: each.t / 1e6 };
-      if ('vi' in each) return { ...record, dt_: each.dt / 1e6, e_: each.e, vi_: each.vi };
-      return typeof each.v === 'boolean' ? { ...record, vb: each.v } : { ...record, v: each.v };
+      const { n } = each;
+      const u = each.u ?? undefined;
+      const t = each.t / 1e6;
+      if ('vi' in each) return { n, u, t, dt_: each.dt / 1e6, e_: each.e, vi_: each.vi };
+      return typeof each.v === 'boolean' ? { n, u, t, vb: each.v } : { n, u, t, v: each.v };
     }),
   );
 }
