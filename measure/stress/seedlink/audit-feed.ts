@@ -1,6 +1,8 @@
 import { parsePackLogEntry } from '../../../contracts/redis/admitted-pack.ts';
 import { toNumericReadings } from '../../../contracts/redis/pack-readings.ts';
+import { LATE_READING_THRESHOLD_US } from '../../../core/telemetry/reading.ts';
 import { Latencies } from '../../../testbed/report/statistics.ts';
+import { findBursts, isBehindBurst, type Arrival, type Burst } from './bursts.ts';
 import { CHANNELS, COUNTS_PER_M_S2, RATE_HZ, type Delivery, type PlannedStation } from './plan-feed.ts';
 
 export type LogEntry = readonly [id: string, fields: string[]];
@@ -14,7 +16,7 @@ const REORDER_WAIT_MS = 2000;
  */
 export function auditFeed(stations: readonly PlannedStation[], log: readonly LogEntry[]) {
   const packs = log.map(([id, fields]) => ({ atMs: parseInt(id), pack: parsePackLogEntry(fields) }));
-  const [live, heldBack] = [new Latencies(), new Latencies()];
+  const arrivals: Arrival[] = [];
   const totals = { samples_in_time: 0, lost: 0, doubled: 0 };
   const metrics = Object.keys(CHANNELS);
   for (const { device, startMs, axes } of stations) {
@@ -34,6 +36,7 @@ export function auditFeed(stations: readonly PlannedStation[], log: readonly Log
     const copies = axes.map(({ counts }) => new Uint8Array(counts.length));
     for (const { atMs, pack } of packs) {
       if (pack?.device !== device) continue;
+      let arrival: Arrival | undefined;
       for (const { metric, timeUs, value } of toNumericReadings(pack)) {
         const [axis, at] = [metrics.indexOf(metric), Math.round(((timeUs / 1000 - startMs) * RATE_HZ) / 1000)];
         const own = copies[axis];
@@ -42,7 +45,13 @@ export function auditFeed(stations: readonly PlannedStation[], log: readonly Log
         if (axis > 0 || sources[0]?.[at]?.isInTime !== true) continue;
         const three = sources.map((each) => each[at]);
         const sentMs = Math.max(...three.map((each) => each?.sentMs ?? 0));
-        (three.some((each) => each?.sentMs === sentMs && each.isHeldBack) ? heldBack : live).record(atMs - sentMs);
+        const isHeldBack = three.some((each) => each?.sentMs === sentMs && each.isHeldBack);
+        if (arrival?.sentMs !== sentMs || arrival.isHeldBack !== isHeldBack) {
+          const isLate = atMs * 1000 - timeUs > LATE_READING_THRESHOLD_US;
+          arrival = { samples: 0, sentMs, loggedMs: atMs, isHeldBack, isLate };
+          arrivals.push(arrival);
+        }
+        arrival.samples += 1;
       }
     }
     for (const [axis, own] of copies.entries()) {
@@ -54,8 +63,18 @@ export function auditFeed(stations: readonly PlannedStation[], log: readonly Log
       }
     }
   }
+  const bursts = findBursts(arrivals);
+  return { bursts, fields: { ...totals, ...summariseDelays(arrivals, bursts) } };
+}
+
+function summariseDelays(arrivals: readonly Arrival[], bursts: readonly Burst[]) {
+  const live = new Latencies();
+  const heldBack = new Latencies();
+  for (const arrival of arrivals) {
+    const delays = arrival.isHeldBack || isBehindBurst(arrival, bursts) ? heldBack : live;
+    for (let sample = 0; sample < arrival.samples; sample += 1) delays.record(arrival.loggedMs - arrival.sentMs);
+  }
   return {
-    ...totals,
     added_delay_p50_ms: Math.round(live.percentileMs(50)),
     added_delay_p99_ms: Math.round(live.percentileMs(99)),
     held_back_percent: Math.round((100 * heldBack.count) / (live.count + heldBack.count)),

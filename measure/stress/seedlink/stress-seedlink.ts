@@ -18,6 +18,7 @@ import type { GatewayStage } from '../../bench/gateway/gateway-stage.ts';
 import { readCpuMs, readResidentBytes } from '../../bench/process-cost.ts';
 import { waitForPendingWork } from '../../chaos/audit/backlog.ts';
 import { auditFeed, type LogEntry } from './audit-feed.ts';
+import { checkDrain, drainLimitMs, MAX_LIVE_DELAY_MS } from './bursts.ts';
 import { CHANNELS, COUNTS_PER_M_S2, planStation, RATE_HZ, type Delivery } from './plan-feed.ts';
 
 /** The silence after which the client reconnects, and time to catch up. The stations are rightly offline meanwhile. */
@@ -80,7 +81,7 @@ export async function runSeedLinkStress(stage: GatewayStage, isQuick: boolean): 
       if (now % 40 >= 20 && now % 40 < 24) continue;
       for (let next = queue.at(-1); next !== undefined && next.dueMs <= nowMs; next = queue.at(-1)) {
         const dueS = ((next.dueMs - startMs) / 1000) % 40;
-        next.isHeldBack = server.subscribed < count || isOutage() || (dueS >= 20 && dueS < 24);
+        next.isHeldBack = server.subscribed < count || (dueS >= 20 && dueS < 24);
         server.publish(next.record);
         unsent.push(next);
         queue.pop();
@@ -116,16 +117,21 @@ export async function runSeedLinkStress(stage: GatewayStage, isQuick: boolean): 
   await Promise.all([play(), watch()]);
   const quarter = memoryMb.length / 4;
   const [thirdMb, lastMb] = [median(memoryMb.slice(2 * quarter, 3 * quarter)), median(memoryMb.slice(3 * quarter))];
+  const cpuMs = readCpuMs(pid) - cpuBeforeMs;
+  const { bursts, fields: audited } = auditFeed(stations, log);
+  const drainShares = bursts.map((burst) => burst.drainMs / drainLimitMs(burst, stage.calibration));
   const fields = {
     stations: count,
     seconds,
     ...stage.calibration.fields,
-    gateway_cpu_s: round((readCpuMs(pid) - cpuBeforeMs) / 1000, 1),
+    gateway_cpu_s: round(cpuMs / 1000, 1),
     memory_mb: Math.round(lastMb),
     memory_growth_mb: Math.round(lastMb - thirdMb),
     offline_flaps: flaps,
     false_alerts: stage.alerts.length,
-    ...auditFeed(stations, log),
+    ...audited,
+    burst_drain_max_ms: Math.max(...bursts.map(({ drainMs }) => drainMs)),
+    burst_drain_percent_of_limit: Math.round(100 * Math.max(...drainShares)),
   };
   const pending = await waitForPendingWork(redis, shardCount, 60_000, stop);
   const maxima = {
@@ -133,13 +139,17 @@ export async function runSeedLinkStress(stage: GatewayStage, isQuick: boolean): 
     doubled: 0,
     offline_flaps: 0,
     false_alerts: 0,
-    added_delay_p99_ms: Math.round(stage.calibration.toMs(referenceSignatures(250))),
+    added_delay_p99_ms: Math.round(stage.calibration.toMs(referenceSignatures(MAX_LIVE_DELAY_MS))),
     memory_growth_mb: 15,
   };
   return {
     fields,
     lines: Object.entries(fields).map(([name, value]) => `${name}: ${value}`),
-    problems: [...checkMaxima(fields, maxima), ...(pending === undefined ? [] : [pending])],
+    problems: [
+      ...checkMaxima(fields, maxima),
+      ...bursts.flatMap((burst) => checkDrain(burst, stage.calibration)),
+      ...(pending === undefined ? [] : [pending]),
+    ],
   };
 }
 
