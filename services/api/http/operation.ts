@@ -6,6 +6,7 @@ import type { Outcome } from '../../../control/outcome.ts';
 import { ReadBatcher } from '../../../control/read-batcher.ts';
 import type { IdempotencyStore } from './idempotency.ts';
 import { sendOperationError } from './problem-reply.ts';
+import { ReadRounds } from './read-rounds.ts';
 import { checkAccess } from './route-access-policy.ts';
 import { successStatusOf, toRouteSchema } from './route-schema.ts';
 import { readIfMatchVersion, setVersionEtag } from './versions.ts';
@@ -77,6 +78,7 @@ export class OperationRouter {
   readonly #server: FastifyInstance;
   readonly #options: RouterOptions;
   readonly #isServed: (() => boolean) | undefined;
+  readonly #rounds = new ReadRounds();
 
   constructor(server: FastifyInstance, options: RouterOptions, isServed?: () => boolean) {
     this.#server = server;
@@ -115,6 +117,8 @@ export class OperationRouter {
       ...(maxBodyBytes !== undefined && { bodyLimit: maxBodyBytes }),
       // Authorise before parsing the body, so that unauthorised callers see no validation errors.
       onRequest: [
+        // First, so that permissions are checked after the wait.
+        ...(endpoint.shared ? [waitForRound(this.#rounds)] : []),
         ...(this.#isServed === undefined ? [] : [hideUnless(this.#isServed)]),
         ...(access === 'public'
           ? []
@@ -155,6 +159,11 @@ export class OperationRouter {
     };
   }
 }
+
+const waitForRound =
+  (rounds: ReadRounds): onRequestHookHandler =>
+  (_request, reply, done) =>
+    rounds.join(reply.raw, done);
 
 const hideUnless =
   (isServed: () => boolean): onRequestHookHandler =>
