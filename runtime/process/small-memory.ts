@@ -29,7 +29,8 @@ export const SERVICE_MEMORY_OPTIONS: Readonly<Record<ServiceName, MemoryOptions>
   worker: FOR_BURSTS,
   broadcaster: FOR_LATENCY,
   notifier: FOR_LATENCY,
-  api: FOR_SIZE,
+  // Residents' warnings pass through the API, and a crowd would take twice the CPU time.
+  api: FOR_LATENCY,
   jobs: FOR_SIZE,
 };
 
