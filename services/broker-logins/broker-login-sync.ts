@@ -1,5 +1,6 @@
 import type { Pool } from 'pg';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
+import { awaitWithTimeout } from '../../platform/lifecycle/await-with-timeout.ts';
 import { RunLoop } from '../../platform/lifecycle/run-loop.ts';
 import { createLogger } from '../../platform/log/logger.ts';
 import { loadMqttCredentials } from '../../platform/postgres/mqtt-credentials.ts';
@@ -42,6 +43,7 @@ async function writeLogins(database: Pool, { folder, ingestHash }: BrokerLoginsT
 const POLL_MS = 500;
 /** API keys also become valid and expire over time without a registry change, so logins are refreshed periodically. */
 const MAX_REFRESH_INTERVAL_MS = 10_000;
+const CLOSE_TIMEOUT_MS = 2000;
 
 interface BrokerLoginSyncOptions {
   readonly target: BrokerLoginsTarget;
@@ -77,9 +79,9 @@ export class BrokerLoginSync {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#isClosed = true;
-    // Disconnect first: while Redis is down, queued commands would keep the loop from finishing.
     this.#redis.disconnect();
-    await this.#loop.close();
+    // If it is disconnected between two attempts to reconnect, ioredis never settles the commands in its queue.
+    await awaitWithTimeout(CLOSE_TIMEOUT_MS, this.#loop.close());
     await closePostgresPool(this.#database);
   }
 

@@ -20,11 +20,11 @@ import { npmStart } from '../support/npm-start.ts';
 import { findPlatformPorts } from '../support/platform-ports.ts';
 
 const RULE = thresholdRule({ id: 'shaken', scope: { metrics: ['acc_x'] }, limit: 0.3, clear_limit: 0.1 });
+const STOP_DEADLINE_MS = 120_000;
 const SERVICE_PROGRAM = /\/services\/.*main\.js/;
 
-function countServiceProcesses(supervisor: number): number {
-  const commands = findDescendants(supervisor).map((pid) => readFileSync(`/proc/${pid}/cmdline`, 'utf8'));
-  return commands.filter((command) => SERVICE_PROGRAM.test(command)).length;
+function findProcesses(supervisor: number, command: RegExp): number[] {
+  return findDescendants(supervisor).filter((pid) => command.test(readFileSync(`/proc/${pid}/cmdline`, 'utf8')));
 }
 
 function readStoppedServices(folder: string): string[] {
@@ -40,7 +40,7 @@ test('--small raises alerts from one process, and neither kill -9 nor switching 
 
   await using killed = await npmStart(['--no-sim', '--small'], settings);
   const { pid } = killed.running;
-  assert.equal(countServiceProcesses(pid), 1);
+  assert.equal(findProcesses(pid, SERVICE_PROGRAM).length, 1);
   const info = (await loadLocalRuntimeInfo(folder)) ?? assert.fail('no run file');
   const register = async (write: (registry: Registry) => Promise<string>): Promise<void> => {
     await using database = openDatabase(info.database_url);
@@ -60,11 +60,15 @@ test('--small raises alerts from one process, and neither kill -9 nor switching 
   }
 
   await using separate = await npmStart(['--no-sim'], settings);
-  assert.equal(countServiceProcesses(separate.running.pid), SERVICE_NAMES.length);
+  assert.equal(findProcesses(separate.running.pid, SERVICE_PROGRAM).length, SERVICE_NAMES.length);
   fleet.measure();
   await fleet.accepts(20);
   await fleet.rest();
-  await separate.stop();
+  // A service manager restarts Telltale only if it exits.
+  signalAll(findProcesses(separate.running.pid, /redis-server/), 'SIGKILL');
+  await eventually(() => assert.ok(separate.running.hasExited, 'it hangs without Redis'), STOP_DEADLINE_MS);
+  assert.equal((await separate.running.exited).code, 1);
+  assert.match(separate.output(), /redis exited unexpectedly/);
 
   await using small = await npmStart(['--no-sim', '--small'], settings);
   await using subscriber = new AlertListener(info.alerts_url);
