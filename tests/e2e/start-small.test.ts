@@ -56,7 +56,7 @@ test('--small raises alerts from one process, and neither kill -9 nor switching 
   signalAll([pid, ...findDescendants(pid)], 'SIGKILL');
   await killed.running.exited;
   for (const port of Object.values(ports)) {
-    await eventually(async () => assert.ok(await isPortFree('127.0.0.1', Number(port))));
+    await eventually(async () => assert.ok(await isPortFree('127.0.0.1', Number(port)), `${port} is in use`));
   }
 
   await using separate = await npmStart(['--no-sim'], settings);

@@ -1,4 +1,5 @@
 import { extname } from 'node:path';
+import type * as PiscinaPackage from 'piscina';
 import type { Piscina, PiscinaTask } from 'piscina';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import { createSignatureVerifier } from '../../../platform/crypto/create-verifier.ts';
@@ -8,7 +9,7 @@ import type { EnvelopeToVerify, EnvelopeMetadata, VerificationResult, EnvelopeBa
 import { decodeVerificationResults, type VerificationResultBatch } from './verified-batch.ts';
 import { verifyEnvelope } from './verify-envelope.ts';
 
-const loadPiscina = lazyPackage<typeof import('piscina')>('piscina');
+const loadPiscina = lazyPackage<typeof PiscinaPackage>('piscina');
 
 export interface VerifierThreadPoolOptions {
   readonly verifier: SignatureBackend;

@@ -18,7 +18,9 @@ test('a standby notifier loads what a channel or a rule needs when it is added, 
   await using server = await new MailServer().start();
   await using receiver = await new HookReceiver().start();
   await platform.startNotifier();
-  await eventually(async () => assert.ok(await platform.stores.redis.exists(redisKeys.notifyDirectoryVersions)));
+  await eventually(async () =>
+    assert.ok(await platform.stores.redis.exists(redisKeys.notifyDirectoryVersions), 'no directory'),
+  );
   const settings = {
     ...platform.settings,
     NODE_OPTIONS: `--require ${resolve('tests/support/report-loaded.cjs')}`,

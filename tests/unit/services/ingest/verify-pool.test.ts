@@ -58,7 +58,7 @@ test('light traffic needs no thread, a flood goes to the threads, and the envelo
   const pool = open();
   t.after(() => pool.close());
   await verifyForgery(pool, 0, LARGE_BYTES);
-  await eventually(() => assert.ok(pool.hasThreads));
+  await eventually(() => assert.ok(pool.hasThreads, 'no threads'));
   // Each reading of the clock takes a millisecond, and so does each verification.
   let nowMs = Math.ceil(performance.now()) + 1000;
   t.mock.method(performance, 'now', () => (nowMs += 1));
