@@ -68,7 +68,7 @@ test('--small raises alerts from one process, and neither kill -9 nor switching 
   signalAll(findProcesses(separate.running.pid, /redis-server/), 'SIGKILL');
   await eventually(() => assert.ok(separate.running.hasExited, 'it hangs without Redis'), STOP_DEADLINE_MS);
   assert.equal((await separate.running.exited).code, 1);
-  assert.match(separate.output(), /redis exited unexpectedly/);
+  assert.match(separate.output(), /redis-server exited unexpectedly/);
 
   await using small = await npmStart(['--no-sim', '--small'], settings);
   await using subscriber = new AlertListener(info.alerts_url);
