@@ -1,7 +1,7 @@
 /** Only PostGIS, with 17 MB, is larger. */
 const MIN_LIBRARY_BYTES = 10_000_000;
 
-/** Node's types lack it. */
+/** @types/node does not declare the WebAssembly global. */
 declare const WebAssembly: { Module: new (bytes: Uint8Array<ArrayBuffer>) => object };
 
 /**

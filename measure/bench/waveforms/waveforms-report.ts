@@ -101,7 +101,7 @@ function checkAttempt({ shaking, retried }: LoadAttempt): string[] {
   ];
 }
 
-/** At the capacity, a missed alert fails `other_rule_lag_s`. */
+/** Reports missed alerts of an attempt that is not the result. The result's are caught by its limit on the lag. */
 function checkOtherRule({ chunks, shaking }: LoadAttempt): readonly string[] {
   const missed = shaking?.otherRuleLagsS.filter(Number.isNaN).length ?? 0;
   return unless(missed === 0, `${missed} alerts of another rule were missed beside ${chunks.sensors} sensors`);

@@ -117,7 +117,7 @@ export class OperationRouter {
       ...(maxBodyBytes !== undefined && { bodyLimit: maxBodyBytes }),
       // Authorise before parsing the body, so that unauthorised callers see no validation errors.
       onRequest: [
-        // First, so that permissions are checked after the wait.
+        // Wait before authorising, so that a permission revoked during the wait is not used.
         ...(endpoint.shared ? [waitForRound(this.#rounds)] : []),
         ...(this.#isServed === undefined ? [] : [hideUnless(this.#isServed)]),
         ...(access === 'public'

@@ -1,6 +1,6 @@
 import type { EventEmitter } from 'node:events';
 
-/** Fewer unanswered reads than this hold nobody back, so a few slow queries delay only their own callers. */
+/** New reads wait only while at least this many are unanswered, so a few slow queries delay no other caller. */
 export const CROWD_SIZE = 32;
 /** A stalled store delays the next round for no longer than this. */
 export const MAX_WAIT_MS = 250;
