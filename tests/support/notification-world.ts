@@ -55,6 +55,7 @@ const metrics = createNotifierMetrics(new Registry());
 
 /** One alert in one attempt. */
 export interface Attempted extends Omit<SendJobDelivery, 'items'>, SendJobAlertItem {
+  readonly job: string;
   readonly snapshot: TrackedAlertVersion;
   /** The start that the job carries. */
   readonly start: ExcursionStart | undefined;
@@ -370,6 +371,7 @@ export class NotificationWorld {
           return {
             ...message,
             ...item,
+            job,
             snapshot,
             start: alerts[item.alert]?.start,
             atMs: this.nowMs,

@@ -24,6 +24,7 @@ import { createFallbackGate } from './fallback-gate.ts';
 import { SendJobTracker, type StoredSendJob, type QueuedOutboxMessage } from './send-job-tracker.ts';
 import { RoutingConfigProvider, type RoutingSources } from './routing-config-provider.ts';
 import { NotificationReconciler, type QueuedAlertMessage } from './reconciler.ts';
+import { splitIntoJobs } from './split-into-jobs.ts';
 
 export interface DispatcherContext extends RoutingSources {
   readonly metrics: NotifierMetrics;
@@ -36,7 +37,6 @@ export interface ClassifiedAlertChange {
   readonly isPublic?: boolean | undefined;
 }
 
-const MAX_MESSAGES_IN_JOB = 100;
 const SWEEP_INTERVAL_MS = 10_000;
 /** An urgent job needs several round trips to Redis, and each would wait for a slice of background work. */
 const YIELD_TO_URGENT_MS = 100;
@@ -201,11 +201,10 @@ export class Dispatcher {
     const inOrder = [...first.messages, ...messages].sort(([a], [b]) => a.priority - b.priority);
     const start = (areSirens: boolean) => {
       const chosen = inOrder.filter(([{ channel }]) => this.#isSiren(channel) === areSirens);
-      return Array.from({ length: Math.ceil(chosen.length / MAX_MESSAGES_IN_JOB) }, (_, index) =>
-        this.jobs.start(chosen.slice(index * MAX_MESSAGES_IN_JOB, (index + 1) * MAX_MESSAGES_IN_JOB), nowMs),
-      );
+      return splitIntoJobs(chosen).map((released) => this.jobs.start(released, nowMs));
     };
-    const [jobs, sirenJobs] = [start(false), start(true)];
+    const jobs = start(false);
+    const sirenJobs = start(true);
     const { isBehind, nextTimerMs } = reconciler;
     const backgroundMs = isBehind ? (isYielding ? this.#yieldUntilMs : 0) : Infinity;
     return { jobs, sirenJobs, isBehind, wakeMs: Math.min(wakeMs, nextTimerMs, backgroundMs) };

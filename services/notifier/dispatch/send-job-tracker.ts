@@ -57,7 +57,10 @@ export interface SendJobTrackerContext {
   readonly onOutboxDone: (id: string) => void;
 }
 
-type Released = readonly [QueuedAlertMessage | QueuedOutboxMessage, ...(QueuedAlertMessage | QueuedOutboxMessage)[]];
+export type Released = readonly [
+  QueuedAlertMessage | QueuedOutboxMessage,
+  ...(QueuedAlertMessage | QueuedOutboxMessage)[],
+];
 
 /** Turns released messages into jobs, and their results into entries of the notification log. */
 export class SendJobTracker {

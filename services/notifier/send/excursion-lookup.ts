@@ -16,7 +16,7 @@ import { withOffsets } from '../../../control/fleet/calibrations/list-calibratio
 
 /** The longest that a message waits for readings. Without them it says only what the alert itself contains. */
 const ACTIVE_WAIT_MS = 300;
-/** For an alert that has ended, or that was suppressed until now. */
+/** For an alert's end, or for an alert that was suppressed until now. */
 const LONG_WAIT_MS = 1500;
 /** An all-clear is the last chance to give the peak, so it also waits for a slow database while that keeps responding. */
 const SLOW_DATABASE = { silenceMs: 3000, totalMs: 15_000 };
@@ -36,6 +36,8 @@ export interface ExcursionRequest extends ExcursionSource {
   readonly isRuleChanged: boolean;
   /** Maintenance, a mute or a schedule held the alert back. */
   readonly wasSuppressed: boolean;
+  /** Only its raise is being sent. A webhook gets that even if the alert has ended since, as after an outage. */
+  readonly isRaiseOnly: boolean;
   /** False if that would delay the first message of an alert. */
   readonly mayWaitForSlot: boolean;
 }
@@ -190,7 +192,9 @@ export class ExcursionLookup {
 
 const isAged = (alert: ExcursionRequest): boolean => Date.now() - alert.began_ms > REMEASURE_AFTER_MS;
 
-const isUrgent = ({ state, wasSuppressed }: ExcursionRequest): boolean => state === 'active' && !wasSuppressed;
+const isAboutEnd = ({ state, isRaiseOnly }: ExcursionRequest): boolean => state !== 'active' && !isRaiseOnly;
+
+const isUrgent = (alert: ExcursionRequest): boolean => !isAboutEnd(alert) && !alert.wasSuppressed;
 
 function mayBeBoolean({ measure, value, threshold, raise }: ExcursionOutline): boolean {
   const isBetween = threshold !== null && threshold >= 0 && threshold <= 1;
@@ -199,9 +203,10 @@ function mayBeBoolean({ measure, value, threshold, raise }: ExcursionOutline): b
 
 /** An alert that was raised without delay usually starts at its own reading, so its first message need not wait for that. */
 function needsReadings(alert: ExcursionRequest, outline: ExcursionOutline): boolean {
-  const { state, wasSuppressed } = alert;
   const { replaces, readings } = outline.raise;
   const isValueHeld = replaces !== undefined || (readings.at(-1)?.time_us ?? Infinity) / 1000 < outline.startedMs;
-  const mayStartEarlier = outline.isRaiseDelayed || isValueHeld || wasSuppressed || isAged(alert);
-  return state !== 'active' || (outline.measure === 'value' && mayStartEarlier) || mayBeBoolean(outline);
+  const mayStartEarlier = outline.isRaiseDelayed || isValueHeld || alert.wasSuppressed || isAged(alert);
+  const mayHaveEndedByEdit = alert.state !== 'active' && alert.isRuleChanged;
+  if (isAboutEnd(alert) || mayHaveEndedByEdit) return true;
+  return (outline.measure === 'value' && mayStartEarlier) || mayBeBoolean(outline);
 }

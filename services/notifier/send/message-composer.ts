@@ -74,9 +74,9 @@ export class MessageComposer {
       context.registry.refresh(),
     ]);
     const measured = all.every((alert) => chooseComposer(context, alert).mayWaitForReadings) ? all : [];
-    const hasFirstMessage = messages.some(
-      (message) => 'items' in message && message.items.some(({ reason }) => reason === 'raised' || reason === 'missed'),
-    );
+    const items = messages.flatMap((message) => ('items' in message ? message.items : []));
+    const hasFirstMessage = items.some(({ reason }) => reason === 'raised' || reason === 'missed');
+    const withOtherNews = new Set(items.filter(({ reason }) => reason !== 'raised').map(({ alert }) => alert));
     const excursions = await Promise.all(
       measured.map(async (alert) => {
         const { definition, rule } = context.registry.rules.get(alert.rule) ?? {};
@@ -85,6 +85,7 @@ export class MessageComposer {
           id: alert.id,
           isRuleChanged: rule?.version !== alert.raiseEvidence?.rule_version,
           wasSuppressed: wasRaiseSuppressed(alert, rule, devices.get(alert.subject)),
+          isRaiseOnly: !withOtherNews.has(alert.id),
           mayWaitForSlot: !hasFirstMessage,
         });
         return [alert.id, withKnownStart(alert, excursion)] as const;

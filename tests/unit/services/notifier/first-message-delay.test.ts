@@ -9,7 +9,7 @@ import { ManualClock } from '../../../support/manual-clock.ts';
 const LIMITS = { id: 'mains', scope: { metrics: ['v'] }, when: 'above', limit: 250, clear_limit: 245 };
 
 /** Composes first messages at once while the database hangs, and counts those that do not wait for it. */
-async function countImmediate(fields: object, count: number): Promise<number> {
+async function countImmediate(fields: object, count: number, hasEnded = false): Promise<number> {
   using _clock = new ManualClock('Date.now', 'performance.now');
   const outage = new AbortController();
   const failure = new Promise<never>((_resolve, reject) => outage.signal.addEventListener('abort', reject));
@@ -19,7 +19,8 @@ async function countImmediate(fields: object, count: number): Promise<number> {
     lookup: new ExcursionLookup({ query: () => failure }),
   };
   const readings = [{ device: 'meter', metric: 'v', time_us: Date.now() * 1000, value: 260 }];
-  const alert = track({ evidence: { rule_version: 1, limit: 250, readings } });
+  const raise = { evidence: { rule_version: 1, limit: 250, readings } };
+  const alert = hasEnded ? track(raise, { kind: 'cleared' }) : track(raise);
   let composed = 0;
   const messages = Array.from({ length: count }, () => compose(alert, setting).then(() => (composed += 1)));
   await nextTurn();
@@ -31,6 +32,10 @@ async function countImmediate(fields: object, count: number): Promise<number> {
 
 test('the first message of a rule without a hold time does not wait for the database', async () => {
   assert.equal(await countImmediate({}, 1), 1);
+});
+
+test('nor does it wait if the alert has ended by the time that a webhook gets its raise', async () => {
+  assert.equal(await countImmediate({}, 1, true), 1);
 });
 
 test('first messages in a storm do not queue for the database', async () => {

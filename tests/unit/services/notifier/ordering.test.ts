@@ -25,6 +25,18 @@ test('a receiver that keeps up gets transitions that happen at once in their ord
   assert.deepEqual(events(world), ['alert-1 raised 1', 'alert-1 updated 2', 'alert-1 cleared 3', 'alert-2 raised 1']);
 });
 
+test('a new alert does not share a job with an all-clear, which waits for its readings', () => {
+  const world = open({ channels: ['siren'] });
+  world.report('Minor');
+  world.advance(1);
+  world.takeDelivered();
+  world.act('clear');
+  world.report('Minor', 'dev-2');
+  world.advance(1);
+  assert.deepEqual(events(world), ['alert-2 raised 1', 'alert-1 cleared 2']);
+  assert.equal(new Set(world.attempts.map(({ job }) => job)).size, 2);
+});
+
 test('after an outage, an alert that came and went is reported as over, with its peak, before the next one', () => {
   const world = open({ channels: ['siren', 'mail'], every_channel: true });
   for (const channel of ['siren', 'mail']) world.replies.set(channel, OUTAGE);
