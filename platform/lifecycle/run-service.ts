@@ -66,11 +66,16 @@ export function configureService<Config>(
 }
 
 /**
- * Runs services in this process. They start together. After a signal or the failure of any, all stop in the given order.
+ * Runs services in this process. After a signal or the failure of any, all stop in the given order.
  *
  * @param processLog gets what belongs to no single service, such as an uncaught error
+ * @param first starts alone, before the others start together
  */
-export async function runServices(services: readonly ConfiguredService[], processLog: Logger): Promise<void> {
+export async function runServices(
+  services: readonly ConfiguredService[],
+  processLog: Logger,
+  first?: ConfiguredService,
+): Promise<void> {
   const dotenvNotice = explainIgnoredDotenv();
   if (dotenvNotice !== undefined) processLog.info(dotenvNotice);
   let stopping = false;
@@ -91,6 +96,8 @@ export async function runServices(services: readonly ConfiguredService[], proces
       await start((error) => fail(log, error));
       log.info('ready');
     } catch (error) {
+      // The shutdown has closed what this service was using. Its error would hide the cause.
+      if (stopping) return;
       if (error instanceof StartupError) {
         log.fatal(error.message);
         await stop(1, 'refused to start');
@@ -104,7 +111,8 @@ export async function runServices(services: readonly ConfiguredService[], proces
   process.on('SIGINT', () => void stop(0, 'SIGINT'));
   process.on('uncaughtException', (error) => fail(processLog, error));
   process.on('unhandledRejection', (error) => fail(processLog, error));
-  await Promise.all(services.map(run));
+  if (first !== undefined) await run(first);
+  if (!stopping) await Promise.all(services.filter((service) => service !== first).map(run));
 }
 
 /** Returns whether the service stopped in time. */

@@ -36,4 +36,5 @@ const services: Readonly<Record<ServiceName, ConfiguredService>> = {
   notifier: configure({ name: 'notifier', configuration: notifier, start: startNotifier }),
 };
 const inShutdownOrder = SERVICE_NAMES.map((name) => services[name]);
-await runServices(inShutdownOrder, createLogger(SHARED_PROCESS_NAME, 'warn'));
+// Setting up the API's routes blocks a slow machine for seconds, in which the others' first requests would time out.
+await runServices(inShutdownOrder, createLogger(SHARED_PROCESS_NAME, 'warn'), services.api);
