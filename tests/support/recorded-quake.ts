@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
-import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { copyFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { z } from 'zod';
 import type { Position } from '../../core/geo/position.ts';
 import type { AcknowledgedReading } from '../../runtime/audit/ledger.ts';
 import { findRecording } from './find-recording.ts';
+import { skipWithout } from './outside-data.ts';
 
 const FOLDER = join('..', 'shared', 'data', 'openeew');
 /** The one with the fewest samples. */
@@ -28,7 +29,7 @@ const eventsSchema = z.array(
 );
 
 /** For tests of the real recordings themselves, which a simulated one cannot replace. */
-export const missingRecording = existsSync(FOLDER) ? false : `the recordings are not beside this folder, in ${FOLDER}`;
+export const missingRecording = skipWithout(FOLDER);
 
 /** When the simulator says that it replayed what. */
 export interface Replay {

@@ -82,7 +82,7 @@ async function hasWaitAof(): Promise<boolean> {
 
 test('a Redis that cannot tell what is on its disk is refused, where that is to be waited for', async (context) => {
   if (await hasWaitAof()) {
-    context.skip('the Redis here can');
+    context.skip('the Redis here has WAITAOF');
     return;
   }
   await assert.rejects(openIngestPlatform({ TELLTALE_INGEST_WAIT_FOR: 'disk' }), {

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { BacktestEarthquake } from '../../../control/alerting/backtest/summarise-earthquakes.ts';
@@ -9,10 +8,11 @@ import { scanSeismicFolder } from '../../../platform/seismic-files/scan-folder.t
 import { runTelltale } from '../../support/command-line.ts';
 import { temporaryFolderWith } from '../../support/miniseed-folder.ts';
 import { RECORDINGS } from '../../support/recorded-packs.ts';
+import { skipWithout } from '../../support/outside-data.ts';
 
 const PLEASANT_HILL = join(RECORDINGS, 'miniseed');
 const CATALOGUE = { time: '2019-10-15T05:33:42.81Z', lat: 37.938, lon: -122.057, magnitude: 4.46 };
-const skip = !existsSync(PLEASANT_HILL) && 'the recordings are not beside this folder';
+const skip = skipWithout(PLEASANT_HILL);
 
 const backtest = (...args: readonly string[]) => runTelltale(['backtest', ...args], {});
 

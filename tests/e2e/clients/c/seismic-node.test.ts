@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
@@ -17,6 +17,7 @@ import type { LinuxNode, NodeOptions } from '../../../support/linux-node.ts';
 import { startPlatform, type TestPlatform } from '../../../support/platform.ts';
 import { startService } from '../../../support/process.ts';
 import type { EnrolmentTokenInput } from '../../../../testbed/registry/registry.ts';
+import { skipWithout } from '../../../support/outside-data.ts';
 
 const RECORDINGS = join('..', 'shared', 'data', 'california');
 /** Pleasant Hill, M4.5. */
@@ -254,7 +255,7 @@ test('Linux nodes on a running platform', { concurrency: true }, async (context)
   await using platform = await startPlatform();
   const database = new pg.Pool({ connectionString: platform.stores.databaseUrl, max: 2 });
   const world = { platform, database };
-  const skip = existsSync(RECORDINGS) ? false : `the recordings are not in ${RECORDINGS}`;
+  const skip = skipWithout(RECORDINGS);
   await Promise.all([
     context.test('a recorded earthquake raises one warning', { skip }, (own) => replayEarthquake(world, own)),
     context.test('restarts, a 30 s outage, 503 and 429 lose only what overflows', () => surviveFailures(world)),

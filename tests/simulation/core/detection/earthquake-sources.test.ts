@@ -1,6 +1,5 @@
 /** Earthquakes that a point inside the network does not describe. */
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
 import { test } from 'node:test';
 import type { ReplayPack } from '../../../../core/detection/engine/detection-replay.ts';
 import { distanceM } from '../../../../core/geo/position.ts';
@@ -20,6 +19,7 @@ import {
   stationsAt,
   type Motion,
 } from '../../../support/simulated-stations.ts';
+import { skipWithout } from '../../../support/outside-data.ts';
 
 const TOWN = stationsAt([
   [0, 0],
@@ -82,7 +82,7 @@ test('dead sensors that still report do not hide an earthquake beside them', () 
 });
 
 const RECORDINGS = '../shared/data/openeew';
-const skip = existsSync(RECORDINGS) ? false : `the recordings are not in ${RECORDINGS}`;
+const skip = skipWithout(RECORDINGS);
 
 test('Acapulco gets the V that its stations measured in the M5.0 next to it', { skip }, async () => {
   const { devices, quakes } = readRecordedDataset(RECORDINGS);

@@ -1,6 +1,5 @@
 /** Real recordings with gaps, fills and steps, under the shipped rules. */
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { ReplayPack } from '../../../../core/detection/engine/detection-replay.ts';
@@ -8,9 +7,10 @@ import { shakingAt } from '../../../../core/seismology/shaking.ts';
 import { readRecordedDataset } from '../../../../measure/bench/detection/network-folder.ts';
 import { recordedPacks, RECORDINGS } from '../../../support/recorded-packs.ts';
 import { alertsOf, earthquakeRules, type Version } from '../../../support/simulated-stations.ts';
+import { skipWithout } from '../../../support/outside-data.ts';
 
 const FOLDER = join(RECORDINGS, 'california');
-const skip = !existsSync(FOLDER) && 'the recordings are not beside this folder';
+const skip = skipWithout(FOLDER);
 /** What raw samples have in addition to the motion, in m/s². */
 const OFFSETS: Readonly<Record<string, number>> = { acc_x: 0.12, acc_y: -0.2, acc_z: 9.81 };
 

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { matchAlerts } from '../../../../core/track-record/match-alerts.ts';
@@ -7,8 +7,9 @@ import { readRecordedDataset } from '../../../../measure/bench/detection/network
 import { loadRecording, replayRecording } from '../../../../measure/bench/detection/replay-recording.ts';
 import { SHAKE_RECORDINGS } from '../../../../measure/bench/gateway/shake-stations.ts';
 import { earthquakeRules } from '../../../support/simulated-stations.ts';
+import { skipWithout } from '../../../support/outside-data.ts';
 
-const skip = existsSync(SHAKE_RECORDINGS) ? false : `the recordings are not in ${SHAKE_RECORDINGS}`;
+const skip = skipWithout(SHAKE_RECORDINGS);
 const STATIONS = ['CLC', 'JRC2', 'WCS2', 'WNM', 'WRV2', 'WVP2'].map((name) => `CI.${name}`);
 
 interface Listed {

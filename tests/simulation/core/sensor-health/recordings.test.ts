@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { ReadingColumns } from '../../../../core/detection/engine/reading-columns.ts';
 import { SensorHealthMonitors } from '../../../../core/sensor-health/sensor-monitors.ts';
 import { readRecordedDataset } from '../../../../measure/bench/detection/network-folder.ts';
 import { recordedPacks, RECORDINGS } from '../../../support/recorded-packs.ts';
+import { skipWithout } from '../../../support/outside-data.ts';
 
 /** That of the shipped rules for sparse networks. */
 const ROLE = { isMobile: false, clockToleranceS: 1.25 };
@@ -16,7 +16,7 @@ for (const network of ['openeew', 'california', 'new-zealand', 'taiwan', 'quiet'
   const folder = join(RECORDINGS, network);
   test(
     `no healthy sensor of ${network} is flagged before, during or after shaking`,
-    { skip: !existsSync(folder) },
+    { skip: skipWithout(folder) },
     async () => {
       const columns = new ReadingColumns();
       const flagged = new Set<string>();

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
 import { test } from 'node:test';
 import type { Evidence } from '../../../../core/alerts/alert.ts';
 import { accumulateEvidence, mergeWarnedZones, zonesReachedBy } from '../../../../core/alerts/warned-area.ts';
@@ -13,9 +12,10 @@ import { sirenRoute } from '../../../support/channels/siren-routes.ts';
 import { NotificationWorld } from '../../../support/notification-world.ts';
 import { renewedShaking } from '../../../support/renewed-shaking.ts';
 import { alertsOf, atKm, earthquakeRules, START_US } from '../../../support/simulated-stations.ts';
+import { skipWithout } from '../../../support/outside-data.ts';
 
 const RECORDINGS = '../shared/data/few-stations';
-const skip = existsSync(RECORDINGS) ? false : `the recordings are not in ${RECORDINGS}`;
+const skip = skipWithout(RECORDINGS);
 const FOLLOWED_S = 240;
 
 function outlineAt({ lat, lon }: Position): ZoneOutline {

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
 import { test } from 'node:test';
 import { readRecordedDataset } from '../../../../../measure/bench/detection/network-folder.ts';
 import { loadRecording, replayRecording } from '../../../../../measure/bench/detection/replay-recording.ts';
 import { SHAKE_RECORDINGS } from '../../../../../measure/bench/gateway/shake-stations.ts';
 import { earthquakeRules } from '../../../../support/simulated-stations.ts';
+import { skipWithout } from '../../../../support/outside-data.ts';
 
 const STATIONS = ['CLC', 'JRC2', 'SLA', 'WBM', 'WCS2', 'WNM', 'WVP2'].map((name) => `CI.${name}`);
-const skip = existsSync(SHAKE_RECORDINGS) ? false : `the recordings are not in ${SHAKE_RECORDINGS}`;
+const skip = skipWithout(SHAKE_RECORDINGS);
 
 test(
   'readings that are lost in a restart during Ridgecrest do not turn its coda into an earthquake',

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import {
@@ -16,6 +15,7 @@ import { ruleSchema, type Rule } from '../../../../../core/detection/rules/rule.
 import { readRecordedDataset } from '../../../../../measure/bench/detection/network-folder.ts';
 import { recordedPacks, RECORDINGS } from '../../../../support/recorded-packs.ts';
 import { columnsOf } from '../../../../support/reading-columns.ts';
+import { skipWithout } from '../../../../support/outside-data.ts';
 
 const AXES = ['acc_x', 'acc_y', 'acc_z'];
 const START_US = 1_790_000_000e6;
@@ -111,7 +111,7 @@ const IS_FULL = process.env['TELLTALE_TEST_FULL_REPLAY'] === 'true';
 
 test(
   'recorded earthquakes raise the same alerts in every layout, and none when late',
-  { skip: !existsSync(OPENEEW) },
+  { skip: skipWithout(OPENEEW) },
   async () => {
     const { devices, quakes } = readRecordedDataset(OPENEEW);
     for (const { path, recording, originUs } of IS_FULL ? quakes : quakes.slice(0, 1)) {

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { DetectionReplay, type ReplayPack } from '../../../../../core/detection/engine/detection-replay.ts';
@@ -7,9 +6,10 @@ import { readRecordedDataset } from '../../../../../measure/bench/detection/netw
 import { asShakePacks, type StationModel } from '../../../../support/geophone-packs.ts';
 import { recordedPacks, RECORDINGS } from '../../../../support/recorded-packs.ts';
 import { earthquakeRules } from '../../../../support/simulated-stations.ts';
+import { skipWithout } from '../../../../support/outside-data.ts';
 
 const OPENEEW = join(RECORDINGS, 'openeew');
-test('Shakes of every model detect a recorded earthquake', { skip: !existsSync(OPENEEW) }, async () => {
+test('Shakes of every model detect a recorded earthquake', { skip: skipWithout(OPENEEW) }, async () => {
   const { devices, quakes } = readRecordedDataset(OPENEEW);
   const recorded = quakes.find(({ recording }) => recording === '2017_12_25');
   assert.ok(recorded !== undefined);
