@@ -46,11 +46,6 @@ export const SERVICES = Object.fromEntries(
   ]),
 ) as { readonly [Name in ServiceName]: ServiceDescriptor & Omit<(typeof ENTRIES)[Name], 'needs'> };
 
-/** The services that readings and alerts pass through. */
-export const DATA_PLANE_SERVICES: readonly ServiceName[] = SERVICE_NAMES.filter(
-  (name) => SERVICES[name].plane === 'data',
-);
-
 export function mapServices<Value>(map: (service: ServiceDescriptor) => Value): Readonly<Record<ServiceName, Value>> {
   return Object.fromEntries(SERVICE_NAMES.map((name) => [name, map(SERVICES[name])])) as Record<ServiceName, Value>;
 }

@@ -1,6 +1,6 @@
 import { isValidChunk } from '../../core/telemetry/chunk/chunk.ts';
 import { countReadings, type PackChunk, type PackColumns } from '../../core/telemetry/chunk/pack-columns.ts';
-import { MAX_READINGS_PER_PACK, parseMetricName, type MetricName, type Reading } from '../../core/telemetry/reading.ts';
+import { MAX_READINGS_PER_PACK, parseMetricName } from '../../core/telemetry/reading.ts';
 
 import { applyTimeOffset, TIME_OFFSET_FIELD } from './time-offset.ts';
 import { streamFieldValue } from './stream-fields.ts';
@@ -46,44 +46,6 @@ export function serialiseAdmittedPack(pack: AdmittedPack): string {
 
 const toBase64 = ({ buffer, byteOffset, byteLength }: Uint8Array): string =>
   Buffer.from(buffer, byteOffset, byteLength).toString('base64');
-
-export interface PackMetadata {
-  readonly device: string;
-  readonly key: string;
-  readonly nonce: number;
-  readonly createdUs: number;
-  readonly receivedUs: number;
-}
-
-/** Formats single readings as a pack without chunks. */
-export function serialiseReadingsAsPack(origin: PackMetadata, readings: readonly Reading[]): string {
-  const metrics: MetricName[] = [];
-  const units: (string | null)[] = [];
-  const indexes = new Map<string, number>();
-  const metric = readings.map((reading) => {
-    const known = indexes.get(reading.metric);
-    if (known !== undefined) return known;
-    indexes.set(reading.metric, metrics.length);
-    units.push(reading.unit ?? null);
-    return metrics.push(reading.metric) - 1;
-  });
-  const hasSums = readings.some((reading) => reading.sum !== undefined);
-  const { device, key, nonce, createdUs, receivedUs } = origin;
-  const pack: AdmittedPack = {
-    device,
-    key,
-    nonce,
-    created_us: createdUs,
-    received_us: receivedUs,
-    metrics,
-    units,
-    metric,
-    time_us: readings.map((reading) => reading.timeUs),
-    value: readings.map((reading) => reading.value ?? null),
-    sum: hasSums ? readings.map((reading) => reading.sum ?? null) : undefined,
-  };
-  return JSON.stringify(pack);
-}
 
 /**
  * Parses a log entry and applies its time shift. Every reader of the log must use this function, so that all agree on

@@ -1,4 +1,4 @@
-import { DATA_PLANE_SERVICES, type ServiceName } from '../../contracts/services.ts';
+import { type ServiceName } from '../../contracts/services.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
 import type { OrphanProcessGuard } from '../../runtime/process/guard.ts';
@@ -10,6 +10,7 @@ import type { Settings } from '../../testbed/stack/service.ts';
 import type { SmallDisk } from '../../testbed/stack/small-disk.ts';
 import { openStack, type Stack } from '../../testbed/stack/stack.ts';
 import type { MachineClocks } from './clocks/machine-clocks.ts';
+import { DATA_PLANE_SERVICES } from '../../testbed/stack/data-plane.ts';
 
 export type ChaosComponentName = 'redis' | 'postgres' | 'mosquitto' | ServiceName | 'worker-2';
 

@@ -1,7 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { Command } from 'commander';
 import { DEFAULT_SHARD_COUNT } from '../../contracts/redis/shard.ts';
-import { DATA_PLANE_SERVICES } from '../../contracts/services.ts';
 import { runMain } from '../../runtime/process/failure.ts';
 import { countFlag, parseFlags } from '../../testbed/report/flags.ts';
 import type { Report } from '../../testbed/report/report.ts';
@@ -13,6 +12,7 @@ import { ChaosRunner } from '../chaos/chaos-runner.ts';
 import type { ChaosComponentName } from '../chaos/chaos-stack.ts';
 import { InspectedProcess, type ProcessStatistics } from './inspected-process.ts';
 import { formatLeakFindings, buildProcessLeakReport } from './soak-report.ts';
+import { DATA_PLANE_SERVICES } from '../../testbed/stack/data-plane.ts';
 
 const WARM_UP_MS = 15_000;
 const MEASURE_MS = 10_000;

@@ -48,10 +48,6 @@ export function parseLedgerLine(text: string): readonly AcknowledgedReading[] {
   });
 }
 
-export async function loadAcknowledgedReadingKeys(path: string): Promise<AcknowledgedReadingKeys> {
-  return await collectAcknowledgedReadingKeys(readLedger(path));
-}
-
 export async function collectAcknowledgedReadingKeys(
   readings: Iterable<AcknowledgedReading> | AsyncIterable<AcknowledgedReading>,
 ): Promise<AcknowledgedReadingKeys> {

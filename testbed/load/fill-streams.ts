@@ -1,8 +1,9 @@
-import { ADMITTED_PACK_FIELD, serialiseReadingsAsPack } from '../../contracts/redis/admitted-pack.ts';
+import { ADMITTED_PACK_FIELD } from '../../contracts/redis/admitted-pack.ts';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../contracts/redis/shard.ts';
 import { parseMetricName, type Reading } from '../../core/telemetry/reading.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
+import { serialiseReadingsAsPack } from '../readings/serialise-readings.ts';
 
 export interface StreamFillPlan {
   readonly devices: number;

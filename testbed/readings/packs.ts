@@ -1,5 +1,5 @@
-import { serialiseReadingsAsPack } from '../../contracts/redis/admitted-pack.ts';
 import { parseMetricName, type MetricName, type Reading } from '../../core/telemetry/reading.ts';
+import { serialiseReadingsAsPack } from './serialise-readings.ts';
 
 export interface DevicePack {
   readonly device: string;

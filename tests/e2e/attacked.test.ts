@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
 import { SignJWT } from 'jose';
 import pg from 'pg';
-import { DATA_PLANE_SERVICES, SERVICE_NAMES } from '../../contracts/services.ts';
+import { SERVICE_NAMES } from '../../contracts/services.ts';
 import { newChannelSchema } from '../../contracts/operations/channels.ts';
 import { newRouteSchema } from '../../contracts/operations/routes.ts';
 import { addChannel } from '../../control/notifications/channels/change-channels.ts';
@@ -27,6 +27,7 @@ import { startPlatform, type TestPlatform } from '../support/platform.ts';
 import { startPrometheus } from '../support/prometheus.ts';
 import { findSecret, plantSecret } from '../support/secrets.ts';
 import { startFleet } from '../support/simulated-fleet.ts';
+import { DATA_PLANE_SERVICES } from '../../testbed/stack/data-plane.ts';
 
 const FOLDER = 'deploy/grafana/dashboards';
 const LOAD_S = 14;

@@ -5,13 +5,13 @@ import { Redis } from 'ioredis';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { MAX_CLOCK_AHEAD_MS } from '../../contracts/redis/shard-epoch.ts';
 import { DEFAULT_SHARD_COUNT } from '../../contracts/redis/shard.ts';
-import { DATA_PLANE_SERVICES } from '../../contracts/services.ts';
 import { openDatabase } from '../../testbed/stack/clients.ts';
 import { archiveOf, fails, succeeds } from '../support/backups.ts';
 import { runTelltale } from '../support/command-line.ts';
 import { eventually } from '../support/eventually.ts';
 import { LiveFleet } from '../support/live-fleet.ts';
 import { startPlatform } from '../support/platform.ts';
+import { DATA_PLANE_SERVICES } from '../../testbed/stack/data-plane.ts';
 
 /** A new epoch rejects what was signed before it, plus the allowed clock error. Clocks this far ahead wait least. */
 const AHEAD_MS = MAX_CLOCK_AHEAD_MS - 5000;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import pg from 'pg';
-import { DATA_PLANE_SERVICES, SERVICES, type ServiceDescriptor, type ServiceName } from '../../contracts/services.ts';
+import { SERVICES, type ServiceDescriptor, type ServiceName } from '../../contracts/services.ts';
 import type { AlertMessage } from '../../contracts/alerts/alert-stream.ts';
 import { distanceM } from '../../core/geo/position.ts';
 import { AlertListener } from '../../runtime/terminal/alert-listener.ts';
@@ -15,6 +15,7 @@ import { loadTruth, recordedReadings, writeExcerpt } from '../support/recorded-q
 import { startFleet } from '../support/simulated-fleet.ts';
 import { openExpected, type ExpectedReadings } from '../support/stored-as-expected.ts';
 import { assertStoredOnce } from '../support/stored-once.ts';
+import { DATA_PLANE_SERVICES } from '../../testbed/stack/data-plane.ts';
 
 const DEVICES = 20;
 const RATE = 2;

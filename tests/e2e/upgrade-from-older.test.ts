@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { withRedis } from '../../cli/stores/with-stores.ts';
-import { DATA_PLANE_SERVICES } from '../../contracts/services.ts';
 import { findOutdatedReader } from '../../platform/redis/outdated-readers.ts';
 import { buildRelease } from '../../testbed/releases/build-release.ts';
 import { assertHistoryIsComplete, Subscriber } from '../support/compat/alert-history.ts';
@@ -20,6 +19,7 @@ import {
   SETTINGS,
   startControlPlane,
 } from '../support/compat/upgrade-checks.ts';
+import { DATA_PLANE_SERVICES } from '../../testbed/stack/data-plane.ts';
 
 /** Stops everything while readings wait in the log, then migrates and starts this build. */
 async function upgradeStopped(platform: TestPlatform, others: readonly ('api' | 'notifier')[] = []): Promise<void> {

@@ -3,7 +3,6 @@ import { test } from 'node:test';
 import { readRules } from '../../cli/rules-file.ts';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { parseTriggerLogEntry } from '../../contracts/redis/trigger.ts';
-import { DATA_PLANE_SERVICES } from '../../contracts/services.ts';
 import { pointAtBearing } from '../../core/geo/position.ts';
 import { encodeSenml } from '../../firmware-sim/envelope/encode-senml.ts';
 import { sensorNoiseAt } from '../../firmware-sim/ground-motion/noise.ts';
@@ -18,6 +17,7 @@ import { eventually } from '../support/eventually.ts';
 import { startPhones } from '../support/resident-phone.ts';
 import { SignedDevice } from '../../testbed/protocol/signed-device.ts';
 import { untilAssociated } from '../support/worker-progress.ts';
+import { DATA_PLANE_SERVICES } from '../../testbed/stack/data-plane.ts';
 
 const SOURCE = { lat: 16.5, lon: -99, depthKm: 15, magnitude: 7.5, seed: 1 };
 /** Far enough for a countdown, and near enough for the alarm by the first, low estimates. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { tmpdir } from 'node:os';
 import { readRules } from '../../cli/rules-file.ts';
 import { waitForProjection } from '../../cli/stores/with-stores.ts';
-import { DATA_PLANE_SERVICES, SERVICES, type ServiceName } from '../../contracts/services.ts';
+import { SERVICES, type ServiceName } from '../../contracts/services.ts';
 import type { KeyRing } from '../../platform/crypto/key-ring.ts';
 import type { ExitStatus } from '../../runtime/process/exit-status.ts';
 import type { StackConnections } from '../../runtime/settings/environment.ts';
@@ -17,6 +17,7 @@ import { startRedis, type TestRedis } from './redis.ts';
 import { Registry } from '../../testbed/registry/registry.ts';
 import { runProgram } from './run-program.ts';
 import { assertNoSecrets } from './secrets.ts';
+import { DATA_PLANE_SERVICES } from '../../testbed/stack/data-plane.ts';
 
 export interface Stopped {
   readonly status: ExitStatus;

@@ -1,5 +1,5 @@
 import type { Disturbance } from '../../../firmware-sim/scenarios/field/disturbance.ts';
-import type { LocalDisturbanceKind } from '../../../firmware-sim/scenarios/field/local-motions.ts';
+import type { LocalDisturbanceKind } from '../../../testbed/seismic/local-motions.ts';
 import { createThunderstorm } from '../../../firmware-sim/scenarios/field/thunderstorm.ts';
 import { SAMPLE_INTERVAL_US } from '../detection/run-field-scenario.ts';
 import { createSitesWithPair, SENSOR_LAYOUTS, type SensorLayout } from './networks.ts';

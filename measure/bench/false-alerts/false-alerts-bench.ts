@@ -2,7 +2,7 @@ import { readRules } from '../../../cli/rules-file.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { groundAccelerationAt } from '../../../firmware-sim/ground-motion/shaking.ts';
 import type { Disturbance } from '../../../firmware-sim/scenarios/field/disturbance.ts';
-import type { LocalDisturbanceKind } from '../../../firmware-sim/scenarios/field/local-motions.ts';
+import type { LocalDisturbanceKind } from '../../../testbed/seismic/local-motions.ts';
 import { yieldOrStop } from '../../../testbed/load/timing.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import type { Bench, BenchContext } from '../bench.ts';

@@ -14,7 +14,7 @@ import {
   createDisturbanceMotion,
   GRAVITY_MS2,
   type LocalDisturbanceKind,
-} from '../../../firmware-sim/scenarios/field/local-motions.ts';
+} from '../../../testbed/seismic/local-motions.ts';
 import {
   runDetectionOnScenario,
   SAMPLE_INTERVAL_US,

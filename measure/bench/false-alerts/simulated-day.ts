@@ -3,10 +3,7 @@ import { distanceM } from '../../../core/geo/position.ts';
 import { DAY_US } from '../../../core/time/units.ts';
 import type { SensorSite } from '../../../firmware-sim/ground-motion/shaking.ts';
 import { hash32, uniformAt } from '../../../firmware-sim/random.ts';
-import {
-  createDisturbanceMotion,
-  type LocalDisturbanceKind,
-} from '../../../firmware-sim/scenarios/field/local-motions.ts';
+import { createDisturbanceMotion, type LocalDisturbanceKind } from '../../../testbed/seismic/local-motions.ts';
 import { recordStation } from '../association/record-station.ts';
 import { createSimulatedNetwork, deviceOf } from '../association/simulated-network.ts';
 import { SIMULATION_START_US, WARM_UP_S } from './run-disturbed.ts';

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseTransition, TRANSITION_FIELD } from '../../../contracts/alerts/alert-transition.ts';
-import { ADMITTED_PACK_FIELD, serialiseReadingsAsPack } from '../../../contracts/redis/admitted-pack.ts';
+import { ADMITTED_PACK_FIELD } from '../../../contracts/redis/admitted-pack.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { DEFAULT_SHARD_COUNT, shardOf } from '../../../contracts/redis/shard.ts';
 import { streamFieldValue } from '../../../contracts/redis/stream-fields.ts';
@@ -10,6 +10,7 @@ import { createFleetDevice } from '../../../firmware-sim/fleet/create-device.ts'
 import { registerFleet } from '../../../testbed/load/register-fleet.ts';
 import { waitForRegistryVersion } from '../bench-stack.ts';
 import type { WaveformLoadContext } from './sustained-load.ts';
+import { serialiseReadingsAsPack } from '../../../testbed/readings/serialise-readings.ts';
 
 const INTERVAL_MS = 200;
 const DEVICE = 'fridge';

@@ -1,6 +1,6 @@
 import { CHECKPOINT_CURSOR_FIELD } from '../../../contracts/redis/detect-checkpoint.ts';
 import { consumerGroups, redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { readConsumerGroupBacklog } from '../../../platform/redis/group-backlog.ts';
+import { readConsumerGroupBacklog } from '../../../testbed/readings/group-backlog.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { poll } from '../../../testbed/load/timing.ts';
 

@@ -1,6 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { ADMITTED_PACK_FIELD } from '../../../contracts/redis/admitted-pack.ts';
-import { DATA_PLANE_SERVICES } from '../../../contracts/services.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { countUnstoredPacks } from '../audit/backlog.ts';
 import type { Fault } from './fault.ts';
@@ -8,6 +7,7 @@ import { DetectionLagReader } from '../../../services/ingest/overload/detection-
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { openDatabase } from '../../../testbed/stack/clients.ts';
 import { PROXIED_SERVICES, type ChaosComponentName } from '../chaos-stack.ts';
+import { DATA_PLANE_SERVICES } from '../../../testbed/stack/data-plane.ts';
 
 /** Detection lag at which ingest starts shedding load from high-volume devices. */
 const BEHIND_MS = 500;

@@ -1,15 +1,12 @@
 import assert from 'node:assert/strict';
-import {
-  serialiseReadingsAsPack,
-  serialiseAdmittedPack,
-  parseAdmittedPack,
-} from '../../../contracts/redis/admitted-pack.ts';
+import { serialiseAdmittedPack, parseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { parseDeviceId } from '../../../core/identity/ids.ts';
 import { expandChunks, compressIntoChunks, type PackColumns } from '../../../core/telemetry/chunk/pack-columns.ts';
 import { MAX_READINGS_PER_PACK, type Reading } from '../../../core/telemetry/reading.ts';
 import type { SenmlResolveContext } from '../../../core/telemetry/senml/resolver.ts';
 import { parsePack } from '../../../testbed/readings/parse-pack.ts';
 import { primaryUnitOf } from '../../../core/telemetry/units.ts';
+import { serialiseReadingsAsPack } from '../../../testbed/readings/serialise-readings.ts';
 
 const DEVICE = 'urn:dev:mac:0024befffe804ff1';
 const deviceId = parseDeviceId(DEVICE);

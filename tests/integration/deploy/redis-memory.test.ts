@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, before, test } from 'node:test';
-import { ADMITTED_PACK_FIELD, serialiseReadingsAsPack } from '../../../contracts/redis/admitted-pack.ts';
+import { ADMITTED_PACK_FIELD } from '../../../contracts/redis/admitted-pack.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, type Redis } from '../../../platform/redis/open-redis.ts';
@@ -9,6 +9,7 @@ import { loadIngestConfig } from '../../../services/ingest/config.ts';
 import { numberReading } from '../../../testbed/readings/packs.ts';
 import { loadComposeFile } from '../../support/compose-file.ts';
 import { startRedis, type TestRedis } from '../../support/redis.ts';
+import { serialiseReadingsAsPack } from '../../../testbed/readings/serialise-readings.ts';
 
 const ENTRIES = 20_000;
 const AT_ONCE = 1000;

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { existsSync, readdirSync } from 'node:fs';
 import { test } from 'node:test';
-import { DATA_PLANE_SERVICES, SERVICE_NAMES, SERVICE_PORTS, SERVICES } from '../../../contracts/services.ts';
+import { SERVICE_NAMES, SERVICE_PORTS, SERVICES } from '../../../contracts/services.ts';
+import { DATA_PLANE_SERVICES } from '../../../testbed/stack/data-plane.ts';
 
 test('every folder of a service is in the manifest, and every service has its folder', () => {
   const folders = readdirSync('services', { withFileTypes: true }).filter((entry) => entry.isDirectory());

@@ -3,7 +3,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { loadAcknowledgedReadingKeys } from '../../../runtime/audit/ledger.ts';
+import { collectAcknowledgedReadingKeys, readLedger } from '../../../runtime/audit/ledger.ts';
+
+const loadKeys = (path: string) => collectAcknowledgedReadingKeys(readLedger(path));
 
 async function withLedger<T>(lines: readonly unknown[], use: (path: string) => Promise<T>): Promise<T> {
   const folder = await mkdtemp(join(tmpdir(), 'telltale-ledger-'));
@@ -41,7 +43,7 @@ test('a key that is acknowledged twice counts twice and is kept once', async () 
       outcome: 'accepted',
     },
   ];
-  const acknowledged = await withLedger(lines, loadAcknowledgedReadingKeys);
+  const acknowledged = await withLedger(lines, loadKeys);
   assert.equal(acknowledged.count, 4);
   assert.equal(acknowledged.distinct, 3);
   assert.deepEqual([...(acknowledged.keys.get('a')?.get('acc_x') ?? [])], [100, 101]);
@@ -55,13 +57,13 @@ test('the same metric and time of two devices are two keys', async () => {
     readings: [[0, 100, 1]],
     outcome: 'already-delivered',
   }));
-  assert.equal((await withLedger(lines, loadAcknowledgedReadingKeys)).distinct, 2);
+  assert.equal((await withLedger(lines, loadKeys)).distinct, 2);
 });
 
 test('a ledger that this version cannot read is an error, not an empty ledger', async () => {
-  await assert.rejects(withLedger([{ device: 'a' }], loadAcknowledgedReadingKeys));
+  await assert.rejects(withLedger([{ device: 'a' }], loadKeys));
   await assert.rejects(
-    withLedger([{ device: 'a', metrics: [], readings: [[0, 1, 1]], outcome: 'accepted' }], loadAcknowledgedReadingKeys),
+    withLedger([{ device: 'a', metrics: [], readings: [[0, 1, 1]], outcome: 'accepted' }], loadKeys),
     /does not list/,
   );
 });

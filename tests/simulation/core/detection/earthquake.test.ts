@@ -5,7 +5,7 @@ import { severitySchema } from '../../../../core/alerts/alert.ts';
 import { distanceM } from '../../../../core/geo/position.ts';
 import { shakingAt } from '../../../../core/seismology/shaking.ts';
 import { scaleVector, ZERO_VECTOR } from '../../../../firmware-sim/scenarios/field/disturbance.ts';
-import { createDisturbanceMotion } from '../../../../firmware-sim/scenarios/field/local-motions.ts';
+import { createDisturbanceMotion } from '../../../../testbed/seismic/local-motions.ts';
 import {
   alertsOf,
   atKm,

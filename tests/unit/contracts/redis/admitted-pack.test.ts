@@ -3,11 +3,11 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import {
   ADMITTED_PACK_FIELD,
-  serialiseReadingsAsPack,
   parseAdmittedPack,
   parsePackLogEntry,
 } from '../../../../contracts/redis/admitted-pack.ts';
 import { parseMetricName, type Reading } from '../../../../core/telemetry/reading.ts';
+import { serialiseReadingsAsPack } from '../../../../testbed/readings/serialise-readings.ts';
 
 const origin = { device: 'dev-1', key: 'thumbprint', nonce: 2 ** 53 - 1, createdUs: 1.8e15, receivedUs: 1.8e15 + 1 };
 

@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { serialiseReadingsAsPack, parseAdmittedPack } from '../../../../contracts/redis/admitted-pack.ts';
+import { parseAdmittedPack } from '../../../../contracts/redis/admitted-pack.ts';
 import { reportedPositionsOf, type ReportedPosition } from '../../../../contracts/redis/pack-positions.ts';
 import { parseDeviceId } from '../../../../core/identity/ids.ts';
 import type { Reading } from '../../../../core/telemetry/reading.ts';
 import { metricName } from '../../../../testbed/readings/packs.ts';
 import { parsePack } from '../../../../testbed/readings/parse-pack.ts';
+import { serialiseReadingsAsPack } from '../../../../testbed/readings/serialise-readings.ts';
 
 const CREATED_S = 1_734_567_891;
 const CREATED_US = CREATED_S * 1e6;

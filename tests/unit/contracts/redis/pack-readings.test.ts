@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { serialiseReadingsAsPack, parseAdmittedPack } from '../../../../contracts/redis/admitted-pack.ts';
+import { parseAdmittedPack } from '../../../../contracts/redis/admitted-pack.ts';
 import { pickReadings } from '../../../../core/telemetry/chunk/pack-columns.ts';
 import { parseMetricName } from '../../../../core/telemetry/reading.ts';
 import { toNumericReadings } from '../../../../contracts/redis/pack-readings.ts';
+import { serialiseReadingsAsPack } from '../../../../testbed/readings/serialise-readings.ts';
 
 const metric = (name: string) => parseMetricName(name) ?? assert.fail(name);
 const ORIGIN = { device: 'dev-1', key: 'k', nonce: 7, createdUs: 1, receivedUs: 2 };

@@ -3,7 +3,6 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import {
   ADMITTED_PACK_FIELD,
-  serialiseReadingsAsPack,
   parseAdmittedPack,
   parsePackLogEntry,
 } from '../../../../contracts/redis/admitted-pack.ts';
@@ -12,6 +11,7 @@ import { reportedPositionsOf } from '../../../../contracts/redis/pack-positions.
 import { parseDeviceId } from '../../../../core/identity/ids.ts';
 import { parseMetricName } from '../../../../core/telemetry/reading.ts';
 import { parsePack, type ResolvedReading } from '../../../../testbed/readings/parse-pack.ts';
+import { serialiseReadingsAsPack } from '../../../../testbed/readings/serialise-readings.ts';
 
 const relativeOf = (readings: readonly ResolvedReading[]) =>
   encodeRelativeTimeIndexes(

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { Redis } from './open-redis.ts';
+import type { Redis } from '../../platform/redis/open-redis.ts';
 
 const groupsSchema = z.array(z.array(z.unknown()));
 

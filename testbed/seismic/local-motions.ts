@@ -1,5 +1,5 @@
-import type { Vector3 } from '../../pack.ts';
-import { uniformBetweenAt } from '../../random.ts';
+import type { Vector3 } from '../../firmware-sim/pack.ts';
+import { uniformBetweenAt } from '../../firmware-sim/random.ts';
 import {
   createBandNoise,
   scaleVector,
@@ -7,7 +7,7 @@ import {
   sumVectors,
   burstEnvelope,
   type AccelerationFunction,
-} from './disturbance.ts';
+} from '../../firmware-sim/scenarios/field/disturbance.ts';
 
 export const GRAVITY_MS2 = 9.81;
 
