@@ -41,7 +41,7 @@ const MIN_AWAY_MS = 20_000;
 const WITHIN_MS = 90_000;
 const COLUMNS = [
   ...(['fault', 'machine', 'led', 'alerts', 'alerts_missed', 'alerts_doubled'] as const),
-  ...(['gap_s', 'gap_at_s', 'earthquake_s', 'page_gap_s', 'storage_s'] as const),
+  ...(['gap_s', 'gap_at_s', 'accepted_s', 'earthquake_s', 'page_gap_s', 'storage_s'] as const),
 ];
 
 type Step = (machine: Machine, others: readonly Machine[]) => unknown;
@@ -228,6 +228,8 @@ async function loseMachine(
     /** The slowest event of the turn, so a second gap when the machine returns would count too. */
     gap_s: slowestS(receivers.siren),
     gap_at_s: (slowest[1] - faultMs) / 1000,
+    /** Tells a delay on the way to ingest from one after it. */
+    accepted_s: round(town.slowestAcceptedMs / 1000, 1),
     earthquake_s: slowestS(receivers.siren, [earthquake]),
     page_gap_s: Math.max(...receivers.pages.map((page) => slowestS(page))),
     storage_s: round(storageS ?? WITHIN_MS / 1000, 1),

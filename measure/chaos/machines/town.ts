@@ -34,6 +34,8 @@ export class Town {
   /** When each probe rose above its limit. */
   readonly crossings: { readonly device: string; readonly timeUs: number }[] = [];
   readonly problems = new Set<string>();
+  /** The longest time from a probe's reading to its acknowledgement. */
+  slowestAcceptedMs = 0;
   readonly #centre: { readonly lat: number; readonly lon: number };
   #isMeasuring = true;
 
@@ -114,6 +116,8 @@ export class Town {
 
   #acknowledge(device: string, all: readonly Series[]): void {
     for (const series of all) {
+      if (series.n === PROBE_METRIC)
+        this.slowestAcceptedMs = Math.max(this.slowestAcceptedMs, Date.now() - series.t / 1000);
       const [values, dt] = 'vi' in series ? [series.vi.map((vi) => vi / 1e5), series.dt] : [[Number(series.v)], 0];
       for (const [index, value] of values.entries()) {
         this.acknowledged.push({ device, metric: series.n, timeUs: series.t + index * dt, value });

@@ -45,7 +45,7 @@ export class Uplink {
   #connection = 0;
   /** Start times of the small requests in flight, oldest first. */
   readonly #pending = new Set<{ readonly sinceMs: number }>();
-  /** Only one reconnection without a reply in between: ingest may just be slow. */
+  /** With one address, only one reconnection without a reply in between: ingest may just be slow. */
   #mayReconnect = true;
   #url: string | undefined;
   #nextProbe = 0;
@@ -128,6 +128,12 @@ export class Uplink {
     );
   }
 
+  /** After a stall. The next address may hang too, but the link may also just be slow. */
+  #allowMoreTime(): void {
+    if (this.hasSeveral) this.#stallMs = Math.min(REQUEST_TIMEOUT_MS, 2 * this.#stallMs);
+    else this.#mayReconnect = false;
+  }
+
   markDown(error: string): void {
     if (this.#isClosed) return;
     if (error !== this.error) this.#options.log.warn(`${error}. Readings are queued.`);
@@ -159,7 +165,7 @@ export class Uplink {
     if (this.hasSeveral) this.#url = url;
     this.#nextProbe = urls.indexOf(url) + 1;
     if (!this.isUp) this.#options.log.info(`connected to ingest at ${this.url}`);
-    else if (this.#isStalled) this.#mayReconnect = false;
+    else if (this.#isStalled) this.#allowMoreTime();
     this.#isRefused = false;
     // The aborted requests are still pending, and must not count as a stall of the new address.
     this.#pending.clear();
