@@ -12,7 +12,7 @@ import { createAssociation } from './association.ts';
 
 const WARM_UP_INTERVAL_MS = 60_000;
 /** Soon after the start, because this worker may have to take over during an earthquake. The first run costs most. */
-const FIRST_WARM_UPS_MS = [10_000, 15_000, 20_000];
+const FIRST_WARM_UPS_MS = [6000, 8000, 10_000];
 
 const host = new ThreadHost();
 const { config, log } = host;
