@@ -17,8 +17,11 @@ const RECORDING = 'openeew/2018_2_16';
 const ORIGIN_S = Date.parse('2018-02-16T23:39:39Z') / 1000;
 /** The stations within 220 km. */
 const STATIONS = ['006', '008', '009', '001', '011', '014'];
-/** Seconds after the origin. Records before `live` are sent at once, for the trigger's baseline. */
-const EXCERPT_S = { from: -15, live: 12, to: 40 };
+/**
+ * Seconds after the origin. Records before `live` are sent at once, for the trigger's baseline. Until 45 s the magnitude
+ * wavers around 6.6, at which intensity III only just reaches Mexico City.
+ */
+const EXCERPT_S = { from: -15, live: 12, to: 52 };
 
 /** Real stations, unlike those of `npm run sim -- --replay`, whose alerts are exercises that reach no resident. */
 export async function registerRecordedNetwork(admin: ApiClient, ingestUrl: string) {
