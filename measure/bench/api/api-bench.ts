@@ -1,3 +1,6 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { z } from 'zod';
 import { createBenchFleet } from '../../../testbed/load/bench-fleet.ts';
 import { registerFleet } from '../../../testbed/load/register-fleet.ts';
 import { checkLimits } from '../../../testbed/report/limits.ts';
@@ -30,7 +33,9 @@ const LIMITS = {
   p99_signatures: { atMost: 25_000, goal: referenceSignatures(200) },
   p99_ratio_to_release: { atMost: 0.6 },
   again_p99_ratio_to_release: { atMost: 0.6 },
-  /** Against a release's rate for distinct URLs, where it shares nothing. */
+};
+/** What 0.4.0 gained, against a release's rate for distinct URLs. Later releases have the same gains. */
+const LIMITS_BEFORE_SHARING = {
   shared_ratio_to_release: { atLeast: 3 },
   distinct_ratio_to_release: { atLeast: 2 },
 };
@@ -53,8 +58,16 @@ async function runApiBench(context: BenchContext): Promise<Report> {
     ...parts,
     { problems: unless(failures.length === 0, `${failures.length} requests failed, such as ${failures[0] ?? ''}`) },
   ]);
-  const figures = mapValues(LIMITS, (_, name) => (report.fields[name] as number | undefined) ?? null);
-  return mergeReports([report, checkLimits(figures, LIMITS)]);
+  const isAgainstSharing = release !== undefined && sharesQueries(release);
+  const limits = isAgainstSharing ? LIMITS : { ...LIMITS, ...LIMITS_BEFORE_SHARING };
+  const figures = mapValues(limits, (_, name) => (report.fields[name] as number | undefined) ?? null);
+  return mergeReports([report, checkLimits(figures, limits)]);
+}
+
+/** Every release before 0.4.0 calls itself 0.1.0. */
+function sharesQueries(checkout: string): boolean {
+  const manifest: unknown = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8'));
+  return z.object({ version: z.string() }).parse(manifest).version !== '0.1.0';
 }
 
 async function runOnPostgres(
