@@ -34,6 +34,8 @@ test("the manual's script and sketch are the examples that the console fills in"
   for (const file of ['python/examples/thermometer.py', 'arduino/examples/Thermometer/Thermometer.ino']) {
     assert.ok(page.includes(readFileSync(`clients/${file}`, 'utf8')), file);
   }
+  const script = readFileSync('clients/python/examples/thermometer.py', 'utf8');
+  assert.ok(readFileSync('README.md', 'utf8').includes(script), 'the README has another script');
 });
 
 /** What a page writes as code: lines of its blocks, and words between backticks. */
