@@ -93,6 +93,7 @@ export async function runServices(
   };
   const run = async ({ log, start }: ConfiguredService): Promise<void> => {
     try {
+      if (stopping) return;
       await start((error) => fail(log, error));
       log.info('ready');
     } catch (error) {
@@ -112,7 +113,7 @@ export async function runServices(
   process.on('uncaughtException', (error) => fail(processLog, error));
   process.on('unhandledRejection', (error) => fail(processLog, error));
   if (first !== undefined) await run(first);
-  if (!stopping) await Promise.all(services.filter((service) => service !== first).map(run));
+  await Promise.all(services.filter((service) => service !== first).map(run));
 }
 
 /** Returns whether the service stopped in time. */
