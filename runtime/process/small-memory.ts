@@ -12,14 +12,13 @@ export interface MemoryOptions {
   readonly env: Readonly<Record<string, string>>;
 }
 
-/**
- * By default, glibc raises its threshold whenever a large block is freed, and then keeps such blocks instead of
- * returning them. It also keeps the compiler's freed memory once for each thread.
- */
-const SMALL_MALLOC = { MALLOC_MMAP_THRESHOLD_: '131072', MALLOC_ARENA_MAX: '1' };
+/** By default, glibc raises its threshold whenever a large block is freed, and then keeps such blocks. */
+const RETURN_LARGE_BLOCKS = { MALLOC_MMAP_THRESHOLD_: '131072' };
+/** With several arenas, glibc also keeps the compiler's freed memory once for each thread. */
+const SMALL_MALLOC = { ...RETURN_LARGE_BLOCKS, MALLOC_ARENA_MAX: '1' };
 
 /** Collecting young objects is a twentieth of the work in a burst, and busy threads would contend for a single arena. */
-const FOR_BURSTS: MemoryOptions = { nodeOptions: ['--max-semi-space-size=16'], env: {} };
+const FOR_BURSTS: MemoryOptions = { nodeOptions: ['--max-semi-space-size=16'], env: RETURN_LARGE_BLOCKS };
 const FOR_LATENCY: MemoryOptions = { nodeOptions: ['--max-semi-space-size=4'], env: SMALL_MALLOC };
 /** Costs about a tenth more CPU time in JavaScript, and none in WebAssembly. */
 const FOR_SIZE: MemoryOptions = { nodeOptions: ['--optimize-for-size'], env: SMALL_MALLOC };
