@@ -75,7 +75,7 @@ export async function requireStoreUrls(): Promise<{ databaseUrl: string; redisUr
   if (databaseUrl !== undefined) return { databaseUrl, redisUrl: redis };
   throw new CommandFailure(
     redis === undefined
-      ? 'no platform is running here: start one with "npm start", or set DATABASE_URL (and REDIS_URL)'
+      ? 'no platform is running here: start one with "telltale start", or set DATABASE_URL (and REDIS_URL)'
       : 'this command needs the database: set DATABASE_URL as well as REDIS_URL',
   );
 }
@@ -86,7 +86,7 @@ export async function requireRedisUrl(): Promise<string> {
   if (redis !== undefined) return redis;
   throw new CommandFailure(
     databaseUrl === undefined
-      ? 'no platform is running here: start one with "npm start", or set REDIS_URL (and DATABASE_URL)'
+      ? 'no platform is running here: start one with "telltale start", or set REDIS_URL (and DATABASE_URL)'
       : 'this command needs Redis: set REDIS_URL as well as DATABASE_URL',
   );
 }

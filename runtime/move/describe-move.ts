@@ -28,14 +28,14 @@ export function formatMoveSummary(
     '',
     'Next, start on the new servers, adding your usual options and settings:',
     ...[...stores, assign('TELLTALE_DEV_DIR', folder)].map((setting) => `  ${setting} \\`),
-    '  npm start',
-    `Make sure that the URLs and your other settings are in ${settingsFilePath(folder)}: without the URLs, npm start refuses to start.`,
+    '  telltale start',
+    `Make sure that the URLs and your other settings are in ${settingsFilePath(folder)}: without the URLs, Telltale refuses to start.`,
     '',
     'Or run the services on their own, with the same URLs and these files (see docs/install.md#move-from-npm-start):',
     `  api, jobs, notifier  ${assign('TELLTALE_API_KEY_RING_FILE', join(folder, 'key-ring'))}`,
     `  api                  ${assign('TELLTALE_API_TOKENS_DIR', join(folder, 'tokens'))}`,
     `  broadcaster          ${assign('TELLTALE_BROADCASTER_JWKS_PATH', join(folder, 'tokens', 'jwks.json'))}`,
-    'If you gave npm start your own key ring or token keys, use those instead.',
+    'If you gave Telltale your own key ring or token keys, use those instead.',
   ];
 }
 

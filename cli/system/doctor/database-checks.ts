@@ -42,7 +42,7 @@ export async function checkDatabase(
 ): Promise<DatabaseCheckResult> {
   if (url === undefined) {
     const found = 'no database is configured: no platform is running here, and DATABASE_URL is not set';
-    return unreachable(problemFinding('database', found, 'start one with "npm start", or set DATABASE_URL'));
+    return unreachable(problemFinding('database', found, 'start one with "telltale start", or set DATABASE_URL'));
   }
   const database = openPostgresPool(
     { url, name: 'telltale-doctor', maxConnections: 1 },

@@ -77,7 +77,7 @@ export async function checkRedis(
   if (url === undefined) {
     const found = 'no Redis is configured: no platform is running here, and REDIS_URL is not set';
     return {
-      findings: [problemFinding('redis', found, 'start one with "npm start", or set REDIS_URL')],
+      findings: [problemFinding('redis', found, 'start one with "telltale start", or set REDIS_URL')],
       projected: undefined,
     };
   }

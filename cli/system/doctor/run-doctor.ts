@@ -204,7 +204,7 @@ async function checkIngest({ running }: StoreUrls): Promise<readonly DoctorFindi
       problemFinding(
         'ingest',
         `ingest at ${running.ingest_url} is unreachable`,
-        'see .telltale/logs, or start the platform again: npm start',
+        'see .telltale/logs, or start the platform again: telltale start',
       ),
     ];
   }

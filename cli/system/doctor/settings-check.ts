@@ -37,7 +37,7 @@ export function checkSettings(environment: EnvironmentVariables, stores: StoreUr
     warningFinding(
       'settings',
       `${settingsFilePath(folder)} has changed since the start`,
-      'restart "npm start" to apply it',
+      'restart "telltale start" to apply it',
     ),
     ...pending.filter(({ level }) => level !== 'ok'),
   ];

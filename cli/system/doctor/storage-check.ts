@@ -28,7 +28,7 @@ export async function checkStorage(database: Pool, url: string, readingsDays?: n
 export function checkStoppedPlatformDisk(folder: string, freeBytes: number | undefined): readonly DoctorFinding[] {
   if (freeBytes === undefined || forecastDiskSpace(freeBytes, undefined).level === 'ok') return [];
   const found = `the disk of ${folder} is full or nearly so: ${formatBytes(freeBytes)} free`;
-  return [problemFinding('storage', found, 'free disk space, then run "npm start"')];
+  return [problemFinding('storage', found, 'free disk space, then run "telltale start"')];
 }
 
 /**

@@ -46,7 +46,7 @@ const OWN_KEYS = 'enrol the replacement hardware, issue a new key on the page of
 const renewKeys = ({ adoption, total }: LockedOutDevices): string =>
   `run "${formatResumeCommand(adoption)}"${total > 1 ? ', and likewise for each other device of a gateway' : ''}: the gateway then makes new keys and sends its queue (it cannot use a key issued by hand)`;
 
-const START_WORKER = 'start a worker: node dist/services/worker/main.js, or "npm start" for all of it';
+const START_WORKER = 'start a worker: node dist/services/worker/main.js, or "telltale start" for all of it';
 const SEE_WORKERS = `check the worker logs, or ${START_WORKER}`;
 const CHECK_DEVICES =
   'check the power and network of each device, or set it up if it is new; its page lists rejected messages';

@@ -49,7 +49,7 @@ const OWN_KEYS =
 const renewKeys = ({ adoption, total }: LockedOutDevices): string =>
   `ejecute "${formatResumeCommand(adoption)}"${total > 1 ? ', y lo mismo para cada uno de los demás dispositivos con pasarela' : ''}: la pasarela crea entonces claves nuevas y envía su cola (no puede usar una clave emitida a mano)`;
 
-const START_WORKER = 'inicie un worker: node dist/services/worker/main.js, o "npm start" para todo';
+const START_WORKER = 'inicie un worker: node dist/services/worker/main.js, o "telltale start" para todo';
 const SEE_WORKERS = `revise los registros de los workers, o ${START_WORKER}`;
 const CHECK_DEVICES =
   'revise su alimentación y su red, o configúrelos si son nuevos; la página de cada dispositivo muestra sus mensajes rechazados';

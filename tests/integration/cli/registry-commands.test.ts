@@ -320,7 +320,7 @@ test('a store that does not answer, or is not known, is one line that names what
   const nowhere = { DATABASE_URL: 'postgres://127.0.0.1:1/none', REDIS_URL: 'redis://127.0.0.1:1' };
   for (const [given, message] of [
     [nowhere, /^telltale: cannot reach the database \(connect ECONNREFUSED.*\): check DATABASE_URL.*\n$/],
-    [{}, /^telltale: no platform is running here: start one with "npm start", or set DATABASE_URL.*\n$/],
+    [{}, /^telltale: no platform is running here: start one with "telltale start", or set DATABASE_URL.*\n$/],
     [
       { REDIS_URL: stores.server.url },
       /^telltale: this command needs the database: set DATABASE_URL as well as REDIS_URL\n$/,
