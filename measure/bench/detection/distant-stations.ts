@@ -134,7 +134,7 @@ function warningS({ inside }: TownScore): number | null {
   return inside.places[0]?.warning_s_before_s_wave ?? null;
 }
 
-/** Null unless the town was warned on both sides. */
+/** How much earlier the town is warned with the distant stations. Null unless it is warned both with and without them. */
 function warningGainS({ alone, withDistant }: Comparison): number | null {
   const beforeS = warningS(alone);
   const afterS = warningS(withDistant);

@@ -228,7 +228,7 @@ async function loseMachine(
     /** The slowest event of the turn, so a second gap when the machine returns would count too. */
     gap_s: slowestS(receivers.siren),
     gap_at_s: (slowest[1] - faultMs) / 1000,
-    /** Tells a delay on the way to ingest from one after it. */
+    /** The longest time until ingest accepted a reading. If it is near `gap_s`, the delay arose before ingest. */
     accepted_s: round(town.slowestAcceptedMs / 1000, 1),
     earthquake_s: slowestS(receivers.siren, [earthquake]),
     page_gap_s: Math.max(...receivers.pages.map((page) => slowestS(page))),

@@ -128,7 +128,10 @@ export class Uplink {
     );
   }
 
-  /** After a stall. The next address may hang too, but the link may also just be slow. */
+  /**
+   * Makes the next stall harder to declare, because the link may only be slow. With several addresses, the wait doubles,
+   * so that a second address that hangs is still left soon. With one, requests run until they time out.
+   */
   #allowMoreTime(): void {
     if (this.hasSeveral) this.#stallMs = Math.min(REQUEST_TIMEOUT_MS, 2 * this.#stallMs);
     else this.#mayReconnect = false;

@@ -36,7 +36,7 @@ export interface ExcursionRequest extends ExcursionSource {
   readonly isRuleChanged: boolean;
   /** Maintenance, a mute or a schedule held the alert back. */
   readonly wasSuppressed: boolean;
-  /** Only its raise is being sent. A webhook gets that even if the alert has ended since, as after an outage. */
+  /** The message reports only the alert's start. It is urgent even if the alert has ended since, as after an outage. */
   readonly isRaiseOnly: boolean;
   /** False if that would delay the first message of an alert. */
   readonly mayWaitForSlot: boolean;
