@@ -16,3 +16,13 @@ export class TimeSlicer {
     this.#sliceStartMs = performance.now();
   }
 }
+
+/** Shared by all callers, as the event loop is. */
+let lastReservedTurn = Promise.resolve();
+
+/** Runs long work in a turn of the event loop that no other such work shares, so that timers and replies come between. */
+export async function inOwnTurn<T>(work: () => T): Promise<T> {
+  lastReservedTurn = lastReservedTurn.then(() => nextTurn());
+  await lastReservedTurn;
+  return work();
+}

@@ -139,6 +139,7 @@ export class FleetLoadRunner {
       return stored >= this.#acknowledged && sumMetric(metrics, 'detect_lag_seconds') < this.#parts.shards;
     };
     if (!(await waitUntil(isStored, { withinMs: STORED_WITHIN_MS, everyMs: 100, stop }))) {
+      if (stored >= this.#acknowledged) throw new Error('all readings are stored, but the rules have not caught up');
       throw new Error(`${stored} of ${this.#acknowledged} readings are stored`);
     }
     await delay(SETTLE_MS);

@@ -1,22 +1,19 @@
-import { parseDetectionCheckpoint } from '../../../contracts/redis/detect-checkpoint.ts';
-import { PresenceHashParser } from '../../../contracts/redis/presence.ts';
-import { parseLastSeenByDevice, parseIngestCounts } from '../../../contracts/redis/ingest-counts.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { parseSensorStates } from '../../../contracts/redis/sensor-health.ts';
-import { parseSeriesProgress } from '../../../contracts/redis/series-checkpoint.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import { parseRuleStateKey } from '../../../core/detection/engine/rule-state-store.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import type { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
+import { inOwnTurn } from '../time-slicer.ts';
 import type { TriggerLog } from '../triggers/trigger-log.ts';
+import { readSavedShard } from './read-saved-shard.ts';
 import { ReconcileSweep } from './reconcile-sweep.ts';
 import { BackgroundWriter } from './background-writer.ts';
 import type { DetectionRegistryCache } from './registry-cache.ts';
 import type { RuleCostTracker } from './rule-cost-tracker.ts';
-import { ShardDetector } from './shard-detector.ts';
-import { ShardIngestStats } from './shard-ingest-stats.ts';
+import { ShardDetector, type ShardTakeoverState } from './shard-detector.ts';
+import type { ShardIngestStats } from './shard-ingest-stats.ts';
 import { DirtyShardState } from './dirty-state.ts';
 
 /** Dependencies shared by the detection of all shards. */
@@ -185,6 +182,9 @@ export class OwnedShards {
 
   /**
    * Loads shards from their checkpoints. The previous owner is fenced first, or it could still publish after the read.
+   *
+   * A large fleet takes longer to load than a lease lasts. The shards are therefore read one at a time, and parsed in
+   * steps, so that renewals get through. Otherwise each takeover would lose the leases, and cause the next one.
    */
   async #takeOver(shards: readonly (readonly [number, number])[]): Promise<void> {
     await Promise.all(
@@ -195,42 +195,27 @@ export class OwnedShards {
     );
     const [rules, alertStatus] = await Promise.all([this.#registry.rules(), this.#alerts.readStatuses()]);
     const [active, cancelled] = [this.#byShard(alertStatus.active), this.#byShard(alertStatus.cancelled)];
-    await Promise.all(
-      shards.map(async ([shard, token]) => {
-        const [saved, presence, sensors, contacts, counts] = await Promise.all([
-          this.#redis.hgetall(redisKeys.detect(shard)),
-          this.#redis.hgetall(redisKeys.presence(shard)),
-          this.#redis.hgetall(redisKeys.sensors(shard)),
-          this.#redis.hgetall(redisKeys.contacts(shard)),
-          this.#redis.hgetall(redisKeys.ingestCounts(shard)),
-        ]);
-        const checkpoint = parseDetectionCheckpoint(saved);
-        for (const field of checkpoint.unreadable ?? []) {
-          this.#log.error({ shard, field }, 'a rule state cannot be parsed; resetting it');
-        }
-        const { heard, unreadable } = new PresenceHashParser().read(presence);
-        for (const field of unreadable) this.#log.error({ shard, field }, 'a presence record cannot be parsed');
-        const detector = new ShardDetector(checkpoint, {
-          active: active.get(shard) ?? new Set(),
-          // A rule that is created with the id of a deleted one must be able to raise its alert.
-          cancelled: new Set(
-            [...(cancelled.get(shard) ?? [])].filter((key) => rules.find(parseRuleStateKey(key).rule)),
-          ),
-          ends: alertStatus.ends,
-          emitsTriggers: (rule) => rules.emitsTriggers(rule),
-          presence: heard,
-          sensors: parseSensorStates(sensors),
-        });
-        const intake = new ShardIngestStats(parseLastSeenByDevice(contacts), parseIngestCounts(counts));
-        const sweep = new ReconcileSweep(this.#registry, detector, intake.lastSeen);
-        const dirty = new DirtyShardState();
-        const { staleFromUs, isUnfilled } = parseSeriesProgress(saved, checkpoint.position);
-        for (const [device, { atUs }] of intake.lastSeen)
-          if (atUs >= staleFromUs) detector.states.series.forget(device);
-        dirty.isUnfilled = isUnfilled;
-        this.#shards.set(shard, { stream: redisKeys.readings(shard), detector, intake, sweep, dirty, token });
-      }),
-    );
+    for (const [shard, token] of shards) {
+      const saved = await readSavedShard(this.#redis, shard, this.#log);
+      const { checkpoint, presence, sensors, intake } = saved;
+      const takeover: ShardTakeoverState = {
+        active: active.get(shard) ?? new Set(),
+        // A rule that is created with the id of a deleted one must be able to raise its alert.
+        cancelled: new Set([...(cancelled.get(shard) ?? [])].filter((key) => rules.find(parseRuleStateKey(key).rule))),
+        ends: alertStatus.ends,
+        emitsTriggers: (rule) => rules.emitsTriggers(rule),
+        presence,
+        sensors,
+      };
+      const detector = await inOwnTurn(() => new ShardDetector(checkpoint, takeover));
+      for (const [device, { atUs }] of intake.lastSeen) {
+        if (atUs >= saved.staleFromUs) detector.states.series.forget(device);
+      }
+      const sweep = new ReconcileSweep(this.#registry, detector, intake.lastSeen);
+      const dirty = new DirtyShardState();
+      dirty.isUnfilled = saved.isUnfilled;
+      this.#shards.set(shard, { stream: redisKeys.readings(shard), detector, intake, sweep, dirty, token });
+    }
   }
 
   #byShard(alerts: ReadonlySet<string>): ReadonlyMap<number, ReadonlySet<string>> {

@@ -244,3 +244,21 @@ test('an alert that Redis has lost again before the checkpoint goes out once mor
   await send('dev-1', 0);
   assert.deepEqual(await describeTransitions(stores.redis), ['raised dev-1 1', 'cleared dev-1 2']);
 });
+
+test('a takeover leaves the event loop free between shards, so that a large fleet cannot outlast the leases', async () => {
+  await using stores = await openWorkerStores();
+  await projectDevice(stores.redis, 'dev-1');
+  // On a Redis Cluster, a worker has several loops.
+  const parts = [[...EVERY_SHARD].slice(0, 2), [...EVERY_SHARD].slice(2)].map((shards) => ({
+    shards: new Map(shards),
+    loop: createDetecting({ reader: stores.openRedis('test-detect'), redis: stores.redis }).loop,
+  }));
+  const loadedCounts = new Set<number>();
+  const count = (): void => {
+    loadedCounts.add(parts.flatMap(({ loop }) => loop.positions).length);
+    counting = setImmediate(count);
+  };
+  let counting = setImmediate(count);
+  await Promise.all(parts.map(({ loop, shards }) => loop.pass(shards))).finally(() => clearImmediate(counting));
+  assert.deepEqual([...loadedCounts], [0, 1, 2, 3, 4]);
+});
