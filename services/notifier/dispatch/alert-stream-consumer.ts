@@ -97,6 +97,8 @@ export class AlertStreamConsumer {
   /** Recovers from a gap in the stream by applying each alert's latest transition from the alert records. */
   async applyRecords(): Promise<void> {
     const records = await this.#context.redis.hvals(redisKeys.alertRecords);
+    // A record that is ahead of the cursor would end the previous alert as lost, although its real end is in the stream.
+    await this.catchUp();
     const transitions = records
       .flatMap((json) => parseLatestAlertRecord(json)?.transition ?? [])
       .filter(

@@ -265,3 +265,28 @@ test('a result that Redis has lost is reported again, so the end of the alert is
   await platform.tell('cleared');
   await siren.untilEvents(['raised', 'cleared']);
 });
+
+test('an alert that ends and returns while a restarted notifier waits for PostgreSQL is resolved, not lost', async () => {
+  await using siren = await openSiren();
+  const { platform, receiver } = siren;
+  const { redis, databaseUrl } = platform.stores;
+  const first = await platform.startNotifier();
+  await platform.tell('raised');
+  await untilHistory(platform, ['raised delivered']);
+  await first.close();
+  await redis.hset(redisKeys.notifyLease, 'until', Date.now() - 60_000);
+  const revision = await redis.hget(redisKeys.notifyLease, 'revision');
+
+  const behind = await standBefore(databaseUrl);
+  await using network = behind.server;
+  network.cutOff = true;
+  const starting = platform.startNotifier({ DATABASE_URL: behind.url });
+  // By its first renewal of the lease, the notifier has read the stream, and is waiting.
+  await eventually(async () => assert.notEqual(await redis.hget(redisKeys.notifyLease, 'revision'), revision));
+  await platform.tell('cleared');
+  await platform.tell('raised');
+  await siren.untilEvents(['raised', 'cleared', 'raised']);
+  assert.match(JSON.stringify(receiver.posts.map(jsonOf)), /"title":"Resolved: /);
+  network.cutOff = false;
+  await (await starting).close();
+});
