@@ -229,3 +229,9 @@ export function toApiExcursion(
     peak: peak ? { metric: peak.metric, value: peak.value, at: toIsoTimestamp(peak.at_ms) } : null,
   };
 }
+
+/** Whether a change raised the alert on an earlier value, so that only the stored readings tell when the excursion began. */
+export function isRaisedOnHeldValue({ measure, raise, startedMs }: ExcursionOutline): boolean {
+  const readingMs = (raise.readings.at(-1)?.time_us ?? Infinity) / 1000;
+  return measure === 'value' && (raise.replaces !== undefined || Math.ceil(readingMs) < Math.floor(startedMs));
+}

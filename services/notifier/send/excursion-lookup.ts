@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import {
+  isRaisedOnHeldValue,
   outlineExcursion,
   type ExcursionOutline,
   type ExcursionSource,
@@ -203,9 +204,8 @@ function mayBeBoolean({ measure, value, threshold, raise }: ExcursionOutline): b
 
 /** An alert that was raised without delay usually starts at its own reading, so its first message need not wait for that. */
 function needsReadings(alert: ExcursionRequest, outline: ExcursionOutline): boolean {
-  const { replaces, readings } = outline.raise;
-  const isValueHeld = replaces !== undefined || (readings.at(-1)?.time_us ?? Infinity) / 1000 < outline.startedMs;
-  const mayStartEarlier = outline.isRaiseDelayed || isValueHeld || alert.wasSuppressed || isAged(alert);
+  const mayStartEarlier =
+    outline.isRaiseDelayed || isRaisedOnHeldValue(outline) || alert.wasSuppressed || isAged(alert);
   const mayHaveEndedByEdit = alert.state !== 'active' && alert.isRuleChanged;
   if (isAboutEnd(alert) || mayHaveEndedByEdit) return true;
   return (outline.measure === 'value' && mayStartEarlier) || mayBeBoolean(outline);

@@ -1,6 +1,7 @@
 import { periodOf } from '../../../contracts/alerts/alert-period.ts';
 import { RESTORED_NOTE } from '../../../contracts/alerts/alert-transition.ts';
 import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
+import { isRaisedOnHeldValue, outlineExcursion } from '../../../control/alerting/excursions/excursion.ts';
 import type { ZoneScope } from '../../../control/zone-scope.ts';
 import { formulaResultOf } from '../../../core/alerts/formula-result.ts';
 import { comparisonOf } from '../../../core/detection/rules/rule-limits.ts';
@@ -10,7 +11,7 @@ import { isFoundLate, type TrackedAlert, type TrackedAlertVersion } from '../../
 import type { AlertEndDetails, DeviceAlertEvidence, NotificationDetails } from '../messages/notification-details.ts';
 import type { SendJobAlertItem } from '../send-job.ts';
 import { isAboutHeldValue, mayPrecedeBacklog, wasRaiseSuppressed } from './alert-start.ts';
-import { switchesOf, toZoneRestrictedAlert, type AlertViewContext } from './recipient-view.ts';
+import { switchesOf, toExcursionSource, toZoneRestrictedAlert, type AlertViewContext } from './recipient-view.ts';
 import { offsetAt, type ProbeOffset } from '../../../core/records/calibration.ts';
 
 export interface Sources extends AlertViewContext {
@@ -25,8 +26,10 @@ export function mayHaveStartedEarlier(
 ): boolean {
   if (sources.excursion?.isStartAfterGap === true) return true;
   if (reason === 'raised' && mayPrecedeBacklog(alert) && sources.excursion?.isStartObserved !== true) return true;
-  const isMeasured = isAboutHeldValue(alert.ruleKind) && sources.excursion !== undefined;
-  return !isMeasured && wasRaiseSuppressed(alert, sources.parsedRule, sources.devices.get(alert.subject));
+  if (isAboutHeldValue(alert.ruleKind) && sources.excursion !== undefined) return false;
+  const outline = outlineExcursion(toExcursionSource(alert, sources.rule));
+  if (outline !== undefined && isRaisedOnHeldValue(outline)) return true;
+  return wasRaiseSuppressed(alert, sources.parsedRule, sources.devices.get(alert.subject));
 }
 
 export function findNotificationFacts(

@@ -16,7 +16,7 @@ const rule = {
   duration_s: 600,
 };
 const reading = (value: number, limit = 207) => ({
-  evidence: { rule_version: 1, limit, readings: [{ device: 'meter', metric: 'v', time_us: 0, value }] },
+  evidence: { rule_version: 1, limit, readings: [{ device: 'meter', metric: 'v', time_us: Date.now() * 1000, value }] },
 });
 const RAISED = { ...reading(205.2), agoS: 312 };
 const WORSE = { ...reading(150, 180), severity: 'Extreme', agoS: 100 } as const;

@@ -12,11 +12,19 @@ const rule = { ...COMMON, ...LIMITS, kind: 'threshold', cap: { instruction: 'Sta
 const reading = (value: number, limit = 207, more = {}) => ({
   evidence: { rule_version: 1, limit, readings: [{ device: 'meter', metric: 'v', time_us: 0, value }], ...more },
 });
+const readingAt = (atMs: number) =>
+  reading(205.2, 207, { readings: [{ device: 'meter', metric: 'v', time_us: atMs * 1000, value: 205.2 }] });
 const RECOVERED = [
-  { ...reading(205.2), agoS: 312 },
+  { ...readingAt(Date.now()), agoS: 312 },
   { ...reading(150, 180), severity: 'Extreme', agoS: 100 },
   { ...reading(230, 210), kind: 'cleared' },
 ] as const;
+
+/** An alert that begins now. By default, so does its reading. */
+function raisedOnReading(readingMs?: number) {
+  const nowMs = Date.now();
+  return track({ ...readingAt(readingMs ?? nowMs), at_us: nowMs * 1000 });
+}
 
 async function assertSays(alert: Parameters<typeof compose>[0], setting: Setting, en: RegExp, es: RegExp) {
   assert.match((await compose(alert, { ...setting, language: 'es' })).mail.text, es);
@@ -63,8 +71,9 @@ test('a message says that values include an offset only if one was in force for 
 test('an alert that only a new offset ended is no all-clear', async () => {
   const in_force_from = new Date(60_000).toISOString();
   const calibrations = [{ metric: 'v', offset: 10, due_on: '2099-01-01', in_force_from, ended_at: null }];
+  const beforeOffset = { ...readingAt(0), agoS: 312 };
   const endedAt = (value: number) =>
-    track(RECOVERED[0], {
+    track(beforeOffset, {
       ...reading(value, 210, { readings: [{ device: 'meter', metric: 'v', time_us: 120e6, value }] }),
       kind: 'cleared',
     });
@@ -199,7 +208,7 @@ test('an alert that new limits ended is no recovery, also without the database',
 });
 
 test('after maintenance or a mute, a start that was not measured is given as the latest possible one', async () => {
-  const alert = track(reading(205.2));
+  const alert = raisedOnReading();
   const maintained = { rule, maintenanceUntilMs: alert.beganMs };
   const [from, until] = [alert.beganMs - 3_600_000, alert.beganMs].map((ms) => new Date(ms).toISOString());
   for (const setting of [maintained, { rule: { ...rule, mutes: [{ from, until }] } }]) {
@@ -215,6 +224,10 @@ test('after maintenance or a mute, a start that was not measured is given as the
   ]) {
     assert.doesNotMatch((await compose(alert, setting)).mail.text, /earlier/);
   }
+});
+
+test('an alert that an edit raised on an older value does not give the edit as a certain start', async () => {
+  await assertSays(raisedOnReading(Date.now() - 60_000), { rule }, /began at .+ or earlier\./, /o antes\./);
 });
 
 test('the first message about an old reading allows for a backlog that is still to come', async () => {
