@@ -2,7 +2,7 @@
 const PAGES = {
   '/': 'console.html',
   '/alerts': 'alerts.html',
-  '/compare': 'devices.html#charts',
+  '/compare': 'console.html#other-pages',
   '/devices': 'devices.html',
   '/devices/blind-spots': 'earthquakes.html#coverage',
   '/drills': 'notifications.html#drills',

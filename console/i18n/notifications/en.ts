@@ -18,6 +18,7 @@ export const notifications = {
     halfNotified: 'Half of the recipients notified',
     scheduled: (count: number, what: string, when: string) =>
       `${what} to ${count} ${plural(count, 'recipient', 'recipients')} scheduled for ${when}.`,
+    heldCancellation: 'Webhooks get this cancellation when the alert that took over has ended.',
     scheduledKinds: { escalation: 'Escalation', reminder: 'Reminder', summary: 'Daily summary', other: 'Notification' },
     none: 'No notifications sent',
     noneHint: 'No notification route matches this alert.',

@@ -17,6 +17,7 @@ export const notifications: typeof english = {
     halfNotified: 'Mitad de los destinatarios notificada',
     scheduled: (count, what, when) =>
       `${what} a ${count} ${plural(count, 'destinatario', 'destinatarios')}. Envío programado: ${when}.`,
+    heldCancellation: 'Los webhooks recibirán esta cancelación cuando termine la alerta que la sustituye.',
     scheduledKinds: {
       escalation: 'Escalado',
       reminder: 'Recordatorio',

@@ -187,7 +187,7 @@ export function AlertPage({ id }: { readonly id: string }) {
             <LocationPanel alert={alert} places={known} />
             <CommentsPanel alert={alert} reload={details.reload} />
             <CausePanel alert={alert} onAlertChange={onAlertChange} />
-            <DeliveriesPanel deliveries={deliveries} />
+            <DeliveriesPanel deliveries={deliveries} isHandedOver={alert.replaced_by !== undefined} />
             <AlertTimeline alert={alert} deliveries={deliveries ?? []} />
           </div>
         </div>

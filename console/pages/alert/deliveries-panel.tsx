@@ -15,11 +15,20 @@ import { userLocale, texts } from '../../i18n/texts.ts';
 
 const MAX_LISTED_FAILURES = 10;
 
-export function DeliveriesPanel({ deliveries: known }: { readonly deliveries: readonly Delivery[] | undefined }) {
+interface Props {
+  readonly deliveries: readonly Delivery[] | undefined;
+  /** Another alert has taken over. This one's cancellation then waits for its end, whatever the due time says. */
+  readonly isHandedOver: boolean;
+}
+
+export function DeliveriesPanel({ deliveries: known, isHandedOver }: Props) {
   const t = texts.value.deliveries;
   if (known === undefined) return null;
   const all = known.filter(isDeliveryDue);
   const scheduled = known.filter(isDeliveryScheduled);
+  const held = scheduled.filter(
+    ({ alert, purpose }) => isHandedOver && alert?.kind === 'cancelled' && purpose !== 'summary',
+  );
   const missed = known
     .filter((delivery) => !isDeliveryScheduled(delivery))
     .filter(
@@ -41,7 +50,8 @@ export function DeliveriesPanel({ deliveries: known }: { readonly deliveries: re
         </p>
       )}
       {all.length > 0 && <ByChannel deliveries={all} />}
-      <Scheduled deliveries={scheduled} />
+      <Scheduled deliveries={scheduled.filter((delivery) => !held.includes(delivery))} />
+      {held.length > 0 && <p class="body small soft">{t.heldCancellation}</p>}
       {missed.length > 0 && (
         <ul aria-label={t.failed}>
           {[...failures.values()]
