@@ -74,7 +74,9 @@ export async function measureExcursion(
   }
   let { endedMs } = outline;
   const hasRecovery = isValue && !outline.isEndedByRuleChange;
-  const { recoveryThreshold: recovery } = outline;
+  // An edit may have tightened the limits, so that the original ones would end the excursion too early.
+  const isEdited = alert.evidence.rule_version !== outline.raise.rule_version;
+  const recovery = isEdited ? undefined : outline.recoveryThreshold;
   // A backlog may show a recovery before the live reading that resolved the alert.
   if (
     endedMs !== null &&

@@ -36,7 +36,7 @@ before(async () => {
   stores = await openWorkerStores();
   region = await ObservedRegion.open(stores, [rule, range]);
   await new Registry(stores.database).registerDevices(
-    ['steady-1', 'sparse-1', 'gap-1', 'cut-1', 'range-1', 'late-1', 'lag-1', 'slow-1'].map((id) =>
+    ['steady-1', 'sparse-1', 'gap-1', 'cut-1', 'range-1', 'late-1', 'lag-1', 'slow-1', 'tight-1'].map((id) =>
       deviceRegistration(id),
     ),
   );
@@ -106,6 +106,25 @@ test('a message judges the end of an alert by the rule that raised it', async ()
   const { tracked } = await alertOf('south-1');
   const setting = { rule: changed, reason: 'resolved', lookup: new ExcursionLookup(stores.database) } as const;
   await eventually(async () => assert.match((await compose(tracked, setting)).mail.subject, /^Ended by a rule change/));
+});
+
+test('limits that are tightened during an alert decide when its excursion ends', async () => {
+  const sendShelf = (atMs: number, value: number) =>
+    region.send({ device: 'tight-1', readings: [numberReading('shelf', atMs * 1000, value, 'Cel')] });
+  const applyLimits = async (limits: object) => {
+    const shelf = thresholdRule({ ...WARM, id: 'shelf', scope: { metrics: ['shelf'] }, ...limits });
+    await new Registry(stores.database).applyRules([shelf]);
+    await region.project();
+  };
+  await applyLimits({});
+  await sendShelf(agoMs(5), 10);
+  await alertOf('tight-1');
+  await applyLimits({ version: 2, limit: 6, clear_limit: 5 });
+  await sendShelf(agoMs(1), 6.5);
+  const recoveredMs = Date.now();
+  await sendShelf(recoveredMs, 4);
+  const { stored } = await alertOf('tight-1');
+  assert.equal((await measureExcursion(stores.database, stored))?.ended_ms, recoveredMs);
 });
 
 const live = () => ({ rule, lookup: new ExcursionLookup(stores.database) });
