@@ -57,7 +57,7 @@ const formulaEvidenceSchema = z.object({
   unit: z.string().optional(),
   /** The result is unknown at this transition. `measure` and the inputs are the last known ones. */
   is_outdated: z.literal(true).optional(),
-  /** On a raise: when the result crossed the limit. */
+  /** On a raise: when the result crossed the limit. On a clear: when it recovered, if that was earlier. */
   since_us: z.int().optional(),
   /** Each input as the formula saw it, in order of appearance. Its value is null if it was unknown. */
   inputs: z.array(

@@ -87,7 +87,7 @@ export interface Evidence {
         readonly unit?: string | undefined;
         /** The result is unknown at this transition. `measure` and the inputs are the last known ones. */
         readonly is_outdated?: true | undefined;
-        /** On a raise: when the result crossed the limit. */
+        /** On a raise: when the result crossed the limit. On a clear: when it recovered, if that was earlier. */
         readonly since_us?: number | undefined;
         /** Each input as the formula saw it. Its value is null if it was unknown. */
         readonly inputs: readonly {

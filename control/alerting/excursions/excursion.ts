@@ -108,7 +108,8 @@ export function outlineExcursion(alert: ExcursionSource): ExcursionOutline | und
   // A timer can raise the alert during an outage, after the time of the delayed reading that resolves it.
   const isEndClamped = measure === 'value' && alert.state === 'cleared' && clearedMs === beganMs;
   const recovered = isEndClamped && rule.scope.metrics.length <= 1 ? alert.evidence.readings.at(-1) : undefined;
-  const recoveredMs = (recovered?.time_us ?? Infinity) / 1000;
+  const resultRecoveredUs = isEndedByRuleChange ? undefined : alert.evidence.formula?.since_us;
+  const recoveredMs = (recovered?.time_us ?? resultRecoveredUs ?? Infinity) / 1000;
   return {
     metric: reading?.metric ?? raise.silent_metrics?.[0]?.metric ?? null,
     measure,

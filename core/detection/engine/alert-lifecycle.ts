@@ -8,7 +8,7 @@
  *                           raised ──▶ updated (severity, repeats) ──▶ cleared
  */
 import type { Evidence, Severity } from '../../alerts/alert.ts';
-import { formulaEvidenceOf, runStartUsOf } from '../kinds/formula.ts';
+import { formulaEvidenceOf, sinceUsOf } from '../kinds/formula.ts';
 import { advanceHysteresis, findBreachedMetric, type HysteresisState } from '../kinds/hysteresis.ts';
 import { isRuleScheduledAndUnmuted } from '../rules/active-hours.ts';
 import { nextRuleActiveTimeUs } from '../rules/next-active-time.ts';
@@ -193,7 +193,7 @@ function evidenceOf(
   if (rule.kind === 'formula') {
     evidence.formula = formulaEvidenceOf(rule, compared);
     if (Number.isNaN(measure.value)) evidence.formula.is_outdated = true;
-    const sinceUs = kind === 'raised' ? runStartUsOf(before, measure.timeUs) : undefined;
+    const sinceUs = sinceUsOf(kind, before, measure.timeUs);
     if (sinceUs !== undefined) evidence.formula.since_us = sinceUs;
   }
   return Object.assign(evidence, {

@@ -235,3 +235,26 @@ test('an alert that is published while its result is unknown says so, and keeps 
     assert.deepEqual([formula?.is_outdated, formula?.since_us], [true, 2e6]);
   }
 });
+
+test('a result that recovered early in a backlog ends its excursion then, and not with the upload', () => {
+  const replay = new DetectionReplay([rule()], [unregisteredDevice('dev-1')]);
+  const row = (timeUs: number, supply: number) =>
+    Object.entries({ supply, return: 40 }).map(([metric, value]) => ({ device: 'dev-1', metric, timeUs, value }));
+  const backlog = [20e6, 100e6, 200e6].flatMap((timeUs) => row(timeUs, 45));
+  const [raised] = replay.receive({ device: 'dev-1', arrivedUs: 2e6, readings: row(2e6, 70) });
+  const [cleared] = replay.receive({ device: 'dev-1', arrivedUs: 200e6, readings: backlog });
+  assert.ok(raised && cleared);
+  const alert = {
+    rule_kind: 'formula',
+    rule: rule(),
+    rule_id: 'rule',
+    subject: 'dev-1',
+    state: 'cleared',
+    version: 2,
+    began_ms: raised.transition.atUs / 1000,
+    ended_ms: cleared.transition.atUs / 1000,
+    evidence: cleared.transition.evidence,
+    raise_evidence: raised.transition.evidence,
+  } as const;
+  assert.equal(toApiFormula(alert, [])?.duration_s, 18);
+});
