@@ -1,3 +1,4 @@
+import { isOngoing, type PlaceWarning } from '../../../core/place-warning/decide.ts';
 import { texts, town } from '../state/choices.ts';
 import { Pictograms } from './pictograms.tsx';
 
@@ -17,7 +18,9 @@ export function Advice() {
   );
 }
 
-export function AdviceAfterwards() {
+/** @param earthquakes all that the page knows. While one is shaking the place, the advice must not send people outside yet */
+export function AdviceAfterwards({ earthquakes = [] }: { readonly earthquakes?: readonly PlaceWarning[] }) {
+  if (earthquakes.some((each) => each.purpose === 'actual' && isOngoing(each))) return <AdviceAfterCover />;
   return (
     <>
       {texts.value.advice.after.map(toParagraph)}

@@ -73,6 +73,8 @@ function describeOutcome(earthquake: LocalEarthquake, details: PublicAlert | und
   if (withdrawnMs !== undefined) return details?.state === 'cleared' ? t.quake.falseAlarm : t.warning.cancelled;
   if (place.value === undefined) return '';
   if (!isOver) return describeInProgress(earthquake).join(' ');
-  const { level, basis } = summarisePlace(earthquake, place.value, details);
-  return level === undefined ? '' : describeShaking(level, basis);
+  const { level, basis, isProvisional } = summarisePlace(earthquake, place.value, details);
+  if (level === undefined) return '';
+  const shaking = describeShaking(level, basis);
+  return isProvisional ? `${shaking} ${t.quake.highest}` : shaking;
 }

@@ -37,7 +37,7 @@ export function EarthquakePage({ id, status, earthquakes }: Props) {
     <div class="stack single">
       {earthquake ? (
         <>
-          <EarthquakeReport earthquake={earthquake} details={details} status={status} />
+          <EarthquakeReport earthquake={earthquake} details={details} status={status} all={earthquakes} />
           {place.value && <PlacePicker nearby={status.page.value?.places ?? []} />}
         </>
       ) : (

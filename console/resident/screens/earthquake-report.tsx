@@ -34,7 +34,12 @@ interface Props {
 }
 
 /** An earthquake that needs no alarm here, because it is over or too weak. */
-export function EarthquakeReport({ earthquake, details, status }: Props) {
+export function EarthquakeReport({
+  earthquake,
+  details,
+  status,
+  all,
+}: Props & { readonly all: readonly LocalEarthquake[] }) {
   const t = texts.value;
   const { purpose, exposure } = earthquake;
   const { beganMs, shaking } = exposure.earthquake;
@@ -72,7 +77,7 @@ export function EarthquakeReport({ earthquake, details, status }: Props) {
       {!official && purpose === 'actual' && earthquake.magnitude !== undefined && <p>{t.quake.ownMagnitude}</p>}
       {place.value === undefined && <PlacePicker nearby={towns} />}
       {purpose === 'drill' && <TownInstructions />}
-      {hasShaking && isOver && wasFelt && nowMs - beganMs < ADVICE_MS && <AdviceAfterwards />}
+      {hasShaking && isOver && wasFelt && nowMs - beganMs < ADVICE_MS && <AdviceAfterwards earthquakes={all} />}
       {network !== 'working' && network !== 'loading' && <NetworkLine status={status} />}
       {hasShaking && shaking && <LazyMap earthquake={mapped} warned={details?.places ?? []} towns={towns} />}
       {hasShaking && <OtherPlaces earthquake={exposure.earthquake} details={details} nowMs={nowMs} />}

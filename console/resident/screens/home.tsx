@@ -73,9 +73,14 @@ export function Home({ feed, alarm, push, status }: AppProps) {
             <EarthquakeList earthquakes={[above]} status={status} />
           </div>
         )}
-        {needsOwnAdvice && <AdviceAfterwards />}
+        {needsOwnAdvice && <AdviceAfterwards earthquakes={earthquakes} />}
         {headline ? (
-          <EarthquakeReport earthquake={headline} details={status.detailsOf(headline.id)} status={status} />
+          <EarthquakeReport
+            earthquake={headline}
+            details={status.detailsOf(headline.id)}
+            status={status}
+            all={earthquakes}
+          />
         ) : (
           <h1>{isOut ? t.title : t.pitch}</h1>
         )}

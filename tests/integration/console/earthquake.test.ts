@@ -148,6 +148,28 @@ test('an earthquake that has passed stays the headline, has its own page, and th
   await resident.close();
 });
 
+test('beside an earlier earthquake, a lesser one is marked as provisional, and the advice waits for its end', async () => {
+  const shock = (subject: string, agoS: number) => {
+    const quake = quorumOf('earthquake', subject);
+    assert.ok(quake.evidence?.origin);
+    const origin = { ...quake.evidence.origin, time_us: (Date.now() - agoS * 1000) * 1000 };
+    return { ...quake, evidence: { ...quake.evidence, origin, shaking: shakingOfMagnitude(EPICENTRE, 6.3) } };
+  };
+  const passed = shock('lesser', 200);
+  const { alert_id: id } = await platform.tell('raised', passed);
+  const resident = await browser.open('/public?lat=16.86&lon=-99.88&place=Acapulco');
+  await shows(resident, /estimated in Acapulco\. This is the highest estimate so far\./, '.notice li');
+
+  await resident.goto(new URL(`/public/earthquakes/${id}`, resident.url()).href);
+  await shows(resident, 'Expect aftershocks.');
+  // Its S wave arrived some ten seconds ago, so it is only news.
+  const underWay = shock('under-way', 55);
+  await platform.tell('raised', underWay);
+  await shows(resident, /estimated in Acapulco.* When the shaking stops: .*Leave a damaged building/);
+  for (const alert of [passed, underWay]) await platform.untilStored(await platform.tell('cancelled', alert));
+  await resident.close();
+});
+
 test('on a phone, the earthquake precedes more severe alerts, and a problem is named above them', async () => {
   const quake = { ...quorumOf('earthquake', 'moderate'), severity: 'Moderate' } as const;
   const fridges = ['f1', 'f2', 'f3'].map((subject) => ({ subject, headline: 'Too warm', severity: 'Severe' }) as const);
