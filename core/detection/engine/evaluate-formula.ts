@@ -7,7 +7,7 @@
  *   its readings are late ────▶ when their upload has ended
  *
  * Readings that belong together but arrive apart therefore never mix with those of the row before. A backlog may arrive
- * metric by metric, so it yields no past alerts. Its rows with one time for every input only start and end runs.
+ * metric by metric, so it yields no past alerts. Its rows that have every input only start and end runs.
  */
 import type { MetricReading } from '../formula/input-reading.ts';
 import { acceptsUnit } from '../formula/outcome.ts';
@@ -104,7 +104,7 @@ export function evaluateFormulaMessage(
 
     const isLate = ageOf(timesUs[index] ?? 0)?.isLate === true;
     if (isLate) pending = awaitUpload(pending, readingOf(held, reading.metric), reading, arrivedUs);
-    const rowFromUs = pending?.rowFromUs ?? timeUs;
+    const rowFromUs = pending?.rowFromUs ?? timeUs - uploadedRowSpanUs(pending, before, reading);
     if (readings.length < program.metrics.length || readings.some((each) => each.timeUs < rowFromUs)) {
       pending ??= { arrivedUs, dueUs: arrivedUs, rowFromUs };
     } else if (isLate) {
@@ -156,6 +156,13 @@ const orderAfter = (pending: PendingResult | undefined): RowOrder => (isUpload(p
 function beginsNextRow(pending: PendingResult | undefined, before: MetricReading | undefined, next: MetricReading) {
   const fromUs = pending?.rowFromUs;
   return fromUs !== undefined && ((before?.timeUs ?? -Infinity) >= fromUs || next.timeUs >= fromUs + ROW_SPAN_US);
+}
+
+/** How far apart the inputs of an uploaded row may be. Half the sensor's interval excludes those of the row before. */
+function uploadedRowSpanUs(pending: PendingResult | undefined, before: MetricReading | undefined, next: MetricReading) {
+  if (!isUpload(pending)) return 0;
+  const intervalUs = next.timeUs - (before?.timeUs ?? -Infinity);
+  return Math.min(ROW_SPAN_US - 1, intervalUs / 2);
 }
 
 const toEvaluation = ({ state, transitions }: Step): RuleEvaluation => ({

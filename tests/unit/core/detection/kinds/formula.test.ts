@@ -102,6 +102,12 @@ test('a backlog that arrives metric by metric is judged only once it is complete
   await assertAlerts([...start, backlog(600, 'supply', 80), backlog(605, 'return', 55)], ['raised@300']);
 });
 
+test('the rows of a fast backlog do not mix, although they are less than a second apart', async () => {
+  const rows = [100, 199.8, 199.9, 200].map((timeS, index) => send(timeS, { supply: 50 * index, return: 50 * index }));
+  const backlog = { at: 259.85, readings: rows.flatMap(({ readings = [] }) => readings) };
+  await assertAlerts([edit(1), backlog], []);
+});
+
 test('a device whose readings are always late does not postpone its alert', async () => {
   const steps = [0, 1, 2, 3, 4, 5].map((second) => send(100 + second, { supply: 70, return: 40 }, second));
   await assertAlerts([edit(1), ...steps], ['raised@4'], 0.1);
@@ -238,12 +244,15 @@ test('an alert that is published while its result is unknown says so, and keeps 
 
 test('a result that recovered early in a backlog ends its excursion then, and not with the upload', () => {
   const replay = new DetectionReplay([rule()], [unregisteredDevice('dev-1')]);
-  const row = (timeUs: number, supply: number) =>
-    Object.entries({ supply, return: 40 }).map(([metric, value]) => ({ device: 'dev-1', metric, timeUs, value }));
+  // The Python and Arduino clients date each reading by itself.
+  const row = (timeUs: number, supply: number) => [
+    { device: 'dev-1', metric: 'supply', timeUs: timeUs - 250, value: supply },
+    { device: 'dev-1', metric: 'return', timeUs, value: 40 },
+  ];
   const backlog = [20e6, 100e6, 200e6].flatMap((timeUs) => row(timeUs, 45));
   const [raised] = replay.receive({ device: 'dev-1', arrivedUs: 2e6, readings: row(2e6, 70) });
   const [cleared] = replay.receive({ device: 'dev-1', arrivedUs: 200e6, readings: backlog });
-  assert.ok(raised && cleared);
+  assert.ok(raised && cleared, 'the alert must begin and end');
   const alert = {
     rule_kind: 'formula',
     rule: rule(),
