@@ -31,6 +31,8 @@ const POLL_INTERVAL_MS = 1000;
 const DOWN_AFTER_MS = 3000;
 /** Subscribers with several addresses look for a better server sooner, which is harmless if there is none. */
 const STALE_AFTER_MS = 1500;
+/** The first read can time out while other services start in the same process. */
+const START_ATTEMPTS = 5;
 const PUBLISHED_HEAD = /^\{"type":"alert","cursor":"[0-9-]+",(?:"previous":"[0-9-]+",)?/;
 const ZERO_CURSOR: StreamCursor = { ms: 0, seq: 0 };
 
@@ -104,7 +106,7 @@ export class AlertStream {
     });
     await keepSubscribed(subscriber, alerts, log, () => void this.refresh());
     this.#respondedAtMs = performance.now();
-    await this.refresh();
+    for (let attempt = 0; attempt < START_ATTEMPTS; attempt += 1) if (await this.refresh()) break;
     if (this.#window.epoch === '') throw new StartupError('The alerts cannot be read. Check the Redis of REDIS_URL.');
     this.#stop = repeat({ pauseMs: POLL_INTERVAL_MS }, () => void this.#poll());
   }

@@ -2,12 +2,13 @@ import assert from 'node:assert/strict';
 import { Socket } from 'node:net';
 import { setTimeout as delay } from 'node:timers/promises';
 import { after, before, test } from 'node:test';
+import { Redis } from 'ioredis';
 import { activeAlertsSchema, type AlertMessage, type StreamPosition } from '../../../contracts/alerts/alert-stream.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { ALL } from '../../support/alert-subscriber.ts';
 import { standBefore } from '../../support/cut-off-server.ts';
 import type { TestAlertLog } from '../../support/alert-log.ts';
-import type { TestRedis } from '../../support/redis.ts';
+import { startRedis, type TestRedis } from '../../support/redis.ts';
 import {
   startBroadcasterHere,
   type BroadcasterProcess,
@@ -361,4 +362,13 @@ test('frames are compressed for clients that offer it where that is asked for, a
   };
   assert.ok((await bytesOf(compressing, 'permessage-deflate')) < 1500);
   assert.ok((await bytesOf(broadcaster, '')) > 5000);
+});
+
+test('a broadcaster starts although its first read of the alerts times out', async () => {
+  await using slow = await startRedis();
+  const admin = new Redis(slow.url);
+  await admin.call('CLIENT', 'PAUSE', 2500, 'WRITE').finally(() => admin.disconnect());
+  await using started = await startBroadcasterHere(slow.url);
+  const subscriber = await started.open([]);
+  assert.notEqual((await subscriber.told('hello')).epoch, '');
 });
