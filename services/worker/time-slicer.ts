@@ -20,7 +20,7 @@ export class TimeSlicer {
 /** Shared by all callers, as the event loop is. */
 let lastReservedTurn = Promise.resolve();
 
-/** Runs long work in a turn of the event loop that no other such work shares, so that timers and replies come between. */
+/** Runs blocking work, at most one call for each event loop iteration, so that timers and I/O can run between calls. */
 export async function inOwnTurn<T>(work: () => T): Promise<T> {
   lastReservedTurn = lastReservedTurn.then(() => nextTurn());
   await lastReservedTurn;

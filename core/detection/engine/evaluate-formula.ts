@@ -158,7 +158,10 @@ function beginsNextRow(pending: PendingResult | undefined, before: MetricReading
   return fromUs !== undefined && ((before?.timeUs ?? -Infinity) >= fromUs || next.timeUs >= fromUs + ROW_SPAN_US);
 }
 
-/** How far apart the inputs of an uploaded row may be. Half the sensor's interval excludes those of the row before. */
+/**
+ * The largest time difference at which readings in a backlog count as one row. It is at most half the reporting interval,
+ * so that a reading is never combined with those of the previous report.
+ */
 function uploadedRowSpanUs(pending: PendingResult | undefined, before: MetricReading | undefined, next: MetricReading) {
   if (!isUpload(pending)) return 0;
   const intervalUs = next.timeUs - (before?.timeUs ?? -Infinity);

@@ -97,7 +97,8 @@ export class AlertStreamConsumer {
   /** Recovers from a gap in the stream by applying each alert's latest transition from the alert records. */
   async applyRecords(): Promise<void> {
     const records = await this.#context.redis.hvals(redisKeys.alertRecords);
-    // A record that is ahead of the cursor would end the previous alert as lost, although its real end is in the stream.
+    // The records may include an alert that we have not read from the stream yet. Importing it first would mark the
+    // previous alert of its rule and device as lost, although the stream has that alert's real end.
     await this.catchUp();
     const transitions = records
       .flatMap((json) => parseLatestAlertRecord(json)?.transition ?? [])
