@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { WebSocket } from 'ws';
+import { readRules } from '../../../cli/rules-file.ts';
 import { AlertClient } from '../../../clients/js/src/index.ts';
 import { newChannelSchema } from '../../../contracts/operations/channels.ts';
 import { newRouteSchema } from '../../../contracts/operations/routes.ts';
@@ -11,6 +12,7 @@ import { addRoute } from '../../../control/notifications/routes/change-routes.ts
 import { AlertGenerator } from '../../../testbed/load/alert-source.ts';
 import { earthquakeFields } from '../../../testbed/load/earthquake.ts';
 import { PushKeys } from '../../../testbed/load/push-keys.ts';
+import { registerFleet } from '../../../testbed/load/register-fleet.ts';
 import { startThread } from '../../../testbed/load/thread.ts';
 import { waitUntil } from '../../../testbed/load/timing.ts';
 import type { Report } from '../../../testbed/report/report.ts';
@@ -19,6 +21,7 @@ import { atLeast, checkMaxima } from '../../../testbed/report/thresholds.ts';
 import { settleAll, type Stack } from '../../../testbed/stack/stack.ts';
 import { openBenchStack, startOpenBroadcaster } from '../../bench/bench-stack.ts';
 import type { BenchContext } from '../../bench/bench.ts';
+import { EARTHQUAKE_RULES_PATH } from '../../bench/detection/replay-recording.ts';
 import { createIdentity, openHostNames } from './host-names.ts';
 import { runBareLoop, subscribeAll } from './push-load.ts';
 import type { PushServiceCommands } from './push-service-thread.ts';
@@ -62,6 +65,8 @@ export async function runResidentsStress(options: ResidentsOptions, context: Ben
   // On its own thread, or it would wait for the pushes.
   await using siren = await serve('siren');
   await addSiren(stack, (await siren.call('origins')).join());
+  // The notifier prepares for earthquakes only if a rule can raise one.
+  await registerFleet(stack.database, [], readRules(EARTHQUAKE_RULES_PATH));
   await startServices(stack, { services, caPath, launcher: names.launcher }, options);
   const api = `http://127.0.0.1:${stack.ports.api}`;
 
