@@ -20,12 +20,8 @@ export function addChunkCommands(program: Command): void {
     description: 'store new waveforms as chunks',
     examples: ['chunks enable', 'chunks enable --days', 'chunks enable --minutes'],
   })
-    .option('--days', 'also pack closed days, which release 0.3.0 cannot read', false)
-    .option(
-      '--minutes',
-      'also pack closed days and drop the minute rollups of their slow series; undo this before a rollback to 0.4.0',
-      false,
-    )
+    .option('--days', 'also pack closed days', false)
+    .option('--minutes', 'also pack closed days and drop the minute rollups of their slow series', false)
     .option('--assume-upgraded', 'has no effect; accepted for existing scripts')
     .action(async (options: ChunkOptions) => (await import('./actions.ts')).enableChunks(options));
   addCommand(chunks, {
