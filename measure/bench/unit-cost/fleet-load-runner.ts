@@ -118,7 +118,9 @@ export class FleetLoadRunner {
     const [before, beganMs] = [readCpuTimeByComponent(pids), performance.now()];
     const { accepted, rejected } = await runPacedLoad({ connect: overHttp(port), requests, perS, stop });
     // Status 0 is a request that a busy machine could not send in time; it costs nothing and is ignored.
-    for (const [status, count] of rejected) if (status !== 0) this.problems.push(`${count} packs got status ${status}`);
+    for (const [status, count] of rejected) {
+      if (status !== 0) this.problems.push(`${count} packs got status ${status} at ${perS} a second`);
+    }
     this.#acknowledged += accepted * readings;
     await finish?.();
     return { accepted, usPerPack: this.#perPack(before, accepted, beganMs) };

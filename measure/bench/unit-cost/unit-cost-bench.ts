@@ -9,6 +9,7 @@ import { registerFleet } from '../../../testbed/load/register-fleet.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { openBenchStack, waitForRegistryVersion, loadBenchIngestConfig } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
+import { Calibration, referenceSignatures } from '../calibration.ts';
 import { SignatureVerifyBenchmark } from '../ingest/signature-verify-benchmark.ts';
 import { readResidentBytes } from '../process-cost.ts';
 import { FleetLoadRunner, type LoadRoundResult } from './fleet-load-runner.ts';
@@ -16,14 +17,15 @@ import { countMinuteRollups, readDatabaseBytes, readRedisBytesByKeyType, readRed
 import {
   HIGH_LOAD_PACKS_PER_S,
   DEVICE_COUNT,
-  LOW_LOAD_PACKS_PER_S,
   READINGS_PER_PACK,
   buildUnitCostReport,
   type UnitCosts,
 } from './unit-cost-report.ts';
 
-/** Unmeasured packs that warm up the JIT compiler. */
-const WARM_UP = { packs: 20, perS: 500 } as const;
+/** Time between packs at low load, at which they are not batched. A fixed rate would overload a slow machine. */
+const QUIET_INTERVAL_SIGNATURES = referenceSignatures(2.5);
+/** Unmeasured packs of each device that warm up the JIT compiler. */
+const WARM_UP_PACKS = 10;
 const WARM_UP_DEVICES = 500;
 /** A subset that fits in a verify thread's public key cache; the full fleet does not. */
 const KNOWN = { devices: 2000, packs: 10 } as const;
@@ -57,7 +59,8 @@ async function runUnitCost(context: BenchContext): Promise<Report> {
   const socketBytes = await rounds.measureSocket();
   const reference = new SignatureVerifyBenchmark();
   reference.sample(REFERENCE_MS);
-  const { costs, bytes } = await measure(rounds, all, { redis, database, progress });
+  const quietPerS = Math.round(1000 / new Calibration(reference.usEach).toMs(QUIET_INTERVAL_SIGNATURES));
+  const { costs, bytes } = await measure(rounds, all, quietPerS, { redis, database, progress });
   reference.sample(REFERENCE_MS);
   const listening = await measureListening(redis, shards);
   return buildUnitCostReport({
@@ -97,23 +100,20 @@ interface Stores {
 async function measure(
   rounds: FleetLoadRunner,
   all: readonly FleetDevice[],
+  quietPerS: number,
   { redis, database, progress }: Stores,
 ): Promise<{ readonly costs: UnitCosts; readonly bytes: Readonly<Record<string, number>> }> {
   const devices = all.slice(0, DEVICE_COUNT);
   const allOnce = { devices, packs: 1, readings: READINGS_PER_PACK, perS: HIGH_LOAD_PACKS_PER_S };
   const someOften = { ...allOnce, devices: devices.slice(0, KNOWN.devices), packs: KNOWN.packs };
+  const slowly = { readings: READINGS_PER_PACK, perS: quietPerS };
   progress('warming up');
-  await rounds.measureEndToEnd({ devices: all.slice(DEVICE_COUNT), ...WARM_UP, readings: READINGS_PER_PACK });
+  await rounds.measureEndToEnd({ ...slowly, devices: all.slice(DEVICE_COUNT), packs: WARM_UP_PACKS });
   const idle = await rounds.measureIdle();
   const before = await readSizes(redis, database);
-  progress(`${LOW_LOAD_PACKS_PER_S} packs a second`);
+  progress(`${quietPerS} packs a second`);
   const some = devices.slice(0, DEVICE_COUNT / 2);
-  const quiet = await rounds.measureEndToEnd({
-    devices: some,
-    packs: 1,
-    readings: READINGS_PER_PACK,
-    perS: LOW_LOAD_PACKS_PER_S,
-  });
+  const quiet = await rounds.measureEndToEnd({ ...slowly, devices: some, packs: 1 });
 
   progress(`${HIGH_LOAD_PACKS_PER_S} packs a second, with the worker paused`);
   rounds.pauseWorker();
@@ -148,6 +148,7 @@ async function measure(
   const perDevice = (purpose: string): number => (state.get(purpose) ?? 0) / all.length;
   return {
     costs: {
+      quietPerS,
       idle,
       idleHeard,
       quiet: quiet.usPerPack,

@@ -4,13 +4,13 @@ import { alignColumns } from '../../../testbed/report/tables.ts';
 import type { CpuTimeByComponent } from './part-times.ts';
 
 export const DEVICE_COUNT = 20_000;
-/** A rate low enough that packs are not batched. */
-export const LOW_LOAD_PACKS_PER_S = 400;
 /** Close to the capacity of ingest and Redis on two cores shared with the load generator. */
 export const HIGH_LOAD_PACKS_PER_S = 1000;
 export const READINGS_PER_PACK = 10;
 
 export interface UnitCosts {
+  /** Packs a second at low load. */
+  readonly quietPerS: number;
   /** Idle CPU milliseconds per second, before any device has reported and after all have. */
   readonly idle: CpuTimeByComponent;
   readonly idleHeard: CpuTimeByComponent;
@@ -58,7 +58,7 @@ export function buildUnitCostReport({ costs, verifyUs, listening, bytes, problem
       `one signature on one core                       ${verifyUs.toFixed(0)} us (reference for the current speed of this machine)`,
       ...alignColumns([
         ['CPU time', ...Object.keys(costs.idle)],
-        line(`us a pack of ${READINGS_PER_PACK}, ${LOW_LOAD_PACKS_PER_S} a second`, costs.quiet),
+        line(`us a pack of ${READINGS_PER_PACK}, ${costs.quietPerS} a second`, costs.quiet),
         line(`us a pack of ${READINGS_PER_PACK}, ${HIGH_LOAD_PACKS_PER_S} a second, key unknown`, costs.busyUnknown),
         line(`us a pack of ${READINGS_PER_PACK}, ${HIGH_LOAD_PACKS_PER_S} a second, key known`, costs.busyKnown),
         line(`us catching up, a pack of ${READINGS_PER_PACK}`, costs.storing),
