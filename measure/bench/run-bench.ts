@@ -37,7 +37,7 @@ await runMain(async () => {
     release: given.release && (await resolveReleaseOption(given.release, given.bench === 'peers')),
   };
   const bench = single ?? createAllBench(options, given.release);
-  return await runMeasurement(options.json, async (context) => {
+  return await runMeasurement(options, async (context) => {
     await flushDiskCache();
     return await bench.run({ ...options, ...context });
   });

@@ -21,7 +21,7 @@ const isClockFault = (fault: Fault): boolean => CLOCK_FAULTS.includes(fault);
 await runMain(() => {
   const options = parseChaosOptions(process.argv);
   if (options.machineLoss) return runMachineLoss(options);
-  return runMeasurement(options.json, (context) => runChaos(options, context));
+  return runMeasurement(options, (context) => runChaos(options, context));
 });
 
 async function runChaos(options: ReturnType<typeof parseChaosOptions>, context: MeasurementContext): Promise<Report> {

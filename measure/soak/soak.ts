@@ -28,7 +28,7 @@ await runMain(() => {
     'Runs the platform at half its capacity and checks for memory and resource leaks.',
   );
   const { minutes, json } = parseFlags(command, { minutes: countFlag('how long', 10, 9999) }, process.argv);
-  return runMeasurement(json, (context) => runSoak(minutes, context));
+  return runMeasurement({ json }, (context) => runSoak(minutes, context));
 });
 
 async function runSoak(minutes: number, context: MeasurementContext): Promise<Report> {

@@ -4,5 +4,5 @@ import { parseStressOptions } from './stress-options.ts';
 
 await runMain(() => {
   const { options, run } = parseStressOptions(process.argv);
-  return runMeasurement(options.json, run);
+  return runMeasurement(options, run);
 });

@@ -19,6 +19,8 @@ export function flag<Schema extends z.ZodType>(value: string, help: string, sche
 
 export const switchFlag = (help: string) => flag('', help, z.boolean().default(false));
 
+export const STRICT_FLAG = switchFlag('also fail for a warning, such as a time beyond its limit');
+
 export const textFlag = (value: string, help: string) => flag(value, help, z.string().optional());
 
 export function countFlag(help: string, fallback: number, max = 999_999) {

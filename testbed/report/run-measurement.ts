@@ -2,7 +2,7 @@ import { createShutdownSignal } from '../../platform/lifecycle/shutdown-signal.t
 import { startOrphanProcessGuard, type OrphanProcessGuard } from '../../runtime/process/guard.ts';
 import { parseStackSettings } from '../../runtime/settings/settings.ts';
 import { openScratchFolder } from '../stack/scratch-folder.ts';
-import { INTERRUPTED, printReport, type Report } from './report.ts';
+import { finishReport, INTERRUPTED, printReport, type Report } from './report.ts';
 
 export interface MeasurementContext {
   readonly guard: OrphanProcessGuard;
@@ -14,14 +14,20 @@ export interface MeasurementContext {
 
 export type Measurement = (context: MeasurementContext) => Promise<Report<object>>;
 
+export interface OutputOptions {
+  readonly json: boolean;
+  readonly strict?: boolean;
+}
+
 /** Runs a measurement that starts servers, prints its report and cleans up. Returns the exit code. */
-export async function runMeasurement(json: boolean, measure: Measurement): Promise<number> {
+export async function runMeasurement({ json, strict }: OutputOptions, measure: Measurement): Promise<number> {
   const { TELLTALE_DEV_DIR: parent } = parseStackSettings(process.env);
   const stop = createShutdownSignal();
   await using guard = startOrphanProcessGuard();
   await using folder = await openScratchFolder(parent);
   try {
-    return printReport(await measure({ guard, folder: folder.path, stop, progress: console.error }), json, stop);
+    const report = await measure({ guard, folder: folder.path, stop, progress: console.error });
+    return printReport(finishReport(report, strict), json, stop);
   } catch (error) {
     if (stop.aborted) return INTERRUPTED;
     throw error;

@@ -89,7 +89,7 @@ interface MachineLossOptions {
 /** Starts this command again in an empty network namespace, unless it is in one. Returns the exit code. */
 export function runMachineLoss(options: MachineLossOptions): Promise<number> {
   if (Object.keys(networkInterfaces()).length === 0) {
-    return runMeasurement(options.json, (context) => measureMachineLoss(options, context));
+    return runMeasurement(options, (context) => measureMachineLoss(options, context));
   }
   if (process.getuid?.() !== 0) throw new CommandFailure('--machine-loss creates network namespaces: run it as root.');
   return runInForeground('unshare', ['--net', ...process.argv], process.env, createShutdownSignal());
