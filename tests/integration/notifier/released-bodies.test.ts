@@ -31,6 +31,8 @@ const SENDERS: Readonly<Record<string, readonly string[]>> = {
   'excursion raised': [...PRESETS, FOLLOWING],
   'excursion cancelled': [...PRESETS, FOLLOWING],
   'excursion continued': [...PRESETS, FOLLOWING],
+  'formula raised': [...PRESETS, ...RELAY_PRESETS],
+  'formula cleared': [...MACHINE_PRESETS, ...RELAY_PRESETS],
 };
 const DEVICES = ['dev-1', 'dev-2', 'dev-3', 'dev-4'];
 const ORIGIN_US = 1_795_249_990_000_000;
@@ -53,6 +55,14 @@ const EARTHQUAKE = {
 };
 const DRILL = { ...EARTHQUAKE, rule: PUBLIC_DRILL_RULE, subject: 'public drill', status: 'Exercise' } as const;
 const EXCURSION = { rule: 'silent-fridge', rule_kind: 'absence', subject: 'dev-2', headline: 'No readings' } as const;
+const FORMULA = { rule: 'dry-pump', rule_kind: 'formula', subject: 'dev-3', headline: 'Pump running dry' } as const;
+const FORMULA_EVIDENCE = {
+  rule_version: 1,
+  limit: 0.5,
+  measure: 1,
+  formula: { text: 'flow < 0.1', is_condition: true, inputs: [{ name: 'flow', metric: 'flow', value: 0 }] },
+  readings: [{ device: 'dev-3', metric: 'flow', time_us: ORIGIN_US, value: 0 }],
+};
 
 /** An earthquake test has a random alert id (UUID version 4). Other alert ids are the same in every run. */
 const RANDOM_ID = /[\da-f]{8}-[\da-f]{4}-4[\da-f]{3}-[\da-f]{4}-[\da-f]{12}/g;
@@ -128,6 +138,8 @@ test('every webhook preset sends the fields and values that it sent in each rele
       const evidence = { rule_version: 1, readings: [], continues: { alert: cancelledId, recovered: false } };
       return platform.tell('raised', { ...EXCURSION, evidence });
     },
+    'formula raised': () => platform.tell('raised', { ...FORMULA, evidence: FORMULA_EVIDENCE }),
+    'formula cleared': () => platform.tell('cleared', { ...FORMULA, evidence: { ...FORMULA_EVIDENCE, measure: 0 } }),
   };
   const recordings = releasesSince('0.2.0').map((release) => loadFixture(release, BODIES));
   const bodies: Record<string, object> = {};
