@@ -8,22 +8,24 @@ import { overHttp } from '../../../testbed/load/http-connection.ts';
 import { runPacedLoad } from '../../../testbed/load/paced-load.ts';
 import { registerFleet } from '../../../testbed/load/register-fleet.ts';
 import { poll } from '../../../testbed/load/timing.ts';
-import type { Report } from '../../../testbed/report/report.ts';
-import { Latencies } from '../../../testbed/report/statistics.ts';
-import { atMost } from '../../../testbed/report/thresholds.ts';
+import { mergeReports, type Report } from '../../../testbed/report/report.ts';
+import { Latencies, round } from '../../../testbed/report/statistics.ts';
+import { unless } from '../../../testbed/report/thresholds.ts';
 import { openBenchStack, startPipeline, readLongestFsyncMs } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
+import { reportFields } from '../report-fields.ts';
 import { createAlertRequests, ALERT_THRESHOLD, READINGS_PER_PACK, type AlertTriggeringPack } from './alert-load.ts';
 
 /** Each device sends one pack of ten readings per second. */
 const DEVICES = 200;
 const SECONDS = 20;
 const WARM_UP_S = 5;
-/** Limit of the p99 without PostgreSQL. */
-const MAX_P99_SIGNATURES = referenceSignatures(50);
-/** Limit of the p99 with PostgreSQL over that without. Equals 50 ms on the reference machine, which has 10 ms without. */
-const MAX_P99_RATIO = 5;
+const CLASSES = {
+  regression: { p50_ms: {}, acknowledged_p50_ms: {} },
+  // The ratio equals 50 ms on the reference machine, which has 10 ms without PostgreSQL.
+  information: { p99_ratio: { atMost: 5 }, p99_signatures_without_postgres: { atMost: referenceSignatures(50) } },
+};
 const LAST_ALERT_MS = 3000;
 
 type LatencyRun = Awaited<ReturnType<typeof measureAlertLatency>>;
@@ -43,7 +45,26 @@ async function runAlertLatency(context: BenchContext): Promise<Report> {
   await stack.member('postgres').stop();
   progress(`the same for ${SECONDS} s, without PostgreSQL`);
   const withoutPostgres = await measureAlertLatency(ingest.port, fleet, SECONDS, subscriber, stop);
-  return report(withPostgres, withoutPostgres, await readLongestFsyncMs(stack.redis), calibration);
+
+  const baselineMs = withoutPostgres.latencies.percentileMs(99);
+  const { latencies, acknowledgements } = withPostgres;
+  const fields = {
+    readings_per_s: Math.round(Math.min(withPostgres.readingsPerS, withoutPostgres.readingsPerS)),
+    p50_ms: latencies.percentileMs(50),
+    p99_ms: latencies.percentileMs(99),
+    p99_ms_without_postgres: baselineMs,
+    acknowledged_p50_ms: acknowledgements.percentileMs(50),
+    acknowledged_p99_ms: acknowledgements.percentileMs(99),
+    fsync_longest_ms: await readLongestFsyncMs(stack.redis),
+    p99_ratio: round(latencies.percentileMs(99) / baselineMs, 2),
+    p99_signatures_without_postgres: calibration.toSignatures(baselineMs),
+    ...calibration.fields,
+  };
+  const runs = mergeReports([
+    reportRun('with PostgreSQL', withPostgres),
+    reportRun('without PostgreSQL', withoutPostgres),
+  ]);
+  return reportFields({ ...runs, fields }, CLASSES);
 }
 
 /** Registers the fleet and the rule; returns the registry version. */
@@ -85,50 +106,13 @@ export async function measureAlertLatency(
   }
 }
 
-const msAt = ({ latencies }: LatencyRun, percent: number): number => latencies.percentileMs(percent);
-
-function report(
-  withPostgres: LatencyRun,
-  withoutPostgres: LatencyRun,
-  longestFsyncMs: number,
-  calibration: Calibration,
-): Report {
-  const baselineMs = msAt(withoutPostgres, 99);
-  const ratio = msAt(withPostgres, 99) / baselineMs;
-  const line = (name: string, run: LatencyRun): string =>
-    `${name}  p50 ${msAt(run, 50).toFixed(1)} ms, p99 ${msAt(run, 99).toFixed(1)} ms of ` +
-    `${run.latencies.count} transitions at ${Math.round(run.readingsPerS)} readings/s`;
-  const problemsOf = (name: string, run: LatencyRun): string[] => [
-    ...(run.missing === 0 ? [] : [`${name}: ${run.missing} alerts were not received`]),
-    ...(run.latencies.count > 0 ? [] : [`${name}: nothing was measured`]),
-    ...[...run.rejected].map(([status, times]) => `${name}: ${times} packs got status ${status}`),
-  ];
+function reportRun(name: string, { latencies, missing, rejected }: LatencyRun): Partial<Report> {
   return {
-    fields: {
-      readings_per_s: Math.round(Math.min(withPostgres.readingsPerS, withoutPostgres.readingsPerS)),
-      p50_ms: Number(msAt(withPostgres, 50).toFixed(3)),
-      p99_ms: Number(msAt(withPostgres, 99).toFixed(3)),
-      p99_ms_without_postgres: Number(msAt(withoutPostgres, 99).toFixed(3)),
-      acknowledged_p50_ms: Number(withPostgres.acknowledgements.percentileMs(50).toFixed(3)),
-      acknowledged_p99_ms: Number(withPostgres.acknowledgements.percentileMs(99).toFixed(3)),
-      fsync_longest_ms: longestFsyncMs,
-      p99_ratio: Number(ratio.toFixed(2)),
-      p99_signatures_without_postgres: calibration.toSignatures(baselineMs),
-      ...calibration.fields,
-    },
-    lines: [
-      'from the sending of the pack, before it is verified, to the alert on its channel:',
-      line('with PostgreSQL   ', withPostgres),
-      line('without PostgreSQL', withoutPostgres),
-      `p99                 ${ratio.toFixed(2)} times as long with PostgreSQL (target ${MAX_P99_RATIO}); target without: ${calibration.formatLimit(MAX_P99_SIGNATURES)}`,
-      `acknowledgement     p50 ${withPostgres.acknowledgements.percentileMs(50).toFixed(1)} ms, p99 ${withPostgres.acknowledgements.percentileMs(99).toFixed(1)} ms, with PostgreSQL`,
-      `disk                longest AOF fsync: ${longestFsyncMs === 0 ? 'below 10' : longestFsyncMs} ms`,
-    ],
+    lines: [`${name}: ${latencies.count} transitions, p50 ${latencies.percentileMs(50)} ms from the pack's sending`],
     problems: [
-      ...atMost('p99_ratio', ratio, MAX_P99_RATIO),
-      ...calibration.check('the p99 without PostgreSQL', baselineMs, MAX_P99_SIGNATURES),
-      ...problemsOf('with PostgreSQL', withPostgres),
-      ...problemsOf('without PostgreSQL', withoutPostgres),
+      ...unless(missing === 0, `${name}: ${missing} alerts were not received`),
+      ...unless(latencies.count > 0, `${name}: nothing was measured`),
+      ...[...rejected].map(([status, times]) => `${name}: ${times} packs got status ${status}`),
     ],
   };
 }

@@ -3,15 +3,15 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { createBenchFleet } from '../../../testbed/load/bench-fleet.ts';
 import { registerFleet } from '../../../testbed/load/register-fleet.ts';
-import { checkLimits } from '../../../testbed/report/limits.ts';
 import { mergeReports, type Report } from '../../../testbed/report/report.ts';
-import { mapValues, round } from '../../../testbed/report/statistics.ts';
+import { round } from '../../../testbed/report/statistics.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
 import { startBenchApi } from '../bench-api.ts';
 import { openBenchStack, fsyncOf } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
 import { findCompiledTree } from '../find-compiled-tree.ts';
+import { reportFields } from '../report-fields.ts';
 import { selectCases } from '../select-cases.ts';
 import { compareCrowdLatency } from './compare-crowd-latency.ts';
 import { CONCURRENT, measureCrowd, type CrowdResult } from './crowd.ts';
@@ -23,24 +23,26 @@ const PARTS = ['embedded', 'history', 'crowd'];
 const DEVICES = 1000;
 /** Latency target for a query on the embedded database, in signature verifications. */
 const QUICK_SIGNATURES = referenceSignatures(100);
-const LIMITS = {
+const EMBEDDED_LIMITS = {
   within_limit: { atLeast: 0.98, goal: 0.99 },
   storing_signatures: { atMost: 20_000, goal: referenceSignatures(1000) },
   extra_detecting_signatures: { atMost: referenceSignatures(1000) },
   extra_alert_signatures: { atMost: referenceSignatures(250) },
+};
+const HISTORY_LIMITS = {
   statistics_p99_signatures: { atMost: 1200, goal: referenceSignatures(50) },
   day_p99_signatures: { atMost: referenceSignatures(100) },
-  p99_signatures: { atMost: 25_000, goal: referenceSignatures(200) },
-  p99_ratio_to_release: { atMost: 0.6 },
-  again_p99_ratio_to_release: { atMost: 0.6 },
 };
+const CROWD_LIMITS = { p99_signatures: { atMost: 25_000, goal: referenceSignatures(200) } };
+const CROWD_COSTS = { 'again.cpu_us': {}, 'distinct.cpu_us': {} };
+const RELEASE_LIMITS = { p99_ratio_to_release: { atMost: 0.6 }, again_p99_ratio_to_release: { atMost: 0.6 } };
 /** What 0.4.0 gained, against a release's rate for distinct URLs. Later releases have the same gains. */
 const LIMITS_BEFORE_SHARING = {
   shared_ratio_to_release: { atLeast: 3 },
   distinct_ratio_to_release: { atLeast: 2 },
 };
 
-/** The result of one part of the bench. Its fields include the figures that it measured of `LIMITS`. */
+/** The result of one part of the bench. */
 type PartReport = Partial<Report> & { readonly failures: readonly string[] };
 
 async function runApiBench(context: BenchContext): Promise<Report> {
@@ -59,9 +61,16 @@ async function runApiBench(context: BenchContext): Promise<Report> {
     { problems: unless(failures.length === 0, `${failures.length} requests failed, such as ${failures[0] ?? ''}`) },
   ]);
   const isAgainstSharing = release !== undefined && sharesQueries(release);
-  const limits = isAgainstSharing ? LIMITS : { ...LIMITS, ...LIMITS_BEFORE_SHARING };
-  const figures = mapValues(limits, (_, name) => (report.fields[name] as number | undefined) ?? null);
-  return mergeReports([report, checkLimits(figures, limits)]);
+  const releaseLimits = { ...RELEASE_LIMITS, ...(!isAgainstSharing && LIMITS_BEFORE_SHARING) };
+  const skipped = Object.keys({
+    ...(!cases.includes('embedded') && EMBEDDED_LIMITS),
+    ...(!cases.includes('history') && { ...HISTORY_LIMITS, readings: {} }),
+    ...(!cases.includes('crowd') && { ...CROWD_LIMITS, ...CROWD_COSTS, ...releaseLimits }),
+    ...(release === undefined && releaseLimits),
+  });
+  const information = { ...EMBEDDED_LIMITS, ...HISTORY_LIMITS, ...CROWD_LIMITS, ...releaseLimits };
+  const classes = { correctness: { errors: {}, readings: {} }, regression: CROWD_COSTS, information };
+  return reportFields(report, classes, skipped);
 }
 
 /** Every release before 0.4.0 calls itself 0.1.0. */
@@ -121,8 +130,12 @@ function reportCrowd({ first, again, distinct, earlier }: Crowds, calibration: C
   const ratio = earlier && ratioOf(first, earlier.same);
   const distinctRatio = earlier && ratioOf(distinct, earlier.distinct);
   const fieldsOf = ({ perS, p99Ms, cpuUs }: CrowdResult) => ({ per_s: Math.round(perS), p99_ms: p99Ms, cpu_us: cpuUs });
-  const lineOf = (name: string, { p50Ms, p99Ms, perS, cpuUs, failures }: CrowdResult): string =>
-    `${name.padEnd(16)}p50 ${p50Ms.toFixed(0)} ms, p99 ${p99Ms.toFixed(0)} ms, ${Math.round(perS)} a second, ${cpuUs.toFixed(0)} µs of API CPU each, ${failures.length} errors`;
+  const crowds = {
+    first,
+    again,
+    distinct,
+    ...(earlier && { release: earlier.same, release_distinct: earlier.distinct }),
+  };
   return {
     fields: {
       requests: first.requests,
@@ -137,17 +150,9 @@ function reportCrowd({ first, again, distinct, earlier }: Crowds, calibration: C
       distinct_ratio_to_release: distinctRatio ?? null,
       shared_ratio_to_release: earlier === undefined ? null : ratioOf(first, earlier.distinct),
     },
-    lines: [
-      lineOf(`${CONCURRENT} at once`, first),
-      lineOf('again', again),
-      lineOf('distinct URLs', distinct),
-      ...(earlier === undefined
-        ? []
-        : [
-            `${lineOf('earlier release', earlier.same)}; this one is ${ratio} times as fast`,
-            `${lineOf('  distinct URLs', earlier.distinct)}; this one is ${distinctRatio} times as fast`,
-          ]),
-    ],
+    lines: Object.entries(crowds).map(
+      ([name, crowd]) => `${name}: p50 ${crowd.p50Ms} ms, ${crowd.failures.length} errors`,
+    ),
     failures: [...first.failures, ...again.failures, ...distinct.failures],
   };
 }
@@ -164,10 +169,6 @@ function reportHistory(
       statistics_p99_signatures: calibration.toSignatures(statisticsMs),
       day_p99_signatures: calibration.toSignatures(dayMs),
     },
-    lines: [
-      `statistics      p99 ${statisticsMs.toFixed(1)} ms of a device with ${readings} readings`,
-      `a day by minutes p99 ${dayMs.toFixed(1)} ms`,
-    ],
     problems: unless(readings === READINGS, `${readings} of ${READINGS} readings were written`),
     failures,
   };
@@ -192,12 +193,9 @@ function reportEmbedded(
       within_limit: round(quickShare, 4),
       storing_signatures: calibration.toSignatures(busy.storing_s * 1000),
       extra_detecting_signatures: extra('detecting_s'),
-      // NaN (no alert was raised) fails its limit on purpose.
+      // NaN if no alert was raised, which fails the run.
       extra_alert_signatures: extra('alert_s'),
     },
-    lines: [
-      `embedded        ${(100 * quickShare).toFixed(2)} % of ${questions} queries within ${calibration.formatLimit(QUICK_SIGNATURES)}; storing at most ${busy.storing_s} s behind, rules ${busy.detecting_s} s, and ${calm.detecting_s} s without the console; an alert takes ${busy.alert_s} s, and ${calm.alert_s} s without`,
-    ],
     failures,
   };
 }

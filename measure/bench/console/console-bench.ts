@@ -14,6 +14,7 @@ import { median, percentile } from '../../../testbed/report/statistics.ts';
 import { openBenchStack } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
+import { reportFields } from '../report-fields.ts';
 import { measureTraceAge } from './trace-age.ts';
 
 /** Reporting period longer than the bench, so that devices stay online without sending. */
@@ -114,32 +115,26 @@ async function runConsole(context: BenchContext): Promise<Report> {
   await page.goto(`${origin}/?text=${idOf(0).slice(0, -2)}#traces`);
   const stations = Array.from({ length: 100 }, (_, device) => idOf(device));
   const traceAgeMs = await measureTraceAge(page, stack.redis, stations, stop);
-  return {
-    fields: {
-      devices: DEVICES,
-      first_useful_paint_ms: paintMs,
-      alerts: storm.raisedAtMs.size,
-      alerts_per_s: ALERTS_PER_S,
-      longest_frame_ms: longestMs,
-      median_frame_ms: medianMs,
-      trace_age_ms: traceAgeMs,
-      faults: browser.faults,
-      first_useful_paint_signatures: calibration.toSignatures(paintMs),
-      longest_frame_signatures: calibration.toSignatures(longestMs),
-      ...calibration.fields,
-    },
-    lines: [
-      `${DEVICES} devices: first useful paint after ${paintMs} ms (target ${calibration.formatLimit(MAX_PAINT_SIGNATURES)})`,
-      `${ALERTS_PER_S} alerts a second: longest frame ${longestMs} ms (target ${calibration.formatLimit(MAX_FRAME_SIGNATURES)}), median ${medianMs} ms`,
-      `live traces: newest sample on screen ${traceAgeMs.median} ms old, at most ${traceAgeMs.max} ms (target ${MESSAGE_INTERVAL_MS} ms plus ${calibration.formatLimit(MAX_TRACE_SIGNATURES)})`,
-    ],
-    problems: [
-      ...calibration.check('the time to the first useful paint', paintMs, MAX_PAINT_SIGNATURES),
-      ...calibration.check('the longest frame', longestMs, MAX_FRAME_SIGNATURES),
-      ...calibration.check('the delay of a live trace', traceAgeMs.max - MESSAGE_INTERVAL_MS, MAX_TRACE_SIGNATURES),
-      ...browser.faults,
-    ],
+  const fields = {
+    devices: DEVICES,
+    first_useful_paint_ms: paintMs,
+    alerts: storm.raisedAtMs.size,
+    alerts_per_s: ALERTS_PER_S,
+    longest_frame_ms: longestMs,
+    median_frame_ms: medianMs,
+    trace_age_ms: traceAgeMs,
+    faults: browser.faults,
+    first_useful_paint_signatures: calibration.toSignatures(paintMs),
+    longest_frame_signatures: calibration.toSignatures(longestMs),
+    ...calibration.fields,
   };
+  const information = {
+    first_useful_paint_signatures: { atMost: MAX_PAINT_SIGNATURES },
+    longest_frame_signatures: { atMost: MAX_FRAME_SIGNATURES },
+    'trace_age_ms.max': { atMost: MESSAGE_INTERVAL_MS + Math.floor(calibration.toMs(MAX_TRACE_SIGNATURES)) },
+  };
+  const regression = { first_useful_paint_ms: {}, 'trace_age_ms.median': {} };
+  return reportFields({ fields, problems: browser.faults }, { regression, information });
 }
 
 /**

@@ -7,12 +7,13 @@ import { Registry } from '../../../testbed/registry/registry.ts';
 import { createBenchFleet } from '../../../testbed/load/bench-fleet.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { round } from '../../../testbed/report/statistics.ts';
-import { atMost, unless } from '../../../testbed/report/thresholds.ts';
+import { unless } from '../../../testbed/report/thresholds.ts';
 import { measureAlertLatency, registerAlertFleet } from '../alerts/alert-latency-bench.ts';
 import { startBenchApi, type BenchApi } from '../bench-api.ts';
 import { openBenchStack, startPipeline } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { readPeakResidentBytes } from '../process-cost.ts';
+import { reportFields } from '../report-fields.ts';
 
 /** The large export has all of these devices, and the small one only the first. */
 const DEVICES = Array.from({ length: 10 }, (_, index) => `export-${index}`);
@@ -24,9 +25,13 @@ const STEP_US = 10_000;
 const ALERT_DEVICES = 200;
 const WARM_UP_S = 5;
 const LATENCY_S = 15;
-const MAX_MEMORY_RATIO = 1.1;
 /** Equals a p99 of 50 ms during the export on the reference machine, where alert-latency measures 14 ms without one. */
 export const MAX_ALERT_P99_RATIO = 3.57;
+const CLASSES = {
+  correctness: { readings: {} },
+  regression: { memory_ratio: { atMost: 1.1 }, peak_mb_large: {}, alert_p50_ms_exporting: {} },
+  information: { alert_p99_ratio: { atMost: MAX_ALERT_P99_RATIO } },
+};
 const LINE_FEED = 0x0a;
 
 async function runExportBench(context: BenchContext): Promise<Report> {
@@ -71,33 +76,24 @@ async function runExportBench(context: BenchContext): Promise<Report> {
   const [p50Ratio, p99Ratio] = [round(busyP50 / idleP50, 2), round(busyP99 / idleP99, 2)];
   const readingsPerS = Math.round(large.readings / large.seconds);
   const missing = idle.missing + busy.missing;
-  return {
-    fields: {
-      readings: large.readings,
-      readings_per_s: readingsPerS,
-      peak_mb_small: small.peakMb,
-      peak_mb_large: large.peakMb,
-      memory_ratio: memoryRatio,
-      alert_p50_ms_idle: idleP50,
-      alert_p50_ms_exporting: busyP50,
-      alert_p50_ratio: p50Ratio,
-      alert_p99_ms_idle: idleP99,
-      alert_p99_ms_exporting: busyP99,
-      alert_p99_ratio: p99Ratio,
-    },
-    lines: [
-      `peak memory  ${large.peakMb} MB for ${large.readings} readings, ${small.peakMb} MB for ${small.readings}: ratio ${memoryRatio}`,
-      `alert p50    ${busyP50} ms during the export, ${idleP50} ms without: ratio ${p50Ratio}`,
-      `alert p99    ${busyP99} ms during the export, ${idleP99} ms without: ratio ${p99Ratio} (target ${MAX_ALERT_P99_RATIO})`,
-      `speed        ${readingsPerS} readings/s`,
-    ],
-    problems: [
-      ...unless(large.readings === rows, `the export has ${large.readings} of ${rows} readings`),
-      ...atMost('memory_ratio', memoryRatio, MAX_MEMORY_RATIO),
-      ...atMost('alert_p99_ratio', p99Ratio, MAX_ALERT_P99_RATIO),
-      ...unless(missing === 0, `${missing} alerts were not received`),
-    ],
+  const fields = {
+    readings: large.readings,
+    readings_per_s: readingsPerS,
+    peak_mb_small: small.peakMb,
+    peak_mb_large: large.peakMb,
+    memory_ratio: memoryRatio,
+    alert_p50_ms_idle: idleP50,
+    alert_p50_ms_exporting: busyP50,
+    alert_p50_ratio: p50Ratio,
+    alert_p99_ms_idle: idleP99,
+    alert_p99_ms_exporting: busyP99,
+    alert_p99_ratio: p99Ratio,
   };
+  const problems = [
+    ...unless(large.readings === rows, `the export has ${large.readings} of ${rows} readings`),
+    ...unless(missing === 0, `${missing} alerts were not received`),
+  ];
+  return reportFields({ fields, problems }, CLASSES);
 }
 
 /** Returns the time of the first reading. */

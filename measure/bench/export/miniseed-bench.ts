@@ -7,12 +7,13 @@ import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { round } from '../../../testbed/report/statistics.ts';
-import { atMost, unless } from '../../../testbed/report/thresholds.ts';
+import { unless } from '../../../testbed/report/thresholds.ts';
 import { startBenchApi, type BenchApi } from '../bench-api.ts';
 import { openBenchStack } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
 import { readCpuMs, readPeakResidentBytes, readProcessTreeCpuMs } from '../process-cost.ts';
+import { reportFields } from '../report-fields.ts';
 
 const DEVICE = 'station';
 const AXES = { acc_x: noise, acc_y: noise, acc_z: noise };
@@ -52,31 +53,24 @@ async function runMiniseedBench(context: BenchContext): Promise<Report> {
   const samples = await download(api, fromMs, Date.now(), stop);
   const apiS = round((readCpuMs(api.pid) - apiMs) / 1000, 2);
   const postgresS = round((readProcessTreeCpuMs(postmaster) - postgresMs) / 1000, 2);
-  const [firstHourMb = NaN, hourMb = NaN, dayMb] = [hourlyMb[0], hourlyMb.at(-1), peakMbOf(api)];
-  const [cpuS, memoryRatio] = [round(apiS + postgresS, 2), round(dayMb / hourMb, 2)];
+  const hourMb = hourlyMb.at(-1) ?? NaN;
+  const dayMb = peakMbOf(api);
   const stored = MESSAGES * SAMPLES_PER_MESSAGE * Object.keys(AXES).length;
-  return {
-    fields: {
-      samples,
-      cpu_s: cpuS,
-      api_cpu_s: apiS,
-      postgres_cpu_s: postgresS,
-      peak_mb_first_hour: firstHourMb,
-      peak_mb_hourly: hourMb,
-      peak_mb_day: dayMb,
-      memory_ratio: memoryRatio,
-      ...calibration.fields,
-    },
-    lines: [
-      `processor time  ${cpuS} s for ${samples} samples: API ${apiS} s, PostgreSQL ${postgresS} s`,
-      `peak memory     ${dayMb} MB for a day, ${hourMb} MB hour by hour (${firstHourMb} MB after the first): ratio ${memoryRatio}`,
-    ],
-    problems: [
-      ...unless(samples === stored, `the export has ${samples} of ${stored} samples`),
-      ...calibration.check('the processor time of the export', cpuS * 1000, MAX_CPU_SIGNATURES),
-      ...atMost('memory_ratio', memoryRatio, MAX_MEMORY_RATIO),
-    ],
+  const fields = {
+    samples,
+    cpu_s: round(apiS + postgresS, 2),
+    api_cpu_s: apiS,
+    postgres_cpu_s: postgresS,
+    peak_mb_first_hour: hourlyMb[0],
+    peak_mb_hourly: hourMb,
+    peak_mb_day: dayMb,
+    memory_ratio: round(dayMb / hourMb, 2),
+    ...calibration.fields,
   };
+  const problems = unless(samples === stored, `the export has ${samples} of ${stored} samples`);
+  const maxCpuS = round(calibration.toMs(MAX_CPU_SIGNATURES) / 1000, 2);
+  const regression = { cpu_s: { atMost: maxCpuS }, memory_ratio: { atMost: MAX_MEMORY_RATIO }, peak_mb_day: {} };
+  return reportFields({ fields, problems }, { correctness: { samples: {} }, regression });
 }
 
 async function seedDay(database: Pool, fromMs: number, stop: AbortSignal): Promise<void> {

@@ -1,7 +1,6 @@
 import { reportSchema } from '../../../contracts/api/records.ts';
 import { redisChannels } from '../../../contracts/redis/redis-keys.ts';
 import { createBenchFleet } from '../../../testbed/load/bench-fleet.ts';
-import { withLimits } from '../../../testbed/report/limits.ts';
 import { round } from '../../../testbed/report/statistics.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
 import { seedProbes } from '../../../testbed/readings/probe-rollups.ts';
@@ -9,10 +8,14 @@ import { measureAlertLatency, registerAlertFleet } from '../alerts/alert-latency
 import { startBenchApi } from '../bench-api.ts';
 import { openBenchStack, startPipeline } from '../bench-stack.ts';
 import type { Bench } from '../bench.ts';
+import { reportFields } from '../report-fields.ts';
 import { MAX_ALERT_P99_RATIO } from './export-bench.ts';
 
 const PROBES = Array.from({ length: 50 }, (_, index) => `probe-${index}`);
-const LIMITS = { year_ratio: { atMost: 20, goal: 12 }, alert_p99_ratio: { atMost: MAX_ALERT_P99_RATIO } };
+const CLASSES = {
+  regression: { month_s: {}, year_ratio: { atMost: 20, goal: 12 } },
+  information: { alert_p99_ratio: { atMost: MAX_ALERT_P99_RATIO } },
+};
 
 export const reportBench: Bench = {
   name: 'report',
@@ -64,14 +67,10 @@ export const reportBench: Bench = {
       alert_p99_ms_reporting: busyMs,
       alert_p99_ratio: round(busyMs / idleMs, 2),
     };
-    const report = {
-      fields,
-      lines: Object.entries(fields).map(([name, value]) => `${name.padEnd(24)}${value}`),
-      problems: [
-        ...unless(complete.length === PROBES.length, 'the report lacks readings'),
-        ...unless(idle.missing + busy.missing === 0, 'some alerts were not received'),
-      ],
-    };
-    return withLimits(report, LIMITS);
+    const problems = [
+      ...unless(complete.length === PROBES.length, 'the report lacks readings'),
+      ...unless(idle.missing + busy.missing === 0, 'some alerts were not received'),
+    ];
+    return reportFields({ fields, problems }, CLASSES);
   },
 };

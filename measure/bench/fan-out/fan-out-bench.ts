@@ -1,14 +1,15 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { findFreePort } from '../../../runtime/process/free-port.ts';
 import { AlertGenerator, LOAD_TEST_FILTERS } from '../../../testbed/load/alert-source.ts';
-import { withLimits } from '../../../testbed/report/limits.ts';
 import type { Report } from '../../../testbed/report/report.ts';
-import { percentile } from '../../../testbed/report/statistics.ts';
+import { percentile, round } from '../../../testbed/report/statistics.ts';
+import { unless } from '../../../testbed/report/thresholds.ts';
 import { startProgram } from '../../../testbed/stack/program.ts';
 import { openRedisStack, startOpenBroadcaster, fsyncOf } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
 import { readResidentBytes } from '../process-cost.ts';
+import { reportFields } from '../report-fields.ts';
 import { measureFanOut, type FanOutResult } from './alert-phase.ts';
 import { openSubscribers } from './subscriber-thread.ts';
 
@@ -19,10 +20,10 @@ const BURST_INTERVAL_MS = 500;
 const SINGLES = 40;
 const SINGLE_INTERVAL_MS = 250;
 const SETTLE_MS = 2000;
-const LIMITS = {
-  burst_cpu_ratio: { atMost: 0.45, goal: 0.35 },
-  single_cpu_ratio: { atMost: 1.1, goal: 0.85 },
-  all_within_signatures_p99: { atMost: referenceSignatures(500) },
+const CLASSES = {
+  correctness: { delivered: {} },
+  regression: { burst_cpu_ratio: { atMost: 0.45, goal: 0.35 }, single_cpu_ratio: { atMost: 1.1, goal: 0.85 } },
+  information: { all_within_signatures_p99: { atMost: referenceSignatures(500) } },
 };
 
 interface Server {
@@ -78,8 +79,6 @@ async function runFanOut(context: BenchContext): Promise<Report> {
 }
 
 function buildReport(actual: Measurement, baseline: Measurement, calibration: Calibration): Report {
-  const burstRatio = actual.burst.cpuUs / baseline.burst.cpuUs;
-  const singleRatio = actual.single.cpuUs / baseline.single.cpuUs;
   const p99Of = ({ withinMs }: FanOutResult): number => percentile(withinMs, 99);
   const p99Ms = p99Of(actual.single);
   const delivered = actual.burst.delivered + actual.single.delivered;
@@ -88,35 +87,30 @@ function buildReport(actual: Measurement, baseline: Measurement, calibration: Ca
     baseline.burst.expected + baseline.single.expected - baseline.burst.delivered - baseline.single.delivered;
   const cost = ({ cpuUs, kernelShare }: FanOutResult): string =>
     `${cpuUs.toFixed(2)} us (${(100 * kernelShare).toFixed(0)} % in the kernel)`;
-  const report = {
-    fields: {
-      sockets: SOCKETS,
-      delivered,
-      expected,
-      burst_cpu_ratio: Number(burstRatio.toFixed(3)),
-      single_cpu_ratio: Number(singleRatio.toFixed(3)),
-      burst_kernel_share: Number(actual.burst.kernelShare.toFixed(2)),
-      single_kernel_share: Number(actual.single.kernelShare.toFixed(2)),
-      all_within_ms_p99: Number(p99Ms.toFixed(1)),
-      all_within_signatures_p99: calibration.toSignatures(p99Ms),
-      ...calibration.fields,
-      bytes_per_idle_socket: Math.round(actual.bytesPerSocket),
-      ws_bytes_per_idle_socket: Math.round(baseline.bytesPerSocket),
-      ws_all_within_ms_p99: Number(p99Of(baseline.single).toFixed(1)),
-    },
-    lines: [
-      `delivered        ${delivered} of ${expected}`,
-      `bursts of ${BURST}      ${cost(actual.burst)} a delivery, ws ${cost(baseline.burst)}: ${burstRatio.toFixed(3)}`,
-      `single alerts    ${cost(actual.single)} a delivery, ws ${cost(baseline.single)}: ${singleRatio.toFixed(3)}`,
-      `the last client  has a single alert within ${p99Ms.toFixed(0)} ms (p99), of ws ${p99Of(baseline.single).toFixed(0)} ms`,
-      `an idle socket   ${Math.round(actual.bytesPerSocket)} bytes of the server's memory, of ws ${Math.round(baseline.bytesPerSocket)}`,
-    ],
-    problems: [
-      ...(delivered === expected ? [] : [`${delivered} alerts were delivered of ${expected}`]),
-      ...(baselineMissing === 0 ? [] : [`the reference delivered ${baselineMissing} too few: the ratios are invalid`]),
-    ],
+  const fields = {
+    sockets: SOCKETS,
+    delivered,
+    expected,
+    burst_cpu_ratio: round(actual.burst.cpuUs / baseline.burst.cpuUs, 3),
+    single_cpu_ratio: round(actual.single.cpuUs / baseline.single.cpuUs, 3),
+    burst_kernel_share: round(actual.burst.kernelShare, 2),
+    single_kernel_share: round(actual.single.kernelShare, 2),
+    all_within_ms_p99: round(p99Ms, 1),
+    all_within_signatures_p99: calibration.toSignatures(p99Ms),
+    ...calibration.fields,
+    bytes_per_idle_socket: Math.round(actual.bytesPerSocket),
+    ws_bytes_per_idle_socket: Math.round(baseline.bytesPerSocket),
+    ws_all_within_ms_p99: round(p99Of(baseline.single), 1),
   };
-  return withLimits(report, LIMITS);
+  const lines = [
+    `bursts of ${BURST}: ${cost(actual.burst)} a delivery, ws ${cost(baseline.burst)}`,
+    `single alerts: ${cost(actual.single)} a delivery, ws ${cost(baseline.single)}`,
+  ];
+  const problems = [
+    ...unless(delivered === expected, `${delivered} alerts were delivered of ${expected}`),
+    ...unless(baselineMissing === 0, `the reference delivered ${baselineMissing} too few: the ratios are invalid`),
+  ];
+  return reportFields({ fields, lines, problems }, CLASSES);
 }
 
 export const fanOutBench: Bench = {

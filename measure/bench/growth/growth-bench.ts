@@ -4,7 +4,7 @@ import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { AlertGenerator, LOAD_TEST_FILTERS } from '../../../testbed/load/alert-source.ts';
 import { BENCH_METRIC, BENCH_UNIT, createBenchFleet, createBenchRule } from '../../../testbed/load/bench-fleet.ts';
 import { registerFleet } from '../../../testbed/load/register-fleet.ts';
-import { checkLimits } from '../../../testbed/report/limits.ts';
+import { checkFigures } from '../../../testbed/report/figures.ts';
 import { mergeReports, type Report } from '../../../testbed/report/report.ts';
 import { mapValues, round, sum } from '../../../testbed/report/statistics.ts';
 import {
@@ -163,10 +163,7 @@ async function runGrowthBench(context: BenchContext): Promise<Report> {
   return mergeReports([
     report,
     { fields: ratios },
-    checkLimits(
-      ratios,
-      mapValues(ratios, () => LIMIT),
-    ),
+    checkFigures(ratios, { regression: mapValues(ratios, () => LIMIT) }),
   ]);
 }
 

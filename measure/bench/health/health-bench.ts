@@ -1,10 +1,8 @@
-import type { Pool } from 'pg';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import type { Stores } from '../../../control/stores.ts';
 import { HealthMonitor } from '../../../control/system/health/monitor.ts';
 import { toHealthResponse } from '../../../control/system/health/present.ts';
-import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { HEALTH_CHECK_INTERVAL_MS } from '../../../services/notifier/service.ts';
-import { withLimits } from '../../../testbed/report/limits.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { sum } from '../../../testbed/report/statistics.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
@@ -12,16 +10,15 @@ import { openBenchStack, fsyncOf } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
 import { readCpuMs } from '../process-cost.ts';
+import { reportFields } from '../report-fields.ts';
 import { seedLargeInstallation, DEVICE_COUNT, seedRuntimeState, RULE_COUNT } from './large-installation.ts';
 
 const CHECKS = 15;
-/** The goal is 2 % of a core of the reference machine. */
-const LIMITS = { check_signatures: { atMost: 5000, goal: referenceSignatures(0.02 * HEALTH_CHECK_INTERVAL_MS) } };
-
-interface Stores {
-  readonly database: Pool;
-  readonly redis: Redis;
-}
+const CLASSES = {
+  regression: { check_ms: {}, after_change_ms: {} },
+  // The goal is 2 % of a core of the reference machine.
+  information: { check_signatures: { atMost: 5000, goal: referenceSignatures(0.02 * HEALTH_CHECK_INTERVAL_MS) } },
+};
 
 /** Cumulative CPU time of this process, Redis and the single PostgreSQL backend. */
 async function readCostMs({ database, redis }: Stores): Promise<number> {
@@ -53,31 +50,21 @@ async function runHealthBench(context: BenchContext): Promise<Report> {
     }
     return Math.round(costMs / checks);
   };
-  const [firstMs, steadyMs, changedMs] = [
-    await measure(1, false),
-    await measure(CHECKS, false),
-    await measure(CHECKS, true),
-  ];
-  const percent = (100 * steadyMs) / HEALTH_CHECK_INTERVAL_MS;
-  const report = {
-    fields: {
-      devices: DEVICE_COUNT,
-      rules: RULE_COUNT,
-      first_ms: firstMs,
-      check_ms: steadyMs,
-      after_change_ms: changedMs,
-      percent,
-      check_signatures: calibration.toSignatures(steadyMs),
-      ...calibration.fields,
-    },
-    lines: [
-      `${DEVICE_COUNT} devices, ${RULE_COUNT} rules: a check costs ${steadyMs} ms of CPU time, ${percent.toFixed(2)} % of a core`,
-      `after a change of the registry ${changedMs} ms; the first check ${firstMs} ms`,
-    ],
-    // One rule only emits triggers.
-    problems: unless(working === RULE_COUNT - 1, `only ${working} rules were found to work`),
+  const firstMs = await measure(1, false);
+  const steadyMs = await measure(CHECKS, false);
+  const fields = {
+    devices: DEVICE_COUNT,
+    rules: RULE_COUNT,
+    first_ms: firstMs,
+    check_ms: steadyMs,
+    after_change_ms: await measure(CHECKS, true),
+    percent: (100 * steadyMs) / HEALTH_CHECK_INTERVAL_MS,
+    check_signatures: calibration.toSignatures(steadyMs),
+    ...calibration.fields,
   };
-  return withLimits(report, LIMITS);
+  // One rule only emits triggers.
+  const problems = unless(working === RULE_COUNT - 1, `only ${working} rules were found to work`);
+  return reportFields({ fields, problems }, CLASSES);
 }
 
 export const healthBench: Bench = {

@@ -9,11 +9,13 @@ import { initShardStreams, writeFleetProjection } from '../../../testbed/load/pr
 import { createSignedRequests } from '../../../testbed/load/sign-requests.ts';
 import { startThread } from '../../../testbed/load/thread.ts';
 import type { Report } from '../../../testbed/report/report.ts';
+import { round } from '../../../testbed/report/statistics.ts';
 import { atLeast } from '../../../testbed/report/thresholds.ts';
 import { openRedisStack, loadBenchIngestConfig, readLongestFsyncMs } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
 import { readCpuMs, readMachineCpuMs } from '../process-cost.ts';
+import { reportFields } from '../report-fields.ts';
 import type { FloodCommands, FloodSender } from './flood-thread.ts';
 
 const DEVICES = 1000;
@@ -25,7 +27,11 @@ const DURATION_S = 20;
 const FLOOD_CONNECTIONS = 256;
 /** Guessed API keys per flood connection. */
 const GUESSES = 64;
-const TARGETS = { share: 0.99, p99Signatures: referenceSignatures(100) } as const;
+const MIN_ACCEPTED_SHARE = 0.99;
+const CLASSES = {
+  correctness: { honest_accepted_share: {} },
+  information: { honest_p99_signatures: { atMost: referenceSignatures(100) } },
+};
 
 /**
  * Four equal groups: bad signatures with a valid API key, and guessed API keys, each from addresses of their own and
@@ -87,36 +93,31 @@ async function runLimitsBench(context: BenchContext): Promise<Report> {
   const longestFsyncMs = await readLongestFsyncMs(stack.redis);
   const [share, p99Ms] = [load.accepted / load.due, load.sinceDue.percentileMs(99)];
   const statuses = [...flooded.statuses].map(([status, count]) => `${status}: ${count}`).join(', ');
-  return {
-    fields: {
-      capacity_per_s: Math.round(capacityPerS),
-      honest_per_s: perS,
-      honest_accepted_share: Number(share.toFixed(4)),
-      honest_p99_ms: Number(p99Ms.toFixed(3)),
-      honest_p99_signatures: calibration.toSignatures(p99Ms),
-      ...calibration.fields,
-      flood_per_s: Math.round(flooded.perS),
-      cores_ingest: Number(ingestCores.toFixed(2)),
-      cores_flood_generator: Number(flooded.cores.toFixed(2)),
-      cores_elsewhere: Number(elsewhere.toFixed(2)),
-      fsync_longest_ms: longestFsyncMs,
-    },
-    lines: [
-      `capacity    ${Math.round(capacityPerS)} requests/s without a flood`,
-      `legitimate  ${load.accepted} of ${load.due} accepted at ${perS}/s, p99 ${p99Ms.toFixed(1)} ms (target ${calibration.formatLimit(TARGETS.p99Signatures)})`,
-      `flood       ${Math.round(flooded.perS)} responses/s; ${statuses}`,
-      `CPU cores   ingest ${ingestCores.toFixed(2)}, Redis ${redisCores.toFixed(2)}, legitimate load generator ${(generatorCores - flooded.cores).toFixed(2)}, flood generator ${flooded.cores.toFixed(2)}, other programs ${elsewhere.toFixed(2)}`,
-      `disk        longest fsync: ${longestFsyncMs === 0 ? 'below 10' : longestFsyncMs} ms`,
-    ],
-    problems: [
-      ...atLeast('honest_accepted_share', share, TARGETS.share),
-      ...calibration.check('the p99', p99Ms, TARGETS.p99Signatures),
-      ...(flooded.statuses.has(202) ? ['a request of the flood was accepted'] : []),
-      ...[...load.rejected].map(([status, count]) =>
-        status === 0 ? `${count} legitimate requests got no response` : `${count} legitimate requests got ${status}`,
-      ),
-    ],
+  const fields = {
+    capacity_per_s: Math.round(capacityPerS),
+    honest_per_s: perS,
+    honest_accepted_share: round(share, 4),
+    honest_p99_ms: round(p99Ms, 3),
+    honest_p99_signatures: calibration.toSignatures(p99Ms),
+    ...calibration.fields,
+    flood_per_s: Math.round(flooded.perS),
+    cores_ingest: round(ingestCores, 2),
+    cores_flood_generator: round(flooded.cores, 2),
+    cores_elsewhere: round(elsewhere, 2),
+    fsync_longest_ms: longestFsyncMs,
   };
+  const lines = [
+    `${load.accepted} of ${load.due} legitimate requests accepted; the flood got ${statuses}`,
+    `cores of Redis: ${redisCores.toFixed(2)}; of the legitimate load: ${(generatorCores - flooded.cores).toFixed(2)}`,
+  ];
+  const problems = [
+    ...atLeast('honest_accepted_share', share, MIN_ACCEPTED_SHARE),
+    ...(flooded.statuses.has(202) ? ['a request of the flood was accepted'] : []),
+    ...[...load.rejected].map(([status, count]) =>
+      status === 0 ? `${count} legitimate requests got no response` : `${count} legitimate requests got ${status}`,
+    ),
+  ];
+  return reportFields({ fields, lines, problems }, CLASSES);
 }
 
 export const limitsBench: Bench = {

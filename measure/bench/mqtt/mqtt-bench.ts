@@ -14,17 +14,13 @@ import {
   type SupplyOptions,
 } from '../../../testbed/load/sign-requests.ts';
 import type { Report } from '../../../testbed/report/report.ts';
-import { atLeast } from '../../../testbed/report/thresholds.ts';
+import { round } from '../../../testbed/report/statistics.ts';
+import { unless } from '../../../testbed/report/thresholds.ts';
 import { openRedisStack, loadBenchIngestConfig } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { readCpuMs } from '../process-cost.ts';
-import {
-  formatCpuCost,
-  readIngestCpuMs,
-  roundCpuCost,
-  startCpuMeter,
-  type CpuCostByComponent,
-} from '../cost-by-part.ts';
+import { readIngestCpuMs, roundCpuCost, startCpuMeter, type CpuCostByComponent } from '../cost-by-part.ts';
+import { reportFields } from '../report-fields.ts';
 
 const DEVICES = 1000;
 const HTTP_CONNECTIONS = 64;
@@ -34,8 +30,11 @@ const MAX_IN_FLIGHT = 4;
 const WINDOW_MS = 8000;
 /** Upper bounds on throughput, used to pre-sign enough messages. */
 const MAX_PER_S = { http: 15_000, mqtt: 7000 } as const;
-/** Equals 3,000 messages a second on the reference machine, where 4,000 are 0.53 of HTTP. */
-const MIN_RATIO_TO_HTTP = 0.4;
+const CLASSES = {
+  regression: { 'us_per_message.event_loop': {}, 'us_per_message.verification': {} },
+  // Equals 3,000 messages a second on the reference machine, where 4,000 are 0.53 of HTTP.
+  information: { ratio: { atLeast: 0.4 } },
+};
 
 function signForMqtt(devices: readonly FleetDevice[], supply: SupplyOptions): Promise<Buffer[][]> {
   const createdS = Math.floor(Date.now() / 1000);
@@ -87,28 +86,18 @@ async function runMqttBench(context: BenchContext): Promise<Report> {
   const mqtt = await measure('MQTT', { connect, requests, mayRunOut: true }, readMs);
   const entries = (await countStreamEntries(stack.redis, config.shardCount)) - entriesOfHttp;
 
-  const ratio = mqtt.acceptedPerS / http.acceptedPerS;
-  return {
-    fields: {
-      messages_per_s: Math.round(mqtt.acceptedPerS),
-      http_per_s: Math.round(http.acceptedPerS),
-      ratio: Number(ratio.toFixed(3)),
-      us_per_message: mqtt.cost,
-      us_per_message_http: http.cost,
-    },
-    lines: [
-      `MQTT   ${Math.round(mqtt.acceptedPerS)} packs/s from publish to receipt`,
-      `HTTP   ${Math.round(http.acceptedPerS)} packs/s; MQTT reaches ${ratio.toFixed(2)} of it (target ${MIN_RATIO_TO_HTTP})`,
-      `CPU time of a message, us: ${formatCpuCost(mqtt.cost)}`,
-      `the same over HTTP: ${formatCpuCost(http.cost)}`,
-    ],
-    problems: [
-      ...atLeast('ratio', ratio, MIN_RATIO_TO_HTTP),
-      ...(mqtt.ranOut ? ['the signed packs ran out'] : []),
-      ...[...mqtt.failures, ...http.failures].map(([code, count]) => `${count} were not accepted: ${code}`),
-      ...(entries === mqtt.accepted ? [] : [`${mqtt.accepted} receipts of acceptance, ${entries} entries in the log`]),
-    ],
+  const fields = {
+    messages_per_s: Math.round(mqtt.acceptedPerS),
+    http_per_s: Math.round(http.acceptedPerS),
+    ratio: round(mqtt.acceptedPerS / http.acceptedPerS, 3),
+    us_per_message: mqtt.cost,
+    us_per_message_http: http.cost,
   };
+  const problems = [
+    ...[...mqtt.failures, ...http.failures].map(([code, count]) => `${count} were not accepted: ${code}`),
+    ...unless(entries === mqtt.accepted, `${mqtt.accepted} receipts of acceptance, ${entries} entries in the log`),
+  ];
+  return reportFields({ fields, problems, warnings: unless(!mqtt.ranOut, 'the signed packs ran out') }, CLASSES);
 }
 
 export const mqttBench: Bench = {

@@ -1,13 +1,16 @@
 import { DEFAULT_SHARD_COUNT } from '../../../contracts/redis/shard.ts';
 import type { Report } from '../../../testbed/report/report.ts';
-import { atLeast } from '../../../testbed/report/thresholds.ts';
+import { round } from '../../../testbed/report/statistics.ts';
 import { startPostgresServer } from '../../../testbed/stack/postgres-server.ts';
 import type { Bench, BenchContext } from '../bench.ts';
-import { formatCpuCost } from '../cost-by-part.ts';
+import { reportFields } from '../report-fields.ts';
 import { measureDrain, type DrainMeasurement } from './measure-drain.ts';
 
 const DEVICES = 1000;
-const TARGET_RATIO = 0.3;
+const CLASSES = {
+  regression: { 'us_per_row.postgres': {}, 'us_per_row.storing': {} },
+  information: { ratio: { atLeast: 0.3 } },
+};
 /** Runs vary by a fifth, so the median counts, ranked by each run's ratio to the COPY that follows it. */
 const ROUNDS = 3;
 
@@ -24,33 +27,23 @@ async function runPersistBench(context: BenchContext): Promise<Report> {
   };
   const rounds = await drain(10, 200);
   const singleRounds = await drain(1, 400);
-  const [packed, single] = [medianRound(rounds), medianRound(singleRounds)];
-  const ratio = ratioOf(packed);
-  const ratioSingle = ratioOf(single);
-  return {
-    fields: {
-      rows_per_s: Math.round(packed.rowsPerS),
-      copy_per_s: Math.round(packed.copyPerS),
-      ratio: Number(ratio.toFixed(3)),
-      rows_per_s_single: Math.round(single.rowsPerS),
-      ratio_single: Number(ratioSingle.toFixed(3)),
-      us_per_row: packed.cost,
-      us_per_row_single: single.cost,
-    },
-    lines: [
-      `10 readings an entry   ${Math.round(packed.rowsPerS)} rows/s, ${ratio.toFixed(2)} of COPY (target ${TARGET_RATIO})`,
-      `round by round: ${rounds.map((round) => ratioOf(round).toFixed(3)).join(', ')}`,
-      `1 reading an entry     ${Math.round(single.rowsPerS)} rows/s, ${ratioSingle.toFixed(2)} of COPY`,
-      `COPY                   ${Math.round(packed.copyPerS)} rows/s into a table without an index`,
-      `CPU time of a row, us: ${formatCpuCost(packed.cost)}`,
-      `the same with 1 an entry: ${formatCpuCost(single.cost)}`,
-    ],
-    problems: [
-      ...rounds.flatMap((round) => problemsOf('10 readings an entry', round)),
-      ...singleRounds.flatMap((round) => problemsOf('1 reading an entry', round)),
-      ...atLeast('ratio', ratio, TARGET_RATIO),
-    ],
+  const packed = medianRound(rounds);
+  const single = medianRound(singleRounds);
+  const fields = {
+    rows_per_s: Math.round(packed.rowsPerS),
+    copy_per_s: Math.round(packed.copyPerS),
+    ratio: round(ratioOf(packed), 3),
+    rows_per_s_single: Math.round(single.rowsPerS),
+    ratio_single: round(ratioOf(single), 3),
+    us_per_row: packed.cost,
+    us_per_row_single: single.cost,
   };
+  const lines = [`ratio to COPY, round by round: ${rounds.map((each) => ratioOf(each).toFixed(3)).join(', ')}`];
+  const problems = [
+    ...rounds.flatMap((each) => problemsOf('10 readings an entry', each)),
+    ...singleRounds.flatMap((each) => problemsOf('1 reading an entry', each)),
+  ];
+  return reportFields({ fields, lines, problems }, CLASSES);
 }
 
 const ratioOf = ({ rowsPerS, copyPerS }: DrainMeasurement): number => rowsPerS / copyPerS;

@@ -9,11 +9,13 @@ import { dropPartition, listPartitions } from '../../../platform/postgres/partit
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
 import { insertRequestLogEntries } from '../../../platform/postgres/request-store.ts';
 import type { Report } from '../../../testbed/report/report.ts';
-import { Latencies } from '../../../testbed/report/statistics.ts';
+import { Latencies, mapValues, round } from '../../../testbed/report/statistics.ts';
+import { unless } from '../../../testbed/report/thresholds.ts';
 import { openDatabase } from '../../../testbed/stack/clients.ts';
 import { startPostgresServer } from '../../../testbed/stack/postgres-server.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
+import { reportFields } from '../report-fields.ts';
 
 /**
  * Writes realistic traffic: one office address with half the requests, a few hundred other addresses, and rejected
@@ -61,7 +63,11 @@ async function writeRequests(
 const REQUESTS = 10_000_000;
 const DAYS = 30;
 const RUNS = 25;
-const MAX_SIGNATURES = referenceSignatures(200);
+const LIMIT = { atMost: referenceSignatures(200) };
+const CLASSES = {
+  correctness: { requests: {} },
+  information: { slowest_signatures: LIMIT, longest_wait_signatures: LIMIT },
+};
 const PAGE = 100;
 const ACTOR = createLocalOperator('bench', 'localhost');
 
@@ -97,7 +103,17 @@ async function runRequestsBench({ guard, stop, progress, durable }: BenchContext
   slowest.set('the page Security', await measure(async () => await loadSecuritySummary({ database }, ACTOR), stop));
   progress('dropping days while requests are stored and searched');
   const waits = await dropDays(database, stop);
-  return report(written, slowest, waits, calibration);
+  const fields = {
+    requests: written,
+    slowest_ms: mapValues(Object.fromEntries(slowest), (ms) => round(ms, 1)),
+    longest_wait_ms: waits.maxMs,
+    uses: waits.count,
+    slowest_signatures: calibration.toSignatures(Math.max(...slowest.values())),
+    longest_wait_signatures: calibration.toSignatures(waits.maxMs),
+    ...calibration.fields,
+  };
+  const problems = unless(written === REQUESTS, `${written} of ${REQUESTS} requests were written`);
+  return reportFields({ fields, problems }, CLASSES);
 }
 
 /** Returns the slowest of several runs, in milliseconds. */
@@ -140,37 +156,6 @@ async function dropDays(database: Pool, stop: AbortSignal): Promise<Latencies> {
     use(() => listRequests({ database }, ACTOR, { limit: PAGE })),
   ]);
   return waits;
-}
-
-function report(
-  written: number,
-  slowest: ReadonlyMap<string, number>,
-  waits: Latencies,
-  calibration: Calibration,
-): Report {
-  const longestMs = waits.maxMs;
-  const rounded = [...slowest].map(([name, ms]) => [name, Number(ms.toFixed(1))]);
-  return {
-    fields: {
-      requests: written,
-      slowest_ms: Object.fromEntries(rounded) as object,
-      longest_wait_ms: longestMs,
-      uses: waits.count,
-      slowest_signatures: calibration.toSignatures(Math.max(...slowest.values())),
-      longest_wait_signatures: calibration.toSignatures(longestMs),
-      ...calibration.fields,
-    },
-    lines: [
-      ...[...slowest].map(([name, ms]) => `${name.padEnd(28)} at most ${ms.toFixed(1)} ms of ${RUNS}`),
-      `dropping ${DAYS / 2} days          ${waits.count} others waited at most ${longestMs.toFixed(1)} ms`,
-      `target for each: ${calibration.formatLimit(MAX_SIGNATURES)}`,
-    ],
-    problems: [
-      ...[...slowest].flatMap(([name, ms]) => calibration.check(`the slowest search for ${name}`, ms, MAX_SIGNATURES)),
-      ...calibration.check('the longest wait while a day was dropped', longestMs, MAX_SIGNATURES),
-      ...(written === REQUESTS ? [] : [`${written} of ${REQUESTS} requests were written`]),
-    ],
-  };
 }
 
 export const requestsBench: Bench = {

@@ -3,10 +3,10 @@ import { mkdtemp, open, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { compiledProgramPath } from '../../../runtime/settings/compiled.ts';
-import { withLimits } from '../../../testbed/report/limits.ts';
 import { round } from '../../../testbed/report/statistics.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
 import type { Bench } from '../bench.ts';
+import { reportFields } from '../report-fields.ts';
 
 const COMMAND = compiledProgramPath('cli/main.js');
 const SENSORS = 5;
@@ -29,7 +29,7 @@ const RULE = {
   clear_limit: 7.5,
   duration_s: 600,
 };
-const LIMITS = { tenfold_ratio: { atMost: 12 }, refusal_ratio: { atMost: 2 } };
+const CLASSES = { regression: { tenfold_s: {}, tenfold_ratio: { atMost: 12 }, refusal_ratio: { atMost: 2 } } };
 
 /** One row a minute. Each sensor is too warm for the first half hour of each day. */
 function rowsOf(count: number): string {
@@ -101,14 +101,10 @@ export const readingsFileBench: Bench = {
       refusal_s: round(refusal.seconds, 2),
       refusal_ratio: round(refusal.seconds / idle.seconds, 2),
     };
-    const report = {
-      fields,
-      lines: Object.entries(fields).map(([name, value]) => `${name.padEnd(24)}${value}`),
-      problems: [
-        ...unless(hasAllAlerts(usual, USUAL_ROWS) && hasAllAlerts(tenfold, 10 * USUAL_ROWS), 'alerts are missing'),
-        ...unless(refusal.output.includes('the limit for'), `the large file was not refused: ${refusal.output}`),
-      ],
-    };
-    return withLimits(report, LIMITS);
+    const problems = [
+      ...unless(hasAllAlerts(usual, USUAL_ROWS) && hasAllAlerts(tenfold, 10 * USUAL_ROWS), 'alerts are missing'),
+      ...unless(refusal.output.includes('the limit for'), `the large file was not refused: ${refusal.output}`),
+    ];
+    return reportFields({ fields, problems }, CLASSES);
   },
 };

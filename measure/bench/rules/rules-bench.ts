@@ -1,38 +1,38 @@
-import { withLimits } from '../../../testbed/report/limits.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { round } from '../../../testbed/report/statistics.ts';
 import type { Bench, BenchContext } from '../bench.ts';
+import { reportFields } from '../report-fields.ts';
 import { measureFormulaCost } from './measure-formulas.ts';
 import { DEVICE_COUNT, measureRuleScaling } from './measure-rules.ts';
 
 const FEW = 10;
 const MANY = 1000;
 const ROUNDS = 7;
-const LIMITS = { ratio: { atMost: 1.5 }, formula_ratio: { atMost: 2 }, formula_apart_ratio: { atMost: 2 } };
+const REGRESSION = {
+  [`per_reading_us_${MANY}`]: {},
+  ratio: { atMost: 1.5 },
+  formula_ratio: { atMost: 2 },
+  formula_apart_ratio: { atMost: 2 },
+};
 
 function runRulesBench(context: BenchContext): Promise<Report> {
   const { points, ratio, problems } = measureRuleScaling([FEW, MANY], ROUNDS, context);
   const together = measureFormulaCost('together', ROUNDS, context);
   const apart = measureFormulaCost('apart', ROUNDS, context);
-  const report = {
-    fields: {
-      devices: DEVICE_COUNT,
-      ...Object.fromEntries(points.map(({ count, cost }) => [`per_reading_us_${count}`, round(cost, 3)])),
-      ratio: round(ratio, 3),
-      threshold_us: round(together.thresholdUs, 3),
-      formula_us: round(together.formulaUs, 3),
-      formula_ratio: round(together.ratio, 3),
-      formula_apart_ratio: round(apart.ratio, 3),
-    },
-    lines: [
-      `${DEVICE_COUNT} devices, two rules apply to each reading`,
-      ...points.map(({ count, cost }) => `${count} rules: ${cost.toFixed(2)} us a reading`),
-      `a formula of two inputs: ${together.formulaUs.toFixed(2)} us a message; a threshold: ${together.thresholdUs.toFixed(2)} us`,
-      `with each input in a message of its own: ${apart.formulaUs.toFixed(2)} us for both; a threshold: ${apart.thresholdUs.toFixed(2)} us`,
-    ],
-    problems: [...problems, ...together.problems, ...apart.problems],
+  const fields = {
+    devices: DEVICE_COUNT,
+    ...Object.fromEntries(points.map(({ count, cost }) => [`per_reading_us_${count}`, round(cost, 3)])),
+    ratio: round(ratio, 3),
+    threshold_us: round(together.thresholdUs, 3),
+    formula_us: round(together.formulaUs, 3),
+    formula_ratio: round(together.ratio, 3),
+    formula_apart_ratio: round(apart.ratio, 3),
   };
-  return Promise.resolve(withLimits(report, LIMITS));
+  const lines = [
+    `inputs apart: a formula ${apart.formulaUs.toFixed(2)} us, a threshold ${apart.thresholdUs.toFixed(2)} us`,
+  ];
+  const report = { fields, lines, problems: [...problems, ...together.problems, ...apart.problems] };
+  return Promise.resolve(reportFields(report, { regression: REGRESSION }));
 }
 
 export const rulesBench: Bench = {

@@ -3,7 +3,6 @@ import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts
 import { createBenchFleet, createBenchRule } from '../../../testbed/load/bench-fleet.ts';
 import { registerFleet } from '../../../testbed/load/register-fleet.ts';
 import { waitUntil } from '../../../testbed/load/timing.ts';
-import { withLimits } from '../../../testbed/report/limits.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { median, round } from '../../../testbed/report/statistics.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
@@ -13,6 +12,7 @@ import { startBenchApi, type BenchApi } from '../bench-api.ts';
 import { openBenchStack, startPipeline } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
+import { reportFields } from '../report-fields.ts';
 import { LargeFleet } from '../series/large-fleet.ts';
 
 const DEVICES = 10_000;
@@ -22,9 +22,13 @@ const WARM_UP_S = 5;
 const PHASE_S = 20;
 /** Far more often than Prometheus' default of a minute, so that many alerts meet a scrape. */
 const SCRAPE_PAUSE_MS = 1000;
-const LIMITS = {
-  scrape_signatures: { atMost: referenceSignatures(1000) },
-  added_delay_signatures: { atMost: referenceSignatures(50) },
+const CLASSES = {
+  correctness: { series: { atLeast: SERIES } },
+  regression: { scrape_ms: {} },
+  information: {
+    scrape_signatures: { atMost: referenceSignatures(1000) },
+    added_delay_signatures: { atMost: referenceSignatures(50) },
+  },
 };
 
 async function runScrapeBench(context: BenchContext): Promise<Report> {
@@ -70,15 +74,8 @@ async function runScrapeBench(context: BenchContext): Promise<Report> {
     added_delay_signatures: calibration.toSignatures(Math.max(0, busyMs - quietMs)),
     ...calibration.fields,
   };
-  const lines = [
-    `a scrape of ${fields.series} series: median ${fields.scrape_ms} ms, slowest ${fields.scrape_max_ms} ms`,
-    `from a reading to its alert, p99: ${fields.alert_p99_ms} ms, and ${fields.alert_p99_with_scrapes_ms} ms with scrapes`,
-  ];
-  const problems = [
-    ...unless(fields.series >= SERIES, `a scrape had only ${fields.series} of ${SERIES} series`),
-    ...unless(quiet.missing + busy.missing === 0, 'alerts were not received'),
-  ];
-  return withLimits({ fields, lines, problems }, LIMITS);
+  const problems = unless(quiet.missing + busy.missing === 0, 'alerts were not received');
+  return reportFields({ fields, problems }, CLASSES);
 }
 
 async function scrape({ url, token }: BenchApi) {

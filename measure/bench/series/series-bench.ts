@@ -5,12 +5,13 @@ import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts
 import { SERIES_PREFIX } from '../../../contracts/redis/series-checkpoint.ts';
 import { pace, waitUntil } from '../../../testbed/load/timing.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
-import { withLimits } from '../../../testbed/report/limits.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { median, round, sum } from '../../../testbed/report/statistics.ts';
+import { unless } from '../../../testbed/report/thresholds.ts';
 import { openBenchStack, readLongestFsyncMs, waitForRegistryVersion } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
+import { reportFields } from '../report-fields.ts';
 import { fleetDeviceId, LargeFleet } from './large-fleet.ts';
 
 const DEVICES = 100_000;
@@ -21,7 +22,11 @@ const PROBE = { device: 'probe', everyMs: 20 };
 const SLEEPER = 'sleeper';
 const QUIET_MS = 10_000;
 const WAIT = { withinMs: 180_000, everyMs: 200 };
-const LIMITS = { series_mb: { atMost: 60 }, added_delay_signatures: { atMost: referenceSignatures(100) } };
+const CLASSES = {
+  correctness: { series_mb: { atMost: 60 } },
+  regression: { alert_median_ms: {} },
+  information: { added_delay_signatures: { atMost: referenceSignatures(100) } },
+};
 
 const fleetRule = (version: number, limit: number) =>
   thresholdRule({
@@ -80,12 +85,7 @@ async function runSeriesBench(context: BenchContext): Promise<Report> {
     longest_fsync_ms: await readLongestFsyncMs(redis),
     ...calibration.fields,
   };
-  const lines = [
-    `the series of ${DEVICES} devices take ${fields.series_mb} MB of Redis`,
-    `another rule's alerts: median ${fields.alert_median_ms} ms, slowest ${fields.alert_max_ms} ms; after the edit ${fields.alert_max_after_edit_ms} ms`,
-    `the edit raised the last device's alert after ${fields.edit_applied_s} s`,
-  ];
-  return withLimits({ fields, lines, problems: timed.isApplied ? [] : ['the edit raised no alert'] }, LIMITS);
+  return reportFields({ fields, problems: unless(timed.isApplied, 'the edit raised no alert') }, CLASSES);
 }
 
 /** The fleet keeps reporting, and the probe raises and clears its alert in turn. */

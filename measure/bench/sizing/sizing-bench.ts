@@ -24,6 +24,8 @@ interface Sizing {
   readonly cores: number;
   readonly memory_mb: number;
   readonly problems: readonly string[];
+  /** Those of `problems` that say that the fleet is too large for this machine, which is a result. */
+  readonly warnings: readonly string[];
 }
 
 const megabytesOf = (pids: Readonly<Record<string, number>>): number =>
@@ -34,11 +36,13 @@ async function measureSeismic(sensors: number, context: BenchContext): Promise<S
     await measureCatchUpSeconds(parts, { sensors, seconds: WARM_UP_S });
     await parts.load.prepare([{ sensors, seconds: SECONDS }]);
     const { usPerMessage, messagesPerS, behind } = await holdLoad(parts, sensors, SECONDS);
+    const warnings = unless(behind === undefined, `${sensors} seismic sensors are too many for ${behind}`);
     return {
       fleet: `${sensors} seismic sensors`,
       cores: round(((sum(Object.values(usPerMessage)) - usPerMessage.load) * messagesPerS) / 1e6, 2),
       memory_mb: megabytesOf(parts.platform.pids),
-      problems: unless(behind === undefined, `${sensors} seismic sensors are too many for ${behind}`),
+      problems: warnings,
+      warnings,
     };
   });
 }
@@ -59,6 +63,7 @@ async function measureSlow(sensors: number, context: BenchContext): Promise<Sizi
     cores: round(idleMsPerS / 1000 + (sum(Object.values(usPerPack)) * perS) / 1e6, 2),
     memory_mb: megabytesOf(pipeline.pids),
     problems: rounds.problems,
+    warnings: rounds.overloads,
   };
 }
 
@@ -73,7 +78,8 @@ export const sizingBench: Bench = {
     return {
       fields: { fleets },
       lines: [formatMarkdownTable(['fleet', 'cores', 'memory, MB'], rows)],
-      problems: fleets.flatMap(({ problems }) => problems),
+      problems: fleets.flatMap(({ problems, warnings }) => problems.filter((each) => !warnings.includes(each))),
+      warnings: fleets.flatMap(({ warnings }) => warnings),
     };
   },
 };

@@ -5,8 +5,9 @@ import { DAY_MS } from '../../../core/time/units.ts';
 import { loadLocalRuntimeInfo } from '../../../platform/config/run-file.ts';
 import { createBenchFleet } from '../../../testbed/load/bench-fleet.ts';
 import { seedProbes } from '../../../testbed/readings/probe-rollups.ts';
-import type { Report } from '../../../testbed/report/report.ts';
-import { round } from '../../../testbed/report/statistics.ts';
+import { checkFigures } from '../../../testbed/report/figures.ts';
+import { mergeReports, type Report } from '../../../testbed/report/report.ts';
+import { mapValues, round } from '../../../testbed/report/statistics.ts';
 import { formatMarkdownTable } from '../../../testbed/report/tables.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
 import { openDatabase } from '../../../testbed/stack/clients.ts';
@@ -103,11 +104,10 @@ async function measureLayout(layout: Layout, { folder: parent, guard, progress, 
 async function runSmallBench(context: BenchContext): Promise<Report> {
   const rows = [...(await measureLayout('separate', context)), ...(await measureLayout('small', context))];
   const cells = rows.map((row) => COLUMNS.map((column) => row[column]));
-  return {
-    fields: { phases: rows },
-    lines: [formatMarkdownTable(COLUMNS, cells)],
-    problems: rows.flatMap(({ problems }) => problems),
-  };
+  const medians = Object.fromEntries(rows.map((row, index) => [`phases.${index}.p50_ms`, row.p50_ms]));
+  const problems = rows.flatMap((row) => row.problems);
+  const report = { fields: { phases: rows }, lines: [formatMarkdownTable(COLUMNS, cells)], problems };
+  return mergeReports([report, checkFigures(medians, { regression: mapValues(medians, () => ({})) })]);
 }
 
 export const smallBench: Bench = {

@@ -18,6 +18,7 @@ const IDLE_MS = 10_000;
 const STORED_WITHIN_MS = 120_000;
 /** Allows for stream trimming, which follows storage and detection. */
 const SETTLE_MS = 3000;
+const OVERLOADED = 503;
 const IDLE_SOCKETS = 2000;
 
 export interface LoadRoundOptions {
@@ -46,6 +47,8 @@ interface Parts {
 
 export class FleetLoadRunner {
   readonly problems: string[] = [];
+  /** The problems that only say that the load was too high. */
+  readonly overloads: string[] = [];
   readonly #parts: Parts;
   #idle: CpuTimeByComponent | undefined;
   /** Total readings acknowledged so far. */
@@ -119,7 +122,9 @@ export class FleetLoadRunner {
     const { accepted, rejected } = await runPacedLoad({ connect: overHttp(port), requests, perS, stop });
     // Status 0 is a request that a busy machine could not send in time; it costs nothing and is ignored.
     for (const [status, count] of rejected) {
-      if (status !== 0) this.problems.push(`${count} packs got status ${status} at ${perS} a second`);
+      const problem = `${count} packs got status ${status} at ${perS} a second`;
+      if (status !== 0) this.problems.push(problem);
+      if (status === OVERLOADED) this.overloads.push(problem);
     }
     this.#acknowledged += accepted * readings;
     await finish?.();

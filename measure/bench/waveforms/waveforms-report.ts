@@ -1,9 +1,9 @@
 import { checkRetries } from '../../../testbed/load/queued-load.ts';
-import { withLimits } from '../../../testbed/report/limits.ts';
+import { NONE } from '../../../testbed/report/figures.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { mapValues, median, round, sum } from '../../../testbed/report/statistics.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
-import { formatCpuCost } from '../cost-by-part.ts';
+import { reportFields } from '../report-fields.ts';
 import { MAX_SHAKING_LAG_S, type QuakeLoadResult } from './all-shaking.ts';
 import type { HistoryQueryTimes } from './history-cost.ts';
 import type { RuleCpuCost } from './rule-cpu-cost.ts';
@@ -48,49 +48,33 @@ export interface WaveformBenchResults extends LoadAttempt {
 }
 
 /** The lags are those at the capacity that the same run found. */
-const LIMITS = {
-  ratio_to_rows: { atLeast: 2.5, goal: 4 },
-  bytes_per_sample: { atMost: 1.8 },
-  bytes_per_sample_recorded: { atMost: 3.2 },
-  shaking_cost_ratio: { atMost: 3 },
-  all_shaking_detect_lag_s: { atMost: MAX_SHAKING_LAG_S, goal: 0.5 },
-  other_rule_lag_s: { atMost: MAX_SHAKING_LAG_S, goal: 0.5 },
-  memory_growth_ratio: { atMost: 1.1 },
-  history_read_ratio: { atMost: 1.5 },
-  lost: { atMost: 0 },
+const CLASSES = {
+  correctness: { lost: NONE, bytes_per_sample: { atMost: 1.8 }, bytes_per_sample_recorded: { atMost: 3.2 } },
+  regression: {
+    'rule_us_per_message.quiet': {},
+    shaking_cost_ratio: { atMost: 3 },
+    memory_growth_ratio: { atMost: 1.1 },
+    history_read_ratio: { atMost: 1.5 },
+  },
+  information: {
+    ratio_to_rows: { atLeast: 2.5, goal: 4 },
+    all_shaking_detect_lag_s: { atMost: MAX_SHAKING_LAG_S, goal: 0.5 },
+    other_rule_lag_s: { atMost: MAX_SHAKING_LAG_S, goal: 0.5 },
+  },
 };
 
 export function buildWaveformsReport(measured: WaveformBenchResults): Report {
-  const fields = fieldsOf(measured);
-  const { chunks, rows, release, otherAttempts, rowsRetried } = measured;
-  const report = {
-    fields,
-    lines: [
-      `capacity: ${fields.capacity_sensors} sensors; the next load that was tried had ${fields.too_many_sensors ?? '-'}`,
-      `${fields.samples_per_s} samples/s in ${fields.messages_per_s} messages/s for ${fields.seconds} s: ${fields.ratio_to_rows} times the ${fields.release_messages_per_s ?? fields.rows_messages_per_s} messages/s ${release === undefined ? 'with chunks off' : `of the earlier release (${fields.rows_messages_per_s} with chunks off)`}`,
-      `bytes per sample with index: ${fields.bytes_per_sample}; ${fields.rows_bytes_per_sample} with chunks off; ${fields.bytes_per_sample_recorded ?? 'not measured'} for the recordings (--data)`,
-      `CPU µs per message: ${formatCpuCost(fields.cpu_us_per_message)}`,
-      `the same with chunks off: ${formatCpuCost(fields.rows_cpu_us_per_message)}`,
-      `rules take ${fields.rule_us_per_message.quiet} µs for a quiet message, and ${fields.shaking_cost_ratio} times that for a shaking one`,
-      `${fields.all_shaking_sensors ?? '-'} sensors shaking while the rest keep sending: detection ${fields.all_shaking_detect_lag_s ?? '-'} s behind at most`,
-      `another rule's alerts meanwhile take ${fields.other_rule_median_lag_s ?? '-'} s, and ${fields.other_rule_lag_s ?? '-'} s at most`,
-      `memory in MB: ${formatCpuCost(fields.memory_mb)}; ${fields.memory_growth_ratio} times as much as a quarter of the time before`,
-      `reading a minute takes ${fields.history_read_ms ?? '-'} ms, and ${fields.history_read_ratio ?? '-'} times that with ten times the history`,
-      `${fields.lost} samples lost; other programs used ${fields.cores_elsewhere} cores with chunks on, ${fields.rows_cores_elsewhere} with chunks off`,
-    ],
-    problems: [
-      ...(chunks.behind === undefined ? [] : [`with chunks on, ${chunks.behind} sustained none of the loads`]),
-      ...(rows.behind === undefined ? [] : [`with chunks off, ${rows.behind} sustained none of the loads`]),
-      ...unless(
-        release?.behind === undefined,
-        `in the earlier release, ${release?.behind} sustained none of the loads`,
-      ),
-      ...[measured, ...otherAttempts].flatMap(checkAttempt),
-      ...otherAttempts.flatMap(checkOtherRule),
-      ...checkRetries(rowsRetried),
-    ],
-  };
-  return withLimits(report, LIMITS);
+  const { chunks, rows, release, otherAttempts, rowsRetried, recordedBytesPerSample } = measured;
+  const problems = [
+    ...unless(chunks.behind === undefined, `with chunks on, ${chunks.behind} sustained none of the loads`),
+    ...unless(rows.behind === undefined, `with chunks off, ${rows.behind} sustained none of the loads`),
+    ...unless(release?.behind === undefined, `in the earlier release, ${release?.behind} sustained none of the loads`),
+    ...[measured, ...otherAttempts].flatMap(checkAttempt),
+    ...otherAttempts.flatMap(checkOtherRule),
+    ...checkRetries(rowsRetried),
+  ];
+  const skipped = recordedBytesPerSample === undefined ? ['bytes_per_sample_recorded'] : [];
+  return reportFields({ fields: fieldsOf(measured), problems }, CLASSES, skipped);
 }
 
 function checkAttempt({ shaking, retried }: LoadAttempt): string[] {
@@ -101,7 +85,7 @@ function checkAttempt({ shaking, retried }: LoadAttempt): string[] {
   ];
 }
 
-/** Reports missed alerts of an attempt that is not the result. The result's are caught by its limit on the lag. */
+/** Reports missed alerts of an attempt that is not the result. In the result, they make the lag a missing figure. */
 function checkOtherRule({ chunks, shaking }: LoadAttempt): readonly string[] {
   const missed = shaking?.otherRuleLagsS.filter(Number.isNaN).length ?? 0;
   return unless(missed === 0, `${missed} alerts of another rule were missed beside ${chunks.sensors} sensors`);

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { buildIngestBenchReport } from '../../../../measure/bench/ingest/ingest-report.ts';
 import type { IngestMeasurement } from '../../../../measure/bench/ingest/benched-ingest.ts';
+import { finishReport } from '../../../../testbed/report/report.ts';
 
 const measured = (acceptedPerS: number): IngestMeasurement => ({
   accepted: 1000,
@@ -16,7 +17,8 @@ const measured = (acceptedPerS: number): IngestMeasurement => ({
 const good = { always: measured(5000), everysec: measured(6000), verifyPerS: 10_000, signatureUs: 75, cores: 2 };
 
 test('a run at its goals passes, and its line has the figures and the ratios to the verify rate', () => {
-  const { fields, problems } = buildIngestBenchReport(good);
+  const report = buildIngestBenchReport(good);
+  const { fields, problems } = report;
   assert.deepEqual(problems, []);
   assert.deepEqual(fields, {
     accepted_per_s: 5000,
@@ -29,9 +31,10 @@ test('a run at its goals passes, and its line has the figures and the ratios to 
     us_per_message: { event_loop: 100, verification: 120, redis: 40, load: 40 },
     us_per_signature: 75,
     ratio_possible: 0.5,
-    limits: { ratio: 0.3, ratio_everysec: 0.3 },
-    goal: { ratio: 0.5, ratio_everysec: 0.6 },
   });
+  const { limits, goal } = finishReport(report).fields;
+  assert.equal(JSON.stringify(limits), '{"ratio":0.3,"ratio_everysec":0.3}');
+  assert.equal(JSON.stringify(goal), '{"ratio":0.5,"ratio_everysec":0.6}');
 });
 
 test('people see each window, because a machine that others use changes its speed between them', () => {
@@ -41,12 +44,12 @@ test('people see each window, because a machine that others use changes its spee
   );
 });
 
-test('each mode fails below its limit, and not below its goal', () => {
-  const problemsAt = (always: number, everysec: number) =>
-    buildIngestBenchReport({ ...good, always: measured(always), everysec: measured(everysec) }).problems;
-  assert.deepEqual(problemsAt(3000, 3000), []);
-  assert.deepEqual(problemsAt(2900, 3000), ['ratio is 0.29, below 0.3']);
-  assert.deepEqual(problemsAt(3000, 2900), ['ratio_everysec is 0.29, below 0.3']);
+test('each mode warns below its limit, and not below its goal', () => {
+  const warningsAt = (always: number, everysec: number) =>
+    buildIngestBenchReport({ ...good, always: measured(always), everysec: measured(everysec) }).warnings;
+  assert.deepEqual(warningsAt(3000, 3000), []);
+  assert.deepEqual(warningsAt(2900, 3000), ['ratio is 0.29, below 0.3']);
+  assert.deepEqual(warningsAt(3000, 2900), ['ratio_everysec is 0.29, below 0.3']);
 });
 
 test('a request without a 202 is a problem, however fast the others were', () => {

@@ -43,26 +43,20 @@ const PASSING: WaveformBenchResults = {
 };
 
 test('a run that is exactly at every bar passes', () => {
-  const { fields, problems } = buildWaveformsReport(PASSING);
+  const { fields, problems, warnings } = buildWaveformsReport(PASSING);
   assert.deepEqual(problems, []);
+  assert.deepEqual(warnings, []);
   assert.equal(fields.samples_per_s, 480_000);
 });
 
-test('each missed bar fails the run and is named', () => {
+test('each wrong or missing result fails the run and is named', () => {
   const misses: readonly (readonly [Partial<WaveformBenchResults>, RegExp])[] = [
     [{ chunkStorage: { acknowledged: 1000, stored: 1000, bytes: 1810 } }, /^bytes_per_sample is 1.81/],
     [{ recordedBytesPerSample: 3.3 }, /^bytes_per_sample_recorded/],
     [{ recordedBytesPerSample: NaN }, /^bytes_per_sample_recorded/],
-    [{ rows: held(660) }, /^ratio_to_rows is 2.42/],
-    [{ release: held(800) }, /^ratio_to_rows is 2,/],
-    [{ ruleCost: { quietUs: 40, shakingUs: 160, ratio: 4 } }, /^shaking_cost_ratio/],
-    [{ shaking: { ...SHAKING, detectLagS: 2.1 } }, /^all_shaking_detect_lag_s/],
-    [{ shaking: { ...SHAKING, otherRuleLagsS: [0.01, 2.1] } }, /^other_rule_lag_s is 2.1/],
     [{ shaking: { ...SHAKING, otherRuleLagsS: [0.01, NaN] } }, /^other_rule_lag_s/],
     [{ shaking: { ...SHAKING, triggered: 799 } }, /^799 of 800/],
     [{ rowStorage: { acknowledged: 1000, stored: 999, bytes: 140_000 } }, /^lost is 1/],
-    [{ history: { shortMs: 4, longMs: 7 } }, /^history_read_ratio/],
-    [{ chunks: { ...held(1600), memory: [MEMORY, MEMORY, MEMORY, { ...MEMORY, worker: 3e8 }] } }, /^memory_growth/],
     [{ chunks: { ...held(1600), behind: 'storing' } }, /storing sustained none/],
     [{ retried: new Map([[0, 2]]) }, /^2 messages got a broken connection/],
     [{ otherAttempts: [{ ...PASSING, chunkStorage: { acknowledged: 9, stored: 7, bytes: 1 } }] }, /^lost is 2/],
@@ -74,6 +68,28 @@ test('each missed bar fails the run and is named', () => {
     assert.equal(problems.length, 1, String(expected));
     assert.match(problems[0] ?? '', expected);
   }
+});
+
+test('each missed limit on time or memory is a warning', () => {
+  const misses: readonly (readonly [Partial<WaveformBenchResults>, RegExp])[] = [
+    [{ rows: held(660) }, /^ratio_to_rows is 2.42/],
+    [{ release: held(800) }, /^ratio_to_rows is 2,/],
+    [{ ruleCost: { quietUs: 40, shakingUs: 160, ratio: 4 } }, /^shaking_cost_ratio/],
+    [{ shaking: { ...SHAKING, detectLagS: 2.1 } }, /^all_shaking_detect_lag_s/],
+    [{ shaking: { ...SHAKING, otherRuleLagsS: [0.01, 2.1] } }, /^other_rule_lag_s is 2.1/],
+    [{ history: { shortMs: 4, longMs: 7 } }, /^history_read_ratio/],
+    [{ chunks: { ...held(1600), memory: [MEMORY, MEMORY, MEMORY, { ...MEMORY, worker: 3e8 }] } }, /^memory_growth/],
+  ];
+  for (const [change, expected] of misses) {
+    const { problems, warnings = [] } = buildWaveformsReport({ ...PASSING, ...change });
+    assert.deepEqual(problems, []);
+    assert.equal(warnings.length, 1, String(expected));
+    assert.match(warnings[0] ?? '', expected);
+  }
+});
+
+test('a run without recordings does not miss their size', () => {
+  assert.deepEqual(buildWaveformsReport({ ...PASSING, recordedBytesPerSample: undefined }).problems, []);
 });
 
 test('the search finds the capacity to within 15 %, wherever it begins', async () => {
