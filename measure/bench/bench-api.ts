@@ -2,26 +2,37 @@ import { randomBytes } from 'node:crypto';
 import { createLocalOperator } from '../../control/actor.ts';
 import { addAccount } from '../../control/identity/accounts/register-account.ts';
 import { addToken } from '../../control/identity/tokens/change-tokens.ts';
+import { round } from '../../testbed/report/statistics.ts';
 import type { ServiceOptions } from '../../testbed/stack/service.ts';
 import type { Stack, StackService } from '../../testbed/stack/stack.ts';
 import { valueOf } from '../../testbed/registry/control.ts';
+import { readPeakResidentBytes } from './process-cost.ts';
 
 export type BenchApi = StackService & {
   /** API token with read access to everything. */
   readonly token: string;
   /** GETs a path and returns the parsed JSON; rejects on an error status. */
   readonly get: (path: string) => Promise<unknown>;
+  /** The same for a body that is too long to keep. */
+  readonly download: (path: string, signal: AbortSignal) => Promise<AsyncIterable<Uint8Array>>;
+  /** The peak never falls, so each measurement needs a new process. */
+  readonly readPeakMb: () => number;
 };
 
 export async function startBenchApi(stack: Stack, options?: ServiceOptions): Promise<BenchApi> {
   const api = await stack.start('api', options);
   const token = await createToken(stack);
-  const get = async (path: string): Promise<unknown> => {
-    const response = await fetch(`${api.url}${path}`, { headers: { authorization: `Bearer ${token}` } });
+  const request = async (path: string, signal: AbortSignal | null = null): Promise<Response> => {
+    const response = await fetch(`${api.url}${path}`, { headers: { authorization: `Bearer ${token}` }, signal });
     if (!response.ok) throw new Error(`${path} was answered ${response.status}: ${await response.text()}`);
-    return await response.json();
+    return response;
   };
-  return Object.assign(api, { token, get });
+  return Object.assign(api, {
+    token,
+    get: async (path: string): Promise<unknown> => await (await request(path)).json(),
+    download: async (path: string, signal: AbortSignal) => (await request(path, signal)).body ?? new ReadableStream(),
+    readPeakMb: () => round(readPeakResidentBytes(api.pid) / 2 ** 20, 2),
+  });
 }
 
 async function createToken({ database, keyRing }: Stack): Promise<string> {

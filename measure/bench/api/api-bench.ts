@@ -15,14 +15,11 @@ import { reportFields } from '../report-fields.ts';
 import { selectCases } from '../select-cases.ts';
 import { compareCrowdLatency } from './compare-crowd-latency.ts';
 import { CONCURRENT, measureCrowd, type CrowdResult } from './crowd.ts';
-import { measureEmbeddedDemo, type EmbeddedDemoResult } from './embedded-demo.ts';
-import { shareWithin } from './histogram-share.ts';
-import { measureHistoryQueries, READINGS, type HistoryQueryResult } from './history-queries.ts';
+import { measureEmbeddedDemo } from './embedded-demo.ts';
+import { measureHistoryQueries } from './history-queries.ts';
 
 const PARTS = ['embedded', 'history', 'crowd'];
 const DEVICES = 1000;
-/** Latency target for a query on the embedded database, in signature verifications. */
-const QUICK_SIGNATURES = referenceSignatures(100);
 const EMBEDDED_LIMITS = {
   within_limit: { atLeast: 0.98, goal: 0.99 },
   storing_signatures: { atMost: 20_000, goal: referenceSignatures(1000) },
@@ -51,7 +48,7 @@ async function runApiBench(context: BenchContext): Promise<Report> {
   const cases = selectCases(PARTS, context.only);
   const calibration = Calibration.measure();
   const parts: PartReport[] = [];
-  if (cases.includes('embedded')) parts.push(reportEmbedded(await measureEmbeddedDemo(context), calibration));
+  if (cases.includes('embedded')) parts.push(await measureEmbeddedDemo(context, calibration));
   if (cases.some((name) => name !== 'embedded'))
     parts.push(...(await runOnPostgres(context, cases, tree, calibration)));
   const failures = parts.flatMap((part) => part.failures);
@@ -94,7 +91,7 @@ async function runOnPostgres(
   await database.query('ANALYZE');
   const api = await startBenchApi(stack);
   if (cases.includes('history')) {
-    parts.push(reportHistory(await measureHistoryQueries(api, database, fleet[0]?.id ?? '', context), calibration));
+    parts.push(await measureHistoryQueries(api, database, fleet[0]?.id ?? '', context, calibration));
   }
   if (cases.includes('crowd')) {
     progress(`${CONCURRENT} requests at once`);
@@ -154,49 +151,6 @@ function reportCrowd({ first, again, distinct, earlier }: Crowds, calibration: C
       ([name, crowd]) => `${name}: p50 ${crowd.p50Ms} ms, ${crowd.failures.length} errors`,
     ),
     failures: [...first.failures, ...again.failures, ...distinct.failures],
-  };
-}
-
-function reportHistory(
-  { readings, statisticsMs, dayMs, failures }: HistoryQueryResult,
-  calibration: Calibration,
-): PartReport {
-  return {
-    fields: {
-      readings,
-      statistics_p99_ms: statisticsMs,
-      day_p99_ms: dayMs,
-      statistics_p99_signatures: calibration.toSignatures(statisticsMs),
-      day_p99_signatures: calibration.toSignatures(dayMs),
-    },
-    problems: unless(readings === READINGS, `${readings} of ${READINGS} readings were written`),
-    failures,
-  };
-}
-
-function reportEmbedded(
-  { queryBuckets, calm, busy, failures }: EmbeddedDemoResult,
-  calibration: Calibration,
-): PartReport {
-  const questions = queryBuckets.at(-1)?.count ?? 0;
-  const extra = (name: 'detecting_s' | 'alert_s'): number => calibration.toSignatures((busy[name] - calm[name]) * 1000);
-  const quickShare = shareWithin(queryBuckets, calibration.toMs(QUICK_SIGNATURES) / 1000);
-  return {
-    fields: {
-      embedded: {
-        questions,
-        within_100_ms: round(shareWithin(queryBuckets, 0.1), 4),
-        within_limit: round(quickShare, 4),
-        alone: calm,
-        beside_the_console: busy,
-      },
-      within_limit: round(quickShare, 4),
-      storing_signatures: calibration.toSignatures(busy.storing_s * 1000),
-      extra_detecting_signatures: extra('detecting_s'),
-      // NaN if no alert was raised, which fails the run.
-      extra_alert_signatures: extra('alert_s'),
-    },
-    failures,
   };
 }
 

@@ -22,6 +22,9 @@ export interface RequestStatistics {
   readonly perS: number;
 }
 
+export const formatRange = (fromMs: number, toMs: number): string =>
+  `from=${new Date(fromMs).toISOString()}&to=${new Date(toMs).toISOString()}`;
+
 /** Closed-loop load: concurrent clients, each on its own connection. */
 export async function runConcurrentRequests(
   target: ApiTarget,

@@ -12,7 +12,7 @@ import { startBenchApi, type BenchApi } from '../bench-api.ts';
 import { openBenchStack } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
-import { readCpuMs, readPeakResidentBytes, readProcessTreeCpuMs } from '../process-cost.ts';
+import { readCpuMs, readProcessTreeCpuMs } from '../process-cost.ts';
 import { reportFields } from '../report-fields.ts';
 
 const DEVICE = 'station';
@@ -34,7 +34,6 @@ async function runMiniseedBench(context: BenchContext): Promise<Report> {
   const fromMs = Date.now() - 25 * HOUR_MS;
   await seedDay(stack.database, fromMs, stop);
   const postmaster = stack.pidOf('postgres');
-  const peakMbOf = ({ pid }: BenchApi): number => round(readPeakResidentBytes(pid) / 2 ** 20, 2);
 
   // One hour is too short for V8's heap to reach its working size, so the baseline exports every hour in turn.
   progress('exporting the day hour by hour');
@@ -43,10 +42,9 @@ async function runMiniseedBench(context: BenchContext): Promise<Report> {
     await using api = await startBenchApi(stack);
     for (let hour = 0; hour < 24; hour += 1) {
       await download(api, fromMs + hour * HOUR_MS, fromMs + (hour + 1) * HOUR_MS, stop);
-      hourlyMb.push(peakMbOf(api));
+      hourlyMb.push(api.readPeakMb());
     }
   }
-  // A new process, because the peak memory of a process never falls.
   progress('exporting the day at once');
   await using api = await startBenchApi(stack);
   const [apiMs, postgresMs] = [readCpuMs(api.pid), readProcessTreeCpuMs(postmaster)];
@@ -54,7 +52,7 @@ async function runMiniseedBench(context: BenchContext): Promise<Report> {
   const apiS = round((readCpuMs(api.pid) - apiMs) / 1000, 2);
   const postgresS = round((readProcessTreeCpuMs(postmaster) - postgresMs) / 1000, 2);
   const hourMb = hourlyMb.at(-1) ?? NaN;
-  const dayMb = peakMbOf(api);
+  const dayMb = api.readPeakMb();
   const stored = MESSAGES * SAMPLES_PER_MESSAGE * Object.keys(AXES).length;
   const fields = {
     samples,
@@ -94,16 +92,11 @@ async function seedDay(database: Pool, fromMs: number, stop: AbortSignal): Promi
 }
 
 /** Returns the number of samples that the record headers announce. */
-async function download({ port, token }: BenchApi, fromMs: number, toMs: number, signal: AbortSignal) {
+async function download(api: BenchApi, fromMs: number, toMs: number, signal: AbortSignal) {
   const period = `start=${new Date(fromMs).toISOString()}&end=${new Date(toMs).toISOString()}`;
-  const response = await fetch(`http://127.0.0.1:${port}/fdsnws/dataselect/1/query?${period}`, {
-    headers: { authorization: `Bearer ${token}` },
-    signal,
-  });
-  if (!response.ok || response.body === null) throw new Error(`the export failed: ${await response.text()}`);
   let samples = 0;
   let rest = Buffer.alloc(0);
-  for await (const part of response.body as AsyncIterable<Uint8Array>) {
+  for await (const part of await api.download(`/fdsnws/dataselect/1/query?${period}`, signal)) {
     rest = Buffer.concat([rest, part]);
     for (; rest.length >= RECORD_BYTES; rest = rest.subarray(RECORD_BYTES)) samples += rest.readUInt16BE(30);
   }

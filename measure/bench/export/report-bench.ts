@@ -1,17 +1,16 @@
 import { reportSchema } from '../../../contracts/api/records.ts';
-import { redisChannels } from '../../../contracts/redis/redis-keys.ts';
-import { createBenchFleet } from '../../../testbed/load/bench-fleet.ts';
 import { round } from '../../../testbed/report/statistics.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
 import { seedProbes } from '../../../testbed/readings/probe-rollups.ts';
-import { measureAlertLatency, registerAlertFleet } from '../alerts/alert-latency-bench.ts';
+import { startAlertPipeline } from '../alerts/alert-timer.ts';
+import { MAX_ALERT_P99_RATIO, compareAlertDelay } from '../alerts/compare-alert-delay.ts';
 import { startBenchApi } from '../bench-api.ts';
-import { openBenchStack, startPipeline } from '../bench-stack.ts';
+import { openBenchStack } from '../bench-stack.ts';
 import type { Bench } from '../bench.ts';
 import { reportFields } from '../report-fields.ts';
-import { MAX_ALERT_P99_RATIO } from './export-bench.ts';
 
 const PROBES = Array.from({ length: 50 }, (_, index) => `probe-${index}`);
+const LATENCY_S = 15;
 const CLASSES = {
   regression: { month_s: {}, year_ratio: { atMost: 20, goal: 12 } },
   information: { alert_p99_ratio: { atMost: MAX_ALERT_P99_RATIO } },
@@ -27,12 +26,7 @@ export const reportBench: Bench = {
     // Readings from before a device was added cost each report a search, which would flatter the ratio.
     await stack.database.query(`UPDATE devices SET created_at = '2025-01-01T00:00:00Z'`);
     await stack.database.query('VACUUM ANALYZE');
-    const fleet = createBenchFleet(200);
-    const { ingest } = await startPipeline(stack, await registerAlertFleet(stack.database, fleet), context.stop);
-    const subscriber = stack.connectRedis();
-    await subscriber.subscribe(redisChannels.alerts);
-    const measureAlerts = (seconds: number) =>
-      measureAlertLatency(ingest.port, fleet, seconds, subscriber, context.stop);
+    const timeAlerts = await startAlertPipeline(stack, context.stop);
     await using api = await startBenchApi(stack);
     const timeReport = async (from = '2025-01-01', to = '2025-12-31') => {
       const startedMs = performance.now();
@@ -52,25 +46,16 @@ export const reportBench: Bench = {
     }
     const year = await timeReport();
     const complete = reportSchema.parse(year.body).devices.filter(({ metrics }) => metrics[0]?.readings === 365 * 144);
-    await measureAlerts(5);
-    const idle = await measureAlerts(15);
-    const measured = new AbortController();
-    const alerts = measureAlerts(15).finally(() => measured.abort());
-    while (!measured.signal.aborted) await timeReport();
-    const busy = await alerts;
-    const [idleMs = NaN, busyMs = NaN] = [idle, busy].map(({ latencies }) => round(latencies.percentileMs(99), 2));
+    const alerts = await compareAlertDelay(timeAlerts, LATENCY_S, async () => (await timeReport()).seconds);
     const fields = {
       month_s: round(monthS, 2),
       year_s: year.seconds,
       year_ratio: round(year.seconds / monthS, 2),
-      alert_p99_ms_idle: idleMs,
-      alert_p99_ms_reporting: busyMs,
-      alert_p99_ratio: round(busyMs / idleMs, 2),
+      alert_p99_ms_idle: alerts.p99.idleMs,
+      alert_p99_ms_reporting: alerts.p99.busyMs,
+      alert_p99_ratio: alerts.p99.ratio,
     };
-    const problems = [
-      ...unless(complete.length === PROBES.length, 'the report lacks readings'),
-      ...unless(idle.missing + busy.missing === 0, 'some alerts were not received'),
-    ];
+    const problems = [...unless(complete.length === PROBES.length, 'the report lacks readings'), ...alerts.problems];
     return reportFields({ fields, problems }, CLASSES);
   },
 };

@@ -6,7 +6,7 @@ import { ReadingsStore } from '../../../services/worker/persist/readings-store.t
 import { createBenchFleet } from '../../../testbed/load/bench-fleet.ts';
 import { registerFleet } from '../../../testbed/load/register-fleet.ts';
 import { openDatabase } from '../../../testbed/stack/clients.ts';
-import { runConcurrentRequests } from '../api/concurrent-requests.ts';
+import { formatRange, runConcurrentRequests } from '../api/concurrent-requests.ts';
 import { seedReadingHistory, type SeededHistory } from '../api/seeded-history.ts';
 import { startBenchApi, type BenchApi } from '../bench-api.ts';
 import { openBenchStack, fsyncOf } from '../bench-stack.ts';
@@ -76,8 +76,7 @@ async function readDays(
     const device = devices[(query * 7) % devices.length] ?? '';
     // Shift each range by a minute to avoid cache hits.
     const from = fromMs + (query % (DAYS - 1)) * DAY_MS + query * 60_000 + laterMs;
-    const range = `from=${new Date(from).toISOString()}&to=${new Date(from + DAY_MS).toISOString()}`;
-    return `/v1/devices/${device}/readings?${range}`;
+    return `/v1/devices/${device}/readings?${formatRange(from, from + DAY_MS)}`;
   });
   return (await runConcurrentRequests(api, { clients: 1, requestsEach: QUERIES, paths })).failures;
 }

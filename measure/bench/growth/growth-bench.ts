@@ -13,13 +13,12 @@ import {
   startPipeline,
   startOpenBroadcaster,
   waitForRegistryVersion,
-  loadBenchIngestConfig,
   fsyncOf,
 } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { measureFanOut, type FanOutPlan } from '../fan-out/alert-phase.ts';
 import { measureRuleScaling } from '../rules/measure-rules.ts';
-import { FleetLoadRunner } from '../unit-cost/fleet-load-runner.ts';
+import { FIRST, FleetLoadRunner, MINUTE } from '../unit-cost/fleet-load-runner.ts';
 import { formatCpuCost } from '../cost-by-part.ts';
 import { openSubscribers } from '../fan-out/subscriber-thread.ts';
 import { costGrowthFactor, type ScalingCurve, type CurvePoint } from './curve.ts';
@@ -76,10 +75,7 @@ const FLEETS = [
   { count: 100_000, perS: 1000, messages: 10_000 },
 ] as const;
 const MAX_DEVICES = Math.max(...FLEETS.map(({ count }) => count));
-/** Each message covers a different minute of readings. */
-const MINUTE = { readings: 10, spacingMs: 6000 } as const;
-/** A device's first message costs more, so it is sent unmeasured, with timestamps older than all measured ones. */
-const FIRST = { readings: 1, spacingMs: 60_000, perS: 3000, ageS: 3 * 3600 } as const;
+const FIRST_PER_S = 3000;
 const WARM_UP_MESSAGES = 10_000;
 
 /** Measures CPU time per message, from ingest to storage and rule evaluation, for growing fleet sizes. */
@@ -88,8 +84,7 @@ async function measureDeviceScaling(context: BenchContext): Promise<ScalingCurve
   await using stack = await openBenchStack(context);
   const all = createBenchFleet(MAX_DEVICES);
   const pipeline = await startPipeline(stack, '0', stop);
-  const { shardCount: shards } = loadBenchIngestConfig();
-  const rounds = new FleetLoadRunner({ ...pipeline, shards, stop });
+  const rounds = new FleetLoadRunner({ ...pipeline, stop });
   const points: CurvePoint[] = [];
   let known = 0;
   for (const { count, perS, messages } of FLEETS) {
@@ -98,6 +93,7 @@ async function measureDeviceScaling(context: BenchContext): Promise<ScalingCurve
     await waitForRegistryVersion(stack.redis, await register(stack.database, added, stop), stop);
     await rounds.measureEndToEnd({
       ...FIRST,
+      perS: FIRST_PER_S,
       devices: added,
       packs: known === 0 ? WARM_UP_MESSAGES / added.length : 1,
     });

@@ -1,30 +1,16 @@
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
-import type { FsyncPolicy } from '../../../runtime/servers/start-redis.ts';
-import { runClosedLoop } from '../../../testbed/load/closed-loop.ts';
-import { overHttp } from '../../../testbed/load/http-connection.ts';
+import { runClosedLoop, type ClosedLoopOptions } from '../../../testbed/load/closed-loop.ts';
+import { overHttp, type Connect } from '../../../testbed/load/http-connection.ts';
 import { countStreamEntries, initShardStreams, writeFleetProjection } from '../../../testbed/load/prepare-log.ts';
 import { createSignedRequests } from '../../../testbed/load/sign-requests.ts';
-import { Counts, Latencies, mapValues, median } from '../../../testbed/report/statistics.ts';
+import { Counts, Latencies, mapValues, median, sum } from '../../../testbed/report/statistics.ts';
 import type { Stack } from '../../../testbed/stack/stack.ts';
-import { openRedisStack } from '../bench-stack.ts';
-import type { BenchContext } from '../bench.ts';
+import { loadBenchIngestConfig } from '../bench-stack.ts';
 import { readIngestCpuMs, startCpuMeter } from '../cost-by-part.ts';
 
-export interface IngestLoadOptions {
-  readonly devices: readonly FleetDevice[];
-  readonly shardCount: number;
-  readonly connections: number;
-}
-
-export interface LoadWindow {
-  readonly warmUpMs: number;
-  readonly windowMs: number;
-  /** Upper bound on the request rate, used to pre-sign enough requests; running out fails the run. */
-  readonly maxPerS: number;
-}
-
-/** In microseconds, by component. */
-type CpuCostPerMessage = ReturnType<typeof readIngestCpuMs>;
+type BenchedIngest = Awaited<ReturnType<typeof startIngest>>;
+export type LoadWindow = Awaited<ReturnType<BenchedIngest['saturate']>>;
+type Load = Omit<ClosedLoopOptions, 'connect' | 'stop'>;
 
 export interface IngestMeasurement {
   /** Accepted requests, including warm-up. */
@@ -36,77 +22,54 @@ export interface IngestMeasurement {
   readonly windowsPerS: readonly number[];
   readonly p50Ms: number;
   readonly p99Ms: number;
-  readonly cost: CpuCostPerMessage;
+  /** CPU time of a message, in microseconds. */
+  readonly cost: LoadWindow['cost'];
   /** Requests without a 202, by error code or connection error. */
   readonly failures: ReadonlyMap<string, number>;
 }
 
-export class IngestUnderTest implements AsyncDisposable {
-  readonly #plan: IngestLoadOptions;
-  readonly #stop: AbortSignal;
-  readonly #stack: Stack;
-  readonly #latencies = new Latencies();
-  readonly #failures = new Counts<string>();
-  readonly #windowsPerS: number[] = [];
-  readonly #pids: { readonly ingest: number; readonly redis: number };
-  readonly #costs: CpuCostPerMessage[] = [];
-  #accepted = 0;
-  #measuredMs = 0;
+/** Starts ingest for these devices, without a worker or a database. */
+export async function startIngest(stack: Stack, devices: readonly FleetDevice[], stop: AbortSignal) {
+  const { shardCount } = loadBenchIngestConfig();
+  await initShardStreams(stack.redis, shardCount);
+  await writeFleetProjection(stack.redis, devices);
+  const { port, pid } = await stack.start('ingest');
+  const pids = { ingest: pid, redis: stack.pidOf('redis') };
+  return {
+    port,
+    pids,
+    countEntries: () => countStreamEntries(stack.redis, shardCount),
+    /** The requests carry the current time, so they must be sent soon. */
+    sign: (connections: number, requests: number, senders = devices) =>
+      createSignedRequests(senders, { connections, requests, port, stop }),
+    async saturate(load: Load, connect: Connect = overHttp(port)) {
+      const costOf = startCpuMeter(() => readIngestCpuMs(pids));
+      const result = await runClosedLoop({ ...load, connect, stop });
+      return { ...result, cost: costOf(result.accepted) };
+    },
+  };
+}
 
-  private constructor(plan: IngestLoadOptions, stop: AbortSignal, stack: Stack) {
-    this.#plan = plan;
-    this.#stop = stop;
-    this.#stack = stack;
-    this.#pids = { ingest: stack.pidOf('ingest'), redis: stack.pidOf('redis') };
+/** Combines windows of equal length. */
+export function combineWindows(windows: readonly LoadWindow[], entries: number): IngestMeasurement {
+  const [first] = windows;
+  if (first === undefined) throw new Error('no window was measured');
+  const latencies = new Latencies();
+  const failures = new Counts<string>();
+  for (const window of windows) {
+    latencies.add(window.latencies);
+    for (const [reason, count] of window.failures) failures.add(reason, count);
   }
-
-  static async open(fsync: FsyncPolicy, plan: IngestLoadOptions, context: BenchContext): Promise<IngestUnderTest> {
-    const stack = await openRedisStack(context, { fsync });
-    try {
-      await initShardStreams(stack.redis, plan.shardCount);
-      await writeFleetProjection(stack.redis, plan.devices);
-      await stack.start('ingest');
-      return new IngestUnderTest(plan, context.stop, stack);
-    } catch (error) {
-      await stack[Symbol.asyncDispose]();
-      throw error;
-    }
-  }
-
-  /** Pre-signs one window's requests. They carry the current time, so they must be sent soon. */
-  sign({ warmUpMs, windowMs, maxPerS }: LoadWindow): Promise<Buffer[][]> {
-    const { devices, connections } = this.#plan;
-    const requests = (maxPerS * (warmUpMs + windowMs)) / 1000;
-    return createSignedRequests(devices, { connections, requests, port: this.#stack.ports.ingest, stop: this.#stop });
-  }
-
-  async load(requests: readonly (readonly Buffer[])[], { warmUpMs, windowMs }: LoadWindow): Promise<void> {
-    const [connect, stop] = [overHttp(this.#stack.ports.ingest), this.#stop];
-    const costOf = startCpuMeter(() => readIngestCpuMs(this.#pids));
-    const result = await runClosedLoop({ connect, requests, warmUpMs, windowMs, stop });
-    this.#costs.push(costOf(result.accepted));
-    this.#latencies.add(result.latencies);
-    this.#accepted += result.accepted;
-    this.#measuredMs += windowMs;
-    this.#windowsPerS.push(result.acceptedPerS);
-    for (const [reason, count] of result.failures) this.#failures.add(reason, count);
-  }
-
-  async measurement(): Promise<IngestMeasurement> {
-    return {
-      accepted: this.#accepted,
-      entries: await countStreamEntries(this.#stack.redis, this.#plan.shardCount),
-      acceptedPerS: (this.#latencies.count * 1000) / this.#measuredMs,
-      windowsPerS: this.#windowsPerS,
-      p50Ms: this.#latencies.percentileMs(50),
-      p99Ms: this.#latencies.percentileMs(99),
-      // The median, because JIT compilation inflates the first window.
-      cost: mapValues(readIngestCpuMs(this.#pids), (_, part) => median(this.#costs.map((cost) => cost[part]))),
-      failures: this.#failures,
-    };
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.#stack[Symbol.asyncDispose]();
-  }
+  const windowsPerS = windows.map(({ acceptedPerS }) => acceptedPerS);
+  return {
+    accepted: sum(windows.map(({ accepted }) => accepted)),
+    entries,
+    acceptedPerS: sum(windowsPerS) / windows.length,
+    windowsPerS,
+    p50Ms: latencies.percentileMs(50),
+    p99Ms: latencies.percentileMs(99),
+    // The median, because JIT compilation inflates the first window.
+    cost: mapValues(first.cost, (_, part) => median(windows.map(({ cost }) => cost[part]))),
+    failures,
+  };
 }

@@ -2,9 +2,9 @@ import { availableParallelism } from 'node:os';
 import { createBenchFleet } from '../../../testbed/load/bench-fleet.ts';
 import { INGEST_WARM_UP_MS } from '../../../testbed/load/closed-loop.ts';
 import type { Report } from '../../../testbed/report/report.ts';
-import { loadBenchIngestConfig } from '../bench-stack.ts';
+import { loadBenchIngestConfig, openRedisStack } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
-import { IngestUnderTest, type IngestLoadOptions } from './benched-ingest.ts';
+import { combineWindows, startIngest, type LoadWindow } from './benched-ingest.ts';
 import { buildIngestBenchReport } from './ingest-report.ts';
 import { SignatureVerifyBenchmark } from './signature-verify-benchmark.ts';
 
@@ -31,28 +31,26 @@ async function runIngestBench(context: BenchContext): Promise<Report> {
   const devices = createBenchFleet(DEVICES);
   const verifyRate = new SignatureVerifyBenchmark();
   verifyRate.sample(VERIFY_SAMPLE_MS);
-  const plan: IngestLoadOptions = { devices, shardCount: config.shardCount, connections: CONNECTIONS };
-  await using everysec = await IngestUnderTest.open('everysec', plan, context);
-  await using always = await IngestUnderTest.open('always', plan, context);
+  await using everysecStack = await openRedisStack(context, { fsync: 'everysec' });
+  const everysec = { ingest: await startIngest(everysecStack, devices, stop), windows: new Array<LoadWindow>() };
+  await using alwaysStack = await openRedisStack(context, { fsync: 'always' });
+  const always = { ingest: await startIngest(alwaysStack, devices, stop), windows: new Array<LoadWindow>() };
   for (let round = 1; round <= ROUNDS; round += 1) {
     progress(
       `round ${round} of ${ROUNDS}: verifying on one core, then appendfsync everysec and always, ${WINDOW_MS / 1000} s each`,
     );
-    for (const benched of round % 2 === 0 ? [always, everysec] : [everysec, always]) {
-      const window = {
-        warmUpMs: round === 1 ? INGEST_WARM_UP_MS : LATER_WARM_UP_MS,
-        windowMs: WINDOW_MS,
-        maxPerS: Math.min(MAX_PER_EVENT_LOOP, verifyRate.highestPerS * config.verify.threads),
-      };
-      const requests = await benched.sign(window);
+    for (const { ingest, windows } of round % 2 === 0 ? [always, everysec] : [everysec, always]) {
+      const warmUpMs = round === 1 ? INGEST_WARM_UP_MS : LATER_WARM_UP_MS;
+      const maxPerS = Math.min(MAX_PER_EVENT_LOOP, verifyRate.highestPerS * config.verify.threads);
+      const requests = await ingest.sign(CONNECTIONS, (maxPerS * (warmUpMs + WINDOW_MS)) / 1000);
       stop.throwIfAborted();
       verifyRate.sample(VERIFY_SAMPLE_MS);
-      await benched.load(requests, window);
+      windows.push(await ingest.saturate({ requests, warmUpMs, windowMs: WINDOW_MS }));
     }
   }
   return buildIngestBenchReport({
-    always: await always.measurement(),
-    everysec: await everysec.measurement(),
+    always: combineWindows(always.windows, await always.ingest.countEntries()),
+    everysec: combineWindows(everysec.windows, await everysec.ingest.countEntries()),
     verifyPerS: verifyRate.perS,
     signatureUs: verifyRate.usEach,
     cores: availableParallelism(),

@@ -2,18 +2,18 @@ import { randomBytes } from 'node:crypto';
 import { createApiKey } from '../../../core/identity/api-key.ts';
 import { localAddressOf } from '../../../firmware-sim/transport/local-address.ts';
 import { createBenchFleet } from '../../../testbed/load/bench-fleet.ts';
-import { INGEST_WARM_UP_MS, runClosedLoop } from '../../../testbed/load/closed-loop.ts';
+import { INGEST_WARM_UP_MS } from '../../../testbed/load/closed-loop.ts';
 import { overHttp } from '../../../testbed/load/http-connection.ts';
 import { runPacedLoad } from '../../../testbed/load/paced-load.ts';
-import { initShardStreams, writeFleetProjection } from '../../../testbed/load/prepare-log.ts';
-import { createSignedRequests } from '../../../testbed/load/sign-requests.ts';
 import { startThread } from '../../../testbed/load/thread.ts';
 import type { Report } from '../../../testbed/report/report.ts';
-import { round } from '../../../testbed/report/statistics.ts';
+import { mapValues, round } from '../../../testbed/report/statistics.ts';
 import { atLeast } from '../../../testbed/report/thresholds.ts';
 import { openRedisStack, loadBenchIngestConfig, readLongestFsyncMs } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
+import { startCpuMeter } from '../cost-by-part.ts';
+import { startIngest } from '../ingest/benched-ingest.ts';
 import { readCpuMs, readMachineCpuMs } from '../process-cost.ts';
 import { reportFields } from '../report-fields.ts';
 import type { FloodCommands, FloodSender } from './flood-thread.ts';
@@ -55,43 +55,37 @@ async function runLimitsBench(context: BenchContext): Promise<Report> {
   const [compromised, ...devices] = createBenchFleet(DEVICES + 1);
   if (compromised === undefined) throw new Error('a fleet without a device');
   await using stack = await openRedisStack(context);
-  await initShardStreams(stack.redis, config.shardCount);
-  await writeFleetProjection(stack.redis, [compromised, ...devices]);
-  const ingest = await stack.start('ingest');
-  const { port } = ingest;
-  const connect = overHttp(port);
-  const sign = (requests: number) => createSignedRequests(devices, { connections: CONNECTIONS, requests, port, stop });
+  const ingest = await startIngest(stack, [compromised, ...devices], stop);
+  const { port, pids } = ingest;
+  const sign = (requests: number) => ingest.sign(CONNECTIONS, requests, devices);
 
   progress('measuring the capacity without a flood');
   const maxPerS = Math.min(MAX_PER_S, config.verify.threads * calibration.toSignatures(1000));
-  const { acceptedPerS: capacityPerS } = await runClosedLoop({
-    connect,
+  const { acceptedPerS: capacityPerS } = await ingest.saturate({
     warmUpMs: INGEST_WARM_UP_MS,
     windowMs: CAPACITY_WINDOW_MS,
-    stop,
     requests: await sign((maxPerS * (INGEST_WARM_UP_MS + CAPACITY_WINDOW_MS)) / 1000),
   });
 
   const perS = Math.round(capacityPerS / 2);
   progress(`${perS} legitimate requests a second for ${DURATION_S} s, and a flood on ${FLOOD_CONNECTIONS} connections`);
   const requests = await sign(perS * DURATION_S);
-  const supply = { connections: 1, requests: FLOOD_CONNECTIONS, port, stop };
-  const [valid = []] = await createSignedRequests([compromised], supply);
-  const pids = [ingest.pid, stack.pidOf('redis'), process.pid];
-  const readCpu = (): number[] => [readMachineCpuMs(), ...pids.map(readCpuMs)];
+  const [valid = []] = await ingest.sign(1, FLOOD_CONNECTIONS, [compromised]);
   const senders = valid.map(createFloodSender);
   await using flood = await startThread<FloodCommands>('flood-thread', import.meta.url, { port, senders });
-  const [startMs, cpuBefore] = [performance.now(), readCpu()];
+  const startMs = performance.now();
+  const readUsPer = startCpuMeter(() => ({
+    machine: readMachineCpuMs(),
+    ...mapValues({ ...pids, generator: process.pid }, readCpuMs),
+  }));
   // Ingest is warm already, so the start of the flood counts towards the latency.
-  const load = await runPacedLoad({ connect, requests, perS, stop });
-  const [machine = 0, ingestCores = 0, redisCores = 0, generatorCores = 0] = readCpu().map(
-    (ms, index) => (ms - (cpuBefore[index] ?? 0)) / (performance.now() - startMs),
-  );
+  const load = await runPacedLoad({ connect: overHttp(port), requests, perS, stop });
+  const cores = readUsPer((performance.now() - startMs) * 1000);
   const flooded = await flood.call('stop');
 
-  const elsewhere = Math.max(0, machine - ingestCores - redisCores - generatorCores);
-  const longestFsyncMs = await readLongestFsyncMs(stack.redis);
-  const [share, p99Ms] = [load.accepted / load.due, load.sinceDue.percentileMs(99)];
+  const elsewhere = Math.max(0, cores.machine - cores.ingest - cores.redis - cores.generator);
+  const share = load.accepted / load.due;
+  const p99Ms = load.sinceDue.percentileMs(99);
   const statuses = [...flooded.statuses].map(([status, count]) => `${status}: ${count}`).join(', ');
   const fields = {
     capacity_per_s: Math.round(capacityPerS),
@@ -101,14 +95,14 @@ async function runLimitsBench(context: BenchContext): Promise<Report> {
     honest_p99_signatures: calibration.toSignatures(p99Ms),
     ...calibration.fields,
     flood_per_s: Math.round(flooded.perS),
-    cores_ingest: round(ingestCores, 2),
+    cores_ingest: round(cores.ingest, 2),
     cores_flood_generator: round(flooded.cores, 2),
     cores_elsewhere: round(elsewhere, 2),
-    fsync_longest_ms: longestFsyncMs,
+    fsync_longest_ms: await readLongestFsyncMs(stack.redis),
   };
   const lines = [
     `${load.accepted} of ${load.due} legitimate requests accepted; the flood got ${statuses}`,
-    `cores of Redis: ${redisCores.toFixed(2)}; of the legitimate load: ${(generatorCores - flooded.cores).toFixed(2)}`,
+    `cores of Redis: ${cores.redis.toFixed(2)}; of the legitimate load: ${(cores.generator - flooded.cores).toFixed(2)}`,
   ];
   const problems = [
     ...atLeast('honest_accepted_share', share, MIN_ACCEPTED_SHARE),

@@ -3,23 +3,17 @@ import { firstNonceAfterBoot } from '../../../core/identity/nonce.ts';
 import { JwsSigner } from '../../../firmware-sim/envelope/jws-signer.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import { createBenchFleet, createBenchPack } from '../../../testbed/load/bench-fleet.ts';
-import { INGEST_WARM_UP_MS, runClosedLoop, type ClosedLoopOptions } from '../../../testbed/load/closed-loop.ts';
-import { overHttp } from '../../../testbed/load/http-connection.ts';
+import { INGEST_WARM_UP_MS } from '../../../testbed/load/closed-loop.ts';
 import { encodePublish, overMqtt } from '../../../testbed/load/mqtt-connection.ts';
-import { countStreamEntries, initShardStreams, writeFleetProjection } from '../../../testbed/load/prepare-log.ts';
-import {
-  createSignedRequests,
-  devicesOfConnection,
-  presign,
-  type SupplyOptions,
-} from '../../../testbed/load/sign-requests.ts';
+import { devicesOfConnection, presign, type SupplyOptions } from '../../../testbed/load/sign-requests.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { round } from '../../../testbed/report/statistics.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
-import { openRedisStack, loadBenchIngestConfig } from '../bench-stack.ts';
+import { openRedisStack } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
+import { startIngest } from '../ingest/benched-ingest.ts';
 import { readCpuMs } from '../process-cost.ts';
-import { readIngestCpuMs, roundCpuCost, startCpuMeter, type CpuCostByComponent } from '../cost-by-part.ts';
+import { roundCpuCost, startCpuMeter } from '../cost-by-part.ts';
 import { reportFields } from '../report-fields.ts';
 
 const DEVICES = 1000;
@@ -27,7 +21,7 @@ const HTTP_CONNECTIONS = 64;
 const CLIENTS = 16;
 /** In-flight messages per client; the total equals the HTTP load's concurrency. */
 const MAX_IN_FLIGHT = 4;
-const WINDOW_MS = 8000;
+const WINDOW = { warmUpMs: INGEST_WARM_UP_MS, windowMs: 8000 };
 /** Upper bounds on throughput, used to pre-sign enough messages. */
 const MAX_PER_S = { http: 15_000, mqtt: 7000 } as const;
 const CLASSES = {
@@ -51,47 +45,32 @@ function signForMqtt(devices: readonly FleetDevice[], supply: SupplyOptions): Pr
 
 async function runMqttBench(context: BenchContext): Promise<Report> {
   const { stop, progress } = context;
-  const config = loadBenchIngestConfig();
   const devices = createBenchFleet(DEVICES);
   await using stack = await openRedisStack(context, { broker: true });
-  await initShardStreams(stack.redis, config.shardCount);
-  await writeFleetProjection(stack.redis, devices);
-  const ingest = await stack.start('ingest');
-  const seconds = (INGEST_WARM_UP_MS + WINDOW_MS) / 1000;
-  const pids = { ingest: ingest.pid, redis: stack.pidOf('redis') };
+  const ingest = await startIngest(stack, devices, stop);
+  const seconds = (WINDOW.warmUpMs + WINDOW.windowMs) / 1000;
 
-  // The requests are not kept, so that those for HTTP can be garbage-collected before the MQTT packs are signed.
-  const measure = async (
-    name: string,
-    load: Pick<ClosedLoopOptions, 'connect' | 'requests' | 'mayRunOut'>,
-    readMs: () => CpuCostByComponent,
-  ) => {
-    progress(`${name}: ${INGEST_WARM_UP_MS / 1000} s of warm-up, then ${WINDOW_MS / 1000} s`);
-    const costOf = startCpuMeter(readMs);
-    const result = await runClosedLoop({ ...load, warmUpMs: INGEST_WARM_UP_MS, windowMs: WINDOW_MS, stop });
-    return { ...result, cost: roundCpuCost(costOf(result.accepted)) };
-  };
-  progress('signing requests for HTTP');
-  const supply = { connections: HTTP_CONNECTIONS, requests: MAX_PER_S.http * seconds, port: ingest.port, stop };
-  const http = await createSignedRequests(devices, supply).then((requests) =>
-    measure('HTTP', { connect: overHttp(ingest.port), requests }, () => readIngestCpuMs(pids)),
-  );
-  const entriesOfHttp = await countStreamEntries(stack.redis, config.shardCount);
+  progress(`HTTP: signing, then ${seconds} s of load`);
+  // The requests are not kept, so that they can be garbage-collected before the MQTT packs are signed.
+  const http = await ingest
+    .sign(HTTP_CONNECTIONS, MAX_PER_S.http * seconds)
+    .then((requests) => ingest.saturate({ ...WINDOW, requests }));
+  const entriesOfHttp = await ingest.countEntries();
 
-  progress('signing packs for MQTT');
+  progress('the same over MQTT');
   const requests = await signForMqtt(devices, { connections: CLIENTS, requests: MAX_PER_S.mqtt * seconds, stop });
   const idsOf = (client: number) => devicesOfConnection(devices, client, CLIENTS).map(({ id }) => id);
-  const readMs = () => ({ ...readIngestCpuMs(pids), broker: readCpuMs(stack.pidOf('mosquitto')) });
+  const brokerCostOf = startCpuMeter(() => ({ broker: readCpuMs(stack.pidOf('mosquitto')) }));
   const connect = overMqtt(stack.urls.mqttUrl, idsOf, MAX_IN_FLIGHT);
-  const mqtt = await measure('MQTT', { connect, requests, mayRunOut: true }, readMs);
-  const entries = (await countStreamEntries(stack.redis, config.shardCount)) - entriesOfHttp;
+  const mqtt = await ingest.saturate({ ...WINDOW, requests, mayRunOut: true }, connect);
+  const entries = (await ingest.countEntries()) - entriesOfHttp;
 
   const fields = {
     messages_per_s: Math.round(mqtt.acceptedPerS),
     http_per_s: Math.round(http.acceptedPerS),
     ratio: round(mqtt.acceptedPerS / http.acceptedPerS, 3),
-    us_per_message: mqtt.cost,
-    us_per_message_http: http.cost,
+    us_per_message: roundCpuCost({ ...mqtt.cost, ...brokerCostOf(mqtt.accepted) }),
+    us_per_message_http: roundCpuCost(http.cost),
   };
   const problems = [
     ...[...mqtt.failures, ...http.failures].map(([code, count]) => `${count} were not accepted: ${code}`),

@@ -1,36 +1,21 @@
-import type { Redis } from 'ioredis';
-import type { Pool } from 'pg';
 import { readRules } from '../../../cli/rules-file.ts';
 import { registerFleet } from '../../../testbed/load/register-fleet.ts';
-import { openBenchStack, startPipeline } from '../bench-stack.ts';
+import type { Stack } from '../../../testbed/stack/stack.ts';
+import { startPipeline } from '../bench-stack.ts';
 import type { BenchContext } from '../bench.ts';
 import { EARTHQUAKE_RULES_PATH } from '../detection/replay-recording.ts';
-import type { ComponentPids } from '../unit-cost/part-times.ts';
 import type { PlacedSensor } from './sensor-networks.ts';
 
-/** The full pipeline, from ingest to the database. */
-export interface EndToEndStack {
-  readonly redis: Redis;
-  readonly redisUrl: string;
-  readonly database: Pool;
-  readonly ingestPort: number;
-  readonly pids: Readonly<Record<keyof ComponentPids, number>>;
-  readonly countStored: () => Promise<number>;
-}
+export type EndToEndStack = Awaited<ReturnType<typeof startEndToEndStack>>;
 
-/** Starts the pipeline, runs `use`, then stops everything. */
-export async function withEndToEndStack<T>(
-  sensors: readonly PlacedSensor[],
-  context: BenchContext & { readonly tree?: string | undefined },
-  use: (platform: EndToEndStack) => Promise<T>,
-): Promise<T> {
-  const { stop, rules = EARTHQUAKE_RULES_PATH, tree } = context;
-  await using stack = await openBenchStack(context, { tree });
+/** Starts the full pipeline, from ingest to the database. */
+export async function startEndToEndStack(stack: Stack, sensors: readonly PlacedSensor[], context: BenchContext) {
+  const { stop, rules = EARTHQUAKE_RULES_PATH } = context;
   const { redis, database } = stack;
   const devices = sensors.map(({ device }) => device);
   const version = await registerFleet(database, devices, readRules(rules), stop);
   const { ingest, pids } = await startPipeline(stack, version, stop);
-  return await use({
+  return {
     redis,
     redisUrl: stack.urls.redisUrl,
     database,
@@ -43,5 +28,5 @@ export async function withEndToEndStack<T>(
       );
       return Number(stored.rows[0]?.readings);
     },
-  });
+  };
 }

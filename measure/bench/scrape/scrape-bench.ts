@@ -1,15 +1,14 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { createBenchFleet, createBenchRule } from '../../../testbed/load/bench-fleet.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { createBenchFleet } from '../../../testbed/load/bench-fleet.ts';
 import { registerFleet } from '../../../testbed/load/register-fleet.ts';
 import { waitUntil } from '../../../testbed/load/timing.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { median, round } from '../../../testbed/report/statistics.ts';
-import { unless } from '../../../testbed/report/thresholds.ts';
-import { measureAlertLatency } from '../alerts/alert-latency-bench.ts';
-import { ALERT_THRESHOLD } from '../alerts/alert-load.ts';
+import { startAlertPipeline } from '../alerts/alert-timer.ts';
+import { compareAlertDelay } from '../alerts/compare-alert-delay.ts';
 import { startBenchApi, type BenchApi } from '../bench-api.ts';
-import { openBenchStack, startPipeline } from '../bench-stack.ts';
+import { openBenchStack } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
 import { reportFields } from '../report-fields.ts';
@@ -18,7 +17,6 @@ import { LargeFleet } from '../series/large-fleet.ts';
 const DEVICES = 10_000;
 const SERIES = 4 * DEVICES;
 const ALERTING_DEVICES = 100;
-const WARM_UP_S = 5;
 const PHASE_S = 20;
 /** Far more often than Prometheus' default of a minute, so that many alerts meet a scrape. */
 const SCRAPE_PAUSE_MS = 1000;
@@ -41,40 +39,27 @@ async function runScrapeBench(context: BenchContext): Promise<Report> {
   progress(`${DEVICES} devices send four metrics each`);
   await registerFleet(database, devices, [], stop);
   await database.query('UPDATE devices SET report_interval_s = 600');
-  const version = await registerFleet(database, alerting, [createBenchRule(ALERT_THRESHOLD)], stop);
-  const { ingest } = await startPipeline(stack, version, stop);
+  const timeAlerts = await startAlertPipeline(stack, stop, alerting);
   const fleet = new LargeFleet(redis, Number(await redis.get(redisKeys.shardCount)));
   await Promise.all(devices.map(({ id }) => fleet.report(id, 4.25)));
   const api = await startBenchApi(stack);
   await waitUntil(async () => (await scrape(api)).series >= SERIES, { withinMs: 120_000, everyMs: 2000, stop });
   await database.query('ANALYZE');
 
-  const subscriber = stack.connectRedis();
-  await subscriber.subscribe(redisChannels.alerts);
-  const timeAlerts = (seconds: number) => measureAlertLatency(ingest.port, alerting, seconds, subscriber, stop);
-  await timeAlerts(WARM_UP_S);
   progress('timing alerts without scrapes, and then with');
-  const quiet = await timeAlerts(PHASE_S);
-  const over = new AbortController();
-  const [busy, scrapes] = await Promise.all([
-    timeAlerts(PHASE_S).finally(() => over.abort()),
-    scrapeUntil(api, over.signal),
-  ]);
-
+  const scrapeAndPause = () => scrape(api).finally(() => delay(SCRAPE_PAUSE_MS));
+  const { p99, results: scrapes, problems } = await compareAlertDelay(timeAlerts, PHASE_S, scrapeAndPause);
   const scrapeMs = median(scrapes.map(({ tookMs }) => tookMs));
-  const quietMs = quiet.latencies.percentileMs(99);
-  const busyMs = busy.latencies.percentileMs(99);
   const fields = {
     series: Math.min(...scrapes.map(({ series }) => series)),
     scrape_ms: round(scrapeMs, 0),
     scrape_max_ms: round(Math.max(...scrapes.map(({ tookMs }) => tookMs)), 0),
     scrape_signatures: calibration.toSignatures(scrapeMs),
-    alert_p99_ms: round(quietMs, 1),
-    alert_p99_with_scrapes_ms: round(busyMs, 1),
-    added_delay_signatures: calibration.toSignatures(Math.max(0, busyMs - quietMs)),
+    alert_p99_ms: round(p99.idleMs, 1),
+    alert_p99_with_scrapes_ms: round(p99.busyMs, 1),
+    added_delay_signatures: calibration.toSignatures(Math.max(0, p99.busyMs - p99.idleMs)),
     ...calibration.fields,
   };
-  const problems = unless(quiet.missing + busy.missing === 0, 'alerts were not received');
   return reportFields({ fields, problems }, CLASSES);
 }
 
@@ -83,15 +68,6 @@ async function scrape({ url, token }: BenchApi) {
   const headers = { authorization: `Bearer ${token}` };
   const text = await (await fetch(`${url}/v1/readings/latest?format=prometheus`, { headers })).text();
   return { tookMs: performance.now() - startedMs, series: text.split('\ntelltale_reading{').length - 1 };
-}
-
-async function scrapeUntil(api: BenchApi, over: AbortSignal) {
-  const scrapes = [];
-  while (!over.aborted) {
-    scrapes.push(await scrape(api));
-    await delay(SCRAPE_PAUSE_MS);
-  }
-  return scrapes;
 }
 
 export const scrapeBench: Bench = {

@@ -1,21 +1,21 @@
 import { createBenchFleet, createBenchRule } from '../../../testbed/load/bench-fleet.ts';
 import { registerFleet } from '../../../testbed/load/register-fleet.ts';
-import { round, sum } from '../../../testbed/report/statistics.ts';
+import { checkFigures } from '../../../testbed/report/figures.ts';
+import { mergeReports } from '../../../testbed/report/report.ts';
+import { mapValues, round, sum } from '../../../testbed/report/statistics.ts';
 import { formatMarkdownTable } from '../../../testbed/report/tables.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
-import { loadBenchIngestConfig, openBenchStack, startPipeline } from '../bench-stack.ts';
+import { openBenchStack, startPipeline } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { placeSensors, SITES_PER_NETWORK } from '../path/sensor-networks.ts';
 import { readFamilyMemoryBytes } from '../process-cost.ts';
-import { FleetLoadRunner } from '../unit-cost/fleet-load-runner.ts';
+import { FIRST, FleetLoadRunner, MINUTE } from '../unit-cost/fleet-load-runner.ts';
 import { holdLoad, measureCatchUpSeconds, withWaveformLoad } from '../waveforms/sustained-load.ts';
 
 const SEISMIC_SENSORS = [30, 100, 1000];
+/** A slow sensor sends one message a minute. */
 const SLOW_SENSORS = [1000, 10_000, 100_000];
-/** A slow sensor sends these readings once a minute. */
-const MINUTE = { readings: 10, spacingMs: 6000 };
-/** A device's first message costs more, so it is not measured. */
-const FIRST = { packs: 1, readings: 1, spacingMs: 60_000, perS: 2000, ageS: 3 * 3600 };
+const FIRST_PER_S = 2000;
 const WARM_UP_S = 15;
 const SECONDS = 20;
 
@@ -53,8 +53,8 @@ async function measureSlow(sensors: number, context: BenchContext): Promise<Sizi
   const devices = createBenchFleet(sensors);
   const version = await registerFleet(stack.database, devices, [createBenchRule()], stop);
   const pipeline = await startPipeline(stack, version, stop);
-  const rounds = new FleetLoadRunner({ ...pipeline, shards: loadBenchIngestConfig().shardCount, stop });
-  await rounds.measureEndToEnd({ ...FIRST, devices });
+  const rounds = new FleetLoadRunner({ ...pipeline, stop });
+  await rounds.measureEndToEnd({ ...FIRST, devices, perS: FIRST_PER_S });
   const idleMsPerS = sum(Object.values(await rounds.measureIdle()));
   const [perS, due] = [sensors / 60, devices.slice(0, (sensors * SECONDS) / 60)];
   const { usPerPack } = await rounds.measureEndToEnd({ ...MINUTE, devices: due, packs: 1, perS });
@@ -75,11 +75,14 @@ export const sizingBench: Bench = {
     for (const sensors of SEISMIC_SENSORS) fleets.push(await measureSeismic(sensors, context));
     for (const sensors of SLOW_SENSORS) fleets.push(await measureSlow(sensors, context));
     const rows = fleets.map(({ fleet, cores, memory_mb: megabytes }) => [fleet, cores, megabytes]);
-    return {
+    const report = {
       fields: { fleets },
       lines: [formatMarkdownTable(['fleet', 'cores', 'memory, MB'], rows)],
       problems: fleets.flatMap(({ problems, warnings }) => problems.filter((each) => !warnings.includes(each))),
       warnings: fleets.flatMap(({ warnings }) => warnings),
     };
+    // The smallest fleet is the one that every machine sustains.
+    const smallest = { 'fleets.0.cores': fleets[0]?.cores ?? null, 'fleets.0.memory_mb': fleets[0]?.memory_mb ?? null };
+    return mergeReports([report, checkFigures(smallest, { regression: mapValues(smallest, () => ({})) })]);
   },
 };

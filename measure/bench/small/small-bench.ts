@@ -12,9 +12,8 @@ import { formatMarkdownTable } from '../../../testbed/report/tables.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
 import { openDatabase } from '../../../testbed/stack/clients.ts';
 import { startLocalRun } from '../../../testbed/stack/local-run.ts';
-import { measureAlertLatency, registerAlertFleet } from '../alerts/alert-latency-bench.ts';
-import { heaviestPaths, signIn, TABS } from '../api/busy-console.ts';
-import { runConcurrentRequests, type ApiTarget } from '../api/concurrent-requests.ts';
+import { measureAlertLatency, registerAlertFleet } from '../alerts/alert-timer.ts';
+import { heaviestPaths, signIn, keepBusy, TABS, type ApiLoad } from '../api/busy-console.ts';
 import { waitForRegistryVersion } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 
@@ -31,14 +30,9 @@ const COLUMNS = ['layout', 'beside', 'alerts', 'p50_ms', 'p99_ms', 'max_ms'] as 
 
 const dateBefore = (days: number): string => new Date(Date.now() - days * DAY_MS).toISOString().slice(0, 10);
 
-interface ApiLoad {
-  readonly clients: number;
-  readonly paths: () => readonly string[];
-}
-
 /** What the API is asked without a pause while alerts are timed. */
-const API_LOADS: Readonly<Record<string, ApiLoad | undefined>> = {
-  nothing: undefined,
+const API_LOADS: Readonly<Record<string, ApiLoad>> = {
+  nothing: { clients: 0, paths: () => [] },
   console: { clients: TABS, paths: heaviestPaths },
   report: { clients: 1, paths: () => [reportPath()] },
 };
@@ -47,18 +41,6 @@ function reportPath(): string {
   const query = new URLSearchParams({ from: dateBefore(REPORT_DAYS), to: dateBefore(1), chart: 'true' });
   for (const probe of PROBES) query.append('device', probe);
   return `/v1/readings/report?${query.toString()}`;
-}
-
-/** Returns the requests that failed. */
-async function keepBusy(api: ApiTarget, load: ApiLoad | undefined, until: AbortSignal): Promise<string[]> {
-  const failures: string[] = [];
-  if (load === undefined) return failures;
-  while (!until.aborted) {
-    const paths = load.paths();
-    const responses = await runConcurrentRequests(api, { clients: load.clients, requestsEach: paths.length, paths });
-    failures.push(...responses.failures);
-  }
-  return failures;
 }
 
 async function measureLayout(layout: Layout, { folder: parent, guard, progress, stop }: BenchContext) {
@@ -80,11 +62,9 @@ async function measureLayout(layout: Layout, { folder: parent, guard, progress, 
   const rows = [];
   for (const [beside, load] of Object.entries(API_LOADS)) {
     progress(`${layout}, beside ${beside}`);
-    const measured = new AbortController();
-    const [{ latencies, missing }, failures] = await Promise.all([
-      measureAlertLatency(ingestPort, fleet, PHASE_S, redis, stop).finally(() => measured.abort()),
-      keepBusy(api, load, measured.signal),
-    ]);
+    const alerts = measureAlertLatency(ingestPort, fleet, PHASE_S, redis, stop);
+    const { measured, failures } = await keepBusy(api, load, alerts);
+    const { latencies, missing } = measured;
     rows.push({
       layout,
       beside,

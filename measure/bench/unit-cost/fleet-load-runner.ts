@@ -8,8 +8,10 @@ import { overHttp } from '../../../testbed/load/http-connection.ts';
 import { runPacedLoad } from '../../../testbed/load/paced-load.ts';
 import { createSignedRequests } from '../../../testbed/load/sign-requests.ts';
 import { waitUntil } from '../../../testbed/load/timing.ts';
-import { mapValues, sum } from '../../../testbed/report/statistics.ts';
+import { mapValues } from '../../../testbed/report/statistics.ts';
 import type { StackService } from '../../../testbed/stack/stack.ts';
+import { loadBenchIngestConfig } from '../bench-stack.ts';
+import { startCpuMeter } from '../cost-by-part.ts';
 import { readResidentBytes } from '../process-cost.ts';
 import { readCpuTimeByComponent, type ComponentPids, type CpuTimeByComponent } from './part-times.ts';
 
@@ -21,7 +23,12 @@ const SETTLE_MS = 3000;
 const OVERLOADED = 503;
 const IDLE_SOCKETS = 2000;
 
-export interface LoadRoundOptions {
+/** Each message covers a different minute of readings. */
+export const MINUTE = { readings: 10, spacingMs: 6000 };
+/** A device's first message costs more, so it is sent unmeasured, with timestamps older than all measured ones. */
+export const FIRST = { packs: 1, readings: 1, spacingMs: 60_000, ageS: 3 * 3600 };
+
+interface LoadRoundOptions {
   readonly devices: readonly FleetDevice[];
   readonly packs: number;
   readonly readings: number;
@@ -31,7 +38,7 @@ export interface LoadRoundOptions {
   readonly ageS?: number;
 }
 
-export interface LoadRoundResult {
+interface LoadRoundResult {
   readonly accepted: number;
   /** CPU time per pack in microseconds, excluding idle CPU use. */
   readonly usPerPack: CpuTimeByComponent;
@@ -41,7 +48,6 @@ interface Parts {
   readonly ingest: StackService;
   readonly worker: StackService;
   readonly pids: ComponentPids;
-  readonly shards: number;
   readonly stop: AbortSignal;
 }
 
@@ -50,6 +56,7 @@ export class FleetLoadRunner {
   /** The problems that only say that the load was too high. */
   readonly overloads: string[] = [];
   readonly #parts: Parts;
+  readonly #shards = loadBenchIngestConfig().shardCount;
   #idle: CpuTimeByComponent | undefined;
   /** Total readings acknowledged so far. */
   #acknowledged = 0;
@@ -61,10 +68,10 @@ export class FleetLoadRunner {
   /** Measures idle CPU milliseconds per second, which later rounds subtract. */
   async measureIdle(): Promise<CpuTimeByComponent> {
     const { pids, stop } = this.#parts;
-    const [before, beganMs] = [readCpuTimeByComponent(pids), performance.now()];
+    const beganMs = performance.now();
+    const readUsPer = startCpuMeter(() => readCpuTimeByComponent(pids));
     await delay(IDLE_MS, undefined, { signal: stop });
-    const [after, tookS] = [readCpuTimeByComponent(pids), (performance.now() - beganMs) / 1000];
-    this.#idle = mapValues(after, (ms, part) => (ms - before[part]) / tookS);
+    this.#idle = readUsPer(performance.now() - beganMs);
     return this.#idle;
   }
 
@@ -73,27 +80,24 @@ export class FleetLoadRunner {
     return await this.#measure(plan, () => this.#untilStored());
   }
 
-  /** Measures ingest and Redis only; accepted packs stay in the streams. */
-  async measureAdmission(plan: LoadRoundOptions): Promise<LoadRoundResult> {
-    return await this.#measure(plan);
-  }
-
-  /** Resumes the worker and measures it draining the packs of these rounds. */
-  async measureStorage(rounds: readonly LoadRoundResult[]): Promise<CpuTimeByComponent> {
-    const accepted = sum(rounds.map((round) => round.accepted));
-    const [before, beganMs] = [readCpuTimeByComponent(this.#parts.pids), performance.now()];
-    this.resumeWorker();
+  /**
+   * Measures ingest and Redis in two rounds while the worker is suspended, which keeps it JIT-warm, and then the worker
+   * as it catches up.
+   * @param inspect reads the stores before the rounds, and again while all packs are in the streams
+   */
+  async measureBacklog<State>(plans: readonly [LoadRoundOptions, LoadRoundOptions], inspect: () => Promise<State>) {
+    const { worker } = this.#parts;
+    void worker.freeze();
+    using _resume = { [Symbol.dispose]: () => worker.resume() };
+    const before = await inspect();
+    const first = await this.#measure(plans[0]);
+    const second = await this.#measure(plans[1]);
+    const logged = await inspect();
+    const packs = first.accepted + second.accepted;
+    const costOf = this.#startMeter();
+    worker.resume();
     await this.#untilStored();
-    return this.#perPack(before, accepted, beganMs);
-  }
-
-  /** Suspends the worker instead of stopping it, so that it stays JIT-warm. */
-  pauseWorker(): void {
-    void this.#parts.worker.freeze();
-  }
-
-  resumeWorker(): void {
-    this.#parts.worker.resume();
+    return { first, second, packs, before, logged, storing: costOf(packs) };
   }
 
   /** Measures ingest's memory per idle connection, in bytes. */
@@ -115,10 +119,11 @@ export class FleetLoadRunner {
 
   async #measure(plan: LoadRoundOptions, finish?: () => Promise<void>): Promise<LoadRoundResult> {
     const { devices, packs, readings, perS } = plan;
-    const [{ pids, stop }, { port }] = [this.#parts, this.#parts.ingest];
+    const { ingest, stop } = this.#parts;
+    const { port } = ingest;
     const supply = { connections: CONNECTIONS, requests: devices.length * packs, port, stop };
     const requests = await createSignedRequests(devices, { ...plan, ...supply });
-    const [before, beganMs] = [readCpuTimeByComponent(pids), performance.now()];
+    const costOf = this.#startMeter();
     const { accepted, rejected } = await runPacedLoad({ connect: overHttp(port), requests, perS, stop });
     // Status 0 is a request that a busy machine could not send in time; it costs nothing and is ignored.
     for (const [status, count] of rejected) {
@@ -128,12 +133,15 @@ export class FleetLoadRunner {
     }
     this.#acknowledged += accepted * readings;
     await finish?.();
-    return { accepted, usPerPack: this.#perPack(before, accepted, beganMs) };
+    return { accepted, usPerPack: costOf(accepted) };
   }
 
-  #perPack(before: CpuTimeByComponent, accepted: number, beganMs: number): CpuTimeByComponent {
-    const [after, tookS] = [readCpuTimeByComponent(this.#parts.pids), (performance.now() - beganMs) / 1000];
-    return mapValues(after, (ms, part) => ((ms - before[part] - (this.#idle?.[part] ?? 0) * tookS) * 1000) / accepted);
+  /** Leaves out the idle CPU time. */
+  #startMeter() {
+    return startCpuMeter(() => {
+      const nowS = performance.now() / 1000;
+      return mapValues(readCpuTimeByComponent(this.#parts.pids), (ms, part) => ms - (this.#idle?.[part] ?? 0) * nowS);
+    });
   }
 
   async #untilStored(): Promise<void> {
@@ -143,7 +151,7 @@ export class FleetLoadRunner {
       const metrics = await scrapeMetricsText(worker.adminPort).catch(() => '');
       stored = sumMetric(metrics, 'persist_rows_total');
       // The lag is summed over shards; a shard that has caught up lags less than one second.
-      return stored >= this.#acknowledged && sumMetric(metrics, 'detect_lag_seconds') < this.#parts.shards;
+      return stored >= this.#acknowledged && sumMetric(metrics, 'detect_lag_seconds') < this.#shards;
     };
     if (!(await waitUntil(isStored, { withinMs: STORED_WITHIN_MS, everyMs: 100, stop }))) {
       if (stored >= this.#acknowledged) throw new Error('all readings are stored, but the rules have not caught up');

@@ -7,21 +7,21 @@ import { PresenceCache } from '../../../services/worker/associate/presence-cache
 import { createBenchFleet, createBenchRule } from '../../../testbed/load/bench-fleet.ts';
 import { registerFleet } from '../../../testbed/load/register-fleet.ts';
 import type { Report } from '../../../testbed/report/report.ts';
+import { mapValues, round } from '../../../testbed/report/statistics.ts';
 import { openBenchStack, waitForRegistryVersion, loadBenchIngestConfig } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
 import { SignatureVerifyBenchmark } from '../ingest/signature-verify-benchmark.ts';
 import { readResidentBytes } from '../process-cost.ts';
-import { FleetLoadRunner, type LoadRoundResult } from './fleet-load-runner.ts';
+import { reportFields } from '../report-fields.ts';
+import { FleetLoadRunner } from './fleet-load-runner.ts';
+import type { CpuTimeByComponent } from './part-times.ts';
 import { countMinuteRollups, readDatabaseBytes, readRedisBytesByKeyType, readRedisInfoField } from './stored-bytes.ts';
-import {
-  HIGH_LOAD_PACKS_PER_S,
-  DEVICE_COUNT,
-  READINGS_PER_PACK,
-  buildUnitCostReport,
-  type UnitCosts,
-} from './unit-cost-report.ts';
 
+const DEVICE_COUNT = 20_000;
+/** Close to the capacity of ingest and Redis on two cores shared with the load generator. */
+const HIGH_LOAD_PACKS_PER_S = 1000;
+const READINGS_PER_PACK = 10;
 /** Time between packs at low load, at which they are not batched. A fixed rate would overload a slow machine. */
 const QUIET_INTERVAL_SIGNATURES = referenceSignatures(2.5);
 /** Unmeasured packs of each device that warm up the JIT compiler. */
@@ -33,6 +33,19 @@ const KNOWN = { devices: 2000, packs: 10 } as const;
 const LISTEN = { times: 20, everyMs: 250 } as const;
 const REFERENCE_MS = 2000;
 const RULES = 'deploy/rules/earthquake-dense.json';
+const CLASSES = {
+  correctness: { 'bytes.redis_entry': {}, 'bytes.postgres_reading': {} },
+  regression: {
+    'cpu_us_per_pack.busy_known_key.ingest_event_loop': {},
+    'cpu_us_per_pack.busy_known_key.ingest_verification': {},
+    'cpu_us_per_pack.storing_10.worker': {},
+    'cpu_us_per_pack.storing_10.postgres': {},
+    'bytes.ingest_resident': {},
+    'bytes.worker_resident': {},
+  },
+};
+
+const roundTimes = (times: CpuTimeByComponent) => mapValues(times, (each) => round(each, 1));
 
 async function runUnitCost(context: BenchContext): Promise<Report> {
   const { stop, progress } = context;
@@ -54,31 +67,35 @@ async function runUnitCost(context: BenchContext): Promise<Report> {
     redis: stack.pidOf('redis'),
     postgres: stack.pidOf('postgres'),
   };
-  const shards = loadBenchIngestConfig().shardCount;
-  const rounds = new FleetLoadRunner({ ingest, worker, pids, shards, stop });
+  const rounds = new FleetLoadRunner({ ingest, worker, pids, stop });
   const socketBytes = await rounds.measureSocket();
   const reference = new SignatureVerifyBenchmark();
   reference.sample(REFERENCE_MS);
   const quietPerS = Math.round(1000 / new Calibration(reference.usEach).toMs(QUIET_INTERVAL_SIGNATURES));
-  const { costs, bytes } = await measure(rounds, all, quietPerS, { redis, database, progress });
+  const measured = await measure(rounds, all, quietPerS, { redis, database, progress });
   reference.sample(REFERENCE_MS);
-  const listening = await measureListening(redis, shards);
-  return buildUnitCostReport({
-    costs,
-    listening,
-    verifyUs: 1e6 / reference.perS,
-    bytes: {
-      redis_registry_device: (registered.memory - empty.memory) / all.length,
-      postgres_registry_device: (registered.registry - empty.registry) / all.length,
-      ...bytes,
-      ingest_idle_socket: socketBytes,
-      ingest_resident: readResidentBytes(pids.ingest),
-      worker_resident: readResidentBytes(pids.worker),
-    },
-    problems: rounds.problems,
-  });
+  const listening = await measureListening(redis, loadBenchIngestConfig().shardCount);
+  const bytes = {
+    redis_registry_device: (registered.memory - empty.memory) / all.length,
+    postgres_registry_device: (registered.registry - empty.registry) / all.length,
+    ...measured.bytes,
+    ingest_idle_socket: socketBytes,
+    ingest_resident: readResidentBytes(pids.ingest),
+    worker_resident: readResidentBytes(pids.worker),
+  };
+  const fields = {
+    devices: DEVICE_COUNT,
+    verify_us: round(1e6 / reference.perS, 1),
+    cpu_us_per_pack: mapValues(measured.usPerPack, roundTimes),
+    idle_ms_per_s: mapValues(measured.idleMsPerS, roundTimes),
+    listening_ms_per_s: round(listening, 1),
+    bytes: mapValues(bytes, Math.round),
+  };
+  const lines = [`packs of ${READINGS_PER_PACK} readings a second: ${quietPerS} quiet, ${HIGH_LOAD_PACKS_PER_S} busy`];
+  return reportFields({ fields, lines, problems: rounds.problems }, CLASSES);
 }
 
+/** CPU milliseconds per second spent polling device presence while it is unchanged. */
 async function measureListening(redis: Redis, shards: number): Promise<number> {
   const devices = new PresenceCache(redis, shards);
   await devices.read(Date.now() * 1000);
@@ -102,7 +119,7 @@ async function measure(
   all: readonly FleetDevice[],
   quietPerS: number,
   { redis, database, progress }: Stores,
-): Promise<{ readonly costs: UnitCosts; readonly bytes: Readonly<Record<string, number>> }> {
+) {
   const devices = all.slice(0, DEVICE_COUNT);
   const allOnce = { devices, packs: 1, readings: READINGS_PER_PACK, perS: HIGH_LOAD_PACKS_PER_S };
   const someOften = { ...allOnce, devices: devices.slice(0, KNOWN.devices), packs: KNOWN.packs };
@@ -115,48 +132,28 @@ async function measure(
   const some = devices.slice(0, DEVICE_COUNT / 2);
   const quiet = await rounds.measureEndToEnd({ ...slowly, devices: some, packs: 1 });
 
-  progress(`${HIGH_LOAD_PACKS_PER_S} packs a second, with the worker paused`);
-  rounds.pauseWorker();
-  let busy: readonly [LoadRoundResult, LoadRoundResult];
-  let logged: Sizes;
-  const beforeLog = await readSizes(redis, database);
-  try {
-    busy = [await rounds.measureAdmission(allOnce), await rounds.measureAdmission(someOften)];
-    logged = await readSizes(redis, database);
-  } finally {
-    rounds.resumeWorker();
-  }
-  progress('the worker catches up');
-  const storing = await rounds.measureStorage(busy);
+  progress(`${HIGH_LOAD_PACKS_PER_S} packs a second, with the worker paused, which then catches up`);
+  const busy = await rounds.measureBacklog([allOnce, someOften], () => readSizes(redis, database));
   const after = await readSizes(redis, database);
   const idleHeard = await rounds.measureIdle();
   const state = await readRedisBytesByKeyType(redis);
 
   progress('the same with one reading in a pack');
-  rounds.pauseWorker();
-  let single: readonly [LoadRoundResult, LoadRoundResult];
-  try {
-    const plan = { ...allOnce, readings: 1 };
-    single = [await rounds.measureAdmission(plan), await rounds.measureAdmission(plan)];
-  } finally {
-    rounds.resumeWorker();
-  }
-  const storingSingle = await rounds.measureStorage(single);
+  const oneReading = { ...allOnce, readings: 1 };
+  const single = await rounds.measureBacklog([oneReading, oneReading], () => Promise.resolve());
 
-  const packs = busy[0].accepted + busy[1].accepted;
+  const { packs, logged, before: beforeLog } = busy;
   const stored = (quiet.accepted + packs) * READINGS_PER_PACK;
   const perDevice = (purpose: string): number => (state.get(purpose) ?? 0) / all.length;
   return {
-    costs: {
-      quietPerS,
-      idle,
-      idleHeard,
+    usPerPack: {
       quiet: quiet.usPerPack,
-      storing,
-      storingSingle,
-      busyUnknown: busy[0].usPerPack,
-      busyKnown: busy[1].usPerPack,
+      busy_known_key: busy.second.usPerPack,
+      busy_unknown_key: busy.first.usPerPack,
+      storing_10: busy.storing,
+      storing_1: single.storing,
     },
+    idleMsPerS: { before: idle, heard: idleHeard },
     bytes: {
       redis_replay_device: perDevice('replay'),
       redis_limit_device: perDevice('limit'),
@@ -172,19 +169,8 @@ async function measure(
   };
 }
 
-/** Current sizes in bytes. */
-interface Sizes {
-  readonly memory: number;
-  /** The part of `memory` used by the readings streams. */
-  readonly log: number;
-  readonly appended: number;
-  readonly readings: number;
-  readonly rollups: number;
-  readonly registry: number;
-  readonly wal: number;
-}
-
-async function readSizes(redis: Redis, database: Pool): Promise<Sizes> {
+/** Current sizes in bytes. `log` is the part of `memory` that the readings streams use. */
+async function readSizes(redis: Redis, database: Pool) {
   return {
     memory: await readRedisInfoField(redis, 'used_memory'),
     log: (await readRedisBytesByKeyType(redis)).get('readings') ?? 0,

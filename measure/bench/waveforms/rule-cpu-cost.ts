@@ -43,15 +43,13 @@ interface Entry {
 /**
  * Measures in this process what detection spends on one message of a three-axis 100 Hz sensor with the shipped
  * earthquake rules: parsing the log entry, the trigger rule, the ground-motion monitor and sensor health.
- *
- * @param chunks whether the log entries hold chunks or rows
  */
-export function measureRuleCost({ chunks = true } = {}): RuleCpuCost {
+export function measureRuleCost(): RuleCpuCost {
   const given = z.array(z.looseObject({})).parse(JSON.parse(readFileSync(EARTHQUAKE_RULES_PATH, 'utf8')));
   const rules = new RuleIndex(given.map((rule) => ruleSchema.parse({ version: 1, ...rule })));
   const devices = Array.from({ length: SENSORS }, (_, index) => deviceOf(index));
   const entriesOf = (fromS: number, seconds: number): Entry[] =>
-    Array.from({ length: seconds }, (_, second) => entriesAt(fromS + second, devices, chunks)).flat();
+    Array.from({ length: seconds }, (_, second) => entriesAt(fromS + second, devices)).flat();
   const settling = entriesOf(0, PHASES.settling);
   const quiet = entriesOf(PHASES.settling, PHASES.quiet);
   const shaking = entriesOf(PHASES.settling + PHASES.quiet, PHASES.shaking);
@@ -105,7 +103,7 @@ function deviceOf(index: number): DeviceRecord {
 }
 
 /** One message of each device, with the samples of this second. */
-function entriesAt(second: number, devices: readonly DeviceRecord[], chunks: boolean): Entry[] {
+function entriesAt(second: number, devices: readonly DeviceRecord[]): Entry[] {
   const createdUs = (START_S + second + 1) * 1e6;
   const samples = Array.from({ length: RATE_HZ }, (_, index) => second * RATE_HZ + index);
   const metric = samples.flatMap(() => AXES.map((_, axis) => axis));
@@ -123,7 +121,7 @@ function entriesAt(second: number, devices: readonly DeviceRecord[], chunks: boo
       time_us: timesUs,
       value: samples.flatMap((sample) => AXES.map((_, axis) => accelerationAt(sensor, axis, sample))),
     };
-    const fields = [ADMITTED_PACK_FIELD, serialiseAdmittedPack(chunks ? compressIntoChunks(pack) : pack)];
+    const fields = [ADMITTED_PACK_FIELD, serialiseAdmittedPack(compressIntoChunks(pack))];
     return { id: `${pack.received_us / 1000}-${sensor}`, fields, device };
   });
 }

@@ -1,10 +1,11 @@
 import { DEFAULT_SHARD_COUNT } from '../../../contracts/redis/shard.ts';
 import { median } from '../../../testbed/report/statistics.ts';
 import { waitForPendingWork } from '../../chaos/audit/backlog.ts';
+import { openBenchStack } from '../bench-stack.ts';
 import type { BenchContext } from '../bench.ts';
 import { LagMonitor } from '../path/lag-monitor.ts';
 import { startLoadMeter, type MeteredLoad } from '../path/load-meter.ts';
-import { withEndToEndStack, type EndToEndStack } from '../path/end-to-end-stack.ts';
+import { startEndToEndStack, type EndToEndStack } from '../path/end-to-end-stack.ts';
 import { MAX_NETWORKS, SITES_PER_NETWORK, type PlacedSensor } from '../path/sensor-networks.ts';
 import { readResidentBytes } from '../process-cost.ts';
 import { PresignedLoad, type LoadPhase } from './presigned-load.ts';
@@ -53,19 +54,19 @@ export async function withWaveformLoad<T>(
   context: BenchContext & { readonly tree?: string; readonly profile?: SensorProfile },
   use: (parts: WaveformLoadContext) => Promise<T>,
 ): Promise<T> {
-  const { progress, stop, profile } = context;
-  return await withEndToEndStack(sensors, context, async (platform) => {
-    using load = new PresignedLoad(platform.ingestPort, sensors, stop, profile);
-    const lags = new LagMonitor(platform.redis);
-    const ended = new AbortController();
-    const monitoring = lags.run(ended.signal);
-    try {
-      return await use({ platform, load, lags, progress, stop });
-    } finally {
-      ended.abort();
-      await monitoring;
-    }
-  });
+  const { progress, stop, profile, tree } = context;
+  await using stack = await openBenchStack(context, { tree });
+  const platform = await startEndToEndStack(stack, sensors, context);
+  using load = new PresignedLoad(platform.ingestPort, sensors, stop, profile);
+  const lags = new LagMonitor(platform.redis);
+  const ended = new AbortController();
+  const monitoring = lags.run(ended.signal);
+  try {
+    return await use({ platform, load, lags, progress, stop });
+  } finally {
+    ended.abort();
+    await monitoring;
+  }
 }
 
 /** Waits until every message that was due is acknowledged, evaluated and stored. */

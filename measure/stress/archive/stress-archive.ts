@@ -12,7 +12,7 @@ import { median, round, sum } from '../../../testbed/report/statistics.ts';
 import { checkMaxima, unless } from '../../../testbed/report/thresholds.ts';
 import { startSeaweed } from '../../../testbed/stack/seaweed.ts';
 import type { Stack } from '../../../testbed/stack/stack.ts';
-import { measureAlertLatency, registerAlertFleet } from '../../bench/alerts/alert-latency-bench.ts';
+import { measureAlertLatency, registerAlertFleet } from '../../bench/alerts/alert-timer.ts';
 import { openBenchStack, startPipeline } from '../../bench/bench-stack.ts';
 import { readPeakResidentBytes } from '../../bench/process-cost.ts';
 import { archiveAll, isArchived, killAtEachStep, startArchiving } from './kill-at-each-step.ts';
