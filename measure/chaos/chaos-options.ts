@@ -2,7 +2,7 @@ import { Command } from 'commander';
 import { z } from 'zod';
 import { FSYNC_POLICIES } from '../../runtime/servers/start-redis.ts';
 import { CommandFailure } from '../../runtime/process/failure.ts';
-import { flag, oneOf, parseFlags, seedFlag, switchFlag } from '../../testbed/report/flags.ts';
+import { flag, oneOf, parseFlags, seedFlag, STRICT_FLAG, switchFlag } from '../../testbed/report/flags.ts';
 import { CLOCK_FAULTS } from './clocks/clock-faults.ts';
 import { FAULTS } from './faults/faults.ts';
 import { NOTIFIER_FAULTS } from './notifier/notifier-faults.ts';
@@ -42,6 +42,7 @@ const FLAGS = {
     'instead of faults, measure data loss in a cluster failover when ingest waits for this many replicas: 0 or 1',
     oneOf(WAIT_REPLICAS).transform(Number).optional(),
   ),
+  strict: STRICT_FLAG,
 };
 
 /** @throws CommandFailure listing all invalid options */

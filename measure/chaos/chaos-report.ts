@@ -1,3 +1,4 @@
+import { NONE, withClasses } from '../../testbed/report/figures.ts';
 import { sum } from '../../testbed/report/statistics.ts';
 import { formatMarkdownRow, formatMarkdownTable } from '../../testbed/report/tables.ts';
 import { unless } from '../../testbed/report/thresholds.ts';
@@ -32,6 +33,8 @@ const COLUMNS = [
   ...(['alerts', 'alerts_missed', 'alerts_doubled', 'slowest_alert_s', 'unavailable_s', 'recovered_s'] as const),
 ];
 
+export const NO_DAMAGE = { lost: NONE, duplicated: NONE, altered: NONE, alerts_missed: NONE, alerts_doubled: NONE };
+
 export const FAULT_TABLE_HEADER = formatMarkdownTable(COLUMNS);
 
 export function formatFaultRow(report: FaultReport): string {
@@ -58,7 +61,7 @@ export function buildChaosReport(
     alerts_missed: sum(faults.map((fault) => fault.alerts_missed)),
     alerts_doubled: sum(faults.map((fault) => fault.alerts_doubled)),
   };
-  return {
+  const report = {
     fields: { faults, ...totals, seed, problems, skipped },
     lines: [FAULT_TABLE_HEADER, ...faults.map(formatFaultRow)],
     problems: [
@@ -67,7 +70,7 @@ export function buildChaosReport(
       ...faults.flatMap(({ fault, acknowledged, alerts, problems: own }) =>
         [...own, ...unless(acknowledged > 0 && alerts > 0, 'no readings or alerts')].map((one) => `${fault}: ${one}`),
       ),
-      ...Object.entries(totals).flatMap(([name, total]) => unless(total === 0, `${name} is ${total}`)),
     ],
   };
+  return withClasses(report, { correctness: NO_DAMAGE });
 }

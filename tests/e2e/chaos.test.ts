@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { z } from 'zod';
+import { mapValues } from '../../testbed/report/statistics.ts';
 import { startProgram } from '../support/process.ts';
 
 const faultsSchema = z.array(
@@ -29,8 +30,10 @@ async function runChaos(...args: readonly string[]): Promise<Readonly<Record<str
 }
 
 test('a platform whose workers are all killed under load loses nothing, and the harness says so', async () => {
-  const { faults, ...report } = await runChaos('--only', 'kill-every-worker', '--quick');
-  assert.deepEqual(report, { ...TOTALS, seed: 1, problems: [], skipped: {} });
+  const { faults, class: classes, ...report } = await runChaos('--only', 'kill-every-worker', '--quick');
+  const judgement = { limits: TOTALS, goal: {}, higher_is_better: [], warnings: [] };
+  assert.deepEqual(report, { ...TOTALS, ...judgement, seed: 1, problems: [], skipped: {} });
+  assert.deepEqual(classes, { ...mapValues(TOTALS, () => 'correctness'), seed: 'information' });
   const [fault, ...others] = faultsSchema.parse(faults);
   assert.deepEqual([fault?.fault, fault?.lost, others.length], ['kill-every-worker', 0, 0]);
 });

@@ -5,7 +5,8 @@ import { hypocentralDistanceKm } from '../../../firmware-sim/ground-motion/atten
 import { groundAccelerationAt, P_SPEED_KM_S } from '../../../firmware-sim/ground-motion/shaking.ts';
 import { uniformAt } from '../../../firmware-sim/random.ts';
 import { yieldOrStop } from '../../../testbed/load/timing.ts';
-import { withLimits } from '../../../testbed/report/limits.ts';
+import { checkFigures, withClasses } from '../../../testbed/report/figures.ts';
+import { mergeReports } from '../../../testbed/report/report.ts';
 import type { Bench } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
 import { EARTHQUAKE_RULES_PATH } from '../detection/replay-recording.ts';
@@ -18,9 +19,9 @@ import { cpuSeconds, createSimulatedNetwork } from './simulated-network.ts';
 
 const SIZES = [1000, 4000, 10_000];
 const [RADIUS_KM, DURATION_S, RECORDED_STATIONS] = [100, 45, 300];
-const LIMITS = {
-  max_lag_signatures: { atMost: referenceSignatures(1500), goal: referenceSignatures(1000) },
-  magnitude_overestimate_largest: { atMost: 0.8 },
+const CLASSES = {
+  correctness: { magnitude_overestimate_largest: { atMost: 0.8 } },
+  information: { max_lag_signatures: { atMost: referenceSignatures(1500), goal: referenceSignatures(1000) } },
 };
 /** Messages are timed in batches, because reading the clock costs as much as most of them. */
 const BATCH_US = 10_000;
@@ -117,6 +118,8 @@ export const associationBench: Bench = {
         run.alerts === 1 ? [] : `${run.stations} stations raised ${run.alerts} alerts`,
       ),
     };
-    return withLimits(report, LIMITS);
+    const cpuPath = `sizes.${sizes.length - 1}.cpu_s`;
+    const cpu = checkFigures({ [cpuPath]: roundOrNull(sizes.at(-1)?.cpu_s, 2) }, { regression: { [cpuPath]: {} } });
+    return mergeReports([withClasses(report, CLASSES), cpu]);
   },
 };

@@ -5,9 +5,9 @@ import {
 } from '../../../firmware-sim/scenarios/field/field-scenario.ts';
 import { readRules } from '../../../cli/rules-file.ts';
 import { yieldOrStop } from '../../../testbed/load/timing.ts';
+import { checkFigures, NONE, withClasses } from '../../../testbed/report/figures.ts';
 import type { Report } from '../../../testbed/report/report.ts';
-import { interpolatedQuantile, sum } from '../../../testbed/report/statistics.ts';
-import { atMost } from '../../../testbed/report/thresholds.ts';
+import { interpolatedQuantile, mapValues, round, sum } from '../../../testbed/report/statistics.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { createSensorGrid } from './field-network.ts';
 import { EARTHQUAKE_RULES_PATH } from './replay-recording.ts';
@@ -21,7 +21,13 @@ const DURATION_S = 48;
 /** Detection is optional for quakes whose PGA at the fourth station is below this. */
 const MIN_PEAK_MS2 = 0.02;
 const MATCH_WINDOW = { withinS: 30, withinM: 30_000 };
-const TARGETS = { medianS: 1, p95S: 3, errorKm: 10 };
+const LIMITS = {
+  missed: NONE,
+  false_alerts: NONE,
+  median_s_after_4th_p_arrival: { atMost: 1 },
+  p95_s: { atMost: 3 },
+  epicentre_error_km_median: { atMost: 10 },
+};
 
 /** Number of runs per scenario kind, each with its own seed and network. */
 const PLAN: readonly (readonly [RealisticScenarioKind, number])[] = [
@@ -107,37 +113,20 @@ function report(outcomes: readonly Outcome[]): Report {
   const afterS = outcomes.flatMap(({ afterFourthS }) => afterFourthS);
   const expected = total((one) => one.expected);
   const detected = total((one) => one.detected);
-  const falseAlerts = total((one) => one.falseAlerts);
-  const medianS = interpolatedQuantile(afterS, 0.5);
-  const p95S = interpolatedQuantile(afterS, 0.95);
-  const errorKm = interpolatedQuantile(
-    outcomes.flatMap((one) => one.errorKm),
-    0.5,
-  );
-  return {
-    fields: {
-      scenarios: outcomes.length,
-      quakes: expected,
-      detected,
-      missed: expected - detected,
-      false_alerts: falseAlerts,
-      median_s_after_4th_p_arrival: Number(medianS.toFixed(2)),
-      p95_s: Number(p95S.toFixed(2)),
-      epicentre_error_km_median: Number(errorKm.toFixed(1)),
-    },
-    lines: [
-      `${outcomes.length} scenarios: ${detected} of ${expected} quakes detected, ${falseAlerts} false alerts`,
-      `alert ${medianS.toFixed(2)} s after the fourth P arrival (median, target ${TARGETS.medianS}), p95 ${p95S.toFixed(2)} s (target ${TARGETS.p95S})`,
-      `epicentre ${errorKm.toFixed(1)} km off (median, target ${TARGETS.errorKm})`,
-    ],
-    problems: [
-      ...(expected === detected ? [] : [`${expected - detected} quakes were missed`]),
-      ...(falseAlerts === 0 ? [] : [`${falseAlerts} false alerts`]),
-      ...atMost('median_s_after_4th_p_arrival', medianS, TARGETS.medianS),
-      ...atMost('p95_s', p95S, TARGETS.p95S),
-      ...atMost('epicentre_error_km_median', errorKm, TARGETS.errorKm),
-    ],
+  const errorsKm = outcomes.flatMap((one) => one.errorKm);
+  const figures = {
+    missed: expected - detected,
+    false_alerts: total((one) => one.falseAlerts),
+    median_s_after_4th_p_arrival: interpolatedQuantile(afterS, 0.5),
+    p95_s: interpolatedQuantile(afterS, 0.95),
+    epicentre_error_km_median: interpolatedQuantile(errorsKm, 0.5),
   };
+  const rounded = mapValues(figures, (value, name) => round(value, name === 'epicentre_error_km_median' ? 1 : 2));
+  const fields = { scenarios: outcomes.length, quakes: expected, detected, ...rounded };
+  const lines = [`${outcomes.length} scenarios: ${detected} of ${expected} quakes detected`];
+  // Rounding must not hide a miss.
+  const { problems } = checkFigures(figures, { correctness: LIMITS });
+  return { ...withClasses({ fields, lines }, { correctness: LIMITS }), problems };
 }
 
 export const detectionBench: Bench = {

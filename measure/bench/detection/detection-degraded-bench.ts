@@ -2,6 +2,7 @@ import type { ReplayDevice } from '../../../core/detection/engine/detection-repl
 import { distanceM } from '../../../core/geo/position.ts';
 import { travelTimeS } from '../../../core/seismology/arrival.ts';
 import { yieldOrStop } from '../../../testbed/load/timing.ts';
+import { withClasses } from '../../../testbed/report/figures.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { sum } from '../../../testbed/report/statistics.ts';
 import type { Bench, BenchContext } from '../bench.ts';
@@ -9,7 +10,7 @@ import { selectCases } from '../select-cases.ts';
 import { separateKnownMisses } from './known-misses.ts';
 import type { RecordedQuake } from './network-folder.ts';
 import { placesOrDefault } from './places.ts';
-import { roundOrNull, withoutNulls, formatValue, type ReportValue } from './report-values.ts';
+import { listNullFields, roundOrNull, withoutNulls, type ReportValue } from './report-values.ts';
 import { scoreRecording, formatRecordingScore, type RecordingScore } from './score-recording.ts';
 import {
   recordedDeviceIds,
@@ -110,6 +111,14 @@ function listSensorFaults({ quake, recording }: LoadedQuake, devices: readonly R
 }
 
 const TARGETS = { alertS: 40, magnitudeBelowCatalogue: 0.9, magnitudeChange: 0.5 };
+/** Checked for each case, so that known misses can be told apart. */
+const SCORES = {
+  detected: {},
+  latest_alert_s_after_origin: {},
+  lowest_final_magnitude: {},
+  largest_magnitude_change: {},
+  false_alerts: {},
+};
 
 type CaseResult = ReturnType<typeof resultOf>;
 type FaultResult = CaseResult & { readonly magnitude_change: ReportValue; readonly lost: boolean };
@@ -198,18 +207,12 @@ function report(conditions: readonly CaseResult[], faults: readonly FaultResult[
     [...problems, ...(one.false_alerts > 0 ? [`${one.false_alerts} false alerts`] : [])].map(
       (problem) => `${one.recording} ${one.case}: ${problem}`,
     );
-  return {
-    fields,
-    lines: [
-      `largest earthquake: detected under ${fields.detected} of ${fields.conditions} conditions, after ${formatValue(fields.latest_alert_s_after_origin)} s at the latest, final magnitude at least ${formatValue(fields.lowest_final_magnitude)}`,
-      `${fields.faults} sensor faults: magnitude changed by at most ${formatValue(fields.largest_magnitude_change)}`,
-      `${fields.false_alerts} false alerts`,
-    ],
-    problems: [
-      ...conditions.flatMap((one) => labelled(one, conditionProblems(one))),
-      ...faults.flatMap((one) => labelled(one, faultProblems(one))),
-    ],
-  };
+  const lines = [`${conditions.length} conditions of the largest earthquake, and ${faults.length} sensor faults`];
+  const problems = [
+    ...conditions.flatMap((one) => labelled(one, conditionProblems(one))),
+    ...faults.flatMap((one) => labelled(one, faultProblems(one))),
+  ];
+  return withClasses({ fields, lines, problems }, { correctness: SCORES }, listNullFields(fields));
 }
 
 function conditionProblems(result: CaseResult): string[] {

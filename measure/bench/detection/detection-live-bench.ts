@@ -10,7 +10,10 @@ import type { AlertMessage } from '../../../contracts/alerts/alert-stream.ts';
 import { AlertListener } from '../../../runtime/terminal/alert-listener.ts';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
 import { runProcess } from '../../../runtime/process/running-process.ts';
+import { NONE, withClasses } from '../../../testbed/report/figures.ts';
 import type { Report } from '../../../testbed/report/report.ts';
+import { round } from '../../../testbed/report/statistics.ts';
+import { unless } from '../../../testbed/report/thresholds.ts';
 import { startProgram, programSpec } from '../../../testbed/stack/program.ts';
 import { openBenchStack, startPipeline } from '../bench-stack.ts';
 import type { Bench, BenchContext } from '../bench.ts';
@@ -23,6 +26,7 @@ import {
   replayRecording,
   thirdDeviceTriggerUs,
 } from './replay-recording.ts';
+import { secondsAfter } from './report-values.ts';
 
 /** Maximum time from the third device's trigger to the alert, not counting the interval between its messages. */
 const MAX_DELAY_SIGNATURES = referenceSignatures(1000);
@@ -112,32 +116,28 @@ function report({ quake, thirdUs, received, summary }: LiveReplay, calibration: 
   const thirdS = secondsAfter(thirdUs);
   const afterThirdS = alertS === null ? null : Number((alertS - thirdS).toFixed(2));
   const falseAlerts = raised.length - (alert === undefined ? 0 : 1);
-  return {
-    fields: {
-      recording: quake.recording,
-      detected: alert !== undefined,
-      false_alerts: falseAlerts,
-      third_trigger_s_after_origin: thirdS,
-      alert_s_after_origin: alertS,
-      alert_s_after_third_trigger: afterThirdS,
-      epicentre_error_km_first: alert === undefined ? null : errorKmOf(alert, quake),
-      packs_sent: summary.packs_sent,
-      packs_accepted: summary.packs_accepted,
-      ...calibration.fields,
-    },
-    lines: [
-      `third device ${thirdS} s after the origin, alert at the subscriber ${alertS ?? '-'} s, ${afterThirdS ?? '-'} s later (target ${MESSAGE_INTERVAL_S} s plus ${calibration.formatLimit(MAX_DELAY_SIGNATURES)})`,
-      `${summary.packs_accepted} of ${summary.packs_sent} packs accepted, ${falseAlerts} false alerts`,
-    ],
-    problems: [
-      ...(alert === undefined ? [`${quake.recording} was not detected`] : []),
-      ...(falseAlerts === 0 ? [] : [`${falseAlerts} false alerts`]),
-      ...(afterThirdS === null
-        ? []
-        : calibration.check('the alert delay', (afterThirdS - MESSAGE_INTERVAL_S) * 1000, MAX_DELAY_SIGNATURES)),
-      ...(summary.packs_accepted === summary.packs_sent ? [] : ['a pack was not accepted']),
-    ],
+  const fields = {
+    recording: quake.recording,
+    detected: alert !== undefined,
+    false_alerts: falseAlerts,
+    third_trigger_s_after_origin: thirdS,
+    alert_s_after_origin: alertS,
+    alert_s_after_third_trigger: afterThirdS,
+    epicentre_error_km_first: alert === undefined ? null : errorKmOf(alert, quake),
+    packs_sent: summary.packs_sent,
+    packs_accepted: summary.packs_accepted,
+    ...calibration.fields,
   };
+  const problems = [
+    ...unless(alert !== undefined, `${quake.recording} was not detected`),
+    ...unless(summary.packs_accepted === summary.packs_sent, 'a pack was not accepted'),
+  ];
+  const maxDelayS = round(MESSAGE_INTERVAL_S + calibration.toMs(MAX_DELAY_SIGNATURES) / 1000, 3);
+  const classes = {
+    correctness: { false_alerts: NONE, packs_accepted: {} },
+    information: { alert_s_after_origin: {}, alert_s_after_third_trigger: { atMost: maxDelayS } },
+  };
+  return withClasses({ fields, problems }, classes);
 }
 
 function errorKmOf({ frame: { position } }: ReceivedAlert, quake: RecordedQuake): number | null {

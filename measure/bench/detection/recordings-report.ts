@@ -1,24 +1,29 @@
-import type { Report } from '../../../testbed/report/report.ts';
+import { NONE, withClasses } from '../../../testbed/report/figures.ts';
+import { mergeReports, type Report } from '../../../testbed/report/report.ts';
 import { sum } from '../../../testbed/report/statistics.ts';
+import { unless } from '../../../testbed/report/thresholds.ts';
 import {
-  roundOrNull,
-  meanAbsolute,
-  withoutNulls,
-  medianOrNull,
   formatValue,
+  listNullFields,
+  meanAbsolute,
+  medianOrNull,
+  roundOrNull,
+  withoutNulls,
   type ReportValue,
 } from './report-values.ts';
 import type { RecordingScore } from './score-recording.ts';
 import { reportTold } from './score-told.ts';
-import { checkSecondAlert } from './second-alert.ts';
+import { SECOND_ALERT } from './second-alert.ts';
 
-const TARGETS = {
-  epicentreKm: 25,
-  delayS: 0.5,
-  finalMagnitudeError: 0.5,
-  overestimate: 0.7,
-  withinStatedError: 5 / 6,
-  lateCountdowns: 0.1,
+const TARGETS = { epicentreKm: 25, delayS: 0.5, overestimate: 0.7, withinStatedError: 5 / 6, lateCountdowns: 0.1 };
+const SCORES = {
+  detected: {},
+  false_alerts: NONE,
+  largest_delay_s_against_sparse_rules: {},
+  epicentre_error_km_median: {},
+  within_twice_stated_error: {},
+  magnitude_error_mean_final: { atMost: 0.5 },
+  magnitude_overestimate_largest: {},
 };
 
 export interface ScoreWithBaseline extends RecordingScore {
@@ -30,12 +35,15 @@ type Totals = ReturnType<typeof totalsOf>;
 
 export function buildRecordingsReport(scores: readonly ScoreWithBaseline[]): Report {
   const totals = totalsOf(scores);
-  const told = reportTold(scores, TARGETS.lateCountdowns);
-  return {
-    fields: { ...totals, ...told.fields, per_recording: scores },
-    lines: [...linesOf(totals), ...(totals.detected === 0 ? [] : told.lines)],
-    problems: [...problemsOf(totals, scores), ...scores.flatMap(checkSecondAlert), ...told.problems],
-  };
+  const problems = [...scores.flatMap(checkRecording), ...checkEpicentres(totals)];
+  const report = { fields: totals, lines: linesOf(totals), problems };
+  // Without an alert there is nothing to score, and the sparse rules need not raise one.
+  const skipped = totals.detected === 0 ? listNullFields(totals) : ['largest_delay_s_against_sparse_rules'];
+  return mergeReports([
+    withClasses(report, { correctness: SCORES }, skipped),
+    reportTold(scores, TARGETS.lateCountdowns),
+    { fields: { per_recording: scores } },
+  ]);
 }
 
 function totalsOf(scores: readonly ScoreWithBaseline[]) {
@@ -90,10 +98,9 @@ function countSites(scored: readonly NonNullable<RecordingScore['sites']>[]) {
 }
 
 function linesOf({ sites, sites_vi: strong, ...totals }: Totals): string[] {
-  const detection = `detected ${totals.detected} of ${totals.earthquakes}, ${totals.false_alerts} false alerts`;
-  if (totals.detected === 0) return [detection];
+  if (totals.detected === 0) return [];
   return [
-    detection,
+    `${totals.earthquakes} earthquakes`,
     `alert ${formatValue(totals.median_alert_s_after_origin)} s after the origin (median), at most ${formatValue(totals.largest_delay_s_against_sparse_rules)} s later than with the sparse rules`,
     `epicentre ${formatValue(totals.epicentre_error_km_median)} km off at first and ${formatValue(totals.epicentre_error_km_final_median)} km at the end, stated ${formatValue(totals.stated_error_km_final_median)} km (medians); within twice the stated error in ${totals.within_twice_stated_error} of ${totals.located}`,
     `mean magnitude error ${formatValue(totals.magnitude_error_mean_first)} at first, ${formatValue(totals.magnitude_error_mean_after_5_s)} after 5 s, ${formatValue(totals.magnitude_error_mean_final)} at the end (${totals.with_magnitude} earthquakes); highest magnitude at most ${formatValue(totals.magnitude_overestimate_largest)} above the catalogue`,
@@ -111,36 +118,21 @@ function linesOf({ sites, sites_vi: strong, ...totals }: Totals): string[] {
   ];
 }
 
-function problemsOf(totals: Totals, scores: readonly ScoreWithBaseline[]): string[] {
-  const problems = scores.flatMap(
-    ({
-      recording,
-      expect,
-      detected,
-      cancelled,
-      delay_s_against_sparse_rules: delayS,
-      magnitude_error_highest: excess,
-    }) => [
-      ...(expect === 'alert' && !detected ? [`${recording}: not detected`] : []),
-      ...((excess ?? 0) > TARGETS.overestimate ? [`${recording}: a magnitude was ${excess} above the catalogue`] : []),
-      ...(cancelled ? [`${recording}: the alert was cancelled`] : []),
-      ...((delayS ?? 0) > TARGETS.delayS
-        ? [`${recording}: the alert came ${delayS} s later than with the sparse rules`]
-        : []),
-    ],
-  );
-  if (totals.false_alerts > 0) problems.push(`${totals.false_alerts} false alerts`);
-  // A source outside the network cannot be located well; that is acceptable if the alert's stated error covers it.
+function checkRecording(score: ScoreWithBaseline): string[] {
+  const { delay_s_against_sparse_rules: delayS, magnitude_error_highest: excess } = score;
+  return [
+    ...unless(score.detected || score.expect !== 'alert', 'not detected'),
+    ...unless((excess ?? 0) <= TARGETS.overestimate, `a magnitude was ${excess} above the catalogue`),
+    ...unless(!score.cancelled, 'the alert was cancelled'),
+    ...unless((delayS ?? 0) <= TARGETS.delayS, `the alert came ${delayS} s later than with the sparse rules`),
+    ...unless(score.second_alert === null, SECOND_ALERT),
+  ].map((problem) => `${score.recording}: ${problem}`);
+}
+
+/** A source outside the network cannot be located well; that is acceptable if the alert's stated error covers it. */
+function checkEpicentres(totals: Totals): string[] {
   const isErrorStated = totals.within_twice_stated_error >= TARGETS.withinStatedError * totals.located;
   const errorKm = totals.epicentre_error_km_median ?? 0;
-  if (errorKm > TARGETS.epicentreKm && !isErrorStated) {
-    problems.push(
-      `the epicentre is ${errorKm} km off, more than ${TARGETS.epicentreKm} km and than twice the stated error`,
-    );
-  }
-  const magnitudeError = totals.magnitude_error_mean_final ?? 0;
-  if (magnitudeError > TARGETS.finalMagnitudeError) {
-    problems.push(`the final magnitude is ${magnitudeError} off on average, more than ${TARGETS.finalMagnitudeError}`);
-  }
-  return problems;
+  if (errorKm <= TARGETS.epicentreKm || isErrorStated) return [];
+  return [`the epicentre is ${errorKm} km off, more than ${TARGETS.epicentreKm} km and than twice the stated error`];
 }

@@ -25,3 +25,8 @@ export function secondsAfter(originUs: number, timeUs: number | undefined): Repo
 }
 
 export const formatValue = (value: ReportValue): string => String(value ?? '-');
+
+/** For scores that exist only for some recordings, such as the error of a magnitude that was shown. */
+export function listNullFields(fields: Readonly<Record<string, unknown>>): string[] {
+  return Object.keys(fields).filter((name) => fields[name] === null);
+}

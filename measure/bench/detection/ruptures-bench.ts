@@ -2,9 +2,11 @@ import { readRules } from '../../../cli/rules-file.ts';
 import { distanceM } from '../../../core/geo/position.ts';
 import { S_SPEED_KM_S } from '../../../firmware-sim/ground-motion/shaking.ts';
 import { yieldOrStop } from '../../../testbed/load/timing.ts';
-import { atLeast, atMost } from '../../../testbed/report/thresholds.ts';
+import { checkFigures } from '../../../testbed/report/figures.ts';
+import { mergeReports } from '../../../testbed/report/report.ts';
 import type { Bench } from '../bench.ts';
 import { jitteredGrid, offsetsToSites, offsetToPosition } from '../false-alerts/networks.ts';
+import { nestReport } from '../nest-report.ts';
 import { EARTHQUAKE_RULES_PATH, replayRecording } from './replay-recording.ts';
 import { formatRecordingScore, scoreRecording, type RecordingScore } from './score-recording.ts';
 import { simulateRecording, type EarthquakeCase } from './simulate-recording.ts';
@@ -55,16 +57,11 @@ export const rupturesBench: Bench = {
       progress(`${quake.recording}: ${formatRecordingScore(score)}`);
       results.push(scoreRupture(simulated, score));
     }
-    return {
-      fields: { per_rupture: results },
-      lines: results.map(
-        (one) =>
-          `${one.rupture}: ${one.alerts} alerts; ${one.told_in_time} of ${one.sites_at_vi} sites that reached VI outside the blind zone were told V or more in time`,
-      ),
-      problems: results.flatMap(({ rupture, alerts, sites_at_vi: sites, told_in_time: told }) => [
-        ...atMost(`alerts, ${rupture}`, alerts, 1),
-        ...atLeast(`share told in time, ${rupture}`, told / sites, TOLD_IN_TIME),
-      ]),
-    };
+    const checks = results.map((result, index) => {
+      const told = { atLeast: Math.ceil(TOLD_IN_TIME * result.sites_at_vi) };
+      const correctness = { alerts: { atMost: 1 }, sites_at_vi: { atLeast: 1 }, told_in_time: told };
+      return nestReport(checkFigures(result, { correctness }), `per_rupture.${index}`, result.rupture);
+    });
+    return mergeReports([{ fields: { per_rupture: results } }, ...checks]);
   },
 };

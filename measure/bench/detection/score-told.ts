@@ -12,10 +12,12 @@ import {
 } from '../../../core/place-warning/decide.ts';
 import { earthquakeOfTransition, type Earthquake } from '../../../core/place-warning/earthquake.ts';
 import { travelTimeS } from '../../../core/seismology/arrival.ts';
-import { atLeast, atMost } from '../../../testbed/report/thresholds.ts';
+import { checkFigures, NONE, withClasses } from '../../../testbed/report/figures.ts';
+import { mergeReports } from '../../../testbed/report/report.ts';
+import { nestReport } from '../nest-report.ts';
 import type { AlertHistory } from './match-alerts.ts';
 import type { CataloguedQuake } from './network-folder.ts';
-import { roundOrNull, type ReportValue } from './report-values.ts';
+import { listNullFields, roundOrNull, type ReportValue } from './report-values.ts';
 
 const S_WAVE_M_S = 3700;
 const STEP_MS = 500;
@@ -114,23 +116,22 @@ export function reportTold(scores: readonly Score[], maxLateShare: number) {
     shown === null || truth === null ? [] : Math.abs(shown - truth),
   );
   const largestError = roundOrNull(Math.max(...errors), 2);
-  return {
+  const report = {
     fields: { told, magnitudes_shown: errors.length, shown_magnitude_error_largest: largestError },
     lines: [
-      `${told.sites} sites told, ${told.without_level} of them without a level; the level fell at ${told.level_falls}, and the countdown rose at ${told.countdown_rises}`,
+      `${told.sites} sites told, ${told.without_level} of them without a level`,
       `of ${told.countdowns} countdowns, ${told.countdowns_late} ended over ${MARGIN_S.late} s late and ${told.countdowns_early} over ${MARGIN_S.early} s early`,
-      `${errors.length} of ${alerts} magnitudes shown to residents, at most ${largestError ?? 0} off`,
-    ],
-    problems: [
-      ...atMost('told.level_falls', told.level_falls, 0),
-      ...atMost('told.countdown_rises', told.countdown_rises, 0),
-      ...atMost('shown_magnitude_error_largest', largestError ?? 0, TARGETS.shownError),
-      ...(alerts < MIN_ALERTS_FOR_SHARES
-        ? []
-        : [
-            ...atMost('told.countdowns_late', told.countdowns_late, Math.floor(maxLateShare * told.countdowns)),
-            ...atLeast('magnitudes_shown', errors.length, Math.ceil(TARGETS.shownShare * alerts)),
-          ]),
     ],
   };
+  const hasShares = alerts >= MIN_ALERTS_FOR_SHARES;
+  const late = hasShares ? { atMost: Math.floor(maxLateShare * told.countdowns) } : {};
+  const sites = checkFigures(told, {
+    correctness: { level_falls: NONE, countdown_rises: NONE, countdowns_late: late },
+  });
+  const correctness = {
+    shown_magnitude_error_largest: { atMost: TARGETS.shownError },
+    magnitudes_shown: hasShares ? { atLeast: Math.ceil(TARGETS.shownShare * alerts) } : {},
+  };
+  const magnitudes = withClasses(report, { correctness }, listNullFields(report.fields));
+  return mergeReports([magnitudes, nestReport(sites, 'told', 'sites told')]);
 }

@@ -1,7 +1,6 @@
 /** A long rupture shakes a place in several bursts. One more alert for a later burst is a duplicate, and not false. */
 import { distanceM } from '../../../core/geo/position.ts';
 import { shakingEndsMs } from '../../../core/seismology/shaking-duration.ts';
-import { unless } from '../../../testbed/report/thresholds.ts';
 import type { AlertHistory } from './match-alerts.ts';
 import type { CataloguedQuake } from './network-folder.ts';
 import { MATCH_WINDOW } from './replay-recording.ts';
@@ -27,8 +26,3 @@ export function findSecondAlert(
     return raised.publishedUs > first.publishedUs && raised.publishedUs <= endsUs;
   });
 }
-
-export const checkSecondAlert = (score: {
-  readonly recording: string;
-  readonly second_alert: object | null;
-}): string[] => unless(score.second_alert === null, `${score.recording}: ${SECOND_ALERT}`);

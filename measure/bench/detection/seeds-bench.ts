@@ -2,8 +2,8 @@
 import type { SeededRule } from '../../../core/detection/quorum/locate.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { yieldOrStop } from '../../../testbed/load/timing.ts';
+import { withClasses } from '../../../testbed/report/figures.ts';
 import type { Report } from '../../../testbed/report/report.ts';
-import { atMost } from '../../../testbed/report/thresholds.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { selectCases } from '../select-cases.ts';
 import { matchAlertsToQuakes } from './match-alerts.ts';
@@ -75,7 +75,7 @@ function reportOf(towns: readonly { readonly first: number[]; readonly early: nu
     return { mean, largest, line };
   };
   const [first, early] = [summarise('first'), summarise('early')];
-  return {
+  const report = {
     fields: {
       towns: complete.length,
       towns_without_some_seeds: towns.length - complete.length,
@@ -86,11 +86,8 @@ function reportOf(towns: readonly { readonly first: number[]; readonly early: nu
       per_town: towns,
     },
     lines: [`${complete.length} of ${towns.length} towns have a magnitude with every seed`, early.line, first.line],
-    problems:
-      early.mean === null
-        ? ['No town has a magnitude with every seed.']
-        : atMost('early_magnitude_range_mean', early.mean, MAX_MEAN_RANGE),
   };
+  return withClasses(report, { correctness: { early_magnitude_range_mean: { atMost: MAX_MEAN_RANGE } } });
 }
 
 export const seedsBench: Bench = {

@@ -4,10 +4,12 @@ import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { intensityAt } from '../../../core/seismology/shaking.ts';
 import { uniformBetweenAt } from '../../../firmware-sim/random.ts';
 import { yieldOrStop } from '../../../testbed/load/timing.ts';
+import { checkFigures } from '../../../testbed/report/figures.ts';
+import { mergeReports } from '../../../testbed/report/report.ts';
 import { alignColumns } from '../../../testbed/report/tables.ts';
-import { atMost } from '../../../testbed/report/thresholds.ts';
 import type { Bench } from '../bench.ts';
 import { offsetsToSites, offsetToPosition, type OffsetKm } from '../false-alerts/networks.ts';
+import { nestReport } from '../nest-report.ts';
 import { EARTHQUAKE_RULES_PATH, replayRecording } from './replay-recording.ts';
 import { formatValue, medianOrNull, roundOrNull } from './report-values.ts';
 import { FELT } from './score-shaking.ts';
@@ -118,7 +120,7 @@ export const townEarthquakesBench: Bench = {
     const total = summarise(kinds.flatMap(({ runs }) => runs));
     const perKind = kinds.map(({ name, runs }) => ({ name, ...summarise(runs) }));
     const sides = ['inside', 'outside'] as const;
-    return {
+    const report = {
       fields: { ...total, per_kind: perKind },
       lines: [
         ...alignColumns([
@@ -128,13 +130,11 @@ export const townEarthquakesBench: Bench = {
         ]),
         `Intensities are medians. A siren sounds from ${SIREN}, and is needless where the shaking stays under ${FELT}.`,
       ],
-      problems: sides.flatMap((side) =>
-        atMost(
-          `share of needless sirens ${side}`,
-          total[side].needless_sirens / total[side].places,
-          MAX_NEEDLESS[side],
-        ),
-      ),
     };
+    const checks = sides.map((side) => {
+      const correctness = { needless_sirens: { atMost: Math.floor(MAX_NEEDLESS[side] * total[side].places) } };
+      return nestReport(checkFigures(total[side], { correctness }), side, side);
+    });
+    return mergeReports([report, ...checks]);
   },
 };

@@ -3,13 +3,14 @@ import { distanceM } from '../../../core/geo/position.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { uniformBetweenAt } from '../../../firmware-sim/random.ts';
 import { yieldOrStop } from '../../../testbed/load/timing.ts';
-import type { Report } from '../../../testbed/report/report.ts';
-import { atLeast, atMost, unless } from '../../../testbed/report/thresholds.ts';
+import { withClasses } from '../../../testbed/report/figures.ts';
+import { mergeReports, type Report } from '../../../testbed/report/report.ts';
+import { unless } from '../../../testbed/report/thresholds.ts';
 import type { BenchContext } from '../bench.ts';
 import { offsetsToSites, offsetToPosition, type OffsetKm } from '../false-alerts/networks.ts';
 import { siteTotalsOf } from './recordings-report.ts';
 import { replayRecording } from './replay-recording.ts';
-import { formatValue, meanAbsolute, medianOrNull, roundOrNull } from './report-values.ts';
+import { formatValue, listNullFields, meanAbsolute, medianOrNull, roundOrNull } from './report-values.ts';
 import { formatRecordingScore, scoreRecording, type RecordingScore } from './score-recording.ts';
 import { reportTold } from './score-told.ts';
 import { simulateRecording, type EarthquakeCase } from './simulate-recording.ts';
@@ -20,14 +21,7 @@ const SOURCE_WITHIN_M = 200_000;
 /** Per earthquake, so that one large network does not decide the outcomes. */
 const SAMPLED_TOWNS = 6;
 const SIMULATED_TOWNS = 60;
-const TARGETS = {
-  withinStatedError: 0.85,
-  statedOverTrue: 3,
-  magnitudeError: 0.7,
-  magnitudes: 0.9,
-  oneAlert: 0.95,
-  lateCountdowns: 0.2,
-};
+const TARGETS = { magnitudeError: 0.7, lateCountdowns: 0.2 };
 
 /** Each station that is in no earlier group forms one with its five nearest neighbours. */
 export function* recordedTowns({ quake, recording, devices }: EarthquakeCase): Generator<EarthquakeCase> {
@@ -151,24 +145,23 @@ export function buildTownsReport(runs: readonly { readonly score: RecordingScore
     one_alert: share((score) => score.detected && score.false_alerts === 0 && score.second_alert === null),
     ...siteTotalsOf(scores),
   };
-  const told = reportTold(scores, TARGETS.lateCountdowns);
-  const percent = (part: number): string => `${Math.round(100 * part)} %`;
-  return {
-    fields: { ...fields, ...told.fields, per_town: scores.map(({ versions: _, ...score }) => score) },
-    lines: [
-      `${fields.alerted} of ${fields.towns} towns alerted, ${percent(fields.one_alert)} of them exactly once`,
-      `first epicentre ${formatValue(errorKm)} km off, stated ${formatValue(statedKm)} km (medians); within twice the stated error in ${percent(fields.first_within_twice_stated_error)}`,
-      `final magnitude within ${TARGETS.magnitudeError} in ${percent(fields.final_magnitude_within_limit)}, mean error ${formatValue(fields.magnitude_error_mean_final)}`,
-      ...told.lines,
-    ],
-    problems: [
-      ...atLeast('first_within_twice_stated_error', fields.first_within_twice_stated_error, TARGETS.withinStatedError),
-      ...atMost('stated_over_true_error', fields.stated_over_true_error ?? 0, TARGETS.statedOverTrue),
-      ...(isEachRequired
-        ? scores.flatMap(missesOf)
-        : atLeast('final_magnitude_within_limit', fields.final_magnitude_within_limit, TARGETS.magnitudes)),
-      ...atLeast('one_alert', fields.one_alert, TARGETS.oneAlert),
-      ...told.problems,
-    ],
+  const lines = [
+    `${fields.alerted} of ${fields.towns} towns alerted`,
+    `first epicentre ${formatValue(errorKm)} km off, stated ${formatValue(statedKm)} km (medians)`,
+  ];
+  const problems = isEachRequired ? scores.flatMap(missesOf) : [];
+  const correctness = {
+    first_within_twice_stated_error: { atLeast: 0.85 },
+    stated_over_true_error: { atMost: 3 },
+    final_magnitude_within_limit: isEachRequired ? {} : { atLeast: 0.9 },
+    magnitude_error_mean_final: {},
+    one_alert: { atLeast: 0.95 },
   };
+  // Recordings may have no town, or only known misses.
+  const skipped = isEachRequired && alerted.length === 0 ? listNullFields(fields) : [];
+  return mergeReports([
+    withClasses({ fields, lines, problems }, { correctness }, skipped),
+    reportTold(scores, TARGETS.lateCountdowns),
+    { fields: { per_town: scores.map(({ versions: _, ...score }) => score) } },
+  ]);
 }

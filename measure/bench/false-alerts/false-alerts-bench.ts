@@ -2,6 +2,7 @@ import { readRules } from '../../../cli/rules-file.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { groundAccelerationAt } from '../../../firmware-sim/ground-motion/shaking.ts';
 import type { Disturbance } from '../../../firmware-sim/scenarios/field/disturbance.ts';
+import { withClasses } from '../../../testbed/report/figures.ts';
 import type { LocalDisturbanceKind } from '../../../testbed/seismic/local-motions.ts';
 import { yieldOrStop } from '../../../testbed/load/timing.ts';
 import type { Report } from '../../../testbed/report/report.ts';
@@ -105,7 +106,7 @@ function report(
   days: readonly SimulatedDays[],
 ): Report {
   const falseAlerts = cases.reduce((sum, { alerts }) => sum + alerts, 0);
-  return {
+  const result = {
     fields: {
       cases: cases.length,
       false_alerts: falseAlerts,
@@ -120,7 +121,7 @@ function report(
       })),
     },
     lines: [
-      `${cases.length} disturbances without an earthquake: ${falseAlerts} false alerts`,
+      `${cases.length} disturbances without an earthquake`,
       ...shifts.map(describeShift),
       ...days.map(
         (run) =>
@@ -137,6 +138,7 @@ function report(
       ...shifts.filter((shift) => !isTolerable(shift)).map(describeShift),
     ],
   };
+  return withClasses(result, { correctness: { false_alerts: {} } });
 }
 
 function isTolerable({ alerts, magnitude, undisturbed }: MagnitudeShift): boolean {

@@ -7,6 +7,7 @@ import { createApiKey } from '../../../core/identity/api-key.ts';
 import { signPack } from '../../../platform/crypto/sign-pack.ts';
 import { eventually } from '../../../testbed/eventually.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
+import { withClasses } from '../../../testbed/report/figures.ts';
 import { GatewaySite } from '../../../testbed/stack/gateway-site.ts';
 import { apiKeyRegistration, deviceRegistration, keyRegistration } from '../../../testbed/registry/registrations.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
@@ -68,13 +69,9 @@ export async function measureDetectionDelay(stage: GatewayStage, recordings: str
       return alert?.atMs ?? assert.fail(`the ${prefix} stations raised no warning`);
     });
   const delayMs = Math.round((await raisedAtMs('relayed')) - (await raisedAtMs('direct')));
-  return {
-    fields: { detection_stations: stations.length, detection_delay_ms: delayMs },
-    lines: [
-      `Detection: the warning through the gateway came ${delayMs} ms after the direct one (${stations.length} stations)`,
-    ],
-    problems: stage.calibration.check("the gateway's delay of the warning", delayMs, MAX_DELAY_SIGNATURES),
-  };
+  const fields = { detection_stations: stations.length, detection_delay_ms: delayMs };
+  const maxDelayMs = Math.floor(stage.calibration.toMs(MAX_DELAY_SIGNATURES));
+  return withClasses({ fields }, { information: { detection_delay_ms: { atMost: maxDelayMs } } });
 }
 
 /** Returns a function that posts a frame as the device's own firmware would, one request at a time. */

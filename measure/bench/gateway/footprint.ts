@@ -1,4 +1,5 @@
 import { connectAsync } from 'mqtt';
+import { withClasses } from '../../../testbed/report/figures.ts';
 import { GatewaySite } from '../../../testbed/stack/gateway-site.ts';
 import { findFreeUdpPort, FRAMES_PER_S, SAMPLES_PER_FRAME, ShakeSender } from './shake-stations.ts';
 import type { Report } from '../../../testbed/report/report.ts';
@@ -54,24 +55,17 @@ export async function measureFootprint(stage: GatewayStage): Promise<Report> {
     // Adoption sends each slow sensor's last values too.
     await site.reaches('gateway_readings_sent_total', readings + SLOW_SENSORS * SLOW_METRICS);
     const cores = Number(((readCpuMs(pid) - cpuBeforeMs) / (performance.now() - startMs)).toFixed(3));
-    const memoryMb = readPeakMemoryMb(pid);
-    return {
-      fields: {
-        footprint_readings: readings,
-        footprint_cores: cores,
-        footprint_peak_mb: memoryMb,
-        footprint_signatures_per_s: calibration.toSignatures(cores * 1000),
-        ...calibration.fields,
-      },
-      lines: [
-        `Footprint: ${SLOW_SENSORS} sensors every ${SLOW_INTERVAL_S} s and ${SHAKES} Shakes 4D for ${DURATION_S} s ` +
-          `take ${cores} cores and at most ${memoryMb} MB; all ${readings} readings were accepted`,
-      ],
-      problems: [
-        ...calibration.check("the gateway's CPU time a second", cores * 1000, MAX_SIGNATURES_PER_S),
-        ...(memoryMb > MAX_MEMORY_MB ? [`the gateway takes more than ${MAX_MEMORY_MB} MB`] : []),
-      ],
+    const fields = {
+      footprint_readings: readings,
+      footprint_cores: cores,
+      footprint_peak_mb: readPeakMemoryMb(pid),
+      footprint_signatures_per_s: calibration.toSignatures(cores * 1000),
+      ...calibration.fields,
     };
+    const maxCores = Math.floor(calibration.toMs(MAX_SIGNATURES_PER_S)) / 1000;
+    const regression = { footprint_cores: { atMost: maxCores }, footprint_peak_mb: { atMost: MAX_MEMORY_MB } };
+    const line = `Footprint: ${SLOW_SENSORS} sensors every ${SLOW_INTERVAL_S} s and ${SHAKES} Shakes 4D for ${DURATION_S} s`;
+    return withClasses({ fields, lines: [line] }, { regression });
   } finally {
     await client.endAsync();
   }

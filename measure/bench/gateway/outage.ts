@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { eventually } from '../../../testbed/eventually.ts';
+import { NONE, withClasses } from '../../../testbed/report/figures.ts';
+import { unless } from '../../../testbed/report/thresholds.ts';
 import { standBefore } from '../../../testbed/stack/cut-off-server.ts';
 import { GatewaySite, publish } from '../../../testbed/stack/gateway-site.ts';
 import type { Report } from '../../../testbed/report/report.ts';
@@ -72,7 +74,7 @@ export async function measureOutage(stage: GatewayStage): Promise<Report> {
   await eventually(async () => assert.ok((await count()).distinct >= readings, 'incomplete')).catch(() => undefined);
   const stored = await count();
   const [lost, doubled] = [readings - stored.distinct, stored.readings - stored.distinct];
-  return {
+  const report = {
     fields: {
       outage_readings: readings,
       outage_lost: lost,
@@ -82,15 +84,13 @@ export async function measureOutage(stage: GatewayStage): Promise<Report> {
       outage_drain_s: drainS,
       outage_peak_mb: memoryMb,
     },
-    lines: [
-      `Outage: of ${readings} readings over three days, ${lost} were lost and ${doubled} stored twice ` +
-        `(the broker repeated ${redelivered} messages). After reconnecting, the alarm took ${alarmMs} ms ` +
-        `and the backlog ${drainS} s, with at most ${memoryMb} MB`,
-    ],
-    problems: [
-      ...(lost !== 0 || doubled !== 0 ? ['readings were lost or stored twice'] : []),
-      ...stage.calibration.check('the time to the alarm', alarmMs, MAX_ALARM_SIGNATURES),
-      ...(memoryMb > MAX_MEMORY_MB ? [`the backlog takes more than ${MAX_MEMORY_MB} MB`] : []),
-    ],
+    lines: [`Outage: ${readings} readings over three days; the broker repeated ${redelivered} messages`],
+    problems: unless(lost >= 0, 'readings were stored that were never sent'),
   };
+  const maxAlarmMs = Math.floor(stage.calibration.toMs(MAX_ALARM_SIGNATURES));
+  return withClasses(report, {
+    correctness: { outage_lost: NONE, outage_stored_twice: NONE },
+    regression: { outage_peak_mb: { atMost: MAX_MEMORY_MB } },
+    information: { outage_alarm_ms: { atMost: maxAlarmMs }, outage_drain_s: {} },
+  });
 }

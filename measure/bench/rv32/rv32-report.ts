@@ -1,5 +1,7 @@
-import { checkLimits } from '../../../testbed/report/limits.ts';
-import type { Report } from '../../../testbed/report/report.ts';
+import { withClasses } from '../../../testbed/report/figures.ts';
+import { finishReport, mergeReports, type Report } from '../../../testbed/report/report.ts';
+import { unless } from '../../../testbed/report/thresholds.ts';
+import { nestReport } from '../nest-report.ts';
 import type { Firmware } from './build-firmware.ts';
 import type { Phase, Scenario } from './scenario.ts';
 
@@ -36,21 +38,24 @@ export function reportBuild(
   });
   const instructions = Math.max(...kinds.map(({ highest }) => highest));
   const figures = { code_bytes: codeBytes, ram_bytes: ramBytes, instructions_per_message: instructions };
-  const limits = checkLimits(figures, { ...LIMITS, instructions_per_message: { atMost: maxInstructions } });
-  const checks: readonly (readonly [passes: boolean, problem: string])[] = [
-    [
-      staticBytes > 0 && peak.heap > 0 && peak.mainStack > 0 && peak.samplingStack > 0,
+  const problems = [
+    ...unless(
+      Math.min(staticBytes, peak.heap, peak.mainStack, peak.samplingStack) > 0,
       'a part of RAM was not measured',
-    ],
-    [stored === accepted, `${stored} of ${accepted} accepted readings were stored`],
-    [faults === 0, `the firmware counted ${faults} lost readings or sensor faults`],
-    [messages.at(-1)?.keyId !== messages[0]?.keyId, 'the last message was signed with the first key'],
+    ),
+    ...unless(stored === accepted, `${stored} of ${accepted} accepted readings were stored`),
+    ...unless(faults === 0, `the firmware counted ${faults} lost readings or sensor faults`),
+    ...unless(messages.at(-1)?.keyId !== messages[0]?.keyId, 'the last message was signed with the first key'),
   ];
-  return {
+  const correctness = { ...LIMITS, instructions_per_message: { atMost: maxInstructions } };
+  const checked = withClasses({ fields: figures, problems }, { correctness });
+  const { limits, goal } = finishReport(checked).fields;
+  const report = {
     fields: {
       [name]: {
         ...figures,
-        ...limits.fields,
+        limits,
+        goal,
         static_bytes: staticBytes,
         heap_bytes: peak.heap,
         management_code_bytes: managementCodeBytes,
@@ -73,10 +78,7 @@ export function reportBuild(
       `  instructions of the costliest message: ${millions(instructions)}`,
       ...kinds.map(({ label, highest }) => `    ${label}: ${millions(highest)}`),
       `  instructions of the longest call, including start-up and key rotation: ${millions(peak.instructions)}`,
-      ...limits.lines.map((line) => `  ${line}`),
     ],
-    problems: [...limits.problems, ...checks.flatMap(([passes, problem]) => (passes ? [] : problem))].map(
-      (problem) => `${title}, ${problem}`,
-    ),
   };
+  return mergeReports([report, nestReport(checked, name, title)]);
 }

@@ -1,4 +1,4 @@
-import { checkLimits } from '../../../testbed/report/limits.ts';
+import { checkFigures } from '../../../testbed/report/figures.ts';
 import { mergeReports, type Report } from '../../../testbed/report/report.ts';
 import { sum } from '../../../testbed/report/statistics.ts';
 import { groupBy } from '../../../core/group-by.ts';
@@ -41,7 +41,7 @@ export function buildSequencesReport(results: readonly SequenceResult[], caseCou
       lines: ['Bouts of later shocks are counted as in time/late/missed.', ...rows],
     },
     results.length === caseCount
-      ? checkLimits(figures, LIMITS)
+      ? checkFigures(figures, { correctness: LIMITS })
       : { lines: [`The limits are for all ${caseCount} sequences, and were not checked.`] },
   ]);
 }

@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { auditReadings } from '../../../testbed/load/audit-readings.ts';
+import { NONE, withClasses } from '../../../testbed/report/figures.ts';
 import type { Report } from '../../../testbed/report/report.ts';
-import { atLeast, unless } from '../../../testbed/report/thresholds.ts';
 import { RedisCluster } from '../../../testbed/stack/redis-cluster.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { auditAlerts } from '../audit/compare-alerts.ts';
@@ -52,30 +52,19 @@ export async function measureFailover(
     if (behindMs === 0) lost += verdict.lost;
     else lostBehind += verdict.lost;
   }
-  const behindS = BEHIND_MS / 1000;
-  return {
-    // Counts are readings. `lost_behind` is the loss while the replica lagged by `behind_s`.
-    fields: {
-      wait_replicas: waitReplicas,
-      acknowledged,
-      stored,
-      lost,
-      lost_behind: lostBehind,
-      behind_s: behindS,
-      alerts_missed: alertsMissed,
-      problems,
-    },
-    lines: [
-      `WAIT ${waitReplicas}: of ${acknowledged} acknowledged readings ${lost} lost when a master was killed, ` +
-        `${lostBehind} when its replica was ${behindS} s behind; ${alertsMissed} alerts missed`,
-    ],
-    problems: [
-      ...problems,
-      ...atLeast('acknowledged', acknowledged, 1),
-      ...unless(
-        waitReplicas === 0 || lost + lostBehind + alertsMissed === 0,
-        'readings or alerts were lost despite WAIT',
-      ),
-    ],
+  // Counts are readings. `lost_behind` is the loss while the replica lagged by `behind_s`.
+  const fields = {
+    wait_replicas: waitReplicas,
+    acknowledged,
+    stored,
+    lost,
+    lost_behind: lostBehind,
+    behind_s: BEHIND_MS / 1000,
+    alerts_missed: alertsMissed,
+    problems,
   };
+  // Without WAIT, the loss is the result.
+  const loss = waitReplicas === 0 ? {} : NONE;
+  const correctness = { acknowledged: { atLeast: 1 }, lost: loss, lost_behind: loss, alerts_missed: loss };
+  return withClasses({ fields, problems }, { correctness });
 }

@@ -19,22 +19,32 @@ import { projectFilePath } from '../../../runtime/settings/compiled.ts';
 import { auditReadings } from '../../../testbed/load/audit-readings.ts';
 import { toRegistrations } from '../../../testbed/load/register-fleet.ts';
 import { waitUntil } from '../../../testbed/load/timing.ts';
+import { withClasses } from '../../../testbed/report/figures.ts';
 import type { Report } from '../../../testbed/report/report.ts';
-import { runMeasurement, type MeasurementContext } from '../../../testbed/report/run-measurement.ts';
+import {
+  runMeasurement,
+  type MeasurementContext,
+  type OutputOptions,
+} from '../../../testbed/report/run-measurement.ts';
 import { round, sum } from '../../../testbed/report/statistics.ts';
 import { formatMarkdownRow, formatMarkdownTable } from '../../../testbed/report/tables.ts';
-import { checkMaxima } from '../../../testbed/report/thresholds.ts';
 import { openDatabase, withRedis } from '../../../testbed/stack/clients.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
 import { waitForPendingWork } from '../audit/backlog.ts';
+import { NO_DAMAGE } from '../chaos-report.ts';
 import { PROBE_METRIC, PROBE_RULE } from '../load/probe-rule.ts';
 import { Layout } from './layout.ts';
 import type { Machine } from './machine.ts';
 import { crossingOf, earthquakeAt, Receivers, SIREN_URL, type Heard } from './receivers.ts';
 import { Town } from './town.ts';
 
-const MAX_GAP_S = 7;
+/** Failovers on shared cores have taken up to 13 s. The margin ends at 14 s, within the 15 s that users plan for. */
+const GAP_S = { atMost: 7, margin: 1, goal: 3 };
+const CLASSES = {
+  correctness: { ...NO_DAMAGE, gap_s: GAP_S },
+  information: { acknowledged: {}, alerts: {}, notifications_repeated: {} },
+};
 /** Longer than the trigger's long-term average. */
 const BEFORE_MS = 15_000;
 const MIN_AWAY_MS = 20_000;
@@ -80,10 +90,9 @@ const PRIMARY_CUT_OFF: Fault = { ...CUT_OFF, store: 'postgres', awayMs: 45_000 }
 const QUICK_TURNS: readonly Fault[] = [KILLED, FROZEN, PRIMARY_CUT_OFF, CUT_OFF];
 const TURNS: readonly Fault[] = [KILLED, KILLED, KILLED, FROZEN, FROZEN, FROZEN, PRIMARY_CUT_OFF, CUT_OFF, CUT_OFF];
 
-interface MachineLossOptions {
+interface MachineLossOptions extends OutputOptions {
   readonly cluster: boolean;
   readonly quick: boolean;
-  readonly json: boolean;
 }
 
 /** Starts this command again in an empty network namespace, unless it is in one. Returns the exit code. */
@@ -124,7 +133,9 @@ async function measureMachineLoss(
   );
   const readings = plan.flatMap(({ town }) => town.acknowledged);
   const { acknowledged, lost, altered, duplicated } = await auditReadings(layout.databaseUrl, readings);
-  const totals = {
+  const fields = {
+    redis: cluster ? 'cluster' : 'sentinel',
+    faults: rows,
     acknowledged,
     lost,
     altered,
@@ -135,20 +146,8 @@ async function measureMachineLoss(
     notifications_repeated: receivers.siren.repeated,
     gap_s: Math.max(...rows.map((row) => row.gap_s)),
   };
-  return {
-    fields: { redis: cluster ? 'cluster' : 'sentinel', faults: rows, ...totals },
-    lines: [
-      Object.entries(totals)
-        .flatMap((entry) => entry.join(' '))
-        .join(', '),
-    ],
-    problems: [
-      ...checkMaxima(totals, { lost: 0, altered: 0, duplicated: 0, alerts_missed: 0, alerts_doubled: 0 }),
-      ...checkMaxima(totals, { gap_s: MAX_GAP_S }),
-      ...rows.flatMap(({ problems }) => problems),
-      ...(pending === undefined ? [] : [pending]),
-    ],
-  };
+  const problems = [...rows.flatMap((row) => row.problems), ...(pending === undefined ? [] : [pending])];
+  return withClasses({ fields, problems }, CLASSES);
 }
 
 async function register(layout: Layout, database: Pool, plan: readonly { readonly town: Town }[]): Promise<void> {

@@ -1,13 +1,13 @@
 import { readdir, realpath, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
+import { NONE, withClasses } from '../../../testbed/report/figures.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { ChaosRunner } from '../chaos-runner.ts';
 import type { FsyncPolicy } from '../../../runtime/servers/start-redis.ts';
 import { auditReadings } from '../../../testbed/load/audit-readings.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { round } from '../../../testbed/report/statistics.ts';
-import { atLeast, atMost } from '../../../testbed/report/thresholds.ts';
 import { PowerCutSimulator } from './power-cut-simulator.ts';
 
 /** Duration of load before the power cut. */
@@ -42,14 +42,10 @@ export async function simulatePowerCut(
   const verdict = await auditReadings(stack.databaseUrl, load.ledger.current.readings);
   const { acknowledged, stored, lost, oldestLostUs } = verdict;
   const lostS = oldestLostUs === null ? 0 : round((cutUs - oldestLostUs) / 1e6, 2);
-  return {
-    // Counts are readings. `unsynced_bytes` is the part of Redis's append-only file that was not synced.
-    fields: { fsync, acknowledged, stored, lost, unsynced_bytes: unsynced, lost_s: lostS },
-    lines: [
-      `appendfsync ${fsync}: ${lost} of ${acknowledged} acknowledged readings lost, those of the last ${lostS} s`,
-    ],
-    problems: [...atLeast('acknowledged', acknowledged, 1), ...atMost('lost', lost, fsync === 'always' ? 0 : Infinity)],
-  };
+  // Counts are readings. `unsynced_bytes` is the part of Redis's append-only file that was not synced.
+  const fields = { fsync, acknowledged, stored, lost, unsynced_bytes: unsynced, lost_s: lostS };
+  const correctness = { acknowledged: { atLeast: 1 }, lost: fsync === 'always' ? NONE : {} };
+  return withClasses({ fields }, { correctness, information: { lost_s: {} } });
 }
 
 async function findAppendOnlyFile(folder: string): Promise<string> {

@@ -6,10 +6,11 @@ import { probeArchive } from '../../../platform/postgres/archive-catalogue.ts';
 import { listPartitions } from '../../../platform/postgres/partitioned-tables.ts';
 import { eventually } from '../../../testbed/eventually.ts';
 import { createBenchFleet } from '../../../testbed/load/bench-fleet.ts';
+import { NONE, withClasses } from '../../../testbed/report/figures.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import type { MeasurementContext } from '../../../testbed/report/run-measurement.ts';
 import { median, round, sum } from '../../../testbed/report/statistics.ts';
-import { checkMaxima, unless } from '../../../testbed/report/thresholds.ts';
+import { unless } from '../../../testbed/report/thresholds.ts';
 import { startSeaweed } from '../../../testbed/stack/seaweed.ts';
 import type { Stack } from '../../../testbed/stack/stack.ts';
 import { measureAlertLatency, registerAlertFleet } from '../../bench/alerts/alert-timer.ts';
@@ -79,25 +80,27 @@ export async function runArchiveStress(
     exact_after_kill: kills,
     ...load,
   };
-  return {
+  const report = {
     fields,
     lines: [
       ...sizes.map((each) => `${each.network}: ${each.archive} bytes a sample, against ${each.postgres} in PostgreSQL`),
       `peak memory: ${load.peak_mb.join(' and ')} MB for ${load.samples.join(' and ')} samples`,
-      `alert p99: ${load.p99_ms_idle} ms idle, ${load.p99_ms_archiving} ms while archiving`,
+      `alerts when idle: median ${load.p50_ms_idle} ms, p99 ${load.p99_ms_idle} ms`,
     ],
     problems: [
       ...unless(isExact, 'the recordings did not read back exactly'),
       ...unless(survives, 'the recordings did not read back exactly without a volume server'),
       ...Object.entries(kills).flatMap(([step, isSame]) => unless(isSame, `samples differ after a kill: ${step}`)),
-      ...checkMaxima(load, {
-        memory_ratio: MAX_MEMORY_RATIO,
-        alerts_missing: 0,
-        p50_ms_archiving: load.p50_ms_idle + MAX_ADDED_P50_MS,
-        p99_ms_archiving: MAX_P99_RATIO * load.p99_ms_idle,
-      }),
     ],
   };
+  return withClasses(report, {
+    correctness: { alerts_missing: NONE },
+    regression: {
+      memory_ratio: { atMost: MAX_MEMORY_RATIO },
+      p50_ms_archiving: { atMost: round(load.p50_ms_idle + MAX_ADDED_P50_MS, 1) },
+    },
+    information: { p99_ms_archiving: { atMost: round(MAX_P99_RATIO * load.p99_ms_idle, 1) } },
+  });
 }
 
 /** Compares memory for two sizes of a day, and alerts during the larger with alerts before it. */

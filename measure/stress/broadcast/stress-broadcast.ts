@@ -1,5 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { withClasses } from '../../../testbed/report/figures.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { loadLocalRuntimeInfo } from '../../../platform/config/run-file.ts';
 import { parseStackSettings } from '../../../runtime/settings/settings.ts';
@@ -82,13 +83,12 @@ function reportOf(copies: readonly (readonly number[])[], clients: number, broad
   const [expected, delivered] = [copies.length, latencies.length];
   const doubled = copies.flat().length - delivered;
   const [p99, longest] = [99, 100].map((percent) => round(percentile(latencies, percent) || 0, 1));
-  return {
+  const report = {
     fields: { clients, broadcasters, expected, delivered, doubled, p99_ms: p99, longest_ms: longest },
-    lines: [
-      `${delivered} of ${expected} alerts were delivered to ${clients} clients, ${doubled} of them again; p99 ${p99} ms, longest ${longest} ms`,
-    ],
+    lines: [`${clients} clients: p99 ${p99} ms, longest ${longest} ms`],
     problems: checkExactlyOnce({ expected, delivered, doubled }),
   };
+  return withClasses(report, { correctness: { expected: {}, delivered: {}, doubled: {} } });
 }
 
 async function findRedis(): Promise<string> {

@@ -3,9 +3,10 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { scrapeMetricsText, sumMetric } from '../../../runtime/terminal/read-metrics.ts';
 import type { RunningProcess } from '../../../runtime/process/running-process.ts';
+import { withClasses } from '../../../testbed/report/figures.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { round } from '../../../testbed/report/statistics.ts';
-import { atLeast, checkMaxima, unless } from '../../../testbed/report/thresholds.ts';
+import { unless } from '../../../testbed/report/thresholds.ts';
 import { signalAll } from '../../../testbed/stack/child.ts';
 import { startLocalRun, type LocalRun } from '../../../testbed/stack/local-run.ts';
 import { findDescendants } from '../../../testbed/stack/process-tree.ts';
@@ -48,18 +49,15 @@ export async function runDiskStress(minutes: number, capMinutes: number, context
     start_after_kill_s: afterKillS,
     clean_start_s: cleanS,
   };
-  return {
+  const report = {
     fields,
-    lines: [
-      `the folder peaked at ${peakMb} MB; the last third's peak was ${peakRatio} times the middle third's; ` +
-        `a start took ${afterKillS} s after kill -9 and ${cleanS} s after a clean stop`,
-    ],
-    problems: [
-      ...atLeast('readings_stored', stored, 1),
-      ...unless(peakMb < MAX_FOLDER_MB, `the folder reached ${MAX_FOLDER_MB} MB`),
-      ...checkMaxima(fields, { peak_ratio: MAX_PEAK_RATIO, start_after_kill_s: MAX_RESTART_RATIO * cleanS }),
-    ],
+    lines: [`the folder peaked at ${peakMb} MB`],
+    problems: unless(peakMb < MAX_FOLDER_MB, `the folder reached ${MAX_FOLDER_MB} MB`),
   };
+  return withClasses(report, {
+    correctness: { readings_stored: { atLeast: 1 }, peak_ratio: { atMost: MAX_PEAK_RATIO } },
+    information: { clean_start_s: {}, start_after_kill_s: { atMost: MAX_RESTART_RATIO * cleanS } },
+  });
 }
 
 /** Starts the platform and stops it again. Returns the seconds until it was ready. */

@@ -1,7 +1,20 @@
 import type { RunSummary } from '../../../firmware-sim/report/summary.ts';
-import { checkMaxima, unless } from '../../../testbed/report/thresholds.ts';
+import { checkFigures, NONE } from '../../../testbed/report/figures.ts';
+import { mergeReports } from '../../../testbed/report/report.ts';
+import { unless } from '../../../testbed/report/thresholds.ts';
 
 type Counted = 'devices' | 'honest_sent' | 'honest_accepted' | 'attacks_sent' | 'attacks_accepted' | 'unexpected';
+
+const CLASSES = {
+  correctness: {
+    honest_sent: { atLeast: 1 },
+    honest_accepted: {},
+    attacks_sent: { atLeast: 1 },
+    attacks_accepted: NONE,
+    unexpected: NONE,
+    statistics: {},
+  },
+};
 
 /**
  * A run passes only if it had both load and attacks, and every response was as expected. Counts are requests, except
@@ -11,13 +24,13 @@ type Counted = 'devices' | 'honest_sent' | 'honest_accepted' | 'attacks_sent' | 
 export function judgeIngestStress(summary: Pick<RunSummary, Counted | 'by_code'>, statistics?: number) {
   const { devices, honest_sent, honest_accepted, attacks_sent, attacks_accepted, unexpected, by_code } = summary;
   const counts = { honest_sent, honest_accepted, attacks_sent, attacks_accepted, unexpected };
-  return {
+  const report = {
     fields: { sensors: devices, ...counts, by_code, statistics },
     problems: [
-      ...unless(honest_sent > 0 && attacks_sent > 0, 'the run had no legitimate packs or no attacks'),
       ...unless(honest_accepted === honest_sent, `${honest_accepted} of ${honest_sent} legitimate packs were accepted`),
-      ...checkMaxima(counts, { attacks_accepted: 0, unexpected: 0 }),
       ...unless((statistics ?? honest_accepted) === honest_accepted, `the statistics have ${statistics} packs`),
     ],
   };
+  const skipped = statistics === undefined ? ['statistics'] : [];
+  return mergeReports([report, checkFigures({ ...counts, statistics: statistics ?? null }, CLASSES, skipped)]);
 }

@@ -12,6 +12,7 @@ import { addRoute } from '../../../control/notifications/routes/change-routes.ts
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import { AlertGenerator } from '../../../testbed/load/alert-source.ts';
 import { waitUntil } from '../../../testbed/load/timing.ts';
+import { withClasses } from '../../../testbed/report/figures.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { percentile, round } from '../../../testbed/report/statistics.ts';
 import { checkExactlyOnce } from '../../../testbed/report/thresholds.ts';
@@ -114,14 +115,15 @@ export async function runNotifyStress(options: NotifyLoadOptions, context: Bench
     round(percentile(subscriber.latenciesMs(source).flat(), 99) || 0, 2),
   );
   const times = { p99_s: p99, longest_s: longest, ws_p99_ms_without: wsWithout, ws_p99_ms_with: wsWith };
-  return {
+  const report = {
     fields: { alerts, routes, ...counts, ...times },
     lines: [
-      `${counts.delivered} of ${counts.expected} messages of ${alerts} alerts came by ${routes} routes, ${counts.doubled} again; ` +
-        `p99 ${p99} s, longest ${longest} s; subscribers received them within ${wsWith} ms, without routes ${wsWithout} ms (p99)`,
+      `${alerts} alerts by ${routes} routes: p99 ${p99} s, longest ${longest} s`,
+      `subscribers received them within ${wsWith} ms, without routes ${wsWithout} ms (p99)`,
     ],
     problems: checkExactlyOnce(counts),
   };
+  return withClasses(report, { correctness: { expected: {}, delivered: {}, doubled: {} } });
 }
 
 async function addRoutes(database: Pool, keyRing: KeyRing, url: string, count: number): Promise<void> {

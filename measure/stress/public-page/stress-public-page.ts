@@ -7,11 +7,12 @@ import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { quorumRuleSchema } from '../../../core/detection/rules/rule.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import type { Report } from '../../../testbed/report/report.ts';
+import { checkFigures, NONE } from '../../../testbed/report/figures.ts';
+import { mergeReports, type Report } from '../../../testbed/report/report.ts';
 import { percentile } from '../../../testbed/report/statistics.ts';
-import { checkMaxima } from '../../../testbed/report/thresholds.ts';
 import { openBenchStack } from '../../bench/bench-stack.ts';
 import type { BenchContext } from '../../bench/bench.ts';
+import { nestReport } from '../../bench/nest-report.ts';
 
 const POLL_MS = 2000;
 const TIMEOUT_MS = 10_000;
@@ -136,20 +137,12 @@ interface PublicPageOptions {
   readonly seconds: number;
 }
 
-interface PhaseReport {
-  readonly postgres: 'up' | 'hanging' | 'down';
-  readonly requests: number;
-  readonly failed: number;
-  readonly poll_p99_ms: number;
-  /** Viewers who did not see this phase's earthquake. */
-  readonly missed: number;
-  /** Time from raising the alert until the last viewer saw it. */
-  readonly shown_within_ms: number;
-}
-
 /** The page polls every 2 s and the API caches for 0.5 s. */
 const SHOWN_WITHIN_MS = 4000;
-const LIMITS = { failed: 0, missed: 0, shown_within_ms: SHOWN_WITHIN_MS };
+const CLASSES = {
+  correctness: { failed: NONE, missed: NONE },
+  information: { requests: {}, poll_p99_ms: {}, shown_within_ms: { atMost: SHOWN_WITHIN_MS } },
+};
 const EMBED_EVERY = 5;
 
 /** In each state of PostgreSQL, viewers behind one address open the page with empty caches; then an earthquake begins. */
@@ -164,31 +157,23 @@ export async function runPublicPageStress(options: PublicPageOptions, context: B
       TELLTALE_API_TRUSTED_PROXIES: '127.0.0.1',
     },
   });
-  const phases: PhaseReport[] = [];
+  const phases = [];
   for (const state of ['up', 'hanging', 'down'] as const) {
     if (state === 'hanging') await postgres.freeze();
     if (state === 'down') await postgres.stop();
     context.progress(`${options.viewers} viewers, PostgreSQL ${state}`);
     phases.push({ postgres: state, ...(await runPhase(origin, stack.redis, options, context.stop)) });
   }
-  const { viewers } = options;
-  const problems = phases.flatMap((phase) =>
-    checkMaxima(phase, LIMITS).map((problem) => `PostgreSQL ${phase.postgres}: ${problem}`),
+  const checked = mergeReports(
+    phases.map((phase, index) =>
+      nestReport(checkFigures(phase, CLASSES), `phases.${index}`, `PostgreSQL ${phase.postgres}`),
+    ),
   );
-  const lines = phases.map(
-    (phase) =>
-      `PostgreSQL ${phase.postgres}: ${phase.failed} of ${phase.requests} requests failed, poll p99 ${phase.poll_p99_ms} ms; ` +
-      `${viewers - phase.missed} of ${viewers} viewers saw the earthquake, the last after ${phase.shown_within_ms} ms`,
-  );
-  return { fields: { viewers, phases, passed: problems.length === 0 }, lines, problems };
+  const passed = checked.problems.length === 0 && checked.warnings?.length === 0;
+  return { ...checked, fields: { viewers: options.viewers, phases, passed } };
 }
 
-async function runPhase(
-  origin: string,
-  redis: Redis,
-  options: PublicPageOptions,
-  signal: AbortSignal,
-): Promise<Omit<PhaseReport, 'postgres'>> {
+async function runPhase(origin: string, redis: Redis, options: PublicPageOptions, signal: AbortSignal) {
   const tally: ViewerTally = { requests: 0, failed: 0, pollMs: [] };
   const [page, embed] = [listPageFiles('public'), listPageFiles('embed')];
   const viewers = Array.from({ length: options.viewers }, () => new Viewer(origin, tally));
@@ -211,6 +196,7 @@ async function runPhase(
       failed: tally.failed,
       poll_p99_ms: Math.round(percentile(tally.pollMs, 99) || 0),
       missed: viewers.length - seenAtMs.length,
+      // From raising the alert until the last viewer saw it.
       shown_within_ms: Math.round(Math.max(raisedAtMs, ...seenAtMs) - raisedAtMs),
     };
   } finally {

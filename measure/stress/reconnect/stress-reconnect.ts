@@ -1,6 +1,6 @@
+import { NONE, withClasses } from '../../../testbed/report/figures.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import type { Report } from '../../../testbed/report/report.ts';
-import { checkMaxima, unless } from '../../../testbed/report/thresholds.ts';
 import { openRedisStack } from '../../bench/bench-stack.ts';
 import { ReconnectStorm } from './reconnect-storm.ts';
 
@@ -31,15 +31,9 @@ export async function runReconnectStress(clients: number, context: BenchContext)
     kill_s: Number(killed.lastBackS.toFixed(1)),
     gaps: killed.gaps,
   };
-  return {
-    fields,
-    lines: [
-      `after a restart ${restarted.back} of ${clients} clients were back, the last after ${fields.restart_s} s; ` +
-        `after a kill ${killed.back}, after ${fields.kill_s} s; ${killed.gaps} gaps`,
-    ],
-    problems: [
-      ...unless(restarted.back === clients && killed.back === clients, 'not all clients came back'),
-      ...checkMaxima(fields, { restart_s: TARGET_S, kill_s: TARGET_S, gaps: 0 }),
-    ],
+  const classes = {
+    correctness: { back_after_restart: { atLeast: clients }, back_after_kill: { atLeast: clients }, gaps: NONE },
+    information: { restart_s: { atMost: TARGET_S }, kill_s: { atMost: TARGET_S } },
   };
+  return withClasses({ fields }, classes);
 }

@@ -15,13 +15,14 @@ import { PushKeys } from '../../../testbed/load/push-keys.ts';
 import { registerFleet } from '../../../testbed/load/register-fleet.ts';
 import { startThread } from '../../../testbed/load/thread.ts';
 import { waitUntil } from '../../../testbed/load/timing.ts';
+import { NONE, withClasses } from '../../../testbed/report/figures.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { percentile, round } from '../../../testbed/report/statistics.ts';
-import { atLeast, checkMaxima } from '../../../testbed/report/thresholds.ts';
 import { settleAll, type Stack } from '../../../testbed/stack/stack.ts';
 import { openBenchStack, startOpenBroadcaster } from '../../bench/bench-stack.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { EARTHQUAKE_RULES_PATH } from '../../bench/detection/replay-recording.ts';
+import { MAX_SIREN_MS, SIREN_MARGIN } from '../siren-limit.ts';
 import { createIdentity, openHostNames } from './host-names.ts';
 import { runBareLoop, subscribeAll } from './push-load.ts';
 import type { PushServiceCommands } from './push-service-thread.ts';
@@ -40,8 +41,20 @@ interface Outside {
 const EPICENTRE = { lat: 17.5, lon: -99.5 };
 const MAGNITUDE = 7.2;
 const DETECTED_AFTER_MS = 8000;
-const LIMITS = { missed: 0, doubled: 0, open_connections: 0, siren_ms: 250, pages_p99_ms: 500 };
-const MIN_PUSH_RATIO = 0.5;
+const CLASSES = {
+  correctness: {
+    missed: NONE,
+    doubled: NONE,
+    open_connections: NONE,
+    siren_ms: { atMost: MAX_SIREN_MS, margin: SIREN_MARGIN },
+  },
+  information: {
+    pages_p99_ms: { atMost: 500 },
+    last_push_ms: { goal: 3000 },
+    pushes_per_s: {},
+    push_ratio: { atLeast: 0.5 },
+  },
+};
 /** Time for the services to notice the outage, and for the notifier to load the last subscribers. */
 const SETTLE_MS = 3000;
 
@@ -127,18 +140,11 @@ export async function runResidentsStress(options: ResidentsOptions, context: Ben
     bare_pushes_per_s: Math.round(bareRate),
     push_ratio: round(rate / bareRate, 2),
   };
-  return {
-    fields,
-    lines: [
-      names.delayMs === null
-        ? 'every host is localhost: a name server needs root'
-        : `${connections} TLS connections to push services; ${fields.dns_lookups} name lookups of ${names.delayMs} ms`,
-      `siren after ${fields.siren_ms} ms; ${pages.warnedMs.size} of ${sockets} pages, p99 ${fields.pages_p99_ms} ms`,
-      `${warnings.size} of ${subscribers} subscribers, the last after ${fields.last_push_ms} ms: ` +
-        `${fields.pushes_per_s} pushes a second, ${fields.push_ratio} of a bare loop's ${fields.bare_pushes_per_s}`,
-    ],
-    problems: [...checkMaxima(fields, LIMITS), ...atLeast('push_ratio', rate / bareRate, MIN_PUSH_RATIO)],
-  };
+  const line =
+    names.delayMs === null
+      ? 'every host is localhost: a name server needs root'
+      : `${connections} TLS connections to push services; ${fields.dns_lookups} name lookups of ${names.delayMs} ms`;
+  return withClasses({ fields, lines: [line] }, CLASSES);
 }
 
 /** All browsers and pages come from one address here, so the limits per address are raised. */

@@ -18,9 +18,10 @@ import { runProcess } from '../../../runtime/process/running-process.ts';
 import { AlertListener } from '../../../runtime/terminal/alert-listener.ts';
 import { ReadingAudit } from '../../../testbed/load/audit-readings.ts';
 import { poll, waitUntil } from '../../../testbed/load/timing.ts';
+import { NONE, withClasses } from '../../../testbed/report/figures.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { round } from '../../../testbed/report/statistics.ts';
-import { atLeast, checkMaxima, unless } from '../../../testbed/report/thresholds.ts';
+import { unless } from '../../../testbed/report/thresholds.ts';
 import { programSpec, startProgram } from '../../../testbed/stack/program.ts';
 import type { Stack } from '../../../testbed/stack/stack.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
@@ -141,25 +142,29 @@ export async function runRolloutStress(context: BenchContext): Promise<Report> {
     bad_rollout_s: Math.round((goodMs - startedMs) / 1000),
     good_rollout_s: Math.round((doneMs - goodMs) / 1000),
   };
-  return {
+  const report = {
     fields,
     lines: [
-      `the bad image reached ${reached.size} of ${STATIONS} stations, and the good one ${fields.updated}; ` +
-        `at least ${fields.min_stations_sending} were sending at all times`,
-      `the alert came ${fields.alert_s ?? '-'} s after the origin, with ${halfway.counts.updating} stations updating; ` +
-        `the rollout ${fields.paused_during_earthquake ? 'paused' : 'did not pause'}`,
-      `${fields.lost} of ${fields.acknowledged} acknowledged readings were lost`,
+      `the alert came ${fields.alert_s ?? '-'} s after the origin, with ${halfway.counts.updating} stations updating`,
     ],
     problems: [
-      ...atLeast('updated', fields.updated, STATIONS),
-      ...atLeast('acknowledged', fields.acknowledged, 1),
-      ...checkMaxima(fields, { bad_image_reached: 1, earthquakes_missed: 0, lost: 0, false_alerts: 0 }),
-      ...checkMaxima(fields, { largest_batch: good.batch_size }),
       ...unless(bad.devices[0]?.reason === 'rolled-back', 'the bad image was not rolled back'),
       ...unless(good.state === 'done', `the good rollout is ${good.waiting_for ?? good.state}`),
       ...unless(fields.paused_during_earthquake, 'the rollout did not pause during the earthquake'),
     ],
   };
+  return withClasses(report, {
+    correctness: {
+      updated: { atLeast: STATIONS },
+      acknowledged: { atLeast: 1 },
+      bad_image_reached: { atMost: 1 },
+      largest_batch: { atMost: good.batch_size },
+      earthquakes_missed: NONE,
+      lost: NONE,
+      false_alerts: NONE,
+    },
+    information: { min_stations_sending: {} },
+  });
 }
 
 async function haveWarmedUp({ redis }: Stack): Promise<boolean> {

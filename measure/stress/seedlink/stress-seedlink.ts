@@ -5,9 +5,9 @@ import { setGatewayTrust } from '../../../control/fleet/gateways/change-gateways
 import { isPresent } from '../../../core/detection/quorum/presence.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { pace } from '../../../testbed/load/timing.ts';
+import { NONE, withClasses } from '../../../testbed/report/figures.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { median, round } from '../../../testbed/report/statistics.ts';
-import { checkMaxima } from '../../../testbed/report/thresholds.ts';
 import { SeedLinkServer } from '../../../testbed/seismic/seedlink-server.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { FdsnServer } from '../../../testbed/seismic/fdsn-server.ts';
@@ -134,23 +134,18 @@ export async function runSeedLinkStress(stage: GatewayStage, isQuick: boolean): 
     burst_drain_percent_of_limit: Math.round(100 * Math.max(...drainShares)),
   };
   const pending = await waitForPendingWork(redis, shardCount, 60_000, stop);
-  const maxima = {
-    lost: 0,
-    doubled: 0,
-    offline_flaps: 0,
-    false_alerts: 0,
-    added_delay_p99_ms: Math.round(stage.calibration.toMs(referenceSignatures(MAX_LIVE_DELAY_MS))),
-    memory_growth_mb: 15,
-  };
-  return {
+  const maxDelayMs = Math.round(stage.calibration.toMs(referenceSignatures(MAX_LIVE_DELAY_MS)));
+  const report = {
     fields,
-    lines: Object.entries(fields).map(([name, value]) => `${name}: ${value}`),
-    problems: [
-      ...checkMaxima(fields, maxima),
-      ...bursts.flatMap((burst) => checkDrain(burst, stage.calibration)),
-      ...(pending === undefined ? [] : [pending]),
-    ],
+    problems: pending === undefined ? [] : [pending],
+    warnings: bursts.flatMap((burst) => checkDrain(burst, stage.calibration)),
   };
+  const checked = withClasses(report, {
+    correctness: { lost: NONE, doubled: NONE, offline_flaps: NONE, false_alerts: NONE },
+    regression: { gateway_cpu_s: {}, memory_mb: {}, added_delay_p50_ms: {} },
+    information: { added_delay_p99_ms: { atMost: maxDelayMs }, memory_growth_mb: { atMost: 15 } },
+  });
+  return { ...checked, lines: Object.entries(fields).map(([name, value]) => `${name}: ${value}`) };
 }
 
 /** The devices that neither the console nor the quorum counts as offline. */

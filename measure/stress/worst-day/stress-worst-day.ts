@@ -18,12 +18,14 @@ import { transitionRequest } from '../../../testbed/alerts/alert-requests.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { shakingOfMagnitude } from '../../../testbed/alerts/shaking.ts';
 import { pace } from '../../../testbed/load/timing.ts';
+import { NONE, withClasses } from '../../../testbed/report/figures.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { median } from '../../../testbed/report/statistics.ts';
-import { atLeast, checkMaxima, unless } from '../../../testbed/report/thresholds.ts';
+import { unless } from '../../../testbed/report/thresholds.ts';
 import { openBenchStack } from '../../bench/bench-stack.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { Calibration, referenceSignatures } from '../../bench/calibration.ts';
+import { MAX_SIREN_MS, SIREN_MARGIN } from '../siren-limit.ts';
 import { MockNotificationServers } from './receivers.ts';
 
 const STAFF_EMAIL = 'duty@example.org';
@@ -70,7 +72,7 @@ const KILL_BEFORE_MS = 10_000;
 const SERVED_MEANWHILE = 400;
 /** The run fails if nothing arrives for this long. Exceeds the delay of a storm summary. */
 const STALLED_MS = 70_000;
-const MAX_SIREN_SIGNATURES = referenceSignatures(250);
+const MAX_SIREN_SIGNATURES = referenceSignatures(MAX_SIREN_MS);
 const MAX_STAFF_EMAIL_SIGNATURES = referenceSignatures(2000);
 
 /** An earthquake during a database outage, an alert storm, a mail backlog, a hanging webhook and a notifier crash. */
@@ -158,23 +160,26 @@ export async function runWorstCaseStress(queued: number, context: BenchContext):
     history_missing: historyMissing,
     ...calibration.fields,
   };
-  return {
-    fields,
-    lines: [
-      `the siren had the earthquake after ${sirenMs} ms (${fields.siren_idle_ms} ms when idle) and the staff after ` +
-        `${staffMs} ms, with ${waiting} emails queued; ${fields.out_of_order} out of order, ` +
-        `${fields.missed} missed, ${fields.duplicates} duplicates, ${historyMissing} missing from the history`,
-    ],
-    problems: [
-      ...calibration.check('the time to the siren', sirenMs, MAX_SIREN_SIGNATURES),
-      ...calibration.check('the time to the staff email', staffMs, MAX_STAFF_EMAIL_SIGNATURES),
-      ...atLeast('subscriber_emails_queued', waiting, queued),
-      ...unless(fields.missed === 0, `missed is ${fields.missed}`),
-      ...unless(!hasMoreThanTwo(toSubscribers('warning')), 'a subscriber got two warnings of one earthquake'),
-      ...unless(!hasMoreThanTwo(toSubscribers('closing')), 'a subscriber got two closing emails for one earthquake'),
-      ...checkMaxima(fields, { out_of_order: 0, history_missing: 0 }),
-    ],
+  const problems = [
+    ...unless(fields.missed === 0, `missed is ${fields.missed}`),
+    ...unless(!hasMoreThanTwo(toSubscribers('warning')), 'a subscriber got two warnings of one earthquake'),
+    ...unless(!hasMoreThanTwo(toSubscribers('closing')), 'a subscriber got two closing emails for one earthquake'),
+  ];
+  const classes = {
+    correctness: {
+      siren_ms: { atMost: Math.floor(calibration.toMs(MAX_SIREN_SIGNATURES)), margin: SIREN_MARGIN },
+      subscriber_emails_queued: { atLeast: queued },
+      missed: {},
+      out_of_order: NONE,
+      history_missing: NONE,
+    },
+    information: {
+      staff_email_ms: { atMost: Math.floor(calibration.toMs(MAX_STAFF_EMAIL_SIGNATURES)) },
+      siren_idle_ms: {},
+      duplicates: {},
+    },
   };
+  return withClasses({ fields, problems }, classes);
 }
 
 const hasMoreThanTwo = (recipients: readonly string[]): boolean =>
@@ -247,7 +252,7 @@ class Alerts {
     const post = () => posts.find(({ path, alert }) => path === '/siren' && alert === id);
     const mail = () => mails.find(({ to, alert }) => to === STAFF_EMAIL && alert === id);
     await until(() => post() !== undefined && mail() !== undefined, this.#signal);
-    const since = (atMs = performance.now()): number => Math.round(atMs - askedMs);
+    const since = (atMs = NaN): number => Math.round(atMs - askedMs);
     return { sirenMs: since(post()?.atMs), staffMs: since(mail()?.atMs) };
   }
 }

@@ -188,7 +188,7 @@ test('expected silence passes without an alert and fails with one', () => {
     buildRecordingsReport([{ ...score({ expectsSilence: true }, ...versions), delay_s_against_sparse_rules: null }])
       .problems;
   assert.deepEqual(problemsOf(), []);
-  assert.deepEqual(problemsOf({ atS: 9 }), ['1 false alerts']);
+  assert.deepEqual(problemsOf({ atS: 9 }), ['false_alerts is 1, above 0']);
 });
 
 function judge(recording: string, ...versions: readonly Version[]) {
