@@ -125,7 +125,7 @@ const range = (from: number, to: number) => Array.from({ length: to - from }, (_
 
 /** Replays the earthquake faster than real time, so that it ends now. Each network gets its own longitude. */
 async function replayThroughGateway(id: string, isTrusted: boolean, lonShift: number): Promise<void> {
-  const stations = readRecordedStations(dirname(findRecording('california/pleasant_hill_2019'))).slice(0, 6);
+  const stations = (await readRecordedStations(dirname(findRecording('california/pleasant_hill_2019')))).slice(0, 6);
   const port = await findFreeUdpPort();
   await using site = await GatewaySite.open(context, id, ['--shake-port', `${port}`]);
   if (isTrusted) await trust(site);

@@ -1,4 +1,3 @@
-import { readRules } from '../../../cli/rules-file.ts';
 import type { QuorumTransition } from '../../../core/detection/quorum/quorum-event.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { hypocentralDistanceKm } from '../../../firmware-sim/ground-motion/attenuation.ts';
@@ -9,7 +8,7 @@ import { checkFigures, withClasses } from '../../../testbed/report/figures.ts';
 import { mergeReports } from '../../../testbed/report/report.ts';
 import type { Bench } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
-import { EARTHQUAKE_RULES_PATH } from '../detection/replay-recording.ts';
+import { loadBenchRules } from '../detection/replay-recording.ts';
 import { roundOrNull } from '../detection/report-values.ts';
 import { offsetToPosition } from '../false-alerts/networks.ts';
 import { SIMULATION_START_US, WARM_UP_S } from '../false-alerts/run-disturbed.ts';
@@ -96,10 +95,11 @@ export const associationBench: Bench = {
   name: 'association',
   description: 'whether one core keeps up with an M6.5 under 1,000 to 10,000 stations, in virtual time',
   hasCases: true,
-  async run({ progress, stop, rules: path = EARTHQUAKE_RULES_PATH, only }) {
+  async run(context) {
+    const { progress, stop, only } = context;
     const chosen = selectCases(SIZES.map(String), only, Object.is).map(Number);
     const calibration = Calibration.measure();
-    const rules = readRules(path);
+    const rules = loadBenchRules(context);
     const rings = recordRings(rules, RECORDED_STATIONS);
     const sizes: ReturnType<typeof measureAssociation>[] = [];
     for (const stations of chosen) {

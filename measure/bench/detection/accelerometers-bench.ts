@@ -1,11 +1,11 @@
-import { yieldOrStop } from '../../../testbed/load/timing.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { sum } from '../../../testbed/report/statistics.ts';
 import type { Bench, BenchContext } from '../bench.ts';
-import { formatValue, medianOrNull, meanAbsolute, roundOrNull, withoutNulls } from './report-values.ts';
-import { formatRecordingScore, scoreRecording, type RecordingScore } from './score-recording.ts';
+import { formatValue, largestOrNull, meanAbsolute, medianOrNull, roundOrNull } from './report-values.ts';
+import { scoreCase } from './score-case.ts';
+import { type RecordingScore } from './score-recording.ts';
 import { withAccelerometer, type Accelerometer } from './transform-recording.ts';
-import { loadRecording, readRecordingsAndRules, replayRecording, type Recording } from './replay-recording.ts';
+import { loadRecording, readRecordingsAndRules } from './replay-recording.ts';
 
 /** Typical noise densities. The steps are those at ±4 g, the range that the drivers in clients/c select. */
 const ACCELEROMETERS: Readonly<Record<string, Accelerometer>> = {
@@ -21,23 +21,17 @@ const SEEDS = [1, 2, 3];
 type Run = ReturnType<typeof toRun>;
 
 async function runAccelerometers(context: BenchContext): Promise<Report> {
-  const { progress, stop } = context;
   const { devices, quakes, rules } = readRecordingsAndRules(context);
   const runs: Run[] = [];
   for (const quake of quakes) {
     const recording = await loadRecording(quake);
-    const score = async (label: string, input: Recording): Promise<RecordingScore> => {
-      await yieldOrStop(stop);
-      const result = scoreRecording(quake, replayRecording(input, devices, rules), devices);
-      progress(`${quake.recording} ${label}: ${formatRecordingScore(result)}`);
-      return result;
-    };
-    const unchanged = await score(UNCHANGED, recording);
+    const { score: unchanged } = await scoreCase({ quake, recording, devices, variant: UNCHANGED }, rules, context);
     runs.push(toRun(UNCHANGED, null, unchanged, unchanged));
     for (const [sensor, model] of Object.entries(ACCELEROMETERS)) {
       for (const seed of SEEDS) {
-        const noisy = await score(`${sensor}, seed ${seed}`, withAccelerometer(recording, model, seed));
-        runs.push(toRun(sensor, seed, noisy, unchanged));
+        const noisy = { recording: withAccelerometer(recording, model, seed), variant: `${sensor}, seed ${seed}` };
+        const { score } = await scoreCase({ quake, devices, ...noisy }, rules, context);
+        runs.push(toRun(sensor, seed, score, unchanged));
       }
     }
   }
@@ -67,7 +61,7 @@ function summarise(sensor: string, runs: readonly Run[]) {
     earthquake_runs: runs.filter((run) => run.catalogue_magnitude !== null).length,
     detected: runs.filter((run) => run.detected).length,
     extra_delay_s_median: medianOrNull(delays, 2),
-    extra_delay_s_max: roundOrNull(Math.max(...withoutNulls(delays)), 2),
+    extra_delay_s_max: largestOrNull(delays, 2),
     magnitude_error_mean: meanAbsolute(runs.map((run) => run.magnitude_error)),
     false_alerts: sum(runs.map((run) => run.false_alerts)),
   };

@@ -3,20 +3,18 @@ import {
   createRealisticNetworkScenario,
   type RealisticScenarioKind,
 } from '../../../firmware-sim/scenarios/field/field-scenario.ts';
-import { readRules } from '../../../cli/rules-file.ts';
 import { yieldOrStop } from '../../../testbed/load/timing.ts';
 import { checkFigures, NONE, withClasses } from '../../../testbed/report/figures.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { interpolatedQuantile, mapValues, round, sum } from '../../../testbed/report/statistics.ts';
 import type { Bench, BenchContext } from '../bench.ts';
+import { SIMULATION_START_US } from '../false-alerts/run-disturbed.ts';
 import { createSensorGrid } from './field-network.ts';
-import { EARTHQUAKE_RULES_PATH } from './replay-recording.ts';
+import { loadBenchRules } from './replay-recording.ts';
 import { fourthStationArrival, runDetectionOnScenario, SAMPLE_INTERVAL_US } from './run-field-scenario.ts';
 import { scoreAlerts } from './score-alerts.ts';
 import { buildTownsReport, runTowns, simulatedTowns } from './towns.ts';
 
-/** Arbitrary start time. */
-const START_US = 1_700_000_000e6;
 const DURATION_S = 48;
 /** Detection is optional for quakes whose PGA at the fourth station is below this. */
 const MIN_PEAK_MS2 = 0.02;
@@ -62,8 +60,8 @@ interface Outcome {
 }
 
 async function runDetection(context: BenchContext): Promise<Report> {
-  const { progress, stop, rules: path = EARTHQUAKE_RULES_PATH } = context;
-  const rules = readRules(path);
+  const { progress, stop } = context;
+  const rules = loadBenchRules(context);
   if (context.towns === true) return buildTownsReport(await runTowns(simulatedTowns(), rules, context));
   const outcomes: Outcome[] = [];
   for (const [kind, count] of PLAN) {
@@ -79,9 +77,9 @@ async function runDetection(context: BenchContext): Promise<Report> {
 
 function measure(kind: RealisticScenarioKind, seed: number, rules: readonly Rule[]): Outcome {
   const sites = createSensorGrid(seed);
-  const options = { seed, sites, startUs: START_US, durationS: DURATION_S, sampleUs: SAMPLE_INTERVAL_US };
+  const options = { seed, sites, startUs: SIMULATION_START_US, durationS: DURATION_S, sampleUs: SAMPLE_INTERVAL_US };
   const scenario = createRealisticNetworkScenario(kind, options);
-  const transitions = runDetectionOnScenario(scenario, sites, rules, START_US, DURATION_S);
+  const transitions = runDetectionOnScenario(scenario, sites, rules, SIMULATION_START_US, DURATION_S);
   const truth = scenario.quakes.map((quake) => ({ ...quake, originUs: quake.originMs * 1000 }));
   const score = scoreAlerts(truth, transitions, MATCH_WINDOW);
   const judged = score.quakes.flatMap(({ alert }, index) => {

@@ -1,7 +1,6 @@
 import type { ReplayDevice } from '../../../core/detection/engine/detection-replay.ts';
 import { distanceM } from '../../../core/geo/position.ts';
 import { travelTimeS } from '../../../core/seismology/arrival.ts';
-import { yieldOrStop } from '../../../testbed/load/timing.ts';
 import { withClasses } from '../../../testbed/report/figures.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { sum } from '../../../testbed/report/statistics.ts';
@@ -10,8 +9,9 @@ import { selectCases } from '../select-cases.ts';
 import { separateKnownMisses } from './known-misses.ts';
 import type { RecordedQuake } from './network-folder.ts';
 import { placesOrDefault } from './places.ts';
-import { listNullFields, roundOrNull, withoutNulls, type ReportValue } from './report-values.ts';
-import { scoreRecording, formatRecordingScore, type RecordingScore } from './score-recording.ts';
+import { largestOrNull, listNullFields, roundOrNull, withoutNulls, type ReportValue } from './report-values.ts';
+import { scoreCase } from './score-case.ts';
+import { type RecordingScore } from './score-recording.ts';
 import {
   recordedDeviceIds,
   withoutDataBefore,
@@ -22,7 +22,7 @@ import {
   withTippedDevice,
   withWrongUnit,
 } from './transform-recording.ts';
-import { loadRecording, readRecordingsAndRules, replayRecording, type Recording } from './replay-recording.ts';
+import { loadRecording, readRecordingsAndRules, type Recording } from './replay-recording.ts';
 
 const MPU_6050_NOISE_GAL = 1.2;
 const NOISE_SEEDS = [1, 2, 3];
@@ -124,7 +124,6 @@ type CaseResult = ReturnType<typeof resultOf>;
 type FaultResult = CaseResult & { readonly magnitude_change: ReportValue; readonly lost: boolean };
 
 async function runDetectionDegraded(context: BenchContext): Promise<Report> {
-  const { only, place: places, progress, stop } = context;
   const { devices, quakes, rules } = readRecordingsAndRules(context);
   const loaded: LoadedQuake[] = [];
   for (const quake of quakes) loaded.push({ quake, recording: await loadRecording(quake) });
@@ -135,17 +134,11 @@ async function runDetectionDegraded(context: BenchContext): Promise<Report> {
   const degraded = largest === undefined ? [] : listDegradedConditions(largest, smaller);
   const labelOf = ({ name, quake }: DegradedCase): string => `${quake.recording} ${name}`;
   const all = [...degraded, ...loaded.flatMap((source) => listSensorFaults(source, devices))];
-  const selected = selectCases(all.map(labelOf), only);
+  const selected = selectCases(all.map(labelOf), context.only);
   const isSelected = (one: DegradedCase): boolean => selected.includes(labelOf(one));
   const run = async ({ name, quake, build }: DegradedCase): Promise<CaseResult> => {
-    await yieldOrStop(stop);
-    const score = scoreRecording(
-      quake,
-      replayRecording(build(), devices, rules),
-      devices,
-      placesOrDefault(quake, places),
-    );
-    progress(`${quake.recording} ${name}: ${formatRecordingScore(score)}`);
+    const places = placesOrDefault(quake, context.place);
+    const { score } = await scoreCase({ quake, recording: build(), devices, variant: name, places }, rules, context);
     return resultOf(name, score);
   };
 
@@ -186,19 +179,15 @@ function comparedWith(unchanged: CaseResult, result: CaseResult): FaultResult {
 }
 
 function report(conditions: readonly CaseResult[], faults: readonly FaultResult[]): Report {
+  const alertsS = conditions.map((one) => one.alert_s_after_origin);
+  const changes = withoutNulls(faults.map((one) => one.magnitude_change));
   const fields = {
     conditions: conditions.length,
     detected: conditions.filter(({ detected }) => detected).length,
-    latest_alert_s_after_origin: roundOrNull(
-      Math.max(...withoutNulls(conditions.map((one) => one.alert_s_after_origin))),
-      2,
-    ),
+    latest_alert_s_after_origin: largestOrNull(alertsS, 2),
     lowest_final_magnitude: roundOrNull(Math.min(...withoutNulls(conditions.map((one) => one.magnitude_final))), 2),
     faults: faults.length,
-    largest_magnitude_change: roundOrNull(
-      Math.max(...withoutNulls(faults.map((one) => one.magnitude_change)).map(Math.abs)),
-      2,
-    ),
+    largest_magnitude_change: largestOrNull(changes.map(Math.abs), 2),
     false_alerts: sum([...conditions, ...faults].map((one) => one.false_alerts)),
     per_condition: conditions,
     per_fault: faults,

@@ -26,7 +26,7 @@ import {
   replayRecording,
   thirdDeviceTriggerUs,
 } from './replay-recording.ts';
-import { secondsAfter } from './report-values.ts';
+import { roundOrNull, secondsAfter } from './report-values.ts';
 
 /** Maximum time from the third device's trigger to the alert, not counting the interval between its messages. */
 const MAX_DELAY_SIGNATURES = referenceSignatures(1000);
@@ -111,10 +111,9 @@ function report({ quake, thirdUs, received, summary }: LiveReplay, calibration: 
     frame.position !== null &&
     distanceM(frame.position, quake) <= MATCH_WINDOW.withinM;
   const alert = raised.find(matchesQuake);
-  const secondsAfter = (us: number): number => Number(((us - quake.originUs) / 1e6).toFixed(2));
-  const alertS = alert === undefined ? null : secondsAfter(recordedUs(alert.atUs));
-  const thirdS = secondsAfter(thirdUs);
-  const afterThirdS = alertS === null ? null : Number((alertS - thirdS).toFixed(2));
+  const alertS = secondsAfter(quake.originUs, alert && recordedUs(alert.atUs));
+  const thirdS = secondsAfter(quake.originUs, thirdUs);
+  const position = alert?.frame.position;
   const falseAlerts = raised.length - (alert === undefined ? 0 : 1);
   const fields = {
     recording: quake.recording,
@@ -122,8 +121,8 @@ function report({ quake, thirdUs, received, summary }: LiveReplay, calibration: 
     false_alerts: falseAlerts,
     third_trigger_s_after_origin: thirdS,
     alert_s_after_origin: alertS,
-    alert_s_after_third_trigger: afterThirdS,
-    epicentre_error_km_first: alert === undefined ? null : errorKmOf(alert, quake),
+    alert_s_after_third_trigger: roundOrNull((alertS ?? NaN) - (thirdS ?? NaN), 2),
+    epicentre_error_km_first: roundOrNull(position && distanceM(position, quake) / 1000, 1),
     packs_sent: summary.packs_sent,
     packs_accepted: summary.packs_accepted,
     ...calibration.fields,
@@ -138,10 +137,6 @@ function report({ quake, thirdUs, received, summary }: LiveReplay, calibration: 
     information: { alert_s_after_origin: {}, alert_s_after_third_trigger: { atMost: maxDelayS } },
   };
   return withClasses({ fields, problems }, classes);
-}
-
-function errorKmOf({ frame: { position } }: ReceivedAlert, quake: RecordedQuake): number | null {
-  return position === null ? null : Number((distanceM(position, quake) / 1000).toFixed(1));
 }
 
 export const detectionLiveBench: Bench = {

@@ -10,7 +10,8 @@ import { readJson } from './network-folder.ts';
 import { reportOutcomes } from './outcomes-report.ts';
 import { placesOrDefault } from './places.ts';
 import { buildRecordingsReport, type ScoreWithBaseline } from './recordings-report.ts';
-import { scoreRecording, formatRecordingScore, type RecordingScore } from './score-recording.ts';
+import { scoreCase } from './score-case.ts';
+import { scoreRecording, type RecordingScore } from './score-recording.ts';
 import { observeShaking } from './observe-shaking.ts';
 import { buildTownsReport, recordedTowns, runTowns, sampleTowns, scoreOutsideTowns } from './towns.ts';
 import { listRecordings, loadRecording, replayRecording } from './replay-recording.ts';
@@ -22,7 +23,6 @@ const baselineSchema = z.object({
 });
 
 async function runDetectionReal(context: BenchContext): Promise<Report> {
-  const { place: places, progress, stop } = context;
   const cases = listRecordings(context);
   const referenceRules = readRules(SPARSE_RULES).map(withOnsetsOnly);
   const baseline = context.baseline === undefined ? undefined : readJson(context.baseline, baselineSchema);
@@ -31,7 +31,7 @@ async function runDetectionReal(context: BenchContext): Promise<Report> {
   const sampled: ReturnType<typeof scoreOutsideTowns> = [];
   const compared: Comparison[] = [];
   for (const { quake: listed, devices, rules } of cases) {
-    stop.throwIfAborted();
+    context.stop.throwIfAborted();
     const recording = await loadRecording(listed);
     const quake = { ...listed, observed: listed.observed ?? observeShaking(recording, listed) };
     if (context.towns === true) {
@@ -45,19 +45,14 @@ async function runDetectionReal(context: BenchContext): Promise<Report> {
       }
       continue;
     }
-    const score = scoreRecording(
-      quake,
-      replayRecording(recording, devices, rules),
-      devices,
-      placesOrDefault(quake, places),
-    );
+    const places = placesOrDefault(quake, context.place);
+    const { score } = await scoreCase({ quake, recording, devices, places }, rules, context);
     const reference =
       baseline === undefined && score.detected
         ? scoreRecording(quake, replayRecording(recording, devices, referenceRules), devices)
         : baseline?.per_recording.find((one) => one.recording === quake.recording);
     const delayS = roundOrNull((score.alert_s_after_origin ?? NaN) - (reference?.alert_s_after_origin ?? NaN), 2);
     scores.push({ ...score, delay_s_against_sparse_rules: delayS });
-    progress(`${quake.recording}: ${formatRecordingScore(score)}`);
   }
   if (context.towns !== true) {
     const earthquakes = scores.filter(({ expect }) => expect === 'alert');

@@ -4,6 +4,7 @@ import { sum } from '../../../testbed/report/statistics.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
 import {
   formatValue,
+  largestOrNull,
   listNullFields,
   meanAbsolute,
   medianOrNull,
@@ -55,10 +56,7 @@ function totalsOf(scores: readonly ScoreWithBaseline[]) {
     detected: scores.filter(({ detected }) => detected).length,
     false_alerts: sum(column('false_alerts')),
     median_alert_s_after_origin: medianOrNull(column('alert_s_after_origin'), 2),
-    largest_delay_s_against_sparse_rules: roundOrNull(
-      Math.max(...withoutNulls(column('delay_s_against_sparse_rules'))),
-      2,
-    ),
+    largest_delay_s_against_sparse_rules: largestOrNull(column('delay_s_against_sparse_rules'), 2),
     epicentre_error_km_median: medianOrNull(column('epicentre_error_km_first'), 1),
     epicentre_error_km_final_median: medianOrNull(column('epicentre_error_km_final'), 1),
     stated_error_km_final_median: medianOrNull(column('stated_error_km_final'), 1),
@@ -72,7 +70,7 @@ function totalsOf(scores: readonly ScoreWithBaseline[]) {
     magnitude_error_mean_final: meanAbsolute(column('magnitude_error_final')),
     aftershocks: sum(column('aftershocks')),
     aftershocks_found: sum(column('aftershocks_found')),
-    magnitude_overestimate_largest: roundOrNull(Math.max(...withoutNulls(column('magnitude_error_highest'))), 2),
+    magnitude_overestimate_largest: largestOrNull(column('magnitude_error_highest'), 2),
     ...siteTotalsOf(scores),
   };
 }

@@ -20,10 +20,13 @@ const DEVICES_NEEDED = 3;
 /** The messages of all devices, in order of arrival. */
 export type Recording = readonly RecordedSecond[];
 
+export const loadBenchRules = ({ rules = EARTHQUAKE_RULES_PATH }: BenchContext) => readRules(rules);
+
 /** Reads the recordings of `--data` and the rules of `--rules`. */
-export function readRecordingsAndRules({ data, rules = EARTHQUAKE_RULES_PATH }: BenchContext) {
+export function readRecordingsAndRules(context: BenchContext) {
+  const { data } = context;
   if (data === undefined) throw new CommandFailure('Name the folder of the recordings: --data <folder>');
-  return { ...readRecordedDataset(data), rules: readRules(rules) };
+  return { ...readRecordedDataset(data), rules: loadBenchRules(context) };
 }
 
 /** The same for a folder that may hold several networks: each recording with its devices. */

@@ -20,6 +20,10 @@ export function medianOrNull(values: readonly ReportValue[], digits: number): Re
   return roundOrNull(interpolatedQuantile(withoutNulls(values), 0.5), digits);
 }
 
+export function largestOrNull(values: readonly ReportValue[], digits: number): ReportValue {
+  return roundOrNull(Math.max(...withoutNulls(values)), digits);
+}
+
 export function secondsAfter(originUs: number, timeUs: number | undefined): ReportValue {
   return timeUs === undefined ? null : roundOrNull((timeUs - originUs) / 1e6, 2);
 }

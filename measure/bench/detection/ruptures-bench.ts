@@ -1,14 +1,13 @@
-import { readRules } from '../../../cli/rules-file.ts';
 import { distanceM } from '../../../core/geo/position.ts';
 import { S_SPEED_KM_S } from '../../../firmware-sim/ground-motion/shaking.ts';
-import { yieldOrStop } from '../../../testbed/load/timing.ts';
 import { checkFigures } from '../../../testbed/report/figures.ts';
 import { mergeReports } from '../../../testbed/report/report.ts';
 import type { Bench } from '../bench.ts';
 import { jitteredGrid, offsetsToSites, offsetToPosition } from '../false-alerts/networks.ts';
 import { nestReport } from '../nest-report.ts';
-import { EARTHQUAKE_RULES_PATH, replayRecording } from './replay-recording.ts';
-import { formatRecordingScore, scoreRecording, type RecordingScore } from './score-recording.ts';
+import { loadBenchRules } from './replay-recording.ts';
+import { scoreCase } from './score-case.ts';
+import { type RecordingScore } from './score-recording.ts';
 import { simulateRecording, type EarthquakeCase } from './simulate-recording.ts';
 
 const LENGTH_KM = 300;
@@ -48,13 +47,10 @@ export function scoreRupture({ quake, devices }: EarthquakeCase, score: Recordin
 export const rupturesBench: Bench = {
   name: 'ruptures',
   description: 'a simulated M7.8 that breaks 300 km of fault, one way and both ways, in virtual time',
-  async run({ progress, stop, rules: path = EARTHQUAKE_RULES_PATH }) {
+  async run(context) {
     const results = [];
     for (const simulated of simulatedRuptures()) {
-      await yieldOrStop(stop);
-      const { quake, recording, devices } = simulated;
-      const score = scoreRecording(quake, replayRecording(recording, devices, readRules(path)), devices);
-      progress(`${quake.recording}: ${formatRecordingScore(score)}`);
+      const { score } = await scoreCase(simulated, loadBenchRules(context), context);
       results.push(scoreRupture(simulated, score));
     }
     const checks = results.map((result, index) => {

@@ -1,6 +1,6 @@
 import type { ReplayTransition } from '../../../core/detection/engine/detection-replay.ts';
-import type { QuorumTransition } from '../../../core/detection/quorum/quorum-event.ts';
 import { distanceM, type Position } from '../../../core/geo/position.ts';
+import { alertHistories } from './match-alerts.ts';
 
 export interface GroundTruthQuake extends Position {
   readonly originUs: number;
@@ -26,11 +26,6 @@ export interface AlertScore {
   readonly falseAlerts: number;
 }
 
-interface AlertVersions {
-  readonly raisedUs: number;
-  readonly versions: readonly QuorumTransition[];
-}
-
 /** An alert matches a quake if it is raised within this time and distance of the origin. */
 export interface MatchWindow {
   readonly withinS: number;
@@ -42,38 +37,24 @@ export function scoreAlerts(
   transitions: readonly ReplayTransition[],
   { withinS, withinM }: MatchWindow,
 ): AlertScore {
-  const alerts = groupByAlert(transitions);
-  const matched = new Set<AlertVersions>();
+  const unmatched = new Set(alertHistories(transitions));
   const scored = quakes.map((quake): ScoredQuake => {
-    const match = alerts
-      .filter((one) => !matched.has(one))
-      .filter(({ raisedUs }) => raisedUs >= quake.originUs && raisedUs - quake.originUs <= withinS * 1e6)
-      .find(({ versions: [first] }) => first !== undefined && distanceM(first.position, quake) <= withinM);
-    const [first] = match?.versions ?? [];
-    const last = match?.versions.findLast(({ kind }) => kind !== 'cancelled');
+    const isInTime = (raisedUs: number) => raisedUs >= quake.originUs && raisedUs - quake.originUs <= withinS * 1e6;
+    const match = [...unmatched].find(
+      ([first]) => first !== undefined && isInTime(first.publishedUs) && distanceM(first.position, quake) <= withinM,
+    );
+    const first = match?.[0];
+    const last = match?.findLast(({ kind }) => kind !== 'cancelled');
     if (match === undefined || first === undefined || last === undefined) return { quake, alert: undefined };
-    matched.add(match);
+    unmatched.delete(match);
     return {
       quake,
       alert: {
-        raisedUs: match.raisedUs,
+        raisedUs: first.publishedUs,
         firstErrorM: distanceM(first.position, quake),
         finalErrorM: distanceM(last.position, quake),
       },
     };
   });
-  return { quakes: scored, falseAlerts: alerts.length - matched.size };
-}
-
-function groupByAlert(transitions: readonly ReplayTransition[]): readonly AlertVersions[] {
-  const alerts = new Map<string, { readonly raisedUs: number; readonly versions: QuorumTransition[] }>();
-  for (const decided of transitions) {
-    if (decided.of !== 'quorum') continue;
-    const { nowUs, rule, transition } = decided;
-    const key = `${rule.id}|${transition.subject}`;
-    const known = alerts.get(key);
-    if (known === undefined) alerts.set(key, { raisedUs: nowUs, versions: [transition] });
-    else known.versions.push(transition);
-  }
-  return [...alerts.values()];
+  return { quakes: scored, falseAlerts: unmatched.size };
 }

@@ -2,11 +2,11 @@ import type { ReplayDevice, ReplayTransition } from '../../../core/detection/eng
 import { severitySchema } from '../../../core/alerts/alert.ts';
 import { distanceM } from '../../../core/geo/position.ts';
 import {
-  roundOrNull,
-  withoutNulls,
-  meanAbsolute,
-  secondsAfter,
   formatValue,
+  largestOrNull,
+  meanAbsolute,
+  roundOrNull,
+  secondsAfter,
   type ReportValue,
 } from './report-values.ts';
 import { matchAlertsToQuakes, type AlertHistory, type AlertVersion, type MatchedAlert } from './match-alerts.ts';
@@ -111,7 +111,7 @@ function scoreMagnitude(quake: RecordedQuake, versions: AlertHistory) {
 }
 
 function highestMagnitudeOf(versions: AlertHistory): ReportValue {
-  return roundOrNull(Math.max(...withoutNulls(versions.map(magnitudeOf))), 1);
+  return largestOrNull(versions.map(magnitudeOf), 1);
 }
 
 function magnitudeOf(version: AlertVersion | undefined): ReportValue {

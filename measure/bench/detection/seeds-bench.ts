@@ -8,7 +8,7 @@ import type { Bench, BenchContext } from '../bench.ts';
 import { selectCases } from '../select-cases.ts';
 import { matchAlertsToQuakes } from './match-alerts.ts';
 import { listRecordings, loadRecording, replayRecording, type Recording } from './replay-recording.ts';
-import { formatValue, meanAbsolute, roundOrNull, withoutNulls } from './report-values.ts';
+import { largestOrNull, meanAbsolute, roundOrNull } from './report-values.ts';
 import type { EarthquakeCase } from './simulate-recording.ts';
 import { recordedTowns } from './towns.ts';
 
@@ -18,7 +18,10 @@ const TOWNS_PER_EARTHQUAKE = 6;
 const EARLY_US = 7e6;
 /** The alert must come within this time of the origin. */
 const ALERT_WITHIN_US = 60e6;
-const MAX_MEAN_RANGE = 0.2;
+const CLASSES = {
+  correctness: { early_magnitude_range_mean: { atMost: 0.2 } },
+  information: { early_magnitude_range_largest: {}, first_magnitude_range_mean: {}, first_magnitude_range_largest: {} },
+};
 
 const until = (recording: Recording, endUs: number): Recording =>
   recording.filter(({ cloud_t: arrivedS }) => arrivedS * 1e6 <= endUs);
@@ -68,26 +71,19 @@ async function runSeeds(context: BenchContext): Promise<Report> {
 
 function reportOf(towns: readonly { readonly first: number[]; readonly early: number[] }[]): Report {
   const complete = towns.filter(({ first }) => first.length === SEEDS.length);
-  const summarise = (key: 'first' | 'early') => {
-    const ranges = complete.map((town) => rangeOf(town[key]));
-    const [mean, largest] = [meanAbsolute(ranges), roundOrNull(Math.max(...withoutNulls(ranges)), 1)];
-    const line = `${key} magnitude: seeds differ by ${formatValue(mean)} on average, and at most by ${formatValue(largest)}`;
-    return { mean, largest, line };
+  const firstRanges = complete.map(({ first }) => rangeOf(first));
+  const earlyRanges = complete.map(({ early }) => rangeOf(early));
+  const fields = {
+    towns: complete.length,
+    towns_without_some_seeds: towns.length - complete.length,
+    early_magnitude_range_mean: meanAbsolute(earlyRanges),
+    early_magnitude_range_largest: largestOrNull(earlyRanges, 1),
+    first_magnitude_range_mean: meanAbsolute(firstRanges),
+    first_magnitude_range_largest: largestOrNull(firstRanges, 1),
+    per_town: towns,
   };
-  const [first, early] = [summarise('first'), summarise('early')];
-  const report = {
-    fields: {
-      towns: complete.length,
-      towns_without_some_seeds: towns.length - complete.length,
-      early_magnitude_range_mean: early.mean,
-      early_magnitude_range_largest: early.largest,
-      first_magnitude_range_mean: first.mean,
-      first_magnitude_range_largest: first.largest,
-      per_town: towns,
-    },
-    lines: [`${complete.length} of ${towns.length} towns have a magnitude with every seed`, early.line, first.line],
-  };
-  return withClasses(report, { correctness: { early_magnitude_range_mean: { atMost: MAX_MEAN_RANGE } } });
+  const lines = [`${complete.length} of ${towns.length} towns have a magnitude with every seed`];
+  return withClasses({ fields, lines }, CLASSES);
 }
 
 export const seedsBench: Bench = {

@@ -1,5 +1,4 @@
 /** The earthquakes that a town meets most often, and what they make Telltale tell residents inside and outside it. */
-import { readRules } from '../../../cli/rules-file.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { intensityAt } from '../../../core/seismology/shaking.ts';
 import { uniformBetweenAt } from '../../../firmware-sim/random.ts';
@@ -10,7 +9,7 @@ import { alignColumns } from '../../../testbed/report/tables.ts';
 import type { Bench } from '../bench.ts';
 import { offsetsToSites, offsetToPosition, type OffsetKm } from '../false-alerts/networks.ts';
 import { nestReport } from '../nest-report.ts';
-import { EARTHQUAKE_RULES_PATH, replayRecording } from './replay-recording.ts';
+import { loadBenchRules, replayRecording } from './replay-recording.ts';
 import { formatValue, medianOrNull, roundOrNull } from './report-values.ts';
 import { FELT } from './score-shaking.ts';
 import { simulateRecording, type EarthquakeCase } from './simulate-recording.ts';
@@ -101,17 +100,17 @@ function toRow(name: string, { inside, outside, ...totals }: ReturnType<typeof s
 export const townEarthquakesBench: Bench = {
   name: 'town-earthquakes',
   description: 'simulated small earthquakes under six stations, and distant ones, on rock and on soft ground',
-  async run({ progress, stop, rules: path = EARTHQUAKE_RULES_PATH }) {
-    const rules = readRules(path);
+  async run(context) {
+    const rules = loadBenchRules(context);
     const kinds = [];
     for (const [ground, amplification] of Object.entries(GROUNDS)) {
       let seed = 0;
       for (const { magnitude, where, awayKm } of KINDS) {
         const name = `M${magnitude} ${where}, ${ground}`;
-        progress(name);
+        context.progress(name);
         const runs: Run[] = [];
         for (const km of awayKm) {
-          await yieldOrStop(stop);
+          await yieldOrStop(context.stop);
           runs.push(runEarthquake(rules, (seed += 1), magnitude, km, amplification));
         }
         kinds.push({ name, runs });

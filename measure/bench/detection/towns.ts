@@ -2,16 +2,15 @@
 import { distanceM } from '../../../core/geo/position.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { uniformBetweenAt } from '../../../firmware-sim/random.ts';
-import { yieldOrStop } from '../../../testbed/load/timing.ts';
 import { withClasses } from '../../../testbed/report/figures.ts';
 import { mergeReports, type Report } from '../../../testbed/report/report.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
 import type { BenchContext } from '../bench.ts';
 import { offsetsToSites, offsetToPosition, type OffsetKm } from '../false-alerts/networks.ts';
 import { siteTotalsOf } from './recordings-report.ts';
-import { replayRecording } from './replay-recording.ts';
 import { formatValue, listNullFields, meanAbsolute, medianOrNull, roundOrNull } from './report-values.ts';
-import { formatRecordingScore, scoreRecording, type RecordingScore } from './score-recording.ts';
+import { scoreCase } from './score-case.ts';
+import { scoreRecording, type RecordingScore } from './score-recording.ts';
 import { reportTold } from './score-told.ts';
 import { simulateRecording, type EarthquakeCase } from './simulate-recording.ts';
 import { recordedDeviceIds } from './transform-recording.ts';
@@ -77,19 +76,9 @@ export function* simulatedTowns(): Generator<EarthquakeCase> {
   }
 }
 
-export async function runTowns(
-  towns: Iterable<EarthquakeCase>,
-  rules: readonly Rule[],
-  { progress, stop }: BenchContext,
-) {
+export async function runTowns(towns: Iterable<EarthquakeCase>, rules: readonly Rule[], context: BenchContext) {
   const runs = [];
-  for (const { quake, recording, devices } of towns) {
-    await yieldOrStop(stop);
-    const transitions = replayRecording(recording, devices, rules);
-    const score = scoreRecording(quake, transitions, devices);
-    runs.push({ devices, transitions, score });
-    progress(`${quake.recording}: ${formatRecordingScore(score)}`);
-  }
+  for (const town of towns) runs.push(await scoreCase(town, rules, context));
   return runs;
 }
 

@@ -1,4 +1,3 @@
-import { readRules } from '../../../cli/rules-file.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { groundAccelerationAt } from '../../../firmware-sim/ground-motion/shaking.ts';
 import type { Disturbance } from '../../../firmware-sim/scenarios/field/disturbance.ts';
@@ -7,7 +6,7 @@ import type { LocalDisturbanceKind } from '../../../testbed/seismic/local-motion
 import { yieldOrStop } from '../../../testbed/load/timing.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import type { Bench, BenchContext } from '../bench.ts';
-import { EARTHQUAKE_RULES_PATH } from '../detection/replay-recording.ts';
+import { loadBenchRules } from '../detection/replay-recording.ts';
 import { selectCases } from '../select-cases.ts';
 import { listFalseAlertCases } from './cases.ts';
 import { jitteredGrid, offsetsToSites, createSitesWithPair, offsetToPosition } from './networks.ts';
@@ -68,8 +67,8 @@ interface CaseResult {
 }
 
 async function runFalseAlerts(context: BenchContext): Promise<Report> {
-  const { progress, stop, rules: path = EARTHQUAKE_RULES_PATH, only } = context;
-  const rules = readRules(path);
+  const { progress, stop, only } = context;
+  const rules = loadBenchRules(context);
   const disturbed = listFalseAlertCases();
   const selected = selectCases(
     [...disturbed, ...SHIFTS, ...DAYS].map(({ name }) => name),

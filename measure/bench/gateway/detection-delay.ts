@@ -34,7 +34,7 @@ const METRICS: Readonly<Record<string, string>> = { ENE: 'acc_x', ENN: 'acc_y', 
 export async function measureDetectionDelay(stage: GatewayStage, recordings: string): Promise<Report> {
   const port = await findFreeUdpPort();
   const stations = await Promise.all(
-    readRecordedStations(recordings).map(async (station, index) => ({
+    (await readRecordedStations(recordings)).map(async (station, index) => ({
       ...station,
       shake: await ShakeSender.open(index, port),
       post: await registerDirectDevice(stage, `direct-${index}`, station),

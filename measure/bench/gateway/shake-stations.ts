@@ -1,10 +1,8 @@
 import { createSocket, type Socket } from 'node:dgram';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
-import { z } from 'zod';
 import { readRecordedDataset } from '../detection/network-folder.ts';
+import { loadRecording } from '../detection/replay-recording.ts';
 
 export const SHAKE_RECORDINGS = join('..', 'shared', 'data', 'california');
 export const FRAMES_PER_S = 4;
@@ -24,24 +22,13 @@ export interface RecordedStation {
   readonly counts: Counts;
 }
 
-const samples = z.array(z.number());
-const recordSchema = z.object({
-  device_id: z.string(),
-  device_t: z.number(),
-  sr: z.number(),
-  x: samples,
-  y: samples,
-  z: samples,
-});
-
 /** The Pleasant Hill earthquake (M 4.5), in the counts that a Shake 4D would send, with gravity. */
-export function readRecordedStations(folder = SHAKE_RECORDINGS): RecordedStation[] {
+export async function readRecordedStations(folder = SHAKE_RECORDINGS): Promise<RecordedStation[]> {
   const { devices, quakes } = readRecordedDataset(folder);
   const quake = quakes.find(({ recording }) => recording === 'pleasant_hill_2019');
   if (quake === undefined) throw new Error(`${folder} has no recording pleasant_hill_2019`);
   const startS = quake.originUs / 1e6 - BEFORE_ORIGIN_S;
-  const lines = gunzipSync(readFileSync(quake.path)).toString().trim().split('\n');
-  const records = lines.map((line) => recordSchema.parse(JSON.parse(line)));
+  const records = await loadRecording(quake);
   return devices.flatMap(({ device, position }) => {
     const own = records.filter(({ device_id: id }) => id === device);
     if (own.length === 0 || position === undefined) return [];

@@ -1,10 +1,9 @@
-import { readRules } from '../../../cli/rules-file.ts';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
 import { yieldOrStop } from '../../../testbed/load/timing.ts';
 import { mergeReports, type Report } from '../../../testbed/report/report.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { findDatasets, readRecordedDataset } from '../detection/network-folder.ts';
-import { EARTHQUAKE_RULES_PATH } from '../detection/replay-recording.ts';
+import { loadBenchRules } from '../detection/replay-recording.ts';
 import { selectCases } from '../select-cases.ts';
 import { RECORDED_CASES } from './recorded-cases.ts';
 import { replaySequence } from './replay-sequence.ts';
@@ -16,8 +15,9 @@ import { SIMULATED_CASES } from './simulated-cases.ts';
 const CASES = [...SIMULATED_CASES, ...RECORDED_CASES];
 const CASE_NAMES = CASES.map(({ name }) => name);
 
-async function runSequences({ data, only, rules: rulesPath, progress, stop }: BenchContext): Promise<Report> {
-  const rules = readRules(rulesPath ?? EARTHQUAKE_RULES_PATH);
+async function runSequences(context: BenchContext): Promise<Report> {
+  const { data, only, progress, stop } = context;
+  const rules = loadBenchRules(context);
   const library = new ShockLibrary(data === undefined ? [] : findDatasets(data).map(readRecordedDataset));
   const { runnable, skipped } = planCases(library, only);
   const results: SequenceResult[] = [];

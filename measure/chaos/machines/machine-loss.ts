@@ -3,12 +3,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Pool } from 'pg';
 import { readRules } from '../../../cli/rules-file.ts';
 import { waitForProjection } from '../../../cli/stores/with-stores.ts';
-import { newChannelSchema } from '../../../contracts/operations/channels.ts';
-import { newRouteSchema } from '../../../contracts/operations/routes.ts';
 import { DEFAULT_SHARD_COUNT } from '../../../contracts/redis/shard.ts';
 import { SERVICES } from '../../../contracts/services.ts';
-import { addChannel } from '../../../control/notifications/channels/change-channels.ts';
-import { addRoute } from '../../../control/notifications/routes/change-routes.ts';
 import { readMachineLayout } from '../../../control/system/health/read-machines.ts';
 import { checkMachineLoss } from '../../../core/health/machine-loss.ts';
 import { KeyRing } from '../../../platform/crypto/key-ring.ts';
@@ -29,8 +25,8 @@ import {
 import { round, sum } from '../../../testbed/report/statistics.ts';
 import { formatMarkdownRow, formatMarkdownTable } from '../../../testbed/report/tables.ts';
 import { openDatabase, withRedis } from '../../../testbed/stack/clients.ts';
-import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
+import { addRoutedChannel } from '../../stress/add-routed-channel.ts';
 import { waitForPendingWork } from '../audit/backlog.ts';
 import { NO_DAMAGE } from '../chaos-report.ts';
 import { PROBE_METRIC, PROBE_RULE } from '../load/probe-rule.ts';
@@ -152,8 +148,7 @@ async function measureMachineLoss(
 
 async function register(layout: Layout, database: Pool, plan: readonly { readonly town: Town }[]): Promise<void> {
   const stores = { database, keyRing: KeyRing.parse(layout.keyRing) };
-  valueOf(await addChannel(stores, ADMIN, newChannelSchema.parse({ kind: 'webhook', name: 'siren', url: SIREN_URL })));
-  valueOf(await addRoute(stores, ADMIN, newRouteSchema.parse({ id: 'siren', channels: ['siren'] })));
+  await addRoutedChannel(stores, 'siren', { kind: 'webhook', url: SIREN_URL });
   const registry = new Registry(database);
   const rules = readRules(projectFilePath('deploy/rules/earthquake.json'));
   await registry.applyRules([...rules, { ...PROBE_RULE, status: 'Actual' }]);

@@ -1,9 +1,7 @@
-import { once } from 'node:events';
-import { createServer } from 'node:http';
-import { text } from 'node:stream/consumers';
 import { z } from 'zod';
 import { SERVICES } from '../../../contracts/services.ts';
 import { AlertListener } from '../../../runtime/terminal/alert-listener.ts';
+import { WebhookReceiver } from '../../stress/webhook-receiver.ts';
 import { TOWN_ADDRESS } from './machine.ts';
 import { TOWN_SPACING_DEG } from './town.ts';
 
@@ -51,20 +49,14 @@ export class Receivers implements AsyncDisposable {
   readonly siren = new Heard();
   readonly pages: Heard[] = [];
   readonly #listeners: AlertListener[] = [];
-  readonly #server = createServer((request, response) => {
-    text(request).then(
-      (body) => {
-        const { id, version, device, position, began_at: began } = postSchema.parse(JSON.parse(body)).data.alert;
-        const event = device ? crossingOf(device.id, Date.parse(began)) : earthquakeAt(position?.coordinates[0]);
-        this.siren.add(event, id, version, String(request.headers['webhook-id']));
-        response.writeHead(204).end();
-      },
-      () => undefined,
-    );
+  readonly #server = new WebhookReceiver((messageId, body) => {
+    const { id, version, device, position, began_at: began } = postSchema.parse(JSON.parse(body)).data.alert;
+    const event = device ? crossingOf(device.id, Date.parse(began)) : earthquakeAt(position?.coordinates[0]);
+    this.siren.add(event, id, version, messageId);
   });
 
   async start(addresses: readonly string[]): Promise<void> {
-    await once(this.#server.listen(SIREN_PORT, TOWN_ADDRESS), 'listening');
+    await this.#server.start(SIREN_PORT, TOWN_ADDRESS);
     const urls = addresses.map((address) => `ws://${address}:${SERVICES.broadcaster.port}/ws/alerts`);
     for (const first of urls.keys()) {
       const page = new Heard();
@@ -82,6 +74,6 @@ export class Receivers implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     for (const listener of this.#listeners) await listener[Symbol.asyncDispose]();
-    this.#server.close().closeAllConnections();
+    await this.#server[Symbol.asyncDispose]();
   }
 }

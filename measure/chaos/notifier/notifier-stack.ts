@@ -1,20 +1,23 @@
 import { join } from 'node:path';
 import type { Redis } from 'ioredis';
 import type { Pool } from 'pg';
-import { newChannelSchema } from '../../../contracts/operations/channels.ts';
-import { newRouteSchema } from '../../../contracts/operations/routes.ts';
-import { createLocalOperator } from '../../../control/actor.ts';
-import { addChannel } from '../../../control/notifications/channels/change-channels.ts';
-import { addRoute } from '../../../control/notifications/routes/change-routes.ts';
-import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { FaultTarget } from '../../../testbed/stack/child.ts';
 import { startRedisServer } from '../../../testbed/stack/redis-server.ts';
 import { MailServer } from '../../../testbed/stack/mail-server.ts';
 import { openBenchStack } from '../../bench/bench-stack.ts';
 import type { BenchContext } from '../../bench/bench.ts';
+import { addRoutedChannel } from '../../stress/add-routed-channel.ts';
 import { START_ATTEMPTS } from '../chaos-stack.ts';
 
 export const NOTIFIER_RULE_ID = 'chaos-people';
+const CHANNEL = {
+  kind: 'email',
+  host: '127.0.0.1',
+  security: 'none',
+  from: 'alerts@example.org',
+  to: ['people@example.org'],
+};
+const ROUTE = { status: ['Exercise'], rules: [NOTIFIER_RULE_ID], storm: { after: 1000, within_s: 1 } };
 
 /** The notification path, including an SMTP server, with each component breakable. */
 export interface NotifierStack extends AsyncDisposable {
@@ -66,28 +69,11 @@ export async function openNotifierStack(context: BenchContext): Promise<Notifier
     );
     const mail = parts.use(new RestartableMailServer());
     await mail.open();
-    await addEmailRoute(database, stack.keyRing, mail.port);
+    await addRoutedChannel(stack, 'mail', { ...CHANNEL, port: mail.port }, ROUTE);
     const notifier = await stack.start('notifier', { settings: { TELLTALE_JOBS_REDIS_URL: jobsRedis.url } });
     return { redis, database, notifier, jobsRedis, mail, problems, [Symbol.asyncDispose]: close };
   } catch (error) {
     await close();
     throw error;
   }
-}
-
-async function addEmailRoute(database: Pool, keyRing: KeyRing, port: number): Promise<void> {
-  const actor = createLocalOperator('chaos', 'chaos');
-  const server = { host: '127.0.0.1', port, security: 'none', from: 'alerts@example.org', to: ['people@example.org'] };
-  const channel = newChannelSchema.parse({ kind: 'email', id: 'mail', name: 'Mail', ...server });
-  const added = await addChannel({ database, keyRing }, actor, channel);
-  const storm = { after: 1000, within_s: 1 };
-  const route = newRouteSchema.parse({
-    id: 'all',
-    status: ['Exercise'],
-    rules: [NOTIFIER_RULE_ID],
-    channels: ['mail'],
-    storm,
-  });
-  const routed = added.ok ? await addRoute({ database }, actor, route) : added;
-  if (!routed.ok) throw new Error(routed.error.detail);
 }

@@ -2,13 +2,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { WebSocket } from 'ws';
 import { readRules } from '../../../cli/rules-file.ts';
 import { AlertClient } from '../../../clients/js/src/index.ts';
-import { newChannelSchema } from '../../../contracts/operations/channels.ts';
-import { newRouteSchema } from '../../../contracts/operations/routes.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import type { ResidentPushPayload } from '../../../contracts/residents/push-payload.ts';
-import { createLocalOperator } from '../../../control/actor.ts';
-import { addChannel } from '../../../control/notifications/channels/change-channels.ts';
-import { addRoute } from '../../../control/notifications/routes/change-routes.ts';
 import { AlertGenerator } from '../../../testbed/load/alert-source.ts';
 import { earthquakeFields } from '../../../testbed/load/earthquake.ts';
 import { PushKeys } from '../../../testbed/load/push-keys.ts';
@@ -22,6 +17,7 @@ import { settleAll, type Stack } from '../../../testbed/stack/stack.ts';
 import { openBenchStack, startOpenBroadcaster } from '../../bench/bench-stack.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { EARTHQUAKE_RULES_PATH } from '../../bench/detection/replay-recording.ts';
+import { addRoutedChannel } from '../add-routed-channel.ts';
 import { MAX_SIREN_MS, SIREN_MARGIN } from '../siren-limit.ts';
 import { createIdentity, openHostNames } from './host-names.ts';
 import { runBareLoop, subscribeAll } from './push-load.ts';
@@ -77,7 +73,8 @@ export async function runResidentsStress(options: ResidentsOptions, context: Ben
   const services = await service.call('origins');
   // On its own thread, or it would wait for the pushes.
   await using siren = await serve('siren');
-  await addSiren(stack, (await siren.call('origins')).join());
+  const webhook = { kind: 'webhook', url: (await siren.call('origins')).join() };
+  await addRoutedChannel(stack, 'siren', webhook, { min_intensity: 5 });
   // The notifier prepares for earthquakes only if a rule can raise one.
   await registerFleet(stack.database, [], readRules(EARTHQUAKE_RULES_PATH));
   await startServices(stack, { services, caPath, launcher: names.launcher }, options);
@@ -168,16 +165,6 @@ async function startServices(
     }),
     startOpenBroadcaster(stack, sockets + 1),
   ]);
-}
-
-/** A webhook on a route with `min_intensity`. */
-async function addSiren({ database, keyRing }: Stack, url: string): Promise<void> {
-  const actor = createLocalOperator('stress', 'stress');
-  const channel = newChannelSchema.parse({ kind: 'webhook', id: 'siren', name: 'Siren', url });
-  const route = newRouteSchema.parse({ id: 'siren', min_intensity: 5, channels: ['siren'] });
-  const added = await addChannel({ database, keyRing }, actor, channel);
-  const routed = added.ok ? await addRoute({ database }, actor, route) : added;
-  if (!routed.ok) throw new Error(routed.error.detail);
 }
 
 /** The resident's page uses the same client, path and filter, without a token. */

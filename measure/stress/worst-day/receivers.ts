@@ -1,8 +1,6 @@
-import { once } from 'node:events';
-import { createServer } from 'node:http';
-import type { AddressInfo } from 'node:net';
-import { SMTPServer } from 'smtp-server';
 import { z } from 'zod';
+import { MailServer } from '../../../testbed/stack/mail-server.ts';
+import { WebhookReceiver } from '../webhook-receiver.ts';
 
 const MAIL_MS = 100;
 const postSchema = z.object({ data: z.object({ alert: z.object({ id: z.string(), version: z.int() }) }) });
@@ -31,20 +29,12 @@ export interface ReceivedEmail {
 export class MockNotificationServers implements AsyncDisposable {
   readonly posts: ReceivedWebhook[] = [];
   readonly mails: ReceivedEmail[] = [];
-  readonly #web = createServer((request, response) => {
-    const chunks: Buffer[] = [];
-    request.on('data', (chunk: Buffer) => chunks.push(chunk));
-    request.on('end', () => {
-      const { id: alert, version } = postSchema.parse(JSON.parse(Buffer.concat(chunks).toString())).data.alert;
-      const path = request.url ?? '';
-      this.posts.push({ id: String(request.headers['webhook-id']), path, alert, version, atMs: performance.now() });
-      if (path === '/siren') response.writeHead(204).end();
-    });
+  readonly #web = new WebhookReceiver((id, body, path) => {
+    const { id: alert, version } = postSchema.parse(JSON.parse(body)).data.alert;
+    this.posts.push({ id, path, alert, version, atMs: performance.now() });
   });
-  readonly #smtp = new SMTPServer({
-    disabledCommands: ['AUTH', 'STARTTLS'],
+  readonly #smtp = new MailServer({
     disableReverseLookup: true,
-    closeTimeout: 100,
     onData: (stream, session, accept) => {
       const chunks: Buffer[] = [];
       const to = session.envelope.rcptTo[0]?.address ?? '';
@@ -63,19 +53,15 @@ export class MockNotificationServers implements AsyncDisposable {
   });
 
   get webUrl(): string {
-    return `http://127.0.0.1:${(this.#web.address() as AddressInfo).port}`;
+    return this.#web.url;
   }
 
   get mailPort(): number {
-    return (this.#smtp.server.address() as AddressInfo).port;
+    return this.#smtp.port;
   }
 
   async start(): Promise<this> {
-    // A killed notifier resets its connections.
-    this.#smtp.on('error', () => undefined);
-    this.#web.listen(0, '127.0.0.1');
-    this.#smtp.listen(0, '127.0.0.1');
-    await Promise.all([once(this.#web, 'listening'), once(this.#smtp.server, 'listening')]);
+    await Promise.all([this.#web.start(), this.#smtp.start()]);
     return this;
   }
 
@@ -90,10 +76,6 @@ export class MockNotificationServers implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    this.#web.closeAllConnections();
-    await Promise.all([
-      new Promise((resolve) => this.#web.close(resolve)),
-      new Promise<void>((resolve) => this.#smtp.close(() => resolve())),
-    ]);
+    await Promise.all([this.#web[Symbol.asyncDispose](), this.#smtp[Symbol.asyncDispose]()]);
   }
 }

@@ -3,14 +3,10 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Pool } from 'pg';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import { newAccountSchema } from '../../../contracts/operations/account.ts';
-import { newChannelSchema } from '../../../contracts/operations/channels.ts';
-import { newRouteSchema } from '../../../contracts/operations/routes.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { addAccount } from '../../../control/identity/accounts/register-account.ts';
 import { hashEmail } from '../../../control/identity/accounts/stored-account.ts';
-import { addChannel } from '../../../control/notifications/channels/change-channels.ts';
 import type { ChannelStores } from '../../../control/notifications/channels/stored-channel.ts';
-import { addRoute } from '../../../control/notifications/routes/change-routes.ts';
 import { subscriberSealContext } from '../../../control/notifications/subscribers/subscriptions.ts';
 import { AlertLog, type TransitionRequest } from '../../../platform/redis/alert-log/alert-log.ts';
 import { EPICENTRE, quorumOf, storeQuorums } from '../../../testbed/alerts/quorums.ts';
@@ -25,7 +21,9 @@ import { unless } from '../../../testbed/report/thresholds.ts';
 import { openBenchStack } from '../../bench/bench-stack.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { Calibration, referenceSignatures } from '../../bench/calibration.ts';
+import { addRoutedChannel } from '../add-routed-channel.ts';
 import { MAX_SIREN_MS, SIREN_MARGIN } from '../siren-limit.ts';
+import { HANGING_PATH } from '../webhook-receiver.ts';
 import { MockNotificationServers } from './receivers.ts';
 
 const STAFF_EMAIL = 'duty@example.org';
@@ -35,15 +33,10 @@ async function addTown(stores: ChannelStores, receivers: MockNotificationServers
   await storeQuorums(stores.database);
   valueOf(await addAccount(stores, ADMIN, newAccountSchema.parse({ handle: 'duty', email: STAFF_EMAIL, zones: null })));
   const server = { host: '127.0.0.1', port: receivers.mailPort, security: 'none', from: 'alerts@example.org' };
-  for (const channel of [
-    { kind: 'email', name: 'mail', ...server },
-    { kind: 'webhook', name: 'siren', url: `${receivers.webUrl}/siren` },
-    { kind: 'webhook', name: 'hanging', url: `${receivers.webUrl}/hanging` },
-  ]) {
-    valueOf(await addChannel(stores, ADMIN, newChannelSchema.parse(channel)));
-    const route = { id: channel.name, to: { people: ['duty'] }, channels: [channel.name] };
-    valueOf(await addRoute(stores, ADMIN, newRouteSchema.parse(route)));
-  }
+  const route = { to: { people: ['duty'] } };
+  await addRoutedChannel(stores, 'mail', { kind: 'email', ...server }, route);
+  await addRoutedChannel(stores, 'siren', { kind: 'webhook', url: `${receivers.webUrl}/siren` }, route);
+  await addRoutedChannel(stores, 'hanging', { kind: 'webhook', url: receivers.webUrl + HANGING_PATH }, route);
 }
 
 /** Confirmed subscribers at the epicentre. */
