@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { createMetricsRegistry } from '../../platform/metrics/registry.ts';
+import { SOURCES } from '../../scripts/bootstrap/sources.mjs';
 import { runTelltale } from '../support/command-line.ts';
 
 const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { version: string };
@@ -29,6 +30,22 @@ test('every copy of the version equals that of package.json', () => {
     const found = files.flatMap((file) => [...readFileSync(file, 'utf8').matchAll(pattern)].map((match) => match[1]));
     assert.deepEqual([...new Set(found)], [version], files.join());
   }
+});
+
+const SOURCE_FILE = /\.(?:tsx?|mjs|lua|sql|c|cpp|h|py|sh|ya?ml)$/;
+const REMOVAL_MARK = /Remove in (\d+(?:\.\d+)+)/g;
+const isDue = (release: string): boolean => release.localeCompare(version, 'en', { numeric: true }) <= 0;
+
+test('no workaround is marked for removal in this version or an earlier one', () => {
+  const files = [...SOURCES, 'deploy']
+    .flatMap((folder) => readdirSync(folder, { recursive: true, encoding: 'utf8' }).map((name) => `${folder}/${name}`))
+    .filter((file) => SOURCE_FILE.test(file) && !file.includes('/node_modules/'));
+  const due = files.flatMap((file) =>
+    [...readFileSync(file, 'latin1').matchAll(REMOVAL_MARK)]
+      .filter(([, release = '']) => isDue(release))
+      .map(([mark]) => `${file}: ${mark}`),
+  );
+  assert.deepEqual(due, []);
 });
 
 test('--version prints the version, and belongs to the command once one is named', async () => {
