@@ -6,7 +6,7 @@ const MAX_LISTED_DEVICES = 5000;
 
 /**
  * What a version of the projection changed, so that a large fleet need not be read again for one device's sake. It is
- * only a hint: release 0.5.0 does not write it, and a reader may miss a version.
+ * only a hint: it may be missing, and a reader may miss a version.
  */
 const registryChangeSchema = z.object({
   from: z.string(),

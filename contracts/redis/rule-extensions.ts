@@ -1,6 +1,8 @@
 /**
- * Release 0.3.0 rejects a definition with an unknown field. Fields added since 0.2.0 are stored and queued beside it, as
- * its extensions. Readers ignore extensions that they do not know, so a new field only has to be listed here.
+ * These fields are stored beside a rule's definition, as its extensions. List no more: a new field goes into the definition.
+ *
+ * Remove in 0.9.0, with the trigger that calls `inherit_rule_extensions`, once 0.8.0 compares whole rules: the releases
+ * before it compare each part, and would save an unchanged rule as a new version.
  */
 import { z } from 'zod';
 import type { AbsenceRule, QuorumRule, RateRule, ThresholdRule } from '../../core/detection/rules/rule.ts';

@@ -9,8 +9,8 @@ import { parseJsonWithSchema } from '../../core/text/parse-json-with.ts';
  * Two hashes per shard, by device, written with the detection checkpoint: `sensors` has the state of every device, and
  * `sensorProblems` only the devices with problems, so that reading all problems is cheap in a large fleet.
  *
- * Release 0.3.0 discards a value with an unknown kind of problem, but ignores unknown fields. A low battery is therefore
- * derived from the state's `battery`, and in `sensorProblems` it is a field of the first other problem, if there is one.
+ * In `sensors`, a low battery is derived from the state's `battery`. In `sensorProblems`, release 0.6.0 and earlier store
+ * it as a field of the first other problem, if there is one.
  */
 
 const skip = { rule: z.string(), reason: z.enum(READING_SKIP_REASONS), metric: z.string() };
@@ -92,10 +92,7 @@ export const serialiseSensorState = (state: SensorHealthState): string =>
   JSON.stringify({ ...state, problems: withoutBattery(state) });
 
 /** Returns an empty string when there are no problems, which deletes the hash field. */
-export function serialiseSensorProblems(state: SensorHealthState): string {
-  const { problems, battery } = state;
-  const [first, ...others] = withoutBattery(state);
-  if (first !== undefined) return JSON.stringify([{ ...first, battery }, ...others]);
+export function serialiseSensorProblems({ problems }: SensorHealthState): string {
   return problems.length === 0 ? '' : JSON.stringify(problems);
 }
 

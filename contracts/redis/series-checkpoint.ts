@@ -1,11 +1,16 @@
-/** The fields of a shard's checkpoint hash that hold its series. Release 0.5.0 neither reads nor updates them. */
+/** The fields of a shard's checkpoint hash that hold its series. */
 import { z } from 'zod';
 import type { DeviceSeries } from '../../core/detection/series/series-store.ts';
 import { parseJsonWithSchema } from '../../core/text/parse-json-with.ts';
 
 /** Followed by the device's id. */
 export const SERIES_PREFIX = 'series:';
-/** The position up to which the series are current. */
+/**
+ * The position up to which the series are current.
+ *
+ * Remove in 0.9.0, once 0.8.0 recognises a checkpoint of 0.5.0 or earlier in another way: the releases before it discard
+ * the series if this position is missing.
+ */
 export const SERIES_POSITION_FIELD = 'series-position';
 /** Exists until the series that lack a value have been filled from the database. */
 const UNFILLED_FIELD = 'series-unfilled';
@@ -63,7 +68,7 @@ interface SeriesProgress {
   readonly isUnfilled: boolean;
 }
 
-/** The two positions differ if a worker of an earlier release has evaluated entries. */
+/** The two positions differ if a worker of release 0.5.0 or earlier has evaluated entries. */
 export function parseSeriesProgress(hash: Readonly<Record<string, string>>, position: string): SeriesProgress {
   const seriesPosition = hash[SERIES_POSITION_FIELD] ?? '0';
   if (seriesPosition === position) return { staleFromUs: Infinity, isUnfilled: hash[UNFILLED_FIELD] !== undefined };

@@ -1,7 +1,9 @@
 /**
- * A 0.5.0 worker that takes over drops `isRenewal`, and would give the renewal a magnitude from the coda. But it locates an
- * event only from onsets that closely follow `raisedUs`, so a renewal is stored as if it had been raised long before
- * them. Its end then follows from `shookUs`. The early time also identifies it in a checkpoint that 0.5.0 has written.
+ * A renewal is stored as if it had been raised an hour earlier. That also identifies it in a checkpoint of release 0.5.0,
+ * which drops `isRenewal`.
+ *
+ * Remove in 0.9.0 from the writer, once 0.8.0 stores and prefers a field with the true time: the releases before it add
+ * the hour to every renewal.
  */
 import type { DetectedEarthquake } from '../../core/detection/quorum/earthquake/detected-earthquake.ts';
 

@@ -3,7 +3,7 @@ import { hashEmail } from '../identity/accounts/stored-account.ts';
 
 const fingerprintOf = (emailHash: Buffer): string => emailHash.subarray(0, 9).toString('base64url');
 
-/** The last field of a personal link, which ties it to the mailbox that it is sent to. 0.3.0 ignores the field. */
+/** The last field of a personal link, which ties it to the mailbox that it is sent to. */
 export const bindToAddress = (keyRing: KeyRing, email: string | null): readonly string[] =>
   email === null ? [] : [fingerprintOf(hashEmail(keyRing, email))];
 

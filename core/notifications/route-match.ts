@@ -22,7 +22,7 @@ export interface RoutedAlert extends ZonedAlert {
   readonly status: CapStatus;
 }
 
-/** The entry of a route's `kinds` that matches a rule. Release 0.5.0 cannot read a route that lists `formula`. */
+/** The entry of a route's `kinds` that matches a rule. In the API, `threshold` includes formulas. */
 export const routeKindOf = (ruleKind: string): string => (ruleKind === 'formula' ? 'threshold' : ruleKind);
 
 const SEVERITIES = severitySchema.options;

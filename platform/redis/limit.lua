@@ -1,7 +1,7 @@
 -- Adds one process's rate-limit usage to the GCRA state shared by all processes (core/limits/gcra.ts).
 --
 -- KEYS[i]: state of a device or address: one theoretical arrival time per policy, in Unix microseconds, separated by
--- spaces; then the time of the write, negated, so that release 0.3.0 never takes it for an arrival time
+-- spaces; then the time of the write, negated to tell it from an arrival time
 -- ARGV: per key, the number of policies, then the usage of each in microseconds
 --
 -- Returns the new theoretical arrival time for each key and policy, in microseconds from now.
@@ -21,15 +21,12 @@ for i, key in ipairs(KEYS) do
   local policies = tonumber(ARGV[at])
   local stored = redis.call('GET', key) or ''
   local state = string.gmatch(stored, '%S+')
-  -- The arrival times move back with the clock. Undated ones are trusted for only a minute ahead.
+  -- The arrival times move back with the clock.
   local written = tonumber(string.match(stored, ' %-(%d+)$') or '')
   local set_back = math.max(0, (written or now) - now)
   local arrivals, latest = {}, now
   for p = 1, policies do
     local before = tonumber(state() or '0') - set_back
-    if not written and before > now + MIN_TTL_MS * 1000 then
-      before = now
-    end
     local arrival = math.max(before, now) + tonumber(ARGV[at + p])
     latest = math.max(latest, arrival)
     arrivals[p] = string.format('%.0f', arrival)

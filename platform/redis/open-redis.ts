@@ -4,7 +4,7 @@ import { StartupError } from '../lifecycle/startup-error.ts';
 import type { Logger } from '../log/logger.ts';
 import { corkDuringTick } from '../lifecycle/ticks.ts';
 import { followFailovers, type NodeOptions } from './cluster-watch.ts';
-import { markConnectionName } from './outdated-readers.ts';
+import { connectionNameOf } from './connection-name.ts';
 import { sentinelOptions } from './sentinel.ts';
 
 /** A single server or a cluster. The keys of each command must share one hash tag. */
@@ -149,8 +149,7 @@ function commonOptions(
   'connectionName' | 'autoResendUnfulfilledCommands' | 'maxRetriesPerRequest' | 'socketTimeout' | 'commandTimeout'
 > {
   return {
-    // Without the prefix, release 0.3.0 takes the process for an older one and refuses to enable chunks.
-    connectionName: `telltale-${markConnectionName(name)}`,
+    connectionName: connectionNameOf(name),
     socketTimeout: mode === 'persistent' ? PERSISTENT_SOCKET_TIMEOUT_MS : SOCKET_TIMEOUT_MS,
     ...(mode === 'fail-fast' && { commandTimeout: COMMAND_TIMEOUT_MS }),
     ...(mode === 'persistent' ? RESEND : NO_RESEND),

@@ -26,7 +26,7 @@ const mappingSchema = z.strictObject({
 export const settingsSchema = z.object({
   url: z.string(),
   ingestUrl: z.string().optional(),
-  /** Further addresses have their own fields, so that release 0.3.0 still finds one address in each of the above. */
+  /** The addresses after the first. */
   otherUrls: z.array(z.string()).optional(),
   otherIngestUrls: z.array(z.string()).optional(),
   /** Without a login. */

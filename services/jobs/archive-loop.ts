@@ -8,7 +8,6 @@ import { RunLoop } from '../../platform/lifecycle/run-loop.ts';
 import type { ServiceContext } from '../../platform/lifecycle/run-service.ts';
 import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
 import type { Redis } from '../../platform/redis/open-redis.ts';
-import { findOutdatedReader } from '../../platform/redis/outdated-readers.ts';
 import type { JobsConfig } from './config.ts';
 
 const INTERVAL_MS = 120_000;
@@ -37,8 +36,6 @@ export function startArchiving({ config, log, resources }: ServiceContext<JobsCo
       await redis.set(redisKeys.archiveTurn, id, 'EX', TURN_S, 'NX');
       if ((await redis.get(redisKeys.archiveTurn)) !== id) return false;
       await redis.expire(redisKeys.archiveTurn, TURN_S);
-      const service = await findOutdatedReader(redis);
-      if (service !== undefined) throw new Error(`a service of release 0.3.0 is still running (${service})`);
       return true;
     };
     try {

@@ -63,6 +63,7 @@ const planSchema = z.object({
 const backtestSchema = z
   .object({
     rule: ruleFieldsSchema,
+    /** Only in a job that release 0.6.0 or earlier queued. */
     rule_extensions: ruleFieldsSchema.optional(),
     period: startBacktestSchema.shape.period,
     span: startBacktestSchema.shape.span,

@@ -183,8 +183,7 @@ async function openContext(
   const leases = new Leases(
     redis,
     {
-      // Release 0.3.0 suspends chunks and range rules while a worker's id lacks this prefix.
-      worker: `chunks:${randomUUID()}`,
+      worker: randomUUID(),
       tags: [...shards, 'alerts', 'registry', 'security', 'triggers'],
       durationMs: config.TELLTALE_WORKER_LEASE_MS,
     },

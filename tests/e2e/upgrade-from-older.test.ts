@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { withRedis } from '../../cli/stores/with-stores.ts';
-import { findOutdatedReader } from '../../platform/redis/outdated-readers.ts';
 import { buildRelease } from '../../testbed/releases/build-release.ts';
 import { assertHistoryIsComplete, Subscriber } from '../support/compat/alert-history.ts';
+import { ColdStore } from '../support/compat/cold-store.ts';
 import { migrateWith, startLoad } from '../support/compat/rolling-upgrade.ts';
 import { Town } from '../support/compat/town.ts';
 import { startPlatform, type TestPlatform } from '../support/platform.ts';
@@ -11,7 +10,6 @@ import { THIS_BUILD } from '../support/process.ts';
 import {
   assertReadingsStoredOnce,
   CONTROL_PLANE,
-  describeMinuteDropping,
   describePacking,
   ingestPortOf,
   needs,
@@ -63,7 +61,7 @@ test('0.2.0: its earthquakes, accounts and pending deliveries survive an upgrade
   await assertHistoryIsComplete(platform.stores, [subscriber]);
 });
 
-test('0.3.0: its data opens with packing off, and its services are recognised', await needs('0.3.0'), async () => {
+test('0.3.0: its data opens with packing off', await needs('0.3.0'), async () => {
   const release = await buildRelease('0.3.0');
   await using platform = await startPlatform(SETTINGS, release);
   using subscriber = await Subscriber.connect(release, platform.alertsUrl);
@@ -71,16 +69,14 @@ test('0.3.0: its data opens with packing off, and its services are recognised', 
   await town.create(10);
   await town.createExtended();
   await town.raiseEarthquake();
+  await runReleasedCommand(platform, ['chunks', 'enable']);
   await using fleet = await startLoad(platform);
   await subscriber.receives(20);
-  assert.equal(await withRedis(platform.stores.redisUrl, findOutdatedReader), 'worker');
 
   await upgradeStopped(platform, CONTROL_PLANE);
   await platform.accepts(100);
   await subscriber.receives(20);
-  // Fails if the release takes a process of this build for an older one.
-  await runReleasedCommand(platform, ['chunks', 'enable']);
-  assert.deepEqual(await describePacking(platform), { isEnabled: false, waitsFor: undefined });
+  assert.deepEqual(await describePacking(platform), { packsDays: false, dropsMinutes: false });
   await town.assertIntact();
   await town.assertPendingAreDelivered();
   await assertReadingsStoredOnce(platform, fleet, town.network.acknowledged);
@@ -88,7 +84,7 @@ test('0.3.0: its data opens with packing off, and its services are recognised', 
   await assertHistoryIsComplete(platform.stores, [subscriber]);
 });
 
-test('0.4.0: its data opens with its minutes kept, and its services are recognised', await needs('0.4.0'), async () => {
+test('0.4.0: its data opens with its minutes kept', await needs('0.4.0'), async () => {
   const release = await buildRelease('0.4.0');
   await using platform = await startPlatform(SETTINGS, release);
   using subscriber = await Subscriber.connect(release, platform.alertsUrl);
@@ -99,16 +95,43 @@ test('0.4.0: its data opens with its minutes kept, and its services are recognis
   await town.raiseEarthquake();
   await using fleet = await startLoad(platform);
   await subscriber.receives(20);
-  assert.equal(await withRedis(platform.stores.redisUrl, (redis) => findOutdatedReader(redis, '0.4.0')), 'worker');
 
   await upgradeStopped(platform, CONTROL_PLANE);
   await platform.accepts(100);
   await subscriber.receives(20);
-  assert.deepEqual(await describePacking(platform), { isEnabled: true, waitsFor: undefined });
-  assert.deepEqual(await describeMinuteDropping(platform), { isEnabled: false, waitsFor: undefined });
+  assert.deepEqual(await describePacking(platform), { packsDays: true, dropsMinutes: false });
   await town.assertIntact();
   await town.assertPendingAreDelivered();
   await assertReadingsStoredOnce(platform, fleet, town.network.acknowledged);
+  await runReleasedCommand(platform, ['audit', 'verify']);
+  await assertHistoryIsComplete(platform.stores, [subscriber]);
+});
+
+test("0.5.0: its data opens, and a silent sensor's alert continues", await needs('0.5.0'), async () => {
+  const release = await buildRelease('0.5.0');
+  await using platform = await startPlatform(SETTINGS, release);
+  using subscriber = await Subscriber.connect(release, platform.alertsUrl);
+  const admin = await startControlPlane(platform);
+  await using town = new Town('town', admin, ingestPortOf(platform));
+  await town.create(10);
+  await town.createExtended();
+  await town.createRelay();
+  await town.createProbesAndRecords();
+  await town.raiseEarthquake();
+  const coldStore = new ColdStore(admin, ingestPortOf(platform), platform.stores.redisUrl);
+  await coldStore.raiseAlert();
+  await using fleet = await startLoad(platform);
+  await subscriber.receives(20);
+
+  await upgradeStopped(platform, CONTROL_PLANE);
+  await platform.accepts(100);
+  await subscriber.receives(20);
+  assert.deepEqual(await describePacking(platform), { packsDays: true, dropsMinutes: true });
+  await town.assertIntact();
+  await town.assertPendingAreDelivered();
+  await coldStore.assertAlertIsActive();
+  await coldStore.endAlertByReading();
+  await assertReadingsStoredOnce(platform, fleet, [...town.network.acknowledged, ...coldStore.acknowledged]);
   await runReleasedCommand(platform, ['audit', 'verify']);
   await assertHistoryIsComplete(platform.stores, [subscriber]);
 });

@@ -11,8 +11,8 @@ import { startPlatform, type TestPlatform } from '../support/platform.ts';
 import { THIS_BUILD } from '../support/process.ts';
 import {
   assertReadingsStoredOnce,
+  assertReleaseKeepsPacking,
   CONTROL_PLANE,
-  describeMinuteDropping,
   describePacking,
   ingestPortOf,
   needs,
@@ -53,12 +53,15 @@ test(
       await town.createExtended();
       await town.createRelay();
       await town.createProbesAndRecords();
+      await town.createFormulaAndAppChannel();
       await town.raiseEarthquake();
     };
     await using before = new Town('before', admin, ingestPortOf(platform));
     await foundTown(before, 10);
     const coldStore = new ColdStore(admin, ingestPortOf(platform), platform.stores.redisUrl);
     await coldStore.raiseAlert();
+    await using formula = new FormulaAlert(admin, platform);
+    await formula.raise();
     await using fleet = await startLoad(platform);
 
     // The released API writes to the migrated tables, while workers and notifiers of both versions run.
@@ -69,8 +72,8 @@ test(
       await foundTown(during, 20);
     });
     // Both versions read packed days and their dropped minutes, so both continue.
-    assert.deepEqual(await describePacking(platform), { isEnabled: true, waitsFor: undefined });
-    assert.deepEqual(await describeMinuteDropping(platform), { isEnabled: true, waitsFor: undefined });
+    assert.deepEqual(await describePacking(platform), { packsDays: true, dropsMinutes: true });
+    await assertReleaseKeepsPacking(platform);
     await restartWith(platform, THIS_BUILD, 'api');
     await coldStore.warmWithoutRule();
     await coldStore.assertAlertIsActive();
@@ -82,13 +85,11 @@ test(
     await foundTown(after, 30);
     const active = (await released.client.active()).alerts.filter(({ rule_kind: kind }) => kind === 'quorum');
     assert.deepEqual(active.map(({ rule }) => rule).sort(), ['after', 'before', 'during']);
-    await using formula = new FormulaAlert(admin, platform);
-    await formula.raise();
 
     await switchDataPlane(platform, release, released);
     const towns = [before, during, after];
     await after.network.send('after-rollback', [1]);
-    // The release moves the checkpoint past this reading, and leaves whatever else this version keeps there as it was.
+    // The release replaces the value that this version holds in the checkpoint.
     await coldStore.recoverWithoutRule();
     const acknowledged = [...towns.map(({ network }) => network), coldStore, formula].flatMap(
       (each) => each.acknowledged,
@@ -99,7 +100,7 @@ test(
     for (const town of towns) await town.assertIntact();
     await after.assertPendingAreDelivered();
     await runReleasedCommand(platform, ['audit', 'verify']);
-    await formula.assertReleaseCopes();
+    await formula.assertReleaseContinues();
     await coldStore.assertAlertIsActive();
     await assertHistoryIsComplete(platform.stores, [released, current]);
 

@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { checkArchive } from '../../cli/system/doctor/storage-check.ts';
 import fc from 'fast-check';
-import { Redis } from 'ioredis';
 import type { Pool } from 'pg';
 import { ADMITTED_PACK_FIELD, serialiseAdmittedPack } from '../../contracts/redis/admitted-pack.ts';
 import { redisKeys } from '../../contracts/redis/redis-keys.ts';
@@ -302,7 +301,7 @@ test('a backup finds its objects until retention or deletion has left them unuse
   for (const object of all) await assert.rejects(objects.get(object, { start: 0, bytes: 1 }), /does not exist/);
 });
 
-test('the jobs service reports a failure, and waits for services of 0.3.0', { skip }, async () => {
+test('the jobs service reports a failure, and archives once its key is right', { skip }, async () => {
   await using stores = await openWorkerStores();
   const { database, databaseUrl, server } = stores;
   await createReadingsStore(database).store(aroundMidnight('dev'));
@@ -313,15 +312,12 @@ test('the jobs service reports a failure, and waits for services of 0.3.0', { sk
     TELLTALE_ARCHIVE_URL: seaweed.url,
     TELLTALE_JOBS_ARCHIVE_AFTER_DAYS: '8',
   };
-  const outdated = new Redis(server.url, { connectionName: 'telltale-api' });
-  using _disconnect = { [Symbol.dispose]: () => outdated.disconnect() };
-  await outdated.ping();
-  await using jobs = await startService('jobs', { settings });
+  await using jobs = await startService('jobs', { settings: { ...settings, TELLTALE_ARCHIVE_URL: withWrongKey() } });
   await eventually(async () =>
     assert.match(await (await fetch(`${jobs.adminUrl}/metrics`)).text(), /^archive_failing\S* 1$/m),
   );
   assert.equal(await countTableRows(database, 'chunks', 'dev'), 5);
-  outdated.disconnect();
-  await jobs.restart();
+  await jobs.stop();
+  await using _repaired = await startService('jobs', { settings });
   await eventually(async () => assert.equal(await countTableRows(database, 'chunks', 'dev'), 0));
 });

@@ -89,12 +89,10 @@ async function switchPacking(options: ChunkOptions, database: Pool, enabled: boo
     unwrapOutcome(await setChunksEnabled({ database }, localOperator(), enabled, column)).changed;
   let changed = (enabled || options.days) && (await set('pack_days'));
   if (options.minutes) changed = (await set('drop_minutes')) || changed;
-  const [what, release, undo] = options.minutes
-    ? ['dropping of minute rollups', '0.4.0', '"telltale chunks expand --minutes" restores them']
-    : ['packing', '0.3.0', 'Packed days stay readable; "telltale chunks expand --days" converts them to rows'];
-  const done = enabled
-    ? `${what} is enabled. It starts within two minutes, but waits for any service of release ${release} to stop`
-    : `${what} is disabled. ${undo}`;
+  const [what, undo] = options.minutes
+    ? ['dropping of minute rollups', '"telltale chunks expand --minutes" restores them']
+    : ['packing', 'Packed days stay readable; "telltale chunks expand --days" converts them to rows'];
+  const done = enabled ? `${what} is enabled. It starts within two minutes` : `${what} is disabled. ${undo}`;
   printConfirmation(options, { enabled, changed }, done);
 }
 

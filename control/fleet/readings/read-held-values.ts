@@ -21,7 +21,7 @@ export async function readHeldValues(
     const own = devices.filter((_, index) => shardOfEach[index] === shard);
     const fields = [CHECKPOINT_CURSOR_FIELD, SERIES_POSITION_FIELD, ...own.map((device) => SERIES_PREFIX + device)];
     const [position, seriesPosition, ...records] = await redis.hmget(redisKeys.detect(shard), ...fields);
-    // A worker of release 0.5.0 advances without updating the series.
+    // The series in a checkpoint of release 0.5.0 or earlier are stale until a worker takes it over.
     if (position !== seriesPosition) return;
     for (const [index, device] of own.entries()) {
       const record = records[index];

@@ -38,17 +38,15 @@ export const isSealedField = (kind: ChannelType, field: string): boolean =>
   !(field in deliveryLimitFields) && storedFieldsOf(kind)[field]?.access !== 'readable';
 
 /**
- * Provider channels and other presets are stored as a `webhook` row, under the key `extended` of both columns. Release
- * 0.3.0 reads that layout, and SQL queries take `webhook` to mean a channel with a fixed destination.
+ * Provider channels and other presets are stored as a `webhook` row, under the key `extended` or `added` of both columns.
+ *
+ * Remove in 0.9.0, once 0.8.0 allows and reads the real kind in `channels.kind`: the SQL of the releases before it takes
+ * `webhook` to mean a channel with a fixed destination, and looks for sirens under `added`.
  */
 const PLAIN_PRESETS: readonly string[] = ['standard', 'home-assistant', 'ntfy'];
 
-/**
- * Release 0.3.0 fails on a kind or preset under `extended` that it does not know. Those go under the key `added` of a
- * placeholder webhook, whose host never resolves (RFC 6761): 0.3.0 shows a failing channel, and the others keep working.
- */
+/** The kinds and presets under `extended`. */
 const EXTENDED_NAMES = new Set(['telegram', 'pushover', 'pagerduty', 'twilio', 'slack', 'discord', 'teams', 'apprise']);
-const PLACEHOLDER = { url: 'https://needs-a-newer-release.invalid/', token: null, secrets: [] };
 
 export function toChannelColumns(configuration: ChannelConfiguration): Columns {
   const { kind, ...fields } = configuration;
@@ -64,18 +62,9 @@ export function toChannelColumns(configuration: ChannelConfiguration): Columns {
   if (kind === 'push' || (configuration.kind === 'webhook' && PLAIN_PRESETS.includes(configuration.preset))) {
     return { kind, settings, secrets };
   }
-  if (!EXTENDED_NAMES.has(configuration.kind === 'webhook' ? configuration.preset : kind)) {
-    return {
-      kind: 'webhook',
-      settings: { preset: 'standard', added: { kind, ...settings } },
-      secrets: { ...PLACEHOLDER, added: secrets },
-    };
-  }
-  return {
-    kind: 'webhook',
-    settings: { extended: { kind, ...settings } },
-    secrets: { extended: secrets },
-  };
+  const name = configuration.kind === 'webhook' ? configuration.preset : kind;
+  const key = EXTENDED_NAMES.has(name) ? 'extended' : 'added';
+  return { kind: 'webhook', settings: { [key]: { kind, ...settings } }, secrets: { [key]: secrets } };
 }
 
 export function fromChannelColumns({ kind, settings, secrets }: Columns): ChannelConfiguration {

@@ -30,8 +30,9 @@ export const ROUTE_COLUMNS =
   'id, definition, all_clear, min_intensity, tag_filter, acknowledge_by_link, language, drills, reach, disabled, version';
 
 /**
- * Stored as the `rules` of a route with tags. Release 0.3.0 applies `tag_filter` only with this marker, and an edit in
- * release 0.2.0 may have replaced it.
+ * Stored as the `rules` of a route with tags. Without it, `tag_filter` is left over from before an edit in release 0.2.0.
+ *
+ * Remove in 0.9.0, once 0.8.0 clears such filters and applies all others: the releases before it need this marker.
  */
 const TAG_FILTER_PLACEHOLDER = '(device tags need a newer release)';
 const tagFilterSchema = notificationRouteSchema.pick({ tags: true, rules: true }).strip();
@@ -66,7 +67,7 @@ export function parseRouteRow({
 export const ROUTE_VALUE_COLUMNS =
   'definition, all_clear, min_intensity, tag_filter, acknowledge_by_link, language, drills';
 
-/** Release 0.3.0 rejects a definition with an unknown field, so later fields have columns of their own. */
+/** Omits the fields that have columns of their own. */
 export function serialiseRouteDefinition(route: NotificationRoute): string {
   const {
     all_clear: _allClear,

@@ -1,6 +1,7 @@
 /**
- * What was left out of the catalogue's copy is one uncounted row of `track_record`, dated after every entry. Release 0.5
- * ignores that row, and deletes it with its next update. A new column would keep it from making backups after a rollback.
+ * What was left out of the catalogue's copy is one uncounted row of `track_record`, dated after every entry.
+ *
+ * Remove in 0.9.0, once 0.8.0 also stores it in a column and reads it there: the releases before it read only this row.
  */
 import type { Pool } from 'pg';
 import type { UnusableEntry } from '../../../core/seismic-formats/unusable-entry.ts';

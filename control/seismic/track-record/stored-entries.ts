@@ -1,6 +1,9 @@
 /**
- * Release 0.5 can store a wrong match at any time, during a rolling upgrade or a rollback. Its entries lack a mark. They
- * are corrected whenever they are read, until the next update stores the correction.
+ * Entries of release 0.5.0 lack a mark, and may have a wrong match. They are corrected whenever they are read, until the
+ * next update stores the correction.
+ *
+ * Remove in 0.9.0, once 0.8.0 corrects them during the upgrade and keeps the marks outside the JSON: the releases before
+ * it check every entry again that lacks its mark.
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Pool } from 'pg';

@@ -19,10 +19,8 @@ export interface PackingOptions {
   readonly shardCount: number;
   /** After each batch, pauses this many times as long as it took. None by default. */
   readonly pauseRatio?: number;
-  /** Asked before each day; false ends packing. */
-  readonly mayPack?: () => Promise<boolean>;
   /** Asked with the end of each packed day, newest first; false keeps its minute rollups and all older ones. */
-  readonly mayDropMinutes?: (endMs: number) => Promise<boolean>;
+  readonly mayDropMinutes?: (endMs: number) => boolean;
   /** Ends packing after the current batch. */
   readonly shouldStop?: () => boolean;
 }
@@ -61,7 +59,6 @@ const duePartitions = (table: Table): string => `
 export async function packClosedDays({ database }: DatabaseStore, options: PackingOptions): Promise<number> {
   let readings = 0;
   for (const day of await listDueDays(database, 'readings', options)) {
-    if ((await options.mayPack?.()) === false) return readings;
     await new PartitionCreator(database).ensureFor('packed_readings', [day.endMs * 1000 - 1]);
     await database.query(`ALTER TABLE ${day.name} SET (autovacuum_enabled = false)`);
     for await (const packed of packDay(database, day, options)) {
@@ -73,7 +70,7 @@ export async function packClosedDays({ database }: DatabaseStore, options: Packi
   }
   for (const day of (await listDueDays(database, 'readings_minute', options)).reverse()) {
     if (day.endMs > Date.now() - MINUTES_STORED_MS) continue;
-    if ((await options.mayPack?.()) === false || (await options.mayDropMinutes?.(day.endMs)) === false) break;
+    if (options.mayDropMinutes?.(day.endMs) === false) break;
     if (!(await dropMinutesOfDay(database, day, options))) break;
   }
   return readings;

@@ -7,7 +7,6 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 
 const TTL_S = 86_400;
 
-/** `report` is the result of a kind that release 0.4.0 cannot read. */
 const PAYLOAD_KINDS = ['input', 'result', 'plan', 'report'] as const;
 type JobPayloadKind = (typeof PAYLOAD_KINDS)[number];
 
@@ -70,6 +69,8 @@ export const jobDataSchema = z.object({
 });
 export type JobData = z.infer<typeof jobDataSchema>;
 
-/** `data.kind` is always one that release 0.4.0 can list. The job's name is its true kind. */
+/** Releases 0.5.0 and 0.6.0 queue `past-earthquakes` with another `data.kind`. The job's name is its true kind. */
 export const kindOfJob = (job: { name: string; data: JobData }) => jobKindSchema.catch(job.data.kind).parse(job.name);
+
+/** Remove in 0.9.0, once 0.8.0 reads both keys: the releases before it look for this kind's result only under `report`. */
 export const resultKeyOf = (kind: JobKind) => (kind === 'past-earthquakes' ? 'report' : 'result');

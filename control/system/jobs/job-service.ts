@@ -57,8 +57,7 @@ export class JobService {
     const by = jobDataSchema.shape.by.parse(actor.name);
     const id = randomUUID();
     await this.#payloads.write('input', id, input);
-    const listedAs = kind === 'past-earthquakes' ? 'rule-backtest' : kind;
-    const job = await this.#queue.add(kind, { kind: listedAs, about, by, stopped: false }, { jobId: id });
+    const job = await this.#queue.add(kind, { kind, about, by, stopped: false }, { jobId: id });
     return successResult(describe(job, 'waiting'));
   }
 

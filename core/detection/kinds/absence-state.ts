@@ -10,7 +10,7 @@ export interface AbsenceState {
   readonly lastSeenUs?: number | undefined;
   /** The last reading received, for the alert's evidence. */
   readonly last?: { readonly metric: string; readonly timeUs: number; readonly value: number } | undefined;
-  /** With `per_metric`. The other fields still describe the whole device, for workers of release 0.4.0. */
+  /** With `per_metric`. The other fields still describe the whole device. */
   readonly probes?: readonly ProbeState[] | undefined;
 }
 

@@ -23,7 +23,7 @@ const MAX_DROPOUT_US = 3600e6;
 /** A dropout may follow a real reset, or fall in several steps. */
 const MAX_DROPS = 4;
 
-/** Metric names have no spaces. Release 0.5.0 reads only the first drop's `high`. */
+/** Metric names have no spaces. These keys are part of the checkpoint format. */
 const dropKey = (metric: string, side: 'before' | 'in', index: number): string =>
   index === 0 ? `${metric} ${side} dropout` : `${metric} ${side} dropout ${index}`;
 

@@ -42,7 +42,7 @@ export const EARTHQUAKE_POLICY: NotificationPolicy = {
   maxDelayMs: ({ latest: { evidence } }) =>
     (evidence.origin ?? evidence.shaking) === undefined ? Infinity : MAX_EARLY_WARNING_AGE_MS,
 
-  // Drills never set `isPublic`: release 0.3.0 would email them to subscribers who have not opted in.
+  // Drills never set `isPublic`, and reach only the subscribers who have opted in.
   concernsSubscribers: (alert) => alert.isPublic === true || isDrillAlert(alert),
   planSubscribers,
   deadlineMs(alert, { intensity = 0 }, home) {

@@ -7,12 +7,10 @@ import {
   PlaceDirectory,
   toApiPlace,
 } from '../../../control/alerting/places/list-places.ts';
-import { errorOutcome } from '../../../control/outcome.ts';
 import type { Stores } from '../../../control/stores.ts';
 import type { JobService } from '../../../control/system/jobs/job-service.ts';
 import { searchPlaces } from '../../../control/alerting/places/search-places.ts';
 import { successResult } from '../../../core/result.ts';
-import { readProcessReports } from '../../../platform/redis/process-report.ts';
 import type { OperationRouter } from '../http/operation.ts';
 import { whenCommitted } from '../http/outcomes.ts';
 
@@ -33,9 +31,6 @@ export function addPlaceRoutes(operations: OperationRouter, stores: Stores, jobs
     replay: async ({ actor, params: { id } }) => {
       const place = await findNamedPlace(stores.database, id);
       if (!place.ok) return place;
-      if ((await readProcessReports(stores.redis)).some(({ service, version }) => service === 'jobs' && !version)) {
-        return errorOutcome('no-provider', 'a jobs process of an earlier release is running: finish the upgrade first');
-      }
       return await jobs.start(actor, { kind: 'past-earthquakes', about: id, input: id });
     },
   });

@@ -1,5 +1,4 @@
 import { rulesApi } from '../../../contracts/api/endpoints/rules.ts';
-import { splitRuleExtensions } from '../../../contracts/redis/rule-extensions.ts';
 import type { Actor } from '../../../control/actor.ts';
 import { deleteRule } from '../../../control/alerting/rules/delete-rule.ts';
 import { checkDeviceLimits, listDeviceLimits, setDeviceLimits } from '../../../control/alerting/rules/device-limits.ts';
@@ -72,8 +71,7 @@ export function addRuleRoutes(operations: OperationRouter, stores: Stores, jobs:
     backtest: async ({ actor, body }) => {
       const rule = parseRuleInput(body.rule, '/rule');
       if (!rule.ok) return rule;
-      const { definition, extensions } = splitRuleExtensions(rule.value);
-      const input = { rule: definition, rule_extensions: extensions, period: body.period, span: body.span };
+      const input = { rule: rule.value, period: body.period, span: body.span };
       return await jobs.start(actor, { kind: 'rule-backtest', about: rule.value.id, input });
     },
   });

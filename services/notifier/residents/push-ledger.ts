@@ -3,7 +3,7 @@ import { NOT_TOLD, type Told } from '../../../core/place-warning/decide.ts';
 /** The names of the two hashes in `redisKeys`. */
 export type LedgerHash = 'pushLevels' | 'pushClosings';
 
-/** The level of a subscriber whose warning was withdrawn. Release 0.4.0 reads the levels too. */
+/** The level of a subscriber whose warning was withdrawn. */
 const WITHDRAWN = 99;
 
 /** What each subscriber was told about one earthquake, as numbers that only rise, so that copies merge by maximum. */

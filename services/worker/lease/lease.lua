@@ -13,9 +13,6 @@
 -- another worker holds it, and otherwise 0. Tokens increase even after data loss, because none is less than the current
 -- time. An expired lease always gets a new token, even for its previous owner.
 
--- The maximum of TELLTALE_WORKER_LEASE_MS.
-local MAX_LEASE_MS = 60000
-
 local time = redis.call('TIME')
 local now = time[1] * 1000 + math.floor(time[2] / 1000)
 local lasts = tonumber(ARGV[2])
@@ -33,10 +30,6 @@ local function request(key)
   if written > now then
     ends = ends - (written - now)
     expire_at(ends)
-  end
-  -- Release 0.3.0 does not date its writes. An expiry beyond the maximum duration shows that the clock was set back.
-  if ends - now > MAX_LEASE_MS then
-    ends = 0
   end
 
   if ends > now then

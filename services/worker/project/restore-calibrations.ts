@@ -9,6 +9,8 @@ import type { Redis } from '../../../platform/redis/open-redis.ts';
 /**
  * Release 0.3.0 leaves calibrations out of the device records that it projects, as after a rollback. This marks such
  * devices as changed, so that they are projected again and every cache reloads them.
+ *
+ * Remove in 0.8.0, with a migration that marks calibrated devices as changed: a direct upgrade needs this repair once.
  */
 export async function restoreCalibrations(database: Pool, redis: Redis): Promise<void> {
   const { rows } = await database.query<{ id: string }>('SELECT DISTINCT device_id AS id FROM calibrations');

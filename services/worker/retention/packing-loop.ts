@@ -4,7 +4,6 @@ import { retentionDaysOf } from '../../../control/system/retention/policies.ts';
 import { DAY_MS } from '../../../core/time/units.ts';
 import { toLoggableError } from '../../../platform/log/loggable-error.ts';
 import { closePostgresPool, openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
-import { findOutdatedReader } from '../../../platform/redis/outdated-readers.ts';
 import type { WorkerContext, WorkerLoop } from '../worker-context.ts';
 
 const INTERVAL_MS = 120_000;
@@ -19,19 +18,9 @@ type PackingContext = Pick<WorkerContext, 'config' | 'redis' | 'log'> & {
 
 /** Packs closed days, in the worker that holds the registry's lease. */
 export function createPackingLoop({ config, redis, leases, log }: PackingContext): WorkerLoop {
-  const mayPack = async (): Promise<boolean> => {
-    const service = await findOutdatedReader(redis);
-    if (service !== undefined) log.warn({ service }, 'days are not packed while a service of release 0.3.0 is running');
-    return service === undefined;
-  };
   const { readings: readingsDays = Infinity, readings_minute: minutesDays = Infinity } = retentionDaysOf(config);
-  const mayDropMinutes = async (endMs: number): Promise<boolean> => {
-    if (minutesDays > readingsDays || endMs <= Date.now() - (minutesDays - 1) * DAY_MS) return false;
-    const service = await findOutdatedReader(redis, '0.4.0');
-    if (service !== undefined)
-      log.warn({ service }, 'minutes are not dropped while a service of release 0.4.0 is running');
-    return service === undefined;
-  };
+  const mayDropMinutes = (endMs: number): boolean =>
+    minutesDays <= readingsDays && endMs > Date.now() - (minutesDays - 1) * DAY_MS;
   const report = async (failure?: string): Promise<void> => {
     const [key, field] = [redisKeys.installation, 'packingFailure'];
     await (failure === undefined ? redis.hdel(key, field) : redis.hset(key, field, failure)).catch(() => undefined);
@@ -39,7 +28,7 @@ export function createPackingLoop({ config, redis, leases, log }: PackingContext
   let passes = 0;
   const pass = async (signal: AbortSignal): Promise<void> => {
     const shouldStop = (): boolean => signal.aborted || leases.tokenOf('registry') === undefined;
-    // Not at the start, when the log has a backlog and outdated services may not have connected yet.
+    // Not at the start, when the log has a backlog.
     if (passes++ === 0 || shouldStop()) return;
     const pool = { url: config.DATABASE_URL, name: 'telltale-worker-pack', maxConnections: 1 };
     const database = openPostgresPool({ ...pool, statementTimeoutMs: STATEMENT_TIMEOUT_MS }, log);
@@ -50,7 +39,7 @@ export function createPackingLoop({ config, redis, leases, log }: PackingContext
       const endedByMs = Date.now() - config.TELLTALE_WORKER_PACK_AFTER_DAYS * DAY_MS;
       // Dropping a partition that is being vacuumed would make storing wait.
       const expiringByMs = Date.now() - (readingsDays - 1) * DAY_MS;
-      const options = { shardCount: config.TELLTALE_SHARDS, pauseRatio: PAUSE_RATIO, mayPack, shouldStop };
+      const options = { shardCount: config.TELLTALE_SHARDS, pauseRatio: PAUSE_RATIO, shouldStop };
       const readings = await packClosedDays({ database }, { endedByMs, expiringByMs, mayDropMinutes, ...options });
       if (readings > 0) log.info({ readings }, 'packed closed days');
       if (!shouldStop()) await report();

@@ -87,7 +87,7 @@ test('the command ranks by shaking, and does not call an earthquake without wave
   assert.deepEqual([failed.code, /no catalogue could be read.*404/.test(failed.stderr)], [1, true]);
 });
 
-test('a job replays past earthquakes, behind the address guard and never beside release 0.4.0', async () => {
+test('a job replays past earthquakes, behind the address guard', async () => {
   await using centre = await serveEarthquake();
   using cache = temporaryFolderWith({});
   await using api = await openApi();
@@ -108,11 +108,6 @@ test('a job replays past earthquakes, behind the address guard and never beside 
     });
   };
 
-  const { redis } = api.stores;
-  await redis.zadd(redisKeys.processes, '+inf', JSON.stringify({ service: 'jobs', machine: 'old' }));
-  assert.match(JSON.stringify((await start()).body), /finish the upgrade first/);
-  await redis.del(redisKeys.processes);
-
   assert.match((await finish({})).problem ?? '', /no catalogue could be read/);
   assert.equal(centre.requests.length, 0);
 
@@ -120,7 +115,13 @@ test('a job replays past earthquakes, behind the address guard and never beside 
   const [{ outcome, measured } = assert.fail()] = pastEarthquakesSchema.parse(result).earthquakes;
   assert.deepEqual([kind, outcome, measured?.station], ['past-earthquakes', 'too-late', 'XX.A']);
   assert.ok((measured?.intensity ?? 0) > 5);
-  // Release 0.4.0 knows neither the kind nor its result.
-  assert.match((await redis.hget(`{tt:jobs}:people:${id}`, 'data')) ?? '', /"kind":"rule-backtest"/);
+  const { redis } = api.stores;
+  const key = `{tt:jobs}:people:${id}`;
+  const data = (await redis.hget(key, 'data')) ?? '';
+  assert.match(data, /"kind":"past-earthquakes"/);
+  // As release 0.6.0 stores the job and its result.
+  await redis.hset(key, 'data', data.replace('past-earthquakes', 'rule-backtest'));
+  const released = jobDetailsSchema.parse((await api.ask('GET', `/v1/jobs/${id}`, { token })).body);
+  assert.deepEqual([released.kind, released.result], [kind, result]);
   assert.equal(await redis.exists(redisKeys.jobPayload('result', id)), 0);
 });

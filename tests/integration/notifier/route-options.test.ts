@@ -56,7 +56,7 @@ test('a personal acknowledge link is not sent through a channel that needs revie
   await eventually(() => assert.deepEqual([trusted, unreviewed].map(hasPersonalLink), [[true], [false]]));
 });
 
-test("a route's language is used, and stored with `drills` where release 0.3.0 does not read them", async () => {
+test("a route's language is used, and stored with `drills` outside its definition", async () => {
   await using server = await new MailServer().start();
   await using platform = await openNotifying();
   await platform.addMailChannel(server.port, { to: ['desk@example.org'] });

@@ -287,7 +287,8 @@ test('acquired leases, kept and taken over while Redis is full', async () => {
 
 test('a lease that seems to last for hours, because the clock of Redis was set back, is taken', async () => {
   const { leases } = worker('a');
-  await redis.hset(redisKeys.lease(0), { owner: 'dead', token: '5', until: String(Date.now() + 3_600_000) });
+  const aheadMs = Date.now() + 3_600_000;
+  await redis.hset(redisKeys.lease(0), { owner: 'dead', token: '5', until: aheadMs, written: aheadMs });
   await leases.check();
   assert.deepEqual(heldBy(leases), TAGS);
 });

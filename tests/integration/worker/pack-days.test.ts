@@ -1,14 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { Redis } from 'ioredis';
 import { checkHealth } from '../../../cli/system/doctor/health-check.ts';
 import { countReceivedReadings } from '../../../platform/postgres/readings/aggregate-series.ts';
 import { readRollups } from '../../../platform/postgres/readings/minutes.ts';
 import { listSeries, readSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { formatTimestamptz, type SeriesFilter } from '../../../platform/postgres/readings/series-query.ts';
 import { streamMessages } from '../../../platform/postgres/readings/stream-messages.ts';
-import { markConnectionName, findOutdatedReader } from '../../../platform/redis/outdated-readers.ts';
 import { loadWorkerConfig } from '../../../services/worker/config.ts';
 import { createPackingLoop } from '../../../services/worker/retention/packing-loop.ts';
 import { chunkPack, evenTimes, noise, rowPack } from '../../../testbed/readings/waveforms.ts';
@@ -197,7 +195,6 @@ test('commands switch packing, expand packed days without waveforms, and drop th
   const waveform = chunkPack({ device: 'fast', timesUs: evenTimes(CLOSED_DAY_US, 6), metrics: { z: noise } });
   await createReadingsStore(database).store([waveform, ...['a', 'b', 'c'].flatMap((id) => minutelyPacks(id, 50))]);
   const before = await dumpReadings(database);
-  assert.equal(await packDays(database, { mayPack: () => Promise.resolve(false) }), 0);
   assert.equal(await packDays(database), 300);
   assert.match((await telltale('chunks')).stdout, /packed days hold 300 readings/);
   assert.match((await telltale('chunks', 'expand', '--days', '--yes')).stderr, /chunks disable --days/);
@@ -221,20 +218,6 @@ test('commands switch packing, expand packed days without waveforms, and drop th
     new Date().toISOString().slice(0, 10),
   );
   assert.deepEqual(await dumpReadings(database), []);
-});
-
-test('a service of release 0.3.0 is recognised by its connection', async () => {
-  await using stores = await openWorkerStores();
-  for (const [name, expected] of [
-    [markConnectionName('api'), undefined],
-    ['api', 'api'],
-  ]) {
-    const service = new Redis(stores.server.url, { connectionName: `telltale-${name}` });
-    await service.ping();
-    const found = await findOutdatedReader(stores.redis);
-    service.disconnect();
-    assert.equal(found, expected);
-  }
 });
 
 test('health says that packing fails, until it works again', async () => {

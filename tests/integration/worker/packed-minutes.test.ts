@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Redis } from 'ioredis';
 import pg, { type Pool } from 'pg';
 import { loadPeakReadings } from '../../../control/alerting/backtest/load-peaks.ts';
 import { POSTGRES_SERVER_BUDGET } from '../../../control/alerting/backtest/database-budget.ts';
@@ -17,7 +16,6 @@ import { PartitionRetention } from '../../../services/worker/retention/partition
 import { chunkPack, evenTimes, noise, rowPack } from '../../../testbed/readings/waveforms.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import { runTelltale } from '../../support/command-line.ts';
-import { eventually } from '../../support/eventually.ts';
 import {
   assertSpaceIsReturned,
   CLOSED_DAY_US,
@@ -40,7 +38,7 @@ import { openWorkerStores, type WorkerStores } from '../../support/worker-stores
 
 const atMs = (minute: number): number => CLOSED_DAY_US / 1000 + minute * 60_000;
 const iso = (minute: number): string => new Date(atMs(minute)).toISOString();
-const KEEP_MINUTES = { mayDropMinutes: () => Promise.resolve(false) };
+const KEEP_MINUTES = { mayDropMinutes: () => false };
 
 const countStored = async (database: Pool): Promise<number> =>
   (await database.query('SELECT FROM readings_minute')).rowCount ?? NaN;
@@ -206,7 +204,7 @@ test('minutes outlive their readings by a later setting or a command, and expire
   assert.equal(await countStored(stores.database), 0);
 });
 
-test('a worker drops minutes only after the opt-in, without a service of 0.4.0, and if they expire with the readings', async () => {
+test('a worker drops minutes only after the opt-in, and if they expire with the readings', async () => {
   await using stores = await openWorkerStores();
   const { database, redis, log } = stores;
   await database.query('UPDATE chunk_storage SET drop_minutes = NULL');
@@ -223,11 +221,8 @@ test('a worker drops minutes only after the opt-in, without a service of 0.4.0, 
   await telltale(stores, 'chunks', 'enable', '--minutes');
   assert.match((await telltale(stores, 'chunks', 'expand', '--minutes')).stderr, /chunks disable --minutes/);
   assert.equal(await countAfterPass({ TELLTALE_WORKER_KEEP_READINGS_DAYS: '30' }), 20);
-  const released = new Redis(stores.server.url, { connectionName: 'telltale-api+packed' });
-  await released.ping();
-  assert.equal(await countAfterPass().finally(() => released.disconnect()), 20);
   const equal = { TELLTALE_WORKER_KEEP_READINGS_DAYS: '30', TELLTALE_WORKER_KEEP_MINUTES_DAYS: '30' };
-  await eventually(async () => assert.equal(await countAfterPass(equal), 0));
+  assert.equal(await countAfterPass(equal), 0);
 });
 
 test('a time filter on all_readings decodes no values of other days, and minutes_between does not read those days', async () => {

@@ -26,7 +26,7 @@ const RULE = {
   clear_limit: 0,
 };
 
-/** A formula's alert that is active during a rollback to a release without formulas. */
+/** A formula's alert that is active during an upgrade and a rollback. */
 export class FormulaAlert implements AsyncDisposable {
   readonly #frozen: OnChangeSensor;
   /** Has no alert. */
@@ -56,8 +56,8 @@ export class FormulaAlert implements AsyncDisposable {
     await this.#untilNotified(/-t is 5, above 0 \(air -5 °C\)/);
   }
 
-  /** The release's worker ignores the rule, and its other programs show and acknowledge the alert. */
-  async assertReleaseCopes(): Promise<void> {
+  /** The release's worker continues the alert, and its other programs show and acknowledge it. */
+  async assertReleaseContinues(): Promise<void> {
     await this.#frozen.send(-6);
     await this.#mild.send(20);
     await withRedis(this.#platform.stores.redisUrl, untilDetected);
@@ -67,12 +67,13 @@ export class FormulaAlert implements AsyncDisposable {
     const id = items[0]?.id ?? assert.fail('the alert is not listed');
     const details = await this.#admin.call<AlertDetails>('GET', `/alerts/${id}`);
     assert.deepEqual([details.state, details.rule.kind, details.excursion], ['active', 'formula', undefined]);
+    assert.equal(details.formula?.raised?.value, 5);
     assert.match(await runReleasedCommand(this.#platform, ['alerts', 'list']), /Frost/);
     await this.#admin.call('PUT', `/alerts/${id}/acknowledgement`, {});
     await this.#untilNotified(/"event":"updated"/);
   }
 
-  /** After the second upgrade, the rule is evaluated again, and still knows its alert. */
+  /** After the second upgrade, the rule still knows its alert. */
   async resolve(): Promise<void> {
     await this.#frozen.send(3);
     await eventually(async () => assert.deepEqual(await this.#kinds(), ['raised', 'updated', 'cleared']));

@@ -9,11 +9,12 @@ import type * as costTracker from '../../../services/worker/detect/rule-cost-tra
 import type * as workerMetrics from '../../../services/worker/metrics.ts';
 import type * as triggerLog from '../../../services/worker/triggers/trigger-log.ts';
 import { buildRelease } from '../../../testbed/releases/build-release.ts';
+import type { Release } from '../../../testbed/releases/releases.ts';
 import type { CreateWorker } from '../renewal-takeovers.ts';
 import { SHARD_COUNT } from '../worker-stores.ts';
 
 /** A release's own detection and association loops, for a test to step through in its process. */
-export async function loadReleasedWorker(release: '0.5.0'): Promise<CreateWorker> {
+export async function loadReleasedWorker(release: Release): Promise<CreateWorker> {
   const folder = await buildRelease(release);
   const load = async (path: string): Promise<unknown> => await import(join(folder, `${path}.js`));
   const { AlertLog } = (await load('platform/redis/alert-log/alert-log')) as typeof alertLog;

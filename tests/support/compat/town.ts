@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { Webhook } from 'standardwebhooks';
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { ReportSchedule } from '../../../contracts/api/report-schedules.ts';
+import { keyFileOf } from '../channels/fcm.ts';
 import { ShellyModel } from '../channels/relays.ts';
 import { eventually } from '../eventually.ts';
 import { headersOf, HookReceiver } from '../hook-receiver.ts';
@@ -111,6 +112,26 @@ export class Town implements AsyncDisposable {
     await this.#createProbeWatch();
     await this.#createEditedSchedule();
     await this.#followCatalogue();
+  }
+
+  /** Adds what release 0.5.0 lacks. Call it after `createProbesAndRecords`. */
+  async createFormulaAndAppChannel(): Promise<void> {
+    const id = `${this.#name}-tank`;
+    const common = { severity: 'Minor', headline: 'Filling', when: 'above', limit: 2, clear_limit: 1 };
+    const inputs = { level: { metric: 'level', unit: 'cm', max_age_s: 600 } };
+    const formula = { ...common, kind: 'formula', id, scope: { tags: [id] }, formula: 'level * 2', inputs, unit: 'l' };
+    const scope = { metrics: ['level'], tags: [id] };
+    const rate = { ...common, kind: 'rate', id: `${id}-rate`, scope, over_s: 60, sends_changes: true };
+    for (const definition of [formula, rate]) {
+      await this.#admin.call('POST', '/rules', definition);
+      this.#resources.set(`/rules/${definition.id}`, { definition, enabled: true });
+    }
+    const { origin } = new URL(this.#placeholder.url);
+    const channel = { id, kind: 'fcm', name: id };
+    const settings = { alert_topic: 'tanks' };
+    const provider = { api_url: origin, service_account: keyFileOf(origin) };
+    await this.#admin.call('POST', '/channels', { ...channel, ...settings, ...provider });
+    this.#resources.set(`/channels/${id}`, { ...channel, settings });
   }
 
   /** Raises an earthquake while the webhook receiver is down, which leaves a retry and an escalation pending. */

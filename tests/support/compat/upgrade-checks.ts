@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { withRedis } from '../../../cli/stores/with-stores.ts';
 import { loadMinuteDroppingEnabled, loadPackingEnabled } from '../../../control/system/chunks/chunk-setting.ts';
-import { findOutdatedReader } from '../../../platform/redis/outdated-readers.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readLedger, type AcknowledgedReading } from '../../../runtime/audit/ledger.ts';
 import { findCommit } from '../../../testbed/releases/build-release.ts';
 import type { Release } from '../../../testbed/releases/releases.ts';
@@ -45,14 +45,19 @@ export async function runReleasedCommand(platform: TestPlatform, args: readonly 
 
 export async function describePacking({ stores }: TestPlatform): Promise<object> {
   await using database = openDatabase(stores.databaseUrl);
-  const waitsFor = await withRedis(stores.redisUrl, findOutdatedReader);
-  return { isEnabled: await loadPackingEnabled({ database }), waitsFor };
+  return {
+    packsDays: await loadPackingEnabled({ database }),
+    dropsMinutes: await loadMinuteDroppingEnabled({ database }),
+  };
 }
 
-export async function describeMinuteDropping({ stores }: TestPlatform): Promise<object> {
-  await using database = openDatabase(stores.databaseUrl);
-  const waitsFor = await withRedis(stores.redisUrl, (redis) => findOutdatedReader(redis, '0.4.0'));
-  return { isEnabled: await loadMinuteDroppingEnabled({ database }), waitsFor };
+/** Remove in 0.8.0: only release 0.6.0 and earlier stop packing for a service that they take for an older one. */
+export async function assertReleaseKeepsPacking({ stores, tree }: TestPlatform): Promise<void> {
+  const { findOutdatedReader } = (await import(`${tree}/platform/redis/outdated-readers.js`)) as {
+    findOutdatedReader: (redis: Redis, release: Release) => Promise<string | undefined>;
+  };
+  for (const release of ['0.3.0', '0.4.0'] as const)
+    assert.equal(await withRedis(stores.redisUrl, (redis) => findOutdatedReader(redis, release)), undefined);
 }
 
 /** Starts the API and the notifier of the platform's release, and signs in. */

@@ -7,12 +7,14 @@ for (const input of [
   { kind: 'mqtt', url: 'mqtt://broker.example.org', user: 'town', password: 'hunter2' },
   { kind: 'webhook', preset: 'shelly', url: 'http://admin:hunter2@relay.example.org' },
 ]) {
-  test(`to release 0.3.0, a ${input.preset ?? input.kind} channel is a webhook that reaches nobody`, () => {
-    const columns = toChannelColumns(channelOf(input).configuration);
+  test(`a ${input.preset ?? input.kind} channel is read, also inside the placeholder webhook of earlier releases`, () => {
+    const { configuration } = channelOf(input);
+    const columns = toChannelColumns(configuration);
     assert.doesNotMatch(JSON.stringify(columns.settings), /hunter2/);
-    const known = (column: object) => Object.fromEntries(Object.entries(column).filter(([key]) => key !== 'added'));
-    const seen = fromChannelColumns({ ...columns, settings: known(columns.settings), secrets: known(columns.secrets) });
-    assert.ok(seen.kind === 'webhook' && seen.preset === 'standard');
-    assert.match(new URL(seen.url).hostname, /\.invalid$/);
+    assert.deepEqual(Object.keys(columns.settings), ['added']);
+    assert.deepEqual(fromChannelColumns(columns), configuration);
+    const settings = { preset: 'standard', ...columns.settings };
+    const secrets = { url: 'https://needs-a-newer-release.invalid/', token: null, secrets: [], ...columns.secrets };
+    assert.deepEqual(fromChannelColumns({ ...columns, settings, secrets }), configuration);
   });
 }

@@ -3,10 +3,7 @@ import { NOT_TOLD, TOLD_LEVEL, type Told } from '../../../../core/place-warning/
 import { awaitWithTimeout } from '../../../../platform/lifecycle/await-with-timeout.ts';
 import type { Redis } from '../../../../platform/redis/open-redis.ts';
 
-/**
- * Each topic has a field with its class, or one of the two values below. Release 0.4.0 reads those, and ignores the
- * fields whose names are not topics.
- */
+/** Each topic has a field with its class, or one of the two values below. */
 export type TopicFields = ReadonlyMap<string, number>;
 
 const MAY_HAVE_ARRIVED = 0;

@@ -42,13 +42,14 @@ test('a battery voltage, or a number that may be one, is not taken for a percent
   assert.deepEqual([causesOf(['battery', 3.1, 'V']), causesOf(['battery', 3.1])], [[], []]);
 });
 
-test('a low battery is stored so that release 0.3.0, which does not know it, still reads the other problems', () => {
+test('a low battery is read back, also as a field of another problem, where release 0.6.0 stores it', () => {
   const [alone, both] = [send(['battery', 6, '%']), send(['battery', 6, '%'], ['queue_dropped', 3])];
   for (const state of [alone, both]) {
     assert.deepEqual(parseSensorProblems({ a: serialiseSensorProblems(state) }).get('a'), state.problems);
     assert.doesNotMatch(serialiseSensorState(state), /"kind":"battery"/);
   }
-  assert.deepEqual(serialiseSensorProblems(both).match(/"kind":"\w+"/g), ['"kind":"dropped"']);
+  const released = JSON.stringify([{ ...both.problems[0], battery: both.battery }]);
+  assert.deepEqual(parseSensorProblems({ a: released }).get('a'), both.problems);
 });
 
 test('the API lists a low battery apart from the problems, whose kinds clients of 0.3.0 parse strictly', () => {
