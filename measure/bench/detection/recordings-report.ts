@@ -1,9 +1,9 @@
-import { NONE, withClasses } from '../../../testbed/report/figures.ts';
+import { NONE } from '../../../testbed/report/figures.ts';
 import { mergeReports, type Report } from '../../../testbed/report/report.ts';
 import { sum } from '../../../testbed/report/statistics.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
+import { reportFields } from '../report-fields.ts';
 import {
-  formatValue,
   largestOrNull,
   listNullFields,
   meanAbsolute,
@@ -37,11 +37,11 @@ type Totals = ReturnType<typeof totalsOf>;
 export function buildRecordingsReport(scores: readonly ScoreWithBaseline[]): Report {
   const totals = totalsOf(scores);
   const problems = [...scores.flatMap(checkRecording), ...checkEpicentres(totals)];
-  const report = { fields: totals, lines: linesOf(totals), problems };
+  const report = { fields: totals, problems };
   // Without an alert there is nothing to score, and the sparse rules need not raise one.
-  const skipped = totals.detected === 0 ? listNullFields(totals) : ['largest_delay_s_against_sparse_rules'];
+  const skipped = listNullFields(totals).filter((name) => totals.detected === 0 || name.endsWith('sparse_rules'));
   return mergeReports([
-    withClasses(report, { correctness: SCORES }, skipped),
+    reportFields(report, { correctness: SCORES }, skipped),
     reportTold(scores, TARGETS.lateCountdowns),
     { fields: { per_recording: scores } },
   ]);
@@ -93,27 +93,6 @@ function countSites(scored: readonly NonNullable<RecordingScore['sites']>[]) {
     needless: count('needless'),
     needless_share: roundOrNull(count('needless') / count('warned'), 3),
   };
-}
-
-function linesOf({ sites, sites_vi: strong, ...totals }: Totals): string[] {
-  if (totals.detected === 0) return [];
-  return [
-    `${totals.earthquakes} earthquakes`,
-    `alert ${formatValue(totals.median_alert_s_after_origin)} s after the origin (median), at most ${formatValue(totals.largest_delay_s_against_sparse_rules)} s later than with the sparse rules`,
-    `epicentre ${formatValue(totals.epicentre_error_km_median)} km off at first and ${formatValue(totals.epicentre_error_km_final_median)} km at the end, stated ${formatValue(totals.stated_error_km_final_median)} km (medians); within twice the stated error in ${totals.within_twice_stated_error} of ${totals.located}`,
-    `mean magnitude error ${formatValue(totals.magnitude_error_mean_first)} at first, ${formatValue(totals.magnitude_error_mean_after_5_s)} after 5 s, ${formatValue(totals.magnitude_error_mean_final)} at the end (${totals.with_magnitude} earthquakes); highest magnitude at most ${formatValue(totals.magnitude_overestimate_largest)} above the catalogue`,
-    ...(totals.aftershocks === 0 ? [] : [`${totals.aftershocks_found} of ${totals.aftershocks} aftershocks found`]),
-    ...(sites === null
-      ? []
-      : [
-          `sites that reached IV: ${sites.in_time} warned in time, ${sites.late} late, ${sites.missed} missed; ${sites.needless} of ${sites.warned} warned sites stayed below 2.5`,
-        ]),
-    ...(strong === null
-      ? []
-      : [
-          `sites that reached VI: ${strong.in_time} told V or more in time, ${strong.late} late, ${strong.missed} missed`,
-        ]),
-  ];
 }
 
 function checkRecording(score: ScoreWithBaseline): string[] {

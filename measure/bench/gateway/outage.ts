@@ -2,12 +2,13 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { eventually } from '../../../testbed/eventually.ts';
-import { NONE, withClasses } from '../../../testbed/report/figures.ts';
+import { NONE } from '../../../testbed/report/figures.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
 import { standBefore } from '../../../testbed/stack/cut-off-server.ts';
 import { GatewaySite, publish } from '../../../testbed/stack/gateway-site.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { referenceSignatures } from '../calibration.ts';
+import { reportFields } from '../report-fields.ts';
 import { countStored, MAX_MEMORY_MB, openBroker, readPeakMemoryMb, type GatewayStage } from './gateway-stage.ts';
 
 const SENSORS = 8;
@@ -84,11 +85,10 @@ export async function measureOutage(stage: GatewayStage): Promise<Report> {
       outage_drain_s: drainS,
       outage_peak_mb: memoryMb,
     },
-    lines: [`Outage: ${readings} readings over three days; the broker repeated ${redelivered} messages`],
     problems: unless(lost >= 0, 'readings were stored that were never sent'),
   };
   const maxAlarmMs = Math.floor(stage.calibration.toMs(MAX_ALARM_SIGNATURES));
-  return withClasses(report, {
+  return reportFields(report, {
     correctness: { outage_lost: NONE, outage_stored_twice: NONE },
     regression: { outage_peak_mb: { atMost: MAX_MEMORY_MB } },
     information: { outage_alarm_ms: { atMost: maxAlarmMs }, outage_drain_s: {} },

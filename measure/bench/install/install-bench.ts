@@ -13,6 +13,7 @@ import type { Report } from '../../../testbed/report/report.ts';
 import { findPlatformPorts, waitForSignInLink } from '../../../testbed/stack/local-run.ts';
 import { MockNotificationServers } from '../../stress/worst-day/receivers.ts';
 import type { Bench, BenchContext } from '../bench.ts';
+import { reportFields } from '../report-fields.ts';
 
 /** Includes the demo's second earthquake, in case the route is added too late for the first. */
 const WARNED_WITHIN_MS = 240_000;
@@ -81,16 +82,11 @@ async function runInstall(context: BenchContext): Promise<Report> {
       git: `git+${pathToFileURL(resolve('.')).href}`,
     };
     const fields: Record<string, unknown> = {};
-    const lines: string[] = [];
     for (const [name, source] of Object.entries(sources)) {
       context.progress(`installing ${source}`);
-      const times = await installAndWarn(source, join(outside, name), context);
-      fields[name] = times;
-      lines.push(
-        `${name}: installed in ${times.install_s} s; ready ${times.ready_s} s after the start, and the demo's warning reached a webhook and a subscriber after ${times.warned_s} s`,
-      );
+      fields[name] = await installAndWarn(source, join(outside, name), context);
     }
-    return { fields, lines, problems: [] };
+    return reportFields({ fields }, {});
   } finally {
     await rm(outside, { recursive: true, force: true });
   }

@@ -6,7 +6,7 @@ import { probeArchive } from '../../../platform/postgres/archive-catalogue.ts';
 import { listPartitions } from '../../../platform/postgres/partitioned-tables.ts';
 import { eventually } from '../../../testbed/eventually.ts';
 import { createBenchFleet } from '../../../testbed/load/bench-fleet.ts';
-import { NONE, withClasses } from '../../../testbed/report/figures.ts';
+import { NONE } from '../../../testbed/report/figures.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import type { MeasurementContext } from '../../../testbed/report/run-measurement.ts';
 import { median, round, sum } from '../../../testbed/report/statistics.ts';
@@ -16,6 +16,7 @@ import type { Stack } from '../../../testbed/stack/stack.ts';
 import { measureAlertLatency, registerAlertFleet } from '../../bench/alerts/alert-timer.ts';
 import { openBenchStack, startPipeline } from '../../bench/bench-stack.ts';
 import { readPeakResidentBytes } from '../../bench/process-cost.ts';
+import { reportFields } from '../../bench/report-fields.ts';
 import { archiveAll, isArchived, killAtEachStep, startArchiving } from './kill-at-each-step.ts';
 import { digestSamples, storeNoise, storeRecordings } from './sample-data.ts';
 
@@ -82,18 +83,13 @@ export async function runArchiveStress(
   };
   const report = {
     fields,
-    lines: [
-      ...sizes.map((each) => `${each.network}: ${each.archive} bytes a sample, against ${each.postgres} in PostgreSQL`),
-      `peak memory: ${load.peak_mb.join(' and ')} MB for ${load.samples.join(' and ')} samples`,
-      `alerts when idle: median ${load.p50_ms_idle} ms, p99 ${load.p99_ms_idle} ms`,
-    ],
     problems: [
       ...unless(isExact, 'the recordings did not read back exactly'),
       ...unless(survives, 'the recordings did not read back exactly without a volume server'),
       ...Object.entries(kills).flatMap(([step, isSame]) => unless(isSame, `samples differ after a kill: ${step}`)),
     ],
   };
-  return withClasses(report, {
+  return reportFields(report, {
     correctness: { alerts_missing: NONE },
     regression: {
       memory_ratio: { atMost: MAX_MEMORY_RATIO },

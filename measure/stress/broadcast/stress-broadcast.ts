@@ -1,6 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { withClasses } from '../../../testbed/report/figures.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { loadLocalRuntimeInfo } from '../../../platform/config/run-file.ts';
 import { parseStackSettings } from '../../../runtime/settings/settings.ts';
@@ -12,6 +11,7 @@ import { percentile, round } from '../../../testbed/report/statistics.ts';
 import { checkExactlyOnce } from '../../../testbed/report/thresholds.ts';
 import { withRedis } from '../../../testbed/stack/clients.ts';
 import { openRedisStack } from '../../bench/bench-stack.ts';
+import { reportFields } from '../../bench/report-fields.ts';
 import { BroadcastClient } from './broadcast-client.ts';
 
 export interface BroadcastOptions {
@@ -85,10 +85,9 @@ function reportOf(copies: readonly (readonly number[])[], clients: number, broad
   const [p99, longest] = [99, 100].map((percent) => round(percentile(latencies, percent) || 0, 1));
   const report = {
     fields: { clients, broadcasters, expected, delivered, doubled, p99_ms: p99, longest_ms: longest },
-    lines: [`${clients} clients: p99 ${p99} ms, longest ${longest} ms`],
     problems: checkExactlyOnce({ expected, delivered, doubled }),
   };
-  return withClasses(report, { correctness: { expected: {}, delivered: {}, doubled: {} } });
+  return reportFields(report, { correctness: { expected: {}, delivered: {}, doubled: {} } });
 }
 
 async function findRedis(): Promise<string> {

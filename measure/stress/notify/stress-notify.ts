@@ -2,12 +2,12 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
 import { AlertGenerator } from '../../../testbed/load/alert-source.ts';
 import { waitUntil } from '../../../testbed/load/timing.ts';
-import { withClasses } from '../../../testbed/report/figures.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { percentile, round } from '../../../testbed/report/statistics.ts';
 import { checkExactlyOnce } from '../../../testbed/report/thresholds.ts';
 import { openBenchStack } from '../../bench/bench-stack.ts';
 import type { BenchContext } from '../../bench/bench.ts';
+import { reportFields } from '../../bench/report-fields.ts';
 import { addRoutedChannel } from '../add-routed-channel.ts';
 import { BroadcastClient } from '../broadcast/broadcast-client.ts';
 import { WebhookReceiver } from '../webhook-receiver.ts';
@@ -69,13 +69,6 @@ export async function runNotifyStress(options: NotifyLoadOptions, context: Bench
     round(percentile(subscriber.latenciesMs(source).flat(), 99) || 0, 2),
   );
   const times = { p99_s: p99, longest_s: longest, ws_p99_ms_without: wsWithout, ws_p99_ms_with: wsWith };
-  const report = {
-    fields: { alerts, routes, ...counts, ...times },
-    lines: [
-      `${alerts} alerts by ${routes} routes: p99 ${p99} s, longest ${longest} s`,
-      `subscribers received them within ${wsWith} ms, without routes ${wsWithout} ms (p99)`,
-    ],
-    problems: checkExactlyOnce(counts),
-  };
-  return withClasses(report, { correctness: { expected: {}, delivered: {}, doubled: {} } });
+  const report = { fields: { alerts, routes, ...counts, ...times }, problems: checkExactlyOnce(counts) };
+  return reportFields(report, { correctness: { expected: {}, delivered: {}, doubled: {} } });
 }

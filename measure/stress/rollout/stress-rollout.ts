@@ -18,7 +18,7 @@ import { runProcess } from '../../../runtime/process/running-process.ts';
 import { AlertListener } from '../../../runtime/terminal/alert-listener.ts';
 import { ReadingAudit } from '../../../testbed/load/audit-readings.ts';
 import { poll, waitUntil } from '../../../testbed/load/timing.ts';
-import { NONE, withClasses } from '../../../testbed/report/figures.ts';
+import { NONE } from '../../../testbed/report/figures.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { round } from '../../../testbed/report/statistics.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
@@ -29,6 +29,7 @@ import { Registry } from '../../../testbed/registry/registry.ts';
 import { loadBenchIngestConfig, openBenchStack, startPipeline } from '../../bench/bench-stack.ts';
 import type { BenchContext } from '../../bench/bench.ts';
 import { EARTHQUAKE_RULES_PATH } from '../../bench/detection/replay-recording.ts';
+import { reportFields } from '../../bench/report-fields.ts';
 import { waitForPendingWork } from '../../chaos/audit/backlog.ts';
 
 const SIMULATOR = 'firmware-sim/main.js';
@@ -144,16 +145,13 @@ export async function runRolloutStress(context: BenchContext): Promise<Report> {
   };
   const report = {
     fields,
-    lines: [
-      `the alert came ${fields.alert_s ?? '-'} s after the origin, with ${halfway.counts.updating} stations updating`,
-    ],
     problems: [
       ...unless(bad.devices[0]?.reason === 'rolled-back', 'the bad image was not rolled back'),
       ...unless(good.state === 'done', `the good rollout is ${good.waiting_for ?? good.state}`),
       ...unless(fields.paused_during_earthquake, 'the rollout did not pause during the earthquake'),
     ],
   };
-  return withClasses(report, {
+  return reportFields(report, {
     correctness: {
       updated: { atLeast: STATIONS },
       acknowledged: { atLeast: 1 },
@@ -163,7 +161,6 @@ export async function runRolloutStress(context: BenchContext): Promise<Report> {
       lost: NONE,
       false_alerts: NONE,
     },
-    information: { min_stations_sending: {} },
   });
 }
 

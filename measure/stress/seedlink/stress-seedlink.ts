@@ -5,7 +5,7 @@ import { setGatewayTrust } from '../../../control/fleet/gateways/change-gateways
 import { isPresent } from '../../../core/detection/quorum/presence.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { pace } from '../../../testbed/load/timing.ts';
-import { NONE, withClasses } from '../../../testbed/report/figures.ts';
+import { NONE } from '../../../testbed/report/figures.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { median, round } from '../../../testbed/report/statistics.ts';
 import { SeedLinkServer } from '../../../testbed/seismic/seedlink-server.ts';
@@ -16,6 +16,7 @@ import { loadBenchIngestConfig } from '../../bench/bench-stack.ts';
 import { referenceSignatures } from '../../bench/calibration.ts';
 import type { GatewayStage } from '../../bench/gateway/gateway-stage.ts';
 import { readCpuMs, readResidentBytes } from '../../bench/process-cost.ts';
+import { reportFields } from '../../bench/report-fields.ts';
 import { waitForPendingWork } from '../../chaos/audit/backlog.ts';
 import { auditFeed, type LogEntry } from './audit-feed.ts';
 import { checkDrain, drainLimitMs, MAX_LIVE_DELAY_MS } from './bursts.ts';
@@ -140,12 +141,11 @@ export async function runSeedLinkStress(stage: GatewayStage, isQuick: boolean): 
     problems: pending === undefined ? [] : [pending],
     warnings: bursts.flatMap((burst) => checkDrain(burst, stage.calibration)),
   };
-  const checked = withClasses(report, {
+  return reportFields(report, {
     correctness: { lost: NONE, doubled: NONE, offline_flaps: NONE, false_alerts: NONE },
     regression: { gateway_cpu_s: {}, memory_mb: {}, added_delay_p50_ms: {} },
     information: { added_delay_p99_ms: { atMost: maxDelayMs }, memory_growth_mb: { atMost: 15 } },
   });
-  return { ...checked, lines: Object.entries(fields).map(([name, value]) => `${name}: ${value}`) };
 }
 
 /** The devices that neither the console nor the quorum counts as offline. */
