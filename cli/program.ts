@@ -92,7 +92,7 @@ export function createProgram(openBackupStores?: StoreOpener): Command {
   addAlertTokenCommands(program);
   addBrokerLoginCommands(program);
   addSecretCommands(program);
-  addMigrationCommands(program);
+  addMigrationCommands(program, openBackupStores);
   addMoveCommand(program);
   addBackupCommands(program, openBackupStores);
   addDoctorCommands(program);

@@ -11,20 +11,20 @@ import { assertDataNotMoved } from './settings/moved-marker.ts';
 import { parseStackSettings } from './settings/settings.ts';
 import { LocalStack } from './stack.ts';
 
-/** Starts the embedded stores of a stopped installation for the duration of a backup or restore. */
+/** Starts the embedded stores of a stopped installation for the duration of a backup, restore or rollback. */
 export const openBackupStores: StoreOpener = async (purpose) => {
   const settings = parseStackSettings(commandEnvironment());
   const { running } = await resolveStoreUrls();
   const { TELLTALE_DEV_DIR: folder, DATABASE_URL, REDIS_URL } = settings;
   const isRunning = running !== undefined && isProcessAlive(running.pid);
-  if (isRunning && purpose === 'restore')
+  if (isRunning && (purpose === 'restore' || purpose === 'rollback'))
     throw new CommandFailure(`the installation in ${folder} is running: stop it first`);
   // With only one URL and no data folder, the other is a forgotten setting rather than an embedded store.
   const hasServers = existsSync(folder) ? DATABASE_URL && REDIS_URL : (DATABASE_URL ?? REDIS_URL);
   if (isRunning || hasServers) return await openRunningStores();
   assertDataNotMoved(settings);
   const markers = [DATABASE_URL ? [] : ['pglite', INITIALISED_MARKER_FILE], REDIS_URL ? [] : ['redis']];
-  if (purpose === 'backup' && !markers.every((path) => existsSync(join(folder, ...path))))
+  if (purpose !== 'restore' && !markers.every((path) => existsSync(join(folder, ...path))))
     throw new CommandFailure(`${folder} has no installation: set TELLTALE_DEV_DIR, or DATABASE_URL and REDIS_URL`);
   await requireFreePorts(settings, /_(REDIS|POSTGRES)_/);
   const stack = new LocalStack(settings, () => undefined);

@@ -4,6 +4,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { signalBrokerReload } from '../services/broker-logins/signal-broker.ts';
 import type { CommandFailure } from './process/failure.ts';
 import { loadOrCreateSigningKeys } from '../platform/crypto/signing-keys.ts';
+import { WAITING_NOTICE } from '../platform/postgres/migration-retry.ts';
 import { describeExit } from './process/exit-status.ts';
 import { startOrphanProcessGuard, type OrphanProcessGuard } from './process/guard.ts';
 import { runProcess, startProcess, type ProcessSpec, type RunningProcess } from './process/running-process.ts';
@@ -94,6 +95,7 @@ export class LocalStack {
     name: string,
     [program = '', ...args]: readonly string[],
     stores: StackConnections,
+    onLine: (line: string) => void = () => undefined,
   ): Promise<RunningProcess> {
     return runProcess(
       {
@@ -102,6 +104,7 @@ export class LocalStack {
         args: ['--enable-source-maps', compiledProgramPath(program), ...args],
         env: { ...withoutTelltaleSettings(process.env), DATABASE_URL: stores.databaseUrl, REDIS_URL: stores.redisUrl },
         logPath: this.logPath(name),
+        onLine,
       },
       this.#openGuard(),
     );
@@ -130,23 +133,32 @@ export class LocalStack {
     return this.#uncleanStops;
   }
 
-  /** Returns true if the database is down and the services start first: alerts and notifications do not need it. */
+  /** Returns true if the database is down or locked and the services start first: alerts and notifications do not need it. */
   async #migrateOrDefer(stores: StackConnections): Promise<boolean> {
     const { DATABASE_URL: url, TELLTALE_DEV_DIR: folder } = this.settings;
     const outage = url === undefined ? undefined : await findDatabaseUnreachableReason(url);
-    if (outage === undefined) {
-      await this.run('migrate', ['scripts/migrate.js'], stores);
-      return false;
-    }
-    const warning = `The database at DATABASE_URL is unreachable (${outage}).`;
     // On a first start, the broker has no login files to fall back on.
-    if (shouldStartBroker(this.settings) && !hasBrokerLoginFiles(folder)) {
+    const canDefer = !shouldStartBroker(this.settings) || hasBrokerLoginFiles(folder);
+    if (outage === undefined) return await this.#migrateUnlessLocked(stores, canDefer);
+    const warning = `The database at DATABASE_URL is unreachable (${outage}).`;
+    if (!canDefer) {
       this.#print(`${warning} Waiting for it, because the first start needs it.`);
       await this.#migrateWhenReachable(stores);
       return false;
     }
     this.#print(`${warning} Starting without it: alerts and notifications run, the console waits for the database.`);
     return true;
+  }
+
+  /** Returns true once the migration has to wait for a backup. It keeps running, and the deferred one queues behind it. */
+  #migrateUnlessLocked(stores: StackConnections, canDefer: boolean): Promise<boolean> {
+    return new Promise((resolve, reject) => {
+      this.run('migrate', ['scripts/migrate.js'], stores, (line) => {
+        if (!line.startsWith(WAITING_NOTICE)) return;
+        this.#print(line);
+        if (canDefer) resolve(true);
+      }).then(() => resolve(false), reject);
+    });
   }
 
   async #migrateWhenReachable(stores: StackConnections): Promise<void> {

@@ -17,6 +17,7 @@ const [command, ...args] = process.argv.slice(2);
 /** The gateway has its own entry point, because the command line's modules would not fit its memory budget. */
 const runsGateway =
   command === 'gateway' && /^(run$|-|$)/.test(args[0] ?? '') && !args.includes('--help') && !args.includes('-h');
+const rollsBack = command === 'migrate' && args.some((arg) => /^--to(=|$)/.test(arg));
 
 /** Installs dependencies and builds if needed; silent if everything is up to date. */
 async function prepareClone() {
@@ -38,8 +39,8 @@ async function moveInstallation() {
   await import(pathToFileURL(programIn(dist, 'scripts/move.js')).href);
 }
 
-/** `backup` and `restore` have their own entry point, because they start the embedded stores if these are stopped. */
-async function backUpOrRestore() {
+/** Backup, restore and rollback have their own entry point, because they start the embedded stores if these are stopped. */
+async function runWithEmbeddedStores() {
   const { hasExternalRedis } = await import('./bootstrap/system-packages.mjs');
   if (!hasExternalRedis() && !args.some((arg) => /^(-h|--help|--check|--secrets-only)$/.test(arg)))
     await requireRedisServer();
@@ -61,7 +62,7 @@ try {
   if (command === '--version') console.log(JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')).version);
   else if (command === 'start') await startPlatform();
   else if (command === 'move') await moveInstallation();
-  else if (command === 'backup' || command === 'restore') await backUpOrRestore();
+  else if (command === 'backup' || command === 'restore' || rollsBack) await runWithEmbeddedStores();
   else if (runsGateway) await import(pathToFileURL(programIn(dist, 'services/gateway/main.js')).href);
   else {
     if (isClone) process.setSourceMapsEnabled(true);

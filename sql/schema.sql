@@ -135,7 +135,7 @@ $$;
 -- Name: FUNCTION calibrated_series(device text, metric text, from_time timestamp with time zone, to_time timestamp with time zone, step interval); Type: COMMENT; Schema: public; Owner: -
 --
 
-COMMENT ON FUNCTION public.calibrated_series(device text, metric text, from_time timestamp with time zone, to_time timestamp with time zone, step interval) IS 'fb280824f76ebc7b420faa7830851cad774d8724261cc7a6793994c4e6d621fb';
+COMMENT ON FUNCTION public.calibrated_series(device text, metric text, from_time timestamp with time zone, to_time timestamp with time zone, step interval) IS '97be39d568322e993bcf48f1901951d87038c37b40bcb722d0241a2a3772d889';
 
 --
 -- Name: chunk_float(bigint, integer, integer); Type: FUNCTION; Schema: public; Owner: -

@@ -1,20 +1,10 @@
-import { existsSync } from 'node:fs';
-import { readFile } from 'node:fs/promises';
-import { join } from 'node:path';
 import { DatabaseError, type Client } from 'pg';
 import { CommandFailure } from '../lifecycle/command-failure.ts';
 import { listTables, selectRows, type Queryable, type Table } from './catalog.ts';
-import { migrationsDirectory } from './migrate.ts';
+import { readMigration, splitMigration } from './migration-files.ts';
 import { chunkPartitionIndexSql } from './partitions.ts';
 
 type Sequences = readonly { readonly name: string; readonly value: string }[];
-
-const migrationPath = (name: string): string => join(migrationsDirectory(), `${name}.sql`);
-
-export const readMigration = (name: string): Promise<string> => readFile(migrationPath(name), 'utf8');
-
-export const findUnknownMigration = (names: readonly string[]): string | undefined =>
-  names.find((name) => !existsSync(migrationPath(name)));
 
 export async function listAppliedMigrations(source: Queryable): Promise<string[]> {
   const rows = await selectRows<{ name: string }>(source, 'SELECT name FROM schema_migrations ORDER BY id');
@@ -34,10 +24,7 @@ export async function createSchema(
   await target.query(
     'CREATE TABLE schema_migrations (id serial PRIMARY KEY, name varchar(255) NOT NULL, run_on timestamp NOT NULL)',
   );
-  for (const name of migrations) {
-    const [up = ''] = (await readMigration(name)).split(/^\s*--[\s-]*down\s+migration/im);
-    await target.query(up);
-  }
+  for (const name of migrations) await target.query(splitMigration(await readMigration(name)).up);
   const created = new Set((await listTables(target)).map(({ name }) => name));
   const missing = tables.filter((table) => !created.has(table.name));
   for (const { name, partition, options } of missing) {

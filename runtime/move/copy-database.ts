@@ -5,12 +5,12 @@ import { from } from 'pg-copy-streams';
 import { openProgressBar } from '../../cli/output/progress.ts';
 import {
   createSchema,
-  findUnknownMigration,
   listAppliedMigrations,
   listSequences,
   setSequences,
   suspendConstraints,
 } from '../../platform/postgres/copy-schema.ts';
+import { findUnknownMigration } from '../../platform/postgres/migration-files.ts';
 import { CommandFailure } from '../process/failure.ts';
 import { countRows, listTables, type Table } from '../../platform/postgres/catalog.ts';
 

@@ -19,6 +19,7 @@ const SENDER_TOOLS = [systemPackages.curl, systemPackages.influxdb, systemPackag
 const { firefox, webkit, xvfb } = systemPackages;
 /** Their test is skipped without them, so do not require them of non-root users. */
 const OTHER_BROWSERS = process.getuid?.() === 0 ? [firefox, webkit, xvfb] : [];
+const rollsBack = process.argv.some((arg) => /^--to(=|$)/.test(arg));
 
 /**
  * Each npm script's entry point and system packages. `script` is relative to dist/ if `built`, else to the source tree.
@@ -76,7 +77,7 @@ export const COMMANDS = {
   },
   'schema:dump': { built: false, script: 'generate/schema/write-schema.ts', packages: [postgis] },
   'database:dump': { built: false, script: 'generate/database/write-empty-database.ts', packages: [] },
-  migrate: { built: true, script: 'scripts/migrate.js', packages: [] },
+  migrate: { built: true, script: 'scripts/migrate.js', packages: rollsBack && !hasExternalRedis() ? [redis] : [] },
   backtest: { built: true, script: 'scripts/backtest.js', packages: [] },
   admin: { built: true, script: 'scripts/admin.js', packages: [] },
   dlq: { built: true, script: 'scripts/dlq.js', packages: [] },

@@ -13,10 +13,13 @@ export async function dumpSchema(guard: OrphanProcessGuard): Promise<string | un
   const installation = findPostgresInstallations().find(({ major }) => major === SCHEMA_DUMP_MAJOR);
   if (installation === undefined) return undefined;
   await using cluster = await startPostgresServer({ installation }, { guard });
-  const url = await cluster.createDatabase();
+  return await dumpSchemaAt(await cluster.createDatabase(), installation.bin);
+}
 
+/** @param bin the folder of `pg_dump` */
+export async function dumpSchemaAt(url: string, bin: string): Promise<string> {
   const run = promisify(execFile);
-  const pgDump = join(installation.bin, 'pg_dump');
+  const pgDump = join(bin, 'pg_dump');
   const help = await run(pgDump, ['--help']);
   // Releases from August 2025 on write a random \restrict token unless they are given one.
   const restrict = help.stdout.includes('--restrict-key') ? ['--restrict-key=telltale'] : [];
@@ -27,11 +30,9 @@ export async function dumpSchema(guard: OrphanProcessGuard): Promise<string | un
       '--no-owner',
       '--no-privileges',
       // Partition names depend on the current date.
-      '--exclude-table=readings_p*',
-      '--exclude-table=chunks_p*',
-      '--exclude-table=readings_minute_p*',
-      '--exclude-table=readings_hour_p*',
-      '--exclude-table=device_positions_p*',
+      '--exclude-table=*_p[0-9]{6,8}',
+      // Exists only if the cluster has Grafana's role.
+      '--exclude-schema=telltale_reader',
       ...restrict,
       url,
     ],

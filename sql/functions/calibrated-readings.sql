@@ -1,6 +1,6 @@
 -- Calibrated values for Grafana and other SQL clients. They must equal those of the API with `corrected=true`.
 --
--- This is not a numbered migration, because release 0.5.0 refuses to back up a database with one that it does not know.
+-- This is a repeatable migration: it runs after the numbered ones whenever its text has changed, so edit it in place.
 -- The bodies are strings, so they do not depend on the tables that a restore drops. All run with the caller's rights.
 -- Custom plans leave the partitions of other days out, and JIT compilation would take longer than the queries.
 

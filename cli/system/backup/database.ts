@@ -3,14 +3,13 @@ import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { listTables, selectRows, type Table } from '../../../platform/postgres/catalog.ts';
 import {
   createSchema,
-  findUnknownMigration,
   listAppliedMigrations,
   listSequences,
-  readMigration,
   requirePostgis,
   setSequences,
   suspendConstraints,
 } from '../../../platform/postgres/copy-schema.ts';
+import { findUnknownMigration, readMigration } from '../../../platform/postgres/migration-files.ts';
 import { printWarnings } from '../../output/print.ts';
 import { BATCH_BYTES, type BackupRecord, type RecordOf } from './records.ts';
 import { PrimaryClient } from '../../../platform/postgres/primary-client.ts';
@@ -49,6 +48,8 @@ const rootOf = ({ name, partition }: Table): string => partition?.parent ?? name
 export async function* dumpDatabase(url: string): AsyncGenerator<BackupRecord> {
   await using database = await connectToDatabase(url);
   await database.query(`BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; ${SETTINGS}`);
+  // Waits for a running migration before the first query takes the snapshot, or rows would have columns that it lacks.
+  await database.query('LOCK TABLE schema_migrations IN ACCESS SHARE MODE');
   const [isOwn, all] = [await loadOwnNames(database), await listTables(database)];
   const foreign = new Set(all.map(rootOf).filter((name) => !isOwn(name)));
   printWarnings([...foreign].map((name) => `the table ${name} is left out, because Telltale did not create it`));

@@ -4,7 +4,7 @@ import pg from 'pg';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { DEFAULT_SHARD_COUNT } from '../../../contracts/redis/shard.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
-import { findUnknownMigration } from '../../../platform/postgres/copy-schema.ts';
+import { findUnknownMigration } from '../../../platform/postgres/migration-files.ts';
 import { migrate } from '../../../platform/postgres/migrate.ts';
 import { assertSafeRedisConfig, UNFINISHED_RESTORE } from '../../../platform/redis/check-redis.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';

@@ -13,7 +13,7 @@ export interface BackupStores extends AsyncDisposable {
   readonly isEmbedded: boolean;
 }
 
-export type StoreOpener = (purpose: 'backup' | 'restore') => Promise<BackupStores>;
+export type StoreOpener = (purpose: 'backup' | 'restore' | 'rollback' | 'rollback-check') => Promise<BackupStores>;
 
 /** Uses the configured servers, or those of the platform that runs here. scripts/backup.ts adds the stopped one. */
 export async function openRunningStores(): Promise<BackupStores> {

@@ -9,7 +9,7 @@ import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
 import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import { describeHosts, splitHostList } from '../../../platform/config/host-list.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
-import { migrationsDirectory } from '../../../platform/postgres/migrate.ts';
+import { migrationsDirectory } from '../../../platform/postgres/migration-files.ts';
 import { closePostgresPool, openPostgresPool } from '../../../platform/postgres/open-postgres.ts';
 import { explainCertificateError, explainFailure, errorMessageOf } from '../../explain-failure.ts';
 import { checkArchive, checkChunkStorage, checkStorage } from './storage-check.ts';
@@ -188,7 +188,7 @@ async function checkMigrations(
           warningFinding(
             'migrations',
             `the database is from a newer version: ${unknown.join(', ')}`,
-            'run the newest version that has run on it',
+            'run the newest version that has run on it, or roll back with that version\'s "telltale migrate --to"',
           ),
         ]),
   ];

@@ -1,14 +1,21 @@
 import type { Command } from 'commander';
+import { ROLLBACK_RELEASE } from '../../../platform/postgres/rollback-target.ts';
 import { addCommand } from '../../command.ts';
-import type { OutputOptions } from '../../output/print.ts';
+import type { StoreOpener } from '../backup/stores.ts';
+import type { RollbackOptions } from './roll-back.ts';
 
-export function addMigrationCommands(program: Command): void {
+export function addMigrationCommands(program: Command, openStores: StoreOpener | undefined): void {
   addCommand(program, {
     usage: 'migrate',
-    description: 'update the database at DATABASE_URL to this version',
-    examples: ['migrate'],
-  }).action(async (options: OutputOptions) => {
-    const { readDatabaseUrl } = await import('../../stores/find-stores.ts');
-    await (await import('./migrate-database.ts')).migrateDatabase(readDatabaseUrl(), options);
-  });
+    description: 'update the database at DATABASE_URL to this version, or roll an installation back',
+    examples: ['migrate', `migrate --to ${ROLLBACK_RELEASE} --dry-run`, `migrate --to ${ROLLBACK_RELEASE}`],
+  })
+    .option('--to <release>', `roll a stopped installation back to the previous release, ${ROLLBACK_RELEASE}`)
+    .option('--dry-run', 'with --to, only list what blocks the rollback and what it drops; works while running', false)
+    .action(async (options: RollbackOptions) => {
+      if (options.to !== undefined || options.dryRun)
+        return await (await import('./roll-back.ts')).rollBack(options, openStores);
+      const { readDatabaseUrl } = await import('../../stores/find-stores.ts');
+      await (await import('./migrate-database.ts')).migrateDatabase(readDatabaseUrl(), options);
+    });
 }

@@ -1,6 +1,7 @@
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { migrate } from '../../../platform/postgres/migrate.ts';
-import { printLines, printResult, type OutputOptions } from '../../output/print.ts';
+import { WAITING_NOTICE } from '../../../platform/postgres/migration-retry.ts';
+import { printLines, printNotice, printResult, type OutputOptions } from '../../output/print.ts';
 
 /** Migrates the database at an explicit URL. Never falls back to the local platform's database. */
 export async function migrateDatabase(databaseUrl: string | undefined, options: OutputOptions): Promise<void> {
@@ -13,6 +14,7 @@ export async function migrateDatabase(databaseUrl: string | undefined, options: 
   await migrate(databaseUrl, (line) => {
     lines.push(line);
     if (options.json !== true) printLines(line.split('\n'));
+    else if (line.startsWith(WAITING_NOTICE)) printNotice(line);
   });
   printResult(options, { log: lines }, []);
 }

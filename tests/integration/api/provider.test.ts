@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { migrationsDirectory } from '../../../platform/postgres/migrate.ts';
+import { migrationsDirectory } from '../../../platform/postgres/migration-files.ts';
 import { ageSessions } from '../../support/age-sessions.ts';
 import { Authenticator } from '../../support/authenticator.ts';
 import { runTelltale } from '../../support/command-line.ts';

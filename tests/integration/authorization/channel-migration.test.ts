@@ -7,7 +7,7 @@ import { newChannelSchema } from '../../../contracts/operations/channels.ts';
 import { createSignInLink } from '../../../control/identity/accounts/create-sign-in-link.ts';
 import { sendInvitationEmail } from '../../../control/identity/accounts/account-email.ts';
 import { addChannel, changeChannel } from '../../../control/notifications/channels/change-channels.ts';
-import { migrationsDirectory } from '../../../platform/postgres/migrate.ts';
+import { migrationsDirectory } from '../../../platform/postgres/migration-files.ts';
 import { actorWith, ADMIN, refusalOf, valueOf } from '../../../testbed/registry/control.ts';
 import { openNotifying } from '../../support/notifying.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';

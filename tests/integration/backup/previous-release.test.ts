@@ -1,50 +1,351 @@
 import assert from 'node:assert/strict';
-import { readdir } from 'node:fs/promises';
+import { existsSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { after, before, describe, test } from 'node:test';
+import { connectToDatabase } from '../../../cli/system/backup/database.ts';
+import type * as backupDatabase from '../../../cli/system/backup/database.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
-import { ReadingsStore } from '../../../services/worker/persist/readings-store.ts';
-import { rowPack } from '../../../testbed/readings/waveforms.ts';
+import { hashForMosquitto } from '../../../platform/crypto/mosquitto-password.ts';
+import { loadOrCreateSecret } from '../../../runtime/settings/secrets.ts';
+import { parseStackSettings } from '../../../runtime/settings/settings.ts';
+import { LocalStack } from '../../../runtime/stack.ts';
+import { writeBrokerLoginFiles } from '../../../services/broker-logins/write-logins.ts';
+import { numberReading } from '../../../testbed/readings/packs.ts';
 import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
+import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import { buildRelease } from '../../../testbed/releases/build-release.ts';
 import { PREVIOUS_RELEASE } from '../../../testbed/releases/releases.ts';
+import { startProgram } from '../../../testbed/stack/program.ts';
+import { appendPack } from '../../support/admitted-packs.ts';
+import { archiveOf, createScratchFolder, fails, succeeds } from '../../support/backups.ts';
 import { runTelltale } from '../../support/command-line.ts';
+import {
+  commandLineOf,
+  createExpandedBuild,
+  readSchema,
+  TEST_MIGRATION,
+  type ExpandedBuild,
+} from '../../support/compat/expanded-build.ts';
 import { needs } from '../../support/compat/upgrade-checks.ts';
-import { createScratchFolder } from '../../support/backups.ts';
-import { openWorkerStores } from '../../support/worker-stores.ts';
+import { eventually } from '../../support/eventually.ts';
+import { PGBOUNCER, startPooler } from '../../support/pgbouncer.ts';
+import { findPlatformPorts } from '../../support/platform-ports.ts';
+import { createEmptyDatabase } from '../../support/postgres.ts';
+import { NO_DISK_CHECK, startService } from '../../support/process.ts';
+import { openWorkerStores, SHARD_COUNT, type WorkerStores } from '../../support/worker-stores.ts';
 
-test(
-  `after a rollback, ${PREVIOUS_RELEASE} backs up and restores, and the SQL functions survive it`,
-  await needs(PREVIOUS_RELEASE),
-  async () => {
-    const program = `${await buildRelease(PREVIOUS_RELEASE)}/cli/main.js`;
-    await using stores = await openWorkerStores();
-    const { database } = stores;
-    // Other connection names count as running services.
-    await stores.redis.client('SETNAME', 'test');
+const ROLL_BACK = ['migrate', '--to', PREVIOUS_RELEASE];
+const START_DEADLINE_MS = 60_000;
+const HOT = 99;
+const WAITING = /waiting for a backup or another long transaction \(PostgreSQL pid \d/;
+/** Holds a migration or rollback just before its commit, for as long as the table `gate` is locked. */
+const GATE = `CREATE TABLE gate ();
+  CREATE FUNCTION pass_gate() RETURNS trigger LANGUAGE plpgsql SET lock_timeout = 0 AS $$ BEGIN LOCK gate; RETURN NULL; END $$;
+  CREATE CONSTRAINT TRIGGER gate AFTER INSERT OR DELETE ON schema_migrations INITIALLY DEFERRED
+    FOR EACH ROW EXECUTE FUNCTION pass_gate()`;
+
+let build: ExpandedBuild;
+let release: string;
+
+/** Stores that the previous release has created, with one rule, and both versions' command lines. */
+async function openReleasedStores() {
+  const { url } = await createEmptyDatabase();
+  const stores = await openWorkerStores(url);
+  // Other connection names count as running services.
+  await stores.redis.client('SETNAME', 'test');
+  const settings = { DATABASE_URL: url, REDIS_URL: stores.server.url, TELLTALE_SHARDS: String(SHARD_COUNT) };
+  const released = commandLineOf(release, settings);
+  await succeeds(released('migrate'));
+  await new Registry(stores.database).applyRules([thresholdRule()]);
+  return Object.assign(stores, { settings, released, current: commandLineOf(build.tree, settings) });
+}
+
+/** A new device sends one reading, which must be stored and raise a stored alert. */
+async function assertStoresAndAlerts({ database, redis }: WorkerStores, device: string): Promise<void> {
+  const version = await new Registry(database).registerDevices([deviceRegistration(device)]);
+  await eventually(async () => assert.equal(await redis.get(redisKeys.registryVersion), version), START_DEADLINE_MS);
+  await appendPack(redis, { device, readings: [numberReading('x', Date.now() * 1000, HOT)] });
+  await eventually(async () => {
+    const { rows } = await database.query(
+      'SELECT r.value, a.state FROM all_readings r JOIN alerts a ON a.subject = device_id WHERE device_id = $1',
+      [device],
+    );
+    assert.deepEqual(rows, [{ value: HOT, state: 'active' }]);
+  });
+}
+
+function untilLockWaiters({ database }: WorkerStores, count: number): Promise<void> {
+  const sql = `SELECT FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'`;
+  return eventually(async () => assert.equal((await database.query(sql)).rowCount, count));
+}
+
+/** The previous release's backup, which has its locks and reads on when it is disposed of. */
+async function startSlowBackup(url: string): Promise<AsyncDisposable> {
+  const { dumpDatabase } = (await import(join(release, 'cli/system/backup/database.js'))) as typeof backupDatabase;
+  const records = dumpDatabase(url);
+  await records.next();
+  return {
+    [Symbol.asyncDispose]: async () => {
+      let last;
+      for await (const { type } of records) last = type;
+      assert.equal(last, 'end');
+    },
+  };
+}
+
+describe(`migrations and ${PREVIOUS_RELEASE}`, await needs(PREVIOUS_RELEASE), () => {
+  before(async () => {
+    build = await createExpandedBuild();
+    release = await buildRelease(PREVIOUS_RELEASE);
+  });
+  after(() => build[Symbol.asyncDispose]());
+
+  test('it runs on the new schema, and after each rollback has its own, starts, backs up and restores', async () => {
+    await using stores = await openReleasedStores();
     await using scratch = await createScratchFolder();
-    const folder = scratch.path;
-    const runReleased = async (...args: string[]): Promise<void> => {
-      const settings = { DATABASE_URL: stores.databaseUrl, REDIS_URL: stores.server.url };
-      const { code, stderr } = await runTelltale(args, settings, { program, cwd: folder });
-      assert.equal(code, 0, stderr);
-    };
-    await new Registry(database).registerDevices([deviceRegistration('dev')]);
+    const { database, databaseUrl, settings, released, current } = stores;
     const formula = { kind: 'formula', formula: '-x', inputs: { x: { metric: 'level' } }, when: 'above', limit: 0 };
     const named = { id: 'formula', version: 1, severity: 'Minor', headline: 'Negative', clear_limit: 0 };
-    await new Registry(database).applyRules([ruleSchema.parse({ ...formula, ...named })]);
-    const pack = rowPack({ device: 'dev', timesUs: [Date.now() * 1000], metrics: { level: () => 4.5 } });
-    await new ReadingsStore(database, 1).store([pack]);
+    await new Registry(database).applyRules([thresholdRule(), ruleSchema.parse({ ...formula, ...named })]);
+    let schema;
+    {
+      await using _worker = await startService('worker', settings, release);
+      await assertStoresAndAlerts(stores, 'before');
+      schema = await readSchema(databaseUrl);
+      await succeeds(current('migrate'));
+      await assertStoresAndAlerts(stores, 'beside');
+      await fails(released('backup', scratch.path), /a newer Telltale/);
+      await fails(current(...ROLL_BACK), /Telltale is running .* stop all its services/);
+      assert.match(await succeeds(current(...ROLL_BACK, '--dry-run')), /no blockers.* to undo: 9000_shelves/);
+      assert.notEqual(await readSchema(databaseUrl), schema);
+    }
+    assert.match(await succeeds(current(...ROLL_BACK)), /undone: 9000_shelves[^]* migrates the database up again/);
+    assert.equal(await readSchema(databaseUrl), schema);
+    assert.equal(await stores.redis.exists(redisKeys.registryVersion, redisKeys.registryNamedVersion), 0);
+    assert.match(await succeeds(current(...ROLL_BACK)), /undone: none/);
 
-    await runReleased('migrate');
-    await runReleased('backup', folder);
-    const [archive = ''] = await readdir(folder);
-    await database.query('TRUNCATE readings');
-    await runReleased('restore', join(folder, archive), '--yes');
-    assert.deepEqual((await database.query(`SELECT value FROM calibrated_latest('dev', 'level')`)).rows, [
-      { value: 4.5 },
-    ]);
-    assert.deepEqual((await database.query(`SELECT definition->>'formula' AS text FROM rules`)).rows, [{ text: '-x' }]);
-  },
-);
+    assert.match(await succeeds(current('migrate')), /9000_shelves \(UP\)/);
+    await succeeds(current(...ROLL_BACK));
+    assert.equal(await readSchema(databaseUrl), schema);
+    await succeeds(released('migrate'));
+    {
+      await using _worker = await startService('worker', settings, release);
+      await assertStoresAndAlerts(stores, 'after');
+    }
+    // The backup job is upgraded first, so the release must also restore this version's backup of the old schema.
+    for (const telltale of [released, current]) {
+      const archive = await archiveOf(telltale('backup', scratch.path, '--json'));
+      await database.query('TRUNCATE readings');
+      await succeeds(released('restore', archive, '--yes'));
+      assert.deepEqual((await database.query(`SELECT value FROM calibrated_latest('beside', 'x')`)).rows, [
+        { value: HOT },
+      ]);
+      const rules = await database.query(`SELECT definition->>'formula' AS text FROM rules WHERE id = 'formula'`);
+      assert.deepEqual(rules.rows, [{ text: '-x' }]);
+    }
+  });
+
+  test("blockers, a user's view and an unknown migration are named, and nothing changes", async () => {
+    await using stores = await openReleasedStores();
+    const { database, databaseUrl, redis, current } = stores;
+    await succeeds(current('migrate'));
+    await new Registry(database).registerDevices([deviceRegistration('a'), deviceRegistration('b')]);
+    await database.query(`INSERT INTO shelves (name) VALUES ('top'); UPDATE devices SET shelf = 1;
+      CREATE VIEW my_devices AS TABLE devices`);
+    await redis.set(redisKeys.registryVersion, '1');
+    const schema = await readSchema(databaseUrl);
+
+    const blocked = await current(...ROLL_BACK);
+    assert.equal(blocked.code, 1);
+    assert.equal(blocked.stdout, 'device a: take it off its shelf\ndevice b: take it off its shelf\n');
+    assert.deepEqual(await current(...ROLL_BACK, '--dry-run'), blocked);
+    assert.match((await current(...ROLL_BACK, '--json')).stdout, /"rolled_back": ?false[^]*"object": ?"device a"/);
+    await database.query('UPDATE devices SET shelf = NULL');
+    await fails(current(...ROLL_BACK), /view my_devices depends on column shelf .*\nNothing was changed\. Drop/);
+    await fails(runTelltale(ROLL_BACK, stores.settings), /newer Telltale .*9000_shelves.* with that version/);
+    assert.equal(await readSchema(databaseUrl), schema);
+    assert.equal(await redis.get(redisKeys.registryVersion), '1');
+
+    await database.query(`DROP VIEW my_devices; CREATE VIEW my_value AS SELECT * FROM calibrated_latest('a', 'x')`);
+    const { code, stderr } = await current(...ROLL_BACK);
+    assert.deepEqual({ code, stderr }, { code: 0, stderr: 'warning: the rollback drops shelf top\n' });
+    await database.query('TABLE my_value; TRUNCATE schema_migrations');
+    await fails(current(...ROLL_BACK), /database is older than/);
+    await database.query('DROP TABLE schema_migrations');
+    await fails(current(...ROLL_BACK), /no Telltale tables: check DATABASE_URL/);
+  });
+
+  for (const [moment, table] of Object.entries({
+    'inside a down section': 'devices',
+    'between Redis and the commit': 'gate',
+  })) {
+    test(`a rollback that is killed ${moment} can be repeated`, async () => {
+      await using stores = await openReleasedStores();
+      const { databaseUrl, redis, settings, current } = stores;
+      await using gate = await connectToDatabase(databaseUrl);
+      await gate.query(GATE);
+      const schema = await readSchema(databaseUrl);
+      await succeeds(current('migrate'));
+      await redis.set(redisKeys.registryVersion, '1');
+      await gate.query(`BEGIN; LOCK ${table} IN ACCESS SHARE MODE`);
+      await using rollback = await startProgram('cli/main.js', ROLL_BACK, { settings, tree: build.tree });
+      await untilLockWaiters(stores, 1);
+      await rollback.kill9();
+      assert.equal(await redis.exists(redisKeys.registryVersion), table === 'gate' ? 0 : 1);
+      await gate.query('COMMIT');
+
+      await succeeds(current(...ROLL_BACK));
+      assert.equal(await readSchema(databaseUrl), schema);
+      assert.equal(await redis.exists(redisKeys.registryVersion), 0);
+    });
+  }
+
+  const startLongQuery = async (url: string): Promise<AsyncDisposable> => {
+    const client = await connectToDatabase(url);
+    await client.query('BEGIN; TABLE alerts');
+    return client;
+  };
+  for (const [holder, hold] of Object.entries({ backup: startSlowBackup, 'long query': startLongQuery })) {
+    test(`a migration during a ${holder} stops neither storage nor alerts, and says once that it waits`, async () => {
+      await using stores = await openReleasedStores();
+      const { settings } = stores;
+      await using _worker = await startService('worker', settings, release);
+      let migrating;
+      {
+        await using _held = await hold(stores.databaseUrl);
+        migrating = stores.current('migrate');
+        await untilLockWaiters(stores, 1);
+        await assertStoresAndAlerts(stores, 'first-attempt');
+        await untilLockWaiters(stores, 0);
+        await untilLockWaiters(stores, 1);
+        await assertStoresAndAlerts(stores, 'later-attempt');
+      }
+      const output = await succeeds(migrating);
+      assert.equal(output.split(WAITING).length, 2, output);
+      assert.equal(output.split(`${TEST_MIGRATION} (UP)`).length, 2, output);
+      assert.doesNotMatch(output, /error/i);
+      await stores.database.query('TABLE shelves');
+    });
+  }
+
+  test('npm start raises alerts while its migration waits for a backup', async () => {
+    await using stores = await openReleasedStores();
+    await using scratch = await createScratchFolder();
+    const settings = {
+      ...(await findPlatformPorts()),
+      ...stores.settings,
+      ...NO_DISK_CHECK,
+      TELLTALE_DEV_DIR: scratch.path,
+    };
+    const args = ['--no-sim', '--small', '--exit-after', '1'];
+    // The logins that an earlier start leaves.
+    await mkdir(join(scratch.path, 'mosquitto'));
+    const ingestHash = hashForMosquitto(await loadOrCreateSecret(scratch.path, 'mqtt-ingest-password'));
+    await writeBrokerLoginFiles(join(scratch.path, 'mosquitto'), { ingestHash, devices: [] });
+    {
+      await using _worker = await startService('worker', stores.settings, release);
+      await assertStoresAndAlerts(stores, 'before');
+    }
+    const backup = await startSlowBackup(stores.databaseUrl);
+    await using start = await startProgram('scripts/start.js', args, { settings, tree: build.tree });
+    const output = (): string => start.running.lastLines(Infinity).join('\n');
+    {
+      await using _backup = backup;
+      await eventually(() => assert.match(output(), WAITING), START_DEADLINE_MS);
+      const transitions = await stores.redis.xlen(redisKeys.alerts);
+      await appendPack(stores.redis, { device: 'before', readings: [numberReading('x', Date.now() * 1000, 0)] });
+      await appendPack(stores.redis, { device: 'before', readings: [numberReading('x', Date.now() * 1000 + 1, HOT)] });
+      await eventually(async () => {
+        const added = (await stores.redis.xrange(redisKeys.alerts, '-', '+')).slice(transitions);
+        assert.ok(
+          added.some((entry) => /"raised"/.test(String(entry)) && /"before"/.test(String(entry))),
+          output(),
+        );
+      }, START_DEADLINE_MS);
+    }
+    assert.equal((await start.running.exited).code, 0, output());
+    await stores.database.query('TABLE shelves');
+  });
+
+  test('a backup that starts during a migration can be restored', async () => {
+    await using stores = await openReleasedStores();
+    await using scratch = await createScratchFolder();
+    await new Registry(stores.database).registerDevices([deviceRegistration('dev')]);
+    await using gate = await connectToDatabase(stores.databaseUrl);
+    await gate.query(GATE);
+    await gate.query('BEGIN; LOCK gate');
+    const migrating = stores.current('migrate');
+    await untilLockWaiters(stores, 1);
+    const backingUp = stores.current('backup', scratch.path, '--json');
+    await untilLockWaiters(stores, 2);
+    await gate.query('COMMIT');
+    await succeeds(migrating);
+    await succeeds(stores.current('restore', await archiveOf(backingUp), '--yes'));
+    assert.deepEqual((await gate.query('SELECT id, shelf FROM devices')).rows, [{ id: 'dev', shelf: null }]);
+  });
+
+  test(
+    'an upgrade and a rollback through PgBouncer leave no setting behind',
+    { skip: PGBOUNCER === undefined },
+    async () => {
+      await using stores = await openReleasedStores();
+      const schema = await readSchema(stores.databaseUrl);
+      await using pooler = await startPooler(stores.databaseUrl);
+      const pooled = commandLineOf(build.tree, { ...stores.settings, DATABASE_URL: pooler.url });
+      await succeeds(pooled('migrate'));
+      await succeeds(pooled(...ROLL_BACK));
+      assert.equal(await readSchema(stores.databaseUrl), schema);
+      // Two open transactions get both of the server connections that the commands used.
+      await using first = await connectToDatabase(pooler.url);
+      await using second = await connectToDatabase(pooler.url);
+      for (const client of [first, second]) {
+        await client.query('BEGIN');
+        assert.deepEqual((await client.query('SHOW lock_timeout')).rows, [{ lock_timeout: '0' }]);
+      }
+    },
+  );
+
+  test('the stopped embedded database is rolled back, and the release backs it up and restores it', async () => {
+    await using scratch = await createScratchFolder();
+    const settings = { ...(await findPlatformPorts()), TELLTALE_DEV_DIR: join(scratch.path, 'data') };
+    const rollBack = () => runTelltale(ROLL_BACK, settings, { program: build.bin });
+    const openEmbedded = async () => {
+      const stack = new LocalStack(parseStackSettings(settings), () => undefined);
+      const { databaseUrl, redisUrl } = await stack.startStores();
+      const urls = { DATABASE_URL: databaseUrl, REDIS_URL: redisUrl };
+      return { urls, [Symbol.asyncDispose]: () => stack.close().then(() => undefined) };
+    };
+    // pg_dump refuses a server of a newer major version.
+    const catalogSql = `SELECT table_name || '.' || column_name FROM information_schema.columns WHERE table_schema = 'public'
+      UNION ALL SELECT indexdef FROM pg_indexes WHERE schemaname = 'public'
+      UNION ALL SELECT proname || md5(prosrc) FROM pg_proc WHERE pronamespace = 'public'::regnamespace ORDER BY 1`;
+    await fails(rollBack(), /has no installation: set TELLTALE_DEV_DIR/);
+    assert.ok(!existsSync(settings.TELLTALE_DEV_DIR));
+    let catalog;
+    {
+      await using embedded = await openEmbedded();
+      await using database = await connectToDatabase(embedded.urls.DATABASE_URL);
+      const current = commandLineOf(build.tree, embedded.urls);
+      await succeeds(commandLineOf(release, embedded.urls)('migrate'));
+      catalog = (await database.query(catalogSql)).rows;
+      await succeeds(current('migrate'));
+      await database.query('CREATE VIEW my_devices AS TABLE devices');
+      await fails(current(...ROLL_BACK), /view my_devices depends/);
+      await database.query('DROP VIEW my_devices; SELECT is_shelved FROM alerts');
+      assert.deepEqual((await database.query('SHOW lock_timeout')).rows, [{ lock_timeout: '0' }]);
+    }
+    assert.match(await succeeds(rollBack()), /undone: 9000_shelves/);
+    const npmScript = { program: join(build.tree, 'bundles/scripts/migrate.js') };
+    assert.match(await succeeds(runTelltale(['--to', PREVIOUS_RELEASE], settings, npmScript)), /undone: none/);
+
+    await using embedded = await openEmbedded();
+    await using database = await connectToDatabase(embedded.urls.DATABASE_URL);
+    assert.deepEqual((await database.query(catalogSql)).rows, catalog);
+    const released = commandLineOf(release, embedded.urls);
+    await succeeds(released('restore', await archiveOf(released('backup', scratch.path, '--json')), '--yes'));
+    assert.match(await succeeds(commandLineOf(build.tree, embedded.urls)('migrate')), /9000_shelves \(UP\)/);
+  });
+});

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { migrationsDirectory } from '../../../platform/postgres/migrate.ts';
+import { migrationsDirectory } from '../../../platform/postgres/migration-files.ts';
 import { openWorkerStores } from '../../support/worker-stores.ts';
 
 test('every device gets a unique station code, which is never reused', async () => {

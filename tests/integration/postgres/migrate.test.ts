@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { test } from 'node:test';
 import pg from 'pg';
-import { migrate, migrationsDirectory } from '../../../platform/postgres/migrate.ts';
+import { migrate } from '../../../platform/postgres/migrate.ts';
+import { migrationsDirectory } from '../../../platform/postgres/migration-files.ts';
 import { eventually } from '../../support/eventually.ts';
 import { createEmptyDatabase } from '../../support/postgres.ts';
 

@@ -66,6 +66,9 @@ test('help is no failure, a command line that is wrong is 2 and one line, and wh
     [['backtest', '--rule', 'x', '--from', 'now', '--to', 'then'], 2, /It must be a time with its offset/],
     [['rules', 'apply', 'none.json'], 1, /^telltale: none\.json cannot be read: there is no such file\n$/],
     [['migrate'], 1, /^telltale: DATABASE_URL is not set.*\n$/],
+    [['migrate', '--to', '0.5.0'], 2, /cannot roll back to "0.5.0": --to takes only .* restore a backup/],
+    [['migrate', '--to', ''], 2, /cannot roll back to ""/],
+    [['migrate', '--dry-run'], 2, /--dry-run needs --to/],
   ] as const) {
     const run = await runTelltale(args, {});
     assert.equal(run.code, code, args.join(' '));

@@ -22,8 +22,7 @@ const BY_THEMSELVES = [
   'platform/http/portable/app.ts', // as TLS reads them
   'platform/http/service-certificate.ts', // as TLS reads them
   'platform/http/tls-files.ts', // TLS itself reads them
-  'platform/postgres/copy-schema.ts', // migrations, which come with the build
-  'platform/postgres/install-functions.ts', // comes with the build
+  'platform/postgres/migration-files.ts', // come with the build
   'platform/redis/process-report.ts', // the kernel's boot id
   'platform/redis/script.ts',
   'services/api/console/console-files.ts', // comes with the build

@@ -1,0 +1,82 @@
+import type pg from 'pg';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
+import { LOCK_SCHEMA_SQL, retryOnLockConflict } from '../../../platform/postgres/migration-retry.ts';
+import { withMigrationSession } from '../../../platform/postgres/migration-session.ts';
+import { ROLLBACK_RELEASE } from '../../../platform/postgres/rollback-target.ts';
+import { ABANDONED_AFTER } from '../../../platform/postgres/transaction.ts';
+import { undoMigrations } from '../../../platform/postgres/undo-migrations.ts';
+import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { VERSION } from '../../../platform/version.ts';
+import { printNotice, printResult, printWarnings, type OutputOptions } from '../../output/print.ts';
+import { withRedis } from '../../stores/with-stores.ts';
+import { connectToDatabase } from '../backup/database.ts';
+import { requireStoppedServices } from '../backup/restore-live-state.ts';
+import { openRunningStores, type BackupStores, type StoreOpener } from '../backup/stores.ts';
+import { planRollback, type RollbackPlan } from './plan-rollback.ts';
+
+export interface RollbackOptions extends OutputOptions {
+  readonly to?: string;
+  readonly dryRun: boolean;
+}
+
+export async function rollBack(options: RollbackOptions, openStores: StoreOpener = openRunningStores): Promise<void> {
+  const { to, dryRun } = options;
+  if (to === undefined) throw new UsageFailure(`--dry-run needs --to ${ROLLBACK_RELEASE}`);
+  if (to !== ROLLBACK_RELEASE)
+    throw new UsageFailure(
+      `cannot roll back to "${to}": --to takes only ${ROLLBACK_RELEASE}, the previous release. For an older one, restore a backup that it made. To upgrade, omit --to.`,
+    );
+  await using stores = await openStores(dryRun ? 'rollback-check' : 'rollback');
+  const plan = await (dryRun ? checkStores(stores) : rollBackStores(stores));
+  const isBlocked = plan.blockers.length > 0;
+  printWarnings(plan.warnings);
+  printResult(options, { to, rolled_back: !dryRun && !isBlocked, ...plan }, describePlan(plan, dryRun));
+  if (isBlocked)
+    throw new CommandFailure(
+      `${to} would misread the listed objects, so nothing was changed. Resolve them with ${VERSION}, and run the command again.`,
+    );
+}
+
+async function checkStores({ databaseUrl }: BackupStores): Promise<RollbackPlan> {
+  await using database = await connectToDatabase(databaseUrl);
+  return await planRollback(database);
+}
+
+function rollBackStores({ databaseUrl, redisUrl }: BackupStores): Promise<RollbackPlan> {
+  return withRedis(redisUrl, (redis) =>
+    withMigrationSession(databaseUrl, (session) =>
+      retryOnLockConflict(session, printNotice, () => attemptRollback(session, redis)),
+    ),
+  );
+}
+
+/** Each attempt checks again, because services may have been started during the wait. */
+async function attemptRollback(session: pg.Client, redis: Redis): Promise<RollbackPlan> {
+  await requireStoppedServices(redis);
+  const plan = await planRollback(session);
+  if (plan.blockers.length > 0) return plan;
+  await session.query(
+    `BEGIN; SET LOCAL idle_in_transaction_session_timeout = '${ABANDONED_AFTER}'; ${LOCK_SCHEMA_SQL}`,
+  );
+  await undoMigrations(session, plan.migrations);
+  // Makes the next worker rebuild the projection. That is harmless for either release, so it precedes the commit: no
+  // crash leaves the old schema with the new projection.
+  await redis.del(redisKeys.registryVersion, redisKeys.registryNamedVersion);
+  await session.query('COMMIT');
+  return plan;
+}
+
+function describePlan({ migrations, blockers }: RollbackPlan, isDryRun: boolean): readonly string[] {
+  if (blockers.length > 0) return blockers.map(({ object, remedy }) => `${object}: ${remedy}`);
+  const names = migrations.join(', ') || 'none';
+  if (isDryRun)
+    return [
+      `Found no blockers for a rollback to ${ROLLBACK_RELEASE}. Migrations to undo: ${names}.`,
+      'Nothing was changed. Stop Telltale, and run the command without --dry-run.',
+    ];
+  return [
+    `Rolled back to ${ROLLBACK_RELEASE}. Migrations undone: ${names}.`,
+    `Install and start ${ROLLBACK_RELEASE} now. Starting ${VERSION} migrates the database up again.`,
+  ];
+}

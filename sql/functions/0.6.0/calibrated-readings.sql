@@ -1,0 +1,101 @@
+-- Calibrated values for Grafana and other SQL clients. They must equal those of the API with `corrected=true`.
+--
+-- This is not a numbered migration, because release 0.5.0 refuses to back up a database with one that it does not know.
+-- The bodies are strings, so they do not depend on the tables that a restore drops. All run with the caller's rights.
+-- Custom plans leave the partitions of other days out, and JIT compilation would take longer than the queries.
+
+-- The periods of a probe's offsets. They do not overlap, and their end is exclusive.
+CREATE OR REPLACE FUNCTION offset_periods(device text, metric text)
+  RETURNS TABLE (from_at timestamptz, to_at timestamptz, value_offset double precision) LANGUAGE sql STABLE AS $$
+  SELECT c.in_force_from, least(c.replaced_at, lead(c.in_force_from) OVER (ORDER BY c.id), 'infinity'), c.value_offset
+  FROM calibrations c JOIN metrics m USING (device_id, metric_id) WHERE m.device_id = device AND m.name = metric
+$$;
+
+-- Rounds to 12 significant digits, like `addOffset` in core/records/calibration.ts.
+CREATE OR REPLACE FUNCTION add_offset(raw double precision, value_offset double precision)
+  RETURNS double precision LANGUAGE sql STABLE AS $$
+  SELECT CASE WHEN value_offset <> 0 THEN to_char(raw + value_offset, '9.99999999999EEEE')::float8 ELSE raw END
+$$;
+
+-- The uncorrected parts of a series, each with a single offset. `time` is that of the point, and `at` that of the offset.
+CREATE OR REPLACE FUNCTION series_parts(device text, metric text, from_time timestamptz, to_time timestamptz)
+  RETURNS TABLE ("time" timestamptz, at timestamptz, numbers bigint, mean double precision,
+                 min double precision, max double precision)
+  LANGUAGE plpgsql STABLE SET plan_cache_mode = force_custom_plan SET jit = off AS $$
+DECLARE
+  is_hourly boolean := to_time - from_time > interval '3 days';
+  series record;
+  span record;
+  hours_with_minutes timestamptz[] := '{}';
+BEGIN
+  SELECT m.metric_id, m.is_number IS FALSE AS is_state INTO series FROM metrics m WHERE m.device_id = device AND m.name = metric;
+  -- Booleans have no rollups. Fifteen minutes of a 100 Hz metric are 90,000 readings.
+  IF series.is_state OR to_time - from_time <= interval '15 minutes' THEN
+    RETURN QUERY SELECT r.time, r.time, 1::bigint, number, number, number
+      FROM readings_between(device, metric, from_time, to_time) r, coalesce(r.value, r.value_bool::integer) AS number
+      WHERE number IS NOT NULL;
+    -- Rollups can be retained longer than readings, which stay for at least a day.
+    IF FOUND OR series.is_state OR from_time > now() - interval '1 day' THEN RETURN; END IF;
+  END IF;
+  -- Minutes cover a short range, and of a long one only the hours in which the offset changes.
+  FOR span IN
+    SELECT date_bin('1 hour', from_time, 'epoch') AS first_hour, date_bin('1 hour', to_time, 'epoch') AS last_hour WHERE NOT is_hourly
+    UNION
+    SELECT hour, hour FROM offset_periods(device, metric) c, unnest(ARRAY[c.from_at, c.to_at]) AS change, date_bin('1 hour', change, 'epoch') AS hour
+    WHERE is_hourly AND hour > from_time - interval '1 hour' AND hour < to_time
+  LOOP
+    FOR at, numbers, mean, min, max IN
+      SELECT m.time, m.numbers, m.sum / m.numbers, m.min, m.max
+      FROM minutes_between(device, series.metric_id, span.first_hour, span.last_hour + interval '1 hour') m WHERE m.numbers > 0
+    LOOP
+      "time" := date_bin('1 hour', at, 'epoch');
+      IF "time" <> ALL(hours_with_minutes) THEN hours_with_minutes := hours_with_minutes || "time"; END IF;
+      IF NOT is_hourly THEN "time" := at; END IF;
+      IF is_hourly OR (at > from_time - interval '1 minute' AND at < to_time) THEN RETURN NEXT; END IF;
+    END LOOP;
+  END LOOP;
+  -- In a short range, these are the hours whose minutes have expired.
+  RETURN QUERY SELECT h.time, h.time, h.numbers, h.sum / h.numbers, h.min, h.max FROM readings_hour h
+    WHERE h.device_id = device AND h.metric_id = series.metric_id AND h.numbers > 0 AND h.time <> ALL(hours_with_minutes)
+      AND h.time >= date_bin('1 hour', from_time, 'epoch') AND h.time < to_time;
+END $$;
+
+-- One metric's readings, minutes or hours, by the length of the range, merged into buckets of `step` if it is given.
+CREATE OR REPLACE FUNCTION calibrated_series(
+  device text, metric text, from_time timestamptz, to_time timestamptz, step interval DEFAULT NULL
+) RETURNS TABLE ("time" timestamptz, value double precision, min double precision, max double precision)
+  LANGUAGE sql STABLE SET jit = off AS $$
+  WITH periods AS MATERIALIZED (SELECT * FROM offset_periods(device, metric))
+  -- As in rollups, the sum leaves out values that could overflow it.
+  SELECT date_bin(greatest(step, '1 microsecond'), p.time, 'epoch'),
+    CASE count(*) WHEN 1 THEN min(add_offset(p.mean, c.value_offset))
+      ELSE sum((p.mean + coalesce(c.value_offset, 0)) * p.numbers) FILTER (WHERE abs(p.mean) < 1e290) / sum(p.numbers) END,
+    min(add_offset(p.min, c.value_offset)), max(add_offset(p.max, c.value_offset))
+  FROM series_parts(device, metric, from_time, to_time) p LEFT JOIN periods c ON p.at >= c.from_at AND p.at < c.to_at
+  GROUP BY 1 ORDER BY 1
+$$;
+
+-- One metric's newest reading in the range, of any type. Rollups locate it, so that little is decoded.
+CREATE OR REPLACE FUNCTION calibrated_latest(
+  device text, metric text, from_time timestamptz DEFAULT '-infinity', to_time timestamptz DEFAULT 'infinity'
+) RETURNS TABLE ("time" timestamptz, value double precision, value_string text, value_bool boolean, value_sum double precision)
+  LANGUAGE plpgsql STABLE ROWS 1 SET plan_cache_mode = force_custom_plan SET jit = off AS $$
+DECLARE
+  series_id integer := (SELECT m.metric_id FROM metrics m WHERE m.device_id = device AND m.name = metric);
+  span record;
+  last_minutes timestamptz;
+BEGIN
+  -- The readings of the last hour, or of the last minute, may all be after the range, so the one before is searched too.
+  FOR span IN
+    SELECT h.time AS first_at, least(h.time + interval '1 hour', to_time) AS end_at FROM readings_hour h
+    WHERE h.device_id = device AND h.metric_id = series_id AND h.time > from_time - interval '1 hour' AND h.time < to_time
+    ORDER BY h.time DESC LIMIT 2
+  LOOP
+    SELECT m.time INTO last_minutes FROM minutes_between(device, series_id, span.first_at, span.end_at) m ORDER BY 1 DESC OFFSET 1 LIMIT 1;
+    RETURN QUERY SELECT r.time, add_offset(r.value, c.value_offset), r.value_string, r.value_bool, r.value_sum
+      FROM (SELECT * FROM readings_between(device, metric, greatest(from_time, span.first_at, last_minutes), span.end_at) newest
+            ORDER BY newest.time DESC LIMIT 1) r
+      LEFT JOIN offset_periods(device, metric) c ON r.time >= c.from_at AND r.time < c.to_at;
+    EXIT WHEN FOUND;
+  END LOOP;
+END $$;
