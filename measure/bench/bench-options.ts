@@ -1,6 +1,15 @@
 import { Command } from 'commander';
 import { z } from 'zod';
-import { flag, oneOf, parseFlags, textFlag, wholeNumber, type FlagValues } from '../../testbed/report/flags.ts';
+import {
+  flag,
+  oneOf,
+  parseFlags,
+  STRICT_FLAG,
+  textFlag,
+  wholeNumber,
+  type FlagValues,
+} from '../../testbed/report/flags.ts';
+import { COMPARE_FLAG } from '../regression/compare-programs.ts';
 import { collectPlaceOption, namedPlaceSchema } from './detection/places.ts';
 import { LOAD_NAMES, SIDE_NAMES } from './peers/peers-options.ts';
 
@@ -23,7 +32,7 @@ const FLAGS = {
   baseline: textFlag('<file>', 'compare alert times with this --json output of detection-real'),
   only: textFlag(
     '<text>',
-    'only the cases of api, detection-degraded, false-alerts, gateway, seeds or sequences with this in their name, or this size of association',
+    'only the cases of api, detection-degraded, false-alerts, gates, gateway, seeds or sequences with this in their name, or this size of association',
   ),
   rows: flag(
     '<count>',
@@ -38,10 +47,12 @@ const FLAGS = {
   ),
   release: textFlag(
     '<release>',
-    'a release such as 0.3.0, a commit or a built checkout, for api, peers and waveforms to compare with',
+    'a release such as 0.3.0, a commit or a built checkout, for api, gates, peers and waveforms to compare with',
   ),
   side: listFlag('only these sides of peers', SIDE_NAMES),
   load: listFlag('only these loads of peers', LOAD_NAMES),
+  compare: COMPARE_FLAG,
+  strict: STRICT_FLAG,
   towns: z.boolean().optional(),
   durable: z.boolean().optional(),
   place: z.array(namedPlaceSchema).optional(),
@@ -54,10 +65,12 @@ export function parseBenchOptions(
   benches: readonly { readonly name: string; readonly description: string }[],
 ) {
   const command = new Command('npm run bench --')
-    .description('Benchmarks one part of the platform on private servers and fails if a limit is exceeded.')
+    .description(
+      'Benchmarks one part of the platform on private servers. Fails for a wrong outcome or a confirmed regression.',
+    )
     .argument(
       '[bench]',
-      'benchmark to run, or "all" for each in turn (takes --data, --release, --no-durable and --json)',
+      'benchmark to run, or "all" for each but gates in turn (takes --data, --release, --no-durable, --strict and --json)',
     )
     .option('--towns', 'for detection and detection-real: networks of six neighbouring stations')
     .option('--durable', 'PostgreSQL and Redis sync every write, as in production', true)

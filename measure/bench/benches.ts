@@ -17,6 +17,7 @@ import { miniseedBench } from './export/miniseed-bench.ts';
 import { reportBench } from './export/report-bench.ts';
 import { falseAlertsBench } from './false-alerts/false-alerts-bench.ts';
 import { fanOutBench } from './fan-out/fan-out-bench.ts';
+import { gatesBench } from './gates/gates-bench.ts';
 import { gatewayBench } from './gateway/gateway-bench.ts';
 import { groundMotionBench } from './ground-motion/ground-motion-bench.ts';
 import { growthBench } from './growth/growth-bench.ts';
@@ -41,6 +42,7 @@ import { unitCostBench } from './unit-cost/unit-cost-bench.ts';
 import { waveformsBench } from './waveforms/waveforms-bench.ts';
 
 export const BENCHES: readonly Bench[] = [
+  gatesBench,
   ingestBench,
   limitsBench,
   mqttBench,

@@ -36,14 +36,4 @@ export class Calibration {
   toMs(signatures: number): number {
     return (signatures * this.#signatureUs) / 1000;
   }
-
-  formatLimit(maxSignatures: number): string {
-    return `${maxSignatures} signature verifications, here ${this.toMs(maxSignatures).toFixed(0)} ms`;
-  }
-
-  /** Returns a problem if `ms` is above the limit or NaN. */
-  check(name: string, ms: number, maxSignatures: number): string[] {
-    if (ms <= this.toMs(maxSignatures)) return [];
-    return [`${name} is ${ms.toFixed(1)} ms, above ${this.formatLimit(maxSignatures)}`];
-  }
 }

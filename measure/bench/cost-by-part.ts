@@ -27,9 +27,3 @@ export function readIngestCpuMs({ ingest, redis }: { readonly ingest: number; re
   const verification = readCpuMs(ingest) - loopMs;
   return { event_loop: loopMs, verification, redis: readCpuMs(redis), load: (user + system) / 1000 };
 }
-
-export function formatCpuCost(cost: CpuCostByComponent): string {
-  return Object.entries(cost)
-    .map(([part, us]) => `${part.replaceAll('_', ' ')} ${us}`)
-    .join(', ');
-}

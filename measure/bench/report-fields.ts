@@ -12,7 +12,7 @@ export function reportFields<Name extends string>(
   classes: FigureClasses<NoInfer<Path<Name>>>,
   skipped?: readonly string[],
 ): Report {
-  const judged = checkFigures<string>(Object.fromEntries(listNumbers(report.fields, [])), classes, skipped);
+  const judged = checkFigures<string>(Object.fromEntries(listNumbers(report.fields)), classes, skipped);
   const declared = new Set(judged.declared?.map(({ name }) => name));
   const lines = Object.entries(report.fields)
     .filter(([name, value]) => value !== null && !declared.has(name))
@@ -20,7 +20,8 @@ export function reportFields<Name extends string>(
   return mergeReports([{ lines }, report, judged]);
 }
 
-function listNumbers(value: unknown, path: readonly string[]): [path: string, value: number][] {
+/** Every number within a value, by its path with dots. */
+export function listNumbers(value: unknown, path: readonly string[] = []): [path: string, value: number][] {
   if (typeof value === 'number') return [[path.join('.'), value]];
   if (typeof value !== 'object' || value === null) return [];
   return Object.entries(value).flatMap(([name, inner]) => listNumbers(inner, [...path, name]));

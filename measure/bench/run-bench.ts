@@ -6,8 +6,9 @@ import type { Bench } from './bench.ts';
 import { parseBenchOptions, type BenchOptions } from './bench-options.ts';
 import { BENCHES, findBench } from './benches.ts';
 import { findCompiledTree, resolveReleaseOption } from './find-compiled-tree.ts';
+import { compareWithPreviousRelease } from '../regression/compare-programs.ts';
 import { compiledProgramPath } from '../../runtime/settings/compiled.ts';
-import { runMain } from '../../runtime/process/failure.ts';
+import { CommandFailure, runMain } from '../../runtime/process/failure.ts';
 import { runMeasurement } from '../../testbed/report/run-measurement.ts';
 
 /** A hung mount must not block the bench. */
@@ -24,7 +25,7 @@ async function flushDiskCache(): Promise<void> {
 function createAllBench(options: BenchOptions, release: string | undefined): Pick<Bench, 'run'> {
   // Reject a wrong --release now, not an hour into the run.
   if (options.release !== undefined) findCompiledTree(options.release);
-  const names = BENCHES.map(({ name }) => name);
+  const names = BENCHES.map(({ name }) => name).filter((name) => name !== 'gates');
   const runs = planRuns(names, { ...options, release });
   return { run: (context) => runAll(runs, { ...context, program: compiledProgramPath('measure/bench/run-bench.js') }) };
 }
@@ -32,9 +33,14 @@ function createAllBench(options: BenchOptions, release: string | undefined): Pic
 await runMain(async () => {
   const given = parseBenchOptions(process.argv, BENCHES);
   const single = given.bench === 'all' ? undefined : findBench(given.bench, given.only);
+  if (given.compare) {
+    if (single !== undefined && single.name !== 'gates') return await runMeasurement(given, compareWithPreviousRelease);
+    throw new CommandFailure('--compare is for a single bench other than "gates", which always compares.');
+  }
+  const needsWholeRelease = given.bench === 'peers' || given.bench === 'gates';
   const options = {
     ...given,
-    release: given.release && (await resolveReleaseOption(given.release, given.bench === 'peers')),
+    release: given.release && (await resolveReleaseOption(given.release, needsWholeRelease)),
   };
   const bench = single ?? createAllBench(options, given.release);
   return await runMeasurement(options, async (context) => {

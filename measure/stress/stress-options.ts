@@ -8,14 +8,16 @@ import {
   countFlag,
   flag,
   readFlags,
+  STRICT_FLAG,
   switchFlag,
   textFlag,
   type Flags,
   type FlagValues,
 } from '../../testbed/report/flags.ts';
 import type { Report } from '../../testbed/report/report.ts';
-import type { Measurement, MeasurementContext } from '../../testbed/report/run-measurement.ts';
+import type { Measurement, MeasurementContext, OutputOptions } from '../../testbed/report/run-measurement.ts';
 import { withStage } from '../bench/gateway/gateway-bench.ts';
+import { COMPARE_FLAG, compareWithPreviousRelease } from '../regression/compare-programs.ts';
 import { runArchiveStress } from './archive/stress-archive.ts';
 import { runBroadcastStress } from './broadcast/stress-broadcast.ts';
 import { runDiskStress } from './disk/stress-disk.ts';
@@ -28,6 +30,8 @@ import { runRolloutStress } from './rollout/stress-rollout.ts';
 import { runSeedLinkStress } from './seedlink/stress-seedlink.ts';
 import { runWorstCaseStress } from './worst-day/stress-worst-day.ts';
 
+const SHARED_FLAGS = { compare: COMPARE_FLAG, strict: STRICT_FLAG };
+
 const socketUrls = z
   .string()
   .transform((text) => text.split(','))
@@ -35,7 +39,7 @@ const socketUrls = z
 
 /** @throws CommandFailure listing all invalid options */
 export function parseStressOptions(argv: readonly string[]) {
-  let chosen: { readonly options: { readonly json: boolean }; readonly run: Measurement } | undefined;
+  let chosen: { readonly options: object; readonly output: OutputOptions; readonly run: Measurement } | undefined;
   const program = new Command('npm run stress --').description(
     'Load-tests one part of the platform and verifies every outcome.',
   );
@@ -45,9 +49,11 @@ export function parseStressOptions(argv: readonly string[]) {
     flags: Shape,
     run: (options: FlagValues<Shape>, context: MeasurementContext) => Promise<Report<object>>,
   ): void => {
-    const command = addFlags(program.command(name).description(description), flags).action(() => {
+    const command = addFlags(program.command(name).description(description), { ...flags, ...SHARED_FLAGS });
+    command.action(() => {
       const options = readFlags(command, flags);
-      chosen = { options, run: (context) => run(options, context) };
+      const { compare, ...output } = readFlags(command, SHARED_FLAGS);
+      chosen = { options, output, run: compare ? compareWithPreviousRelease : (context) => run(options, context) };
     });
   };
   define(

@@ -3,6 +3,6 @@ import { runMeasurement } from '../../testbed/report/run-measurement.ts';
 import { parseStressOptions } from './stress-options.ts';
 
 await runMain(() => {
-  const { options, run } = parseStressOptions(process.argv);
-  return runMeasurement(options, run);
+  const { output, run } = parseStressOptions(process.argv);
+  return runMeasurement(output, run);
 });

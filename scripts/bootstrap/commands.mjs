@@ -36,7 +36,7 @@ export const COMMANDS = {
       redis,
       ...(process.argv.includes('mqtt') || process.argv.includes('gateway') ? [mosquitto] : []),
       ...(process.argv.includes('all') ? [mosquitto, chromium, postgis, ...RV32_TOOLS] : []),
-      ...(process.argv.includes('peers') ? [mosquitto, postgis] : []),
+      ...(process.argv.includes('peers') || process.argv.includes('gates') ? [mosquitto, postgis] : []),
       ...(process.argv.includes('sizing') ? [postgis] : []),
       ...(process.argv.includes('console') ? [chromium] : []),
       ...(process.argv.includes('rv32') ? [postgis, ...RV32_TOOLS] : []),

@@ -70,6 +70,7 @@ export async function buildCheckout(commit: string): Promise<string> {
   const folder = resolve(CACHE, `${commit}-whole`);
   if (!existsSync(folder))
     await buildAtomically(folder, async (draft) => {
+      console.error(`Building ${commit.slice(0, 8)} into ${CACHE}, which is needed only once...`);
       await extract(commit, draft, []);
       await run('npm', ['run', 'build'], { cwd: draft });
     });

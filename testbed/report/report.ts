@@ -7,8 +7,8 @@ export type FigureClass = 'correctness' | 'regression' | 'information';
 interface DeclaredFigure {
   readonly name: string;
   readonly class: FigureClass;
-  readonly limit: number | undefined;
-  readonly goal: number | undefined;
+  readonly limit?: number | undefined;
+  readonly goal?: number | undefined;
   readonly isHigherBetter: boolean;
 }
 

@@ -19,11 +19,3 @@ export function checkExactlyOnce({
   const isComplete = expected > 0 && delivered === expected;
   return [...unless(isComplete, `${delivered} of ${expected} were delivered`), ...atMost('doubled', doubled, 0)];
 }
-
-/** Checks report fields against their maxima. A null field was not measured, and passes. */
-export function checkMaxima<Name extends string>(
-  fields: Readonly<Record<NoInfer<Name>, number | null>>,
-  maxima: Readonly<Record<Name, number>>,
-): string[] {
-  return (Object.keys(maxima) as Name[]).flatMap((name) => atMost(name, fields[name] ?? 0, maxima[name]));
-}

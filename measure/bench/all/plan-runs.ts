@@ -26,7 +26,7 @@ const SINGLE_BENCH_OPTIONS = ['rules', 'baseline', 'place', 'only', 'rows', 'sec
 
 /** Plans the runs of `all`. `--data` is one dataset, or a folder of datasets. */
 export function planRuns(benches: readonly string[], options: BenchOptions): PlannedRun[] {
-  const { data, release, durable } = options;
+  const { data, release, durable, strict } = options;
   const unsupported = SINGLE_BENCH_OPTIONS.find((name) => options[name] !== undefined);
   if (unsupported !== undefined) {
     throw new CommandFailure(`"all" does not take --${unsupported}. Name a single bench to use it.`);
@@ -35,6 +35,7 @@ export function planRuns(benches: readonly string[], options: BenchOptions): Pla
   return benches.flatMap((bench): PlannedRun[] => {
     const args = [
       ...[bench, '--json', ...(durable ? [] : ['--no-durable'])],
+      ...(strict ? ['--strict'] : []),
       ...(release !== undefined && TAKE_RELEASE.includes(bench) ? ['--release', release] : []),
     ];
     // Its limits are for the recordings of several networks together.

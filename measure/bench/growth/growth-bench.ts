@@ -19,7 +19,6 @@ import type { Bench, BenchContext } from '../bench.ts';
 import { measureFanOut, type FanOutPlan } from '../fan-out/alert-phase.ts';
 import { measureRuleScaling } from '../rules/measure-rules.ts';
 import { FIRST, FleetLoadRunner, MINUTE } from '../unit-cost/fleet-load-runner.ts';
-import { formatCpuCost } from '../cost-by-part.ts';
 import { openSubscribers } from '../fan-out/subscriber-thread.ts';
 import { costGrowthFactor, type ScalingCurve, type CurvePoint } from './curve.ts';
 import { formatCost, formatPowerOfTen } from './draw-chart.ts';
@@ -103,7 +102,7 @@ async function measureDeviceScaling(context: BenchContext): Promise<ScalingCurve
     const devices = added.filter((_, index) => index % every === 0);
     const packs = Math.floor(messages / devices.length);
     const { usPerPack } = await rounds.measureEndToEnd({ ...MINUTE, devices, packs, perS });
-    progress(formatCpuCost(mapValues(usPerPack, Math.round)));
+    progress(`CPU µs a message: ${JSON.stringify(mapValues(usPerPack, Math.round))}`);
     points.push({ count, cost: sum(Object.values(usPerPack)) });
   }
   const common = { name: 'devices', costOf: 'a message of ten readings', by: 'devices', unit: 'µs' } as const;

@@ -135,7 +135,7 @@ async function sendPaced(context: LoadContext, shape: Shape, warmUpS: number, wi
 }
 
 /** Repeats a message that an overloaded side has deferred. */
-function withRetries(connect: Connect): Connect {
+export function withRetries(connect: Connect): Connect {
   return (index, events) => {
     let request: ReturnType<typeof events.next>;
     let state: 'new' | 'waiting' | 'due' = 'new';

@@ -2,7 +2,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { round } from '../../../testbed/report/statistics.ts';
-import { openScratchFolder } from '../../../testbed/stack/scratch-folder.ts';
 import { StackParts } from '../../../testbed/stack/stack-parts.ts';
 import type { Bench, BenchContext } from '../bench.ts';
 import { readFamilyCpuMs, readFamilyMemoryBytes } from '../process-cost.ts';
@@ -10,7 +9,7 @@ import { createFleet, devicesOfLoad, LOADS, type DeviceEvent, type Figures } fro
 import { startNodeRed } from './node-red-side.ts';
 import { LOAD_NAMES, SIDE_NAMES, type LoadName, type SideName } from './peers-options.ts';
 import { reportPeers, type Results } from './peers-report.ts';
-import type { Side, SideContext } from './side.ts';
+import { openSideParts, type Side, type SideContext } from './side.ts';
 import { startTelltale } from './telltale-side.ts';
 import { startVictoriaMetrics } from './victoria-side.ts';
 
@@ -80,11 +79,8 @@ class PeersRun {
   }
 
   async #start(name: SideName, owner: StackParts, onAlert: SideContext['onAlert']): Promise<Side> {
-    const { guard, progress } = this.#context;
-    progress(`starting ${name}`);
-    const folder = owner.use(await openScratchFolder(owner.folder));
-    const onFailure = (problem: string, lines: readonly string[]) => progress([problem, ...lines].join('\n  '));
-    const parts = owner.use(new StackParts(folder.path, { guard, onFailure }));
+    this.#context.progress(`starting ${name}`);
+    const parts = await openSideParts(owner, this.#context);
     return await startSide(name, { parts, devices: this.#fleet, onAlert }, this.#context);
   }
 

@@ -1,5 +1,5 @@
-import { checkLimits } from '../../../testbed/report/limits.ts';
-import { mergeReports, type Report } from '../../../testbed/report/report.ts';
+import { withClasses } from '../../../testbed/report/figures.ts';
+import type { Report } from '../../../testbed/report/report.ts';
 import { round } from '../../../testbed/report/statistics.ts';
 import { formatMarkdownTable } from '../../../testbed/report/tables.ts';
 import type { Figures } from './loads.ts';
@@ -7,16 +7,17 @@ import { SIDE_NAMES, type LoadName, type SideName } from './peers-options.ts';
 
 export type Results = Partial<Record<SideName, Partial<Record<LoadName, Figures>>>>;
 
-/** The ratios are against release 0.5.0. */
-const LIMITS = {
-  cpu_ratio_to_release: { atMost: 1.05, goal: 0.5 },
-  burst_ratio_to_release: { atLeast: 0.95, goal: 2 },
-  bytes_per_reading: { atMost: 10 },
-  bytes_per_reading_with_rollups: { atMost: 12, goal: 3 },
-  alert_p50_ratio: { atMost: 1.1, goal: 0.5 },
-  idle_cpu_ratio: { atMost: 1.1, goal: 0.5 },
-  idle_memory_ratio: { atMost: 0.8, goal: 0.4 },
-  small_idle_memory_mb: { atMost: 420, goal: 200 },
+const CLASSES = {
+  correctness: { bytes_per_reading: { atMost: 10 }, bytes_per_reading_with_rollups: { atMost: 12, goal: 3 } },
+  regression: { small_idle_memory_mb: { atMost: 420, goal: 200 } },
+  // Ratios of single runs, with limits for release 0.5.0. `gates` judges the same costs.
+  information: {
+    cpu_ratio_to_release: { atMost: 1.05, goal: 0.5 },
+    burst_ratio_to_release: { atLeast: 0.95, goal: 2 },
+    alert_p50_ratio: { atMost: 1.1, goal: 0.5 },
+    idle_cpu_ratio: { atMost: 1.1, goal: 0.5 },
+    idle_memory_ratio: { atMost: 0.8, goal: 0.4 },
+  },
 };
 
 const ROWS: readonly (readonly [title: string, load: LoadName, figure: string])[] = [
@@ -57,8 +58,7 @@ export function reportPeers(results: Results, problems: readonly string[]): Repo
     ['', ...sides.map((side) => `\`${side}\``)],
     ROWS.map(([title, load, figure]) => [title, ...sides.map((side) => formatFigure(results[side]?.[load]?.[figure]))]),
   );
-  return mergeReports([
-    { fields: { ...fields, not_measured: unmeasured, sides: results }, lines: [table, ''], problems },
-    checkLimits(fields, LIMITS),
-  ]);
+  const report = { fields: { ...fields, not_measured: unmeasured, sides: results }, lines: [table, ''], problems };
+  // A load without a result was either not chosen, or has reported a problem.
+  return withClasses(report, CLASSES, unmeasured);
 }

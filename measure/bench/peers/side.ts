@@ -1,7 +1,9 @@
 import type { Pack } from '../../../firmware-sim/pack.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
 import type { Connect } from '../../../testbed/load/http-connection.ts';
-import type { StackParts } from '../../../testbed/stack/stack-parts.ts';
+import { openScratchFolder } from '../../../testbed/stack/scratch-folder.ts';
+import { StackParts } from '../../../testbed/stack/stack-parts.ts';
+import type { BenchContext } from '../bench.ts';
 
 /** A running system that stores readings and raises threshold alerts. */
 export interface Side {
@@ -22,6 +24,12 @@ export interface SideContext {
   readonly devices: readonly FleetDevice[];
   /** Called when a subscriber receives a raised alert. */
   readonly onAlert: (deviceId: string) => void;
+}
+
+export async function openSideParts(owner: StackParts, { guard, progress }: BenchContext): Promise<StackParts> {
+  const folder = owner.use(await openScratchFolder(owner.folder));
+  const onFailure = (problem: string, lines: readonly string[]) => progress([problem, ...lines].join('\n  '));
+  return owner.use(new StackParts(folder.path, { guard, onFailure }));
 }
 
 /** The values that share a time, as the peers store them: `[Unix milliseconds, value by metric]`. */

@@ -1,19 +1,23 @@
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { packClosedDays } from '../../../control/system/chunks/pack-closed-days.ts';
+import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { firstNonceAfterBoot } from '../../../core/identity/nonce.ts';
 import { DEFAULT_SHARD_COUNT } from '../../../contracts/redis/shard.ts';
 import { DAY_MS } from '../../../core/time/units.ts';
 import { HttpSignatureSigner } from '../../../firmware-sim/envelope/http-signature-signer.ts';
-import { loadLocalRuntimeInfo } from '../../../platform/config/run-file.ts';
+import { formatFleetManifest } from '../../../firmware-sim/fleet/manifest.ts';
+import { loadLocalRuntimeInfo, type LocalRuntimeInfo } from '../../../platform/config/run-file.ts';
+import { runProcess } from '../../../runtime/process/running-process.ts';
 import { AlertListener } from '../../../runtime/terminal/alert-listener.ts';
 import { createBenchRule } from '../../../testbed/load/bench-fleet.ts';
 import { overHttp } from '../../../testbed/load/http-connection.ts';
-import { registerFleet } from '../../../testbed/load/register-fleet.ts';
 import { encodeHttpRequest } from '../../../testbed/load/sign-requests.ts';
 import { openDatabase } from '../../../testbed/stack/clients.ts';
 import { startLocalRun } from '../../../testbed/stack/local-run.ts';
 import { startPostgresServer } from '../../../testbed/stack/postgres-server.ts';
+import { programSpec } from '../../../testbed/stack/program.ts';
 import { waitForRegistryVersion } from '../bench-stack.ts';
 import { readDatabaseBytes } from '../unit-cost/stored-bytes.ts';
 import { ALERT_LIMIT, ALERT_METRICS } from './messages.ts';
@@ -24,7 +28,15 @@ export interface TelltaleOptions {
   readonly checkout: string;
   readonly database: 'postgres' | 'embedded';
   readonly isSmall: boolean;
+  readonly otherRules?: readonly Rule[];
   readonly stop: AbortSignal;
+}
+
+export interface TelltaleSide extends Side {
+  readonly info: LocalRuntimeInfo;
+  readonly redis: Redis;
+  /** Empty with the embedded database. */
+  readonly postgresPids: readonly number[];
 }
 
 /** The health probe stores readings too. */
@@ -34,7 +46,7 @@ const COUNT = `
        + (SELECT coalesce(sum(samples * length(metrics)), 0) FROM packed_readings) AS count`;
 
 /** All of `telltale start`: the supervisor, six services, Redis, Mosquitto and the database. */
-export async function startTelltale(context: SideContext, options: TelltaleOptions): Promise<Side> {
+export async function startTelltale(context: SideContext, options: TelltaleOptions): Promise<TelltaleSide> {
   const { parts, devices, onAlert } = context;
   const { folder, supervision } = parts;
   const postgres =
@@ -51,17 +63,31 @@ export async function startTelltale(context: SideContext, options: TelltaleOptio
   const info = await loadLocalRuntimeInfo(folder);
   if (info === undefined) throw new Error('telltale start wrote no run file');
   const database = parts.use(openDatabase(info.database_url));
-  const rule = createBenchRule(ALERT_LIMIT, ALERT_METRICS);
-  const version = await registerFleet(database, devices, [rule]);
+  const rules = [createBenchRule(ALERT_LIMIT, ALERT_METRICS), ...(options.otherRules ?? [])];
+  // Only a release's own commands are sure to fit its schema.
+  const load = async (words: readonly string[], content: string) => {
+    const file = join(folder, 'input.json');
+    await writeFile(file, content);
+    const own = { tree: options.checkout, settings: { TELLTALE_DEV_DIR: folder } };
+    await runProcess(programSpec('scripts/telltale.mjs', [...words, file], own), supervision.guard);
+  };
+  await load(['fleet', 'import'], formatFleetManifest(devices));
+  await load(['rules', 'apply'], JSON.stringify(rules));
   const redis = new Redis(info.redis_url);
-  await waitForRegistryVersion(redis, version, options.stop).finally(() => redis.disconnect());
+  parts.use({ [Symbol.asyncDispose]: () => Promise.resolve(redis.disconnect()) });
+  const { rows } = await database.query<{ version: string }>('SELECT version::text FROM registry_state');
+  await waitForRegistryVersion(redis, rows[0]?.version ?? '0', options.stop);
   const listener = new AlertListener(info.alerts_url, (alert) => {
-    if (alert.kind === 'raised' && alert.rule === rule.id) onAlert(alert.subject);
+    if (alert.kind === 'raised' && rules.some(({ id }) => id === alert.rule)) onAlert(alert.subject);
   });
   await parts.use(listener).open();
   const port = Number(new URL(info.ingest_url).port);
+  const postgresPids = postgres ? [postgres.pid] : [];
   return {
-    pids: [run.pid, ...(postgres ? [postgres.pid] : [])],
+    info,
+    redis,
+    postgresPids,
+    pids: [run.pid, ...postgresPids],
     connect: overHttp(port),
     encoderOf: (device) => {
       const signer = new HttpSignatureSigner(device);

@@ -35,8 +35,8 @@ import type { Machine } from './machine.ts';
 import { crossingOf, earthquakeAt, Receivers, SIREN_URL, type Heard } from './receivers.ts';
 import { Town } from './town.ts';
 
-/** Failovers on shared cores have taken up to 13 s. The margin ends at 14 s, within the 15 s that users plan for. */
-const GAP_S = { atMost: 7, margin: 1, goal: 3 };
+/** Three machines on two shared cores take 6.2 to 7.4 s. */
+const GAP_S = { atMost: 7, margin: 0.3, goal: 3 };
 const CLASSES = {
   correctness: { ...NO_DAMAGE, gap_s: GAP_S },
   information: { acknowledged: {}, alerts: {}, notifications_repeated: {} },
