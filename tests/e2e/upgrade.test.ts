@@ -2,10 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { buildRelease } from '../../testbed/releases/build-release.ts';
 import { PREVIOUS_RELEASE } from '../../testbed/releases/releases.ts';
+import { DATA_PLANE_SERVICES } from '../../testbed/stack/data-plane.ts';
+import { runTelltale } from '../support/command-line.ts';
 import { assertHistoryIsComplete, Subscriber } from '../support/compat/alert-history.ts';
 import { ColdStore } from '../support/compat/cold-store.ts';
 import { FormulaAlert } from '../support/compat/formula-alert.ts';
-import { migrateWith, replaceWorker, restartWith, startLoad } from '../support/compat/rolling-upgrade.ts';
+import { migrateWith, replaceWorker, restartWith, startLoad, stopCleanly } from '../support/compat/rolling-upgrade.ts';
 import { Town } from '../support/compat/town.ts';
 import { startPlatform, type TestPlatform } from '../support/platform.ts';
 import { THIS_BUILD } from '../support/process.ts';
@@ -22,20 +24,33 @@ import {
 } from '../support/compat/upgrade-checks.ts';
 
 /** Follows the documented order, and waits for traffic through each combination of versions. */
-async function switchDataPlane(
+async function upgradeDataPlane(
   platform: TestPlatform,
-  tree: string,
   subscriber: Subscriber,
-  whileWorkersAreMixed = () => platform.accepts(100),
+  whileWorkersAreMixed: () => Promise<void>,
 ): Promise<void> {
-  // `npm start` and Docker Compose also migrate after a rollback, with the old release.
-  await migrateWith(platform, tree);
+  await migrateWith(platform, THIS_BUILD);
   await platform.accepts(100);
-  await replaceWorker(platform, tree, whileWorkersAreMixed);
+  await replaceWorker(platform, THIS_BUILD, whileWorkersAreMixed);
   await subscriber.receives(20);
-  await restartWith(platform, tree, 'ingest');
+  await restartWith(platform, THIS_BUILD, 'ingest');
   await platform.accepts(100);
-  await restartWith(platform, tree, 'broadcaster');
+  await restartWith(platform, THIS_BUILD, 'broadcaster');
+  await subscriber.receives(20);
+}
+
+/** Stops everything while readings wait in the log, undoes the migrations, and starts the release. */
+async function rollBack(platform: TestPlatform, subscriber: Subscriber): Promise<void> {
+  const services = [...DATA_PLANE_SERVICES, ...CONTROL_PLANE];
+  await stopCleanly(platform, 'worker');
+  await platform.accepts(20);
+  await Promise.all(services.filter((name) => name !== 'worker').map((name) => stopCleanly(platform, name)));
+  const run = await runTelltale(['migrate', '--to', PREVIOUS_RELEASE], platform.settingsOf('api'));
+  assert.equal(run.code, 0, run.stderr);
+  // `npm start` and Docker Compose also migrate after a rollback, with the old release.
+  await migrateWith(platform, platform.tree);
+  await Promise.all(services.map((service) => platform.start(service, platform.tree)));
+  await platform.accepts(100);
   await subscriber.receives(20);
 }
 
@@ -66,7 +81,7 @@ test(
 
     // The released API writes to the migrated tables, while workers and notifiers of both versions run.
     await using during = new Town('during', admin, ingestPortOf(platform));
-    await switchDataPlane(platform, THIS_BUILD, released, async () => {
+    await upgradeDataPlane(platform, released, async () => {
       await using _releasedNotifier = platform.service('notifier');
       await platform.start('notifier', THIS_BUILD);
       await foundTown(during, 20);
@@ -86,7 +101,7 @@ test(
     const active = (await released.client.active()).alerts.filter(({ rule_kind: kind }) => kind === 'quorum');
     assert.deepEqual(active.map(({ rule }) => rule).sort(), ['after', 'before', 'during']);
 
-    await switchDataPlane(platform, release, released);
+    await rollBack(platform, released);
     const towns = [before, during, after];
     await after.network.send('after-rollback', [1]);
     // The release replaces the value that this version holds in the checkpoint.
@@ -95,7 +110,6 @@ test(
       (each) => each.acknowledged,
     );
     await assertReadingsStoredOnce(platform, fleet, acknowledged);
-    await Promise.all(CONTROL_PLANE.map((service) => restartWith(platform, release, service)));
     await platform.start('jobs', release);
     for (const town of towns) await town.assertIntact();
     await after.assertPendingAreDelivered();

@@ -67,7 +67,7 @@ export class FormulaAlert implements AsyncDisposable {
     const id = items[0]?.id ?? assert.fail('the alert is not listed');
     const details = await this.#admin.call<AlertDetails>('GET', `/alerts/${id}`);
     assert.deepEqual([details.state, details.rule.kind, details.excursion], ['active', 'formula', undefined]);
-    assert.equal(details.formula?.raised?.value, 5);
+    assert.equal(details.formula?.raised.value, 5);
     assert.match(await runReleasedCommand(this.#platform, ['alerts', 'list']), /Frost/);
     await this.#admin.call('PUT', `/alerts/${id}/acknowledgement`, {});
     await this.#untilNotified(/"event":"updated"/);

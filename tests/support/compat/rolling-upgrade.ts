@@ -49,8 +49,12 @@ export async function replaceWorker(
   await whileMixed();
 }
 
-export async function restartWith(platform: TestPlatform, tree: string, service: ServiceName): Promise<void> {
+export async function stopCleanly(platform: TestPlatform, service: ServiceName): Promise<void> {
   const { status, lines } = await platform.stop(service);
   assert.deepEqual(status, { code: 0, signal: null }, lines.join('\n'));
+}
+
+export async function restartWith(platform: TestPlatform, tree: string, service: ServiceName): Promise<void> {
+  await stopCleanly(platform, service);
   await platform.start(service, tree);
 }
