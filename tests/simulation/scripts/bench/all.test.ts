@@ -6,7 +6,7 @@ import { after, test } from 'node:test';
 import { planRuns } from '../../../../measure/bench/all/plan-runs.ts';
 import { runAll } from '../../../../measure/bench/all/run-all.ts';
 
-const OPTIONS = { bench: 'all', json: true, durable: true };
+const OPTIONS = { bench: 'all', json: true, durable: true, compare: false, strict: false };
 const folder = mkdtempSync(join(tmpdir(), 'bench-all-'));
 after(() => rmSync(folder, { recursive: true }));
 
