@@ -47,13 +47,19 @@ export async function startPipeline(stack: Stack, registryVersion: string, stop:
   const worker = await stack.start('worker');
   await waitForRegistryVersion(stack.redis, registryVersion, stop);
   const ingest = await stack.start('ingest');
-  const pids = {
-    ingest: ingest.pid,
-    worker: worker.pid,
+  return { worker, ingest, pids: findComponentPids(stack) };
+}
+
+export type ComponentPids = ReturnType<typeof findComponentPids>;
+
+export function findComponentPids(stack: Stack) {
+  return {
+    ingest: stack.service('ingest').pid,
+    worker: stack.service('worker').pid,
     redis: stack.pidOf('redis'),
+    /** Process id of the postmaster. */
     postgres: stack.pidOf('postgres'),
   };
-  return { worker, ingest, pids };
 }
 
 /** Starts a broadcaster that lets this many subscribers connect at once from one address. */

@@ -1,88 +1,217 @@
 import { CommandFailure } from '../../runtime/process/failure.ts';
 import type { Bench } from './bench.ts';
-import { alertLatencyBench } from './alerts/alert-latency-bench.ts';
-import { associationBench } from './association/association-bench.ts';
-import { consoleBench } from './console/console-bench.ts';
-import { apiBench } from './api/api-bench.ts';
-import { accelerometersBench } from './detection/accelerometers-bench.ts';
-import { detectionBench } from './detection/detection-bench.ts';
-import { detectionDegradedBench } from './detection/detection-degraded-bench.ts';
-import { detectionLiveBench } from './detection/detection-live-bench.ts';
-import { detectionRealBench } from './detection/detection-real-bench.ts';
-import { rupturesBench } from './detection/ruptures-bench.ts';
-import { seedsBench } from './detection/seeds-bench.ts';
-import { townEarthquakesBench } from './detection/town-earthquakes-bench.ts';
-import { exportBench } from './export/export-bench.ts';
-import { miniseedBench } from './export/miniseed-bench.ts';
-import { reportBench } from './export/report-bench.ts';
-import { falseAlertsBench } from './false-alerts/false-alerts-bench.ts';
-import { fanOutBench } from './fan-out/fan-out-bench.ts';
-import { gatesBench } from './gates/gates-bench.ts';
-import { gatewayBench } from './gateway/gateway-bench.ts';
-import { groundMotionBench } from './ground-motion/ground-motion-bench.ts';
-import { growthBench } from './growth/growth-bench.ts';
-import { healthBench } from './health/health-bench.ts';
-import { ingestBench } from './ingest/ingest-bench.ts';
-import { installBench } from './install/install-bench.ts';
-import { mqttBench } from './mqtt/mqtt-bench.ts';
-import { limitsBench } from './limits/limits-bench.ts';
-import { endToEndBench } from './path/path-bench.ts';
-import { peersBench } from './peers/peers-bench.ts';
-import { persistBench } from './persist/persist-bench.ts';
-import { readingsFileBench } from './rules/readings-file-bench.ts';
-import { requestsBench } from './requests/requests-bench.ts';
-import { rulesBench } from './rules/rules-bench.ts';
-import { rv32Bench } from './rv32/rv32-bench.ts';
-import { scrapeBench } from './scrape/scrape-bench.ts';
-import { sequencesBench } from './sequences/sequences-bench.ts';
-import { seriesBench } from './series/series-bench.ts';
-import { sizingBench } from './sizing/sizing-bench.ts';
-import { smallBench } from './small/small-bench.ts';
-import { unitCostBench } from './unit-cost/unit-cost-bench.ts';
-import { waveformsBench } from './waveforms/waveforms-bench.ts';
+import { runAlertLatency } from './alerts/alert-latency-bench.ts';
+import { runAssociationBench } from './association/association-bench.ts';
+import { DEVICES, ALERTS_PER_S, runConsole } from './console/console-bench.ts';
+import { runApiBench } from './api/api-bench.ts';
+import { runAccelerometers } from './detection/accelerometers-bench.ts';
+import { runDetection } from './detection/detection-bench.ts';
+import { runDetectionDegraded } from './detection/detection-degraded-bench.ts';
+import { runDetectionLive } from './detection/detection-live-bench.ts';
+import { runDetectionReal } from './detection/detection-real-bench.ts';
+import { runRupturesBench } from './detection/ruptures-bench.ts';
+import { runSeeds } from './detection/seeds-bench.ts';
+import { runTownEarthquakesBench } from './detection/town-earthquakes-bench.ts';
+import { runExportBench } from './export/export-bench.ts';
+import { runMiniseedBench } from './export/miniseed-bench.ts';
+import { runReportBench } from './export/report-bench.ts';
+import { runFalseAlerts } from './false-alerts/false-alerts-bench.ts';
+import { SOCKETS, runFanOut } from './fan-out/fan-out-bench.ts';
+import { runGates } from './gates/gates-bench.ts';
+import { runGatewayBench } from './gateway/gateway-bench.ts';
+import { runGroundMotion } from './ground-motion/ground-motion-bench.ts';
+import { runGrowthBench } from './growth/growth-bench.ts';
+import { runHealthBench } from './health/health-bench.ts';
+import { runIngestBench } from './ingest/ingest-bench.ts';
+import { runInstall } from './install/install-bench.ts';
+import { runMqttBench } from './mqtt/mqtt-bench.ts';
+import { runLimitsBench } from './limits/limits-bench.ts';
+import { runPathBench } from './path/path-bench.ts';
+import { runPeers } from './peers/peers-bench.ts';
+import { runPersistBench } from './persist/persist-bench.ts';
+import { runReadingsFileBench } from './rules/readings-file-bench.ts';
+import { runRequestsBench } from './requests/requests-bench.ts';
+import { runRulesBench } from './rules/rules-bench.ts';
+import { runRv32Bench } from './rv32/rv32-bench.ts';
+import { runScrapeBench } from './scrape/scrape-bench.ts';
+import { runSequences } from './sequences/sequences-bench.ts';
+import { runSeriesBench } from './series/series-bench.ts';
+import { runSizingBench } from './sizing/sizing-bench.ts';
+import { runSmallBench } from './small/small-bench.ts';
+import { runUnitCost } from './unit-cost/unit-cost-bench.ts';
+import { runWaveformsBench } from './waveforms/waveforms-bench.ts';
 
-export const BENCHES: readonly Bench[] = [
-  gatesBench,
-  ingestBench,
-  limitsBench,
-  mqttBench,
-  persistBench,
-  detectionBench,
-  detectionRealBench,
-  detectionDegradedBench,
-  accelerometersBench,
-  seedsBench,
-  detectionLiveBench,
-  rupturesBench,
-  sequencesBench,
-  townEarthquakesBench,
-  falseAlertsBench,
-  associationBench,
-  groundMotionBench,
-  alertLatencyBench,
-  rulesBench,
-  readingsFileBench,
-  seriesBench,
-  scrapeBench,
-  fanOutBench,
-  unitCostBench,
-  endToEndBench,
-  waveformsBench,
-  peersBench,
-  smallBench,
-  sizingBench,
-  growthBench,
-  consoleBench,
-  apiBench,
-  requestsBench,
-  exportBench,
-  miniseedBench,
-  reportBench,
-  healthBench,
-  gatewayBench,
-  rv32Bench,
-  installBench,
-];
+const BENCH_BY_NAME: Readonly<Record<string, Omit<Bench, 'name'>>> = {
+  gates: {
+    description: 'the main path beside the previous release: ingest, storage, rules, alerts, fan-out and idle cost',
+    hasCases: true,
+    run: runGates,
+  },
+  ingest: {
+    description: 'signed readings from request to durable log, against the verify rate of one core',
+    run: runIngestBench,
+  },
+  limits: {
+    description: 'legitimate devices at half the measured capacity, during a flood of bad signatures and API keys',
+    run: runLimitsBench,
+  },
+  mqtt: { description: 'signed packs from publish to receipt, against HTTP', run: runMqttBench },
+  persist: {
+    description: 'a full log into the real schema by one worker, against COPY of the same rows',
+    run: runPersistBench,
+  },
+  detection: {
+    description: 'forty simulated minutes of a network, with quakes and disturbances, in virtual time',
+    run: runDetection,
+  },
+  'detection-real': {
+    description: 'recorded earthquakes of a real network through the rules, in virtual time (--data)',
+    run: runDetectionReal,
+  },
+  'detection-degraded': {
+    description: 'the same recordings with missing, noisy and faulty sensors, and after other earthquakes (--data)',
+    hasCases: true,
+    run: runDetectionDegraded,
+  },
+  accelerometers: {
+    description: 'recorded earthquakes with the noise and resolution of four MEMS accelerometers added (--data)',
+    run: runAccelerometers,
+  },
+  seeds: {
+    description: 'how much the early magnitude of recorded towns differs between three seeds of the sampler (--data)',
+    hasCases: true,
+    run: runSeeds,
+  },
+  'detection-live': {
+    description: 'one recorded earthquake in real time, through the whole platform to a subscriber (--data)',
+    run: runDetectionLive,
+  },
+  ruptures: {
+    description: 'a simulated M7.8 that breaks 300 km of fault, one way and both ways, in virtual time',
+    run: runRupturesBench,
+  },
+  sequences: {
+    description: 'foreshocks, aftershocks and overlapping earthquakes, in virtual time (--data adds recorded ones)',
+    hasCases: true,
+    run: runSequences,
+  },
+  'town-earthquakes': {
+    description: 'simulated small earthquakes under six stations, and distant ones, on rock and on soft ground',
+    run: runTownEarthquakesBench,
+  },
+  'false-alerts': {
+    description: 'knocks, faulty sensors, trains and other local vibration, which must raise no alert, in virtual time',
+    hasCases: true,
+    run: runFalseAlerts,
+  },
+  association: {
+    description: 'whether one core keeps up with an M6.5 under 1,000 to 10,000 stations, in virtual time',
+    hasCases: true,
+    run: runAssociationBench,
+  },
+  'ground-motion': {
+    description: "the simulator's peak acceleration and displacement against recorded earthquakes (--data)",
+    run: runGroundMotion,
+  },
+  'alert-latency': {
+    description: 'from a reading to its alert at 2,000 readings/s, with PostgreSQL and without',
+    run: runAlertLatency,
+  },
+  rules: {
+    description:
+      '10 and 1,000 rules over readings of 10,000 devices: cost grows with those that apply; a formula against a threshold',
+    run: runRulesBench,
+  },
+  'readings-file': {
+    description:
+      'duration of a backtest of a logger’s file, of ten times that file, and of refusing one over the limit',
+    run: runReadingsFileBench,
+  },
+  series: {
+    description: 'the current values of 100,000 devices: their size in Redis, and what a rule edit costs other alerts',
+    run: runSeriesBench,
+  },
+  scrape: {
+    description: "Prometheus' scrape of the values of 10,000 devices, and what it costs alerts",
+    run: runScrapeBench,
+  },
+  fanout: {
+    description: `alerts to ${SOCKETS.toLocaleString('en')} sockets, against a loop over the package ws`,
+    run: runFanOut,
+  },
+  'unit-cost': {
+    description: 'CPU, memory and disk cost per message, reading and device, by component; no targets',
+    run: runUnitCost,
+  },
+  path: {
+    description: 'maximum end-to-end throughput, behaviour at twice that load, and a naive baseline',
+    run: runPathBench,
+  },
+  waveforms: {
+    description: 'throughput, storage size and detection lag of 100 Hz accelerometers, with chunks on and off',
+    run: runWaveformsBench,
+  },
+  peers: { description: "a town's load on Telltale, on Node-RED with InfluxDB, and on VictoriaMetrics", run: runPeers },
+  small: {
+    description: 'the time to an alert beside a busy console or a report, with "start --small" and without',
+    run: runSmallBench,
+  },
+  sizing: {
+    description: 'cores and memory of ingest, worker, Redis and PostgreSQL for fleets of several sizes',
+    run: runSizingBench,
+  },
+  growth: {
+    description: 'unit costs as devices, rules, subscribers and stored readings grow; updates the docs',
+    run: runGrowthBench,
+  },
+  console: {
+    description: `the first page with ${DEVICES} devices, and what ${ALERTS_PER_S} alerts a second do to its frames, in Chromium`,
+    run: runConsole,
+  },
+  api: {
+    description:
+      '500 concurrent requests (crowd), a device with 10 million readings (history), and the demo (embedded)',
+    hasCases: true,
+    run: runApiBench,
+  },
+  requests: {
+    description: 'searches of 10 million requests, and days that are dropped meanwhile',
+    run: runRequestsBench,
+  },
+  export: {
+    description: 'memory of exporting 10 million readings against 1 million, and alert latency meanwhile',
+    run: runExportBench,
+  },
+  miniseed: {
+    description: 'processor time and memory of exporting a day of one 100 Hz station as miniSEED',
+    run: runMiniseedBench,
+  },
+  report: {
+    description: 'duration of a year’s report for 50 probes against a month’s, and alert latency meanwhile',
+    run: runReportBench,
+  },
+  health: {
+    description:
+      'CPU time of the health model with 10,000 devices and 1,000 rules, in the service, Redis and PostgreSQL',
+    run: runHealthBench,
+  },
+  gateway: {
+    description:
+      "a gateway's memory and CPU, its delay of an earthquake warning, and its recovery from a three-day outage",
+    hasCases: true,
+    run: runGatewayBench,
+  },
+  rv32: {
+    description: "code size, RAM and instructions of the C library and seismic node on the ESP32-C3's instruction set",
+    run: runRv32Bench,
+  },
+  install: {
+    description: "installs the package from a tarball and from the last commit, and waits for the demo's warning",
+    run: runInstall,
+  },
+};
+
+export const BENCHES: readonly Bench[] = Object.entries(BENCH_BY_NAME).map(([name, bench]) => ({ name, ...bench }));
 
 /** @throws CommandFailure if there is no such bench, or if it has no cases for `only` to select */
 export function findBench(name: string | undefined, only?: string): Bench {

@@ -1,5 +1,6 @@
 import { mapValues } from '../../testbed/report/statistics.ts';
-import { readCpuMs, readMainThreadCpuMs } from './process-cost.ts';
+import { readCpuMs, readMainThreadCpuMs, readOwnCpuUs, readFamilyCpuMs } from './process-cost.ts';
+import type { ComponentPids } from './bench-stack.ts';
 
 /** CPU time per unit of work in microseconds, by component. */
 export type CpuCostByComponent = Readonly<Record<string, number>>;
@@ -23,7 +24,20 @@ export function roundCpuCost(cost: CpuCostByComponent): CpuCostByComponent {
  */
 export function readIngestCpuMs({ ingest, redis }: { readonly ingest: number; readonly redis: number }) {
   const loopMs = readMainThreadCpuMs(ingest);
-  const { user, system } = process.cpuUsage();
   const verification = readCpuMs(ingest) - loopMs;
-  return { event_loop: loopMs, verification, redis: readCpuMs(redis), load: (user + system) / 1000 };
+  return { event_loop: loopMs, verification, redis: readCpuMs(redis), load: readOwnCpuUs() / 1000 };
+}
+
+export type CpuTimeByComponent = ReturnType<typeof readCpuTimeByComponent>;
+
+/** Cumulative CPU time of the whole pipeline in milliseconds, with ingest split as in `readIngestCpuMs`. */
+export function readCpuTimeByComponent(pids: ComponentPids) {
+  const { event_loop: loopMs, verification, redis } = readIngestCpuMs(pids);
+  return {
+    ingest_event_loop: loopMs,
+    ingest_verification: verification,
+    redis,
+    worker: readCpuMs(pids.worker),
+    postgres: readFamilyCpuMs([pids.postgres]),
+  };
 }

@@ -1,24 +1,21 @@
-import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { readFileSync, readlinkSync } from 'node:fs';
 import { findDescendants } from '../../testbed/stack/process-tree.ts';
 
 /** Clock tick of /proc CPU accounting (USER_HZ is 100 on Linux). */
 const MS_PER_TICK = 10;
 
-interface Accounting {
-  readonly parent: number;
-  readonly ownMs: number;
-  /** The system-time part of `ownMs`. */
-  readonly kernelMs: number;
-  /** CPU time of terminated children. */
-  readonly childrenMs: number;
-}
-
-function readAccounting(path: string): Accounting {
+function readAccounting(path: string) {
   const stat = readFileSync(path, 'utf8');
-  // The name, in parentheses, may have spaces. The parent is field 4; utime, stime, cutime and cstime are fields 14 to 17.
+  // The name, in parentheses, may have spaces; utime, stime, cutime and cstime are fields 14 to 17.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   const sumMs = (...at: readonly number[]) => at.reduce((sum, index) => sum + Number(fields[index]), 0) * MS_PER_TICK;
-  return { parent: Number(fields[1]), ownMs: sumMs(11, 12), kernelMs: sumMs(12), childrenMs: sumMs(13, 14) };
+  return {
+    ownMs: sumMs(11, 12),
+    /** The system-time part of `ownMs`. */
+    kernelMs: sumMs(12),
+    /** CPU time of terminated children. */
+    childrenMs: sumMs(13, 14),
+  };
 }
 
 /** Cumulative user and system CPU time of a process, in milliseconds. */
@@ -41,20 +38,10 @@ export function readThreadCpuMs(): number {
   return readAccounting('/proc/thread-self/stat').ownMs;
 }
 
-/** Cumulative CPU time of a process and its children, running or terminated, in milliseconds. */
-export function readProcessTreeCpuMs(pid: number): number {
-  const { ownMs, childrenMs } = readAccounting(`/proc/${pid}/stat`);
-  let sum = ownMs + childrenMs;
-  for (const name of readdirSync('/proc')) {
-    if (!/^\d+$/.test(name)) continue;
-    try {
-      const child = readAccounting(`/proc/${name}/stat`);
-      if (child.parent === pid) sum += child.ownMs;
-    } catch {
-      // The process exited during the scan.
-    }
-  }
-  return sum;
+/** Cumulative CPU time of this process, in microseconds. Finer than the clock ticks of `readCpuMs`. */
+export function readOwnCpuUs(): number {
+  const { user, system } = process.cpuUsage();
+  return user + system;
 }
 
 /** Reads each of these processes and their descendants, except those that exit meanwhile. */

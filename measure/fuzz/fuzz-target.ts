@@ -1,4 +1,5 @@
 import fc from 'fast-check';
+import { readOwnCpuUs } from '../bench/process-cost.ts';
 
 export interface FuzzFinding {
   readonly parser: string;
@@ -22,9 +23,9 @@ const MAX_CPU_US = 2_000_000;
 /** @param check throws if an invariant is violated; the parser itself must never throw */
 export function createFuzzTarget<T>(name: string, inputs: fc.Arbitrary<T>, check: (input: T) => void): FuzzTarget {
   const property = fc.property(inputs, (input) => {
-    const startedUs = cpuUs();
+    const startedUs = readOwnCpuUs();
     check(input);
-    const takenUs = cpuUs() - startedUs;
+    const takenUs = readOwnCpuUs() - startedUs;
     if (takenUs > MAX_CPU_US) throw new Error(`takes ${Math.round(takenUs / 1000)} ms`);
   });
   return {
@@ -46,11 +47,6 @@ function trimStack(error: unknown): string {
   if (!(error instanceof Error)) return String(error);
   const lines = (error.stack ?? error.message).split('\n');
   return lines.filter((line) => !HARNESS_FRAME.test(line)).join('\n');
-}
-
-function cpuUs(): number {
-  const { user, system } = process.cpuUsage();
-  return user + system;
 }
 
 const MAX_CHARACTERS = 4000;

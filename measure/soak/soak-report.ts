@@ -4,19 +4,11 @@ import type { ProcessStatistics } from './inspected-process.ts';
 /** One process's samples, oldest first. */
 export type ProcessSamples = readonly ProcessStatistics[];
 
-export interface ProcessLeakReport {
-  /** Mean heap bytes after a forced collection, over the second and the last quarter of the run. */
-  readonly heap_second_quarter: number;
-  readonly heap_last_quarter: number;
-  /** Ratio of the last quarter's heap to the second quarter's. */
-  readonly growth: number;
-  /** Resource kinds whose minimum in the last quarter exceeds their maximum in the second, with the difference. */
-  readonly leaks: Readonly<Record<string, number>>;
-}
+export type ProcessLeakReport = ReturnType<typeof buildProcessLeakReport>;
 
 export const MAX_HEAP_GROWTH = 1.05;
 
-export function buildProcessLeakReport(series: ProcessSamples): ProcessLeakReport {
+export function buildProcessLeakReport(series: ProcessSamples) {
   const [second, last] = [quarter(series, 1), quarter(series, 3)];
   const heapOf = (samples: ProcessSamples): number => Math.round(mean(samples.map(({ heapUsed }) => heapUsed)));
   const [before, after] = [heapOf(second), heapOf(last)];
@@ -28,9 +20,12 @@ export function buildProcessLeakReport(series: ProcessSamples): ProcessLeakRepor
     return more > 0 ? [[kind, more] as const] : [];
   });
   return {
+    /** Mean heap bytes after a forced collection, over the second and the last quarter of the run. */
     heap_second_quarter: before,
     heap_last_quarter: after,
+    /** Ratio of the last quarter's heap to the second quarter's. */
     growth: Math.round((after / before) * 1000) / 1000,
+    /** Resource kinds whose minimum in the last quarter exceeds their maximum in the second, with the difference. */
     leaks: Object.fromEntries(leaks),
   };
 }

@@ -2,7 +2,7 @@ import { mergeReports, type Report } from '../../../testbed/report/report.ts';
 import { round } from '../../../testbed/report/statistics.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
 import { openBenchStack, readLongestFsyncMs } from '../bench-stack.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
 import { reportFields } from '../report-fields.ts';
 import { WARM_UP_S, startAlertPipeline, type LatencyRun } from './alert-timer.ts';
@@ -14,7 +14,7 @@ const CLASSES = {
   information: { p99_ratio: { atMost: 5 }, p99_signatures_without_postgres: { atMost: referenceSignatures(50) } },
 };
 
-async function runAlertLatency(context: BenchContext): Promise<Report> {
+export async function runAlertLatency(context: BenchContext): Promise<Report> {
   const { stop, progress } = context;
   const calibration = Calibration.measure();
   await using stack = await openBenchStack(context);
@@ -58,9 +58,3 @@ function reportRun(name: string, { latencies, missing, rejected }: LatencyRun): 
     ],
   };
 }
-
-export const alertLatencyBench: Bench = {
-  name: 'alert-latency',
-  description: 'from a reading to its alert at 2,000 readings/s, with PostgreSQL and without',
-  run: runAlertLatency,
-};

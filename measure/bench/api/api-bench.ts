@@ -8,7 +8,7 @@ import { round } from '../../../testbed/report/statistics.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
 import { startBenchApi } from '../bench-api.ts';
 import { openBenchStack, fsyncOf } from '../bench-stack.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
 import { findCompiledTree } from '../find-compiled-tree.ts';
 import { reportFields } from '../report-fields.ts';
@@ -42,7 +42,7 @@ const LIMITS_BEFORE_SHARING = {
 /** The result of one part of the bench. */
 type PartReport = Partial<Report> & { readonly failures: readonly string[] };
 
-async function runApiBench(context: BenchContext): Promise<Report> {
+export async function runApiBench(context: BenchContext): Promise<Report> {
   const { release } = context;
   const tree = release === undefined ? undefined : findCompiledTree(release);
   const cases = selectCases(PARTS, context.only);
@@ -153,10 +153,3 @@ function reportCrowd({ first, again, distinct, earlier }: Crowds, calibration: C
     failures: [...first.failures, ...again.failures, ...distinct.failures],
   };
 }
-
-export const apiBench: Bench = {
-  name: 'api',
-  description: '500 concurrent requests (crowd), a device with 10 million readings (history), and the demo (embedded)',
-  hasCases: true,
-  run: runApiBench,
-};

@@ -15,13 +15,6 @@ export interface ConcurrentRequestOptions {
   readonly vary?: (path: string, client: number) => string;
 }
 
-export interface RequestStatistics {
-  readonly latencies: Latencies;
-  /** Path and status or error of each request that did not return 200. */
-  readonly failures: readonly string[];
-  readonly perS: number;
-}
-
 export const formatRange = (fromMs: number, toMs: number): string =>
   `from=${new Date(fromMs).toISOString()}&to=${new Date(toMs).toISOString()}`;
 
@@ -29,7 +22,7 @@ export const formatRange = (fromMs: number, toMs: number): string =>
 export async function runConcurrentRequests(
   target: ApiTarget,
   { clients, requestsEach, paths, vary = (path) => path }: ConcurrentRequestOptions,
-): Promise<RequestStatistics> {
+) {
   const agent = new Agent({ keepAlive: true, maxSockets: clients });
   const latencies = new Latencies();
   const failures: string[] = [];
@@ -48,7 +41,12 @@ export async function runConcurrentRequests(
   } finally {
     agent.destroy();
   }
-  return { latencies, failures, perS: (clients * requestsEach) / ((performance.now() - beganMs) / 1000) };
+  return {
+    latencies,
+    /** Path and status or error of each request that did not return 200. */
+    failures,
+    perS: (clients * requestsEach) / ((performance.now() - beganMs) / 1000),
+  };
 }
 
 async function statusOf({ port, token }: ApiTarget, path: string, agent: Agent): Promise<string> {

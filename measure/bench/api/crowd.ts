@@ -6,24 +6,13 @@ const REQUESTS_EACH = 10;
 /** What the console loads when it opens. */
 const PATHS = ['/v1/platform', '/v1/devices?limit=100', '/v1/devices/map', '/v1/alerts', '/v1/troubles', '/v1/rules'];
 
-export interface CrowdResult {
-  readonly requests: number;
-  readonly failures: readonly string[];
-  readonly p50Ms: number;
-  readonly p99Ms: number;
-  readonly perS: number;
-  /** CPU time of the API process per request. */
-  readonly cpuUs: number;
-}
+export type CrowdResult = Awaited<ReturnType<typeof measureCrowd>>;
 
 /**
  * Connects all clients at once, and lets each send its requests back to back.
  * @param isDistinct gives every client its own URLs, by padding them with empty parameters, so that no two share a query
  */
-export async function measureCrowd(
-  api: ApiTarget & { readonly pid: number },
-  isDistinct = false,
-): Promise<CrowdResult> {
+export async function measureCrowd(api: ApiTarget & { readonly pid: number }, isDistinct = false) {
   const requests = CONCURRENT * REQUESTS_EACH;
   const cpuBeforeMs = readCpuMs(api.pid);
   const { latencies, failures, perS } = await runConcurrentRequests(api, {
@@ -38,6 +27,7 @@ export async function measureCrowd(
     perS,
     p50Ms: latencies.percentileMs(50),
     p99Ms: latencies.percentileMs(99),
+    /** CPU time of the API process per request. */
     cpuUs: ((readCpuMs(api.pid) - cpuBeforeMs) * 1000) / requests,
   };
 }

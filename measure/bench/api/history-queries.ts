@@ -2,7 +2,7 @@ import type { Pool } from 'pg';
 import { unless } from '../../../testbed/report/thresholds.ts';
 import type { BenchContext } from '../bench.ts';
 import type { Calibration } from '../calibration.ts';
-import { formatRange, runConcurrentRequests, type ApiTarget, type RequestStatistics } from './concurrent-requests.ts';
+import { formatRange, runConcurrentRequests, type ApiTarget } from './concurrent-requests.ts';
 import { seedReadingHistory } from './seeded-history.ts';
 
 const READINGS = 10_000_000;
@@ -22,7 +22,7 @@ export async function measureHistoryQueries(
   const { readings, fromMs, toMs } = await seedReadingHistory(database, [device], { readings: READINGS, days: DAYS });
   stop.throwIfAborted();
   progress(`${REQUESTS} statistics queries and as many one-day history queries`);
-  const run = (pathOf: (index: number) => string): Promise<RequestStatistics> => {
+  const run = (pathOf: (index: number) => string) => {
     const paths = Array.from({ length: REQUESTS }, (_, index) => pathOf(index));
     return runConcurrentRequests(api, { clients: 1, requestsEach: REQUESTS, paths });
   };

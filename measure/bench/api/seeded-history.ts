@@ -1,6 +1,7 @@
 import type { Pool } from 'pg';
 import { DAY_MS } from '../../../core/time/units.ts';
 import { PartitionCreator } from '../../../platform/postgres/partitions.ts';
+import { queryNumber } from '../query-number.ts';
 
 export interface SeededHistory {
   /** Total readings in the database after the write. */
@@ -50,8 +51,7 @@ export async function seedReadingHistory(
     await writeRollups(database, some);
   }
   await database.query('VACUUM ANALYZE');
-  const { rows } = await database.query<{ count: string }>('SELECT sum(readings)::text AS count FROM readings_hour');
-  return { readings: Number(rows[0]?.count), fromMs, toMs };
+  return { readings: await queryNumber(database, 'SELECT sum(readings) FROM readings_hour'), fromMs, toMs };
 }
 
 async function writeRollups(database: Pool, devices: readonly string[]): Promise<void> {

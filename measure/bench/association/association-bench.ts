@@ -5,8 +5,8 @@ import { groundAccelerationAt, P_SPEED_KM_S } from '../../../firmware-sim/ground
 import { uniformAt } from '../../../firmware-sim/random.ts';
 import { yieldOrStop } from '../../../testbed/load/timing.ts';
 import { checkFigures, withClasses } from '../../../testbed/report/figures.ts';
-import { mergeReports } from '../../../testbed/report/report.ts';
-import type { Bench } from '../bench.ts';
+import { mergeReports, type Report } from '../../../testbed/report/report.ts';
+import type { BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
 import { loadBenchRules } from '../detection/replay-recording.ts';
 import { roundOrNull } from '../detection/report-values.ts';
@@ -91,35 +91,28 @@ function* inBatches<Step extends { readonly nowUs: number }>(steps: Iterable<Ste
 const describe = (run: ReturnType<typeof measureAssociation>): string =>
   `${run.stations} stations: ${run.messages} messages in ${run.simulated_s.toFixed(1)} s took ${run.cpu_s.toFixed(1)} s of CPU, largest lag ${run.max_lag_s.toFixed(2)} s; ${run.alerts} alerts, first at ${run.first_alert_s?.toFixed(2) ?? '-'} s; last magnitude ${run.magnitude ?? 'none'}, at most ${run.magnitude_overestimate_largest} too high in ${run.versions} versions`;
 
-export const associationBench: Bench = {
-  name: 'association',
-  description: 'whether one core keeps up with an M6.5 under 1,000 to 10,000 stations, in virtual time',
-  hasCases: true,
-  async run(context) {
-    const { progress, stop, only } = context;
-    const chosen = selectCases(SIZES.map(String), only, Object.is).map(Number);
-    const calibration = Calibration.measure();
-    const rules = loadBenchRules(context);
-    const rings = recordRings(rules, RECORDED_STATIONS);
-    const sizes: ReturnType<typeof measureAssociation>[] = [];
-    for (const stations of chosen) {
-      await yieldOrStop(stop);
-      progress(`Simulating ${stations} stations...`);
-      sizes.push(measureAssociation(rules, rings, stations));
-    }
-    // The largest size decides the lag.
-    const lagS = sizes.at(-1)?.max_lag_s ?? NaN;
-    const overestimate = Math.max(...sizes.map((run) => run.magnitude_overestimate_largest));
-    const lag = { max_lag_s: lagS, max_lag_signatures: calibration.toSignatures(lagS * 1000), ...calibration.fields };
-    const report = {
-      fields: { ...lag, magnitude_overestimate_largest: overestimate, sizes },
-      lines: sizes.map(describe),
-      problems: sizes.flatMap((run) =>
-        run.alerts === 1 ? [] : `${run.stations} stations raised ${run.alerts} alerts`,
-      ),
-    };
-    const cpuPath = `sizes.${sizes.length - 1}.cpu_s`;
-    const cpu = checkFigures({ [cpuPath]: roundOrNull(sizes.at(-1)?.cpu_s, 2) }, { regression: { [cpuPath]: {} } });
-    return mergeReports([withClasses(report, CLASSES), cpu]);
-  },
-};
+export async function runAssociationBench(context: BenchContext): Promise<Report> {
+  const { progress, stop, only } = context;
+  const chosen = selectCases(SIZES.map(String), only, Object.is).map(Number);
+  const calibration = Calibration.measure();
+  const rules = loadBenchRules(context);
+  const rings = recordRings(rules, RECORDED_STATIONS);
+  const sizes: ReturnType<typeof measureAssociation>[] = [];
+  for (const stations of chosen) {
+    await yieldOrStop(stop);
+    progress(`Simulating ${stations} stations...`);
+    sizes.push(measureAssociation(rules, rings, stations));
+  }
+  // The largest size decides the lag.
+  const lagS = sizes.at(-1)?.max_lag_s ?? NaN;
+  const overestimate = Math.max(...sizes.map((run) => run.magnitude_overestimate_largest));
+  const lag = { max_lag_s: lagS, max_lag_signatures: calibration.toSignatures(lagS * 1000), ...calibration.fields };
+  const report = {
+    fields: { ...lag, magnitude_overestimate_largest: overestimate, sizes },
+    lines: sizes.map(describe),
+    problems: sizes.flatMap((run) => (run.alerts === 1 ? [] : `${run.stations} stations raised ${run.alerts} alerts`)),
+  };
+  const cpuPath = `sizes.${sizes.length - 1}.cpu_s`;
+  const cpu = checkFigures({ [cpuPath]: roundOrNull(sizes.at(-1)?.cpu_s, 2) }, { regression: { [cpuPath]: {} } });
+  return mergeReports([withClasses(report, CLASSES), cpu]);
+}

@@ -12,7 +12,7 @@ import { pace } from '../../../testbed/load/timing.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { median, percentile } from '../../../testbed/report/statistics.ts';
 import { openBenchStack } from '../bench-stack.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
 import { reportFields } from '../report-fields.ts';
 import { measureTraceAge } from './trace-age.ts';
@@ -65,8 +65,8 @@ function stormAlert(alert: number): Parameters<AlertGenerator['raise']>[0] {
   };
 }
 
-const DEVICES = 10_000;
-const ALERTS_PER_S = 60;
+export const DEVICES = 10_000;
+export const ALERTS_PER_S = 60;
 const STORM_S = 15;
 /** Target time from navigation to first meaningful paint. */
 const MAX_PAINT_SIGNATURES = referenceSignatures(2000);
@@ -77,7 +77,7 @@ const MAX_TRACE_SIGNATURES = referenceSignatures(1000);
 const MESSAGE_INTERVAL_MS = 1000;
 const TIMES = 3;
 
-async function runConsole(context: BenchContext): Promise<Report> {
+export async function runConsole(context: BenchContext): Promise<Report> {
   const { stop, progress } = context;
   const calibration = Calibration.measure();
   await using stack = await openBenchStack(context, { services: ['worker'] });
@@ -147,9 +147,3 @@ async function untilUseful(page: Page): Promise<number> {
   const found = await page.waitForFunction(isUseful, { polling: 'raf' });
   return Number(await found.jsonValue());
 }
-
-export const consoleBench: Bench = {
-  name: 'console',
-  description: `the first page with ${DEVICES} devices, and what ${ALERTS_PER_S} alerts a second do to its frames, in Chromium`,
-  run: runConsole,
-};

@@ -1,6 +1,6 @@
 import type { Report } from '../../../testbed/report/report.ts';
 import { sum } from '../../../testbed/report/statistics.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { formatValue, largestOrNull, meanAbsolute, medianOrNull, roundOrNull } from './report-values.ts';
 import { scoreCase } from './score-case.ts';
 import { type RecordingScore } from './score-recording.ts';
@@ -20,7 +20,7 @@ const SEEDS = [1, 2, 3];
 
 type Run = ReturnType<typeof toRun>;
 
-async function runAccelerometers(context: BenchContext): Promise<Report> {
+export async function runAccelerometers(context: BenchContext): Promise<Report> {
   const { devices, quakes, rules } = readRecordingsAndRules(context);
   const runs: Run[] = [];
   for (const quake of quakes) {
@@ -90,9 +90,3 @@ function report(runs: readonly Run[]): Report {
       ),
   };
 }
-
-export const accelerometersBench: Bench = {
-  name: 'accelerometers',
-  description: 'recorded earthquakes with the noise and resolution of four MEMS accelerometers added (--data)',
-  run: runAccelerometers,
-};

@@ -7,7 +7,7 @@ import { yieldOrStop } from '../../../testbed/load/timing.ts';
 import { checkFigures, NONE, withClasses } from '../../../testbed/report/figures.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { interpolatedQuantile, mapValues, round, sum } from '../../../testbed/report/statistics.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { SIMULATION_START_US } from '../false-alerts/run-disturbed.ts';
 import { createSensorGrid } from './field-network.ts';
 import { loadBenchRules } from './replay-recording.ts';
@@ -59,7 +59,7 @@ interface Outcome {
   readonly errorKm: readonly number[];
 }
 
-async function runDetection(context: BenchContext): Promise<Report> {
+export async function runDetection(context: BenchContext): Promise<Report> {
   const { progress, stop } = context;
   const rules = loadBenchRules(context);
   if (context.towns === true) return buildTownsReport(await runTowns(simulatedTowns(), rules, context));
@@ -126,9 +126,3 @@ function report(outcomes: readonly Outcome[]): Report {
   const { problems } = checkFigures(figures, { correctness: LIMITS });
   return { ...withClasses({ fields, lines }, { correctness: LIMITS }), problems };
 }
-
-export const detectionBench: Bench = {
-  name: 'detection',
-  description: 'forty simulated minutes of a network, with quakes and disturbances, in virtual time',
-  run: runDetection,
-};

@@ -4,7 +4,7 @@ import { travelTimeS } from '../../../core/seismology/arrival.ts';
 import { withClasses } from '../../../testbed/report/figures.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { sum } from '../../../testbed/report/statistics.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { selectCases } from '../select-cases.ts';
 import { separateKnownMisses } from './known-misses.ts';
 import type { RecordedQuake } from './network-folder.ts';
@@ -123,7 +123,7 @@ const SCORES = {
 type CaseResult = ReturnType<typeof resultOf>;
 type FaultResult = CaseResult & { readonly magnitude_change: ReportValue; readonly lost: boolean };
 
-async function runDetectionDegraded(context: BenchContext): Promise<Report> {
+export async function runDetectionDegraded(context: BenchContext): Promise<Report> {
   const { devices, quakes, rules } = readRecordingsAndRules(context);
   const loaded: LoadedQuake[] = [];
   for (const quake of quakes) loaded.push({ quake, recording: await loadRecording(quake) });
@@ -220,10 +220,3 @@ function faultProblems({ lost, magnitude_change: change }: FaultResult): string[
   if (lost) return ['not detected'];
   return Math.abs(change ?? 0) > TARGETS.magnitudeChange ? [`magnitude changed by ${change}`] : [];
 }
-
-export const detectionDegradedBench: Bench = {
-  name: 'detection-degraded',
-  description: 'the same recordings with missing, noisy and faulty sensors, and after other earthquakes (--data)',
-  hasCases: true,
-  run: runDetectionDegraded,
-};

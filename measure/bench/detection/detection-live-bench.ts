@@ -16,7 +16,7 @@ import { round } from '../../../testbed/report/statistics.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
 import { startProgram, programSpec } from '../../../testbed/stack/program.ts';
 import { openBenchStack, startPipeline } from '../bench-stack.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
 import type { RecordedQuake } from './network-folder.ts';
 import {
@@ -47,7 +47,7 @@ const summarySchema = z.object({
 });
 type Summary = z.infer<typeof summarySchema>;
 
-async function runDetectionLive(context: BenchContext): Promise<Report> {
+export async function runDetectionLive(context: BenchContext): Promise<Report> {
   const { guard, folder, progress, stop } = context;
   const { rules, ...network } = readRecordingsAndRules(context);
   const calibration = Calibration.measure();
@@ -138,9 +138,3 @@ function report({ quake, thirdUs, received, summary }: LiveReplay, calibration: 
   };
   return withClasses({ fields, problems }, classes);
 }
-
-export const detectionLiveBench: Bench = {
-  name: 'detection-live',
-  description: 'one recorded earthquake in real time, through the whole platform to a subscriber (--data)',
-  run: runDetectionLive,
-};

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { readRules } from '../../../cli/rules-file.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { mergeReports, type Report } from '../../../testbed/report/report.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { roundOrNull } from './report-values.ts';
 import { compareWithDistantStations, reportDistantStations, type Comparison } from './distant-stations.ts';
 import { separateKnownMisses } from './known-misses.ts';
@@ -22,7 +22,7 @@ const baselineSchema = z.object({
   per_recording: z.array(z.object({ recording: z.string(), alert_s_after_origin: z.number().nullable() })),
 });
 
-async function runDetectionReal(context: BenchContext): Promise<Report> {
+export async function runDetectionReal(context: BenchContext): Promise<Report> {
   const cases = listRecordings(context);
   const referenceRules = readRules(SPARSE_RULES).map(withOnsetsOnly);
   const baseline = context.baseline === undefined ? undefined : readJson(context.baseline, baselineSchema);
@@ -74,9 +74,3 @@ async function runDetectionReal(context: BenchContext): Promise<Report> {
 function withOnsetsOnly(rule: Rule): Rule {
   return rule.kind === 'quorum' ? { ...rule, strong_motion: undefined, adaptive: undefined } : rule;
 }
-
-export const detectionRealBench: Bench = {
-  name: 'detection-real',
-  description: 'recorded earthquakes of a real network through the rules, in virtual time (--data)',
-  run: runDetectionReal,
-};

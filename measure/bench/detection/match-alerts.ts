@@ -18,12 +18,6 @@ export interface MatchedAlert {
   readonly versions: AlertHistory;
 }
 
-export interface AlertMatchResult {
-  readonly matched: ReadonlyMap<CataloguedQuake, MatchedAlert>;
-  /** Alerts for no catalogued earthquake, and second alerts for one. */
-  readonly phantoms: readonly AlertHistory[];
-}
-
 /** No P wave in the crust or upper mantle is faster. */
 const FASTEST_WAVE_M_S = 8200;
 const SLOWEST_WAVE_M_S = 3500;
@@ -41,7 +35,7 @@ export function matchAlertsToQuakes(
   quakes: readonly CataloguedQuake[],
   transitions: readonly ReplayTransition[],
   devices: readonly ReplayDevice[],
-): AlertMatchResult {
+) {
   const positions = new Map(devices.map(({ device, position }) => [device, position]));
   const histories = alertHistories(transitions);
   const pairs = histories.flatMap((history) =>
@@ -57,7 +51,11 @@ export function matchAlertsToQuakes(
   for (const { quake, history, versions } of pairs.sort((a, b) => a.misfit - b.misfit)) {
     if (!matched.has(quake) && unmatched.delete(history)) matched.set(quake, { history, versions });
   }
-  return { matched, phantoms: [...unmatched] };
+  return {
+    matched,
+    /** Alerts for no catalogued earthquake, and second alerts for one. */
+    phantoms: [...unmatched],
+  };
 }
 
 export function alertHistories(transitions: readonly ReplayTransition[]): readonly AlertHistory[] {

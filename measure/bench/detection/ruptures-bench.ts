@@ -1,8 +1,8 @@
 import { distanceM } from '../../../core/geo/position.ts';
 import { S_SPEED_KM_S } from '../../../firmware-sim/ground-motion/shaking.ts';
 import { checkFigures } from '../../../testbed/report/figures.ts';
-import { mergeReports } from '../../../testbed/report/report.ts';
-import type { Bench } from '../bench.ts';
+import { mergeReports, type Report } from '../../../testbed/report/report.ts';
+import type { BenchContext } from '../bench.ts';
 import { jitteredGrid, offsetsToSites, offsetToPosition } from '../false-alerts/networks.ts';
 import { nestReport } from '../nest-report.ts';
 import { loadBenchRules } from './replay-recording.ts';
@@ -44,20 +44,16 @@ export function scoreRupture({ quake, devices }: EarthquakeCase, score: Recordin
   };
 }
 
-export const rupturesBench: Bench = {
-  name: 'ruptures',
-  description: 'a simulated M7.8 that breaks 300 km of fault, one way and both ways, in virtual time',
-  async run(context) {
-    const results = [];
-    for (const simulated of simulatedRuptures()) {
-      const { score } = await scoreCase(simulated, loadBenchRules(context), context);
-      results.push(scoreRupture(simulated, score));
-    }
-    const checks = results.map((result, index) => {
-      const told = { atLeast: Math.ceil(TOLD_IN_TIME * result.sites_at_vi) };
-      const correctness = { alerts: { atMost: 1 }, sites_at_vi: { atLeast: 1 }, told_in_time: told };
-      return nestReport(checkFigures(result, { correctness }), `per_rupture.${index}`, result.rupture);
-    });
-    return mergeReports([{ fields: { per_rupture: results } }, ...checks]);
-  },
-};
+export async function runRupturesBench(context: BenchContext): Promise<Report> {
+  const results = [];
+  for (const simulated of simulatedRuptures()) {
+    const { score } = await scoreCase(simulated, loadBenchRules(context), context);
+    results.push(scoreRupture(simulated, score));
+  }
+  const checks = results.map((result, index) => {
+    const told = { atLeast: Math.ceil(TOLD_IN_TIME * result.sites_at_vi) };
+    const correctness = { alerts: { atMost: 1 }, sites_at_vi: { atLeast: 1 }, told_in_time: told };
+    return nestReport(checkFigures(result, { correctness }), `per_rupture.${index}`, result.rupture);
+  });
+  return mergeReports([{ fields: { per_rupture: results } }, ...checks]);
+}

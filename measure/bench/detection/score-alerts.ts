@@ -20,12 +20,6 @@ export interface ScoredQuake {
     | undefined;
 }
 
-export interface AlertScore {
-  readonly quakes: readonly ScoredQuake[];
-  /** Alerts that match no quake, or duplicate another alert. */
-  readonly falseAlerts: number;
-}
-
 /** An alert matches a quake if it is raised within this time and distance of the origin. */
 export interface MatchWindow {
   readonly withinS: number;
@@ -36,7 +30,7 @@ export function scoreAlerts(
   quakes: readonly GroundTruthQuake[],
   transitions: readonly ReplayTransition[],
   { withinS, withinM }: MatchWindow,
-): AlertScore {
+) {
   const unmatched = new Set(alertHistories(transitions));
   const scored = quakes.map((quake): ScoredQuake => {
     const isInTime = (raisedUs: number) => raisedUs >= quake.originUs && raisedUs - quake.originUs <= withinS * 1e6;
@@ -56,5 +50,9 @@ export function scoreAlerts(
       },
     };
   });
-  return { quakes: scored, falseAlerts: unmatched.size };
+  return {
+    quakes: scored,
+    /** Alerts that match no quake, or duplicate another alert. */
+    falseAlerts: unmatched.size,
+  };
 }

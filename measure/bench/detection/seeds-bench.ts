@@ -4,7 +4,7 @@ import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { yieldOrStop } from '../../../testbed/load/timing.ts';
 import { withClasses } from '../../../testbed/report/figures.ts';
 import type { Report } from '../../../testbed/report/report.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { selectCases } from '../select-cases.ts';
 import { matchAlertsToQuakes } from './match-alerts.ts';
 import { listRecordings, loadRecording, replayRecording, type Recording } from './replay-recording.ts';
@@ -45,7 +45,7 @@ function earlyMagnitudes({ quake, recording, devices }: EarthquakeCase, rules: r
 
 const rangeOf = (values: readonly number[]) => roundOrNull(Math.max(...values) - Math.min(...values), 1);
 
-async function runSeeds(context: BenchContext): Promise<Report> {
+export async function runSeeds(context: BenchContext): Promise<Report> {
   const { only, progress, stop } = context;
   const towns = [];
   const recordings = listRecordings(context);
@@ -85,10 +85,3 @@ function reportOf(towns: readonly { readonly first: number[]; readonly early: nu
   const lines = [`${complete.length} of ${towns.length} towns have a magnitude with every seed`];
   return withClasses({ fields, lines }, CLASSES);
 }
-
-export const seedsBench: Bench = {
-  name: 'seeds',
-  description: 'how much the early magnitude of recorded towns differs between three seeds of the sampler (--data)',
-  hasCases: true,
-  run: runSeeds,
-};

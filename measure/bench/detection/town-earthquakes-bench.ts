@@ -4,10 +4,11 @@ import { intensityAt } from '../../../core/seismology/shaking.ts';
 import { uniformBetweenAt } from '../../../firmware-sim/random.ts';
 import { yieldOrStop } from '../../../testbed/load/timing.ts';
 import { checkFigures } from '../../../testbed/report/figures.ts';
-import { mergeReports } from '../../../testbed/report/report.ts';
+import { mergeReports, type Report } from '../../../testbed/report/report.ts';
 import { alignColumns } from '../../../testbed/report/tables.ts';
-import type { Bench } from '../bench.ts';
-import { offsetsToSites, offsetToPosition, type OffsetKm } from '../false-alerts/networks.ts';
+import type { BenchContext } from '../bench.ts';
+import { offsetsToSites, offsetToPosition } from '../false-alerts/networks.ts';
+import type { OffsetKm } from '../sequences/flat-earth.ts';
 import { nestReport } from '../nest-report.ts';
 import { loadBenchRules, replayRecording } from './replay-recording.ts';
 import { formatValue, medianOrNull, roundOrNull } from './report-values.ts';
@@ -97,43 +98,39 @@ function toRow(name: string, { inside, outside, ...totals }: ReturnType<typeof s
   return [name, `${totals.alerted} of ${totals.earthquakes}`, formatValue(totals.magnitude_highest), ...sides];
 }
 
-export const townEarthquakesBench: Bench = {
-  name: 'town-earthquakes',
-  description: 'simulated small earthquakes under six stations, and distant ones, on rock and on soft ground',
-  async run(context) {
-    const rules = loadBenchRules(context);
-    const kinds = [];
-    for (const [ground, amplification] of Object.entries(GROUNDS)) {
-      let seed = 0;
-      for (const { magnitude, where, awayKm } of KINDS) {
-        const name = `M${magnitude} ${where}, ${ground}`;
-        context.progress(name);
-        const runs: Run[] = [];
-        for (const km of awayKm) {
-          await yieldOrStop(context.stop);
-          runs.push(runEarthquake(rules, (seed += 1), magnitude, km, amplification));
-        }
-        kinds.push({ name, runs });
+export async function runTownEarthquakesBench(context: BenchContext): Promise<Report> {
+  const rules = loadBenchRules(context);
+  const kinds = [];
+  for (const [ground, amplification] of Object.entries(GROUNDS)) {
+    let seed = 0;
+    for (const { magnitude, where, awayKm } of KINDS) {
+      const name = `M${magnitude} ${where}, ${ground}`;
+      context.progress(name);
+      const runs: Run[] = [];
+      for (const km of awayKm) {
+        await yieldOrStop(context.stop);
+        runs.push(runEarthquake(rules, (seed += 1), magnitude, km, amplification));
       }
+      kinds.push({ name, runs });
     }
-    const total = summarise(kinds.flatMap(({ runs }) => runs));
-    const perKind = kinds.map(({ name, runs }) => ({ name, ...summarise(runs) }));
-    const sides = ['inside', 'outside'] as const;
-    const report = {
-      fields: { ...total, per_kind: perKind },
-      lines: [
-        ...alignColumns([
-          ['', 'alerts', 'highest M', ...sides.flatMap((side) => [`${side}: MMI`, 'told', 'sirens', 'needless'])],
-          ...perKind.map((kind) => toRow(kind.name, kind)),
-          toRow('all', total),
-        ]),
-        `Intensities are medians. A siren sounds from ${SIREN}, and is needless where the shaking stays under ${FELT}.`,
-      ],
-    };
-    const checks = sides.map((side) => {
-      const correctness = { needless_sirens: { atMost: Math.floor(MAX_NEEDLESS[side] * total[side].places) } };
-      return nestReport(checkFigures(total[side], { correctness }), side, side);
-    });
-    return mergeReports([report, ...checks]);
-  },
-};
+  }
+  const total = summarise(kinds.flatMap(({ runs }) => runs));
+  const perKind = kinds.map(({ name, runs }) => ({ name, ...summarise(runs) }));
+  const sides = ['inside', 'outside'] as const;
+  const report = {
+    fields: { ...total, per_kind: perKind },
+    lines: [
+      ...alignColumns([
+        ['', 'alerts', 'highest M', ...sides.flatMap((side) => [`${side}: MMI`, 'told', 'sirens', 'needless'])],
+        ...perKind.map((kind) => toRow(kind.name, kind)),
+        toRow('all', total),
+      ]),
+      `Intensities are medians. A siren sounds from ${SIREN}, and is needless where the shaking stays under ${FELT}.`,
+    ],
+  };
+  const checks = sides.map((side) => {
+    const correctness = { needless_sirens: { atMost: Math.floor(MAX_NEEDLESS[side] * total[side].places) } };
+    return nestReport(checkFigures(total[side], { correctness }), side, side);
+  });
+  return mergeReports([report, ...checks]);
+}

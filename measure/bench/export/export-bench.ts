@@ -10,7 +10,7 @@ import { startAlertPipeline } from '../alerts/alert-timer.ts';
 import { MAX_ALERT_P99_RATIO, compareAlertDelay } from '../alerts/compare-alert-delay.ts';
 import { startBenchApi, type BenchApi } from '../bench-api.ts';
 import { openBenchStack } from '../bench-stack.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { reportFields } from '../report-fields.ts';
 
 /** The large export has all of these devices, and the small one only the first. */
@@ -28,7 +28,7 @@ const CLASSES = {
 };
 const LINE_FEED = 0x0a;
 
-async function runExportBench(context: BenchContext): Promise<Report> {
+export async function runExportBench(context: BenchContext): Promise<Report> {
   const { stop, progress, rows = 10_000_000 } = context;
   await using stack = await openBenchStack(context);
   const { database } = stack;
@@ -96,9 +96,3 @@ async function download(api: BenchApi, devices: readonly string[], from: string,
   }
   return { readings: lines - 1, seconds: (performance.now() - startedMs) / 1000, peakMb: api.readPeakMb() };
 }
-
-export const exportBench: Bench = {
-  name: 'export',
-  description: 'memory of exporting 10 million readings against 1 million, and alert latency meanwhile',
-  run: runExportBench,
-};

@@ -10,9 +10,9 @@ import { round } from '../../../testbed/report/statistics.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
 import { startBenchApi, type BenchApi } from '../bench-api.ts';
 import { openBenchStack } from '../bench-stack.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
-import { readCpuMs, readProcessTreeCpuMs } from '../process-cost.ts';
+import { readCpuMs, readFamilyCpuMs } from '../process-cost.ts';
 import { reportFields } from '../report-fields.ts';
 
 const DEVICE = 'station';
@@ -26,7 +26,7 @@ const MAX_MEMORY_RATIO = 1.15;
 /** Of the API and PostgreSQL together. */
 const MAX_CPU_SIGNATURES = referenceSignatures(30_000);
 
-async function runMiniseedBench(context: BenchContext): Promise<Report> {
+export async function runMiniseedBench(context: BenchContext): Promise<Report> {
   const { stop, progress } = context;
   const calibration = Calibration.measure();
   await using stack = await openBenchStack(context, { database: { kind: 'postgres', durable: false } });
@@ -47,10 +47,10 @@ async function runMiniseedBench(context: BenchContext): Promise<Report> {
   }
   progress('exporting the day at once');
   await using api = await startBenchApi(stack);
-  const [apiMs, postgresMs] = [readCpuMs(api.pid), readProcessTreeCpuMs(postmaster)];
+  const [apiMs, postgresMs] = [readCpuMs(api.pid), readFamilyCpuMs([postmaster])];
   const samples = await download(api, fromMs, Date.now(), stop);
   const apiS = round((readCpuMs(api.pid) - apiMs) / 1000, 2);
-  const postgresS = round((readProcessTreeCpuMs(postmaster) - postgresMs) / 1000, 2);
+  const postgresS = round((readFamilyCpuMs([postmaster]) - postgresMs) / 1000, 2);
   const hourMb = hourlyMb.at(-1) ?? NaN;
   const dayMb = api.readPeakMb();
   const stored = MESSAGES * SAMPLES_PER_MESSAGE * Object.keys(AXES).length;
@@ -102,9 +102,3 @@ async function download(api: BenchApi, fromMs: number, toMs: number, signal: Abo
   }
   return samples;
 }
-
-export const miniseedBench: Bench = {
-  name: 'miniseed',
-  description: 'processor time and memory of exporting a day of one 100 Hz station as miniSEED',
-  run: runMiniseedBench,
-};

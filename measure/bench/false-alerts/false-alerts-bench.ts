@@ -5,7 +5,7 @@ import { withClasses } from '../../../testbed/report/figures.ts';
 import type { LocalDisturbanceKind } from '../../../testbed/seismic/local-motions.ts';
 import { yieldOrStop } from '../../../testbed/load/timing.ts';
 import type { Report } from '../../../testbed/report/report.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { loadBenchRules } from '../detection/replay-recording.ts';
 import { selectCases } from '../select-cases.ts';
 import { listFalseAlertCases } from './cases.ts';
@@ -66,7 +66,7 @@ interface CaseResult {
   readonly alerts: number;
 }
 
-async function runFalseAlerts(context: BenchContext): Promise<Report> {
+export async function runFalseAlerts(context: BenchContext): Promise<Report> {
   const { progress, stop, only } = context;
   const rules = loadBenchRules(context);
   const disturbed = listFalseAlertCases();
@@ -148,10 +148,3 @@ function isTolerable({ alerts, magnitude, undisturbed }: MagnitudeShift): boolea
 function describeShift({ name, alerts, magnitude, undisturbed }: MagnitudeShift): string {
   return `M${MAGNITUDE} with ${name}: ${alerts} alerts, magnitude ${magnitude ?? 'none'} (${undisturbed ?? 'none'} without the fault)`;
 }
-
-export const falseAlertsBench: Bench = {
-  name: 'false-alerts',
-  description: 'knocks, faulty sensors, trains and other local vibration, which must raise no alert, in virtual time',
-  hasCases: true,
-  run: runFalseAlerts,
-};

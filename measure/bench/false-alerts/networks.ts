@@ -1,15 +1,10 @@
 import type { SensorSite } from '../../../firmware-sim/ground-motion/shaking.ts';
 import { uniformBetweenAt } from '../../../firmware-sim/random.ts';
+import { offsetFrom, type OffsetKm } from '../sequences/flat-earth.ts';
 
 const SOUTH_WEST = { lat: 47, lon: 19 };
-const KM_PER_LAT = 111.2;
-const KM_PER_LON = KM_PER_LAT * Math.cos((SOUTH_WEST.lat * Math.PI) / 180);
 
-export type OffsetKm = readonly [east: number, north: number];
-
-export function offsetToPosition([east, north]: OffsetKm): SensorSite['position'] {
-  return { lat: SOUTH_WEST.lat + north / KM_PER_LAT, lon: SOUTH_WEST.lon + east / KM_PER_LON };
-}
+export const offsetToPosition = (offset: OffsetKm): SensorSite['position'] => offsetFrom(SOUTH_WEST, offset);
 
 export function offsetsToSites(offsets: readonly OffsetKm[]): readonly SensorSite[] {
   return offsets.map((offset, index) => ({ index, position: offsetToPosition(offset) }));

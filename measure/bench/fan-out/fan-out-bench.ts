@@ -6,14 +6,14 @@ import { percentile, round } from '../../../testbed/report/statistics.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
 import { startProgram } from '../../../testbed/stack/program.ts';
 import { openRedisStack, startOpenBroadcaster, fsyncOf } from '../bench-stack.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
 import { readResidentBytes } from '../process-cost.ts';
 import { reportFields } from '../report-fields.ts';
 import { measureFanOut, type FanOutResult } from './alert-phase.ts';
 import { openSubscribers } from './subscriber-thread.ts';
 
-const SOCKETS = 10_000;
+export const SOCKETS = 10_000;
 const BURSTS = 40;
 const BURST = 5;
 const BURST_INTERVAL_MS = 500;
@@ -55,7 +55,7 @@ async function measure(server: Server, source: AlertGenerator, stop: AbortSignal
   return { bytesPerSocket, burst, single };
 }
 
-async function runFanOut(context: BenchContext): Promise<Report> {
+export async function runFanOut(context: BenchContext): Promise<Report> {
   const { guard, stop, progress } = context;
   const calibration = Calibration.measure();
   await using stack = await openRedisStack(context, { fsync: fsyncOf(context) });
@@ -112,9 +112,3 @@ function buildReport(actual: Measurement, baseline: Measurement, calibration: Ca
   ];
   return reportFields({ fields, lines, problems }, CLASSES);
 }
-
-export const fanOutBench: Bench = {
-  name: 'fanout',
-  description: `alerts to ${SOCKETS.toLocaleString('en')} sockets, against a loop over the package ws`,
-  run: runFanOut,
-};

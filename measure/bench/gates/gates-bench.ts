@@ -13,7 +13,7 @@ import {
   type Contender,
   type Sample,
 } from '../../regression/judge-regressions.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { resolveReleaseOption } from '../find-compiled-tree.ts';
 import type { DeviceEvent, Figures } from '../peers/loads.ts';
 import { SHAPES } from '../peers/messages.ts';
@@ -93,7 +93,7 @@ async function measureLoads(loads: readonly GateLoad[], release: string, context
   return { samples, faults, counts };
 }
 
-async function runGates(context: BenchContext): Promise<Report> {
+export async function runGates(context: BenchContext): Promise<Report> {
   const names = GATE_LOADS.map(({ name }) => name);
   const selected = selectCases(names, context.only);
   const release = context.release ?? (await resolveReleaseOption(PREVIOUS_RELEASE, true));
@@ -106,10 +106,3 @@ async function runGates(context: BenchContext): Promise<Report> {
   }, context.progress);
   return mergeReports([report, withClasses({ fields: counts }, { correctness: mapValues(counts, () => ({})) })]);
 }
-
-export const gatesBench: Bench = {
-  name: 'gates',
-  description: 'the main path beside the previous release: ingest, storage, rules, alerts, fan-out and idle cost',
-  hasCases: true,
-  run: runGates,
-};

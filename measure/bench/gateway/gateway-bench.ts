@@ -8,7 +8,7 @@ import { Registry } from '../../../testbed/registry/registry.ts';
 import { SHAKE_RECORDINGS } from './shake-stations.ts';
 import { mergeReports, type Report } from '../../../testbed/report/report.ts';
 import { openBenchStack, startPipeline } from '../bench-stack.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { Calibration } from '../calibration.ts';
 import { selectCases } from '../select-cases.ts';
 import { measureDetectionDelay } from './detection-delay.ts';
@@ -27,33 +27,27 @@ const SMOKE_RULE = {
   clear_limit: 0.5,
 };
 
-export const gatewayBench: Bench = {
-  name: 'gateway',
-  description:
-    "a gateway's memory and CPU, its delay of an earthquake warning, and its recovery from a three-day outage",
-  hasCases: true,
-  run: async (context) => {
-    const recordings = context.data ?? SHAKE_RECORDINGS;
-    const detection: GatewayScenario = existsSync(recordings)
-      ? (stage) => measureDetectionDelay(stage, recordings)
-      : () =>
-          Promise.resolve({ fields: {}, lines: [`Detection: skipped, no recordings in ${recordings}`], problems: [] });
-    const scenarios = { detection, footprint: measureFootprint, outage: measureOutage };
-    const selected = selectCases(Object.keys(scenarios), context.only);
-    const loadBefore = loadavg()[0] ?? 0;
-    const reports: Report[] = [];
-    await withStage(context, async (stage) => {
-      for (const [name, measure] of Object.entries(scenarios).filter(([each]) => selected.includes(each))) {
-        context.progress(`Measuring ${name}…`);
-        reports.push(await measure(stage));
-      }
-    });
-    const load = [loadBefore, loadavg()[0] ?? 0].map((each) => Number(each.toFixed(1)));
-    const cores = availableParallelism();
-    const line = `Load average ${load.join(' before, ')} after, on ${cores} cores`;
-    return mergeReports([...reports, { fields: { cores, load_average: load }, lines: [line] }]);
-  },
-};
+export async function runGatewayBench(context: BenchContext): Promise<Report> {
+  const recordings = context.data ?? SHAKE_RECORDINGS;
+  const detection: GatewayScenario = existsSync(recordings)
+    ? (stage) => measureDetectionDelay(stage, recordings)
+    : () =>
+        Promise.resolve({ fields: {}, lines: [`Detection: skipped, no recordings in ${recordings}`], problems: [] });
+  const scenarios = { detection, footprint: measureFootprint, outage: measureOutage };
+  const selected = selectCases(Object.keys(scenarios), context.only);
+  const loadBefore = loadavg()[0] ?? 0;
+  const reports: Report[] = [];
+  await withStage(context, async (stage) => {
+    for (const [name, measure] of Object.entries(scenarios).filter(([each]) => selected.includes(each))) {
+      context.progress(`Measuring ${name}…`);
+      reports.push(await measure(stage));
+    }
+  });
+  const load = [loadBefore, loadavg()[0] ?? 0].map((each) => Number(each.toFixed(1)));
+  const cores = availableParallelism();
+  const line = `Load average ${load.join(' before, ')} after, on ${cores} cores`;
+  return mergeReports([...reports, { fields: { cores, load_average: load }, lines: [line] }]);
+}
 
 export async function withStage<T>(context: BenchContext, use: (stage: GatewayStage) => Promise<T>): Promise<T> {
   const { folder, guard, stop } = context;

@@ -5,7 +5,7 @@ import type { AccelerationSample } from '../../../firmware-sim/pack.ts';
 import { ReplayClock } from '../../../firmware-sim/replay/replay-clock.ts';
 import { CommandFailure } from '../../../runtime/process/failure.ts';
 import type { Report } from '../../../testbed/report/report.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { readRecordedDataset, type RecordedQuake } from '../detection/network-folder.ts';
 import { loadRecording } from '../detection/replay-recording.ts';
 import { medianOrNull } from '../detection/report-values.ts';
@@ -62,7 +62,7 @@ const reachKm = (magnitude: number): number => (magnitude > 6 ? 320 : 110);
 /** A station with a lower peak has a wrong clock or no signal. */
 const MIN_PEAK_MS2 = 0.005;
 
-async function runGroundMotion({ data, stop }: BenchContext): Promise<Report> {
+export async function runGroundMotion({ data, stop }: BenchContext): Promise<Report> {
   if (data === undefined) throw new CommandFailure('This bench needs recordings: add --data <folder>.');
   const { devices, quakes } = readRecordedDataset(data);
   const results = [];
@@ -122,9 +122,3 @@ async function compare(recorded: RecordedQuake, devices: readonly ReplayDevice[]
     return [{ acceleration: acceleration / real.acceleration, displacement: displacement / real.displacement }];
   });
 }
-
-export const groundMotionBench: Bench = {
-  name: 'ground-motion',
-  description: "the simulator's peak acceleration and displacement against recorded earthquakes (--data)",
-  run: runGroundMotion,
-};

@@ -11,7 +11,7 @@ import { seedReadingHistory, type SeededHistory } from '../api/seeded-history.ts
 import { startBenchApi, type BenchApi } from '../bench-api.ts';
 import { openBenchStack, fsyncOf } from '../bench-stack.ts';
 import type { BenchContext } from '../bench.ts';
-import { readCpuMs, readProcessTreeCpuMs } from '../process-cost.ts';
+import { readCpuMs, readFamilyCpuMs } from '../process-cost.ts';
 import type { ScalingCurve, CurvePoint } from './curve.ts';
 
 const DAYS = 7;
@@ -50,9 +50,9 @@ export async function measureHistoryScaling(maxRows: number, context: BenchConte
     // Flush pending writes so that they do not count towards the measurement.
     await database.query('CHECKPOINT');
     await readDays(api, known, { ...history, laterMs: 30_000 });
-    const beforeMs = readCpuMs(api.pid) + readProcessTreeCpuMs(server);
+    const beforeMs = readCpuMs(api.pid) + readFamilyCpuMs([server]);
     failures.push(...(await readDays(api, known, { ...history, laterMs: 0 })));
-    reading.push({ count: rows, cost: (readCpuMs(api.pid) + readProcessTreeCpuMs(server) - beforeMs) / QUERIES });
+    reading.push({ count: rows, cost: (readCpuMs(api.pid) + readFamilyCpuMs([server]) - beforeMs) / QUERIES });
     storing.push({
       count: rows,
       cost: await storeAmong(database, server, known, { ...history, step: storing.length }),
@@ -96,13 +96,13 @@ async function storeAmong(
     // The offset by `step` keeps timestamps unique across steps.
     packOf(devices[index % devices.length] ?? '', toMs - DAY_MS + index * READINGS_OF_PACK * SPACING_MS + step + 1),
   );
-  const beforeMs = readProcessTreeCpuMs(server);
+  const beforeMs = readFamilyCpuMs([server]);
   let stored = 0;
   for (let first = 0; first < packs.length; first += PACKS_OF_BATCH) {
     stored += (await store.store(packs.slice(first, first + PACKS_OF_BATCH))).stored;
   }
   if (stored !== packs.length * READINGS_OF_PACK) throw new Error(`${stored} readings were new`);
-  return ((readProcessTreeCpuMs(server) - beforeMs) * 1000) / stored;
+  return ((readFamilyCpuMs([server]) - beforeMs) * 1000) / stored;
 }
 
 function packOf(device: string, fromMs: number): AdmittedPack {

@@ -15,7 +15,7 @@ import {
   waitForRegistryVersion,
   fsyncOf,
 } from '../bench-stack.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { measureFanOut, type FanOutPlan } from '../fan-out/alert-phase.ts';
 import { measureRuleScaling } from '../rules/measure-rules.ts';
 import { FIRST, FleetLoadRunner, MINUTE } from '../unit-cost/fleet-load-runner.ts';
@@ -125,7 +125,7 @@ const MAX_ROWS = 10_000_000;
 /** Allowed cost ratio at the largest scale, with margin for cache misses and machine noise. */
 const LIMIT = { atMost: 2.5, goal: 1.5 };
 
-async function runGrowthBench(context: BenchContext): Promise<Report> {
+export async function runGrowthBench(context: BenchContext): Promise<Report> {
   const curves: readonly ScalingCurve[] = [
     {
       name: 'rules',
@@ -165,9 +165,3 @@ async function runGrowthBench(context: BenchContext): Promise<Report> {
 function roundCost(cost: number): number {
   return Number(cost.toPrecision(4));
 }
-
-export const growthBench: Bench = {
-  name: 'growth',
-  description: 'unit costs as devices, rules, subscribers and stored readings grow; updates the docs',
-  run: runGrowthBench,
-};

@@ -7,9 +7,9 @@ import type { Report } from '../../../testbed/report/report.ts';
 import { sum } from '../../../testbed/report/statistics.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
 import { openBenchStack, fsyncOf } from '../bench-stack.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
-import { readCpuMs } from '../process-cost.ts';
+import { readCpuMs, readOwnCpuUs } from '../process-cost.ts';
 import { reportFields } from '../report-fields.ts';
 import { seedLargeInstallation, DEVICE_COUNT, seedRuntimeState, RULE_COUNT } from './large-installation.ts';
 
@@ -26,11 +26,10 @@ async function readCostMs({ database, redis }: Stores): Promise<number> {
   const redisS = [...(await redis.info('cpu')).matchAll(/^used_cpu_(?:sys|user):([\d.]+)/gm)].map(([, seconds]) =>
     Number(seconds),
   );
-  const { user, system } = process.cpuUsage();
-  return (user + system) / 1000 + 1000 * sum(redisS) + readCpuMs(rows[0]?.pid ?? 0);
+  return readOwnCpuUs() / 1000 + 1000 * sum(redisS) + readCpuMs(rows[0]?.pid ?? 0);
 }
 
-async function runHealthBench(context: BenchContext): Promise<Report> {
+export async function runHealthBench(context: BenchContext): Promise<Report> {
   const calibration = Calibration.measure();
   await using stack = await openBenchStack(context, { fsync: fsyncOf(context) });
   const stores = { database: stack.database, redis: stack.redis };
@@ -66,9 +65,3 @@ async function runHealthBench(context: BenchContext): Promise<Report> {
   const problems = unless(working === RULE_COUNT - 1, `only ${working} rules were found to work`);
   return reportFields({ fields, problems }, CLASSES);
 }
-
-export const healthBench: Bench = {
-  name: 'health',
-  description: 'CPU time of the health model with 10,000 devices and 1,000 rules, in the service, Redis and PostgreSQL',
-  run: runHealthBench,
-};

@@ -3,7 +3,7 @@ import { createBenchFleet } from '../../../testbed/load/bench-fleet.ts';
 import { INGEST_WARM_UP_MS } from '../../../testbed/load/closed-loop.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { loadBenchIngestConfig, openRedisStack } from '../bench-stack.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { combineWindows, startIngest, type LoadWindow } from './benched-ingest.ts';
 import { buildIngestBenchReport } from './ingest-report.ts';
 import { SignatureVerifyBenchmark } from './signature-verify-benchmark.ts';
@@ -25,7 +25,7 @@ const VERIFY_SAMPLE_MS = 500;
  */
 const MAX_PER_EVENT_LOOP = 45_000;
 
-async function runIngestBench(context: BenchContext): Promise<Report> {
+export async function runIngestBench(context: BenchContext): Promise<Report> {
   const { stop, progress } = context;
   const config = loadBenchIngestConfig();
   const devices = createBenchFleet(DEVICES);
@@ -56,9 +56,3 @@ async function runIngestBench(context: BenchContext): Promise<Report> {
     cores: availableParallelism(),
   });
 }
-
-export const ingestBench: Bench = {
-  name: 'ingest',
-  description: 'signed readings from request to durable log, against the verify rate of one core',
-  run: runIngestBench,
-};

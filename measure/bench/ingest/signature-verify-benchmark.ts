@@ -2,6 +2,7 @@ import { createPrivateKey, createPublicKey, sign, verify, type KeyObject } from 
 import { SENML_JSON } from '../../../contracts/protocol/unverified-envelope.ts';
 import { formatSignatureParams, signatureBase } from '../../../contracts/protocol/http-signature.ts';
 import { createBenchFleet } from '../../../testbed/load/bench-fleet.ts';
+import { readOwnCpuUs } from '../process-cost.ts';
 
 interface Signed {
   readonly message: Buffer;
@@ -51,7 +52,7 @@ export class SignatureVerifyBenchmark {
   /** Verifies signatures for `durationMs`, blocking the event loop. */
   sample(durationMs: number): void {
     const startedAtMs = performance.now();
-    const cpuBefore = process.cpuUsage();
+    const cpuBefore = readOwnCpuUs();
     let verified = 0;
     while (performance.now() - startedAtMs < durationMs) {
       for (const { message, signature } of this.#signed) {
@@ -62,8 +63,7 @@ export class SignatureVerifyBenchmark {
       verified += this.#signed.length;
     }
     const elapsedMs = performance.now() - startedAtMs;
-    const { user, system } = process.cpuUsage(cpuBefore);
-    this.#cpuUs += user + system;
+    this.#cpuUs += readOwnCpuUs() - cpuBefore;
     this.#verified += verified;
     this.#elapsedMs += elapsedMs;
     this.#highestPerS = Math.max(this.#highestPerS, (verified * 1000) / elapsedMs);

@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -11,8 +11,9 @@ import { waitUntilReady } from '../../../runtime/process/wait-until-ready.ts';
 import { outsideEnvironment } from '../../../testbed/stack/outside-environment.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { findPlatformPorts, waitForSignInLink } from '../../../testbed/stack/local-run.ts';
+import { openScratchFolder } from '../../../testbed/stack/scratch-folder.ts';
 import { MockNotificationServers } from '../../stress/worst-day/receivers.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { reportFields } from '../report-fields.ts';
 
 /** Includes the demo's second earthquake, in case the route is added too late for the first. */
@@ -72,28 +73,19 @@ async function installAndWarn(source: string, folder: string, { guard, stop }: B
   }
 }
 
-async function runInstall(context: BenchContext): Promise<Report> {
+export async function runInstall(context: BenchContext): Promise<Report> {
   // Outside the checkout, so that Node cannot find a missing dependency in its node_modules.
-  const outside = await mkdtemp(join(tmpdir(), 'telltale-install-'));
-  try {
-    const packed = await run('.', ['npm', 'pack', '--silent', '--pack-destination', outside], context.stop);
-    const sources = {
-      tarball: join(outside, packed.split('\n').at(-1) ?? ''),
-      git: `git+${pathToFileURL(resolve('.')).href}`,
-    };
-    const fields: Record<string, unknown> = {};
-    for (const [name, source] of Object.entries(sources)) {
-      context.progress(`installing ${source}`);
-      fields[name] = await installAndWarn(source, join(outside, name), context);
-    }
-    return reportFields({ fields }, {});
-  } finally {
-    await rm(outside, { recursive: true, force: true });
+  await using scratch = await openScratchFolder(tmpdir(), 'telltale-install-');
+  const outside = scratch.path;
+  const packed = await run('.', ['npm', 'pack', '--silent', '--pack-destination', outside], context.stop);
+  const sources = {
+    tarball: join(outside, packed.split('\n').at(-1) ?? ''),
+    git: `git+${pathToFileURL(resolve('.')).href}`,
+  };
+  const fields: Record<string, unknown> = {};
+  for (const [name, source] of Object.entries(sources)) {
+    context.progress(`installing ${source}`);
+    fields[name] = await installAndWarn(source, join(outside, name), context);
   }
+  return reportFields({ fields }, {});
 }
-
-export const installBench: Bench = {
-  name: 'install',
-  description: "installs the package from a tarball and from the last commit, and waits for the demo's warning",
-  run: runInstall,
-};

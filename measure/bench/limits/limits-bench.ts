@@ -10,7 +10,7 @@ import type { Report } from '../../../testbed/report/report.ts';
 import { mapValues, round } from '../../../testbed/report/statistics.ts';
 import { atLeast } from '../../../testbed/report/thresholds.ts';
 import { openRedisStack, loadBenchIngestConfig, readLongestFsyncMs } from '../bench-stack.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
 import { startCpuMeter } from '../cost-by-part.ts';
 import { startIngest } from '../ingest/benched-ingest.ts';
@@ -48,7 +48,7 @@ function createFloodSender(valid: Buffer, index: number): FloodSender {
   };
 }
 
-async function runLimitsBench(context: BenchContext): Promise<Report> {
+export async function runLimitsBench(context: BenchContext): Promise<Report> {
   const { stop, progress } = context;
   const calibration = Calibration.measure();
   const config = loadBenchIngestConfig();
@@ -113,9 +113,3 @@ async function runLimitsBench(context: BenchContext): Promise<Report> {
   ];
   return reportFields({ fields, lines, problems }, CLASSES);
 }
-
-export const limitsBench: Bench = {
-  name: 'limits',
-  description: 'legitimate devices at half the measured capacity, during a flood of bad signatures and API keys',
-  run: runLimitsBench,
-};

@@ -10,7 +10,7 @@ import type { Report } from '../../../testbed/report/report.ts';
 import { round } from '../../../testbed/report/statistics.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
 import { openRedisStack } from '../bench-stack.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { startIngest } from '../ingest/benched-ingest.ts';
 import { readCpuMs } from '../process-cost.ts';
 import { roundCpuCost, startCpuMeter } from '../cost-by-part.ts';
@@ -43,7 +43,7 @@ function signForMqtt(devices: readonly FleetDevice[], supply: SupplyOptions): Pr
   });
 }
 
-async function runMqttBench(context: BenchContext): Promise<Report> {
+export async function runMqttBench(context: BenchContext): Promise<Report> {
   const { stop, progress } = context;
   const devices = createBenchFleet(DEVICES);
   await using stack = await openRedisStack(context, { broker: true });
@@ -78,9 +78,3 @@ async function runMqttBench(context: BenchContext): Promise<Report> {
   ];
   return reportFields({ fields, problems, warnings: unless(!mqtt.ranOut, 'the signed packs ran out') }, CLASSES);
 }
-
-export const mqttBench: Bench = {
-  name: 'mqtt',
-  description: 'signed packs from publish to receipt, against HTTP',
-  run: runMqttBench,
-};

@@ -4,7 +4,11 @@ import type { Stack } from '../../../testbed/stack/stack.ts';
 import { startPipeline } from '../bench-stack.ts';
 import type { BenchContext } from '../bench.ts';
 import { EARTHQUAKE_RULES_PATH } from '../detection/replay-recording.ts';
+import { queryNumber } from '../query-number.ts';
 import type { PlacedSensor } from './sensor-networks.ts';
+
+const COUNT_STORED = `
+  SELECT (SELECT count(*) FROM readings) + (SELECT coalesce(sum(samples * length(metrics)), 0) FROM chunks)`;
 
 export type EndToEndStack = Awaited<ReturnType<typeof startEndToEndStack>>;
 
@@ -21,12 +25,6 @@ export async function startEndToEndStack(stack: Stack, sensors: readonly PlacedS
     database,
     pids,
     ingestPort: ingest.port,
-    countStored: async () => {
-      const stored = await database.query<{ readings: string }>(
-        `SELECT (SELECT count(*) FROM readings)
-             + (SELECT coalesce(sum(samples * length(metrics)), 0) FROM chunks) AS readings`,
-      );
-      return Number(stored.rows[0]?.readings);
-    },
+    countStored: () => queryNumber(database, COUNT_STORED),
   };
 }

@@ -1,7 +1,7 @@
 import { sum } from '../../../testbed/report/statistics.ts';
 import { startCpuMeter } from '../cost-by-part.ts';
-import { readCpuMs, readMachineCpuMs, readProcessTreeCpuMs } from '../process-cost.ts';
-import type { ComponentPids } from '../unit-cost/part-times.ts';
+import { readCpuMs, readMachineCpuMs, readFamilyCpuMs } from '../process-cost.ts';
+import type { ComponentPids } from '../bench-stack.ts';
 import type { LagMonitor } from './lag-monitor.ts';
 
 export type MeteredLoad = ReturnType<ReturnType<typeof startLoadMeter>>;
@@ -14,7 +14,7 @@ export function startLoadMeter(pids: ComponentPids, load: { readonly accepted: n
     ingest: readCpuMs(pids.ingest),
     redis: readCpuMs(pids.redis),
     worker: readCpuMs(pids.worker),
-    postgres: readProcessTreeCpuMs(pids.postgres),
+    postgres: readFamilyCpuMs([pids.postgres]),
   }));
   return () => {
     const [tookMs, messages, seen] = [performance.now() - sinceMs, load.accepted - acceptedBefore, lags.since(sinceMs)];

@@ -5,6 +5,7 @@ import { waitUntilReady } from '../../../runtime/process/wait-until-ready.ts';
 import type { BenchContext } from '../bench.ts';
 import { PresignedLoad } from '../waveforms/presigned-load.ts';
 import type { SensorProfile } from '../waveforms/waveform-messages.ts';
+import { queryNumber } from '../query-number.ts';
 import type { PlacedSensor } from './sensor-networks.ts';
 import { uncompressedPoint } from '../../../firmware-sim/fleet/manifest.ts';
 import { openDatabase } from '../../../testbed/stack/clients.ts';
@@ -30,8 +31,7 @@ export async function measureNaiveBaseline(
     database,
     sensors.map(({ device }) => device),
   );
-  const countStored = async (): Promise<number> =>
-    Number((await database.query<{ rows: string }>('SELECT count(*)::text AS rows FROM readings')).rows[0]?.rows);
+  const countStored = () => queryNumber(database, 'SELECT count(*) FROM readings');
   const port = await findFreePort();
   const isListening = async (): Promise<boolean> => (await fetch(`http://127.0.0.1:${port}/`)).status === 404;
   await using server = await startProgram('measure/bench/path/obvious-server.js', [], {

@@ -3,7 +3,7 @@ import { poll } from '../../../testbed/load/timing.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { mapValues, percentile, round } from '../../../testbed/report/statistics.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { reportFields } from '../report-fields.ts';
 import {
   findBottleneck,
@@ -34,7 +34,7 @@ const CLASSES = {
   information: { ratio_to_obvious: { atLeast: 5, goal: 6.68 }, overload_detect_lag_s: { atMost: 3, goal: 1 } },
 };
 
-async function runPathBench(context: BenchContext): Promise<Report> {
+export async function runPathBench(context: BenchContext): Promise<Report> {
   const { progress, rules = 'deploy/rules/earthquake-dense.json' } = context;
   const sensors = placeSensors(MAX_NETWORKS);
   progress(`${sensors.length} accelerometers of ${PROFILE.rateHz} samples a second; registering them`);
@@ -93,9 +93,3 @@ async function playOverload(parts: WaveformLoadContext, sensors: number, alerts:
   const stored = await poll(platform.countStored, (count) => count >= acknowledged, { ...UNTIL_STORED, stop });
   return { stretch, behind, latenciesMs, lost: acknowledged - stored, rejected: load.retried };
 }
-
-export const endToEndBench: Bench = {
-  name: 'path',
-  description: 'maximum end-to-end throughput, behaviour at twice that load, and a naive baseline',
-  run: runPathBench,
-};

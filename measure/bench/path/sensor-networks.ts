@@ -1,5 +1,6 @@
 import { createFleetDevice } from '../../../firmware-sim/fleet/create-device.ts';
 import type { FleetDevice } from '../../../firmware-sim/fleet/fleet-device.ts';
+import type { Position } from '../../../core/geo/position.ts';
 
 /** A network is a cluster of accelerometers far from all other clusters. */
 export const SITES_PER_NETWORK = 10;
@@ -10,11 +11,6 @@ export interface PlacedSensor {
   readonly site: number;
   /** Offset of this sensor's pack within each second of the run; can exceed one second. */
   readonly phaseS: number;
-}
-
-interface Place {
-  readonly lat: number;
-  readonly lon: number;
 }
 
 const ROWS = 16;
@@ -30,12 +26,12 @@ export function siteOffsetKm(site: number): readonly [north: number, east: numbe
   return [radius * Math.cos(turn), radius * Math.sin(turn)];
 }
 
-export function offsetPosition({ lat, lon }: Place, [north, east]: readonly [number, number]): Place {
+export function offsetPosition({ lat, lon }: Position, [north, east]: readonly [number, number]): Position {
   return { lat: lat + north / KM_PER_DEGREE, lon: lon + east / KM_PER_DEGREE / Math.cos((lat * Math.PI) / 180) };
 }
 
 /** Network centres are hundreds of kilometres apart. */
-function centreOf(network: number): Place {
+function centreOf(network: number): Position {
   const row = network % ROWS;
   return { lat: -56 + 7 * row, lon: -175 + 15 * (Math.floor(network / ROWS) % COLUMNS) };
 }

@@ -3,7 +3,7 @@ import { CommandFailure } from '../../../runtime/process/failure.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { round } from '../../../testbed/report/statistics.ts';
 import { StackParts } from '../../../testbed/stack/stack-parts.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { readFamilyCpuMs, readFamilyMemoryBytes } from '../process-cost.ts';
 import { createFleet, devicesOfLoad, LOADS, type DeviceEvent, type Figures } from './loads.ts';
 import { startNodeRed } from './node-red-side.ts';
@@ -90,7 +90,7 @@ class PeersRun {
   }
 }
 
-async function runPeers(context: BenchContext): Promise<Report> {
+export async function runPeers(context: BenchContext): Promise<Report> {
   const names =
     context.side ?? SIDE_NAMES.filter((name) => context.release !== undefined || !name.startsWith('release'));
   const loadsOf = (name: SideName) => context.load ?? DEFAULT_LOADS[name] ?? LOAD_NAMES;
@@ -110,9 +110,3 @@ async function runPeers(context: BenchContext): Promise<Report> {
     );
   return reportPeers(run.results, run.problems);
 }
-
-export const peersBench: Bench = {
-  name: 'peers',
-  description: "a town's load on Telltale, on Node-RED with InfluxDB, and on VictoriaMetrics",
-  run: runPeers,
-};

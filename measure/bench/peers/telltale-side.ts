@@ -20,6 +20,7 @@ import { startPostgresServer } from '../../../testbed/stack/postgres-server.ts';
 import { programSpec } from '../../../testbed/stack/program.ts';
 import { waitForRegistryVersion } from '../bench-stack.ts';
 import { readDatabaseBytes } from '../unit-cost/stored-bytes.ts';
+import { queryNumber } from '../query-number.ts';
 import { ALERT_LIMIT, ALERT_METRICS } from './messages.ts';
 import type { Side, SideContext } from './side.ts';
 
@@ -94,7 +95,7 @@ export async function startTelltale(context: SideContext, options: TelltaleOptio
       let nonce = firstNonceAfterBoot(Math.floor(Date.now() / 1000));
       return (pack) => encodeHttpRequest(signer.sign(pack, Math.floor(Date.now() / 1000), nonce++), port);
     },
-    countStored: async () => Number((await database.query<{ count: string }>(COUNT)).rows[0]?.count),
+    countStored: () => queryNumber(database, COUNT),
     compact: async () => {
       // The worker would run the same operation, but only minutes after its start.
       await packClosedDays({ database }, { endedByMs: Date.now() - DAY_MS, shardCount: DEFAULT_SHARD_COUNT });

@@ -7,8 +7,9 @@ import { median } from '../../../testbed/report/statistics.ts';
 import type { PostgresServer } from '../../../testbed/stack/postgres-server.ts';
 import { openBenchStack, fsyncOf } from '../bench-stack.ts';
 import type { BenchContext } from '../bench.ts';
-import { readCpuMs, readMainThreadCpuMs, readProcessTreeCpuMs } from '../process-cost.ts';
+import { readCpuMs, readMainThreadCpuMs, readFamilyCpuMs } from '../process-cost.ts';
 import { roundCpuCost, startCpuMeter, type CpuCostByComponent } from '../cost-by-part.ts';
+import { queryNumber } from '../query-number.ts';
 
 export interface DrainMeasurement {
   readonly rows: number;
@@ -46,7 +47,7 @@ export async function measureDrain(
   stop.throwIfAborted();
   const worker = await stack.start('worker', { until: 'spawned' });
   const drain = await timeDrain(rows, worker.adminPort, stop, () => ({
-    postgres: readProcessTreeCpuMs(cluster.pid),
+    postgres: readFamilyCpuMs([cluster.pid]),
     storing: readCpuMs(worker.pid) - readMainThreadCpuMs(worker.pid),
     rules: readMainThreadCpuMs(worker.pid),
     redis: readCpuMs(stack.pidOf('redis')),
@@ -91,12 +92,8 @@ async function copySame(url: string): Promise<Pick<DrainMeasurement, 'stored' | 
   const client = new pg.Client({ connectionString: url });
   await client.connect();
   try {
-    const numberOf = async (sql: string): Promise<number> => {
-      const { rows } = await client.query<{ n: number }>(sql);
-      return rows[0]?.n ?? 0;
-    };
-    const stored = await numberOf('SELECT count(*)::int AS n FROM readings');
-    const rolledUp = await numberOf('SELECT coalesce(sum(readings), 0)::int AS n FROM readings_minute');
+    const stored = await queryNumber(client, 'SELECT count(*) FROM readings');
+    const rolledUp = await queryNumber(client, 'SELECT coalesce(sum(readings), 0) FROM readings_minute');
     const { rows } = await client.query<{ path: string }>(
       `SELECT current_setting('data_directory') || '/bench.copy' AS path`,
     );

@@ -2,7 +2,7 @@ import { DEFAULT_SHARD_COUNT } from '../../../contracts/redis/shard.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { round } from '../../../testbed/report/statistics.ts';
 import { startPostgresServer } from '../../../testbed/stack/postgres-server.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { reportFields } from '../report-fields.ts';
 import { measureDrain, type DrainMeasurement } from './measure-drain.ts';
 
@@ -14,7 +14,7 @@ const CLASSES = {
 /** Runs vary by a fifth, so the median counts, ranked by each run's ratio to the COPY that follows it. */
 const ROUNDS = 3;
 
-async function runPersistBench(context: BenchContext): Promise<Report> {
+export async function runPersistBench(context: BenchContext): Promise<Report> {
   await using cluster = await startPostgresServer({ durable: context.durable }, { guard: context.guard });
   const drain = async (readingsPerEntry: number, entriesPerDevice: number): Promise<DrainMeasurement[]> => {
     const plan = { devices: DEVICES, shardCount: DEFAULT_SHARD_COUNT, readingsPerEntry, entriesPerDevice };
@@ -58,9 +58,3 @@ function problemsOf(name: string, { rows, stored, rolledUp }: DrainMeasurement):
   if (stored === rows && rolledUp === rows) return [];
   return [`${name}: ${rows} readings were in the log, ${stored} are stored and ${rolledUp} rolled up`];
 }
-
-export const persistBench: Bench = {
-  name: 'persist',
-  description: 'a full log into the real schema by one worker, against COPY of the same rows',
-  run: runPersistBench,
-};

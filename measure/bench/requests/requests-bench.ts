@@ -13,9 +13,10 @@ import { Latencies, mapValues, round } from '../../../testbed/report/statistics.
 import { unless } from '../../../testbed/report/thresholds.ts';
 import { openDatabase } from '../../../testbed/stack/clients.ts';
 import { startPostgresServer } from '../../../testbed/stack/postgres-server.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
 import { reportFields } from '../report-fields.ts';
+import { queryNumber } from '../query-number.ts';
 
 /**
  * Writes realistic traffic: one office address with half the requests, a few hundred other addresses, and rejected
@@ -56,8 +57,7 @@ async function writeRequests(
        max(country), NULL FROM api_requests WHERE time > now() - interval '3 days' GROUP BY 1, 2, 3`,
   );
   await database.query('VACUUM ANALYZE api_requests, api_visits');
-  const { rows } = await database.query<{ count: number }>('SELECT count(*)::float8 AS count FROM api_requests');
-  return rows[0]?.count ?? 0;
+  return await queryNumber(database, 'SELECT count(*) FROM api_requests');
 }
 
 const REQUESTS = 10_000_000;
@@ -88,7 +88,7 @@ const SEARCHES: Readonly<Record<string, RequestLogFilter>> = {
   'an account and a rare route': { who: 'operator:person-7', route: '/v1/rare' },
 };
 
-async function runRequestsBench({ guard, stop, progress, durable }: BenchContext): Promise<Report> {
+export async function runRequestsBench({ guard, stop, progress, durable }: BenchContext): Promise<Report> {
   const calibration = Calibration.measure();
   await using cluster = await startPostgresServer({ durable }, { guard });
   await using database = openDatabase(await cluster.createDatabase(), { maxConnections: 3 });
@@ -157,9 +157,3 @@ async function dropDays(database: Pool, stop: AbortSignal): Promise<Latencies> {
   ]);
   return waits;
 }
-
-export const requestsBench: Bench = {
-  name: 'requests',
-  description: 'searches of 10 million requests, and days that are dropped meanwhile',
-  run: runRequestsBench,
-};

@@ -1,11 +1,13 @@
 import { execFile } from 'node:child_process';
-import { mkdtemp, open, rm, writeFile } from 'node:fs/promises';
+import { open, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { compiledProgramPath } from '../../../runtime/settings/compiled.ts';
 import { round } from '../../../testbed/report/statistics.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
-import type { Bench } from '../bench.ts';
+import type { Report } from '../../../testbed/report/report.ts';
+import { openScratchFolder } from '../../../testbed/stack/scratch-folder.ts';
+import type { BenchContext } from '../bench.ts';
 import { reportFields } from '../report-fields.ts';
 
 const COMMAND = compiledProgramPath('cli/main.js');
@@ -67,44 +69,40 @@ function runCommand(folder: string, file: string, nodeOptions: readonly string[]
   });
 }
 
-export const readingsFileBench: Bench = {
-  name: 'readings-file',
-  description: 'duration of a backtest of a logger’s file, of ten times that file, and of refusing one over the limit',
-  async run({ progress, stop }) {
-    const folder = await mkdtemp(join(tmpdir(), 'telltale-readings-'));
-    await using _cleanup = { [Symbol.asyncDispose]: () => rm(folder, { recursive: true }) };
-    await writeFile(join(folder, 'rule.json'), JSON.stringify(RULE));
-    const measure = async (file: string, rows: number, minBytes?: number): Promise<Run> => {
-      progress(file);
-      await writeLoggerFile(join(folder, file), rows, minBytes);
-      const nodeOptions = minBytes === undefined ? [] : [`--max-old-space-size=${REFUSAL_HEAP_MB}`];
-      let best = await runCommand(folder, file, nodeOptions, stop);
-      for (let repeat = 1; repeat < REPEATS; repeat += 1) {
-        const run = await runCommand(folder, file, nodeOptions, stop);
-        if (run.seconds < best.seconds) best = run;
-      }
-      stop.throwIfAborted();
-      return best;
-    };
-    const idle = await measure('one-row.csv', 1);
-    const usual = await measure('usual.csv', USUAL_ROWS);
-    const tenfold = await measure('tenfold.csv', 10 * USUAL_ROWS);
-    const refusal = await measure('over-limit.csv', USUAL_ROWS, OVER_LIMIT_BYTES);
-    const hasAllAlerts = ({ output }: Run, rows: number): boolean =>
-      output.includes(`${rows * SENSORS} readings of ${SENSORS} devices: ${(rows / MINUTES_PER_DAY) * SENSORS} alerts`);
-    const fields = {
-      one_row_s: round(idle.seconds, 2),
-      usual_s: round(usual.seconds, 2),
-      tenfold_s: round(tenfold.seconds, 2),
-      // Without the command's start, which would flatter the ratio.
-      tenfold_ratio: round((tenfold.seconds - idle.seconds) / (usual.seconds - idle.seconds), 2),
-      refusal_s: round(refusal.seconds, 2),
-      refusal_ratio: round(refusal.seconds / idle.seconds, 2),
-    };
-    const problems = [
-      ...unless(hasAllAlerts(usual, USUAL_ROWS) && hasAllAlerts(tenfold, 10 * USUAL_ROWS), 'alerts are missing'),
-      ...unless(refusal.output.includes('the limit for'), `the large file was not refused: ${refusal.output}`),
-    ];
-    return reportFields({ fields, problems }, CLASSES);
-  },
-};
+export async function runReadingsFileBench({ progress, stop }: BenchContext): Promise<Report> {
+  await using scratch = await openScratchFolder(tmpdir(), 'telltale-readings-');
+  const folder = scratch.path;
+  await writeFile(join(folder, 'rule.json'), JSON.stringify(RULE));
+  const measure = async (file: string, rows: number, minBytes?: number): Promise<Run> => {
+    progress(file);
+    await writeLoggerFile(join(folder, file), rows, minBytes);
+    const nodeOptions = minBytes === undefined ? [] : [`--max-old-space-size=${REFUSAL_HEAP_MB}`];
+    let best = await runCommand(folder, file, nodeOptions, stop);
+    for (let repeat = 1; repeat < REPEATS; repeat += 1) {
+      const run = await runCommand(folder, file, nodeOptions, stop);
+      if (run.seconds < best.seconds) best = run;
+    }
+    stop.throwIfAborted();
+    return best;
+  };
+  const idle = await measure('one-row.csv', 1);
+  const usual = await measure('usual.csv', USUAL_ROWS);
+  const tenfold = await measure('tenfold.csv', 10 * USUAL_ROWS);
+  const refusal = await measure('over-limit.csv', USUAL_ROWS, OVER_LIMIT_BYTES);
+  const hasAllAlerts = ({ output }: Run, rows: number): boolean =>
+    output.includes(`${rows * SENSORS} readings of ${SENSORS} devices: ${(rows / MINUTES_PER_DAY) * SENSORS} alerts`);
+  const fields = {
+    one_row_s: round(idle.seconds, 2),
+    usual_s: round(usual.seconds, 2),
+    tenfold_s: round(tenfold.seconds, 2),
+    // Without the command's start, which would flatter the ratio.
+    tenfold_ratio: round((tenfold.seconds - idle.seconds) / (usual.seconds - idle.seconds), 2),
+    refusal_s: round(refusal.seconds, 2),
+    refusal_ratio: round(refusal.seconds / idle.seconds, 2),
+  };
+  const problems = [
+    ...unless(hasAllAlerts(usual, USUAL_ROWS) && hasAllAlerts(tenfold, 10 * USUAL_ROWS), 'alerts are missing'),
+    ...unless(refusal.output.includes('the limit for'), `the large file was not refused: ${refusal.output}`),
+  ];
+  return reportFields({ fields, problems }, CLASSES);
+}

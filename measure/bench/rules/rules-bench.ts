@@ -1,6 +1,6 @@
 import type { Report } from '../../../testbed/report/report.ts';
 import { round } from '../../../testbed/report/statistics.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { reportFields } from '../report-fields.ts';
 import { measureFormulaCost } from './measure-formulas.ts';
 import { DEVICE_COUNT, measureRuleScaling } from './measure-rules.ts';
@@ -15,7 +15,7 @@ const REGRESSION = {
   formula_apart_ratio: { atMost: 2 },
 };
 
-function runRulesBench(context: BenchContext): Promise<Report> {
+export function runRulesBench(context: BenchContext): Promise<Report> {
   const { points, ratio, problems } = measureRuleScaling([FEW, MANY], ROUNDS, context);
   const together = measureFormulaCost('together', ROUNDS, context);
   const apart = measureFormulaCost('apart', ROUNDS, context);
@@ -34,10 +34,3 @@ function runRulesBench(context: BenchContext): Promise<Report> {
   const report = { fields, lines, problems: [...problems, ...together.problems, ...apart.problems] };
   return Promise.resolve(reportFields(report, { regression: REGRESSION }));
 }
-
-export const rulesBench: Bench = {
-  name: 'rules',
-  description:
-    '10 and 1,000 rules over readings of 10,000 devices: cost grows with those that apply; a formula against a threshold',
-  run: runRulesBench,
-};

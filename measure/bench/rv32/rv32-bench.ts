@@ -4,7 +4,8 @@ import { eventually } from '../../../testbed/eventually.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
 import { mergeReports, type Report } from '../../../testbed/report/report.ts';
 import { openBenchStack, waitForRegistryVersion } from '../bench-stack.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
+import { queryNumber } from '../query-number.ts';
 import { Board } from './board.ts';
 import { buildFirmware, type Firmware } from './build-firmware.ts';
 import { Emulator } from './emulator.ts';
@@ -17,19 +18,15 @@ const BUILDS: readonly Build[] = [
   { name: 'with_tables', title: 'With fixed-point tables', tables: true, maxInstructions: 12e6 },
 ];
 
-export const rv32Bench: Bench = {
-  name: 'rv32',
-  description: "code size, RAM and instructions of the C library and seismic node on the ESP32-C3's instruction set",
-  run: async (context) => {
-    const mbedtls = await obtainMbedTls(context);
-    context.progress(`Building for rv32imc with Mbed TLS ${mbedtls.version}…`);
-    const builds = await Promise.all(
-      BUILDS.map(async (build) => ({ build, firmware: await buildFirmware(context, mbedtls, build.tables) })),
-    );
-    const header = { fields: { mbedtls: mbedtls.version }, lines: [`rv32imc, -Os, Mbed TLS ${mbedtls.version}`] };
-    return mergeReports([header, ...(await runOnPlatform(context, builds))]);
-  },
-};
+export async function runRv32Bench(context: BenchContext): Promise<Report> {
+  const mbedtls = await obtainMbedTls(context);
+  context.progress(`Building for rv32imc with Mbed TLS ${mbedtls.version}…`);
+  const builds = await Promise.all(
+    BUILDS.map(async (build) => ({ build, firmware: await buildFirmware(context, mbedtls, build.tables) })),
+  );
+  const header = { fields: { mbedtls: mbedtls.version }, lines: [`rv32imc, -Os, Mbed TLS ${mbedtls.version}`] };
+  return mergeReports([header, ...(await runOnPlatform(context, builds))]);
+}
 
 async function runOnPlatform(
   context: BenchContext,
@@ -55,10 +52,7 @@ async function runOnPlatform(
 
 /** Returns the number of stored readings, once it has reached `expected` or the wait has timed out. */
 async function waitUntilStored(database: Pool, device: string, expected: number): Promise<number> {
-  const count = async () => {
-    const sql = 'SELECT count(*)::int AS count FROM all_readings WHERE device_id = $1';
-    return (await database.query<{ count: number }>(sql, [device])).rows[0]?.count ?? 0;
-  };
+  const count = () => queryNumber(database, 'SELECT count(*) FROM all_readings WHERE device_id = $1', [device]);
   await eventually(async () => assert.ok((await count()) >= expected, 'incomplete')).catch(() => undefined);
   return count();
 }

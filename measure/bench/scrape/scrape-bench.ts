@@ -9,7 +9,7 @@ import { startAlertPipeline } from '../alerts/alert-timer.ts';
 import { compareAlertDelay } from '../alerts/compare-alert-delay.ts';
 import { startBenchApi, type BenchApi } from '../bench-api.ts';
 import { openBenchStack } from '../bench-stack.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
 import { reportFields } from '../report-fields.ts';
 import { LargeFleet } from '../series/large-fleet.ts';
@@ -29,7 +29,7 @@ const CLASSES = {
   },
 };
 
-async function runScrapeBench(context: BenchContext): Promise<Report> {
+export async function runScrapeBench(context: BenchContext): Promise<Report> {
   const { stop, progress } = context;
   const calibration = Calibration.measure();
   await using stack = await openBenchStack(context);
@@ -69,9 +69,3 @@ async function scrape({ url, token }: BenchApi) {
   const text = await (await fetch(`${url}/v1/readings/latest?format=prometheus`, { headers })).text();
   return { tookMs: performance.now() - startedMs, series: text.split('\ntelltale_reading{').length - 1 };
 }
-
-export const scrapeBench: Bench = {
-  name: 'scrape',
-  description: "Prometheus' scrape of the values of 10,000 devices, and what it costs alerts",
-  run: runScrapeBench,
-};

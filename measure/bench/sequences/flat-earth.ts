@@ -1,4 +1,4 @@
-/** The sequences' own geometry, so that their samples do not change with the product's. */
+/** The benchmarks' own geometry, so that their samples do not change with the product's. */
 import type { Position } from '../../../core/geo/position.ts';
 
 export type OffsetKm = readonly [east: number, north: number];

@@ -1,7 +1,7 @@
 import { CommandFailure } from '../../../runtime/process/failure.ts';
 import { yieldOrStop } from '../../../testbed/load/timing.ts';
 import { mergeReports, type Report } from '../../../testbed/report/report.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { findDatasets, readRecordedDataset } from '../detection/network-folder.ts';
 import { loadBenchRules } from '../detection/replay-recording.ts';
 import { selectCases } from '../select-cases.ts';
@@ -15,7 +15,7 @@ import { SIMULATED_CASES } from './simulated-cases.ts';
 const CASES = [...SIMULATED_CASES, ...RECORDED_CASES];
 const CASE_NAMES = CASES.map(({ name }) => name);
 
-async function runSequences(context: BenchContext): Promise<Report> {
+export async function runSequences(context: BenchContext): Promise<Report> {
   const { data, only, progress, stop } = context;
   const rules = loadBenchRules(context);
   const library = new ShockLibrary(data === undefined ? [] : findDatasets(data).map(readRecordedDataset));
@@ -44,10 +44,3 @@ function planCases(library: ShockLibrary, only: string | undefined) {
   const lines = count === 0 ? [] : [`Recorded sequences skipped: ${count}. ${advice}`];
   return { runnable, skipped: { fields: { skipped: count, missing_recordings: [...missing] }, lines } };
 }
-
-export const sequencesBench: Bench = {
-  name: 'sequences',
-  description: 'foreshocks, aftershocks and overlapping earthquakes, in virtual time (--data adds recorded ones)',
-  hasCases: true,
-  run: runSequences,
-};

@@ -9,7 +9,7 @@ import type { Report } from '../../../testbed/report/report.ts';
 import { median, round, sum } from '../../../testbed/report/statistics.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
 import { openBenchStack, readLongestFsyncMs, waitForRegistryVersion } from '../bench-stack.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
 import { reportFields } from '../report-fields.ts';
 import { fleetDeviceId, LargeFleet } from './large-fleet.ts';
@@ -44,7 +44,7 @@ const probeRule = () =>
     clear_limit: 2,
   });
 
-async function runSeriesBench(context: BenchContext): Promise<Report> {
+export async function runSeriesBench(context: BenchContext): Promise<Report> {
   const { stop, progress } = context;
   const calibration = Calibration.measure();
   await using stack = await openBenchStack(context);
@@ -148,9 +148,3 @@ async function measureSeriesBytes(redis: Redis, shards: readonly number[]): Prom
   }
   return bytes;
 }
-
-export const seriesBench: Bench = {
-  name: 'series',
-  description: 'the current values of 100,000 devices: their size in Redis, and what a rule edit costs other alerts',
-  run: runSeriesBench,
-};

@@ -1,12 +1,12 @@
 import { createBenchFleet, createBenchRule } from '../../../testbed/load/bench-fleet.ts';
 import { registerFleet } from '../../../testbed/load/register-fleet.ts';
 import { checkFigures } from '../../../testbed/report/figures.ts';
-import { mergeReports } from '../../../testbed/report/report.ts';
+import { mergeReports, type Report } from '../../../testbed/report/report.ts';
 import { mapValues, round, sum } from '../../../testbed/report/statistics.ts';
 import { formatMarkdownTable } from '../../../testbed/report/tables.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
 import { openBenchStack, startPipeline } from '../bench-stack.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { placeSensors, SITES_PER_NETWORK } from '../path/sensor-networks.ts';
 import { readFamilyMemoryBytes } from '../process-cost.ts';
 import { FIRST, FleetLoadRunner, MINUTE } from '../unit-cost/fleet-load-runner.ts';
@@ -67,22 +67,18 @@ async function measureSlow(sensors: number, context: BenchContext): Promise<Sizi
   };
 }
 
-export const sizingBench: Bench = {
-  name: 'sizing',
-  description: 'cores and memory of ingest, worker, Redis and PostgreSQL for fleets of several sizes',
-  async run(context) {
-    const fleets: Sizing[] = [];
-    for (const sensors of SEISMIC_SENSORS) fleets.push(await measureSeismic(sensors, context));
-    for (const sensors of SLOW_SENSORS) fleets.push(await measureSlow(sensors, context));
-    const rows = fleets.map(({ fleet, cores, memory_mb: megabytes }) => [fleet, cores, megabytes]);
-    const report = {
-      fields: { fleets },
-      lines: [formatMarkdownTable(['fleet', 'cores', 'memory, MB'], rows)],
-      problems: fleets.flatMap(({ problems, warnings }) => problems.filter((each) => !warnings.includes(each))),
-      warnings: fleets.flatMap(({ warnings }) => warnings),
-    };
-    // The smallest fleet is the one that every machine sustains.
-    const smallest = { 'fleets.0.cores': fleets[0]?.cores ?? null, 'fleets.0.memory_mb': fleets[0]?.memory_mb ?? null };
-    return mergeReports([report, checkFigures(smallest, { regression: mapValues(smallest, () => ({})) })]);
-  },
-};
+export async function runSizingBench(context: BenchContext): Promise<Report> {
+  const fleets: Sizing[] = [];
+  for (const sensors of SEISMIC_SENSORS) fleets.push(await measureSeismic(sensors, context));
+  for (const sensors of SLOW_SENSORS) fleets.push(await measureSlow(sensors, context));
+  const rows = fleets.map(({ fleet, cores, memory_mb: megabytes }) => [fleet, cores, megabytes]);
+  const report = {
+    fields: { fleets },
+    lines: [formatMarkdownTable(['fleet', 'cores', 'memory, MB'], rows)],
+    problems: fleets.flatMap(({ problems, warnings }) => problems.filter((each) => !warnings.includes(each))),
+    warnings: fleets.flatMap(({ warnings }) => warnings),
+  };
+  // The smallest fleet is the one that every machine sustains.
+  const smallest = { 'fleets.0.cores': fleets[0]?.cores ?? null, 'fleets.0.memory_mb': fleets[0]?.memory_mb ?? null };
+  return mergeReports([report, checkFigures(smallest, { regression: mapValues(smallest, () => ({})) })]);
+}

@@ -15,7 +15,7 @@ import { startLocalRun } from '../../../testbed/stack/local-run.ts';
 import { measureAlertLatency, registerAlertFleet } from '../alerts/alert-timer.ts';
 import { heaviestPaths, signIn, keepBusy, TABS, type ApiLoad } from '../api/busy-console.ts';
 import { waitForRegistryVersion } from '../bench-stack.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 
 const LAYOUTS = { separate: [], small: ['--small'] } as const;
 type Layout = keyof typeof LAYOUTS;
@@ -81,7 +81,7 @@ async function measureLayout(layout: Layout, { folder: parent, guard, progress, 
   return rows;
 }
 
-async function runSmallBench(context: BenchContext): Promise<Report> {
+export async function runSmallBench(context: BenchContext): Promise<Report> {
   const rows = [...(await measureLayout('separate', context)), ...(await measureLayout('small', context))];
   const cells = rows.map((row) => COLUMNS.map((column) => row[column]));
   const medians = Object.fromEntries(rows.map((row, index) => [`phases.${index}.p50_ms`, row.p50_ms]));
@@ -89,9 +89,3 @@ async function runSmallBench(context: BenchContext): Promise<Report> {
   const report = { fields: { phases: rows }, lines: [formatMarkdownTable(COLUMNS, cells)], problems };
   return mergeReports([report, checkFigures(medians, { regression: mapValues(medians, () => ({})) })]);
 }
-
-export const smallBench: Bench = {
-  name: 'small',
-  description: 'the time to an alert beside a busy console or a report, with "start --small" and without',
-  run: runSmallBench,
-};

@@ -10,10 +10,9 @@ import { createSignedRequests } from '../../../testbed/load/sign-requests.ts';
 import { waitUntil } from '../../../testbed/load/timing.ts';
 import { mapValues } from '../../../testbed/report/statistics.ts';
 import type { StackService } from '../../../testbed/stack/stack.ts';
-import { loadBenchIngestConfig } from '../bench-stack.ts';
-import { startCpuMeter } from '../cost-by-part.ts';
+import { loadBenchIngestConfig, type ComponentPids } from '../bench-stack.ts';
+import { startCpuMeter, readCpuTimeByComponent, type CpuTimeByComponent } from '../cost-by-part.ts';
 import { readResidentBytes } from '../process-cost.ts';
-import { readCpuTimeByComponent, type ComponentPids, type CpuTimeByComponent } from './part-times.ts';
 
 const CONNECTIONS = 100;
 const IDLE_MS = 10_000;

@@ -1,5 +1,6 @@
 import type { Pool } from 'pg';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { queryNumber } from '../query-number.ts';
 
 const SCAN_COUNT = 1000;
 
@@ -28,43 +29,34 @@ export async function readRedisInfoField(redis: Redis, name: string): Promise<nu
   return Number(value);
 }
 
-export interface DatabaseBytes {
-  /** Table sizes include indexes. */
-  readonly readings: number;
-  readonly rollups: number;
-  readonly registry: number;
-  /** Total WAL bytes written. */
-  readonly wal: number;
-}
-
 const GROUPS = {
   readings: ['readings', 'chunks', 'packed_readings'],
   rollups: ['readings_minute', 'readings_hour'],
   registry: ['devices', 'device_keys', 'api_keys', 'metrics', 'device_clocks'],
 } as const;
 
-export async function readDatabaseBytes(database: Pool): Promise<DatabaseBytes> {
-  const sizeOf = async (tables: readonly string[]): Promise<number> => {
-    const { rows } = await database.query<{ bytes: string }>(
-      `SELECT coalesce(sum(pg_total_relation_size(part.relid)), 0)::text AS bytes
+export async function readDatabaseBytes(database: Pool) {
+  const sizeOf = (tables: readonly string[]) =>
+    queryNumber(
+      database,
+      `SELECT coalesce(sum(pg_total_relation_size(part.relid)), 0)
        FROM unnest($1::text[]) AS name JOIN pg_class ON oid = to_regclass(name)
        CROSS JOIN LATERAL (
          SELECT relid FROM pg_partition_tree(oid) WHERE isleaf UNION SELECT oid WHERE relkind = 'r'
        ) AS part`,
       [tables],
     );
-    return Number(rows[0]?.bytes ?? 0);
-  };
-  const { rows } = await database.query<{ bytes: string }>(`SELECT pg_current_wal_lsn() - '0/0' AS bytes`);
+  const wal = await queryNumber(database, `SELECT pg_current_wal_lsn() - '0/0'`);
   return {
+    /** Table sizes include indexes. */
     readings: await sizeOf(GROUPS.readings),
     rollups: await sizeOf(GROUPS.rollups),
     registry: await sizeOf(GROUPS.registry),
-    wal: Number(rows[0]?.bytes ?? 0),
+    /** Total WAL bytes written. */
+    wal,
   };
 }
 
 export async function countMinuteRollups(database: Pool): Promise<number> {
-  const { rows } = await database.query<{ rows: string }>('SELECT count(*)::text AS rows FROM readings_minute');
-  return Number(rows[0]?.rows);
+  return await queryNumber(database, 'SELECT count(*) FROM readings_minute');
 }

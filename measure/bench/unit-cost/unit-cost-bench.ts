@@ -8,14 +8,14 @@ import { createBenchFleet, createBenchRule } from '../../../testbed/load/bench-f
 import { registerFleet } from '../../../testbed/load/register-fleet.ts';
 import type { Report } from '../../../testbed/report/report.ts';
 import { mapValues, round } from '../../../testbed/report/statistics.ts';
-import { openBenchStack, waitForRegistryVersion, loadBenchIngestConfig } from '../bench-stack.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import { openBenchStack, waitForRegistryVersion, loadBenchIngestConfig, findComponentPids } from '../bench-stack.ts';
+import type { BenchContext } from '../bench.ts';
 import { Calibration, referenceSignatures } from '../calibration.ts';
 import { SignatureVerifyBenchmark } from '../ingest/signature-verify-benchmark.ts';
-import { readResidentBytes } from '../process-cost.ts';
+import { readResidentBytes, readOwnCpuUs } from '../process-cost.ts';
 import { reportFields } from '../report-fields.ts';
+import type { CpuTimeByComponent } from '../cost-by-part.ts';
 import { FleetLoadRunner } from './fleet-load-runner.ts';
-import type { CpuTimeByComponent } from './part-times.ts';
 import { countMinuteRollups, readDatabaseBytes, readRedisBytesByKeyType, readRedisInfoField } from './stored-bytes.ts';
 
 const DEVICE_COUNT = 20_000;
@@ -47,7 +47,7 @@ const CLASSES = {
 
 const roundTimes = (times: CpuTimeByComponent) => mapValues(times, (each) => round(each, 1));
 
-async function runUnitCost(context: BenchContext): Promise<Report> {
+export async function runUnitCost(context: BenchContext): Promise<Report> {
   const { stop, progress } = context;
   await using stack = await openBenchStack(context);
   const { redis, database } = stack;
@@ -61,12 +61,7 @@ async function runUnitCost(context: BenchContext): Promise<Report> {
   await waitForRegistryVersion(redis, version, stop);
   const registered = await readSizes(redis, database);
   const ingest = await stack.start('ingest');
-  const pids = {
-    ingest: ingest.pid,
-    worker: worker.pid,
-    redis: stack.pidOf('redis'),
-    postgres: stack.pidOf('postgres'),
-  };
+  const pids = findComponentPids(stack);
   const rounds = new FleetLoadRunner({ ingest, worker, pids, stop });
   const socketBytes = await rounds.measureSocket();
   const reference = new SignatureVerifyBenchmark();
@@ -99,13 +94,12 @@ async function runUnitCost(context: BenchContext): Promise<Report> {
 async function measureListening(redis: Redis, shards: number): Promise<number> {
   const devices = new PresenceCache(redis, shards);
   await devices.read(Date.now() * 1000);
-  const [before, beganMs] = [process.cpuUsage(), performance.now()];
+  const [before, beganMs] = [readOwnCpuUs(), performance.now()];
   for (let time = 0; time < LISTEN.times; time += 1) {
     await devices.read(Date.now() * 1000);
     await delay(LISTEN.everyMs);
   }
-  const { user, system } = process.cpuUsage(before);
-  return (user + system) / (performance.now() - beganMs);
+  return (readOwnCpuUs() - before) / (performance.now() - beganMs);
 }
 
 interface Stores {
@@ -178,9 +172,3 @@ async function readSizes(redis: Redis, database: Pool) {
     ...(await readDatabaseBytes(database)),
   };
 }
-
-export const unitCostBench: Bench = {
-  name: 'unit-cost',
-  description: 'CPU, memory and disk cost per message, reading and device, by component; no targets',
-  run: runUnitCost,
-};

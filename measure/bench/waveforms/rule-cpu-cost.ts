@@ -14,6 +14,7 @@ import { gaussianAt } from '../../../firmware-sim/random.ts';
 import { ShardDetector } from '../../../services/worker/detect/shard-detector.ts';
 import { median } from '../../../testbed/report/statistics.ts';
 import { EARTHQUAKE_RULES_PATH } from '../detection/replay-recording.ts';
+import { readOwnCpuUs } from '../process-cost.ts';
 
 const SENSORS = 50;
 const RATE_HZ = 100;
@@ -26,13 +27,7 @@ const ROUNDS = 24;
 /** Not counted, because process CPU time includes the JIT compiler's threads. */
 const WARM_UP_ROUNDS = 9;
 
-export interface RuleCpuCost {
-  /** CPU microseconds per message of 300 samples. */
-  readonly quietUs: number;
-  readonly shakingUs: number;
-  /** Shaking over quiet: the median of the rounds' own ratios. */
-  readonly ratio: number;
-}
+export type RuleCpuCost = ReturnType<typeof measureRuleCost>;
 
 interface Entry {
   readonly id: string;
@@ -44,7 +39,7 @@ interface Entry {
  * Measures in this process what detection spends on one message of a three-axis 100 Hz sensor with the shipped
  * earthquake rules: parsing the log entry, the trigger rule, the ground-motion monitor and sensor health.
  */
-export function measureRuleCost(): RuleCpuCost {
+export function measureRuleCost() {
   const given = z.array(z.looseObject({})).parse(JSON.parse(readFileSync(EARTHQUAKE_RULES_PATH, 'utf8')));
   const rules = new RuleIndex(given.map((rule) => ruleSchema.parse({ version: 1, ...rule })));
   const devices = Array.from({ length: SENSORS }, (_, index) => deviceOf(index));
@@ -67,23 +62,24 @@ export function measureRuleCost(): RuleCpuCost {
     return { quietUs: atRest.perMessageUs, shakingUs: inMotion.perMessageUs };
   }).slice(WARM_UP_ROUNDS);
   return {
+    /** CPU microseconds per message of 300 samples. */
     quietUs: median(rounds.map(({ quietUs }) => quietUs)),
     shakingUs: median(rounds.map(({ shakingUs }) => shakingUs)),
+    /** Shaking over quiet: the median of the rounds' own ratios. */
     ratio: median(rounds.map(({ quietUs, shakingUs }) => shakingUs / quietUs)),
   };
 }
 
 function evaluateAll(detector: ShardDetector, rules: RuleIndex, entries: readonly Entry[]) {
   let raised = 0;
-  const before = process.cpuUsage();
+  const before = readOwnCpuUs();
   for (const { id, fields, device } of entries) {
     const pack = parsePackLogEntry(fields);
     if (pack === undefined) throw new Error(`log entry ${id} cannot be parsed`);
     const { triggers } = detector.evaluate(id, pack, device, rules);
     for (const { logged } of triggers) if (logged.news.kind === 'raised') raised += 1;
   }
-  const { user, system } = process.cpuUsage(before);
-  return { raised, perMessageUs: (user + system) / entries.length };
+  return { raised, perMessageUs: (readOwnCpuUs() - before) / entries.length };
 }
 
 function deviceOf(index: number): DeviceRecord {

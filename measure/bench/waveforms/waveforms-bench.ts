@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Report } from '../../../testbed/report/report.ts';
-import type { Bench, BenchContext } from '../bench.ts';
+import type { BenchContext } from '../bench.ts';
 import { readRecordedDataset } from '../detection/network-folder.ts';
 import { findCompiledTree } from '../find-compiled-tree.ts';
 import { MAX_NETWORKS, placeSensors } from '../path/sensor-networks.ts';
@@ -26,7 +26,7 @@ const FIRST_PROBE_SENSORS = { rows: 200, chunks: 600 };
 /** The share of the probed throughput at which the search begins. The probe is short, and nothing shakes in it. */
 const FIRST_ATTEMPT_SHARE = 0.7;
 
-async function runWaveformsBench(context: BenchContext): Promise<Report> {
+export async function runWaveformsBench(context: BenchContext): Promise<Report> {
   const { progress, data, release, seconds = DEFAULT_SECONDS } = context;
   const recordings = data === undefined ? undefined : readRecordedDataset(findOpenEew(data)).quakes;
   const tree = release === undefined ? undefined : findCompiledTree(release);
@@ -80,9 +80,3 @@ async function sustainRows(parts: WaveformLoadContext, seconds: number): Promise
 function findOpenEew(data: string): string {
   return existsSync(join(data, 'openeew')) ? join(data, 'openeew') : data;
 }
-
-export const waveformsBench: Bench = {
-  name: 'waveforms',
-  description: 'throughput, storage size and detection lag of 100 Hz accelerometers, with chunks on and off',
-  run: runWaveformsBench,
-};

@@ -49,23 +49,12 @@ export async function auditAlerts(databaseUrl: string, readings: readonly Ledger
   }
 }
 
-export interface AlertStreamAuditResult {
-  /** Duplicate transitions for the same reading, all of which reached subscribers. */
-  readonly doubled: number;
-  /** Transitions for readings that were never acknowledged. */
-  readonly unexplained: number;
-}
-
 /**
  * Checks the alert stream for duplicates. The database cannot reveal them, because duplicates share an id and are
  * stored once.
  * @param after cursor of the last transition before these readings
  */
-export async function auditAlertStream(
-  redis: Redis,
-  after: string,
-  readings: readonly LedgerReading[],
-): Promise<AlertStreamAuditResult> {
+export async function auditAlertStream(redis: Redis, after: string, readings: readonly LedgerReading[]) {
   const expected = new Set(
     readings
       .filter(({ metric }) => metric === PROBE_METRIC)
@@ -79,7 +68,9 @@ export async function auditAlertStream(
     found.add(key);
   }
   return {
+    /** Duplicate transitions for the same reading, all of which reached subscribers. */
     doubled: sum(found.values()) - found.size,
+    /** Transitions for readings that were never acknowledged. */
     unexplained: [...found.keys()].filter((key) => !expected.has(key)).length,
   };
 }
