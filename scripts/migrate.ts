@@ -3,9 +3,12 @@ import { migrateDatabase } from '../cli/system/migrations/migrate-database.ts';
 import { readDatabaseUrl } from '../cli/stores/find-stores.ts';
 import { runMain } from '../runtime/process/failure.ts';
 
-// `npm run migrate`: the same as `telltale migrate`, except that an upgrade ignores --json. Every start runs it, so the
-// command line is loaded only for other arguments.
-if (process.argv.slice(2).every((arg) => arg === '--json')) {
+/** Includes a bare release, which is all that npm passes on of `npm run migrate --to 0.6.0`. That must not upgrade. */
+const ROLLBACK_ARGUMENT = /^(--to\b|--dry-run$|v?\d+\.\d+)/;
+
+// `npm run migrate`: the same as `telltale migrate`, except that an upgrade ignores its arguments. Every start runs it,
+// so the command line is loaded only for a rollback.
+if (!process.argv.slice(2).some((arg) => ROLLBACK_ARGUMENT.test(arg))) {
   await runMain(async () => {
     await migrateDatabase(readDatabaseUrl(), {});
     return 0;
