@@ -150,7 +150,7 @@ export class LocalStack {
     return true;
   }
 
-  /** Returns true once the migration has to wait for a backup. It keeps running, and the deferred one queues behind it. */
+  /** Returns true once the migration has to wait. It keeps running, and the deferred one queues behind it. */
   #migrateUnlessLocked(stores: StackConnections, canDefer: boolean): Promise<boolean> {
     return new Promise((resolve, reject) => {
       this.run('migrate', ['scripts/migrate.js'], stores, (line) => {

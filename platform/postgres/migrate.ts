@@ -4,7 +4,7 @@ import type pg from 'pg';
 import { grantSelectToReaderRole } from './grant-reader.ts';
 import { installFunctions } from './install-functions.ts';
 import { migrationsDirectory, readFunctions, readMigration, splitMigration } from './migration-files.ts';
-import { LOCK_SCHEMA_SQL, retryOnLockConflict } from './migration-retry.ts';
+import { LOCK_SCHEMA_SQL } from './migration-retry.ts';
 import { withMigrationSession } from './migration-session.ts';
 import { isNewMigration } from './rollback-target.ts';
 
@@ -30,7 +30,7 @@ export async function migrate(databaseUrl: string, log: Log): Promise<void> {
     });
   };
   try {
-    await withMigrationSession(databaseUrl, (session) => retryOnLockConflict(session, log, () => attempt(session)));
+    await withMigrationSession(databaseUrl, log, attempt);
   } finally {
     if (failure !== undefined) log(failure);
   }

@@ -12,7 +12,8 @@ const MAX_PAUSE_MS = 10_000;
 /** About five minutes. */
 const TIMEOUTS_PER_NOTICE = 30;
 
-export const WAITING_NOTICE = 'The migration is waiting for a backup or another long transaction';
+/** Begins each notice of a wait. When `telltale start` reads it, it starts the services first. */
+export const WAITING_NOTICE = 'The migration is waiting for';
 
 /**
  * Starts the transaction of a schema change. A backup locks `schema_migrations` first too, so the two exclude each
@@ -57,5 +58,6 @@ async function describeWait(session: pg.Client): Promise<string> {
        AND (xact_start IS NULL OR xact_start < now() - interval '${LOCK_TIMEOUT_MS} ms')`,
   );
   const pids = holders.map(({ pid }) => pid).join(', ');
-  return `${WAITING_NOTICE}${pids === '' ? '' : ` (PostgreSQL pid ${pids})`}, and continues when that ends.`;
+  const detail = pids === '' ? '' : ` (PostgreSQL pid ${pids})`;
+  return `${WAITING_NOTICE} a backup or another long transaction${detail}, and continues when that ends.`;
 }

@@ -39,6 +39,6 @@ export async function requireFreePorts(settings: StackSettings, variables = /^/)
 export async function requireFreePort({ variable, host, port }: RequiredPort): Promise<void> {
   if (await isPortFree(host, port)) return;
   throw new CommandFailure(
-    `Port ${port} (${variable}) is in use: is another Telltale running? Stop it or set ${variable} to another port.`,
+    `Port ${port} (${variable}) is in use: is another Telltale running? Stop it or set ${variable} to another port. If a backup, restore or rollback is running, wait for it instead.`,
   );
 }

@@ -20,7 +20,7 @@ import { checkClockOffset } from './clock-check.ts';
 import { isProblem, okFinding, problemFinding, warningFinding, type DoctorFinding } from './doctor-finding.ts';
 
 const MIN_POSTGRES_VERSION = 15;
-const MIGRATE = 'run "telltale migrate" with this DATABASE_URL';
+const MIGRATE = 'run "telltale migrate" with this DATABASE_URL, or restart "telltale start" with this version';
 
 export interface DatabaseCheckResult {
   readonly findings: readonly DoctorFinding[];

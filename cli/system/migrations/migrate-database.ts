@@ -16,5 +16,5 @@ export async function migrateDatabase(databaseUrl: string | undefined, options: 
     if (options.json !== true) printLines(line.split('\n'));
     else if (line.startsWith(WAITING_NOTICE)) printNotice(line);
   });
-  printResult(options, { log: lines }, []);
+  printResult(options, { log: lines }, ['The database is up to date.']);
 }

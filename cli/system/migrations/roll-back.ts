@@ -1,7 +1,8 @@
 import type pg from 'pg';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { CommandFailure, UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
-import { LOCK_SCHEMA_SQL, retryOnLockConflict } from '../../../platform/postgres/migration-retry.ts';
+import { selectRows } from '../../../platform/postgres/catalog.ts';
+import { LOCK_SCHEMA_SQL } from '../../../platform/postgres/migration-retry.ts';
 import { withMigrationSession } from '../../../platform/postgres/migration-session.ts';
 import { ROLLBACK_RELEASE } from '../../../platform/postgres/rollback-target.ts';
 import { ABANDONED_AFTER } from '../../../platform/postgres/transaction.ts';
@@ -45,20 +46,25 @@ async function checkStores({ databaseUrl }: BackupStores): Promise<RollbackPlan>
 
 function rollBackStores({ databaseUrl, redisUrl }: BackupStores): Promise<RollbackPlan> {
   return withRedis(redisUrl, (redis) =>
-    withMigrationSession(databaseUrl, (session) =>
-      retryOnLockConflict(session, printNotice, () => attemptRollback(session, redis)),
-    ),
+    withMigrationSession(databaseUrl, printNotice, (session) => attemptRollback(session, redis)),
   );
 }
 
 /** Each attempt checks again, because services may have been started during the wait. */
 async function attemptRollback(session: pg.Client, redis: Redis): Promise<RollbackPlan> {
   await requireStoppedServices(redis);
-  const plan = await planRollback(session);
-  if (plan.blockers.length > 0) return plan;
+  await requireSameInstallation(session, redis);
+  const preview = await planRollback(session);
+  if (preview.blockers.length > 0) return preview;
   await session.query(
     `BEGIN; SET LOCAL idle_in_transaction_session_timeout = '${ABANDONED_AFTER}'; ${LOCK_SCHEMA_SQL}`,
   );
+  await lockOutWriters(session);
+  const plan = await planRollback(session);
+  if (plan.blockers.length > 0) {
+    await session.query('ROLLBACK');
+    return plan;
+  }
   await undoMigrations(session, plan.migrations);
   // Makes the next worker rebuild the projection. That is harmless for either release, so it precedes the commit: no
   // crash leaves the old schema with the new projection.
@@ -67,16 +73,43 @@ async function attemptRollback(session: pg.Client, redis: Redis): Promise<Rollba
   return plan;
 }
 
+/** PostgreSQL's connections count only beside an empty Redis, because a pooler keeps those of stopped services. */
+async function requireSameInstallation(session: pg.Client, redis: Redis): Promise<void> {
+  if ((await redis.exists(redisKeys.shardCount)) === 1) return;
+  const workers = await selectRows(
+    session,
+    `SELECT FROM pg_stat_activity WHERE datname = current_database() AND application_name LIKE 'telltale-worker-%'`,
+  );
+  if (workers.length > 0)
+    throw new CommandFailure(
+      'Telltale is running on this database with another Redis: stop all its services, and check REDIS_URL',
+    );
+}
+
+/** Waits for open writes, which could add a blocker. ONLY leaves out the partitions, whose vacuum can take long. */
+async function lockOutWriters(session: pg.Client): Promise<void> {
+  const tables = await selectRows<{ name: string }>(
+    session,
+    `SELECT other.oid::regclass::text AS name FROM pg_class other JOIN pg_class own USING (relnamespace, relowner)
+     WHERE own.oid = 'schema_migrations'::regclass AND other.relkind IN ('r', 'p') AND NOT other.relispartition`,
+  );
+  await session.query(`LOCK ${tables.map(({ name }) => `ONLY ${name}`).join(', ')} IN SHARE MODE`);
+}
+
 function describePlan({ migrations, blockers }: RollbackPlan, isDryRun: boolean): readonly string[] {
-  if (blockers.length > 0) return blockers.map(({ object, remedy }) => `${object}: ${remedy}`);
-  const names = migrations.join(', ') || 'none';
+  if (blockers.length > 0) return blockers.map(({ object, remedy }) => `Blocked by ${object}: ${remedy}`);
+  const list = (label: string): string =>
+    migrations.length === 0 ? 'The database has no migration to undo.' : `${label}: ${migrations.join(', ')}.`;
   if (isDryRun)
     return [
-      `Found no blockers for a rollback to ${ROLLBACK_RELEASE}. Migrations to undo: ${names}.`,
-      'Nothing was changed. Stop Telltale, and run the command without --dry-run.',
+      `Found no blockers for a rollback to ${ROLLBACK_RELEASE}. ${list('Migrations to undo')}`,
+      ...(migrations.length === 0
+        ? []
+        : ['Your own SQL views were not checked: drop any that use what these migrations added.']),
+      `Nothing was changed. To roll back from ${VERSION}, stop Telltale, and run the command without --dry-run.`,
     ];
   return [
-    `Rolled back to ${ROLLBACK_RELEASE}. Migrations undone: ${names}.`,
-    `Install and start ${ROLLBACK_RELEASE} now. Starting ${VERSION} migrates the database up again.`,
+    `The data is ready for ${ROLLBACK_RELEASE}. ${list('Migrations undone')}`,
+    `Start ${ROLLBACK_RELEASE} now, and make a backup with it. Starting ${VERSION} migrates the database up again.`,
   ];
 }

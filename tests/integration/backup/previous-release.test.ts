@@ -119,13 +119,18 @@ describe(`migrations and ${PREVIOUS_RELEASE}`, await needs(PREVIOUS_RELEASE), ()
       await assertStoresAndAlerts(stores, 'beside');
       await fails(released('backup', scratch.path), /a newer Telltale/);
       await fails(current(...ROLL_BACK), /Telltale is running .* stop all its services/);
+      const withEmptyRedis = commandLineOf(build.tree, {
+        ...settings,
+        REDIS_URL: new URL('/1', settings.REDIS_URL).href,
+      });
+      await fails(withEmptyRedis(...ROLL_BACK), /running on this database .* check REDIS_URL/);
       assert.match(await succeeds(current(...ROLL_BACK, '--dry-run')), /no blockers.* to undo: 9000_shelves/);
       assert.notEqual(await readSchema(databaseUrl), schema);
     }
     assert.match(await succeeds(current(...ROLL_BACK)), /undone: 9000_shelves[^]* migrates the database up again/);
     assert.equal(await readSchema(databaseUrl), schema);
     assert.equal(await stores.redis.exists(redisKeys.registryVersion, redisKeys.registryNamedVersion), 0);
-    assert.match(await succeeds(current(...ROLL_BACK)), /undone: none/);
+    assert.match(await succeeds(current(...ROLL_BACK)), /no migration to undo/);
 
     assert.match(await succeeds(current('migrate')), /9000_shelves \(UP\)/);
     await succeeds(current(...ROLL_BACK));
@@ -160,7 +165,10 @@ describe(`migrations and ${PREVIOUS_RELEASE}`, await needs(PREVIOUS_RELEASE), ()
 
     const blocked = await current(...ROLL_BACK);
     assert.equal(blocked.code, 1);
-    assert.equal(blocked.stdout, 'device a: take it off its shelf\ndevice b: take it off its shelf\n');
+    assert.equal(
+      blocked.stdout,
+      'Blocked by device a: take it off its shelf\nBlocked by device b: take it off its shelf\n',
+    );
     assert.deepEqual(await current(...ROLL_BACK, '--dry-run'), blocked);
     assert.match((await current(...ROLL_BACK, '--json')).stdout, /"rolled_back": ?false[^]*"object": ?"device a"/);
     await database.query('UPDATE devices SET shelf = NULL');
@@ -176,6 +184,19 @@ describe(`migrations and ${PREVIOUS_RELEASE}`, await needs(PREVIOUS_RELEASE), ()
     await fails(current(...ROLL_BACK), /database is older than/);
     await database.query('DROP TABLE schema_migrations');
     await fails(current(...ROLL_BACK), /no Telltale tables: check DATABASE_URL/);
+  });
+
+  test('a blocker that is committed while the rollback waits for its table still blocks it', async () => {
+    await using stores = await openReleasedStores();
+    await succeeds(stores.current('migrate'));
+    await new Registry(stores.database).registerDevices([deviceRegistration('late')]);
+    await using writer = await connectToDatabase(stores.databaseUrl);
+    await writer.query(`BEGIN; INSERT INTO shelves (name) VALUES ('top'); UPDATE devices SET shelf = 1`);
+    const rollingBack = stores.current(...ROLL_BACK);
+    await untilLockWaiters(stores, 1);
+    await writer.query('COMMIT');
+    assert.match((await rollingBack).stdout, /device late: take it off its shelf/);
+    assert.deepEqual((await writer.query('SELECT shelf FROM devices')).rows, [{ shelf: 1 }]);
   });
 
   for (const [moment, table] of Object.entries({
@@ -231,7 +252,7 @@ describe(`migrations and ${PREVIOUS_RELEASE}`, await needs(PREVIOUS_RELEASE), ()
     });
   }
 
-  test('npm start raises alerts while its migration waits for a backup', async () => {
+  test('npm start raises alerts while its migration waits for another, which waits for a backup', async () => {
     await using stores = await openReleasedStores();
     await using scratch = await createScratchFolder();
     const settings = {
@@ -250,11 +271,13 @@ describe(`migrations and ${PREVIOUS_RELEASE}`, await needs(PREVIOUS_RELEASE), ()
       await assertStoresAndAlerts(stores, 'before');
     }
     const backup = await startSlowBackup(stores.databaseUrl);
+    const migrating = stores.current('migrate');
+    await untilLockWaiters(stores, 1);
     await using start = await startProgram('scripts/start.js', args, { settings, tree: build.tree });
     const output = (): string => start.running.lastLines(Infinity).join('\n');
     {
       await using _backup = backup;
-      await eventually(() => assert.match(output(), WAITING), START_DEADLINE_MS);
+      await eventually(() => assert.match(output(), /waiting for another migration/), START_DEADLINE_MS);
       const transitions = await stores.redis.xlen(redisKeys.alerts);
       await appendPack(stores.redis, { device: 'before', readings: [numberReading('x', Date.now() * 1000, 0)] });
       await appendPack(stores.redis, { device: 'before', readings: [numberReading('x', Date.now() * 1000 + 1, HOT)] });
@@ -266,6 +289,7 @@ describe(`migrations and ${PREVIOUS_RELEASE}`, await needs(PREVIOUS_RELEASE), ()
         );
       }, START_DEADLINE_MS);
     }
+    await succeeds(migrating);
     assert.equal((await start.running.exited).code, 0, output());
     await stores.database.query('TABLE shelves');
   });
@@ -339,7 +363,7 @@ describe(`migrations and ${PREVIOUS_RELEASE}`, await needs(PREVIOUS_RELEASE), ()
     }
     assert.match(await succeeds(rollBack()), /undone: 9000_shelves/);
     const npmScript = { program: join(build.tree, 'bundles/scripts/migrate.js') };
-    assert.match(await succeeds(runTelltale(['--to', PREVIOUS_RELEASE], settings, npmScript)), /undone: none/);
+    assert.match(await succeeds(runTelltale(['--to', PREVIOUS_RELEASE], settings, npmScript)), /no migration to undo/);
 
     await using embedded = await openEmbedded();
     await using database = await connectToDatabase(embedded.urls.DATABASE_URL);
