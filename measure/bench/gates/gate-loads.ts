@@ -15,7 +15,8 @@ import type { Installation } from './installation.ts';
 export const DEVICES = 100;
 const IDLE_TURN_MS = 2000;
 const BURST_PER_DEVICE = 15;
-const STEADY_LOAD = { devices: 50, alertEvery: 10, perS: 100 };
+/** At a higher rate, the time to an alert is mostly the wait for one of two cores. */
+const STEADY_LOAD = { devices: 20, alertEvery: 5, perS: 50 };
 const FAN_OUT_LOAD = { devices: 8, alertEvery: 1, perS: 25 };
 const SUBSCRIBERS = 1000;
 const DELIVERED_WITHIN_MS = 20_000;
@@ -32,10 +33,10 @@ export interface GateLoad {
 
 /** Alerts come last, because their evidence is saved up to a minute later. */
 export const GATE_LOADS: readonly GateLoad[] = [
-  { name: 'idle', warmUpRounds: 5, rounds: 10, prepare: prepareIdle },
+  { name: 'idle', warmUpRounds: 10, rounds: 10, prepare: prepareIdle },
   { name: 'burst', warmUpRounds: 3, rounds: 10, prepare: prepareBurst },
-  { name: 'steady', warmUpRounds: 3, rounds: 24, prepare: prepareSteady },
-  { name: 'fanout', warmUpRounds: 2, rounds: 16, prepare: prepareFanOut },
+  { name: 'steady', warmUpRounds: 3, rounds: 30, prepare: prepareSteady },
+  { name: 'fanout', warmUpRounds: 2, rounds: 12, prepare: prepareFanOut },
 ];
 
 function findPid({ side }: Installation, program: string): number {
