@@ -155,7 +155,7 @@ export class LocalStack {
     return new Promise((resolve, reject) => {
       this.run('migrate', ['scripts/migrate.js'], stores, (line) => {
         if (!line.startsWith(WAITING_NOTICE)) return;
-        this.#print(line);
+        this.#print(canDefer ? `${line} Alerts and notifications do not wait for it.` : line);
         if (canDefer) resolve(true);
       }).then(() => resolve(false), reject);
     });

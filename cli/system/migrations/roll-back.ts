@@ -39,8 +39,9 @@ export async function rollBack(options: RollbackOptions, openStores: StoreOpener
     );
 }
 
-async function checkStores({ databaseUrl }: BackupStores): Promise<RollbackPlan> {
+async function checkStores({ databaseUrl, redisUrl }: BackupStores): Promise<RollbackPlan> {
   await using database = await connectToDatabase(databaseUrl);
+  await withRedis(redisUrl, (redis) => requireSameInstallation(database, redis));
   return await planRollback(database);
 }
 
@@ -81,9 +82,7 @@ async function requireSameInstallation(session: pg.Client, redis: Redis): Promis
     `SELECT FROM pg_stat_activity WHERE datname = current_database() AND application_name LIKE 'telltale-worker-%'`,
   );
   if (workers.length > 0)
-    throw new CommandFailure(
-      'Telltale is running on this database with another Redis: stop all its services, and check REDIS_URL',
-    );
+    throw new CommandFailure('Telltale is running on this database with another Redis: check REDIS_URL');
 }
 
 /** Waits for open writes, which could add a blocker. ONLY leaves out the partitions, whose vacuum can take long. */

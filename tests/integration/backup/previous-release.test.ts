@@ -123,7 +123,8 @@ describe(`migrations and ${PREVIOUS_RELEASE}`, await needs(PREVIOUS_RELEASE), ()
         ...settings,
         REDIS_URL: new URL('/1', settings.REDIS_URL).href,
       });
-      await fails(withEmptyRedis(...ROLL_BACK), /running on this database .* check REDIS_URL/);
+      for (const flags of [[], ['--dry-run']])
+        await fails(withEmptyRedis(...ROLL_BACK, ...flags), /running on this database .* check REDIS_URL/);
       assert.match(await succeeds(current(...ROLL_BACK, '--dry-run')), /no blockers.* to undo: 9000_shelves/);
       assert.notEqual(await readSchema(databaseUrl), schema);
     }
