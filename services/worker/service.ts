@@ -53,7 +53,8 @@ const IDLE_PROJECTION_INTERVAL_MS = 500;
 const STREAM_BLOCK_MS = 4000;
 const PRUNE_ALERTS_INTERVAL_MS = 60_000;
 const PAST_ALERTS_INTERVAL_MS = 500;
-const EVIDENCE_INTERVAL_MS = 2000;
+/** The alerts that become due in this time share their statements. */
+const EVIDENCE_INTERVAL_MS = 4000;
 const CLOCK_CHECK_INTERVAL_MS = 60_000;
 /** Upper bound on how stale the fleet statistics are. */
 const STATISTICS_INTERVAL_MS = 5000;

@@ -7,19 +7,24 @@ import { deviceRuleSchema } from '../../../core/detection/rules/rule.ts';
 import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
 import { ignoringUnknownFields } from '../../../core/unknown-fields.ts';
 import { readExtremeReading } from '../../../platform/postgres/readings/extreme-reading.ts';
-import {
-  listSeries,
-  readLatestReadings,
-  readSeries,
-  type NamedSeries,
-} from '../../../platform/postgres/readings/read-series.ts';
+import type { LoadedSeries } from '../../../platform/postgres/readings/load-windows.ts';
+import { listSeries, type NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
+import { readLatestValues, readValues } from '../../../platform/postgres/readings/read-values.ts';
 import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
-import { SELECT_ALERT_SQL, unixMsSql, type MeasuredExcursion, type StoredAlert } from '../alerts/stored-alert.ts';
+import { SELECT_ALERT_SQL, type MeasuredExcursion, type StoredAlert } from '../alerts/stored-alert.ts';
 import { outlineExcursion, type ExcursionOutline, type ExcursionSource } from './excursion.ts';
-import { findPrecedingReading } from './preceding-reading.ts';
+import { findPrecedingReading, MIN_LONG_GAP_MS } from './preceding-reading.ts';
+import { findPreviousEndsMs } from './previous-ends.ts';
 import { withOffsets } from '../../fleet/calibrations/list-calibrations.ts';
 
 type Peak = MeasuredExcursion['peak'];
+
+/** What `preloadExcursions` has read for one alert. */
+export interface PreloadedExcursion {
+  /** The series of `metricNamesOf`, with their offsets and windows. */
+  readonly series: readonly LoadedSeries[];
+  readonly previousEndMs: number | undefined;
+}
 
 /** Page sizes of the search for a crossing, which is nearly always on the first page. */
 const RUN_PAGES = [16, 1000, 10_000];
@@ -39,20 +44,20 @@ const excess = ({ condition }: ExcursionOutline, value: number): number =>
 export async function measureExcursion(
   database: Queryable,
   alert: ExcursionSource,
+  preloaded?: PreloadedExcursion,
 ): Promise<MeasuredExcursion | undefined> {
   const outline = outlineExcursion(alert);
   if (!isMeasurable(outline)) return undefined;
-  const all = await withOffsets(
-    database,
-    await listSeries(database, [alert.subject], [outline.metric, ...outline.metrics]),
-  );
+  const all =
+    preloaded?.series ??
+    (await withOffsets(database, await listSeries(database, [alert.subject], metricNamesOf(outline))));
   const series = all.find(({ name }) => name === outline.metric);
   if (series === undefined) return undefined;
   const evidence = alert.evidence.readings.at(-1);
   const evidenceSeries = all.find(({ name }) => name === evidence?.metric) ?? series;
   const known = alert.excursion ?? undefined;
   const at = (key: NamedSeries, timeUs = 0) => ({ ...key, fromUs: timeUs, toUs: timeUs + 1 });
-  const [first, newest] = await readLatestReadings(database, [
+  const [first, newest] = await readLatestValues(database, [
     at(series, outline.raise.readings.at(-1)?.time_us),
     at(evidenceSeries, evidence?.time_us),
   ]);
@@ -67,7 +72,8 @@ export async function measureExcursion(
   let startedMs = inheritedMs ?? known?.started_ms ?? outline.startedMs;
   // Repeated for every measurement, because a backlog can arrive after the reading that raised the alert.
   if (isValue && first !== undefined && inheritedMs === undefined) {
-    const fromMs = await findPreviousEndMs(database, alert, outline);
+    const fromMs =
+      preloaded?.previousEndMs ?? (await findPreviousEndsMs(database, [{ alert, outline }]))[0] ?? -Infinity;
     const run = await findRun(database, series, fromMs, outline.startedMs, (value) => isPast(value, outline.threshold));
     // Retention may have deleted the first readings of a run that was measured before.
     startedMs = run.isComplete ? run.startMs : Math.min(startedMs, run.startMs);
@@ -121,9 +127,16 @@ export async function findEndGapMs(
   series: NamedSeries,
   endedMs: number,
 ): Promise<number | undefined> {
+  // Most gaps are too short to need the series' usual interval, which takes many more readings.
+  const recent = { fromUs: toUs(endedMs - MIN_LONG_GAP_MS) + 1, toUs: toUs(endedMs), limit: 1, newest: true };
+  const [readings = []] = await readValues(database, [series], recent);
+  if (readings.length > 0) return undefined;
   const last = await findPrecedingReading(database, series, endedMs);
   return last?.isBeforeLongGap === true ? last.timeMs : undefined;
 }
+
+export const metricNamesOf = ({ metric, metrics }: ExcursionOutline): readonly string[] =>
+  metric === null ? metrics : [metric, ...metrics];
 
 export function isMeasurable(
   outline: ExcursionOutline | undefined,
@@ -140,29 +153,6 @@ function highestOf(outline: ExcursionOutline, peaks: readonly Peak[]): Peak {
   }
   const raised = excess(outline, outline.value ?? 0);
   return highest !== null && excess(outline, highest.value) >= raised - Math.abs(raised) * 1e-9 ? highest : null;
-}
-
-/**
- * An excursion cannot start before the previous alert of its rule and device was resolved, nor before one of another rule
- * that was resolved earlier than this alert's hold time: the limits were different then. Cancelling is no recovery.
- */
-async function findPreviousEndMs(
-  database: Queryable,
-  alert: ExcursionSource,
-  outline: ExcursionOutline,
-): Promise<number> {
-  const { rows } = await database.query<{ ended_ms: number | null }>(
-    `SELECT ${unixMsSql('greatest(own.ended_at, other.ended_at)')} AS ended_ms FROM (SELECT) one
-     LEFT JOIN (SELECT ended_at FROM alerts
-       WHERE rule_id = $1 AND subject = $2 AND state <> 'cancelled' AND raised_at < to_timestamp($3::float8)
-       ORDER BY raised_at DESC LIMIT 1) own ON true
-     LEFT JOIN (SELECT ended_at FROM alerts a JOIN alert_transitions t ON t.alert_id = a.id AND t.version = 1
-       WHERE rule_id <> $1 AND subject = $2 AND state = 'cleared' AND status = 'Actual' AND rule_kind = 'threshold'
-         AND ended_at < to_timestamp($4::float8) AND t.evidence->'readings'->-1->>'metric' = $5
-       ORDER BY ended_at DESC LIMIT 1) other ON true`,
-    [alert.rule_id, alert.subject, (alert.began_ms - 1) / 1000, outline.startedMs / 1000, outline.metric],
-  );
-  return rows[0]?.ended_ms ?? -Infinity;
 }
 
 /** The start of the alert that this one has taken over, so that new limits do not move it. */
@@ -197,7 +187,7 @@ async function findRun(
   let isComplete = false;
   for (const limit of RUN_PAGES) {
     const filter = { fromUs: toUs(fromMs), toUs: startUs ?? toUs(atMs) + 1, limit, newest: true };
-    const [readings = []] = await readSeries(database, [series], filter);
+    const [readings = []] = await readValues(database, [series], filter);
     const breakAt = readings.findLastIndex(({ value }) => value === null || !matches(Number(value)));
     startUs = readings[breakAt + 1]?.timeUs ?? startUs;
     isComplete = breakAt !== -1;
@@ -222,9 +212,9 @@ async function findPeakRate(
   const { name: metric, device } = series;
   const warmUpUs = series.fromUs - 2 * rule.over_s * 1e6;
   // After a gap, the reference is older.
-  const [reference] = await readLatestReadings(database, [{ ...series, fromUs: undefined, toUs: warmUpUs }]);
+  const [reference] = await readLatestValues(database, [{ ...series, fromUs: undefined, toUs: warmUpUs }]);
   const warmedUp = { ...series, fromUs: reference?.timeUs ?? warmUpUs };
-  const [readings = []] = await readSeries(database, [warmedUp], { numbersOnly: true, limit: MAX_RATE_READINGS });
+  const [readings = []] = await readValues(database, [warmedUp], { numbersOnly: true, limit: MAX_RATE_READINGS });
   if (readings.length === MAX_RATE_READINGS) return null;
   // The replay may pick other reference readings than detection did, so the rate that raised the alert is a candidate.
   const { value: raised } = outline;

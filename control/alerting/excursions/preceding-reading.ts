@@ -1,22 +1,23 @@
 import { expectedIntervalsUs, MISSED_REPORTS } from '../../../core/telemetry/expected-interval.ts';
-import { readSeries, type NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
+import { readValues } from '../../../platform/postgres/readings/read-values.ts';
 import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
+import type { WindowedSeries } from '../../../platform/postgres/readings/series-window.ts';
 
 /** More readings than a burst of changes has. */
 const SAMPLE_SIZE = 200;
 /** Half an interval allows for jitter, as these times are not rounded. */
 const GAP_INTERVALS = MISSED_REPORTS - 0.5;
 /** A shorter gap before a start or a recovery does not make the duration uncertain enough to say so. */
-const MIN_LONG_GAP_MS = 60_000;
+export const MIN_LONG_GAP_MS = 60_000;
 
 /** The last reading before `atMs`, and whether readings are missing since. Undefined if the interval is unknown. */
 export async function findPrecedingReading(
   database: Queryable,
-  series: NamedSeries,
+  series: WindowedSeries,
   atMs: number,
 ): Promise<{ readonly timeMs: number; readonly isBeforeGap: boolean; readonly isBeforeLongGap: boolean } | undefined> {
   const filter = { toUs: Math.round(atMs * 1000), limit: SAMPLE_SIZE, newest: true };
-  const [readings = []] = await readSeries(database, [series], filter);
+  const [readings = []] = await readValues(database, [series], filter);
   const timesUs = Float64Array.from(readings, ({ timeUs }) => timeUs);
   if (timesUs.length < 2) return undefined;
   const { rows } = await database.query<{ us: number | null }>(

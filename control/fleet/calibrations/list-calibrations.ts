@@ -43,6 +43,7 @@ export async function withOffsets<Series extends Pick<NamedSeries, 'device' | 'n
   database: Queryable,
   series: readonly Series[],
 ): Promise<(Series & Pick<NamedSeries, 'offsets'>)[]> {
+  if (series.length === 0) return [];
   const byDevice = new Map(series.map(({ device }): [string, Calibration[]] => [device, []]));
   for (const calibration of await listCalibrations(database, [...byDevice.keys()]))
     byDevice.get(calibration.device)?.push(calibration);

@@ -1,5 +1,6 @@
 /** Aggregates that PostgreSQL computes for rows, and this code for chunks, so that neither is sent sample by sample. */
 import {
+  intersectRanges,
   unixMicrosecondsSql,
   querySeries,
   type Queryable,
@@ -7,6 +8,7 @@ import {
   type SeriesKey,
   type TimeRange,
 } from './series-query.ts';
+import type { WindowedSeries, WindowFilter } from './series-window.ts';
 import { addOffset, offsetAt } from '../../../core/records/calibration.ts';
 
 /** The numeric readings of one series in one time bucket. */
@@ -33,11 +35,14 @@ const SELECT_BUCKETS = `
 /** Returns the non-empty buckets of each series, in time order. A bucket gets the offset in force at its start. */
 export async function readSeriesBuckets(
   database: Queryable,
-  series: readonly SeriesKey[],
+  series: readonly WindowedSeries[],
   { originUs, widthUs, ...filter }: BucketQuery,
 ): Promise<SeriesBucket[][]> {
   const numbers = { ...filter, numbersOnly: true };
-  const parts = await querySeries<SeriesBucket>(database, series, numbers, SELECT_BUCKETS, [originUs, widthUs]);
+  const held = series.map((each) => readPartsFromWindow(each, numbers));
+  const parts = held.every((part) => part !== undefined)
+    ? held
+    : await querySeries<SeriesBucket>(database, series, numbers, SELECT_BUCKETS, [originUs, widthUs]);
   return parts.map(({ rows, blocks }, at) => {
     const buckets = new Map(rows.map(({ index, count, sum, min, max }) => [index, { index, count, sum, min, max }]));
     let bucket: SeriesBucket | undefined;
@@ -62,6 +67,14 @@ export async function readSeriesBuckets(
     }
     return [...buckets.values()].sort((a, b) => a.index - b.index);
   });
+}
+
+function readPartsFromWindow(series: WindowedSeries, filter: WindowFilter) {
+  const readings = series.window?.read({ ...filter, ...intersectRanges(series, filter) });
+  if (readings === undefined) return undefined;
+  const timesUs = readings.map(({ timeUs }) => timeUs);
+  const values = readings.map(({ value }) => Number(value));
+  return { rows: [], blocks: [{ timesUs, values }] };
 }
 
 export interface ReceivedReadingCounts {

@@ -1,7 +1,11 @@
-import { alertVisibleSql, SELECT_ALERT_SQL, type StoredAlert } from '../../../control/alerting/alerts/stored-alert.ts';
-import { quorumEventOf } from './quorum-event.ts';
-import { DEVICE_EVIDENCE_AFTER_MS, EvidenceCollector, type EvidenceStores } from './evidence-collector.ts';
+import { SELECT_ALERT_SQL, type StoredAlert } from '../../../control/alerting/alerts/stored-alert.ts';
+import { queryPrepared } from '../../../platform/postgres/prepared-query.ts';
 import { StorageWatermark } from '../persist/storage-watermark.ts';
+import { groupAlerts, saveGroups, type AlertGroup } from './alert-groups.ts';
+import { DEVICE_EVIDENCE_AFTER_MS, DeviceEvidenceCollector } from './device-evidence.ts';
+import type { EvidenceStores } from './evidence-stores.ts';
+import { quorumEventOf } from './quorum-event.ts';
+import { QuorumEvidenceCollector } from './quorum-evidence.ts';
 
 /** Allowance for readings that devices have buffered but not sent yet. */
 const DEVICE_BUFFER_MS = 5000;
@@ -9,7 +13,13 @@ const DEVICE_BUFFER_MS = 5000;
 const PRELIMINARY_DELAY_MS = 12_000;
 /** Evidence is finalised after this time even if the quorum alert is still active. */
 const MAX_ACTIVE_MS = 600_000;
-const BATCH_SIZE = 100;
+const BATCH_SIZE = 200;
+
+/** Leaves out single-device alerts whose last readings cannot have arrived yet. Earlier releases stored no kind. */
+const SELECT_DUE = `${SELECT_ALERT_SQL}
+  WHERE a.evidence IN ('due', 'begun') AND (coalesce(a.rule_kind, 'quorum') = 'quorum'
+    OR a.raised_at <= now() - interval '${DEVICE_EVIDENCE_AFTER_MS + DEVICE_BUFFER_MS} ms')
+  ORDER BY a.raised_at LIMIT ${BATCH_SIZE}`;
 
 /**
  * Copies the readings around each alert before retention deletes them: a preliminary copy shortly after the alert, and
@@ -18,43 +28,42 @@ const BATCH_SIZE = 100;
 export class EvidenceLoop {
   readonly #stores: EvidenceStores;
   readonly #watermark: StorageWatermark;
-  readonly #collector: EvidenceCollector;
+  readonly #quorums: QuorumEvidenceCollector;
+  readonly #devices: DeviceEvidenceCollector;
 
   constructor(stores: EvidenceStores, shards: readonly number[]) {
     this.#stores = stores;
     this.#watermark = new StorageWatermark(stores.redis, shards);
-    this.#collector = new EvidenceCollector(stores);
+    this.#quorums = new QuorumEvidenceCollector(stores);
+    this.#devices = new DeviceEvidenceCollector(stores);
   }
 
   /** Returns whether any alert was due. */
   async pass(stop?: AbortSignal): Promise<boolean> {
-    const { rows } = await this.#stores.read.query<StoredAlert>(
-      `${SELECT_ALERT_SQL} WHERE a.evidence IN ('due', 'begun') AND ${alertVisibleSql('$1')} ORDER BY a.raised_at LIMIT ${BATCH_SIZE}`,
-      [null],
-    );
+    const { rows } = await queryPrepared<StoredAlert>(this.#stores.read, SELECT_DUE, [null]);
     if (rows.length === 0) return false;
     const storedMs = (await this.#watermark.readMs()) - DEVICE_BUFFER_MS;
-    let firstError: unknown;
-    for (const alert of rows) {
-      if (stop?.aborted === true) break;
-      // An alert that keeps failing must not block the others.
-      await this.#process(alert, storedMs).catch((error: unknown) => (firstError ??= error));
-    }
-    if (firstError !== undefined) throw new Error('failed to save the evidence of an alert', { cause: firstError });
+    const quorums = rows.filter(({ rule_kind: kind }) => kind === 'quorum').map((alert) => [alert]);
+    const others = groupAlerts(rows.filter(({ rule_kind: kind }) => kind !== 'quorum'));
+    const errors = [
+      ...(await saveGroups(quorums, (group) => this.#saveQuorums(group, storedMs), stop)),
+      ...(await saveGroups(others, (group) => this.#devices.collect(group, storedMs, stop), stop)),
+    ];
+    if (errors.length > 0) throw new Error('failed to save the evidence of an alert', { cause: errors[0] });
     return true;
   }
 
-  async #process(alert: StoredAlert, storedMs: number): Promise<void> {
+  async #saveQuorums(alerts: AlertGroup, storedMs: number): Promise<void> {
+    for (const alert of alerts) await this.#saveQuorum(alert, storedMs);
+  }
+
+  async #saveQuorum(alert: StoredAlert, storedMs: number): Promise<void> {
     const event = quorumEventOf(alert, storedMs);
-    if (event === undefined) {
-      if (storedMs >= alert.began_ms + DEVICE_EVIDENCE_AFTER_MS)
-        await this.#collector.collectForDevice(alert, storedMs);
-      return;
-    }
+    if (event === undefined) return await this.#devices.collect([alert], storedMs);
     const isOver = alert.state !== 'active' || storedMs >= alert.raised_ms + MAX_ACTIVE_MS;
-    if (isOver && storedMs >= event.span.toMs) await this.#collector.collectForQuorum(alert, event, true);
+    if (isOver && storedMs >= event.span.toMs) await this.#quorums.collect(alert, event, true);
     else if (alert.copied === 'due' && storedMs >= (event.votes.at(-1)?.ms ?? 0) + PRELIMINARY_DELAY_MS) {
-      await this.#collector.collectForQuorum(alert, event, false);
+      await this.#quorums.collect(alert, event, false);
     }
   }
 }

@@ -1,4 +1,3 @@
-import { setTimeout as delay } from 'node:timers/promises';
 import type { Pool } from 'pg';
 import type { MetricBucket, WaveformSample } from '../../../core/alerts/waveform.ts';
 import {
@@ -6,8 +5,12 @@ import {
   readSeriesBuckets,
   type ReceivedReadingCounts,
 } from '../../../platform/postgres/readings/aggregate-series.ts';
-import { listSeries, readLatestReadings, readSeries } from '../../../platform/postgres/readings/read-series.ts';
+import type { LoadedSeries, WindowRequest } from '../../../platform/postgres/readings/load-windows.ts';
+import { listSeries, readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
+import { readValues } from '../../../platform/postgres/readings/read-values.ts';
 import { withOffsets } from '../../../control/fleet/calibrations/list-calibrations.ts';
+import { loadCalibratedWindows } from '../../../control/fleet/calibrations/calibrated-windows.ts';
+import { Pacer } from './pacer.ts';
 
 /** A time range in Unix milliseconds; `toMs` is exclusive. */
 export interface TimeSpanMs {
@@ -27,15 +30,28 @@ const PERIOD_READINGS = 20;
 const toUs = (ms: number): number => Math.round(ms * 1000);
 const rangeOf = ({ fromMs, toMs }: TimeSpanMs) => ({ fromUs: toUs(fromMs), toUs: toUs(toMs) });
 
-/**
- * Reads a device's stored readings for evidence. Uses small statements, each followed by an equally long pause, because
- * the embedded database has one session and storing readings has priority.
- */
+/** Reads a device's stored readings for evidence, in small statements with pauses between them. */
 export class EvidenceReader {
   readonly #database: Pool;
+  readonly #pacer = new Pacer();
 
   constructor(database: Pool) {
     this.#database = database;
+  }
+
+  /** Lists a device's series with their offsets. */
+  async listSeries(device: string, metrics: readonly string[]): Promise<readonly LoadedSeries[]> {
+    const { rows } = await this.#database.query<LoadedSeries>(
+      `SELECT device_id AS device, metric_id AS "metricId", name, unit, is_number AS "isNumber" FROM metrics
+       WHERE device_id = $1 AND name = ANY($2) ORDER BY metric_id`,
+      [device, metrics],
+    );
+    return await withOffsets(this.#database, rows);
+  }
+
+  /** Lists the series of several devices with their offsets and windows. */
+  async loadWindows(requests: readonly WindowRequest[]): Promise<readonly (readonly LoadedSeries[])[]> {
+    return await this.#pacer.run(() => loadCalibratedWindows(this.#database, requests));
   }
 
   /**
@@ -43,20 +59,18 @@ export class EvidenceReader {
    * @param periodMs the interval between readings, if known
    */
   async readSteps(
-    device: string,
-    metrics: readonly string[],
+    series: readonly LoadedSeries[],
     { fromMs, toMs }: TimeSpanMs,
     stepMs: number,
     periodMs = 0,
   ): Promise<readonly MetricBucket[]> {
     const usualMs = READINGS_PER_STATEMENT * Math.max(MIN_PERIOD_MS, periodMs);
     const spanMs = Math.ceil(Math.max(usualMs, (toMs - fromMs) / MAX_STATEMENTS) / stepMs) * stepMs;
-    const series = await withOffsets(this.#database, await listSeries(this.#database, [device], metrics));
     const steps: MetricBucket[] = [];
     for (let partMs = fromMs; partMs < toMs; partMs += spanMs) {
       const range = rangeOf({ fromMs: partMs, toMs: Math.min(toMs, partMs + spanMs) });
       const query = { ...range, originUs: toUs(fromMs), widthUs: toUs(stepMs) };
-      const buckets = await throttled(readSeriesBuckets(this.#database, series, query));
+      const buckets = await this.#pacer.run(() => readSeriesBuckets(this.#database, series, query));
       for (const [at, { name: metric }] of series.entries()) {
         for (const { index: step, ...aggregates } of buckets[at] ?? []) steps.push({ metric, step, ...aggregates });
       }
@@ -64,11 +78,10 @@ export class EvidenceReader {
     return steps;
   }
 
-  async readSamples(device: string, metric: string, span: TimeSpanMs): Promise<readonly WaveformSample[]> {
-    const series = await withOffsets(this.#database, await listSeries(this.#database, [device], [metric]));
+  async readSamples(series: LoadedSeries, span: TimeSpanMs): Promise<readonly WaveformSample[]> {
     const filter = { ...rangeOf(span), numbersOnly: true, limit: MAX_SAMPLES };
-    const [readings = []] = await throttled(readSeries(this.#database, series, filter));
-    return readings.map(({ timeUs, value }) => ({ metric, ms: timeUs / 1000, value: Number(value) }));
+    const [readings = []] = await this.#pacer.run(() => readValues(this.#database, [series], filter));
+    return readings.map(({ timeUs, value }) => ({ metric: series.name, ms: timeUs / 1000, value: Number(value) }));
   }
 
   /**
@@ -82,32 +95,23 @@ export class EvidenceReader {
     maxAgeS: number,
   ): Promise<ReceivedReadingCounts> {
     const series = await listSeries(this.#database, [device], metrics);
-    return await throttled(countReceivedReadings(this.#database, series, rangeOf(span), maxAgeS * 1e6));
+    return await this.#pacer.run(() => countReceivedReadings(this.#database, series, rangeOf(span), maxAgeS * 1e6));
   }
 
   /** Returns the time of the newest reading before `beforeMs` (Unix milliseconds), or undefined if there is none. */
   async readLastMs(device: string, metrics: readonly string[], beforeMs: number): Promise<number | undefined> {
     const series = await listSeries(this.#database, [device], metrics);
-    const newest = await throttled(readLatestReadings(this.#database, series, { toUs: toUs(beforeMs) }));
+    const newest = await this.#pacer.run(() => readLatestReadings(this.#database, series, { toUs: toUs(beforeMs) }));
     const timesMs = newest.flatMap((reading) => (reading === undefined ? [] : reading.timeUs / 1000));
     return timesMs.length === 0 ? undefined : Math.max(...timesMs);
   }
 
   /** Returns the mean interval in milliseconds between the last readings up to `atMs`; undefined with fewer than two. */
-  async readPeriodMs(device: string, metric: string, atMs: number): Promise<number | undefined> {
-    const series = await listSeries(this.#database, [device], [metric]);
+  async readPeriodMs(series: LoadedSeries, atMs: number): Promise<number | undefined> {
     const filter = { toUs: toUs(atMs) + 1, limit: PERIOD_READINGS, newest: true };
-    const [readings = []] = await throttled(readSeries(this.#database, series, filter));
+    const [readings = []] = await this.#pacer.run(() => readValues(this.#database, [series], filter));
     const [first, last] = [readings[0], readings.at(-1)];
     if (first === undefined || last === undefined || first === last) return undefined;
     return (last.timeUs - first.timeUs) / 1000 / (readings.length - 1);
   }
-}
-
-/** Waits for a query that has just been started, and then for as long again. */
-async function throttled<Result>(query: Promise<Result>): Promise<Result> {
-  const startedMs = performance.now();
-  const result = await query;
-  await delay(performance.now() - startedMs);
-  return result;
 }

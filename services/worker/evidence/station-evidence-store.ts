@@ -6,14 +6,35 @@ import type { StoredWaveform } from './build-waveform.ts';
 
 export interface StationEvidenceRow {
   readonly device: string;
-  readonly position: Position | null;
+  readonly position: Position;
   readonly distanceM: number | null;
   readonly noVote: StationEvidence['no_vote'];
   readonly waveform: StoredWaveform | undefined;
 }
 
+/** The whole evidence of a single-device alert. */
+export interface DeviceEvidenceRow {
+  readonly alertId: string;
+  readonly device: string;
+  readonly waveform: StoredWaveform | undefined;
+}
+
+/** An alert that another transaction has locked stays due. Waiting for it could deadlock, and would hold up the others. */
+const COMPLETE_DEVICE_EVIDENCE = `
+  WITH completed AS (
+    UPDATE alerts SET evidence = 'kept', delay = NULL
+    WHERE id = ANY(ARRAY(SELECT id FROM alerts WHERE id = ANY($1) FOR NO KEY UPDATE SKIP LOCKED)) RETURNING id),
+  given AS (
+    SELECT * FROM unnest($1::uuid[], $2::text[], $3::json[]) AS g (id, device_id, waveform) JOIN completed USING (id)),
+  others AS (
+    DELETE FROM alert_witnesses w USING given g
+    WHERE w.alert_id = ANY($1) AND w.alert_id = g.id AND w.device_id <> g.device_id)
+  INSERT INTO alert_witnesses (alert_id, device_id, waveform) SELECT id, device_id, waveform FROM given
+  ON CONFLICT (alert_id, device_id) DO UPDATE SET position = NULL, distance_m = NULL, no_vote = NULL,
+    waveform = coalesce(excluded.waveform, alert_witnesses.waveform)`;
+
 /**
- * Stores an alert's evidence one station at a time, to keep statements short. Idempotent; `alerts.evidence` records
+ * Stores a quorum's evidence one station at a time, to keep statements short. Idempotent; `alerts.evidence` records
  * whether the set is complete.
  */
 export class StationEvidenceStore {
@@ -30,10 +51,20 @@ export class StationEvidenceStore {
        ON CONFLICT (alert_id, device_id) DO UPDATE SET position = excluded.position, distance_m = excluded.distance_m,
          no_vote = excluded.no_vote, waveform = coalesce(excluded.waveform, alert_witnesses.waveform)`,
       [
-        ...[alertId, device, position?.lon ?? null, position?.lat ?? null, distanceM],
+        ...[alertId, device, position.lon, position.lat, distanceM],
         ...[noVote && JSON.stringify(noVote), waveform && JSON.stringify(waveform)],
       ],
     );
+  }
+
+  /** Saves the evidence of single-device alerts, and marks it as complete. */
+  async saveComplete(rows: readonly DeviceEvidenceRow[]): Promise<void> {
+    if (rows.length === 0) return;
+    await this.#database.query(COMPLETE_DEVICE_EVIDENCE, [
+      rows.map(({ alertId }) => alertId),
+      rows.map(({ device }) => device),
+      rows.map(({ waveform }) => waveform && JSON.stringify(waveform)),
+    ]);
   }
 
   /** Marks the alert's evidence as preliminary. */
