@@ -52,39 +52,62 @@ export class Activity {
   lastMs = -Infinity;
   readonly sleepers = new Set<() => void>();
 
-  readonly note = (): void => {
-    this.lastMs = performance.now();
+  readonly note = (): void => this.#lastUntil(performance.now());
+
+  /** Counts as one event that goes on until the next `note`. */
+  hold(): void {
+    this.#lastUntil(Infinity);
+  }
+
+  #lastUntil(atMs: number): void {
+    this.lastMs = atMs;
     if (this.sleepers.size > 0) for (const wake of this.sleepers) wake();
-  };
+  }
+}
+
+/** A longer pause, for as long as an activity stays away. It is a safety net for work that this process cannot see coming. */
+interface Rest {
+  readonly pauseMs: number;
+  readonly until: Activity;
+}
+
+interface IdlePace extends Rest {
+  readonly lingerMs?: number;
+  /** Extends the idle pause to this one, unless its activity occurred since the last run. That ends the extension at once. */
+  readonly doze?: Rest;
 }
 
 export interface Pace {
   /** The longest pause between two runs. */
   readonly pauseMs: number;
-  /**
-   * The pause instead, if there was no activity since `lingerMs` before the last run. It is a safety net for work that
-   * this process cannot see coming. Activity shortens it to the usual pause.
-   */
-  readonly idle?: { readonly pauseMs: number; readonly until: Activity; readonly lingerMs?: number } | undefined;
+  /** The pause instead, if there was no activity since `lingerMs` before the last run. Activity shortens it to the usual pause. */
+  readonly idle?: IdlePace | undefined;
 }
 
 /** @param ranMs monotonic time at which the last run began */
 export function afterPause({ pauseMs, idle }: Pace, ranMs: number, task: () => void): Cancel {
   if (idle === undefined || idle.until.lastMs >= ranMs - (idle.lingerMs ?? 0)) return onTick(pauseMs, task);
-  const { sleepers } = idle.until;
+  const { until, doze } = idle;
+  const idleMs = Math.max(pauseMs, idle.pauseMs);
   const end = (): void => {
-    sleepers.delete(wake);
+    until.sleepers.delete(wake);
+    doze?.until.sleepers.delete(run);
     cancel();
+  };
+  const run = (): void => {
+    end();
+    task();
   };
   const wake = (): void => {
     end();
     cancel = onTick(pauseMs, task);
   };
-  let cancel = onTick(Math.max(pauseMs, idle.pauseMs), () => {
-    sleepers.delete(wake);
-    task();
+  let cancel = onTick(idleMs, () => {
+    if (doze === undefined || doze.pauseMs <= idleMs || doze.until.lastMs >= ranMs) return run();
+    doze.until.sleepers.add(run);
+    cancel = onTick(doze.pauseMs - idleMs, run);
   });
-  sleepers.add(wake);
+  until.sleepers.add(wake);
   return end;
 }
 

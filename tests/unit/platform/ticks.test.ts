@@ -33,6 +33,22 @@ test('an idle task runs rarely, within its usual pause of any activity, and not 
   assert.deepEqual(runs, [2000, 2600, 2700, 2800, 4000]);
 });
 
+test('a dozing task runs as soon as its bell rings, but no more often than when idle, and also if no bell rings', async (t) => {
+  const moveTo = useClock(t, 130);
+  const bell = new Activity();
+  const runs: number[] = [];
+  const idle = { pauseMs: 1000, until: new Activity(), doze: { pauseMs: 5000, until: bell } };
+  t.after(repeat({ pauseMs: 100, idle }, () => runs.push(performance.now())));
+  await moveTo(7500);
+  bell.note();
+  await moveTo(7600);
+  bell.note();
+  await moveTo(10_500);
+  bell.hold();
+  await moveTo(12_500);
+  assert.deepEqual(runs, [5000, 7500, 8000, 10_500, 11_000, 12_000]);
+});
+
 test('tasks that were started at different times write together', async (t) => {
   const moveTo = useClock(t, 130);
   const writes: number[] = [];
