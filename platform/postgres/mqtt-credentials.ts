@@ -20,3 +20,12 @@ export async function loadMqttCredentials(database: Pool): Promise<readonly Mqtt
   );
   return rows.map((row) => ({ deviceId: row.device_id, hash: row.broker_hash }));
 }
+
+/** Returns a text that changes whenever the logins may have: with the registry, and when a key becomes valid or expires. */
+export async function loadMqttCredentialsRevision(database: Pool): Promise<string | undefined> {
+  const { rows } = await database.query<{ revision: string }>(
+    `SELECT concat_ws(' ', (SELECT version FROM registry_state), count(*) FILTER (WHERE not_before <= now()),
+       count(*) FILTER (WHERE not_after <= now())) AS revision FROM api_keys`,
+  );
+  return rows[0]?.revision;
+}

@@ -3,7 +3,7 @@ import { redisKeys } from '../../contracts/redis/redis-keys.ts';
 import { awaitWithTimeout } from '../../platform/lifecycle/await-with-timeout.ts';
 import { RunLoop } from '../../platform/lifecycle/run-loop.ts';
 import { createLogger } from '../../platform/log/logger.ts';
-import { loadMqttCredentials } from '../../platform/postgres/mqtt-credentials.ts';
+import { loadMqttCredentials, loadMqttCredentialsRevision } from '../../platform/postgres/mqtt-credentials.ts';
 import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
 import { openRedis, type Redis } from '../../platform/redis/open-redis.ts';
 import type { RedisMetrics } from '../../platform/redis/redis-metrics.ts';
@@ -41,8 +41,10 @@ async function writeLogins(database: Pool, { folder, ingestHash }: BrokerLoginsT
 
 /** Polling interval for the registry version. Bounds how long a newly enrolled device waits for its login. */
 const POLL_MS = 500;
-/** API keys also become valid and expire over time without a registry change, so logins are refreshed periodically. */
-const MAX_REFRESH_INTERVAL_MS = 10_000;
+/** The database is asked too, because API keys become valid and expire over time, and no worker may be projecting. */
+const COMPARE_INTERVAL_MS = 10_000;
+/** Repairs files that something else has changed. */
+const REWRITE_INTERVAL_MS = 60_000;
 const CLOSE_TIMEOUT_MS = 2000;
 
 interface BrokerLoginSyncOptions {
@@ -62,7 +64,8 @@ export class BrokerLoginSync {
   readonly #loop: RunLoop;
   #isClosed = false;
   #version: string | null = null;
-  #refreshedAtMs = -Infinity;
+  #comparedAtMs = -Infinity;
+  #written: { readonly revision: string | undefined; readonly devices: number; readonly atMs: number } | undefined;
   #failing = false;
   /** Starts as true because a previous process may have written the files and exited before signalling the broker. */
   #needsReload = true;
@@ -96,16 +99,28 @@ export class BrokerLoginSync {
 
   async #refresh(): Promise<void> {
     const version = await this.#redis.get(redisKeys.registryVersion);
-    const isDue = performance.now() - this.#refreshedAtMs >= MAX_REFRESH_INTERVAL_MS;
-    if (version !== this.#version || isDue) {
-      const { devices, changed } = await writeLogins(this.#database, this.#options.target);
-      this.#needsReload ||= changed;
+    if (version !== this.#version) this.#written = undefined;
+    if (this.#written === undefined || performance.now() - this.#comparedAtMs >= COMPARE_INTERVAL_MS) {
+      const devices = await this.#writeIfOutdated();
       this.#version = version;
-      this.#refreshedAtMs = performance.now();
+      this.#comparedAtMs = performance.now();
       this.#options.metrics?.logins.refreshed(devices);
     }
     // Retry until the signal is delivered: a broker that is just starting may have read the old files.
     if (this.#needsReload && this.#options.reload()) this.#needsReload = false;
     this.#failing = false;
+  }
+
+  /** Returns the number of devices that can log in. */
+  async #writeIfOutdated(): Promise<number> {
+    // Read before the logins, so that a change in between causes another write.
+    const revision = await loadMqttCredentialsRevision(this.#database);
+    const before = this.#written;
+    const isRecent = before !== undefined && performance.now() - before.atMs < REWRITE_INTERVAL_MS;
+    if (isRecent && before.revision === revision) return before.devices;
+    const { devices, changed } = await writeLogins(this.#database, this.#options.target);
+    this.#needsReload ||= changed;
+    this.#written = { revision, devices, atMs: performance.now() };
+    return devices;
   }
 }

@@ -24,6 +24,7 @@ import { INGEST_PASSWORD, startBrokerWithLogins, type BrokerWithLogins } from '.
 import { apiKeyOf, enrolment, parseAnswer } from '../../../testbed/protocol/enrolling.ts';
 import { eventually } from '../../support/eventually.ts';
 import { IngestRegistry } from '../../support/ingest-registry.ts';
+import { ManualClock } from '../../support/manual-clock.ts';
 import { startProgram, startService } from '../../support/process.ts';
 import { createProjector, projectNow } from '../../support/projecting.ts';
 import { send } from '../../../testbed/protocol/raw-http.ts';
@@ -265,6 +266,22 @@ test('the logins follow the registry while the platform runs', async () => {
   await eventually(() => assert.equal(client.connected, false));
   await assertNoLogin(device.id, device.apiKey.text);
   assert.deepEqual(told, []);
+});
+
+test('a login ends when its key expires or is revoked, also while no worker projects the registry', async () => {
+  const [expiring, revoked] = [await register('expiring'), await register('unprojected')];
+  const { logins: target, running } = broker;
+  const reload = () => signalBrokerReload(running.process.pid);
+  const logError = (line: string) => assert.fail(line);
+  using clock = new ManualClock('performance.now');
+  await using _follower = new BrokerLoginSync({ target, reload, redisUrl: stores.server.url, logError });
+  await eventuallyLogin(expiring.id, expiring.apiKey.text);
+  await stores.database.query('UPDATE api_keys SET not_after = now() WHERE device_id = $1', [expiring.id]);
+  clock.advance(10_000);
+  await eventuallyNoLogin(expiring.id, expiring.apiKey.text);
+  await registry.revokeApiKey(revoked.apiKey.id);
+  clock.advance(10_000);
+  await eventuallyNoLogin(revoked.id, revoked.apiKey.text);
 });
 
 test('a program beside the broker keeps the logins current', async () => {
