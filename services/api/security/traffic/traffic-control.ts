@@ -144,7 +144,13 @@ export async function startTrafficControl(parts: TrafficControlOptions): Promise
       { name: 'share limits', pauseMs: LIMITS_SYNC_INTERVAL_MS, idle, pass: () => limits.share(limitScript) },
       { name: 'refresh blocks', pauseMs: BLOCKS_REFRESH_INTERVAL_MS, pass: () => blocks.refresh() },
       { name: 'refresh places', pauseMs: GEOIP_REFRESH_INTERVAL_MS, pass: () => places.refresh() },
-      { name: 'watch visitors', pauseMs: watchEveryMs, pass: () => runSecurityChecks(parts, watchEveryMs) },
+      {
+        name: 'watch visitors',
+        pauseMs: watchEveryMs,
+        // A request is stored after it was noted, and another process may hold the lease for the next check.
+        idle: { pauseMs: 4 * watchEveryMs, until: idle.until, lingerMs: 2 * watchEveryMs },
+        pass: () => runSecurityChecks(parts, watchEveryMs),
+      },
     ] satisfies Pick<LoopOptions, 'name' | 'pass' | 'pauseMs' | 'idle'>[]
   ).map((options) => new RunLoop({ ...options, log, metrics: loopMetrics }));
   resources.deferBestEffort('visitors', async () => {
