@@ -230,7 +230,7 @@ function createRegistryLoops(context: WorkerContext, projector: RegistryProjecto
     {
       name: 'read chunk setting',
       pauseMs: CHUNK_FLAG_REFRESH_INTERVAL_MS,
-      idle: idle(5000),
+      idle: idle(30_000),
       pass: () => chunkSwitch.readSetting(),
     },
     {
@@ -239,7 +239,12 @@ function createRegistryLoops(context: WorkerContext, projector: RegistryProjecto
       idle: idle(1000),
       pass: () => chunkSwitch.publish(),
     },
-    { name: 'follow positions', pauseMs: MOBILE_POSITIONS_INTERVAL_MS, pass: () => positions.check() },
+    {
+      name: 'follow positions',
+      pauseMs: MOBILE_POSITIONS_INTERVAL_MS,
+      idle: { pauseMs: 60_000, until: context.activity.messages, lingerMs: 30_000 },
+      pass: () => positions.check(),
+    },
   ];
 }
 

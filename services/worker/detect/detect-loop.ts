@@ -35,9 +35,10 @@ const CHECKPOINT_STEP_MS = 100;
 const CHECKPOINT_STEP_ENTRIES = 100;
 /**
  * A heavy load that detection has kept up with for a while is checkpointed less often. Association and the health check
- * take a checkpoint that is 5 s old for a backlog.
+ * take a checkpoint that is 5 s old for a backlog. Association then holds triggers back, so with quorum rules only a
+ * heavier load is worth the older checkpoint after a crash.
  */
-const HEAVY_LOAD = { entriesPerMs: 0.5, keptUpMs: 10_000, checkpointIntervalMs: 2000 };
+const HEAVY_LOAD = { entriesPerMs: 0.05, entriesPerMsWithQuorums: 0.5, keptUpMs: 10_000, checkpointIntervalMs: 2000 };
 /** While entries arrive, the timers of shards without any are checked at this interval instead of for each entry. */
 const TIMERS_INTERVAL_MS = 50;
 /** After a pass with this many entries, the next one waits for more, because a read costs as much as several entries. */
@@ -98,6 +99,7 @@ export class DetectionLoop {
   #timersDueMs = 0;
   #unsavedEntries = 0;
   #hasUnsavedPresence = false;
+  #hasQuorums = false;
 
   constructor(
     connections: DetectionRedisConnections,
@@ -168,6 +170,7 @@ export class DetectionLoop {
         if (minutes.length > 0) await this.#lateMinutes.add(shard, minutes);
         if (areCaughtUp[index] === true) this.#caughtUpAtMs.set(shard, readAtMs);
         else this.#behindAtMs = readAtMs;
+        detection.dirty.isTouched = true;
         this.#unsavedEntries += entries.length;
         this.#hasUnsavedPresence ||= detection.detector.hasChangedPresence;
       }
@@ -225,8 +228,8 @@ export class DetectionLoop {
     const sinceMs = nowMs - this.#checkpointedAtMs;
     const isBusy = this.#hasUnsavedPresence || this.#unsavedEntries >= CHECKPOINT_STEP_ENTRIES;
     if (sinceMs < (isBusy ? CHECKPOINT_STEP_MS : CHECKPOINT_INTERVAL_MS) || this.#shards.isWriting) return;
-    const isHeavy =
-      this.#unsavedEntries >= HEAVY_LOAD.entriesPerMs * sinceMs && nowMs - this.#behindAtMs >= HEAVY_LOAD.keptUpMs;
+    const heavyPerMs = this.#hasQuorums ? HEAVY_LOAD.entriesPerMsWithQuorums : HEAVY_LOAD.entriesPerMs;
+    const isHeavy = this.#unsavedEntries >= heavyPerMs * sinceMs && nowMs - this.#behindAtMs >= HEAVY_LOAD.keptUpMs;
     this.#unsavedEntries = 0;
     this.#hasUnsavedPresence = false;
     this.#checkpointedAtMs = nowMs;
@@ -245,7 +248,7 @@ export class DetectionLoop {
     }
     // Load the rules before the time, so that a change is never applied at a time before it.
     const rules = this.#registry.rules();
-    if (rules instanceof Promise) await rules;
+    this.#hasQuorums = (rules instanceof Promise ? await rules : rules).quorums.length > 0;
     const { reader } = this.#connections;
     const read = () => readStreams({ reader, count: READ_COUNT, field: ADMITTED_PACK_FIELD, waits: !isSweeping }, from);
     // Read the log time only if a timer or a registry change needs it, because it delays the entries.

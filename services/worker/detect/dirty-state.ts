@@ -14,6 +14,8 @@ const REWRITE_INTERVAL_MS = 10_000;
 export class DirtyShardState {
   /** Whether series may lack values that the database has: see series-filler.ts. */
   isUnfilled = false;
+  /** Whether detection has worked on the shard since the last `collect`. */
+  isTouched = true;
   #position = '0';
   #drained = { position: '', atMs: 0 };
   readonly #states = new Map<string, string>();
@@ -32,6 +34,7 @@ export class DirtyShardState {
   collect(detector: ShardDetector, intake: ShardIngestStats): void {
     const { [CHECKPOINT_CURSOR_FIELD]: position = '0', ...states } = detector.takeCheckpoint();
     const { contacts, statistics: figures } = intake.takeChanged();
+    this.isTouched = false;
     this.#position = position;
     add(this.#states, Object.entries(states));
     add(this.#contacts, contacts);

@@ -135,7 +135,7 @@ export class OwnedShards {
       this.#shards.delete(shard);
       this.#shards.set(shard, detection);
     }
-    this.#writer.start(this.#checkpointShards(next));
+    this.#writer.start(this.#checkpointShards(next.filter(([, { dirty }]) => dirty.isTouched || dirty.isDue)));
   }
 
   async #checkpointShards(detections: readonly (readonly [number, OwnedShard])[]): Promise<void> {
@@ -168,8 +168,9 @@ export class OwnedShards {
 
   /** Writes the presence of all owned shards, which association needs promptly. */
   async #savePresence(): Promise<void> {
+    const changed = [...this.#shards].filter(([, { detector }]) => detector.hasChangedPresence);
     await Promise.all(
-      [...this.#shards].map(async ([shard, { detector }]) => {
+      changed.map(async ([shard, { detector }]) => {
         const presence = detector.takeChangedPresence();
         if (Object.keys(presence).length === 0) return;
         await this.#presenceScript(

@@ -30,9 +30,11 @@ export class ShardLogInitialiser {
     const missing = this.#shards.filter((shard) => epochs[shard] === null);
     if (missing.length > 0) await this.#startEpochs(missing);
     else await this.#recordExistingEpochs(epochs);
-    await this.#createGroup(redisKeys.alerts, consumerGroups.storeAlerts);
-    await this.#createGroup(redisKeys.requests, consumerGroups.executeRequests);
-    await this.#createGroup(redisKeys.securityEvents, consumerGroups.storeSecurityEvents);
+    await Promise.all([
+      this.#createGroup(redisKeys.alerts, consumerGroups.storeAlerts),
+      this.#createGroup(redisKeys.requests, consumerGroups.executeRequests),
+      this.#createGroup(redisKeys.securityEvents, consumerGroups.storeSecurityEvents),
+    ]);
   }
 
   /**

@@ -6,12 +6,13 @@ import { ShardLogTrimmer } from './log-trimmer.ts';
 import { ShardLogLossDetector } from './log-loss-detector.ts';
 
 const INIT_INTERVAL_MS = 250;
-const TRIM_INTERVAL_MS = 2000;
+const TRIM_INTERVAL_MS = 10_000;
 /** Longer than the age at which entries are trimmed. */
 const TRIM_LINGER_MS = 40_000;
-const TRIM_ALERTS_INTERVAL_MS = 10_000;
+/** Only a restart of Redis makes a lag wrong, and ingest may reject messages until it is corrected. */
+const CORRECT_LAGS_INTERVAL_MS = 2000;
 /** Messages accepted since the last check are missing from the reported loss count. */
-const LOSS_CHECK_INTERVAL_MS = 250;
+const LOSS_CHECK_INTERVAL_MS = 1000;
 
 /** Initialises the logs, and creates the loops that recreate them, trim them and detect their loss. */
 export async function startShardLogMaintenance({
@@ -32,7 +33,7 @@ export async function startShardLogMaintenance({
     if (!(redis instanceof Cluster)) throw error;
     log.warn({ err: error }, 'some logs could not be initialised');
   });
-  const trimming = { pauseMs: 60_000, until: activity.messages, lingerMs: TRIM_LINGER_MS };
+  const heldShards = () => fencingTokensOfHeldShards(leases, shards).keys();
   return [
     {
       name: 'log',
@@ -43,20 +44,30 @@ export async function startShardLogMaintenance({
     {
       name: 'trim log',
       pauseMs: TRIM_INTERVAL_MS,
-      idle: trimming,
-      pass: () => trimmer.trim(fencingTokensOfHeldShards(leases, shards).keys()),
+      idle: { pauseMs: 60_000, until: activity.messages, lingerMs: TRIM_LINGER_MS },
+      pass: () => trimmer.trim(heldShards()),
     },
     {
       name: 'trim alerts',
-      pauseMs: TRIM_ALERTS_INTERVAL_MS,
+      pauseMs: TRIM_INTERVAL_MS,
       pass: () => trimmer.trimAlerts(config.TELLTALE_WORKER_ALERTS_KEEP_S * 1000),
     },
     {
       name: 'watch logs',
       pauseMs: LOSS_CHECK_INTERVAL_MS,
-      idle: { pauseMs: 2000, until: activity.messages, lingerMs: 1000 },
-      pass: () => losses.check(fencingTokensOfHeldShards(leases, shards).keys()),
+      idle: {
+        pauseMs: 2000,
+        until: activity.messages,
+        lingerMs: 2000,
+        doze: { pauseMs: 10_000, until: leases.changes },
+      },
+      pass: () => losses.check(heldShards()),
     },
-    { name: 'correct lags', pauseMs: TRIM_INTERVAL_MS, idle: trimming, pass: () => trimmer.correctGlobalLags() },
+    {
+      name: 'correct lags',
+      pauseMs: CORRECT_LAGS_INTERVAL_MS,
+      idle: { pauseMs: 60_000, until: activity.reconnects, lingerMs: 40_000 },
+      pass: () => Promise.all([trimmer.correctShardLags(heldShards()), trimmer.correctGlobalLags()]),
+    },
   ];
 }

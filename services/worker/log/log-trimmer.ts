@@ -65,6 +65,11 @@ export class ShardLogTrimmer {
     await this.#trim([redisKeys.alerts], [consumerGroups.storeAlerts, '', Math.ceil(neededMs)]);
   }
 
+  /** Repairs the lag of the storage group, without waiting for the next trim. */
+  async correctShardLags(shards: Iterable<number>): Promise<void> {
+    await Promise.all([...shards].map((shard) => this.#correct(redisKeys.readings(shard), consumerGroups.persist)));
+  }
+
   /** Repairs the lag of the consumer groups on the global (unsharded) streams. */
   async correctGlobalLags(): Promise<void> {
     await this.#correct(redisKeys.alerts, consumerGroups.storeAlerts);

@@ -165,6 +165,15 @@ test('a lag that is far too large is corrected while some entries are unread, an
   assert.equal(await readLag(), 900);
 });
 
+test('a lag is also corrected between trims', async () => {
+  const ids = await beginLog(9);
+  await read(9);
+  await redis.call('XGROUP', 'SETID', STREAM, consumerGroups.persist, ids[8] ?? '', 'ENTRIESREAD', 2);
+  assert.equal(await readLag(), 7);
+  await trimmer.correctShardLags([SHARD]);
+  assert.equal(await readLag(), 0);
+});
+
 test('the lag of the stored alerts is corrected as well', async () => {
   await redis.del(redisKeys.alerts);
   const group = consumerGroups.storeAlerts;
