@@ -3,11 +3,14 @@ import type { Pool } from 'pg';
 
 /** Lets one process update the record every five minutes, or every minute for half an hour after an alert. */
 export async function claimTrackRecordUpdate(database: Pool): Promise<boolean> {
+  // An upsert would lock the row even if it is not due, which is a write, and rings the change bell.
   const { rowCount } = await database.query(
-    `INSERT INTO track_record_settings (claimed_at) VALUES (now()) ON CONFLICT (singleton) DO UPDATE SET claimed_at = now()
-     WHERE track_record_settings.claimed_at NOT BETWEEN now() - CASE WHEN EXISTS (
-       SELECT FROM alerts WHERE raised_at > now() - interval '30 min' AND rule_kind = 'quorum' AND status = 'Actual'
-     ) THEN interval '1 min' ELSE interval '5 min' END AND now() + interval '1 min'`,
+    `WITH created AS (INSERT INTO track_record_settings (claimed_at) VALUES (now()) ON CONFLICT DO NOTHING RETURNING 1),
+       renewed AS (
+         UPDATE track_record_settings SET claimed_at = now() WHERE claimed_at NOT BETWEEN now() - CASE WHEN EXISTS (
+           SELECT FROM alerts WHERE raised_at > now() - interval '30 min' AND rule_kind = 'quorum' AND status = 'Actual'
+         ) THEN interval '1 min' ELSE interval '5 min' END AND now() + interval '1 min' RETURNING 1)
+     SELECT FROM created UNION ALL SELECT FROM renewed`,
   );
   return rowCount === 1;
 }

@@ -12,6 +12,7 @@ import { RunLoop, type LoopOptions } from '../../platform/lifecycle/run-loop.ts'
 import type { ServiceContext } from '../../platform/lifecycle/run-service.ts';
 import { createMetricsRegistry } from '../../platform/metrics/registry.ts';
 import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
+import { ChangeBell } from '../../platform/redis/change-bell.ts';
 import { openRedis } from '../../platform/redis/open-redis.ts';
 import { reportProcess } from '../../platform/redis/process-report.ts';
 import { awaitWithTimeout } from '../../platform/lifecycle/await-with-timeout.ts';
@@ -57,6 +58,8 @@ export const CHANNEL_CHECK_INTERVAL_MS = 20_000;
 const BACKLOG_INTERVAL_MS = 5000;
 const HEARTBEAT_INTERVAL_MS = 1000 / 3;
 const PROJECTION_INTERVAL_MS = 250;
+/** While the database is unchanged, only time changes the directory: it drops the causes of old alerts. */
+const PROJECTION_DOZE_MS = 15_000;
 const SYNC_INTERVAL_MS = 100;
 /** Pause of the heartbeat and the projection while there is nothing to send. */
 const IDLE_INTERVAL_MS = 1000;
@@ -92,6 +95,8 @@ export async function startNotifier({
   reportProcess(redis, 'notifier', { config, log, resources });
   const reader = openRedis({ url: config.REDIS_URL, name: 'notifier alerts', mode: 'offline-queue' }, log);
   resources.defer('Redis of alerts', () => reader.disconnect());
+  const bell = new ChangeBell({ url: config.REDIS_URL, name: 'notifier bell' }, log);
+  resources.defer('bell', () => bell[Symbol.dispose]());
 
   const stores = { database, keyRing };
   const sender = createChannelSenders({
@@ -137,9 +142,11 @@ export async function startNotifier({
     log,
   );
   const activity = new Activity();
+  const progress = new Activity();
   const coordinator = new Coordinator({
     ...shared,
     activity,
+    progress,
     database,
     redis,
     reader,
@@ -207,10 +214,18 @@ export async function startNotifier({
       {
         name: 'queue deliveries',
         pauseMs: SYNC_INTERVAL_MS,
-        idle: { ...idle, pauseMs: 10_000 },
+        idle: { ...idle, doze: { pauseMs: 10_000, until: progress } },
         pass: () => coordinator.syncDatabase(),
       },
-      { name: 'project directory', pauseMs: PROJECTION_INTERVAL_MS, idle, pass: () => coordinator.project() },
+      {
+        name: 'project directory',
+        pauseMs: PROJECTION_INTERVAL_MS,
+        idle: { ...idle, doze: { pauseMs: PROJECTION_DOZE_MS, until: bell.changes } },
+        pass: async () => {
+          await coordinator.project();
+          if (!coordinator.isProjected) bell.ringAgain();
+        },
+      },
       {
         name: 'check channels',
         pauseMs: CHANNEL_CHECK_INTERVAL_MS,

@@ -1,6 +1,7 @@
 import { createHash, randomUUID } from 'node:crypto';
 import type { Pool } from 'pg';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { queryPrepared } from '../../../platform/postgres/prepared-query.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
 import {
@@ -22,6 +23,8 @@ type Write = readonly [part: string, fingerprint: string, json: string];
 
 /** Replicates the notifier's directory from PostgreSQL to Redis. */
 export class RoutingDirectoryReplicator {
+  /** Whether the last pass made the full comparison. */
+  hasCompared = false;
   readonly #database: Pool;
   readonly #redis: Redis;
   readonly #write: RedisScript;
@@ -36,13 +39,14 @@ export class RoutingDirectoryReplicator {
   /** Returns whether anything has changed, or deliveries wait in PostgreSQL: one query serves both while idle. */
   async pass(): Promise<boolean> {
     const [{ rows }, projected] = await Promise.all([
-      this.#database.query<{ hash: string | null; waits: boolean }>(POLL_QUERY),
+      queryPrepared<{ hash: string | null; waits: boolean }>(this.#database, POLL_QUERY),
       this.#redis.hget(redisKeys.notifyDirectoryVersions, LAST_AUDIT_ENTRY_FIELD),
     ]);
     const auditHead = rows[0]?.hash ?? 'none';
     const waits = rows[0]?.waits === true;
     const isProjected = auditHead === projected;
-    if (isProjected && performance.now() - this.#comparedMs < COMPARE_INTERVAL_MS) return waits;
+    this.hasCompared = !isProjected || performance.now() - this.#comparedMs >= COMPARE_INTERVAL_MS;
+    if (!this.hasCompared) return waits;
     const stored = new Map(Object.entries(await this.#redis.hgetall(redisKeys.notifyDirectoryVersions)));
     const writes = [...(await this.#changedSubscribers(stored)), ...(await this.#changedParts(stored))];
     if (writes.length > 0) writes.push([DIRECTORY_REVISION_FIELD, randomUUID(), '']);

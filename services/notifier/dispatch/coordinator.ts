@@ -39,12 +39,19 @@ export class Coordinator {
     return (this.#heartbeat?.liveProcesses.size ?? 0) > 1;
   }
 
+  /** Whether the last `project` has copied everything, including what is not audited. */
+  get isProjected(): boolean {
+    return this.#term !== undefined && this.#projector.hasCompared;
+  }
+
   /** Reports this process as alive, refreshes the configuration, and begins a term if the lease is free. */
   async heartbeat(): Promise<void> {
     const { store, directory, registry } = this.#context;
     const isCandidate =
       this.#term === undefined && !this.#stop.signal.aborted && performance.now() > this.#abstainUntilMs;
     const id = isCandidate ? randomUUID() : undefined;
+    // The term renews its lease in the same packet as the heartbeat, so that Redis syncs once for both.
+    this.#term?.wake();
     const refreshing = Promise.all([directory.refresh(), registry.refresh()]);
     refreshing.catch(() => undefined);
     const heartbeat = await store.heartbeat(id);

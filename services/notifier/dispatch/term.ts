@@ -125,6 +125,8 @@ export interface CoordinatorTermContext extends DispatcherContext, AlertConsumer
   readonly sirens: Sirens;
   /** Noted whenever there is something to send or to record. */
   readonly activity: Activity;
+  /** Noted whenever further transitions are planned, even if they concern nobody. */
+  readonly progress: Activity;
 }
 
 const RENEW_INTERVAL_MS = 500;
@@ -283,7 +285,7 @@ export class CoordinatorTerm {
     // Before the commit: transitions that arrive during it are not planned yet, which could leave a gap between alerts.
     const demands = findSirenDemands(this.#context, this.dispatcher.logs, Date.now());
     await this.#commit(feed, false);
-    if (!isBehind || this.#plannedCursor === undefined) this.#plannedCursor = this.#committed.cursor;
+    if (!isBehind || this.#plannedCursor === undefined) this.#markPlanned(this.#committed.cursor);
     const isLocal = performance.now() < this.#bypassQueueUntilMs;
     for (const job of jobs) submit({ ...job, term: this.#id, directory: revision }, isLocal);
     sirens.update(await demands);
@@ -293,13 +295,20 @@ export class CoordinatorTerm {
     return Math.min(wakeMs, Date.now() + (isTiming ? MAX_SLEEP_MS : IDLE_SLEEP_MS));
   }
 
+  #markPlanned(cursor: string): void {
+    if (cursor === this.#plannedCursor) return;
+    this.#plannedCursor = cursor;
+    this.#context.progress.note();
+  }
+
   async #commit({ cursor, resultsCursor: results }: AlertStreamConsumer, isLast: boolean): Promise<void> {
     const before = this.#committed;
     if (cursor !== before.cursor) this.dispatcher.changes.fields.set(notificationLogFields.cursor, cursor);
     const { fields, history } = this.dispatcher.changes.take(Date.now());
-    const isIdle = fields.size === 0 && history === undefined && results === before.results;
+    const isSending = history !== undefined || results !== before.results;
+    const isIdle = fields.size === 0 && !isSending;
     if (isIdle && !isLast && performance.now() - before.atMs < RENEW_INTERVAL_MS) return;
-    if (!isIdle) this.#context.activity.note();
+    if (isSending) this.#context.activity.note();
     await this.#write({ fields, history, isLast, resultsUpTo: results === before.results ? undefined : results });
     this.#committed = { ...this.#committed, cursor, results };
   }

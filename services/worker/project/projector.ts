@@ -3,6 +3,7 @@ import type { Pool } from 'pg';
 import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { serialiseRegistryChange } from '../../../contracts/redis/registry-change.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
+import { ChangeBellRinger } from '../../../platform/redis/change-bell.ts';
 import { databaseScopedChannel } from '../../../platform/redis/scoped-channel.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { WorkerMetrics } from '../metrics.ts';
@@ -30,6 +31,7 @@ export class RegistryProjector {
   readonly #log: Logger;
   readonly #script: RedisScript;
   readonly #raise: RedisScript;
+  readonly #bell: ChangeBellRinger;
 
   readonly #shardCount: number;
   /** The trust version that this process has written to every shard. */
@@ -46,6 +48,7 @@ export class RegistryProjector {
     this.#log = observers.log;
     this.#script = defineLuaScript(redis, 'ttProject', 'project.lua', import.meta.url);
     this.#raise = defineLuaScript(redis, 'ttRaiseTrust', 'raise-trust.lua', import.meta.url);
+    this.#bell = new ChangeBellRinger(redis);
   }
 
   /** The registry version last read from the database. */
@@ -69,12 +72,13 @@ export class RegistryProjector {
   async #bringUpToDate(): Promise<boolean> {
     const isFirst = this.#trust === undefined;
     if (isFirst) await restoreCalibrations(this.#database, this.#redis);
-    const [{ version, trust, audit }, [projected = null, named = null]] = await Promise.all([
+    const [{ version, trust, audit, snapshot }, [projected = null, named = null]] = await Promise.all([
       loadRegistryVersions(this.#database),
       this.#redis.mget(redisKeys.registryVersion, redisKeys.registryNamedVersion),
     ]);
     this.#version = Number(version);
     this.#audit = audit;
+    this.#bell.report(snapshot);
     if (projected === version && named === version && trust === this.#trust) return true;
     const channel = databaseScopedChannel(this.#redis, redisChannels.registryChanged);
     const write = new ProjectionWriter(this.#script, channel, randomUUID(), projected ?? '');

@@ -12,6 +12,7 @@ import type {
 import type { RuleExtensionsRecord } from '../../../contracts/redis/rule-extensions.ts';
 import { SELECT_NAMED_PLACES_SQL } from '../../../control/alerting/places/list-places.ts';
 import { DEVICE_OFFSETS_SQL } from '../../../control/fleet/calibrations/list-calibrations.ts';
+import { queryPrepared } from '../../../platform/postgres/prepared-query.ts';
 
 /** Registry data loaded from the database, in the record formats of contracts/redis/registry.ts. */
 export interface RegistryRows {
@@ -36,11 +37,15 @@ export interface RegistryVersions {
   readonly trust: string;
   /** Hash of the newest audit entry, which changes with anything that an operator does. */
   readonly audit: string | null;
+  /** Changes whenever a transaction that wrote anything has ended. */
+  readonly snapshot: string;
 }
 
 export async function loadRegistryVersions(database: Pool): Promise<RegistryVersions> {
-  const { rows } = await database.query<RegistryVersions>(
-    'SELECT version::text, trust_version::text AS trust, (SELECT hash FROM audit_head) AS audit FROM registry_state',
+  const { rows } = await queryPrepared<RegistryVersions>(
+    database,
+    `SELECT version::text, trust_version::text AS trust, (SELECT hash FROM audit_head) AS audit,
+       pg_current_snapshot()::text AS snapshot FROM registry_state`,
   );
   const [versions] = rows;
   if (versions === undefined) throw new Error('the table registry_state is empty; apply the migrations');

@@ -162,6 +162,7 @@ test('what is stored is found under the same names by every release', () => {
   assert.deepEqual(redisChannels, {
     demo: 'tt:{demo}:requests',
     registryChanged: 'tt:{registry}:changed',
+    databaseSnapshot: 'tt:{registry}:snapshot',
     alerts: 'tt:{alerts}',
     probes: 'tt:{alerts}:proofs',
   });

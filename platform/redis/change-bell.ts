@@ -1,0 +1,76 @@
+/**
+ * Tells a process when the database has changed, so that a poll can doze until then. Workers publish the database's
+ * snapshot, which differs after any commit by any program, and repeat it, which makes up for a message that was lost.
+ */
+import { redisChannels } from '../../contracts/redis/redis-keys.ts';
+import { Activity } from '../lifecycle/ticks.ts';
+import type { Logger } from '../log/logger.ts';
+import { keepSubscribed } from './keep-subscribed.ts';
+import { openSubscriber, type Redis, type RedisConnection, type RedisOptions } from './open-redis.ts';
+import { databaseScopedChannel } from './scoped-channel.ts';
+
+/** Just under two seconds, so that a poll on that tick is not too early. */
+const REPEAT_AFTER_MS = 1900;
+/** Bounds how much later a change is noticed just after the last worker has stopped. */
+const SILENT_AFTER_MS = 2500;
+
+export class ChangeBellRinger {
+  readonly #redis: Redis;
+  #published = { snapshot: '', atMs: -Infinity };
+
+  constructor(redis: Redis) {
+    this.#redis = redis;
+  }
+
+  /** Call after each poll of the database. Does not wait for Redis, and never fails. */
+  report(snapshot: string): void {
+    const atMs = performance.now();
+    if (snapshot === this.#published.snapshot && atMs - this.#published.atMs < REPEAT_AFTER_MS) return;
+    this.#published = { snapshot, atMs };
+    const channel = databaseScopedChannel(this.#redis, redisChannels.databaseSnapshot);
+    this.#redis.publish(channel, snapshot).catch(() => undefined);
+  }
+}
+
+export class ChangeBell implements Disposable {
+  /** Noted after each change. It lasts while no worker is heard, as beside release 0.6.0, so that nothing dozes then. */
+  readonly changes = new Activity();
+  readonly #subscriber: RedisConnection;
+  #snapshot: string | undefined;
+  #silence: NodeJS.Timeout | undefined;
+
+  /** Does not wait for Redis. */
+  constructor(options: Omit<RedisOptions, 'mode'>, log: Logger) {
+    this.changes.hold();
+    this.#subscriber = openSubscriber(options, log);
+    this.#subscriber.on('message', (_channel: string, snapshot: string) => this.#hear(snapshot));
+    this.#subscriber.on('close', () => this.#loseContact());
+    const channel = databaseScopedChannel(this.#subscriber, redisChannels.databaseSnapshot);
+    keepSubscribed(this.#subscriber, channel, log).catch((error: unknown) =>
+      log.debug({ err: error, channel }, 'not subscribed yet'),
+    );
+  }
+
+  /** For a poll that has left part of a change to its next run. */
+  ringAgain(): void {
+    if (this.#snapshot !== undefined) this.changes.note();
+  }
+
+  [Symbol.dispose](): void {
+    this.#subscriber.removeAllListeners('message').disconnect();
+    clearTimeout(this.#silence);
+  }
+
+  #hear(snapshot: string): void {
+    clearTimeout(this.#silence);
+    this.#silence = setTimeout(() => this.#loseContact(), SILENT_AFTER_MS);
+    if (snapshot === this.#snapshot) return;
+    this.#snapshot = snapshot;
+    this.changes.note();
+  }
+
+  #loseContact(): void {
+    this.#snapshot = undefined;
+    this.changes.hold();
+  }
+}
