@@ -151,7 +151,10 @@ const BENCH_BY_NAME: Readonly<Record<string, Omit<Bench, 'name'>>> = {
     description: 'throughput, storage size and detection lag of 100 Hz accelerometers, with chunks on and off',
     run: runWaveformsBench,
   },
-  peers: { description: "a town's load on Telltale, on Node-RED with InfluxDB, and on VictoriaMetrics", run: runPeers },
+  peers: {
+    description: "a town's load on Telltale, Node-RED with InfluxDB, VictoriaMetrics and a bare server",
+    run: runPeers,
+  },
   small: {
     description: 'the time to an alert beside a busy console or a report, with "start --small" and without',
     run: runSmallBench,

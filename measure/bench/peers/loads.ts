@@ -6,8 +6,8 @@ import { createBenchFleet } from '../../../testbed/load/bench-fleet.ts';
 import { runClosedLoop } from '../../../testbed/load/closed-loop.ts';
 import type { Connect } from '../../../testbed/load/http-connection.ts';
 import { runPacedLoad } from '../../../testbed/load/paced-load.ts';
-import { poll, waitUntil } from '../../../testbed/load/timing.ts';
-import { median, round, sum } from '../../../testbed/report/statistics.ts';
+import { poll, waitUntil, yieldOrStop } from '../../../testbed/load/timing.ts';
+import { median, round } from '../../../testbed/report/statistics.ts';
 import { unless } from '../../../testbed/report/thresholds.ts';
 import { readFamilyCpuMs } from '../process-cost.ts';
 import { createPack, SHAPES, type Shape } from './messages.ts';
@@ -16,6 +16,10 @@ import type { Side } from './side.ts';
 
 /** Each sends one message a second. */
 const DEVICES = 100;
+/** The devices of an installation, unless its load needs more. */
+const REGISTERED_DEVICES = 500;
+const MANY_DEVICES = 5000;
+const BURST_CONNECTIONS = 100;
 /** About two alerts a second; coprime to the number of devices, so that they take turns. */
 const ALERT_EVERY = 51;
 /** VictoriaMetrics hides a new series from a repeated query for up to ten seconds. */
@@ -25,6 +29,16 @@ const EVIDENCE_DUE_S = 50;
 const CALM_MS = 100;
 const RETRY_MS = 100;
 const DEADLINE_MS = 120_000;
+
+interface PacedLoad {
+  readonly shape: Shape;
+  readonly warmUpS: number;
+  readonly windowS: number;
+  readonly hasAlerts: boolean;
+}
+
+const STEADY_READINGS: PacedLoad = { shape: SHAPES.readings, warmUpS: EVIDENCE_DUE_S, windowS: 40, hasAlerts: true };
+const STEADY_WAVEFORMS: PacedLoad = { shape: SHAPES.waveforms, warmUpS: FIRST_ALERT_S, windowS: 10, hasAlerts: true };
 
 export type Figures = Readonly<Record<string, number>>;
 
@@ -43,22 +57,35 @@ export interface LoadContext {
   readonly stop: AbortSignal;
 }
 
-type Load = (context: LoadContext) => Promise<{ readonly figures: Figures; readonly problems: readonly string[] }>;
+interface Load {
+  readonly send: (context: LoadContext) => Promise<{ readonly figures: Figures; readonly problems: readonly string[] }>;
+  /** Loads that share an installation have their own devices, so that their timestamps and alerts are independent. */
+  readonly devices: { readonly from: number; readonly to: number };
+}
+
+const group = (index: number) => ({ from: index * DEVICES, to: (index + 1) * DEVICES });
 
 export const LOADS = {
-  readings: (context) => sendPaced(context, SHAPES.readings, EVIDENCE_DUE_S, context.seconds ?? 40),
-  waveforms: (context) => sendPaced(context, SHAPES.waveforms, FIRST_ALERT_S, context.seconds ?? 10),
-  'readings-burst': (context) => sendBurst(context, SHAPES.readings, 100),
-  'waveforms-burst': (context) => sendBurst(context, SHAPES.waveforms, 40),
-  storage: storeClosedDay,
+  readings: { devices: group(0), send: (context) => sendPaced(context, STEADY_READINGS) },
+  waveforms: { devices: group(1), send: (context) => sendPaced(context, STEADY_WAVEFORMS) },
+  'readings-burst': { devices: group(2), send: (context) => sendBurst(context, SHAPES.readings, 100) },
+  'waveforms-burst': { devices: group(3), send: (context) => sendBurst(context, SHAPES.waveforms, 40) },
+  'one-reading-burst': {
+    devices: { from: 0, to: MANY_DEVICES },
+    send: (context) => sendWarmBurst(context, SHAPES.oneReading, 4),
+  },
+  'readings-calm': {
+    devices: group(0),
+    send: (context) => sendPaced(context, { ...STEADY_READINGS, hasAlerts: false }),
+  },
+  storage: { devices: group(4), send: storeClosedDay },
 } satisfies Record<Exclude<LoadName, 'idle'>, Load>;
 
-/** Each load has its own devices, so that its timestamps and alerts are independent of the others. */
-export const createFleet = (): FleetDevice[] => createBenchFleet(DEVICES * Object.keys(LOADS).length);
+export type ActiveLoadName = keyof typeof LOADS;
 
-export function devicesOfLoad(fleet: readonly FleetDevice[], load: LoadName): readonly FleetDevice[] {
-  const from = DEVICES * Object.keys(LOADS).indexOf(load);
-  return fleet.slice(from, from + DEVICES);
+/** The devices to register for these loads. */
+export function createFleet(loads: readonly ActiveLoadName[]): FleetDevice[] {
+  return createBenchFleet(Math.max(REGISTERED_DEVICES, ...loads.map((load) => LOADS[load].devices.to)));
 }
 
 /** Returns a function that waits until the side has stored this many more readings. */
@@ -66,20 +93,22 @@ async function expectStored({ side, stop }: LoadContext) {
   const before = await side.countStored();
   // Counting is expensive, so it waits while the side is busy.
   const countWhenCalm = async () => {
-    const cpuMs = readFamilyCpuMs(side.pids);
+    const earlierCpuMs = readFamilyCpuMs(side.pids);
     await delay(CALM_MS, undefined, { signal: stop });
-    if (readFamilyCpuMs(side.pids) - cpuMs > CALM_MS / 2) return { stored: 0, atMs: NaN };
-    return { atMs: performance.now(), stored: (await side.countStored()) - before };
+    const cpuMs = readFamilyCpuMs(side.pids);
+    if (cpuMs - earlierCpuMs > CALM_MS / 2) return { stored: 0, atMs: NaN, cpuMs };
+    return { atMs: performance.now(), stored: (await side.countStored()) - before, cpuMs };
   };
   return async (readings: number) => {
     const limits = { withinMs: DEADLINE_MS, everyMs: 0, stop };
-    const { stored, atMs } = await poll(countWhenCalm, (now) => now.stored >= readings, limits);
-    return { atMs, problems: unless(stored === readings, `${stored} of ${readings} readings were stored`) };
+    const { stored, ...end } = await poll(countWhenCalm, (now) => now.stored >= readings, limits);
+    return { ...end, problems: unless(stored === readings, `${stored} of ${readings} readings were stored`) };
   };
 }
 
-async function sendPaced(context: LoadContext, shape: Shape, warmUpS: number, windowS: number) {
-  const { side, devices, alerts, stop } = context;
+async function sendPaced(context: LoadContext, { shape, warmUpS, hasAlerts, ...defaults }: PacedLoad) {
+  const { side, devices, alerts, stop, seconds: windowS = defaults.windowS } = context;
+  const { pids, postgresPids = [] } = side;
   const untilStored = await expectStored(context);
   const causes: DeviceEvent[] = [];
   const startMs = Date.now() + 500;
@@ -88,7 +117,7 @@ async function sendPaced(context: LoadContext, shape: Shape, warmUpS: number, wi
   const requests = devices.map((device, index) => {
     const encode = side.encoderOf(device);
     const at = (second: number): Buffer => {
-      const isDue = second >= FIRST_ALERT_S && (second * DEVICES + index) % ALERT_EVERY === 0;
+      const isDue = hasAlerts && second >= FIRST_ALERT_S && (second * DEVICES + index) % ALERT_EVERY === 0;
       const timeMs = startMs + second * 1000 + (index * 1000) / DEVICES;
       const request = encode(createPack(device.id, shape, shape.readingsAt(index, timeMs), isDue));
       if (isDue) causes.push({ id: device.id, atMs: performance.now() });
@@ -98,7 +127,7 @@ async function sendPaced(context: LoadContext, shape: Shape, warmUpS: number, wi
   });
   const readCpuAfter = async (seconds: number) => {
     await delay(500 + seconds * 1000, undefined, { signal: stop });
-    return { cpuMs: readFamilyCpuMs(side.pids), atMs: performance.now() };
+    return { cpuMs: readFamilyCpuMs(pids), atMs: performance.now(), postgresMs: readFamilyCpuMs(postgresPids) };
   };
   const [load, from, to] = await Promise.all([
     runPacedLoad({ connect: side.connect, requests, perS: DEVICES, afterMs: 500, stop }),
@@ -119,10 +148,12 @@ async function sendPaced(context: LoadContext, shape: Shape, warmUpS: number, wi
       !causes.some(({ id, atMs }) => id === alert.id && atMs <= alert.atMs),
   );
   const measured = causes.filter(({ atMs }) => atMs >= from.atMs);
+  const toUsPerMessage = (cpuMs: number) => Math.round((1e6 * cpuMs) / (to.atMs - from.atMs) / DEVICES);
   return {
     figures: {
-      cpu_us: Math.round((1e6 * (to.cpuMs - from.cpuMs)) / (to.atMs - from.atMs) / DEVICES),
-      alert_p50_ms: round(median(measured.map(delayOf)), 2),
+      cpu_us: toUsPerMessage(to.cpuMs - from.cpuMs),
+      ...(postgresPids.length > 0 && { postgres_cpu_us: toUsPerMessage(to.postgresMs - from.postgresMs) }),
+      ...(hasAlerts && { alert_p50_ms: round(median(measured.map(delayOf)), 2) }),
       alerts: countAlerts(),
     },
     problems: [
@@ -159,24 +190,45 @@ export function withRetries(connect: Connect): Connect {
 async function sendAll(context: LoadContext, requests: readonly Buffer[][], readings: number) {
   const { side, stop } = context;
   const untilStored = await expectStored(context);
+  const startCpuMs = readFamilyCpuMs(side.pids);
   const startMs = performance.now();
   const limits = { warmUpMs: 0, windowMs: DEADLINE_MS, mayRunOut: true, stop };
   const { failures } = await runClosedLoop({ connect: withRetries(side.connect), requests, ...limits });
   const refused = [...failures].map(([reason, count]) => `${count} messages failed: ${reason}`);
-  const { problems, atMs } = refused.length > 0 ? { problems: refused, atMs: NaN } : await untilStored(readings);
-  return { problems, seconds: (atMs - startMs) / 1000 };
+  if (refused.length > 0) return { problems: refused, seconds: NaN, cpuMs: NaN };
+  const { problems, atMs, cpuMs } = await untilStored(readings);
+  return { problems, seconds: (atMs - startMs) / 1000, cpuMs: cpuMs - startCpuMs };
 }
 
-async function sendBurst(context: LoadContext, shape: Shape, rounds: number) {
-  const startMs = Date.now() - rounds * 1000;
-  const requests = context.devices.map((device, index) => {
-    const encode = context.side.encoderOf(device);
-    const readingsOf = (second: number) => shape.readingsAt(index, startMs + second * 1000);
-    return Array.from({ length: rounds }, (_, second) => encode(createPack(device.id, shape, readingsOf(second))));
-  });
-  const messages = sum(requests.map(({ length }) => length));
-  const { problems, seconds } = await sendAll(context, requests, messages * shape.readingsAt(0, 0).length);
-  return { figures: { messages_per_s: Math.round(messages / seconds) }, problems };
+/** Returns a function that sends a burst: a message of each device for each of the `rounds` seconds before `endMs`. */
+function prepareBursts(context: LoadContext, shape: Shape, rounds: number) {
+  const senders = context.devices.map((device) => ({ id: device.id, encode: context.side.encoderOf(device) }));
+  const messages = rounds * senders.length;
+  return async (endMs: number) => {
+    const requests = Array.from({ length: BURST_CONNECTIONS }, (): Buffer[] => []);
+    for (let ageS = rounds; ageS > 0; ageS -= 1) {
+      for (const [index, { id, encode }] of senders.entries()) {
+        const pack = createPack(id, shape, shape.readingsAt(index, endMs - ageS * 1000));
+        requests[index % BURST_CONNECTIONS]?.push(encode(pack));
+      }
+      await yieldOrStop(context.stop);
+    }
+    const { problems, seconds, cpuMs } = await sendAll(context, requests, messages * shape.readingsAt(0, 0).length);
+    const figures = { messages_per_s: Math.round(messages / seconds), cpu_us: Math.round((1000 * cpuMs) / messages) };
+    return { figures, problems };
+  };
+}
+
+function sendBurst(context: LoadContext, shape: Shape, rounds: number) {
+  return prepareBursts(context, shape, rounds)(Date.now());
+}
+
+/** Measures the second of two bursts. The first makes the side compile its code, and meet every device and key. */
+async function sendWarmBurst(context: LoadContext, shape: Shape, rounds: number) {
+  const sendUntil = prepareBursts(context, shape, rounds);
+  // Dated back, so that its readings precede those of the second however fast the side is.
+  const warmUp = await sendUntil(Date.now() - rounds * 1000);
+  return warmUp.problems.length > 0 ? warmUp : await sendUntil(Date.now());
 }
 
 /**

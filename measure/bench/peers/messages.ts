@@ -29,16 +29,19 @@ export interface Shape {
   readonly readingsAt: (device: number, timeMs: number) => PackReading[];
 }
 
+const TEN_READINGS = {
+  metrics: Object.keys(STATION),
+  readingsAt: (device, timeMs): PackReading[] =>
+    Object.values(STATION).map(([mean, swing, noise, decimals], metric) => {
+      const daily = Math.sin(2 * Math.PI * (timeMs / DAY_MS + uniformAt(device, metric)));
+      const value = mean + swing * daily + noise * gaussianAt(device, metric, timeMs % DAY_MS);
+      return [metric, timeMs * 1000, round(value, decimals)];
+    }),
+} satisfies Shape;
+
 export const SHAPES = {
-  readings: {
-    metrics: Object.keys(STATION),
-    readingsAt: (device, timeMs) =>
-      Object.values(STATION).map(([mean, swing, noise, decimals], metric) => {
-        const daily = Math.sin(2 * Math.PI * (timeMs / DAY_MS + uniformAt(device, metric)));
-        const value = mean + swing * daily + noise * gaussianAt(device, metric, timeMs % DAY_MS);
-        return [metric, timeMs * 1000, round(value, decimals)];
-      }),
-  },
+  readings: TEN_READINGS,
+  oneReading: { ...TEN_READINGS, readingsAt: (device, timeMs) => TEN_READINGS.readingsAt(device, timeMs).slice(0, 1) },
   waveforms: {
     metrics: ACCELERATION_METRICS,
     readingsAt: (device, timeMs) =>

@@ -7,9 +7,10 @@ import { findMosquitto } from '../../../runtime/servers/start-mosquitto.ts';
 import type { Connect } from '../../../testbed/load/http-connection.ts';
 import { sum } from '../../../testbed/report/statistics.ts';
 import type { StackParts } from '../../../testbed/stack/stack-parts.ts';
-import { createFlow } from './node-red-flow.ts';
+import { createFlow, type FlowOptions } from './node-red-flow.ts';
 import { installNpmPackages, readFileBytes, startPeer, unpackDebianPackage, waitForOutput } from './peer-programs.ts';
 import { toRows, type Side, type SideContext } from './side.ts';
+import { overSignedHttp, writePublicKeys } from './signed-requests.ts';
 
 const PACKAGES = ['node-red@4.1.18', 'node-red-contrib-influxdb@0.7.0'];
 /** Without a limit, a burst opens a connection to InfluxDB for each message. */
@@ -19,24 +20,35 @@ const countsSchema = z.object({
   results: z.tuple([z.object({ series: z.array(z.object({ values: z.array(z.array(z.unknown())) })).default([]) })]),
 });
 
-export async function startNodeRed({ parts, onAlert }: SideContext, isBatched: boolean): Promise<Side> {
+/** Lines for `settings.cjs`. They import each key once, because that costs as much as a verification. */
+const provideKeys = (path: string): string => `
+const crypto = require('node:crypto');
+const keys = require(${JSON.stringify(path)}).map(([name, key]) => [name, crypto.createPublicKey({ key, format: 'jwk' })]);
+module.exports.functionGlobalContext = { crypto, keys: new Map(keys) };`;
+
+export async function startNodeRed(context: SideContext, options: FlowOptions): Promise<Side> {
+  const { parts, onAlert } = context;
   const modules = await installNpmPackages(...PACKAGES);
   const [influx, broker] = [await startInflux(parts), await startMosquitto(parts)];
   const settings = {
     uiHost: '127.0.0.1',
     uiPort: await findFreePort(),
+    // At the root, every message would pass through the editor's routes first.
+    httpAdminRoot: '/admin',
     flowFile: 'flows.json',
     credentialSecret: false,
     telemetry: { enabled: false, updateNotification: false },
     diagnostics: { enabled: false },
     nodesDir: join(modules, 'node-red-contrib-influxdb'),
   };
-  const flow = createFlow({ mqtt: broker.port, influx: influx.port }, isBatched);
+  const flow = createFlow({ mqtt: broker.port, influx: influx.port }, options);
   await writeFile(join(parts.folder, 'flows.json'), JSON.stringify(flow));
-  await writeFile(
-    join(parts.folder, 'settings.cjs'),
-    `require('node:http').globalAgent.maxSockets = ${MAX_SOCKETS}; module.exports = ${JSON.stringify(settings)};`,
-  );
+  const lines = [
+    `require('node:http').globalAgent.maxSockets = ${MAX_SOCKETS};`,
+    `module.exports = ${JSON.stringify(settings)};`,
+    options.verifies ? provideKeys(await writePublicKeys(context)) : '',
+  ];
+  await writeFile(join(parts.folder, 'settings.cjs'), lines.join('\n'));
   const program = join(modules, 'node-red/red.js');
   const nodeRed = await startPeer(parts, {
     name: 'node-red',
@@ -46,9 +58,10 @@ export async function startNodeRed({ parts, onAlert }: SideContext, isBatched: b
   const subscriber = await connectAsync(broker.url);
   parts.use({ [Symbol.asyncDispose]: () => subscriber.endAsync(true) });
   await subscriber.on('message', (_, device) => onAlert(device.toString())).subscribeAsync('raised', { qos: 1 });
+  const side = { ...influx, pids: [nodeRed.pid, broker.pid, influx.pid] };
+  if (options.verifies) return { ...side, ...overSignedHttp(settings.uiPort) };
   return {
-    ...influx,
-    pids: [nodeRed.pid, broker.pid, influx.pid],
+    ...side,
     connect: overPlainMqtt(broker.url),
     encoderOf: () => (pack) => Buffer.from(JSON.stringify({ device: pack.deviceId, rows: toRows(pack) })),
   };

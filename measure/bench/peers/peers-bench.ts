@@ -5,9 +5,11 @@ import { round } from '../../../testbed/report/statistics.ts';
 import { StackParts } from '../../../testbed/stack/stack-parts.ts';
 import type { BenchContext } from '../bench.ts';
 import { readFamilyCpuMs, readFamilyMemoryBytes } from '../process-cost.ts';
-import { createFleet, devicesOfLoad, LOADS, type DeviceEvent, type Figures } from './loads.ts';
+import { startBareServer } from './bare-side.ts';
+import { assertRefusesForgeries } from './forgeries.ts';
+import { createFleet, LOADS, type ActiveLoadName, type DeviceEvent, type Figures } from './loads.ts';
 import { startNodeRed } from './node-red-side.ts';
-import { LOAD_NAMES, SIDE_NAMES, type LoadName, type SideName } from './peers-options.ts';
+import { SIDE_NAMES, type LoadName, type SideName } from './peers-options.ts';
 import { reportPeers, type Results } from './peers-report.ts';
 import { openSideParts, type Side, type SideContext } from './side.ts';
 import { startTelltale } from './telltale-side.ts';
@@ -16,28 +18,56 @@ import { startVictoriaMetrics } from './victoria-side.ts';
 /** V8 collects the garbage of its start within this time. */
 const SETTLE_S = 120;
 const IDLE_S = 40;
-/** The loads that these sides get unless --load is given. */
-const DEFAULT_LOADS: Partial<Record<SideName, readonly LoadName[]>> = {
+const LINGER_MS = 100;
+
+const BURSTS = ['readings-burst', 'one-reading-burst'] as const;
+const ALL_BUT_STORAGE = ['idle', 'readings', 'waveforms', 'waveforms-burst', ...BURSTS] as const;
+/** The loads that each side gets unless --load is given. */
+const DEFAULT_LOADS: Record<SideName, readonly LoadName[]> = {
+  telltale: [...ALL_BUT_STORAGE, 'storage'],
+  linger: ['readings', 'readings-burst'],
   embedded: ['idle'],
   'small-embedded': ['idle'],
-  release: ['idle', 'readings', 'waveforms', 'readings-burst'],
+  release: ['idle', 'readings', 'waveforms', ...BURSTS],
   'release-embedded': ['idle'],
-  'node-red-batched': LOAD_NAMES.filter((load) => load !== 'storage'),
+  'node-red': [...ALL_BUT_STORAGE, 'storage'],
+  'node-red-batched': ALL_BUT_STORAGE,
+  'node-red-verifying': ['readings', ...BURSTS],
+  'victoria-metrics': [...ALL_BUT_STORAGE, 'storage'],
+  bare: ['idle', 'readings', ...BURSTS],
 };
+
+/** The loads of each list share a new installation. */
+const INSTALLATIONS: readonly (readonly ActiveLoadName[])[] = [
+  ['readings', 'waveforms', 'readings-burst', 'waveforms-burst'],
+  ['one-reading-burst'],
+  ['readings-calm'],
+  ['storage'],
+];
+
+/** The sides whose verification is this benchmark's own code, which must prove that it works. */
+const VERIFYING_SIDES: readonly SideName[] = ['node-red-verifying', 'bare'];
 
 function startSide(name: SideName, context: SideContext, { release, stop }: BenchContext): Promise<Side> {
   if (name === 'victoria-metrics') return startVictoriaMetrics(context);
-  if (name.startsWith('node-red')) return startNodeRed(context, name === 'node-red-batched');
+  if (name === 'bare') return startBareServer(context);
+  if (name.startsWith('node-red')) {
+    return startNodeRed(context, { isBatched: name === 'node-red-batched', verifies: name === 'node-red-verifying' });
+  }
   const checkout = name.startsWith('release') ? release : '.';
   if (checkout === undefined) throw new CommandFailure(`The side "${name}" needs --release.`);
-  const database = name.endsWith('embedded') ? 'embedded' : 'postgres';
-  return startTelltale(context, { checkout, database, isSmall: name.startsWith('small'), stop });
+  return startTelltale(context, {
+    checkout,
+    database: name.endsWith('embedded') ? 'embedded' : 'postgres',
+    isSmall: name.startsWith('small'),
+    ...(name === 'linger' && { lingerMs: LINGER_MS }),
+    stop,
+  });
 }
 
 class PeersRun {
   readonly results: Results = {};
   readonly problems: string[] = [];
-  readonly #fleet = createFleet();
   readonly #context: BenchContext;
 
   constructor(context: BenchContext) {
@@ -50,7 +80,8 @@ class PeersRun {
     if (names.length === 0) return;
     await using all = new StackParts(this.#context.folder, {});
     const sides: (Side & { readonly name: SideName })[] = [];
-    for (const name of names) sides.push({ ...(await this.#start(name, all, () => undefined)), name });
+    const idlers = { devices: createFleet([]), onAlert: () => undefined };
+    for (const name of names) sides.push({ ...(await this.#start(name, all, idlers)), name });
     progress(`idling for ${SETTLE_S + seconds} s`);
     await delay(SETTLE_S * 1000, undefined, { signal: stop });
     const [before, startMs] = [sides.map(({ pids }) => readFamilyCpuMs(pids)), performance.now()];
@@ -63,25 +94,31 @@ class PeersRun {
   }
 
   /** Runs the loads in turn on a new installation. */
-  async measureLoads(name: SideName, loads: readonly (keyof typeof LOADS)[]): Promise<void> {
+  async measureLoads(name: SideName, loads: readonly ActiveLoadName[]): Promise<void> {
     const { seconds, stop } = this.#context;
     if (loads.length === 0) return;
     await using owner = new StackParts(this.#context.folder, {});
     const alerts: DeviceEvent[] = [];
-    const side = await this.#start(name, owner, (id) => alerts.push({ id, atMs: performance.now() }));
+    const fleet = createFleet(loads);
+    const onAlert = (id: string) => alerts.push({ id, atMs: performance.now() });
+    const side = await this.#start(name, owner, { devices: fleet, onAlert });
+    if (VERIFYING_SIDES.includes(name)) {
+      await assertRefusesForgeries(side, fleet, stop);
+      this.#context.progress(`${name} refuses a forged signature and an altered message`);
+    }
     for (const load of loads) {
-      const devices = devicesOfLoad(this.#fleet, load);
-      const { figures, problems } = await LOADS[load]({ side, devices, alerts, seconds, stop });
+      const devices = fleet.slice(LOADS[load].devices.from, LOADS[load].devices.to);
+      const { figures, problems } = await LOADS[load].send({ side, devices, alerts, seconds, stop });
       this.problems.push(...problems.map((problem) => `${name}, ${load}: ${problem}`));
       // The cost of incomplete work is not comparable.
       if (problems.length === 0) this.#record(name, load, figures);
     }
   }
 
-  async #start(name: SideName, owner: StackParts, onAlert: SideContext['onAlert']): Promise<Side> {
+  async #start(name: SideName, owner: StackParts, context: Omit<SideContext, 'parts'>): Promise<Side> {
     this.#context.progress(`starting ${name}`);
     const parts = await openSideParts(owner, this.#context);
-    return await startSide(name, { parts, devices: this.#fleet, onAlert }, this.#context);
+    return await startSide(name, { ...context, parts }, this.#context);
   }
 
   #record(name: SideName, load: LoadName, figures: Figures): void {
@@ -93,20 +130,14 @@ class PeersRun {
 export async function runPeers(context: BenchContext): Promise<Report> {
   const names =
     context.side ?? SIDE_NAMES.filter((name) => context.release !== undefined || !name.startsWith('release'));
-  const loadsOf = (name: SideName) => context.load ?? DEFAULT_LOADS[name] ?? LOAD_NAMES;
+  const loadsOf = (name: SideName) => context.load ?? DEFAULT_LOADS[name];
   const run = new PeersRun(context);
   await run.measureIdle(names.filter((name) => loadsOf(name).includes('idle')));
-  for (const name of names) {
-    await run.measureLoads(
-      name,
-      loadsOf(name).filter((load) => load !== 'idle' && load !== 'storage'),
-    );
+  for (const shared of INSTALLATIONS) {
+    for (const name of names) {
+      const loads = shared.filter((load) => loadsOf(name).includes(load));
+      await run.measureLoads(name, loads);
+    }
   }
-  // Storage is measured on an empty installation.
-  for (const name of names)
-    await run.measureLoads(
-      name,
-      loadsOf(name).filter((load) => load === 'storage'),
-    );
   return reportPeers(run.results, run.problems);
 }

@@ -9,6 +9,8 @@ import type { BenchContext } from '../bench.ts';
 export interface Side {
   /** Each stands for its descendants too. */
   readonly pids: readonly number[];
+  /** Those of `pids` that are PostgreSQL's. */
+  readonly postgresPids?: readonly number[];
   /** Its connections report an accepted message as status 202. */
   readonly connect: Connect;
   /** Returns a function that encodes this device's packs, in send order. */

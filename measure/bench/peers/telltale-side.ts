@@ -3,17 +3,13 @@ import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { packClosedDays } from '../../../control/system/chunks/pack-closed-days.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
-import { firstNonceAfterBoot } from '../../../core/identity/nonce.ts';
 import { DEFAULT_SHARD_COUNT } from '../../../contracts/redis/shard.ts';
 import { DAY_MS } from '../../../core/time/units.ts';
-import { HttpSignatureSigner } from '../../../firmware-sim/envelope/http-signature-signer.ts';
 import { formatFleetManifest } from '../../../firmware-sim/fleet/manifest.ts';
 import { loadLocalRuntimeInfo, type LocalRuntimeInfo } from '../../../platform/config/run-file.ts';
 import { runProcess } from '../../../runtime/process/running-process.ts';
 import { AlertListener } from '../../../runtime/terminal/alert-listener.ts';
 import { createBenchRule } from '../../../testbed/load/bench-fleet.ts';
-import { overHttp } from '../../../testbed/load/http-connection.ts';
-import { encodeHttpRequest } from '../../../testbed/load/sign-requests.ts';
 import { openDatabase } from '../../../testbed/stack/clients.ts';
 import { startLocalRun } from '../../../testbed/stack/local-run.ts';
 import { startPostgresServer } from '../../../testbed/stack/postgres-server.ts';
@@ -23,12 +19,15 @@ import { readDatabaseBytes } from '../unit-cost/stored-bytes.ts';
 import { queryNumber } from '../query-number.ts';
 import { ALERT_LIMIT, ALERT_METRICS } from './messages.ts';
 import type { Side, SideContext } from './side.ts';
+import { overSignedHttp } from './signed-requests.ts';
 
 export interface TelltaleOptions {
   /** A built checkout of any release. */
   readonly checkout: string;
   readonly database: 'postgres' | 'embedded';
   readonly isSmall: boolean;
+  /** Earlier releases refuse to start with this setting. */
+  readonly lingerMs?: number;
   readonly otherRules?: readonly Rule[];
   readonly stop: AbortSignal;
 }
@@ -56,6 +55,7 @@ export async function startTelltale(context: SideContext, options: TelltaleOptio
     // A burst exceeds what one device may send.
     TELLTALE_INGEST_LIMIT_DEVICE_PER_S: '1000',
     TELLTALE_BROADCASTER_PUBLIC: 'true',
+    ...(options.lingerMs !== undefined && { TELLTALE_INGEST_LINGER_MS: String(options.lingerMs) }),
     ...(postgres && { DATABASE_URL: await postgres.createDatabase() }),
   };
   const command = [join(options.checkout, 'scripts/telltale.mjs'), 'start'];
@@ -89,12 +89,7 @@ export async function startTelltale(context: SideContext, options: TelltaleOptio
     redis,
     postgresPids,
     pids: [run.pid, ...postgresPids],
-    connect: overHttp(port),
-    encoderOf: (device) => {
-      const signer = new HttpSignatureSigner(device);
-      let nonce = firstNonceAfterBoot(Math.floor(Date.now() / 1000));
-      return (pack) => encodeHttpRequest(signer.sign(pack, Math.floor(Date.now() / 1000), nonce++), port);
-    },
+    ...overSignedHttp(port),
     countStored: () => queryNumber(database, COUNT),
     compact: async () => {
       // The worker would run the same operation, but only minutes after its start.
