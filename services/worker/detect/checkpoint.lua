@@ -23,14 +23,28 @@ if ms < kept_ms or (ms == kept_ms and sequence < kept_sequence) then
   return 0
 end
 redis.call('HSET', KEYS[1], ARGV[2], ARGV[3])
-local hash = 1
+
+-- Consecutive fields share one HSET. `unpack` fails beyond 8,000 values.
+local MAX_RUN = 2000
+local hash, first = 1, 4
+local function save_before(i)
+  if first < i then
+    redis.call('HSET', KEYS[hash], unpack(ARGV, first, i - 1))
+  end
+  first = i
+end
 for i = 4, #ARGV, 2 do
-  if ARGV[i] == '' then
-    hash = math.max(3, hash + 1)
-  elseif ARGV[i + 1] == '' then
-    redis.call('HDEL', KEYS[hash], ARGV[i])
-  else
-    redis.call('HSET', KEYS[hash], ARGV[i], ARGV[i + 1])
+  if ARGV[i + 1] == '' then
+    save_before(i)
+    first = i + 2
+    if ARGV[i] == '' then
+      hash = math.max(3, hash + 1)
+    else
+      redis.call('HDEL', KEYS[hash], ARGV[i])
+    end
+  elseif i - first >= MAX_RUN then
+    save_before(i)
   end
 end
+save_before(#ARGV + 1)
 return 1

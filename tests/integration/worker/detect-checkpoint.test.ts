@@ -39,6 +39,24 @@ test('a checkpoint never goes back to where another worker has been before, and 
   });
 });
 
+test('a large checkpoint sets and deletes fields in several hashes', async () => {
+  await using stores = await openWorkerStores();
+  const keep = defineLuaScript(stores.redis, 'testCheckpoint', 'checkpoint.lua', FOLDER);
+  const hashes = [redisKeys.detect(0), redisKeys.contacts(0), redisKeys.ingestCounts(0), redisKeys.sensors(0)];
+  await stores.redis.hset(redisKeys.detect(0), 'gone', 'old');
+  const many = Array.from({ length: 5000 }, (_, index) => [`device-${index}`, String(index)]);
+  const position = [CHECKPOINT_CURSOR_FIELD, '1-0'];
+  const next = ['', ''];
+  const changes = [position, ['before', '1'], ['gone', ''], ['after', '2'], next, ...many, next, next, ['last', '3']];
+  await keep([hashes[0]!, redisKeys.lease(0), ...hashes.slice(1)], [TOKEN, changes.flat()]);
+  assert.deepEqual(await Promise.all(hashes.map((key) => stores.redis.hgetall(key))), [
+    { [CHECKPOINT_CURSOR_FIELD]: '1-0', before: '1', after: '2' },
+    Object.fromEntries(many),
+    {},
+    { last: '3' },
+  ]);
+});
+
 test('a worker that has lost a shard leaves its checkpoint as it is', async () => {
   await using stores = await openWorkerStores();
   const keep = defineLuaScript(stores.redis, 'testCheckpoint', 'checkpoint.lua', FOLDER);
