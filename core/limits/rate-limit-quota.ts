@@ -94,6 +94,11 @@ export class RateLimitQuota {
     return { key: this.key, usedUs };
   }
 
+  /** Leaves the usage so far out of the next report. */
+  forgetUnreported(): void {
+    this.#unreported = 0;
+  }
+
   /**
    * Merges the combined usage of all processes.
    * @param arrivalsUs theoretical arrival time per policy, relative to when Redis received the report

@@ -4,6 +4,7 @@ import type { RateLimitPolicy } from '../../../core/limits/gcra.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
 import { RateLimitScript } from '../../../platform/redis/limit-script.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
+import { readProcessReports } from '../../../platform/redis/process-report.ts';
 import { Activity, repeat } from '../../../platform/lifecycle/ticks.ts';
 import { RateLimitQuota, consumeQuotas, type RateLimitVerdict } from '../../../core/limits/rate-limit-quota.ts';
 import { RateLimitQuotaCache } from './quota-cache.ts';
@@ -108,11 +109,11 @@ export class RateLimiter {
   /** Reports the usage that is due to Redis. Only one report runs at a time, and a failed one is not retried. */
   async report(): Promise<void> {
     if (this.#reporting) return this.#heavyUse.note();
-    const allowances = this.#takeDue(Date.now());
-    if (allowances.length === 0) return;
+    const { heavy, light } = this.#takeDue(Date.now());
+    if (heavy.length + light.length === 0) return;
     this.#reporting = true;
     try {
-      await Promise.all(this.#splitIntoBatches(allowances).map((batch) => this.#send(batch)));
+      await Promise.all([this.#sendAll(heavy), this.#sendIfShared(light)]);
     } catch (error) {
       this.#log.debug({ err: error }, 'failed to synchronise rate limits');
     } finally {
@@ -120,17 +121,29 @@ export class RateLimiter {
     }
   }
 
-  #takeDue(nowMs: number): RateLimitQuota[] {
-    const isTimeForAll = Math.abs(nowMs - this.#reportedAllMs) >= REPORT_ALL_INTERVAL_MS - REPORT_INTERVAL_MS;
-    const due = [...(isTimeForAll ? this.#unreported : this.#urgent)];
-    if (isTimeForAll) {
-      this.#reportedAllMs = nowMs;
-      this.#unreported.clear();
-    } else {
-      for (const allowance of due) this.#unreported.delete(allowance);
-    }
+  #takeDue(nowMs: number): Record<'heavy' | 'light', readonly RateLimitQuota[]> {
+    const heavy = [...this.#urgent];
     this.#urgent.clear();
-    return due;
+    for (const allowance of heavy) this.#unreported.delete(allowance);
+    const isTimeForAll = Math.abs(nowMs - this.#reportedAllMs) >= REPORT_ALL_INTERVAL_MS - REPORT_INTERVAL_MS;
+    if (!isTimeForAll) return { heavy, light: [] };
+    this.#reportedAllMs = nowMs;
+    const light = [...this.#unreported];
+    this.#unreported.clear();
+    return { heavy, light };
+  }
+
+  /** Light usage matters only to other ingest processes. Heavy usage must also outlast a restart. */
+  async #sendIfShared(allowances: readonly RateLimitQuota[]): Promise<void> {
+    if (allowances.length === 0) return;
+    const processes = await readProcessReports(this.#redis).catch(() => []);
+    const isAlone = processes.filter(({ service }) => service === 'ingest').length === 1;
+    if (!isAlone) return await this.#sendAll(allowances);
+    for (const allowance of allowances) allowance.forgetUnreported();
+  }
+
+  async #sendAll(allowances: readonly RateLimitQuota[]): Promise<void> {
+    await Promise.all(this.#splitIntoBatches(allowances).map((batch) => this.#send(batch)));
   }
 
   #consume(allowances: readonly RateLimitQuota[], nowUs: number): RateLimitVerdict {

@@ -3,8 +3,10 @@ import { after, afterEach, before, test, type TestContext } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { emissionIntervalUs, type RateLimitPolicy } from '../../../core/limits/gcra.ts';
 import { HOUR_S } from '../../../core/time/units.ts';
+import { ResourceStack } from '../../../platform/lifecycle/resource-stack.ts';
 import { createLogger } from '../../../platform/log/logger.ts';
 import { openRedis, waitForRedis, type Redis } from '../../../platform/redis/open-redis.ts';
+import { readProcessReports, reportProcess } from '../../../platform/redis/process-report.ts';
 import type { RateLimitVerdict } from '../../../core/limits/rate-limit-quota.ts';
 import {
   RateLimiter,
@@ -292,6 +294,30 @@ test('who uses little of an allowance is reported once a second, who uses much a
   assert.equal(await reportedIn(10, 250), 3);
   assert.equal(passedOf(ask(limits, requesterOf('modest'), 50)), 50);
   assert.equal(await reportedIn(10, 20), 10);
+});
+
+test('a lone process keeps light use to itself, and reports it once a second one has started', async () => {
+  using clock = new ManualClock('Date.now');
+  const resources = new ResourceStack(log);
+  const startProcess = async (count: number): Promise<void> => {
+    reportProcess(redis, 'ingest', { config: {}, log, resources });
+    await eventually(async () => assert.equal((await readProcessReports(redis)).length, count));
+  };
+  const limits = openLimiter(ofDevice(hourly('burst', 100)));
+  const isReported = async (deviceId: string, requests: number): Promise<boolean> => {
+    ask(limits, requesterOf(deviceId), requests);
+    clock.advance(1000);
+    await limits.report();
+    return (await redis.keys(`tt:*:limit:${deviceId}`)).length > 0;
+  };
+  try {
+    await startProcess(1);
+    assert.deepEqual([await isReported('light', 1), await isReported('heavy', 50)], [false, true]);
+    await startProcess(2);
+    assert.equal(await isReported('light', 1), true);
+  } finally {
+    await resources.close();
+  }
 });
 
 test('a device that stays below its limit at each of four processes gets no more of them together', async () => {
