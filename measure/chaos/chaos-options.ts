@@ -2,7 +2,7 @@ import { Command } from 'commander';
 import { z } from 'zod';
 import { FSYNC_POLICIES } from '../../runtime/servers/start-redis.ts';
 import { CommandFailure } from '../../runtime/process/failure.ts';
-import { flag, oneOf, parseFlags, seedFlag, STRICT_FLAG, switchFlag } from '../../testbed/report/flags.ts';
+import { flag, oneOf, parseFlags, seedFlag, STRICT_FLAG, switchFlag, wholeNumber } from '../../testbed/report/flags.ts';
 import { CLOCK_FAULTS } from './clocks/clock-faults.ts';
 import { FAULTS } from './faults/faults.ts';
 import { NOTIFIER_FAULTS } from './notifier/notifier-faults.ts';
@@ -30,8 +30,9 @@ const FLAGS = {
   embedded: switchFlag('use the embedded database instead of PostgreSQL; kill faults only'),
   cluster: switchFlag('use a Redis Cluster with three masters and three replicas'),
   machineLoss: switchFlag(
-    'instead of these faults, kill, freeze and cut off each of three machines (needs root); takes --cluster and --quick',
+    'instead of these faults, kill, freeze and cut off each of three machines (needs root); takes --cluster, --linger and --quick',
   ),
+  linger: flag('<ms>', 'run ingest with this TELLTALE_INGEST_LINGER_MS', wholeNumber(0, 1000).default(0)),
   powerCut: flag(
     '<fsync>',
     `instead of faults, measure data loss in a power cut with this appendfsync policy: ${FSYNC_POLICIES.join(', ')}`,
@@ -57,6 +58,9 @@ export function parseChaosOptions(argv: readonly string[]) {
   }
   if (options.machineLoss && (embedded || [powerCut, failover, options.only].some((value) => value !== undefined))) {
     throw new CommandFailure('--machine-loss cannot be combined with --embedded, --power-cut, --failover or --only');
+  }
+  if (options.linger > 0 && (powerCut !== undefined || failover !== undefined)) {
+    throw new CommandFailure('--linger cannot be combined with --power-cut or --failover');
   }
   return options;
 }

@@ -41,8 +41,9 @@ async function runChaos(options: ReturnType<typeof parseChaosOptions>, context: 
     ({ name }) => options.only?.includes(name) ?? true,
   );
   using clocks = !options.cluster && wanted.some(isClockFault) ? MachineClocks.open() : undefined;
+  const ingest = { TELLTALE_INGEST_LINGER_MS: String(options.linger) };
   await using matrix = await ChaosRunner.open(
-    { durations, random, embedded: options.embedded, cluster, clocks },
+    { durations, random, embedded: options.embedded, cluster, clocks, ingest },
     context,
   );
 

@@ -26,6 +26,7 @@ export interface IngestConfig {
   readonly httpServer: IngestSettings['TELLTALE_HTTP_SERVER'];
   readonly admin: { readonly host: string; readonly port: number };
   readonly trustedProxies: IngestSettings['TELLTALE_INGEST_TRUSTED_PROXIES'];
+  readonly lingerMs: number;
   readonly verify: VerifierThreadPoolOptions;
   readonly freshness: FreshnessWindow;
   readonly admission: AdmitOptions;
@@ -81,6 +82,7 @@ function configOf(settings: IngestSettings): IngestConfig {
     httpServer: settings.TELLTALE_HTTP_SERVER,
     admin: { host: settings.TELLTALE_INGEST_ADMIN_HOST, port: settings.TELLTALE_INGEST_ADMIN_PORT },
     trustedProxies: settings.TELLTALE_INGEST_TRUSTED_PROXIES,
+    lingerMs: settings.TELLTALE_INGEST_LINGER_MS,
     verify: {
       verifier: settings.TELLTALE_INGEST_VERIFIER,
       threads: settings.TELLTALE_INGEST_VERIFY_THREADS,

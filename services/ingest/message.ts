@@ -21,6 +21,8 @@ export interface SignedMessage<Claim extends ClaimedKeyAndTime = UnverifiedEnvel
   /** Whether a gateway may have buffered the message, as is possible with self-contained envelopes. */
   readonly mayBeHeld: boolean;
   readonly receivedMs: number;
+  /** Whether the transport needs the lingering messages, this one included, to be answered now. */
+  readonly endsLinger?: boolean;
   /** Parses the claim lazily, because most rejections do not need it. */
   readonly readClaim: () => Result<Claim, EnvelopeRejection>;
 }

@@ -21,6 +21,7 @@ export interface IngestMetrics {
 export interface IngestGauges {
   readonly connections: () => number;
   readonly inFlight: () => number;
+  readonly lingering: () => number;
   readonly verifyThreads: () => number;
   readonly verifyWaiting: () => number;
   readonly admitWaiting: () => number;
@@ -96,6 +97,7 @@ export function registerIngestGauges(registry: Registry, gauges: IngestGauges): 
   const metrics = new MetricFactory(registry);
   metrics.gauge('ingest_connections', 'Open device connections.', gauges.connections);
   metrics.gauge('ingest_in_flight_requests', 'Requests awaiting a response.', gauges.inFlight);
+  metrics.gauge('ingest_lingering_messages', 'Messages that wait for the linger to end.', gauges.lingering);
   metrics.gauge('ingest_full_shards', 'Shards rejecting messages due to a full backlog.', gauges.fullShards);
   metrics.gauge(
     'ingest_behind_shards',

@@ -6,6 +6,7 @@ import type { Logger } from '../../platform/log/logger.ts';
 import type { AdmissionOutcome, AdmissionQueue } from './admit/admission-queue.ts';
 import type { SenderValidator, StaleRegistryResult } from './sender-validator.ts';
 import { findClaimedDeviceKey } from './identify/check-claim.ts';
+import type { Linger } from './linger.ts';
 import type { SignedMessage } from './message.ts';
 import { serviceUnavailable, rejectedOutcome, type IngestOutcome, type RejectedOutcome } from './outcome.ts';
 import type { LoadShedder } from './overload/load-shedder.ts';
@@ -14,6 +15,8 @@ import type { VerifierThreadPool } from './verify/verify-pool.ts';
 
 export interface PackHandlerDependencies {
   readonly senderChecks: SenderValidator;
+  /** Undefined if messages do not wait for each other. */
+  readonly linger: Linger | undefined;
   readonly pool: VerifierThreadPool;
   readonly admissions: AdmissionQueue;
   /** Receives the metrics that devices send in secondary units, as `<metric>|<unit>`. */
@@ -51,9 +54,12 @@ export class PackHandler {
     if (envelope === undefined)
       return rejectedOutcome('signature-invalid', { detail: 'keyid names no key of this device' });
     if (!this.#parts.overload.admits(device.id, claim.content.length)) return serviceUnavailable('detection-behind');
+    const { linger } = this.#parts;
+    if (linger !== undefined) await linger.wait(device.id, message);
     const verification = await this.#parts.pool.verify(envelope);
     if (verification === undefined) return serviceUnavailable('verify-queue-full');
     if (verification.kind === 'refused') return rejectedOutcome(verification.code, verification.extras);
+    linger?.noteVerified(device.id, message, verification.newestUs);
     const errors = verification.warnings.filter((warning) => !matchesRegisteredMetric(device, warning));
     const metrics =
       errors.length > 0

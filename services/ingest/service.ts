@@ -34,6 +34,7 @@ import { createTelemetryResource } from './http/telemetry-resource.ts';
 import { DeviceIdentityCache } from './identify/identity-cache.ts';
 import { createRateLimits } from './limit/create-rate-limits.ts';
 import { RateLimiter } from './limit/rate-limiter.ts';
+import { Linger } from './linger.ts';
 import { watchIssuedVersions } from './management/issued-versions.ts';
 import { ManagementHandler } from './management/management-handler.ts';
 import { createIngestMetrics, registerIngestGauges, type IngestMetrics } from './metrics.ts';
@@ -65,7 +66,8 @@ export async function startIngest(context: Context): Promise<void> {
   const { redis } = connections;
   await reportHttpServer(redis, 'ingest', loadUwsBinding(config.httpServer).description, log);
   reportProcess(redis, 'ingest', context, config.admission.safety?.replicas ?? 0);
-  const caches = await watchRegistry(context, connections);
+  const linger = config.lingerMs > 0 ? new Linger(config.lingerMs) : undefined;
+  const caches = await watchRegistry(context, connections, linger);
   const pool = openVerifyPool(context, metrics);
   const chunkSwitch = watchChunkFeatureFlag(redis, pool, log);
   // Not awaited: an unresponsive Redis must not delay the shutdown.
@@ -90,7 +92,7 @@ export async function startIngest(context: Context): Promise<void> {
   const issued = watchIssuedVersions(redis, log);
   resources.defer('configuration versions', () => void issued.close());
   const packHandler = new PackHandler(
-    { senderChecks, pool, admissions, overload, onSentUnits, configVersionOf: issued.versionOf },
+    { senderChecks, linger, pool, admissions, overload, onSentUnits, configVersionOf: issued.versionOf },
     log,
   );
   const requests = new RegistryRequestQueue(
@@ -132,6 +134,7 @@ export async function startIngest(context: Context): Promise<void> {
   registerIngestGauges(registry, {
     connections: () => server.connections,
     inFlight: () => server.inFlight,
+    lingering: () => linger?.waiting ?? 0,
     verifyThreads: () => pool.threads,
     verifyWaiting: () => pool.waiting,
     admitWaiting: () => admissions.waiting,
@@ -185,11 +188,14 @@ interface RegistryCaches {
 async function watchRegistry(
   { log, resources }: Context,
   { redis, subscriber }: RedisConnections,
+  linger: Linger | undefined,
 ): Promise<RegistryCaches> {
   const identities = new DeviceIdentityCache(redis, MAX_IDENTITIES);
   const networks = new NetworkBlocklist(redis);
   const onChange = (): void => {
     identities.clear();
+    // Waiting messages may need another check, during which later ones would overtake them.
+    linger?.release();
     networks.invalidate();
     // The source blocker retries.
     networks.refresh().catch(() => undefined);

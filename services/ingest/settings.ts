@@ -54,6 +54,9 @@ export const ingestSettings = {
   TELLTALE_INGEST_MAX_BACKLOG: integerSetting(1, 100_000_000)
     .default(65_536)
     .describe('maximum unstored messages per shard before devices get 503; see [Redis](install.md#redis)'),
+  TELLTALE_INGEST_LINGER_MS: integerSetting(0, 1000)
+    .default(0)
+    .describe('longest wait of a message for others; [saves CPU time, and delays alerts](install.md#linger)'),
   TELLTALE_INGEST_WAIT_REPLICAS: integerSetting(0, 5)
     .default(0)
     .describe('replicas of Redis that must have a reading before it is acknowledged'),

@@ -1,6 +1,7 @@
 import { connectAsync, type MqttClient } from 'mqtt';
 import { mqttTopics } from '../../contracts/protocol/mqtt-topics.ts';
 import { findFreePort } from '../../runtime/process/free-port.ts';
+import type { IngestConfig } from '../../services/ingest/config.ts';
 import { eventually } from './eventually.ts';
 import { IngestRegistry } from './ingest-registry.ts';
 import { startMosquitto, type TestBroker } from './mosquitto.ts';
@@ -144,9 +145,10 @@ export async function openIngestProcessWithBroker(
 export async function openIngestWithBroker(
   changes: ServiceSettings = {},
   wayToBroker?: (brokerUrl: string) => Promise<string>,
+  overrides: Partial<IngestConfig> = {},
 ): Promise<IngestWithBroker> {
   return await open(
-    (settings) => startIngestHere(settings.REDIS_URL, { ...DEFAULT_LIMITS, ...settings }),
+    (settings) => startIngestHere(settings.REDIS_URL, { ...DEFAULT_LIMITS, ...settings }, overrides),
     changes,
     wayToBroker,
   );

@@ -35,13 +35,15 @@ export class Layout implements AsyncDisposable {
   readonly machines: Machine[] = [];
   readonly keyRing = KeyRing.createKey('chaos');
   readonly #isCluster: boolean;
+  readonly #lingerMs: number;
   readonly #context: MeasurementContext;
   readonly #parts = new StackParts('', {});
   readonly #password = randomBytes(16).toString('hex');
   readonly #postgresBin = choosePostgresInstallation().bin;
 
-  constructor(isCluster: boolean, context: MeasurementContext) {
-    this.#isCluster = isCluster;
+  constructor(options: { readonly isCluster: boolean; readonly lingerMs: number }, context: MeasurementContext) {
+    this.#isCluster = options.isCluster;
+    this.#lingerMs = options.lingerMs;
     this.#context = context;
   }
 
@@ -171,6 +173,7 @@ export class Layout implements AsyncDisposable {
         TELLTALE_API_KEY_RING: this.keyRing,
         TELLTALE_API_TOKENS_DIR: tokens,
         TELLTALE_BROADCASTER_PUBLIC: 'true',
+        TELLTALE_INGEST_LINGER_MS: String(this.#lingerMs),
         TELLTALE_NOTIFIER_ALLOWED_NETWORKS: TOWN_ADDRESS,
       },
     }));

@@ -88,6 +88,7 @@ const TURNS: readonly Fault[] = [KILLED, KILLED, KILLED, FROZEN, FROZEN, FROZEN,
 
 interface MachineLossOptions extends OutputOptions {
   readonly cluster: boolean;
+  readonly linger: number;
   readonly quick: boolean;
 }
 
@@ -101,12 +102,12 @@ export function runMachineLoss(options: MachineLossOptions): Promise<number> {
 }
 
 async function measureMachineLoss(
-  { cluster, quick }: MachineLossOptions,
+  { cluster, linger, quick }: MachineLossOptions,
   context: MeasurementContext,
 ): Promise<Report> {
   const { progress, stop } = context;
   progress(`starting three machines with ${cluster ? 'Redis Cluster' : 'Redis Sentinel'}, Patroni and every service`);
-  await using layout = new Layout(cluster, context);
+  await using layout = new Layout({ isCluster: cluster, lingerMs: linger }, context);
   await layout.start();
   await using database = openDatabase(layout.databaseUrl);
   await using receivers = new Receivers();

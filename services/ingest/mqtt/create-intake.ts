@@ -20,16 +20,29 @@ interface IntakeDependencies {
   readonly rejections: RejectionLog;
 }
 
+interface ReceivedMessage {
+  readonly deviceId: DeviceId;
+  readonly payload: Uint8Array;
+  readonly endsLinger: boolean;
+}
+
 export function createMqttConsumer(
   broker: NonNullable<IngestConfig['broker']>,
   { packHandler, metrics, log, rejections }: IntakeDependencies,
 ): MqttConsumer {
   const observer = new IngestOutcomeRecorder('mqtt', metrics, log, rejections);
+  // A lingering message occupies its connection, and the broker uses the connections in turn. Ending the wait twice in
+  // each turn keeps messages from queueing behind it, where later ones of their device would overtake them.
+  const lingerBatch = Math.ceil(broker.connections / 2);
+  let received = 0;
   return new MqttConsumer({
     ...broker,
     log,
     onRetry: () => metrics.mqttRetries.inc(),
-    decide: (deviceId, payload) => handleMqttMessage(packHandler, observer, deviceId, payload),
+    decide: (deviceId, payload) => {
+      received += 1;
+      return handleMqttMessage(packHandler, observer, { deviceId, payload, endsLinger: received % lingerBatch === 0 });
+    },
   });
 }
 
@@ -40,8 +53,7 @@ const COSE_SIGN1_TAG = 0xd2;
 async function handleMqttMessage(
   packHandler: PackHandler,
   observer: IngestOutcomeRecorder,
-  deviceId: DeviceId,
-  payload: Uint8Array,
+  { deviceId, payload, endsLinger }: ReceivedMessage,
 ): Promise<MqttMessageResult> {
   const receivedMs = Date.now();
   const claim = readEnvelope(payload);
@@ -52,6 +64,7 @@ async function handleMqttMessage(
       source: undefined,
       mayBeHeld: true,
       receivedMs,
+      endsLinger,
       readClaim: () => claim,
     });
   } catch (error) {

@@ -45,6 +45,8 @@ export type VerificationResult =
       /** Indexes of the readings with relative times (see time-offset.ts); absent if there are none. */
       readonly relative?: string;
       readonly readings: number;
+      /** Time of the newest reading, in Unix microseconds. */
+      readonly newestUs: number;
       readonly metrics: readonly PackMetric[];
       readonly warnings: readonly MetricWarning[];
       /** `<metric>|<unit>` for secondary units that this thread has not reported recently. */

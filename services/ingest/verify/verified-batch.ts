@@ -14,6 +14,7 @@ export interface VerificationResultBatch {
   /** Empty string for a pack without relative times. */
   readonly relative: readonly string[];
   readonly readings: readonly number[];
+  readonly newestUs: readonly number[];
   /** Number of elements that each pack has in `metricName` and `metricUnit`. */
   readonly metrics: readonly number[];
   readonly metricName: readonly string[];
@@ -27,6 +28,7 @@ export function encodeVerificationResults(verifications: readonly VerificationRe
   const pack: string[] = [];
   const relative: string[] = [];
   const readings: number[] = [];
+  const newestUs: number[] = [];
   const metrics: number[] = [];
   const metricName: string[] = [];
   const metricUnit: (string | null)[] = [];
@@ -40,13 +42,14 @@ export function encodeVerificationResults(verifications: readonly VerificationRe
     pack.push(verification.pack);
     relative.push(verification.relative ?? '');
     readings.push(verification.readings);
+    newestUs.push(verification.newestUs);
     metrics.push(verification.metrics.length);
     for (const { name, unit } of verification.metrics) {
       metricName.push(name);
       metricUnit.push(unit);
     }
   }
-  return { rejected, warnings, sentUnits, pack, relative, readings, metrics, metricName, metricUnit };
+  return { rejected, warnings, sentUnits, pack, relative, readings, newestUs, metrics, metricName, metricUnit };
 }
 
 export function decodeVerificationResults(batch: VerificationResultBatch): VerificationResult[] {
@@ -72,6 +75,7 @@ export function decodeVerificationResults(batch: VerificationResultBatch): Verif
       ...(relative !== '' && { relative }),
       ...(sentUnits !== undefined && { sentUnits }),
       readings: batch.readings[row] ?? 0,
+      newestUs: batch.newestUs[row] ?? 0,
       metrics,
       warnings: batch.warnings.get(position) ?? [],
     });

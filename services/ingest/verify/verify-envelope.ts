@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import { serialiseAdmittedPack } from '../../../contracts/redis/admitted-pack.ts';
 import { encodeRelativeTimeIndexes } from '../../../contracts/redis/time-offset.ts';
-import { compressIntoChunks } from '../../../core/telemetry/chunk/pack-columns.ts';
+import { compressIntoChunks, newestReadingTimeUs } from '../../../core/telemetry/chunk/pack-columns.ts';
 import type { ResolvedSenmlPack } from '../../../core/telemetry/senml/resolver.ts';
 import type { SignatureVerifier } from '../../../platform/crypto/signature-verifier.ts';
 import type { EnvelopeToVerify, VerificationResult } from './envelope.ts';
@@ -49,6 +49,7 @@ function verified(envelope: EnvelopeToVerify, pack: ResolvedSenmlPack, chunksEna
     ...(sentUnits.length > 0 && { sentUnits }),
     pack: serialiseAdmittedPack({ device, key, nonce, created_us: createdUs, received_us: receivedUs, ...columns }),
     readings: metric.length,
+    newestUs: newestReadingTimeUs(columns),
     metrics: metrics.map((name, index) => ({ name, unit: units[index] ?? null })),
     warnings: [...pack.warnings].map(([index, warning]) => ({ metric: metrics[metric[index] ?? 0] ?? '', ...warning })),
   };

@@ -11,7 +11,8 @@ test('what became of a batch survives its way as columns to another thread', () 
   const verified = fc.record({
     kind: fc.constant('verified' as const),
     pack: fc.string(),
-    readings: fc.nat(),
+    newestUs: fc.nat(),
+ readings: fc.nat(),
     metrics: fc.array(fc.record({ name: fc.string(), unit: fc.option(fc.string()) }), { maxLength: 4 }),
     warnings: fc.array(
       fc.record({
