@@ -32,11 +32,12 @@ export class DirtyShardState {
 
   /** Takes a consistent snapshot of the changes. Call only between passes. */
   collect(detector: ShardDetector, intake: ShardIngestStats): void {
-    const { [CHECKPOINT_CURSOR_FIELD]: position = '0', ...states } = detector.takeCheckpoint();
+    const checkpoint = detector.takeCheckpoint();
     const { contacts, statistics: figures } = intake.takeChanged();
     this.isTouched = false;
-    this.#position = position;
-    add(this.#states, Object.entries(states));
+    this.#position = detector.position;
+    add(this.#states, Object.entries(checkpoint));
+    this.#states.delete(CHECKPOINT_CURSOR_FIELD);
     add(this.#contacts, contacts);
     add(this.#statistics, figures);
     for (const [device, state] of detector.sensors.takeChanged()) {
@@ -62,7 +63,9 @@ function add(to: Map<string, string>, changed: Iterable<readonly [string, string
 }
 
 function drainFields(fields: Map<string, string>): readonly string[] {
-  const flat = [...fields].flat();
+  // `flat` takes ten times as long.
+  const flat: string[] = [];
+  for (const [field, value] of fields) flat.push(field, value);
   fields.clear();
   return flat;
 }
