@@ -23,7 +23,9 @@ async function addDevices(platform: IngestWithBroker, count: number): Promise<Si
   while (devices.length < count) devices.push(await platform.addDevice());
   // A change that ingest learns of later would end a wait.
   const version = Number(await platform.stores.redis.get(redisKeys.registryVersion));
-  await eventually(async () => assert.equal(await readSample(platform.ingest.adminUrl, 'ingest_registry_version'), version));
+  await eventually(async () =>
+    assert.equal(await readSample(platform.ingest.adminUrl, 'ingest_registry_version'), version),
+  );
   return devices;
 }
 

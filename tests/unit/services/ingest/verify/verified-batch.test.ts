@@ -12,7 +12,7 @@ test('what became of a batch survives its way as columns to another thread', () 
     kind: fc.constant('verified' as const),
     pack: fc.string(),
     newestUs: fc.nat(),
- readings: fc.nat(),
+    readings: fc.nat(),
     metrics: fc.array(fc.record({ name: fc.string(), unit: fc.option(fc.string()) }), { maxLength: 4 }),
     warnings: fc.array(
       fc.record({
