@@ -24,13 +24,8 @@ export async function queryPrepared<Row extends QueryResultRow>(
   const client = await pool.connect();
   let wasPrepared = false;
   try {
-    const names = await findStatements(client);
-    wasPrepared = names?.has(statement.text) === true;
-    if (names !== null && !wasPrepared && names.size < MAX_PREPARED_PER_CONNECTION) {
-      names.set(statement.text, createHash('sha256').update(statement.text).digest('base64url'));
-    }
-    const name = names?.get(statement.text);
-    const result = await client.query<Row>(name === undefined ? statement : { name, ...statement });
+    wasPrepared = (await findStatements(client))?.has(statement.text) === true;
+    const result = await queryPreparedOn<Row>(client, statement.text, statement.values);
     client.release();
     return result;
   } catch (error) {
@@ -39,6 +34,23 @@ export async function queryPrepared<Row extends QueryResultRow>(
     if (!(wasPrepared && error instanceof DatabaseError && OUTDATED.test(error.code ?? ''))) throw error;
     return await pool.query<Row>(statement);
   }
+}
+
+/**
+ * Prepares a statement on one connection, such as a transaction's. It cannot be repeated there after a schema change, so
+ * its result must not depend on the types of columns.
+ */
+export async function queryPreparedOn<Row extends QueryResultRow>(
+  client: PoolClient,
+  text: string,
+  values: unknown[],
+): Promise<QueryResult<Row>> {
+  const names = await findStatements(client);
+  if (names !== null && !names.has(text) && names.size < MAX_PREPARED_PER_CONNECTION) {
+    names.set(text, createHash('sha256').update(text).digest('base64url'));
+  }
+  const name = names?.get(text);
+  return await client.query<Row>(name === undefined ? { text, values } : { name, text, values });
 }
 
 /**

@@ -3,6 +3,7 @@ import type { TransitionAuditContext, Transition } from '../../../contracts/aler
 import { auditAlertActions } from './audit-alerts.ts';
 import { severitySchema } from '../../../core/alerts/alert.ts';
 import { isLocatedAtDevice } from '../../../core/alerts/follows-device.ts';
+import { queryPreparedOn } from '../../../platform/postgres/prepared-query.ts';
 import { inTransaction } from '../../../platform/postgres/transaction.ts';
 
 export interface StoredTransition {
@@ -14,6 +15,31 @@ export interface StoredTransition {
 }
 
 const STATE_OF_KIND = { raised: 'active', updated: 'active', cleared: 'cleared', cancelled: 'cancelled' } as const;
+
+/** A storm grows the tables faster than PostgreSQL renews a kept plan, so its batches are planned anew. */
+const MAX_ALERTS_FOR_KEPT_PLAN = 8;
+
+/**
+ * Corrects what the newest transition cannot tell, and writes only the rows that change:
+ * - With two workers storing at once, a later transition may have created the row, with its own time.
+ * - An alert stays in every zone that it has been in.
+ * - An alert that eased before its end is recorded, and found, under its highest severity.
+ *
+ * The arrays of ids lead to the index, since PostgreSQL expects a hundred rows of any JSON.
+ */
+const RECONCILE_ALERTS = `
+  WITH batch AS (SELECT * FROM json_to_recordset($1) AS b (id uuid, has_raise boolean, raised_us bigint, zones text[])),
+  due AS MATERIALIZED (
+    SELECT id,
+      CASE WHEN batch.has_raise THEN timestamptz 'epoch' + batch.raised_us * interval '1 microsecond' ELSE a.raised_at END AS raised_at,
+      CASE WHEN NOT a.zones @> batch.zones THEN ARRAY(SELECT DISTINCT unnest(a.zones || batch.zones) ORDER BY 1) ELSE a.zones END AS zones,
+      coalesce((SELECT t.severity FROM alert_transitions t
+        WHERE t.alert_id = a.id AND a.state <> 'active' AND array_position($2::text[], t.severity) < array_position($2, a.severity)
+        ORDER BY array_position($2, t.severity) LIMIT 1), a.severity) AS severity
+    FROM batch JOIN alerts a USING (id) WHERE id = ANY(ARRAY(SELECT id FROM batch)))
+  UPDATE alerts SET raised_at = due.raised_at, zones = due.zones, severity = due.severity FROM due
+  WHERE alerts.id = due.id AND alerts.id = ANY(ARRAY(SELECT id FROM batch))
+    AND (alerts.raised_at, alerts.zones, alerts.severity) IS DISTINCT FROM (due.raised_at, due.zones, due.severity)`;
 
 /**
  * Stores batches of alert transitions and the alerts they belong to. Idempotent. Rows are written in alert id order, so
@@ -32,7 +58,8 @@ export class AlertStore {
     const alerts = JSON.stringify(histories.map(alertRow));
     const rows = JSON.stringify(histories.flat().map(transitionRow));
     await inTransaction(this.#database, async (client) => {
-      await client.query(
+      await queryPreparedOn(
+        client,
         `INSERT INTO alerts (id, rule_id, subject, version, state, severity, status, headline, position, raised_at,
                              ended_at, updated_at, acknowledged_by, acknowledged_at, acknowledged_until, zones, rule_kind, past,
                              rule, rule_extensions)
@@ -58,19 +85,6 @@ export class AlertStore {
          WHERE alerts.version < excluded.version`,
         [alerts],
       );
-      // With two workers storing at once, a later transition may have created the alert row first.
-      await client.query(
-        `UPDATE alerts SET raised_at = timestamptz 'epoch' + r.at_us * interval '1 microsecond'
-         FROM json_to_recordset($1) AS r (alert_id uuid, kind text, at_us bigint)
-         WHERE alerts.id = r.alert_id AND r.kind = 'raised'
-           AND alerts.raised_at <> timestamptz 'epoch' + r.at_us * interval '1 microsecond'`,
-        [rows],
-      );
-      await client.query(
-        `UPDATE alerts SET zones = ARRAY(SELECT DISTINCT unnest(alerts.zones || a.zones) ORDER BY 1)
-         FROM json_to_recordset($1) AS a (id uuid, zones text[]) WHERE alerts.id = a.id AND NOT alerts.zones @> a.zones`,
-        [alerts],
-      );
       const moved = histories.flatMap(movedRow);
       if (moved.length > 0) {
         await client.query(
@@ -80,7 +94,8 @@ export class AlertStore {
           [JSON.stringify(moved)],
         );
       }
-      const { rows: added } = await client.query<{ cursor: string }>(
+      const { rows: added } = await queryPreparedOn<{ cursor: string }>(
+        client,
         `INSERT INTO alert_transitions (alert_id, version, cursor, kind, actor, at, decided_at, evidence, note, severity,
                                         acknowledged_by)
          SELECT alert_id, version, cursor, kind, actor, timestamptz 'epoch' + at_us * interval '1 microsecond',
@@ -88,19 +103,12 @@ export class AlertStore {
          FROM json_to_recordset($1) AS t (alert_id uuid, version integer, cursor text, kind text, actor text, at_us bigint,
                 decided_us bigint, evidence jsonb, note text, severity text, acknowledged_by text)
          ORDER BY alert_id, version
-         ON CONFLICT DO NOTHING RETURNING cursor`,
+         ON CONFLICT DO NOTHING RETURNING cursor::text`,
         [rows],
       );
-      // An alert that eased before its end is recorded, and found, under its highest severity.
-      await client.query(
-        `UPDATE alerts SET severity = peak.severity
-         FROM json_to_recordset($1) AS a (id uuid),
-              LATERAL (SELECT severity FROM alert_transitions WHERE alert_id = a.id AND severity IS NOT NULL
-                       ORDER BY array_position($2::text[], severity) LIMIT 1) AS peak
-         WHERE alerts.id = a.id AND alerts.state <> 'active'
-           AND array_position($2::text[], peak.severity) < array_position($2::text[], alerts.severity)`,
-        [alerts, severitySchema.options],
-      );
+      const values = [alerts, severitySchema.options];
+      if (histories.length <= MAX_ALERTS_FOR_KEPT_PLAN) await queryPreparedOn(client, RECONCILE_ALERTS, values);
+      else await client.query(RECONCILE_ALERTS, values);
       const cursors = new Set(added.map(({ cursor }) => cursor));
       await auditAlertActions(
         client,
@@ -143,6 +151,7 @@ function alertRow(history: AlertHistory): Record<string, unknown> {
     headline: first.headline,
     lon: first.position?.lon,
     lat: first.position?.lat,
+    has_raise: first.kind === 'raised',
     raised_us: first.at_us,
     ended_us: state === 'active' ? null : endedUs,
     updated_us: last.decided_us,
