@@ -20,9 +20,11 @@ import { openEmbeddedDatabase, type TestEmbeddedDatabase } from '../../support/e
 import { createReadingsStore } from '../../support/persisting.ts';
 import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
 import { assertRollupsAgree } from '../../support/rollups.ts';
+import { assertGroupsSaveWhatEachReads, storeSeededAlerts } from '../../support/seeded-alerts.ts';
 import { sendArrays } from '../../support/sent-arrays.ts';
 import { readPositions } from '../../support/stored-positions.ts';
 import { assertChunksReadBackExactly } from '../../support/waveforms.ts';
+import { openWorkerStores } from '../../support/worker-stores.ts';
 
 const NOW_US = Date.now() * 1000;
 /** Three minutes before an hour ends, a while ago. */
@@ -194,4 +196,10 @@ test('a table of devices comes into the embedded database, and storing does not 
 
 test('the embedded database packs a closed day and returns its space', async () => {
   await assertPackedDayReadsBack(embedded.database);
+});
+
+test('on the embedded database, alerts that are saved together get what each gets alone', async () => {
+  await using stores = await openWorkerStores();
+  await storeSeededAlerts(embedded.database, ['steady', 'calibrated'], 2);
+  await assertGroupsSaveWhatEachReads(stores.redis, embedded.database);
 });
