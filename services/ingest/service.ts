@@ -164,7 +164,7 @@ export async function startIngest(context: Context): Promise<void> {
   // Not awaited: an unresponsive Redis must not delay shutdown.
   resources.defer('heartbeat', () => void heartbeat.close());
   heartbeat.start();
-  log.info({ host: config.public.host, port: config.public.port }, 'listening');
+  log.info({ host: config.public.host, port: config.public.port, lingerMs: config.lingerMs }, 'listening');
   if (mqtt === undefined || config.broker === undefined) return;
   mqtt.start();
   const { createBrokerCheck, BROKER_CHECK_INTERVAL_MS: pauseMs } = await import('./mqtt/broker-check.ts');
