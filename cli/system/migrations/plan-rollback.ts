@@ -1,3 +1,4 @@
+import { dataFolderOf, readSettingsFile, settingsFilePath } from '../../../platform/config/settings-file.ts';
 import { CommandFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { selectRows, type Queryable } from '../../../platform/postgres/catalog.ts';
 import { listAppliedMigrations } from '../../../platform/postgres/copy-schema.ts';
@@ -7,12 +8,23 @@ import {
   LAST_RELEASED_MIGRATION,
   ROLLBACK_RELEASE,
 } from '../../../platform/postgres/rollback-target.ts';
-import { ROLLBACK_BLOCKERS, ROLLBACK_LOSSES, type RollbackCheck } from './rollback-checks.ts';
+import { commandEnvironment } from '../../terminal.ts';
+import {
+  ROLLBACK_BLOCKERS,
+  ROLLBACK_LOSSES,
+  ROLLBACK_UNKNOWN_SETTINGS,
+  type RollbackCheck,
+} from './rollback-checks.ts';
+
+interface Blocker {
+  readonly object: string;
+  readonly remedy: string;
+}
 
 export interface RollbackPlan {
   /** The migrations to undo, newest first. */
   readonly migrations: readonly string[];
-  readonly blockers: readonly { readonly object: string; readonly remedy: string }[];
+  readonly blockers: readonly Blocker[];
   readonly warnings: readonly string[];
 }
 
@@ -21,13 +33,26 @@ export async function planRollback(database: Queryable): Promise<RollbackPlan> {
   const applied = await requireKnownSchema(database);
   const findObjects = async ({ migration, sql }: RollbackCheck): Promise<readonly { object: string }[]> =>
     migration === undefined || applied.includes(migration) ? await selectRows(database, sql) : [];
-  const blockers = [];
+  const blockers = findUnknownSettings();
   for (const check of ROLLBACK_BLOCKERS)
     for (const { object } of await findObjects(check)) blockers.push({ object, remedy: check.remedy });
   const warnings = [];
   for (const check of ROLLBACK_LOSSES)
     for (const { object } of await findObjects(check)) warnings.push(`the rollback drops ${object}`);
   return { migrations: applied.filter(isNewMigration).toReversed(), blockers, warnings };
+}
+
+function findUnknownSettings(): Blocker[] {
+  const environment = commandEnvironment();
+  const folder = dataFolderOf(environment);
+  const saved = readSettingsFile(folder);
+  return ROLLBACK_UNKNOWN_SETTINGS.flatMap((name) => [name, `${name}_FILE`])
+    .filter((name) => saved[name] !== undefined || environment[name] !== undefined)
+    .map((name) => {
+      const place = saved[name] === undefined ? 'the environment' : settingsFilePath(folder);
+      const remedy = `remove it from ${place}, because ${ROLLBACK_RELEASE} does not start with it`;
+      return { object: `setting ${name}`, remedy };
+    });
 }
 
 /** Returns the applied migrations. */

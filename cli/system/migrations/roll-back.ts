@@ -26,7 +26,7 @@ export async function rollBack(options: RollbackOptions, openStores: StoreOpener
   if (to === undefined) throw new UsageFailure(`--dry-run needs --to ${ROLLBACK_RELEASE}`);
   if (to !== ROLLBACK_RELEASE)
     throw new UsageFailure(
-      `cannot roll back to "${to}": --to takes only ${ROLLBACK_RELEASE}, the previous release. For an older one, restore a backup that it made. To upgrade, omit --to.`,
+      `cannot roll back to "${to}": --to takes only ${ROLLBACK_RELEASE}, the previous release. For an older one, restore a backup that it made. To upgrade, start Telltale, or omit --to and set DATABASE_URL.`,
     );
   await using stores = await openStores(dryRun ? 'rollback-check' : 'rollback');
   const plan = await (dryRun ? checkStores(stores) : rollBackStores(stores));
@@ -35,7 +35,7 @@ export async function rollBack(options: RollbackOptions, openStores: StoreOpener
   printResult(options, { to, rolled_back: !dryRun && !isBlocked, ...plan }, describePlan(plan, dryRun));
   if (isBlocked)
     throw new CommandFailure(
-      `${to} would misread the listed objects, so nothing was changed. Resolve them with ${VERSION}, and run the command again.`,
+      `nothing was changed, because ${to} cannot work with what is listed. Resolve it with ${VERSION}, and run the command again.`,
     );
 }
 
@@ -107,8 +107,9 @@ function describePlan({ migrations, blockers }: RollbackPlan, isDryRun: boolean)
         : ['Your own SQL views were not checked: drop any that use what these migrations added.']),
       `Nothing was changed. To roll back from ${VERSION}, stop Telltale, and run the command without --dry-run.`,
     ];
+  const caution = migrations.length === 0 ? '' : ` Starting ${VERSION} migrates the database up again.`;
   return [
     `The data is ready for ${ROLLBACK_RELEASE}. ${list('Migrations undone')}`,
-    `Start ${ROLLBACK_RELEASE} now, and make a backup with it. Starting ${VERSION} migrates the database up again.`,
+    `Start ${ROLLBACK_RELEASE} now, and make a backup with it.${caution}`,
   ];
 }

@@ -16,3 +16,6 @@ export const ROLLBACK_BLOCKERS: readonly RollbackBlocker[] = [];
 
 /** Data that a rollback drops with a warning. */
 export const ROLLBACK_LOSSES: readonly RollbackCheck[] = [];
+
+/** Settings that are new since the previous release. They prevent a rollback, because it refuses to start with them. */
+export const ROLLBACK_UNKNOWN_SETTINGS: readonly string[] = ['TELLTALE_INGEST_LINGER_MS'];

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
-import { mkdir } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { connectToDatabase } from '../../../cli/system/backup/database.ts';
@@ -185,6 +185,21 @@ describe(`migrations and ${PREVIOUS_RELEASE}`, await needs(PREVIOUS_RELEASE), ()
     await fails(current(...ROLL_BACK), /database is older than/);
     await database.query('DROP TABLE schema_migrations');
     await fails(current(...ROLL_BACK), /no Telltale tables: check DATABASE_URL/);
+  });
+
+  test('a setting with which the release would not start blocks the rollback, and its place is named', async () => {
+    await using stores = await openReleasedStores();
+    await using scratch = await createScratchFolder();
+    const withSettings = (settings: Record<string, string>) =>
+      commandLineOf(build.tree, { ...stores.settings, TELLTALE_DEV_DIR: scratch.path, ...settings })(...ROLL_BACK);
+    const inEnvironment = await withSettings({ TELLTALE_INGEST_LINGER_MS: '0' });
+    assert.equal(inEnvironment.code, 1);
+    assert.match(inEnvironment.stdout, /setting TELLTALE_INGEST_LINGER_MS: remove it from the environment/);
+    const file = join(scratch.path, 'settings.env');
+    await writeFile(file, 'TELLTALE_INGEST_LINGER_MS=100\n');
+    assert.ok((await withSettings({})).stdout.includes(`remove it from ${file}`));
+    await writeFile(file, '');
+    await succeeds(withSettings({}));
   });
 
   test('a blocker that is committed while the rollback waits for its table still blocks it', async () => {

@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { parseEnv, promisify } from 'node:util';
 import { z } from 'zod';
+import { ROLLBACK_UNKNOWN_SETTINGS } from '../../../cli/system/migrations/rollback-checks.ts';
 import { commandLineSettings } from '../../../platform/config/fragments.ts';
 import { COMMANDS } from '../../../scripts/bootstrap/commands.mjs';
 import { programIn } from '../../../scripts/bootstrap/sources.mjs';
@@ -46,6 +47,14 @@ for (const [index, { release }] of releases.entries()) {
     );
   });
 }
+
+test('a rollback knows every setting that no release has', () => {
+  const namesIn = (path: string) =>
+    Object.keys(parseEnv(readFileSync(path, 'utf8').replaceAll(/^#(?=[A-Z_]+=)/gm, '')));
+  const released = new Set(releases.flatMap(({ release }) => namesIn(fixturePath(release, 'env-example.txt'))));
+  const added = namesIn('.env.example').filter((name) => name.startsWith('TELLTALE_') && !released.has(name));
+  assert.deepEqual(added.toSorted(), ROLLBACK_UNKNOWN_SETTINGS.toSorted());
+});
 
 test('every released npm script exists, and its help lists the released flags', async () => {
   const manifest = z
