@@ -35,7 +35,7 @@ export async function rollBack(options: RollbackOptions, openStores: StoreOpener
   printResult(options, { to, rolled_back: !dryRun && !isBlocked, ...plan }, describePlan(plan, dryRun));
   if (isBlocked)
     throw new CommandFailure(
-      `nothing was changed, because ${to} cannot work with what is listed. Resolve it with ${VERSION}, and run the command again.`,
+      `${to} cannot work with what is listed. Nothing was changed: resolve each line, and run the command again.`,
     );
 }
 
