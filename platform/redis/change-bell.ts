@@ -33,13 +33,13 @@ export class ChangeBellRinger {
 }
 
 export class ChangeBell implements Disposable {
-  /** Noted after each change. It lasts while no worker is heard, as beside release 0.6.0, so that nothing dozes then. */
+  /** Noted after each change. Stays active while no worker publishes snapshots (0.6.0 does not), so that polls go on. */
   readonly changes = new Activity();
   readonly #subscriber: RedisConnection;
   #snapshot: string | undefined;
   #silence: NodeJS.Timeout | undefined;
 
-  /** Does not wait for Redis. */
+  /** Subscribes in the background, so that startup does not depend on Redis. */
   constructor(options: Omit<RedisOptions, 'mode'>, log: Logger) {
     this.changes.hold();
     this.#subscriber = openSubscriber(options, log);

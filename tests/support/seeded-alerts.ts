@@ -26,7 +26,7 @@ import { createReadingsStore } from './persisting.ts';
 
 interface Sensor {
   readonly periodUs: number;
-  /** The age of its last reading. */
+  /** How long ago the sensor's last reading was taken. */
   readonly ageUs?: number;
   readonly kind?: 'contact' | 'mixed' | 'waveform' | 'calibrated';
 }

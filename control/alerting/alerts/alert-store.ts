@@ -16,7 +16,7 @@ export interface StoredTransition {
 
 const STATE_OF_KIND = { raised: 'active', updated: 'active', cleared: 'cleared', cancelled: 'cancelled' } as const;
 
-/** A storm grows the tables faster than PostgreSQL renews a kept plan, so its batches are planned anew. */
+/** Larger batches are not prepared: in an alert storm, the tables outgrow a cached plan before it is invalidated. */
 const MAX_ALERTS_FOR_KEPT_PLAN = 8;
 
 /**

@@ -127,7 +127,7 @@ export async function findEndGapMs(
   series: NamedSeries,
   endedMs: number,
 ): Promise<number | undefined> {
-  // Most gaps are too short to need the series' usual interval, which takes many more readings.
+  // Fast path: a recent reading rules out a long gap, so skip the costly estimate of the reporting interval.
   const recent = { fromUs: toUs(endedMs - MIN_LONG_GAP_MS) + 1, toUs: toUs(endedMs), limit: 1, newest: true };
   const [readings = []] = await readValues(database, [series], recent);
   if (readings.length > 0) return undefined;

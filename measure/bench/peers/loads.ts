@@ -223,7 +223,7 @@ function sendBurst(context: LoadContext, shape: Shape, rounds: number) {
   return prepareBursts(context, shape, rounds)(Date.now());
 }
 
-/** Measures the second of two bursts. The first makes the side compile its code, and meet every device and key. */
+/** Measures the second of two bursts. The first warms up the JIT compiler and the caches of devices and keys. */
 async function sendWarmBurst(context: LoadContext, shape: Shape, rounds: number) {
   const sendUntil = prepareBursts(context, shape, rounds);
   // Dated back, so that its readings precede those of the second however fast the side is.

@@ -53,7 +53,7 @@ function divide(ours: number | undefined, theirs: number | undefined): number | 
   return ours === undefined || theirs === undefined ? null : round(ours / theirs, 3);
 }
 
-/** What the alerts of `readings` add to PostgreSQL's CPU time a message. */
+/** PostgreSQL's CPU microseconds per message in the load with alerts, minus those in the load without. */
 function alertCostOf(loads: Results[SideName]): number | undefined {
   const withAlerts = loads?.readings?.['postgres_cpu_us'];
   const calm = loads?.['readings-calm']?.['postgres_cpu_us'];

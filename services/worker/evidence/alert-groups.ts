@@ -6,7 +6,7 @@ const MAX_METRICS_PER_GROUP = 64;
 
 export type AlertGroup = readonly StoredAlert[];
 
-/** Splits alerts into groups that share their statements. */
+/** Splits alerts into batches, each of which is read and saved with shared SQL statements. */
 export function groupAlerts(alerts: readonly StoredAlert[]): AlertGroup[] {
   const groups: StoredAlert[][] = [];
   let room = 0;
