@@ -2,6 +2,7 @@ import { z } from 'zod';
 import {
   capStatusSchema,
   endCauseSchema,
+  endReasonSchema,
   evidenceSchema,
   severitySchema,
   transitionKindSchema,
@@ -32,6 +33,9 @@ export const transitionSchema = z.object({
   decided_us: z.int(),
   /** Who caused the transition: `detection` or `operator:<name>`. */
   actor: z.string(),
+  incident: z.string().optional().describe("The id of the incident's first alert. Absent before release 0.7.0"),
+  follows: z.string().optional().describe('The id of the alert that this one takes over or continues'),
+  end_reason: endReasonSchema.optional().describe('Why the alert ended. Only on its last transition'),
   end_cause: endCauseSchema.optional().describe('Why the alert ended. Only in the public view, which hides the actor'),
   /** Who acknowledged the alert. Repeated in all later transitions. */
   acknowledged_by: z.string().optional(),

@@ -33,6 +33,29 @@ export type TransitionKind = z.infer<typeof transitionKindSchema>;
 /** `unwatched`: the alert's rule was removed or changed. Only a false alarm takes a warning back. */
 export const endCauseSchema = z.enum(['resolved', 'false-alarm', 'unwatched']);
 
+/**
+ * Why an alert ended.
+ * - `recovered`: its condition ended.
+ * - `false_alarm`: an operator cancelled it, or a quorum's recount fell short.
+ * - `replaced`: the alert of another rule took it over, so the condition still holds.
+ * - `limits_changed`: wider limits, of its own rule or of another, allow the value.
+ * - `calibrated`: a calibration moved the value within the limits.
+ * - `maintenance`: its device went into maintenance.
+ * - `unwatched`: its rule or device was disabled or removed, or the rule no longer covers the device.
+ * - `lost`: its true end is unknown, as after a restore.
+ */
+export const endReasonSchema = z.enum([
+  'recovered',
+  'false_alarm',
+  'replaced',
+  'limits_changed',
+  'calibrated',
+  'maintenance',
+  'unwatched',
+  'lost',
+]);
+export type EndReason = z.infer<typeof endReasonSchema>;
+
 export const evidenceReadingSchema = z.object({
   device: z.string(),
   metric: z.string(),
@@ -76,6 +99,12 @@ export const evidenceSchema = z.object({
   measure: z.number().optional(),
   /** Unit of the threshold and values (per second for a rate). If absent, each metric's primary unit applies. */
   unit: z.string().optional(),
+  /** On a raise: when the condition began, which a delay, an edit or a mute can put long before the raise. */
+  since_us: z.int().optional(),
+  /** On a raise: the side of the limit that the value is on. */
+  side: z.enum(['above', 'below']).optional(),
+  /** The worst value since the condition began, in the unit of `limit`. A formula's peak names its first input's metric. */
+  peak: z.object({ metric: z.string(), value: z.number(), time_us: z.int() }).optional(),
   /** For a formula rule. Its result is `measure`, and `readings` are its inputs, in their primary units. */
   formula: formulaEvidenceSchema.optional(),
   /** The silent probes of an absence rule with `per_metric`, longest first. */
