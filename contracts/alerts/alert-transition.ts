@@ -13,8 +13,6 @@ import { parseJsonWithSchema } from '../../core/text/parse-json-with.ts';
 export const TRANSITION_FIELD = 'transition';
 /** Maximum age at which a transition is still notified, for example after a notifier outage. */
 export const MAX_NOTIFICATION_AGE_MS = 24 * 3_600_000;
-/** Note of the transition that ends an alert which was active in a restored backup. */
-export const RESTORED_NOTE = 'Telltale was restored from a backup.';
 
 export const transitionSchema = z.object({
   alert_id: z.string(),

@@ -1,5 +1,11 @@
 import { z } from 'zod';
-import { capStatusSchema, evidenceSchema, severitySchema, transitionKindSchema } from '../../core/alerts/alert.ts';
+import {
+  capStatusSchema,
+  endReasonSchema,
+  evidenceSchema,
+  severitySchema,
+  transitionKindSchema,
+} from '../../core/alerts/alert.ts';
 import { formulaResultSchema } from '../../core/alerts/formula-result.ts';
 import { shakingSchema, warningHistorySchema } from '../../core/seismology/shaking-schema.ts';
 import {
@@ -31,6 +37,8 @@ export const alertsQuerySchema = pageQuerySchema.extend({
   to: timestampSchema.optional(),
   /** Case-insensitive search in the headline, cause, rule id, device and nearest place. */
   text: z.string().trim().max(100).optional(),
+  /** `incident` leaves out each alert that a later one has taken over or continued. The filters apply to the rest. */
+  group: z.literal('incident').optional(),
 });
 
 /** Query of `GET /v1/alerts/days`, which counts the matching alerts per day. */
@@ -112,7 +120,7 @@ export const excursionSchema = z.object({
 });
 export type Excursion = z.infer<typeof excursionSchema>;
 
-/** The period in which a formula's result was beyond its limit. Results are not stored, so it has no peak. */
+/** The period in which a formula's result was beyond its limit. Its peak is the worst result, if detection recorded one. */
 const formulaExcursionSchema = excursionSchema
   .pick({
     condition: true,
@@ -122,6 +130,7 @@ const formulaExcursionSchema = excursionSchema
     ended_beyond_other_limit: true,
     ended_at: true,
     duration_s: true,
+    peak: true,
   })
   .extend({
     /** The result that raised the alert. */
@@ -201,6 +210,18 @@ export const alertSchema = z.object({
   continues: z.string().optional(),
   /** With `unmonitored`: id of the alert that took this one over when the limits changed. Not in webhooks. */
   replaced_by: z.string().optional(),
+  /** Id of the alert that this one took over when the limits changed. Until `began_at`, that alert's limit applied. */
+  replaces: z.string().optional(),
+  /** Id of the incident's first alert, which may be this one. Absent in the public view. */
+  incident: z.string().optional(),
+  /** Id of the incident's previous alert: one that was taken over, ended by maintenance, or cancelled and then worsened. */
+  follows: z.string().optional(),
+  /** Why the alert ended. Absent while it is active, and in the public view. */
+  end_reason: endReasonSchema.optional(),
+  /** With `group=incident`: the earliest start of the incident's alerts that the caller may see. */
+  incident_started_at: timestampSchema.optional(),
+  /** With `group=incident`: the number of those alerts. */
+  incident_alerts: z.int().optional(),
 });
 export type Alert = z.infer<typeof alertSchema>;
 export const alertsSchema = pageSchemaOf(alertSchema);

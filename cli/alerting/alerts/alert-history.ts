@@ -1,6 +1,5 @@
-import { periodOf } from '../../../contracts/alerts/alert-period.ts';
+import { alertStartedAt, periodOf } from '../../../contracts/alerts/alert-period.ts';
 import { listAlerts } from '../../../control/alerting/alerts/list-alerts.ts';
-import { alertStartedAt } from '../../../control/alerting/alerts/started-at.ts';
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
 import { printResult, type OutputOptions } from '../../output/print.ts';

@@ -1,6 +1,7 @@
 import { Cluster } from 'ioredis';
 import type { Pool } from 'pg';
-import { parseTransition, RESTORED_NOTE, TRANSITION_FIELD } from '../../../contracts/alerts/alert-transition.ts';
+import { parseTransition, TRANSITION_FIELD } from '../../../contracts/alerts/alert-transition.ts';
+import { RESTORED_NOTE } from '../../../core/alerts/end-cause.ts';
 import { CHECKPOINT_CURSOR_FIELD } from '../../../contracts/redis/detect-checkpoint.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { SERIES_POSITION_FIELD } from '../../../contracts/redis/series-checkpoint.ts';

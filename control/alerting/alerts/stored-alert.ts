@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { NamedRef } from '../../../contracts/api/common.ts';
-import type { Evidence } from '../../../core/alerts/alert.ts';
+import type { EndReason, Evidence } from '../../../core/alerts/alert.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { errorOutcome, type OperationError } from '../../outcome.ts';
 import { ALERT_RULE_SQL } from '../rules/rule-extensions.ts';
@@ -62,6 +62,10 @@ export interface StoredAlert extends Pick<Alert, 'id' | 'version' | 'state' | 's
   readonly excursion?: MeasuredExcursion | null | undefined;
   /** The worker will not measure the excursion again. */
   readonly is_excursion_final?: boolean;
+  /** The incident's first alert, the previous one, and why this one ended. Null if an earlier release stored the row. */
+  readonly incident_id?: string | null | undefined;
+  readonly follows?: string | null | undefined;
+  readonly end_reason?: EndReason | null | undefined;
   /** A single-device alert that the platform cancelled, rather than an operator. */
   readonly is_unmonitored?: boolean | null;
   /** It was cancelled by a move to a rule whose wider limit allows the value. */

@@ -1,6 +1,7 @@
 /** The excursion behind a single-device alert: what its transitions and its rule say, refined by stored readings. */
 import { z } from 'zod';
 import type { Excursion } from '../../../contracts/api/alerts.ts';
+import { alertStartMs } from '../../../core/alerts/alert-start.ts';
 import type { Evidence } from '../../../core/alerts/alert.ts';
 import { resultOfRaisingFormula } from '../../../core/alerts/raising-formula.ts';
 import { isRuleKind, type RuleKind } from '../../../core/detection/rules/rule-kinds.ts';
@@ -23,6 +24,7 @@ export type ExcursionSource = Pick<
   | 'raise_evidence'
   | 'excursion'
   | 'is_allowed'
+  | 'end_reason'
 >;
 
 /** Lenient, because the rule may come from any release, or be unknown. */
@@ -94,11 +96,7 @@ export function outlineExcursion(alert: ExcursionSource): ExcursionOutline | und
   const condition = conditionOf(measure, lower === undefined ? rule.when : 'below', value, limit);
   // An alert that starts at a higher severity level has that level's limit in its evidence.
   const isLevel = rule.when === condition && rule.levels.some((level) => level.limit === limit);
-  const heldMs = (measure === 'silence' ? (raise.measure ?? 0) : rule.duration_s) * 1000;
-  // A handover does not wait for the new rule's hold time.
-  const estimatedStartMs =
-    raise.replaces === undefined ? beganMs - heldMs : Math.min(beganMs, (reading?.time_us ?? Infinity) / 1000);
-  const startedMs = raise.formula?.since_us === undefined ? estimatedStartMs : raise.formula.since_us / 1000;
+  const startedMs = alertStartMs({ ruleKind: alert.rule_kind, beganMs, raise, durationS: rule.duration_s });
   const recoveryThreshold = (lower ?? rule).clear_limit;
   const isEndedByRuleChange =
     (measure === 'value' || measure === 'result') &&

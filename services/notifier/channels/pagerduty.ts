@@ -1,5 +1,5 @@
 import { pagerdutyChannel } from '../../../contracts/operations/channel-types/pagerduty.ts';
-import { alertStartedAt } from '../../../control/alerting/alerts/started-at.ts';
+import { alertStartedAt } from '../../../contracts/alerts/alert-period.ts';
 import type { NotificationReason } from '../../../core/notifications/delivery.ts';
 import { sendFailure, type Sent } from '../../../platform/sending/sent.ts';
 import { describeHttpError, classifyHttpReply, type HttpReply } from '../../../platform/sending/web/http-reply.ts';

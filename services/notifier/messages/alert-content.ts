@@ -1,5 +1,5 @@
 import type { Alert } from '../../../contracts/api/alerts.ts';
-import { alertStartedAt } from '../../../control/alerting/alerts/started-at.ts';
+import { alertStartedAt } from '../../../contracts/alerts/alert-period.ts';
 import type { TransitionKind } from '../../../core/alerts/alert.ts';
 import type { NotificationReason } from '../../../core/notifications/delivery.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';

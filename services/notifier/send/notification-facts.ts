@@ -1,5 +1,5 @@
 import { periodOf } from '../../../contracts/alerts/alert-period.ts';
-import { RESTORED_NOTE } from '../../../contracts/alerts/alert-transition.ts';
+import { RESTORED_NOTE } from '../../../core/alerts/end-cause.ts';
 import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
 import { isRaisedOnHeldValue, outlineExcursion } from '../../../control/alerting/excursions/excursion.ts';
 import type { ZoneScope } from '../../../control/zone-scope.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import pg from 'pg';
-import { RESTORED_NOTE } from '../../../contracts/alerts/alert-transition.ts';
+import { RESTORED_NOTE } from '../../../core/alerts/end-cause.ts';
 import type { ReportExcursion } from '../../../contracts/api/records.ts';
 import { joinExcursions } from '../../../control/fleet/records/join-excursions.ts';
 

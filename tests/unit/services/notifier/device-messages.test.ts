@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { RESTORED_NOTE } from '../../../../contracts/alerts/alert-transition.ts';
+import { RESTORED_NOTE } from '../../../../core/alerts/end-cause.ts';
 import { endLostAlert } from '../../../../core/notifications/tracked-alert.ts';
 import { summaryTitle } from '../../../../services/notifier/messages/summary-title.ts';
 import { formatTimestamp, formatValue } from '../../../../services/notifier/messages/format.ts';
