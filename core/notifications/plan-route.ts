@@ -28,6 +28,8 @@ import { firstChangeAfterMs, toZonedAlert, type TrackedAlertVersion, type Tracke
 
 export interface DeliveryPlanContext extends PlanningContext {
   readonly handovers: Handovers;
+  /** When this coordinator began to send. */
+  readonly resumedMs: number;
   readonly storms: Parameters<typeof applyAlertStormLimit>[0];
   /** The newest version that any route has sent to a destination, by alert and destination. */
   readonly sentVersions: ReadonlyMap<string, number>;
@@ -35,6 +37,9 @@ export interface DeliveryPlanContext extends PlanningContext {
 
 /** Maximum time that an end notification waits for a mute, a schedule or a disabled channel. */
 export const MAX_END_NOTIFICATION_DELAY_MS = 7 * 86_400_000;
+
+/** After an outage, an alert may have ended unnoticed: devices must reconnect, and detection must read its backlog. */
+const REMINDER_HOLD_AFTER_RESTART_MS = 60_000;
 
 /** Plans one route's notifications for one alert. Returns the route's progress; undefined if it has never matched. */
 export function planRouteDeliveries(
@@ -306,8 +311,10 @@ class RoutePlanner {
     const periodicMs = everyS === undefined ? undefined : lastMs + everyS * 1000;
     const dueMs = isAcknowledgementExpired ? sinceMs : periodicMs;
     if (dueMs === undefined || done.length === 0) return;
-    const request = { purpose: 'reminder', version, step, dueMs } as const;
-    this.#context.plan.want(this.#scope, people, (hop) => this.#escalationFor(hop, request));
+    const { plan, resumedMs } = this.#context;
+    const heldMs = lastMs < resumedMs ? resumedMs + REMINDER_HOLD_AFTER_RESTART_MS : 0;
+    const request = { purpose: 'reminder', version, step, dueMs: Math.max(dueMs, heldMs) } as const;
+    plan.want(this.#scope, people, (hop) => this.#escalationFor(hop, request));
   }
 }
 

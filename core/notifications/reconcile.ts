@@ -60,6 +60,7 @@ export function reconcileNotifications({
     routing,
     handovers,
     nowMs,
+    resumedMs,
     sentVersions: findSentVersions(log.deliveries),
     storms: {
       get: (key) => changedStorms.get(key) ?? storms.get(key),

@@ -64,6 +64,35 @@ test('an alert that is raised after the clock has gone back is sent', () => {
   assert.deepEqual(within(1), ['siren raised']);
 });
 
+test('after an outage, an overdue reminder waits for detection to catch up, so it does not precede the all-clear', () => {
+  const { world, within } = open({ remind_every_s: 600 });
+  world.report('Minor', 'recovers');
+  world.report('Minor', 'stays-warm');
+  within(1);
+  world.restart({ downS: 900 });
+  assert.deepEqual(within(20), []);
+  world.act('clear', 'recovers');
+  assert.deepEqual(within(1), ['ana resolved']);
+  assert.deepEqual(within(40), ['ana reminder']);
+  assert.deepEqual(within(590), []);
+});
+
+test('a reminder that a restart interrupted does not follow the all-clear', () => {
+  const { world, within } = open({ remind_every_s: 600 });
+  world.report('Minor');
+  within(1);
+  world.delays.set('mail', 5000);
+  within(600);
+  assert.deepEqual(
+    world.attempts.map(({ reason }) => reason),
+    ['reminder'],
+  );
+  world.restart({ sendersDie: true, downS: 30 });
+  assert.deepEqual(within(20), []);
+  world.act('clear');
+  assert.deepEqual(within(1000), ['ana resolved']);
+});
+
 test('a delay counts from when the notification was due, through an outage and a fallback', () => {
   const world = new NotificationWorld();
   world.setRoute('duty', { channels: ['mail', 'phone'], escalation: [{ after_s: 60, channels: ['desks'] }] });
