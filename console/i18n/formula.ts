@@ -34,7 +34,8 @@ const en = {
     ['If, then, else', 'a > 5 ? 10 : 0'],
   ],
   functions: 'Functions',
-  helpNotes: 'True is 1 and false is 0. Angles are in radians. An unknown result neither raises nor clears an alert.',
+  helpNotes:
+    'True is 1 and false is 0. Angles are in radians. The remainder x % y has the sign of x, and mod(x, y) that of y, as in a spreadsheet. An unknown result neither raises nor clears an alert.',
   currentResult: 'Current result for',
   chooseDevice: 'Choose a device to see its result.',
   fixFormula: 'Correct the formula to see its result.',
@@ -113,7 +114,7 @@ const es: typeof en = {
   ],
   functions: 'Funciones',
   helpNotes:
-    'Verdadero es 1 y falso es 0. Los ángulos van en radianes. Un resultado desconocido no genera ni resuelve alertas.',
+    'Verdadero es 1 y falso es 0. Los ángulos van en radianes. El resto x % y tiene el signo de x, y mod(x, y) el de y, como en una hoja de cálculo. Un resultado desconocido no genera ni resuelve alertas.',
   currentResult: 'Resultado actual de',
   chooseDevice: 'Elija un dispositivo para ver su resultado.',
   fixFormula: 'Corrija la fórmula para ver su resultado.',

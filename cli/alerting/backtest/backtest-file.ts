@@ -11,6 +11,7 @@ import { isDeviceInRuleScope } from '../../../core/detection/engine/rule-index.t
 import { ARRIVAL_GRACE_US } from '../../../core/detection/engine/timers.ts';
 import { programOf } from '../../../core/detection/formula/program.ts';
 import { ruleUnitOf } from '../../../core/detection/rules/rule-unit.ts';
+import { formulaWarnings } from '../../../core/detection/rules/rule-warnings.ts';
 import type { DeviceRule, Rule } from '../../../core/detection/rules/rule.ts';
 import { inputMetricsOf } from '../../../core/detection/signal/geophone.ts';
 import { localOperator } from '../../operator.ts';
@@ -49,6 +50,7 @@ export async function backtestFile(
   const wanted = wantedMetricsOf(deviceRules);
   const formulaInputs = new Set(rules.filter(({ kind }) => kind === 'formula').flatMap(inputMetricsOf));
   const { readings, decisions } = readReadings(source, { options, wanted, formulaInputs, onLargeFile });
+  for (const warning of rules.flatMap((rule) => formulaWarnings(rule, readings.series))) decisions.warn(warning);
   const { devices, areas } = await loadDevicesAndZones(readings.devices());
   const skips = deviceRules.map((rule) => ({
     rule,

@@ -1,11 +1,13 @@
 import { historyFilterForRules } from '../../../control/alerting/backtest/history-filter.ts';
 import { PeriodDryRunner } from '../../../control/alerting/backtest/period-dry-runner.ts';
 import { streamStoredPacks, loadBacktestFleet } from '../../../control/alerting/backtest/stream-stored-packs.ts';
+import { readMetricsInScope } from '../../../control/alerting/rules/rule-references.ts';
+import { formulaWarnings } from '../../../core/detection/rules/rule-warnings.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { UsageFailure } from '../../../platform/lifecycle/command-failure.ts';
 import { localOperator } from '../../operator.ts';
 import { createInterruptSignal, EXIT_INTERRUPTED } from '../../options/interrupt.ts';
-import { printNotice, printResult, type OutputOptions } from '../../output/print.ts';
+import { printNotice, printResult, printWarnings, type OutputOptions } from '../../output/print.ts';
 import { openProgressBar } from '../../output/progress.ts';
 import { readBacktestRules } from '../../rules-file.ts';
 import { withCommandStores } from '../../stores/with-stores.ts';
@@ -41,6 +43,8 @@ export async function backtestStoredReadings(
   const interrupt = createInterruptSignal();
   const actor = localOperator();
   await withCommandStores(async (stores) => {
+    for (const rule of rules)
+      printWarnings(formulaWarnings(rule, await readMetricsInScope(stores.database, rule, actor.zones)));
     const { devices, areas, withoutPosition } = await loadBacktestFleet(stores, actor);
     const run = new PeriodDryRunner({ rules, devices, areas }, period);
     const packs = streamStoredPacks(stores, actor, period, historyFilterForRules(rules), (device, metric) =>

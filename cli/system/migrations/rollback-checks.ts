@@ -12,7 +12,13 @@ interface RollbackBlocker extends RollbackCheck {
 }
 
 /** These prevent a rollback. See "Change stored data" in CONTRIBUTING.md. */
-export const ROLLBACK_BLOCKERS: readonly RollbackBlocker[] = [];
+export const ROLLBACK_BLOCKERS: readonly RollbackBlocker[] = [
+  {
+    sql: `SELECT 'rule ' || id AS object FROM (SELECT DISTINCT ON (id) id, definition FROM rules ORDER BY id, version DESC) newest
+          WHERE definition->>'formula' ~ '\\mmod\\s*\\(' ORDER BY id`,
+    remedy: 'write mod(x, y) in its formula as (x % y + y) % y, or delete the rule',
+  },
+];
 
 /** Data that a rollback drops with a warning. */
 export const ROLLBACK_LOSSES: readonly RollbackCheck[] = [];

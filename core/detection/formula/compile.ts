@@ -44,7 +44,6 @@ const FUNCTION_SPELLINGS: ReadonlyMap<string, string> = new Map([
   ['ln', 'log'],
   ['log', 'log10'],
   ['atan2', 'atan2(y, x)'],
-  ['mod', 'x % y'],
   ['power', 'pow'],
 ]);
 const CONSTANT_SPELLINGS: ReadonlyMap<string, string> = new Map([

@@ -82,6 +82,12 @@ function dewPoint(celsius: number, percent: number): number {
   return (MAGNUS.cCelsius * gamma) / (MAGNUS.b - gamma);
 }
 
+/** The remainder with the divisor's sign, as in Python and spreadsheets. That of `%` has the dividend's. */
+function modulo(dividend: number, divisor: number): number {
+  const remainder = dividend % divisor;
+  return Math.sign(remainder) === -Math.sign(divisor) ? add(remainder, divisor) : remainder;
+}
+
 const ofOne = (apply: (value: number) => number): FormulaFunction => ({ parameters: ['x'], apply });
 
 export const FORMULA_FUNCTIONS: ReadonlyMap<string, FormulaFunction> = new Map<string, FormulaFunction>([
@@ -91,6 +97,7 @@ export const FORMULA_FUNCTIONS: ReadonlyMap<string, FormulaFunction> = new Map<s
   ['round', ofOne((value) => Math.sign(value) * Math.round(Math.abs(roundResult(value))))],
   ['floor', ofOne((value) => Math.floor(roundResult(value)))],
   ['ceil', ofOne((value) => Math.ceil(roundResult(value)))],
+  ['mod', { parameters: ['x', 'y'], apply: modulo }],
   ['sqrt', ofOne(Math.sqrt)],
   ['pow', { parameters: ['x', 'y'], apply: Math.pow }],
   ['hypot', { parameters: ['x', 'y'], isVariadic: true, apply: Math.hypot }],

@@ -5,7 +5,7 @@ import { converterBetween, compatibleUnits } from '../../telemetry/unit-conversi
 import { programOf } from '../formula/program.ts';
 import { hasTrait } from './rule-kinds.ts';
 import { namedMetricsOf } from './rule-metrics.ts';
-import type { FormulaRule, Rule } from './rule.ts';
+import type { Rule } from './rule.ts';
 
 /** A metric that devices in a rule's scope have sent. */
 export interface MetricInScope {
@@ -65,7 +65,7 @@ export function checkRuleAgainstRegistry(
       warnings.push(...doubted.map(locate));
     }
   }
-  if (rule.kind === 'formula') warnings.push(...formulaWarnings(rule, inScope));
+  warnings.push(...formulaWarnings(rule, inScope));
   return { errors, warnings };
 }
 
@@ -85,7 +85,12 @@ const DEW_POINT_ARGUMENTS = [
   },
 ];
 
-function formulaWarnings(rule: FormulaRule, inScope: readonly MetricInScope[]): readonly string[] {
+/** @param inScope the primary units of the metrics that the rule will read */
+export function formulaWarnings(
+  rule: Rule,
+  inScope: readonly { readonly metric: string; readonly unit?: string | null | undefined }[],
+): readonly string[] {
+  if (rule.kind !== 'formula') return [];
   const { inputs } = programOf(rule);
   const unread = Object.keys(rule.inputs).filter((name) => !inputs.some((input) => input.name === name));
   const warnings = unread.map((name) => `the formula does not read the input ${name}: use it, or remove it`);

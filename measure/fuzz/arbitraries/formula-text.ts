@@ -51,7 +51,7 @@ function grammarOf(depth: number): Grammar {
       unary(['-', '+'], operand),
       choice(truth, number),
       call([...OF_ONE_VALUE.keys()], operands(1)),
-      call(['pow', 'atan2', 'dew_point'], operands(2)),
+      call(['pow', 'mod', 'atan2', 'dew_point'], operands(2)),
       call(['min', 'max', 'hypot'], operands(2, 4)),
     ),
     condition: fc.oneof(

@@ -94,6 +94,7 @@ export const OF_ONE_VALUE = new Map<string, (x: number) => number>([
 const OF_TWO_VALUES = new Map<string, (a: number, b: number) => number | boolean>([
   ...(['min', 'max', 'hypot', 'pow', 'atan2'] as const).map((name) => [name, Math[name]] as const),
   ['dew_point', dewPoint],
+  ['mod', (a, b) => (a % b !== 0 && a < 0 !== b < 0 ? sum(a % b, b) : a % b)],
   ['+', sum],
   ['-', (a, b) => sum(a, -b)],
   ['*', (a, b) => a * b],

@@ -3,6 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { planRollback } from '../../../cli/system/migrations/plan-rollback.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { readRuleRevisions } from '../../../control/fleet/gateways/rule-revisions.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
@@ -308,6 +309,27 @@ test('a file that lacks an input has no count of alerts, and another probe does 
     await tryOnFile({ ...DRY_PUMP, formula: 's - r', inputs }, lines),
     /return \(input r\) has no readings\n1 reading of 1 device: no rule could be tested\n.*--column/,
   );
+});
+
+test('a backtest gives the warnings about a formula that saving it gives', async () => {
+  const inputs = { t: { metric: 'air', unit: 'degF' }, h: { metric: 'humidity' }, spare: { metric: 'flow' } };
+  const rule = { ...DRY_PUMP, id: 'muggy', formula: 'dew_point(t, h)', inputs };
+  const warnings =
+    /does not read the input spare.*\n.*dew_point needs a temperature in Cel first, but the input t is in degF/;
+  await tryOnFile(rule, ['time,air (°C),humidity (%RH)', '2026-11-20T10:00:00Z,20,50']);
+  const period = ['--from', '2026-11-20T10:00:00Z', '--to', '2026-11-20T11:00:00Z'];
+  for (const source of [['--readings', 'r.csv'], period])
+    assert.match((await telltale('rules', 'test', 'tried.json', ...source)).stderr, warnings);
+});
+
+test('a formula with mod() blocks a rollback until it is rewritten', async () => {
+  const inputs = { a: { metric: 'wind' }, mod: { metric: 'mode' } };
+  const blockersAfter = async (formula: string): Promise<readonly string[]> => {
+    assert.equal((await apply({ ...DRY_PUMP, id: 'veer', formula, inputs })).code, 0);
+    return (await planRollback(stores.database)).blockers.map(({ object }) => object);
+  };
+  assert.deepEqual(await blockersAfter('mod + mod (a, 360)'), ['rule veer']);
+  assert.deepEqual(await blockersAfter('mod + (a % 360 + 360) % 360'), []);
 });
 
 test('gateways learn that a formula watches its inputs', async () => {

@@ -65,12 +65,20 @@ const RESULTS: Readonly<Record<string, readonly Result[]>> = {
   'a division by zero, or another undefined step, makes the result unknown': [
     ['a / b', 1, 0, UNKNOWN],
     ['a % b', 1, 0, UNKNOWN],
+    ['mod(a, b)', 1, 0, UNKNOWN],
     ['a / b > 5', 1, 0, UNKNOWN],
     ['min(a / b, 5)', 1, 0, UNKNOWN],
     ['1 / exp(a)', 1000, 0, UNKNOWN],
     ['sqrt(a)', -1, 0, UNKNOWN],
     ['dew_point(a, b)', 20, 0, UNKNOWN],
     ['b == 0 ? 0 : a / b', 1, 0, 0],
+  ],
+  'the result of % has the sign of the dividend, and that of mod the sign of the divisor': [
+    ['a % b', -170, 360, -170],
+    ['mod(a, b)', -170, 360, 190],
+    ['mod(a, b)', 370, -360, -350],
+    ['mod(a, b)', -720, 360, 0],
+    ['abs(mod(a - b + 180, 360) - 180)', 5, 355, 10],
   ],
   'functions follow the usual conventions': [
     ['round(a)', -2.5, 0, -3],
