@@ -789,6 +789,9 @@ CREATE TABLE public.alerts (
     past boolean DEFAULT false NOT NULL,
     excursion jsonb,
     excursion_due_at timestamp with time zone DEFAULT now(),
+    incident_id uuid,
+    follows uuid,
+    end_reason text,
     CONSTRAINT alerts_cause_check CHECK (((cause <> ''::text) AND (length(cause) <= 100))),
     CONSTRAINT alerts_evidence_check CHECK ((evidence = ANY (ARRAY['due'::text, 'begun'::text, 'kept'::text]))),
     CONSTRAINT alerts_state_check CHECK ((state = ANY (ARRAY['active'::text, 'cleared'::text, 'cancelled'::text]))),
@@ -2669,6 +2672,12 @@ CREATE INDEX alerts_evidence_due ON public.alerts USING btree (raised_at) WHERE 
 --
 
 CREATE INDEX alerts_excursion_due ON public.alerts USING btree (excursion_due_at) WHERE (excursion_due_at IS NOT NULL);
+
+--
+-- Name: alerts_incident; Type: INDEX; Schema: public; Owner: -
+--
+
+CREATE INDEX alerts_incident ON public.alerts USING btree (incident_id) WHERE (follows IS NOT NULL);
 
 --
 -- Name: alerts_raised; Type: INDEX; Schema: public; Owner: -

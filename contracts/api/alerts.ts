@@ -37,7 +37,7 @@ export const alertsQuerySchema = pageQuerySchema.extend({
   to: timestampSchema.optional(),
   /** Case-insensitive search in the headline, cause, rule id, device and nearest place. */
   text: z.string().trim().max(100).optional(),
-  /** `incident` leaves out each alert that a later one has taken over or continued. The filters apply to the rest. */
+  /** `incident` keeps only each incident's newest matching alert. `state`, `acknowledged`, `from` and `to` then apply to that. */
   group: z.literal('incident').optional(),
 });
 

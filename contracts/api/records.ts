@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import { capStatusSchema, severitySchema } from '../../core/alerts/alert.ts';
+import { capStatusSchema, endReasonSchema, severitySchema } from '../../core/alerts/alert.ts';
+import { formulaResultSchema } from '../../core/alerts/formula-result.ts';
 import { createZonedCalendar } from '../../core/time/zoned-calendar.ts';
 import { alertStateSchema, excursionSchema } from './alerts.ts';
 import { calibrationSchema } from './calibrations.ts';
@@ -177,6 +178,12 @@ const reportExcursionSchema = excursionSchema.extend({
   cancelled_at: timestampSchema.nullable(),
   /** It was cancelled because monitoring ended, as in maintenance, and not as a false alarm. */
   unmonitored: z.boolean(),
+  /** Why that alert ended. Absent while it is active. */
+  end_reason: endReasonSchema.optional(),
+  /** Present for a formula's alert, which has no `metric`. Its `measure` is `boolean` for a condition, and otherwise `score`. */
+  formula: formulaResultSchema.pick({ text: true, unit: true }).optional(),
+  /** Present for a formula's alert from before release 0.7.0. Reports left those out, so the device's `digest` still does. */
+  not_in_digest: z.literal(true).optional(),
   /** Present if it went on under other limits than `threshold`: those, in order and in `unit`. */
   later_thresholds: z.array(z.number()).optional(),
   /** Present if the excursion had ended when its readings arrived, so that nobody could react to it. */

@@ -10,6 +10,8 @@ export const statisticsQuerySchema = z
     time_zone: z.string().max(64).default('UTC'),
     zone: z.string().optional(),
     device: z.string().optional(),
+    /** `incident` counts only each incident's newest alert. */
+    group: z.literal('incident').optional(),
   })
   .refine(({ from, to }) => Date.parse(from) < Date.parse(to), { path: ['to'], error: 'must be later than from' });
 

@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { severitySchema } from '../../core/alerts/alert.ts';
+import { evidenceSchema, severitySchema } from '../../core/alerts/alert.ts';
 import type { AlertState } from '../../core/alerts/alert-state.ts';
 import { pausedAlertSchema } from '../../core/alerts/continuation.ts';
 
@@ -11,8 +11,10 @@ const alertStateSchema = z
     active: z.boolean(),
     cancelled: z.boolean().optional(),
     cancelled_severity: severitySchema.optional(),
+    cancelled_start: evidenceSchema.pick({ since_us: true, side: true }).optional(),
     paused: pausedAlertSchema.optional(),
     began_us: z.number().optional(),
+    incident: z.string().optional(),
     cause: z.tuple([z.int(), z.int(), z.int()]),
   })
   .transform(
@@ -22,8 +24,10 @@ const alertStateSchema = z
       active,
       cancelled,
       cancelled_severity: cancelledSeverity,
+      cancelled_start: cancelledStart,
       paused,
       began_us: beganUs,
+      incident,
       cause: [entryMs, entrySeq, index],
     }): AlertState => ({
       alertId,
@@ -31,8 +35,10 @@ const alertStateSchema = z
       active,
       ...(cancelled === true && { cancelled }),
       ...(cancelledSeverity !== undefined && { cancelledSeverity }),
+      ...(cancelledStart && { cancelledStart }),
       ...(paused && { paused }),
       ...(beganUs !== undefined && { beganUs }),
+      ...(incident !== undefined && { incident }),
       cause: { entryMs, entrySeq, index },
     }),
   );
@@ -47,8 +53,10 @@ export function serialiseAlertState({
   active,
   cancelled,
   cancelledSeverity,
+  cancelledStart,
   paused,
   beganUs,
+  incident,
   cause,
 }: AlertState): string {
   return JSON.stringify({
@@ -57,8 +65,10 @@ export function serialiseAlertState({
     active,
     cancelled,
     cancelled_severity: cancelledSeverity,
+    cancelled_start: cancelledStart,
     paused,
     began_us: beganUs,
+    incident,
     cause: [cause.entryMs, cause.entrySeq, cause.index],
   });
 }

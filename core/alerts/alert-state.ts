@@ -1,5 +1,6 @@
 import { alertIdOf, type Severity, type TransitionKind } from './alert.ts';
 import type { PausedAlert } from './continuation.ts';
+import type { RecordedStart } from './incident.ts';
 
 /**
  * Log position of the reading that caused a transition: entry id and index within the entry. A subject's causes are all
@@ -20,10 +21,14 @@ export interface AlertState {
   readonly cancelled?: boolean | undefined;
   /** The severity at the cancellation. Absent in states that release 0.2.0 wrote. */
   readonly cancelledSeverity?: Severity | undefined;
+  /** The start and the side at the cancellation, for the alert that follows if the condition worsens. */
+  readonly cancelledStart?: RecordedStart | undefined;
   /** Set if maintenance cancelled the alert. */
   readonly paused?: PausedAlert | undefined;
   /** Event time of the raise. Absent if release 0.5.0 or earlier has written the state. */
   readonly beganUs?: number | undefined;
+  /** Id of the incident's first alert. Absent if release 0.6.0 or earlier has written the state. */
+  readonly incident?: string | undefined;
   readonly cause: ReadingLogPosition;
 }
 
@@ -72,8 +77,8 @@ export function decideOperatorTransition(
 ): NextTransition | undefined {
   if (before?.active !== true) return undefined;
   const version = before.version + 1;
-  const { alertId, cause } = before;
-  const state = { alertId, version, ...beganField(before.beganUs), cause };
+  const { alertId, incident, cause } = before;
+  const state = { alertId, version, ...beganField(before.beganUs), ...(incident !== undefined && { incident }), cause };
   return {
     alertId,
     version,

@@ -99,9 +99,9 @@ export const evidenceSchema = z.object({
   measure: z.number().optional(),
   /** Unit of the threshold and values (per second for a rate). If absent, each metric's primary unit applies. */
   unit: z.string().optional(),
-  /** On a raise: when the condition began, which a delay, an edit or a mute can put long before the raise. */
+  /** When the condition began, which a delay, an edit or a mute can put long before the raise. */
   since_us: z.int().optional(),
-  /** On a raise: the side of the limit that the value is on. */
+  /** The side of the limit that raised the alert. */
   side: z.enum(['above', 'below']).optional(),
   /** The worst value since the condition began, in the unit of `limit`. A formula's peak names its first input's metric. */
   peak: z.object({ metric: z.string(), value: z.number(), time_us: z.int() }).optional(),

@@ -5,10 +5,12 @@
 import { z } from 'zod';
 import { isSeverityAtLeast } from '../notifications/route-match.ts';
 import { evidenceSchema, severitySchema, type Evidence, type Severity } from './alert.ts';
+import { linkTo } from './incident.ts';
 
 /** The last active version of an alert that maintenance cancelled. */
 export const pausedAlertSchema = z.object({
   alert_id: z.string(),
+  incident: z.string().optional(),
   severity: severitySchema,
   evidence: evidenceSchema,
   acknowledged_by: z.string().optional(),
@@ -43,6 +45,7 @@ export function asContinuation<T extends { readonly severity: Severity; readonly
 ): T {
   return {
     ...transition,
+    ...linkTo(paused),
     evidence: { ...transition.evidence, continues: { alert: paused.alert_id, recovered } },
     ...inheritAcknowledgement(paused, transition.severity, nowUs),
   };

@@ -9,22 +9,24 @@ import {
   pausedAlertSchema,
   type PausedAlert,
 } from './continuation.ts';
+import { endReasonField, inheritStart, linkTo, recordedStartOf, type IncidentFields } from './incident.ts';
 import { accumulateEvidence } from './warned-area.ts';
 import type { Position } from '../geo/position.ts';
 
-interface RequestedVersion {
+interface RequestedVersion extends IncidentFields {
   readonly rule: string;
   readonly rule_kind: string;
   readonly subject: string;
   readonly kind: TransitionKind;
   readonly severity: Severity;
   readonly at_us: number;
+  readonly actor: string;
   readonly position: Position | null;
   readonly zones: readonly string[];
   readonly evidence: Evidence;
 }
 
-type PublishedVersion = PausedAlert & Pick<RequestedVersion, 'kind' | 'zones'>;
+type PublishedVersion = PausedAlert & Pick<RequestedVersion, 'kind' | 'zones' | 'follows'>;
 
 export interface DetectedTransition<Version extends RequestedVersion> {
   readonly cause: ReadingLogPosition;
@@ -39,16 +41,17 @@ interface KnownAlert {
   readonly state: AlertState | undefined;
   /** The last version of the same rule and subject, if the log still has it. */
   readonly last: PublishedVersion | undefined;
-  /** The active alert of another rule that this one takes over. */
+  /** The alert of another rule that this one takes over. */
   readonly replaced: PublishedVersion | undefined;
 }
 
 /** Returns undefined if the request does not apply to the alert's state. */
 export function decideDetectedTransition<Version extends RequestedVersion>(
   { cause, transition: given, isSingleEvent, isByMaintenance }: DetectedTransition<Version>,
-  { state, last, replaced }: KnownAlert,
+  known: KnownAlert,
   nowUs: number,
 ): { readonly next: NextTransition; readonly transition: Version } | undefined {
+  const { state, last } = known;
   // An alert that an operator cancelled is raised again as a new alert if its severity increases.
   const exceedsCancelled =
     state?.cancelled === true &&
@@ -62,16 +65,51 @@ export function decideDetectedTransition<Version extends RequestedVersion>(
   const next = decideTransition(transition, state, transition.kind, cause);
   if (next === undefined) return undefined;
 
-  const before = transition.kind === 'raised' ? undefined : last;
-  const decided = withEarlierVersion(transition, before, nowUs, exceedsCancelled ? state.alertId : undefined);
-  if (isByMaintenance === true && transition.kind === 'raised' && state?.paused !== undefined)
-    return { next, transition: asContinuation(decided, state.paused, nowUs) };
-  const paused = isByMaintenance === true && before !== undefined ? pausedAlertSchema.parse(before) : undefined;
-  const acknowledgement =
-    replaced === undefined
-      ? keptAcknowledgement(transition, before)
-      : inheritAcknowledgement(replaced, decided.severity, nowUs);
-  return { next: { ...next, state: { ...next.state, paused } }, transition: { ...decided, ...acknowledgement } };
+  const decided =
+    transition.kind === 'raised'
+      ? completeRaise({ ...transition, incident: next.alertId }, known, { exceedsCancelled, isByMaintenance }, nowUs)
+      : completeLaterVersion({ ...transition, incident: state?.incident ?? next.alertId }, last, nowUs);
+  const isPaused = isByMaintenance === true && transition.kind !== 'raised' && last !== undefined;
+  const paused = isPaused ? pausedAlertSchema.parse({ ...last, incident: decided.incident }) : undefined;
+  return { next: { ...next, state: { ...next.state, paused, incident: decided.incident } }, transition: decided };
+}
+
+/** The one place that finds a live alert's predecessor: one that an operator or maintenance cancelled, or that it takes over. */
+function completeRaise<Version extends RequestedVersion>(
+  transition: Version,
+  { state, replaced }: KnownAlert,
+  { exceedsCancelled, isByMaintenance }: { exceedsCancelled: boolean; isByMaintenance: boolean | undefined },
+  nowUs: number,
+): Version {
+  const cancelled = exceedsCancelled ? state : undefined;
+  const raise = withEarlierVersion(transition, undefined, nowUs, cancelled?.alertId);
+  if (cancelled !== undefined) {
+    const evidence = { ...raise.evidence, ...recordedStartOf(cancelled.cancelledStart) };
+    return { ...raise, evidence, ...linkTo({ alert_id: cancelled.alertId, incident: cancelled.incident }) };
+  }
+  if (isByMaintenance === true && state?.paused !== undefined) return asContinuation(raise, state.paused, nowUs);
+  if (replaced === undefined) return raise;
+  return {
+    ...raise,
+    ...linkTo(replaced),
+    ...inheritAcknowledgement(replaced, raise.severity, nowUs),
+    evidence: inheritStart(raise.evidence, replaced.evidence),
+  };
+}
+
+function completeLaterVersion<Version extends RequestedVersion>(
+  transition: Version,
+  before: PublishedVersion | undefined,
+  nowUs: number,
+): Version {
+  const version = withEarlierVersion(transition, before, nowUs, undefined);
+  return {
+    ...version,
+    ...keptAcknowledgement(transition, before),
+    ...(before?.follows !== undefined && { follows: before.follows }),
+    ...endReasonField(version),
+    evidence: { ...version.evidence, ...recordedStartOf(before?.evidence) },
+  };
 }
 
 /**

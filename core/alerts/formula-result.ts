@@ -55,6 +55,7 @@ export function formulaResultOf(
 }
 
 /** For a reader who may not see the device's readings, which the result would give away as well. */
-export function withoutFormulaResult({ formula: _formula, measure: _measure, ...evidence }: Evidence): Evidence {
+export function withoutFormulaResult(given: Evidence): Evidence {
+  const { formula: _formula, measure: _measure, peak: _peak, ...evidence } = given;
   return { ...evidence, readings: [] };
 }

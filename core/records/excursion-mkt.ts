@@ -8,14 +8,14 @@ interface Excursion extends Record<'ended_at' | 'cancelled_at', string | null> {
   peak: { at: string } | null;
 }
 
-/** Probes of one rule share an alert. It counts for the probe that had its peak, which comes first, and the one that raised it. */
-export const probesOfExcursion = ({
-  metric,
-  peak,
-}: {
-  metric: string | null;
-  peak: { metric: string } | null;
-}): string[] => [...new Set([peak?.metric, metric].filter((name) => typeof name === 'string'))];
+/**
+ * Probes of one rule share an alert. It counts for the probe that had its peak, which comes first, and the one that raised
+ * it. A formula's result is no probe's value.
+ */
+export function probesOfExcursion(excursion: { metric: string | null; peak: { metric: string } | null }): string[] {
+  const { metric, peak } = excursion;
+  return metric === null ? [] : [...new Set([peak?.metric ?? metric, metric])];
+}
 
 /** The 24 hours up to an excursion's end. For a longer excursion, the 24 hours of it that are centred on its peak. */
 export function mktWindowOf({ started_at: start, peak, ...ends }: Excursion, nowMs: number): MinuteRange {

@@ -92,6 +92,7 @@ test(
     await restartWith(platform, THIS_BUILD, 'api');
     await coldStore.warmWithoutRule();
     await coldStore.assertAlertIsActive();
+    await coldStore.assertIncident();
     for (const town of [before, during]) {
       await town.assertIntact();
       await town.assertPendingAreDelivered();
@@ -126,6 +127,7 @@ test(
     await coldStore.addFirstRule();
     await coldStore.assertAlertIsActive();
     await coldStore.endAlertByReading();
+    await coldStore.assertIncident('recovered');
     await formula.resolve();
     await assertHistoryIsComplete(platform.stores, [released, current]);
     await coldStore.assertRecoveredHasNoAlert();

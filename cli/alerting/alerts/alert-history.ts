@@ -1,5 +1,6 @@
 import { alertStartedAt, periodOf } from '../../../contracts/alerts/alert-period.ts';
 import { listAlerts } from '../../../control/alerting/alerts/list-alerts.ts';
+import { END_REASON_WORDS } from '../../../core/text/end-reason-words.ts';
 import { localOperator } from '../../operator.ts';
 import { formatTable } from '../../output/table.ts';
 import { printResult, type OutputOptions } from '../../output/print.ts';
@@ -26,7 +27,8 @@ export async function printAlertHistory(options: HistoryOptions): Promise<void> 
     alert.headline,
     alert.device?.id ?? '',
     alert.id,
+    alert.end_reason === undefined ? '' : END_REASON_WORDS.en[alert.end_reason],
   ]);
-  const headers = ['began', 'ended', 'state', 'severity', 'alert', 'device', 'id'];
+  const headers = ['began', 'ended', 'state', 'severity', 'alert', 'device', 'id', 'outcome'];
   printResult(options, { alerts: items }, rows.length === 0 ? ['no alerts'] : formatTable(headers, rows));
 }

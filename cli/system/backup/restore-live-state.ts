@@ -71,7 +71,7 @@ export async function endActiveAlerts(database: Pool, createdMs: number): Promis
        WHERE state = 'waiting' AND coalesce(kind, '') NOT IN ('cleared', 'cancelled')),
      ended AS (
        UPDATE alerts SET state = CASE WHEN rule_kind = 'quorum' THEN 'cleared' ELSE 'cancelled' END, version = version + $3,
-         ended_at = greatest($1, updated_at), updated_at = now()
+         ended_at = greatest($1, updated_at), updated_at = now(), end_reason = 'lost'
        WHERE state = 'active' RETURNING *)
      INSERT INTO alert_transitions (alert_id, version, cursor, kind, actor, at, decided_at, evidence, note, severity, acknowledged_by)
      SELECT id, ended.version, 'restore:' || id, state, 'operator:telltale', CASE WHEN state = 'cleared' THEN last.at ELSE ended_at END,

@@ -1,6 +1,6 @@
-import { periodOf } from '../../../contracts/alerts/alert-period.ts';
 import type { Alert, Excursion, FormulaExcursion } from '../../../contracts/api/alerts.ts';
 import { alertsApi } from '../../../contracts/api/endpoints/alerts.ts';
+import type { EndReason } from '../../../core/alerts/alert.ts';
 import { callApi } from '../../api/api.ts';
 import type { QueryOf } from '../../api/url.ts';
 import { formatAlertTitle, summariseAlertEvidence } from '../../components/alert-text.ts';
@@ -27,11 +27,23 @@ const COLUMNS = [
   ],
 ];
 /** Appended, so that the earlier columns keep their positions. */
-const OUTCOME_COLUMN = 'outcome';
+const LATER_COLUMNS = ['outcome', 'end_reason', 'incident'];
+
+/** `outcome` is older and coarser than `end_reason`. */
+const OUTCOMES: Readonly<Record<EndReason, string>> = {
+  recovered: 'resolved',
+  calibrated: 'resolved',
+  false_alarm: 'false_alarm',
+  replaced: 'handed_over',
+  limits_changed: 'rule_changed',
+  maintenance: 'monitoring_stopped',
+  unwatched: 'monitoring_stopped',
+  lost: 'monitoring_stopped',
+};
 
 /** Downloads all alerts that match a filter, also those that the page has not loaded. */
 export async function exportAlerts(filter: QueryOf<typeof alertsApi.list>): Promise<void> {
-  const rows: (readonly (string | number)[])[] = [[...COLUMNS, OUTCOME_COLUMN]];
+  const rows: (readonly (string | number)[])[] = [[...COLUMNS, ...LATER_COLUMNS]];
   let after: string | undefined;
   do {
     const page = await callApi(alertsApi.list, { query: { ...filter, limit: PAGE_SIZE, after } });
@@ -52,22 +64,34 @@ function toRow(alert: Alert): (string | number)[] {
     ...(alert.excursion === undefined ? [] : excursionCells(alert.excursion)),
     ...(alert.formula === undefined ? [] : formulaCells(alert.formula)),
   ];
-  return [...COLUMNS.map((_, index) => cells[index] ?? ''), outcomeOf(alert)];
+  return [
+    ...COLUMNS.map((_, index) => cells[index] ?? ''),
+    outcomeOf(alert),
+    alert.end_reason ?? '',
+    alert.incident ?? '',
+  ];
 }
 
-function outcomeOf(alert: Alert): string {
-  const { state, unmonitored, replaced_by: replacedBy } = alert;
-  if (replacedBy !== undefined) return 'handed_over';
-  if (periodOf(alert)?.ended_by_rule_change === true) return 'rule_changed';
-  if (state === 'cancelled') return unmonitored === true ? 'monitoring_stopped' : 'false_alarm';
-  return state === 'active' ? state : 'resolved';
+function outcomeOf({ state, end_reason: reason }: Alert): string {
+  if (reason !== undefined) return OUTCOMES[reason];
+  // The public view of an earthquake has no reason.
+  return { active: 'active', cleared: OUTCOMES.recovered, cancelled: OUTCOMES.false_alarm }[state];
 }
 
-/** A formula has no metric and no peak. Its result and inputs are in the alert's summary. */
+/** A formula has no metric. Its result and inputs are in the alert's summary. */
 function formulaCells(formula: FormulaExcursion) {
-  const { started_at: startedAt, ended_at: endedAt, duration_s: durationS, condition, threshold, raised } = formula;
+  const {
+    started_at: startedAt,
+    ended_at: endedAt,
+    duration_s: durationS,
+    condition,
+    threshold,
+    peak,
+    raised,
+  } = formula;
   const period = [null, startedAt, endedAt, durationS];
-  return typeof raised.value === 'boolean' ? period : [...period, condition, threshold, null, null, raised.unit];
+  if (typeof raised.value === 'boolean') return period;
+  return [...period, condition, threshold, peak && Number(peak.value.toPrecision(9)), peak?.at, raised.unit];
 }
 
 /** Numbers are in the unit that the alert's page shows. */

@@ -1,7 +1,8 @@
 import type { Report, ReportDevice, ReportExcursion } from '../../../contracts/api/records.ts';
 import { probesOfExcursion } from '../../../core/records/excursion-mkt.ts';
+import { END_REASON_WORDS } from '../../../core/text/end-reason-words.ts';
 import { recordTexts } from '../../i18n/records.ts';
-import { texts, userLocale } from '../../i18n/texts.ts';
+import { language, texts, userLocale } from '../../i18n/texts.ts';
 import { MetricRecord } from './metric-record.tsx';
 import {
   createMetricFormat,
@@ -116,8 +117,9 @@ function ExcursionRecord({ excursion, device, clock }: ExcursionProps) {
   const t = recordTexts.value;
   const { locale } = userLocale.value;
   const { status, state, measure, peak, threshold, condition, actions, duration_s: durationS } = excursion;
+  const reason = excursion.end_reason && END_REASON_WORDS[language.value][excursion.end_reason];
   const cancelled = [
-    excursion.unmonitored ? texts.value.alert.unmonitored : t.cancelled,
+    excursion.unmonitored ? reason : t.cancelled,
     excursion.cancelled_at && clock.time(excursion.cancelled_at),
   ];
   const noEnd = { active: t.ongoing, cancelled: cancelled.filter(Boolean).join(' '), cleared: t.unknown }[state];
@@ -137,7 +139,7 @@ function ExcursionRecord({ excursion, device, clock }: ExcursionProps) {
     [t.end, excursion.ended_at === null ? noEnd : clock.time(excursion.ended_at, 'second')],
     [t.duration, durationS === null ? '–' : formatLength(durationS)],
     [
-      condition === 'below' && measure === 'value' ? texts.value.excursion.lowest : t.peak,
+      condition === 'below' && (measure === 'value' || excursion.formula) ? texts.value.excursion.lowest : t.peak,
       peak === null
         ? measure === 'value'
           ? t.unknown
@@ -151,6 +153,7 @@ function ExcursionRecord({ excursion, device, clock }: ExcursionProps) {
     texts.value.severity[excursion.severity],
     status !== 'Actual' && texts.value.status[status],
     (measure === 'silence' ? excursion.silent_metrics : probes)?.join(', '),
+    excursion.formula?.text,
   ];
   const [startMs, endMs] = [Date.parse(excursion.started_at), Date.parse(excursion.ended_at ?? '')];
   const spansGap = metric?.gaps.some(({ from, to }) => Date.parse(from) < endMs && Date.parse(to) > startMs);
@@ -171,6 +174,7 @@ function ExcursionRecord({ excursion, device, clock }: ExcursionProps) {
       <ul>
         {limits.length > 1 && <li class="flagged">{t.severalLimits}</li>}
         {excursion.ended_by_rule_change === true && <li class="flagged">{texts.value.excursion.endedByRuleChange}</li>}
+        {excursion.end_reason === 'calibrated' && <li class="flagged">{reason}</li>}
         {excursion.ended_beyond_other_limit === true && (
           <li class="flagged">{texts.value.excursion.endedBeyondOtherLimit}</li>
         )}

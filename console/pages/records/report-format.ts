@@ -80,6 +80,7 @@ export const splitSilences = (alerts: readonly ReportExcursion[]) => ({
 export function formatExcursionValue(value: number, excursion: ReportExcursion, t: Texts, locale: string): string {
   const { measure, unit, metric, threshold } = excursion;
   if (measure === 'boolean') return formatBoolean(value === 1, metric ?? '', t);
+  if (excursion.formula?.unit) return `${formatSignificant(value, locale)}${NBSP}${excursion.formula.unit}`;
   if (measure === 'rate') return `${withUnit(formatSignificant(value, locale), unit)}/s`;
   if (measure !== 'value') return formatSignificant(value, locale);
   return formatInUnit(value, displayUnitOf(unit, threshold ?? value, metric ?? ''), locale);

@@ -43,10 +43,9 @@ export async function findAlert(stores: Stores, actor: Actor, id: string): Promi
   const devices = transitions.flatMap(({ evidence }) => evidence.readings.map(({ device }) => device));
   const visible = await loadVisibleDevices(database, actor, [alert.subject, ...devices]);
   const current = alert.is_excursion_final === true ? alert : await withMeasuredExcursion(database, alert);
-  const isResultHidden = alert.rule_kind === 'formula' && !visible.has(alert.subject);
-  const shown = isResultHidden
-    ? transitions.map((each) => ({ ...each, evidence: withoutFormulaResult(each.evidence) }))
-    : transitions;
+  const shown = visible.has(alert.subject)
+    ? transitions
+    : transitions.map((each) => ({ ...each, evidence: withoutDeviceValues(each.evidence, alert) }));
   return successResult({
     ...toApiAlert(current, visible, named, ownZones),
     transitions: shown.map((transition) => describeTransition(transition, visible)),
@@ -97,6 +96,11 @@ function describeTransition(stored: StoredTransition, visible: VisibleDevices): 
       : { kind: 'detection' },
     evidence: { ...evidence, readings: evidence.readings.filter(({ device }) => visible.has(device)) },
   };
+}
+
+/** A peak and a formula's result would give away the readings of a device that the actor may not see. */
+function withoutDeviceValues({ peak: _peak, ...evidence }: Evidence, { rule_kind: kind }: StoredAlert): Evidence {
+  return kind === 'formula' ? withoutFormulaResult(evidence) : evidence;
 }
 
 function limitTransition(stored: StoredTransition, { zones }: Actor): StoredTransition {

@@ -12,6 +12,7 @@ import type { Stores } from '../../stores.ts';
 import { findPlaceForAlertTitle } from '../places/alert-places.ts';
 import { findNearestTown } from '../places/gazetteer.ts';
 import { listNamedPlaces } from '../places/list-places.ts';
+import { newestOfIncidentSql, toApiIncidents } from './incidents.ts';
 import { toApiAlerts } from './to-alert-response.ts';
 import {
   SELECT_ALERT_SQL,
@@ -33,26 +34,33 @@ const INVOLVES_DEVICE = `a.id IN (
   WHERE evidence->'readings' @> jsonb_build_array(jsonb_build_object('device', $8::text)))`;
 
 /**
- * All filters except the text search. Public-view alerts are excluded when filtering by acknowledgement, zone or
+ * The filters that say what an alert is about. Public-view alerts are excluded when filtering by acknowledgement, zone or
  * device, which could reveal hidden data.
  */
 const MATCHES_FIELDS = `(${alertVisibleSql('$1')}
     OR ($3::boolean IS NULL AND $6::text IS NULL AND $8::text IS NULL AND ${OUTSIDE_ALERT_AFFECTS_ZONES_SQL}))
-  AND ($2::text IS NULL OR a.state = $2) AND ($3::boolean IS NULL OR ${IS_ACKNOWLEDGED_SQL} = $3)
   AND ($4::text[] IS NULL OR a.status = ANY($4)) AND ($5::text[] IS NULL OR a.severity = ANY($5))
   AND ($6::text IS NULL OR ${alertInZoneSql('$6')}) AND ($7::text IS NULL OR a.rule_id = $7)
-  AND ($8::text IS NULL OR (${INVOLVES_DEVICE} AND EXISTS (SELECT FROM devices d WHERE d.id = $8 AND ${deviceVisibleSql('$1')})))
+  AND ($8::text IS NULL OR (${INVOLVES_DEVICE} AND EXISTS (SELECT FROM devices d WHERE d.id = $8 AND ${deviceVisibleSql('$1')})))`;
+
+const MATCHES_STATE_AND_TIME = `($2::text IS NULL OR a.state = $2) AND ($3::boolean IS NULL OR ${IS_ACKNOWLEDGED_SQL} = $3)
   AND ($9::timestamptz IS NULL OR a.raised_at >= $9) AND ($10::timestamptz IS NULL OR a.raised_at < $10)`;
 
 const has = (column: string): string => `strpos(lower(${column}), $11) > 0`;
 
-/**
- * SQL condition: the alert `a` is visible to the actor and matches the filter. `alertFilterParams` supplies $1 to $13.
- */
-const ALERT_FILTER_SQL = `${MATCHES_FIELDS}
+const MATCHES_SEARCH = `${MATCHES_FIELDS}
   AND ($11::text IS NULL OR ${has('a.headline')} OR ${has('a.rule_id')} OR (${has('a.cause')} AND ${alertVisibleSql('$1')})
     OR EXISTS (SELECT FROM devices d WHERE d.id = a.subject AND ${deviceVisibleSql('$1')} AND (${has('d.id')} OR ${has('d.name')}))
     OR (ST_Y(a.position::geometry), ST_X(a.position::geometry)) IN (SELECT * FROM unnest($12::float8[], $13::float8[])))`;
+
+/**
+ * SQL condition: the alert `a` is visible to the actor and matches the filter. `alertFilterParams` supplies $1 to $13.
+ * An incident is found by any of its alerts, but its state and time are those of the newest that was found.
+ */
+function alertFilterSql({ group }: AlertSearchFilter): string {
+  const matches = `${MATCHES_SEARCH} AND ${MATCHES_STATE_AND_TIME}`;
+  return group === undefined ? matches : `${matches} AND ${newestOfIncidentSql(MATCHES_SEARCH, alertVisibleSql('$1'))}`;
+}
 
 /** Alerts recur at the same device positions, so there are few distinct ones. */
 const MAX_POSITIONS = 5000;
@@ -70,7 +78,7 @@ async function alertFilterParams(
   if (text === undefined || text === '') return [...params, null, null, null];
   const { rows } = await database.query<{ lat: number; lon: number }>(
     `SELECT DISTINCT ST_Y(a.position::geometry) AS lat, ST_X(a.position::geometry) AS lon FROM alerts a
-     WHERE a.position IS NOT NULL AND ${MATCHES_FIELDS} LIMIT ${MAX_POSITIONS}`,
+     WHERE a.position IS NOT NULL AND ${MATCHES_FIELDS} AND ${MATCHES_STATE_AND_TIME} LIMIT ${MAX_POSITIONS}`,
     params,
   );
   const named = await listNamedPlaces(database, { zones });
@@ -99,12 +107,12 @@ export async function listAlerts(
   await waitUntilAlertsPersisted(stores);
   const { database } = stores;
   const text = `${SELECT_ALERT_SQL}
-     WHERE ${ALERT_FILTER_SQL}
+     WHERE ${alertFilterSql(filter)}
        AND ($14::bigint IS NULL OR (a.raised_at, a.id) < (timestamptz 'epoch' + $14 * interval '1 microsecond', $15::uuid))
      ORDER BY a.raised_at DESC, a.id DESC LIMIT $16`;
   const values = [...(await alertFilterParams(database, actor, filter)), ...(cursor.value ?? [null, null]), limit + 1];
   // The best plan depends on a filter's value: few alerts are active, and most are cleared.
-  const isFiltered = Object.values(filter).some((value) => value !== undefined);
+  const isFiltered = Object.entries(filter).some(([name, value]) => name !== 'group' && value !== undefined);
   const { rows } = await (isFiltered
     ? database.query<StoredAlert>(text, values)
     : queryPrepared<StoredAlert>(database, text, values));
@@ -112,7 +120,8 @@ export async function listAlerts(
     map: redactOutsideAlert,
     sortKey: ({ began_us: beganUs, id }) => [beganUs, id],
   });
-  return successResult({ items: [...(await toApiAlerts(database, actor, page.items))], next: page.next });
+  const toApi = filter.group === undefined ? toApiAlerts : toApiIncidents;
+  return successResult({ items: [...(await toApi(database, actor, page.items))], next: page.next });
 }
 
 /** Enough for a chart of more than a year. */
@@ -137,7 +146,7 @@ export async function countAlertsByDay(
   const { rows } = await database.query<DayRow>(
     `SELECT day, jsonb_object_agg(severity, alerts) AS alerts
      FROM (SELECT to_char(a.raised_at AT TIME ZONE $14, 'YYYY-MM-DD') AS day, a.severity, count(*) AS alerts
-           FROM alerts a WHERE ${ALERT_FILTER_SQL} GROUP BY 1, 2) counted
+           FROM alerts a WHERE ${alertFilterSql(filter)} GROUP BY 1, 2) counted
      GROUP BY day ORDER BY day DESC LIMIT ${MAX_DAYS}`,
     [...(await alertFilterParams(database, actor, filter)), timeZone],
   );

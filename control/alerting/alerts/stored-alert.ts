@@ -2,6 +2,7 @@ import type { Pool } from 'pg';
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { NamedRef } from '../../../contracts/api/common.ts';
 import type { EndReason, Evidence } from '../../../core/alerts/alert.ts';
+import { endReasonOf } from '../../../core/alerts/end-cause.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { errorOutcome, type OperationError } from '../../outcome.ts';
 import { ALERT_RULE_SQL } from '../rules/rule-extensions.ts';
@@ -62,17 +63,37 @@ export interface StoredAlert extends Pick<Alert, 'id' | 'version' | 'state' | 's
   readonly excursion?: MeasuredExcursion | null | undefined;
   /** The worker will not measure the excursion again. */
   readonly is_excursion_final?: boolean;
-  /** The incident's first alert, the previous one, and why this one ended. Null if an earlier release stored the row. */
+  /** The incident's first alert, and why this one ended. Null if an earlier release stored the row. */
   readonly incident_id?: string | null | undefined;
-  readonly follows?: string | null | undefined;
   readonly end_reason?: EndReason | null | undefined;
-  /** A single-device alert that the platform cancelled, rather than an operator. */
-  readonly is_unmonitored?: boolean | null;
-  /** It was cancelled by a move to a rule whose wider limit allows the value. */
-  readonly is_allowed?: boolean | null;
+  /** The incident's previous alert. */
+  readonly follows?: string | null | undefined;
+  /** The transition that ended the alert, without the long parts of its evidence. */
+  readonly ending?: {
+    readonly actor: string;
+    readonly note: string | null;
+    readonly evidence: Omit<Evidence, 'readings'>;
+  } | null;
   /** Id of the alert that took this one over. */
   readonly replaced_by?: string | null;
 }
+
+/** Null while the alert is active, and if its end is hidden from the reader. */
+export function storedEndReasonOf(alert: Pick<StoredAlert, 'state' | 'rule_kind' | 'end_reason' | 'ending'>) {
+  const { state, rule_kind: ruleKind, end_reason: recorded, ending } = alert;
+  if (state === 'active') return null;
+  return ending
+    ? endReasonOf({ ...ending, kind: state, rule_kind: ruleKind, end_reason: recorded })
+    : (recorded ?? null);
+}
+
+/**
+ * SQL expression for the id of the alert that a raise took over, for releases before 0.7.0, which record only its rule.
+ * Each argument is an SQL expression.
+ */
+export const takenOverAlertSql = (subject: string, rule: string, raisedAt: string): string => `(
+  SELECT old.id FROM alerts old WHERE old.subject = ${subject} AND old.rule_id = ${rule} AND NOT old.past
+    AND old.raised_at < ${raisedAt} - interval '1 ms' ORDER BY old.raised_at DESC LIMIT 1)`;
 
 /** SQL expression that converts a timestamp to Unix milliseconds. */
 export const unixMsSql = (column: string): string => `extract(epoch FROM ${column})::float8 * 1000`;
@@ -123,14 +144,17 @@ export const SELECT_ALERT_SQL = `
     a.cause, a.cause_by, ${unixMsSql('a.cause_at')} AS cause_ms, a.evidence AS copied, a.delay, newest.evidence,
     CASE WHEN coalesce(a.rule_kind, r.kind) <> 'quorum' THEN first.evidence END AS raise_evidence,
     a.excursion, a.excursion_due_at IS NULL AS is_excursion_final,
-    CASE WHEN a.state = 'cancelled' AND coalesce(a.rule_kind, r.kind) <> 'quorum' THEN
-      (SELECT t.actor = 'detection' FROM alert_transitions t WHERE t.alert_id = a.id AND t.version = a.version) END AS is_unmonitored,
-    CASE WHEN a.state = 'cancelled' THEN
-      (SELECT t.evidence ? 'allowed_by' FROM alert_transitions t WHERE t.alert_id = a.id AND t.version = a.version) END AS is_allowed,
+    a.incident_id, a.end_reason,
+    coalesce(a.follows::text, first.evidence->'continues'->>'alert', CASE WHEN first.evidence ? 'replaces' THEN
+      ${takenOverAlertSql('a.subject', `first.evidence->>'replaces'`, 'a.raised_at')}::text END) AS follows,
+    CASE WHEN a.state <> 'active' THEN
+      (SELECT json_build_object('actor', t.actor, 'note', t.note, 'evidence', t.evidence - '{shaking,warning_history,readings}'::text[])
+       FROM alert_transitions t WHERE t.alert_id = a.id AND t.version = a.version) END AS ending,
     CASE WHEN a.state = 'cancelled' THEN
       (SELECT n.id FROM alert_transitions t JOIN alerts n ON n.subject = a.subject AND n.rule_id = t.evidence->>'replaced_by'
-       WHERE t.alert_id = a.id AND t.version = a.version AND NOT n.past AND n.raised_at <= greatest(t.at, t.decided_at)
-       ORDER BY n.raised_at DESC LIMIT 1) END AS replaced_by
+       WHERE t.alert_id = a.id AND t.version = a.version AND NOT n.past
+         AND (n.follows = a.id OR n.raised_at <= greatest(t.at, t.decided_at))
+       ORDER BY n.follows IS DISTINCT FROM a.id, n.raised_at DESC LIMIT 1) END AS replaced_by
   FROM alerts a
   LEFT JOIN alert_transitions first ON first.alert_id = a.id AND first.version = 1
   JOIN LATERAL (

@@ -1,4 +1,5 @@
 import type { Pool } from 'pg';
+import type { AlertPeriod } from '../../../contracts/alerts/alert-period.ts';
 import type { Alert } from '../../../contracts/api/alerts.ts';
 import type { Place } from '../../../core/places/place.ts';
 import type { Actor } from '../../actor.ts';
@@ -10,7 +11,7 @@ import { listNamedPlaces } from '../places/list-places.ts';
 import { loadOwnZonePlaces } from '../places/own-zones.ts';
 import { toApiQuorumSummary, toApiSeismicWave } from './quorum-summary.ts';
 import { loadVisibleDevices, type VisibleDevices } from './visible-devices.ts';
-import type { StoredAlert } from './stored-alert.ts';
+import { storedEndReasonOf, type StoredAlert } from './stored-alert.ts';
 import { toIsoTimestampOrNull, toIsoTimestamp, toPoint, optionalTokenName } from './wire.ts';
 
 /** Converts stored alerts to their API form, omitting devices that are hidden from the actor. */
@@ -56,8 +57,7 @@ export function toApiAlert(
     severity,
     status,
     headline,
-    ...(stored.is_unmonitored === true && { unmonitored: true as const }),
-    ...(typeof stored.replaced_by === 'string' && { replaced_by: stored.replaced_by }),
+    ...toApiIncidentFields(stored, excursion ?? formula),
     rule: { id: stored.rule_id, kind: stored.rule_kind, version: evidence.rule_version },
     device: device === undefined ? null : { id: device.id, name: device.name },
     position,
@@ -95,6 +95,22 @@ export function toApiAlert(
     ...(evidence.continues && { continues: evidence.continues.alert }),
     ...(stored.is_outside === true && { warned_only: true as const }),
     ...toApiShaking(evidence, [...ownZones, ...named]),
+  };
+}
+
+/** The record of the incident, and the fields of earlier releases that derive from it. */
+function toApiIncidentFields(stored: StoredAlert, period: AlertPeriod | undefined): Partial<Alert> {
+  const { id, state, incident_id: incident, follows, replaced_by: replacedBy } = stored;
+  // For an alert of an earlier release, only its excursion shows that an edit ended it.
+  const reason = period?.ended_by_rule_change === true ? 'limits_changed' : storedEndReasonOf(stored);
+  const isDeviceCancellation = state === 'cancelled' && stored.rule_kind !== 'quorum';
+  const isTakeover = stored.raise_evidence?.replaces !== undefined && stored.raise_evidence.continues === undefined;
+  return {
+    ...(incident !== undefined && { incident: incident ?? id }),
+    ...(typeof follows === 'string' && { follows, ...(isTakeover && { replaces: follows }) }),
+    ...(reason !== null && { end_reason: reason }),
+    ...(isDeviceCancellation && reason !== null && reason !== 'false_alarm' && { unmonitored: true as const }),
+    ...(typeof replacedBy === 'string' && { replaced_by: replacedBy }),
   };
 }
 

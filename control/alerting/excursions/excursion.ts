@@ -3,10 +3,11 @@ import { z } from 'zod';
 import type { Excursion } from '../../../contracts/api/alerts.ts';
 import { alertStartMs } from '../../../core/alerts/alert-start.ts';
 import type { Evidence } from '../../../core/alerts/alert.ts';
+import { excess, isBeyond, type Condition } from '../../../core/alerts/limit-side.ts';
 import { resultOfRaisingFormula } from '../../../core/alerts/raising-formula.ts';
 import { isRuleKind, type RuleKind } from '../../../core/detection/rules/rule-kinds.ts';
 import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
-import type { MeasuredExcursion, StoredAlert } from '../alerts/stored-alert.ts';
+import { storedEndReasonOf, type MeasuredExcursion, type StoredAlert } from '../alerts/stored-alert.ts';
 import { toIsoTimestamp, toIsoTimestampOrNull } from '../alerts/wire.ts';
 
 export type ExcursionSource = Pick<
@@ -23,8 +24,9 @@ export type ExcursionSource = Pick<
   | 'evidence'
   | 'raise_evidence'
   | 'excursion'
-  | 'is_allowed'
+  | 'follows'
   | 'end_reason'
+  | 'ending'
 >;
 
 /** Lenient, because the rule may come from any release, or be unknown. */
@@ -79,6 +81,10 @@ const MEASURES: Readonly<Record<RuleKind, Measure | undefined>> = {
   quorum: undefined,
 };
 
+const MEASURES_WITH_PEAK: readonly Measure[] = ['value', 'rate', 'result'];
+
+type Peak = MeasuredExcursion['peak'];
+
 /** Returns undefined for a quorum alert, and if the transition that raised the alert is unknown. */
 export function outlineExcursion(alert: ExcursionSource): ExcursionOutline | undefined {
   const { raise_evidence: raise, began_ms: beganMs } = alert;
@@ -89,18 +95,19 @@ export function outlineExcursion(alert: ExcursionSource): ExcursionOutline | und
   const reading = measure === 'position' || measure === 'result' ? undefined : raise.readings.at(-1);
   const value = measure === 'silence' ? undefined : measure === 'value' ? reading?.value : raise.measure;
   const { limit } = raise;
-  const isUpperLimit = [rule, ...rule.levels].some((level) => level.limit === limit);
-  // The value decides if the rule is a later version with other limits.
-  const isLowerLimit = rule.or_below?.limit === limit || (!isUpperLimit && (value ?? NaN) < (limit ?? NaN));
+  const side = measure === 'value' || measure === 'result' ? raise.side : undefined;
+  const isLowerLimit = side === undefined ? wasLowerLimit(rule, limit, value) : side === 'below';
   const lower = rule.when === 'above' && isLowerLimit ? rule.or_below : undefined;
-  const condition = conditionOf(measure, lower === undefined ? rule.when : 'below', value, limit);
+  const when = rule.when === 'beyond' ? rule.when : (side ?? (lower === undefined ? rule.when : 'below'));
+  const condition = conditionOf(measure, when, value, limit);
   // An alert that starts at a higher severity level has that level's limit in its evidence.
   const isLevel = rule.when === condition && rule.levels.some((level) => level.limit === limit);
   const startedMs = alertStartMs({ ruleKind: alert.rule_kind, beganMs, raise, durationS: rule.duration_s });
   const recoveryThreshold = (lower ?? rule).clear_limit;
   const isEndedByRuleChange =
     (measure === 'value' || measure === 'result') &&
-    (alert.is_allowed === true || isClearedByNewLimits(alert, raise, condition, recoveryThreshold));
+    (storedEndReasonOf(alert) === 'limits_changed' ||
+      wasClearedByNewLimits(alert, raise, condition, recoveryThreshold));
   const clearDelayMs = measure === 'silence' || isEndedByRuleChange ? 0 : rule.clear_after_s * 1000;
   const clearedMs = alert.state === 'cleared' || isEndedByRuleChange ? alert.ended_ms : null;
   // A timer can raise the alert during an outage, after the time of the delayed reading that resolves it.
@@ -128,6 +135,16 @@ export function outlineExcursion(alert: ExcursionSource): ExcursionOutline | und
   };
 }
 
+/** Releases before 0.7.0 record no side. The value decides if the rule is a later version with other limits. */
+function wasLowerLimit(rule: z.infer<typeof ruleSchema>, limit: number | undefined, value: number | undefined) {
+  const isUpperLimit = [rule, ...rule.levels].some((level) => level.limit === limit);
+  return rule.or_below?.limit === limit || (!isUpperLimit && (value ?? NaN) < (limit ?? NaN));
+}
+
+/** The direction in which an excursion's values get worse. */
+export const directionOf = (condition: Excursion['condition']): Condition =>
+  condition === 'below' || condition === 'beyond' ? condition : 'above';
+
 /** If the rule is unknown, the side of the limit comes from the value that raised the alert. */
 function conditionOf(
   measure: Measure,
@@ -143,13 +160,17 @@ function conditionOf(
   return value < limit ? 'below' : 'above';
 }
 
-/** Whether a later version of the rule resolved the alert at a value that the original one would not have accepted. */
-function isClearedByNewLimits(
-  { state, evidence, rule_kind: kind }: ExcursionSource,
+/**
+ * For an end without a recorded reason: whether a later version of the rule resolved the alert at a value that the
+ * original one would not have accepted.
+ */
+function wasClearedByNewLimits(
+  { state, evidence, rule_kind: kind, end_reason: recorded }: ExcursionSource,
   raise: Evidence,
   condition: Excursion['condition'],
   recovery: number | undefined,
 ): boolean {
+  if (typeof recorded === 'string') return false;
   const reading = evidence.readings.at(-1);
   if (state !== 'cleared' || reading === undefined || evidence.rule_version === raise.rule_version) return false;
   const value =
@@ -159,33 +180,64 @@ function isClearedByNewLimits(
   if (value === undefined) return false;
   // An unknown result is no recovery.
   if (Number.isNaN(value)) return true;
-  const isPast = (limit: number): boolean =>
-    condition === 'below' ? value < limit : (condition === 'beyond' ? Math.abs(value) : value) > limit;
   // Without the original rule, as in a notification while PostgreSQL is down, the evidence still has its limit.
-  return [recovery, raise.limit].some((limit) => limit !== undefined && isPast(limit));
+  return [recovery, raise.limit].some((limit) => limit !== undefined && isBeyond(directionOf(condition), value, limit));
 }
 
 function isEndedBeyondOtherLimit({ state, evidence }: ExcursionSource, outline: ExcursionOutline): boolean {
   const { condition, raise, oppositeThreshold: limit } = outline;
   const value = outline.measure === 'result' ? evidence.measure : evidence.readings.at(-1)?.value;
   if (state !== 'cleared' || value === undefined || limit === undefined || evidence.unit !== raise.unit) return false;
-  return condition === 'below' ? value > limit : value < limit;
+  return isBeyond(condition === 'below' ? 'above' : 'below', value, limit);
 }
 
-/** A past threshold alert has the most extreme reading since it was raised, which misses a peak during a hold time. */
-function pastPeakOf(
-  { past }: ExcursionSource,
-  { measure, raise, isRaiseDelayed }: ExcursionOutline,
-): MeasuredExcursion['peak'] {
-  const reading = past === true && measure === 'value' && !isRaiseDelayed ? raise.readings.at(-1) : undefined;
-  return reading === undefined ? null : { metric: reading.metric, value: reading.value, at_ms: reading.time_us / 1000 };
+/** The peak that detection recorded, in the unit of the raise. */
+function recordedPeakOf(alert: ExcursionSource, { measure, raise, isRaiseDelayed }: ExcursionOutline): Peak {
+  const { peak, unit } = [alert.ending?.evidence, alert.evidence].find((each) => each?.peak !== undefined) ?? raise;
+  if (peak === undefined) {
+    // Before 0.7.0, only a past threshold alert has its most extreme reading, and it misses one during a hold time.
+    const reading = alert.past === true && measure === 'value' && !isRaiseDelayed ? raise.readings.at(-1) : undefined;
+    return reading === undefined
+      ? null
+      : { metric: reading.metric, value: reading.value, at_ms: reading.time_us / 1000 };
+  }
+  // An edit can change the rule's unit.
+  const value = unit === raise.unit ? peak.value : converterBetween(unit ?? '', raise.unit ?? '')?.convert(peak.value);
+  return value === undefined ? null : { metric: peak.metric, value, at_ms: peak.time_us / 1000 };
 }
+
+/** The recorded peak, unless the stored readings have a worse one. */
+export function toApiPeak(alert: ExcursionSource, outline: ExcursionOutline): Excursion['peak'] {
+  const measured = alert.excursion ?? undefined;
+  if (!MEASURES_WITH_PEAK.includes(outline.measure) || measured?.is_boolean === true) return null;
+  // A peak from before the alert ended may have been exceeded since.
+  const isValid = measured !== undefined && (measured.version === alert.version || alert.state === 'active');
+  const recorded = isValid && outline.raise.since_us === undefined ? null : recordedPeakOf(alert, outline);
+  const peak = worstPeakOf(outline.condition, [isValid ? measured.peak : null, recorded]);
+  return peak && { metric: peak.metric, value: peak.value, at: toIsoTimestamp(peak.at_ms) };
+}
+
+/** Of equal peaks, returns the first. */
+export function worstPeakOf<Each extends { readonly value: number }>(
+  condition: Excursion['condition'],
+  peaks: readonly (Each | null)[],
+): Each | null {
+  const excessOf = ({ value }: Each): number => excess(directionOf(condition), value);
+  return peaks.reduce(
+    (worst, peak) => (peak && (worst === null || excessOf(peak) > excessOf(worst)) ? peak : worst),
+    null,
+  );
+}
+
+/** Stored readings can only make a recorded start earlier. Infinity for an estimate, which they correct either way. */
+export const recordedStartMs = ({ raise, startedMs }: ExcursionOutline): number =>
+  raise.since_us === undefined ? Infinity : startedMs;
 
 /** When an excursion started and ended, and how. */
 export function toApiPeriod(alert: ExcursionSource, outline: ExcursionOutline) {
   const measured = alert.excursion ?? undefined;
   const isCurrent = measured?.version === alert.version;
-  const startedMs = measured?.started_ms ?? outline.startedMs;
+  const startedMs = Math.min(measured?.started_ms ?? outline.startedMs, recordedStartMs(outline));
   const knownEndMs = isCurrent && alert.state !== 'cancelled' ? measured.ended_ms : outline.endedMs;
   const endedMs = knownEndMs === null ? null : Math.max(startedMs, knownEndMs);
   const endedAfterMs = isCurrent ? measured.ended_after_ms : undefined;
@@ -208,9 +260,6 @@ export function toApiExcursion(
   if (outline === undefined || outline.measure === 'result') return undefined;
   const { measure, condition, metric, threshold, value, raise } = outline;
   const measured = alert.excursion ?? undefined;
-  const isCurrent = measured?.version === alert.version;
-  // A peak from before the alert ended may have been exceeded since.
-  const peak = isCurrent || alert.state === 'active' ? measured?.peak : pastPeakOf(alert, outline);
   const hasUnit = metric !== null && (measure === 'value' || measure === 'rate');
   const silent = [...(alert.state === 'active' ? [] : [raise]), alert.evidence].flatMap(
     (evidence) => evidence.silent_metrics?.map((each) => each.metric) ?? [],
@@ -225,7 +274,7 @@ export function toApiExcursion(
     unit: hasUnit ? (raise.unit ?? (Object.hasOwn(units, metric) ? units[metric] : null) ?? null) : null,
     ...(outline.windowS !== undefined && { window_s: outline.windowS }),
     ...toApiPeriod(alert, outline),
-    peak: peak ? { metric: peak.metric, value: peak.value, at: toIsoTimestamp(peak.at_ms) } : null,
+    peak: toApiPeak(alert, outline),
   };
 }
 

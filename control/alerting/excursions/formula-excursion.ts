@@ -1,8 +1,7 @@
 /** A formula's results are not stored, so its excursion has only what detection has put in the transitions. */
 import type { FormulaExcursion } from '../../../contracts/api/alerts.ts';
 import { formulaResultOf } from '../../../core/alerts/formula-result.ts';
-import { toIsoTimestamp } from '../alerts/wire.ts';
-import { outlineExcursion, toApiPeriod, type ExcursionSource } from './excursion.ts';
+import { outlineExcursion, toApiPeak, toApiPeriod, type ExcursionSource } from './excursion.ts';
 
 /**
  * Undefined for other kinds of rule.
@@ -15,7 +14,6 @@ export function toApiFormula(alert: ExcursionSource, switches: readonly string[]
   if (outline === undefined || raised === undefined) return undefined;
   const { condition, threshold } = outline;
   const latest = formulaResultOf(alert.evidence, switches) ?? raised;
-  const worst = alert.evidence.peak;
-  const peak = worst ? { metric: worst.metric, value: worst.value, at: toIsoTimestamp(worst.time_us / 1000) } : null;
+  const peak = typeof raised.value === 'boolean' ? null : toApiPeak(alert, outline);
   return { condition, threshold, ...toApiPeriod(alert, outline), peak, raised, latest };
 }

@@ -2,6 +2,7 @@
  * Measures an excursion in the stored readings. Nothing here depends on a worker's memory, so the result is the same
  * after a restart and for alerts of earlier releases.
  */
+import { excess } from '../../../core/alerts/limit-side.ts';
 import { evaluateRate, type RateState } from '../../../core/detection/kinds/rate.ts';
 import { deviceRuleSchema } from '../../../core/detection/rules/rule.ts';
 import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
@@ -11,8 +12,20 @@ import type { LoadedSeries } from '../../../platform/postgres/readings/load-wind
 import { listSeries, type NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
 import { readLatestValues, readValues } from '../../../platform/postgres/readings/read-values.ts';
 import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
-import { SELECT_ALERT_SQL, type MeasuredExcursion, type StoredAlert } from '../alerts/stored-alert.ts';
-import { outlineExcursion, type ExcursionOutline, type ExcursionSource } from './excursion.ts';
+import {
+  SELECT_ALERT_SQL,
+  takenOverAlertSql,
+  type MeasuredExcursion,
+  type StoredAlert,
+} from '../alerts/stored-alert.ts';
+import {
+  directionOf,
+  outlineExcursion,
+  recordedStartMs,
+  worstPeakOf,
+  type ExcursionOutline,
+  type ExcursionSource,
+} from './excursion.ts';
 import { findPrecedingReading, MIN_LONG_GAP_MS } from './preceding-reading.ts';
 import { findPreviousEndsMs } from './previous-ends.ts';
 import { withOffsets } from '../../fleet/calibrations/list-calibrations.ts';
@@ -33,9 +46,7 @@ const MAX_RATE_READINGS = 20_000;
 
 const toUs = (ms: number): number => Math.round(ms * 1000);
 
-/** Grows as a value moves further past the threshold. */
-const excess = ({ condition }: ExcursionOutline, value: number): number =>
-  condition === 'beyond' ? Math.abs(value) : condition === 'below' ? -value : value;
+const excessOf = ({ condition }: ExcursionOutline, value: number): number => excess(directionOf(condition), value);
 
 /**
  * Returns undefined if readings add nothing to this kind of alert, or if the alert's own readings are not stored:
@@ -67,9 +78,10 @@ export async function measureExcursion(
   const convert = converter?.convert ?? ((value: number): number => value);
   const isValue = outline.measure === 'value';
   const isBoolean = isValue && typeof newest.value === 'boolean';
-  const isPast = (value: number, limit: number): boolean => excess(outline, convert(value)) > excess(outline, limit);
+  const isPast = (value: number, limit: number): boolean =>
+    excessOf(outline, convert(value)) > excessOf(outline, limit);
   const inheritedMs = await findInheritedStartMs(database, alert, outline);
-  let startedMs = inheritedMs ?? known?.started_ms ?? outline.startedMs;
+  let startedMs = Math.min(inheritedMs ?? known?.started_ms ?? outline.startedMs, recordedStartMs(outline));
   // Repeated for every measurement, because a backlog can arrive after the reading that raised the alert.
   if (isValue && first !== undefined && inheritedMs === undefined) {
     const fromMs =
@@ -93,7 +105,7 @@ export async function measureExcursion(
     const { oppositeRecoveryThreshold: opposite } = outline;
     const hasRecovered = (value: number): boolean =>
       !isPast(value, recovery) &&
-      (opposite === undefined || excess(outline, convert(value)) >= excess(outline, opposite));
+      (opposite === undefined || excessOf(outline, convert(value)) >= excessOf(outline, opposite));
     endedMs = (await findRun(database, evidenceSeries, startedMs, endedMs, hasRecovered)).startMs;
   }
   const range = { fromUs: toUs(startedMs), toUs: toUs((isValue ? endedMs : null) ?? alert.ended_ms ?? Infinity) + 1 };
@@ -104,7 +116,7 @@ export async function measureExcursion(
     peaks.push({ metric: series.name, value: convert(Number(first.value)), at_ms: startedMs });
   for (const each of isBoolean ? [] : alike) {
     if (isValue) {
-      const found = await readExtremeReading(database, each, range, (value) => excess(outline, convert(value)));
+      const found = await readExtremeReading(database, each, range, (value) => excessOf(outline, convert(value)));
       if (found) peaks.push({ metric: each.name, value: convert(found.value), at_ms: found.timeUs / 1000 });
     } else peaks.push(await findPeakRate(database, alert, outline, { ...each, ...range }, convert));
   }
@@ -147,12 +159,9 @@ export function isMeasurable(
 
 /** Null if even the highest is below the value that raised the alert, which shows that readings are missing. */
 function highestOf(outline: ExcursionOutline, peaks: readonly Peak[]): Peak {
-  let highest: Peak = null;
-  for (const peak of peaks) {
-    if (peak && (highest === null || excess(outline, peak.value) > excess(outline, highest.value))) highest = peak;
-  }
-  const raised = excess(outline, outline.value ?? 0);
-  return highest !== null && excess(outline, highest.value) >= raised - Math.abs(raised) * 1e-9 ? highest : null;
+  const highest = worstPeakOf(outline.condition, peaks);
+  const raised = excessOf(outline, outline.value ?? 0);
+  return highest !== null && excessOf(outline, highest.value) >= raised - Math.abs(raised) * 1e-9 ? highest : null;
 }
 
 /** The start of the alert that this one has taken over, so that new limits do not move it. */
@@ -163,9 +172,8 @@ async function findInheritedStartMs(
 ): Promise<number | undefined> {
   if (raise.replaces === undefined) return undefined;
   const { rows } = await database.query<StoredAlert>(
-    `${SELECT_ALERT_SQL} WHERE a.subject = $2 AND a.rule_id = $3 AND NOT a.past AND a.raised_at < to_timestamp($4::float8)
-     ORDER BY a.raised_at DESC LIMIT 1`,
-    [null, alert.subject, raise.replaces, (alert.began_ms - 1) / 1000],
+    `${SELECT_ALERT_SQL} WHERE a.id = coalesce($5::uuid, ${takenOverAlertSql('$2', '$3', 'to_timestamp($4::float8)')})`,
+    [null, alert.subject, raise.replaces, alert.began_ms / 1000, raise.continues ? null : (alert.follows ?? null)],
   );
   const [old] = rows;
   if (old === undefined || old.state === 'cleared' || outlineExcursion(old)?.metric !== metric) return undefined;

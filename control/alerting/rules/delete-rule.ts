@@ -68,7 +68,12 @@ async function cancelActiveAlerts(redis: Redis, id: string, registryVersion: str
     remaining = await findActiveAlerts(redis, id);
   }
   const log = new AlertLog(redis);
-  const cancelled = { kind: 'cancelled', name: 'telltale', note: 'Its rule was deleted.' } as const;
+  const cancelled = {
+    kind: 'cancelled',
+    name: 'telltale',
+    endReason: 'unwatched',
+    note: 'Its rule was deleted.',
+  } as const;
   for (const { field, alertId } of remaining) await log.appendByOperator({ field, alertId, ...cancelled });
 }
 

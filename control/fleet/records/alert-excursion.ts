@@ -8,6 +8,8 @@ export interface AlertExcursion {
   readonly endedMs: number;
   /** The alert that maintenance cancelled and this one continues. */
   readonly continues?: string | undefined;
+  /** The formula's alert that this one follows. Alerts about readings are joined by their series. */
+  readonly follows?: string | undefined;
   readonly recoveryThreshold?: number | undefined;
   readonly excursion: ReportExcursion;
 }

@@ -3,6 +3,7 @@ import type { Pool } from 'pg';
 import type { ReportExcursion } from '../../../contracts/api/records.ts';
 import { isSeverityAtLeast } from '../../../core/notifications/route-match.ts';
 import { runThrottled } from '../../alerting/backtest/database-budget.ts';
+import { worstPeakOf } from '../../alerting/excursions/excursion.ts';
 import { knownUntilMs, sideOf, type AlertExcursion } from './alert-excursion.ts';
 import { budgetOf } from './select-series.ts';
 import { convertValue, findOverallPeak, findUnwatchedEnd, hasLastedUntil } from './unwatched-readings.ts';
@@ -41,7 +42,7 @@ export async function joinExcursions(
   for (const next of alerts.toSorted((a, b) => startMsOf(a) - startMsOf(b) || a.beganMs - b.beganMs)) {
     const key = seriesKeyOf(next);
     const before = latest.get(key);
-    let stretch = byAlert.get(next.continues);
+    let stretch = byAlert.get(next.continues ?? next.follows);
     if (stretch === undefined && before !== undefined) {
       if (await isContinuedBy(database, device, before, next)) stretch = before;
       else nextStartsMs.set(before, startMsOf(next));
@@ -90,7 +91,10 @@ async function complete(database: Pool, device: string, stretch: Stretch, untilM
     const end = isOpen ? await findUnwatchedEnd(database, device, lastOf(stretch), untilMs) : undefined;
     const ended = withDuration({ ...merged, ...end });
     if (ended.measure === 'boolean' || (stretch.length === 1 && end === undefined)) return ended;
-    return { ...ended, peak: highestOf(ended, [ended.peak, await findOverallPeak(database, device, ended)]) };
+    return {
+      ...ended,
+      peak: worstPeakOf(ended.condition, [ended.peak, await findOverallPeak(database, device, ended)]),
+    };
   });
 }
 
@@ -112,11 +116,12 @@ function merge(stretch: Stretch): ReportExcursion {
     condition,
     unit: first.unit ?? last.unit,
     metric: first.metric ?? last.metric,
-    peak: highestOf(first, peaks),
+    peak: worstPeakOf(first.condition, peaks),
     severity: all.reduce(
       (highest, { severity }) => (isSeverityAtLeast(highest, severity) ? highest : severity),
       first.severity,
     ),
+    ...(first.not_in_digest && { not_in_digest: first.not_in_digest }),
     ...(all.every(({ past }) => past) && { past: true as const }),
     actions: all.flatMap(({ actions }) => actions).sort((a, b) => a.at.localeCompare(b.at)),
   });
@@ -135,12 +140,6 @@ function laterThresholdsOf([{ excursion: first }, ...rest]: Stretch): number[] {
     if (threshold !== thresholds.at(-1)) thresholds.push(threshold);
   }
   return thresholds.slice(1);
-}
-
-function highestOf({ condition }: ReportExcursion, peaks: readonly ReportExcursion['peak'][]): ReportExcursion['peak'] {
-  const sign = condition === 'below' ? -1 : 1;
-  const excess = (value: number): number => (condition === 'beyond' ? Math.abs(value) : sign * value);
-  return peaks.filter((peak) => peak !== null).sort((a, b) => excess(b.value) - excess(a.value))[0] ?? null;
 }
 
 function withDuration(excursion: ReportExcursion): ReportExcursion {

@@ -1,8 +1,7 @@
 import type { Pool } from 'pg';
-import type { Alert, Excursion } from '../../../contracts/api/alerts.ts';
+import type { Alert, Excursion, FormulaExcursion } from '../../../contracts/api/alerts.ts';
 import type { ReportAction, ReportExcursion } from '../../../contracts/api/records.ts';
 import type { Severity } from '../../../core/alerts/alert.ts';
-import type { RuleKind } from '../../../core/detection/rules/rule-kinds.ts';
 import { isSeverityAtLeast } from '../../../core/notifications/route-match.ts';
 import { successResult } from '../../../core/result.ts';
 import { DAY_MS } from '../../../core/time/units.ts';
@@ -17,8 +16,6 @@ import { knownUntilMs, type AlertExcursion } from './alert-excursion.ts';
 import { joinExcursions, type JoinedExcursion } from './join-excursions.ts';
 import { budgetOf } from './select-series.ts';
 
-/** Their alerts are not excursions of a device's readings. */
-const UNLISTED_KINDS: readonly RuleKind[] = ['quorum', 'formula'];
 const MAX_ALERTS = 2000;
 /** `toApiAlerts` measures at most this many excursions that the worker has not saved. */
 const ALERTS_PER_STATEMENT = 10;
@@ -28,6 +25,12 @@ interface Period {
   readonly toMs: number;
 }
 
+/** A device's alerts about its readings, or those about the results of its formulas. They never share an excursion. */
+interface AlertSelection {
+  readonly device: string;
+  readonly isFormula: boolean;
+}
+
 /** Lists a device's excursions that overlap the period, each as a whole, with what people did about them. */
 export async function listExcursions(
   database: Pool,
@@ -35,9 +38,24 @@ export async function listExcursions(
   device: string,
   period: Period,
 ): Promise<Outcome<ReportExcursion[]>> {
+  const ofReadings = await listSelected(database, actor, { device, isFormula: false }, period);
+  if (!ofReadings.ok) return ofReadings;
+  const ofFormulas = await listSelected(database, actor, { device, isFormula: true }, period);
+  if (!ofFormulas.ok) return ofFormulas;
+  const all = [...ofReadings.value, ...ofFormulas.value];
+  return successResult(all.sort((a, b) => Date.parse(a.started_at) - Date.parse(b.started_at)));
+}
+
+async function listSelected(
+  database: Pool,
+  actor: Actor,
+  selection: AlertSelection,
+  period: Period,
+): Promise<Outcome<ReportExcursion[]>> {
+  const { device } = selection;
   // A rule with a hold time raises its alert after the excursion has started, so look beyond the end of the period.
   let searched = { fromMs: period.fromMs, toMs: period.toMs + DAY_MS };
-  const found = await findAlerts(database, actor, device, searched);
+  const found = await findAlerts(database, actor, selection, searched);
   if (found.filter(({ is_within: isWithin }) => isWithin).length > MAX_ALERTS) {
     return fieldErrorOutcome('to', `includes more than ${MAX_ALERTS} alerts of ${device}: choose a shorter period`);
   }
@@ -60,7 +78,7 @@ export async function listExcursions(
     const related = await findAlerts(
       database,
       actor,
-      device,
+      selection,
       searched,
       listed.flatMap((each) => each.alerts),
     );
@@ -80,7 +98,7 @@ const overlaps = ({ excursion, alerts }: JoinedExcursion, { fromMs, toMs }: Peri
 async function findAlerts(
   database: Pool,
   actor: Actor,
-  device: string,
+  { device, isFormula }: AlertSelection,
   { fromMs, toMs }: Period,
   relatedTo?: readonly AlertExcursion[],
 ) {
@@ -88,7 +106,8 @@ async function findAlerts(
     `WITH own AS (
        SELECT a.id, a.rule_id, a.raised_at, a.ended_at, a.raised_at >= to_timestamp($4::float8) AS is_later,
          coalesce(a.ended_at < to_timestamp($3::float8), false) AS is_earlier
-       FROM alerts a WHERE a.subject = $2 AND coalesce(a.rule_kind, '') <> ALL($7::text[]) AND ${alertVisibleSql('$1')})
+       FROM alerts a WHERE a.subject = $2 AND a.rule_kind IS DISTINCT FROM 'quorum'
+         AND (a.rule_kind IS NOT DISTINCT FROM 'formula') = $7 AND ${alertVisibleSql('$1')})
      (SELECT id, true AS is_within FROM own WHERE NOT is_earlier AND NOT is_later
         AND ($5::text[] IS NULL OR rule_id = ANY($5) OR (SELECT evidence->'readings'->-1->>'metric'
           FROM alert_transitions WHERE alert_id = own.id AND version = 1) = ANY($6::text[]))
@@ -102,7 +121,7 @@ async function findAlerts(
       toMs / 1000,
       relatedTo?.map(({ rule }) => rule) ?? null,
       relatedTo?.map(({ excursion }) => excursion.metric) ?? null,
-      UNLISTED_KINDS,
+      isFormula,
     ],
   );
   return rows;
@@ -115,9 +134,12 @@ async function loadExcursions(database: Pool, actor: Actor, ids: readonly string
     'SELECT DISTINCT alert_id, severity FROM alert_transitions WHERE alert_id = ANY($1) AND severity IS NOT NULL',
     [ids],
   );
-  const recoveryThresholds = new Map(rows.map((row) => [row.id, outlineExcursion(row)?.recoveryThreshold]));
+  const outlines = new Map(rows.map((row) => [row.id, outlineExcursion(row)]));
   return (await toApiAlerts(database, actor, rows)).map((alert) => {
-    const { id, headline, status, state, excursion = outlineUnknownKind(alert) } = alert;
+    const { id, headline, status, state, formula } = alert;
+    const outline = outlines.get(id);
+    const excursion = formula ? toResultExcursion(formula) : (alert.excursion ?? outlineUnknownKind(alert));
+    const isFormula = alert.rule.kind === 'formula';
     // The highest severity: an alert's own is its last one, which falls as the value recovers.
     const severity = levels
       .filter((level) => level.alert_id === id)
@@ -134,6 +156,8 @@ async function loadExcursions(database: Pool, actor: Actor, ids: readonly string
       ...excursion,
       cancelled_at: state === 'cancelled' ? alert.ended_at : null,
       unmonitored: alert.unmonitored === true,
+      ...(alert.end_reason && { end_reason: alert.end_reason }),
+      ...(isFormula && outline?.raise.since_us === undefined && { not_in_digest: true as const }),
       ...(alert.past && { past: alert.past }),
       actions: actions
         .filter((action) => action.alert_id === id)
@@ -144,10 +168,17 @@ async function loadExcursions(database: Pool, actor: Actor, ids: readonly string
       beganMs: Date.parse(alert.began_at),
       endedMs: alert.ended_at === null ? Infinity : Date.parse(alert.ended_at),
       continues: alert.continues,
-      recoveryThreshold: recoveryThresholds.get(id),
+      follows: isFormula ? alert.follows : undefined,
+      recoveryThreshold: outline?.recoveryThreshold,
       excursion: listed,
     };
   });
+}
+
+function toResultExcursion({ raised, latest: _latest, ...period }: FormulaExcursion) {
+  const { text, unit, value } = raised;
+  const measure = typeof value === 'boolean' ? ('boolean' as const) : ('score' as const);
+  return { ...period, measure, metric: null, unit: null, value: Number(value), formula: { text, unit } };
 }
 
 /** An alert of an earlier release whose rule was deleted has no known kind, but still belongs in the report. */

@@ -41,7 +41,9 @@ export function digestFigures({ id, metrics, excursions }: Figures): string {
       ...[metric, unit, gaps.map(({ from, to }) => [from, to])],
       days.map((day) => [day.date, day.readings, day.min, day.max, day.mean, day.mkt, day.out_of_range_s]),
     ]),
-    excursions.map((each) => [each.alert, each.started_at, each.ended_at, each.peak?.value]),
+    excursions
+      .filter((each) => each.not_in_digest !== true)
+      .map((each) => [each.alert, each.started_at, each.ended_at, each.peak?.value]),
   ];
   // The last digits of a mean may differ between processors.
   const round = (_key: string, value: unknown) => (typeof value === 'number' ? value.toPrecision(9) : value);

@@ -163,7 +163,7 @@ export class StatisticsService {
     if (toMs - fromMs > MAX_RANGE_MS) return fieldErrorOutcome('from', 'is more than 400 days before to');
     const scope = await resolveStatisticsScope(this.#stores.database, actor, narrowed);
     if (!scope.ok) return scope;
-    const key = JSON.stringify([fromMs, toMs, timeZone, scope.value.zones, scope.value.device ?? null]);
+    const key = JSON.stringify([fromMs, toMs, timeZone, scope.value]);
     const cache = toMs - fromMs > LONG_RANGE_MS ? this.#long : this.#short;
     const range = { fromMs, toMs, timeZone, localTime };
     const statistics = await cache.get(key, async () => await computeStatistics(this.#stores, scope.value, range));

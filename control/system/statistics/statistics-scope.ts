@@ -12,14 +12,15 @@ export interface StatisticsScope {
   /** Start of each time bucket in Unix seconds; the last one ends at `toS`. */
   readonly stepsS: readonly number[];
   readonly toS: number;
+  readonly group?: 'incident' | undefined;
 }
 
 /** Narrows the actor's zones by the requested filter. Fails if the zone or device is hidden from the actor. */
 export async function resolveStatisticsScope(
   database: Pool,
   actor: Actor,
-  { zone, device }: { readonly zone?: string | undefined; readonly device?: string | undefined },
-): Promise<Outcome<Pick<StatisticsScope, 'device' | 'zones'>>> {
+  { zone, device, group }: Partial<Pick<StatisticsScope, 'device' | 'group'>> & { readonly zone?: string | undefined },
+): Promise<Outcome<Pick<StatisticsScope, 'device' | 'zones' | 'group'>>> {
   if (zone !== undefined) {
     const sql = 'SELECT FROM zones WHERE id = $1 AND ($2::text[] IS NULL OR id = ANY($2))';
     if ((await database.query(sql, [zone, actor.zones])).rowCount === 0) return zoneNotFound(zone);
@@ -32,7 +33,7 @@ export async function resolveStatisticsScope(
     ]);
     if (rowCount === 0) return deviceNotFound(device);
   }
-  return successResult({ device, zones });
+  return successResult({ device, zones, group });
 }
 
 /** SQL expression for the 1-based bucket number of a time; $1 is `stepsS`. */

@@ -14,8 +14,10 @@ import {
   type ReadingLogPosition,
   type NextTransition,
 } from '../../../core/alerts/alert-state.ts';
+import type { EndReason } from '../../../core/alerts/alert.ts';
 import { acknowledgementFields, type PausedAlert } from '../../../core/alerts/continuation.ts';
 import { decideDetectedTransition, type DetectedTransition } from '../../../core/alerts/decide-detected.ts';
+import { recordedStartOf } from '../../../core/alerts/incident.ts';
 import { RedisCallBatcher } from '../call-batcher.ts';
 import { databaseScopedChannel } from '../scoped-channel.ts';
 import { defineLuaScript, type RedisScript } from '../script.ts';
@@ -68,6 +70,8 @@ export interface OperatorAction {
   readonly kind: 'updated' | 'cancelled';
   readonly name: string;
   readonly note?: string | undefined;
+  /** For `cancelled`. Defaults to `false_alarm`. */
+  readonly endReason?: EndReason | undefined;
   /** For `updated`: when the acknowledgement expires, in Unix microseconds, or `released` to withdraw it. */
   readonly until?: number | 'released' | undefined;
   /** Request context for the audit log. */
@@ -199,8 +203,8 @@ export class AlertLog {
   async append(request: TransitionRequest, fence: LeaseFence): Promise<Transition | undefined> {
     const { transition: given, deadlineMs } = request;
     const field = `${given.rule}|${given.subject}`;
-    const replaces = given.kind === 'raised' ? given.evidence.replaces : undefined;
-    const replaced = replaces === undefined ? undefined : await this.#readIfActive(`${replaces}|${given.subject}`);
+    const isTakeover = given.kind === 'raised' && given.evidence.replaces !== undefined;
+    const replaced = isTakeover ? await this.#readReplaced(given) : undefined;
     const decide: Decide = (state, record, nowUs) =>
       decideDetectedTransition(request, { state, last: record?.transition, replaced }, nowUs);
     return await this.#write(field, fence, decide, { guess: this.#cache.get(field) ?? NEVER_RAISED, deadlineMs });
@@ -211,7 +215,7 @@ export class AlertLog {
    * raised again only if its severity increases, or after its condition clears and recurs.
    */
   async appendByOperator(action: OperatorAction): Promise<Transition | undefined> {
-    const { field, alertId, kind, name, note, until, asked } = action;
+    const { field, alertId, kind, name, note, until, asked, endReason = 'false_alarm' } = action;
     const decide: Decide = (state, record) => {
       const next = state?.alertId === alertId ? decideOperatorTransition(state, kind) : undefined;
       if (next === undefined || record === undefined) return undefined;
@@ -219,6 +223,8 @@ export class AlertLog {
       const transition = {
         ...last,
         kind,
+        incident: last.incident ?? alertId,
+        ...(kind === 'cancelled' && { end_reason: endReason }),
         actor: `operator:${name}`,
         at_us: Date.now() * 1000,
         ...(kind === 'cancelled'
@@ -229,8 +235,8 @@ export class AlertLog {
         ...(note !== undefined && { note }),
       };
       // The state outlives the record, which is pruned an hour after the cancellation.
-      const cancelledSeverity = kind === 'cancelled' ? last.severity : undefined;
-      return { next: { ...next, state: { ...next.state, cancelledSeverity } }, transition };
+      const cancelled = { cancelledSeverity: last.severity, cancelledStart: recordedStartOf(last.evidence) };
+      return { next: kind === 'cancelled' ? { ...next, state: { ...next.state, ...cancelled } } : next, transition };
     };
     return await this.#write(field, { lease: 'operator', token: 0 }, decide, { asked });
   }
@@ -316,9 +322,11 @@ export class AlertLog {
     return { state: state ?? '', record: record ?? '' };
   }
 
-  async #readIfActive(field: string): Promise<Transition | undefined> {
-    const record = parseLatestAlertRecord((await this.#read(field)).record);
-    return record === undefined || hasAlertEnded(record) ? undefined : record.transition;
+  /** The alert that a raise takes over. It is still active, unless its rule has moved on to another series. */
+  async #readReplaced({ rule, subject, evidence }: TransitionRequest['transition']): Promise<Transition | undefined> {
+    const record = parseLatestAlertRecord((await this.#read(`${evidence.replaces}|${subject}`)).record);
+    if (record === undefined) return undefined;
+    return !hasAlertEnded(record) || record.transition.evidence.replaced_by === rule ? record.transition : undefined;
   }
 
   #updateCache(field: string, stored: StoredAlert): void {

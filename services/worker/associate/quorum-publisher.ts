@@ -85,10 +85,11 @@ export class QuorumPublisher {
       const reported = await readReportedEvents(redis, rule, cleared.at_us);
       if (reported.some((known) => associatorOf(decision.rule).isCoveredBy(decision.rule, decision.transition, known)))
         continue;
-      const identity = { alert_id: alertIdOf(rule, subject, 'past'), decided_us: Date.now() * 1000 };
+      const id = alertIdOf(rule, subject, 'past');
+      const identity = { alert_id: id, incident: id, decided_us: Date.now() * 1000 };
       const entry: PastAlertEntry = [
         { ...cleared, ...identity, kind: 'raised', version: 1 },
-        { ...cleared, ...identity, version: 2 },
+        { ...cleared, ...identity, version: 2, end_reason: 'recovered' },
       ];
       await this.#pastAlerts.append([entry]);
       log.warn({ rule, alert: identity.alert_id }, 'an event was over before it was detected; recorded a past alert');

@@ -18,6 +18,13 @@ export async function trimDemoAlerts(stores: Stores, from: Date, to: Date, signa
   await deleteSimulated(stores, isExpired, [from, to], signal);
 }
 
+const CANCELLATION = {
+  kind: 'cancelled',
+  name: 'telltale',
+  endReason: 'unwatched',
+  note: 'The demo was removed.',
+} as const;
+
 /** Cancels active simulated alerts and deletes ended ones. Returns whether none is left. */
 export async function deleteDemoAlerts(stores: Stores, now: Date, signal: AbortSignal): Promise<boolean> {
   const { database, redis } = stores;
@@ -31,11 +38,11 @@ export async function deleteDemoAlerts(stores: Stores, now: Date, signal: AbortS
   for (const [field, { transition }] of filterActiveRecords(records)) {
     const alertId = transition.alert_id;
     if (!left.some(({ id }) => id === alertId)) continue;
-    await log.appendByOperator({ field, alertId, kind: 'cancelled', name: 'telltale', note: 'The demo was removed.' });
+    await log.appendByOperator({ field, alertId, ...CANCELLATION });
   }
   // An alert that Redis has lost would never end.
   await database.query(
-    `UPDATE alerts SET state = 'cancelled' WHERE state = 'active' AND id = ANY($1) AND id::text <> ALL($2)`,
+    `UPDATE alerts SET state = 'cancelled', end_reason = 'lost' WHERE state = 'active' AND id = ANY($1) AND id::text <> ALL($2)`,
     [left.map(({ id }) => id), [...records.values()].map(({ transition }) => transition.alert_id)],
   );
   return left.length === 0;

@@ -8,7 +8,8 @@ import { toAlertTransition } from './shard-detector.ts';
 /** The id depends only on the readings, so an excursion that is found twice yields the same alert. */
 export function toPastAlertEntry(found: DevicePastAlert, device: DeviceRecord, decidedUs: number): PastAlertEntry {
   const { rule, raised, cleared } = found;
-  const identity = { alert_id: alertIdOf(rule.id, device.id, `past:${raised.atUs}`), decided_us: decidedUs };
+  const id = alertIdOf(rule.id, device.id, `past:${raised.atUs}`);
+  const identity = { alert_id: id, incident: id, decided_us: decidedUs };
   return [
     { ...toAlertTransition(rule, device, raised), ...identity, version: 1 },
     { ...toAlertTransition(rule, device, cleared), ...identity, version: 2 },

@@ -6,6 +6,7 @@ import { AlertStore } from '../../../control/alerting/alerts/alert-store.ts';
 import { findStoredAlert } from '../../../control/alerting/alerts/stored-alert.ts';
 import { toApiAlerts } from '../../../control/alerting/alerts/to-alert-response.ts';
 import { listExcursions } from '../../../control/fleet/records/list-excursions.ts';
+import { digestFigures } from '../../../control/fleet/records/reviews.ts';
 import { HOUR_MS } from '../../../core/time/units.ts';
 import { transitionRequest } from '../../../testbed/alerts/alert-requests.ts';
 import { numberReading } from '../../../testbed/readings/packs.ts';
@@ -260,4 +261,47 @@ test('a second rule that alerts within an excursion is no change of its limit', 
     (await list()).map((each) => [each.threshold, each.later_thresholds]),
     [[8, undefined]],
   );
+});
+
+test('stored readings only make a recorded start earlier, and a recorded peak worse', async () => {
+  const recorded = (hour: number, peak: number) => ({
+    since_us: msOf(hour) * 1000,
+    peak: { metric: 'temperature', value: peak, time_us: msOf(hour) * 1000 },
+  });
+  const spanOf = async (values: Record<number, number>) => {
+    const { ownExcursion } = await record(
+      values,
+      [6, 'raised', 8, {}, recorded(2, 12)],
+      [9, 'cleared', 8, { end_reason: 'recovered' }, recorded(2, 15)],
+    );
+    return (await ownExcursion(8)).span;
+  };
+  assert.deepEqual(await spanOf({ 0: 4, 5: 12, 9: 4 }), [2, 9, 15]);
+  assert.deepEqual(await spanOf({ 0: 4, 1: 10, 3: 16, 5: 12, 9: 4 }), [1, 9, 16]);
+});
+
+test("a formula's alerts are listed, but those of earlier releases leave the digest as it was", async () => {
+  const formula = { text: '2 * t', is_condition: false, unit: 'K', inputs: [] };
+  const alertOf = (hour: number, evidence: object): readonly Step[] => [
+    [hour, 'raised', 20, { rule_kind: 'formula' }, { formula, measure: 24, ...evidence }],
+    [hour + 1, 'cleared', 20, { rule_kind: 'formula' }, { formula, measure: 8, ...evidence }],
+  ];
+  const peak = { metric: 'temperature', value: 30, time_us: msOf(5.5) * 1000 };
+  const { list, spans } = await record(
+    { 0: 4, 1: 12, 9: 4 },
+    [1.25, 'raised', 8],
+    ...alertOf(2, {}),
+    ...alertOf(5, { since_us: msOf(4) * 1000, peak }),
+    [9, 'cleared', 8],
+  );
+  assert.deepEqual(await spans(), [
+    [1, 9, 12],
+    [2, 3, undefined],
+    [4, 6, 30],
+  ]);
+  const excursions = await list();
+  assert.deepEqual(excursions[2]?.formula, { text: '2 * t', unit: 'K' });
+  const digestOf = (count: number) => digestFigures({ id: 'a', metrics: [], excursions: excursions.slice(0, count) });
+  assert.equal(digestOf(2), digestOf(1));
+  assert.notEqual(digestOf(3), digestOf(1));
 });

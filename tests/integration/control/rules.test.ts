@@ -8,6 +8,7 @@ import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import { transitionRequest } from '../../../testbed/alerts/alert-requests.ts';
 import { actorWith, ADMIN, refusalOf, resultOf, valueOf } from '../../../testbed/registry/control.ts';
+import { readTransitions } from '../../support/detecting.ts';
 import { FENCE } from '../../support/held.ts';
 import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
@@ -86,5 +87,6 @@ test('a rule is deleted while no worker runs, and what it has raised is cancelle
   assert.deepEqual([...(await log.readActive())], [`${rule}|${subject}`]);
   assert.deepEqual(resultOf(await deleteRule(stores, ADMIN, rule)), { rule, cancelled: 1 });
   assert.deepEqual([...(await log.readActive())], []);
+  assert.equal((await readTransitions(stores.redis)).at(-1)?.transition.end_reason, 'unwatched');
   assert.ok(!(await listRules(stores, ADMIN)).some((each) => each.rule === rule));
 });

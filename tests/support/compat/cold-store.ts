@@ -66,6 +66,17 @@ export class ColdStore {
     );
   }
 
+  /** This version reads the alert that the release raised, which has no record, and the end that it recorded itself. */
+  async assertIncident(endReason?: Alert['end_reason']): Promise<void> {
+    const { items } = await this.#admin.call<{ items: Alert[] }>('GET', `/alerts?rule=${EARLY_RULE}&group=incident`);
+    const [raised] = await this.#transitionsOf(this.#warm);
+    const crossedAt = new Date((raised?.evidence.readings[0]?.time_us ?? 0) / 1000).toISOString();
+    assert.deepEqual(
+      items.map((alert) => [alert.incident, alert.incident_alerts, alert.incident_started_at, alert.end_reason]),
+      [[this.#alertId, 1, crossedAt, endReason]],
+    );
+  }
+
   async warmWithoutRule(): Promise<void> {
     await this.#sendUntilDetected(this.#recovered, WARM);
   }

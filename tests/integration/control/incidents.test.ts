@@ -1,0 +1,185 @@
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import { after, before, test } from 'node:test';
+import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
+import { alertsQuerySchema } from '../../../contracts/api/alerts.ts';
+import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import type { Actor } from '../../../control/actor.ts';
+import { AlertStore } from '../../../control/alerting/alerts/alert-store.ts';
+import { findAlert } from '../../../control/alerting/alerts/find-alert.ts';
+import { countAlertsByDay, listAlerts } from '../../../control/alerting/alerts/list-alerts.ts';
+import { loadAlertStatistics } from '../../../control/system/statistics/alert-statistics.ts';
+import { RESTORED_NOTE } from '../../../core/alerts/end-cause.ts';
+import { HOUR_MS } from '../../../core/time/units.ts';
+import { AlertLog, type OperatorAction } from '../../../platform/redis/alert-log/alert-log.ts';
+import { transitionRequest } from '../../../testbed/alerts/alert-requests.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
+import { FENCE } from '../../support/held.ts';
+import { openWorkerStores, type WorkerStores } from '../../support/worker-stores.ts';
+
+const START_MS = Date.now() - 100 * HOUR_MS;
+const usOf = (hour: number): number => (START_MS + hour * HOUR_MS) * 1000;
+const isoOf = (hour: number): string => new Date(usOf(hour) / 1000).toISOString();
+
+let stores: WorkerStores;
+let causes = 0;
+before(async () => {
+  stores = await openWorkerStores();
+});
+after(async () => await stores[Symbol.asyncDispose]());
+
+type Changes = Partial<Omit<Transition, 'evidence'>> & { readonly isByMaintenance?: boolean };
+
+/** A new device, whose transitions pass the alert log and are then stored. */
+async function openDevice() {
+  const device = `cellar-${randomUUID()}`;
+  await new Registry(stores.database).registerDevices([deviceRegistration(device)]);
+  const log = new AlertLog(stores.redis);
+  const store = async (transition: Transition | undefined): Promise<Transition> => {
+    const [newest] = await stores.redis.xrevrange(redisKeys.alerts, '+', '-', 'COUNT', 1);
+    assert.ok(transition && newest);
+    await new AlertStore(stores.database).store([{ cursor: newest[0], transition }]);
+    return transition;
+  };
+  return {
+    device,
+    detect: async (hour: number, kind: Transition['kind'], rule: string, changes: Changes = {}, more: object = {}) => {
+      const { isByMaintenance = false, ...fields } = changes;
+      const readings = [{ device, metric: 'level', time_us: usOf(hour), value: 12 }];
+      const evidence = { rule_version: 1, limit: 10, readings, ...more };
+      const identity = { rule, subject: device, status: 'Actual', at_us: usOf(hour) } as const;
+      causes += 1;
+      const request = transitionRequest(kind, causes, { ...identity, evidence, ...fields });
+      return await store(await log.append({ ...request, isByMaintenance }, FENCE));
+    },
+    operate: async ({ rule, alert_id: alertId }: Transition, action: Pick<OperatorAction, 'kind' | 'endReason'>) =>
+      await store(await log.appendByOperator({ field: `${rule}|${device}`, alertId, name: 'ana', ...action })),
+    list: async (query: object = {}, actor: Actor = ADMIN) =>
+      valueOf(await listAlerts(stores, actor, alertsQuerySchema.parse({ text: device, ...query }))),
+  };
+}
+
+test('alerts that are taken over, paused by maintenance, or cancelled and then worsen make one incident', async () => {
+  const { device, detect, operate, list } = await openDevice();
+  const first = await detect(2, 'raised', 'old', {}, { since_us: usOf(1), side: 'above' });
+  const second = await detect(3, 'raised', 'new', {}, { since_us: usOf(3), side: 'above', replaces: 'old' });
+  await detect(3, 'cancelled', 'old', { end_reason: 'replaced' }, { replaced_by: 'new' });
+  await detect(4, 'cancelled', 'new', { end_reason: 'maintenance', isByMaintenance: true });
+  const third = await detect(5, 'raised', 'new', { isByMaintenance: true }, { since_us: usOf(1), side: 'above' });
+  await operate(third, { kind: 'cancelled' });
+  // The last transition is pruned after an hour.
+  await stores.redis.hdel(redisKeys.alertRecords, `new|${device}`);
+  const fourth = await detect(6, 'updated', 'new', { severity: 'Extreme' });
+  const end = await detect(7, 'cleared', 'new', { end_reason: 'calibrated' });
+  const next = await detect(8, 'raised', 'new', {}, { since_us: usOf(8) });
+
+  assert.deepEqual(
+    [end.incident, end.follows, end.evidence.since_us, end.evidence.side],
+    [first.alert_id, third.alert_id, usOf(1), 'above'],
+  );
+  const all = (await list()).items.toReversed();
+  assert.deepEqual(
+    all.map((each) => [each.incident, each.follows, each.end_reason, each.unmonitored, each.excursion?.started_at]),
+    [
+      [first.alert_id, undefined, 'replaced', true, isoOf(1)],
+      [first.alert_id, first.alert_id, 'maintenance', true, isoOf(1)],
+      [first.alert_id, second.alert_id, 'false_alarm', undefined, isoOf(1)],
+      [first.alert_id, third.alert_id, 'calibrated', undefined, isoOf(1)],
+      [next.alert_id, undefined, undefined, undefined, isoOf(8)],
+    ],
+  );
+  assert.deepEqual(
+    [all[0]?.replaced_by, all[1]?.replaces, all[2]?.replaces],
+    [second.alert_id, first.alert_id, undefined],
+  );
+
+  const newest = await list({ group: 'incident', limit: 1 });
+  const older = await list({ group: 'incident', limit: 1, after: newest.next });
+  assert.deepEqual(
+    [...newest.items, ...older.items].map((each) => [each.id, each.incident_alerts, each.incident_started_at]),
+    [
+      [next.alert_id, 1, isoOf(8)],
+      [fourth.alert_id, 4, isoOf(1)],
+    ],
+  );
+  assert.equal(older.next, null);
+  const found = async (query: object) => (await list({ group: 'incident', ...query })).items.map(({ id }) => id);
+  assert.deepEqual(await found({ state: 'cancelled' }), []);
+  assert.deepEqual(await found({ rule: 'old' }), [first.alert_id]);
+  const days = valueOf(await countAlertsByDay(stores, ADMIN, { text: device, group: 'incident', time_zone: 'UTC' }));
+  assert.deepEqual(Object.assign({}, ...days.items.map(({ alerts }) => alerts)), { Extreme: 1, Severe: 1 });
+});
+
+test('a leak that dries during maintenance counts once, with the time that its acknowledgement took', async () => {
+  const { device, detect, operate, list } = await openDevice();
+  const acknowledged = await operate(await detect(1, 'raised', 'leak'), { kind: 'updated' });
+  await detect(2, 'cancelled', 'leak', { end_reason: 'maintenance', isByMaintenance: true });
+  await detect(3, 'raised', 'leak', { isByMaintenance: true });
+  await detect(4, 'cleared', 'leak', { end_reason: 'recovered' });
+
+  const { items } = await list({ group: 'incident' });
+  assert.deepEqual(
+    items.map((each) => [each.end_reason, each.incident_started_at, Date.parse(each.acknowledged?.at ?? '')]),
+    [['recovered', isoOf(1), acknowledged.decided_us / 1000]],
+  );
+  const scope = { device, zones: null, stepsS: [START_MS / 1000], toS: Date.now() / 1000, group: 'incident' } as const;
+  const statistics = await loadAlertStatistics(stores.database, scope);
+  const tookS = (acknowledged.decided_us - usOf(1)) / 1e6;
+  assert.deepEqual(statistics.steps, [{ step: 1, severity: 'Severe', alerts: 1 }]);
+  assert.deepEqual(statistics.acknowledged, { alerts: 1, median_s: tookS, slowest_s: tookS });
+});
+
+test("only the alerts that the caller may see are grouped, and a hidden device's peak is left out", async () => {
+  const { detect, list } = await openDevice();
+  const [north, south] = [{ zones: ['north'] }, { zones: ['south'] }];
+  const peak = { metric: 'level', value: 14, time_us: usOf(1) };
+  const first = await detect(1, 'raised', 'north-rule', north, { peak });
+  const second = await detect(2, 'raised', 'south-rule', south, { replaces: 'north-rule' });
+  await detect(2, 'cancelled', 'north-rule', { ...north, end_reason: 'replaced' });
+
+  const seenFrom = async (zones: object) =>
+    (await list({ group: 'incident', text: '' }, { ...ADMIN, ...zones })).items.map((each) => [
+      each.id,
+      each.incident_alerts,
+      each.incident_started_at,
+    ]);
+  assert.deepEqual(await seenFrom(north), [[first.alert_id, 1, isoOf(1)]]);
+  assert.deepEqual(await seenFrom(south), [[second.alert_id, 1, isoOf(2)]]);
+  const peakFor = async (actor: Actor) =>
+    valueOf(await findAlert(stores, actor, first.alert_id)).transitions[0]?.evidence.peak;
+  assert.deepEqual([await peakFor(ADMIN), await peakFor({ ...ADMIN, ...north })], [peak, undefined]);
+});
+
+test('an alert of an earlier release is an incident of its own, and its reason is inferred', async () => {
+  const { device, list } = await openDevice();
+  const endings = [
+    [{ kind: 'cleared' }, {}, 'recovered'],
+    [{ actor: 'operator:ana' }, {}, 'false_alarm'],
+    [{ actor: 'operator:telltale', note: 'Its rule was deleted.' }, {}, 'unwatched'],
+    [{ actor: 'operator:telltale', note: RESTORED_NOTE }, {}, 'lost'],
+    [{}, { replaced_by: 'other' }, 'replaced'],
+    [{}, { allowed_by: 'other' }, 'limits_changed'],
+    [{}, {}, 'unwatched'],
+  ] as const;
+  for (const [hour, [changes, evidence]] of endings.entries()) {
+    const { transition } = transitionRequest('raised', 0, { subject: device, at_us: usOf(hour) });
+    const raise = { ...transition, alert_id: randomUUID(), version: 1, decided_us: usOf(hour) };
+    const end: Transition = {
+      ...raise,
+      version: 2,
+      kind: 'cancelled',
+      ...changes,
+      evidence: { ...raise.evidence, ...evidence },
+    };
+    await new AlertStore(stores.database).store(
+      [raise, end].map((each) => ({ cursor: randomUUID(), transition: each })),
+    );
+  }
+  const { items } = await list({ group: 'incident' });
+  assert.deepEqual(
+    items.toReversed().map((each) => [each.end_reason, each.incident === each.id]),
+    endings.map(([, , reason]) => [reason, true]),
+  );
+});
