@@ -8,7 +8,7 @@ import type { GeophoneState } from '../../core/detection/signal/geophone.ts';
 import type { MotionMonitorState } from '../../core/seismology/motion-monitor.ts';
 import { parseJsonWithSchema } from '../../core/text/parse-json-with.ts';
 import { motionMonitorStateSchema, stepFilterStateSchema } from './motion.ts';
-import { parseDeviceSeries, serialiseDeviceSeries, SERIES_PREFIX } from './series-checkpoint.ts';
+import { parseDeviceSeries, peakSchema, serialiseDeviceSeries, SERIES_PREFIX } from './series-checkpoint.ts';
 
 /** Optional fields of a rule's state in the detection checkpoint: queued axes, late readings, its limits, and its alert's status. */
 
@@ -96,12 +96,13 @@ const lastingSchema = z.object({
     .array(z.object({ metric: z.string(), timeUs: z.int(), value: z.number(), unit: z.string().optional() }))
     .optional(),
   unknownFromUs: z.number().optional(),
-  endedRunFromUs: z.int().optional(),
 });
 const metricStateSchema = z.object({
   newestUs: z.int(),
   beyondSinceUs: z.int().optional(),
+  peak: peakSchema.optional(),
   withinSinceUs: z.int().optional(),
+  isWithinByEdit: z.literal(true).optional(),
   alarmed: z.boolean().optional(),
   isLower: z.boolean().optional(),
   lasting: lastingSchema.optional(),
@@ -126,6 +127,7 @@ const waitingSchema = z.object({
 const holdingFields = {
   ...hysteresisFields,
   ...publishedFields,
+  breach: z.object({ sinceUs: z.int(), metric: z.string(), peak: peakSchema }).optional(),
   waiting: z.array(waitingSchema).optional(),
   watermarkUs: z.number().optional(),
   arrivedUs: z.int().optional(),

@@ -21,6 +21,7 @@ const CLOCK_TOLERANCE_US = 5e6;
 const valueSchema = z
   .tuple([z.string(), z.int(), z.number(), z.number(), z.number(), z.string().nullable()])
   .rest(z.unknown());
+export const peakSchema = z.object({ value: z.number(), timeUs: z.int() });
 const runSchema = z.object({
   metric: z.string(),
   side: z.string(),

@@ -5,7 +5,7 @@ export type Side = 'above' | 'below';
 /** `beyond` compares a value's size, so it has a limit on each side of zero. */
 export type Condition = Side | 'beyond';
 
-interface SidedLimits {
+export interface SidedLimits {
   readonly when: Condition;
   readonly limit: number;
   /** The lower end of a range. */

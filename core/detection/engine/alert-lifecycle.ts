@@ -7,13 +7,16 @@
  *                             ▼
  *                           raised ──▶ updated (severity, repeats) ──▶ cleared
  */
-import type { Evidence, Severity } from '../../alerts/alert.ts';
-import { formulaEvidenceOf, sinceUsOf } from '../kinds/formula.ts';
-import { advanceHysteresis, findBreachedMetric, type HysteresisState } from '../kinds/hysteresis.ts';
+import type { EndReason, Evidence, Severity } from '../../alerts/alert.ts';
+import { sideOf } from '../../alerts/limit-side.ts';
+import type { Breach } from '../kinds/breach.ts';
+import { formulaEvidenceOf } from '../kinds/formula.ts';
+import { advanceHysteresis, findBreachedMetric, ownProperty, type HysteresisState } from '../kinds/hysteresis.ts';
 import { isRuleScheduledAndUnmuted } from '../rules/active-hours.ts';
 import { nextRuleActiveTimeUs } from '../rules/next-active-time.ts';
 import { hasTrait, type RuleWith } from '../rules/rule-kinds.ts';
 import { isOnLowerSide } from '../rules/rule-limits.ts';
+import { namedMetricsOf } from '../rules/rule-metrics.ts';
 import { ruleUnitOf } from '../rules/rule-unit.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import type { LimitCheckResult, RuleTransition } from './reading-evaluation.ts';
@@ -39,6 +42,7 @@ export interface AlertLifecycleState {
 interface Condition {
   readonly raised: boolean;
   readonly metrics?: HysteresisState['metrics'];
+  readonly breach?: Breach | undefined;
 }
 
 /** In ascending order of severity. */
@@ -97,14 +101,19 @@ export function advanceAlertLifecycle(
   const pausedUs = pausedUsOf(before);
   if (!after.raised) {
     const isKnown = wasPublished || pausedUs !== undefined;
-    const transition = isKnown ? buildTransition(rule, 'cleared', toldSeverity, measured, before, pausedUs) : undefined;
+    const transition = isKnown
+      ? buildTransition(rule, 'cleared', toldSeverity, measured, before, after, pausedUs)
+      : undefined;
     return { alert: { raises, levels }, transition };
   }
   const published = { raises, levels, toldUs: timeUs, toldSeverity: severity === rule.severity ? undefined : severity };
   if (!wasPublished) {
     if (!isRuleScheduledAndUnmuted(rule, device, timeUs))
       return { alert: { held: true, raises, levels, untoldUs: timeUs, ...(pausedUs !== undefined && { pausedUs }) } };
-    return { alert: published, transition: buildTransition(rule, 'raised', severity, measured, before, pausedUs) };
+    return {
+      alert: published,
+      transition: buildTransition(rule, 'raised', severity, measured, before, after, pausedUs),
+    };
   }
   const isDue = rule.repeat_every_s !== undefined && timeUs - toldUs >= rule.repeat_every_s * 1e6;
   const hasUpdate = isStronger || isDue || severity !== toldSeverity;
@@ -113,7 +122,7 @@ export function advanceAlertLifecycle(
     const alert = { raises, levels, toldUs, toldSeverity: before.toldSeverity };
     return { alert: hasUpdate ? { ...alert, untoldUs: timeUs } : alert };
   }
-  return { alert: published, transition: buildTransition(rule, 'updated', severity, measured, before) };
+  return { alert: published, transition: buildTransition(rule, 'updated', severity, measured, before, after) };
 }
 
 function buildTransition(
@@ -122,6 +131,7 @@ function buildTransition(
   severity: Severity,
   measured: LimitCheckResult,
   before: Condition,
+  after: Condition,
   pausedUs?: number,
 ): RuleTransition {
   const { measure, burst } = measured;
@@ -129,10 +139,23 @@ function buildTransition(
     kind,
     atUs: measure.timeUs,
     severity,
-    evidence: evidenceOf(rule, kind, severity, measured, before),
+    evidence: evidenceOf(rule, kind, severity, measured, before, after),
+    ...(kind === 'cleared' && { endReason: clearReasonOf(after, measure.metric) }),
   };
   if (pausedUs !== undefined) return { ...transition, pausedUs };
   return burst === undefined ? transition : { ...transition, burst };
+}
+
+function clearReasonOf({ metrics = {} }: Condition, name: string): EndReason {
+  return ownProperty(metrics, name)?.isWithinByEdit === true ? 'limits_changed' : 'recovered';
+}
+
+/** Undefined for a kind without a limit. A measure that is computed from several metrics is named after the first. */
+export function peakEvidenceOf(rule: DeviceRule, breach: Breach | undefined): Evidence['peak'] {
+  if (breach === undefined || !hasTrait(rule, 'hasLimit')) return undefined;
+  const metrics = namedMetricsOf(rule);
+  const metric = rule.kind === 'formula' || rule.kind === 'deviation' ? metrics[0] : undefined;
+  return { metric: metric ?? breach.metric, value: breach.peak.value, time_us: breach.peak.timeUs };
 }
 
 function nextRaises(
@@ -157,9 +180,9 @@ function nextLevels(
   const { duration_s, clear_after_s, when } = rule;
   return rule.levels.map((level, index) => {
     const state = before.levels?.[index] ?? NOT_RAISED;
-    const next = advanceHysteresis({ when, duration_s, clear_after_s, ...level }, state, measure, names);
+    const { raised, metrics } = advanceHysteresis({ when, duration_s, clear_after_s, ...level }, state, measure, names);
     // Levels reset when the alert clears, so that the next alert starts at the base severity.
-    return next.raised && !after.raised ? { ...next, raised: false } : next;
+    return { raised: raised && after.raised, metrics };
   });
 }
 
@@ -179,6 +202,7 @@ function evidenceOf(
   severity: Severity,
   { measure, readings, computedValue }: LimitCheckResult,
   before: Condition,
+  { breach }: Condition,
 ): Evidence {
   // Assigned field by field: spreading several objects is many times slower.
   const evidence: { -readonly [Field in keyof Omit<Evidence, 'readings'>]: Evidence[Field] } = {
@@ -189,11 +213,17 @@ function evidenceOf(
   if (computedValue !== undefined) evidence.measure = computedValue;
   const unit = ruleUnitOf(rule);
   if (unit !== undefined) evidence.unit = unit;
+  const peak = peakEvidenceOf(rule, breach);
+  if (peak !== undefined) evidence.peak = peak;
+  if (kind === 'raised' && breach !== undefined) {
+    evidence.since_us = Math.min(breach.sinceUs, measure.timeUs);
+    if (hasTrait(rule, 'hasLimit')) evidence.side = sideOf(rule, breach.peak.value).side;
+  }
   const compared = readings();
   if (rule.kind === 'formula') {
     evidence.formula = formulaEvidenceOf(rule, compared);
     if (Number.isNaN(measure.value)) evidence.formula.is_outdated = true;
-    const sinceUs = sinceUsOf(kind, before, measure.timeUs);
+    const sinceUs = kind === 'cleared' ? before.metrics?.[measure.metric]?.withinSinceUs : evidence.since_us;
     if (sinceUs !== undefined) evidence.formula.since_us = sinceUs;
   }
   return Object.assign(evidence, {

@@ -1,4 +1,4 @@
-import { leastSeriousStatus, type CapStatus } from '../../alerts/alert.ts';
+import { leastSeriousStatus, type CapStatus, type EndReason } from '../../alerts/alert.ts';
 import { isAlertingConditionRule, withActivePeriodClosed } from '../late/late-reading-evaluator.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import { withoutRetainedReadings } from './clock-correction.ts';
@@ -15,13 +15,15 @@ export function cancelAndReset(
   rule: DeviceRule,
   device: string,
   nowUs: number,
+  endReason: EndReason = 'unwatched',
 ): readonly TimerCausedTransition[] {
   const record = tracker.store.find(rule.id, device);
   if (record === undefined) return [];
   const { raised = record.isRaisedWithoutState, held } = record.state ?? {};
   const isWithheld = record.late?.catchUp?.excursion !== undefined;
+  const cancelled = cancellation(rule, record, endReason, nowUs);
   tracker.reset(record, rule);
-  return raised && held !== true && !isWithheld ? [cancellation(rule, device, nowUs)] : [];
+  return raised && held !== true && !isWithheld ? [cancelled] : [];
 }
 
 /**
@@ -41,11 +43,11 @@ export function cancelOutdated(
   const status = statusOf(rule, target);
   const isPublished = state.held !== true && late?.catchUp?.excursion === undefined;
   if (!isPublished || leastSeriousStatus(status, raisedAs) === status) return [];
-  const ended = { ...withPendingFrom(withoutRetainedReadings(state), nowUs), raised: false };
+  const cancelled = cancellation(rule, record, 'unwatched', nowUs);
+  const ended = { ...withPendingFrom(withoutRetainedReadings(state), nowUs), raised: false, breach: undefined };
   record.raisedAs = undefined;
   record.late = late && withActivePeriodClosed(late, ended);
   tracker.save(record, rule, ended);
-  const cancelled = cancellation(rule, target.device, nowUs);
   return [{ ...cancelled, transition: { ...cancelled.transition, status: raisedAs } }];
 }
 

@@ -216,14 +216,14 @@ function evaluateRow(
   if (order === 'in-upload')
     return { ...passed, state: withRetainedResult(withObservedMeasure(rule, state, measure), retained) };
 
-  const { raised, metrics } = advanceHysteresis(withFlappingDelay(rule, state), state, measure, RESULT_MEASURES);
+  const after = advanceHysteresis(withFlappingDelay(rule, state), state, measure, RESULT_MEASURES);
   const measured = {
     measure,
     names: RESULT_MEASURES,
     computedValue: value,
     readings: () => readings.map((reading) => ({ ...reading, device })),
   };
-  const created = { kind: 'formula', raised, metrics } as const;
+  const created = { kind: 'formula', ...after } as const;
   const decided = applyLifecycle(rule, state, created, measured, { device, ...measure }, countsUs, retained);
   const { transition } = decided;
   return {

@@ -10,6 +10,7 @@ import { evaluateGeofence } from '../kinds/geofence.ts';
 import {
   isNewerReading,
   ownProperty,
+  type Mutable,
   type ObservedValue,
   type MetricHysteresisState,
   type RetainedReading,
@@ -217,8 +218,6 @@ function evaluateInOrder(
 
 const NO_TRANSITIONS: readonly OrderedTransition[] = [];
 
-type Mutable<State> = { -readonly [Field in keyof State]: State[Field] };
-
 /**
  * Discards signal state that was measured in another unit than the rule now has. The alert and its timestamps are
  * retained.
@@ -253,6 +252,7 @@ export function applyLifecycle(
 ): { readonly state: ConditionRuleState; readonly transition: RuleTransition | undefined } {
   const { alert, transition } = advanceAlertLifecycle(rule, given.device, before, created, measured);
   const state: Mutable<ConditionRuleState> = created;
+  if (!state.raised) state.breach = undefined;
   if (alert.held !== undefined) state.held = alert.held;
   if (alert.pausedUs !== undefined) state.pausedUs = alert.pausedUs;
   if (alert.levels !== undefined) state.levels = alert.levels;

@@ -22,10 +22,10 @@ export function suspendForMaintenance(
   return [...raised].flatMap((record) => {
     const rule = rules.find(record.rule);
     if (rule === undefined || record.state?.held === true || record.late?.catchUp?.excursion !== undefined) return [];
-    if (record.state === undefined) return cancelAndReset(tracker, rule, device, nowUs);
+    if (record.state === undefined) return cancelAndReset(tracker, rule, device, nowUs, 'maintenance');
     const pausedUs = rule.emits === 'alert' ? Math.round(nowUs) : undefined;
     hold(tracker, record, rule, { ...record.state, pausedUs }, window);
-    const cancelled = cancellation(rule, device, nowUs);
+    const cancelled = cancellation(rule, record, 'maintenance', nowUs);
     return [{ ...cancelled, transition: { ...cancelled.transition, pausedUs } }];
   });
 }
@@ -43,7 +43,7 @@ export function applyMaintenance<T extends { readonly transition: RuleTransition
     const { kind, pausedUs: sinceUs } = transition;
     if (kind !== 'cleared' || sinceUs === undefined) return true;
     const cleared = { ...transition, atUs: Math.max(sinceUs, transition.atUs) };
-    const raised = { ...transition, kind: 'raised', atUs: sinceUs } as const;
+    const raised = { ...transition, kind: 'raised', atUs: sinceUs, endReason: undefined } as const;
     tracker.past.push({ rule, device: record.device, sinceUs, raised, cleared });
     return false;
   });

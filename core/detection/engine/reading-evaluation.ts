@@ -1,4 +1,4 @@
-import type { CapStatus, Evidence, Severity } from '../../alerts/alert.ts';
+import type { CapStatus, EndReason, Evidence, Severity } from '../../alerts/alert.ts';
 import type { Position } from '../../geo/position.ts';
 import type { MotionReport } from '../../seismology/motion.ts';
 import type { ObservedValue } from '../kinds/hysteresis.ts';
@@ -30,6 +30,8 @@ export interface RuleTransition {
   readonly atUs: number;
   readonly severity: Severity;
   readonly evidence: Evidence;
+  /** Set if the transition clears or cancels the alert. */
+  readonly endReason?: EndReason | undefined;
   /** Status of the cancelled alert, if the rule or device has since been given another status. */
   readonly status?: CapStatus | undefined;
   /** When maintenance cancelled the alert that this transition cancels, raises again or clears. */

@@ -68,7 +68,8 @@ export function parseRuleStateKey(key: string): { readonly rule: string; readonl
 /** Lets the held value or the next reading raise the state's alert again. Suppressed and withheld alerts stay as they are. */
 export function asNotRaised(state: SavedRuleState, late = state.late): SavedRuleState {
   if (!state.raised || state.held === true || late?.catchUp?.excursion !== undefined) return state;
-  return { ...(state.kind === 'absence' ? state : withoutRetainedReadings(state)), raised: false };
+  if (state.kind === 'absence') return { ...state, raised: false };
+  return { ...withoutRetainedReadings(state), raised: false, breach: undefined };
 }
 
 /** Rule states by device and rule. Records are mutated in place, because every message changes them. */

@@ -1,5 +1,8 @@
+import type { EndReason } from '../../alerts/alert.ts';
 import type { DeviceRule } from '../rules/rule.ts';
+import { peakEvidenceOf } from './alert-lifecycle.ts';
 import type { RuleTransition } from './reading-evaluation.ts';
+import type { RuleState } from './state.ts';
 
 /** A transition caused by a timer, or by a change of the rule or of the device's zones or tags. */
 export interface TimerCausedTransition {
@@ -12,8 +15,15 @@ export interface TimerCausedTransition {
 }
 
 /** Its place is before that of any timer which the same change makes due at once. */
-export function cancellation(rule: DeviceRule, device: string, nowUs: number): TimerCausedTransition {
-  const evidence = { rule_version: rule.version, readings: [] };
-  const transition = { kind: 'cancelled', atUs: nowUs, severity: rule.severity, evidence } as const;
+export function cancellation(
+  rule: DeviceRule,
+  { device, state }: { readonly device: string; readonly state: RuleState | undefined },
+  endReason: EndReason,
+  nowUs: number,
+): TimerCausedTransition {
+  const { breach, unit } = state?.kind === rule.kind && 'metrics' in state ? state : {};
+  const peak = peakEvidenceOf(rule, breach);
+  const evidence = { rule_version: rule.version, ...(peak && { peak }), ...(peak && unit && { unit }), readings: [] };
+  const transition = { kind: 'cancelled', atUs: nowUs, severity: rule.severity, evidence, endReason } as const;
   return { rule, device, transition, place: -1, dueUs: nowUs };
 }

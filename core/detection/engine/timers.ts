@@ -179,12 +179,14 @@ export function fireRuleTimer<State extends TimerState>(
     const { lasting, newestUs } = known;
     const { value, position } = lasting;
     const measure = { metric: name, timeUs: atUs, value: isKnown(lasting, atUs) ? value : NaN };
-    const { raised, metrics } = advanceHysteresis(limits, state, measure, names);
+    const after = advanceHysteresis(limits, state, measure, names);
+    const { raised, metrics } = after;
+    const breach = raised ? after.breach : undefined;
     const readings = () => evidenceReadingsOf(device, name, lasting);
     const measured = { measure, names, readings, computedValue: lasting.inputs && value };
-    const { alert, transition } = advanceAlertLifecycle(rule, device, state, { raised }, measured);
+    const { alert, transition } = advanceAlertLifecycle(rule, device, state, after, measured);
     const next = { ...(ownProperty(metrics, name) ?? known), newestUs, lasting };
-    state = { ...state, ...EMPTY_ALERT_STATE, ...alert, raised, metrics: { ...metrics, [name]: next } };
+    state = { ...state, ...EMPTY_ALERT_STATE, ...alert, raised, breach, metrics: { ...metrics, [name]: next } };
     if (transition !== undefined) transitions.push(position === undefined ? transition : { ...transition, position });
   }
   return { state, transitions };

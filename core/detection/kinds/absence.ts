@@ -118,5 +118,6 @@ function buildTransition(
       since_us: each.lastSeenUs ?? each.heardUs,
     }));
   const pausedUs = pausedUsOf(state);
-  return { kind, atUs, severity: rule.severity, evidence, ...(pausedUs !== undefined && { pausedUs }) };
+  const transition = { kind, atUs, severity: rule.severity, evidence, ...(pausedUs !== undefined && { pausedUs }) };
+  return kind === 'cleared' ? { ...transition, endReason: 'recovered' } : transition;
 }

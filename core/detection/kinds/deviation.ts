@@ -109,6 +109,7 @@ export function evaluateDeviation(
       kind: 'deviation',
       raised: hysteresis.raised,
       metrics: hysteresis.metrics,
+      breach: hysteresis.breach,
       inputs,
       baseline: baseline.state,
       burst: burst.state,

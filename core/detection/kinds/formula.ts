@@ -2,7 +2,7 @@
  * A formula rule compares one measure with its limits: its result over the values that the series store holds. See
  * hysteresis.ts for the state machine, and engine/evaluate-formula.ts for when the result is computed.
  */
-import type { FormulaEvidence, TransitionKind } from '../../alerts/alert.ts';
+import type { FormulaEvidence } from '../../alerts/alert.ts';
 import type { InputReading, MetricReading } from '../formula/input-reading.ts';
 import { expiryUsOf, formulaOutcomeAt, inputValueAt } from '../formula/outcome.ts';
 import { programOf, type FormulaProgram } from '../formula/program.ts';
@@ -33,21 +33,6 @@ export const retainedResultOf = ({ metrics }: HysteresisState): RetainedReading 
 /** No alert is raised, and no duration is running. */
 export const isIdle = ({ raised, metrics }: HysteresisState): boolean =>
   !raised && metrics[RESULT_METRIC]?.beyondSinceUs === undefined;
-
-type EarlierState = Pick<HysteresisState, 'raised'> & Partial<HysteresisState>;
-
-/** Start of the run that a raise at `atUs` reports. Undefined if a delayed alert's result has since left that run. */
-export function runStartUsOf({ raised, metrics }: EarlierState, atUs: number) {
-  const { beyondSinceUs, lasting } = metrics?.[RESULT_METRIC] ?? {};
-  const sinceUs = beyondSinceUs ?? lasting?.endedRunFromUs;
-  return raised ? sinceUs : Math.min(atUs, sinceUs ?? atUs);
-}
-
-/** When the result crossed the limit or recovered. After an upload, that can be long before the transition at `atUs`. */
-export function sinceUsOf(kind: TransitionKind, before: EarlierState, atUs: number): number | undefined {
-  if (kind === 'raised') return runStartUsOf(before, atUs);
-  return kind === 'cleared' ? before.metrics?.[RESULT_METRIC]?.withinSinceUs : undefined;
-}
 
 /** The reading that dates the result. */
 export function newestOf<Reading extends InputReading>(readings: readonly Reading[]): Reading | undefined {

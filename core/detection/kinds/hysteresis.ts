@@ -11,9 +11,12 @@
  * Times are event times. A value in the hysteresis band between the two limits, like an unknown one, keeps the current
  * state and restarts both durations. Each side of a range has its own alert: a value beyond the opposite limit counts
  * towards clearing the raised side, and starts a new duration.
+ *
+ * It also tracks the peak of each run beyond the limit. The run that raises the condition begins its breach.
  */
 import type { Position } from '../../geo/position.ts';
 import type { MetricReading } from '../formula/input-reading.ts';
+import { isWorse, type Breach, type Peak } from './breach.ts';
 
 export interface HysteresisLimits {
   readonly when: 'above' | 'below' | 'beyond';
@@ -42,8 +45,6 @@ export interface RetainedReading {
   readonly inputs?: readonly MetricReading[] | undefined;
   /** For a formula's result: when it becomes unknown, by the device's clock. It raises and clears nothing from then on. */
   readonly unknownFromUs?: number | undefined;
-  /** For a formula's last known result: the start of the run that the unknown one has ended. */
-  readonly endedRunFromUs?: number | undefined;
 }
 
 export interface MetricHysteresisState {
@@ -51,8 +52,12 @@ export interface MetricHysteresisState {
   readonly newestUs: number;
   /** Start of the current run of measures beyond the limit. */
   readonly beyondSinceUs?: number | undefined;
+  /** The worst measure of that run. */
+  readonly peak?: Peak | undefined;
   /** Start of the current run of measures within the clear limit. */
   readonly withinSinceUs?: number | undefined;
+  /** An edit of the rule began that run, not a reading. */
+  readonly isWithinByEdit?: true | undefined;
   /** The metric was beyond the limit at some point during the current alert. */
   readonly alarmed?: boolean | undefined;
   /** In a range, whether the limit that the metric breached is the lower one. */
@@ -64,6 +69,8 @@ export interface MetricHysteresisState {
 export interface HysteresisState {
   readonly raised: boolean;
   readonly metrics: Readonly<Record<string, MetricHysteresisState>>;
+  /** Absent in a state of release 0.6.0. The step that clears the condition still returns it, for the transition. */
+  readonly breach?: Breach | undefined;
 }
 
 /** A value that a rule compares with its limits. */
@@ -104,6 +111,9 @@ export class MetricHysteresisTracker {
   newestUs = NaN;
   beyondSinceUs = NaN;
   withinSinceUs = NaN;
+  peak = NaN;
+  peakUs = NaN;
+  isWithinByEdit: boolean;
   alarmed: boolean;
   isLower: boolean | undefined;
   /** The newest measure, if `isChanged`. */
@@ -115,6 +125,9 @@ export class MetricHysteresisTracker {
     this.newestUs = state?.newestUs ?? -Infinity;
     this.beyondSinceUs = state?.beyondSinceUs ?? NaN;
     this.withinSinceUs = state?.withinSinceUs ?? NaN;
+    this.peak = state?.peak?.value ?? NaN;
+    this.peakUs = state?.peak?.timeUs ?? NaN;
+    this.isWithinByEdit = state?.isWithinByEdit === true;
     this.alarmed = state?.alarmed === true;
     this.isLower = state?.isLower;
   }
@@ -125,20 +138,21 @@ export class MetricHysteresisTracker {
 
   get state(): MetricHysteresisState {
     const { newestUs, beyondSinceUs, withinSinceUs, isLower } = this;
-    const alarmed = this.alarmed || undefined;
-    if (isLower !== undefined) {
-      return {
-        newestUs,
-        alarmed,
-        isLower,
-        ...(!Number.isNaN(beyondSinceUs) && { beyondSinceUs }),
-        ...(!Number.isNaN(withinSinceUs) && { withinSinceUs }),
-      };
+    const state: Mutable<MetricHysteresisState> = { newestUs, alarmed: this.alarmed || undefined };
+    if (isLower !== undefined) state.isLower = isLower;
+    if (!Number.isNaN(beyondSinceUs)) {
+      state.beyondSinceUs = beyondSinceUs;
+      state.peak = { value: this.peak, timeUs: this.peakUs };
     }
-    if (!Number.isNaN(beyondSinceUs)) return { newestUs, alarmed, beyondSinceUs };
-    return Number.isNaN(withinSinceUs) ? { newestUs, alarmed } : { newestUs, alarmed, withinSinceUs };
+    if (!Number.isNaN(withinSinceUs)) {
+      state.withinSinceUs = withinSinceUs;
+      if (this.isWithinByEdit) state.isWithinByEdit = true;
+    }
+    return state;
   }
 }
+
+export type Mutable<State> = { -readonly [Field in keyof State]: State[Field] };
 
 /** Runs the state machine in place, from a stored state up to at most one change of `raised`. */
 export class Hysteresis {
@@ -148,6 +162,11 @@ export class Hysteresis {
   readonly #limits: Limits;
   readonly #durationUs: number = NaN;
   readonly #clearAfterUs: number = NaN;
+  /** The breach, in fields that a measure can change without an allocation. */
+  #sinceUs = NaN;
+  #peak = NaN;
+  #peakUs = NaN;
+  #peakMetric = '';
 
   /** @param names all measures of the rule; other entries in the state cannot keep the alert raised */
   constructor(limits: HysteresisLimits, before: HysteresisState, names: readonly string[]) {
@@ -156,7 +175,13 @@ export class Hysteresis {
     this.#limits = pickLimits(limits);
     this.#durationUs = limits.duration_s * 1e6;
     this.#clearAfterUs = limits.clear_after_s * 1e6;
-    if (before.raised) for (const name of names) this.trackerOf(name);
+    if (!before.raised) return;
+    for (const name of names) this.trackerOf(name);
+    if (before.breach === undefined) return;
+    this.#sinceUs = before.breach.sinceUs;
+    this.#peak = before.breach.peak.value;
+    this.#peakUs = before.breach.peak.timeUs;
+    this.#peakMetric = before.breach.metric;
   }
 
   trackerOf(metric: string): MetricHysteresisTracker {
@@ -173,6 +198,28 @@ export class Hysteresis {
    * @param value NaN if the measure is unknown
    */
   add(tracker: MetricHysteresisTracker, timeUs: number, value: number): boolean {
+    this.observe(tracker, timeUs, value);
+    if (!this.raised) return timeUs - tracker.beyondSinceUs >= this.#durationUs && this.raise(tracker);
+    if (!(timeUs - tracker.withinSinceUs >= this.#clearAfterUs && this.#areAllClear(timeUs))) return false;
+    this.raised = false;
+    if (!Number.isNaN(tracker.beyondSinceUs)) {
+      // The run beyond the opposite limit goes on.
+      tracker.isLower = !tracker.isLower;
+      tracker.withinSinceUs = NaN;
+    }
+    return true;
+  }
+
+  /** Raises the condition if the tracker has a run beyond the limit, however short. Returns whether it has. */
+  raise(tracker: MetricHysteresisTracker): boolean {
+    if (this.raised || Number.isNaN(tracker.beyondSinceUs)) return false;
+    this.raised = true;
+    this.#extendBreach(tracker);
+    return true;
+  }
+
+  /** Applies a measure that starts and ends runs, but neither raises nor clears. */
+  observe(tracker: MetricHysteresisTracker, timeUs: number, value: number): void {
     const side = classifyAgainstLimits(this.#limits, value);
     tracker.alarmed = this.raised && tracker.hasAlarmed;
     const lower = this.#limits.or_below;
@@ -182,20 +229,38 @@ export class Hysteresis {
     // Only a run beyond the opposite limit has both start times, so this is its first measure.
     if (isOpposite && Number.isNaN(tracker.withinSinceUs)) tracker.beyondSinceUs = NaN;
     tracker.isLower = raisedSide ?? isLower;
+    if (side === 'beyond') this.#trackPeak(tracker, timeUs, value);
+    if (Number.isNaN(tracker.withinSinceUs)) tracker.isWithinByEdit = false;
     tracker.beyondSinceUs = side === 'beyond' ? earlier(tracker.beyondSinceUs, timeUs) : NaN;
     tracker.withinSinceUs = side === 'within' || isOpposite ? earlier(tracker.withinSinceUs, timeUs) : NaN;
     tracker.newestUs = timeUs;
     tracker.value = value;
     tracker.isChanged = true;
-    const hasChanged = this.raised
-      ? timeUs - tracker.withinSinceUs >= this.#clearAfterUs && this.#areAllClear(timeUs)
-      : timeUs - tracker.beyondSinceUs >= this.#durationUs;
-    if (hasChanged) this.raised = !this.raised;
-    if (hasChanged && isOpposite) {
-      tracker.isLower = isLower;
-      tracker.withinSinceUs = NaN;
-    }
-    return hasChanged;
+    if (this.raised && side === 'beyond' && !isOpposite) this.#extendBreach(tracker);
+  }
+
+  #trackPeak(tracker: MetricHysteresisTracker, timeUs: number, value: number): void {
+    const isFirst = Number.isNaN(tracker.beyondSinceUs) || Number.isNaN(tracker.peak);
+    if (!isFirst && !isWorse(this.#limits, value, tracker.peak)) return;
+    tracker.peak = value;
+    tracker.peakUs = timeUs;
+  }
+
+  #extendBreach({ metric, beyondSinceUs, peak, peakUs }: MetricHysteresisTracker): void {
+    if (Number.isNaN(this.#sinceUs)) this.#sinceUs = beyondSinceUs;
+    else if (!isWorse(this.#limits, peak, this.#peak)) return;
+    this.#peak = peak;
+    this.#peakUs = peakUs;
+    this.#peakMetric = metric;
+  }
+
+  get breach(): Breach | undefined {
+    if (Number.isNaN(this.#sinceUs)) return undefined;
+    return { sinceUs: this.#sinceUs, metric: this.#peakMetric, peak: { value: this.#peak, timeUs: this.#peakUs } };
+  }
+
+  get state(): HysteresisState {
+    return { raised: this.raised, metrics: this.metrics, breach: this.breach };
   }
 
   get metrics(): HysteresisState['metrics'] {
@@ -235,7 +300,7 @@ export function advanceHysteresis(
 ): HysteresisState {
   const hysteresis = new Hysteresis(limits, state, names);
   hysteresis.add(hysteresis.trackerOf(metric), timeUs, value);
-  return { raised: hysteresis.raised, metrics: hysteresis.metrics };
+  return hysteresis.state;
 }
 
 type Limits = Pick<HysteresisLimits, 'when' | 'limit' | 'clear_limit' | 'or_below'>;

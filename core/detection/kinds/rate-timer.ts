@@ -78,15 +78,22 @@ export function fireStepTimer(
   const rate = measureSteps(rule, series.samples, atUs);
   const measured = toLimitCheck(rule, rate, { device, metric, timeUs, value }, atUs);
   const limits = { ...rule, clear_after_s: effectiveClearDelayS(rule, before) };
-  const { raised, metrics } = advanceHysteresis(limits, before, measured.measure, measured.names);
-  const { alert, transition } = advanceAlertLifecycle(rule, device, before, { raised }, measured);
+  const after = advanceHysteresis(limits, before, measured.measure, measured.names);
+  const { raised, metrics } = after;
+  const { alert, transition } = advanceAlertLifecycle(rule, device, before, after, measured);
   const lasting = { timeUs: atUs, countsUs: logTimeUs(series.lasting, atUs), value };
   // A reading from before the timer may still arrive.
   const next = { ...ownProperty(metrics, metric), newestUs: series.known.newestUs, lasting };
   const { held, pausedUs, levels, raises, toldUs, untoldUs, toldSeverity } = alert;
   const lifecycle = { held, pausedUs, levels, raises, toldUs, untoldUs, toldSeverity };
   return {
-    state: { ...before, ...lifecycle, raised, metrics: { ...metrics, [metric]: next } },
+    state: {
+      ...before,
+      ...lifecycle,
+      raised,
+      breach: raised ? after.breach : undefined,
+      metrics: { ...metrics, [metric]: next },
+    },
     transitions: transition === undefined ? [] : [transition],
   };
 }

@@ -36,7 +36,7 @@ export function evaluateThreshold(
   if (next === from) return undefined;
   const last = readings.at(next - 1);
   return {
-    state: { kind: 'threshold', raised: hysteresis.raised, metrics: hysteresis.metrics },
+    state: { kind: 'threshold', raised: hysteresis.raised, metrics: hysteresis.metrics, breach: hysteresis.breach },
     measured: { measure: last, names, readings: () => [last] },
     next,
     latest: names.length === 1 ? undefined : hysteresis.latestMeasures,

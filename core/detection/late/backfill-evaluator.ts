@@ -1,3 +1,4 @@
+import { peakEvidenceOf } from '../engine/alert-lifecycle.ts';
 import { fireTimersUntil } from '../engine/evaluate-timer.ts';
 import { evaluateAfterGap } from '../engine/evaluate.ts';
 import type { ReadingWithAge } from '../engine/reading-age.ts';
@@ -166,11 +167,12 @@ export class BackfillEvaluator {
     const { transitions } = fireTimersUntil(rule, this.#device, state, liveUs);
     const cleared = transitions.find(({ transition }) => transition.kind === 'cleared')?.transition;
     if (cleared === undefined && isBeyond(state) && this.liveState.raised) return;
-    const evidence = { rule_version: rule.version, readings: [] };
+    const peak = peakEvidenceOf(rule, 'breach' in state ? state.breach : undefined);
+    const evidence = { rule_version: rule.version, ...(peak && { peak }), readings: [] };
     this.#ledger.trackBackfill(
       excursion,
       state,
-      cleared ?? { kind: 'cleared', atUs, severity: excursion.peak.severity, evidence },
+      cleared ?? { kind: 'cleared', atUs, severity: excursion.peak.severity, evidence, endReason: 'recovered' },
     );
   }
 }

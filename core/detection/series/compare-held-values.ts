@@ -175,7 +175,13 @@ function compareValue(
     unknownFromUs,
     fromUs: measure.timeUs,
   };
-  const compared = { ...next, lasting, ...(inherited && { beyondSinceUs: inherited.sinceUs }) };
+  const isWithinByEdit = state.raised && isEdited && isCalm && known?.withinSinceUs === undefined;
+  const compared = {
+    ...next,
+    lasting,
+    ...(isWithinByEdit && { isWithinByEdit }),
+    ...(inherited && { beyondSinceUs: inherited.sinceUs }),
+  };
   return {
     state: withLevels(rule, withMetric(state, metric, compared), measure),
     isChanged: true,

@@ -2,15 +2,7 @@
 import { withoutRuns } from '../engine/clock-correction.ts';
 import type { ConditionRuleState } from '../engine/state.ts';
 import type { FormulaProgram } from '../formula/program.ts';
-import {
-  newestOf,
-  readingOf,
-  RESULT_METRIC,
-  resultAt,
-  retainedInputsOf,
-  retainedResultOf,
-  runStartUsOf,
-} from '../kinds/formula.ts';
+import { newestOf, readingOf, RESULT_METRIC, resultAt, retainedInputsOf, retainedResultOf } from '../kinds/formula.ts';
 import { ownProperty, type RetainedReading } from '../kinds/hysteresis.ts';
 import { withMetric } from './observe-measure.ts';
 import type { HeldValue } from './series-store.ts';
@@ -56,6 +48,5 @@ export function withUnknownResult(state: ConditionRuleState): ConditionRuleState
   const retained = state.raised ? retainedResultOf(state) : undefined;
   const ended = withoutRuns(state);
   if (retained === undefined) return ended;
-  const endedRunFromUs = runStartUsOf(state, retained.timeUs);
-  return withRetainedResult(ended, { ...retained, unknownFromUs: retained.timeUs, endedRunFromUs });
+  return withRetainedResult(ended, { ...retained, unknownFromUs: retained.timeUs });
 }

@@ -11,7 +11,7 @@ import type { RuleStateTracker } from '../engine/rule-state-tracker.ts';
 import { toOrderedTransition } from '../engine/state.ts';
 import type { TimerCausedTransition } from '../engine/timer-caused-transition.ts';
 import { fireRuleTimer, type RuleWithTimers } from '../engine/timers.ts';
-import type { Evidence } from '../../alerts/alert.ts';
+import type { EndReason, Evidence } from '../../alerts/alert.ts';
 import type { StartedRun } from './compare-held-values.ts';
 import type { EndedBreach } from './end-watches.ts';
 
@@ -39,13 +39,14 @@ export function takeOverAlerts(
   const cancellations = ended.map((alert) => {
     const { cancellation, allowedBy } = alert;
     const next = successorOf(alert, successors, target);
-    if (next === undefined) return allowedBy ? withEvidence(cancellation, { allowed_by: allowedBy }) : cancellation;
+    if (next === undefined)
+      return allowedBy ? withEvidence(cancellation, { allowed_by: allowedBy }, 'limits_changed') : cancellation;
     for (const raise of raiseNow(tracker, target, rules, next, cancellation.dueUs)) {
       raises.push(withEvidence(raise, { replaces: cancellation.rule.id }));
     }
     // A successor that is muted takes nothing over.
     const isRaised = raises.some(({ rule }) => rule.id === next.rule.id);
-    return isRaised ? withEvidence(cancellation, { replaced_by: next.rule.id }) : cancellation;
+    return isRaised ? withEvidence(cancellation, { replaced_by: next.rule.id }, 'replaced') : cancellation;
   });
   // A rule has one alert per device, so one that has moved to another series ends its old alert first.
   const moved = cancellations.filter(({ rule }) => raises.some((raise) => raise.rule.id === rule.id));
@@ -88,7 +89,11 @@ function raiseNow(
   return published.map((each) => ({ rule, device, ...each, dueUs: nowUs }));
 }
 
-function withEvidence(caused: TimerCausedTransition, added: Partial<Evidence>): TimerCausedTransition {
+function withEvidence(
+  caused: TimerCausedTransition,
+  added: Partial<Evidence>,
+  endReason?: EndReason,
+): TimerCausedTransition {
   const { transition } = caused;
-  return { ...caused, transition: { ...transition, evidence: { ...transition.evidence, ...added } } };
+  return { ...caused, transition: { ...transition, endReason, evidence: { ...transition.evidence, ...added } } };
 }

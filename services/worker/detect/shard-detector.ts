@@ -400,6 +400,7 @@ export function toAlertTransition(
     position: positionOf(transition.position ?? device.position),
     zones: device.zones,
     evidence: transition.evidence,
+    ...(transition.endReason !== undefined && { end_reason: transition.endReason }),
   };
 }
 

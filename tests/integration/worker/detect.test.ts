@@ -119,6 +119,9 @@ test('a reading beyond the limit raises an alert and one below the second limit 
   assert.deepEqual(raised.evidence, {
     rule_version: 1,
     limit: 10,
+    since_us: startUs + 2,
+    side: 'above',
+    peak: { metric: 'x', value: 10.5, time_us: startUs + 2 },
     readings: [{ device: 'dev-1', metric: 'x', time_us: startUs + 2, value: 10.5 }],
   });
   await eventually(() => assert.equal(frames.length, 2));
@@ -157,6 +160,9 @@ test('a fast rise raises an alert that says how fast, of which two readings, and
     rule_version: 1,
     limit: 10,
     measure: (3.3 - 1.8) / 0.1,
+    since_us: startUs + 200_000,
+    side: 'above',
+    peak: { metric: 'x', value: (3.3 - 1.8) / 0.1, time_us: startUs + 200_000 },
     readings: [
       { device: 'dev-1', metric: 'x', time_us: startUs + 100_000, value: 1.8 },
       { device: 'dev-1', metric: 'x', time_us: startUs + 200_000, value: 3.3 },

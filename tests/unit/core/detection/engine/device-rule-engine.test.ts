@@ -94,17 +94,18 @@ test('an alert of which only that is known is raised, whatever the state says', 
 });
 
 test('what a rule has raised is taken back when it is switched off, once, also where only that is known', () => {
-  for (const raise of [
-    (states: DeviceRuleEngine) => states.assumeRaised('high|dev-1', RULES),
-    (states: DeviceRuleEngine) => void (send(states, 0, 11), pass(states, 61)),
-  ]) {
+  const peak = { metric: 'x', value: 11, time_us: us(0) };
+  for (const [raise, known] of [
+    [(states: DeviceRuleEngine) => states.assumeRaised('high|dev-1', RULES), {}],
+    [(states: DeviceRuleEngine) => void (send(states, 0, 11), pass(states, 61)), { peak }],
+  ] as const) {
     const states = new DeviceRuleEngine();
     reconcile(states, RULES, 0);
     raise(states);
     const told = reconcile(states, OFF, 100);
     assert.deepEqual(
       told.map(({ device, dueUs, transition: { kind, atUs, evidence } }) => [device, dueUs, kind, atUs, evidence]),
-      [['dev-1', us(100), 'cancelled', us(100), { rule_version: 2, readings: [] }]],
+      [['dev-1', us(100), 'cancelled', us(100), { rule_version: 2, ...known, readings: [] }]],
     );
     assert.deepEqual(reconcile(states, new RuleIndex([high({ enabled: false })]), 101), []);
     assert.deepEqual(states.raisedDevices, []);

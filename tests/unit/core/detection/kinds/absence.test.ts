@@ -55,6 +55,7 @@ test('the next reading clears the alert, with how long there was none; what nobo
     evaluateAbsence(ruleWith(), before, reading(100, 9), us(101));
   assert.deepEqual(clear(MISSED).transition, {
     kind: 'cleared',
+    endReason: 'recovered',
     atUs: us(101),
     severity: 'Severe',
     evidence: {

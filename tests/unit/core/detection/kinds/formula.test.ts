@@ -185,6 +185,9 @@ test('inputs are converted, the result is not, and the evidence has both forms o
           rule_version: 1,
           limit: 20,
           measure: 27,
+          since_us: 3e6,
+          side: 'above',
+          peak: { metric: 'supply', value: 27, time_us: 3e6 },
           formula: {
             text: 's - r',
             is_condition: false,

@@ -131,6 +131,9 @@ test('the evidence names the rate and the two readings that it is made of', () =
     rule_version: 2,
     limit: 1,
     measure: 2,
+    since_us: 12e6,
+    side: 'above',
+    peak: { metric: 'level', value: 2, time_us: 12e6 },
     readings: [
       { device: 'dev-1', metric: 'level', time_us: 1e6, value: 5 },
       { device: 'dev-1', metric: 'level', time_us: 12e6, value: 27 },

@@ -182,6 +182,9 @@ test('the evidence names the rule version, the limit and the reading', () => {
   assert.deepEqual(transition?.evidence, {
     rule_version: 3,
     limit: 10,
+    since_us: 7,
+    side: 'above',
+    peak: { metric: 'x', value: 11, time_us: 7 },
     readings: [{ device: 'dev-1', metric: 'x', time_us: 7, value: 11 }],
   });
 });

@@ -78,6 +78,9 @@ test('a rule without a unit is in that of the metric, and its evidence as it was
   assert.deepEqual(raised?.evidence, {
     rule_version: 1,
     limit: 1000,
+    since_us: 1e6,
+    side: 'above',
+    peak: { metric: 'value', value: 101_300, time_us: 1e6 },
     readings: [{ device: 'dev-1', metric: 'value', time_us: 1e6, value: 101_300 }],
   });
 });
