@@ -281,7 +281,7 @@ export const redisChannels = {
   demo: 'tt:{demo}:requests',
   /** Message: the new registry version, when the projection has changed. */
   registryChanged: 'tt:{registry}:changed',
-  /** Message: `pg_current_snapshot()`, as a worker has just read it. See platform/redis/change-bell.ts. */
+  /** Message: `pg_current_snapshot()`, as a worker has just read it. See platform/redis/database-changes.ts. */
   databaseSnapshot: 'tt:{registry}:snapshot',
   /** Message: an alert transition with its stream cursor. See alert-transition.ts. */
   alerts: 'tt:{alerts}',

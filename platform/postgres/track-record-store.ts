@@ -3,7 +3,7 @@ import type { Pool } from 'pg';
 
 /** Lets one process update the record every five minutes, or every minute for half an hour after an alert. */
 export async function claimTrackRecordUpdate(database: Pool): Promise<boolean> {
-  // An upsert would lock the row even if it is not due, which is a write, and rings the change bell.
+  // An upsert would lock the row even if it is not due, which is a write, and wakes the polls that wait for one.
   const { rowCount } = await database.query(
     `WITH created AS (INSERT INTO track_record_settings (claimed_at) VALUES (now()) ON CONFLICT DO NOTHING RETURNING 1),
        renewed AS (

@@ -12,7 +12,7 @@ import { RunLoop, type LoopOptions } from '../../platform/lifecycle/run-loop.ts'
 import type { ServiceContext } from '../../platform/lifecycle/run-service.ts';
 import { createMetricsRegistry } from '../../platform/metrics/registry.ts';
 import { closePostgresPool, openPostgresPool } from '../../platform/postgres/open-postgres.ts';
-import { ChangeBell } from '../../platform/redis/change-bell.ts';
+import { DatabaseChangeListener } from '../../platform/redis/database-changes.ts';
 import { openRedis } from '../../platform/redis/open-redis.ts';
 import { reportProcess } from '../../platform/redis/process-report.ts';
 import { awaitWithTimeout } from '../../platform/lifecycle/await-with-timeout.ts';
@@ -95,8 +95,8 @@ export async function startNotifier({
   reportProcess(redis, 'notifier', { config, log, resources });
   const reader = openRedis({ url: config.REDIS_URL, name: 'notifier alerts', mode: 'offline-queue' }, log);
   resources.defer('Redis of alerts', () => reader.disconnect());
-  const bell = new ChangeBell({ url: config.REDIS_URL, name: 'notifier bell' }, log);
-  resources.defer('bell', () => bell[Symbol.dispose]());
+  const listener = new DatabaseChangeListener({ url: config.REDIS_URL, name: 'notifier changes' }, log);
+  resources.defer('database changes', () => listener[Symbol.dispose]());
 
   const stores = { database, keyRing };
   const sender = createChannelSenders({
@@ -220,10 +220,10 @@ export async function startNotifier({
       {
         name: 'project directory',
         pauseMs: PROJECTION_INTERVAL_MS,
-        idle: { ...idle, doze: { pauseMs: PROJECTION_DOZE_MS, until: bell.changes } },
+        idle: { ...idle, doze: { pauseMs: PROJECTION_DOZE_MS, until: listener.changes } },
         pass: async () => {
           await coordinator.project();
-          if (!coordinator.isProjected) bell.ringAgain();
+          if (!coordinator.isProjected) listener.repeatChange();
         },
       },
       {

@@ -150,8 +150,8 @@ async function waitUntilDrained(redis: Redis): Promise<void> {
   while (performance.now() < deadlineMs) {
     if ((await redis.exists(redisKeys.chunksEnabled)) === 1) lastOnMs = performance.now();
     const rowsOnlyForMs = performance.now() - lastOnMs - INGEST_DELAY_MS;
-    const backlogs = await Promise.all(
-      shards.map((shard) => readBacklog(redisKeys.readings(shard), consumerGroups.persist)),
+    const backlogs = await readBacklog(
+      shards.map((shard) => ({ key: redisKeys.readings(shard), group: consumerGroups.persist })),
     );
     if (rowsOnlyForMs > 0 && backlogs.every((backlog) => (backlog?.ageS ?? 0) * 1000 < rowsOnlyForMs)) return;
     await delay(POLL_MS);

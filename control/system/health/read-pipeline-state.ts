@@ -1,4 +1,3 @@
-import { CHECKPOINT_CURSOR_FIELD } from '../../../contracts/redis/detect-checkpoint.ts';
 import { entryTimeMs } from '../../../contracts/redis/entry-time.ts';
 import { parseInstallationRecord } from '../../../contracts/redis/installation-record.ts';
 import { NOTIFY_CURSOR_FIELD, parseProbeRecord } from '../../../contracts/redis/probe-record.ts';
@@ -9,11 +8,17 @@ import type { InstallationState } from '../../../core/health/installation.ts';
 import type { PipelineState, ProbeResult } from '../../../core/health/pipeline.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { readResidentSettings } from '../../../platform/redis/resident-settings.ts';
+import type { ShardProgressReader } from '../../../platform/redis/shard-progress.ts';
 import type { BacklogReader } from '../../../platform/redis/stream-backlog.ts';
 import type { StoredProbeStage } from './read-database.ts';
 
 /** The notifier probes every 10 s, and a probe that times out takes up to 20 s more. */
 const PROBE_STALE_AFTER_MS = 35_000;
+
+export interface PipelineReaders {
+  readonly backlog: BacklogReader;
+  readonly progress: ShardProgressReader;
+}
 
 export async function readRedisClockMs(redis: Redis): Promise<number> {
   const [seconds = 0, micros = 0] = (await redis.time()).map(Number);
@@ -21,7 +26,7 @@ export async function readRedisClockMs(redis: Redis): Promise<number> {
 }
 
 /** Reads leases and backlogs directly from Redis, using its clock, so that no service has to report them. */
-export async function readPipelineState(redis: Redis, readBacklog: BacklogReader): Promise<PipelineState> {
+export async function readPipelineState(redis: Redis, readers: PipelineReaders): Promise<PipelineState> {
   const [nowMs, count] = await Promise.all([readRedisClockMs(redis), redis.get(redisKeys.shardCount)]);
   const shards = Array.from({ length: Number(count) || 0 }, (_, shard) => shard);
   const ownerOf = async (tag: LeaseName): Promise<string | undefined> => {
@@ -32,30 +37,22 @@ export async function readPipelineState(redis: Redis, readBacklog: BacklogReader
     const [next] = await redis.xrange(stream, `(${position ?? '0'}`, '+', 'COUNT', 1);
     return next === undefined ? 0 : Math.max(0, nowMs - entryTimeMs(...next)) / 1000;
   };
-  const storingOf = async (stream: string) =>
-    (await readBacklog(stream, consumerGroups.persist)) ?? {
-      entries: await redis.xlen(stream),
-      ageS: await ageAfterS(stream, null),
-    };
-  const [shardOwners, streamOwners, storing, detection, association, alerts, cursor, brokerFailure] = await Promise.all(
-    [
-      Promise.all(shards.map(ownerOf)),
-      Promise.all(WORKER_STREAMS.map(ownerOf)),
-      Promise.all(shards.map((shard) => storingOf(redisKeys.readings(shard)))),
-      Promise.all(
-        shards.map(
-          async (shard) =>
-            await ageAfterS(
-              redisKeys.readings(shard),
-              await redis.hget(redisKeys.detect(shard), CHECKPOINT_CURSOR_FIELD),
-            ),
-        ),
-      ),
-      redis.hget(redisKeys.associate, QUORUM_CURSOR_FIELD).then((position) => ageAfterS(redisKeys.triggers, position)),
-      readBacklog(redisKeys.alerts, consumerGroups.storeAlerts),
-      redis.hget(redisKeys.notifyLog, NOTIFY_CURSOR_FIELD),
-      redis.get(redisKeys.brokerFailure),
-    ],
+  const logs = shards.map((shard) => ({ key: redisKeys.readings(shard), group: consumerGroups.persist }));
+  const [progress, streamOwners, [alerts, ...backlogs], association, cursor, brokerFailure] = await Promise.all([
+    readers.progress(shards),
+    Promise.all(WORKER_STREAMS.map(ownerOf)),
+    readers.backlog([{ key: redisKeys.alerts, group: consumerGroups.storeAlerts }, ...logs]),
+    redis.hget(redisKeys.associate, QUORUM_CURSOR_FIELD).then((position) => ageAfterS(redisKeys.triggers, position)),
+    redis.hget(redisKeys.notifyLog, NOTIFY_CURSOR_FIELD),
+    redis.get(redisKeys.brokerFailure),
+  ]);
+  const shardOwners = progress.map(({ owner, ownedUntilMs }) => (ownedUntilMs > nowMs ? owner : undefined));
+  const detection = progress.map(({ unevaluatedSinceMs = nowMs }) => Math.max(0, nowMs - unevaluatedSinceMs) / 1000);
+  // Nothing of a log is stored before a worker has created its group.
+  const storing = await Promise.all(
+    logs.map(
+      async ({ key }, shard) => backlogs[shard] ?? { entries: await redis.xlen(key), ageS: await ageAfterS(key, null) },
+    ),
   );
   return {
     workers: new Set([...shardOwners, ...streamOwners].filter((owner) => owner !== undefined)).size,

@@ -17,7 +17,8 @@ import { RuleCoverageAnalyser } from '../../../core/health/rule-coverage-analyse
 import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
 import { AlertLog } from '../../../platform/redis/alert-log/alert-log.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
-import { createBacklogReader, type BacklogReader } from '../../../platform/redis/stream-backlog.ts';
+import { createShardProgressReader } from '../../../platform/redis/shard-progress.ts';
+import { createBacklogReader } from '../../../platform/redis/stream-backlog.ts';
 import type { DatabaseStore } from '../../stores.ts';
 import { TtlCache } from '../../ttl-cache.ts';
 import { loadDatabaseHealthInputs, type DatabaseHealthInputs, type UnsentReport } from './read-database.ts';
@@ -25,7 +26,12 @@ import { readDeviceStates } from './read-device-states.ts';
 import { FormulaFaultReader } from './read-formula-faults.ts';
 import { readGatewayHealth, type StationDelays } from './read-gateways.ts';
 import { readMachineLayout } from './read-machines.ts';
-import { readInstallationState, readPipelineState, readProbeResult } from './read-pipeline-state.ts';
+import {
+  readInstallationState,
+  readPipelineState,
+  readProbeResult,
+  type PipelineReaders,
+} from './read-pipeline-state.ts';
 import { RegistryReader } from './read-registry.ts';
 import { readRuleStates } from './read-rule-states.ts';
 import {
@@ -73,7 +79,7 @@ export interface HealthSnapshot extends RuleHealthContext {
 export class HealthSnapshotReader {
   readonly #stores: HealthStores;
   readonly #registry: RegistryReader;
-  readonly #readBacklog: BacklogReader;
+  readonly #readers: PipelineReaders;
   readonly #alerts: AlertLog;
   readonly #formulas: FormulaFaultReader;
   readonly #stations = new TtlCache<StationDelays>(STATIONS_MAX_AGE_MS);
@@ -90,7 +96,7 @@ export class HealthSnapshotReader {
     this.#registry = new RegistryReader(stores.redis);
     this.#alerts = new AlertLog(stores.redis);
     this.#formulas = new FormulaFaultReader(stores.redis);
-    this.#readBacklog = createBacklogReader(stores.redis);
+    this.#readers = { backlog: createBacklogReader(stores.redis), progress: createShardProgressReader(stores.redis) };
   }
 
   /** Never rejects: a failing store becomes a finding. */
@@ -161,7 +167,7 @@ export class HealthSnapshotReader {
     const { redis } = this.#stores;
     // Measure lag first, so that the time spent parsing a large registry does not inflate it.
     const [pipeline, probe, installation] = await Promise.all([
-      readPipelineState(redis, this.#readBacklog),
+      readPipelineState(redis, this.#readers),
       readProbeResult(redis, stored?.probeLinks ?? []),
       readInstallationState(redis),
     ]);

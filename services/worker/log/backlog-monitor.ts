@@ -55,19 +55,17 @@ export class StreamBacklogMonitor {
   /** Returns whether a stream is behind. */
   async refresh(): Promise<boolean> {
     const owned = this.#streams.filter(({ lease }) => this.#held.tokenOf(lease) !== undefined);
-    const backlogs = await Promise.all(
-      owned.map(async ({ labels, key, group }) => {
-        const backlog = await this.#readBacklog(key, group);
-        return backlog === undefined ? [] : [[labels, backlog] as const];
-      }),
-    );
+    const backlogs = await this.#readBacklog(owned);
     const shards = this.#shards.filter((shard) => this.#held.tokenOf(shard) !== undefined);
     this.#deadLetters = await Promise.all(
       shards.map(
         async (shard) => [{ shard: String(shard) }, await this.#redis.xlen(redisKeys.deadLetters(shard))] as const,
       ),
     );
-    this.#backlogs = backlogs.flat();
+    this.#backlogs = owned.flatMap(({ labels }, index) => {
+      const backlog = backlogs[index];
+      return backlog === undefined ? [] : [[labels, backlog] as const];
+    });
     return this.#backlogs.some(([, { ageS }]) => ageS > 1);
   }
 }

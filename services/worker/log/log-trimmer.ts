@@ -50,7 +50,7 @@ export class ShardLogTrimmer {
    * retained for up to a day.
    */
   async trimAlerts(retentionMs: number): Promise<void> {
-    const unnotified = await this.#readBacklog(redisKeys.alerts, consumerGroups.notify);
+    const [unnotified] = await this.#readBacklog([{ key: redisKeys.alerts, group: consumerGroups.notify }]);
     const unnotifiedMs =
       unnotified === undefined || unnotified.entries === 0 ? 0 : unnotified.ageS * 1000 + MIN_ENTRY_AGE_MS;
     const isLosing = unnotifiedMs > Math.max(retentionMs, MAX_NOTIFICATION_AGE_MS);

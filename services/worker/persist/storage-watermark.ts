@@ -18,8 +18,8 @@ export class StorageWatermark {
   async readMs(): Promise<number> {
     const [seconds, microseconds] = await this.#redis.time();
     const nowMs = Number(seconds) * 1000 + Number(microseconds) / 1000;
-    const backlogs = await Promise.all(
-      this.#shards.map(async (shard) => await this.#readBacklog(redisKeys.readings(shard), consumerGroups.persist)),
+    const backlogs = await this.#readBacklog(
+      this.#shards.map((shard) => ({ key: redisKeys.readings(shard), group: consumerGroups.persist })),
     );
     return nowMs - Math.max(0, ...backlogs.map((backlog) => backlog?.ageS ?? 0)) * 1000;
   }

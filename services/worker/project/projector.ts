@@ -3,7 +3,7 @@ import type { Pool } from 'pg';
 import { redisChannels, redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { serialiseRegistryChange } from '../../../contracts/redis/registry-change.ts';
 import type { Logger } from '../../../platform/log/logger.ts';
-import { ChangeBellRinger } from '../../../platform/redis/change-bell.ts';
+import { SnapshotPublisher } from '../../../platform/redis/database-changes.ts';
 import { databaseScopedChannel } from '../../../platform/redis/scoped-channel.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { WorkerMetrics } from '../metrics.ts';
@@ -31,7 +31,7 @@ export class RegistryProjector {
   readonly #log: Logger;
   readonly #script: RedisScript;
   readonly #raise: RedisScript;
-  readonly #bell: ChangeBellRinger;
+  readonly #snapshots: SnapshotPublisher;
 
   readonly #shardCount: number;
   /** The trust version that this process has written to every shard. */
@@ -48,7 +48,7 @@ export class RegistryProjector {
     this.#log = observers.log;
     this.#script = defineLuaScript(redis, 'ttProject', 'project.lua', import.meta.url);
     this.#raise = defineLuaScript(redis, 'ttRaiseTrust', 'raise-trust.lua', import.meta.url);
-    this.#bell = new ChangeBellRinger(redis);
+    this.#snapshots = new SnapshotPublisher(redis);
   }
 
   /** The registry version last read from the database. */
@@ -78,7 +78,7 @@ export class RegistryProjector {
     ]);
     this.#version = Number(version);
     this.#audit = audit;
-    this.#bell.report(snapshot);
+    this.#snapshots.report(snapshot);
     if (projected === version && named === version && trust === this.#trust) return true;
     const channel = databaseScopedChannel(this.#redis, redisChannels.registryChanged);
     const write = new ProjectionWriter(this.#script, channel, randomUUID(), projected ?? '');

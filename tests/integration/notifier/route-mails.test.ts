@@ -75,7 +75,11 @@ async function countPlanned(subject: string): Promise<number> {
   const { alert_id: id } = await platform.tell('raised', { subject });
   const readBacklog = createBacklogReader(platform.stores.redis);
   await eventually(async () =>
-    assert.equal((await readBacklog(redisKeys.alerts, consumerGroups.notify))?.entries, 0, 'not all is planned'),
+    assert.equal(
+      (await readBacklog([{ key: redisKeys.alerts, group: consumerGroups.notify }]))[0]?.entries,
+      0,
+      'not all is planned',
+    ),
   );
   const { rowCount } = await platform.stores.database.query('SELECT FROM deliveries WHERE alert_id = $1', [id]);
   return rowCount ?? 0;

@@ -33,18 +33,18 @@ test('an idle task runs rarely, within its usual pause of any activity, and not 
   assert.deepEqual(runs, [2000, 2600, 2700, 2800, 4000]);
 });
 
-test('a dozing task runs as soon as its bell rings, but no more often than when idle, and also if no bell rings', async (t) => {
+test('a dozing task runs as soon as its second activity occurs, but no more often than when idle, and also without it', async (t) => {
   const moveTo = useClock(t, 130);
-  const bell = new Activity();
+  const changes = new Activity();
   const runs: number[] = [];
-  const idle = { pauseMs: 1000, until: new Activity(), doze: { pauseMs: 5000, until: bell } };
+  const idle = { pauseMs: 1000, until: new Activity(), doze: { pauseMs: 5000, until: changes } };
   t.after(repeat({ pauseMs: 100, idle }, () => runs.push(performance.now())));
   await moveTo(7500);
-  bell.note();
+  changes.note();
   await moveTo(7600);
-  bell.note();
+  changes.note();
   await moveTo(10_500);
-  bell.hold();
+  changes.hold();
   await moveTo(12_500);
   assert.deepEqual(runs, [5000, 7500, 8000, 10_500, 11_000, 12_000]);
 });

@@ -14,7 +14,7 @@ const REPEAT_AFTER_MS = 1900;
 /** Bounds how much later a change is noticed just after the last worker has stopped. */
 const SILENT_AFTER_MS = 2500;
 
-export class ChangeBellRinger {
+export class SnapshotPublisher {
   readonly #redis: Redis;
   #published = { snapshot: '', atMs: -Infinity };
 
@@ -32,7 +32,7 @@ export class ChangeBellRinger {
   }
 }
 
-export class ChangeBell implements Disposable {
+export class DatabaseChangeListener implements Disposable {
   /** Noted after each change. Stays active while no worker publishes snapshots (0.6.0 does not), so that polls go on. */
   readonly changes = new Activity();
   readonly #subscriber: RedisConnection;
@@ -43,7 +43,7 @@ export class ChangeBell implements Disposable {
   constructor(options: Omit<RedisOptions, 'mode'>, log: Logger) {
     this.changes.hold();
     this.#subscriber = openSubscriber(options, log);
-    this.#subscriber.on('message', (_channel: string, snapshot: string) => this.#hear(snapshot));
+    this.#subscriber.on('message', (_channel: string, snapshot: string) => this.#receive(snapshot));
     this.#subscriber.on('close', () => this.#loseContact());
     const channel = databaseScopedChannel(this.#subscriber, redisChannels.databaseSnapshot);
     keepSubscribed(this.#subscriber, channel, log).catch((error: unknown) =>
@@ -52,7 +52,7 @@ export class ChangeBell implements Disposable {
   }
 
   /** For a poll that has left part of a change to its next run. */
-  ringAgain(): void {
+  repeatChange(): void {
     if (this.#snapshot !== undefined) this.changes.note();
   }
 
@@ -61,7 +61,7 @@ export class ChangeBell implements Disposable {
     clearTimeout(this.#silence);
   }
 
-  #hear(snapshot: string): void {
+  #receive(snapshot: string): void {
     clearTimeout(this.#silence);
     this.#silence = setTimeout(() => this.#loseContact(), SILENT_AFTER_MS);
     if (snapshot === this.#snapshot) return;
