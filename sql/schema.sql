@@ -461,6 +461,8 @@ CREATE TABLE public.metrics (
     unit text,
     created_at timestamp with time zone DEFAULT now() NOT NULL,
     is_number boolean,
+    stale_after_s double precision,
+    sends_changes boolean,
     CONSTRAINT metrics_metric_id_check CHECK (((metric_id >= 1) AND (metric_id <= 64))),
     CONSTRAINT metrics_name_check CHECK ((name ~ '^[A-Za-z0-9][A-Za-z0-9_.-]{0,63}$'::text))
 );
@@ -1257,6 +1259,7 @@ CREATE TABLE public.devices (
     version integer DEFAULT 1 NOT NULL,
     report_interval_s integer,
     replaced_at timestamp with time zone,
+    stale_after_s double precision,
     CONSTRAINT devices_class_check CHECK ((class = ANY (ARRAY['fixed'::text, 'mobile'::text]))),
     CONSTRAINT devices_id_check CHECK ((id ~ '^[A-Za-z0-9][A-Za-z0-9:._-]{0,127}$'::text)),
     CONSTRAINT devices_name_check CHECK (((name <> ''::text) AND (length(name) <= 200))),

@@ -48,3 +48,7 @@ export const tokenNameField = { token_name: z.string().optional() };
 export const correctedField = {
   corrected: z.stringbool().optional().describe('Adds to each value the calibration offset in force at its time.'),
 };
+
+export const staleSchema = z
+  .boolean()
+  .describe('The value is out of date: no reading has come for three intervals, and at least 30 s');

@@ -6,6 +6,7 @@ import { calibrationSchema } from './calibrations.ts';
 import {
   correctedField,
   singleLineSchema,
+  staleSchema,
   timestampSchema,
   namedRefSchema,
   pageSchemaOf,
@@ -172,6 +173,7 @@ export const deviceSchema = deviceListItemSchema.extend({
       /** Time of the metric's latest reading. */
       at: timestampSchema.nullable(),
       value: z.union([z.number(), z.string(), z.boolean()]).nullable(),
+      stale: staleSchema,
       per_s: z.number().nullable(),
     }),
   ),

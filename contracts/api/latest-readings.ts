@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { pageQuerySchema, pageSchemaOf, repeatableQueryParam, timestampSchema } from './common.ts';
+import { pageQuerySchema, pageSchemaOf, repeatableQueryParam, staleSchema, timestampSchema } from './common.ts';
 
 /** Latest values: `/v1/readings/latest`. */
 
@@ -25,6 +25,7 @@ const latestReadingSchema = z.object({
   value: z.union([z.number(), z.boolean(), z.string()]),
   unit: z.string().nullable(),
   time: timestampSchema,
+  stale: staleSchema,
 });
 export type LatestReading = z.infer<typeof latestReadingSchema>;
 

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { capStatusSchema, severitySchema } from '../../core/alerts/alert.ts';
-import { correctedField, namedRefSchema, timestampSchema } from './common.ts';
+import { correctedField, namedRefSchema, staleSchema, timestampSchema } from './common.ts';
 import { deviceStateSchema } from './devices.ts';
 import { maintenanceSchema } from './maintenance.ts';
 import { lowBatterySchema, sensorProblemSchema } from './sensor-health.ts';
@@ -86,6 +86,7 @@ const tileMetricSchema = z.object({
   rule_unit: z.string().nullable(),
   value: z.union([z.number(), z.string(), z.boolean()]).nullable(),
   at: timestampSchema.nullable(),
+  stale: staleSchema,
   /** The values that no enabled threshold rule alerts on; null if there is no such rule. */
   band: z.object({ min: z.number().nullable(), max: z.number().nullable() }).nullable(),
   /** Whether an enabled rule can alert on the metric's values. */

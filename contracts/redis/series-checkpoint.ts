@@ -35,8 +35,9 @@ const seriesSchema = z.object({ values: z.array(valueSchema), runs: z.array(runS
 /** An empty text deletes the field. */
 export function serialiseDeviceSeries(series: DeviceSeries | undefined): string {
   if (series === undefined) return '';
-  const values = series.values.map(({ metric, timeUs, arrivedUs, ageUs, value, unit, position }) => {
+  const values = series.values.map(({ metric, timeUs, arrivedUs, ageUs, value, unit, position, hasText }) => {
     const fields = [metric, timeUs, arrivedUs - timeUs, ageUs, value, unit ?? null];
+    if (hasText === true) return [...fields, position ?? null, true];
     return position === undefined ? fields : [...fields, position];
   });
   return JSON.stringify(series.runs.length === 0 ? { values } : { values, runs: series.runs });
@@ -46,7 +47,7 @@ export function serialiseDeviceSeries(series: DeviceSeries | undefined): string 
 export function parseDeviceSeries(json: string): DeviceSeries | undefined {
   const series = parseJsonWithSchema(seriesSchema, json);
   if (series === undefined) return undefined;
-  const values = series.values.map(([metric, timeUs, delayUs, ageUs, value, unit, position]) => ({
+  const values = series.values.map(([metric, timeUs, delayUs, ageUs, value, unit, position, hasText]) => ({
     metric,
     timeUs,
     arrivedUs: timeUs + delayUs,
@@ -54,6 +55,7 @@ export function parseDeviceSeries(json: string): DeviceSeries | undefined {
     value,
     unit: unit ?? undefined,
     position: position === undefined ? undefined : positionSchema.safeParse(position).data,
+    ...(hasText === true && { hasText: true as const }),
   }));
   return { values, runs: series.runs };
 }

@@ -1,6 +1,12 @@
 /** Detects a metric that has stopped while its device keeps sending others, as with a dead probe. */
-import { MISSED_REPORTS } from '../telemetry/expected-interval.ts';
-import { updateReportCadence, hasRegularInterval, learnedIntervalUs, type ReportCadence } from './report-interval.ts';
+import { staleAfterS } from '../telemetry/stale.ts';
+import {
+  updateReportCadence,
+  hasRegularInterval,
+  learnedIntervalUs,
+  REGULAR_GAPS,
+  type ReportCadence,
+} from './report-interval.ts';
 
 export interface MetricReportHistory extends ReportCadence {
   readonly metric: string;
@@ -20,7 +26,8 @@ export interface OverdueMetric {
   readonly isPeriodic: boolean;
 }
 
-const OVERDUE = { minUs: 30e6, reports: 2 };
+/** Reports of the device that must have left the metric out. */
+const OVERDUE_REPORTS = 2;
 
 export function recordMetricReport(
   before: MetricReportHistory | undefined,
@@ -38,14 +45,29 @@ export function recordMetricReport(
   return Object.assign({}, cadence, { metric, value, repeatUs, longestUs, missed: 0 });
 }
 
-/** @param nowUs time of the device's newest reading, by its own clock */
-export function checkMetricOverdue(reports: MetricReportHistory, nowUs: number): OverdueMetric | undefined {
-  const { metric, value, lastUs, gapsUs, repeatUs, longestUs, missed } = reports;
-  if (missed < OVERDUE.reports || !hasRegularInterval(gapsUs)) return undefined;
+/** A repeated value shows the heartbeat. Without one, the longest silence so far stands for it. */
+export function metricIntervalUs(reports: MetricReportHistory): number {
+  return Math.max(learnedIntervalUs(reports, false), reports.repeatUs ?? reports.longestUs);
+}
+
+/** @param unit a value of 0 or 1 that has one is a measurement, and not off or on */
+export function sendsOnlyChanges({ value, gapsUs, repeatUs }: MetricReportHistory, unit?: string): boolean {
+  const hasRepeated = repeatUs !== undefined;
   // Alternating on/off values are changes, however regular they are.
-  if (repeatUs === undefined && (value === 0 || value === 1)) return undefined;
-  const intervalUs = Math.max(learnedIntervalUs(reports, false), repeatUs ?? longestUs);
+  if (unit === undefined && (value === 0 || value === 1)) return !hasRepeated || !hasRegularInterval(gapsUs);
+  return !hasRepeated && gapsUs.length >= REGULAR_GAPS && !hasRegularInterval(gapsUs);
+}
+
+/**
+ * A stale metric counts as a fault only if it was regular.
+ *
+ * @param nowUs time of the device's newest reading, by its own clock
+ */
+export function checkMetricOverdue(reports: MetricReportHistory, nowUs: number): OverdueMetric | undefined {
+  const { metric, lastUs, gapsUs, repeatUs, missed } = reports;
+  if (missed < OVERDUE_REPORTS || !hasRegularInterval(gapsUs) || sendsOnlyChanges(reports)) return undefined;
+  const intervalUs = metricIntervalUs(reports);
   const silentUs = nowUs - lastUs;
-  const isOverdue = silentUs > Math.max(OVERDUE.minUs, MISSED_REPORTS * intervalUs);
+  const isOverdue = silentUs > staleAfterS(intervalUs) * 1e6;
   return isOverdue ? { metric, silentUs, intervalUs, isPeriodic: repeatUs !== undefined } : undefined;
 }

@@ -34,7 +34,7 @@ const BURST_US = 500_000;
  */
 const ON_CHANGE_INTERVAL_US = 8 * 3600e6;
 /** A device is regular if this many recent intervals are similar. */
-const REGULAR_GAPS = 5;
+export const REGULAR_GAPS = 5;
 /** Faster devices need no heartbeat: it would only delay their offline state. */
 const MIN_HEARTBEAT_US = 120e6;
 

@@ -107,6 +107,16 @@ export class SensorHealthMonitor {
     return this.#atUs;
   }
 
+  /** Time of the newest reading of the last report, by the device's clock. */
+  get newestUs(): number {
+    return this.#cadence?.lastUs ?? 0;
+  }
+
+  /** Undefined unless a rule reads the metric. */
+  reportsOf(metric: string): MetricReportHistory | undefined {
+    return this.#reports.get(metric);
+  }
+
   get isStuck(): boolean {
     return this.#stuckUs !== undefined;
   }
@@ -176,9 +186,7 @@ export class SensorHealthMonitor {
       droppedCount: recentDropCount(this.#dropped, this.#atUs),
       battery: this.#battery,
       skipped: this.skips.entries,
-      overdue: [...this.#reports.values()].flatMap(
-        (each) => checkMetricOverdue(each, this.#cadence?.lastUs ?? 0) ?? [],
-      ),
+      overdue: [...this.#reports.values()].flatMap((each) => checkMetricOverdue(each, this.newestUs) ?? []),
     };
     const problems = findSensorProblems(facts, role);
     this.clock.updateCorrection(this.#isVoter && problems.some(({ kind }) => kind === 'clock'));

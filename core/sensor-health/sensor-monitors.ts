@@ -9,6 +9,10 @@ export class SensorHealthMonitors {
     for (const [device, state] of states) this.#monitors.set(device, new SensorHealthMonitor(state));
   }
 
+  get all(): ReadonlyMap<string, SensorHealthMonitor> {
+    return this.#monitors;
+  }
+
   of(device: string): SensorHealthMonitor {
     let monitor = this.#monitors.get(device);
     if (monitor === undefined) this.#monitors.set(device, (monitor = new SensorHealthMonitor()));

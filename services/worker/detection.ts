@@ -4,6 +4,7 @@ import { openAlertLog } from './alerts/open-alert-log.ts';
 import { AlertFollower } from './associate/alert-follower.ts';
 import { AssociationRunner } from './association-thread/association-runner.ts';
 import { withHeldShards, whileLeaseHeld } from './lease/leased-pass.ts';
+import { RhythmLoop } from './statistics/rhythm-loop.ts';
 import { TriggerLog } from './triggers/trigger-log.ts';
 import type { WorkerContext, WorkerLoop } from './worker-context.ts';
 import { DetectionLoop } from './detect/detect-loop.ts';
@@ -16,6 +17,8 @@ const LAG_REPORT_INTERVAL_MS = 100;
 const FOLLOW_INTERVAL_MS = 1000;
 const PUBLIC_DRILL_INTERVAL_MS = 500;
 const FILL_SERIES_INTERVAL_MS = 1000;
+/** Three of these are below the least time after which a value is stale. */
+const RHYTHMS_INTERVAL_MS = 5000;
 const LATE_EARTHQUAKES_INTERVAL_MS = 1000;
 
 export interface DetectionLoops {
@@ -54,8 +57,16 @@ export function createDetectionLoops(context: WorkerContext, registry: Detection
   const associate = new AssociationRunner(context, registry, alerts, () => reports.maxLagMs);
   const follower = new AlertFollower({ redis, registry, alerts, zones: associate.zones });
   const filler = new SeriesFiller(redis, context.databases.read);
+  const rhythms = new RhythmLoop(context.databases.write);
+  const ownedShards = () => parts.flatMap(({ loop }) => loop.owned);
   return {
     backgroundLoops: [
+      {
+        name: 'store rhythms',
+        pauseMs: RHYTHMS_INTERVAL_MS,
+        idle: { pauseMs: 30_000, until: activity.messages },
+        pass: (stop) => rhythms.pass(ownedShards(), stop),
+      },
       {
         name: 'fill series',
         pauseMs: FILL_SERIES_INTERVAL_MS,

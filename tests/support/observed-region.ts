@@ -3,6 +3,7 @@ import { compareCursors, parseCursor } from '../../contracts/alerts/cursor.ts';
 import type { Rule } from '../../core/detection/rules/rule.ts';
 import type { DevicePack } from '../../testbed/readings/packs.ts';
 import { Registry } from '../../testbed/registry/registry.ts';
+import { RhythmLoop } from '../../services/worker/statistics/rhythm-loop.ts';
 import { StatisticsLoop } from '../../services/worker/statistics/statistics-loop.ts';
 import { StatisticsStore } from '../../services/worker/statistics/statistics-store.ts';
 import { PartitionCreator } from '../../platform/postgres/partitions.ts';
@@ -32,6 +33,7 @@ export class ObservedRegion {
   readonly #detecting: Detecting;
   readonly #persisting: Persisting;
   readonly #figures: StatisticsLoop;
+  readonly #rhythms: RhythmLoop;
 
   private constructor(stores: WorkerStores) {
     this.#stores = stores;
@@ -39,6 +41,7 @@ export class ObservedRegion {
     this.#persisting = createPersisting(stores);
     const shards = Array.from({ length: SHARD_COUNT }, (_, shard) => shard);
     const { database, redis } = stores;
+    this.#rhythms = new RhythmLoop(database);
     this.#figures = new StatisticsLoop(redis, shards, new StatisticsStore(database), new PartitionCreator(database));
   }
 
@@ -86,6 +89,7 @@ export class ObservedRegion {
     await this.#detecting.loop.checkpoint();
     await persistAll(this.#persisting.loop, this.#stores.redis);
     await this.#persisting.clocks.flush();
+    await this.#rhythms.pass(loop.owned);
   }
 
   async project(): Promise<void> {

@@ -6,6 +6,7 @@ import { MINUTE_MS } from '../../../core/time/units.ts';
 import type { Actor } from '../../actor.ts';
 import type { Outcome } from '../../outcome.ts';
 import type { ActiveRuleCache, ApplicableRules } from '../../alerting/rules/active-rules.ts';
+import { findStale } from '../readings/find-stale.ts';
 import type { DeviceStores } from './presence.ts';
 import { toApiSensorHealth, readSensorState } from './sensor-health.ts';
 import { withFirstContact } from './first-contact.ts';
@@ -87,6 +88,12 @@ export async function loadDeviceDetails(
     ...metrics.map(({ metric }) => metric),
     POSITION_METRIC,
   ]);
+  const shown = metrics.map(({ metric: name, unit, time: at, value }) => ({ name, unit, at, value }));
+  const stale = await findStale(
+    stores,
+    fleet,
+    shown.map((metric) => ({ ...metric, device: id })),
+  );
   return successResult({
     version,
     device: {
@@ -104,9 +111,11 @@ export async function loadDeviceDetails(
       ...(details.replaced_at && { replaced_at: details.replaced_at.toISOString() }),
       keys: keys.map((key) => ({ ...key })),
       api_keys: apiKeys.map((key) => ({ ...key })),
-      metrics: metrics.map(({ metric: name, unit, time: at, value }) => {
-        return { name, unit, at, value, per_s: details.per_s?.[name] ?? null };
-      }),
+      metrics: shown.map((metric, index) => ({
+        ...metric,
+        stale: stale[index] ?? true,
+        per_s: details.per_s?.[metric.name] ?? null,
+      })),
       rules: named(applicable),
       availability: details.availability,
       report_interval_s: known.value.report_interval_s,

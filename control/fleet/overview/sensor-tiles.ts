@@ -11,13 +11,14 @@ import { alertVisibleSql, IS_ACKNOWLEDGED_SQL } from '../../alerting/alerts/stor
 import { TtlCache } from '../../ttl-cache.ts';
 import { describeMetricWatch, loadRuleTargets } from '../devices/metric-watch.ts';
 import { toApiSensorProblems } from '../devices/sensor-health.ts';
+import { findStale } from '../readings/find-stale.ts';
 import { matchesText, type RosterDevice } from './fleet-roster.ts';
 import type { OverviewStores } from './load-overview.ts';
 import { loadDayHistories, type SeriesHistory } from './series-history.ts';
 import { withOffsets } from '../calibrations/list-calibrations.ts';
 
 type TileAlert = NonNullable<SensorTile['alert']>;
-type KeyedMetric = TileMetric & SeriesKey;
+type KeyedMetric = Omit<TileMetric, 'stale'> & SeriesKey;
 
 const MAX_METRICS = 4;
 /** Metrics per device whose latest reading is looked up, to find those outside their band. */
@@ -79,8 +80,10 @@ export class SensorTileService {
       page.map(({ device }) => device),
       corrected === true,
     );
+    const stale = await findStale(this.#stores, fleet, metrics.shown);
+    const values = metrics.shown.map((metric, index) => ({ ...metric, stale: stale[index] ?? true }));
     const items = page.map(({ device: { id, name, site, tags, maintenance }, state, alert, faults }): SensorTile => {
-      const shown = metrics.shown.filter(({ device }) => device === id);
+      const shown = values.filter(({ device }) => device === id);
       const timesMs = shown.flatMap(({ at }) => (at === null ? [] : Date.parse(at)));
       const isNew = fleet.find(id) === undefined && inferFirstContactMs(timesMs, Date.now()) !== undefined;
       return {
@@ -126,7 +129,7 @@ export class SensorTileService {
       if (reading === undefined) return metric;
       return { ...metric, value: reading.value ?? reading.sum, at: new Date(reading.timeUs / 1000).toISOString() };
     });
-    const isOutside = ({ value, band }: TileMetric): number => Number(sideOfBand(value, band) !== undefined);
+    const isOutside = ({ value, band }: KeyedMetric): number => Number(sideOfBand(value, band) !== undefined);
     const byDevice = devices.map(({ id }) =>
       read
         .filter(({ device }) => device === id)

@@ -1,11 +1,9 @@
-import type { SensorProblem } from '../../../core/sensor-health/sensor-problems.ts';
-import { MISSED_REPORTS, UNSEEN_HEARTBEAT_US } from '../../../core/telemetry/expected-interval.ts';
 import { archivedMetricName } from '../../../core/telemetry/archived-metric.ts';
-import { readSeries } from '../../../platform/postgres/readings/read-series.ts';
+import { isStale } from '../../../core/telemetry/stale.ts';
+import { readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
 import type { Actor } from '../../actor.ts';
 import { withOffsets } from '../calibrations/list-calibrations.ts';
 import type { DeviceStores, FleetPresence } from '../devices/presence.ts';
-import { readSensorProblems } from '../devices/sensor-health.ts';
 import { filterSeries, positionOfSeries, type FilteredSeries, type SeriesFilters } from './filter-series.ts';
 import { readHeldValues } from './read-held-values.ts';
 
@@ -24,46 +22,41 @@ export async function* readCurrentValues(
   actor: Actor,
   filters: SeriesFilters,
 ): AsyncGenerator<readonly CurrentValue[], undefined> {
-  const [fleet, problems] = await Promise.all([stores.contacts.read(), readSensorProblems(stores.redis)]);
-  const isReporting = ({ device, name, isDisabled }: FilteredSeries): boolean =>
-    fleet.stateOf({ id: device, disabled: isDisabled }) === 'online' &&
-    !isOverdue(name, problems.get(device)) &&
-    archivedMetricName.originalOf(name) === undefined;
+  const fleet = await stores.contacts.read();
   let last: FilteredSeries | undefined;
   do {
     const batch = await filterSeries(stores.database, actor, filters, SERIES_PER_BATCH, last && positionOfSeries(last));
-    yield await readValues(stores, fleet, batch.filter(isReporting));
+    const unarchived = batch.filter(({ name }) => archivedMetricName.originalOf(name) === undefined);
+    yield await readValues(stores, fleet, unarchived);
     last = batch[SERIES_PER_BATCH - 1];
   } while (last !== undefined);
 }
 
-const isOverdue = (metric: string, problems: readonly SensorProblem[] = []): boolean =>
-  problems.some((problem) => problem.kind === 'overdue' && problem.metric === metric);
-
-/** Asks the database only for the series that detection does not hold, such as waveforms and sums. */
+/** Asks the database only for the series whose newest reading detection does not hold, such as waveforms and sums. */
 async function readValues(
   { database, redis }: DeviceStores,
   fleet: FleetPresence,
   batch: readonly FilteredSeries[],
 ): Promise<CurrentValue[]> {
   const nowUs = Date.now() * 1000;
-  const heldByDevice = await readHeldValues(redis, [...new Set(batch.map(({ device }) => device))]);
+  const isCurrent = (series: FilteredSeries, timeUs: number): boolean =>
+    !isStale(series, timeUs, fleet.find(series.device)?.newestUs, nowUs);
+  // No reading is much newer than the device's last message, so a silent device needs no lookup.
+  const reporting = batch.filter((series) => isCurrent(series, fleet.find(series.device)?.atUs ?? nowUs));
+  const heldByDevice = await readHeldValues(redis, [...new Set(reporting.map(({ device }) => device))]);
   const current: CurrentValue[] = [];
-  const unheld: (FilteredSeries & { readonly fromUs: number })[] = [];
-  for (const series of batch) {
-    // One metric may be sent less often than the others of its device.
-    const intervalUs = Math.max(UNSEEN_HEARTBEAT_US, fleet.reportIntervalUs(series.device) ?? 0);
-    const fromUs = nowUs - MISSED_REPORTS * intervalUs;
+  const unheld: FilteredSeries[] = [];
+  for (const series of reporting) {
     const held = heldByDevice.get(series.device)?.find(({ metric }) => metric === series.name);
-    if (held === undefined || (held.unit ?? null) !== series.unit) unheld.push({ ...series, fromUs });
-    // A switch may keep its state for months without repeating it.
-    else if (!series.isNumber || held.timeUs >= fromUs) current.push({ series, value: held.value });
+    if (held === undefined || held.hasText === true || (held.unit ?? null) !== series.unit) unheld.push(series);
+    else if (isCurrent(series, held.timeUs)) current.push({ series, value: held.value });
   }
   if (unheld.length === 0) return current;
-  const stored = await readSeries(database, await withOffsets(database, unheld), { limit: 1, newest: true });
+  const stored = await readLatestReadings(database, await withOffsets(database, unheld));
   for (const [index, series] of unheld.entries()) {
-    const [reading] = stored[index] ?? [];
-    const value = reading?.value ?? reading?.sum;
+    const reading = stored[index];
+    if (reading === undefined || !isCurrent(series, reading.timeUs)) continue;
+    const value = reading.value ?? reading.sum;
     if (typeof value === 'number' || typeof value === 'boolean') current.push({ series, value: Number(value) });
   }
   return current;

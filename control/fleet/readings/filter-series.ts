@@ -1,21 +1,18 @@
 import type { Pool } from 'pg';
 import type { LatestReadingsQuery } from '../../../contracts/api/latest-readings.ts';
+import type { StaleLimits } from '../../../core/telemetry/stale.ts';
 import type { NamedSeries } from '../../../platform/postgres/readings/read-series.ts';
+import { STALE_LIMIT_COLUMNS } from '../../../platform/postgres/readings/stale-sql.ts';
 import { deviceVisibleSql, type Actor } from '../../actor.ts';
 import { intersectZones } from '../../zone-scope.ts';
 
 export type SeriesFilters = Pick<LatestReadingsQuery, 'device' | 'tag' | 'zone' | 'metric'>;
 export type SeriesPosition = readonly [device: string, metricId: number];
 
-export interface FilteredSeries extends NamedSeries {
-  /** False for on/off values and texts. */
-  readonly isNumber: boolean;
-  readonly isDisabled: boolean;
-}
+export type FilteredSeries = NamedSeries & StaleLimits;
 
 const SELECT_SERIES = `
-  SELECT m.device_id AS device, m.metric_id AS "metricId", m.name, m.unit,
-    m.is_number IS NOT false AS "isNumber", d.disabled AS "isDisabled"
+  SELECT m.device_id AS device, m.metric_id AS "metricId", m.name, m.unit, ${STALE_LIMIT_COLUMNS}
   FROM metrics m JOIN devices d ON d.id = m.device_id
   WHERE d.retired_at IS NULL AND ${deviceVisibleSql('$1')}
     AND ($2::text[] IS NULL OR d.id = ANY($2)) AND ($3::text[] IS NULL OR d.tags && $3)

@@ -19,6 +19,8 @@ export interface HeldValue {
   readonly unit?: string | undefined;
   /** Set only when `metric` is POSITION_METRIC. */
   readonly position?: Position | undefined;
+  /** The series has sent a text with or after this reading, so its newest reading may be no number. */
+  readonly hasText?: true | undefined;
 }
 
 /** All that is known of a device's series apart from any rule. */
@@ -31,6 +33,8 @@ export interface SeriesMessage extends EnvelopeTimes {
   readonly arrivedUs: number;
   /** Calibrated. */
   readonly readings: ReadingColumns;
+  /** The metrics that have a text or only a sum in the message. */
+  readonly nonNumeric?: readonly string[] | undefined;
 }
 
 type MutableValue = { -readonly [Field in keyof HeldValue]: HeldValue[Field] };
@@ -110,6 +114,7 @@ export class SeriesStore {
       else series.values[series.values.indexOf(held)] = next;
       this.#changed.add(device);
     }
+    if (message.nonNumeric !== undefined) this.#markTexts(device, message.nonNumeric);
   }
 
   /** Adds a value from before this store's time, unless the series has one. */
@@ -171,6 +176,14 @@ export class SeriesStore {
     for (const device of this.#changed) changed.set(device, this.#byDevice.get(device));
     this.#changed.clear();
     return changed;
+  }
+
+  #markTexts(device: string, metrics: readonly string[]): void {
+    for (const held of this.#byDevice.get(device)?.values ?? []) {
+      if (held.hasText === true || !metrics.includes(held.metric)) continue;
+      held.hasText = true;
+      this.#changed.add(device);
+    }
   }
 
   #recordOf(device: string): SeriesRecord {

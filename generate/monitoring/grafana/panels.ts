@@ -129,9 +129,15 @@ export function sqlTimeSeriesPanel({ sql, unit = 'short', ...text }: SqlPanel): 
   };
 }
 
+/**
+ * Grafana puts all series on one time column, so a slow one has empty cells wherever another has a value. Its line spans
+ * those. Ranges of over three days have one point an hour.
+ */
+const LONGEST_JOINED_GAP_MS = 75 * 60_000;
+
 /** Like `sqlTimeSeriesPanel`, for measured values: not stacked, and free to go below zero. */
 export function sqlMeasurementPanel(panel: SqlPanel): Panel {
-  const custom = { ...lineStyle(false), showPoints: 'auto' };
+  const custom = { ...lineStyle(false), showPoints: 'auto', spanNulls: LONGEST_JOINED_GAP_MS };
   // Grafana gives each of its units an axis. A series' name ends with its SenML unit.
   const overrides = Object.entries({ Cel: 'celsius', '%RH': 'humidity', Pa: 'suffix: Pa' }).map(([senml, unit]) => ({
     matcher: { id: 'byRegexp', options: `/\\(${senml}\\)$/` },

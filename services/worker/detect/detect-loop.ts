@@ -131,6 +131,10 @@ export class DetectionLoop {
     });
   }
 
+  get owned(): readonly OwnedShard[] {
+    return [...this.#shards.all.values()];
+  }
+
   /** The owned shards whose series have not been filled from the database. */
   get unfilled(): readonly (readonly [shard: number, OwnedShard])[] {
     return [...this.#shards.all].filter(([, { dirty }]) => dirty.isUnfilled);

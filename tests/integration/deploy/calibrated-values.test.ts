@@ -10,6 +10,8 @@ import { DAY_MS, HOUR_MS, MINUTE_MS } from '../../../core/time/units.ts';
 import { DASHBOARDS } from '../../../generate/monitoring/grafana/dashboard-files.ts';
 import { metricName, numberReading } from '../../../testbed/readings/packs.ts';
 import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
+import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
+import { Registry } from '../../../testbed/registry/registry.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import { openApi, type AskedApi } from '../../support/asked-api.ts';
 import { readTransitions } from '../../support/detecting.ts';
@@ -181,8 +183,63 @@ test('the wall shows no value of a sensor that has missed three reports, or has 
   assert.deepEqual(await tiles(3600), ['new: Silent', 'south-1 temperature: 5 °C', 'south-1 door: false']);
   const silent = ['new: Silent', 'south-1 temperature: Silent', 'south-1 door: Silent'];
   assert.deepEqual(await tiles(600), silent);
-  await database.query(`UPDATE readings_hour SET readings = 60 WHERE device_id = 'south-1' AND numbers = readings`);
-  assert.equal((await tiles(null))[1], silent[1], 'estimated from one reading a minute');
+});
+
+test('the API, Prometheus and the wall agree on which values are stale', async () => {
+  const { database } = api.stores;
+  const ids = ['busy', 'door', 'gone'];
+  await new Registry(database).registerDevices(ids.map((id) => deviceRegistration(id)));
+  await database.query(`UPDATE devices SET tags = '{wall}' WHERE id = ANY($1)`, [ids]);
+  await database.query(`UPDATE devices SET report_interval_s = 20 WHERE id = 'gone'`);
+  await region.project();
+  const nowMs = Date.now();
+  const send = async (device: string, agoS: number, values: Record<string, number | boolean | string>) => {
+    const timeUs = (nowMs - agoS * 1000) * 1000;
+    const readings = Object.entries(values).map(([name, value]) => ({ metric: metricName(name), timeUs, value }));
+    await region.send({ device, readings, receivedUs: timeUs });
+  };
+  await send('door', 10 * 3600, { open: true });
+  await send('door', 4 * 3600, { battery: 90 });
+  await send('gone', 80, { level: 2, open: true });
+  await send('busy', 1300, { level: 2, slow: 7, relay: 1 });
+  await send('busy', 1280, { level: 3 });
+  await send('busy', 700, { level: 2, slow: 8 });
+  for (let agoS = 240; agoS > 0; agoS -= 20)
+    await send('busy', agoS, { level: agoS, flow: 5, ...(agoS > 80 && { probe: agoS }) });
+  // A new worker must not forget what the last one learned of the slow series.
+  region = ObservedRegion.reopen(api.stores);
+  await send('busy', 0, { level: 4, flow: 'unavailable' });
+
+  const stale = ['busy probe', 'gone level', 'gone open'];
+  const query = `/v1/readings/latest?${ids.map((id) => `device=${id}`).join('&')}`;
+  // The API caches for a second when each device was last seen.
+  await eventually(async () => {
+    const { items } = latestReadingsSchema.parse(await get(query));
+    assert.deepEqual(
+      items.flatMap((item) => (item.stale ? `${item.device} ${item.metric}` : [])),
+      stale,
+    );
+  });
+  const wall = (await queryPanel('wall', 'Current values')).filter(([name]) =>
+    ids.includes(String(name).split(' ')[0] ?? ''),
+  );
+  assert.deepEqual(
+    wall.flatMap(([name, value]) => (value === 'Silent' ? name : [])),
+    stale,
+  );
+  const { metrics } = devicesApi.get.reply.parse(await get('/v1/devices/busy'));
+  assert.deepEqual(
+    metrics.flatMap((metric) => (metric.stale ? metric.name : [])),
+    ['probe'],
+  );
+  const scraped = String(await get(`${query}&format=prometheus`)).matchAll(/device="(.*?)",metric="(.*?)"/g);
+  assert.deepEqual([...scraped].map(([, device, metric]) => `${device} ${metric}`).sort(), [
+    'busy level',
+    'busy relay',
+    'busy slow',
+    'door battery',
+    'door open',
+  ]);
 });
 
 test('an offset stays with the readings in its own unit when the unit is corrected', async () => {

@@ -1,5 +1,7 @@
 import { DIAGNOSTIC } from '../../../../control/fleet/overview/sensor-tiles.ts';
 import { MISSED_REPORTS } from '../../../../core/telemetry/expected-interval.ts';
+import { MIN_STALE_AFTER_S } from '../../../../core/telemetry/stale.ts';
+import { isStaleSql } from '../../../../platform/postgres/readings/stale-sql.ts';
 import { createDashboard } from '../dashboard.ts';
 import { sqlMeasurementPanel, sqlTablePanel, sqlTilesPanel } from '../panels.ts';
 import { CALIBRATED_SERIES } from '../sql.ts';
@@ -11,20 +13,22 @@ const SILENT = 'Silent';
 /** Leaves out positions, diagnostics, and the metrics that a unit correction has archived. */
 const IS_SHOWN = `coalesce(m.unit, '') NOT IN ('lat', 'lon') AND m.name !~* '${DIAGNOSTIC.source}' AND m.name !~ '[.]before-[0-9]+$'`;
 
-/** The interval that detection learns is not in PostgreSQL, so this takes it from the median hour of the last day. */
-const REPORT_INTERVAL = `coalesce(d.report_interval_s * interval '1 second', (
-         SELECT interval '1 hour' / percentile_disc(0.5) WITHIN GROUP (ORDER BY readings DESC) FROM readings_hour h
-          WHERE h.device_id = d.id AND h.metric_id = m.metric_id AND h.time > now() - interval '1 day'))`;
+/** A diagnostic also shows that its device is alive, so this has every metric. */
+const NEWEST = `SELECT d.id AS device_id, m.metric_id, r.*, max(r.time) OVER (PARTITION BY d.id) AS device_time
+    FROM devices d JOIN metrics m ON m.device_id = d.id
+   CROSS JOIN LATERAL calibrated_latest(d.id, m.name) AS r
+   WHERE ${IS_ON_WALL}`;
 
 /** Seven significant digits hide the noise of 32-bit floats. A device without metrics has a tile too. */
-const CURRENT = `SELECT concat_ws(' ', ${DEVICE_NAME}, m.name) AS sensor,
-       CASE WHEN latest.time > now() - greatest(interval '5 minutes', ${MISSED_REPORTS} * ${REPORT_INTERVAL})
-            THEN concat_ws(' ', to_char(coalesce(latest.value, latest.value_sum), '9.999999EEEE')::float8,
-                           latest.value_string, latest.value_bool::text, replace(m.unit, 'Cel', '°C'))
-            ELSE '${SILENT}' END AS value
+const CURRENT = `WITH newest AS MATERIALIZED (
+  ${NEWEST})
+SELECT concat_ws(' ', ${DEVICE_NAME}, m.name) AS sensor,
+       CASE WHEN latest.time IS NULL OR ${isStaleSql('latest.time', 'latest.device_time')} THEN '${SILENT}'
+            ELSE concat_ws(' ', to_char(coalesce(latest.value, latest.value_sum), '9.999999EEEE')::float8,
+                           latest.value_string, latest.value_bool::text, replace(m.unit, 'Cel', '°C')) END AS value
   FROM devices d
   LEFT JOIN metrics m ON m.device_id = d.id AND ${IS_SHOWN}
-  LEFT JOIN LATERAL calibrated_latest(d.id, m.name) AS latest ON true
+  LEFT JOIN newest latest ON (latest.device_id, latest.metric_id) = (m.device_id, m.metric_id)
  WHERE ${IS_ON_WALL}
  ORDER BY ${DEVICE_NAME}, d.id, m.metric_id`;
 
@@ -54,7 +58,7 @@ export const wallDashboard = createDashboard({
         [
           sqlTilesPanel({
             title: 'Current values',
-            description: `Calibrated. "${SILENT}" replaces a value after ${MISSED_REPORTS} reporting intervals without a reading, and at least five minutes.`,
+            description: `Calibrated. "${SILENT}" replaces a value after ${MISSED_REPORTS} reporting intervals without a reading, and at least ${MIN_STALE_AFTER_S} seconds.`,
             sql: CURRENT,
             warning: SILENT,
           }),

@@ -154,7 +154,7 @@ const wholeDevice = {
   availability: 0.99,
   keys: [{ id: '1', thumbprint: 't', ...validity }],
   api_keys: [{ id: 'a', ...validity }],
-  metrics: [{ name: 'level', unit: 'm', at: AT, value: 4.5, per_s: 1 }],
+  metrics: [{ name: 'level', unit: 'm', at: AT, value: 4.5, stale: false, per_s: 1 }],
   rules: [{ id: 'flood', headline: 'Flood' }],
 };
 const drill = {
