@@ -37,6 +37,8 @@ export const alertsQuerySchema = pageQuerySchema.extend({
   to: timestampSchema.optional(),
   /** Case-insensitive search in the headline, cause, rule id, device and nearest place. */
   text: z.string().trim().max(100).optional(),
+  /** Only the alerts of the incident with this id. */
+  incident: z.uuid().optional(),
   /** `incident` keeps only each incident's newest matching alert. `state`, `acknowledged`, `from` and `to` then apply to that. */
   group: z.literal('incident').optional(),
 });

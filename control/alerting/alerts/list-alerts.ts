@@ -12,7 +12,7 @@ import type { Stores } from '../../stores.ts';
 import { findPlaceForAlertTitle } from '../places/alert-places.ts';
 import { findNearestTown } from '../places/gazetteer.ts';
 import { listNamedPlaces } from '../places/list-places.ts';
-import { newestOfIncidentSql, toApiIncidents } from './incidents.ts';
+import { inIncidentSql, newestOfIncidentSql, toApiIncidents } from './incidents.ts';
 import { toApiAlerts } from './to-alert-response.ts';
 import {
   SELECT_ALERT_SQL,
@@ -51,10 +51,11 @@ const has = (column: string): string => `strpos(lower(${column}), $11) > 0`;
 const MATCHES_SEARCH = `${MATCHES_FIELDS}
   AND ($11::text IS NULL OR ${has('a.headline')} OR ${has('a.rule_id')} OR (${has('a.cause')} AND ${alertVisibleSql('$1')})
     OR EXISTS (SELECT FROM devices d WHERE d.id = a.subject AND ${deviceVisibleSql('$1')} AND (${has('d.id')} OR ${has('d.name')}))
-    OR (ST_Y(a.position::geometry), ST_X(a.position::geometry)) IN (SELECT * FROM unnest($12::float8[], $13::float8[])))`;
+    OR (ST_Y(a.position::geometry), ST_X(a.position::geometry)) IN (SELECT * FROM unnest($12::float8[], $13::float8[])))
+  AND ($14::uuid IS NULL OR (${inIncidentSql('$14')} AND ${alertVisibleSql('$1')}))`;
 
 /**
- * SQL condition: the alert `a` is visible to the actor and matches the filter. `alertFilterParams` supplies $1 to $13.
+ * SQL condition: the alert `a` is visible to the actor and matches the filter. `alertFilterParams` supplies $1 to $14.
  * An incident is found by any of its alerts, but its state and time are those of the newest that was found.
  */
 function alertFilterSql({ group }: AlertSearchFilter): string {
@@ -70,12 +71,12 @@ async function alertFilterParams(
   { zones }: Actor,
   filter: AlertSearchFilter,
 ): Promise<readonly unknown[]> {
-  const { state, acknowledged, status, severity, zone, rule, device, from, to, text } = filter;
+  const { state, acknowledged, status, severity, zone, rule, device, from, to, text, incident = null } = filter;
   const params = [
     ...[zones, state ?? null, acknowledged ?? null, status ?? null, severity ?? null],
     ...[zone ?? null, rule ?? null, device ?? null, from ?? null, to ?? null],
   ];
-  if (text === undefined || text === '') return [...params, null, null, null];
+  if (text === undefined || text === '') return [...params, null, null, null, incident];
   const { rows } = await database.query<{ lat: number; lon: number }>(
     `SELECT DISTINCT ST_Y(a.position::geometry) AS lat, ST_X(a.position::geometry) AS lon FROM alerts a
      WHERE a.position IS NOT NULL AND ${MATCHES_FIELDS} AND ${MATCHES_STATE_AND_TIME} LIMIT ${MAX_POSITIONS}`,
@@ -87,7 +88,7 @@ async function alertFilterParams(
       fold(place?.name ?? '').includes(fold(text)),
     ),
   );
-  return [...params, text.toLowerCase(), near.map(({ lat }) => lat), near.map(({ lon }) => lon)];
+  return [...params, text.toLowerCase(), near.map(({ lat }) => lat), near.map(({ lon }) => lon), incident];
 }
 
 /** Normalises text for accent- and case-insensitive matching. */
@@ -108,8 +109,8 @@ export async function listAlerts(
   const { database } = stores;
   const text = `${SELECT_ALERT_SQL}
      WHERE ${alertFilterSql(filter)}
-       AND ($14::bigint IS NULL OR (a.raised_at, a.id) < (timestamptz 'epoch' + $14 * interval '1 microsecond', $15::uuid))
-     ORDER BY a.raised_at DESC, a.id DESC LIMIT $16`;
+       AND ($15::bigint IS NULL OR (a.raised_at, a.id) < (timestamptz 'epoch' + $15 * interval '1 microsecond', $16::uuid))
+     ORDER BY a.raised_at DESC, a.id DESC LIMIT $17`;
   const values = [...(await alertFilterParams(database, actor, filter)), ...(cursor.value ?? [null, null]), limit + 1];
   // The best plan depends on a filter's value: few alerts are active, and most are cleared.
   const isFiltered = Object.entries(filter).some(([name, value]) => name !== 'group' && value !== undefined);
@@ -145,7 +146,7 @@ export async function countAlertsByDay(
   const { database } = stores;
   const { rows } = await database.query<DayRow>(
     `SELECT day, jsonb_object_agg(severity, alerts) AS alerts
-     FROM (SELECT to_char(a.raised_at AT TIME ZONE $14, 'YYYY-MM-DD') AS day, a.severity, count(*) AS alerts
+     FROM (SELECT to_char(a.raised_at AT TIME ZONE $15, 'YYYY-MM-DD') AS day, a.severity, count(*) AS alerts
            FROM alerts a WHERE ${alertFilterSql(filter)} GROUP BY 1, 2) counted
      GROUP BY day ORDER BY day DESC LIMIT ${MAX_DAYS}`,
     [...(await alertFilterParams(database, actor, filter)), timeZone],
