@@ -1,7 +1,7 @@
-import type { CapStatus, Evidence, Severity, TransitionKind } from '../alerts/alert.ts';
+import type { CapStatus, EndReason, Evidence, Severity, TransitionKind } from '../alerts/alert.ts';
 import { isRecoveryInMaintenance } from '../alerts/continuation.ts';
 import { isLateDetection } from '../alerts/detection-delay.ts';
-import { endCauseOf, type AlertEndCause } from '../alerts/end-cause.ts';
+import { endCauseOf, endReasonOf, type AlertEndCause } from '../alerts/end-cause.ts';
 import { isLocatedAtDevice } from '../alerts/follows-device.ts';
 import { isNewerVersion } from '../alerts/newer-version.ts';
 import type { ZonedAlert } from '../alerts/warned-area.ts';
@@ -24,6 +24,8 @@ export interface AlertChange {
   readonly acknowledged_by?: string | undefined;
   readonly acknowledged_until_us?: number | undefined;
   readonly note?: string | undefined;
+  readonly follows?: string | undefined;
+  readonly end_reason?: EndReason | undefined;
   readonly position: Position | null;
   readonly zones: readonly string[];
   readonly evidence: Evidence;
@@ -47,12 +49,6 @@ export interface TrackedAlertVersion {
   readonly evidence: Evidence;
   readonly acknowledged: { readonly by: string; readonly atMs: number; readonly untilMs: number | null } | null;
   readonly note: string | null;
-}
-
-export interface ExcursionStart {
-  readonly atMs: number;
-  /** True if the condition may have begun earlier. */
-  readonly isUncertain: boolean;
 }
 
 export interface TrackedAlert {
@@ -91,8 +87,9 @@ export interface TrackedAlert {
     readonly isRelease?: boolean;
   } | null;
   readonly end: AlertEndCause | null;
-  /** The earliest start that a message has given for a threshold alert. In a send job, also for its predecessors. */
-  readonly start?: ExcursionStart | undefined;
+  /** These two are as the transitions record them, which those of releases before 0.7.0 do not. */
+  readonly follows?: string | undefined;
+  readonly endReason?: EndReason | undefined;
   /** Ids of the alerts that this one has taken over. */
   readonly predecessors?: readonly string[] | undefined;
   /** The rule whose alert has taken this one over. */
@@ -142,7 +139,7 @@ export function applyAlertChange(before: TrackedAlert | undefined, change: Alert
     levelVersion: isSameLevel ? before.levelVersion : latest.version,
     unacknowledged: isAcknowledgementChanged ? unacknowledgedOf(latest, isRelease) : before.unacknowledged,
     end,
-    ...replacementOf(change),
+    ...endingOf(change),
   };
 }
 
@@ -152,8 +149,17 @@ export function backfillEarlierChanges(known: TrackedAlert, changes: readonly Al
   const seen = [known.peak, ...known.recent, known.latest].sort((a, b) => a.version - b.version);
   const all = [...earlier, ...seen.map((snapshot) => toAlertChange(known, snapshot))];
   const complete = all.reduce<TrackedAlert | undefined>(applyAlertChange, undefined) ?? known;
-  const { beganMs, raisedMs, peak, levelVersion, unacknowledged, raiseEvidence } = complete;
-  return { ...known, beganMs, raisedMs, peak, levelVersion, unacknowledged, ...(raiseEvidence && { raiseEvidence }) };
+  const { beganMs, raisedMs, peak, levelVersion, unacknowledged, raiseEvidence, follows = known.follows } = complete;
+  return {
+    ...known,
+    beganMs,
+    raisedMs,
+    peak,
+    levelVersion,
+    unacknowledged,
+    follows,
+    ...(raiseEvidence && { raiseEvidence }),
+  };
 }
 
 export function toAlertChange(alert: TrackedAlert, snapshot: TrackedAlertVersion): AlertChange {
@@ -190,6 +196,19 @@ export function endLostAlert(alert: TrackedAlert, nowMs: number): TrackedAlert {
     recent: [],
     end: 'lost',
   };
+}
+
+/** Null while the alert is active. */
+export function endReasonOfTracked(alert: TrackedAlert): EndReason | null {
+  if (alert.end === 'lost') return 'lost';
+  return endReasonOf({
+    ...alert.latest,
+    rule_kind: alert.ruleKind,
+    end_reason: alert.endReason,
+    // The latest version has merged evidence, which no longer shows a quorum's recount.
+    end_cause: alert.end === 'false-alarm' ? alert.end : undefined,
+    evidence: { replaced_by: alert.replacedBy, allowed_by: alert.allowedBy },
+  });
 }
 
 export const isFoundLate = ({ isPast, latest }: TrackedAlert): boolean =>
@@ -241,14 +260,18 @@ function startTracking(change: AlertChange): TrackedAlert {
     levelVersion: latest.version,
     unacknowledged: unacknowledgedOf(latest),
     end: endCauseOf(change),
-    ...replacementOf(change),
+    follows: change.follows,
+    ...endingOf(change),
     ...(change.kind === 'raised' && isLate && { detectionDelayMs: delayMs }),
     ...((change.past === true || isRecoveryInMaintenance(change)) && { isPast: true }),
     ...(change.kind === 'raised' && change.rule_kind !== 'quorum' && { raiseEvidence: change.evidence }),
   };
 }
 
-const replacementOf = ({ evidence }: AlertChange): Pick<TrackedAlert, 'replacedBy' | 'allowedBy'> => ({
+type Ending = Pick<TrackedAlert, 'endReason' | 'replacedBy' | 'allowedBy'>;
+
+const endingOf = ({ evidence, end_reason: endReason }: AlertChange): Ending => ({
+  endReason,
   ...(evidence.replaced_by !== undefined && { replacedBy: evidence.replaced_by }),
   ...(evidence.allowed_by !== undefined && { allowedBy: evidence.allowed_by }),
 });
@@ -282,7 +305,10 @@ function toSnapshot(change: AlertChange, previous: TrackedAlertVersion | undefin
 /** Transitions that release 0.2.0 wrote lack `shaking`. Keeping the earlier value avoids withdrawing a warning. */
 function mergeEvidence(before: Evidence, next: Evidence): Evidence {
   if (next.shaking !== undefined && next.readings.length === 0) return { ...next, readings: before.readings };
-  if (next.readings.length === 0 && !next.silent_metrics) return before;
+  if (next.readings.length === 0 && !next.silent_metrics) {
+    const hasComparablePeak = next.peak !== undefined && next.unit === before.unit;
+    return hasComparablePeak ? { ...before, peak: next.peak } : before;
+  }
   return next.shaking === undefined && before.shaking !== undefined ? { ...next, shaking: before.shaking } : next;
 }
 

@@ -1,5 +1,6 @@
 /** Words for a formula's result, shared by the console, notifications, CAP and the command line. */
 import type { FormulaResult } from '../alerts/formula-result.ts';
+import { isBeyond } from '../alerts/limit-side.ts';
 import { BOOLEAN_WORDS, wordForBoolean } from './boolean-words.ts';
 
 const en = {
@@ -103,8 +104,6 @@ export function describeFormulaResult(result: FormulaResult, sentence: FormulaSe
 function describeComparison({ value, limit, unit }: FormulaResult, when: FormulaSentence['when'], style: FormulaStyle) {
   if (typeof value === 'boolean' || limit === null) return undefined;
   const shown = formatWithLabel(limit, unit, style);
-  if (when === 'above' && value > limit) return style.words.above(shown);
-  if (when === 'below' && value < limit) return style.words.below(shown);
-  if (when === 'beyond' && Math.abs(value) > limit) return style.words.beyond(shown);
-  return style.words.limit(shown);
+  const hasSide = when === 'above' || when === 'below' || when === 'beyond';
+  return style.words[hasSide && isBeyond(when, value, limit) ? when : 'limit'](shown);
 }

@@ -1,6 +1,6 @@
 import type { StoredChannel } from '../../control/notifications/channels/stored-channel.ts';
 import type { Delivery, SendResult } from '../../core/notifications/delivery.ts';
-import type { ExcursionStart, TrackedAlert } from '../../core/notifications/tracked-alert.ts';
+import type { TrackedAlert } from '../../core/notifications/tracked-alert.ts';
 import type { OutgoingMessage } from './messages/message.ts';
 
 /** One alert in a message, at one version. */
@@ -34,8 +34,6 @@ export interface SendAttempt {
   readonly sent: SendResult;
   readonly tookMs: number;
   readonly channelVersion: number;
-  /** The start that the message gave for each threshold alert, by alert id. */
-  readonly starts?: Readonly<Record<string, ExcursionStart>> | undefined;
 }
 
 export interface JobMessageResult {

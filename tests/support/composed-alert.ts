@@ -64,7 +64,6 @@ export interface Setting {
   readonly language?: Language;
   readonly zones?: readonly string[];
   readonly isDeviceDisabled?: boolean;
-  readonly maintenanceUntilMs?: number;
   /** The device's metrics. */
   readonly units?: [string, string | null][];
   readonly calibrations?: readonly ProbeOffset[];
@@ -101,7 +100,6 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
         disabled: setting.isDeviceDisabled,
         metrics: new Map(metrics),
         calibrations: setting.calibrations,
-        maintenance_until_ms: setting.maintenanceUntilMs,
       },
     ] as const;
   const subscriber = {
@@ -117,7 +115,7 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
   const channel = { zones: null, configuration } as StoredChannel;
   const context = {
     keyRing,
-    excursions: setting.lookup ?? { find: () => setting.excursion },
+    excursions: setting.lookup ?? { find: () => setting.excursion, findResult: () => undefined },
     publicUrl: setting.publicUrl ?? 'https://alerts.example.org',
     directory: {
       accounts: new Map([['ana', { language, zones }]]),
@@ -168,6 +166,5 @@ export async function compose(alert: TrackedAlert, setting: Setting) {
     reason: '',
     unsubscribeUrl: message.unsubscribeUrl,
   };
-  const start = composer.startsOf(planned)?.[alert.id];
-  return { message, content, start, mail: renderAlertEmail(content, frame), hasMap: message.drawMap !== undefined };
+  return { message, content, mail: renderAlertEmail(content, frame), hasMap: message.drawMap !== undefined };
 }

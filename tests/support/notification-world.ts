@@ -12,7 +12,6 @@ import { decideSirenState, type SirenOn } from '../../core/notifications/siren-s
 import {
   alertVersionOrLatest,
   type AlertChange,
-  type ExcursionStart,
   type TrackedAlertVersion,
 } from '../../core/notifications/tracked-alert.ts';
 import type { Place } from '../../core/places/place.ts';
@@ -57,8 +56,6 @@ const metrics = createNotifierMetrics(new Registry());
 export interface Attempted extends Omit<SendJobDelivery, 'items'>, SendJobAlertItem {
   readonly job: string;
   readonly snapshot: TrackedAlertVersion;
-  /** The start that the job carries. */
-  readonly start: ExcursionStart | undefined;
   readonly atMs: number;
   outcome: 'in flight' | 'delivered' | 'failed' | 'lost';
 }
@@ -100,8 +97,6 @@ export class NotificationWorld {
   /** What each channel answers, and how many milliseconds that takes. */
   readonly replies = new Map<string, SendResult | ((message: SendJobDelivery) => SendResult)>();
   readonly delays = new Map<string, number>();
-  /** The start that the senders report, by alert id. */
-  starts: Record<string, ExcursionStart> = {};
   onAttempt = (_attempted: Attempted): void => undefined;
   readonly #subscribers = new Map<string, PublicSubscriber[]>();
   readonly #registry = {
@@ -254,7 +249,17 @@ export class NotificationWorld {
     assert.ok(old);
     const evidence = { ...old.evidence, replaces: old.rule };
     const id = `alert-${this.alerts.size + 1}`;
-    this.#append({ ...old, alert_id: id, version: 0, kind: 'raised', actor: 'detection', rule, severity, evidence });
+    this.#append({
+      ...old,
+      alert_id: id,
+      version: 0,
+      kind: 'raised',
+      actor: 'detection',
+      rule,
+      severity,
+      evidence,
+      follows: old.alert_id,
+    });
     between();
     const last = { rule_version: 1, readings: [], replaced_by: rule };
     this.#append({ ...old, kind: 'cancelled', actor: 'detection', evidence: last });
@@ -355,7 +360,7 @@ export class NotificationWorld {
     this.#inFlight = this.#inFlight.filter(({ endsMs }) => endsMs > this.nowMs);
     for (const { job, message, attempted, endsMs, sent } of ended) {
       for (const each of attempted) each.outcome = sent.ok ? 'delivered' : 'failed';
-      const attempt = { sent, tookMs: endsMs - (attempted[0]?.atMs ?? 0), channelVersion: 1, starts: this.starts };
+      const attempt = { sent, tookMs: endsMs - (attempted[0]?.atMs ?? 0), channelVersion: 1 };
       this.#dispatcher.jobs.finish({ job, message: message.id, atMs: endsMs, attempt, wasStarted: true });
     }
   }
@@ -373,7 +378,6 @@ export class NotificationWorld {
             ...item,
             job,
             snapshot,
-            start: alerts[item.alert]?.start,
             atMs: this.nowMs,
             outcome: 'in flight',
           };

@@ -277,12 +277,3 @@ export function toApiExcursion(
     peak: toApiPeak(alert, outline),
   };
 }
-
-/**
- * Whether a rule edit or a handover raised the alert, from a reading that had arrived before. The excursion may then be
- * older than the alert, and only the stored readings have its start.
- */
-export function isRaisedOnHeldValue({ measure, raise, startedMs }: ExcursionOutline): boolean {
-  const readingMs = (raise.readings.at(-1)?.time_us ?? Infinity) / 1000;
-  return measure === 'value' && (raise.replaces !== undefined || Math.ceil(readingMs) < Math.floor(startedMs));
-}

@@ -13,10 +13,7 @@ interface TrackedLogs {
   ): { readonly deliveries: ReadonlyMap<string, Delivery>; readonly progress: NotificationLog['progress'] } | undefined;
 }
 
-/** A successor is raised before the old alert is cancelled, but the clock may be corrected in between. */
-const HANDOVER_TOLERANCE_MS = 5000;
-
-/** Follows handovers between the tracked alerts. A transition names only a rule; the new alert stores the ids. */
+/** Follows handovers between the tracked alerts. */
 export class HandoverLinks implements Handovers {
   readonly #logs: TrackedLogs;
 
@@ -55,7 +52,8 @@ export class HandoverLinks implements Handovers {
     const replaces = alert.raiseEvidence?.replaces;
     if (replaces === undefined || this.#logs.findAlert(alert.id) !== undefined) return alert;
     const old = this.#logs.alertsOf(replaces, alert.subject).findLast((each) => {
-      // An alert that is loaded again may be older than the active one.
+      if (alert.follows !== undefined) return each.id === alert.follows;
+      // Releases before 0.7.0 name only the rule. An alert that is loaded again may be older than the active one.
       if (each.end === null) return alert.end === null || each.raisedMs <= alert.raisedMs;
       return each.replacedBy === alert.rule && wasActiveAtEndOf(each, alert) && this.successorOf(each) === undefined;
     });
@@ -65,7 +63,9 @@ export class HandoverLinks implements Handovers {
   /** The newly linked successor of an alert that its raise did not name, as when one rule replaces two, or that was loaded first. */
   findUnlinkedSuccessor(old: TrackedAlert): TrackedAlert | undefined {
     if (old.replacedBy === undefined || this.successorOf(old) !== undefined) return undefined;
-    const next = this.#logs.alertsOf(old.replacedBy, old.subject).find((each) => wasActiveAtEndOf(old, each));
+    const candidates = this.#logs.alertsOf(old.replacedBy, old.subject);
+    const next =
+      candidates.find(({ follows }) => follows === old.id) ?? candidates.find((each) => wasActiveAtEndOf(old, each));
     return next && takeOver(next, old);
   }
 
@@ -82,6 +82,5 @@ export class HandoverLinks implements Handovers {
 
 /** Tells a successor from the alerts of its rule's other excursions, in whichever order they are loaded. */
 function wasActiveAtEndOf({ latest }: TrackedAlert, next: TrackedAlert): boolean {
-  const isRaised = next.raisedMs <= latest.decidedMs + HANDOVER_TOLERANCE_MS;
-  return isRaised && (next.end === null || next.latest.decidedMs > latest.decidedMs);
+  return next.raisedMs <= latest.decidedMs && (next.end === null || next.latest.decidedMs > latest.decidedMs);
 }

@@ -9,7 +9,6 @@ import {
   markDeliveryInFlight,
   type Delivery,
 } from '../../../core/notifications/delivery.ts';
-import { findKnownStart, rememberStart } from '../../../core/notifications/excursion-start.ts';
 import type { TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
 import type { NotifierMetrics } from '../metrics.ts';
 import type { SendJobDelivery, SendJob, JobMessageResult } from '../send-job.ts';
@@ -123,11 +122,6 @@ export class SendJobTracker {
       metrics.attempts.inc({ outcome: attempt.sent.ok ? 'delivered' : 'failed' });
       if (attempt.sent.ok) metrics.seconds.observe(Math.max(0, atMs - message.dueMs) / 1000);
     }
-    for (const [alertId, start] of Object.entries(attempt?.starts ?? {})) {
-      const alert = logs.findAlert(alertId);
-      const remembered = alert && rememberStart(alert, start);
-      if (remembered !== undefined && remembered !== alert) logs.putAlert(remembered, atMs);
-    }
     for (const key of message.deliveries) {
       const partition = logs.partitionOf(key);
       const before = partition?.deliveries.get(key.id);
@@ -167,7 +161,6 @@ export class SendJobTracker {
       if (alert === undefined) continue;
       alerts[id] ??= {
         ...alert,
-        start: findKnownStart(alert, this.#context.logs.handovers),
         recent: alert.recent.filter(({ version }) => carried.has(`${id}|${version}`)),
       };
     }

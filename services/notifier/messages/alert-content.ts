@@ -70,7 +70,7 @@ export function buildAlertContent(
   const start = timeline ?? describeStart(draft, context);
   const content = { ...draft, timeline, text: renderAlertBody(draft, start) };
   if (alert.rule.kind !== 'formula') return content;
-  const abbreviated = { ...draft, evidenceText: describeFormula(facts, context, SHORT_FORMULA_LENGTH) };
+  const abbreviated = { ...draft, evidenceText: describeFormula(alert, facts, context, SHORT_FORMULA_LENGTH) };
   return { ...content, short: { title: draft.title, text: renderAlertBody(abbreviated, start) } };
 }
 
@@ -82,22 +82,24 @@ export function draftAlertContent(
   wording: AlertNaming & Pick<AlertDraft, 'evidenceText'>,
 ): AlertDraft {
   const { language, publicUrl, kind, reason } = context;
-  const { end, instruction, measurement } = facts;
+  const { end, instruction } = facts;
   const { exerciseNote, evidenceText } = wording;
   const texts = ALERT_TEXTS[language];
   const outcome = end && alertEndOutcomeOf(end, reason);
+  // A program may match the title, which earlier releases did not change for maintenance.
+  const isUnwatched = outcome === 'maintenance' && context.isMachine === true;
+  const prefix = outcome && texts.outcomes[isUnwatched ? 'unwatched' : outcome];
   const began = formatStart(alert, facts, context);
-  const recap = (): string =>
-    joinNonEmpty([texts.began(began), describePeak(alert, measurement?.storedPeak, language) ?? evidenceText], ' ');
+  const recap = (): string => joinNonEmpty([texts.began(began), describePeak(alert, language) ?? evidenceText], ' ');
   return {
     alert,
     kind,
     reason,
-    title: alertTitle(wording, outcome && texts.outcomes[outcome]),
+    title: alertTitle(wording, prefix),
     followUpTitle: !end && isFollowUpReason(reason) ? alertTitle(wording, texts.subjectPrefixes[reason]) : undefined,
     urgency: urgencyOf(alert),
     severity: NOTIFICATION_TEXTS[language].severities[alert.severity],
-    outcome: outcome && texts.outcomes[outcome],
+    outcome: prefix,
     exerciseNote,
     remark: writeRemark(alert, facts, context),
     evidenceText,

@@ -1,3 +1,4 @@
+import { END_REASON_WORDS } from '../../../core/text/end-reason-words.ts';
 import type { Language } from './texts.ts';
 
 const en = {
@@ -7,29 +8,23 @@ const en = {
   beganAt: (time: string) => `began at ${time}`,
   /** Title prefixes. */
   outcomes: {
-    resolved: 'Resolved',
+    ...END_REASON_WORDS.en,
     missed: 'Already resolved',
     past: 'Past alert',
-    'rule-changed': 'Ended by a rule change',
-    recalibrated: 'Ended by a calibration',
     'other-limit': 'Still out of range',
-    'handed-over': 'Moved to another rule',
-    'false-alarm': 'False alarm',
-    unwatched: 'No longer monitored',
-    lost: 'Status unknown',
   },
   subjectPrefixes: { reminder: 'Reminder', escalation: 'Unacknowledged' },
-  resolved: 'This alert is resolved.',
+  recovered: 'This alert is resolved.',
   missed: 'This alert began and ended before you were notified.',
   past: 'These readings arrived after the condition had ended. They were checked against the rule as it was on their arrival.',
   pastEvent: 'This is not a warning. The event is past: its readings arrived late, or detection was down or behind.',
-  'rule-changed':
+  limits_changed:
     'This alert ended because its rule was changed. The value had not returned to normal under the previous limits.',
-  recalibrated:
+  calibrated:
     'This alert ended because the probe’s calibration offset changed. With the earlier offset, the value would not be back to normal: check the new one.',
   'other-limit':
     'This alert ended because the value is now beyond the other limit of the range. A new alert follows if it stays there.',
-  'handed-over':
+  replaced:
     'This is not an all-clear. The limits changed while the value was beyond them, and the alert of another rule took over.',
   cancelledByOperator: 'This was a false alarm: an operator cancelled it.',
   cancelledByRecount: 'This was a false alarm: too few nearby stations confirmed it.',
@@ -60,6 +55,7 @@ const en = {
   endedInGap: (from: string, to: string) => `It ended between ${from} and ${to}, when there were no readings.`,
   atTime: (time: string, sentence: string) => `At ${time}: ${sentence}`,
   latestAt: (value: string, time: string) => `Latest value: ${value} at ${time}.`,
+  latestResultAt: (time: string, sentence: string) => `Latest result, at ${time}: ${sentence}`,
   extremeSoFar: (value: string, isLowest: boolean) => `${isLowest ? 'Lowest' : 'Peak'} so far: ${value}.`,
   upTo: (duration: string) => `up to ${duration}`,
   atLeast: (duration: string) => `at least ${duration}`,
@@ -73,7 +69,7 @@ const en = {
     beyond: (limit: string) => `, outside ±${limit}.`,
     unknown: (limit: string) => ` (threshold: ${limit}).`,
   },
-  recovered: (value: string) => `The value recovered to ${value}.`,
+  recoveredTo: (value: string) => `The value recovered to ${value}.`,
   latest: (value: string) => `Latest value: ${value}.`,
   extreme: (value: string, isLowest: boolean) => `${isLowest ? 'Lowest' : 'Peak'}: ${value}`,
   booleans: {
@@ -109,30 +105,24 @@ const es: typeof en = {
   near: (what, place) => `${what} cerca de ${place}`,
   beganAt: (time) => `empezó a las ${time}`,
   outcomes: {
-    resolved: 'Resuelta',
+    ...END_REASON_WORDS.es,
     missed: 'Ya resuelta',
     past: 'Alerta pasada',
-    'rule-changed': 'Terminada por un cambio de regla',
-    recalibrated: 'Terminada por una calibración',
     'other-limit': 'Sigue fuera de rango',
-    'handed-over': 'Pasa a otra regla',
-    'false-alarm': 'Falsa alarma',
-    unwatched: 'Ya no se supervisa',
-    lost: 'Estado desconocido',
   },
   subjectPrefixes: { reminder: 'Recordatorio', escalation: 'Sin reconocer' },
-  resolved: 'Esta alerta está resuelta.',
+  recovered: 'Esta alerta está resuelta.',
   missed: 'Esta alerta empezó y terminó antes de que se enviara el aviso.',
   past: 'Estas lecturas llegaron cuando la situación ya había terminado. Se evaluaron con la regla vigente a su llegada.',
   pastEvent:
     'Esto no es un aviso. El evento ya ocurrió: sus lecturas llegaron tarde, o la detección estaba detenida o atrasada.',
-  'rule-changed':
+  limits_changed:
     'Esta alerta terminó porque se modificó su regla. El valor no se había normalizado según los límites anteriores.',
-  recalibrated:
+  calibrated:
     'Esta alerta terminó porque cambió la corrección de calibración de la sonda. Con la anterior, el valor no se habría normalizado: compruebe la nueva.',
   'other-limit':
     'Esta alerta terminó porque el valor ha rebasado el otro límite del rango. Si se mantiene así, habrá una nueva alerta.',
-  'handed-over':
+  replaced:
     'Esto no significa que esté resuelta. Los límites cambiaron con el valor fuera de ellos, y la alerta de otra regla tomó el relevo.',
   cancelledByOperator: 'Fue una falsa alarma: un operador la canceló.',
   cancelledByRecount: 'Fue una falsa alarma: no la confirmaron suficientes estaciones cercanas.',
@@ -162,6 +152,7 @@ const es: typeof en = {
   endedInGap: (from, to) => `Terminó entre las ${from} y las ${to}, cuando no hubo lecturas.`,
   atTime: (time, sentence) => `A las ${time}: ${sentence}`,
   latestAt: (value, time) => `Último valor: ${value} a las ${time}.`,
+  latestResultAt: (time, sentence) => `Último resultado, a las ${time}: ${sentence}`,
   extremeSoFar: (value, isLowest) => `${isLowest ? 'Mínimo' : 'Pico'} hasta ahora: ${value}.`,
   upTo: (duration) => `hasta ${duration}`,
   atLeast: (duration) => `al menos ${duration}`,
@@ -175,7 +166,7 @@ const es: typeof en = {
     beyond: (limit) => `, fuera de ±${limit}.`,
     unknown: (limit) => ` (umbral: ${limit}).`,
   },
-  recovered: (value) => `El valor volvió a ${value}.`,
+  recoveredTo: (value) => `El valor volvió a ${value}.`,
   latest: (value) => `Último valor: ${value}.`,
   extreme: (value, isLowest) => `${isLowest ? 'Mínimo' : 'Pico'}: ${value}`,
   booleans: {

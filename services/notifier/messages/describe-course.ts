@@ -10,7 +10,7 @@ type Context = LanguageAndTimeZone & { readonly nowMs: number };
 /** For an escalation or reminder: dates the alert's own reading, and adds what the stored readings show since. */
 export function describeCourse(
   alert: RecipientAlert,
-  { atMs, latest }: DeviceAlertEvidence,
+  { atMs, latest, storedPeak }: DeviceAlertEvidence,
   evidenceText: string,
   context: Context,
 ): string {
@@ -20,7 +20,8 @@ export function describeCourse(
   const time = (ms: number): string => formatTimestamp(ms, context, context.nowMs);
   const sentences = [
     latest && texts.latestAt(format(latest.value), time(latest.atMs)),
-    peak ? texts.extremeSoFar(format(peak.value), condition === 'below') : undefined,
+    // The recorded peak is only that of the last transition.
+    peak && storedPeak !== undefined ? texts.extremeSoFar(format(peak.value), condition === 'below') : undefined,
     texts.atTime(time(atMs), evidenceText),
   ];
   return joinNonEmpty(sentences, ' ');

@@ -1,4 +1,5 @@
 /** Sentences on what a device measured. */
+import { isBeyond } from '../../../core/alerts/limit-side.ts';
 import { isRuleKind, kindHas } from '../../../core/detection/rules/rule-kinds.ts';
 import { isOpening } from '../../../core/text/boolean-words.ts';
 import { ALERT_TEXTS } from './alert-texts.ts';
@@ -47,8 +48,7 @@ function describeMeasurement(
       .map((each) => formatValue(value, unit, language, each))
       .find((each) => each !== shownLimit);
     // A repeated alert can be between its threshold and its recovery threshold.
-    const holds = { above: value > limit, below: value < limit, beyond: Math.abs(value) > limit };
-    const comparison = when !== undefined && holds[when] ? when : 'unknown';
+    const comparison = when !== undefined && isBeyond(when, value, limit) ? when : 'unknown';
     return `${phrase(device, shown ?? shownLimit)}${texts.comparisons[comparison](shownLimit)}`;
   };
   if (ruleKind === 'threshold' && reading !== null) {
@@ -79,27 +79,22 @@ function describeEndingReading(alert: RecipientAlert, end: AlertEndDetails, lang
   if (isFullAlert(alert) && alert.rule.kind === 'absence') return ALERT_TEXTS[language].reportsAgain;
   if (!isFullAlert(alert) || alert.rule.kind !== 'threshold' || alert.strongest === null) return undefined;
   const { value, unit } = alert.strongest;
-  return ALERT_TEXTS[language][hasRecovered(end) && end.isBeyondOtherLimit !== true ? 'recovered' : 'latest'](
+  return ALERT_TEXTS[language][hasRecovered(end) && end.isBeyondOtherLimit !== true ? 'recoveredTo' : 'latest'](
     formatValue(value, unit, language, READING_DIGITS),
   );
 }
 
-/** `Peak: 11.5 °C, above 8 °C.` Undefined if the readings were not available. */
-export function describePeak(
-  alert: RecipientAlert,
-  storedPeak: number | undefined,
-  language: Language,
-): string | undefined {
+/** `Peak: 11.5 °C, above 8 °C.` Undefined if the peak is unknown. */
+export function describePeak(alert: RecipientAlert, language: Language): string | undefined {
   const { peak, threshold, condition, measure, unit = null } = excursionOf(alert) ?? {};
-  const peakValue = peak?.value ?? storedPeak;
-  if (peakValue === undefined || typeof threshold !== 'number') return undefined;
+  if (!peak || typeof threshold !== 'number') return undefined;
   const texts = ALERT_TEXTS[language];
   const format = (value: number, digits: number): string =>
     formatValue(value, measure === 'rate' ? `${unitSymbol(unit ?? '')}/s` : unit, language, digits);
   const limit = format(threshold, READING_DIGITS);
-  const rounded = format(peakValue, measure === 'rate' ? COMPUTED_DIGITS : READING_DIGITS);
+  const rounded = format(peak.value, measure === 'rate' ? COMPUTED_DIGITS : READING_DIGITS);
   const side = condition === 'above' || condition === 'below' || condition === 'beyond' ? condition : 'unknown';
-  const shown = rounded === limit ? format(peakValue, ALL_DIGITS) : rounded;
+  const shown = rounded === limit ? format(peak.value, ALL_DIGITS) : rounded;
   return `${texts.extreme(shown, side === 'below')}${texts.comparisons[side](limit)}`;
 }
 
@@ -109,8 +104,8 @@ export function describeEvidence(
   context: AlertContentContext,
 ): string | undefined {
   const { end, measurement, offlineGateway } = facts;
-  if (end?.cause === 'false-alarm') return undefined;
-  if (isFullAlert(alert) && alert.rule.kind === 'formula') return describeFormula(facts, context);
+  if (end?.reason === 'false_alarm') return undefined;
+  if (isFullAlert(alert) && alert.rule.kind === 'formula') return describeFormula(alert, facts, context);
   const { language, nowMs } = context;
   const excursion = excursionOf(alert);
   if (measurement && excursion && isBooleanExcursion(excursion)) {
@@ -128,10 +123,10 @@ export function describeEvidence(
   // After the alert has ended, its value could be mistaken for the current one.
   const isPeakValue = end !== undefined && kindHas(measurement?.ruleKind ?? '', 'hasLimit');
   const sentences = [
-    end?.cause === 'resolved' ? describeEndGap(alert, context) : undefined,
-    end?.cause === 'resolved' ? describeEndingReading(alert, end, language) : undefined,
+    end?.isCleared === true ? describeEndGap(alert, context) : undefined,
+    end?.isCleared === true ? describeEndingReading(alert, end, language) : undefined,
     isPeakValue && evidence !== undefined
-      ? (describePeak(alert, measurement?.storedPeak, language) ?? ALERT_TEXTS[language].atPeak(evidence))
+      ? (describePeak(alert, language) ?? ALERT_TEXTS[language].atPeak(evidence))
       : evidence,
     isPeakValue && evidence !== undefined && !excursion?.peak ? ALERT_TEXTS[language].peakUnknown : undefined,
     offsetNote,

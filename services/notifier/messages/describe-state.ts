@@ -1,5 +1,5 @@
 import { periodOf } from '../../../contracts/alerts/alert-period.ts';
-import type { AlertEndCause } from '../../../core/alerts/end-cause.ts';
+import type { EndReason } from '../../../core/alerts/alert.ts';
 import type { NotificationReason } from '../../../core/notifications/delivery.ts';
 import { formatMaxDuration } from '../../../core/time/format-duration.ts';
 import type { AlertEndDetails, NotificationDetails } from './notification-details.ts';
@@ -9,26 +9,17 @@ import { exerciseDisclaimer, exerciseOrTestLabel } from './notice.ts';
 import { excursionOf, isFullAlert, type RecipientAlert } from './recipient-alert.ts';
 import { NOTIFICATION_TEXTS, type Language } from './texts.ts';
 
-type AlertEndOutcome =
-  | AlertEndCause
-  | 'missed'
-  | 'past'
-  | 'rule-changed'
-  | 'recalibrated'
-  | 'other-limit'
-  | 'handed-over';
+/** The end reason, or a circumstance of a recovery that the recipient must know first. */
+type AlertEndOutcome = EndReason | 'missed' | 'past' | 'other-limit';
 
 export function alertEndOutcomeOf(end: AlertEndDetails, reason: NotificationReason): AlertEndOutcome {
   if (end.isPast === true) return 'past';
-  if (end.isHandedOver === true) return 'handed-over';
-  if (end.isByRuleChange === true) return 'rule-changed';
-  if (end.isByCalibration === true) return 'recalibrated';
+  if (!hasRecovered(end)) return end.reason;
   if (end.isBeyondOtherLimit === true) return 'other-limit';
-  return end.cause === 'resolved' && reason === 'missed' ? 'missed' : end.cause;
+  return reason === 'missed' ? 'missed' : end.reason;
 }
 
-export const hasRecovered = (end: AlertEndDetails): boolean =>
-  end.cause === 'resolved' && end.isByRuleChange !== true && end.isByCalibration !== true;
+export const hasRecovered = (end: AlertEndDetails): boolean => end.reason === 'recovered';
 
 /** What a message calls an alert. */
 export interface AlertNaming {
@@ -77,7 +68,8 @@ function describeAlertEnd(end: AlertEndDetails, reason: NotificationReason, lang
   const texts = ALERT_TEXTS[language];
   const outcome = alertEndOutcomeOf(end, reason);
   if (outcome === 'unwatched') return texts.unwatched(texts.unwatchedBecause[end.change]);
-  if (outcome !== 'false-alarm') return texts[outcome];
+  if (outcome === 'maintenance') return texts.unwatched(texts.unwatchedBecause.maintenance);
+  if (outcome !== 'false_alarm') return texts[outcome];
   if (!end.isByOperator) return texts.cancelledByRecount;
   return joinNonEmpty(
     [texts.cancelledByOperator, end.note ? texts.reason(asSentence(stripControlCharacters(end.note))) : undefined],
@@ -94,7 +86,7 @@ export function formatEndedAlertTimeline(
   language: Language,
 ): string {
   const texts = ALERT_TEXTS[language];
-  if (end.cause === 'false-alarm') return texts.began(began);
+  if (end.reason === 'false_alarm') return texts.began(began);
   const times = (isFullAlert(alert) ? periodOf(alert) : undefined) ?? hiddenDevice?.times;
   const { duration_s: durationS, started_at: startedAt = '', ended_after: endedAfter } = times ?? {};
   const activeMs = Date.parse(alert.ended_at ?? '') - Date.parse(alert.began_at);

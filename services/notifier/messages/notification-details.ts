@@ -1,6 +1,5 @@
 import type { Alert, Excursion } from '../../../contracts/api/alerts.ts';
-import type { Evidence, Severity, TransitionKind } from '../../../core/alerts/alert.ts';
-import type { AlertEndCause } from '../../../core/alerts/end-cause.ts';
+import type { EndReason, Evidence, Severity, TransitionKind } from '../../../core/alerts/alert.ts';
 import type { FormulaResult } from '../../../core/alerts/formula-result.ts';
 import type { NotificationReason } from '../../../core/notifications/delivery.ts';
 import type { LanguageAndTimeZone } from './format.ts';
@@ -17,7 +16,9 @@ export interface DeviceAlertEvidence {
   readonly result?: FormulaResult | undefined;
   /** The newest stored reading, in the excursion's unit. */
   readonly latest?: { readonly value: number; readonly atMs: number } | undefined;
-  /** The most extreme stored reading or rate, in the excursion's unit. Later readings may not be stored yet. */
+  /** The formula's result for the newest stored readings. */
+  readonly latestResult?: { readonly result: FormulaResult; readonly atMs: number } | undefined;
+  /** The most extreme stored reading or rate, in the excursion's unit. */
   readonly storedPeak?: number | undefined;
   /** Event time of the evidence, Unix milliseconds. */
   readonly atMs: number;
@@ -29,20 +30,16 @@ export interface DeviceAlertEvidence {
 }
 
 export interface AlertEndDetails {
-  readonly cause: AlertEndCause;
+  readonly reason: EndReason;
+  /** A reading ended the alert, by the limits and calibrations of that time. */
+  readonly isCleared: boolean;
   readonly isByOperator: boolean;
   /** The operator's reason. */
   readonly note: string | null;
-  readonly change: 'rule-deleted' | 'rule-disabled' | 'device-disabled' | 'maintenance' | 'changed';
+  readonly change: 'rule-deleted' | 'rule-disabled' | 'device-disabled' | 'changed';
   readonly peakSeverity: Severity;
   /** True if the alert had already ended when its readings arrived. */
   readonly isPast?: boolean | undefined;
-  /** True if new limits ended the alert, although the value had not recovered under the original ones. */
-  readonly isByRuleChange?: boolean | undefined;
-  /** True if a new calibration offset resolved the alert, although the value had not recovered with the earlier one. */
-  readonly isByCalibration?: boolean | undefined;
-  /** Another rule's alert has taken this one over. */
-  readonly isHandedOver?: boolean | undefined;
   /** The value left one side of a range for the other. */
   readonly isBeyondOtherLimit?: boolean | undefined;
 }

@@ -2,7 +2,7 @@ import type { StoredChannel } from '../../../control/notifications/channels/stor
 import type { StoredRoute } from '../../../control/notifications/routes/stored-route.ts';
 import type { ZoneScope } from '../../../control/zone-scope.ts';
 import type { Position } from '../../../core/geo/position.ts';
-import type { ExcursionStart, TrackedAlert, TrackedAlertVersion } from '../../../core/notifications/tracked-alert.ts';
+import type { TrackedAlert, TrackedAlertVersion } from '../../../core/notifications/tracked-alert.ts';
 import type { ZoneShape } from '../directory/registry-cache.ts';
 import type { AlertMessageContent } from '../messages/alert-content.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
@@ -30,8 +30,6 @@ export interface ComposeSources extends Sources, Pick<NotificationDetails, 'offl
 
 export interface ComposedAlert {
   readonly content: AlertMessageContent;
-  /** The start that the content gives, which later messages must agree with. */
-  readonly start?: ExcursionStart | undefined;
   /** Added to the message that this alert is the first of. */
   readonly attachments?: Pick<OutgoingMessage, 'drawMap'>;
 }

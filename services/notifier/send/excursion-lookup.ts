@@ -1,6 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import {
-  isRaisedOnHeldValue,
   outlineExcursion,
   type ExcursionOutline,
   type ExcursionSource,
@@ -9,18 +8,18 @@ import type { MeasuredExcursion } from '../../../control/alerting/alerts/stored-
 import { ALERT_RULE_SQL } from '../../../control/alerting/rules/rule-extensions.ts';
 import { isMeasurable, measureExcursion } from '../../../control/alerting/excursions/measure-excursion.ts';
 import { findPrecedingReading } from '../../../control/alerting/excursions/preceding-reading.ts';
+import type { FormulaRule } from '../../../core/detection/rules/rule.ts';
 import { converterBetween } from '../../../core/telemetry/unit-conversion.ts';
 import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
 import { listSeries, readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';
 import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
 import { withOffsets } from '../../../control/fleet/calibrations/list-calibrations.ts';
+import { loadCurrentResult, type CurrentResult } from './current-result.ts';
 
 /** The longest that a message waits for readings. Without them it says only what the alert itself contains. */
 const ACTIVE_WAIT_MS = 300;
-/** For an alert's end, or for an alert that was suppressed until now. */
+/** For an alert's end, or a formula's reminder. */
 const LONG_WAIT_MS = 1500;
-/** An all-clear is the last chance to give the peak, so it also waits for a slow database while that keeps responding. */
-const SLOW_DATABASE = { silenceMs: 3000, totalMs: 15_000 };
 /** After the database has failed one message, the next ones barely wait: each holds one of its channel's few slots. */
 const OUTAGE = { lastsMs: 10_000, waitMs: 50 };
 /** Readings from before an alert of this age may have arrived since it was raised. */
@@ -35,8 +34,6 @@ export interface ExcursionRequest extends ExcursionSource {
   readonly id: string;
   /** `rule` is not the version that raised the alert. */
   readonly isRuleChanged: boolean;
-  /** Maintenance, a mute or a schedule held the alert back. */
-  readonly wasSuppressed: boolean;
   /** The message reports only the alert's start. It is urgent even if the alert has ended since, as after an outage. */
   readonly isRaiseOnly: boolean;
   /** False if that would delay the first message of an alert. */
@@ -54,18 +51,17 @@ export interface FoundExcursion extends MeasuredExcursion {
   readonly latest?: { readonly value: number; readonly atMs: number };
 }
 
-interface Lookup {
-  /** Monotonic times until which the message waits for readings to be stored, and for the database. */
-  readonly storedByMs: number;
+interface Lookup<Found> {
+  /** Monotonic time until which the message waits. */
   readonly untilMs: number;
-  found?: FoundExcursion;
+  found?: Found | undefined;
 }
 
 /** Measures excursions for notifications. Never fails: notifications must work while PostgreSQL is down. */
 export class ExcursionLookup {
   readonly #database: Queryable;
   /** The lookups that are querying the database, with their monotonic start times. */
-  readonly #pending = new Map<Lookup, number>();
+  readonly #pending = new Map<object, number>();
   #respondedMs = -Infinity;
   #failedMs = -Infinity;
 
@@ -81,30 +77,48 @@ export class ExcursionLookup {
   async find(alert: ExcursionRequest): Promise<FoundExcursion | undefined> {
     const outline = outlineExcursion(alert);
     if (!isMeasurable(outline) || !needsReadings(alert, outline)) return undefined;
-    const waitMs = isUrgent(alert) ? ACTIVE_WAIT_MS : LONG_WAIT_MS;
-    const isAllClear = alert.state !== 'active' && alert.mayWaitForSlot;
-    const { silenceMs, totalMs } = isAllClear ? SLOW_DATABASE : { silenceMs: waitMs, totalMs: waitMs };
-    const lookup: Lookup = { storedByMs: performance.now() + waitMs, untilMs: performance.now() + totalMs };
-    const running = this.#run(alert, lookup).then(() => true);
-    // A timeout keeps what has been found by then.
+    const waitMs = isAboutEnd(alert) ? LONG_WAIT_MS : ACTIVE_WAIT_MS;
+    return await this.#lookUp<FoundExcursion>(waitMs, alert.mayWaitForSlot, (lookup) => this.#measure(alert, lookup));
+  }
+
+  /** @param mayWait false if that would delay the first message of an alert */
+  async findResult(rule: FormulaRule, device: string, mayWait: boolean): Promise<CurrentResult | undefined> {
+    return await this.#lookUp<CurrentResult>(mayWait ? LONG_WAIT_MS : ACTIVE_WAIT_MS, mayWait, async (lookup) => {
+      lookup.found = await loadCurrentResult(this.#database, rule, device);
+    });
+  }
+
+  /** A timeout keeps what `read` has found by then. */
+  async #lookUp<Found>(
+    waitMs: number,
+    mayWaitForSlot: boolean,
+    read: (lookup: Lookup<Found>) => Promise<void>,
+  ): Promise<Found | undefined> {
+    const lookup: Lookup<Found> = { untilMs: performance.now() + waitMs };
+    const running = this.#run(lookup, mayWaitForSlot, read).then(() => true);
     const isDown = this.#failedMs > Math.max(this.#respondedMs, performance.now() - OUTAGE.lastsMs);
-    let leftMs = isDown ? OUTAGE.waitMs : silenceMs;
-    while (leftMs > 0 && !(await awaitWithTimeout(leftMs, running)))
-      leftMs = Math.min(lookup.untilMs, this.#respondedMs + silenceMs) - performance.now();
-    if (leftMs <= 0 && !isDown && silenceMs >= LONG_WAIT_MS && performance.now() - this.#respondedMs >= silenceMs)
+    const isDone = await awaitWithTimeout(isDown ? OUTAGE.waitMs : waitMs, running);
+    // The database may have recovered meanwhile.
+    if (!isDone && isDown && this.#respondedMs > this.#failedMs)
+      await awaitWithTimeout(lookup.untilMs - performance.now(), running);
+    if (!isDone && !isDown && performance.now() - this.#respondedMs >= LONG_WAIT_MS && waitMs >= LONG_WAIT_MS)
       this.#failedMs = performance.now();
     return lookup.found;
   }
 
-  async #run(request: ExcursionRequest, lookup: Lookup): Promise<void> {
+  async #run<Found>(
+    lookup: Lookup<Found>,
+    mayWaitForSlot: boolean,
+    read: (lookup: Lookup<Found>) => Promise<void>,
+  ): Promise<void> {
     while (this.#pending.size >= MAX_PENDING) {
       const isStuck = performance.now() - Math.max(this.#respondedMs, ...this.#pending.values()) > ACTIVE_WAIT_MS;
-      if (!request.mayWaitForSlot || isStuck || performance.now() >= lookup.untilMs) return;
+      if (!mayWaitForSlot || isStuck || performance.now() >= lookup.untilMs) return;
       await delay(QUEUE_POLL_MS);
     }
     this.#pending.set(lookup, performance.now());
     try {
-      await this.#measure(request, lookup);
+      await read(lookup);
     } catch {
       // The message is sent with what the alert itself contains.
       this.#failedMs = performance.now();
@@ -113,26 +127,17 @@ export class ExcursionLookup {
     }
   }
 
-  async #measure(request: ExcursionRequest, lookup: Lookup): Promise<void> {
+  async #measure(request: ExcursionRequest, lookup: Lookup<FoundExcursion>): Promise<void> {
     const rule = request.isRuleChanged ? await this.#readOriginalRule(request.id) : undefined;
     const alert = { ...request, rule: rule ?? request.rule };
     const outline = outlineExcursion(alert);
     if (outline === undefined) return;
-    for (let attempt = 1; ; attempt += 1) {
+    for (;;) {
       const { measured, isPending } = await this.#attempt(alert, outline);
-      const isLast = performance.now() + RETRY_MS >= lookup.storedByMs;
+      const isLast = performance.now() + RETRY_MS >= lookup.untilMs;
       if (measured !== undefined) {
         lookup.found = { ...measured, rule };
         lookup.found = { ...measured, rule, ...(await this.#readSurroundings(alert, outline, measured)) };
-      } else if (isPending && (attempt === 2 || isLast) && alert.version > 1) {
-        // Storage lags behind detection. The readings so far have the start, and usually the peak.
-        const partial = await measureExcursion(this.#database, {
-          ...alert,
-          version: 1,
-          state: 'active',
-          evidence: outline.raise,
-        });
-        if (partial !== undefined) lookup.found = { ...partial, rule };
       }
       if (!isPending || isLast) return;
       await delay(RETRY_MS);
@@ -177,7 +182,6 @@ export class ExcursionLookup {
   ): Promise<{ readonly measured?: MeasuredExcursion; readonly isPending: boolean }> {
     const measured = await measureExcursion(this.#database, alert);
     if (measured !== undefined) return { measured, isPending: false };
-    if (alert.wasSuppressed) return { isPending: true };
     const series = await listSeries(this.#database, [alert.subject], [outline.metric ?? '']);
     const [newest] = await readLatestReadings(this.#database, series);
     if (newest === undefined) return { isPending: mayBeBoolean(outline) };
@@ -195,8 +199,6 @@ const isAged = (alert: ExcursionRequest): boolean => Date.now() - alert.began_ms
 
 const isAboutEnd = ({ state, isRaiseOnly }: ExcursionRequest): boolean => state !== 'active' && !isRaiseOnly;
 
-const isUrgent = (alert: ExcursionRequest): boolean => !isAboutEnd(alert) && !alert.wasSuppressed;
-
 function mayBeBoolean({ measure, value, threshold, raise }: ExcursionOutline): boolean {
   const isBetween = threshold !== null && threshold >= 0 && threshold <= 1;
   return measure === 'value' && raise.unit === undefined && (value === 0 || value === 1) && isBetween;
@@ -204,8 +206,7 @@ function mayBeBoolean({ measure, value, threshold, raise }: ExcursionOutline): b
 
 /** An alert that was raised without delay usually starts at its own reading, so its first message need not wait for that. */
 function needsReadings(alert: ExcursionRequest, outline: ExcursionOutline): boolean {
-  const mayStartEarlier =
-    outline.isRaiseDelayed || isRaisedOnHeldValue(outline) || alert.wasSuppressed || isAged(alert);
+  const mayStartEarlier = outline.isRaiseDelayed || outline.startedMs < alert.began_ms || isAged(alert);
   const mayHaveEndedByEdit = alert.state !== 'active' && alert.isRuleChanged;
   if (isAboutEnd(alert) || mayHaveEndedByEdit) return true;
   return (outline.measure === 'value' && mayStartEarlier) || mayBeBoolean(outline);

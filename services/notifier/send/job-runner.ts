@@ -106,10 +106,9 @@ export class SendJobRunner {
       const sent = sendFailure('the recipient was disabled or has unsubscribed', 'recipient', { isFinal: true });
       return { sent, tookMs: 0, channelVersion: 0 };
     }
-    const attempt = await this.#attempt(channel, account === undefined ? [] : account.zones, () =>
+    return await this.#attempt(channel, account === undefined ? [] : account.zones, () =>
       composer.compose(message, channel),
     );
-    return attempt && { ...attempt, starts: composer.startsOf(message) };
   }
 
   readonly #attempt: SendAttemptFunction = async (channel, accountZones, compose) => {

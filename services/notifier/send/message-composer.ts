@@ -9,22 +9,18 @@ import {
 } from '../../../control/notifications/subscribers/subscriptions.ts';
 import { intersectZones } from '../../../control/zone-scope.ts';
 import { accountIdOfRecipient } from '../../../core/notifications/routing.ts';
-import {
-  alertVersionOrLatest,
-  type ExcursionStart,
-  type TrackedAlert,
-} from '../../../core/notifications/tracked-alert.ts';
+import { alertVersionOrLatest, type TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
 import { filterPlacesByZones } from '../../../core/places/place.ts';
 import type { KeyRing } from '../../../platform/crypto/key-ring.ts';
 import type { RoutingDirectory } from '../directory/directory.ts';
 import { channelTraitsOf } from '../channels/channel-type.ts';
+import { isFollowUpReason } from '../messages/describe-state.ts';
 import type { AlertContentContext } from '../messages/notification-details.ts';
 import type { LanguageAndTimeZone } from '../messages/format.ts';
 import type { OutgoingMessage } from '../messages/message.ts';
 import { isFullAlert } from '../messages/recipient-alert.ts';
-import type { SendAttempt, SendJobDelivery, SendJobAlertItem, SendJob } from '../send-job.ts';
+import type { SendJobDelivery, SendJobAlertItem, SendJob } from '../send-job.ts';
 import type { ComposedAlert, ComposeRequest, ComposeSources } from './alert-composer.ts';
-import { wasRaiseSuppressed, withKnownStart } from './alert-start.ts';
 import { chooseComposer, type ComposerResources } from './choose-composer.ts';
 import type { ExcursionLookup } from './excursion-lookup.ts';
 import { localeOf } from './recipient-locale.ts';
@@ -32,7 +28,7 @@ import { deviceIdsOfAlert, toExcursionSource } from './recipient-view.ts';
 
 export interface MessageComposerContext extends ComposerResources {
   readonly directory: RoutingDirectory;
-  readonly excursions: Pick<ExcursionLookup, 'find'>;
+  readonly excursions: Pick<ExcursionLookup, 'find' | 'findResult'>;
   readonly keyRing: KeyRing;
   readonly publicUrl: string;
 }
@@ -40,8 +36,11 @@ export interface MessageComposerContext extends ComposerResources {
 /** Beyond this delay, a message states that it is late. */
 const LATE_AFTER_MS = 60_000;
 
+type StoredFacts = Pick<ComposeSources, 'excursion' | 'currentResult'>;
+
 type Registry = Pick<ComposeSources, 'devices' | 'zoneNames' | 'shapes'> & {
-  readonly excursions: ReadonlyMap<string, ComposeSources['excursion']>;
+  /** What the stored readings say of each alert. */
+  readonly excursions: ReadonlyMap<string, StoredFacts>;
   readonly offlineGateways: ReadonlyMap<string, number>;
 };
 
@@ -52,7 +51,6 @@ export class MessageComposer {
   readonly #registry: Registry;
   readonly #nowMs = Date.now();
   readonly #rendered = new Map<string, ComposedAlert>();
-  readonly #starts = new Map<string, ExcursionStart>();
 
   private constructor(context: MessageComposerContext, alerts: SendJob['alerts'], registry: Registry) {
     this.#context = context;
@@ -77,18 +75,22 @@ export class MessageComposer {
     const items = messages.flatMap((message) => ('items' in message ? message.items : []));
     const hasFirstMessage = items.some(({ reason }) => reason === 'raised' || reason === 'missed');
     const withOtherNews = new Set(items.filter(({ reason }) => reason !== 'raised').map(({ alert }) => alert));
+    const repeated = new Set(items.filter(({ reason }) => isFollowUpReason(reason)).map(({ alert }) => alert));
     const excursions = await Promise.all(
       measured.map(async (alert) => {
         const { definition, rule } = context.registry.rules.get(alert.rule) ?? {};
+        if (rule?.kind === 'formula' && alert.end === null && repeated.has(alert.id)) {
+          const currentResult = await context.excursions.findResult(rule, alert.subject, !hasFirstMessage);
+          return [alert.id, { currentResult }] as const;
+        }
         const excursion = await context.excursions.find({
           ...toExcursionSource(alert, definition),
           id: alert.id,
           isRuleChanged: rule?.version !== alert.raiseEvidence?.rule_version,
-          wasSuppressed: wasRaiseSuppressed(alert, rule, devices.get(alert.subject)),
           isRaiseOnly: !withOtherNews.has(alert.id),
           mayWaitForSlot: !hasFirstMessage,
         });
-        return [alert.id, withKnownStart(alert, excursion)] as const;
+        return [alert.id, { excursion }] as const;
       }),
     );
     return new MessageComposer(context, alerts, {
@@ -96,7 +98,7 @@ export class MessageComposer {
       zoneNames,
       shapes,
       offlineGateways,
-      excursions: new Map(excursions),
+      excursions: new Map<string, StoredFacts>(excursions),
     });
   }
 
@@ -153,15 +155,6 @@ export class MessageComposer {
     };
   }
 
-  /** The starts that a composed message has given. */
-  startsOf({ items }: SendJobDelivery): SendAttempt['starts'] {
-    const entries = items.flatMap(({ alert }) => {
-      const start = this.#starts.get(alert);
-      return start === undefined ? [] : [[alert, start] as const];
-    });
-    return entries.length === 0 ? undefined : Object.fromEntries(entries);
-  }
-
   #offlineGatewayOf({ ruleKind, subject, end }: TrackedAlert): ComposeSources['offlineGateway'] {
     const id = ruleKind === 'absence' && end === null ? this.#context.directory.deviceGateways.get(subject) : undefined;
     const lastSeenMs = this.#registry.offlineGateways.get(id ?? '');
@@ -177,7 +170,7 @@ export class MessageComposer {
       parsedRule,
       named: filterPlacesByZones(registry.places, subscriber ? null : rights),
       cause: directory.causes.get(alert.id) ?? null,
-      excursion: this.#registry.excursions.get(alert.id),
+      ...this.#registry.excursions.get(alert.id),
       offlineGateway: this.#offlineGatewayOf(alert),
     };
   }
@@ -200,7 +193,6 @@ export class MessageComposer {
     const composed =
       this.#rendered.get(key) ?? markContinuation(composer.compose(request, this.#sourcesOf(request), context), alert);
     this.#rendered.set(key, composed);
-    if (composed.start !== undefined) this.#starts.set(alert.id, composed.start);
     return composed;
   }
 }

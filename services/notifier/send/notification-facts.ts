@@ -1,35 +1,26 @@
 import { periodOf } from '../../../contracts/alerts/alert-period.ts';
-import { RESTORED_NOTE } from '../../../core/alerts/end-cause.ts';
 import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
-import { isRaisedOnHeldValue, outlineExcursion } from '../../../control/alerting/excursions/excursion.ts';
 import type { ZoneScope } from '../../../control/zone-scope.ts';
 import { formulaResultOf } from '../../../core/alerts/formula-result.ts';
 import { comparisonOf } from '../../../core/detection/rules/rule-limits.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { isSeverityAtLeast, overlapsZones } from '../../../core/notifications/route-match.ts';
-import { isFoundLate, type TrackedAlert, type TrackedAlertVersion } from '../../../core/notifications/tracked-alert.ts';
+import {
+  endReasonOfTracked,
+  isFoundLate,
+  type TrackedAlert,
+  type TrackedAlertVersion,
+} from '../../../core/notifications/tracked-alert.ts';
 import type { AlertEndDetails, DeviceAlertEvidence, NotificationDetails } from '../messages/notification-details.ts';
-import type { SendJobAlertItem } from '../send-job.ts';
-import { isAboutHeldValue, mayPrecedeBacklog, wasRaiseSuppressed } from './alert-start.ts';
-import { switchesOf, toExcursionSource, toZoneRestrictedAlert, type AlertViewContext } from './recipient-view.ts';
-import { offsetAt, type ProbeOffset } from '../../../core/records/calibration.ts';
+import { isAboutHeldValue } from './alert-start.ts';
+import type { CurrentResult } from './current-result.ts';
+import { switchesOf, toZoneRestrictedAlert, type AlertViewContext } from './recipient-view.ts';
+import { offsetAt } from '../../../core/records/calibration.ts';
 
 export interface Sources extends AlertViewContext {
   /** Undefined if the rule is deleted or this release cannot parse it. */
   readonly parsedRule: Rule | undefined;
-}
-
-export function mayHaveStartedEarlier(
-  alert: TrackedAlert,
-  sources: Sources,
-  reason: SendJobAlertItem['reason'],
-): boolean {
-  if (sources.excursion?.isStartAfterGap === true) return true;
-  if (reason === 'raised' && mayPrecedeBacklog(alert) && sources.excursion?.isStartObserved !== true) return true;
-  if (isAboutHeldValue(alert.ruleKind) && sources.excursion !== undefined) return false;
-  const outline = outlineExcursion(toExcursionSource(alert, sources.rule));
-  if (outline !== undefined && isRaisedOnHeldValue(outline)) return true;
-  return wasRaiseSuppressed(alert, sources.parsedRule, sources.devices.get(alert.subject));
+  readonly currentResult?: CurrentResult | undefined;
 }
 
 export function findNotificationFacts(
@@ -44,19 +35,17 @@ export function findNotificationFacts(
   const measured = end !== undefined || isUndated ? alert.peak : snapshot;
   const device = sources.devices.get(alert.subject);
   const isHidden = device !== undefined && !overlapsZones(zones, device.zones);
-  const isResolved = end?.cause === 'resolved' && isAboutHeldValue(alert.ruleKind);
+  const isCleared = end?.isCleared === true && isAboutHeldValue(alert.ruleKind);
   // Unrestricted, because an alert's times and outcome are the same for every recipient. No value is passed on.
-  const excursion =
-    isHidden || isResolved ? periodOf(toZoneRestrictedAlert(alert, snapshot, sources, null)) : undefined;
+  const view = isHidden || isCleared ? toZoneRestrictedAlert(alert, snapshot, sources, null) : undefined;
+  const excursion = view && periodOf(view);
   const times = excursion && {
     started_at: excursion.started_at,
     duration_s: excursion.duration_s,
     ...(excursion.ended_after !== undefined && { ended_after: excursion.ended_after }),
   };
-  const resolution = isResolved && {
-    isByRuleChange: end.isByRuleChange === true || excursion?.ended_by_rule_change === true,
-    isByCalibration:
-      alert.ruleKind === 'threshold' && isEndedByCalibration(alert, snapshot, device?.calibrations ?? []),
+  const resolution = isCleared && {
+    reason: view?.end_reason ?? end.reason,
     isBeyondOtherLimit: excursion?.ended_beyond_other_limit === true,
   };
   return {
@@ -64,7 +53,7 @@ export function findNotificationFacts(
     hiddenDevice: isHidden ? { times } : undefined,
     end: end && { ...end, ...resolution },
     measurement: findMeasurement(alert, measured, sources, zones),
-    endingResult: isResolved && !isHidden ? findResult(alert, snapshot, device) : undefined,
+    endingResult: isCleared && !isHidden ? findResult(alert, snapshot, device) : undefined,
     instruction: sources.parsedRule?.cap?.instruction,
   };
 }
@@ -75,16 +64,15 @@ export function findAlertEnd(
   snapshot: TrackedAlertVersion,
   sources: Sources,
 ): AlertEndDetails | undefined {
-  if (snapshot.kind !== 'cleared' && snapshot.kind !== 'cancelled') return undefined;
-  const cause = alert.end ?? 'resolved';
+  const reason = snapshot.kind === 'cleared' || snapshot.kind === 'cancelled' ? endReasonOfTracked(alert) : null;
+  if (reason === null) return undefined;
   return {
-    cause: cause === 'unwatched' && snapshot.note === RESTORED_NOTE ? 'lost' : cause,
+    reason,
+    isCleared: alert.end === 'resolved',
     isByOperator: snapshot.actor !== 'detection',
     note: snapshot.note,
-    change: findChange(alert, snapshot.decidedMs, sources),
+    change: findChange(alert, sources),
     isPast: isFoundLate(alert),
-    isHandedOver: alert.replacedBy !== undefined,
-    isByRuleChange: alert.allowedBy !== undefined,
     peakSeverity: alert.peak.severity,
   };
 }
@@ -101,34 +89,21 @@ function findEarlierPeak(
   return { severity: peak.severity, atMs: peak.atMs, reading: atPeak?.reading ?? null };
 }
 
-/** Whether the reading that resolved the alert would still be beyond the recovery limit with the offset of the peak. */
-function isEndedByCalibration(
-  { peak }: TrackedAlert,
-  { evidence: { limit, readings } }: TrackedAlertVersion,
-  calibrations: readonly ProbeOffset[],
-): boolean {
-  const [raised, cleared] = [peak.evidence.readings.at(-1), readings.at(-1)];
-  if (raised === undefined || cleared === undefined || limit === undefined) return false;
-  const own = calibrations.filter(({ metric }) => metric === cleared.metric);
-  const change = offsetAt(own, cleared.time_us / 1000) - offsetAt(own, raised.time_us / 1000);
-  return change !== 0 && Math.sign(cleared.value - change - limit) === Math.sign(raised.value - limit);
-}
-
-/** The transition does not say why monitoring ended, so this reads it from the current registry. */
-function findChange(
-  { subject }: TrackedAlert,
-  endedMs: number,
-  { rule, parsedRule, devices }: Sources,
-): AlertEndDetails['change'] {
+/** The reason `unwatched` does not say what has changed, so this reads it from the current registry. */
+function findChange({ subject }: TrackedAlert, { rule, parsedRule, devices }: Sources): AlertEndDetails['change'] {
   if (rule === undefined) return 'rule-deleted';
   if (parsedRule?.enabled === false) return 'rule-disabled';
-  const device = devices.get(subject);
-  if (device?.disabled === true) return 'device-disabled';
-  return endedMs < (device?.maintenance_until_ms ?? 0) ? 'maintenance' : 'changed';
+  return devices.get(subject)?.disabled === true ? 'device-disabled' : 'changed';
 }
 
 const findResult = ({ ruleKind }: TrackedAlert, { evidence }: TrackedAlertVersion, device: DeviceRecord | undefined) =>
   ruleKind === 'formula' && device !== undefined ? formulaResultOf(evidence, switchesOf(device)) : undefined;
+
+function findLatestResult({ subject }: TrackedAlert, { currentResult, devices }: Sources) {
+  const device = devices.get(subject);
+  const result = currentResult && device && formulaResultOf(currentResult, switchesOf(device));
+  return result && { result, atMs: currentResult.atMs };
+}
 
 function findMeasurement(
   alert: TrackedAlert,
@@ -154,6 +129,7 @@ function findMeasurement(
     reading: strongest,
     result: findResult(alert, snapshot, sources.devices.get(alert.subject)),
     latest: sources.excursion?.latest,
+    latestResult: findLatestResult(alert, sources),
     storedPeak: sources.excursion?.peak?.value,
     hasOffset: [...evidence.readings, ...alert.latest.evidence.readings].some(({ metric, time_us: timeUs }) =>
       calibrations.some((each) => each.metric === metric && offsetAt([each], timeUs / 1000) !== 0),

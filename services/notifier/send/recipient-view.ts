@@ -6,7 +6,12 @@ import type { ExcursionSource } from '../../../control/alerting/excursions/excur
 import type { ZoneScope } from '../../../control/zone-scope.ts';
 import { isLocatedAtDevice } from '../../../core/alerts/follows-device.ts';
 import { overlapsZones } from '../../../core/notifications/route-match.ts';
-import { isFoundLate, type TrackedAlertVersion, type TrackedAlert } from '../../../core/notifications/tracked-alert.ts';
+import {
+  endReasonOfTracked,
+  isFoundLate,
+  type TrackedAlertVersion,
+  type TrackedAlert,
+} from '../../../core/notifications/tracked-alert.ts';
 import type { Place } from '../../../core/places/place.ts';
 import type { FoundExcursion } from './excursion-lookup.ts';
 
@@ -20,6 +25,9 @@ export interface AlertViewContext {
   readonly named: readonly Place[];
   readonly excursion?: FoundExcursion | undefined;
 }
+
+/** A cancellation's reason would change the excursion in webhook bodies, which keep the values of earlier releases. */
+const clearReasonOf = ({ endReason }: TrackedAlert, state: Alert['state']) => (state === 'cleared' ? endReason : null);
 
 /** The latest version of an alert, in the form in which its excursion is measured. */
 export function toExcursionSource(alert: TrackedAlert, rule: unknown): ExcursionSource {
@@ -36,6 +44,8 @@ export function toExcursionSource(alert: TrackedAlert, rule: unknown): Excursion
     began_ms: alert.beganMs,
     ended_ms: state === 'active' ? null : atMs,
     raise_evidence: alert.raiseEvidence,
+    end_reason: clearReasonOf(alert, state),
+    follows: alert.follows,
   };
 }
 
@@ -88,7 +98,7 @@ export function toAlertView(
   const coordinate = (value: number | undefined): number | null =>
     value === undefined ? null : isCoarse ? Math.round(value * 10) / 10 : value;
   const isExpired = state === 'active' && (acknowledged?.untilMs ?? Infinity) <= Date.now();
-  return toApiAlert(
+  const view = toApiAlert(
     {
       id: alert.id,
       version: snapshot.version,
@@ -124,8 +134,10 @@ export function toAlertView(
       evidence,
       raise_evidence: alert.raiseEvidence,
       excursion: around.excursion,
+      end_reason: clearReasonOf(alert, state),
     },
     seen,
     around.named,
   );
+  return state === 'active' ? view : { ...view, end_reason: view.end_reason ?? endReasonOfTracked(alert) ?? undefined };
 }

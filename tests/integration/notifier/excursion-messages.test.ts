@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { findStoredAlert } from '../../../control/alerting/alerts/stored-alert.ts';
 import { measureExcursion } from '../../../control/alerting/excursions/measure-excursion.ts';
-import type { Queryable } from '../../../platform/postgres/readings/series-query.ts';
 import { ExcursionLookup } from '../../../services/notifier/send/excursion-lookup.ts';
 import { numberReading } from '../../../testbed/readings/packs.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
 import { compose, track } from '../../support/composed-alert.ts';
 import { readTransitions } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
+import { differenceRule } from '../../support/formula-alerts.ts';
 import { ManualClock } from '../../support/manual-clock.ts';
 import { ObservedRegion } from '../../support/observed-region.ts';
 import { deviceRegistration } from '../../../testbed/registry/registrations.ts';
@@ -36,9 +36,19 @@ before(async () => {
   stores = await openWorkerStores();
   region = await ObservedRegion.open(stores, [rule, range]);
   await new Registry(stores.database).registerDevices(
-    ['steady-1', 'sparse-1', 'gap-1', 'cut-1', 'range-1', 'late-1', 'lag-1', 'slow-1', 'tight-1'].map((id) =>
-      deviceRegistration(id),
-    ),
+    [
+      'steady-1',
+      'sparse-1',
+      'gap-1',
+      'cut-1',
+      'range-1',
+      'late-1',
+      'lag-1',
+      'tight-1',
+      'edited',
+      'muted',
+      'boiler-1',
+    ].map((id) => deviceRegistration(id)),
   );
   await region.project();
   storing = await startStoringAlerts(stores);
@@ -76,8 +86,7 @@ test('a backlog that arrives after the alert corrects its start, on the page and
   excursion = await measureExcursion(stores.database, { ...stored, excursion });
   assert.equal(excursion?.started_ms, agoMs(600));
 
-  // The first message of an alert that maintenance held back is measured in the same way.
-  const setting = { rule, lookup: new ExcursionLookup(stores.database), maintenanceUntilMs: tracked.beganMs };
+  const setting = { rule, lookup: new ExcursionLookup(stores.database) };
   const onTime = { ...tracked, raisedMs: tracked.beganMs };
   await eventually(async () => {
     const { began } = (await compose(onTime, setting)).content;
@@ -220,37 +229,65 @@ test('all-clears have the start of an excursion that is older than its rule, als
   });
 });
 
-test('an all-clear has the peak although its own reading is not stored yet', async () => {
+const withoutDatabase = () => new ExcursionLookup({ query: () => Promise.reject(new Error('connection refused')) });
+
+test('with PostgreSQL down, the first message after an edit or a mute has the true start', async () => {
+  const mutes = [{ until: new Date(NOW_MS + 3_600_000).toISOString() }];
+  for (const [id, before] of [
+    ['edited', { duration_s: 3600 }],
+    ['muted', { duration_s: 60, mutes }],
+  ] as const) {
+    const apply = async (fields: object) => {
+      const applied = thresholdRule({ ...WARM, id, scope: { metrics: [id] }, ...fields });
+      await new Registry(stores.database).applyRules([applied]);
+      await region.project();
+      return applied;
+    };
+    const sendAt = (atMs: number, value: number) =>
+      region.send({ device: id, readings: [numberReading(id, atMs * 1000, value, 'Cel')], receivedUs: atMs * 1000 });
+    await apply(before);
+    await sendAt(agoMs(510), 4);
+    await sendAt(agoMs(500), 11);
+    await sendAt(agoMs(1), 12);
+    const changed = await apply({ version: 2, duration_s: 60 });
+    await sendAt(Date.now(), 12);
+    const { tracked } = await alertOf(id);
+    const { began } = (await compose(tracked, { rule: changed, lookup: withoutDatabase() })).content;
+    assert.ok(began.startsWith(clockOf(500)) && !began.includes('earlier'), `${id}: ${began}`);
+  }
+});
+
+test('with PostgreSQL down, an all-clear has the peak', async () => {
   await send('lag-1', [40, 4], [30, 14.4], [20, 14.6], [10, 13]);
   await send('lag-1', [3, 4]);
   const { tracked } = await alertOf('lag-1');
-  await stores.database.query('DELETE FROM readings WHERE time = $1', [new Date(agoMs(3))]);
-  await eventually(async () => {
-    const { text } = (await compose(tracked, { ...live(), reason: 'resolved' })).content;
-    assert.match(text, /Peak: 14\.6.*Other readings may have been more extreme/);
-  });
+  const { text } = (await compose(tracked, { rule, lookup: withoutDatabase(), reason: 'resolved' })).content;
+  assert.match(text, /Peak: 14\.6(?!.*Other readings)/);
 });
 
-test('an all-clear waits for a slow database to give the peak, but not for one that hangs', async () => {
-  await send('slow-1', [40, 4], [30, 13], [20, 14.5], [10, 14]);
-  await send('slow-1', [3, 4]);
-  const { tracked } = await alertOf('slow-1');
-  const allClearAfter = async (queryMs: number): Promise<string> => {
-    // A checked-out client has no idle timer for the clock to run.
-    const client = await stores.database.connect();
-    using _release = { [Symbol.dispose]: () => client.release() };
-    using clock = new ManualClock('performance.now', 'setTimeout');
-    const query = async (text: string, values?: unknown[]) => {
-      const result = await client.query(text, values);
-      clock.advance(queryMs);
-      if (queryMs > 2000) await new Promise(() => undefined);
-      return result;
-    };
-    const lookup = new ExcursionLookup({ query } as Queryable);
-    return (await compose(tracked, { rule, lookup, reason: 'resolved' })).content.text;
+test("a formula's reminder gives the current result, and its all-clear the peak", async () => {
+  const formula = differenceRule({ id: 'delta', status: 'Actual' });
+  await new Registry(stores.database).applyRules([formula]);
+  await region.project();
+  const sendSupply = (agoS: number, supply: number) => {
+    const timeUs = agoMs(agoS) * 1000;
+    const readings = [numberReading('supply', timeUs, supply, 'Cel'), numberReading('return', timeUs, 45, 'Cel')];
+    return region.send({ device: 'boiler-1', readings, receivedUs: timeUs });
   };
-  assert.match(await allClearAfter(500), /Peak: 14\.5(?!.*Other readings)/);
-  assert.match(await allClearAfter(3000), /measured 13.*Other readings may have been more extreme/);
-  await stores.database.query('DELETE FROM readings WHERE time = $1', [new Date(agoMs(3))]);
-  assert.match(await allClearAfter(500), /Peak: 14\.5.*Other readings may have been more extreme/);
+  const textOf = async (reason: 'reminder' | 'resolved', lookup: ExcursionLookup) =>
+    (await compose((await alertOf('boiler-1')).tracked, { rule: formula, reason, lookup })).content.evidenceText ?? '';
+  await sendSupply(40, 68);
+  await sendSupply(30, 95);
+  await sendSupply(20, 91);
+  await eventually(async () => {
+    const text = await textOf('reminder', live().lookup);
+    assert.match(
+      text,
+      /^Latest result, at .+: s - r was 46 K \(supply 91 °C, return 45 °C\)\. At .+ was 23 K, above 20 K/,
+    );
+    assert.ok(text.includes(clockOf(20)), text);
+  });
+  assert.match(await textOf('reminder', withoutDatabase()), /^At .+ was 23 K/);
+  await sendSupply(10, 60);
+  assert.match(await textOf('resolved', withoutDatabase()), /^s - r is 15 K \(.+\)\. Peak: 50 K, above 20 K\.$/);
 });

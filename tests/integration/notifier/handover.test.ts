@@ -52,7 +52,11 @@ test('a handover repeats the start of the first message, although no readings ar
   const raisedAgo = (seconds: number, more = {}) => {
     const atUs = (Date.now() - seconds * 1000) * 1000;
     const readings = [{ device: 'dev-1', metric: 'temperature', time_us: atUs, value: 11 }];
-    return { rule_kind: 'threshold', at_us: atUs, evidence: { rule_version: 1, limit: 8, readings, ...more } };
+    return {
+      rule_kind: 'threshold',
+      at_us: atUs,
+      evidence: { rule_version: 1, limit: 8, since_us: atUs, readings, ...more },
+    };
   };
   await world.tell('raised', { rule: 'old', ...raisedAgo(5) });
   await eventually(async () => {

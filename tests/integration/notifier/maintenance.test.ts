@@ -100,10 +100,10 @@ test('an acknowledgement lasts through maintenance, a recovery gets its all-clea
   await untilSent(14, 17);
 
   assert.deepEqual(Object.fromEntries(FRIDGES.map((device) => [device, subjectsOf(device)])), {
-    warm: ['Too warm', 'No longer monitored', 'Resolved'],
-    repaired: ['Too warm', 'No longer monitored', 'Resolved'],
-    worse: ['Too warm', 'No longer monitored', 'Too warm'],
-    unheeded: ['Too warm', 'No longer monitored', 'Too warm'],
+    warm: ['Too warm', 'Paused for maintenance', 'Resolved'],
+    repaired: ['Too warm', 'Paused for maintenance', 'Resolved'],
+    worse: ['Too warm', 'Paused for maintenance', 'Too warm'],
+    unheeded: ['Too warm', 'Paused for maintenance', 'Too warm'],
     false: ['Too warm', 'False alarm'],
   });
   assert.match(partOf(mailsOf('repaired')[2]!, 'text/plain'), /This alert is resolved\.[^]*recovered to 4 °C/);

@@ -46,7 +46,7 @@ export async function recordMessages(installation: Installation, scene: Scene): 
     defaultConcurrency: 16,
     metrics: createNotifierMetrics(new Registry()),
     log: { error: ({ err }: { err: unknown }) => assert.ifError(err) },
-    excursions: { find: () => scene.excursionAt?.(Date.now()) },
+    excursions: { find: () => scene.excursionAt?.(Date.now()), findResult: () => undefined },
     // What is to be drawn stands for the picture.
     maps: { find: (_view: string, request: object) => JSON.stringify(request) },
   } as unknown as DispatcherContext & MessageComposerContext;
@@ -74,7 +74,7 @@ export async function recordMessages(installation: Installation, scene: Scene): 
     for (const message of job.messages as SendJobDelivery[]) {
       const channel = directory.channels.get(message.channel)!;
       const sent = await senders.send(channel, composer.compose(message, channel));
-      const attempt = { sent, tookMs: 0, channelVersion: 1, starts: composer.startsOf(message) };
+      const attempt = { sent, tookMs: 0, channelVersion: 1 };
       dispatcher.jobs.finish({ job: job.id, message: message.id, atMs: Date.now(), attempt, wasStarted: true });
     }
   }

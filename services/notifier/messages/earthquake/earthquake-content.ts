@@ -84,7 +84,7 @@ function draftEarthquakeContent(
     url: isFullAlert(alert) ? draft.url : `${publicPage?.url ?? `${publicUrl}/public`}${query}`,
     // A request to acknowledge needs the console.
     publicPage: !facts.end && isFollowUpReason(reason) ? undefined : publicPage,
-    machineFields: machineFieldsOf(alert, facts.end?.cause === 'false-alarm' ? undefined : earthquake),
+    machineFields: machineFieldsOf(alert, facts.end?.reason === 'false_alarm' ? undefined : earthquake),
   };
 }
 
@@ -134,12 +134,12 @@ function withShortWarning(draft: EarthquakeDraft, context: EarthquakeContext): E
 
 function writeEnd(draft: EarthquakeDraft, end: AlertEndDetails, context: EarthquakeContext): AlertMessageContent {
   const { aftershocks } = EARTHQUAKE_TEXTS[context.language];
-  const outlook = end.cause === 'resolved' && context.purpose !== 'drill' ? aftershocks : undefined;
+  const outlook = end.reason === 'recovered' && context.purpose !== 'drill' ? aftershocks : undefined;
   const remark = joinSentences(draft.remark, draft.otherActive, outlook);
-  const earthquake = end.cause === 'false-alarm' ? undefined : draft.earthquake;
+  const earthquake = end.reason === 'false_alarm' ? undefined : draft.earthquake;
   const report = layOutReport({ ...draft, remark, earthquake }, context);
   const outcome = alertEndOutcomeOf(end, context.reason);
-  if (outcome === 'false-alarm') return report;
+  if (outcome === 'false_alarm') return report;
   if (outcome === 'past') {
     const forResidents = earthquake && { ...earthquake, isForResidents: true };
     const { title, text } = layOutReport(

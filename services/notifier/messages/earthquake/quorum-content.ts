@@ -44,7 +44,7 @@ export function draftQuorumContent(
   const { language, publicUrl, home } = context;
   const { end } = facts;
   const texts = ALERT_TEXTS[language];
-  const hasEvidence = isFullAlert(alert) && end?.cause !== 'false-alarm';
+  const hasEvidence = isFullAlert(alert) && end?.reason !== 'false_alarm';
   const evidence = hasEvidence ? joinNonEmpty([stations, describeHighest(alert, language)], ' ') : '';
   const evidenceText = stripControlCharacters(evidence) || undefined;
   const draft = draftAlertContent(alert, facts, context, { ...nameQuorum(alert, context), evidenceText });

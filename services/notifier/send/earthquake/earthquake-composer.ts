@@ -114,7 +114,7 @@ function toQuorumContext(request: ComposeRequest, context: AlertContentContext):
 function findFacts(request: ComposeRequest, sources: ComposeSources): NotificationDetails {
   const found = findAlertEnd(request.alert, request.snapshot, sources);
   // A drill that is ended early was no false alarm.
-  const end = found && purposeOfRequest(request) === 'drill' ? { ...found, cause: 'resolved' as const } : found;
+  const end = found && purposeOfRequest(request) === 'drill' ? { ...found, reason: 'recovered' as const } : found;
   if (isPublic(request)) return { end: end && { ...end, change: 'changed' }, instruction: undefined };
   return { end, instruction: sources.parsedRule?.cap?.instruction };
 }

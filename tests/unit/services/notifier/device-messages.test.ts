@@ -20,12 +20,6 @@ const RECOVERED = [
   { ...reading(230, 210), kind: 'cleared' },
 ] as const;
 
-/** An alert that begins now. By default, so does its reading. */
-function raisedOnReading(readingMs?: number) {
-  const nowMs = Date.now();
-  return track({ ...readingAt(readingMs ?? nowMs), at_us: nowMs * 1000 });
-}
-
 async function assertSays(alert: Parameters<typeof compose>[0], setting: Setting, en: RegExp, es: RegExp) {
   assert.match((await compose(alert, { ...setting, language: 'es' })).mail.text, es);
   const english = await compose(alert, setting);
@@ -69,23 +63,17 @@ test('a message says that values include an offset only if one was in force for 
 });
 
 test('an alert that only a new offset ended is no all-clear', async () => {
-  const in_force_from = new Date(60_000).toISOString();
-  const calibrations = [{ metric: 'v', offset: 10, due_on: '2099-01-01', in_force_from, ended_at: null }];
-  const beforeOffset = { ...readingAt(0), agoS: 312 };
-  const endedAt = (value: number) =>
-    track(beforeOffset, {
-      ...reading(value, 210, { readings: [{ device: 'meter', metric: 'v', time_us: 120e6, value }] }),
-      kind: 'cleared',
-    });
-  const setting = { rule, calibrations };
+  const endedBy = (reason: 'calibrated' | 'recovered') =>
+    track(reading(205.2), { ...reading(230, 210), kind: 'cleared', end_reason: reason });
+  const setting = { rule };
   const { mail } = await assertSays(
-    endedAt(215.2),
+    endedBy('calibrated'),
     setting,
     /^Ended by a calibration: /,
     /^Terminada por una calibración: /,
   );
   assert.doesNotMatch(mail.subject + mail.text, /recovered|resolved|lasted/i);
-  await assertSays(endedAt(230), setting, /^Resolved: .+recovered to 230 V/s, /volvió a 230 V/);
+  await assertSays(endedBy('recovered'), setting, /^Resolved: .+recovered to 230 V/s, /volvió a 230 V/);
 });
 
 test('a comparison is never false through rounding, hysteresis or a deleted rule', async () => {
@@ -190,7 +178,7 @@ test('booleans have the words of the console, also without the database', async 
   await assertSays(track(state('v', 1)), setting, /measured 1 V, above 0\.5 V/, /midió 1 V/);
 });
 
-test('an alert that new limits ended is no recovery, also without the database', async () => {
+test('an alert that new limits ended is no recovery, also if an earlier release recorded no reason', async () => {
   const endedAt = (value: number) =>
     track(reading(205.2), { ...reading(value, 200, { rule_version: 2 }), kind: 'cleared' });
   const lowered = { limit: 195, clear_limit: 200 };
@@ -207,27 +195,34 @@ test('an alert that new limits ended is no recovery, also without the database',
   }
 });
 
-test('after maintenance or a mute, a start that was not measured is given as the latest possible one', async () => {
-  const alert = raisedOnReading();
-  const maintained = { rule, maintenanceUntilMs: alert.beganMs };
-  const [from, until] = [alert.beganMs - 3_600_000, alert.beganMs].map((ms) => new Date(ms).toISOString());
-  for (const setting of [maintained, { rule: { ...rule, mutes: [{ from, until }] } }]) {
-    await assertSays(alert, setting, /began at .+ or earlier\./, /empezó a las .+ o antes\./);
-  }
-  const over = track(...RECOVERED);
-  const ended = { rule, maintenanceUntilMs: over.beganMs, reason: 'resolved' } as const;
-  await assertSays(over, ended, /or earlier and lasted at least 5 min 12 s/, /o antes y duró al menos 5 min 12 s/);
-  const excursion = { version: 1, started_ms: alert.beganMs - 60_000, ended_ms: null, is_boolean: false, peak: null };
-  for (const setting of [
-    { ...maintained, excursion },
-    { rule, maintenanceUntilMs: alert.beganMs - 60_000 },
-  ]) {
-    assert.doesNotMatch((await compose(alert, setting)).mail.text, /earlier/);
-  }
+test('without the database, every message of an incident counts from the recorded start', async () => {
+  const sinceUs = (Date.now() - 912_000) * 1000;
+  const raise = { ...reading(205.2, 207, { ...readingAt(Date.now()).evidence, since_us: sinceUs }), agoS: 312 };
+  const takeover = { evidence: { ...raise.evidence, replaces: 'old' } };
+  const began = formatTimestamp(sinceUs / 1000, { language: 'en', timeZone: 'UTC' }, Date.now());
+  for (const alert of [track(raise), track(takeover)])
+    assert.equal((await compose(alert, { rule })).content.began, began);
+  const { text } = (await compose(track(raise, RECOVERED[2]), { rule, reason: 'resolved' })).content;
+  assert.match(text, /lasted 15 min 12 s/);
 });
 
 test('an alert that an edit raised on an older value does not give the edit as a certain start', async () => {
-  await assertSays(raisedOnReading(Date.now() - 60_000), { rule }, /began at .+ or earlier\./, /o antes\./);
+  const evidence = { ...readingAt(Date.now() - 60_000).evidence, since_us: Date.now() * 1000 };
+  await assertSays(track({ evidence }), { rule }, /began at .+ or earlier\./, /o antes\./);
+});
+
+test('a reminder without the database does not give the peak at the raise as the peak so far', async () => {
+  const peak = { metric: 'v', value: 205.2, time_us: 0 };
+  const { text } = (await compose(track(reading(205.2, 207, { peak })), { rule, reason: 'reminder' })).content;
+  assert.doesNotMatch(text, /so far/);
+});
+
+test('maintenance has its own title, except for programs, which may match the earlier one', async () => {
+  const alert = track(reading(205.2), { kind: 'cancelled', end_reason: 'maintenance' });
+  const setting = { rule, reason: 'cancelled' } as const;
+  await assertSays(alert, setting, /^Paused for maintenance: .+put in maintenance/s, /^En pausa por mantenimiento: /);
+  const { content } = await compose(alert, { ...setting, configuration: { kind: 'webhook', preset: 'standard' } });
+  assert.match(content.title, /^No longer monitored: /);
 });
 
 test('the first message about an old reading allows for a backlog that is still to come', async () => {

@@ -57,5 +57,5 @@ test('once the database has failed a message, the next ones do not hold their ch
     for (await nextTurn(); !state.isDone; await nextTurn().then(nextTurn)) clock.advance(50);
     return Math.round(performance.now() - fromMs);
   };
-  assert.deepEqual([await waitedMs(), await waitedMs()], [3000, 50]);
+  assert.deepEqual([await waitedMs(), await waitedMs()], [1500, 50]);
 });

@@ -125,11 +125,10 @@ test('a route matches a formula as a threshold, and explains that to whoever lis
   assert.doesNotMatch(refusalOf('other') ?? 'formula', /formula/);
 });
 
-test('maintenance ends the alert with a dated result, and makes the start of the next one uncertain', async () => {
-  const cancelled = { kind: 'cancelled', evidence: { rule_version: 1, readings: [] } } satisfies Change;
+test('maintenance ends the alert with a dated result', async () => {
+  const evidence = { rule_version: 1, readings: [] };
   assert.match(
-    await textOf([RAISED, cancelled], { rule, maintenanceUntilMs: Date.now() + 60_000 }),
-    /^No longer monitored: .+ in maintenance\..+\nAt T: s - r was 23 K, above 20 K \([^)]+\)\.$/s,
+    await textOf([RAISED, { kind: 'cancelled', end_reason: 'maintenance', evidence }], { rule }),
+    /^Paused for maintenance: .+ in maintenance\..+\nAt T: s - r was 23 K, above 20 K \([^)]+\)\.$/s,
   );
-  assert.match(await textOf([NOW], { rule, maintenanceUntilMs: Date.now() }), /began at T or earlier\./);
 });

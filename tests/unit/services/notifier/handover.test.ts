@@ -51,6 +51,14 @@ test('after an acknowledgement, those who were told hear only of the end, and ot
   }
 });
 
+test('a handover is followed although the clock was set back in the middle of it', () => {
+  const world = openAlerting({ channels: ['siren'] }, 1);
+  world.handOver('tighter', 'Severe', () => (world.nowMs -= 60_000));
+  assert.deepEqual(deliveredIn(world, 120), ['siren raised']);
+  reload(world, ['alert-2', 'alert-1'], true);
+  assert.deepEqual(deliveredIn(world, 120), []);
+});
+
 test('somebody whom the new alert does not reach is told that the old one has ended', () => {
   const world = openAlerting({}, 1);
   world.setRoute('duty', { to: { people: ['ben'] } });
