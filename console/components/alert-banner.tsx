@@ -1,17 +1,17 @@
+import { alertStartedAt } from '../../contracts/alerts/alert-period.ts';
 import type { Alert } from '../../contracts/api/alerts.ts';
 import { now } from '../api/clock.ts';
 import { currentUser } from '../api/session.ts';
 import { formatTimeOfDay, formatShortDate, roundDuration, type LocaleSettings } from '../format/times.ts';
 import { userLocale, texts, type Texts } from '../i18n/texts.ts';
 import { isRaiseTimeUnknown } from '../live/raise-time.ts';
-import { describePlatformCancellation } from './alert-text.ts';
+import { describeEnd } from './alert-text.ts';
 import { Icon, severityIcon } from './icon.tsx';
 
 /** Describes the alert's state: resolved, cancelled, unacknowledged, or who acknowledged it. */
 export function describeAlertState(alert: Alert, t: Texts, localeSettings: LocaleSettings): string {
   const { acknowledged, state, warned_only: isWarnedOnly } = alert;
-  if (state === 'cancelled') return describePlatformCancellation(alert, t) ?? t.alert.cancelled;
-  if (state === 'cleared') return t.alert.resolved;
+  if (state !== 'active') return describeEnd(alert, t);
   if (isWarnedOnly) return t.alert.outsideZones;
   if (acknowledged === null) return t.alert.unacknowledged;
   const { by, until, token_name: name = by } = acknowledged;
@@ -35,7 +35,7 @@ export function AlertBanner({
 }) {
   const t = texts.value;
   const localeSettings = userLocale.value;
-  const raisedAt = alert.past === true ? (alert.excursion?.started_at ?? alert.began_at) : alert.raised_at;
+  const raisedAt = alert.past === true ? alertStartedAt(alert) : alert.raised_at;
   const raisedMs = Date.parse(raisedAt);
   const isUnacknowledged = needsAcknowledgement(alert);
   const actualVariant = alert.state === 'active' ? alert.severity.toLowerCase() : 'ended';

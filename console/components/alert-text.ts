@@ -1,5 +1,6 @@
-import { periodOf } from '../../contracts/alerts/alert-period.ts';
+import { alertStartedAt, periodOf } from '../../contracts/alerts/alert-period.ts';
 import type { Alert, StationEvidence } from '../../contracts/api/alerts.ts';
+import { REHEARSAL_RULES } from '../../core/residents/audience.ts';
 import { NBSP, formatKm, formatQuantity, formatNumber, formatReading } from '../format/measures.ts';
 import type { Texts } from '../i18n/en.ts';
 import { describeMagnitude } from './earthquake.ts';
@@ -66,7 +67,7 @@ export function describePeakReading(
   nowMs?: number,
 ): string | undefined {
   if (excursion !== undefined) return describeExcursion(excursion, state === 'active', t, locale, nowMs);
-  if (formula !== undefined) return describeFormulaExcursion(formula, t, locale);
+  if (formula !== undefined) return describeFormulaExcursion(formula, state === 'active', t, locale);
   if (strongest === null) return undefined;
   const { value, unit } = strongest;
   if (device === null) return t.alert.peakAt(strongest.device.name, formatQuantity(value, unit, locale));
@@ -84,16 +85,21 @@ export function summariseAlertEvidence(
   return [describeMagnitude(alert, t, locale), evidence].filter(Boolean).join(' ');
 }
 
-/** The time under which an alert is listed: when its cause began, where that is known. */
-export const startedMsOf = (alert: Alert): number =>
-  Date.parse(periodOf(alert)?.started_at ?? (alert.past === true ? alert.began_at : alert.raised_at));
+/** The time under which an alert, or the incident that it stands for, is listed. */
+export const startedMsOf = (alert: Alert): number => Date.parse(alert.incident_started_at ?? alertStartedAt(alert));
 
-/** Why the platform cancelled the alert; undefined if it did not. */
-export function describePlatformCancellation(
-  alert: Pick<Alert, 'unmonitored' | 'replaced_by' | 'excursion'>,
-  t: Texts,
-): string | undefined {
-  if (alert.replaced_by !== undefined) return t.alert.handedOver;
-  if (alert.excursion?.ended_by_rule_change === true) return t.alert.limitsWidened;
-  return alert.unmonitored ? t.alert.unmonitored : undefined;
+/** Gives the newest alert of an incident the start and the duration of the whole incident. */
+export function withIncidentPeriod(alert: Alert): Alert {
+  const { excursion, formula, incident_started_at: startedAt } = alert;
+  const period = periodOf(alert);
+  if (startedAt === undefined || period === undefined) return alert;
+  const durationS = period.ended_at === null ? null : (Date.parse(period.ended_at) - Date.parse(startedAt)) / 1000;
+  const whole = { started_at: startedAt, duration_s: durationS };
+  return { ...alert, excursion: excursion && { ...excursion, ...whole }, formula: formula && { ...formula, ...whole } };
+}
+
+/** How an ended alert ended. The public view has no reason, and a drill that is stopped early is no false alarm. */
+export function describeEnd({ state, end_reason: reason, rule }: Alert, t: Texts): string {
+  if (reason !== undefined && !REHEARSAL_RULES.includes(rule.id)) return t.endReasons[reason];
+  return state === 'cancelled' ? t.alert.cancelled : t.endReasons.recovered;
 }

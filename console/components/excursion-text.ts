@@ -1,6 +1,11 @@
 import type { AlertPeriod } from '../../contracts/alerts/alert-period.ts';
 import type { Excursion, FormulaExcursion } from '../../contracts/api/alerts.ts';
-import { describeFormulaResult, type FormulaStyle } from '../../core/text/formula-words.ts';
+import {
+  describeFormulaResult,
+  formatFormulaValue,
+  formatWithLabel,
+  type FormulaStyle,
+} from '../../core/text/formula-words.ts';
 import { formatBoolean } from '../format/booleans.ts';
 import { displayUnitOf } from '../format/display-units.ts';
 import { formatDisplayValue, formatSignificant, unitSymbol, withUnit } from '../format/measures.ts';
@@ -89,14 +94,37 @@ export const formulaStyleOf = (t: Texts, locale: string): FormulaStyle => ({
   format: (value, unit) => withUnit(formatSignificant(value, locale, FORMULA_DIGITS), unit),
 });
 
-/** `When raised: s - r was 23 K, above 20 K (supply 68 °C, return 45 °C). Lasted 25 min.` */
-export function describeFormulaExcursion(formula: FormulaExcursion, t: Texts, locale: string): string {
+/** Undefined for a condition, whose limit only separates true from false. */
+export function describeFormulaLimit({ raised, threshold, condition }: FormulaExcursion, t: Texts, locale: string) {
+  if (threshold === null || typeof raised.value === 'boolean') return undefined;
+  const limit = formatWithLabel(threshold, raised.unit, formulaStyleOf(t, locale));
+  const hasSide = condition === 'above' || condition === 'below' || condition === 'beyond';
+  return hasSide ? t.excursion.conditions[condition](limit) : limit;
+}
+
+/** Undefined if no peak is recorded, and for a condition. */
+export function describeFormulaPeak({ raised, peak, condition }: FormulaExcursion, t: Texts, locale: string) {
+  if (peak === null || typeof raised.value === 'boolean') return undefined;
+  const value = formatFormulaValue({ ...raised, value: peak.value }, formulaStyleOf(t, locale));
+  return { label: condition === 'below' ? t.excursion.lowest : t.excursion.peak, value, at: peak.at };
+}
+
+/** `When raised: s - r was 23 K, above 20 K (supply 68 °C, return 45 °C). Peak: 46 K. Lasted 25 min.` */
+export function describeFormulaExcursion(
+  formula: FormulaExcursion,
+  isActive: boolean,
+  t: Texts,
+  locale: string,
+): string {
   const { raised, condition, duration_s: durationS } = formula;
   const sentence = { tense: 'was', when: condition, maxFormulaLength: MAX_FORMULA_LENGTH } as const;
   const result = describeFormulaResult(raised, sentence, formulaStyleOf(t, locale));
   const duration = durationS !== null && t.excursion.lasted(formatExactDuration(durationS));
   const label = raised.is_outdated === true ? '' : `${t.excursion.formula.whenRaised}: `;
-  const sentences = [`${label}${result}.`, duration, ...describeEnding(formula, t)];
+  // While the alert is active, its peak is only that of the last transition.
+  const peak = isActive ? undefined : describeFormulaPeak(formula, t, locale);
+  const peakText = peak && t.excursion.measured(peak.label, peak.value, undefined);
+  const sentences = [`${label}${result}.`, peakText, duration, ...describeEnding(formula, t)];
   return sentences.filter(Boolean).join(' ');
 }
 

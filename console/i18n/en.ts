@@ -2,6 +2,7 @@ import type { DeviceState } from '../../contracts/api/devices.ts';
 import type { NoTriggerReason } from '../../contracts/api/alerts.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
 import { BOOLEAN_WORDS } from '../../core/text/boolean-words.ts';
+import { END_REASON_WORDS } from '../../core/text/end-reason-words.ts';
 import { FORMULA_WORDS } from '../../core/text/formula-words.ts';
 import { NBSP } from '../format/measures.ts';
 import type { RoundedDuration } from '../format/times.ts';
@@ -116,7 +117,6 @@ export const en = {
     acknowledgedByYouUntil: (clock: string) => `Acknowledged by you until ${clock}`,
     acknowledge: 'Acknowledge',
     unacknowledge: 'Unacknowledge',
-    continues: 'Continues an alert that maintenance interrupted',
     resolvesAutomatically: 'This alert resolves automatically when its condition ends.',
     updatedAt: 'Updated',
     acknowledgeTitle: (title: string) => `Acknowledge “${title}”?`,
@@ -124,12 +124,7 @@ export const en = {
     acknowledgeHint: 'This stops escalation and reminders, unless the severity increases.',
     details: 'View details',
     undo: 'Undo',
-    resolved: 'Resolved',
     cancelled: 'Cancelled',
-    unmonitored: 'Monitoring stopped',
-    limitsWidened: 'Moved to wider limits',
-    handedOver: 'Moved to another rule',
-    successor: 'The limits changed. Open the alert that took over',
     peakAt: (device: string, value: string) => `Peak at ${device}: ${value}.`,
     whenResolved: (value: string) => `Value when resolved: ${value}.`,
     measured: (value: string) => `Value: ${value}.`,
@@ -174,6 +169,18 @@ export const en = {
   },
 
   clockOffset: (time: string, isBehind: boolean) => `${time} ${isBehind ? 'behind' : 'ahead'}`,
+
+  endReasons: END_REASON_WORDS.en,
+  incident: {
+    tookOver: 'Took over from the alert of another rule',
+    continues: 'Continues an alert that maintenance interrupted',
+    worsened: 'Follows a cancelled alert whose severity has risen',
+    limits: (before: string, after: string) => `Threshold until then: ${before}. From then on: ${after}.`,
+    wentOn: 'The incident went on in a later alert',
+    stillActive: 'It is still active.',
+    outcome: (end: string, time: string) => `${end}: ${time}.`,
+    alerts: (count: number) => `One incident, ${count} alerts.`,
+  },
 
   alertPage: {
     acknowledgeFor1h: 'for 1 h',
@@ -244,9 +251,7 @@ export const en = {
     quorumReached: (device: string, triggeredStations: number) => `${device} triggered: quorum of ${triggeredStations}`,
     raisedAs: (severity: string) => `Raised as ${severity}`,
     acknowledgedBy: (user: string) => `Acknowledged by ${user}`,
-    resolved: 'Resolved',
     cancelledBy: (user: string) => `Cancelled by ${user}`,
-    cancelled: 'Cancelled',
   },
 
   alerts: {

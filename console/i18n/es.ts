@@ -2,6 +2,7 @@ import type { DeviceState } from '../../contracts/api/devices.ts';
 import type { NoTriggerReason } from '../../contracts/api/alerts.ts';
 import type { Severity } from '../../core/alerts/alert.ts';
 import { BOOLEAN_WORDS } from '../../core/text/boolean-words.ts';
+import { END_REASON_WORDS } from '../../core/text/end-reason-words.ts';
 import { FORMULA_WORDS } from '../../core/text/formula-words.ts';
 import { NBSP } from '../format/measures.ts';
 import type { RoundedDuration } from '../format/times.ts';
@@ -123,7 +124,6 @@ export const es: Texts = {
     acknowledgedByYouUntil: (clock) => `Reconocida por usted hasta las ${clock}`,
     acknowledge: 'Reconocer',
     unacknowledge: 'Quitar reconocimiento',
-    continues: 'Continúa una alerta que el mantenimiento interrumpió',
     resolvesAutomatically: 'Esta alerta se resuelve automáticamente cuando termina su condición.',
     updatedAt: 'Actualizada',
     acknowledgeTitle: (title) => `¿Reconocer «${title}»?`,
@@ -131,12 +131,7 @@ export const es: Texts = {
     acknowledgeHint: 'Se detienen el escalado y los recordatorios, salvo que aumente la gravedad.',
     details: 'Ver detalles',
     undo: 'Deshacer',
-    resolved: 'Resuelta',
     cancelled: 'Cancelada',
-    unmonitored: 'Vigilancia interrumpida',
-    limitsWidened: 'Pasa a límites más amplios',
-    handedOver: 'Pasa a otra regla',
-    successor: 'Los límites cambiaron. Abrir la alerta que tomó el relevo',
     peakAt: (device, value) => `Pico en ${device}: ${value}.`,
     whenResolved: (value) => `Valor al resolverse: ${value}.`,
     measured: (value) => `Valor: ${value}.`,
@@ -182,6 +177,18 @@ export const es: Texts = {
   },
 
   clockOffset: (time, isBehind) => `${time} ${isBehind ? 'atrasado' : 'adelantado'}`,
+
+  endReasons: END_REASON_WORDS.es,
+  incident: {
+    tookOver: 'Tomó el relevo de la alerta de otra regla',
+    continues: 'Continúa una alerta que el mantenimiento interrumpió',
+    worsened: 'Sigue a una alerta cancelada cuya gravedad ha aumentado',
+    limits: (before, after) => `Umbral hasta entonces: ${before}. Desde entonces: ${after}.`,
+    wentOn: 'El incidente continuó en una alerta posterior',
+    stillActive: 'Sigue activo.',
+    outcome: (end, time) => `${end}: ${time}.`,
+    alerts: (count) => `Un incidente, ${count} alertas.`,
+  },
 
   alertPage: {
     acknowledgeFor1h: 'durante 1 h',
@@ -251,9 +258,7 @@ export const es: Texts = {
     quorumReached: (device, votes) => `${device} se activó: quórum de ${votes}`,
     raisedAs: (severity) => `Emitida como ${severity.toLowerCase()}`,
     acknowledgedBy: (user) => `Reconocida por ${user}`,
-    resolved: 'Resuelta',
     cancelledBy: (user) => `Cancelada por ${user}`,
-    cancelled: 'Cancelada',
   },
 
   alerts: {

@@ -6,6 +6,7 @@ import { selectPlacesToMention } from '../../core/places/choose-places.ts';
 import { MAX_WARNED_PLACES, toWarnedPlace } from '../../contracts/api/warned-places.ts';
 import { shakingSchema, warningHistorySchema } from '../../core/seismology/shaking-schema.ts';
 import { pointToPosition } from '../components/arrivals.ts';
+import { withoutTakenOver } from './active-alerts.ts';
 import type { LatestAlertMessage } from './raise-time.ts';
 
 const toIsoTime = (us: number): string => new Date(us / 1000).toISOString();
@@ -48,7 +49,7 @@ export function applyAlertMessages(
       ...describeEarthquake(frame, [...(known?.places ?? []), ...places]),
     });
   }
-  return [...alerts.values()];
+  return withoutTakenOver([...alerts.values()]);
 }
 
 /**
@@ -105,6 +106,7 @@ function describeFrame(frame: LatestAlertMessage, nameOf: (device: string) => st
     zones: [],
     ended_at: null,
     cause: null,
+    follows: frame.follows,
     wave: null,
     // Only the public view repeats the id as its subject.
     ...(subject === frame.alert_id && { warned_only: true }),

@@ -138,6 +138,8 @@ export interface Transition {
   readonly acknowledged_by?: string | undefined;
   /** When the acknowledgement expires, in Unix microseconds. */
   readonly acknowledged_until_us?: number | undefined;
+  /** The id of the alert that this one takes over or continues. */
+  readonly follows?: string | undefined;
   /** Why the alert ended, in the public view, which hides the actor. */
   readonly end_cause?: 'resolved' | 'false-alarm' | 'unwatched' | undefined;
   readonly note?: string | undefined;

@@ -19,6 +19,7 @@ export const excursion = {
     whenRaised: 'When raised',
     lastKnown: 'Last known, before the result became unknown',
     whenEnded: 'When ended',
+    untilLastUpdate: 'until the last update',
     lastUpdate: 'At the last update',
   },
   started: 'Started',

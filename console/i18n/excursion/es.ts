@@ -21,6 +21,7 @@ export const excursion: typeof en = {
     whenRaised: 'Al activarse',
     lastKnown: 'Lo último que se supo, antes de desconocerse el resultado',
     whenEnded: 'Al terminar',
+    untilLastUpdate: 'hasta la última actualización',
     lastUpdate: 'En la última actualización',
   },
   started: 'Inicio',

@@ -16,6 +16,7 @@ import { TextField } from '../../components/form.tsx';
 import { getFormText } from '../../format/form-data.ts';
 import { formatExactDuration } from '../../format/times.ts';
 import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
+import { IncidentLinks } from './incident.tsx';
 import { findDetectionDelayS, findFirstWarningForPlace, formatWarningTime } from './warning-times.ts';
 
 interface CancelDialogProps {
@@ -49,12 +50,13 @@ function CancelAlertDialog({ alert, onAlertChange, onClose }: CancelDialogProps)
 
 interface AlertHeaderProps {
   readonly alert: AlertDetails;
+  readonly incident: readonly Alert[];
   /** The stations that did not trigger are final. */
   readonly hasAllStations: boolean;
   readonly onAlertChange: (alert: Alert) => void;
 }
 
-export function AlertHeader({ alert, hasAllStations, onAlertChange }: AlertHeaderProps) {
+export function AlertHeader({ alert, incident, hasAllStations, onAlertChange }: AlertHeaderProps) {
   const t = texts.value;
   const { locale } = userLocale.value;
   const length = useRef<HTMLSelectElement>(null);
@@ -86,18 +88,7 @@ export function AlertHeader({ alert, hasAllStations, onAlertChange }: AlertHeade
             </a>
           </p>
         )}
-        {alert.continues !== undefined && (
-          <p class="small">
-            <a href={`/alerts/${alert.continues}`}>{t.alert.continues}</a>
-          </p>
-        )}
-        {alert.replaced_by !== undefined && (
-          <p class="why">
-            <a class="link" href={`/alerts/${alert.replaced_by}`}>
-              {t.alert.successor}
-            </a>
-          </p>
-        )}
+        <IncidentLinks alert={alert} incident={incident} />
         {alert.past === true && (
           <p class="why">{t.sensorHealth[alert.rule.kind === 'quorum' ? 'pastEventHint' : 'pastAlertHint']}</p>
         )}

@@ -40,6 +40,7 @@ import { DeliveriesPanel } from './deliveries-panel.tsx';
 import { DownloadsPanel } from './downloads-panel.tsx';
 import { ExcursionPanel } from './excursion-panel.tsx';
 import { FormulaPanel } from './formula-panel.tsx';
+import { useIncidentAlerts } from './incident.tsx';
 import { RecordSection } from './record-section.tsx';
 import { buildTimeline } from './timeline-events.ts';
 import { TriggeredStationsPanel } from './triggered-stations-panel.tsx';
@@ -109,24 +110,36 @@ function pointOf({ lat, lon }: { readonly lat: number; readonly lon: number }) {
 
 interface TimelineProps {
   readonly alert: AlertDetails;
+  readonly incident: readonly Alert[];
   readonly deliveries: readonly Delivery[];
 }
 
-function AlertTimeline({ alert, deliveries }: TimelineProps) {
+function AlertTimeline({ alert, incident, deliveries }: TimelineProps) {
   const t = texts.value;
   const localeSettings = userLocale.value;
-  const events = buildTimeline({ alert, halfNotifiedMs: medianNotifiedAt(deliveries) }, t, localeSettings.locale);
+  const events = buildTimeline(
+    { alert, incident, halfNotifiedMs: medianNotifiedAt(deliveries) },
+    t,
+    localeSettings.locale,
+  );
   return (
     <Panel id="line" title={t.alertPage.timeline} aside={formatTimeZone(Date.parse(alert.began_at), localeSettings)}>
       <ol class="line">
-        {events.map(({ atMs, text, more, isKey }) => {
+        {events.map(({ atMs, text, more, href, isKey }) => {
           const clock = formatTimeOfDay(atMs, localeSettings, periodOf(alert) === undefined ? 'tenth' : 'second');
           return (
             <li key={`${atMs} ${text}`} class={isKey ? 'key' : undefined}>
               <time dateTime={new Date(atMs).toISOString()}>{clock}</time>
               <i />
               <span>
-                {text} {more !== undefined && <small>{more}</small>}
+                {href === undefined ? (
+                  text
+                ) : (
+                  <a class="link" href={href}>
+                    {text}
+                  </a>
+                )}{' '}
+                {more !== undefined && <small>{more}</small>}
               </span>
             </li>
           );
@@ -161,6 +174,7 @@ export function AlertPage({ id }: { readonly id: string }) {
     if (changes > 0) details.refresh();
   }, [changes]);
   const alert = details.data.value;
+  const incident = useIncidentAlerts(alert);
   const title = alert && formatAlertTitle(alert, t);
   useDocumentTitle(title ?? t.frame.alerts);
 
@@ -172,7 +186,12 @@ export function AlertPage({ id }: { readonly id: string }) {
     <main id="main" class={`alert${alert.status === 'Actual' ? '' : ' is-exercise'}`} tabIndex={-1}>
       <AlertBanner alert={alert} alwaysShowState />
       <div class="page">
-        <AlertHeader alert={alert} hasAllStations={traces?.complete === true} onAlertChange={onAlertChange} />
+        <AlertHeader
+          alert={alert}
+          incident={incident}
+          hasAllStations={traces?.complete === true}
+          onAlertChange={onAlertChange}
+        />
         <div class="cols">
           <div>
             <ExpectedShaking alert={alert} />
@@ -188,7 +207,7 @@ export function AlertPage({ id }: { readonly id: string }) {
             <CommentsPanel alert={alert} reload={details.reload} />
             <CausePanel alert={alert} onAlertChange={onAlertChange} />
             <DeliveriesPanel deliveries={deliveries} isHandedOver={alert.replaced_by !== undefined} />
-            <AlertTimeline alert={alert} deliveries={deliveries ?? []} />
+            <AlertTimeline alert={alert} incident={incident} deliveries={deliveries ?? []} />
           </div>
         </div>
       </div>

@@ -1,12 +1,12 @@
 import type { AlertDetails, FormulaExcursion } from '../../../contracts/api/alerts.ts';
 import type { ReadingsResponse } from '../../../contracts/api/devices.ts';
 import type { FormulaResult } from '../../../core/alerts/formula-result.ts';
-import { formatFormulaInput, formatFormulaValue, formatWithLabel } from '../../../core/text/formula-words.ts';
+import { formatFormulaInput, formatFormulaValue } from '../../../core/text/formula-words.ts';
 import { toChartLane, type ChartLane } from '../../components/chart/chart-model.ts';
-import { formulaStyleOf } from '../../components/excursion-text.ts';
+import { describeFormulaLimit, describeFormulaPeak, formulaStyleOf } from '../../components/excursion-text.ts';
 import { texts, userLocale } from '../../i18n/texts.ts';
 import { AlertChartPanel } from './alert-chart-panel.tsx';
-import { AlertFacts } from './alert-facts.tsx';
+import { AlertFacts, formatFactTime, type AlertFact } from './alert-facts.tsx';
 
 interface FormulaPanelProps {
   readonly alert: AlertDetails;
@@ -27,7 +27,7 @@ export function FormulaPanel({ alert, formula }: FormulaPanelProps) {
   const hasLaterResult = JSON.stringify(latest) !== JSON.stringify(raised);
   return (
     <AlertChartPanel {...{ alert, metrics, lanesOf }} title={words.formula.title}>
-      <AlertFacts alert={alert} period={formula} facts={[[words.threshold, describeLimit(formula)]]} />
+      <AlertFacts alert={alert} period={formula} facts={factsOf(formula, alert.state === 'active')} />
       <div class="formula-results">
         <ResultTable caption={words.formula.whenRaised} result={raised} />
         {hasLaterResult && (
@@ -41,13 +41,13 @@ export function FormulaPanel({ alert, formula }: FormulaPanelProps) {
   );
 }
 
-/** Undefined for a condition, whose limit only separates true from false. */
-function describeLimit({ raised, threshold, condition }: FormulaExcursion): string | undefined {
-  if (threshold === null || typeof raised.value === 'boolean') return undefined;
+function factsOf(formula: FormulaExcursion, isActive: boolean): readonly AlertFact[] {
   const t = texts.value;
-  const limit = formatWithLabel(threshold, raised.unit, formulaStyleOf(t, userLocale.value.locale));
-  const hasSide = condition === 'above' || condition === 'below' || condition === 'beyond';
-  return hasSide ? t.excursion.conditions[condition](limit) : limit;
+  const { locale } = userLocale.value;
+  const limit: AlertFact = [t.excursion.threshold, describeFormulaLimit(formula, t, locale)];
+  const peak = describeFormulaPeak(formula, t, locale);
+  if (peak === undefined) return [limit];
+  return [limit, [peak.label, peak.value, isActive ? t.excursion.formula.untilLastUpdate : formatFactTime(peak.at)]];
 }
 
 function ResultTable({ caption, result }: { readonly caption: string; readonly result: FormulaResult }) {

@@ -1,23 +1,33 @@
 import { periodOf } from '../../../contracts/alerts/alert-period.ts';
-import type { AlertDetails, AlertTransition } from '../../../contracts/api/alerts.ts';
+import type { Alert, AlertDetails, AlertTransition } from '../../../contracts/api/alerts.ts';
 import { formulaResultOf } from '../../../core/alerts/formula-result.ts';
 import { formatFormulaValue } from '../../../core/text/formula-words.ts';
 import { formatQuantity } from '../../format/measures.ts';
-import { describePlatformCancellation } from '../../components/alert-text.ts';
+import { describeEnd } from '../../components/alert-text.ts';
 import { formatMagnitude } from '../../components/earthquake.ts';
-import { formatExcursionValue, formulaStyleOf, peakLabelOf } from '../../components/excursion-text.ts';
+import {
+  describeFormulaLimit,
+  describeFormulaPeak,
+  describeThreshold,
+  formatExcursionValue,
+  formulaStyleOf,
+  peakLabelOf,
+} from '../../components/excursion-text.ts';
 import type { Texts } from '../../i18n/en.ts';
 
 export interface TimelineEvent {
   readonly atMs: number;
   readonly text: string;
   readonly more?: string | undefined;
+  readonly href?: string;
   /** Whether the event changed the alert's state or severity; such events are highlighted. */
   readonly isKey: boolean;
 }
 
 interface TimelineInput {
   readonly alert: AlertDetails;
+  /** The alerts of its incident, as far as they are loaded. */
+  readonly incident: readonly Alert[];
   /** When half of the recipients had been notified, in Unix milliseconds. */
   readonly halfNotifiedMs: number | undefined;
 }
@@ -29,7 +39,7 @@ const MAX_ARRIVALS = 3;
 const MAGNITUDE_STEP = 0.5;
 
 export function buildTimeline(
-  { alert, halfNotifiedMs }: TimelineInput,
+  { alert, incident, halfNotifiedMs }: TimelineInput,
   t: Texts,
   locale: string,
 ): readonly TimelineEvent[] {
@@ -39,7 +49,7 @@ export function buildTimeline(
     events.push({ atMs: typeof at === 'string' ? Date.parse(at) : at, text, isKey, more });
   };
   if (wave !== null) addEvent(wave.at, t.alertPage.originTime);
-  events.push(...excursionEventsOf(alert, t, locale));
+  events.push(...excursionEventsOf(alert, t, locale), ...handoverEventsOf(alert, incident, t, locale));
   const votes = witnesses.flatMap(({ name, id, vote }) =>
     vote === null || id === null ? [] : { ...vote, id, device: name ?? id },
   );
@@ -69,7 +79,7 @@ export function buildTimeline(
   }
   if (isSummarised) addEvent(Math.max(...more.map(({ at }) => Date.parse(at))), t.alertPage.moreTriggered(more.length));
   transitions.forEach((transition, index) => {
-    const { text, isKey } = describeTransition(transition, transitions[index - 1], t);
+    const { text, isKey } = describeTransition(transition, transitions[index - 1], alert, t);
     const { measure, readings, unit } = transition.evidence;
     const isWorse =
       alert.excursion === undefined &&
@@ -90,8 +100,7 @@ export function buildTimeline(
     const at = alert.past === true ? transition.at : transition.decided_at;
     // A past alert has the worst severity of its excursion, which may have begun with a lower one.
     const isPastRaise = alert.past === true && transition.kind === 'raised';
-    const usual = transition.kind === 'cancelled' ? (describePlatformCancellation(alert, t) ?? text) : text;
-    const line = isPastRaise ? t.sensorHealth.pastAlertBegan(t.severity[transition.severity]) : usual;
+    const line = isPastRaise ? t.sensorHealth.pastAlertBegan(t.severity[transition.severity]) : text;
     if (line !== '') addEvent(at, line, isKey, transition.note ?? more ?? resultText ?? foreign);
   });
   if (alert.past === true)
@@ -111,14 +120,42 @@ function excursionEventsOf(alert: AlertDetails, t: Texts, locale: string): Timel
   if (period === undefined) return [];
   const { started_at: startedAt, ended_at: endedAt } = period;
   const { excursion } = alert;
-  const peak = excursion?.peak ?? null;
+  const peak = describePeak(alert, t, locale);
   const event = (at: string, text: string): TimelineEvent => ({ atMs: Date.parse(at), text, isKey: false });
-  const peakText =
-    excursion && peak && `${peakLabelOf(excursion, t)}: ${formatExcursionValue(excursion, peak.value, t, locale)}`;
   return [
     event(startedAt, excursion?.measure === 'silence' ? t.excursion.lastSeenEvent : t.excursion.startedEvent),
-    ...(peak && peakText ? [event(peak.at, peakText)] : []),
+    ...(peak ? [event(peak.at, `${peak.label}: ${peak.value}`)] : []),
     ...(endedAt === null ? [] : [event(endedAt, t.excursion.endedEvent)]),
+  ];
+}
+
+function describePeak({ excursion, formula, state }: Alert, t: Texts, locale: string) {
+  if (formula !== undefined && state !== 'active') return describeFormulaPeak(formula, t, locale);
+  if (!excursion?.peak) return undefined;
+  const { value, at } = excursion.peak;
+  return { label: peakLabelOf(excursion, t), value: formatExcursionValue(excursion, value, t, locale), at };
+}
+
+/** How an alert relates to the one that it follows. */
+export function describePredecessor({ replaces, continues }: Alert, t: Texts): string {
+  if (replaces !== undefined) return t.incident.tookOver;
+  return continues === undefined ? t.incident.worsened : t.incident.continues;
+}
+
+/** Links to the previous and the next alert of the incident, with the limits if they differ. */
+function handoverEventsOf(alert: Alert, incident: readonly Alert[], t: Texts, locale: string): TimelineEvent[] {
+  const limitOf = ({ excursion, formula }: Partial<Alert> = {}): string | undefined =>
+    excursion ? describeThreshold(excursion, t, locale) : formula && describeFormulaLimit(formula, t, locale);
+  const handover = (from: Alert | undefined, to: Alert, text: string, linkedId: string): TimelineEvent => {
+    const [before, after] = [limitOf(from), limitOf(to)];
+    const more = before && after && before !== after ? t.incident.limits(before, after) : undefined;
+    return { atMs: Date.parse(to.raised_at), text, more, href: `/alerts/${linkedId}`, isKey: false };
+  };
+  const previous = incident.find(({ id }) => id === alert.follows);
+  const next = incident.find(({ follows }) => follows === alert.id);
+  return [
+    ...(alert.follows === undefined ? [] : [handover(previous, alert, describePredecessor(alert, t), alert.follows)]),
+    ...(next === undefined ? [] : [handover(alert, next, t.incident.wentOn, next.id)]),
   ];
 }
 
@@ -145,6 +182,7 @@ function revisionsOf(transitions: readonly AlertTransition[], t: Texts, locale: 
 function describeTransition(
   { kind, severity, actor, acknowledges }: AlertTransition,
   before: AlertTransition | undefined,
+  alert: Alert,
   t: Texts,
 ): { readonly text: string; readonly isKey: boolean } {
   switch (kind) {
@@ -157,12 +195,10 @@ function describeTransition(
       return { text: severity === before?.severity ? '' : t.severity[severity], isKey: true };
     }
     case 'cleared':
-      return { text: t.alertPage.resolved, isKey: true };
-    case 'cancelled':
-      return {
-        text:
-          actor.kind === 'operator' ? t.alertPage.cancelledBy(actor.token_name ?? actor.handle) : t.alertPage.cancelled,
-        isKey: true,
-      };
+    case 'cancelled': {
+      const isByOperator = actor.kind === 'operator' && alert.unmonitored !== true && kind === 'cancelled';
+      const text = isByOperator ? t.alertPage.cancelledBy(actor.token_name ?? actor.handle) : describeEnd(alert, t);
+      return { text, isKey: true };
+    }
   }
 }

@@ -4,12 +4,14 @@ import { now } from '../../api/clock.ts';
 import { SeverityBadge } from '../../components/badges.tsx';
 import { formatTimeOfDay, formatShortDate, formatTimeZone, roundDuration } from '../../format/times.ts';
 import {
-  describePlatformCancellation,
+  describeEnd,
   summariseAlertEvidence,
   formatAlertTitle,
   startedMsOf,
+  withIncidentPeriod,
 } from '../../components/alert-text.ts';
 import { userLocale, texts, type Texts } from '../../i18n/texts.ts';
+import { withoutTakenOver } from '../../live/active-alerts.ts';
 
 /** Actual alerts before exercises, then by severity. Equal ones keep their order. */
 export function worstFirst(alerts: readonly Alert[]): Alert[] {
@@ -18,10 +20,10 @@ export function worstFirst(alerts: readonly Alert[]): Alert[] {
   return alerts.toSorted((a, b) => rank(a) - rank(b));
 }
 
-/** Lists alerts in two groups: active, then ended. */
+/** Lists incidents, each by its newest alert, in two groups: active, then ended. */
 export function AlertTable({ alerts }: { readonly alerts: readonly Alert[] }) {
   const t = texts.value.alerts;
-  const newest = alerts.toSorted((a, b) => startedMsOf(b) - startedMsOf(a));
+  const newest = withoutTakenOver(alerts).toSorted((a, b) => startedMsOf(b) - startedMsOf(a));
   const groups = [
     { name: t.active, alerts: worstFirst(newest.filter(({ state }) => state === 'active')) },
     { name: t.ended, alerts: newest.filter(({ state }) => state !== 'active') },
@@ -77,12 +79,7 @@ function AlertTableRow({ alert }: { readonly alert: Alert }) {
         <a class="name" href={`/alerts/${alert.id}`}>
           {formatAlertTitle({ ...alert, status: 'Actual' }, t)}
         </a>
-        <small>
-          {alert.unmonitored === true && `${describePlatformCancellation(alert, t)}. `}
-          {alert.state === 'cancelled' && alert.unmonitored !== true
-            ? t.alert.cancelled
-            : summariseAlertEvidence(alert, t, localeSettings.locale, now.value)}
-        </small>
+        <small>{summariseIncident(alert, t, localeSettings.locale)}</small>
       </td>
       <td class="zone soft">{alert.zones.map(({ name }) => name).join(', ')}</td>
       <td class="by soft">{acknowledgedBy(alert, t)}</td>
@@ -91,10 +88,24 @@ function AlertTableRow({ alert }: { readonly alert: Alert }) {
   );
 }
 
-function acknowledgedBy({ acknowledged, raised_at: raisedAt, state, warned_only: isWarnedOnly }: Alert, t: Texts) {
+function summariseIncident(alert: Alert, t: Texts, locale: string): string {
+  const { state, unmonitored, end_reason: reason, incident_alerts: count = 1 } = alert;
+  if (state === 'cancelled' && unmonitored !== true) return describeEnd(alert, t);
+  const sentences = [
+    reason !== undefined && reason !== 'recovered' && `${describeEnd(alert, t)}.`,
+    summariseAlertEvidence(withIncidentPeriod(alert), t, locale, now.value),
+    count > 1 && t.incident.alerts(count),
+  ];
+  return sentences.filter(Boolean).join(' ');
+}
+
+function acknowledgedBy(alert: Alert, t: Texts) {
+  const { acknowledged, state, warned_only: isWarnedOnly, incident_alerts: count = 1 } = alert;
   if (isWarnedOnly) return <span class="quiet">{t.alert.outsideZones}</span>;
   if (acknowledged === null)
     return state === 'active' ? <b>{t.alert.unacknowledgedShort}</b> : <span class="quiet">–</span>;
-  const afterS = (Date.parse(acknowledged.at) - Date.parse(raisedAt)) / 1000;
+  // An incident may have been acknowledged before its newest alert was raised.
+  const fromMs = count > 1 ? startedMsOf(alert) : Date.parse(alert.raised_at);
+  const afterS = (Date.parse(acknowledged.at) - fromMs) / 1000;
   return t.alerts.acknowledgedAfter(acknowledged.token_name ?? acknowledged.by, t.span(roundDuration(afterS)));
 }

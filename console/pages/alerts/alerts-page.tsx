@@ -25,6 +25,7 @@ import { ZoneFilter } from '../../components/zone-filter.tsx';
 import { toLocalDate, datesEndingAt, localMidnightMs } from '../../format/days.ts';
 import { formatLongDate } from '../../format/times.ts';
 import { userLocale, texts } from '../../i18n/texts.ts';
+import { withoutTakenOver } from '../../live/active-alerts.ts';
 import { alertChangeCount, alertStreamStatus } from '../../live/live-alerts.ts';
 import { AlertCalendar } from './alert-calendar.tsx';
 import { AlertTable, worstFirst } from './alert-table.tsx';
@@ -66,13 +67,13 @@ export function AlertsPage() {
   const filter = { ...choice, severity, from: startOf(day ?? days[0] ?? last), to: endOfDay(day ?? last) };
   const past = useResource(
     JSON.stringify(filter),
-    (signal) => callApi(alertsApi.list, { query: { ...filter, limit: PAGE_SIZE * pages }, signal }),
+    (signal) => callApi(alertsApi.list, { query: { ...filter, group: 'incident', limit: PAGE_SIZE * pages }, signal }),
     REFRESH_INTERVAL_MS,
   );
   // More pages extend the list, so it stays in view while they load.
   useEffect(() => (pages > 1 ? past.reload() : undefined), [pages]);
   const counted = useApi(alertsApi.countByDay, {
-    query: { ...choice, time_zone: timeZone, from: startOf(days[0] ?? last), to: endOfDay(last) },
+    query: { ...choice, group: 'incident', time_zone: timeZone, from: startOf(days[0] ?? last), to: endOfDay(last) },
     intervalMs: REFRESH_INTERVAL_MS,
   });
   const active = useResource<readonly Alert[]>(
@@ -85,7 +86,7 @@ export function AlertsPage() {
     if (changes === 0) return;
     for (const each of [past, counted, active]) each.refresh();
   }, [changes]);
-  const activeAlerts = active.data.value;
+  const activeAlerts = active.data.value && withoutTakenOver(active.data.value);
   const open = worstFirst(activeAlerts?.filter(needsAcknowledgement) ?? []);
   const isDisconnected = alertStreamStatus.value.state === 'disconnected';
   const found = past.current();

@@ -58,7 +58,7 @@ function Verified() {
 
 function LastAlert() {
   const t = texts.value;
-  const past = useApi(alertsApi.list, { query: { limit: 1 } }).data.value;
+  const past = useApi(alertsApi.list, { query: { group: 'incident', limit: 1 } }).data.value;
   if (past === undefined) return null;
   const [last] = past.items;
   return (

@@ -104,7 +104,7 @@ async function loadStatistics(chosen: TimeRange | undefined, timeZone: string, s
   const toMs = serverNowMs();
   const load = async (length: TimeRange) => {
     const from = new Date(startOfRange(length, toMs, timeZone)).toISOString();
-    const query = { from, to: new Date(toMs).toISOString(), time_zone: timeZone };
+    const query = { from, to: new Date(toMs).toISOString(), time_zone: timeZone, group: 'incident' } as const;
     return { ...(await callApi(statisticsApi.get, { query, signal })), length };
   };
   const loaded = await load(chosen ?? 'month');

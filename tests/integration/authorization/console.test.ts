@@ -80,6 +80,6 @@ test('the console shows a zone admin accurate, readable labels', async () => {
   await page.setViewport({ width: 375, height: 740 });
   await browser.load(page, `/alerts/${id}`);
   await page.waitForSelector('.band');
-  assert.match(String(await page.evaluate(`document.querySelector('.band').innerText`)), /Cancelled/);
+  assert.match(String(await page.evaluate(`document.querySelector('.band').innerText`)), /False alarm/);
   assert.deepEqual(browser.faults, []);
 });

@@ -1,16 +1,22 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Page } from 'puppeteer-core';
+import { NBSP } from '../../../console/format/measures.ts';
 import { alertDetailsSchema } from '../../../contracts/api/alerts.ts';
 import { reportSchema } from '../../../contracts/api/records.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
+import { AlertStore } from '../../../control/alerting/alerts/alert-store.ts';
+import { acknowledgeAlert } from '../../../control/alerting/alerts/operate-alerts.ts';
+import { changeDevices } from '../../../control/fleet/devices/change-devices.ts';
 import type { Reading } from '../../../core/telemetry/reading.ts';
+import { storePastAlerts } from '../../../services/worker/alerts/store-past-alerts.ts';
 import { ExcursionLoop } from '../../../services/worker/evidence/excursion-loop.ts';
 import { says, untilLoaded, type ConsoleBrowser } from '../../../testbed/browser/console-browser.ts';
 import { metricName, numberReading } from '../../../testbed/readings/packs.ts';
+import { ADMIN, valueOf } from '../../../testbed/registry/control.ts';
 import { Registry } from '../../../testbed/registry/registry.ts';
 import { thresholdRule } from '../../../testbed/registry/threshold-rule.ts';
-import { assertForEverybody, openConsoleBrowser, press, textOf } from '../../support/console-browser.ts';
+import { assertForEverybody, clickOn, openConsoleBrowser, press, textOf } from '../../support/console-browser.ts';
 import { rateRule } from '../../support/detecting.ts';
 import { eventually } from '../../support/eventually.ts';
 import { differenceRule } from '../../support/formula-alerts.ts';
@@ -178,7 +184,7 @@ test('the list and its export give each excursion, worst first', async () => {
   await page.waitForFunction('window.exported');
   const [start, peak, end] = [16, 9, 5].map((minutes) => new Date(minutesAgoUs(minutes) / 1000).toISOString());
   const csv = String(await page.evaluate('exported.text()'));
-  assert.ok(csv.includes(`,north-1,temperature,${start},${end},660,above,8,12.25,${peak},°C,resolved\r\n`), csv);
+  assert.ok(csv.includes(`,north-1,temperature,${start},${end},660,above,8,12.25,${peak},°C,resolved,recovered,`), csv);
 });
 
 test('an alert page has the crossing, the peak and the threshold in its chart', async () => {
@@ -239,7 +245,8 @@ test('a saved peak outlives the readings, and without either no peak is claimed'
   await database.query('DELETE FROM readings');
   await browser.load(page, '/alerts');
   assert.ok((await textsOf('.what small')).includes(WARM_SUMMARY));
-  await database.query('UPDATE alerts SET excursion = NULL');
+  // As an earlier release stored it.
+  await database.query(`UPDATE alerts SET excursion = NULL; UPDATE alert_transitions SET evidence = evidence - 'peak'`);
   await browser.load(page, '/alerts');
   assert.ok(
     (await textsOf('.what small')).includes('Value when raised: 11.2 °C (threshold: above 8 °C). Lasted 11 min.'),
@@ -264,7 +271,7 @@ test("a formula's alert has its result and a chart of its inputs, and is no excu
   );
 
   const summary =
-    'When raised: pump ? s - r : 0 was 23 =<b>K, above 20 =<b>K (pump: yes, supply 68 °C, return 45 °C). Lasted 5 min.';
+    'When raised: pump ? s - r : 0 was 23 =<b>K, above 20 =<b>K (pump: yes, supply 68 °C, return 45 °C). Peak: 25 =<b>K. Lasted 5 min.';
   assert.equal(await openAlert('delta', 'north-1'), summary);
   assert.deepEqual(await textsOf('.formula-results td'), [
     ...['23 =<b>K', 'yes', '68 °C', '45 °C'],
@@ -279,14 +286,14 @@ test("a formula's alert has its result and a chart of its inputs, and is no excu
   await page.evaluate('URL.createObjectURL = (blob) => ((window.exported = blob), "data:,")');
   await press(page, 'Export');
   await page.waitForFunction('window.exported');
-  const [start, end] = [6, 1].map((minutes) => new Date(minutesAgoUs(minutes) / 1000).toISOString());
+  const [start, peak, end] = [6, 3, 1].map((minutes) => new Date(minutesAgoUs(minutes) / 1000).toISOString());
   const csv = String(await page.evaluate('exported.text()'));
-  assert.ok(csv.includes(`,north-1,,${start},${end},300,above,20,,,'=<b>K,resolved\r\n`), csv);
+  assert.ok(csv.includes(`,north-1,,${start},${end},300,above,20,25,${peak},'=<b>K,resolved,recovered,`), csv);
 
   const [from, to] = [-1, 1].map((days) => new Date(NOW_MS + days * 86_400_000).toISOString().slice(0, 10));
   const report = await api.ask('GET', `/v1/readings/report?device=north-1&from=${from}&to=${to}`, { token });
   const listed = reportSchema.parse(report.body).devices.flatMap(({ excursions }) => excursions);
-  assert.deepEqual(listed.map(({ headline }) => headline).sort(), ['Door open', 'Out of range']);
+  assert.deepEqual(listed.map(({ headline }) => headline).sort(), ['Door open', 'Out of range', 'Poor transfer']);
 });
 
 test("a formula's result and inputs are hidden from a user whose zones the device has left", async () => {
@@ -304,4 +311,68 @@ test("a formula's result and inputs are hidden from a user whose zones the devic
     assert.match(text, /Poor transfer/);
     assert.doesNotMatch(text, /supply|measure|s - r/);
   }
+});
+
+test('a leak that was acknowledged, put in maintenance and dried is one row, and its alerts link to each other', async () => {
+  const { stores } = api;
+  const leak = { id: 'leak', headline: 'Leak', status: 'Actual', scope: { metrics: ['leak'] } } as const;
+  await new Registry(stores.database).applyRules([thresholdRule({ ...leak, limit: 0.5, clear_limit: 0.5 })]);
+  await region.project();
+  await using _storing = await startStoringAlerts(stores);
+  const send = (timeUs: number, value: boolean) =>
+    region.send({
+      device: 'nowhere-1',
+      readings: [{ metric: metricName('leak'), timeUs, unit: undefined, value }],
+      receivedUs: timeUs,
+    });
+  const idsOfLeak = async () =>
+    (await query(`SELECT id FROM alerts WHERE rule_id = 'leak' ORDER BY follows IS NOT NULL`)).map(String);
+  const startedUs = (Date.now() - 120_000) * 1000;
+  await send(startedUs, true);
+  const first = await eventually(async () => (await idsOfLeak())[0] ?? assert.fail('the alert is not stored'));
+  valueOf(await acknowledgeAlert(stores, ADMIN, first, {}));
+  const endsAt = new Date(Date.now() + 3_600_000).toISOString();
+  valueOf(await changeDevices(stores, ADMIN, ['nowhere-1'], { action: 'start-maintenance', ends_at: endsAt }));
+  await region.project();
+  await send(Date.now() * 1000, true);
+  await send(Date.now() * 1000, false);
+  await storePastAlerts(stores.redis, new AlertStore(stores.database), stores.log);
+  const second = await eventually(async () => (await idsOfLeak())[1] ?? assert.fail('the recovery is not stored'));
+
+  await browser.load(page, '/alerts?rule=leak');
+  await says(page, 'One incident, 2 alerts.');
+  const [row = '', ...others] = await textsOf('.past tbody tr:not(.heading)');
+  assert.deepEqual(others, []);
+  assert.match(row, /Lasted 2 min.+ana, after 2 min/);
+  await says(page, 'All 1');
+  await browser.go(page, `/alerts/${first}`);
+  await says(page, 'Paused for maintenance');
+  await says(page, 'The incident went on in a later alert. Resolved:');
+  assert.ok(await page.$(`.line a[href="/alerts/${second}"]`));
+});
+
+test('the timeline of an alert that took over has the handover, and both limits', async () => {
+  const registry = new Registry(api.stores.database);
+  const shelf = { headline: 'Too warm', status: 'Actual', scope: { metrics: ['shelf'] }, unit: 'Cel' } as const;
+  const wide = thresholdRule({ ...shelf, id: 'wide', limit: 8, clear_limit: 7 });
+  await using _storing = await startStoringAlerts(api.stores);
+  for (const rules of [
+    [wide],
+    [{ ...wide, version: 2, enabled: false }, thresholdRule({ ...shelf, id: 'tight', limit: 6, clear_limit: 5 })],
+  ]) {
+    await registry.applyRules(rules);
+    await region.project();
+    await region.send({ device: 'south-1', readings: [numberReading('shelf', Date.now() * 1000, 11, 'Cel')] });
+  }
+  await eventually(async () =>
+    assert.deepEqual(await query(`SELECT state FROM alerts WHERE rule_id IN ('tight', 'wide') ORDER BY rule_id`), [
+      'active',
+      'cancelled',
+    ]),
+  );
+  await openAlert('tight', 'south-1');
+  await says(page, `Threshold until then: above 8${NBSP}°C. From then on: above 6${NBSP}°C.`);
+  await clickOn(page, '.line a');
+  await says(page, 'Moved to another rule');
+  await says(page, 'The incident went on in a later alert. It is still active.');
 });

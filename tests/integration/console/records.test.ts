@@ -110,16 +110,16 @@ test('the browser downloads the export from the server', async (t) => {
 
 test('a move to wider limits is not shown as the end of monitoring', async () => {
   const { rows } = await api.stores.database.query<{ id: string }>(
-    `WITH moved AS (UPDATE alerts SET state = 'cancelled' WHERE state = 'cleared' RETURNING id, version)
+    `WITH moved AS (UPDATE alerts SET state = 'cancelled', end_reason = 'limits_changed' WHERE state = 'cleared' RETURNING id, version)
      UPDATE alert_transitions t SET kind = 'cancelled', evidence = evidence || '{"allowed_by": "wider"}'
      FROM moved WHERE t.alert_id = moved.id AND t.version = moved.version RETURNING id`,
   );
   for (const path of [`/alerts/${rows[0]?.id}`, ADDRESS]) {
     await browser.load(page, path);
     if (path === ADDRESS) await press(page, 'Show report');
-    else await says(page, 'Moved to wider limits');
+    else await says(page, 'Ended by a rule change');
     await says(page, 'Ended because the rule was changed');
-    assert.doesNotMatch(await visibleText(), /Monitoring stopped|may have continued/);
+    assert.doesNotMatch(await visibleText(), /No longer monitored|may have continued/);
   }
 });
 

@@ -31,6 +31,14 @@ test('a frame adds, updates or ends an alert, but never takes the list back to a
   assert.deepEqual(applyAlertMessages(listed, [frame('cancelled', 2, { decided_us: 2e15 })], nameOf), []);
 });
 
+test('an alert that takes over counts once, also before the end of the old one has arrived', () => {
+  const successor = frame('raised', 1, { alert_id: 'next', follows: frame('raised', 1).alert_id });
+  assert.deepEqual(
+    applyAlertMessages([], [frame('raised', 1), successor], nameOf).map(({ id }) => id),
+    ['next'],
+  );
+});
+
 test('without the API an earthquake still gets its magnitude and countdowns from the stream', () => {
   const origin = { lat: 16.2, lon: -98, depth_m: 0, time_us: 1e15, error_m: 5000 };
   const history = { origins: [{ at_us: 1e15, lat: 16.2, lon: -98, depth_m: 0, time_us: 1e15 }], reached: [] };
