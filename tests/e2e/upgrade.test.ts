@@ -47,6 +47,7 @@ async function rollBack(platform: TestPlatform, subscriber: Subscriber): Promise
   await Promise.all(services.filter((name) => name !== 'worker').map((name) => stopCleanly(platform, name)));
   const run = await runTelltale(['migrate', '--to', PREVIOUS_RELEASE], platform.settingsOf('api'));
   assert.equal(run.code, 0, run.stderr);
+  assert.match(run.stderr, /the rollback drops the links between the alerts of each incident/);
   // `npm start` and Docker Compose also migrate after a rollback, with the old release.
   await migrateWith(platform, platform.tree);
   await Promise.all(services.map((service) => platform.start(service, platform.tree)));

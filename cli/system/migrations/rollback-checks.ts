@@ -21,7 +21,13 @@ export const ROLLBACK_BLOCKERS: readonly RollbackBlocker[] = [
 ];
 
 /** Data that a rollback drops with a warning. */
-export const ROLLBACK_LOSSES: readonly RollbackCheck[] = [];
+export const ROLLBACK_LOSSES: readonly RollbackCheck[] = [
+  {
+    migration: '0081_incidents',
+    sql: `SELECT 'the links between the alerts of each incident, and their end reasons' AS object
+          WHERE EXISTS (SELECT FROM alerts WHERE follows IS NOT NULL OR end_reason IS NOT NULL)`,
+  },
+];
 
 /** Settings that are new since the previous release. They prevent a rollback, because it refuses to start with them. */
 export const ROLLBACK_UNKNOWN_SETTINGS: readonly string[] = ['TELLTALE_INGEST_LINGER_MS'];

@@ -193,7 +193,8 @@ function isEndedBeyondOtherLimit({ state, evidence }: ExcursionSource, outline: 
 
 /** The peak that detection recorded, in the unit of the raise. */
 function recordedPeakOf(alert: ExcursionSource, { measure, raise, isRaiseDelayed }: ExcursionOutline): Peak {
-  const { peak, unit } = [alert.ending?.evidence, alert.evidence].find((each) => each?.peak !== undefined) ?? raise;
+  const latest = [alert.ending?.evidence, alert.evidence].find((each) => each?.peak !== undefined) ?? raise;
+  const { peak, unit } = latest;
   if (peak === undefined) {
     // Before 0.7.0, only a past threshold alert has its most extreme reading, and it misses one during a hold time.
     const reading = alert.past === true && measure === 'value' && !isRaiseDelayed ? raise.readings.at(-1) : undefined;
@@ -202,7 +203,8 @@ function recordedPeakOf(alert: ExcursionSource, { measure, raise, isRaiseDelayed
       : { metric: reading.metric, value: reading.value, at_ms: reading.time_us / 1000 };
   }
   // An edit can change the rule's unit.
-  const value = unit === raise.unit ? peak.value : converterBetween(unit ?? '', raise.unit ?? '')?.convert(peak.value);
+  const isSameUnit = latest.rule_version === raise.rule_version || unit === raise.unit;
+  const value = isSameUnit ? peak.value : converterBetween(unit ?? '', raise.unit ?? '')?.convert(peak.value);
   return value === undefined ? null : { metric: peak.metric, value, at_ms: peak.time_us / 1000 };
 }
 

@@ -1,4 +1,6 @@
 import type { ReportExcursion } from '../../../contracts/api/records.ts';
+import { sideOf } from '../../../core/alerts/limit-side.ts';
+import { directionOf } from '../../alerting/excursions/excursion.ts';
 
 /** The part of an excursion that one alert covered. Times are Unix milliseconds. */
 export interface AlertExcursion {
@@ -15,9 +17,10 @@ export interface AlertExcursion {
 }
 
 /** 1 above a limit, -1 below one. Undefined unless the alert compared a reading with a limit. */
-export function sideOf({ measure, metric, condition, value }: ReportExcursion): 1 | -1 | undefined {
+export function signOf({ measure, metric, condition, threshold, value }: ReportExcursion): 1 | -1 | undefined {
   if ((measure !== 'value' && measure !== 'boolean') || metric === null || condition === null) return undefined;
-  return condition === 'below' || (condition === 'beyond' && (value ?? 0) < 0) ? -1 : 1;
+  const { side } = sideOf({ when: directionOf(condition), limit: threshold ?? 0 }, value ?? 0);
+  return side === 'below' ? -1 : 1;
 }
 
 /** Up to when the excursion is known to have lasted; Infinity if it is ongoing. */

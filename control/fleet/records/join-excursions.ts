@@ -4,7 +4,7 @@ import type { ReportExcursion } from '../../../contracts/api/records.ts';
 import { isSeverityAtLeast } from '../../../core/notifications/route-match.ts';
 import { runThrottled } from '../../alerting/backtest/database-budget.ts';
 import { worstPeakOf } from '../../alerting/excursions/excursion.ts';
-import { knownUntilMs, sideOf, type AlertExcursion } from './alert-excursion.ts';
+import { knownUntilMs, signOf, type AlertExcursion } from './alert-excursion.ts';
 import { budgetOf } from './select-series.ts';
 import { convertValue, findOverallPeak, findUnwatchedEnd, hasLastedUntil } from './unwatched-readings.ts';
 
@@ -64,7 +64,7 @@ export async function joinExcursions(
 /** Rates, scores, silences and positions are measured by their rule, so only its own alerts are comparable. */
 function seriesKeyOf({ rule, excursion }: AlertExcursion): string {
   const { status, measure, metric, condition } = excursion;
-  const side = sideOf(excursion);
+  const side = signOf(excursion);
   if (side !== undefined) return JSON.stringify([status, metric, side]);
   // A silence that began before a restore has no reading to name its metric.
   return JSON.stringify([status, rule, measure, measure === 'silence' ? null : metric, condition]);
@@ -74,7 +74,7 @@ function seriesKeyOf({ rule, excursion }: AlertExcursion): string {
 async function isContinuedBy(database: Pool, device: string, stretch: Stretch, next: AlertExcursion): Promise<boolean> {
   const startMs = startMsOf(next);
   const isOverlapping = stretch.some(({ excursion }) => startMs < knownUntilMs(excursion));
-  if (isOverlapping && sideOf(next.excursion) !== undefined) return true;
+  if (isOverlapping && signOf(next.excursion) !== undefined) return true;
   const last = lastOf(stretch);
   if (last.excursion.state !== 'cancelled' && last.excursion.ended_by_rule_change !== true) return false;
   if (startMs <= knownUntilMs(last.excursion)) return true;
@@ -85,7 +85,7 @@ async function isContinuedBy(database: Pool, device: string, stretch: Stretch, n
 async function complete(database: Pool, device: string, stretch: Stretch, untilMs: number): Promise<ReportExcursion> {
   const merged = merge(stretch);
   const wasUnwatched = stretch.some(({ excursion }) => excursion.state === 'cancelled');
-  if (!wasUnwatched || sideOf(merged) === undefined) return merged;
+  if (!wasUnwatched || signOf(merged) === undefined) return merged;
   return await runThrottled(budgetOf(database), async () => {
     const isOpen = merged.state === 'cancelled' && merged.ended_by_rule_change !== true;
     const end = isOpen ? await findUnwatchedEnd(database, device, lastOf(stretch), untilMs) : undefined;

@@ -9,7 +9,7 @@ import { toIsoTimestamp } from '../../alerting/alerts/wire.ts';
 import { findRecoveryUs, type RecoverySearch } from '../../alerting/excursions/find-recovery.ts';
 import { findEndGapMs } from '../../alerting/excursions/measure-excursion.ts';
 import { withOffsets } from '../calibrations/list-calibrations.ts';
-import { knownUntilMs, sideOf, type AlertExcursion } from './alert-excursion.ts';
+import { knownUntilMs, signOf, type AlertExcursion } from './alert-excursion.ts';
 
 /** Bounds the search for the recovery of a sensor that has been put to another use. */
 const MAX_FOLLOWED_MS = 31 * DAY_MS;
@@ -28,7 +28,7 @@ export async function hasLastedUntil(database: Pool, device: string, first: Aler
   const [held] = latest;
   // Without any reading, those in between may have expired.
   if (series === undefined || held === undefined) return false;
-  if (sideOf(next.excursion) === undefined) return latest.every(({ timeUs }) => timeUs <= stoppedUs);
+  if (signOf(next.excursion) === undefined) return latest.every(({ timeUs }) => timeUs <= stoppedUs);
   const searches = [first, next].map((alert) => searchOf(series, alert));
   const excessOf = (value: number): number => Math.min(...searches.map((search) => search.excessOf(value)));
   if (excessOf(Number(held.value)) <= 0) return false;
@@ -68,7 +68,7 @@ export async function findOverallPeak(
 ): Promise<ReportExcursion['peak']> {
   const [series] = await loadSeries(database, device, excursion.metric);
   if (series === undefined) return null;
-  const side = sideOf(excursion) ?? 1;
+  const side = signOf(excursion) ?? 1;
   const range = { fromUs: toUs(Date.parse(excursion.started_at)), toUs: toUs(knownUntilMs(excursion)) };
   const found = await readExtremeReading(database, series, range, (value) => side * value);
   if (found === undefined) return null;
@@ -87,7 +87,7 @@ async function loadSeries(database: Pool, device: string, metric: string | null)
 
 function searchOf(series: NamedSeries, { excursion, recoveryThreshold }: AlertExcursion): RecoverySearch {
   const { measure, condition, threshold, unit } = excursion;
-  const side = sideOf(excursion) ?? 1;
+  const side = signOf(excursion) ?? 1;
   const limit = (recoveryThreshold ?? threshold ?? 0) * (condition === 'beyond' ? side : 1);
   const excessOf = (value: number): number => side * (convertValue(value, series.unit, unit) - limit);
   return { series, isBoolean: measure === 'boolean', excessOf };
