@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { severitySchema, capStatusSchema, evidenceSchema, transitionKindSchema } from '../../core/alerts/alert.ts';
-import type { RuleState } from '../../core/detection/engine/state.ts';
+import type { RuleState } from '../../core/detection/kinds/rule-state.ts';
 import type { SavedRuleState } from '../../core/detection/engine/rule-state-store.ts';
 import type { SenderClock } from '../../core/detection/engine/sender-clock.ts';
 import type { DeviceSeries } from '../../core/detection/series/series-store.ts';

@@ -1,5 +1,5 @@
-import { ReadingColumns } from '../../core/detection/engine/reading-columns.ts';
-import { POSITION_METRIC, type NumericReading } from '../../core/detection/engine/reading-evaluation.ts';
+import { ReadingColumns } from '../../core/detection/state/reading-columns.ts';
+import { POSITION_METRIC, type NumericReading } from '../../core/detection/state/reading-evaluation.ts';
 import { decodeChunkTimestamps, decodeChunkValues } from '../../core/telemetry/chunk/chunk.ts';
 import { countReadings, type PackColumns } from '../../core/telemetry/chunk/pack-columns.ts';
 import { MAX_READINGS_PER_PACK } from '../../core/telemetry/reading.ts';

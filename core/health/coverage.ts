@@ -1,4 +1,4 @@
-import { POSITION_METRIC } from '../detection/engine/reading-evaluation.ts';
+import { POSITION_METRIC } from '../detection/state/reading-evaluation.ts';
 import { isDeviceInRuleScope, RuleIndex } from '../detection/engine/rule-index.ts';
 import { hasEveryInput, needsEveryInput } from '../detection/rules/formula-inputs.ts';
 import { convertToRuleUnit, ruleUnitOf } from '../detection/rules/rule-unit.ts';

@@ -1,5 +1,5 @@
 /** Checks whether readings can reach a rule, and whether it can act on them. Shared by alert and trigger rules. */
-import { hasTimers } from '../detection/engine/timers.ts';
+import { hasTimers } from '../detection/evaluation/timers.ts';
 import { programOf } from '../detection/formula/program.ts';
 import { MAX_REFERENCE_AGE } from '../detection/kinds/rate-measure.ts';
 import { isRuleScheduledAndUnmuted, mutesAt } from '../detection/rules/active-hours.ts';

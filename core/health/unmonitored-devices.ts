@@ -1,5 +1,5 @@
 /** Finds the devices for which a rule cannot fire, even if it can for others. */
-import { classifyAgainstLimits } from '../detection/kinds/hysteresis.ts';
+import { classifyAgainstLimits } from '../detection/state/hysteresis.ts';
 import { namedMetricsOf } from '../detection/rules/rule-metrics.ts';
 import { hiddenProbeWarnings } from '../detection/rules/rule-warnings.ts';
 import type { DeviceRule, ThresholdRule } from '../detection/rules/rule.ts';

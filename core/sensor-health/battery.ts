@@ -1,4 +1,4 @@
-import type { ReadingColumns } from '../detection/engine/reading-columns.ts';
+import type { ReadingColumns } from '../detection/state/reading-columns.ts';
 
 const LOW_BATTERY_PERCENT = 15;
 /** Percent per unit of `battery`. Volts are ignored: they mean nothing without the type of cell. */

@@ -1,4 +1,4 @@
-import type { ReadingColumns } from '../detection/engine/reading-columns.ts';
+import type { ReadingColumns } from '../detection/state/reading-columns.ts';
 
 /** The metric in which the C library reports how many readings its full queue has dropped since start-up. */
 const OVERFLOW_METRIC = 'queue_dropped';

@@ -1,4 +1,4 @@
-import type { ReadingColumns } from '../detection/engine/reading-columns.ts';
+import type { ReadingColumns } from '../detection/state/reading-columns.ts';
 import type { DerivedAcceleration } from '../detection/signal/geophone.ts';
 import { sampleClockOffset } from '../telemetry/clock-offset.ts';
 import {

@@ -1,6 +1,6 @@
 /** Turns a recording into the messages that its stations would have sent: one a second, without network delay. */
 import type { ReplayPack } from '../../core/detection/engine/detection-replay.ts';
-import type { NumericReading } from '../../core/detection/engine/reading-evaluation.ts';
+import type { NumericReading } from '../../core/detection/state/reading-evaluation.ts';
 import type { CalibratedChannel } from './calibrate-channel.ts';
 import { readRecordSamples } from './miniseed-file.ts';
 import type { SeismicRecording } from './open-recording.ts';

@@ -1,5 +1,5 @@
 import type { ReplayPack } from '../../core/detection/engine/detection-replay.ts';
-import type { NumericReading } from '../../core/detection/engine/reading-evaluation.ts';
+import type { NumericReading } from '../../core/detection/state/reading-evaluation.ts';
 
 /** Raspberry Shake models, by the axes of their geophones; a 4D has an accelerometer too. */
 export type StationModel = 'accelerometer' | '1D' | '3D' | '4D';

@@ -1,8 +1,8 @@
-import { ReadingColumns } from '../../core/detection/engine/reading-columns.ts';
-import type { NumericReading } from '../../core/detection/engine/reading-evaluation.ts';
+import { ReadingColumns } from '../../core/detection/state/reading-columns.ts';
+import type { NumericReading } from '../../core/detection/state/reading-evaluation.ts';
 import type { DeviceRule } from '../../core/detection/rules/rule.ts';
-import type { RuleState } from '../../core/detection/engine/state.ts';
-import { evaluateReadingRange } from '../../core/detection/engine/evaluate.ts';
+import type { RuleState } from '../../core/detection/kinds/rule-state.ts';
+import { evaluateReadingRange } from '../../core/detection/evaluation/evaluate.ts';
 
 /** Readings in the form that rules and monitors take. The device defaults to `dev-1`. */
 export function columnsOf(readings: readonly (Omit<NumericReading, 'device'> & { device?: string })[]): ReadingColumns {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { serialiseDetectionCheckpoint, parseDetectionCheckpoint } from '../../contracts/redis/detect-checkpoint.ts';
-import { evaluateRule } from '../../core/detection/engine/evaluate.ts';
-import { initialRuleState, type RuleState } from '../../core/detection/engine/state.ts';
-import type { NumericReading, RuleTransition } from '../../core/detection/engine/reading-evaluation.ts';
+import { evaluateRule } from '../../core/detection/evaluation/evaluate.ts';
+import { initialRuleState, type RuleState } from '../../core/detection/kinds/rule-state.ts';
+import type { NumericReading, RuleTransition } from '../../core/detection/state/reading-evaluation.ts';
 import type { DeviceRule } from '../../core/detection/rules/rule.ts';
 
 export type Sample = readonly [timeS: number, value: number, metric: string];

@@ -6,9 +6,9 @@ import {
 } from '../../../control/alerting/backtest/dry-run-rules.ts';
 import { loadBacktestFleet } from '../../../control/alerting/backtest/stream-stored-packs.ts';
 import type { ReplayDevice, ReplayPack } from '../../../core/detection/engine/detection-replay.ts';
-import { POSITION_METRIC } from '../../../core/detection/engine/reading-evaluation.ts';
+import { POSITION_METRIC } from '../../../core/detection/state/reading-evaluation.ts';
 import { isDeviceInRuleScope } from '../../../core/detection/engine/rule-index.ts';
-import { ARRIVAL_GRACE_US } from '../../../core/detection/engine/timers.ts';
+import { ARRIVAL_GRACE_US } from '../../../core/detection/evaluation/timers.ts';
 import { programOf } from '../../../core/detection/formula/program.ts';
 import { ruleUnitOf } from '../../../core/detection/rules/rule-unit.ts';
 import { formulaWarnings } from '../../../core/detection/rules/rule-warnings.ts';

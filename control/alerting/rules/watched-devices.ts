@@ -5,7 +5,7 @@ import { isDeviceInRuleScope, type RuleTargetDevice } from '../../../core/detect
 import type { InputReading } from '../../../core/detection/formula/input-reading.ts';
 import { formulaOutcomeAt } from '../../../core/detection/formula/outcome.ts';
 import { programOf } from '../../../core/detection/formula/program.ts';
-import { classifyAgainstLimits } from '../../../core/detection/kinds/hysteresis.ts';
+import { classifyAgainstLimits } from '../../../core/detection/state/hysteresis.ts';
 import { allowedBand, sideOfBand } from '../../../core/detection/rules/allowed-band.ts';
 import { hasEveryInput, needsEveryInput } from '../../../core/detection/rules/formula-inputs.ts';
 import { hasTrait } from '../../../core/detection/rules/rule-kinds.ts';

@@ -1,5 +1,5 @@
 import type { Device } from '../../../contracts/api/devices.ts';
-import { POSITION_METRIC } from '../../../core/detection/engine/reading-evaluation.ts';
+import { POSITION_METRIC } from '../../../core/detection/state/reading-evaluation.ts';
 import { successResult } from '../../../core/result.ts';
 import { isAssumedInterval } from '../../../core/sensor-health/report-interval.ts';
 import { MINUTE_MS } from '../../../core/time/units.ts';

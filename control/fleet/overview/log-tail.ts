@@ -4,7 +4,7 @@ import { fillReadingColumns } from '../../../contracts/redis/pack-readings.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
 import { shardOf } from '../../../contracts/redis/shard.ts';
 import { streamFieldValue } from '../../../contracts/redis/stream-fields.ts';
-import { ReadingColumns } from '../../../core/detection/engine/reading-columns.ts';
+import { ReadingColumns } from '../../../core/detection/state/reading-columns.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { TraceBuffer } from './trace-buffer.ts';
 

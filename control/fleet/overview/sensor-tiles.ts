@@ -1,7 +1,7 @@
 import type { DeviceState } from '../../../contracts/api/devices.ts';
 import type { SensorTile, SensorTiles, SensorTilesQuery, TileMetric } from '../../../contracts/api/overview.ts';
 import { severitySchema } from '../../../core/alerts/alert.ts';
-import { POSITION_METRIC } from '../../../core/detection/engine/reading-evaluation.ts';
+import { POSITION_METRIC } from '../../../core/detection/state/reading-evaluation.ts';
 import { sideOfBand } from '../../../core/detection/rules/allowed-band.ts';
 import { inferFirstContactMs } from '../../../core/telemetry/first-contact.ts';
 import { listSeries, readLatestReadings } from '../../../platform/postgres/readings/read-series.ts';

@@ -1,12 +1,12 @@
 import { leastSeriousStatus, type CapStatus, type EndReason } from '../../alerts/alert.ts';
 import { isAlertingConditionRule, withActivePeriodClosed } from '../late/late-reading-evaluator.ts';
 import type { DeviceRule } from '../rules/rule.ts';
-import { withoutRetainedReadings } from './clock-correction.ts';
-import type { RuleTransition } from './reading-evaluation.ts';
+import { withoutRetainedReadings } from '../evaluation/clock-correction.ts';
+import type { RuleTransition } from '../state/reading-evaluation.ts';
 import type { RuleTargetDevice } from './rule-index.ts';
 import type { RuleStateRecord } from './rule-state-store.ts';
 import type { RuleStateTracker } from './rule-state-tracker.ts';
-import type { ConditionRuleState } from './state.ts';
+import type { ConditionRuleState } from '../kinds/rule-state.ts';
 import { cancellation, type TimerCausedTransition } from './timer-caused-transition.ts';
 
 /** The rule no longer applies to the device: resets its state and cancels its alert. */

@@ -10,12 +10,12 @@ import type { DeviceRule, QuorumRule, Rule } from '../rules/rule.ts';
 import type { HeldValue } from '../series/series-store.ts';
 import { Detector, triggerActivityOf, updatedPresence, type IncomingPack } from './detector.ts';
 import type { DevicePastAlert } from './evaluate-record.ts';
-import { ReadingColumns } from './reading-columns.ts';
-import type { NumericReading, RuleTransition } from './reading-evaluation.ts';
+import { ReadingColumns } from '../state/reading-columns.ts';
+import type { NumericReading, RuleTransition } from '../state/reading-evaluation.ts';
 import { RuleIndex, type RuleTargetDevice } from './rule-index.ts';
 import { DeviceRuleEngine } from './device-rule-engine.ts';
 import type { SenderClock } from './sender-clock.ts';
-import { ARRIVAL_GRACE_US } from './timers.ts';
+import { ARRIVAL_GRACE_US } from '../evaluation/timers.ts';
 
 export interface ReplayDevice extends RuleTargetDevice {
   readonly site: string | null;

@@ -4,18 +4,18 @@ import { SensorHealthMonitors } from '../../sensor-health/sensor-monitors.ts';
 import { LATE_READING_THRESHOLD_US } from '../../telemetry/reading.ts';
 import { updatePresence, type LocatedDevice, type DevicePresence } from '../quorum/presence.ts';
 import type { DeviceRule } from '../rules/rule.ts';
-import { ReconcileTracker } from '../series/reconcile-tracker.ts';
+import { ReconcileTracker } from './reconcile-tracker.ts';
 import { GeophoneDifferentiator, type GeophoneState } from '../signal/geophone.ts';
 import { GroundMotionMonitors, type RuleMotionReport } from '../signal/ground-motion.ts';
 import { clockToleranceS } from './clock-tolerance.ts';
 import type { TransitionWithReadingIndex } from './evaluate-message.ts';
-import { freshReadingCutoffUs, readingStalenessOf } from './reading-age.ts';
-import type { ReadingColumns } from './reading-columns.ts';
-import { POSITION_METRIC } from './reading-evaluation.ts';
+import { freshReadingCutoffUs, readingStalenessOf } from '../state/reading-age.ts';
+import type { ReadingColumns } from '../state/reading-columns.ts';
+import { POSITION_METRIC } from '../state/reading-evaluation.ts';
 import type { RuleIndex, RuleTargetDevice } from './rule-index.ts';
 import type { DeviceRuleEngine } from './device-rule-engine.ts';
 import { trackSenderClock, type SenderClock } from './sender-clock.ts';
-import { ARRIVAL_GRACE_US } from './timers.ts';
+import { ARRIVAL_GRACE_US } from '../evaluation/timers.ts';
 import type { TimerCausedTransition } from './timer-caused-transition.ts';
 
 /** One message of a device as detection receives it. Times are Unix microseconds. */

@@ -24,23 +24,23 @@ import {
   type FormulaState,
   type PendingResult,
 } from '../kinds/formula.ts';
-import { advanceHysteresis, classifyAgainstLimits } from '../kinds/hysteresis.ts';
+import { advanceHysteresis, classifyAgainstLimits } from '../state/hysteresis.ts';
 import { uploadWaitUs } from '../late/late-reading-evaluator.ts';
 import type { FormulaRule } from '../rules/rule.ts';
-import { heldInputsOf, withRetainedResult, withUnknownResult } from '../series/held-result.ts';
-import { withObservedMeasure } from '../series/observe-measure.ts';
+import { heldInputsOf, withRetainedResult, withUnknownResult } from '../kinds/held-result.ts';
+import { withObservedMeasure } from '../evaluation/observe-measure.ts';
 import type { HeldValue } from '../series/series-store.ts';
-import { withoutRuns } from './clock-correction.ts';
+import { withoutRuns } from '../evaluation/clock-correction.ts';
 import {
   appendTransitions,
   type MessageEvaluationContext,
   type TransitionWithReadingIndex,
 } from './evaluate-message.ts';
-import { applyLifecycle, withFlappingDelay } from './evaluate.ts';
-import type { ReadingColumns } from './reading-columns.ts';
-import type { RuleTransition } from './reading-evaluation.ts';
-import { toOrderedTransition, type ConditionRuleState, type RuleEvaluation, type RuleState } from './state.ts';
-import { ARRIVAL_GRACE_US, fireDueTimers } from './timers.ts';
+import { applyLifecycle, withFlappingDelay } from '../evaluation/evaluate.ts';
+import type { ReadingColumns } from '../state/reading-columns.ts';
+import type { RuleTransition } from '../state/reading-evaluation.ts';
+import { toOrderedTransition, type ConditionRuleState, type RuleEvaluation, type RuleState } from '../kinds/rule-state.ts';
+import { ARRIVAL_GRACE_US, fireDueTimers } from '../evaluation/timers.ts';
 
 interface Step {
   readonly state: ConditionRuleState;

@@ -5,16 +5,16 @@ import { withReadingGaps } from '../late/reading-gaps.ts';
 import { ruleUnitOf } from '../rules/rule-unit.ts';
 import type { DeviceRule, ThresholdRule, FormulaRule } from '../rules/rule.ts';
 import { alignAxes, needsAxisAlignment } from '../signal/align-axes.ts';
-import { clampLastReadingTimes } from './clock-correction.ts';
+import { clampLastReadingTimes } from '../evaluation/clock-correction.ts';
 import { evaluateRecordReading, recordAlertedPeriods, type DevicePastAlert } from './evaluate-record.ts';
-import { fireTimersUntil } from './evaluate-timer.ts';
-import { evaluateReadingRange } from './evaluate.ts';
-import { acceptsReadingAge, type ReadingStaleness } from './reading-age.ts';
-import { ReadingColumns } from './reading-columns.ts';
-import { POSITION_METRIC, type RuleTransition } from './reading-evaluation.ts';
+import { fireTimersUntil } from '../evaluation/evaluate-timer.ts';
+import { evaluateReadingRange } from '../evaluation/evaluate.ts';
+import { acceptsReadingAge, type ReadingStaleness } from '../state/reading-age.ts';
+import { ReadingColumns } from '../state/reading-columns.ts';
+import { POSITION_METRIC, type RuleTransition } from '../state/reading-evaluation.ts';
 import type { RuleStateRecord } from './rule-state-store.ts';
-import type { EvaluationContext, RuleEvaluation, RuleState } from './state.ts';
-import { ARRIVAL_GRACE_US } from './timers.ts';
+import type { EvaluationContext, RuleEvaluation, RuleState } from '../kinds/rule-state.ts';
+import { ARRIVAL_GRACE_US } from '../evaluation/timers.ts';
 
 export interface TransitionWithReadingIndex {
   readonly rule: DeviceRule;

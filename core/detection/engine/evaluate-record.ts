@@ -6,12 +6,12 @@ import type { SkippedReadingRecorder } from '../../sensor-health/skipped-reading
 import type { PastAlert } from '../late/excursions.ts';
 import { lateTimerDueUs, LateReadingEvaluator, isAlertingConditionRule } from '../late/late-reading-evaluator.ts';
 import type { DeviceRule } from '../rules/rule.ts';
-import { evaluateTimer, nextTimerDueUs } from './evaluate-timer.ts';
-import { evaluateRule } from './evaluate.ts';
-import type { ReadingWithAge } from './reading-age.ts';
+import { evaluateTimer, nextTimerDueUs } from '../evaluation/evaluate-timer.ts';
+import { evaluateRule } from '../evaluation/evaluate.ts';
+import type { ReadingWithAge } from '../state/reading-age.ts';
 import type { RuleStateRecord } from './rule-state-store.ts';
-import { hasDroppedSample, skipReasonOf } from './skip-reason.ts';
-import type { EvaluationContext, RuleEvaluation, RuleState } from './state.ts';
+import { hasDroppedSample, skipReasonOf } from '../evaluation/skip-reason.ts';
+import type { EvaluationContext, RuleEvaluation, RuleState } from '../kinds/rule-state.ts';
 
 export interface DevicePastAlert extends PastAlert {
   readonly rule: DeviceRule;

@@ -3,18 +3,18 @@ import { programOf } from '../formula/program.ts';
 import { absenceDueUs } from '../kinds/absence.ts';
 import { newestOf } from '../kinds/formula.ts';
 import type { DeviceRule } from '../rules/rule.ts';
-import { heldInputsOf } from '../series/held-result.ts';
-import { isKnownAt, wasDelayedByOutage } from '../series/known-until.ts';
+import { heldInputsOf } from '../kinds/held-result.ts';
+import { isKnownAt, wasDelayedByOutage } from '../evaluation/known-until.ts';
 import { measuredUsOf, type SeriesStore, type HeldValue } from '../series/series-store.ts';
 import { recordStatus } from './cancel-alerts.ts';
 import { evaluatePendingResult } from './evaluate-formula.ts';
 import { fireRecordTimer, recordTimerDueUs } from './evaluate-record.ts';
-import { heldValueTimerOf } from './evaluate-timer.ts';
+import { heldValueTimerOf } from '../evaluation/evaluate-timer.ts';
 import { applyMaintenance } from './maintenance-hold.ts';
 import type { RuleIndex, RuleTargetDevice } from './rule-index.ts';
 import type { RuleStateRecord } from './rule-state-store.ts';
 import type { RuleStateTracker } from './rule-state-tracker.ts';
-import { isSameRuleState, type RuleState } from './state.ts';
+import { isSameRuleState, type RuleState } from '../kinds/rule-state.ts';
 import type { TimerCausedTransition } from './timer-caused-transition.ts';
 
 /** A rule and device whose timer has fired. */

@@ -2,11 +2,11 @@ import { withActivePeriodClosed } from '../late/late-reading-evaluator.ts';
 import type { MaintenanceWindow } from '../rules/maintenance.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import { cancelAndReset } from './cancel-alerts.ts';
-import type { RuleTransition } from './reading-evaluation.ts';
+import type { RuleTransition } from '../state/reading-evaluation.ts';
 import type { RuleIndex } from './rule-index.ts';
 import type { RuleStateRecord } from './rule-state-store.ts';
 import type { RuleStateTracker } from './rule-state-tracker.ts';
-import type { RuleState } from './state.ts';
+import type { RuleState } from '../kinds/rule-state.ts';
 import { cancellation, type TimerCausedTransition } from './timer-caused-transition.ts';
 
 /** Cancels the alerts of a device in maintenance. Their conditions are retained, and raised at its end if they hold. */

@@ -1,8 +1,8 @@
 /** Moves the server times in a rule's state back after the log's clock was set back. Device times stay as they are. */
 import { isAheadUs } from '../../time/clock-step.ts';
-import type { HysteresisState } from '../kinds/hysteresis.ts';
+import type { HysteresisState } from '../state/hysteresis.ts';
 import type { LateReadingState } from '../late/late-state.ts';
-import type { RuleState } from './state.ts';
+import type { RuleState } from '../kinds/rule-state.ts';
 
 export interface BackwardStep {
   /** The latest time that the state can have recorded by the new clock, Unix microseconds. */

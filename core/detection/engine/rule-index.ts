@@ -1,7 +1,7 @@
 import type { CapStatus } from '../../alerts/alert.ts';
 import { zoneAreaSchema, type ZoneArea } from '../../geo/zone-area.ts';
 import { namedMetricsOf } from '../rules/rule-metrics.ts';
-import { POSITION_METRIC } from './reading-evaluation.ts';
+import { POSITION_METRIC } from '../state/reading-evaluation.ts';
 import { NO_MAINTENANCE, type MaintenanceByDevice, type MaintenanceWindow } from '../rules/maintenance.ts';
 import type { DeviceRule, QuorumRule, Rule } from '../rules/rule.ts';
 import { readsGeophones } from '../signal/geophone.ts';

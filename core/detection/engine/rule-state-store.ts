@@ -5,9 +5,9 @@ import { hasTrait } from '../rules/rule-kinds.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import type { WatchedLimits } from '../series/handed-over-run.ts';
 import type { PendingAxisReadings } from '../signal/align-axes.ts';
-import { withoutRetainedReadings } from './clock-correction.ts';
+import { withoutRetainedReadings } from '../evaluation/clock-correction.ts';
 import type { RuleIndex, RuleTargetDevice } from './rule-index.ts';
-import type { RuleState } from './state.ts';
+import type { RuleState } from '../kinds/rule-state.ts';
 
 /** A rule's state as it is checkpointed. */
 export type SavedRuleState = RuleState & {

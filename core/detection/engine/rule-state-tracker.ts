@@ -2,7 +2,7 @@ import { TimerWheel } from '../../time/timer-wheel.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import { recordTimerDueUs, type DevicePastAlert } from './evaluate-record.ts';
 import { RuleStateStore, parseRuleStateKey, type RuleStateRecord, type SavedRuleState } from './rule-state-store.ts';
-import { initialRuleState, isSameRuleState, type RuleState } from './state.ts';
+import { initialRuleState, isSameRuleState, type RuleState } from '../kinds/rule-state.ts';
 
 /** Saves rule states, and keeps their timers and the index of raised alerts consistent with them. */
 export class RuleStateTracker {

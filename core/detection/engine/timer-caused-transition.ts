@@ -1,8 +1,8 @@
 import type { EndReason } from '../../alerts/alert.ts';
 import type { DeviceRule } from '../rules/rule.ts';
-import { peakEvidenceOf } from './alert-lifecycle.ts';
-import type { RuleTransition } from './reading-evaluation.ts';
-import type { RuleState } from './state.ts';
+import { peakEvidenceOf } from '../evaluation/alert-lifecycle.ts';
+import type { RuleTransition } from '../state/reading-evaluation.ts';
+import type { RuleState } from '../kinds/rule-state.ts';
 
 /** A transition caused by a timer, or by a change of the rule or of the device's zones or tags. */
 export interface TimerCausedTransition {

@@ -12,8 +12,8 @@
  * see services/worker/detect/reconcile-sweep.ts.
  */
 import type { Evidence } from '../../alerts/alert.ts';
-import { pausedUsOf, type AlertLifecycleState } from '../engine/alert-lifecycle.ts';
-import type { NumericReading, RuleTransition } from '../engine/reading-evaluation.ts';
+import { pausedUsOf, type AlertLifecycleState } from '../evaluation/alert-lifecycle.ts';
+import type { NumericReading, RuleTransition } from '../state/reading-evaluation.ts';
 import { isRuleScheduledAndUnmuted } from '../rules/active-hours.ts';
 import { latestDueRepeatUs, nextRuleActiveTimeUs } from '../rules/next-active-time.ts';
 import type { AbsenceRule } from '../rules/rule.ts';

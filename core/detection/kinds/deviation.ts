@@ -7,14 +7,14 @@
  * A sample is one reading of each metric at the same time: see signal/align-axes.ts. A reading that is not newer than
  * the last sample is ignored.
  */
-import { fullReadingRange, ReadingColumns, type ReadingRange } from '../engine/reading-columns.ts';
-import type { ConditionEvaluation, NumericReading, RangeEvaluation } from '../engine/reading-evaluation.ts';
+import { fullReadingRange, ReadingColumns, type ReadingRange } from '../state/reading-columns.ts';
+import type { ConditionEvaluation, NumericReading, RangeEvaluation } from '../state/reading-evaluation.ts';
 import type { DeviationRule } from '../rules/rule.ts';
 import { isAccelerationName } from '../signal/acceleration-name.ts';
 import { BaselineTracker, type Baseline } from '../signal/baseline.ts';
 import { BurstTracker, type BurstState } from '../signal/burst.ts';
 import { InputFilter, type InputFilterState } from '../signal/input-conditioning.ts';
-import { Hysteresis, isNewerReading, ownProperty, type HysteresisState } from './hysteresis.ts';
+import { Hysteresis, isNewerReading, ownProperty, type HysteresisState } from '../state/hysteresis.ts';
 
 export interface DeviationState extends HysteresisState {
   readonly kind: 'deviation';

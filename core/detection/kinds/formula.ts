@@ -7,7 +7,7 @@ import type { InputReading, MetricReading } from '../formula/input-reading.ts';
 import { expiryUsOf, formulaOutcomeAt, inputValueAt } from '../formula/outcome.ts';
 import { programOf, type FormulaProgram } from '../formula/program.ts';
 import type { FormulaRule } from '../rules/rule.ts';
-import { ownProperty, type HysteresisState, type RetainedReading } from './hysteresis.ts';
+import { ownProperty, type HysteresisState, type RetainedReading } from '../state/hysteresis.ts';
 
 /** Name of the measure. It is not a valid metric name, so it cannot collide. */
 export const RESULT_METRIC = '@result';

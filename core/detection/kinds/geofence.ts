@@ -4,8 +4,8 @@
  */
 import type { Position } from '../../geo/position.ts';
 import { areaContainsPoint, type ZoneArea } from '../../geo/zone-area.ts';
-import { isNewerReading, advanceHysteresis, type HysteresisState, type HysteresisLimits } from './hysteresis.ts';
-import { POSITION_METRIC, type ConditionEvaluation, type NumericReading } from '../engine/reading-evaluation.ts';
+import { isNewerReading, advanceHysteresis, type HysteresisState, type HysteresisLimits } from '../state/hysteresis.ts';
+import { POSITION_METRIC, type ConditionEvaluation, type NumericReading } from '../state/reading-evaluation.ts';
 import type { GeofenceRule } from '../rules/rule.ts';
 
 export interface GeofenceState extends HysteresisState {

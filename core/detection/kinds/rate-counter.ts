@@ -4,7 +4,7 @@
  */
 import { MAX_REFERENCE_AGE } from './rate-measure.ts';
 import type { RateSample } from './rate-samples.ts';
-import { ownProperty } from './hysteresis.ts';
+import { ownProperty } from '../state/hysteresis.ts';
 
 type NamedSamples = Readonly<Record<string, RateSample>>;
 

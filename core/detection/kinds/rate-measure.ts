@@ -7,7 +7,7 @@
  *                           ◀─ over_s ─▶
  */
 import type { RateRule } from '../rules/rule.ts';
-import { classifyAgainstLimits } from './hysteresis.ts';
+import { classifyAgainstLimits } from '../state/hysteresis.ts';
 import type { RateSample } from './rate-samples.ts';
 
 export interface MeasuredRate {

@@ -3,9 +3,9 @@
  * for the state machine. An unknown rate neither raises nor clears. A reading that is not newer than the previous one of
  * its metric is ignored.
  */
-import type { ConditionEvaluation, LimitCheckResult, NumericReading } from '../engine/reading-evaluation.ts';
+import type { ConditionEvaluation, LimitCheckResult, NumericReading } from '../state/reading-evaluation.ts';
 import type { RateRule } from '../rules/rule.ts';
-import { advanceHysteresis, isNewerReading, ownProperty, type HysteresisState } from './hysteresis.ts';
+import { advanceHysteresis, isNewerReading, ownProperty, type HysteresisState } from '../state/hysteresis.ts';
 import { advanceCounter } from './rate-counter.ts';
 import { measureSlope, measureSteps, windowUsOf, type MeasuredRate } from './rate-measure.ts';
 import { earlierSamples, neededSamples, withNewest, withSample, withStep, type RateSample } from './rate-samples.ts';

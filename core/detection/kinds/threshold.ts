@@ -2,10 +2,10 @@
  * A threshold rule compares each reading's value with its limits: see hysteresis.ts for the state machine. A reading
  * that is not newer than the previous one of its metric is ignored.
  */
-import type { ReadingRange } from '../engine/reading-columns.ts';
-import type { RangeEvaluation } from '../engine/reading-evaluation.ts';
+import type { ReadingRange } from '../state/reading-columns.ts';
+import type { RangeEvaluation } from '../state/reading-evaluation.ts';
 import type { ThresholdRule } from '../rules/rule.ts';
-import { Hysteresis, type HysteresisState, type MetricHysteresisTracker } from './hysteresis.ts';
+import { Hysteresis, type HysteresisState, type MetricHysteresisTracker } from '../state/hysteresis.ts';
 
 export interface ThresholdState extends HysteresisState {
   readonly kind: 'threshold';

@@ -1,10 +1,10 @@
-import { peakEvidenceOf } from '../engine/alert-lifecycle.ts';
-import { fireTimersUntil } from '../engine/evaluate-timer.ts';
-import { evaluateAfterGap } from '../engine/evaluate.ts';
-import type { ReadingWithAge } from '../engine/reading-age.ts';
-import { skipReasonOf } from '../engine/skip-reason.ts';
-import { initialRuleState, type ConditionRule, type EvaluationContext, type RuleState } from '../engine/state.ts';
-import { isNewerReading, ownProperty } from '../kinds/hysteresis.ts';
+import { peakEvidenceOf } from '../evaluation/alert-lifecycle.ts';
+import { fireTimersUntil } from '../evaluation/evaluate-timer.ts';
+import { evaluateAfterGap } from '../evaluation/evaluate.ts';
+import type { ReadingWithAge } from '../state/reading-age.ts';
+import { skipReasonOf } from '../evaluation/skip-reason.ts';
+import { initialRuleState, type ConditionRule, type EvaluationContext, type RuleState } from '../kinds/rule-state.ts';
+import { isNewerReading, ownProperty } from '../state/hysteresis.ts';
 import { convertToRuleUnit } from '../rules/rule-unit.ts';
 import type { ThresholdRule } from '../rules/rule.ts';
 import type { ExcursionLedger } from './excursion-ledger.ts';

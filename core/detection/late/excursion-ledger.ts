@@ -1,5 +1,5 @@
-import type { RuleTransition } from '../engine/reading-evaluation.ts';
-import type { ConditionRule, RuleState } from '../engine/state.ts';
+import type { RuleTransition } from '../state/reading-evaluation.ts';
+import type { ConditionRule, RuleState } from '../kinds/rule-state.ts';
 import {
   addAlertedPeriod,
   beginExcursion,

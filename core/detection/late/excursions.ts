@@ -1,8 +1,8 @@
 /** Limit excursions found in late readings, and the periods that have already been reported. */
 import { isSeverityAtLeast } from '../../notifications/route-match.ts';
-import type { NumericReading, RuleTransition } from '../engine/reading-evaluation.ts';
-import type { ConditionRule, RuleState } from '../engine/state.ts';
-import type { MetricHysteresisState } from '../kinds/hysteresis.ts';
+import type { NumericReading, RuleTransition } from '../state/reading-evaluation.ts';
+import type { ConditionRule, RuleState } from '../kinds/rule-state.ts';
+import type { MetricHysteresisState } from '../state/hysteresis.ts';
 import { isOnLowerSide } from '../rules/rule-limits.ts';
 import { convertToRuleUnit } from '../rules/rule-unit.ts';
 

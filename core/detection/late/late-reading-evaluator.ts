@@ -8,17 +8,17 @@
  * A raise is withheld for a few seconds because the next message of the same upload may end it, and an alert that has
  * already ended must not sound a siren. A live reading ends the wait. All times come from the log, so replays agree.
  */
-import { evaluateTimer, fireTimersUntil, nextTimerDueUs } from '../engine/evaluate-timer.ts';
-import { evaluateAfterGap, evaluateRule, reorderDelayUs } from '../engine/evaluate.ts';
-import type { ReadingWithAge } from '../engine/reading-age.ts';
-import type { RuleTransition } from '../engine/reading-evaluation.ts';
+import { evaluateTimer, fireTimersUntil, nextTimerDueUs } from '../evaluation/evaluate-timer.ts';
+import { evaluateAfterGap, evaluateRule, reorderDelayUs } from '../evaluation/evaluate.ts';
+import type { ReadingWithAge } from '../state/reading-age.ts';
+import type { RuleTransition } from '../state/reading-evaluation.ts';
 import type {
   ConditionRule,
   EvaluationContext,
   OrderedTransition,
   RuleEvaluation,
   RuleState,
-} from '../engine/state.ts';
+} from '../kinds/rule-state.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import { BackfillEvaluator } from './backfill-evaluator.ts';
 import { ExcursionLedger } from './excursion-ledger.ts';

@@ -1,4 +1,4 @@
-import type { RuleState } from '../engine/state.ts';
+import type { RuleState } from '../kinds/rule-state.ts';
 import type { LateExcursion, AlertedPeriods } from './excursions.ts';
 
 /** An upload in progress: late readings are arriving that are still the newest of their metric. */

@@ -2,9 +2,9 @@
  * Recent gaps between the readings that a rule has evaluated. A backlog that arrives behind live readings falls into
  * one of them, and its last value held until the reading that ended the gap.
  */
-import type { ReadingColumns } from '../engine/reading-columns.ts';
-import type { NumericReading } from '../engine/reading-evaluation.ts';
-import { ownProperty, type HysteresisState } from '../kinds/hysteresis.ts';
+import type { ReadingColumns } from '../state/reading-columns.ts';
+import type { NumericReading } from '../state/reading-evaluation.ts';
+import { ownProperty, type HysteresisState } from '../state/hysteresis.ts';
 import { NO_ALERTED_PERIODS } from './excursions.ts';
 import type { LateReadingState, ReadingGap } from './late-state.ts';
 

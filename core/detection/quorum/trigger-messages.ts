@@ -3,7 +3,7 @@
  * `{ ...a, b }` a hidden class of its own, which slows down all code that reads it.
  */
 import type { MotionReport } from '../../seismology/motion.ts';
-import type { RuleTransition } from '../engine/reading-evaluation.ts';
+import type { RuleTransition } from '../state/reading-evaluation.ts';
 import { namedMetricsOf } from '../rules/rule-metrics.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import { withClockCorrection } from './clock-corrected.ts';

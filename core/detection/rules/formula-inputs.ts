@@ -1,6 +1,6 @@
 /** Which inputs a device must have for a formula to alert on it. */
 import { programOf } from '../formula/program.ts';
-import { classifyAgainstLimits } from '../kinds/hysteresis.ts';
+import { classifyAgainstLimits } from '../state/hysteresis.ts';
 import type { FormulaRule } from './rule.ts';
 
 /** An alternative, a choice or a negated group can be true while one of its operands is unknown. */

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { compileFormula } from '../formula/compile.ts';
 import { explainMistake } from '../formula/mistakes.ts';
 import { INPUT_NAME_PATTERN, RESERVED_NAMES } from '../formula/parse.ts';
-import { classifyAgainstLimits, type HysteresisLimits } from '../kinds/hysteresis.ts';
+import { classifyAgainstLimits, type HysteresisLimits } from '../state/hysteresis.ts';
 import {
   conditionFields,
   deviceRuleFields,

@@ -3,7 +3,7 @@
  * evaluation, so that limits, state and evidence are all in the rule's unit.
  */
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
-import type { NumericReading, RuleTransition, TriggerStrength } from '../engine/reading-evaluation.ts';
+import type { NumericReading, RuleTransition, TriggerStrength } from '../state/reading-evaluation.ts';
 import type { DeviceRule } from './rule.ts';
 
 /** The unit of the values in a rule's state; undefined if they are in the metric's unit. */

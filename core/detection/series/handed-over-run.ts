@@ -1,7 +1,7 @@
 /** A watch that ends while its series is beyond the limit leaves its run there, for the next watch on that side. */
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
-import type { ReadingColumns } from '../engine/reading-columns.ts';
-import type { NumericReading } from '../engine/reading-evaluation.ts';
+import type { ReadingColumns } from '../state/reading-columns.ts';
+import type { NumericReading } from '../state/reading-evaluation.ts';
 
 export interface HandedOverRun {
   readonly metric: string;

@@ -1,8 +1,8 @@
 import type { Position } from '../../geo/position.ts';
 import { isDelayedEnvelope, isLateReading, type EnvelopeTimes } from '../../telemetry/reading.ts';
 import { isAheadUs } from '../../time/clock-step.ts';
-import type { ReadingColumns } from '../engine/reading-columns.ts';
-import { POSITION_METRIC } from '../engine/reading-evaluation.ts';
+import type { ReadingColumns } from '../state/reading-columns.ts';
+import { POSITION_METRIC } from '../state/reading-evaluation.ts';
 import { runsLastingThrough, withRun, type HandedOverRun } from './handed-over-run.ts';
 
 /** The newest reading of a series. It holds until a newer one arrives. */

@@ -5,10 +5,10 @@
  */
 import type { SkippedReadingRecorder } from '../../sensor-health/skipped-readings.ts';
 import { LATE_READING_THRESHOLD_US } from '../../telemetry/reading.ts';
-import { acceptsReadingAge, type ReadingStaleness } from '../engine/reading-age.ts';
-import { ReadingColumns } from '../engine/reading-columns.ts';
+import { acceptsReadingAge, type ReadingStaleness } from '../state/reading-age.ts';
+import { ReadingColumns } from '../state/reading-columns.ts';
 import { axesOf, MAX_AXIS_SKEW_US } from '../kinds/deviation.ts';
-import { ownProperty } from '../kinds/hysteresis.ts';
+import { ownProperty } from '../state/hysteresis.ts';
 import type { DeviationRule, DeviceRule } from '../rules/rule.ts';
 
 interface PendingAxis {

@@ -3,7 +3,7 @@
  * that is younger than its time constant is a plain average and yields no measure. It also yields none until the signal
  * has been quiet once, because a signal that was present from the start has no onset.
  */
-import { classifyAgainstLimits, pickLimits } from '../kinds/hysteresis.ts';
+import { classifyAgainstLimits, pickLimits } from '../state/hysteresis.ts';
 import type { DeviationRule } from '../rules/rule.ts';
 
 /** Checkpointed state of a baseline. */

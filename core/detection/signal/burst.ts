@@ -1,4 +1,4 @@
-import type { MotionBurst } from '../engine/reading-evaluation.ts';
+import type { MotionBurst } from '../state/reading-evaluation.ts';
 import type { DeviationRule } from '../rules/rule.ts';
 
 /** Checkpointed state of a burst. */

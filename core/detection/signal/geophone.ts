@@ -2,7 +2,7 @@
  * Lets stations that measure ground velocity take part in earthquake detection. Their velocity is differentiated, so
  * that trigger rules, ground-motion monitors and sensor health see only acceleration in m/s².
  */
-import { ReadingColumns } from '../engine/reading-columns.ts';
+import { ReadingColumns } from '../state/reading-columns.ts';
 import { namedMetricsOf } from '../rules/rule-metrics.ts';
 import type { Rule } from '../rules/rule.ts';
 

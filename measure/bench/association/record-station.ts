@@ -1,6 +1,6 @@
 import { Detector } from '../../../core/detection/engine/detector.ts';
 import { DeviceRuleEngine } from '../../../core/detection/engine/device-rule-engine.ts';
-import { ReadingColumns } from '../../../core/detection/engine/reading-columns.ts';
+import { ReadingColumns } from '../../../core/detection/state/reading-columns.ts';
 import { RuleIndex } from '../../../core/detection/engine/rule-index.ts';
 import {
   toMotionTriggerMessage,

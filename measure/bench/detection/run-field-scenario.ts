@@ -1,5 +1,5 @@
 import { DetectionReplay, type ReplayTransition } from '../../../core/detection/engine/detection-replay.ts';
-import type { NumericReading } from '../../../core/detection/engine/reading-evaluation.ts';
+import type { NumericReading } from '../../../core/detection/state/reading-evaluation.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { hypocentralDistanceKm } from '../../../firmware-sim/ground-motion/attenuation.ts';
 import type { Quake } from '../../../firmware-sim/ground-motion/quake.ts';

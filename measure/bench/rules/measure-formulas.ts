@@ -1,5 +1,5 @@
 import { DeviceRuleEngine } from '../../../core/detection/engine/device-rule-engine.ts';
-import { ReadingColumns } from '../../../core/detection/engine/reading-columns.ts';
+import { ReadingColumns } from '../../../core/detection/state/reading-columns.ts';
 import { RuleIndex } from '../../../core/detection/engine/rule-index.ts';
 import { ruleSchema } from '../../../core/detection/rules/rule.ts';
 import { median } from '../../../testbed/report/statistics.ts';

@@ -1,7 +1,7 @@
 import { RuleIndex, type RuleTargetDevice } from '../../../core/detection/engine/rule-index.ts';
 import { DeviceRuleEngine } from '../../../core/detection/engine/device-rule-engine.ts';
 import { ruleSchema, type Rule } from '../../../core/detection/rules/rule.ts';
-import { ReadingColumns } from '../../../core/detection/engine/reading-columns.ts';
+import { ReadingColumns } from '../../../core/detection/state/reading-columns.ts';
 import { median } from '../../../testbed/report/statistics.ts';
 import type { BenchContext } from '../bench.ts';
 

@@ -1,7 +1,7 @@
 import { CHECKPOINT_CURSOR_FIELD } from '../../../contracts/redis/detect-checkpoint.ts';
 import { entryTimeMs } from '../../../contracts/redis/entry-time.ts';
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import { ARRIVAL_GRACE_US } from '../../../core/detection/engine/timers.ts';
+import { ARRIVAL_GRACE_US } from '../../../core/detection/evaluation/timers.ts';
 import { MAX_LIVE_DELAY_US } from '../../../core/detection/quorum/quorum-timeline.ts';
 import { awaitWithTimeout } from '../../../platform/lifecycle/await-with-timeout.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';

@@ -1,7 +1,7 @@
 import type { DeviceRecord } from '../../../contracts/redis/registry.ts';
 import { isDeviceInRuleScope, type RuleIndex } from '../../../core/detection/engine/rule-index.ts';
 import type { AbsenceRule } from '../../../core/detection/rules/rule.ts';
-import { RuleChanges } from '../../../core/detection/series/rule-changes.ts';
+import { RuleChanges } from '../../../core/detection/engine/rule-changes.ts';
 import type { LastSeen } from '../../../core/telemetry/last-seen.ts';
 import type { DetectionRegistryCache } from './registry-cache.ts';
 import { isEnabledDevice, type DetectionOutput, type ShardDetector } from './shard-detector.ts';

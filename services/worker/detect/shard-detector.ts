@@ -13,17 +13,17 @@ import {
   type IncomingPack,
 } from '../../../core/detection/engine/detector.ts';
 import type { RuleMotionReport } from '../../../core/detection/signal/ground-motion.ts';
-import { lateMinutesOf, type LateMinute } from '../../../core/detection/late/late-minutes.ts';
+import { lateMinutesOf, type LateMinute } from '../../../core/detection/engine/late-minutes.ts';
 import type { LocatedDevice, DevicePresence } from '../../../core/detection/quorum/presence.ts';
 import {
   toMotionTriggerMessage,
   triggerMessageOf,
   type VotingDevice,
 } from '../../../core/detection/quorum/trigger-messages.ts';
-import type { RuleTransition } from '../../../core/detection/engine/reading-evaluation.ts';
+import type { RuleTransition } from '../../../core/detection/state/reading-evaluation.ts';
 import type { DeviceRule } from '../../../core/detection/rules/rule.ts';
 import { SeriesStore } from '../../../core/detection/series/series-store.ts';
-import { ARRIVAL_GRACE_US } from '../../../core/detection/engine/timers.ts';
+import { ARRIVAL_GRACE_US } from '../../../core/detection/evaluation/timers.ts';
 import type { RuleIndex, RuleTargetDevice } from '../../../core/detection/engine/rule-index.ts';
 import { DeviceRuleEngine } from '../../../core/detection/engine/device-rule-engine.ts';
 import type { TimerCausedTransition } from '../../../core/detection/engine/timer-caused-transition.ts';
@@ -37,7 +37,7 @@ import { transitionCauseOf } from '../alerts/transition-cause.ts';
 import { AdoptedAlerts, type LoggedAlerts } from './adopted-alerts.ts';
 import { answerLookups, type DeviceLookup, type DeviceLookups } from './device-lookups.ts';
 import type { TriggerAppendRequest } from '../triggers/trigger-log.ts';
-import { ReadingColumns } from '../../../core/detection/engine/reading-columns.ts';
+import { ReadingColumns } from '../../../core/detection/state/reading-columns.ts';
 
 /** Cause indexes reserved for the transitions of one rule and device at one reading. */
 const CAUSES_PER_READING = 4096;

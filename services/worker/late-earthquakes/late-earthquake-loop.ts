@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import { earthquakeQuorumsOf, selectSettledRun, SETTLE_MS } from '../../../core/detection/late/late-minutes.ts';
+import { earthquakeQuorumsOf, selectSettledRun, SETTLE_MS } from '../../../core/detection/engine/late-minutes.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import type { QuorumPublisher } from '../associate/quorum-publisher.ts';
 import type { DetectionRegistryCache } from '../detect/registry-cache.ts';

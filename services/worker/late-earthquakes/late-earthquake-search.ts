@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import type { Transition } from '../../../contracts/alerts/alert-transition.ts';
 import type { ReplayDevice } from '../../../core/detection/engine/detection-replay.ts';
-import { triggerRulesOf, type LateMinute } from '../../../core/detection/late/late-minutes.ts';
+import { triggerRulesOf, type LateMinute } from '../../../core/detection/engine/late-minutes.ts';
 import { isSameEarthquake } from '../../../core/detection/quorum/earthquake/same-earthquake.ts';
 import type { QuorumDecision } from '../../../core/detection/quorum/quorum-engine.ts';
 import type { ReportedEvent } from '../../../core/detection/quorum/same-event.ts';

@@ -5,7 +5,7 @@ import {
   type ReplayDevice,
   type ReplayTransition,
 } from '../../../core/detection/engine/detection-replay.ts';
-import type { NumericReading } from '../../../core/detection/engine/reading-evaluation.ts';
+import type { NumericReading } from '../../../core/detection/state/reading-evaluation.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import { inputMetricsOf } from '../../../core/detection/signal/geophone.ts';
 import { listSeries } from '../../../platform/postgres/readings/read-series.ts';

@@ -1,5 +1,5 @@
 import { redisKeys } from '../../../contracts/redis/redis-keys.ts';
-import type { LateMinute } from '../../../core/detection/late/late-minutes.ts';
+import type { LateMinute } from '../../../core/detection/engine/late-minutes.ts';
 import type { Redis } from '../../../platform/redis/open-redis.ts';
 import { defineLuaScript, type RedisScript } from '../../../platform/redis/script.ts';
 

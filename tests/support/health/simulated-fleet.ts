@@ -7,7 +7,7 @@ import {
   type ReplayPack,
   type ReplayTransition,
 } from '../../../core/detection/engine/detection-replay.ts';
-import { POSITION_METRIC, type NumericReading } from '../../../core/detection/engine/reading-evaluation.ts';
+import { POSITION_METRIC, type NumericReading } from '../../../core/detection/state/reading-evaluation.ts';
 import type { DeviceStates } from '../../../core/health/device-states.ts';
 import type { FleetDevice } from '../../../core/health/finding.ts';
 import { updateLastSeen, type LastSeen } from '../../../core/telemetry/last-seen.ts';

@@ -4,7 +4,7 @@ import type { DeviceRecord, DeviceRecordJson } from '../../../contracts/redis/re
 import { unregisteredDevice } from '../../../control/alerting/backtest/dry-run-rules.ts';
 import { decideTransition, eventTimeUsOf, type AlertState } from '../../../core/alerts/alert-state.ts';
 import type { ReplayDevice } from '../../../core/detection/engine/detection-replay.ts';
-import type { RuleTransition } from '../../../core/detection/engine/reading-evaluation.ts';
+import type { RuleTransition } from '../../../core/detection/state/reading-evaluation.ts';
 import { RuleIndex } from '../../../core/detection/engine/rule-index.ts';
 import type { Rule } from '../../../core/detection/rules/rule.ts';
 import type { SensorHealthState } from '../../../core/sensor-health/sensor-monitor.ts';

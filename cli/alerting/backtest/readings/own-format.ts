@@ -1,5 +1,5 @@
 /** Reads records with Telltale's own fields: `device`, `metric`, `time`, and a `value` or a position. */
-import { POSITION_METRIC } from '../../../../core/detection/engine/reading-evaluation.ts';
+import { POSITION_METRIC } from '../../../../core/detection/state/reading-evaluation.ts';
 import { parseDeviceId } from '../../../../core/identity/ids.ts';
 import { parseMetricName } from '../../../../core/telemetry/reading.ts';
 import { isKnownUnit, storedUnitOf } from '../../../../core/telemetry/unit-conversion.ts';

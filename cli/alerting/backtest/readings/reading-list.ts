@@ -1,4 +1,4 @@
-import type { NumericReading } from '../../../../core/detection/engine/reading-evaluation.ts';
+import type { NumericReading } from '../../../../core/detection/state/reading-evaluation.ts';
 import type { Position } from '../../../../core/geo/position.ts';
 import { CommandFailure } from '../../../../platform/lifecycle/command-failure.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { ReadingColumns } from '../../../../core/detection/engine/reading-columns.ts';
+import { ReadingColumns } from '../../../../core/detection/state/reading-columns.ts';
 import { SensorHealthMonitors } from '../../../../core/sensor-health/sensor-monitors.ts';
 import { readRecordedDataset } from '../../../../measure/bench/detection/network-folder.ts';
 import { recordedPacks, RECORDINGS } from '../../../support/recorded-packs.ts';

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import fc from 'fast-check';
 import { toApiExcursion } from '../../../../control/alerting/excursions/excursion.ts';
 import { DetectionReplay } from '../../../../core/detection/engine/detection-replay.ts';
-import type { RuleTransition } from '../../../../core/detection/engine/reading-evaluation.ts';
+import type { RuleTransition } from '../../../../core/detection/state/reading-evaluation.ts';
 import { deviceRuleSchema } from '../../../../core/detection/rules/rule.ts';
 import { ManualClock } from '../../../support/manual-clock.ts';
 import { openVirtualGateway } from '../../../support/virtual-gateway.ts';

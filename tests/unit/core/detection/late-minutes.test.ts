@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { selectSettledRun } from '../../../../core/detection/late/late-minutes.ts';
+import { selectSettledRun } from '../../../../core/detection/engine/late-minutes.ts';
 import { ClockMonitor } from '../../../../core/sensor-health/clock-monitor.ts';
 
 const at = (device: string, minute: number, arrivedS: number) => ({ device, minute, arrivedMs: arrivedS * 1000 });

@@ -7,7 +7,7 @@ import {
   serialiseSensorState,
 } from '../../../../contracts/redis/sensor-health.ts';
 import { toApiSensorProblems } from '../../../../control/fleet/devices/sensor-health.ts';
-import { ReadingColumns } from '../../../../core/detection/engine/reading-columns.ts';
+import { ReadingColumns } from '../../../../core/detection/state/reading-columns.ts';
 import { explainSensorProblem } from '../../../../core/sensor-health/explain-problem.ts';
 import { SensorHealthMonitor, type SensorHealthState } from '../../../../core/sensor-health/sensor-monitor.ts';
 

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { evaluateRule } from '../../../../../core/detection/engine/evaluate.ts';
-import { initialRuleState, type RuleState } from '../../../../../core/detection/engine/state.ts';
-import type { NumericReading } from '../../../../../core/detection/engine/reading-evaluation.ts';
+import { evaluateRule } from '../../../../../core/detection/evaluation/evaluate.ts';
+import { initialRuleState, type RuleState } from '../../../../../core/detection/kinds/rule-state.ts';
+import type { NumericReading } from '../../../../../core/detection/state/reading-evaluation.ts';
 import { RuleIndex, type RuleTargetDevice } from '../../../../../core/detection/engine/rule-index.ts';
 import { DeviceRuleEngine } from '../../../../../core/detection/engine/device-rule-engine.ts';
 import { deviceRuleSchema, type DeviceRule } from '../../../../../core/detection/rules/rule.ts';

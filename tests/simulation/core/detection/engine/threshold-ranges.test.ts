@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { fireTimersUntil } from '../../../../../core/detection/engine/evaluate-timer.ts';
-import { evaluateRule } from '../../../../../core/detection/engine/evaluate.ts';
-import { initialRuleState, type RuleState } from '../../../../../core/detection/engine/state.ts';
-import type { NumericReading } from '../../../../../core/detection/engine/reading-evaluation.ts';
+import { fireTimersUntil } from '../../../../../core/detection/evaluation/evaluate-timer.ts';
+import { evaluateRule } from '../../../../../core/detection/evaluation/evaluate.ts';
+import { initialRuleState, type RuleState } from '../../../../../core/detection/kinds/rule-state.ts';
+import type { NumericReading } from '../../../../../core/detection/state/reading-evaluation.ts';
 import { RuleIndex, type RuleTargetDevice } from '../../../../../core/detection/engine/rule-index.ts';
 import { DeviceRuleEngine } from '../../../../../core/detection/engine/device-rule-engine.ts';
 import { deviceRuleSchema } from '../../../../../core/detection/rules/rule.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import type { RuleState } from '../../../../../core/detection/engine/state.ts';
+import type { RuleState } from '../../../../../core/detection/kinds/rule-state.ts';
 import { deviceRuleSchema, type DeviceRule } from '../../../../../core/detection/rules/rule.ts';
 import {
   evaluateReading,

@@ -7,7 +7,7 @@ import {
 } from '../../../../../contracts/redis/detect-checkpoint.ts';
 import { DetectionReplay, type ReplayPack } from '../../../../../core/detection/engine/detection-replay.ts';
 import { Detector } from '../../../../../core/detection/engine/detector.ts';
-import type { NumericReading } from '../../../../../core/detection/engine/reading-evaluation.ts';
+import type { NumericReading } from '../../../../../core/detection/state/reading-evaluation.ts';
 import { RuleIndex } from '../../../../../core/detection/engine/rule-index.ts';
 import { DeviceRuleEngine } from '../../../../../core/detection/engine/device-rule-engine.ts';
 import { RULE_TEMPLATES } from '../../../../../core/detection/rules/rule-templates.ts';

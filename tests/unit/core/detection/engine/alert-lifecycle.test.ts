@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { LimitCheckResult } from '../../../../../core/detection/engine/reading-evaluation.ts';
+import type { LimitCheckResult } from '../../../../../core/detection/state/reading-evaluation.ts';
 import { deviceRuleSchema, type DeviceRule } from '../../../../../core/detection/rules/rule.ts';
 import {
   effectiveClearDelayS,
   advanceAlertLifecycle,
   type AlertLifecycleState,
-} from '../../../../../core/detection/engine/alert-lifecycle.ts';
+} from '../../../../../core/detection/evaluation/alert-lifecycle.ts';
 import { replayHistory } from '../../../../support/rule-history.ts';
 
 type HoldingRule = Exclude<DeviceRule, { readonly kind: 'absence' }>;

@@ -5,7 +5,7 @@ import {
   clampLastReadingTimes,
   resetReadingOrder,
   withoutRetainedReadings,
-} from '../../../../../core/detection/engine/clock-correction.ts';
+} from '../../../../../core/detection/evaluation/clock-correction.ts';
 import { trackSenderClock, type SenderClock } from '../../../../../core/detection/engine/sender-clock.ts';
 
 const lasting = { timeUs: 100, countsUs: 1000, value: 7 };

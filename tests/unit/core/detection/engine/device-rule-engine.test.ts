@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { RuleIndex } from '../../../../../core/detection/engine/rule-index.ts';
 import { DeviceRuleEngine } from '../../../../../core/detection/engine/device-rule-engine.ts';
-import { POSITION_METRIC } from '../../../../../core/detection/engine/reading-evaluation.ts';
+import { POSITION_METRIC } from '../../../../../core/detection/state/reading-evaluation.ts';
 import { ruleSchema } from '../../../../../core/detection/rules/rule.ts';
 import { HARBOUR } from '../../../../support/harbour.ts';
 import { columnsOf } from '../../../../support/reading-columns.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { DetectionReplay } from '../../../../../core/detection/engine/detection-replay.ts';
-import { fireTimersUntil } from '../../../../../core/detection/engine/evaluate-timer.ts';
-import { evaluateRule } from '../../../../../core/detection/engine/evaluate.ts';
-import { initialRuleState, type RuleEvaluation } from '../../../../../core/detection/engine/state.ts';
+import { fireTimersUntil } from '../../../../../core/detection/evaluation/evaluate-timer.ts';
+import { evaluateRule } from '../../../../../core/detection/evaluation/evaluate.ts';
+import { initialRuleState, type RuleEvaluation } from '../../../../../core/detection/kinds/rule-state.ts';
 import { deviceRuleSchema } from '../../../../../core/detection/rules/rule.ts';
 
 const rangeRule = (changes: object = {}) =>

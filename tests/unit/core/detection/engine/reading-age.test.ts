@@ -4,7 +4,7 @@ import {
   readingStalenessOf,
   acceptsReadingAge,
   type ReadingStaleness,
-} from '../../../../../core/detection/engine/reading-age.ts';
+} from '../../../../../core/detection/state/reading-age.ts';
 import { deviceRuleSchema, type DeviceRule } from '../../../../../core/detection/rules/rule.ts';
 import { MINUTE_US } from '../../../../../core/time/units.ts';
 

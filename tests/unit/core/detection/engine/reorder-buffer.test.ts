@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
-import { evaluateTimer, nextTimerDueUs } from '../../../../../core/detection/engine/evaluate-timer.ts';
-import { evaluateRule } from '../../../../../core/detection/engine/evaluate.ts';
-import { initialRuleState, type RuleState } from '../../../../../core/detection/engine/state.ts';
+import { evaluateTimer, nextTimerDueUs } from '../../../../../core/detection/evaluation/evaluate-timer.ts';
+import { evaluateRule } from '../../../../../core/detection/evaluation/evaluate.ts';
+import { initialRuleState, type RuleState } from '../../../../../core/detection/kinds/rule-state.ts';
 import {
   bufferReading,
   flushReorderBuffer,
   reorderFlushDueUs,
   type ReorderBuffer,
-} from '../../../../../core/detection/engine/reorder-buffer.ts';
-import type { NumericReading } from '../../../../../core/detection/engine/reading-evaluation.ts';
+} from '../../../../../core/detection/state/reorder-buffer.ts';
+import type { NumericReading } from '../../../../../core/detection/state/reading-evaluation.ts';
 import { deviceRuleSchema, type DeviceRule } from '../../../../../core/detection/rules/rule.ts';
 import { throughCheckpoint } from '../../../../support/rule-history.ts';
 

@@ -6,7 +6,7 @@ import {
   POSITION_METRIC,
   type NumericReading,
   type RuleTransition,
-} from '../../../../../core/detection/engine/reading-evaluation.ts';
+} from '../../../../../core/detection/state/reading-evaluation.ts';
 import { RuleIndex, type RuleTargetDevice } from '../../../../../core/detection/engine/rule-index.ts';
 import { DeviceRuleEngine } from '../../../../../core/detection/engine/device-rule-engine.ts';
 import { ruleSchema } from '../../../../../core/detection/rules/rule.ts';

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { HysteresisState, RetainedReading } from '../../../../../core/detection/kinds/hysteresis.ts';
+import type { HysteresisState, RetainedReading } from '../../../../../core/detection/state/hysteresis.ts';
 import {
   hasTimers,
   nextRuleTimer,
   fireRuleTimer,
   type RuleWithTimers,
-} from '../../../../../core/detection/engine/timers.ts';
+} from '../../../../../core/detection/evaluation/timers.ts';
 import { deviceRuleSchema } from '../../../../../core/detection/rules/rule.ts';
-import type { AlertLifecycleState } from '../../../../../core/detection/engine/alert-lifecycle.ts';
+import type { AlertLifecycleState } from '../../../../../core/detection/evaluation/alert-lifecycle.ts';
 
 /** By the clock of the log everything is an hour later. */
 const HOUR_US = 3600e6;

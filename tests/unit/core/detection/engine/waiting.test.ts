@@ -5,7 +5,7 @@ import {
   reorderFlushDueUs,
   bufferReading,
   type ReorderBuffer,
-} from '../../../../../core/detection/engine/reorder-buffer.ts';
+} from '../../../../../core/detection/state/reorder-buffer.ts';
 
 const LATENESS_US = 10;
 const reading = (timeUs: number, metric = 'x', value = 1) => ({ device: 'dev-1', metric, timeUs, value });

@@ -7,7 +7,7 @@ import { DetectionReplay } from '../../../../../core/detection/engine/detection-
 import { RuleIndex } from '../../../../../core/detection/engine/rule-index.ts';
 import { DeviceRuleEngine } from '../../../../../core/detection/engine/device-rule-engine.ts';
 import { Detector } from '../../../../../core/detection/engine/detector.ts';
-import { ReadingColumns } from '../../../../../core/detection/engine/reading-columns.ts';
+import { ReadingColumns } from '../../../../../core/detection/state/reading-columns.ts';
 import { ruleSchema, type Rule } from '../../../../../core/detection/rules/rule.ts';
 import { unregisteredDevice } from '../../../../../control/alerting/backtest/dry-run-rules.ts';
 import { tellHistory, type HistoryStep } from '../../../../support/shard-history.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { evaluateGeofence, geofenceLimits, type GeofenceState } from '../../../../../core/detection/kinds/geofence.ts';
-import { POSITION_METRIC } from '../../../../../core/detection/engine/reading-evaluation.ts';
+import { POSITION_METRIC } from '../../../../../core/detection/state/reading-evaluation.ts';
 import { deviceRuleSchema, type GeofenceRule } from '../../../../../core/detection/rules/rule.ts';
 import { HARBOUR } from '../../../../support/harbour.ts';
 

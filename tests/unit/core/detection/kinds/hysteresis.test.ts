@@ -6,7 +6,7 @@ import {
   classifyAgainstLimits,
   type HysteresisState,
   type HysteresisLimits,
-} from '../../../../../core/detection/kinds/hysteresis.ts';
+} from '../../../../../core/detection/state/hysteresis.ts';
 
 const LIMITS: HysteresisLimits = { when: 'above', limit: 10, clear_limit: 8, duration_s: 0, clear_after_s: 0 };
 const QUIET: HysteresisState = { raised: false, metrics: {} };

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { parseDetectionCheckpoint } from '../../../../../contracts/redis/detect-checkpoint.ts';
-import type { RuleState } from '../../../../../core/detection/engine/state.ts';
+import type { RuleState } from '../../../../../core/detection/kinds/rule-state.ts';
 import { evaluateReading, replayHistory, type Sample } from '../../../../support/rule-history.ts';
 import { deviceRuleSchema, type DeviceRule } from '../../../../../core/detection/rules/rule.ts';
 

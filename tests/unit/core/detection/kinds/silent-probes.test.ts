@@ -5,7 +5,7 @@ import {
   serialiseDetectionCheckpoint,
 } from '../../../../../contracts/redis/detect-checkpoint.ts';
 import { DeviceRuleEngine } from '../../../../../core/detection/engine/device-rule-engine.ts';
-import type { RuleTransition } from '../../../../../core/detection/engine/reading-evaluation.ts';
+import type { RuleTransition } from '../../../../../core/detection/state/reading-evaluation.ts';
 import { RuleIndex } from '../../../../../core/detection/engine/rule-index.ts';
 import { hiddenProbeWarnings } from '../../../../../core/detection/rules/rule-warnings.ts';
 import { deviceRuleSchema } from '../../../../../core/detection/rules/rule.ts';

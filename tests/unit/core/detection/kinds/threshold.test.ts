@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import fc from 'fast-check';
 import { ruleSchema, type ThresholdRule } from '../../../../../core/detection/rules/rule.ts';
-import type { RuleState } from '../../../../../core/detection/engine/state.ts';
+import type { RuleState } from '../../../../../core/detection/kinds/rule-state.ts';
 import { evaluateReading } from '../../../../support/rule-history.ts';
 
 const QUIET: RuleState = { kind: 'threshold', raised: false, metrics: {} };

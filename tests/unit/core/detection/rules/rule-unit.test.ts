@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { serialiseTriggerLogEntry, parseTriggerLogEntry } from '../../../../../contracts/redis/trigger.ts';
-import type { RuleState } from '../../../../../core/detection/engine/state.ts';
+import type { RuleState } from '../../../../../core/detection/kinds/rule-state.ts';
 import { buildQuorumTransition, severityOfPeaks } from '../../../../../core/detection/quorum/quorum-event.ts';
 import { triggerFromTransition } from '../../../../../core/detection/quorum/trigger-messages.ts';
 import type { Trigger } from '../../../../../core/detection/quorum/trigger.ts';
-import type { RuleTransition } from '../../../../../core/detection/engine/reading-evaluation.ts';
+import type { RuleTransition } from '../../../../../core/detection/state/reading-evaluation.ts';
 import { deviceRuleSchema, quorumRuleSchema, type DeviceRule } from '../../../../../core/detection/rules/rule.ts';
 import { evaluateReading, throughCheckpoint } from '../../../../support/rule-history.ts';
 

@@ -8,7 +8,7 @@ import {
 } from '../../../../../contracts/redis/detect-checkpoint.ts';
 import { Detector, triggerActivityOf } from '../../../../../core/detection/engine/detector.ts';
 import { DeviceRuleEngine } from '../../../../../core/detection/engine/device-rule-engine.ts';
-import { ReadingColumns } from '../../../../../core/detection/engine/reading-columns.ts';
+import { ReadingColumns } from '../../../../../core/detection/state/reading-columns.ts';
 import { RuleIndex } from '../../../../../core/detection/engine/rule-index.ts';
 import { ruleSchema } from '../../../../../core/detection/rules/rule.ts';
 import { GeophoneDifferentiator, inputMetricsOf } from '../../../../../core/detection/signal/geophone.ts';

@@ -1,6 +1,6 @@
 /** Applies a measure that may start or end runs, but neither raise nor clear. Timers do that afterwards. */
-import type { ConditionRuleState } from '../engine/state.ts';
-import type { RuleWithTimers } from '../engine/timers.ts';
+import type { ConditionRuleState } from '../kinds/rule-state.ts';
+import type { RuleWithTimers } from './timers.ts';
 import {
   advanceHysteresis,
   ownProperty,
@@ -8,7 +8,7 @@ import {
   type HysteresisState,
   type MetricHysteresisState,
   type ObservedValue,
-} from '../kinds/hysteresis.ts';
+} from '../state/hysteresis.ts';
 import { hasTrait, type RuleWith } from '../rules/rule-kinds.ts';
 
 const NOT_RAISED: HysteresisState = { raised: false, metrics: {} };

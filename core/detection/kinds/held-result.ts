@@ -1,11 +1,11 @@
 /** A formula's result as a held value. It is derived from the series store, and kept only in the rule's state. */
-import { withoutRuns } from '../engine/clock-correction.ts';
-import type { ConditionRuleState } from '../engine/state.ts';
+import { withoutRuns } from '../evaluation/clock-correction.ts';
+import type { ConditionRuleState } from './rule-state.ts';
 import type { FormulaProgram } from '../formula/program.ts';
-import { newestOf, readingOf, RESULT_METRIC, resultAt, retainedInputsOf, retainedResultOf } from '../kinds/formula.ts';
-import { ownProperty, type RetainedReading } from '../kinds/hysteresis.ts';
-import { withMetric } from './observe-measure.ts';
-import type { HeldValue } from './series-store.ts';
+import { newestOf, readingOf, RESULT_METRIC, resultAt, retainedInputsOf, retainedResultOf } from './formula.ts';
+import { ownProperty, type RetainedReading } from '../state/hysteresis.ts';
+import { withMetric } from '../evaluation/observe-measure.ts';
+import type { HeldValue } from '../series/series-store.ts';
 
 /** A held value, with what a formula's result has in addition. */
 export type HeldResult = HeldValue & Pick<RetainedReading, 'inputs' | 'unknownFromUs'>;

@@ -1,12 +1,12 @@
-import { statusOf } from '../engine/cancel-alerts.ts';
-import type { RuleIndex, RuleTargetDevice } from '../engine/rule-index.ts';
-import type { RuleStateStore } from '../engine/rule-state-store.ts';
-import { hasTimers } from '../engine/timers.ts';
-import { classifyAgainstLimits, ownProperty } from '../kinds/hysteresis.ts';
+import { statusOf } from './cancel-alerts.ts';
+import type { RuleIndex, RuleTargetDevice } from './rule-index.ts';
+import type { RuleStateStore } from './rule-state-store.ts';
+import { hasTimers } from '../evaluation/timers.ts';
+import { classifyAgainstLimits, ownProperty } from '../state/hysteresis.ts';
 import { convertToRuleUnit } from '../rules/rule-unit.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import type { EndedBreach } from './end-watches.ts';
-import type { HeldValue } from './series-store.ts';
+import type { HeldValue } from '../series/series-store.ts';
 
 /**
  * The rule whose wider limit the series has moved to, if it has. A single limit that already applied, such as one for fire,

@@ -9,9 +9,9 @@
  */
 import type { EndReason, Evidence, Severity } from '../../alerts/alert.ts';
 import { sideOf } from '../../alerts/limit-side.ts';
-import type { Breach } from '../kinds/breach.ts';
+import type { Breach } from '../state/breach.ts';
 import { formulaEvidenceOf } from '../kinds/formula.ts';
-import { advanceHysteresis, findBreachedMetric, ownProperty, type HysteresisState } from '../kinds/hysteresis.ts';
+import { advanceHysteresis, findBreachedMetric, ownProperty, type HysteresisState } from '../state/hysteresis.ts';
 import { isRuleScheduledAndUnmuted } from '../rules/active-hours.ts';
 import { nextRuleActiveTimeUs } from '../rules/next-active-time.ts';
 import { hasTrait, type RuleWith } from '../rules/rule-kinds.ts';
@@ -19,7 +19,7 @@ import { isOnLowerSide } from '../rules/rule-limits.ts';
 import { namedMetricsOf } from '../rules/rule-metrics.ts';
 import { ruleUnitOf } from '../rules/rule-unit.ts';
 import type { DeviceRule } from '../rules/rule.ts';
-import type { LimitCheckResult, RuleTransition } from './reading-evaluation.ts';
+import type { LimitCheckResult, RuleTransition } from '../state/reading-evaluation.ts';
 
 /** Alert state that is stored with a rule's condition state. The field names are part of the checkpoint format. */
 export interface AlertLifecycleState {

@@ -6,8 +6,8 @@ import {
   type HysteresisState,
   type MetricHysteresisState,
   type RetainedReading,
-} from '../kinds/hysteresis.ts';
-import type { ReorderBuffer } from './reorder-buffer.ts';
+} from '../state/hysteresis.ts';
+import type { ReorderBuffer } from '../state/reorder-buffer.ts';
 import type { AlertLifecycleState } from './alert-lifecycle.ts';
 
 type OrderedState = ConditionState & AlertLifecycleState & ReorderBuffer;

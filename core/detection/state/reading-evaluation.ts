@@ -1,7 +1,7 @@
 import type { CapStatus, EndReason, Evidence, Severity } from '../../alerts/alert.ts';
 import type { Position } from '../../geo/position.ts';
 import type { MotionReport } from '../../seismology/motion.ts';
-import type { ObservedValue } from '../kinds/hysteresis.ts';
+import type { ObservedValue } from './hysteresis.ts';
 
 /** A reading with a numeric value that rules can evaluate. */
 export interface NumericReading {

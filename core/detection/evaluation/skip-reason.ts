@@ -1,10 +1,10 @@
 import type { ReadingSkipReason } from '../../sensor-health/skipped-readings.ts';
 import { DEVIATION_METRIC_KEY } from '../kinds/deviation.ts';
-import { ownProperty } from '../kinds/hysteresis.ts';
+import { ownProperty } from '../state/hysteresis.ts';
 import { convertToRuleUnit } from '../rules/rule-unit.ts';
 import type { DeviceRule } from '../rules/rule.ts';
-import type { NumericReading } from './reading-evaluation.ts';
-import type { RuleState } from './state.ts';
+import type { NumericReading } from '../state/reading-evaluation.ts';
+import type { RuleState } from '../kinds/rule-state.ts';
 
 /** Whether a deviation rule discarded an incomplete sample in favour of a newer one. */
 export function hasDroppedSample(before: RuleState, after: RuleState): boolean {

@@ -1,21 +1,21 @@
 /** Finds the series that a rule has stopped watching, and takes them out of its state. */
 import { converterBetween } from '../../telemetry/unit-conversion.ts';
-import { cancelAndReset } from '../engine/cancel-alerts.ts';
-import { isDeviceInRuleScope, type RuleTargetDevice } from '../engine/rule-index.ts';
-import type { RuleStateRecord } from '../engine/rule-state-store.ts';
-import type { RuleStateTracker } from '../engine/rule-state-tracker.ts';
-import type { ConditionRuleState, RuleState } from '../engine/state.ts';
-import type { TimerCausedTransition } from '../engine/timer-caused-transition.ts';
-import { hasTimers, measureNamesOf } from '../engine/timers.ts';
+import { cancelAndReset } from './cancel-alerts.ts';
+import { isDeviceInRuleScope, type RuleTargetDevice } from './rule-index.ts';
+import type { RuleStateRecord } from './rule-state-store.ts';
+import type { RuleStateTracker } from './rule-state-tracker.ts';
+import type { ConditionRuleState, RuleState } from '../kinds/rule-state.ts';
+import type { TimerCausedTransition } from './timer-caused-transition.ts';
+import { hasTimers, measureNamesOf } from '../evaluation/timers.ts';
 import { namesOnlyRemovedProbes, type AbsenceState } from '../kinds/absence-state.ts';
 import { retainedResultOf, type FormulaState } from '../kinds/formula.ts';
-import { hasBreachedThreshold, ownProperty, type HysteresisState } from '../kinds/hysteresis.ts';
+import { hasBreachedThreshold, ownProperty, type HysteresisState } from '../state/hysteresis.ts';
 import { namedMetricsOf } from '../rules/rule-metrics.ts';
 import { convertToRuleUnit } from '../rules/rule-unit.ts';
 import type { AbsenceRule, DeviceRule } from '../rules/rule.ts';
-import { mayBreach } from './compare-held-values.ts';
-import { sideOf, type HandedOverRun } from './handed-over-run.ts';
-import type { HeldValue } from './series-store.ts';
+import { mayBreach } from '../evaluation/compare-held-values.ts';
+import { sideOf, type HandedOverRun } from '../series/handed-over-run.ts';
+import type { HeldValue } from '../series/series-store.ts';
 
 type ValueLookup = (metric: string) => HeldValue | undefined;
 

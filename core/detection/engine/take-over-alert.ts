@@ -2,17 +2,17 @@
  * When one rule replaces another during an excursion, the new alert is raised at once, whatever its duration, and before
  * the old one is cancelled. A siren that sounds for any active alert therefore stays on.
  */
-import { recordStatus, statusOf } from '../engine/cancel-alerts.ts';
-import { recordAlertedPeriods } from '../engine/evaluate-record.ts';
-import { applyMaintenance } from '../engine/maintenance-hold.ts';
-import type { RuleIndex, RuleTargetDevice } from '../engine/rule-index.ts';
-import type { RuleStateRecord } from '../engine/rule-state-store.ts';
-import type { RuleStateTracker } from '../engine/rule-state-tracker.ts';
-import { toOrderedTransition } from '../engine/state.ts';
-import type { TimerCausedTransition } from '../engine/timer-caused-transition.ts';
-import { fireRuleTimer, type RuleWithTimers } from '../engine/timers.ts';
+import { recordStatus, statusOf } from './cancel-alerts.ts';
+import { recordAlertedPeriods } from './evaluate-record.ts';
+import { applyMaintenance } from './maintenance-hold.ts';
+import type { RuleIndex, RuleTargetDevice } from './rule-index.ts';
+import type { RuleStateRecord } from './rule-state-store.ts';
+import type { RuleStateTracker } from './rule-state-tracker.ts';
+import { toOrderedTransition } from '../kinds/rule-state.ts';
+import type { TimerCausedTransition } from './timer-caused-transition.ts';
+import { fireRuleTimer, type RuleWithTimers } from '../evaluation/timers.ts';
 import type { EndReason, Evidence } from '../../alerts/alert.ts';
-import type { StartedRun } from './compare-held-values.ts';
+import type { StartedRun } from '../evaluation/compare-held-values.ts';
 import type { EndedBreach } from './end-watches.ts';
 
 export interface EndedAlert {

@@ -2,9 +2,9 @@
 import { isEarthquakeRule } from '../../alerts/is-earthquake.ts';
 import type { EnvelopeTimes } from '../../telemetry/reading.ts';
 import { MINUTE_US } from '../../time/units.ts';
-import { freshReadingCutoffUs } from '../engine/reading-age.ts';
-import type { ReadingColumns } from '../engine/reading-columns.ts';
-import { isDeviceInRuleScope, type RuleIndex, type RuleTargetDevice } from '../engine/rule-index.ts';
+import { freshReadingCutoffUs } from '../state/reading-age.ts';
+import type { ReadingColumns } from '../state/reading-columns.ts';
+import { isDeviceInRuleScope, type RuleIndex, type RuleTargetDevice } from './rule-index.ts';
 import type { DeviceRule, QuorumRule } from '../rules/rule.ts';
 import { inputMetricsOf } from '../signal/geophone.ts';
 

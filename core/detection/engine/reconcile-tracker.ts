@@ -1,4 +1,4 @@
-import type { RuleIndex, RuleTargetDevice } from '../engine/rule-index.ts';
+import type { RuleIndex, RuleTargetDevice } from './rule-index.ts';
 import { nextHardwareChangeUs } from './replaced-hardware.ts';
 
 interface Reconciled extends Pick<RuleTargetDevice, 'zones' | 'tags' | 'status'> {

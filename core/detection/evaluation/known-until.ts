@@ -3,10 +3,10 @@
  * device. Until they have had time to arrive, it is known only until the outage began.
  */
 import type { IngestDowntime } from '../../telemetry/downtime.ts';
-import { mapMetrics } from '../engine/clock-correction.ts';
-import type { RuleState } from '../engine/state.ts';
-import type { RuleTimer } from '../engine/timers.ts';
-import { measuredUsOf, type DeviceSeries, type HeldValue } from './series-store.ts';
+import { mapMetrics } from './clock-correction.ts';
+import type { RuleState } from '../kinds/rule-state.ts';
+import type { RuleTimer } from './timers.ts';
+import { measuredUsOf, type DeviceSeries, type HeldValue } from '../series/series-store.ts';
 
 /** A reading that is sent this soon shows that its series has no backlog. */
 const PROMPT_US = 2e6;

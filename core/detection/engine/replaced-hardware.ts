@@ -1,8 +1,8 @@
 /** What a removed sensor last measured says nothing about now. Its alerts stay until its replacement's readings end them. */
-import { withoutRuns } from '../engine/clock-correction.ts';
-import type { RuleIndex, RuleTargetDevice } from '../engine/rule-index.ts';
-import type { RuleStateTracker } from '../engine/rule-state-tracker.ts';
-import type { SeriesStore } from './series-store.ts';
+import { withoutRuns } from '../evaluation/clock-correction.ts';
+import type { RuleIndex, RuleTargetDevice } from './rule-index.ts';
+import type { RuleStateTracker } from './rule-state-tracker.ts';
+import type { SeriesStore } from '../series/series-store.ts';
 
 /** The next time, by the log's clock, at which `forgetReplacedHardware` may find something new; Infinity if none. */
 export function nextHardwareChangeUs({ replacedUs, hardwareSinceUs }: RuleTargetDevice, nowUs: number): number {

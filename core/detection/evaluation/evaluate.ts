@@ -14,8 +14,8 @@ import {
   type ObservedValue,
   type MetricHysteresisState,
   type RetainedReading,
-} from '../kinds/hysteresis.ts';
-import { fireStepTimersBefore, isSteppedRate } from '../kinds/rate-timer.ts';
+} from '../state/hysteresis.ts';
+import { fireStepTimersBefore, isSteppedRate } from './rate-timer.ts';
 import { evaluateRate } from '../kinds/rate.ts';
 import { evaluateThreshold } from '../kinds/threshold.ts';
 import { convertToRuleUnit, ruleUnitOf, triggerStrengthOf } from '../rules/rule-unit.ts';
@@ -27,10 +27,10 @@ import {
   type AlertLifecycleState,
 } from './alert-lifecycle.ts';
 import { clampLastReadingTimes, withoutRetainedReadings } from './clock-correction.ts';
-import type { ReadingWithAge } from './reading-age.ts';
-import { fullReadingRange, ReadingColumns } from './reading-columns.ts';
-import type { ConditionEvaluation, LimitCheckResult, NumericReading, RuleTransition } from './reading-evaluation.ts';
-import { bufferReading, type ReleasedReadings, type ReorderBuffer } from './reorder-buffer.ts';
+import type { ReadingWithAge } from '../state/reading-age.ts';
+import { fullReadingRange, ReadingColumns } from '../state/reading-columns.ts';
+import type { ConditionEvaluation, LimitCheckResult, NumericReading, RuleTransition } from '../state/reading-evaluation.ts';
+import { bufferReading, type ReleasedReadings, type ReorderBuffer } from '../state/reorder-buffer.ts';
 import {
   toTransitionList,
   initialRuleState,
@@ -41,7 +41,7 @@ import {
   type OrderedTransition,
   type RuleEvaluation,
   type RuleState,
-} from './state.ts';
+} from '../kinds/rule-state.ts';
 import { ARRIVAL_GRACE_US, fireDueTimers, hasTimers, MAX_REORDER_DELAY_S } from './timers.ts';
 
 /**

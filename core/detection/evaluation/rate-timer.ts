@@ -3,15 +3,15 @@
  * so that durations and repeats elapse as they do for a threshold. A metric's `lasting` is the time up to which it has
  * been evaluated, by both clocks.
  */
-import { advanceAlertLifecycle, effectiveClearDelayS } from '../engine/alert-lifecycle.ts';
-import type { RuleTransition } from '../engine/reading-evaluation.ts';
-import type { ConditionRuleState } from '../engine/state.ts';
-import { MAX_REORDER_DELAY_S, nextRuleTimer, type ReadingWatermarkFn, type RuleTimer } from '../engine/timers.ts';
+import { advanceAlertLifecycle, effectiveClearDelayS } from './alert-lifecycle.ts';
+import type { RuleTransition } from '../state/reading-evaluation.ts';
+import type { ConditionRuleState } from '../kinds/rule-state.ts';
+import { MAX_REORDER_DELAY_S, nextRuleTimer, type ReadingWatermarkFn, type RuleTimer } from './timers.ts';
 import type { DeviceRule, RateRule } from '../rules/rule.ts';
-import { advanceHysteresis, ownProperty, type MetricHysteresisState, type RetainedReading } from './hysteresis.ts';
-import { measureSteps, windowUsOf } from './rate-measure.ts';
-import { withNewest, type RateSample } from './rate-samples.ts';
-import { toLimitCheck } from './rate.ts';
+import { advanceHysteresis, ownProperty, type MetricHysteresisState, type RetainedReading } from '../state/hysteresis.ts';
+import { measureSteps, windowUsOf } from '../kinds/rate-measure.ts';
+import { withNewest, type RateSample } from '../kinds/rate-samples.ts';
+import { toLimitCheck } from '../kinds/rate.ts';
 
 export type SteppedRateRule = RateRule & { readonly sends_changes: true };
 

@@ -2,12 +2,12 @@
  * Advances a rule's state without a reading: by a timer, or because the device's clock was set back.
  */
 import { absenceDueUs, fireAbsenceTimer } from '../kinds/absence.ts';
-import { fireStepTimer, isSteppedRate, nextStepTimer, type StepTimer } from '../kinds/rate-timer.ts';
+import { fireStepTimer, isSteppedRate, nextStepTimer, type StepTimer } from './rate-timer.ts';
 import { ruleUnitOf } from '../rules/rule-unit.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import { resetReadingOrder } from './clock-correction.ts';
 import { evaluateReleasedReadings, reorderDelayUs } from './evaluate.ts';
-import { flushReorderBuffer, reorderFlushDueUs } from './reorder-buffer.ts';
+import { flushReorderBuffer, reorderFlushDueUs } from '../state/reorder-buffer.ts';
 import {
   toTransitionList,
   toOrderedTransition,
@@ -16,7 +16,7 @@ import {
   type EvaluationContext,
   type RuleEvaluation,
   type RuleState,
-} from './state.ts';
+} from '../kinds/rule-state.ts';
 import {
   ARRIVAL_GRACE_US,
   fireDueTimers,

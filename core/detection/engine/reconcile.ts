@@ -2,20 +2,20 @@
  * The one step that makes a device's rule states agree with the registry and with its held values. It runs after every
  * change and every takeover, and changes nothing if they already agree. A watch is a rule and a series in its scope.
  */
-import { cancelOutdated } from '../engine/cancel-alerts.ts';
-import { suspendForMaintenance } from '../engine/maintenance-hold.ts';
-import type { RuleIndex, RuleTargetDevice } from '../engine/rule-index.ts';
-import type { RuleStateRecord } from '../engine/rule-state-store.ts';
-import type { RuleStateTracker } from '../engine/rule-state-tracker.ts';
-import { initialRuleState } from '../engine/state.ts';
-import type { TimerCausedTransition } from '../engine/timer-caused-transition.ts';
-import { hasTimers, measureNamesOf, type RuleWithTimers } from '../engine/timers.ts';
+import { cancelOutdated } from './cancel-alerts.ts';
+import { suspendForMaintenance } from './maintenance-hold.ts';
+import type { RuleIndex, RuleTargetDevice } from './rule-index.ts';
+import type { RuleStateRecord } from './rule-state-store.ts';
+import type { RuleStateTracker } from './rule-state-tracker.ts';
+import { initialRuleState } from '../kinds/rule-state.ts';
+import type { TimerCausedTransition } from './timer-caused-transition.ts';
+import { hasTimers, measureNamesOf, type RuleWithTimers } from '../evaluation/timers.ts';
 import { isIdle } from '../kinds/formula.ts';
-import { ownProperty } from '../kinds/hysteresis.ts';
-import { compareHeldValues, type ComparisonContext } from './compare-held-values.ts';
+import { ownProperty } from '../state/hysteresis.ts';
+import { compareHeldValues, type ComparisonContext } from '../evaluation/compare-held-values.ts';
 import { endWatches } from './end-watches.ts';
 import { forgetReplacedHardware } from './replaced-hardware.ts';
-import type { HeldValue, SeriesStore } from './series-store.ts';
+import type { HeldValue, SeriesStore } from '../series/series-store.ts';
 import { takeOverAlerts, type EndedAlert, type Successor } from './take-over-alert.ts';
 import { findWiderRule } from './wider-limits.ts';
 

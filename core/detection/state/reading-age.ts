@@ -7,7 +7,7 @@ import {
 } from '../../telemetry/reading.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import type { NumericReading } from './reading-evaluation.ts';
-import { MAX_REORDER_DELAY_S } from './timers.ts';
+import { MAX_REORDER_DELAY_S } from '../evaluation/timers.ts';
 
 /** Describes a reading that is too old for at least some rules. */
 export interface ReadingStaleness {

@@ -15,13 +15,13 @@ import {
   ownProperty,
   type HysteresisState,
   type RetainedReading,
-} from '../kinds/hysteresis.ts';
+} from '../state/hysteresis.ts';
 import { latestDueRepeatUs, nextRuleActiveTimeUs } from '../rules/next-active-time.ts';
 import { holdsMeasure, type RuleWith } from '../rules/rule-kinds.ts';
 import type { DeviceRule } from '../rules/rule.ts';
 import { effectiveClearDelayS, advanceAlertLifecycle, type AlertLifecycleState } from './alert-lifecycle.ts';
-import { POSITION_METRIC, type NumericReading, type RuleTransition } from './reading-evaluation.ts';
-import { isSameRuleState, type ConditionRuleState } from './state.ts';
+import { POSITION_METRIC, type NumericReading, type RuleTransition } from '../state/reading-evaluation.ts';
+import { isSameRuleState, type ConditionRuleState } from '../kinds/rule-state.ts';
 
 export type RuleWithTimers = RuleWith<'holdsMeasure'>;
 type TimerState = HysteresisState & AlertLifecycleState;

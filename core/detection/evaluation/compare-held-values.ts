@@ -4,25 +4,25 @@
  */
 import type { ZoneArea } from '../../geo/zone-area.ts';
 import { DAY_US } from '../../time/units.ts';
-import { withoutRetainedReadings } from '../engine/clock-correction.ts';
-import { isSameRuleState, type ConditionRuleState } from '../engine/state.ts';
-import { measureNamesOf, type RuleWithTimers } from '../engine/timers.ts';
+import { withoutRetainedReadings } from './clock-correction.ts';
+import { isSameRuleState, type ConditionRuleState } from '../kinds/rule-state.ts';
+import { measureNamesOf, type RuleWithTimers } from './timers.ts';
 import { programOf } from '../formula/program.ts';
 import { isIdle, retainedResultOf } from '../kinds/formula.ts';
 import { geofenceLimits, geofenceMeasureOf } from '../kinds/geofence.ts';
-import { classifyAgainstLimits, hasBreachedThreshold, ownProperty } from '../kinds/hysteresis.ts';
+import { classifyAgainstLimits, hasBreachedThreshold, ownProperty } from '../state/hysteresis.ts';
 import { convertToRuleUnit, ruleUnitOf } from '../rules/rule-unit.ts';
 import type { FormulaRule } from '../rules/rule.ts';
-import { sideOf, type HandedOverRun } from './handed-over-run.ts';
+import { sideOf, type HandedOverRun } from '../series/handed-over-run.ts';
 import {
   heldResultOf,
   isRetainedResultOf,
   withUnknownResult,
   withRetainedResult,
   type HeldResult,
-} from './held-result.ts';
+} from '../kinds/held-result.ts';
 import { observe, withLevels, withMetric } from './observe-measure.ts';
-import { deviceTimeUsOf, measuredUsOf, type HeldValue } from './series-store.ts';
+import { deviceTimeUsOf, measuredUsOf, type HeldValue } from '../series/series-store.ts';
 
 export interface ComparisonContext {
   readonly valueOf: (metric: string) => HeldValue | undefined;

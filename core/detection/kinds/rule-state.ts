@@ -2,12 +2,12 @@
  * The per-device state of a rule, and the types that all ways of evaluating it share.
  */
 import type { ZoneArea } from '../../geo/zone-area.ts';
-import type { AbsenceState } from '../kinds/absence-state.ts';
-import type { ConditionState } from '../kinds/condition-state.ts';
+import type { AbsenceState } from './absence-state.ts';
+import type { ConditionState } from './condition-state.ts';
 import type { AbsenceRule, DeviceRule } from '../rules/rule.ts';
-import type { AlertLifecycleState } from './alert-lifecycle.ts';
-import type { RuleTransition } from './reading-evaluation.ts';
-import type { ReorderBuffer } from './reorder-buffer.ts';
+import type { AlertLifecycleState } from '../evaluation/alert-lifecycle.ts';
+import type { RuleTransition } from '../state/reading-evaluation.ts';
+import type { ReorderBuffer } from '../state/reorder-buffer.ts';
 
 export type ConditionRule = Exclude<DeviceRule, AbsenceRule>;
 

@@ -1,11 +1,11 @@
-import type { RuleIndex } from '../engine/rule-index.ts';
-import type { RuleStateRecord } from '../engine/rule-state-store.ts';
-import { hasTimers, measureNamesOf, type RuleWithTimers } from '../engine/timers.ts';
-import { hasBreachedThreshold } from '../kinds/hysteresis.ts';
+import type { RuleIndex } from './rule-index.ts';
+import type { RuleStateRecord } from './rule-state-store.ts';
+import { hasTimers, measureNamesOf, type RuleWithTimers } from '../evaluation/timers.ts';
+import { hasBreachedThreshold } from '../state/hysteresis.ts';
 import { metricsOf } from '../late/excursions.ts';
 import { namedMetricsOf } from '../rules/rule-metrics.ts';
-import { mayBreach } from './compare-held-values.ts';
-import type { HeldValue } from './series-store.ts';
+import { mayBreach } from '../evaluation/compare-held-values.ts';
+import type { HeldValue } from '../series/series-store.ts';
 
 /**
  * Rules that have changed. Tells which devices they cannot affect before their next message, so that an edit does not
